@@ -1,36 +1,38 @@
 // The debug pages: the last observation of a cluster as a dump, and an explanation of it. They listen on loopback: use a port-forward.
 import type { ClusterController } from './controllers/cluster/controller.ts';
-import type { Page, Pages } from './process/http.ts';
+import type { HTTPPage, HTTPRoutes } from './process/http.ts';
 import { dumpOf, type Dump } from './explain/dump.ts';
 import { explain } from './explain/explain.ts';
 
-type Clusters = Pick<ClusterController, 'observed' | 'visit'>;
+type ObservationSource = Pick<ClusterController, 'observed' | 'visit'>;
 
 /**
  * The handlers of /observed and /explain. `clusters`: undefined while the replica waits for CRDs. `lease`: `namespace/name` of the Lease that lists the
  * replicas.
  */
-export function debugPages(clusters: () => Clusters | undefined, lease: string): Pages {
+export function debugPages(clusters: () => ObservationSource | undefined, lease: string): HTTPRoutes {
   const page =
     (type: string, body: (dump: Dump, isOwn: boolean) => string) =>
-    async (query: URLSearchParams): Promise<Page> => {
+    async (query: URLSearchParams): Promise<HTTPPage> => {
       const key = query.get('cluster') ?? '';
       const own = clusters()?.observed(key);
       const seen = own ?? (await clusters()?.visit(key));
-      return seen === undefined ? notFound(key, lease) : { status: 200, type, body: body(dumpOf(seen), seen === own) };
+      return seen === undefined
+        ? clusterNotFoundPage(key, lease)
+        : { status: 200, type, body: body(dumpOf(seen), seen === own) };
     };
   return {
     '/observed': page('application/json', (dump) => `${JSON.stringify(dump, undefined, 2)}\n`),
-    '/explain': page('text/plain; charset=utf-8', (dump, isOwn) => `${explain(dump)}${isOwn ? '' : visited}`),
+    '/explain': page('text/plain; charset=utf-8', (dump, isOwn) => `${explain(dump)}${isOwn ? '' : notOwnerNotice}`),
   };
 }
 
-const visited = `
+const notOwnerNotice = `
 This replica does not work on the cluster, and has observed it just now. So the answer lacks timers, refusals and comparisons of data.
 \`kubectl etcdc explain\` asks the replica that works on it.
 `;
 
-function notFound(key: string, lease: string): Page {
+function clusterNotFoundPage(key: string, lease: string): HTTPPage {
   const what =
     key === '' ? 'Name a cluster: ?cluster=NAMESPACE/NAME.' : `This replica has not observed a cluster ${key}.`;
   const body = `${what} The replicas that share the Lease ${lease} observe clusters: spec.holderIdentity begins with the name of one Pod.\n`;

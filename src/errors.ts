@@ -51,7 +51,7 @@ export class KubeError extends Error {
 }
 
 /** HTTP 429: the API server has too many requests, and says when to come back. */
-export class Throttled extends KubeError {
+export class ThrottledError extends KubeError {
   readonly retryAfterMs: number;
   constructor(message: string, retryAfterMs: number) {
     super('TooManyRequests', message);
@@ -69,7 +69,7 @@ export class EtcdError extends Error {
 }
 
 /** etcd refuses the password of one user, in this version of its Secret. */
-export class PasswordRefused extends EtcdError {
+export class PasswordRefusedError extends EtcdError {
   readonly user: string;
   readonly version: string;
   constructor(user: string, version: string, cause: EtcdError) {
@@ -90,14 +90,14 @@ export class StoreError extends Error {
 }
 
 /** Whether the API server rejected the object: because of a policy, a quota, a missing permission, or an invalid field. */
-export const isRefusal = (error: unknown): boolean =>
+export const isKubeRejection = (error: unknown): boolean =>
   error instanceof KubeError && (error.code === 'Forbidden' || error.code === 'Invalid');
 
 export const isTooLarge = (error: unknown): error is KubeError =>
   error instanceof KubeError && error.code === 'TooLarge';
 
 /** Whether a create failed because the namespace is terminating. That is no fault, and nobody can correct it. */
-export const isInEndingNamespace = (error: unknown): boolean =>
+export const isTerminatingNamespaceError = (error: unknown): boolean =>
   error instanceof KubeError && error.message.includes('because it is being terminated');
 
 /** HTTP 401: the API server could not authenticate the caller, so the answer says nothing about permissions. */
@@ -115,7 +115,7 @@ export type Disposition =
   | 'retrySlowly' // a lasting problem: Degraded, with the text of the server
   | 'bug'; // log the error with its stack, and back off
 
-export function disposition(error: unknown): Disposition {
+export function dispositionOf(error: unknown): Disposition {
   if (error instanceof KubeError) return kubeDispositions[error.code];
   if (error instanceof EtcdError) return etcdDispositions[error.code];
   return 'bug';

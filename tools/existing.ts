@@ -6,41 +6,42 @@ import { deployments, etcdClusters, namespaces } from '../test/support/e2e/kinds
 import { operatorNamespace } from '../test/support/e2e/operator.ts';
 import { Refusal } from './preflight/refusal.mjs';
 
-const definitions: Kind<KubeObject> = {
+const crdKind: Kind<KubeObject> = {
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
   plural: 'customresourcedefinitions',
   namespaced: false,
 };
 
-const definitionOf = ({ plural }: Pick<Kind<KubeObject>, 'plural'>) => ({ name: `${plural}.etcdoperator.dev` });
+const crdNameOf = ({ plural }: Pick<Kind<KubeObject>, 'plural'>) => ({ name: `${plural}.etcdoperator.dev` });
 
-type Visited = Pick<Api, 'get' | 'list' | 'delete'>;
+type ExistingClusterApi = Pick<Api, 'get' | 'list' | 'delete'>;
 
 /** What this run creates, and therefore removes at the end. */
-export interface Belongings {
+export interface CreatedResources {
   readonly namespace: boolean;
   readonly definition: boolean;
 }
 
 /** Refuses, before anything is changed, a cluster that has an etcd-operator: ours would fight with it, or replace it. */
-export async function enterExisting(api: Visited): Promise<Belongings> {
+export async function checkExistingCluster(api: ExistingClusterApi): Promise<CreatedResources> {
   const [other] = await api.list(deployments, { labels: 'app.kubernetes.io/name=etcd-operator' });
-  if (other !== undefined) throw new Refusal(occupied(other.metadata.namespace ?? '', other.metadata.name));
+  if (other !== undefined)
+    throw new Refusal(alreadyInstalledMessage(other.metadata.namespace ?? '', other.metadata.name));
   return {
     namespace: !(await exists(api, namespaces, { name: operatorNamespace })),
-    definition: !(await exists(api, definitions, definitionOf(etcdClusters))),
+    definition: !(await exists(api, crdKind, crdNameOf(etcdClusters))),
   };
 }
 
 /** Deletes the CRDs, after the operator is uninstalled and its namespace gone. They stay while any EtcdCluster exists. */
-export async function removeDefinitions(api: Visited): Promise<void> {
+export async function removeDefinitions(api: ExistingClusterApi): Promise<void> {
   const left = await api.list(etcdClusters, {});
   if (left.length > 0) return;
-  for (const plural of ourPlurals) await api.delete(definitions, definitionOf({ plural }));
+  for (const plural of ourPlurals) await api.delete(crdKind, crdNameOf({ plural }));
 }
 
-export function occupied(namespace: string, name: string): string {
+export function alreadyInstalledMessage(namespace: string, name: string): string {
   return (
     `an etcd-operator is installed in this cluster already (deployment ${name} in namespace ${namespace}), and is left alone: ` +
     'two would fight over the same EtcdClusters. Use another cluster, the local one (without --existing), or ' +
@@ -48,7 +49,7 @@ export function occupied(namespace: string, name: string): string {
   );
 }
 
-async function exists(api: Visited, kind: Kind<KubeObject>, at: { name: string }): Promise<boolean> {
+async function exists(api: ExistingClusterApi, kind: Kind<KubeObject>, at: { name: string }): Promise<boolean> {
   try {
     await api.get(kind, at);
     return true;

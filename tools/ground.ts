@@ -4,17 +4,17 @@ import { join } from 'node:path';
 import { openApi } from '../test/support/e2e/api.ts';
 import { removeNamespace } from '../test/support/e2e/namespace.ts';
 import { operatorNamespace } from '../test/support/e2e/operator.ts';
-import type { Ground } from '../test/support/e2e/scenario.ts';
+import type { TestEnv } from '../test/support/e2e/scenario.ts';
 import { ensureImage } from './build/images.ts';
 import { startCluster, type Cluster } from './cluster/cluster.ts';
 import { exec } from './cluster/exec.ts';
 import { isAlive, readRun } from './cluster/runs.ts';
 import type { StartOptions } from './cluster/start.ts';
 import type { Images } from './existing-images.ts';
-import { enterExisting, removeDefinitions } from './existing.ts';
+import { checkExistingCluster, removeDefinitions } from './existing.ts';
 import { installOperator, uninstallOperator } from './install.ts';
 
-export interface OwnedGround extends Ground, AsyncDisposable {
+export interface OwnedEnv extends TestEnv, AsyncDisposable {
   readonly kubeconfig: string;
 }
 
@@ -26,17 +26,20 @@ export interface LocalOptions extends Omit<StartOptions, 'endWithCaller'> {
 }
 
 /** A local cluster with the operator of this checkout; disposing of it ends the cluster, unless it is to be kept. */
-export async function localGround({ keep = false, ...options }: LocalOptions): Promise<OwnedGround> {
+export async function startLocalEnv({ keep = false, ...options }: LocalOptions): Promise<OwnedEnv> {
   const { name, report } = options;
   const wasRunning = isAlive((await readRun(name))?.owner);
   const cluster = await startCluster({ ...options, endWithCaller: !keep });
   try {
-    const [image, writerImage] = [await load(cluster, 'operator', report), await load(cluster, 'writer', report)];
+    const [image, writerImage] = [
+      await loadImage(cluster, 'operator', report),
+      await loadImage(cluster, 'writer', report),
+    ];
     await installOperator({ kubectl: (args, options) => cluster.kubectl(args, options), image, report });
     if (wasRunning) await restartOperator(cluster);
-    return await groundOf(cluster, writerImage, keep);
+    return await localEnvOf(cluster, writerImage, keep);
   } catch (error) {
-    report(await stateOf(cluster));
+    report(await operatorDiagnostics(cluster));
     if (!keep) await cluster.stop();
     throw error;
   }
@@ -47,14 +50,14 @@ export function currentKubeconfig(): string {
 }
 
 /** The cluster of the current KUBECONFIG, with the operator installed; disposing of it removes all that was installed, unless it is to be kept. */
-export async function existingGround(images: Images, report: Report, keep = false): Promise<OwnedGround> {
+export async function openExistingEnv(images: Images, report: Report, keep = false): Promise<OwnedEnv> {
   const kubeconfig = currentKubeconfig();
   const { operator: image, etcd: etcdRepository, writer: writerImage } = images;
   const kubectl: Cluster['kubectl'] = (args, options) =>
     exec('kubectl', ['--kubeconfig', kubeconfig, ...args], options);
   const api = await openApi('kubectl', kubeconfig);
   try {
-    const belongings = await enterExisting(api);
+    const belongings = await checkExistingCluster(api);
     const leave = async () => {
       await uninstallOperator(kubectl);
       if (belongings.namespace) await removeNamespace(api, operatorNamespace);
@@ -81,7 +84,7 @@ export async function existingGround(images: Images, report: Report, keep = fals
 }
 
 /** Builds the image of what is in this checkout, and answers its name. */
-async function load(cluster: Cluster, name: 'operator' | 'writer', report: Report): Promise<string> {
+async function loadImage(cluster: Cluster, name: 'operator' | 'writer', report: Report): Promise<string> {
   const { archive, reference } = await ensureImage(name, report);
   report(`loading ${reference} on every node`);
   await cluster.loadImage(archive);
@@ -95,7 +98,7 @@ async function restartOperator(cluster: Cluster): Promise<void> {
   await cluster.kubectl(['rollout', 'status', ...deployment, '--timeout=90s'], { seconds: 100 });
 }
 
-async function groundOf(local: Cluster, writerImage: string, keep: boolean): Promise<OwnedGround> {
+async function localEnvOf(local: Cluster, writerImage: string, keep: boolean): Promise<OwnedEnv> {
   const { kubeconfig } = local;
   const api = await openApi(local.kubectlPath, kubeconfig);
   return {
@@ -112,7 +115,7 @@ async function groundOf(local: Cluster, writerImage: string, keep: boolean): Pro
 }
 
 /** The operator's Pods, Events and log, to show why it did not come up: the cluster is gone a moment later. */
-async function stateOf(cluster: Cluster): Promise<string> {
+async function operatorDiagnostics(cluster: Cluster): Promise<string> {
   const namespace = ['--namespace', operatorNamespace];
   const looks = [
     ['get', 'pods,events', ...namespace],

@@ -2,7 +2,7 @@
 // a contract test compares them, another one installs the chart.
 import { join } from 'node:path';
 import { Document } from 'yaml';
-import { kustomized, type Installed } from '../test/support/install-objects.ts';
+import { buildKustomization, type InstalledObject } from '../test/support/install-objects.ts';
 import { checkout } from './build/catalog.mjs';
 import type { ExecOptions } from './cluster/exec.ts';
 
@@ -39,12 +39,12 @@ export async function uninstallOperator(kubectl: Installation['kubectl']): Promi
   await kubectl(args, { input: yamlOf(own.map((object) => new Document(object))), seconds: readySeconds });
 }
 
-export function operatorObjects(manifests: string = join(checkout, 'manifests')): Promise<Installed[]> {
-  return kustomized(manifests);
+export function operatorObjects(manifests: string = join(checkout, 'manifests')): Promise<InstalledObject[]> {
+  return buildKustomization(manifests);
 }
 
 export function withImages(
-  object: Installed,
+  object: InstalledObject,
   { image, etcdRepository, agentImage }: Pick<Installation, 'image' | 'etcdRepository' | 'agentImage'>,
 ): Document {
   const document = new Document(object);

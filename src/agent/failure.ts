@@ -1,10 +1,10 @@
 // Converts the errors that end the agent into its answer to the operator.
 import { EtcdError, StoreError, type StoreCode } from '../errors.ts';
-import type { Answer, FailureReason } from './protocol/task.ts';
+import type { AgentAnswer, FailureReason } from './protocol/task.ts';
 
 /** An error that ends the task, with the reason that the operator reports in the status. */
-export class Failure extends Error {
-  override readonly name = 'Failure';
+export class AgentError extends Error {
+  override readonly name = 'AgentError';
   readonly reason: FailureReason;
   constructor(reason: FailureReason, message: string, options?: ErrorOptions) {
     super(message, options);
@@ -13,40 +13,40 @@ export class Failure extends Error {
 }
 
 /** For `catch`: an error of the store becomes a value. */
-export function storeError(error: unknown): StoreError {
+export function catchStoreError(error: unknown): StoreError {
   if (error instanceof StoreError) return error;
   throw error;
 }
 
 /** For `catch`: only a refusal of the store becomes a value. */
-export function refusal(error: unknown): StoreError {
+export function catchStoreRefusal(error: unknown): StoreError {
   if (error instanceof StoreError && error.code === 'Refused') return error;
   throw error;
 }
 
 /** The message of an error without its final full stop, for use inside a sentence. */
-export const wordsOf = (error: unknown): string =>
+export const errorClause = (error: unknown): string =>
   (error instanceof Error ? error.message : String(error)).replace(/[\s.]+$/, '');
 
 /** Keeps the answer below the 4,096 bytes that the kubelet keeps of a termination message. */
-const longest = 1_000;
+const maxMessageLength = 1_000;
 
-export function answerTo(error: unknown): Answer {
+export function failureAnswer(error: unknown): AgentAnswer {
   const [reason, message] = reasonAndMessage(error);
-  return { ok: false, reason, message: message.slice(0, longest) };
+  return { ok: false, reason, message: message.slice(0, maxMessageLength) };
 }
 
 /** The reason for an error, and a whole sentence for the status. */
 function reasonAndMessage(error: unknown): readonly [FailureReason, string] {
-  if (error instanceof Failure) return [error.reason, error.message];
-  const words = wordsOf(error);
-  if (error instanceof StoreError) return [storeReasons[error.code], `The store cannot be used: ${words}.`];
+  if (error instanceof AgentError) return [error.reason, error.message];
+  const words = errorClause(error);
+  if (error instanceof StoreError) return [reasonByStoreCode[error.code], `The store cannot be used: ${words}.`];
   // Before the stream begins. Another member possibly can.
   if (error instanceof EtcdError) return ['MemberChanged', `The member cannot give a snapshot: ${words}.`];
   return ['SnapshotInterrupted', `The agent failed: ${words}.`];
 }
 
-const storeReasons: Readonly<Record<StoreCode, FailureReason>> = {
+const reasonByStoreCode: Readonly<Record<StoreCode, FailureReason>> = {
   Unreachable: 'StoreUnreachable',
   Refused: 'StoreRefused',
   NotFound: 'StoreRefused',

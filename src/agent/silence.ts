@@ -1,7 +1,7 @@
 // An idle timeout for streams.
 
 /** Passes the chunks of the source through. Throws `late()` if the next one takes longer than `milliseconds`. */
-export async function* withinTime<T>(
+export async function* withIdleTimeout<T>(
   source: AsyncIterable<T>,
   milliseconds: number,
   late: () => Error,

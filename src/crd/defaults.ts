@@ -1,7 +1,7 @@
 // A spec as the operator reads it: with the defaults of the schema, with quantities as text, and in the spelling that members get. Pure.
 // The API server sets the same defaults. They lack in a dump of an older operator, and under an older CRD that the operator cannot read.
-import { withoutV } from '../etcd/versions.ts';
-import { plainDuration } from '../values/duration.ts';
+import { stripVersionPrefix } from '../etcd/versions.ts';
+import { toGoDuration } from '../values/duration.ts';
 import { isRecord } from '../values/same.ts';
 import { withoutUndefined } from '../values/without-undefined.ts';
 import type { EtcdClusterSpec } from './schema/etcdcluster.ts';
@@ -16,28 +16,28 @@ export interface Defaults {
 
 export function withDefaults(stored: object): EtcdClusterSpec {
   // JSON drops the fields that have neither a value nor a default.
-  return inPlainSpelling(withQuantitiesAsText(JSON.parse(JSON.stringify(filled(stored, specDefaults)))));
+  return normalizeSpelling(withQuantitiesAsText(JSON.parse(JSON.stringify(applyDefaults(stored, specDefaults)))));
 }
 
-function filled(given: unknown, { default: byDefault, properties = {}, items = {} }: Defaults): unknown {
+function applyDefaults(given: unknown, { default: byDefault, properties = {}, items = {} }: Defaults): unknown {
   const value = given ?? byDefault;
-  if (Array.isArray(value)) return value.map((item) => filled(item, items));
+  if (Array.isArray(value)) return value.map((item) => applyDefaults(item, items));
   if (!isRecord(value)) return value;
-  const inner = Object.entries(properties).map(([name, schema]) => [name, filled(value[name], schema)]);
+  const inner = Object.entries(properties).map(([name, schema]) => [name, applyDefaults(value[name], schema)]);
   return { ...value, ...Object.fromEntries(inner) };
 }
 
 /** Normalizes the version and durations, which reach images, flags, hashes or cert-manager. So v3.6.16 for 3.6.16, or 1d for 24h, changes nothing. */
-function inPlainSpelling(spec: EtcdClusterSpec): EtcdClusterSpec {
+function normalizeSpelling(spec: EtcdClusterSpec): EtcdClusterSpec {
   const { version, etcd, integrity, tls } = spec;
   const { period } = etcd.autoCompaction;
   const { checkInterval } = integrity;
   return {
     ...spec,
-    ...(version && { version: withoutV(version) }),
-    ...(period && { etcd: { ...etcd, autoCompaction: { ...etcd.autoCompaction, period: plainDuration(period) } } }),
-    ...(checkInterval && { integrity: { ...integrity, checkInterval: plainDuration(checkInterval) } }),
-    ...(tls && { tls: { ...tls, duration: plainDuration(tls.duration), renewBefore: plainDuration(tls.renewBefore) } }),
+    ...(version && { version: stripVersionPrefix(version) }),
+    ...(period && { etcd: { ...etcd, autoCompaction: { ...etcd.autoCompaction, period: toGoDuration(period) } } }),
+    ...(checkInterval && { integrity: { ...integrity, checkInterval: toGoDuration(checkInterval) } }),
+    ...(tls && { tls: { ...tls, duration: toGoDuration(tls.duration), renewBefore: toGoDuration(tls.renewBefore) } }),
   };
 }
 
@@ -47,11 +47,14 @@ function withQuantitiesAsText({ resources, storage, etcd, ...spec }: EtcdCluster
   const { backendQuota, maxRequestSize } = etcd;
   return {
     ...spec,
-    resources: withoutUndefined({ requests: requests && texts(requests), limits: limits && texts(limits) }),
-    storage: { ...storage, ...texts({ size: storage.size }) },
-    etcd: { ...etcd, ...texts(withoutUndefined({ backendQuota, maxRequestSize })) },
+    resources: withoutUndefined({
+      requests: requests && stringifyAmounts(requests),
+      limits: limits && stringifyAmounts(limits),
+    }),
+    storage: { ...storage, ...stringifyAmounts({ size: storage.size }) },
+    etcd: { ...etcd, ...stringifyAmounts(withoutUndefined({ backendQuota, maxRequestSize })) },
   };
 }
 
-const texts = (amounts: Readonly<Record<string, string | number>>): Record<string, string> =>
+const stringifyAmounts = (amounts: Readonly<Record<string, string | number>>): Record<string, string> =>
   Object.fromEntries(Object.entries(amounts).map(([name, amount]) => [name, String(amount)]));

@@ -1,6 +1,6 @@
 // What the installed CRDs lack compared with those of this operator. Pure.
 // Danger avoided: the API server refuses new fields of a spec, and silently drops new fields of a status.
-import type { Schema, Version } from '../kube/objects.ts';
+import type { OpenApiSchema, CrdVersion } from '../kube/objects.ts';
 import { fields } from './gen/fields.ts';
 import { apiVersion } from './kinds.ts';
 
@@ -15,26 +15,29 @@ export const ourPlurals: readonly OurPlural[] = [
 ];
 
 /** The paths of all fields, and the allowed values of fields with a closed set. */
-export function fieldsOf({ properties = {}, items, enum: values = [] }: Schema, path = ''): readonly string[] {
+export function schemaFieldPaths(
+  { properties = {}, items, enum: values = [] }: OpenApiSchema,
+  path = '',
+): readonly string[] {
   const below = Object.entries(properties).flatMap(([name, schema]) => {
     const at = path === '' ? name : `${path}.${name}`;
-    return [at, ...fieldsOf(schema, at)];
+    return [at, ...schemaFieldPaths(schema, at)];
   });
   return [
     ...values.map((value) => `${path}=${value}`),
     ...below,
-    ...(items === undefined ? [] : fieldsOf(items, path)),
+    ...(items === undefined ? [] : schemaFieldPaths(items, path)),
   ];
 }
 
 /** What the CRD lacks, for people. Undefined if it lacks nothing. `versions` is undefined if the CRD is not installed. */
-export function lackOf(plural: OurPlural, versions: readonly Version[] | undefined): string | undefined {
+export function crdProblemOf(plural: OurPlural, versions: readonly CrdVersion[] | undefined): string | undefined {
   const name = `${plural}.${apiVersion.split('/')[0] ?? ''}`;
   if (versions === undefined) return `the CRD ${name} is not installed`;
   const [, ours] = apiVersion.split('/');
   const served = versions.find((version) => version.name === ours && version.served);
   if (served === undefined) return `the CRD ${name} does not serve ${ours ?? ''}`;
-  const installed = new Set(fieldsOf(served.schema?.openAPIV3Schema ?? {}));
+  const installed = new Set(schemaFieldPaths(served.schema?.openAPIV3Schema ?? {}));
   const lacking = fields[plural].filter((field) => !installed.has(field));
   const [first, ...others] = lacking.filter((field) => !lacking.some((above) => field.startsWith(`${above}.`)));
   if (first === undefined) return undefined;

@@ -45,7 +45,7 @@ const spaceReasons = {
   ),
 } as const;
 
-const table = {
+const reasonTable = {
   ...workReasons,
   ...waitingReasons,
   ...purposeReasons,
@@ -60,13 +60,13 @@ const table = {
   ...warningReasons,
 };
 
-export type Reason = keyof typeof table;
+export type Reason = keyof typeof reasonTable;
 
-export const reasons: Readonly<Record<Reason, ReasonFacts>> = table;
+export const reasons: Readonly<Record<Reason, ReasonFacts>> = reasonTable;
 
-const known: Readonly<Partial<Record<string, ReasonFacts>>> = table;
+const reasonsByName: Readonly<Partial<Record<string, ReasonFacts>>> = reasonTable;
 
 /** The category of a reason, such as work or waiting. Undefined for a reason of another version of the operator, as a status can have it. */
-export const natureOf = (reason: string): Nature | undefined => known[reason]?.nature;
+export const natureOf = (reason: string): Nature | undefined => reasonsByName[reason]?.nature;
 
 export const isReason = (word: string): word is Reason => natureOf(word) !== undefined;

@@ -23,4 +23,4 @@ export const tlsNames = (cluster: string) => ({
 });
 
 /** The key with the password: in the Secret of the operator, and in that of an agent. */
-export const loginKey = 'password';
+export const operatorPasswordKey = 'password';

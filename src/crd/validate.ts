@@ -1,15 +1,15 @@
 // What can be wrong with a spec that the API server has accepted. Pure. Every other mistake is refused by the CRD alone.
-import { refusedTarget } from '../etcd/upgrade-path.ts';
-import { minorOf, unsupportedVersion } from '../etcd/versions.ts';
-import { isBelow, parseQuantity } from '../values/quantity.ts';
+import { unreachableVersionMessage } from '../etcd/upgrade-path.ts';
+import { minorOf, unsupportedVersionMessage } from '../etcd/versions.ts';
+import { isQuantityBelow, parseQuantity } from '../values/quantity.ts';
 import { hasValidAddress } from '../values/server-name.ts';
 import type { EtcdClusterSpec } from './schema/etcdcluster.ts';
 import { limitBelowRequest, messages, noQuantity, noResource, tooOld } from './schema/messages.ts';
-import { neededCipher, patterns, sizes } from './schema/patterns.ts';
-import { isSchedule, isTimeZone } from './helpers/windows.ts';
+import { requiredCipherSuite, patterns, allowedClusterSizes } from './schema/patterns.ts';
+import { isValidSchedule, isKnownTimeZone } from './helpers/windows.ts';
 
 /** Facts about running members that a spec must respect. */
-export interface Latched {
+export interface LatchedMemberFacts {
   /** The versions that the voters were last asked to run. */
   readonly versions?: readonly string[];
   /** Where members keep their data. Several values while members are replaced. */
@@ -17,14 +17,14 @@ export interface Latched {
 }
 
 /** One message for each mistake in the spec. */
-export function problems(spec: EtcdClusterSpec, latched: Latched = {}): string[] {
+export function validateSpec(spec: EtcdClusterSpec, latched: LatchedMemberFacts = {}): string[] {
   const found = [
     ...storedProblems(spec),
     ...resourceProblems(spec),
     ...quantityProblems(spec),
     ...windowProblems(spec),
-    ...when(!(spec.tls?.client.extraNames ?? []).every(isServerName), messages.serverName),
-    ...historyProblems(spec, latched),
+    ...problemIf(!(spec.tls?.client.extraNames ?? []).every(isServerName), messages.serverName),
+    ...transitionProblems(spec, latched),
   ];
   return found.map((sentence) => `${sentence}.`);
 }
@@ -32,10 +32,10 @@ export function problems(spec: EtcdClusterSpec, latched: Latched = {}): string[]
 /** Mistakes that the CRD accepts once they are stored (`unlessStored`), and versions that a newer CRD accepts and this operator does not know. */
 function storedProblems({ size, version, storage, tls }: EtcdClusterSpec): string[] {
   return [
-    ...when(!sizes.some((allowed) => allowed === size), messages.size),
-    ...(version === undefined ? [] : when(unsupportedVersion(version) !== undefined, tooOld(version))),
-    ...when(isUnreadable(storage.size) || isTiny(storage.size), messages.storageSize),
-    ...when(tls?.cipherSuites?.includes(neededCipher) === false, messages.neededCipher),
+    ...problemIf(!allowedClusterSizes.some((allowed) => allowed === size), messages.size),
+    ...(version === undefined ? [] : problemIf(unsupportedVersionMessage(version) !== undefined, tooOld(version))),
+    ...problemIf(isInvalidQuantity(storage.size) || isBelowOneMi(storage.size), messages.storageSize),
+    ...problemIf(tls?.cipherSuites?.includes(requiredCipherSuite) === false, messages.neededCipher),
   ];
 }
 
@@ -43,38 +43,38 @@ function storedProblems({ size, version, storage, tls }: EtcdClusterSpec): strin
 function resourceProblems({ resources: { requests = {}, limits = {} } }: EtcdClusterSpec): string[] {
   const amounts = [...Object.values(requests), ...Object.values(limits)];
   return [
-    ...when(!amounts.every((amount) => new RegExp(patterns.amount).test(amount)), noQuantity),
-    ...when(!Object.keys({ ...requests, ...limits }).every(isResource), noResource),
+    ...problemIf(!amounts.every((amount) => new RegExp(patterns.amount).test(amount)), noQuantity),
+    ...problemIf(!Object.keys({ ...requests, ...limits }).every(isResourceName), noResource),
     // Kubernetes accepts a Pod with tiny memory, and its container never starts. It refuses a limit below the request.
-    ...(isTiny(requests['memory']) || isTiny(limits['memory'])
+    ...(isBelowOneMi(requests['memory']) || isBelowOneMi(limits['memory'])
       ? [messages.memoryUnit]
-      : when(
-          ['cpu', 'memory'].some((name) => isBelow(limits[name], requests[name])),
+      : problemIf(
+          ['cpu', 'memory'].some((name) => isQuantityBelow(limits[name], requests[name])),
           limitBelowRequest,
         )),
   ];
 }
 
 /** Whether Kubernetes knows this resource name. With another one, a member that restarts gets no Pod. */
-const isResource = (name: string): boolean => /^(?:cpu|memory|ephemeral-storage|hugepages-.+|.+\/.+)$/.test(name);
+const isResourceName = (name: string): boolean => /^(?:cpu|memory|ephemeral-storage|hugepages-.+|.+\/.+)$/.test(name);
 
 /** Quantities that the operator cannot parse. Kubernetes reads more forms, such as 1e009. */
 const quantityProblems = ({ etcd, maintenance }: EtcdClusterSpec): string[] => [
-  ...when(isUnreadable(etcd.backendQuota), messages.backendQuota),
-  ...when(isUnreadable(etcd.maxRequestSize), messages.maxRequestSize),
-  ...when(isUnreadable(maintenance?.defragment?.minReclaim), messages.minReclaim),
+  ...problemIf(isInvalidQuantity(etcd.backendQuota), messages.backendQuota),
+  ...problemIf(isInvalidQuantity(etcd.maxRequestSize), messages.maxRequestSize),
+  ...problemIf(isInvalidQuantity(maintenance?.defragment?.minReclaim), messages.minReclaim),
 ];
 
-const isUnreadable = (amount: string | undefined): boolean =>
+const isInvalidQuantity = (amount: string | undefined): boolean =>
   amount !== undefined && parseQuantity(amount) === undefined;
 
-export const isTiny = (amount: string | undefined): boolean => isBelow(amount, '1Mi');
+export const isBelowOneMi = (amount: string | undefined): boolean => isQuantityBelow(amount, '1Mi');
 
 /** A warning if the agents' memory is below 1Mi. This mistake holds back no change of the members. */
-export function agentNotes({ backup }: EtcdClusterSpec): readonly string[] {
+export function agentResourceWarnings({ backup }: EtcdClusterSpec): readonly string[] {
   const { requests, limits } = backup?.agent?.resources ?? {};
-  return when(
-    [requests, limits].some((amounts) => isTiny(amounts?.['memory'])),
+  return problemIf(
+    [requests, limits].some((amounts) => isBelowOneMi(amounts?.['memory'])),
     'Agents get their default memory: memory in backup.agent.resources is below 1Mi. Write it with Mi, such as 512Mi.',
   );
 }
@@ -82,8 +82,8 @@ export function agentNotes({ backup }: EtcdClusterSpec): readonly string[] {
 function windowProblems({ maintenance }: EtcdClusterSpec): string[] {
   const windows = maintenance?.windows ?? [];
   return [
-    ...when(!windows.every(({ schedule }) => isSchedule(schedule)), messages.windowSchedule),
-    ...when(!windows.every(({ timeZone }) => isTimeZone(timeZone)), messages.windowTimeZone),
+    ...problemIf(!windows.every(({ schedule }) => isValidSchedule(schedule)), messages.windowSchedule),
+    ...problemIf(!windows.every(({ timeZone }) => isKnownTimeZone(timeZone)), messages.windowTimeZone),
   ];
 }
 
@@ -92,20 +92,20 @@ export const isServerName = (name: string): boolean =>
   new RegExp(patterns.serverName).test(name) && hasValidAddress(name);
 
 /** Conflicts between the spec and what the members run. A rule of the CRD compares one edit, and cannot know that. The rule `storage` checks the volumes. */
-function historyProblems(
+function transitionProblems(
   { size, version, storage }: EtcdClusterSpec,
-  { versions = [], media = [] }: Latched,
+  { versions = [], media = [] }: LatchedMemberFacts,
 ): string[] {
   const { medium, updatePolicy } = storage;
   const refusal =
-    version === undefined || minorOf(version) === undefined ? undefined : refusedTarget(versions, version);
+    version === undefined || minorOf(version) === undefined ? undefined : unreachableVersionMessage(versions, version);
   return [
-    ...when(size === 0 && media.includes('Memory'), messages.memoryHibernates),
+    ...problemIf(size === 0 && media.includes('Memory'), messages.memoryHibernates),
     ...(refusal === undefined ? [] : [refusal]),
-    ...when(updatePolicy !== 'Replace' && media.some((has) => has !== medium), messages.storageMedium),
+    ...problemIf(updatePolicy !== 'Replace' && media.some((has) => has !== medium), messages.storageMedium),
   ];
 }
 
-function when(isWrong: boolean, sentence: string): string[] {
+function problemIf(isWrong: boolean, sentence: string): string[] {
   return isWrong ? [sentence] : [];
 }

@@ -1,12 +1,12 @@
 // Converts etcd's messages to the records of etcd.ts. Pure.
-import type { Alarm, Header, Member, Status } from './etcd.ts';
+import type { Alarm, EtcdResponseHeader, MemberListEntry, EtcdStatus } from './etcd.ts';
 import type { Member as MemberMessage, ResponseHeader, StatusResponse } from './gen/rpc_pb.ts';
 
-export function statusOf(answer: StatusResponse): Status {
+export function toEtcdStatus(answer: StatusResponse): EtcdStatus {
   const { version, leader, isLearner, raftIndex, raftAppliedIndex, dbSize, dbSizeInUse } = answer;
   return {
     // The header of a Status has no raft term. The answer itself has.
-    header: { ...headerOf(answer.header), raftTerm: answer.raftTerm },
+    header: { ...toHeader(answer.header), raftTerm: answer.raftTerm },
     version,
     leader,
     isLearner,
@@ -14,18 +14,20 @@ export function statusOf(answer: StatusResponse): Status {
     raftAppliedIndex,
     dbSize,
     dbSizeInUse,
-    alarms: answer.errors.flatMap((words) => alarmOf(words) ?? []),
+    alarms: answer.errors.flatMap((words) => parseAlarm(words) ?? []),
     // Before 3.6.6 etcd answers zero for its default quota.
     ...(answer.dbSizeQuota > 0n ? { dbSizeQuota: answer.dbSizeQuota } : {}),
     ...(answer.storageVersion === '' ? {} : { storageVersion: answer.storageVersion }),
-    ...(answer.downgradeInfo?.enabled === true ? { downgradeTo: minorText(answer.downgradeInfo.targetVersion) } : {}),
+    ...(answer.downgradeInfo?.enabled === true
+      ? { downgradeTo: majorMinorOf(answer.downgradeInfo.targetVersion) }
+      : {}),
   };
 }
 
 /** `3.6` for `3.6.0`. */
-const minorText = (version: string): string => version.replace(/^(\d+\.\d+)\..*$/, '$1');
+const majorMinorOf = (version: string): string => version.replace(/^(\d+\.\d+)\..*$/, '$1');
 
-export function memberOf({ ID, name, peerURLs, clientURLs, isLearner }: MemberMessage): Member {
+export function toEtcdMember({ ID, name, peerURLs, clientURLs, isLearner }: MemberMessage): MemberListEntry {
   return { id: ID, name, peerURLs, clientURLs, isLearner };
 }
 
@@ -33,7 +35,7 @@ export function memberOf({ ID, name, peerURLs, clientURLs, isLearner }: MemberMe
  * Reads the debug text of an alarm, `memberID:123 alarm:NOSPACE `. Spaces differ by version, and a member ID of zero is left out.
  * Undefined for other texts, such as `etcdserver: no leader`.
  */
-function alarmOf(words: string): Alarm | undefined {
+function parseAlarm(words: string): Alarm | undefined {
   const type = /\balarm:\s*(\w+)/.exec(words)?.[1];
   if (type === undefined) return undefined;
   const memberID = BigInt(/\bmemberID:\s*(\d+)/.exec(words)?.[1] ?? 0);
@@ -42,7 +44,7 @@ function alarmOf(words: string): Alarm | undefined {
 
 const alarmTypes = ['NOSPACE', 'CORRUPT'] as const;
 
-function headerOf(header: ResponseHeader | undefined): Header {
+function toHeader(header: ResponseHeader | undefined): EtcdResponseHeader {
   const { clusterId = 0n, memberId = 0n, revision = 0n, raftTerm = 0n } = header ?? {};
   return { clusterID: clusterId, memberID: memberId, revision, raftTerm };
 }

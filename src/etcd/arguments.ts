@@ -1,9 +1,15 @@
 // The arguments and variables that start an etcd member. The same options work on 3.4 to 3.7. Pure.
 // Arguments have the same name in all minors: etcd refuses an unknown argument, but ignores an unknown variable.
 // Where the names differ by minor, the ticket of the member has variables: a Pod cannot change its arguments.
-import { extraArguments } from './extra-arguments.ts';
-import { clientSchemes, peerCheckOptions, tlsArguments, unsupportedTLS, type TLSOptions } from './tls-arguments.ts';
-import { isAtLeast, minorOf, minors, type Minor } from './versions.ts';
+import { translateExtraArguments } from './extra-arguments.ts';
+import {
+  clientSchemes,
+  skipPeerSANCheckOptions,
+  tlsArguments,
+  unsupportedTLSWarnings,
+  type TLSOptions,
+} from './tls-arguments.ts';
+import { isVersionAtLeast, minorOf, minors, type Minor } from './versions.ts';
 
 export const clientPort = 2379;
 export const peerPort = 2380;
@@ -64,31 +70,37 @@ export interface EtcdArguments {
   readonly unsupported: readonly string[];
 }
 
-type Arguments = Readonly<Record<string, string | number | undefined>>;
+type FlagValues = Readonly<Record<string, string | number | undefined>>;
 
 export function etcdArguments(member: MemberArguments): EtcdArguments {
   const minor = minorOf(member.version);
   const { options } = member;
-  if (minor === undefined) return { ...nothing, unsupported: [`This operator does not know etcd ${member.version}.`] };
-  const { args, renamed, gates, unsupported } = extraArguments(member.version, options.extraArgs ?? {});
-  const variables = asVariables({
-    ...integrityChecks(options, checks[minor]),
-    ...snapshots(minor, options),
-    ...defragmentation(member.version, options),
-    ...((member.tls?.peer ?? 'Off') === 'Off' ? {} : peerCheckOptions(member.version)),
+  if (minor === undefined)
+    return { ...noArguments, unsupported: [`This operator does not know etcd ${member.version}.`] };
+  const { args, renamed, gates, unsupported } = translateExtraArguments(member.version, options.extraArgs ?? {});
+  const variables = toEtcdVariables({
+    ...corruptionCheckOptions(options, checkFlagsByMinor[minor]),
+    ...snapshotCountOptions(minor, options),
+    ...bootstrapDefragOptions(member.version, options),
+    ...((member.tls?.peer ?? 'Off') === 'Off' ? {} : skipPeerSANCheckOptions(member.version)),
     ...renamed,
   });
   return {
-    args: written({ ...identity(member), ...tlsArguments(member.version, member.tls), ...typed(options), ...args }),
-    variables: withGates(variables, [...gatesIn(variables), ...gates]),
-    unsupported: [...unsupported, ...unsupportedTLS(member.version, member.tls)],
+    args: formatFlags({
+      ...identityFlags(member),
+      ...tlsArguments(member.version, member.tls),
+      ...commonFlags(options),
+      ...args,
+    }),
+    variables: withFeatureGates(variables, [...parseFeatureGates(variables), ...gates]),
+    unsupported: [...unsupported, ...unsupportedTLSWarnings(member.version, member.tls)],
   };
 }
 
-const nothing = { args: [], variables: {} };
+const noArguments = { args: [], variables: {} };
 
 /** A kubelet probe of the etcd process, on its metrics listener. It needs no leader: an election must not kill members. */
-export type ProcessCheck =
+export type ProbeSpec =
   | { readonly type: 'HTTP'; readonly path: string; readonly port: number }
   | { readonly type: 'TCP'; readonly port: number };
 
@@ -97,16 +109,16 @@ export type ProcessCheck =
  * the port opens before the member serves clients. A member that defragments its database answers no read, and must live on: a restart would begin the work
  * again.
  */
-export function probesFor(version: string): { readonly liveness: ProcessCheck; readonly readiness: ProcessCheck } {
+export function probesFor(version: string): { readonly liveness: ProbeSpec; readonly readiness: ProbeSpec } {
   const minor = minorOf(version);
-  const hasLivez = minor !== undefined && isAtLeast(version, minors[minor].livezFrom);
-  const check = (path: string): ProcessCheck =>
+  const hasLivez = minor !== undefined && isVersionAtLeast(version, minors[minor].livezFrom);
+  const check = (path: string): ProbeSpec =>
     hasLivez ? { type: 'HTTP', path, port: metricsPort } : { type: 'TCP', port: metricsPort };
   return { liveness: check('/livez?exclude=serializable_read'), readiness: check('/livez') };
 }
 
 const MiB = 1024 * 1024;
-export const largestQuota = 8 * 1024 * MiB; // etcd warns above 8 GiB: a larger file slows down start, snapshot and repair
+export const maxQuotaBytes = 8 * 1024 * MiB; // etcd warns above 8 GiB: a larger file slows down start, snapshot and repair
 
 /**
  * The backend quota for a volume of this size. The volume must hold two copies of the database: a defragmentation, or a snapshot from the leader, writes a
@@ -114,26 +126,27 @@ export const largestQuota = 8 * 1024 * MiB; // etcd warns above 8 GiB: a larger 
  * the quota.
  */
 export function quotaForVolume(volumeBytes: number): number {
-  const quota = Math.min(largestQuota, mostQuota(volumeBytes) * 0.45);
+  const quota = Math.min(maxQuotaBytes, volumeBytesWithoutWAL(volumeBytes) * 0.45);
   return quota < MiB ? Math.floor(quota) : Math.floor(quota / MiB) * MiB;
 }
 
 /** The volume size that a member needs for this backend quota. */
 export function volumeForQuota(quotaBytes: number): number {
   const data = quotaBytes / 0.45;
-  return roundedUp(Math.min(data + 512 * MiB, data / 0.75));
+  return roundUpVolumeSize(Math.min(data + 512 * MiB, data / 0.75));
 }
 
 /** Rounds up to whole GiB, or to 64 MiB below that: a size that people write. */
-export function roundedUp(bytes: number): number {
+export function roundUpVolumeSize(bytes: number): number {
   const unit = bytes <= 1024 * MiB ? 64 * MiB : 1024 * MiB;
   return Math.ceil(bytes / unit) * unit;
 }
 
 /** The space of a volume that remains after the reserve for the WAL. */
-export const mostQuota = (volumeBytes: number): number => volumeBytes - Math.min(512 * MiB, volumeBytes / 4);
+export const volumeBytesWithoutWAL = (volumeBytes: number): number =>
+  volumeBytes - Math.min(512 * MiB, volumeBytes / 4);
 
-function identity(member: MemberArguments): Arguments {
+function identityFlags(member: MemberArguments): FlagValues {
   const host = member.listenHost ?? '0.0.0.0';
   const listen = (scheme: string, port: number) => `${scheme}//${host.includes(':') ? `[${host}]` : host}:${port}`;
   return {
@@ -148,13 +161,13 @@ function identity(member: MemberArguments): Arguments {
 }
 
 /** Arguments with the same name in all minors. */
-function typed(options: EtcdOptions): Arguments {
+function commonFlags(options: EtcdOptions): FlagValues {
   return {
     'strict-reconfig-check': 'true',
     // Default from 3.5 on. Without pre-vote, a member that returns after a partition deposes the leader.
     'pre-vote': 'true',
     'quota-backend-bytes': options.quotaBytes,
-    ...autoCompaction(options.autoCompaction),
+    ...autoCompactionFlags(options.autoCompaction),
     'snapshot-count': options.snapshotCount,
     // Without this, 3.4 logs in its old text format.
     logger: 'zap',
@@ -166,59 +179,69 @@ function typed(options: EtcdOptions): Arguments {
   };
 }
 
-function autoCompaction({ mode, period, revisions }: EtcdOptions['autoCompaction']): Arguments {
+function autoCompactionFlags({ mode, period, revisions }: EtcdOptions['autoCompaction']): FlagValues {
   const retention = mode === 'Periodic' ? period : revisions;
   return { 'auto-compaction-mode': mode.toLowerCase(), 'auto-compaction-retention': retention ?? 0 };
 }
 
-interface Checks {
+interface CorruptionCheckFlags {
   readonly atBoot: Readonly<Record<string, string>>;
   /** The name of the flag for the periodic check's interval. */
   readonly interval: string;
   readonly defaultInterval?: string;
 }
 
-const experimental: Checks = {
+const experimentalCheckFlags: CorruptionCheckFlags = {
   atBoot: { 'experimental-initial-corrupt-check': 'true' },
   interval: 'experimental-corrupt-check-time',
 };
 
-const bootGate = 'InitialCorruptCheck=true';
+const initialCorruptCheckGate = 'InitialCorruptCheck=true';
 
 /** The corruption check flags from 3.6 on. 3.6 accepts both forms, but not together. */
-const plain: Checks = { atBoot: { 'feature-gates': bootGate }, interval: 'corrupt-check-time' };
-
-const checks: Readonly<Record<Minor, Checks>> = {
-  // Only from 3.5 on, members keep the hashes that the operator compares.
-  '3.4': { ...experimental, defaultInterval: '1h' },
-  '3.5': experimental,
-  '3.6': plain,
-  '3.7': plain,
+const stableCheckFlags: CorruptionCheckFlags = {
+  atBoot: { 'feature-gates': initialCorruptCheckGate },
+  interval: 'corrupt-check-time',
 };
 
-const integrityChecks = (
+const checkFlagsByMinor: Readonly<Record<Minor, CorruptionCheckFlags>> = {
+  // Only from 3.5 on, members keep the hashes that the operator compares.
+  '3.4': { ...experimentalCheckFlags, defaultInterval: '1h' },
+  '3.5': experimentalCheckFlags,
+  '3.6': stableCheckFlags,
+  '3.7': stableCheckFlags,
+};
+
+const corruptionCheckOptions = (
   { checkAtBoot, checkInterval }: EtcdOptions,
-  { atBoot, interval, defaultInterval = '0s' }: Checks,
+  { atBoot, interval, defaultInterval = '0s' }: CorruptionCheckFlags,
 ): Readonly<Record<string, string>> => {
   const every = checkInterval ?? defaultInterval;
   return { ...(checkAtBoot ? atBoot : {}), ...(every === '0s' ? {} : { [interval]: every }) };
 };
 
 /** The default of `snapshot-count`. Before 3.6 etcd's own is 100,000, and until its first raft snapshot, a member compares nothing at boot. */
-function snapshots(minor: Minor, { snapshotCount, leadsTo37 }: EtcdOptions): Readonly<Record<string, string>> {
+function snapshotCountOptions(
+  minor: Minor,
+  { snapshotCount, leadsTo37 }: EtcdOptions,
+): Readonly<Record<string, string>> {
   if (snapshotCount !== undefined) return {};
   if (minor === '3.4' || minor === '3.5') return { 'snapshot-count': '10000' };
   return minor === '3.6' && leadsTo37 === true ? { 'snapshot-count': '1000' } : {};
 }
 
-const threshold = 'bootstrap-defrag-threshold-megabytes';
+const defragThresholdFlag = 'bootstrap-defrag-threshold-megabytes';
 
-function defragmentation(version: string, { reclaimAtStart: bytes }: EtcdOptions): Readonly<Record<string, string>> {
+function bootstrapDefragOptions(
+  version: string,
+  { reclaimAtStart: bytes }: EtcdOptions,
+): Readonly<Record<string, string>> {
   if (bytes === undefined) return {};
-  return extraArguments(version, { [threshold]: String(Math.max(1, Math.floor(bytes / MiB))) }).renamed;
+  return translateExtraArguments(version, { [defragThresholdFlag]: String(Math.max(1, Math.floor(bytes / MiB))) })
+    .renamed;
 }
 
-export const asVariables = (options: Readonly<Record<string, string>>): Readonly<Record<string, string>> =>
+export const toEtcdVariables = (options: Readonly<Record<string, string>>): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.entries(options).map(([name, value]) => [`ETCD_${name.toUpperCase().replaceAll('-', '_')}`, value]),
   );
@@ -226,39 +249,43 @@ export const asVariables = (options: Readonly<Record<string, string>>): Readonly
 type Variables = EtcdArguments['variables'];
 
 /** One variable has all feature gates: ours, and those for extraArgs. */
-const gatesVariable = 'ETCD_FEATURE_GATES';
+const featureGatesVariable = 'ETCD_FEATURE_GATES';
 
-const gatesIn = (variables: Variables): readonly string[] => variables[gatesVariable]?.split(',') ?? [];
+const parseFeatureGates = (variables: Variables): readonly string[] =>
+  variables[featureGatesVariable]?.split(',') ?? [];
 
-function withGates(variables: Variables, gates: readonly string[]): Variables {
-  const { [gatesVariable]: _, ...others } = variables;
-  return gates.length === 0 ? others : { ...variables, [gatesVariable]: gates.join() };
+function withFeatureGates(variables: Variables, gates: readonly string[]): Variables {
+  const { [featureGatesVariable]: _, ...others } = variables;
+  return gates.length === 0 ? others : { ...variables, [featureGatesVariable]: gates.join() };
 }
 
 /** The feature gates for extraArgs. */
-export const extraGatesIn = (variables: Variables): readonly string[] =>
-  gatesIn(variables).filter((gate) => gate !== bootGate);
+export const extraFeatureGatesOf = (variables: Variables): readonly string[] =>
+  parseFeatureGates(variables).filter((gate) => gate !== initialCorruptCheckGate);
 
-const bootChecks = Object.keys(asVariables(experimental.atBoot));
+const bootCheckVariables = Object.keys(toEtcdVariables(experimentalCheckFlags.atBoot));
 
-export const hasBootCheck = (variables: Variables): boolean =>
-  gatesIn(variables).includes(bootGate) || bootChecks.some((name) => variables[name] !== undefined);
+export const hasInitialCorruptCheck = (variables: Variables): boolean =>
+  parseFeatureGates(variables).includes(initialCorruptCheckGate) ||
+  bootCheckVariables.some((name) => variables[name] !== undefined);
 
-export function withoutBootCheck(variables: Variables): Variables {
-  const others = Object.entries(variables).filter(([name]) => !bootChecks.includes(name));
-  return withGates(Object.fromEntries(others), extraGatesIn(variables));
+export function withoutInitialCorruptCheck(variables: Variables): Variables {
+  const others = Object.entries(variables).filter(([name]) => !bootCheckVariables.includes(name));
+  return withFeatureGates(Object.fromEntries(others), extraFeatureGatesOf(variables));
 }
 
-const thresholds = Object.keys(asVariables({ [threshold]: '', [`experimental-${threshold}`]: '' }));
+const defragThresholdVariables = Object.keys(
+  toEtcdVariables({ [defragThresholdFlag]: '', [`experimental-${defragThresholdFlag}`]: '' }),
+);
 
 /** Whether the member defragments its database when it starts, provided that this frees enough space. */
 export const defragmentsAtStart = (variables: Variables): boolean =>
-  thresholds.some((name) => variables[name] !== undefined);
+  defragThresholdVariables.some((name) => variables[name] !== undefined);
 
-export const withoutDefragmentation = (variables: Variables): Variables =>
-  Object.fromEntries(Object.entries(variables).filter(([name]) => !thresholds.includes(name)));
+export const withoutBootstrapDefrag = (variables: Variables): Variables =>
+  Object.fromEntries(Object.entries(variables).filter(([name]) => !defragThresholdVariables.includes(name)));
 
 /** Formats flags as `--name=value`. Keeps those with an empty value or zero, and drops undefined ones. */
-function written(args: Arguments): readonly string[] {
+function formatFlags(args: FlagValues): readonly string[] {
   return Object.entries(args).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}=${value}`]));
 }

@@ -1,7 +1,7 @@
 // Authentication of etcd as a list of entries: each one exists or not. Pure.
 
 /** The key range of a permission. Keys have one character for each byte, so every key fits into JSON. */
-export interface KeyRange {
+export interface AuthKeyRange {
   readonly key: string;
   /** The first key after the range. Empty: the range is one key. A zero byte: the range has no end. */
   readonly rangeEnd: string;
@@ -11,7 +11,7 @@ export type AuthEntry =
   /** Authentication is on: etcd asks each client for its user. */
   | { readonly kind: 'Enabled' }
   | { readonly kind: 'Role'; readonly role: string }
-  | (KeyRange & {
+  | (AuthKeyRange & {
       readonly kind: 'Permission';
       readonly role: string;
       readonly access: 'Read' | 'Write' | 'ReadWrite';
@@ -30,14 +30,14 @@ export interface AuthChange {
 }
 
 /** The roles of EtcdUsers start with this. */
-export const accountRoles = 'etcdoperator.dev/user/';
+export const etcdUserRolePrefix = 'etcdoperator.dev/user/';
 
 /** The role of a fence is named with this prefix and the ID of the cluster that takes over. As a name in `AuthNames`, it asks for all such roles. */
-export const fenceRoles = 'etcdoperator.dev/replaced-';
+export const fenceRolePrefix = 'etcdoperator.dev/replaced-';
 
 /** Whether a read of the auth entries returns this role by name only, without its permissions. */
-export const isOnlyNamed = (role: string, { roles }: AuthNames): boolean =>
-  role.startsWith(accountRoles) || (role.startsWith(fenceRoles) && roles.includes(fenceRoles));
+export const isRoleListedByNameOnly = (role: string, { roles }: AuthNames): boolean =>
+  role.startsWith(etcdUserRolePrefix) || (role.startsWith(fenceRolePrefix) && roles.includes(fenceRolePrefix));
 
 /** The inputs from which the password of an EtcdUser is derived. */
 export interface SeededPassword {
@@ -53,17 +53,17 @@ export interface AuthNames {
 }
 
 /** One character for each byte of the text in UTF-8. */
-const bytesOf = (text: string): string =>
+const toByteString = (text: string): string =>
   Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join('');
 
-export const rangeOfKey = (key: string, rangeEnd = ''): KeyRange => ({
-  key: bytesOf(key),
-  rangeEnd: bytesOf(rangeEnd),
+export const rangeOfKey = (key: string, rangeEnd = ''): AuthKeyRange => ({
+  key: toByteString(key),
+  rangeEnd: toByteString(rangeEnd),
 });
 
 /** All keys that start with this text. */
-export function rangeOfPrefix(prefix: string): KeyRange {
-  const bytes = bytesOf(prefix);
+export function rangeOfPrefix(prefix: string): AuthKeyRange {
+  const bytes = toByteString(prefix);
   const start = bytes.replace(/\u00ff+$/, '');
   const last = start.charCodeAt(start.length - 1);
   const rangeEnd = start === '' ? '\0' : start.slice(0, -1) + String.fromCharCode(last + 1);

@@ -1,12 +1,12 @@
 // The real Etcd, over gRPC; only metrics() uses HTTP. Each call has one deadline for all its requests, and is tried once.
 import { EtcdError, type EtcdCode } from '../errors.ts';
-import { memberOf, statusOf } from './answers.ts';
+import { toEtcdMember, toEtcdStatus } from './answers.ts';
 import { operatorUser, type AuthEntry, type AuthNames, type SeededPassword } from './auth.ts';
 import { changeAuth, randomPassword, readAuth, setPassword } from './auth-calls.ts';
-import { Call } from './call.ts';
+import { MemberCall } from './call.ts';
 import { countCheckKeys, deleteCheckKeys } from './check-keys.ts';
-import { Connections, type Connection } from './connection.ts';
-import { identityFor, unknownIdentity, type FindIdentity } from './credentials.ts';
+import { ConnectionPool, type EtcdConnection } from './connection.ts';
+import { identityFor, rejectIdentityLookup, type FindIdentity } from './credentials.ts';
 import type { Alarm, Endpoint, Etcd } from './etcd.ts';
 import {
   AlarmRequest_AlarmAction as AlarmAction,
@@ -16,12 +16,12 @@ import {
   KV,
   Maintenance,
 } from './gen/rpc_pb.ts';
-import { etcdError } from './grpc-errors.ts';
-import { fetchMemberMetrics, fetchProgress, fetchSilence } from './member-metrics.ts';
+import { toEtcdError } from './grpc-errors.ts';
+import { fetchMemberMetrics, fetchJoinProgress, fetchUnresponsiveCause } from './member-metrics.ts';
 import { minorOf, minors } from './versions.ts';
-import { fetchPublicFacts, statusWithoutLeader } from './without-user.ts';
+import { fetchUnauthenticatedStatus, statusWithoutLeader } from './without-user.ts';
 
-export interface EtcdSettings {
+export interface EtcdClientOptions {
   /** For members that need TLS. */
   readonly findIdentity?: FindIdentity;
   /** Called after each call to etcd. */
@@ -60,27 +60,27 @@ const defaultDeadlines: Deadlines = {
   anew: 9_000,
 };
 
-export function createEtcd(settings: EtcdSettings = {}): Etcd {
+export function createEtcd(settings: EtcdClientOptions = {}): Etcd {
   return new EtcdClient(settings);
 }
 
 class EtcdClient implements Etcd {
-  readonly #connections: Connections;
+  readonly #connections: ConnectionPool;
   readonly #findIdentity: FindIdentity;
-  readonly #observe: NonNullable<EtcdSettings['observeCall']>;
+  readonly #observe: NonNullable<EtcdClientOptions['observeCall']>;
   readonly #deadlines: Deadlines;
 
-  constructor({ findIdentity = unknownIdentity, observeCall, deadlines }: EtcdSettings) {
+  constructor({ findIdentity = rejectIdentityLookup, observeCall, deadlines }: EtcdClientOptions) {
     this.#findIdentity = findIdentity;
     this.#observe = observeCall ?? (() => undefined);
     this.#deadlines = { ...defaultDeadlines, ...deadlines };
-    this.#connections = new Connections(findIdentity, this.#deadlines.anew);
+    this.#connections = new ConnectionPool(findIdentity, this.#deadlines.anew);
   }
 
   status(at: Endpoint, milliseconds = this.#deadlines.read) {
     return this.#call('status', at, milliseconds, (call) =>
       call.status().then(
-        (answer) => ({ ...statusOf(answer), ...(call.isStandIn ? { isStandIn: true as const } : {}) }),
+        (answer) => ({ ...toEtcdStatus(answer), ...(call.usesFallbackLogin ? { isStandIn: true as const } : {}) }),
         (error: unknown) => statusWithoutLeader(at, error, this.#deadlines.glance),
       ),
     );
@@ -90,55 +90,55 @@ class EtcdClient implements Etcd {
     return this.#call('members', at, milliseconds, async (call) => {
       const minor = minorOf((await call.identity()).version);
       const isLocal = minor !== undefined && !minors[minor].linearizableMemberList;
-      if (isLocal) await call.catchUp();
-      const { members } = await call.ask(Cluster.method.memberList, { linearizable: true });
-      return members.map(memberOf);
+      if (isLocal) await call.linearizableRead();
+      const { members } = await call.sendUnary(Cluster.method.memberList, { linearizable: true });
+      return members.map(toEtcdMember);
     });
   }
 
   withoutUser(at: Endpoint) {
-    return this.#observed('withoutUser', at, () => fetchPublicFacts(at, this.#deadlines.read));
+    return this.#withMetrics('withoutUser', at, () => fetchUnauthenticatedStatus(at, this.#deadlines.read));
   }
 
   addLearner(at: Endpoint, peerURL: string) {
     return this.#change('addLearner', at, async (call) => {
-      const answer = await call.ask(Cluster.method.memberAdd, { peerURLs: [peerURL], isLearner: true });
+      const answer = await call.sendUnary(Cluster.method.memberAdd, { peerURLs: [peerURL], isLearner: true });
       if (answer.member === undefined)
         throw new EtcdError('Refused', `addLearner at ${at.host}: the answer has no member`);
-      return { member: memberOf(answer.member), members: answer.members.map(memberOf) };
+      return { member: toEtcdMember(answer.member), members: answer.members.map(toEtcdMember) };
     });
   }
 
   promote(at: Endpoint, memberID: bigint) {
     return this.#change('promote', at, async (call) => {
-      const { members } = await call.ask(Cluster.method.memberPromote, { ID: memberID });
-      return members.map(memberOf);
+      const { members } = await call.sendUnary(Cluster.method.memberPromote, { ID: memberID });
+      return members.map(toEtcdMember);
     });
   }
 
   updateMember(at: Endpoint, memberID: bigint, peerURL: string) {
     return this.#change('updateMember', at, async (call) => {
-      const { members } = await call.ask(Cluster.method.memberUpdate, { ID: memberID, peerURLs: [peerURL] });
-      return members.map(memberOf);
+      const { members } = await call.sendUnary(Cluster.method.memberUpdate, { ID: memberID, peerURLs: [peerURL] });
+      return members.map(toEtcdMember);
     });
   }
 
   removeMember(at: Endpoint, memberID: bigint) {
     return this.#change('removeMember', at, async (call) => {
-      const { members } = await call.ask(Cluster.method.memberRemove, { ID: memberID });
-      return members.map(memberOf);
+      const { members } = await call.sendUnary(Cluster.method.memberRemove, { ID: memberID });
+      return members.map(toEtcdMember);
     });
   }
 
   moveLeader(at: Endpoint, target: bigint) {
     return this.#change('moveLeader', at, async (call) => {
-      await call.ask(Maintenance.method.moveLeader, { targetID: target });
+      await call.sendUnary(Maintenance.method.moveLeader, { targetID: target });
     });
   }
 
   hashKV(at: Endpoint, revision: bigint, milliseconds = this.#deadlines.hash) {
     return this.#call('hashKV', at, milliseconds, async (call) => {
-      const { header, hash, compactRevision } = await call.ask(Maintenance.method.hashKV, { revision });
+      const { header, hash, compactRevision } = await call.sendUnary(Maintenance.method.hashKV, { revision });
       return { hash, revision: revision === 0n ? (header?.revision ?? 0n) : revision, compactRevision };
     });
   }
@@ -152,7 +152,7 @@ class EtcdClient implements Etcd {
   async #compactOnce(at: Endpoint, revision: bigint): Promise<void> {
     try {
       await this.#call('compact', at, this.#deadlines.compact, (call) =>
-        call.ask(KV.method.compact, { revision, physical: true }),
+        call.sendUnary(KV.method.compact, { revision, physical: true }),
       );
     } catch (error) {
       // etcd answers this too only when the member has deleted the values.
@@ -162,7 +162,7 @@ class EtcdClient implements Etcd {
 
   async defragment(at: Endpoint) {
     try {
-      await this.#read('defragment', at, (call) => call.ask(Maintenance.method.defragment, {}));
+      await this.#read('defragment', at, (call) => call.sendUnary(Maintenance.method.defragment, {}));
     } catch (error) {
       // etcd goes on after the deadline.
       if (!hasCode(error, 'DeadlineExceeded') || (await this.whySilent(at)) !== 'Defragmenting') throw error;
@@ -170,15 +170,15 @@ class EtcdClient implements Etcd {
   }
 
   async whySilent(at: Endpoint) {
-    return fetchSilence(at, this.#deadlines.glance).catch(() => undefined);
+    return fetchUnresponsiveCause(at, this.#deadlines.glance).catch(() => undefined);
   }
 
   async progress(at: Endpoint) {
     try {
-      return await fetchProgress(at, this.#deadlines.glance);
+      return await fetchJoinProgress(at, this.#deadlines.glance);
     } catch (error) {
       // etcd opens the metrics listener last.
-      const isStarting = etcdError(`progress at ${at.host}`, error).code === 'ConnectionRefused';
+      const isStarting = toEtcdError(`progress at ${at.host}`, error).code === 'ConnectionRefused';
       return isStarting ? { applied: 0, isWaiting: false, isCopying: false } : undefined;
     }
   }
@@ -186,40 +186,44 @@ class EtcdClient implements Etcd {
   disarm(at: Endpoint, { memberID = 0n, type }: Alarm) {
     return this.#change('disarm', at, async (call) => {
       if (type === 'UNKNOWN') throw new EtcdError('Refused', `disarm at ${at.host}: the alarm is unknown`);
-      await call.ask(Maintenance.method.alarm, { action: AlarmAction.DEACTIVATE, memberID, alarm: AlarmType[type] });
+      await call.sendUnary(Maintenance.method.alarm, {
+        action: AlarmAction.DEACTIVATE,
+        memberID,
+        alarm: AlarmType[type],
+      });
     });
   }
 
   metrics(at: Endpoint) {
-    return this.#observed('metrics', at, async () =>
+    return this.#withMetrics('metrics', at, async () =>
       fetchMemberMetrics(at, await identityFor(this.#findIdentity, at), this.#deadlines.read),
     );
   }
 
   enableDowngrade(at: Endpoint, version: string) {
     return this.#change('enableDowngrade', at, async (call) => {
-      await call.ask(Maintenance.method.downgrade, { action: Action.VALIDATE, version });
-      await call.ask(Maintenance.method.downgrade, { action: Action.ENABLE, version });
+      await call.sendUnary(Maintenance.method.downgrade, { action: Action.VALIDATE, version });
+      await call.sendUnary(Maintenance.method.downgrade, { action: Action.ENABLE, version });
     });
   }
 
   cancelDowngrade(at: Endpoint) {
     return this.#change('cancelDowngrade', at, async (call) => {
-      await call.ask(Maintenance.method.downgrade, { action: Action.CANCEL });
+      await call.sendUnary(Maintenance.method.downgrade, { action: Action.CANCEL });
     });
   }
 
   writeEntries(at: Endpoint, entries: number) {
     return this.#change('writeEntries', at, async (call) => {
       let left = entries;
-      const end = Date.now() + writingMs;
+      const end = Date.now() + writeBudgetMs;
       const write = async () => {
         while (left > 0 && Date.now() < end) {
           left -= 1;
-          await call.ask(KV.method.deleteRange, emptyRange);
+          await call.sendUnary(KV.method.deleteRange, emptyRange);
         }
       };
-      await Promise.all(Array.from({ length: writersAtOnce }, write));
+      await Promise.all(Array.from({ length: writeConcurrency }, write));
     });
   }
 
@@ -233,14 +237,14 @@ class EtcdClient implements Etcd {
   changeAuthentication(at: Endpoint, entry: AuthEntry, isWanted: boolean) {
     return this.#change('changeAuthentication', at, async (call) => {
       const change = changeAuth(call, entry, isWanted);
-      await ('user' in entry && entry.user === operatorUser ? call.changingUser(change) : change);
+      await ('user' in entry && entry.user === operatorUser ? call.resetTokensAfter(change) : change);
     });
   }
 
   setPassword(at: Endpoint, user: string, password?: string | SeededPassword) {
     return this.#change('setPassword', at, async (call) => {
       const change = setPassword(call, user, password);
-      await (user === operatorUser ? call.changingUser(change) : change);
+      await (user === operatorUser ? call.resetTokensAfter(change) : change);
     });
   }
 
@@ -254,23 +258,23 @@ class EtcdClient implements Etcd {
     this.#connections.close();
   }
 
-  #read<T>(name: string, at: Endpoint, work: (call: Call) => Promise<T>): Promise<T> {
+  #read<T>(name: string, at: Endpoint, work: (call: MemberCall) => Promise<T>): Promise<T> {
     return this.#call(name, at, this.#deadlines.read, work);
   }
 
-  #change<T>(name: string, at: Endpoint, work: (call: Call) => Promise<T>): Promise<T> {
+  #change<T>(name: string, at: Endpoint, work: (call: MemberCall) => Promise<T>): Promise<T> {
     return this.#call(name, at, this.#deadlines.change, work);
   }
 
-  #call<T>(name: string, at: Endpoint, milliseconds: number, work: (call: Call) => Promise<T>): Promise<T> {
-    return this.#observed(name, at, async () => {
-      const connection = await this.#connections.to(at);
+  #call<T>(name: string, at: Endpoint, milliseconds: number, work: (call: MemberCall) => Promise<T>): Promise<T> {
+    return this.#withMetrics(name, at, async () => {
+      const connection = await this.#connections.connectionTo(at);
       return connection.use(async () => {
         try {
-          return await work(new Call(at, connection, Date.now() + milliseconds));
+          return await work(new MemberCall(at, connection, Date.now() + milliseconds));
         } catch (error) {
-          const failed = etcdError(`${name} at ${at.host}`, error);
-          if (this.#isUseless(connection, failed)) this.#connections.retire(connection);
+          const failed = toEtcdError(`${name} at ${at.host}`, error);
+          if (this.#shouldReconnect(connection, failed)) this.#connections.retire(connection);
           throw failed;
         }
       });
@@ -281,12 +285,12 @@ class EtcdClient implements Etcd {
    * Whether to replace the connection after this error. gRPC repeats a failed connect until a member serves. Without a leader, a member accepts connections,
    * but serves no client.
    */
-  #isUseless({ answeredAt }: Connection, { code }: EtcdError): boolean {
+  #shouldReconnect({ answeredAt }: EtcdConnection, { code }: EtcdError): boolean {
     if (code === 'ConnectionRefused' || code === 'ConnectionEnded') return true;
     return code === 'DeadlineExceeded' && Date.now() - answeredAt >= this.#deadlines.silence;
   }
 
-  async #observed<T>(name: string, at: Endpoint, work: () => Promise<T>): Promise<T> {
+  async #withMetrics<T>(name: string, at: Endpoint, work: () => Promise<T>): Promise<T> {
     const start = performance.now();
     const done = (code: 'OK' | EtcdCode) => this.#observe(name, (performance.now() - start) / 1000, code);
     try {
@@ -294,7 +298,7 @@ class EtcdClient implements Etcd {
       done('OK');
       return answer;
     } catch (error) {
-      const failed = etcdError(`${name} at ${at.host}`, error);
+      const failed = toEtcdError(`${name} at ${at.host}`, error);
       done(failed.code);
       throw failed;
     }
@@ -305,7 +309,7 @@ const hasCode = (error: unknown, code: EtcdCode): boolean => error instanceof Et
 
 /** The range ends before it starts, so it never contains a key. */
 const emptyRange = { key: new Uint8Array([2]), rangeEnd: new Uint8Array([1]) };
-const writersAtOnce = 200;
+const writeConcurrency = 200;
 
 /** How long one call of `writeEntries` keeps writing. Shorter than the deadline of the whole call. */
-const writingMs = 2_500;
+const writeBudgetMs = 2_500;

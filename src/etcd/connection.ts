@@ -1,51 +1,64 @@
 // One long-lived gRPC connection for each address and server name, with the identity of the member that answers.
 import { Client, connectivityState, type ClientOptions } from '@grpc/grpc-js';
 import { isIP } from 'node:net';
-import { maxAnswerBytes } from './bounded-text.ts';
+import { maxMemberResponseBytes } from './bounded-text.ts';
 import { clientPort } from './arguments.ts';
-import { credentialsOf, identityFor, type FindIdentity, type Identity as Certificate } from './credentials.ts';
+import {
+  channelCredentialsOf,
+  identityFor,
+  type FindIdentity,
+  type ClientIdentity as Certificate,
+} from './credentials.ts';
 import type { Endpoint } from './etcd.ts';
-import { Session, Visit, type Door } from './login.ts';
+import { AuthSession, MemberSession, type Authenticator } from './login.ts';
 import { logIn } from './login-calls.ts';
-import { connectAnew, type NewConnection } from './new-connection.ts';
+import { probeTLS, type TLSProbeResult } from './new-connection.ts';
 
 /** The IDs and version of the member at the other end, from its Status. */
-export interface Identity {
+export interface MemberIdentity {
   readonly clusterID: bigint;
   readonly memberID: bigint;
   readonly version: string;
 }
 
 /** What the connections to the members of one cluster share. */
-export interface Shared {
-  readonly session: Session;
+export interface SharedClusterState {
+  readonly session: AuthSession;
   /** Credentials that replace those of the certificate, so they also apply without TLS. Only for an external etcd that has no https. */
   readonly logins?: Certificate['logins'];
   /** The voter that has answered last. */
   voter?: Client;
 }
 
-export class Connection {
+export class EtcdConnection {
   readonly client: Client;
-  readonly visit: Visit;
-  readonly shared: Shared;
+  readonly visit: MemberSession;
+  readonly shared: SharedClusterState;
   readonly #logins: Certificate['logins'];
   /** Time of the last answer, or of the start of the connection, in milliseconds. */
   answeredAt = Date.now();
   readonly openedAt = Date.now();
-  #identity: Identity | undefined;
+  #identity: MemberIdentity | undefined;
   #calls = 0;
   #isRetired = false;
 
-  constructor(at: Endpoint, certificate: Certificate | undefined, more: ClientOptions = {}, shared?: Shared) {
-    this.shared = shared ?? { session: new Session() };
-    this.visit = new Visit(this.shared.session);
+  constructor(
+    at: Endpoint,
+    certificate: Certificate | undefined,
+    more: ClientOptions = {},
+    shared?: SharedClusterState,
+  ) {
+    this.shared = shared ?? { session: new AuthSession() };
+    this.visit = new MemberSession(this.shared.session);
     this.#logins = shared?.logins ?? certificate?.logins;
-    this.client = new Client(target(at), credentialsOf(certificate), { ...options(at.serverName), ...more });
+    this.client = new Client(grpcTarget(at), channelCredentialsOf(certificate), {
+      ...channelOptions(at.serverName),
+      ...more,
+    });
   }
 
   /** How to log in at this member. Undefined for a client without a password. `deadline` gives a time in milliseconds, for each login. */
-  door({ clusterID }: Endpoint, deadline: () => number): Door | undefined {
+  authenticator({ clusterID }: Endpoint, deadline: () => number): Authenticator | undefined {
     const logins = this.#logins;
     return logins && { clusterID, logins, logIn: (login) => logIn(this.client, this.shared.voter, login, deadline()) };
   }
@@ -71,11 +84,11 @@ export class Connection {
   }
 
   /** The cached identity of the member. Undefined before the first Status and after the connection is lost: the next one can lead to another member. */
-  get identity(): Identity | undefined {
+  get identity(): MemberIdentity | undefined {
     return this.#identity;
   }
 
-  learn(identity: Identity): void {
+  cacheIdentity(identity: MemberIdentity): void {
     const channel = this.client.getChannel();
     if (channel.getConnectivityState(false) !== connectivityState.READY) return;
     if (this.#identity === undefined) {
@@ -91,64 +104,65 @@ export class Connection {
  * A TLS connection is replaced at this age. It keeps its certificate, and needs it again after a restart of the member. Certificates and CAs are renewed
  * earlier than this.
  */
-const secureForMs = 600_000;
+const maxTLSConnectionAgeMs = 600_000;
 
 /** Up to this many clusters with TLS, each member is probed with a new connection in each interval: about 30 handshakes a second. */
-const fewClusters = 100;
+const maxClustersProbedPerMember = 100;
 
-interface Open {
+interface PooledConnection {
   readonly at: Endpoint;
-  readonly connection: Connection;
+  readonly connection: EtcdConnection;
   readonly certificate: Certificate | undefined;
-  readonly group: Group;
+  readonly group: ClusterConnections;
   /** When the last new connection to this member began, in milliseconds. */
   triedAt: number;
 }
 
 /** The connections to the members of one cluster with TLS. */
-interface Group {
-  readonly shared: Shared;
-  readonly members: Set<Open>;
+interface ClusterConnections {
+  readonly shared: SharedClusterState;
+  readonly members: Set<PooledConnection>;
   /** When one of the members was last probed. */
   triedAt: number;
 }
 
-export class Connections {
-  readonly #find: FindIdentity;
-  readonly #open = new Map<string, Open>();
+export class ConnectionPool {
+  readonly #findIdentity: FindIdentity;
+  readonly #open = new Map<string, PooledConnection>();
   /** By the Secret with the certificate: one for each cluster. */
-  readonly #groups = new Map<string | undefined, Group>();
-  readonly #anewMs: number;
+  readonly #groups = new Map<string | undefined, ClusterConnections>();
+  readonly #probeIntervalMs: number;
 
   /** `anewMs`: the time between two new connections to a member with TLS, or in a large fleet to its cluster. */
   constructor(find: FindIdentity, anewMs: number) {
-    this.#find = find;
-    this.#anewMs = anewMs;
+    this.#findIdentity = find;
+    this.#probeIntervalMs = anewMs;
   }
 
-  async to(at: Endpoint): Promise<Connection> {
+  async connectionTo(at: Endpoint): Promise<EtcdConnection> {
     const key = JSON.stringify([at.host, at.port, at.serverName, at.tls]);
-    const isOld = ({ openedAt }: Connection) => at.tls !== undefined && Date.now() - openedAt >= secureForMs;
+    const isOld = ({ openedAt }: EtcdConnection) =>
+      at.tls !== undefined && Date.now() - openedAt >= maxTLSConnectionAgeMs;
     const before = this.#open.get(key);
     if (before !== undefined && !isOld(before.connection)) {
-      if (this.#hasTurn(before)) void this.#doubt(before);
+      if (this.#isProbeDue(before)) void this.#probeCluster(before);
       return before.connection;
     }
-    const certificate = await identityFor(this.#find, at);
+    const certificate = await identityFor(this.#findIdentity, at);
     // Another call has possibly opened the connection meanwhile.
     const now = this.#open.get(key);
     if (now !== undefined && now !== before) return now.connection;
     if (now !== undefined) this.retire(now.connection);
     const group = this.#groupOf(at);
-    const connection = new Connection(at, certificate, boundedAnswers, group.shared);
+    const connection = new EtcdConnection(at, certificate, responseLimitOptions, group.shared);
     const open = { at, connection, certificate, group, triedAt: now?.triedAt ?? Date.now() };
     this.#open.set(key, open);
     group.members.add(open);
     return connection;
   }
 
-  #groupOf({ tls }: Endpoint): Group {
-    const group = this.#groups.get(tls) ?? { shared: { session: new Session() }, members: new Set(), triedAt: 0 };
+  #groupOf({ tls }: Endpoint): ClusterConnections {
+    const group = this.#groups.get(tls) ?? { shared: { session: new AuthSession() }, members: new Set(), triedAt: 0 };
     this.#groups.set(tls, group);
     return group;
   }
@@ -157,34 +171,35 @@ export class Connections {
    * Whether to probe this member with a new TLS connection now. A handshake costs as much as two calls, and the members of a cluster show the same certificate.
    * So in a large fleet they are probed in rotation.
    */
-  #hasTurn({ certificate, group, triedAt }: Open): boolean {
-    const isDue = (since: number, turns: number) => Math.abs(Date.now() - since) >= turns * this.#anewMs;
+  #isProbeDue({ certificate, group, triedAt }: PooledConnection): boolean {
+    const isDue = (since: number, turns: number) => Math.abs(Date.now() - since) >= turns * this.#probeIntervalMs;
     if (certificate === undefined) return false;
-    if (this.#groups.size <= fewClusters) return isDue(triedAt, 1);
+    if (this.#groups.size <= maxClustersProbedPerMember) return isDue(triedAt, 1);
     return isDue(group.triedAt, 1) && isDue(triedAt, group.members.size);
   }
 
   /** Probes one member, and all members of its cluster if TLS fails: what one member refuses, the others probably refuse too. */
-  async #doubt(open: Open): Promise<void> {
+  async #probeCluster(open: PooledConnection): Promise<void> {
     const { group } = open;
     group.triedAt = Date.now();
-    if ((await this.#try(open)) === 'Refused') await Promise.all([...group.members].map((each) => this.#try(each)));
+    if ((await this.#probeMember(open)) === 'Refused')
+      await Promise.all([...group.members].map((each) => this.#probeMember(each)));
   }
 
   /**
    * Tries a new TLS connection, and retires the open one if that fails: calls then fail as those of clients do. Otherwise an open connection would outlive a
    * certificate that no client accepts.
    */
-  async #try(open: Open): Promise<NewConnection['kind'] | undefined> {
+  async #probeMember(open: PooledConnection): Promise<TLSProbeResult['kind'] | undefined> {
     if (open.certificate === undefined) return undefined;
     open.triedAt = Date.now();
-    const { kind } = await connectAnew(open.at, open.certificate);
+    const { kind } = await probeTLS(open.at, open.certificate);
     if (kind !== 'Answered') this.retire(open.connection);
     return kind;
   }
 
   /** Removes the connection from the pool. The next call opens a new one. */
-  retire(connection: Connection): void {
+  retire(connection: EtcdConnection): void {
     for (const [key, each] of this.#open) if (each.connection === connection) this.#remove(key, each);
     connection.retire();
   }
@@ -199,22 +214,22 @@ export class Connections {
     for (const [tls, { members }] of this.#groups) if (members.size === 0) this.#groups.delete(tls);
   }
 
-  #remove(key: string, open: Open): void {
+  #remove(key: string, open: PooledConnection): void {
     this.#open.delete(key);
     open.group.members.delete(open);
   }
 }
 
-function target({ host, port = clientPort }: Endpoint): string {
+function grpcTarget({ host, port = clientPort }: Endpoint): string {
   const family = isIP(host);
   if (family === 0) return `dns:${host}:${port}`;
   return family === 6 ? `ipv6:[${host}]:${port}` : `ipv4:${host}:${port}`;
 }
 
 /** Limits the response size, for calls that carry no data. The author of an EtcdCluster chooses its image, and so what its members answer. */
-const boundedAnswers: ClientOptions = { 'grpc.max_receive_message_length': maxAnswerBytes };
+const responseLimitOptions: ClientOptions = { 'grpc.max_receive_message_length': maxMemberResponseBytes };
 
-function options(serverName: string): ClientOptions {
+function channelOptions(serverName: string): ClientOptions {
   return {
     // The client connects to an address, and expects the server name in the certificate and as the authority.
     'grpc.ssl_target_name_override': serverName,

@@ -2,19 +2,19 @@
 import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { EtcdError } from '../errors.ts';
-import { oncePerObject } from '../values/memo.ts';
+import { memoizeByObject } from '../values/memo.ts';
 import type { Endpoint } from './etcd.ts';
 
 /** A client's certificate and key, and the CAs that it trusts; all as PEM. */
-export interface Identity {
+export interface ClientIdentity {
   readonly authorities: string;
   readonly certificate: string;
   readonly key: string;
   /** Read only when a member with https asks for a user. So no password crosses the network in plain text. */
-  readonly logins?: () => Promise<readonly Login[]>;
+  readonly logins?: () => Promise<readonly EtcdCredentials[]>;
 }
 
-export interface Login {
+export interface EtcdCredentials {
   readonly user: string;
   readonly password: string;
   /** A fallback, for the case that etcd refuses the client's own password. */
@@ -22,20 +22,23 @@ export interface Login {
 }
 
 /** Finds the identity for a member that needs TLS. The answer can change: certificates are renewed. */
-export type FindIdentity = (secret: string) => Promise<Identity>;
+export type FindIdentity = (secret: string) => Promise<ClientIdentity>;
 
 /** A lookup that always fails, for tools that only know members without TLS. */
-export const unknownIdentity: FindIdentity = (secret) =>
+export const rejectIdentityLookup: FindIdentity = (secret) =>
   Promise.reject(new EtcdError('Unavailable', `the certificate in Secret ${secret} is unknown`));
 
 /** Looks up the client identity for an endpoint. Undefined for a member without TLS. */
-export const identityFor = async (find: FindIdentity, { tls }: Endpoint): Promise<Identity | undefined> =>
+export const identityFor = async (find: FindIdentity, { tls }: Endpoint): Promise<ClientIdentity | undefined> =>
   tls === undefined ? undefined : find(tls);
 
 /** The TLS context of an identity. Each of the CAs is trusted, as in Go. OpenSSL would ask for a root, which cert-manager often does not give. */
-export const contextOf = oncePerObject(({ authorities: ca, certificate: cert, key }: Identity): SecureContext =>
-  createSecureContext({ ca, cert, key, allowPartialTrustChain: true }),
+export const secureContextOf = memoizeByObject(
+  ({ authorities: ca, certificate: cert, key }: ClientIdentity): SecureContext =>
+    createSecureContext({ ca, cert, key, allowPartialTrustChain: true }),
 );
 
-export const credentialsOf = (identity: Identity | undefined): ChannelCredentials =>
-  identity === undefined ? credentials.createInsecure() : credentials.createFromSecureContext(contextOf(identity));
+export const channelCredentialsOf = (identity: ClientIdentity | undefined): ChannelCredentials =>
+  identity === undefined
+    ? credentials.createInsecure()
+    : credentials.createFromSecureContext(secureContextOf(identity));

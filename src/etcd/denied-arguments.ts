@@ -61,10 +61,12 @@ export const argumentNamePattern = '^-{0,2}[a-zA-Z0-9][a-zA-Z0-9_-]*$';
 export const deniedArgumentPattern = `^-*(experimental-)?(${deniedArguments.join('|')}|(${deniedPrefixes.join('|')}).*)$`;
 
 /** The name as etcd knows it: no leading dashes, lower case, `-` instead of `_`. */
-export function argumentName(name: string): string {
+export function normalizeArgumentName(name: string): string {
   return name.replace(/^-+/, '').toLowerCase().replaceAll('_', '-');
 }
 
 export function isDeniedArgument(name: string): boolean {
-  return !new RegExp(argumentNamePattern).test(name) || new RegExp(deniedArgumentPattern).test(argumentName(name));
+  return (
+    !new RegExp(argumentNamePattern).test(name) || new RegExp(deniedArgumentPattern).test(normalizeArgumentName(name))
+  );
 }

@@ -5,7 +5,7 @@ export const toHex = (id: bigint): string => id.toString(16);
 export const fromHex = (id: string): bigint => BigInt(`0x${id}`);
 
 /** A member to call: its address, and the expected IDs in hexadecimal. */
-export interface Asked {
+export interface MemberTarget {
   readonly name: string;
   readonly host: string;
   readonly serverName: string;
@@ -23,7 +23,7 @@ export interface Asked {
   readonly lacksQuorum?: true;
 }
 
-export const endpointOf = (a: Asked): Endpoint => ({
+export const toEtcdEndpoint = (a: MemberTarget): Endpoint => ({
   host: a.host,
   serverName: a.serverName,
   ...(a.clusterID === undefined ? {} : { clusterID: fromHex(a.clusterID) }),
@@ -33,11 +33,11 @@ export const endpointOf = (a: Asked): Endpoint => ({
 });
 
 /** The first name in a `host-whitelist` that a request can have. */
-export const allowedHost = (list: string): string | undefined =>
+export const firstAllowedHost = (list: string): string | undefined =>
   list.split(',').find((name) => /^[\w.:*-]*$/.test(name));
 
 /** The first usable name of `--host-whitelist` in a member's arguments. Undefined without such a list. */
-export function allowedHostIn(args: readonly string[]): string | undefined {
+export function allowedHostFromArgs(args: readonly string[]): string | undefined {
   const [list] = args.flatMap((arg) => /^--host-whitelist=(.*)$/s.exec(arg)?.[1] ?? []);
-  return list === undefined ? undefined : allowedHost(list);
+  return list === undefined ? undefined : firstAllowedHost(list);
 }

@@ -20,7 +20,7 @@ export interface Endpoint {
   readonly tls?: string;
 }
 
-export interface Header {
+export interface EtcdResponseHeader {
   readonly clusterID: bigint;
   readonly memberID: bigint;
   readonly revision: bigint;
@@ -28,7 +28,7 @@ export interface Header {
 }
 
 /** A member as in the membership list. The name is empty until the member has started once. */
-export interface Member {
+export interface MemberListEntry {
   readonly id: bigint;
   readonly name: string;
   readonly peerURLs: readonly string[];
@@ -37,8 +37,8 @@ export interface Member {
 }
 
 /** What a member reports about itself, without asking others. Sizes are in bytes. */
-export interface Status {
-  readonly header: Header;
+export interface EtcdStatus {
+  readonly header: EtcdResponseHeader;
   /** Server version, X.Y.Z. */
   readonly version: string;
   /** Zero if the member knows no leader. */
@@ -87,7 +87,7 @@ export interface MemberMetrics {
 }
 
 /** How far a new member has caught up. */
-export interface Progress {
+export interface JoinProgress {
   /** Raft log entries that the member has applied, also by a raft snapshot. Zero: the member has no data yet. */
   readonly applied: number;
   /** The member waits for a request of its own in the raft log. Before it serves clients, that is its announcement. */
@@ -97,10 +97,10 @@ export interface Progress {
 }
 
 /** What a client without a user can learn about a member while authentication is on. */
-export interface PublicFacts {
+export interface UnauthenticatedStatus {
   /** Without revision, term and alarms. Only the leader names a leader. */
-  readonly status: Status;
-  readonly members: readonly Member[];
+  readonly status: EtcdStatus;
+  readonly members: readonly MemberListEntry[];
 }
 
 /** A hash of all keys and values of one member. */
@@ -113,22 +113,25 @@ export interface DataHash {
 }
 
 /** Why a running member answers no client. `NoLeader`: after its start, a member serves clients only when there is a leader. */
-export type Silence = 'Defragmenting' | 'NoLeader';
+export type UnresponsiveCause = 'Defragmenting' | 'NoLeader';
 
 /** The etcd client. Each call has a deadline and fails with an EtcdError. No call is retried here. */
 export interface Etcd {
   /** `milliseconds`: a deadline for a member that possibly does not serve clients yet. */
-  status(at: Endpoint, milliseconds?: number): Promise<Status>;
+  status(at: Endpoint, milliseconds?: number): Promise<EtcdStatus>;
   /** The member list. Linearizable: fails without quorum. On 3.4 the list itself is local, so the same member makes a linearizable read first. */
-  members(at: Endpoint, milliseconds?: number): Promise<readonly Member[]>;
+  members(at: Endpoint, milliseconds?: number): Promise<readonly MemberListEntry[]>;
   /** Reads status and member list from the HTTP pages that need no user. Fails without quorum, and where peers use TLS. */
-  withoutUser(at: Endpoint): Promise<PublicFacts>;
+  withoutUser(at: Endpoint): Promise<UnauthenticatedStatus>;
   /** Returns the new member, and the list that contains it. */
-  addLearner(at: Endpoint, peerURL: string): Promise<{ readonly member: Member; readonly members: readonly Member[] }>;
-  promote(at: Endpoint, memberID: bigint): Promise<readonly Member[]>;
+  addLearner(
+    at: Endpoint,
+    peerURL: string,
+  ): Promise<{ readonly member: MemberListEntry; readonly members: readonly MemberListEntry[] }>;
+  promote(at: Endpoint, memberID: bigint): Promise<readonly MemberListEntry[]>;
   /** Changes the URL that peers use. The member keeps its ID and its connections. */
-  updateMember(at: Endpoint, memberID: bigint, peerURL: string): Promise<readonly Member[]>;
-  removeMember(at: Endpoint, memberID: bigint): Promise<readonly Member[]>;
+  updateMember(at: Endpoint, memberID: bigint, peerURL: string): Promise<readonly MemberListEntry[]>;
+  removeMember(at: Endpoint, memberID: bigint): Promise<readonly MemberListEntry[]>;
   /** `at` must be the leader. */
   moveLeader(at: Endpoint, target: bigint): Promise<void>;
   /**
@@ -148,12 +151,12 @@ export interface Etcd {
    */
   defragment(at: Endpoint): Promise<void>;
   /** Why a member answers no client, from its metrics listener. Undefined if there is another cause, or if the listener does not answer. */
-  whySilent(at: Endpoint): Promise<Silence | undefined>;
+  whySilent(at: Endpoint): Promise<UnresponsiveCause | undefined>;
   /**
    * How far a new member has caught up, from its metrics listener. The client port is open before the member serves clients, so calls there wait for their
    * deadline. Undefined if the listener does not answer.
    */
-  progress(at: Endpoint): Promise<Progress | undefined>;
+  progress(at: Endpoint): Promise<JoinProgress | undefined>;
   /** Ends exactly this alarm. An alarm without a member is another one. */
   disarm(at: Endpoint, alarm: Alarm): Promise<void>;
   /** From the metrics listener and /version. */

@@ -1,7 +1,7 @@
 // The user's extraArgs under the names that each version has, so that one spec works before and after an upgrade. Pure.
 // etcd does not start with an unknown argument. So the operator leaves out what a version does not have, and reports it.
-import { argumentName, isDeniedArgument } from './denied-arguments.ts';
-import { isAtLeast } from './versions.ts';
+import { normalizeArgumentName, isDeniedArgument } from './denied-arguments.ts';
+import { isVersionAtLeast } from './versions.ts';
 
 export interface ExtraArguments {
   readonly args: Readonly<Record<string, string>>;
@@ -13,26 +13,26 @@ export interface ExtraArguments {
   readonly unsupported: readonly string[];
 }
 
-export function extraArguments(version: string, extra: Readonly<Record<string, string>>): ExtraArguments {
+export function translateExtraArguments(version: string, extra: Readonly<Record<string, string>>): ExtraArguments {
   const args: Record<string, string> = {};
   const renamed: Record<string, string> = {};
-  const gated: Gated[] = [];
+  const gated: GateArgument[] = [];
   const unsupported: string[] = [];
   for (const [given, value] of Object.entries(extra)) {
-    const found = nameIn(version, given);
+    const found = resolveArgument(version, given);
     if ('refusal' in found) unsupported.push(found.refusal);
     else if ('renamed' in found) renamed[found.renamed] = value;
     else if ('gate' in found) gated.push({ given, gate: found.gate, value });
     else args[found.name] = value;
   }
-  const { gates, refusals } = asGates(gated);
+  const { gates, refusals } = toFeatureGates(gated);
   return { args, renamed, gates, unsupported: [...unsupported, ...refusals] };
 }
 
-type Found =
+type ResolvedArgument =
   { readonly name: string } | { readonly renamed: string } | { readonly gate: string } | { readonly refusal: string };
 
-interface Gated {
+interface GateArgument {
   readonly given: string;
   readonly gate: string;
   readonly value: string;
@@ -42,7 +42,10 @@ interface Gated {
 const [yes, no] = [/^(1|t|T|true|True|TRUE)$/, /^(0|f|F|false|False|FALSE)$/];
 
 /** Converts arguments to feature gates, without those that etcd does not start with. One variable has all gates, so no other text gets there. */
-function asGates(gated: readonly Gated[]): { readonly gates: readonly string[]; readonly refusals: readonly string[] } {
+function toFeatureGates(gated: readonly GateArgument[]): {
+  readonly gates: readonly string[];
+  readonly refusals: readonly string[];
+} {
   const valid = gated.filter(({ value }) => yes.test(value) || no.test(value));
   const states = new Map(valid.map(({ gate, value }) => [gate, yes.test(value)]));
   const refusals = gated
@@ -55,22 +58,26 @@ function asGates(gated: readonly Gated[]): { readonly gates: readonly string[]; 
   return { gates: [...states].map(([gate, isOn]) => `${gate}=${String(isOn)}`), refusals };
 }
 
-function nameIn(version: string, given: string): Found {
+function resolveArgument(version: string, given: string): ResolvedArgument {
   if (isDeniedArgument(given)) {
     return {
       refusal: `etcd does not get the argument "${given}": the operator sets it itself, or it endangers data.`,
     };
   }
-  const name = argumentName(given);
+  const name = normalizeArgumentName(given);
   const stem = name.replace(/^experimental-/, '');
-  const life = Object.hasOwn(argumentLives, stem) ? argumentLives[stem] : undefined;
-  if (life !== undefined) return nameOf(stem, life, version);
-  const gone = name !== stem && isAtLeast(version, '3.7.0');
+  const life = Object.hasOwn(argumentLifecycles, stem) ? argumentLifecycles[stem] : undefined;
+  if (life !== undefined) return resolveVersionedArgument(stem, life, version);
+  const gone = name !== stem && isVersionAtLeast(version, '3.7.0');
   return gone ? { refusal: `etcd ${version} has no experimental arguments: "${name}" is left out.` } : { name };
 }
 
-function nameOf(stem: string, { experimental, plain, until, gate }: Life, version: string): Found {
-  const since = (start: string | undefined) => start !== undefined && isAtLeast(version, start);
+function resolveVersionedArgument(
+  stem: string,
+  { experimental, plain, until, gate }: ArgumentLifecycle,
+  version: string,
+): ResolvedArgument {
+  const since = (start: string | undefined) => start !== undefined && isVersionAtLeast(version, start);
   if (gate !== undefined && since('3.7.0')) return { gate };
   if (since(until)) return { refusal: `etcd has no "${stem}" from ${until ?? ''} on: left out for ${version}.` };
   if (since(plain)) return { renamed: stem };
@@ -79,7 +86,7 @@ function nameOf(stem: string, { experimental, plain, until, gate }: Life, versio
 }
 
 /** First versions with `experimental-…` and with the plain name, and the first version without the argument. */
-interface Life {
+interface ArgumentLifecycle {
   readonly experimental?: string;
   readonly plain?: string;
   readonly until?: string;
@@ -88,7 +95,7 @@ interface Life {
 }
 
 /** All arguments that differ by minor and are not denied. */
-export const argumentLives: Readonly<Record<string, Life>> = {
+export const argumentLifecycles: Readonly<Record<string, ArgumentLifecycle>> = {
   'backend-bbolt-freelist-type': { experimental: '3.4.0', plain: '3.5.0' },
   'bootstrap-defrag-threshold-megabytes': { experimental: '3.5.0', plain: '3.6.0' },
   'compaction-batch-limit': { experimental: '3.4.0', plain: '3.6.0' },

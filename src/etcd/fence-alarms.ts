@@ -2,13 +2,13 @@
 // All IDs are hexadecimal. `copy` is the cluster ID of the standby that takes over.
 import { hash } from '../values/hash.ts';
 
-const halfOf = (text: string): string => hash(text).slice(8);
+const hash32Hex = (text: string): string => hash(text).slice(8);
 
 /** The ID of the alarm that only this attempt raises and ends. Its first half identifies the standby, and its second half the attempt. */
-export const attemptAlarm = (copy: string, attempt: string): string =>
-  `${halfOf(copy)}${halfOf(attempt)}`.replace(/^0+/, '');
+export const attemptAlarmID = (copy: string, attempt: string): string =>
+  `${hash32Hex(copy)}${hash32Hex(attempt)}`.replace(/^0+/, '');
 
-export const isAttemptAlarm = (copy: string, id: string): boolean => id.padStart(16, '0').startsWith(halfOf(copy));
+export const isAttemptAlarm = (copy: string, id: string): boolean => id.padStart(16, '0').startsWith(hash32Hex(copy));
 
 /** Whether the alarm belongs to this standby's fence. All attempts also share an alarm with the standby's ID, the only one that earlier releases know. */
 export const isFenceAlarm = (copy: string, id: string): boolean => id === copy || isAttemptAlarm(copy, id);

@@ -4,7 +4,7 @@
 // Why the clock: docs/decisions/0023-restores.md
 
 /** How far above a known index restored data starts if the clock is implausible. With 10,000 entries a second, a log needs three years for this. */
-export const indexLead = 1n << 40n;
+export const raftIndexLead = 1n << 40n;
 
 /**
  * The highest plausible index from the clock, reached in the year 2112. Metrics and the status hold indexes as floats, which are exact up to twice this value.
@@ -16,8 +16,8 @@ const maxClockIndex = 1n << 52n;
  * that nobody remembers. If the clock is not above `known`, it is wrong or an earlier one was, and the result is far above `known` instead.
  * The lead is never added otherwise: it would put the index ahead of the clock, which a later restore possibly has as its only guide.
  */
-export function firstIndex(known: bigint, nowMs: number): bigint {
+export function restoredRaftIndex(known: bigint, nowMs: number): bigint {
   const ofClock = BigInt(Math.floor(nowMs)) * 1000n;
-  const isPlausible = ofClock > known && ofClock > indexLead && ofClock < maxClockIndex;
-  return isPlausible ? ofClock : known + indexLead;
+  const isPlausible = ofClock > known && ofClock > raftIndexLead && ofClock < maxClockIndex;
+  return isPlausible ? ofClock : known + raftIndexLead;
 }

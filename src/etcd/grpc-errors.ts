@@ -4,34 +4,34 @@ import { status, type ServiceError } from '@grpc/grpc-js';
 import { EtcdError, type EtcdCode } from '../errors.ts';
 
 /** Converts whatever a call threw. `what` names the call and the address. */
-export function etcdError(what: string, error: unknown): EtcdError {
+export function toEtcdError(what: string, error: unknown): EtcdError {
   if (error instanceof EtcdError) return error;
   if (!isServiceError(error)) {
     const words = error instanceof Error ? error.message : String(error);
-    return new EtcdError(refusedCode(words) ?? 'Unavailable', `${what}: ${words}`, { cause: error });
+    return new EtcdError(connectionFailureCode(words) ?? 'Unavailable', `${what}: ${words}`, { cause: error });
   }
-  const words = steady(plain(error.details));
-  const code = codeOfWords(words) ?? grpcCodes.get(error.code) ?? 'Refused';
-  return new EtcdError(code, `${what}: ${words.replace(ofOpenSSL, '$1')}`, { cause: error });
+  const words = stabilizeMessage(unwrapGrpcDetails(error.details));
+  const code = codeOfMessage(words) ?? grpcCodes.get(error.code) ?? 'Refused';
+  return new EtcdError(code, `${what}: ${words.replace(openSSLErrorPattern, '$1')}`, { cause: error });
 }
 
 /** OpenSSL puts its reason between numbers and the name of a source file. */
-const ofOpenSSL = /\w+:error:\w+:SSL routines:[^:]*:([^:]*).*/s;
+const openSSLErrorPattern = /\w+:error:\w+:SSL routines:[^:]*:([^:]*).*/s;
 
 /** Removes times from a message: the same error must have the same text in every reconcile. Node also gives advice that only helps its developers. */
-const steady = (words: string): string =>
+const stabilizeMessage = (words: string): string =>
   words
     .replace(/; if the root CA is installed locally, .*$/s, '')
     .replace(/^Deadline exceeded after .*$/s, 'no answer within the deadline')
     .replace(/ \(\d{4}-\d\d-\d\dT[\d:.]+Z\)/g, '');
 
 /** Extracts the cause, which gRPC hides in `No connection established. Last error: Error: connect ECONNREFUSED …. Resolution note: `. */
-const plain = (details: string): string =>
+const unwrapGrpcDetails = (details: string): string =>
   details
     .replace(/^etcdserver: /, '')
     .replace(/^No connection established\. Last error: (?:Error(?: \[\w+\])?: )?(.*?)\.? Resolution note:.*$/s, '$1');
 
-const exactWords: ReadonlyMap<string, EtcdCode> = new Map([
+const codesByMessage: ReadonlyMap<string, EtcdCode> = new Map([
   ['can only promote a learner member which is in sync with leader', 'LearnerNotReady'],
   ['too many learner members in cluster', 'TooManyLearners'],
   ['member not found', 'MemberNotFound'],
@@ -68,16 +68,16 @@ const grpcCodes: ReadonlyMap<status, EtcdCode> = new Map<status, EtcdCode>([
   [status.DEADLINE_EXCEEDED, 'DeadlineExceeded'],
 ]);
 
-function codeOfWords(words: string): EtcdCode | undefined {
+function codeOfMessage(words: string): EtcdCode | undefined {
   // The text goes on with a cause. As after our own deadline, etcd possibly made the change.
   if (words.startsWith('request timed out')) return 'DeadlineExceeded';
-  return exactWords.get(words) ?? refusedCode(words);
+  return codesByMessage.get(words) ?? connectionFailureCode(words);
 }
 
 /**
  * The code for a host that answers that nothing listens on the port, or accepts the connection and then ends it. A lost or disconnected host does not answer.
  */
-function refusedCode(words: string): EtcdCode | undefined {
+function connectionFailureCode(words: string): EtcdCode | undefined {
   if (/\bconnect ECONNREFUSED\b/.test(words)) return 'ConnectionRefused';
   return /\b(?:certificate|TLS|SSL)\b|\bECONNRESET\b|^Failed to connect$/i.test(words) ? 'ConnectionEnded' : undefined;
 }

@@ -1,13 +1,13 @@
 // The calls of a login. src/etcd/login.ts decides when they are made.
 import { Metadata, type Client } from '@grpc/grpc-js';
 import { EtcdError } from '../errors.ts';
-import type { Login } from './credentials.ts';
+import type { EtcdCredentials } from './credentials.ts';
 import { Auth } from './gen/rpc_pb.ts';
-import { etcdError } from './grpc-errors.ts';
-import { unary } from './wire.ts';
+import { toEtcdError } from './grpc-errors.ts';
+import { unaryCall } from './wire.ts';
 
 /** `needsLeader`: the request fails at once if the member knows no leader. */
-export function metadataOf(token: string | undefined, needsLeader: boolean): Metadata {
+export function grpcMetadataOf(token: string | undefined, needsLeader: boolean): Metadata {
   const metadata = new Metadata();
   if (token !== undefined) metadata.set('token', token);
   if (needsLeader) metadata.set('hasleader', 'true');
@@ -18,27 +18,31 @@ export function metadataOf(token: string | undefined, needsLeader: boolean): Met
 export async function logIn(
   member: Client,
   voter: Client | undefined,
-  login: Login,
+  login: EtcdCredentials,
   deadline: number,
 ): Promise<string | undefined> {
   try {
     return await logInAt(member, login, deadline);
   } catch (error) {
-    if (!etcdError('login', error).message.endsWith('rpc not supported for learner')) throw error;
+    if (!toEtcdError('login', error).message.endsWith('rpc not supported for learner')) throw error;
     if (voter === undefined)
       throw new EtcdError('Unavailable', 'a learner accepts no login, and no voter has answered');
     return logInAt(voter, login, deadline);
   }
 }
 
-async function logInAt(client: Client, { user: name, password }: Login, deadline: number): Promise<string | undefined> {
-  const options = (token?: string) => ({ deadline, metadata: metadataOf(token, true) });
+async function logInAt(
+  client: Client,
+  { user: name, password }: EtcdCredentials,
+  deadline: number,
+): Promise<string | undefined> {
+  const options = (token?: string) => ({ deadline, metadata: grpcMetadataOf(token, true) });
   try {
-    const { token } = await unary(client, Auth.method.authenticate, { name, password }, options());
-    const { roles } = await unary(client, Auth.method.userGet, { name }, options(token));
+    const { token } = await unaryCall(client, Auth.method.authenticate, { name, password }, options());
+    const { roles } = await unaryCall(client, Auth.method.userGet, { name }, options(token));
     return roles.includes('root') ? token : undefined;
   } catch (error) {
-    if (/authentication failed/.test(etcdError('login', error).message)) return undefined;
+    if (/authentication failed/.test(toEtcdError('login', error).message)) return undefined;
     throw error;
   }
 }

@@ -2,40 +2,40 @@
 // for a user, and keeps each token until its member refuses it. Knows no network: the caller sends.
 // Danger avoided: logins in a loop. Each costs etcd a bcrypt and a write to its log.
 import { EtcdError } from '../errors.ts';
-import type { Login } from './credentials.ts';
-import { etcdError } from './grpc-errors.ts';
+import type { EtcdCredentials } from './credentials.ts';
+import { toEtcdError } from './grpc-errors.ts';
 
-export interface Token {
+export interface AuthToken {
   readonly value: string;
   /** The client logged in with a fallback password, not its own. */
   readonly isStandIn: boolean;
 }
 
 /** How a client logs in at one member. */
-export interface Door {
+export interface Authenticator {
   /** A token of another cluster would wait for an index that this cluster does not have. */
   readonly clusterID: bigint | undefined;
   /** The credentials, in the order in which they are tried. */
-  logins(): Promise<readonly Login[]>;
+  logins(): Promise<readonly EtcdCredentials[]>;
   /** Returns the token. Undefined: the password is wrong, or its user lacks the role root. */
-  logIn(login: Login): Promise<string | undefined>;
+  logIn(login: EtcdCredentials): Promise<string | undefined>;
 }
 
 /** For this long, a password that etcd has refused is not sent again. */
-const refusedMs = 60_000;
+const refusedPasswordCooldownMs = 60_000;
 
 /** For this long, a member that has refused a new token causes no other login. */
-const restMs = 10_000;
+const refusedTokenCooldownMs = 10_000;
 
 /** The tokens of one client for all members of a cluster: a token works at each member that ran when it was made. */
-export class Session {
+export class AuthSession {
   readonly now: () => number;
-  #newest: { readonly token: Token; readonly clusterID: bigint | undefined } | undefined;
-  #valid = new WeakSet<Token>();
+  #newest: { readonly token: AuthToken; readonly clusterID: bigint | undefined } | undefined;
+  #valid = new WeakSet<AuthToken>();
   /** The last own password that etcd has accepted. Its Secret can change, or go. */
-  #accepted: Login | undefined;
+  #accepted: EtcdCredentials | undefined;
   readonly #refusedAt = new Map<string, number>();
-  #turn: Promise<unknown> = Promise.resolve();
+  #loginQueue: Promise<unknown> = Promise.resolve();
 
   constructor(now: () => number = Date.now) {
     this.now = now;
@@ -48,31 +48,33 @@ export class Session {
     this.#refusedAt.clear();
   }
 
-  readonly keeps = (token: Token | undefined): Token | undefined =>
+  readonly ifValid = (token: AuthToken | undefined): AuthToken | undefined =>
     token && this.#valid.has(token) ? token : undefined;
 
   /** The newest token of this cluster, from a login at another member, unless it is `ended`. */
-  otherThan(ended: Token | undefined, door: Door): Token | undefined {
+  newestTokenExcept(ended: AuthToken | undefined, door: Authenticator): AuthToken | undefined {
     const { token, clusterID } = this.#newest ?? {};
     return token !== ended && clusterID === door.clusterID ? token : undefined;
   }
 
   /** Gets a new token. Logins run one at a time, so calls that wait get the token of the first. Undefined: authentication is off. */
-  renew(ended: Token | undefined, door: Door): Promise<Token | undefined> {
-    const next = this.#turn.then(() => this.otherThan(ended, door) ?? this.#logIn(door).catch(unlessOff));
-    this.#turn = next.catch(() => undefined);
+  renew(ended: AuthToken | undefined, door: Authenticator): Promise<AuthToken | undefined> {
+    const next = this.#loginQueue.then(
+      () => this.newestTokenExcept(ended, door) ?? this.#logIn(door).catch(ignoreAuthOff),
+    );
+    this.#loginQueue = next.catch(() => undefined);
     return next;
   }
 
-  async #logIn(door: Door): Promise<Token> {
+  async #logIn(door: Authenticator): Promise<AuthToken> {
     const found = await door.logins();
     const remembered = this.#accepted === undefined ? [] : [{ ...this.#accepted, isStandIn: true }];
-    const all = [...found.filter(isOwn), ...remembered, ...found.filter((each) => !isOwn(each))];
+    const all = [...found.filter(isOwnLogin), ...remembered, ...found.filter((each) => !isOwnLogin(each))];
     for (const login of all) {
-      const value = await this.#try(login, door);
+      const value = await this.#tryLogin(login, door);
       if (value === undefined) continue;
-      if (isOwn(login)) this.#accepted = login;
-      const token = { value, isStandIn: !isOwn(login) };
+      if (isOwnLogin(login)) this.#accepted = login;
+      const token = { value, isStandIn: !isOwnLogin(login) };
       this.#valid.add(token);
       this.#newest = { token, clusterID: door.clusterID };
       return token;
@@ -82,8 +84,9 @@ export class Session {
     throw new EtcdError('UserRequired', `etcd asks for a user, and ${why}`);
   }
 
-  async #try(login: Login, door: Door): Promise<string | undefined> {
-    for (const [each, at] of this.#refusedAt) if (Math.abs(this.now() - at) >= refusedMs) this.#refusedAt.delete(each);
+  async #tryLogin(login: EtcdCredentials, door: Authenticator): Promise<string | undefined> {
+    for (const [each, at] of this.#refusedAt)
+      if (Math.abs(this.now() - at) >= refusedPasswordCooldownMs) this.#refusedAt.delete(each);
     const key = JSON.stringify([String(door.clusterID), login.user, login.password]);
     if (this.#refusedAt.has(key)) return undefined;
     const value = await door.logIn(login);
@@ -92,35 +95,35 @@ export class Session {
   }
 }
 
-const isOwn = ({ isStandIn }: Login): boolean => isStandIn !== true;
+const isOwnLogin = ({ isStandIn }: EtcdCredentials): boolean => isStandIn !== true;
 
-function unlessOff(error: unknown): undefined {
-  if (etcdError('login', error).code === 'AuthenticationOff') return undefined;
+function ignoreAuthOff(error: unknown): undefined {
+  if (toEtcdError('login', error).code === 'AuthenticationOff') return undefined;
   throw error;
 }
 
 /** One client at one member. It keeps the token that works there: for a newer one, a member that lags or is cut off would wait. */
-export class Visit {
-  readonly #session: Session;
-  #token: Token | undefined;
+export class MemberSession {
+  readonly #session: AuthSession;
+  #token: AuthToken | undefined;
   #refusedAt = -Infinity;
 
-  constructor(session: Session) {
+  constructor(session: AuthSession) {
     this.#session = session;
   }
 
   /** The token that the member has accepted last. */
-  get token(): Token | undefined {
-    return this.#session.keeps(this.#token);
+  get token(): AuthToken | undefined {
+    return this.#session.ifValid(this.#token);
   }
 
   /** Logs in before the member asks. It never asks a client whose certificate names a user, also one without rights. */
-  async enter(door: Door): Promise<void> {
-    this.#token = this.#session.otherThan(undefined, door) ?? (await this.#renew(undefined, door));
+  async logInEagerly(door: Authenticator): Promise<void> {
+    this.#token = this.#session.newestTokenExcept(undefined, door) ?? (await this.#renew(undefined, door));
   }
 
   /** Sends a request, and logs in if necessary. Repeats it only after a refusal of its token: etcd has then done nothing, so this is safe for every request. */
-  async send<T>(door: Door, request: (token: Token | undefined) => Promise<T>): Promise<T> {
+  async send<T>(door: Authenticator, request: (token: AuthToken | undefined) => Promise<T>): Promise<T> {
     let { token } = this;
     let isRenewed = false;
     for (;;) {
@@ -129,10 +132,10 @@ export class Visit {
         this.#token = token;
         return answer;
       } catch (error) {
-        if (!asksForLogin(error, token)) throw error;
+        if (!needsLogin(error, token)) throw error;
         this.#token = undefined;
         if (isRenewed) this.#refusedAt = this.#session.now();
-        const other: Token | undefined = isRenewed ? undefined : this.#session.otherThan(token, door);
+        const other: AuthToken | undefined = isRenewed ? undefined : this.#session.newestTokenExcept(token, door);
         isRenewed = other === undefined;
         token = other ?? (await this.#renew(token, door));
       }
@@ -143,11 +146,12 @@ export class Visit {
    * Gets a new token, unless the member has just refused one. Early patches of 3.4 accept no token after a raft snapshot, not even for the role check that ends
    * a login.
    */
-  async #renew(ended: Token | undefined, door: Door): Promise<Token | undefined> {
+  async #renew(ended: AuthToken | undefined, door: Authenticator): Promise<AuthToken | undefined> {
     try {
-      if (Math.abs(this.#session.now() - this.#refusedAt) >= restMs) return await this.#session.renew(ended, door);
+      if (Math.abs(this.#session.now() - this.#refusedAt) >= refusedTokenCooldownMs)
+        return await this.#session.renew(ended, door);
     } catch (error) {
-      if (!endedToken.test(etcdError('login', error).message)) throw error;
+      if (!invalidTokenPattern.test(toEtcdError('login', error).message)) throw error;
       this.#refusedAt = this.#session.now();
     }
     throw new EtcdError('Unavailable', 'the member refuses the token of a new login');
@@ -157,9 +161,9 @@ export class Visit {
 /**
  * The errors that mean an invalid token. Up to 3.5, some calls answer with the text of etcd's inner package. With the role root, a client is denied nothing.
  */
-const endedToken = /invalid auth token|revision (?:of auth store|in header) is old|permission denied/;
+const invalidTokenPattern = /invalid auth token|revision (?:of auth store|in header) is old|permission denied/;
 
-function asksForLogin(error: unknown, token: Token | undefined): boolean {
-  const { message } = etcdError('call', error);
-  return token === undefined ? message.endsWith('user name is empty') : endedToken.test(message);
+function needsLogin(error: unknown, token: AuthToken | undefined): boolean {
+  const { message } = toEtcdError('call', error);
+  return token === undefined ? message.endsWith('user name is empty') : invalidTokenPattern.test(message);
 }

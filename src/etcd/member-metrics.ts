@@ -3,19 +3,19 @@
 import { Agent, get, type IncomingMessage, type RequestOptions } from 'node:http';
 import { Agent as SecureAgent, get as getSecurely } from 'node:https';
 import { EtcdError } from '../errors.ts';
-import { boundedText } from './bounded-text.ts';
+import { readBoundedText } from './bounded-text.ts';
 import { withoutUndefined } from '../values/without-undefined.ts';
 import { clientPort, metricsPort } from './arguments.ts';
-import { contextOf, type Identity } from './credentials.ts';
-import type { Endpoint, MemberMetrics, Progress, Silence } from './etcd.ts';
+import { secureContextOf, type ClientIdentity } from './credentials.ts';
+import type { Endpoint, MemberMetrics, JoinProgress, UnresponsiveCause } from './etcd.ts';
 
 /** An own agent, so that no proxy of the environment is used. */
-const agent = new Agent({ keepAlive: false });
-const secureAgent = new SecureAgent({ keepAlive: false });
+const httpAgent = new Agent({ keepAlive: false });
+const httpsAgent = new SecureAgent({ keepAlive: false });
 
 export async function fetchMemberMetrics(
   at: Endpoint,
-  identity: Identity | undefined,
+  identity: ClientIdentity | undefined,
   milliseconds: number,
 ): Promise<MemberMetrics> {
   const wanted = { at, port: at.port ?? clientPort, path: '/version', identity };
@@ -31,7 +31,10 @@ export async function fetchMemberMetrics(
 }
 
 /** Why a member answers no client, from its metrics. All other listeners hang during a defragmentation, and without a leader after the start. */
-export async function fetchSilence(at: Endpoint, milliseconds: number): Promise<Silence | undefined> {
+export async function fetchUnresponsiveCause(
+  at: Endpoint,
+  milliseconds: number,
+): Promise<UnresponsiveCause | undefined> {
   const page = await fetchPage({ at, port: at.metricsPort ?? metricsPort, path: '/metrics' }, milliseconds);
   if (isDefragmenting(page)) return 'Defragmenting';
   return /^etcd_server_has_leader 0$/m.test(page) ? 'NoLeader' : undefined;
@@ -51,10 +54,10 @@ function isDefragmenting(metrics: string): boolean {
   return calls('started') > calls('handled');
 }
 
-export const fetchProgress = async (at: Endpoint, milliseconds: number): Promise<Progress> =>
-  parseProgress(await fetchPage({ at, port: at.metricsPort ?? metricsPort, path: '/metrics' }, milliseconds));
+export const fetchJoinProgress = async (at: Endpoint, milliseconds: number): Promise<JoinProgress> =>
+  parseJoinProgress(await fetchPage({ at, port: at.metricsPort ?? metricsPort, path: '/metrics' }, milliseconds));
 
-export const parseProgress = (metrics: string): Progress => ({
+export const parseJoinProgress = (metrics: string): JoinProgress => ({
   applied: Number(/^etcd_server_proposals_applied_total (\S+)$/m.exec(metrics)?.[1] ?? 0),
   isWaiting: /^etcd_server_proposals_pending [1-9]/m.test(metrics),
   isCopying: /^etcd_(network_snapshot_receive_inflights|server_snapshot_apply_in_progress)_total(\{.*\})? [1-9]/m.test(
@@ -68,7 +71,7 @@ export function parseClusterVersion(answer: string): string | undefined {
   return /^\d+\.\d+(?=\.)/.exec(etcdcluster)?.[0];
 }
 
-interface Page extends MemberMetrics {
+interface ParsedMemberMetrics extends MemberMetrics {
   /** The member that reports. Undefined if it never had a peer. */
   readonly local?: bigint;
 }
@@ -80,9 +83,13 @@ interface Page extends MemberMetrics {
  * `etcd_debugging_mvcc_compact_revision <revision>`, `go_memstats_sys_bytes <bytes>` and
  * `etcd_server_proposals_committed_total <index>`.
  */
-export function parseMemberMetrics(metrics: string): Page {
+export function parseMemberMetrics(metrics: string): ParsedMemberMetrics {
   const lines = metrics.matchAll(/^etcd_network_active_peers\{Local="([0-9a-f]+)",Remote="([0-9a-f]+)"\} (\S+)$/gm);
-  const found = [...lines].map(([, local, remote, value]) => ({ local: id(local), remote: id(remote), value }));
+  const found = [...lines].map(([, local, remote, value]) => ({
+    local: parseHexID(local),
+    remote: parseHexID(remote),
+    value,
+  }));
   const active = found.filter(({ value }) => Number(value) > 0).map(({ remote }) => remote);
   const [first] = found;
   const numberOf = (name: string): number | undefined => {
@@ -91,7 +98,7 @@ export function parseMemberMetrics(metrics: string): Page {
   };
   return {
     active,
-    probes: probesIn(metrics),
+    probes: parseProbeCounts(metrics),
     ...withoutUndefined({
       raftSnapshots: numberOf('etcd_debugging_snap_save_total_duration_seconds_count'),
       revision: numberOf('etcd_debugging_mvcc_current_revision'),
@@ -103,61 +110,61 @@ export function parseMemberMetrics(metrics: string): Page {
   };
 }
 
-function probesIn(metrics: string): MemberMetrics['probes'] {
+function parseProbeCounts(metrics: string): MemberMetrics['probes'] {
   const lines = metrics.matchAll(/^etcd_network_peer_round_trip_time_seconds_count\{To="([0-9a-f]+)"\} (\S+)$/gm);
-  return [...lines].map(([, peer, count]) => ({ peer: id(peer), count: Number(count) }));
+  return [...lines].map(([, peer, count]) => ({ peer: parseHexID(peer), count: Number(count) }));
 }
 
-interface Wanted {
+interface PageRequest {
   readonly at: Endpoint;
   readonly port: number;
   readonly path: string;
   /** For a port with TLS. */
-  readonly identity?: Identity | undefined;
+  readonly identity?: ClientIdentity | undefined;
 }
 
-const nameOf = ({ at, path }: Wanted): string => `${path.slice(1)} at ${at.host}`;
+const describeRequest = ({ at, path }: PageRequest): string => `${path.slice(1)} at ${at.host}`;
 
-export async function fetchPage(wanted: Wanted, milliseconds: number): Promise<string> {
-  const { status, text: body } = await fetchAnswer(wanted, milliseconds);
+export async function fetchPage(wanted: PageRequest, milliseconds: number): Promise<string> {
+  const { status, text: body } = await fetchResponse(wanted, milliseconds);
   if (status === 200) return body;
-  throw new EtcdError('Refused', `${nameOf(wanted)}: ${status} ${body.slice(0, 200)}`);
+  throw new EtcdError('Refused', `${describeRequest(wanted)}: ${status} ${body.slice(0, 200)}`);
 }
 
-export async function fetchAnswer(wanted: Wanted, milliseconds: number) {
+export async function fetchResponse(wanted: PageRequest, milliseconds: number) {
   const { at, port, path, identity } = wanted;
   const signal = AbortSignal.timeout(milliseconds);
   try {
-    const response = await respond(
-      { host: at.host, port, path, signal, headers: hostOf(at, port) },
+    const response = await httpGet(
+      { host: at.host, port, path, signal, headers: hostHeaderOf(at, port) },
       at.serverName,
       identity,
     );
-    return { status: response.statusCode ?? 0, text: await boundedText(response) };
+    return { status: response.statusCode ?? 0, text: await readBoundedText(response) };
   } catch (error) {
-    if (error instanceof RangeError) throw new EtcdError('Refused', `${nameOf(wanted)}: ${error.message}`);
+    if (error instanceof RangeError) throw new EtcdError('Refused', `${describeRequest(wanted)}: ${error.message}`);
     if (!signal.aborted) throw error;
-    const words = `${nameOf(wanted)}: no answer within ${milliseconds} ms`;
+    const words = `${describeRequest(wanted)}: no answer within ${milliseconds} ms`;
     throw new EtcdError('DeadlineExceeded', words, { cause: error });
   }
 }
 
 /** The Host header for a member with `host-whitelist`. etcd takes brackets and port off, and compares the rest with that list. */
-function hostOf({ allowedHost: name }: Endpoint, port: number): Readonly<Record<string, string>> {
+function hostHeaderOf({ allowedHost: name }: Endpoint, port: number): Readonly<Record<string, string>> {
   if (name === undefined) return {};
   return { host: `${name.includes(':') ? `[${name}]` : name}:${String(port)}` };
 }
 
-function respond(options: RequestOptions, servername: string, identity?: Identity): Promise<IncomingMessage> {
+function httpGet(options: RequestOptions, servername: string, identity?: ClientIdentity): Promise<IncomingMessage> {
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
   const request =
     identity === undefined
-      ? get({ ...options, agent }, resolve)
-      : getSecurely({ ...options, agent: secureAgent, servername, ...tlsOptions(identity) }, resolve);
+      ? get({ ...options, agent: httpAgent }, resolve)
+      : getSecurely({ ...options, agent: httpsAgent, servername, ...tlsOptions(identity) }, resolve);
   request.on('error', reject);
   return promise;
 }
 
-const tlsOptions = (identity: Identity) => ({ secureContext: contextOf(identity) });
+const tlsOptions = (identity: ClientIdentity) => ({ secureContext: secureContextOf(identity) });
 
-const id = (hex = '0') => BigInt(`0x${hex}`);
+const parseHexID = (hex = '0') => BigInt(`0x${hex}`);

@@ -3,10 +3,10 @@ import { get } from 'node:https';
 import { TLSSocket } from 'node:tls';
 import { isNativeError } from 'node:util/types';
 import { clientPort } from './arguments.ts';
-import { contextOf, type Identity } from './credentials.ts';
+import { secureContextOf, type ClientIdentity } from './credentials.ts';
 import type { Endpoint } from './etcd.ts';
 
-export type NewConnection =
+export type TLSProbeResult =
   /** `shows`: SHA-256 of the certificate of the member, in hexadecimal. */
   | { readonly kind: 'Answered'; readonly shows: string }
   /** TLS has failed, at either end. */
@@ -14,30 +14,30 @@ export type NewConnection =
   /** The member does not listen, or is too slow. */
   | { readonly kind: 'Silent' };
 
-const answerMs = 3_000;
+const probeTimeoutMs = 3_000;
 
 /** Opens a new TLS connection and requests /version: in TLS 1.3, a client learns only at its first read that its certificate is refused. */
-export function connectAnew(
+export function probeTLS(
   { host, port = clientPort, serverName }: Endpoint,
-  identity: Identity,
-): Promise<NewConnection> {
-  const options = { host, port, path: '/version', servername: serverName, signal: AbortSignal.timeout(answerMs) };
-  return new Promise<NewConnection>((resolve, reject) => {
-    const secured = { ...options, agent: false, secureContext: contextOf(identity) };
+  identity: ClientIdentity,
+): Promise<TLSProbeResult> {
+  const options = { host, port, path: '/version', servername: serverName, signal: AbortSignal.timeout(probeTimeoutMs) };
+  return new Promise<TLSProbeResult>((resolve, reject) => {
+    const secured = { ...options, agent: false, secureContext: secureContextOf(identity) };
     get(secured, (response) => {
       const shown = response.socket instanceof TLSSocket ? response.socket.getPeerX509Certificate() : undefined;
       resolve({ kind: 'Answered', shows: shown?.fingerprint256.replaceAll(':', '').toLowerCase() ?? '' });
       response.on('error', reject).resume();
     }).on('error', reject);
-  }).catch(failed);
+  }).catch(toProbeFailure);
 }
 
 /** The codes of network errors, and of our own timeout. */
-const silences =
+const unreachableCodes =
   /^(?:ABORT_ERR|ECONNREFUSED|ETIMEDOUT|E(?:HOST|NET)(?:UNREACH|DOWN)|EADDRNOTAVAIL|EMFILE|EPERM|EACCES)$/;
 
-function failed(error: unknown): NewConnection {
-  if (isNativeError(error) && 'code' in error && silences.test(String(error.code))) return { kind: 'Silent' };
+function toProbeFailure(error: unknown): TLSProbeResult {
+  if (isNativeError(error) && 'code' in error && unreachableCodes.test(String(error.code))) return { kind: 'Silent' };
   const words = isNativeError(error) ? error.message : String(error);
   // OpenSSL puts its reason between numbers and the name of a source file.
   return { kind: 'Refused', why: /SSL routines:[^:]*:([^:]+)/.exec(words)?.[1] ?? words.split(/[;\n]/, 1).join('') };

@@ -1,17 +1,17 @@
 // Which keys a range has, by bytes as in etcd. Pure.
-import type { KeyRange } from './auth.ts';
+import type { AuthKeyRange } from './auth.ts';
 
 /** The first key after the range. Undefined: the range has no end. */
-const endOf = ({ key, rangeEnd }: KeyRange): string | undefined =>
+const exclusiveEndOf = ({ key, rangeEnd }: AuthKeyRange): string | undefined =>
   rangeEnd === '\0' ? undefined : rangeEnd === '' ? `${key}\0` : rangeEnd;
 
 /** Whether each key of the range is in one of the others. False for a range without keys. */
-export function isWithin(range: KeyRange, others: readonly KeyRange[]): boolean {
-  const end = endOf(range);
+export function isRangeCovered(range: AuthKeyRange, others: readonly AuthKeyRange[]): boolean {
+  const end = exclusiveEndOf(range);
   if (end !== undefined && end <= range.key) return false;
   let reached = range.key;
   for (const other of others.toSorted((a, b) => (a.key < b.key ? -1 : 1))) {
-    const until = endOf(other);
+    const until = exclusiveEndOf(other);
     if (other.key > reached) return false;
     if (until === undefined || (end !== undefined && until >= end)) return true;
     if (until > reached) reached = until;

@@ -1,6 +1,12 @@
 // The commands of the etcd that replays a history, inside the Pod of a restore. It has two voters: itself, and the agent. Pure.
 import { peerPort } from './arguments.ts';
-import { proofURL, restoreCommand, restorePaths, securedCommand, type RestoreCommand } from './restore.ts';
+import {
+  isolatedPeerURL,
+  snapshotRestoreCommand,
+  restorePaths,
+  isolatedTLSCommand,
+  type RestoreCommand,
+} from './restore.ts';
 
 /** The peer URLs of the replay etcd and of the agent (`ownURL`). `host`: the loopback address. */
 export const replayURLs = (host: string) =>
@@ -14,20 +20,30 @@ export interface ReplayingMember {
   readonly copy: string;
 }
 
-const name = 'copy';
-const { hostname: loopback } = new URL(proofURL);
+const replayMemberName = 'copy';
+const { hostname: loopback } = new URL(isolatedPeerURL);
 const { peerURL, ownURL } = replayURLs(loopback);
 
 /** Makes the data directory from the snapshot. The jump of revisions comes after the replay: otherwise each replayed revision would be off. */
-export function prepareCommand({ version, folder, copy }: ReplayingMember): RestoreCommand {
-  const { args, ...rest } = restoreCommand({ version, name, peerURL, token: name, folder, revisionJump: 0 });
+export function replayPrepareCommand({ version, folder, copy }: ReplayingMember): RestoreCommand {
+  const { args, ...rest } = snapshotRestoreCommand({
+    version,
+    name: replayMemberName,
+    peerURL,
+    token: replayMemberName,
+    folder,
+    revisionJump: 0,
+  });
   const other = args.filter((arg) => !/^--(data-dir|initial-cluster)=/.test(arg));
-  const own = [`--data-dir=${restorePaths(copy).data}`, `--initial-cluster=${name}=${peerURL},feeder=${ownURL}`];
+  const own = [
+    `--data-dir=${restorePaths(copy).data}`,
+    `--initial-cluster=${replayMemberName}=${peerURL},feeder=${ownURL}`,
+  ];
   return { ...rest, args: [...other, ...own] };
 }
 
 export function replayCommand({ copy }: Pick<ReplayingMember, 'copy'>): Omit<RestoreCommand, 'program'> {
-  const { args, variables } = securedCommand(name, restorePaths(copy).data, copy);
+  const { args, variables } = isolatedTLSCommand(replayMemberName, restorePaths(copy).data, copy);
   // The agent enforces the quota. Old minors would keep 100,000 entries in memory.
   return { args: [...args, '--quota-backend-bytes=-1', '--snapshot-count=10000', '--max-wals=1'], variables };
 }

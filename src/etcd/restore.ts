@@ -1,8 +1,8 @@
 // The command that makes the data directory of a member from a snapshot. Pure.
 import { clientPort, peerPort } from './arguments.ts';
-import { ticketVariables, voidedTicket } from './ticket.ts';
+import { ticketVariables, toVoidedTicket } from './ticket.ts';
 import { identityPaths } from './tls-arguments.ts';
-import { isAtLeast, minorOf, minors } from './versions.ts';
+import { isVersionAtLeast, minorOf, minors } from './versions.ts';
 
 export interface RestoredMember {
   /** X.Y.Z of the command, which will also run on the data. */
@@ -29,7 +29,7 @@ export interface RestoreCommand {
   readonly variables: Readonly<Record<string, string>>;
 }
 
-export function restoreCommand(member: RestoredMember): RestoreCommand {
+export function snapshotRestoreCommand(member: RestoredMember): RestoreCommand {
   const { version, name, peerURL, token, folder, revisionJump, voters = [member] } = member;
   const { snapshot, data } = restorePaths(folder);
   const isOld = minorOf(version) === '3.4';
@@ -44,7 +44,9 @@ export function restoreCommand(member: RestoredMember): RestoreCommand {
       `--initial-cluster=${voters.map((each) => `${each.name}=${each.peerURL}`).join()}`,
       `--initial-advertise-peer-urls=${peerURL}`,
       `--initial-cluster-token=${token}`,
-      ...(revisionJump > 0 && canJump(version) ? [`--bump-revision=${revisionJump}`, '--mark-compacted'] : []),
+      ...(revisionJump > 0 && supportsRevisionJump(version)
+        ? [`--bump-revision=${revisionJump}`, '--mark-compacted']
+        : []),
     ],
     variables: isOld ? { ETCDCTL_API: '3' } : {},
   };
@@ -54,65 +56,69 @@ export function restoreCommand(member: RestoredMember): RestoreCommand {
  * Whether the restore tool fails unless DNS knows the peer URL. That of 3.4.16 does, that of 3.4.31 does not, and the patches between count as the older one.
  */
 export const resolvesPeerURL = (version: string): boolean =>
-  minorOf(version) === '3.4' && !isAtLeast(version, '3.4.31');
+  minorOf(version) === '3.4' && !isVersionAtLeast(version, '3.4.31');
 
-export function canJump(version: string): boolean {
+export function supportsRevisionJump(version: string): boolean {
   const minor = minorOf(version);
-  return minor === undefined || isAtLeast(version, minors[minor].revisionJumpFrom);
+  return minor === undefined || isVersionAtLeast(version, minors[minor].revisionJumpFrom);
 }
 
 /** How the first member of a cluster got its data. */
-interface Restored {
+interface RestoredOrigin {
   readonly version: string;
   readonly restore?: { readonly revisionJump?: number };
 }
 
 /** Adds to a message what people must do because this version leaves out the jump. */
-export const withJumpWarning = (message: string, restored: Restored | undefined): string =>
-  restored === undefined || canJump(restored.version) || restored.restore?.revisionJump === 0
+export const withJumpWarning = (message: string, restored: RestoredOrigin | undefined): string =>
+  restored === undefined || supportsRevisionJump(restored.version) || restored.restore?.revisionJump === 0
     ? message
     : `${message} Etcd ${restored.version} cannot skip revisions, so restart the clients that watch keys.`;
 
 /** The command that starts an isolated etcd on the restored data, to verify it by comparison. */
-export const proofCommand = ({
+export const verificationCommand = ({
   name,
   folder,
 }: Pick<RestoredMember, 'name' | 'folder'>): Omit<RestoreCommand, 'program'> =>
-  aloneCommand(name, restorePaths(folder).data, 'http:');
+  isolatedCommand(name, restorePaths(folder).data, 'http:');
 
 /** The name in the certificate of the isolated etcd that runs on a copy of the data. */
-export const copyServerName = 'localhost';
+export const isolatedServerName = 'localhost';
 
 /**
  * The command that starts etcd on a copy of a member's data after a loss of quorum. This etcd removes all other members from the copy, so it needs none of
  * them. Never for the member's own data: if the others return, two clusters with the same ID serve, and acknowledged writes disappear.
  * The agent has put its certificate into the copy. With authentication, etcd knows the agent only by that.
  */
-export function forcedCommand({ name, copy }: { readonly name: string; readonly copy: string }) {
-  const { args, variables } = securedCommand(name, copy, copy);
+export function forceNewClusterCommand({ name, copy }: { readonly name: string; readonly copy: string }) {
+  const { args, variables } = isolatedTLSCommand(name, copy, copy);
   return { args: [...args, '--force-new-cluster'], variables };
 }
 
 /** The command of an isolated etcd that requires client certificates. `identity`: the folder with the certificate of the agent. */
-export function securedCommand(name: string, dataDir: string, identity: string): Omit<RestoreCommand, 'program'> {
-  const { args, variables } = aloneCommand(name, dataDir, 'https:');
+export function isolatedTLSCommand(name: string, dataDir: string, identity: string): Omit<RestoreCommand, 'program'> {
+  const { args, variables } = isolatedCommand(name, dataDir, 'https:');
   const { authorities, certificate, key } = identityPaths(identity);
   const secured = [`--trusted-ca-file=${authorities}`, `--cert-file=${certificate}`, `--key-file=${key}`];
   return { args: [...args, ...secured, '--client-cert-auth'], variables };
 }
 
 /** The command of an etcd on loopback, which no client and no other member can reach. On an empty disk, it does not start. */
-const aloneCommand = (name: string, dataDir: string, scheme: 'http:' | 'https:'): Omit<RestoreCommand, 'program'> => ({
+const isolatedCommand = (
+  name: string,
+  dataDir: string,
+  scheme: 'http:' | 'https:',
+): Omit<RestoreCommand, 'program'> => ({
   args: [
     `--name=${name}`,
     `--data-dir=${dataDir}`,
     `--listen-client-urls=${scheme}//127.0.0.1:${clientPort}`,
     `--advertise-client-urls=${scheme}//127.0.0.1:${clientPort}`,
-    `--listen-peer-urls=${proofURL}`,
-    `--initial-advertise-peer-urls=${proofURL}`,
+    `--listen-peer-urls=${isolatedPeerURL}`,
+    `--initial-advertise-peer-urls=${isolatedPeerURL}`,
   ],
-  variables: ticketVariables(voidedTicket({ name, peerURL: proofURL }, { token: name })),
+  variables: ticketVariables(toVoidedTicket({ name, peerURL: isolatedPeerURL }, { token: name })),
 });
 
 /** The peer URL of a member that runs alone. */
-export const proofURL = `http://127.0.0.1:${peerPort}`;
+export const isolatedPeerURL = `http://127.0.0.1:${peerPort}`;

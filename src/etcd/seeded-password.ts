@@ -2,7 +2,7 @@
 import { createHmac } from 'node:crypto';
 
 /** `seed`: as its Secret has it, in base64. `uid`: of the EtcdUser. `turn`: the rotation counter. */
-export const seededPassword = (seed: string, uid: string, turn: number): string =>
+export const derivePassword = (seed: string, uid: string, turn: number): string =>
   createHmac('sha256', seed)
     .update(`${uid}/${String(turn)}`)
     .digest('hex')

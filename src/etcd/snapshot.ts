@@ -1,11 +1,11 @@
 // The stream of a whole database from one member. Only the agent needs it, so it is not a part of `Etcd`.
 import { EtcdError } from '../errors.ts';
-import { Call } from './call.ts';
-import { Connection } from './connection.ts';
-import { identityFor, unknownIdentity, type FindIdentity } from './credentials.ts';
+import { MemberCall } from './call.ts';
+import { EtcdConnection } from './connection.ts';
+import { identityFor, rejectIdentityLookup, type FindIdentity } from './credentials.ts';
 import type { Endpoint } from './etcd.ts';
 import { Maintenance } from './gen/rpc_pb.ts';
-import { etcdError } from './grpc-errors.ts';
+import { toEtcdError } from './grpc-errors.ts';
 import { serverStream } from './wire.ts';
 
 export interface SnapshotStream {
@@ -21,30 +21,30 @@ export interface SnapshotStream {
 export type OpenSnapshot = (at: Endpoint, behindMs?: number) => Promise<SnapshotStream>;
 
 /** How much longer etcd can need to read a database of this size, for a hash or at its start. A fast machine needs a tenth of this. */
-export const readingMs = (bytes: number): number => Math.floor(bytes / 2 ** 30) * 30_000;
+export const databaseReadAllowanceMs = (bytes: number): number => Math.floor(bytes / 2 ** 30) * 30_000;
 
-const readMs = 10_000;
+const catchUpTimeoutMs = 10_000;
 
 /** A window of 1 MiB: the default of 64 KiB makes the member wait for us. */
-const window = { 'grpc-node.flow_control_window': 1024 * 1024 };
+const flowControlOptions = { 'grpc-node.flow_control_window': 1024 * 1024 };
 
 /** `findIdentity`: for members that need TLS. */
 export const snapshotOpener =
-  (findIdentity: FindIdentity = unknownIdentity): OpenSnapshot =>
+  (findIdentity: FindIdentity = rejectIdentityLookup): OpenSnapshot =>
   async (at, behindMs = 0) =>
-    open(at, new Connection(at, await identityFor(findIdentity, at), window), behindMs);
+    openSnapshotStream(at, new EtcdConnection(at, await identityFor(findIdentity, at), flowControlOptions), behindMs);
 
-async function open(at: Endpoint, connection: Connection, behindMs: number): Promise<SnapshotStream> {
+async function openSnapshotStream(at: Endpoint, connection: EtcdConnection, behindMs: number): Promise<SnapshotStream> {
   try {
     // A follower can lack writes that were acknowledged. So it has to catch up first.
-    const call = new Call(at, connection, Date.now() + readMs + behindMs);
-    const revision = await call.catchUp();
+    const call = new MemberCall(at, connection, Date.now() + catchUpTimeoutMs + behindMs);
+    const revision = await call.linearizableRead();
     const { identity } = connection;
     const stream = serverStream(connection.client, Maintenance.method.snapshot, {}, call.streamMetadata());
     const isSameMember = () => identity !== undefined && connection.identity === identity;
     return {
       revision,
-      pieces: piecesOf(stream, at, isSameMember),
+      pieces: verifiedChunksOf(stream, at, isSameMember),
       cancel() {
         stream.cancel();
         connection.client.close();
@@ -52,11 +52,11 @@ async function open(at: Endpoint, connection: Connection, behindMs: number): Pro
     };
   } catch (error) {
     connection.client.close();
-    throw etcdError(`snapshot at ${at.host}`, error);
+    throw toEtcdError(`snapshot at ${at.host}`, error);
   }
 }
 
-async function* piecesOf(
+async function* verifiedChunksOf(
   stream: AsyncIterable<{ readonly blob: Uint8Array }>,
   { host }: Endpoint,
   isSameMember: () => boolean,
@@ -71,7 +71,7 @@ async function* piecesOf(
       yield piece;
     }
   } catch (error) {
-    throw etcdError(`snapshot at ${host}`, error);
+    throw toEtcdError(`snapshot at ${host}`, error);
   }
 }
 

@@ -31,6 +31,6 @@ export function ticketVariables({ state, members, token, options }: Ticket): Rea
  * The ticket of a member that has run. With its data, etcd ignores the list. On an empty disk, etcd refuses to start:
  * otherwise it would use the same IDs and forget acknowledged writes.
  */
-export function voidedTicket(member: Ticket['members'][number], rest: Pick<Ticket, 'token' | 'options'>): Ticket {
+export function toVoidedTicket(member: Ticket['members'][number], rest: Pick<Ticket, 'token' | 'options'>): Ticket {
   return { state: 'existing', members: [member], ...rest };
 }

@@ -1,5 +1,5 @@
 // The arguments of a member that uses TLS. The names are the same in 3.4 to 3.7, with one exception. Pure.
-import { isAtLeast, minorOf, type Minor } from './versions.ts';
+import { isVersionAtLeast, minorOf, type Minor } from './versions.ts';
 
 /** `Ready`: the member has its certificate, and still speaks http with its peers. `On`: only https. */
 export const peerModes = ['Off', 'Ready', 'On'] as const;
@@ -46,19 +46,19 @@ export const tlsArguments = (version: string, tls: TLSOptions | undefined): Read
   tls === undefined ? {} : { ...peerArguments(tls), ...clientArguments(tls), ...protocolArguments(version, tls) };
 
 const protocolArguments = (version: string, { minVersion, cipherSuites }: TLSOptions): Record<string, string> => ({
-  ...(minVersion === undefined || !hasLowestVersion(version) ? {} : { 'tls-min-version': minVersion }),
-  ...(cipherSuites === undefined ? {} : { 'cipher-suites': cipherSuites.map(nameIn(version)).join() }),
+  ...(minVersion === undefined || !supportsTLSMinVersion(version) ? {} : { 'tls-min-version': minVersion }),
+  ...(cipherSuites === undefined ? {} : { 'cipher-suites': cipherSuites.map(cipherNameFor(version)).join() }),
 });
 
 /** Early patches know the ciphers with ChaCha20 only by a shorter name, and do not start with the other one. */
-const nameIn = (version: string) => (cipher: string) =>
-  isAtLeast(version, '3.4.22') ? cipher : cipher.replace(/(_CHACHA20_POLY1305)_SHA256$/, '$1');
+const cipherNameFor = (version: string) => (cipher: string) =>
+  isVersionAtLeast(version, '3.4.22') ? cipher : cipher.replace(/(_CHACHA20_POLY1305)_SHA256$/, '$1');
 
-const hasLowestVersion = (version: string): boolean => isAtLeast(version, '3.4.25');
+const supportsTLSMinVersion = (version: string): boolean => isVersionAtLeast(version, '3.4.25');
 
 /** One sentence for each setting that this version does not have. */
-export const unsupportedTLS = (version: string, tls: TLSOptions | undefined): readonly string[] =>
-  tls?.minVersion === undefined || hasLowestVersion(version)
+export const unsupportedTLSWarnings = (version: string, tls: TLSOptions | undefined): readonly string[] =>
+  tls?.minVersion === undefined || supportsTLSMinVersion(version)
     ? []
     : [`etcd has no "tls-min-version" before 3.4.25: left out for ${version}.`];
 
@@ -88,12 +88,12 @@ function clientArguments({ client, clientFolder, clientAuthorities, requireCerti
  * The option that makes etcd check peers by name only. By default it also compares the address of a peer with DNS. After a new Pod, DNS has the old address for
  * a while, and the other members would refuse this one.
  */
-export function peerCheckOptions(version: string): Readonly<Record<string, string>> {
+export function skipPeerSANCheckOptions(version: string): Readonly<Record<string, string>> {
   const minor = minorOf(version);
-  return minor === undefined ? {} : { [skipNames[minor]]: 'true' };
+  return minor === undefined ? {} : { [skipSANFlagByMinor[minor]]: 'true' };
 }
 
-const skipNames: Readonly<Record<Minor, string>> = {
+const skipSANFlagByMinor: Readonly<Record<Minor, string>> = {
   '3.4': 'experimental-peer-skip-client-san-verification',
   '3.5': 'experimental-peer-skip-client-san-verification',
   '3.6': 'peer-skip-client-san-verification',

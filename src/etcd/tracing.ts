@@ -1,7 +1,7 @@
 // The variables that make a member send spans to a collector of OpenTelemetry. Pure.
-import { asVariables } from './arguments.ts';
-import { extraArguments } from './extra-arguments.ts';
-import { isAtLeast } from './versions.ts';
+import { toEtcdVariables } from './arguments.ts';
+import { translateExtraArguments } from './extra-arguments.ts';
+import { isVersionAtLeast } from './versions.ts';
 
 export interface Tracing {
   /** Host and port. */
@@ -12,7 +12,7 @@ export interface Tracing {
   readonly instance: string;
 }
 
-export const canTrace = (version: string): boolean => isAtLeast(version, '3.5.0');
+export const supportsTracing = (version: string): boolean => isVersionAtLeast(version, '3.5.0');
 
 /** The tracing variables, under the names that this version has. None for 3.4. */
 export function tracingVariables(version: string, tracing: Tracing): Readonly<Record<string, string>> {
@@ -23,7 +23,7 @@ export function tracingVariables(version: string, tracing: Tracing): Readonly<Re
     'distributed-tracing-service-name': tracing.service,
     'distributed-tracing-instance-id': tracing.instance,
   };
-  return asVariables(extraArguments(version, flags).renamed);
+  return toEtcdVariables(translateExtraArguments(version, flags).renamed);
 }
 
 /** etcd has no flag for TLS to the collector. Its library reads the path of a CA from this variable. */

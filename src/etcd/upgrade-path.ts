@@ -1,52 +1,54 @@
 // The versions between the current ones and the target. etcd goes up minor by minor, and down one minor at a time. Pure.
-import { compareVersions, isAtLeast, minorOf, minors, parseVersion, type Minor } from './versions.ts';
+import { compareVersions, isVersionAtLeast, minorOf, minors, parseVersion, type Minor } from './versions.ts';
 
 /** The next versions; the last one is the target. Empty if all members run the target, undefined if there is no path. */
-export function pathTo(versions: readonly string[], target: string): readonly string[] | undefined {
-  const [lowest, ...others] = [...new Set(versions)].sort(olderFirst);
+export function upgradePathTo(versions: readonly string[], target: string): readonly string[] | undefined {
+  const [lowest, ...others] = [...new Set(versions)].sort(compareVersionStrings);
   if (lowest === undefined) return [];
   if ([lowest, target, ...others].some((version) => minorOf(version) === undefined)) return undefined;
-  if (isMinorAbove(lowest, target)) return pathDown(lowest, others, target);
-  return lowest === target && others.length === 0 ? [] : pathUp(lowest, others, target);
+  if (isMinorAbove(lowest, target)) return downgradeSteps(lowest, others, target);
+  return lowest === target && others.length === 0 ? [] : upgradeSteps(lowest, others, target);
 }
 
 /** The versions of a downgrade. Members above the lowest version return to that version first. */
-function pathDown(lowest: string, others: readonly string[], target: string): readonly string[] | undefined {
+function downgradeSteps(lowest: string, others: readonly string[], target: string): readonly string[] | undefined {
   const at = minorNumber(lowest) ?? 0;
-  if (minorNumber(target) !== at - 1 || at === oldestDown) return undefined;
+  if (minorNumber(target) !== at - 1 || at === minDowngradeMinor) return undefined;
   return others.some((version) => isMinorAbove(version, lowest)) ? [lowest, target] : [target];
 }
 
-function pathUp(lowest: string, others: readonly string[], target: string): readonly string[] {
-  const between = minorsAfter(lowest, target).map((minor) => patchOnTheWay(minor, others));
+function upgradeSteps(lowest: string, others: readonly string[], target: string): readonly string[] {
+  const between = minorsAfter(lowest, target).map((minor) => intermediatePatch(minor, others));
   const own = minorOf(lowest);
-  const needsOwn = between.length > 0 && own !== undefined && !isAtLeast(lowest, minors[own].leavesFrom);
-  return [...(needsOwn ? [patchOnTheWay(own, others)] : []), ...between.slice(0, -1), target];
+  const needsOwn = between.length > 0 && own !== undefined && !isVersionAtLeast(lowest, minors[own].leavesFrom);
+  return [...(needsOwn ? [intermediatePatch(own, others)] : []), ...between.slice(0, -1), target];
 }
 
 /**
  * The patch at which an upgrade passes through a minor: the newest known one, unless a member already has an older one that can go up. So a new operator with a
  * newer table ends the step that the last one began: no member restarts twice, and no node needs another image for it.
  */
-function patchOnTheWay(minor: Minor, versions: readonly string[]): string {
+function intermediatePatch(minor: Minor, versions: readonly string[]): string {
   const { leavesFrom, newest } = minors[minor];
-  return versions.findLast((version) => isAtLeast(version, leavesFrom) && isAtLeast(newest, version)) ?? newest;
+  return (
+    versions.findLast((version) => isVersionAtLeast(version, leavesFrom) && isVersionAtLeast(newest, version)) ?? newest
+  );
 }
 
 /** Why the target cannot be reached, and what to do. Undefined if there is a path. */
-export function refusedTarget(versions: readonly string[], target: string): string | undefined {
-  if (pathTo(versions, target) !== undefined) return undefined;
-  const [lowest = target] = [...versions].sort(olderFirst);
+export function unreachableVersionMessage(versions: readonly string[], target: string): string | undefined {
+  if (upgradePathTo(versions, target) !== undefined) return undefined;
+  const [lowest = target] = [...versions].sort(compareVersionStrings);
   const from = `from ${lowest} to ${target}`;
   const at = minorNumber(lowest) ?? 0;
-  if (at === oldestDown)
+  if (at === minDowngradeMinor)
     return `version cannot change ${from}: etcd has no downgrade from 3.5. Set version back, or create a new cluster and move the data`;
   const below = Object.entries(minors).find(([minor]) => minorNumber(`${minor}.0`) === at - 1)?.[1].newest ?? lowest;
   return `version cannot change ${from}: etcd goes down one minor version at a time. Choose ${below} first`;
 }
 
 /** etcd has no downgrade from 3.5. */
-const oldestDown = 5;
+const minDowngradeMinor = 5;
 
 /** The minors above the first version, up to the minor of the second one. */
 const minorsAfter = (from: string, to: string): readonly Minor[] =>
@@ -64,7 +66,7 @@ export function minorNumber(version: string): number | undefined {
 export const isMinorAbove = (version: string, other: string): boolean =>
   (minorNumber(version) ?? 0) > (minorNumber(other) ?? 0);
 
-export function olderFirst(a: string, b: string): number {
+export function compareVersionStrings(a: string, b: string): number {
   const [left, right] = [parseVersion(a), parseVersion(b)];
   return left === undefined || right === undefined ? 0 : compareVersions(left, right);
 }

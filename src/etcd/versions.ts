@@ -1,7 +1,7 @@
 // The table of etcd minors that this operator runs, and how they differ. Pure. The names of arguments are in arguments.ts.
 import type { ConnectionRule } from './quorum.ts';
 
-export interface Version {
+export interface EtcdVersion {
   readonly major: number;
   readonly minor: number;
   readonly patch: number;
@@ -70,10 +70,10 @@ export const minors: Readonly<Record<Minor, MinorFacts>> = {
 };
 
 /** Removes the leading v, which etcd's tags and releases have, and people copy. */
-export const withoutV = (version: string): string => version.replace(/^v/, '');
+export const stripVersionPrefix = (version: string): string => version.replace(/^v/, '');
 
 /** Reads `X.Y.Z`. Undefined for any other text (`v3.6.1`, `3.6`, `latest`, `3.6.0-rc.1`). */
-export function parseVersion(text: string): Version | undefined {
+export function parseVersion(text: string): EtcdVersion | undefined {
   const match = /^(\d{1,5})\.(\d{1,5})\.(\d{1,5})$/.exec(text);
   if (match === null) return undefined;
   const [, major, minor, patch] = match;
@@ -81,7 +81,7 @@ export function parseVersion(text: string): Version | undefined {
 }
 
 /** Negative if a is older than b, zero if they are equal. */
-export function compareVersions(a: Version, b: Version): number {
+export function compareVersions(a: EtcdVersion, b: EtcdVersion): number {
   return a.major - b.major || a.minor - b.minor || a.patch - b.patch;
 }
 
@@ -94,7 +94,7 @@ export function minorOf(version: string): Minor | undefined {
 }
 
 /** Why the operator does not run this version, and what to do. Undefined if it does. */
-export function unsupportedVersion(version: string): string | undefined {
+export function unsupportedVersionMessage(version: string): string | undefined {
   const parsed = parseVersion(version);
   if (parsed === undefined) return `"${version}" is not a version of the form X.Y.Z, such as ${minors['3.6'].newest}.`;
   const minor = minorOf(version);
@@ -103,19 +103,19 @@ export function unsupportedVersion(version: string): string | undefined {
     return `This operator does not know etcd ${version}. Choose a version of ${known}, or upgrade the operator first.`;
   }
   const { oldest, newest, olderAre } = minors[minor];
-  if (isAtLeast(version, oldest)) return undefined;
+  if (isVersionAtLeast(version, oldest)) return undefined;
   return `The operator does not run etcd ${version}. Versions before ${oldest} ${olderAre}. Choose ${newest}.`;
 }
 
 /** Which voters this version wants connected before it accepts a learner. */
-export function connectionRule(version: string): ConnectionRule {
+export function learnerConnectionRule(version: string): ConnectionRule {
   const minor = minorOf(version);
   const from = minor === undefined ? undefined : minors[minor].learnersByQuorumFrom;
-  return from !== undefined && isAtLeast(version, from) ? 'quorum' : 'all';
+  return from !== undefined && isVersionAtLeast(version, from) ? 'quorum' : 'all';
 }
 
 /** Whether `version` is `floor` or newer. Both must be X.Y.Z: for any other text the answer is false. */
-export function isAtLeast(version: string, floor: string): boolean {
+export function isVersionAtLeast(version: string, floor: string): boolean {
   const [a, b] = [parseVersion(version), parseVersion(floor)];
   return a !== undefined && b !== undefined && compareVersions(a, b) >= 0;
 }

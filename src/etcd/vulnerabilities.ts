@@ -1,6 +1,6 @@
 // The authorization bypasses of etcd, and the patches that fix them. Pure.
 // test/contract/etcd/tenants.test.ts checks this table against real etcd, and docs/security.md has a row for each entry.
-import { isAtLeast, minorOf, type Minor } from './versions.ts';
+import { isVersionAtLeast, minorOf, type Minor } from './versions.ts';
 
 /** The first patch of each minor that is not affected. A minor without an entry has no such patch. */
 type Fixes = Readonly<Partial<Record<Minor, string>>>;
@@ -23,7 +23,7 @@ export const fixedIn = {
 export type Vulnerability = keyof typeof fixedIn;
 
 /** The first patch with the fix in the minor of this version. Undefined if there is none, or the minor is unknown. */
-export function fixOf(version: string, vulnerability: Vulnerability): string | undefined {
+export function fixedPatchOf(version: string, vulnerability: Vulnerability): string | undefined {
   const minor = minorOf(version);
   const fixes: Fixes = fixedIn[vulnerability];
   return minor === undefined ? undefined : fixes[minor];
@@ -31,8 +31,8 @@ export function fixOf(version: string, vulnerability: Vulnerability): string | u
 
 /** False for a minor that this operator does not know. */
 export function isVulnerable(version: string, vulnerability: Vulnerability): boolean {
-  const fix = fixOf(version, vulnerability);
-  return minorOf(version) !== undefined && (fix === undefined || !isAtLeast(version, fix));
+  const fix = fixedPatchOf(version, vulnerability);
+  return minorOf(version) !== undefined && (fix === undefined || !isVersionAtLeast(version, fix));
 }
 
 /** The first 3.5 patch that checks admin rights under the alarm CORRUPT, which is the fence of a switch. */

@@ -12,7 +12,7 @@ import {
 import { Metadata, type Client, type ClientReadableStream } from '@grpc/grpc-js';
 
 /** Sends one request. Rejects with grpc-js's ServiceError. `deadline` is a time in milliseconds. */
-export function unary<I extends DescMessage, O extends DescMessage>(
+export function unaryCall<I extends DescMessage, O extends DescMessage>(
   client: Client,
   method: DescMethodUnary<I, O>,
   request: MessageInitShape<I>,

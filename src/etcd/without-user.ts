@@ -2,11 +2,11 @@
 // peers the membership list.
 import { EtcdError } from '../errors.ts';
 import { metricsPort, peerPort } from './arguments.ts';
-import type { Endpoint, Member, PublicFacts, Status } from './etcd.ts';
-import { etcdError } from './grpc-errors.ts';
+import type { Endpoint, MemberListEntry, UnauthenticatedStatus, EtcdStatus } from './etcd.ts';
+import { toEtcdError } from './grpc-errors.ts';
 import { fetchPage } from './member-metrics.ts';
 
-export async function fetchPublicFacts(at: Endpoint, milliseconds: number): Promise<PublicFacts> {
+export async function fetchUnauthenticatedStatus(at: Endpoint, milliseconds: number): Promise<UnauthenticatedStatus> {
   const { clusterID, metricsPort: port = metricsPort } = at;
   // No page names the cluster.
   if (clusterID === undefined) throw new EtcdError('UserRequired', `${at.host} asks for a user`);
@@ -16,26 +16,26 @@ export async function fetchPublicFacts(at: Endpoint, milliseconds: number): Prom
     fetchPage({ at, port, path: '/metrics' }, milliseconds),
     fetchPage({ at, port: peerPort, path: '/members' }, milliseconds),
   ]);
-  const status = statusIn(metrics, clusterID);
+  const status = parseStatusFromMetrics(metrics, clusterID);
   const { memberID } = status.header;
   if (at.memberID !== undefined && at.memberID !== memberID)
     throw new EtcdError('WrongMember', `member ${memberID.toString(16)} answers at ${at.host}`);
-  return { status, members: membersIn(list) };
+  return { status, members: parseMemberList(list) };
 }
 
 /** Reads the status from the metrics of a member without a leader, where nobody can log in. Throws `error` in every other case. */
-export async function statusWithoutLeader(at: Endpoint, error: unknown, milliseconds: number): Promise<Status> {
+export async function statusWithoutLeader(at: Endpoint, error: unknown, milliseconds: number): Promise<EtcdStatus> {
   const { tls, clusterID, memberID, metricsPort: port = metricsPort } = at;
-  const { code } = etcdError('status', error);
+  const { code } = toEtcdError('status', error);
   if (tls === undefined || clusterID === undefined || (code !== 'NoLeader' && code !== 'UserRequired')) throw error;
   const metrics = await fetchPage({ at, port, path: '/metrics' }, milliseconds).catch(() => '');
-  const status = statusIn(metrics, clusterID);
+  const status = parseStatusFromMetrics(metrics, clusterID);
   if (!/^etcd_server_has_leader 0$/m.test(metrics) || status.header.memberID !== memberID) throw error;
   return status;
 }
 
 /** Builds a status from the metrics page. It lists no alarms: with an alarm, the member is not healthy. */
-export function statusIn(metrics: string, clusterID: bigint): Status {
+export function parseStatusFromMetrics(metrics: string, clusterID: bigint): EtcdStatus {
   const number = (name: string) =>
     BigInt(Math.round(Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(metrics)?.[1] ?? 0)));
   const memberID = BigInt(`0x${/^etcd_server_id\{server_id="([0-9a-f]+)"\} 1$/m.exec(metrics)?.[1] ?? '0'}`);
@@ -53,7 +53,7 @@ export function statusIn(metrics: string, clusterID: bigint): Status {
   };
 }
 
-interface Listed {
+interface MemberJSON {
   readonly id: string;
   readonly name?: string;
   readonly peerURLs: readonly string[];
@@ -62,8 +62,8 @@ interface Listed {
 }
 
 /** Parses the /members page. IDs are quoted first, because they are larger than the numbers of JavaScript. */
-export function membersIn(list: string): readonly Member[] {
-  const found: readonly Listed[] = JSON.parse(list.replaceAll(/"id":(\d+)/g, '"id":"$1"'));
+export function parseMemberList(list: string): readonly MemberListEntry[] {
+  const found: readonly MemberJSON[] = JSON.parse(list.replaceAll(/"id":(\d+)/g, '"id":"$1"'));
   return found.map(({ id, name = '', peerURLs, clientURLs = [], isLearner = false }) => ({
     id: BigInt(id),
     name,

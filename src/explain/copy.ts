@@ -1,46 +1,61 @@
 // Explains what only a standby has: the state of its feeder, and what an edit does to members that no client uses. Pure.
 import type { FeederState } from '../agent/protocol/feed-task.ts';
-import { namesOf } from '../controllers/cluster/assess/members.ts';
-import { differs } from '../controllers/cluster/assess/outdated.ts';
-import { copyMembers, isSwitching, isToFollow } from '../controllers/cluster/assess/standby/standby.ts';
+import { formatMemberNames } from '../controllers/cluster/assess/members.ts';
+import { differsFromSpecAt } from '../controllers/cluster/assess/outdated.ts';
+import { standbyMembers, isSwitching, shouldReplicate } from '../controllers/cluster/assess/standby/standby.ts';
 import { isPaused, specProblems } from '../controllers/cluster/assess/wanted.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
-import { whySpecDiffers } from '../controllers/cluster/rules/standby/copy-members.ts';
+import { standbySpecChangeCause } from '../controllers/cluster/rules/standby/copy-members.ts';
 
 /** What an edit does to the members of a standby. Empty where the plan says it all. */
-export function forecastOfCopy(o: Observed): readonly string[] {
+export function forecastStandbyEdit(o: Observed): readonly string[] {
   const record = o.cluster.status?.bootstrap;
   if (isSwitching(o)) return ['A switch is at work. The edit reaches the members afterwards.'];
-  if (record === undefined || !isToFollow(o) || isPaused(o) || specProblems(o).length > 0) return [];
-  if (whySpecDiffers(o, record) !== undefined)
+  if (record === undefined || !shouldReplicate(o) || isPaused(o) || specProblems(o).length > 0) return [];
+  if (standbySpecChangeCause(o, record) !== undefined)
     return [
       'The copy begins again: new members with new PVCs get a new snapshot of the source.',
       'The old PVCs stay until the new copy has their revision.',
     ];
-  const outdated = copyMembers(o).filter((m) => differs(o, m, m.latch.version));
+  const outdated = standbyMembers(o).filter((m) => differsFromSpecAt(o, m, m.latch.version));
   return outdated.length === 0
     ? ['No member restarts.']
-    : [`These members of the copy restart at once, in no maintenance window: ${namesOf(outdated)}.`];
+    : [`These members of the copy restart at once, in no maintenance window: ${formatMemberNames(outdated)}.`];
 }
 
 export function explainFeeder({ standby }: Observed): readonly string[] {
   const { pods: [pod] = [], state, silence = 'it does not run' } = standby ?? {};
   if (pod === undefined) return [];
-  return state === undefined ? [`${pod.name} does not answer: ${silence}`] : [`${pod.name} answers`, ...inWords(state)];
+  return state === undefined
+    ? [`${pod.name} does not answer: ${silence}`]
+    : [`${pod.name} answers`, ...formatFeederState(state)];
 }
 
-const line = <T>(fact: T | undefined, words: (fact: T) => string): string[] =>
+const optionalLine = <T>(fact: T | undefined, words: (fact: T) => string): string[] =>
   fact === undefined ? [] : [words(fact)];
 
-const inWords = ({ source, answering, copy, halt, trouble, switch: switching }: FeederState): readonly string[] => [
-  ...line(source, (it) => `Source: cluster ${it.clusterID}, etcd ${it.version}, revision ${it.revision} at ${it.time}`),
+const formatFeederState = ({
+  source,
+  answering,
+  copy,
+  halt,
+  trouble,
+  switch: switching,
+}: FeederState): readonly string[] => [
+  ...optionalLine(
+    source,
+    (it) => `Source: cluster ${it.clusterID}, etcd ${it.version}, revision ${it.revision} at ${it.time}`,
+  ),
   ...(source?.fencedFor ?? []).map((id) => `The source has the role of a fence for cluster ${id}`),
-  ...line(answering, (all) => `The source answers at: ${all.map(({ address }) => address).join(', ') || 'no address'}`),
-  ...line(copy?.revision, (revision) => `All members have revision ${revision}`),
-  ...line(copy?.compared, ({ revision, time }) => `Same hash as the source: revision ${revision} at ${time}`),
-  ...line(halt, ({ cause, message }) => `Has stopped: ${cause}: ${message}`),
-  ...line(trouble, ({ cause, message }) => `Tries again: ${cause}: ${message}`),
-  ...line(switching, ({ operation, phase, failure }) =>
+  ...optionalLine(
+    answering,
+    (all) => `The source answers at: ${all.map(({ address }) => address).join(', ') || 'no address'}`,
+  ),
+  ...optionalLine(copy?.revision, (revision) => `All members have revision ${revision}`),
+  ...optionalLine(copy?.compared, ({ revision, time }) => `Same hash as the source: revision ${revision} at ${time}`),
+  ...optionalLine(halt, ({ cause, message }) => `Has stopped: ${cause}: ${message}`),
+  ...optionalLine(trouble, ({ cause, message }) => `Tries again: ${cause}: ${message}`),
+  ...optionalLine(switching, ({ operation, phase, failure }) =>
     `Switch ${operation}: ${phase} ${failure?.message ?? ''}`.trim(),
   ),
 ];

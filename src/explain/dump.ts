@@ -16,10 +16,10 @@ export interface Dump {
   readonly observed: Observed;
 }
 
-const format = 1;
+const dumpFormat = 1;
 
 export const dumpOf = (observed: Observed): Dump => ({
-  format,
+  format: dumpFormat,
   operator: operatorVersion,
   at: rfc3339(observed.now),
   observed,
@@ -36,44 +36,44 @@ export class DumpError extends Error {
 
 /** Parses and validates a dump. Throws a DumpError. */
 export function readDump(text: string): Dump {
-  const found = parsed(text);
-  if (!isRecord(found) || !('format' in found)) throw new DumpError(`is no dump of a cluster. ${howToSave}`);
-  if (found['format'] !== format) throw new DumpError(otherFormat(found));
-  const wrong = firstWrong(found['observed']);
-  if (wrong !== undefined) throw new DumpError(`is a damaged dump: ${wrong}. ${howToSave}`);
-  if (!isDump(found)) throw new DumpError(`is a dump without the operator's version and the time. ${howToSave}`);
-  return withDefaultsOfToday(found);
+  const found = parseDumpJSON(text);
+  if (!isRecord(found) || !('format' in found)) throw new DumpError(`is no dump of a cluster. ${saveDumpAdvice}`);
+  if (found['format'] !== dumpFormat) throw new DumpError(formatMismatchMessage(found));
+  const wrong = firstFieldProblem(found['observed']);
+  if (wrong !== undefined) throw new DumpError(`is a damaged dump: ${wrong}. ${saveDumpAdvice}`);
+  if (!isDump(found)) throw new DumpError(`is a dump without the operator's version and the time. ${saveDumpAdvice}`);
+  return withCurrentDefaults(found);
 }
 
 /** Adds defaults for fields that the older operator did not know. */
-function withDefaultsOfToday(dump: Dump): Dump {
+function withCurrentDefaults(dump: Dump): Dump {
   const { cluster } = dump.observed;
   const observed = { ...dump.observed, cluster: { ...cluster, spec: withDefaults(cluster.spec) } };
   return { ...dump, observed };
 }
 
-const howToSave =
+const saveDumpAdvice =
   'Save a dump with: curl -fsS "localhost:8082/observed?cluster=NAMESPACE/NAME" > dump.json (docs/explain.md explains how to reach that port).';
 
-function parsed(text: string): unknown {
+function parseDumpJSON(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    throw new DumpError(`is not JSON (${why}). ${howToSave}`, { cause: error });
+    throw new DumpError(`is not JSON (${why}). ${saveDumpAdvice}`, { cause: error });
   }
 }
 
-function otherFormat({ format: theirs, operator }: Readonly<Record<string, unknown>>): string {
+function formatMismatchMessage({ format: theirs, operator }: Readonly<Record<string, unknown>>): string {
   const whose = typeof operator === 'string' ? ` of operator ${operator}` : '';
   return (
-    `is a dump of format ${JSON.stringify(theirs)}${whose}, and operator ${operatorVersion} reads only format ${String(format)}. ` +
+    `is a dump of format ${JSON.stringify(theirs)}${whose}, and operator ${operatorVersion} reads only format ${String(dumpFormat)}. ` +
     'Use a checkout of the version that wrote the dump.'
   );
 }
 
 /** Fields that the rules read without checking that they exist. */
-const needed: Readonly<Record<string, (value: unknown) => boolean>> = {
+const requiredFieldChecks: Readonly<Record<string, (value: unknown) => boolean>> = {
   now: (value) => typeof value === 'number',
   settings: isRecord,
   cluster: (value) => isRecord(value) && isRecord(value['spec']) && isRecord(value['metadata']),
@@ -88,9 +88,9 @@ const needed: Readonly<Record<string, (value: unknown) => boolean>> = {
 const isMember = (value: unknown): boolean =>
   isRecord(value) && typeof value['name'] === 'string' && isRecord(value['latch']) && isRecord(value['answer']);
 
-function firstWrong(observed: unknown): string | undefined {
+function firstFieldProblem(observed: unknown): string | undefined {
   if (!isRecord(observed)) return 'observed is missing';
-  const wrong = Object.entries(needed).find(([key, is]) => !is(observed[key]));
+  const wrong = Object.entries(requiredFieldChecks).find(([key, is]) => !is(observed[key]));
   return wrong === undefined ? undefined : `observed.${wrong[0]} is missing or has a wrong type`;
 }
 

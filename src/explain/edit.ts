@@ -1,19 +1,19 @@
 // What an edit of an EtcdCluster would do, before the edit is applied. Pure.
 import { clusterName } from '../controllers/cluster/assess/identity.ts';
 import { isHealthy } from '../controllers/cluster/assess/members.ts';
-import type { Member } from '../controllers/cluster/observed/member.ts';
+import type { ObservedMember } from '../controllers/cluster/observed/member.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { withDefaults } from '../crd/defaults.ts';
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import { printableParagraphs } from '../values/printable.ts';
-import { isRecord, same } from '../values/same.ts';
-import { listed } from '../values/sentence.ts';
-import { forecastOfCopy } from './copy.ts';
+import { isRecord, deepEqual } from '../values/same.ts';
+import { formatList } from '../values/sentence.ts';
+import { forecastStandbyEdit } from './copy.ts';
 import type { Dump } from './dump.ts';
 import { explainPlan } from './explain.ts';
 import { forecast, type Forecast } from './forecast.ts';
 import { explainRules } from './rules.ts';
-import { indented, table } from '../values/table.ts';
+import { indented, formatTable } from '../values/table.ts';
 
 /** Describes the changed fields, their effect on the members, and the operator's first step. `edited`: the object as the API server would store it. */
 export function explainEdit({ observed: before }: Dump, edited: EtcdCluster): string {
@@ -22,9 +22,9 @@ export function explainEdit({ observed: before }: Dump, edited: EtcdCluster): st
   const fields = changedFields(before.cluster.spec, o.cluster.spec);
   if (fields.length === 0) return `${namespace}/${name}: this edit changes nothing in the spec.\n`;
   const found = forecast(o);
-  const follows = found === undefined ? forecastOfCopy(o) : forecastInWords(found);
+  const follows = found === undefined ? forecastStandbyEdit(o) : formatForecast(found);
   const sections = [
-    [`${namespace}/${name}: this edit changes`, ...indented(table(fields))],
+    [`${namespace}/${name}: this edit changes`, ...indented(formatTable(fields))],
     ...(follows.length === 0 ? [] : [['What follows', ...indented(follows)]]),
     ['What the operator does first', ...indented(explainPlan(o, explainRules(o).plan))],
   ];
@@ -39,7 +39,7 @@ export const withEdit = (o: Observed, { metadata, spec }: EtcdCluster): Observed
 });
 
 /** Assumes that healthy members are connected to each other: the operator reads connections only when a change needs them. */
-function withConnections(o: Observed, m: Member): Member {
+function withConnections(o: Observed, m: ObservedMember): ObservedMember {
   const { answer } = m;
   if (!answer.reachable || answer.activePeers !== undefined || !isHealthy(m)) return m;
   const others = o.members.filter((other) => other !== m && isHealthy(other));
@@ -48,56 +48,59 @@ function withConnections(o: Observed, m: Member): Member {
 
 /** A row for each field that differs: its path, the old value, and the new one. */
 function changedFields(before: unknown, after: unknown, path = 'spec'): readonly (readonly string[])[] {
-  if (same(before, after)) return [];
+  if (deepEqual(before, after)) return [];
   const [old, edited] = [before ?? {}, after ?? {}];
-  if (!isRecord(old) || !isRecord(edited)) return [[path, valueInWords(before), '->', valueInWords(after)]];
+  if (!isRecord(old) || !isRecord(edited)) return [[path, formatValue(before), '->', formatValue(after)]];
   const names = [...new Set([...Object.keys(old), ...Object.keys(edited)])];
   return names.flatMap((name) => changedFields(old[name], edited[name], `${path}.${name}`));
 }
 
-function valueInWords(value: unknown): string {
+function formatValue(value: unknown): string {
   if (value === undefined) return '(none)';
   const text = typeof value === 'string' ? value : JSON.stringify(value);
-  return text.length > longest ? `${text.slice(0, longest)}…` : text;
+  return text.length > maxValueLength ? `${text.slice(0, maxValueLength)}…` : text;
 }
 
-const longest = 40;
+const maxValueLength = 40;
 
-function forecastInWords(found: Forecast): readonly string[] {
+function formatForecast(found: Forecast): readonly string[] {
   const { joining, leaving, growing, resized, notResized, replaced, restarted, times } = found;
   const order = restarted.length === 1 ? '' : ', one at a time, the leader last';
   return [
-    ...when(joining > 0, `${count(joining, 'new member joins', 'new members join')}.`),
-    ...when(leaving.length > 0, `${count(leaving.length, 'member leaves', 'members leave')}: ${namesOf(leaving)}.`),
-    ...when(
+    ...lineIf(joining > 0, `${pluralize(joining, 'new member joins', 'new members join')}.`),
+    ...lineIf(
+      leaving.length > 0,
+      `${pluralize(leaving.length, 'member leaves', 'members leave')}: ${namesOf(leaving)}.`,
+    ),
+    ...lineIf(
       growing.length > 0,
-      `${count(growing.length, 'volume grows', 'volumes grow')} while the members run, if the StorageClass allows this.`,
+      `${pluralize(growing.length, 'volume grows', 'volumes grow')} while the members run, if the StorageClass allows this.`,
     ),
-    ...when(
+    ...lineIf(
       replaced.length > 0,
-      `${count(replaced.length, 'new member replaces', 'new members replace')} ${namesOf(replaced)}.`,
+      `${pluralize(replaced.length, 'new member replaces', 'new members replace')} ${namesOf(replaced)}.`,
     ),
-    ...when(
+    ...lineIf(
       restarted.length > 0,
-      `${count(restarted.length, 'member restarts', 'members restart')}${order}: ${namesOf(restarted)}.`,
+      `${pluralize(restarted.length, 'member restarts', 'members restart')}${order}: ${namesOf(restarted)}.`,
     ),
-    ...when(restarted.length > 0 && times > 1, `A member restarts up to ${String(times)} times.`),
-    ...when(notResized !== undefined, `The change needs new Pods, because ${notResized ?? ''}.`),
-    ...when(
+    ...lineIf(restarted.length > 0 && times > 1, `A member restarts up to ${String(times)} times.`),
+    ...lineIf(notResized !== undefined, `The change needs new Pods, because ${notResized ?? ''}.`),
+    ...lineIf(
       resized.length > 0,
-      `${count(resized.length, 'member is', 'members are')} resized without a restart: ${namesOf(resized)}.`,
+      `${pluralize(resized.length, 'member is', 'members are')} resized without a restart: ${namesOf(resized)}.`,
     ),
-    ...when(
+    ...lineIf(
       resized.length > 0,
       'A member still gets a new Pod if Kubernetes refuses, its node has no room, or a lower memory limit is too tight.',
     ),
-    ...when(replaced.length + restarted.length + resized.length === 0, 'No member restarts.'),
+    ...lineIf(replaced.length + restarted.length + resized.length === 0, 'No member restarts.'),
   ];
 }
 
-const when = (isSo: boolean, sentence: string): readonly string[] => (isSo ? [sentence] : []);
+const lineIf = (isSo: boolean, sentence: string): readonly string[] => (isSo ? [sentence] : []);
 
-const count = (number: number, one: string, several: string): string =>
+const pluralize = (number: number, one: string, several: string): string =>
   `${String(number)} ${number === 1 ? one : several}`;
 
-const namesOf = (members: readonly Member[]): string => listed(members.map(({ name }) => name));
+const namesOf = (members: readonly ObservedMember[]): string => formatList(members.map(({ name }) => name));

@@ -2,14 +2,18 @@
 import { isInMemory } from '../controllers/cluster/assess/medium.ts';
 import { isVoter, leaderOf, voterCount } from '../controllers/cluster/assess/members.ts';
 import { isOutdated, needsNewPod } from '../controllers/cluster/assess/outdated.ts';
-import { isResizable, whyNotResized } from '../controllers/cluster/assess/resize.ts';
+import { isResizable, resizeImpossibleReason } from '../controllers/cluster/assess/resize.ts';
 import { currentTLS } from '../controllers/cluster/assess/tls.ts';
 import { nextVersionOf, upgradePath } from '../controllers/cluster/assess/upgrade-path.ts';
-import { isTooSmall, whyCannotGrow, whyMoved } from '../controllers/cluster/assess/volumes.ts';
+import {
+  isVolumeTooSmall,
+  volumeMismatchReason,
+  storageReplacementReason,
+} from '../controllers/cluster/assess/volumes.ts';
 import { isHibernated, isPaused, specProblems, wantedSize } from '../controllers/cluster/assess/wanted.ts';
 import { wantedTLS } from '../controllers/cluster/desired/tls.ts';
-import { leavingOf } from '../controllers/cluster/gates/leaving.ts';
-import type { Member } from '../controllers/cluster/observed/member.ts';
+import { departureOf } from '../controllers/cluster/gates/leaving.ts';
+import type { ObservedMember } from '../controllers/cluster/observed/member.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { clientModes, peerModes } from '../etcd/tls-arguments.ts';
 import { wholeQuantity } from '../values/quantity.ts';
@@ -18,17 +22,17 @@ export interface Forecast {
   /** How many new members join. */
   readonly joining: number;
   /** These members leave, because fewer are wanted. */
-  readonly leaving: readonly Member[];
+  readonly leaving: readonly ObservedMember[];
   /** The volumes of these members grow. */
-  readonly growing: readonly Member[];
+  readonly growing: readonly ObservedMember[];
   /** These members get other resources while they run, unless Kubernetes refuses. */
-  readonly resized: readonly Member[];
+  readonly resized: readonly ObservedMember[];
   /** Why other resources need new Pods. */
   readonly notResized: string | undefined;
   /** New members replace these. */
-  readonly replaced: readonly Member[];
+  readonly replaced: readonly ObservedMember[];
   /** These members restart, in this order. The leader is last. */
-  readonly restarted: readonly Member[];
+  readonly restarted: readonly ObservedMember[];
   /** How often a member restarts at most: etcd changes one minor version at a time, and TLS needs two steps. */
   readonly times: number;
 }
@@ -36,26 +40,35 @@ export interface Forecast {
 /** Predicts what the spec still does to the members. Undefined where the plan says it all: no change reaches a member. */
 export function forecast(o: Observed): Forecast | undefined {
   if (specProblems(o).length > 0 || isPaused(o) || isHibernated(o) || !o.membership.known) return undefined;
-  const growing = o.members.filter((m) => grows(o, m));
+  const growing = o.members.filter((m) => volumeGrows(o, m));
   const later = withGrownVolumes(o, growing);
   const voters = later.members.filter(isVoter);
-  const leaving = voters.filter((m) => leavingOf(later, m)?.kind === 'Surplus');
-  const behind = voters.filter((m) => !leaving.includes(m) && changes(later, m));
-  const resized = behind.filter((m) => isResizable(later, m) && !changesLater(later, m));
+  const leaving = voters.filter((m) => departureOf(later, m)?.kind === 'Surplus');
+  const behind = voters.filter((m) => !leaving.includes(m) && needsChange(later, m));
+  const resized = behind.filter((m) => isResizable(later, m) && !needsTLSChangeOrMove(later, m));
   const changing = behind.filter((m) => !resized.includes(m));
-  const replaced = changing.filter((m) => isReplaced(later, m));
-  const isLast = (m: Member) => Number(m === leaderOf(later));
+  const replaced = changing.filter((m) => needsReplacement(later, m));
+  const isLast = (m: ObservedMember) => Number(m === leaderOf(later));
   const restarted = changing.filter((m) => !replaced.includes(m)).sort((a, b) => isLast(a) - isLast(b));
-  const times = Math.max(1, upgradePath(later)?.path.length ?? 0, ...restarted.map((m) => stepsOfTLS(later, m)));
+  const times = Math.max(1, upgradePath(later)?.path.length ?? 0, ...restarted.map((m) => tlsRestartCount(later, m)));
   const joining = Math.max(0, wantedSize(o) - voterCount(o));
-  return { joining, leaving, growing, resized, notResized: whyNotResized(later, changing), replaced, restarted, times };
+  return {
+    joining,
+    leaving,
+    growing,
+    resized,
+    notResized: resizeImpossibleReason(later, changing),
+    replaced,
+    restarted,
+    times,
+  };
 }
 
-const grows = (o: Observed, m: Member): boolean =>
-  m.claim !== undefined && isTooSmall(o.cluster.spec, m.claim) && whyCannotGrow(o, m) === undefined;
+const volumeGrows = (o: Observed, m: ObservedMember): boolean =>
+  m.claim !== undefined && isVolumeTooSmall(o.cluster.spec, m.claim) && volumeMismatchReason(o, m) === undefined;
 
 /** The observation after the volumes have grown. A larger volume can have a larger quota, which needs a new Pod. */
-function withGrownVolumes(o: Observed, growing: readonly Member[]): Observed {
+function withGrownVolumes(o: Observed, growing: readonly ObservedMember[]): Observed {
   const size = wholeQuantity(o.cluster.spec.storage.size) ?? 0;
   const members = o.members.map((m) =>
     m.claim === undefined || !growing.includes(m)
@@ -65,12 +78,13 @@ function withGrownVolumes(o: Observed, growing: readonly Member[]): Observed {
   return { ...o, members };
 }
 
-const changes = (o: Observed, m: Member): boolean => isOutdated(o, m) || changesLater(o, m);
+const needsChange = (o: Observed, m: ObservedMember): boolean => isOutdated(o, m) || needsTLSChangeOrMove(o, m);
 
-const changesLater = (o: Observed, m: Member): boolean => stepsOfTLS(o, m) > 0 || whyMoved(o, m) !== undefined;
+const needsTLSChangeOrMove = (o: Observed, m: ObservedMember): boolean =>
+  tlsRestartCount(o, m) > 0 || storageReplacementReason(o, m) !== undefined;
 
 /** How often a member restarts until it uses TLS as the spec asks. `isOutdated` is false until the certificates exist. */
-function stepsOfTLS(o: Observed, m: Member): number {
+function tlsRestartCount(o: Observed, m: ObservedMember): number {
   const [now, wanted] = [currentTLS(m), wantedTLS(o.cluster.spec)];
   return Math.max(
     Math.abs(peerModes.indexOf(now.peer) - peerModes.indexOf(wanted.peer)),
@@ -79,7 +93,7 @@ function stepsOfTLS(o: Observed, m: Member): number {
 }
 
 /** Whether a new member replaces this one, because a restart would be an outage, lose data in memory, or keep the wrong volume. */
-const isReplaced = (o: Observed, m: Member): boolean =>
-  whyMoved(o, m) !== undefined ||
+const needsReplacement = (o: Observed, m: ObservedMember): boolean =>
+  storageReplacementReason(o, m) !== undefined ||
   (isInMemory(o, m) && needsNewPod(o, m, nextVersionOf(o, m) ?? '')) ||
   (wantedSize(o) === 1 && o.cluster.spec.rollout.onlyMember === 'Replace');

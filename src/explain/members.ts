@@ -1,44 +1,44 @@
 // The members as a table, with the problems of each member below its row. Pure.
-import { answerOf, isHealthy, lagOf, leaderOf } from '../controllers/cluster/assess/members.ts';
-import { isCopy } from '../controllers/cluster/assess/standby/standby.ts';
-import { troubleOf } from '../controllers/cluster/assess/troubles.ts';
-import { leavingOf } from '../controllers/cluster/gates/leaving.ts';
+import { reachableAnswerOf, isHealthy, lagOf, leaderOf } from '../controllers/cluster/assess/members.ts';
+import { isStandbyCluster } from '../controllers/cluster/assess/standby/standby.ts';
+import { memberProblem } from '../controllers/cluster/assess/troubles.ts';
+import { departureOf } from '../controllers/cluster/gates/leaving.ts';
 import type { Latch } from '../controllers/cluster/observed/latch.ts';
-import type { Member } from '../controllers/cluster/observed/member.ts';
+import type { ObservedMember } from '../controllers/cluster/observed/member.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import type { PodFacts } from '../controllers/cluster/observed/pod.ts';
 import type { Plan } from '../controllers/cluster/plan.ts';
 import { memberStatuses } from '../controllers/cluster/report/members.ts';
-import { statusOfCopy } from '../controllers/cluster/report/standby/standby.ts';
+import { standbyStatusOverlay } from '../controllers/cluster/report/standby/standby.ts';
 import type { MemberStatus } from '../crd/schema/etcdcluster.ts';
 import { ticketKeys } from '../etcd/ticket.ts';
-import { indented, table } from '../values/table.ts';
+import { indented, formatTable } from '../values/table.ts';
 
 export function explainMembers(o: Observed, plan: Plan): string[] {
   if (o.members.length === 0) return ['none'];
   // The status leaves out members that have left.
-  const statuses = statusOfCopy(o, plan).members ?? memberStatuses(o);
-  const statusOf = (m: Member) => statuses.find(({ name }) => name === m.name);
-  const rows = table([heading, ...o.members.map((m) => row(o, m, statusOf(m)))]);
+  const statuses = standbyStatusOverlay(o, plan).members ?? memberStatuses(o);
+  const statusOf = (m: ObservedMember) => statuses.find(({ name }) => name === m.name);
+  const rows = formatTable([columnHeadings, ...o.members.map((m) => memberRow(o, m, statusOf(m)))]);
   const [first = '', ...rest] = rows;
-  const below = o.members.map((m) => (isCopy(o) ? problemsInCopy(statusOf(m)) : problems(o, m)));
+  const below = o.members.map((m) => (isStandbyCluster(o) ? standbyProblemLines(statusOf(m)) : problemLines(o, m)));
   return [first, ...rest.flatMap((line, index) => [line, ...indented(below[index] ?? [], 4)])];
 }
 
-const heading = ['name', 'id', 'role', 'leader', 'healthy', 'pod', 'pvc', 'ticket', 'notes'];
+const columnHeadings = ['name', 'id', 'role', 'leader', 'healthy', 'pod', 'pvc', 'ticket', 'notes'];
 
-function row(o: Observed, m: Member, status: MemberStatus | undefined): string[] {
+function memberRow(o: Observed, m: ObservedMember, status: MemberStatus | undefined): string[] {
   return [
     m.name,
-    ...(isCopy(o) ? inCopy(status) : inCluster(o, m, status)),
-    podOf(m.pod),
-    claimOf(m),
-    ticketOf(m),
-    notesOf(m.latch),
+    ...(isStandbyCluster(o) ? standbyMembershipCells(status) : membershipCells(o, m, status)),
+    formatPod(m.pod),
+    formatClaim(m),
+    formatTicket(m),
+    formatLatch(m.latch),
   ];
 }
 
-const inCluster = (o: Observed, m: Member, { role }: Partial<MemberStatus> = {}): string[] => [
+const membershipCells = (o: Observed, m: ObservedMember, { role }: Partial<MemberStatus> = {}): string[] => [
   m.listed?.id ?? '-',
   m.listed === undefined ? `${role ?? 'removed'}, not listed` : (role ?? ''),
   leaderOf(o) === m ? 'leads' : '-',
@@ -46,17 +46,17 @@ const inCluster = (o: Observed, m: Member, { role }: Partial<MemberStatus> = {})
 ];
 
 /** The cells id, role, leader and healthy of a standby member. The operator asks no such member, and the feeder leads. */
-const inCopy = ({ id = '-', role, healthy }: Partial<MemberStatus> = {}): string[] => [
+const standbyMembershipCells = ({ id = '-', role, healthy }: Partial<MemberStatus> = {}): string[] => [
   id,
   role ?? 'of an earlier copy',
   '-',
   healthy === true ? 'yes' : 'no',
 ];
 
-const problemsInCopy = ({ message }: Partial<MemberStatus> = {}): string[] =>
+const standbyProblemLines = ({ message }: Partial<MemberStatus> = {}): string[] =>
   message === undefined ? [] : [`trouble: ${message}`];
 
-function podOf(pod: PodFacts | undefined): string {
+function formatPod(pod: PodFacts | undefined): string {
   if (pod === undefined) return 'none';
   const state = pod.deleting ? 'being deleted' : pod.container.state;
   return [state, ...(pod.inQuorum ? ['in quorum'] : []), ...(pod.node === undefined ? [] : [`on ${pod.node}`])].join(
@@ -64,7 +64,7 @@ function podOf(pod: PodFacts | undefined): string {
   );
 }
 
-function claimOf({ claim, claimGone }: Member): string {
+function formatClaim({ claim, claimGone }: ObservedMember): string {
   if (claim === undefined) return claimGone === true ? 'deleted' : 'none';
   const parts = [
     claim.phase,
@@ -74,11 +74,11 @@ function claimOf({ claim, claimGone }: Member): string {
   return parts.join(', ');
 }
 
-const ticketOf = ({ ticket }: Member): string =>
+const formatTicket = ({ ticket }: ObservedMember): string =>
   ticket === undefined ? 'none' : ticket.voided ? 'voided' : (ticket.data[ticketKeys.state] ?? 'empty');
 
 /** Which fields of the latch the PVC has. The dump has their values. */
-function notesOf({ claimUID, clusterID, memberID, started, version, removed }: Latch): string {
+function formatLatch({ claimUID, clusterID, memberID, started, version, removed }: Latch): string {
   const parts = [
     ...(claimUID === undefined ? [] : ['place']),
     ...(clusterID === undefined || memberID === undefined ? [] : ['identity']),
@@ -89,18 +89,18 @@ function notesOf({ claimUID, clusterID, memberID, started, version, removed }: L
   return parts.join(', ') || 'none';
 }
 
-function problems(o: Observed, m: Member): string[] {
-  const leaving = leavingOf(o, m);
+function problemLines(o: Observed, m: ObservedMember): string[] {
+  const leaving = departureOf(o, m);
   return [
-    ...(isHealthy(m) ? [] : [`trouble: ${troubleOf(m)}`]),
+    ...(isHealthy(m) ? [] : [`trouble: ${memberProblem(m)}`]),
     ...(leaving === undefined ? [] : [`leaves the cluster: ${leaving.kind}, ${leaving.why}`]),
     ...answerFacts(o, m),
   ];
 }
 
 /** Parts of the answer that decisions depend on. */
-function answerFacts(o: Observed, m: Member): string[] {
-  const answer = answerOf(m);
+function answerFacts(o: Observed, m: ObservedMember): string[] {
+  const answer = reachableAnswerOf(m);
   if (answer === undefined) return m.answer.reachable ? ['another member answers at its address'] : [];
   const lag = lagOf(o, m);
   return [

@@ -1,7 +1,7 @@
 // Helpers that tolerate expected API errors: an object that does not exist, or a request that is not allowed.
-import { isRefusal, KubeError } from '../errors.ts';
+import { isKubeRejection, KubeError } from '../errors.ts';
 import type { Kube } from './kube.ts';
-import { namespaces } from './objects.ts';
+import { namespaceKind } from './objects.ts';
 
 /** Awaits a read, and returns undefined on NotFound. Throws every other error. */
 export async function orAbsent<T>(answer: Promise<T>): Promise<T | undefined> {
@@ -14,7 +14,7 @@ export async function orAbsent<T>(answer: Promise<T>): Promise<T | undefined> {
 }
 
 /** Awaits a read, and returns undefined on NotFound (also: the CRD is not installed) or Forbidden. */
-export async function orUnknown<T>(answer: Promise<T>): Promise<T | undefined> {
+export async function orAbsentOrForbidden<T>(answer: Promise<T>): Promise<T | undefined> {
   try {
     return await answer;
   } catch (error) {
@@ -24,16 +24,16 @@ export async function orUnknown<T>(answer: Promise<T>): Promise<T | undefined> {
 }
 
 /** Whether the namespace is being deleted. False also if the operator is not allowed to read it. */
-export async function isNamespaceEnding(kube: Kube, name: string): Promise<boolean> {
-  const found = await orUnknown(kube.get(namespaces, { name }));
+export async function isNamespaceBeingDeleted(kube: Kube, name: string): Promise<boolean> {
+  const found = await orAbsentOrForbidden(kube.get(namespaceKind, { name }));
   return found?.metadata?.deletionTimestamp !== undefined;
 }
 
 /** Awaits an optional write, and ignores a refusal: a quota, a policy or an older role can refuse it. */
-export async function unlessRefused(write: Promise<unknown>): Promise<void> {
+export async function ignoreRefusal(write: Promise<unknown>): Promise<void> {
   try {
     await write;
   } catch (error) {
-    if (!isRefusal(error)) throw error;
+    if (!isKubeRejection(error)) throw error;
   }
 }

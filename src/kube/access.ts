@@ -5,14 +5,14 @@ import type { OutgoingHttpHeaders } from 'node:http';
 import type { RequestOptions } from 'node:https';
 
 /** The options of an HTTP request before it is sent. */
-export type Request = Omit<RequestOptions, 'headers'> & { headers: OutgoingHttpHeaders };
+export type HttpRequestOptions = Omit<RequestOptions, 'headers'> & { headers: OutgoingHttpHeaders };
 
 /** The address of the API server, and how to authenticate to it. */
-export interface Access {
+export interface ApiServerAccess {
   /** URL of the API server. */
   readonly server: string;
   /** Adds the credentials to a request. Called for each request, because tokens and certificates change. */
-  authenticate(options: Request): Promise<void>;
+  authenticate(options: HttpRequestOptions): Promise<void>;
   /** True if requests must use the agent that `authenticate` sets, because it knows the proxy. */
   readonly isProxied: boolean;
 }
@@ -25,9 +25,9 @@ export async function loadAccess(
   kubeConfig: string | undefined,
   environment: Readonly<Record<string, string | undefined>> = process.env,
   folder: string = serviceAccountFolder,
-): Promise<Access> {
+): Promise<ApiServerAccess> {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = '443', KUBECONFIG: named } = environment;
-  if (kubeConfig === undefined && named === undefined && host !== undefined) return podAccess(host, port, folder);
+  if (kubeConfig === undefined && named === undefined && host !== undefined) return inClusterAccess(host, port, folder);
   const { kubeConfigAccess } = await import('./access-kubeconfig.ts');
   return kubeConfigAccess(kubeConfig);
 }
@@ -35,15 +35,15 @@ export async function loadAccess(
 const serviceAccountFolder = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 /** How often the ServiceAccount token is read again. The kubelet renews it in time, and writes it to the same file. */
-const rereadMs = 60_000;
+const tokenRereadMs = 60_000;
 
-function podAccess(host: string, port: string, folder: string): Access {
+function inClusterAccess(host: string, port: string, folder: string): ApiServerAccess {
   let read: { readonly at: number; readonly token: string; readonly ca: string } | undefined;
   return {
     server: `https://${host.includes(':') ? `[${host}]` : host}:${port}`,
     isProxied: false,
     async authenticate(options) {
-      if (read === undefined || performance.now() - read.at > rereadMs) {
+      if (read === undefined || performance.now() - read.at > tokenRereadMs) {
         const [token, ca] = await Promise.all(['token', 'ca.crt'].map((file) => readFile(`${folder}/${file}`, 'utf8')));
         read = { at: performance.now(), token: token?.trim() ?? '', ca: ca ?? '' };
       }

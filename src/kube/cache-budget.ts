@@ -1,6 +1,6 @@
 // Bounds the bytes that caches keep for one namespace. A value that does not fit is not cached, so the namespace only costs more requests.
-import { sizeOf } from '../values/size-of.ts';
-import { namespaceIn } from './sharding/share-table.ts';
+import { estimateHeapBytes } from '../values/size-of.ts';
+import { namespaceOfKey } from './sharding/share-table.ts';
 
 /** A cache whose keys begin with `namespace/`. */
 export interface Cache<V> {
@@ -11,7 +11,7 @@ export interface Cache<V> {
 }
 
 /** Tracks the bytes of each key of one cache against the budget. */
-export interface Account {
+export interface CacheAccount {
   /** Reserves bytes for the key, replacing its earlier reservation. False: the namespace has no room, and the key has nothing now. */
   reserve(key: string, bytes: number): boolean;
   release(key: string): void;
@@ -28,7 +28,7 @@ export class CacheBudget {
   }
 
   /** Creates only the accounting, for a cache that stores its values itself. */
-  account(): Account {
+  createAccount(): CacheAccount {
     const sizes = new Map<string, number>();
     const release = (key: string): void => {
       this.#add(key, -(sizes.get(key) ?? 0));
@@ -36,7 +36,7 @@ export class CacheBudget {
     };
     const reserve = (key: string, bytes: number): boolean => {
       release(key);
-      if ((this.#used.get(namespaceIn(key)) ?? 0) + bytes > this.#maxBytes) return false;
+      if ((this.#used.get(namespaceOfKey(key)) ?? 0) + bytes > this.#maxBytes) return false;
       sizes.set(key, bytes);
       this.#add(key, bytes);
       return true;
@@ -45,11 +45,12 @@ export class CacheBudget {
   }
 
   /** Creates a cache of JSON values that counts against this budget. */
-  cache<V>(): Cache<V> {
-    const [values, account] = [new Map<string, V>(), this.account()];
+  createCache<V>(): Cache<V> {
+    const [values, account] = [new Map<string, V>(), this.createAccount()];
     return {
       get: (key) => values.get(key),
-      set: (key, value) => (account.reserve(key, sizeOf(value)) ? values.set(key, value) : values.delete(key)),
+      set: (key, value) =>
+        account.reserve(key, estimateHeapBytes(value)) ? values.set(key, value) : values.delete(key),
       delete(key) {
         account.release(key);
         return values.delete(key);
@@ -58,7 +59,7 @@ export class CacheBudget {
   }
 
   #add(key: string, bytes: number): void {
-    const namespace = namespaceIn(key);
+    const namespace = namespaceOfKey(key);
     const used = (this.#used.get(namespace) ?? 0) + bytes;
     if (used === 0) this.#used.delete(namespace);
     else this.#used.set(namespace, used);

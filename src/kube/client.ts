@@ -1,17 +1,27 @@
 // The real Kube: nine verbs over one connection pool, objects as raw JSON. It keeps no objects, and repeats no writes.
-import { KubeError, Throttled } from '../errors.ts';
-import { sizeOf } from '../values/size-of.ts';
+import { KubeError, ThrottledError } from '../errors.ts';
+import { estimateHeapBytes } from '../values/size-of.ts';
 import { monotonicClock } from './clock.ts';
-import { KnownVersions } from './known-versions.ts';
-import type { Deletion, Kube, List, ListOptions, Name, Patch, Subresource, WatchEvent, WatchOptions } from './kube.ts';
-import { unlimited, type Limits as MemoryLimits } from './limits.ts';
-import { largeBytes, ListReader } from './list-reader.ts';
-import { leases, pods, type Kind, type KubeObject } from './objects.ts';
-import { collectionPath, objectPath, selectorOf, selectorsOf, type Query } from './paths.ts';
-import { Pressure } from './pressure.ts';
-import { asText, Connection, type Call, type ConnectionOptions, type Reader } from './request.ts';
-import { asKubeRequest, passMemory } from './spending.ts';
-import { eventsOf } from './watch-stream.ts';
+import { KnownResourceVersions } from './known-versions.ts';
+import type {
+  DeleteOptions,
+  Kube,
+  List,
+  ListOptions,
+  Name,
+  Patch,
+  Subresource,
+  WatchEvent,
+  WatchOptions,
+} from './kube.ts';
+import { unlimited, type NamespaceLimits as MemoryLimits } from './limits.ts';
+import { largeResponseBytes, ListReader } from './list-reader.ts';
+import { leaseKind, podKind, type Kind, type KubeObject } from './objects.ts';
+import { collectionPath, objectPath, labelSelectorOf, selectorQueryOf, type Query } from './paths.ts';
+import { Backpressure } from './pressure.ts';
+import { readAsText, ApiConnection, type ApiCall, type ConnectionOptions, type BodyReader } from './request.ts';
+import { countKubeRequest, currentReconcileMemory } from './spending.ts';
+import { readWatchEvents } from './watch-stream.ts';
 import { WatchedSizes } from './watched-sizes.ts';
 
 export type Verb = keyof Kube;
@@ -34,7 +44,7 @@ export interface KubeOptions extends ConnectionOptions {
   readonly observeCall?: (verb: Verb, kind: string, seconds: number, code: string) => void;
 }
 
-export interface Limits {
+export interface RequestLimits {
   /** The deadline of each call except watches. Default: 10 s. */
   readonly deadlineMs?: number;
   /** On performance.now(): the time by which all writes in this namespace must have ended. */
@@ -43,9 +53,9 @@ export interface Limits {
 
 /** The `Kube` that talks to a real API server, with control over its connections and limits. */
 export interface KubeClient extends Kube {
-  readonly pressure: Pressure;
+  readonly pressure: Backpressure;
   /** The same server and connections, with tighter limits. */
-  within(limits: Limits): Kube;
+  within(limits: RequestLimits): Kube;
   /** Makes the next list of each kind consistent, so it has the last writes of another replica. */
   catchUp(): void;
   /** Closes the connections. Running calls fail. */
@@ -56,46 +66,51 @@ const deadlineMs = 10_000;
 
 /** Items per page of a list: large enough for almost all lists, small enough for a fast answer. */
 const pageSize = 500;
-const mostLogBytes = 16_384;
+const maxLogBytes = 16_384;
 
 /** Creates the API client. Rejects if the kubeconfig cannot be read. Connects at the first call. */
 export async function createKube(options: KubeOptions): Promise<KubeClient> {
-  const connection = await Connection.open(options);
-  const versions = new KnownVersions();
-  const pressure = new Pressure(monotonicClock);
+  const connection = await ApiConnection.open(options);
+  const versions = new KnownResourceVersions();
+  const pressure = new Backpressure(monotonicClock);
   const { trim = (object) => object, memory = unlimited, sizes = new WatchedSizes() } = options;
   const lists = new ListReader(memory, monotonicClock, trim, sizes);
-  const client = (limits: Limits) => new Client({ connection, versions, pressure, lists, trim }, limits, options);
+  const client = (limits: RequestLimits) =>
+    new Client({ connection, versions, pressure, lists, trim }, limits, options);
   return Object.assign(client({}), {
     pressure,
     within: client,
-    catchUp: () => versions.forgetAll(),
+    catchUp: () => versions.invalidateAll(),
     close: () => connection.close(),
   });
 }
 
-interface Shared {
-  readonly connection: Connection;
-  readonly versions: KnownVersions;
-  readonly pressure: Pressure;
+interface SharedClientState {
+  readonly connection: ApiConnection;
+  readonly versions: KnownResourceVersions;
+  readonly pressure: Backpressure;
   readonly lists: ListReader;
   readonly trim: Trim;
 }
 
-type Request = Omit<Call, 'what' | 'deadlineMs'>;
+type CallRequest = Omit<ApiCall, 'what' | 'deadlineMs'>;
 
 class Client implements Kube {
-  readonly #connection: Connection;
-  readonly #versions: KnownVersions;
-  readonly #pressure: Pressure;
+  readonly #connection: ApiConnection;
+  readonly #versions: KnownResourceVersions;
+  readonly #pressure: Backpressure;
   readonly #lists: ListReader;
   readonly #trim: Trim;
-  readonly #limits: Limits;
+  readonly #limits: RequestLimits;
   readonly #fieldManager: string;
   readonly #watchQuietMs: number;
   readonly #observe: KubeOptions['observeCall'];
 
-  constructor({ connection, versions, pressure, lists, trim }: Shared, limits: Limits, options: KubeOptions) {
+  constructor(
+    { connection, versions, pressure, lists, trim }: SharedClientState,
+    limits: RequestLimits,
+    options: KubeOptions,
+  ) {
     this.#connection = connection;
     this.#versions = versions;
     this.#pressure = pressure;
@@ -108,9 +123,9 @@ class Client implements Kube {
   }
 
   async get<T extends KubeObject>(kind: Kind<T>, at: Name): Promise<T> {
-    const object = await this.#object('get', kind, at, { method: 'GET', path: objectPath(kind, at) });
+    const object = await this.#requestObject('get', kind, at, { method: 'GET', path: objectPath(kind, at) });
     // Many reconciles share one renewal of a Lease, so it must not wait for the memory budget of one of them.
-    if (kind.kind !== leases.kind) await passMemory()?.add(sizeOf(object));
+    if (kind.kind !== leaseKind.kind) await currentReconcileMemory()?.add(estimateHeapBytes(object));
     return object;
   }
 
@@ -118,8 +133,8 @@ class Client implements Kube {
     const known = options.cached === true ? this.#versions.newest(kind) : undefined;
     const cached = known === undefined ? undefined : await this.#listCached(kind, options, known);
     if (cached !== undefined) return cached;
-    const prove = this.#versions.listing(kind);
-    const list = await this.#pages(kind, options, { limit: pageSize });
+    const prove = this.#versions.beginConsistentList(kind);
+    const list = await this.#listAllPages(kind, options, { limit: pageSize });
     prove(list.resourceVersion);
     return list;
   }
@@ -131,20 +146,23 @@ class Client implements Kube {
     known: string,
   ): Promise<List<T> | undefined> {
     try {
-      const list = await this.#pages(kind, options, { resourceVersion: known, resourceVersionMatch: 'NotOlderThan' });
-      this.#versions.heard(kind, list.resourceVersion);
+      const list = await this.#listAllPages(kind, options, {
+        resourceVersion: known,
+        resourceVersionMatch: 'NotOlderThan',
+      });
+      this.#versions.record(kind, list.resourceVersion);
       return list;
     } catch (error) {
       if (!(error instanceof KubeError) || error.code !== 'NotCached') throw error;
-      this.#versions.avoid(kind);
+      this.#versions.disableCachedLists(kind);
       return undefined;
     }
   }
 
-  async #pages<T extends KubeObject>(kind: Kind<T>, options: ListOptions<T>, query: Query): Promise<List<T>> {
+  async #listAllPages<T extends KubeObject>(kind: Kind<T>, options: ListOptions<T>, query: Query): Promise<List<T>> {
     const { items, page } = await this.#lists.begin(kind, options);
     for (let token: string | undefined; ;) {
-      const path = collectionPath(kind, options, { ...query, ...selectorsOf(options), continue: token });
+      const path = collectionPath(kind, options, { ...query, ...selectorQueryOf(options), continue: token });
       const metadata = await this.#send('list', kind, options, { method: 'GET', path, read: page });
       token = metadata.continue || undefined;
       if (token === undefined) return { items, resourceVersion: metadata.resourceVersion };
@@ -152,16 +170,16 @@ class Client implements Kube {
   }
 
   async create<T extends KubeObject>(kind: Kind<T>, object: T): Promise<T> {
-    const path = collectionPath(kind, placeOf(object), { fieldManager: this.#fieldManager });
-    const body = complete(kind, object);
-    return this.#write('create', kind, placeOf(object), { method: 'POST', path, body });
+    const path = collectionPath(kind, objectNameOf(object), { fieldManager: this.#fieldManager });
+    const body = withTypeMeta(kind, object);
+    return this.#write('create', kind, objectNameOf(object), { method: 'POST', path, body });
   }
 
   async apply<T extends KubeObject>(kind: Kind<T>, object: T, subresource?: Subresource): Promise<T> {
-    const at = placeOf(object);
+    const at = objectNameOf(object);
     const path = objectPath(kind, at, { fieldManager: this.#fieldManager, force: true }, subresource);
     const contentType = 'application/apply-patch+yaml';
-    const body = complete(kind, object);
+    const body = withTypeMeta(kind, object);
     return this.#write('apply', kind, at, { method: 'PATCH', path, body, contentType });
   }
 
@@ -172,7 +190,7 @@ class Client implements Kube {
     return this.#write('patch', kind, at, { method: 'PATCH', path, body, contentType });
   }
 
-  async delete<T extends KubeObject>(kind: Kind<T>, at: Name, uid: string, how: Deletion = {}): Promise<void> {
+  async delete<T extends KubeObject>(kind: Kind<T>, at: Name, uid: string, how: DeleteOptions = {}): Promise<void> {
     const options = { preconditions: { uid }, propagationPolicy: 'Background', gracePeriodSeconds: how.graceSeconds };
     // With a body, the server ignores a dry run in the query.
     const body = { apiVersion: 'v1', kind: 'DeleteOptions', ...options, dryRun: how.dryRun && ['All'] };
@@ -180,15 +198,15 @@ class Client implements Kube {
   }
 
   async evict(at: Name, uid: string, gracePeriodSeconds?: number): Promise<void> {
-    const path = objectPath(pods, at, {}, 'eviction');
+    const path = objectPath(podKind, at, {}, 'eviction');
     const deleteOptions = { preconditions: { uid }, gracePeriodSeconds };
     const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: at, deleteOptions };
-    await this.#remove('evict', pods, at, { method: 'POST', path, body });
+    await this.#remove('evict', podKind, at, { method: 'POST', path, body });
   }
 
   async log(at: Name, container: string, lastLines?: number): Promise<string> {
-    const path = objectPath(pods, at, { container, limitBytes: mostLogBytes, tailLines: lastLines }, 'log');
-    return this.#send('log', pods, at, { method: 'GET', path, read: asText });
+    const path = objectPath(podKind, at, { container, limitBytes: maxLogBytes, tailLines: lastLines }, 'log');
+    return this.#send('log', podKind, at, { method: 'GET', path, read: readAsText });
   }
 
   async *watch<T extends KubeObject>(kind: Kind<T>, options: WatchOptions): AsyncGenerator<WatchEvent<T>> {
@@ -200,17 +218,17 @@ class Client implements Kube {
       // Random, so that watches that start together do not end together.
       timeoutSeconds: Math.round(240 + 60 * Math.random()),
       resourceVersion,
-      labelSelector: selectorOf(options),
+      labelSelector: labelSelectorOf(options),
     };
-    const what = describe('watch', kind, options);
+    const what = describeCall('watch', kind, options);
     const path = collectionPath(kind, options, query);
     try {
-      const answer = await this.#observed('watch', kind, () =>
+      const answer = await this.#measure('watch', kind, () =>
         this.#connection.stream({ what, method: 'GET', path, deadlineMs, signal }),
       );
-      const onSize = this.#lists.watching(kind, options);
-      for await (const event of eventsOf<T>(what, answer, { signal, quietMs: this.#watchQuietMs, onSize })) {
-        if ('object' in event) this.#versions.heard(kind, event.object.metadata?.resourceVersion);
+      const onSize = this.#lists.trackWatchSizes(kind, options);
+      for await (const event of readWatchEvents<T>(what, answer, { signal, quietMs: this.#watchQuietMs, onSize })) {
+        if ('object' in event) this.#versions.record(kind, event.object.metadata?.resourceVersion);
         yield 'object' in event ? { ...event, object: this.#trim(event.object) } : event;
       }
     } catch (error) {
@@ -219,43 +237,51 @@ class Client implements Kube {
   }
 
   /** Sends a write and records its resourceVersion. After a failure the object has possibly changed, so the next list is consistent. */
-  async #write<T extends KubeObject>(verb: Verb, kind: Kind<T>, at: Name, call: Request): Promise<T> {
+  async #write<T extends KubeObject>(verb: Verb, kind: Kind<T>, at: Name, call: CallRequest): Promise<T> {
     try {
-      const written = await this.#object(verb, kind, at, call);
-      this.#versions.heard(kind, written.metadata?.resourceVersion);
+      const written = await this.#requestObject(verb, kind, at, call);
+      this.#versions.record(kind, written.metadata?.resourceVersion);
       return written;
     } catch (error) {
-      this.#versions.forget(kind);
+      this.#versions.invalidate(kind);
       throw error;
     }
   }
 
   /** Sends a deletion or eviction. The answer has no resourceVersion, so the next list is consistent. */
-  async #remove(verb: Verb, kind: Kind<KubeObject>, at: Name, call: Request): Promise<void> {
-    await this.#send(verb, kind, at, { ...call, read: asText }).finally(() => this.#versions.forget(kind));
+  async #remove(verb: Verb, kind: Kind<KubeObject>, at: Name, call: CallRequest): Promise<void> {
+    await this.#send(verb, kind, at, { ...call, read: readAsText }).finally(() => this.#versions.invalidate(kind));
   }
 
-  async #object<T extends KubeObject>(verb: Verb, kind: Kind<T>, at: Name, call: Request): Promise<T> {
-    return this.#trim<T>(JSON.parse(await this.#send(verb, kind, at, { ...call, read: asText })));
+  async #requestObject<T extends KubeObject>(verb: Verb, kind: Kind<T>, at: Name, call: CallRequest): Promise<T> {
+    return this.#trim<T>(JSON.parse(await this.#send(verb, kind, at, { ...call, read: readAsText })));
   }
 
-  #send<R>(verb: Verb, kind: Kind<KubeObject>, at: Partial<Name>, call: Request & { read: Reader<R> }): Promise<R> {
-    const what = describe(verb, kind, at);
-    return this.#observed(verb, kind, (size) => {
-      const read: Reader<R> = (chunks) => call.read(counted(chunks, size));
-      const limited = Math.min(this.#limits.deadlineMs ?? deadlineMs, this.#writingMs(call.method, at));
+  #send<R>(
+    verb: Verb,
+    kind: Kind<KubeObject>,
+    at: Partial<Name>,
+    call: CallRequest & { read: BodyReader<R> },
+  ): Promise<R> {
+    const what = describeCall(verb, kind, at);
+    return this.#measure(verb, kind, (size) => {
+      const read: BodyReader<R> = (chunks) => call.read(countBytes(chunks, size));
+      const limited = Math.min(this.#limits.deadlineMs ?? deadlineMs, this.#remainingWriteMs(call.method, at));
       if (limited <= 0)
         throw new KubeError('Unavailable', `${what}: not sent, because another replica or operator can work there now`);
-      return asKubeRequest(() => this.#connection.send({ ...call, what, deadlineMs: limited }, read), verb === 'log');
+      return countKubeRequest(
+        () => this.#connection.send({ ...call, what, deadlineMs: limited }, read),
+        verb === 'log',
+      );
     });
   }
 
-  #writingMs(method: Call['method'], { namespace = '' }: Partial<Name>): number {
+  #remainingWriteMs(method: ApiCall['method'], { namespace = '' }: Partial<Name>): number {
     const { mayWriteUntil } = this.#limits;
     return method === 'GET' || mayWriteUntil === undefined ? Infinity : mayWriteUntil(namespace) - performance.now();
   }
 
-  async #observed<R>(verb: Verb, { kind }: Kind<KubeObject>, run: (size: { bytes: number }) => Promise<R>): Promise<R> {
+  async #measure<R>(verb: Verb, { kind }: Kind<KubeObject>, run: (size: { bytes: number }) => Promise<R>): Promise<R> {
     const [startedAt, size] = [performance.now(), { bytes: 0 }];
     let code = 'OK';
     try {
@@ -263,34 +289,34 @@ class Client implements Kube {
     } catch (error) {
       code = error instanceof KubeError ? error.code : 'Unavailable';
       // A server that cannot fill its cache of one kind throttles each watch of it, without being overloaded.
-      if (error instanceof Throttled && verb !== 'watch') this.#pressure.noteRefusal(error.retryAfterMs);
+      if (error instanceof ThrottledError && verb !== 'watch') this.#pressure.noteThrottled(error.retryAfterMs);
       throw error;
     } finally {
       const ms = performance.now() - startedAt;
       // A large answer says nothing about the server, and one namespace could slow all others down with it.
-      if ((verb === 'get' || verb === 'list') && size.bytes < largeBytes) this.#pressure.noteRead(ms);
+      if ((verb === 'get' || verb === 'list') && size.bytes < largeResponseBytes) this.#pressure.noteRead(ms);
       this.#observe?.(verb, kind, ms / 1000, code);
     }
   }
 }
 
-async function* counted(chunks: AsyncIterable<Uint8Array>, size: { bytes: number }): AsyncGenerator<Uint8Array> {
+async function* countBytes(chunks: AsyncIterable<Uint8Array>, size: { bytes: number }): AsyncGenerator<Uint8Array> {
   for await (const chunk of chunks) {
     size.bytes += chunk.length;
     yield chunk;
   }
 }
 
-function placeOf(object: KubeObject): Name {
+function objectNameOf(object: KubeObject): Name {
   const { namespace, name = '', generateName } = object.metadata ?? {};
   return { name: name || (generateName ?? ''), ...(namespace !== undefined && { namespace }) };
 }
 
-function complete<T extends KubeObject>({ apiVersion, kind }: Kind<T>, object: T): T {
+function withTypeMeta<T extends KubeObject>({ apiVersion, kind }: Kind<T>, object: T): T {
   return { ...object, apiVersion, kind };
 }
 
-function describe(verb: Verb, { kind }: Kind<KubeObject>, { namespace, name }: Partial<Name>): string {
+function describeCall(verb: Verb, { kind }: Kind<KubeObject>, { namespace, name }: Partial<Name>): string {
   const place = [namespace, name].filter((part) => part !== undefined && part !== '').join('/');
   return `${verb} ${kind} ${place}`.trimEnd();
 }

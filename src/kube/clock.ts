@@ -8,18 +8,18 @@ export interface Clock {
 }
 
 /** The longest delay of a Node timer. Above this, it fires after 1 ms. */
-const longestTimer = 2 ** 31 - 1;
+const maxTimerMs = 2 ** 31 - 1;
 
 export const monotonicClock: Clock = {
   now: () => performance.now(),
   after: (ms, call) => {
-    const timer = setTimeout(call, Math.min(Math.max(0, ms), longestTimer));
+    const timer = setTimeout(call, Math.min(Math.max(0, ms), maxTimerMs));
     return () => clearTimeout(timer);
   },
 };
 
 /** Sleeps for `ms`, or until the signal fires. */
-export function pause(clock: Clock, ms: number, signal: AbortSignal): Promise<void> {
+export function sleepOnClock(clock: Clock, ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) return resolve();
     const finish = () => {

@@ -1,14 +1,14 @@
 // Writes Kubernetes Events. An Event must never harm the work: nothing here throws, and no caller waits.
 // Repeated Events become one Event with a count. Too many Events about one object are dropped, Normal ones and Warnings
 // apart: after a long change, its Warning must still get through.
-import { KubeError, Throttled } from '../errors.ts';
-import { cutAt } from '../values/sentence.ts';
+import { KubeError, ThrottledError } from '../errors.ts';
+import { truncateAt } from '../values/sentence.ts';
 import type { Clock } from './clock.ts';
 import type { Kube } from './kube.ts';
-import { events, type KubeEvent, type KubeObject } from './objects.ts';
+import { kubeEventKind, type KubeEvent, type KubeObject } from './objects.ts';
 
 /** What a Kubernetes Event says. */
-export interface Told {
+export interface EventContent {
   readonly type: 'Normal' | 'Warning';
   /** CamelCase, for programs. */
   readonly reason: string;
@@ -20,12 +20,12 @@ export interface Told {
 
 export interface EventRecorder {
   /** Queues the Event and returns. */
-  record(about: KubeObject, told: Told): void;
+  record(about: KubeObject, told: EventContent): void;
   /** Resolves when all queued Events, with their counts, were sent or given up. */
   flush(): Promise<void>;
 }
 
-export interface RecorderOptions {
+export interface EventRecorderOptions {
   readonly kube: Kube;
   readonly clock: Clock;
   /** The replica that reports: the name of its Pod. */
@@ -36,31 +36,31 @@ export interface RecorderOptions {
 }
 
 /** A repeated Event is written at most this often. */
-const foldMs = 60_000;
+const repeatWriteIntervalMs = 60_000;
 
 /** After this time, a repeat becomes a new Event. */
-const forgetMs = 600_000;
+const seriesExpiryMs = 600_000;
 
 /** Token bucket for new Events of one type about one object: this many at once, then one per `refillMs`. */
-const burst = 25;
+const eventBurst = 25;
 const refillMs = 60_000;
 
 /** Queue limit: beyond it, the API server is slow or away, and later Events wait for their next repeat. Warnings have room of their own. */
-const maxWaiting = { Normal: 200, Warning: 400 };
+const maxQueuedEvents = { Normal: 200, Warning: 400 };
 
 /** A namespace with fewer queued Events than this can exceed the queue limit. So one namespace cannot displace the Events of all others. */
-const fewWaiting = 20;
+const fairShareOfQueue = 20;
 
 /** The longest name that the API server accepts. */
-const maxName = 253;
+const maxNameLength = 253;
 
 /** The longest message that the API server accepts, in bytes. */
-export const maxNote = 1024;
+export const maxEventNoteBytes = 1024;
 
-const controller = 'etcdoperator.dev/etcd-operator';
+const reportingControllerName = 'etcdoperator.dev/etcd-operator';
 
-export function createEventRecorder(options: RecorderOptions): EventRecorder {
-  const recorder = new Recorder(options);
+export function createEventRecorder(options: EventRecorderOptions): EventRecorder {
+  const recorder = new QueuedEventRecorder(options);
   return {
     record: (about, told) => recorder.record(about, told),
     flush: () => recorder.flush(),
@@ -68,7 +68,7 @@ export function createEventRecorder(options: RecorderOptions): EventRecorder {
 }
 
 /** An Event, and how often it happened. */
-interface Series {
+interface EventSeries {
   readonly event: KubeEvent;
   count: number;
   lastAt: number;
@@ -79,10 +79,10 @@ interface Series {
   cancelTimer: (() => void) | undefined;
 }
 
-class Recorder {
-  readonly #options: RecorderOptions;
-  readonly #series = new Map<string, Series>();
-  readonly #budgets = new Map<string, Budget>();
+class QueuedEventRecorder {
+  readonly #options: EventRecorderOptions;
+  readonly #series = new Map<string, EventSeries>();
+  readonly #budgets = new Map<string, TokenBucket>();
   #sending: Promise<void> = Promise.resolve();
   /** The namespace of each Event in the queue, the oldest first. */
   readonly #waiting: string[] = [];
@@ -92,64 +92,64 @@ class Recorder {
   /** The time in the last name, in nanoseconds. */
   #namedAt = 0n;
 
-  constructor(options: RecorderOptions) {
+  constructor(options: EventRecorderOptions) {
     this.#options = options;
   }
 
-  record(about: KubeObject, told: Told): void {
+  record(about: KubeObject, told: EventContent): void {
     const { clock } = this.#options;
-    this.#forget();
+    this.#pruneExpired();
     const uid = about.metadata?.uid ?? '';
     const key = JSON.stringify([uid, told.type, told.reason, told.message]);
     const known = this.#series.get(key);
     if (known !== undefined) return this.#repeat(known);
-    if (!this.#mayTell(`${uid} ${told.type}`)) return;
-    const time = this.#time();
-    const event = eventOf(about, told, { time, instance: this.#options.instance });
+    if (!this.#takeToken(`${uid} ${told.type}`)) return;
+    const time = this.#microTime();
+    const event = buildEvent(about, told, { time, instance: this.#options.instance });
     const first = { count: 1, lastAt: clock.now(), lastTime: time, writtenCount: 1 };
-    const series: Series = { event, ...first, name: undefined, cancelTimer: undefined };
+    const series: EventSeries = { event, ...first, name: undefined, cancelTimer: undefined };
     this.#series.set(key, series);
-    this.#send(series);
+    this.#enqueue(series);
   }
 
   async flush(): Promise<void> {
     for (const series of this.#series.values()) {
       series.cancelTimer?.();
       series.cancelTimer = undefined;
-      if (series.count > series.writtenCount) this.#send(series);
+      if (series.count > series.writtenCount) this.#enqueue(series);
     }
     await this.#sending;
   }
 
-  #repeat(series: Series): void {
+  #repeat(series: EventSeries): void {
     const { clock } = this.#options;
     series.count += 1;
     series.lastAt = clock.now();
-    series.lastTime = this.#time();
-    series.cancelTimer ??= clock.after(foldMs, () => {
+    series.lastTime = this.#microTime();
+    series.cancelTimer ??= clock.after(repeatWriteIntervalMs, () => {
       series.cancelTimer = undefined;
-      this.#send(series);
+      this.#enqueue(series);
     });
   }
 
   /** Queues a write of the Event. Writes run one after another, so that Events keep their order. */
-  #send(series: Series): void {
+  #enqueue(series: EventSeries): void {
     const { clock } = this.#options;
     const type = series.event.type === 'Warning' ? 'Warning' : 'Normal';
     const { namespace = '' } = series.event.metadata ?? {};
-    const hasFew = this.#waiting.filter((each) => each === namespace).length < fewWaiting;
-    if (this.#waiting.length >= maxWaiting[type] + (hasFew ? maxWaiting.Warning : 0)) return;
+    const hasFew = this.#waiting.filter((each) => each === namespace).length < fairShareOfQueue;
+    if (this.#waiting.length >= maxQueuedEvents[type] + (hasFew ? maxQueuedEvents.Warning : 0)) return;
     this.#waiting.push(namespace);
     this.#sending = this.#sending
       .then(() => (type === 'Normal' && clock.now() < this.#quietUntil ? undefined : this.#write(series)))
       .catch((error: unknown) => {
-        if (error instanceof Throttled) this.#quietUntil = clock.now() + error.retryAfterMs;
+        if (error instanceof ThrottledError) this.#quietUntil = clock.now() + error.retryAfterMs;
         this.#options.onError?.(error);
       })
       .finally(() => void this.#waiting.shift());
   }
 
-  async #write(series: Series): Promise<void> {
+  async #write(series: EventSeries): Promise<void> {
     const { kube } = this.#options;
     const { namespace = '' } = series.event.metadata ?? {};
     const { event, count, lastTime, name } = series;
@@ -158,10 +158,10 @@ class Recorder {
     try {
       if (name === undefined) {
         const metadata = { namespace, name: this.#newName(event.regarding?.name ?? '') };
-        await kube.create(events, { ...event, ...folded, metadata });
+        await kube.create(kubeEventKind, { ...event, ...folded, metadata });
         series.name = metadata.name;
       } else {
-        await kube.patch(events, { namespace, name }, folded);
+        await kube.patch(kubeEventKind, { namespace, name }, folded);
       }
       series.writtenCount = count;
     } catch (error) {
@@ -171,25 +171,25 @@ class Recorder {
     }
   }
 
-  #mayTell(budgeted: string): boolean {
+  #takeToken(budgeted: string): boolean {
     const now = this.#options.clock.now();
-    const budget = this.#budgets.get(budgeted) ?? { left: burst, at: now };
-    const left = Math.min(burst, budget.left + (now - budget.at) / refillMs);
+    const budget = this.#budgets.get(budgeted) ?? { left: eventBurst, at: now };
+    const left = Math.min(eventBurst, budget.left + (now - budget.at) / refillMs);
     this.#budgets.set(budgeted, { left: left >= 1 ? left - 1 : left, at: now });
     return left >= 1;
   }
 
   /** Drops series and token buckets that were long unused, to limit the memory. The next such Event is new. */
-  #forget(): void {
+  #pruneExpired(): void {
     const now = this.#options.clock.now();
     // A thousand clusters have ten thousand series.
     if (now - this.#forgottenAt < 1_000) return;
     this.#forgottenAt = now;
     for (const [key, { lastAt, cancelTimer }] of this.#series) {
-      if (cancelTimer === undefined && now - lastAt >= forgetMs) this.#series.delete(key);
+      if (cancelTimer === undefined && now - lastAt >= seriesExpiryMs) this.#series.delete(key);
     }
     for (const [budgeted, { at }] of this.#budgets) {
-      if (now - at >= burst * refillMs) this.#budgets.delete(budgeted);
+      if (now - at >= eventBurst * refillMs) this.#budgets.delete(budgeted);
     }
   }
 
@@ -199,10 +199,10 @@ class Recorder {
     this.#namedAt = time > this.#namedAt ? time : this.#namedAt + 1n;
     const end = `.${this.#namedAt.toString(16)}`;
     // After the cut, the name can end in a character that must not precede a dot.
-    return `${about.slice(0, maxName - end.length).replace(/[^a-z0-9]+$/, '')}${end}`;
+    return `${about.slice(0, maxNameLength - end.length).replace(/[^a-z0-9]+$/, '')}${end}`;
   }
 
-  #time(): string {
+  #microTime(): string {
     return this.#now().toISOString().replace('Z', '000Z');
   }
 
@@ -211,28 +211,32 @@ class Recorder {
   }
 }
 
-interface Budget {
+interface TokenBucket {
   readonly left: number;
   readonly at: number;
 }
 
-function eventOf(about: KubeObject, told: Told, { time, instance }: { time: string; instance: string }): KubeEvent {
+function buildEvent(
+  about: KubeObject,
+  told: EventContent,
+  { time, instance }: { time: string; instance: string },
+): KubeEvent {
   const { namespace = 'default', name = '', uid = '', resourceVersion = '' } = about.metadata ?? {};
   return {
     metadata: { namespace },
     regarding: { apiVersion: about.apiVersion ?? '', kind: about.kind ?? '', namespace, name, uid, resourceVersion },
-    reportingController: controller,
+    reportingController: reportingControllerName,
     reportingInstance: instance.slice(0, 128),
     eventTime: time,
     type: told.type,
     reason: told.reason.slice(0, 128),
     action: (told.action ?? 'Reconcile').slice(0, 128),
-    note: shortened(told.message, maxNote),
+    note: truncateToBytes(told.message, maxEventNoteBytes),
   };
 }
 
 /** Truncates the text to `maxBytes` of UTF-8, with an ellipsis. The server counts bytes, and the cut must not split a character. */
-export function shortened(text: string, maxBytes: number): string {
+export function truncateToBytes(text: string, maxBytes: number): string {
   if (Buffer.byteLength(text) <= maxBytes) return text;
   let kept = '';
   let bytes = Buffer.byteLength('…');
@@ -241,5 +245,5 @@ export function shortened(text: string, maxBytes: number): string {
     if (bytes > maxBytes) break;
     kept += character;
   }
-  return cutAt(text, kept.length);
+  return truncateAt(text, kept.length);
 }

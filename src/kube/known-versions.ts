@@ -5,7 +5,7 @@
 import { monotonicClock, type Clock } from './clock.ts';
 import type { Resource } from './paths.ts';
 
-interface Entry {
+interface KindVersions {
   newest: number;
   /** When the last consistent list began. Absent: the next list must be consistent. */
   provenAt?: number | undefined;
@@ -14,11 +14,11 @@ interface Entry {
 }
 
 /** How long cached lists are allowed after a consistent one. So changes of others are missed for at most this time, also if a cache lags far. */
-const provenMs = 10_000;
+const consistentListValidMs = 10_000;
 
-export class KnownVersions {
+export class KnownResourceVersions {
   readonly #clock: Pick<Clock, 'now'>;
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries = new Map<string, KindVersions>();
 
   constructor(clock: Pick<Clock, 'now'> = monotonicClock) {
     this.#clock = clock;
@@ -27,47 +27,47 @@ export class KnownVersions {
   /** The resourceVersion for a cached list. Undefined: the next list must be consistent. */
   newest(kind: Resource): string | undefined {
     const { newest, provenAt = -Infinity, isAvoided } = this.#entry(kind);
-    const isProven = this.#clock.now() - provenAt < provenMs;
+    const isProven = this.#clock.now() - provenAt < consistentListValidMs;
     return isProven && !isAvoided && Number.isSafeInteger(newest) ? String(newest) : undefined;
   }
 
   /** Call this before a consistent list. Afterwards, call the returned function with the list's resourceVersion. */
-  listing(kind: Resource): (resourceVersion: string) => void {
+  beginConsistentList(kind: Resource): (resourceVersion: string) => void {
     const entry = this.#entry(kind);
     const { deletions } = entry;
     const startedAt = this.#clock.now();
     return (resourceVersion) => {
-      this.heard(kind, resourceVersion);
+      this.record(kind, resourceVersion);
       // A list that began before a deletion does not prove the deletion.
       if (entry.deletions === deletions) entry.provenAt = startedAt;
     };
   }
 
   /** Records a resourceVersion from the answer to a read or a write, or from a watch. */
-  heard(kind: Resource, resourceVersion = '0'): void {
+  record(kind: Resource, resourceVersion = '0'): void {
     const entry = this.#entry(kind);
     entry.newest = Math.max(entry.newest, Number(resourceVersion));
   }
 
   /** Makes the next list of this kind consistent. Needed after a deletion, because its answer has no resourceVersion. */
-  forget(kind: Resource): void {
+  invalidate(kind: Resource): void {
     const entry = this.#entry(kind);
     entry.provenAt = undefined;
     entry.deletions += 1;
   }
 
   /** Makes the next list of every kind consistent: another process has been writing until just now. */
-  forgetAll(): void {
+  invalidateAll(): void {
     for (const entry of this.#entries.values())
       Object.assign(entry, { provenAt: undefined, deletions: entry.deletions + 1 });
   }
 
   /** Stops cached lists of a kind whose cache never reaches the newest version: Kubernetes is older than 1.31, or was restored from a backup. */
-  avoid(kind: Resource): void {
+  disableCachedLists(kind: Resource): void {
     this.#entry(kind).isAvoided = true;
   }
 
-  #entry({ apiVersion, plural }: Resource): Entry {
+  #entry({ apiVersion, plural }: Resource): KindVersions {
     const key = `${apiVersion}/${plural}`;
     const entry = this.#entries.get(key) ?? { newest: 0, deletions: 0, isAvoided: false };
     this.#entries.set(key, entry);

@@ -61,7 +61,7 @@ export interface Patch {
   readonly data?: Readonly<Record<string, string | null>> | undefined;
 }
 
-export interface Deletion extends Pick<Patch, 'dryRun'> {
+export interface DeleteOptions extends Pick<Patch, 'dryRun'> {
   /** The grace period, for a Pod. */
   readonly graceSeconds?: number | undefined;
 }
@@ -92,7 +92,7 @@ export interface Kube {
   /** JSON merge patch. `metadata.uid` and `metadata.resourceVersion` in the patch are preconditions. */
   patch<T extends KubeObject>(kind: Kind<T>, at: Name, patch: Patch, subresource?: Subresource): Promise<T>;
   /** Deletes the object with exactly this UID, never by force. Fails with NotFound if the object does not exist. */
-  delete<T extends KubeObject>(kind: Kind<T>, at: Name, uid: string, how?: Deletion): Promise<void>;
+  delete<T extends KubeObject>(kind: Kind<T>, at: Name, uid: string, how?: DeleteOptions): Promise<void>;
   /**
    * Deletes the Pod with exactly this UID as `kubectl drain` does: only if its disruption budget allows it. The budget counts the
    * eviction at once. Otherwise the call fails with DisruptionBudget.

@@ -3,7 +3,7 @@
 import { MiB } from '../values/size-of.ts';
 
 /** What one namespace can use of a replica's memory. */
-export interface Limits {
+export interface NamespaceLimits {
   /** EtcdClusters in one namespace. Only new ones are refused. */
   readonly clusters: number;
   /** The answers to one list, as the API server sends them. */
@@ -20,7 +20,7 @@ export interface Limits {
   readonly observationBytes: number;
 }
 
-export const limitsWithin = (memoryBytes: number): Limits => ({
+export const namespaceLimitsFor = (memoryBytes: number): NamespaceLimits => ({
   clusters: Math.floor(memoryBytes / MiB),
   listReceivedBytes: memoryBytes / 2,
   listKeptBytes: memoryBytes / 6,
@@ -30,7 +30,7 @@ export const limitsWithin = (memoryBytes: number): Limits => ({
   observationBytes: memoryBytes / 24,
 });
 
-export const unlimited = limitsWithin(Infinity);
+export const unlimited = namespaceLimitsFor(Infinity);
 
 /** Limit for a list of the objects of one kind with the label of one cluster. Nine Pods with the largest CAs take 2.5 MiB. */
-export const clusterListBytes = 4 * MiB;
+export const maxClusterListBytes = 4 * MiB;

@@ -1,13 +1,13 @@
 // Reads list responses within the memory limits. It remembers large lists: each attempt also costs the API server the whole list.
 import { KubeError } from '../errors.ts';
-import { inMiB, MiB, sizeOf } from '../values/size-of.ts';
+import { formatMiB, MiB, estimateHeapBytes } from '../values/size-of.ts';
 import type { Clock } from './clock.ts';
 import type { ListOptions, WatchOptions } from './kube.ts';
-import type { Limits } from './limits.ts';
+import type { NamespaceLimits } from './limits.ts';
 import { ListSplitter } from './list-stream.ts';
 import type { Kind, KubeObject } from './objects.ts';
-import { collectionPath, selectorOf, selectorsOf } from './paths.ts';
-import { passMemory } from './spending.ts';
+import { collectionPath, labelSelectorOf, selectorQueryOf } from './paths.ts';
+import { currentReconcileMemory } from './spending.ts';
 import type { WatchedSizes } from './watched-sizes.ts';
 
 export interface ListMeta {
@@ -16,16 +16,16 @@ export interface ListMeta {
 }
 
 /** A list being read: the items so far, and the reader for each of its pages. */
-export interface Listing<T> {
+export interface PagedList<T> {
   readonly items: readonly T[];
   readonly page: (chunks: AsyncIterable<Uint8Array>) => Promise<ListMeta>;
 }
 
 /** An answer of this size is slow also on a fast API server. */
-export const largeBytes = MiB;
+export const largeResponseBytes = MiB;
 
 /** How long a large list is remembered. During this time, a list that was too large is refused without a request. */
-const rememberedMs = 30_000;
+const largeListMemoryMs = 30_000;
 
 /** The remembered size of a large list, and its error if it was too large. */
 interface LargeList {
@@ -35,13 +35,18 @@ interface LargeList {
 }
 
 export class ListReader {
-  readonly #limits: Limits;
+  readonly #limits: NamespaceLimits;
   readonly #clock: Clock;
   readonly #trim: <T extends KubeObject>(object: T) => T;
   readonly #sizes: WatchedSizes;
   readonly #large = new Map<string, LargeList>();
 
-  constructor(limits: Limits, clock: Clock, trim: <T extends KubeObject>(object: T) => T, sizes: WatchedSizes) {
+  constructor(
+    limits: NamespaceLimits,
+    clock: Clock,
+    trim: <T extends KubeObject>(object: T) => T,
+    sizes: WatchedSizes,
+  ) {
     this.#limits = limits;
     this.#clock = clock;
     this.#trim = trim;
@@ -49,16 +54,16 @@ export class ListReader {
   }
 
   /** Call this when a watch has opened. Returns the callback that records the size of each object it reports. */
-  watching(kind: Kind<KubeObject>, options: WatchOptions): (object: KubeObject, bytes: number) => void {
-    if (selectorOf(options) !== undefined) return () => undefined;
+  trackWatchSizes(kind: Kind<KubeObject>, options: WatchOptions): (object: KubeObject, bytes: number) => void {
+    if (labelSelectorOf(options) !== undefined) return () => undefined;
     if (options.resourceVersion === undefined) this.#sizes.clear(kind, options);
     return ({ metadata = {} }, bytes) => this.#sizes.note(kind, metadata, bytes);
   }
 
   /** Starts a list, and resolves when the request can be sent. Both this and `page` throw a KubeError with the code TooLarge. */
-  async begin<T extends KubeObject>(kind: Kind<T>, options: ListOptions<T>): Promise<Listing<T>> {
-    const { where = () => true, brief = (item) => item, maxBytes = this.#keptBytes(kind) } = options;
-    const key = collectionPath(kind, options, { ...selectorsOf(options), maxBytes });
+  async begin<T extends KubeObject>(kind: Kind<T>, options: ListOptions<T>): Promise<PagedList<T>> {
+    const { where = () => true, brief = (item) => item, maxBytes = this.#maxKeptBytes(kind) } = options;
+    const key = collectionPath(kind, options, { ...selectorQueryOf(options), maxBytes });
     await this.#waitIfLarge(key, this.#watchedBytes(kind, options));
     const items: T[] = [];
     const sizes = { received: 0, kept: 0 };
@@ -66,7 +71,7 @@ export class ListReader {
       const item = this.#trim<T>({ apiVersion: kind.apiVersion, kind: kind.kind, ...JSON.parse(text) });
       if (!where(item)) return;
       items.push(brief(item));
-      sizes.kept += sizeOf(items.at(-1));
+      sizes.kept += estimateHeapBytes(items.at(-1));
     };
     const page = async (chunks: AsyncIterable<Uint8Array>): Promise<ListMeta> => {
       const splitter = new ListSplitter();
@@ -75,30 +80,31 @@ export class ListReader {
         sizes.received += chunk.length;
         splitter.push(chunk).forEach(keep);
         const limit = sizes.kept > maxBytes ? maxBytes : this.#limits.listReceivedBytes;
-        if (sizes.kept > maxBytes || sizes.received > limit) throw this.#refuse(key, tooLarge(kind, options, limit));
-        if (sizes.received > largeBytes) this.#remember(key, { bytes: sizes.received });
-        await passMemory()?.add(Math.max(sizes.received, sizes.kept) - before);
+        if (sizes.kept > maxBytes || sizes.received > limit)
+          throw this.#refuse(key, tooLargeError(kind, options, limit));
+        if (sizes.received > largeResponseBytes) this.#remember(key, { bytes: sizes.received });
+        await currentReconcileMemory()?.add(Math.max(sizes.received, sizes.kept) - before);
       }
       return JSON.parse(splitter.envelope()).metadata;
     };
     return { items, page };
   }
 
-  #keptBytes({ apiVersion }: Kind<KubeObject>): number {
+  #maxKeptBytes({ apiVersion }: Kind<KubeObject>): number {
     return apiVersion === 'v1' ? this.#limits.coreListKeptBytes : this.#limits.listKeptBytes;
   }
 
   /** The size of this list as a watch knows it, or 0 if no watch does. Throws if it is too large. */
   #watchedBytes<T>(kind: Kind<KubeObject>, options: ListOptions<T>): number {
-    const bytes = selectorOf(options) === undefined ? this.#sizes.bytesIn(kind, options.namespace ?? '') : 0;
-    if (bytes > this.#limits.listReceivedBytes) throw tooLarge(kind, options, this.#limits.listReceivedBytes);
+    const bytes = labelSelectorOf(options) === undefined ? this.#sizes.bytesIn(kind, options.namespace ?? '') : 0;
+    if (bytes > this.#limits.listReceivedBytes) throw tooLargeError(kind, options, this.#limits.listReceivedBytes);
     return bytes;
   }
 
   /** Waits for the memory budget if the list is known to be large. Throws if the list was refused, also during the wait. */
   async #waitIfLarge(key: string, watchedBytes: number): Promise<void> {
     const bytes = this.#recall(key)?.bytes ?? watchedBytes;
-    if (bytes > largeBytes) await passMemory()?.expect(bytes);
+    if (bytes > largeResponseBytes) await currentReconcileMemory()?.expect(bytes);
     this.#recall(key);
   }
 
@@ -115,7 +121,7 @@ export class ListReader {
   #remember(key: string, next: Omit<LargeList, 'until'>): void {
     const known = this.#large.get(key);
     if (known === undefined || known.bytes <= next.bytes)
-      this.#large.set(key, { ...next, until: this.#clock.now() + rememberedMs });
+      this.#large.set(key, { ...next, until: this.#clock.now() + largeListMemoryMs });
   }
 
   #refuse(key: string, refusal: KubeError): KubeError {
@@ -124,7 +130,7 @@ export class ListReader {
   }
 }
 
-function tooLarge<T>(
+function tooLargeError<T>(
   { plural }: Kind<KubeObject>,
   { namespace, labels = {} }: ListOptions<T>,
   limit: number,
@@ -132,5 +138,5 @@ function tooLarge<T>(
   const [label] = Object.entries(labels);
   const which = label === undefined ? '' : ` with the label ${label.join('=')}`;
   const where = namespace === undefined ? 'all namespaces' : `namespace ${namespace}`;
-  return new KubeError('TooLarge', `the ${plural}${which} in ${where} take more than ${inMiB(limit)}`);
+  return new KubeError('TooLarge', `the ${plural}${which} in ${where} take more than ${formatMiB(limit)}`);
 }

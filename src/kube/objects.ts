@@ -39,7 +39,7 @@ export type ConfigMap = Raw<V1ConfigMap>;
 export type Secret = Raw<V1Secret>;
 export type Service = Raw<V1Service>;
 export type ServiceAccount = Raw<V1ServiceAccount>;
-export type Budget = Raw<V1PodDisruptionBudget>;
+export type DisruptionBudgetObject = Raw<V1PodDisruptionBudget>;
 export type NetworkPolicy = Raw<V1NetworkPolicy>;
 export type Node = Raw<V1Node>;
 export type Namespace = Raw<V1Namespace>;
@@ -48,7 +48,9 @@ export type KubeEvent = Raw<EventsV1Event>;
 export type StorageClass = Raw<V1StorageClass>;
 export type AdmissionPolicy = Raw<V1ValidatingAdmissionPolicy>;
 export type AdmissionPolicyBinding = Raw<V1ValidatingAdmissionPolicyBinding>;
-export type Definition = KubeObject & { readonly spec?: { readonly versions: readonly Version[] } | undefined };
+export type CustomResourceDefinition = KubeObject & {
+  readonly spec?: { readonly versions: readonly CrdVersion[] } | undefined;
+};
 
 /** A Kubernetes kind, with what its URL needs. `T` is only for the compiler. */
 export interface Kind<T extends KubeObject> {
@@ -59,111 +61,111 @@ export interface Kind<T extends KubeObject> {
   readonly example?: T;
 }
 
-export const pods: Kind<Pod> = { apiVersion: 'v1', kind: 'Pod', plural: 'pods', namespaced: true };
-export const claims: Kind<Claim> = {
+export const podKind: Kind<Pod> = { apiVersion: 'v1', kind: 'Pod', plural: 'pods', namespaced: true };
+export const claimKind: Kind<Claim> = {
   apiVersion: 'v1',
   kind: 'PersistentVolumeClaim',
   plural: 'persistentvolumeclaims',
   namespaced: true,
 };
 
-export const volumes: Kind<Volume> = {
+export const volumeKind: Kind<Volume> = {
   apiVersion: 'v1',
   kind: 'PersistentVolume',
   plural: 'persistentvolumes',
   namespaced: false,
 };
 
-export const storageClasses: Kind<StorageClass> = {
+export const storageClassKind: Kind<StorageClass> = {
   apiVersion: 'storage.k8s.io/v1',
   kind: 'StorageClass',
   plural: 'storageclasses',
   namespaced: false,
 };
 
-export const configMaps: Kind<ConfigMap> = {
+export const configMapKind: Kind<ConfigMap> = {
   apiVersion: 'v1',
   kind: 'ConfigMap',
   plural: 'configmaps',
   namespaced: true,
 };
 
-export const secrets: Kind<Secret> = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets', namespaced: true };
-export const serviceAccounts: Kind<ServiceAccount> = {
+export const secretKind: Kind<Secret> = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets', namespaced: true };
+export const serviceAccountKind: Kind<ServiceAccount> = {
   apiVersion: 'v1',
   kind: 'ServiceAccount',
   plural: 'serviceaccounts',
   namespaced: true,
 };
 
-export const services: Kind<Service> = { apiVersion: 'v1', kind: 'Service', plural: 'services', namespaced: true };
-export const budgets: Kind<Budget> = {
+export const serviceKind: Kind<Service> = { apiVersion: 'v1', kind: 'Service', plural: 'services', namespaced: true };
+export const disruptionBudgetKind: Kind<DisruptionBudgetObject> = {
   apiVersion: 'policy/v1',
   kind: 'PodDisruptionBudget',
   plural: 'poddisruptionbudgets',
   namespaced: true,
 };
 
-export const networkPolicies: Kind<NetworkPolicy> = {
+export const networkPolicyKind: Kind<NetworkPolicy> = {
   apiVersion: 'networking.k8s.io/v1',
   kind: 'NetworkPolicy',
   plural: 'networkpolicies',
   namespaced: true,
 };
 
-export const nodes: Kind<Node> = { apiVersion: 'v1', kind: 'Node', plural: 'nodes', namespaced: false };
-export const namespaces: Kind<Namespace> = {
+export const nodeKind: Kind<Node> = { apiVersion: 'v1', kind: 'Node', plural: 'nodes', namespaced: false };
+export const namespaceKind: Kind<Namespace> = {
   apiVersion: 'v1',
   kind: 'Namespace',
   plural: 'namespaces',
   namespaced: false,
 };
 
-export const leases: Kind<Lease> = {
+export const leaseKind: Kind<Lease> = {
   apiVersion: 'coordination.k8s.io/v1',
   kind: 'Lease',
   plural: 'leases',
   namespaced: true,
 };
 
-export const events: Kind<KubeEvent> = {
+export const kubeEventKind: Kind<KubeEvent> = {
   apiVersion: 'events.k8s.io/v1',
   kind: 'Event',
   plural: 'events',
   namespaced: true,
 };
 
-export const admissionPolicies: Kind<AdmissionPolicy> = {
+export const admissionPolicyKind: Kind<AdmissionPolicy> = {
   apiVersion: 'admissionregistration.k8s.io/v1',
   kind: 'ValidatingAdmissionPolicy',
   plural: 'validatingadmissionpolicies',
   namespaced: false,
 };
 
-export const admissionPolicyBindings: Kind<AdmissionPolicyBinding> = {
+export const admissionPolicyBindingKind: Kind<AdmissionPolicyBinding> = {
   apiVersion: 'admissionregistration.k8s.io/v1',
   kind: 'ValidatingAdmissionPolicyBinding',
   plural: 'validatingadmissionpolicybindings',
   namespaced: false,
 };
 
-export const definitions: Kind<Definition> = {
+export const crdKind: Kind<CustomResourceDefinition> = {
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
   plural: 'customresourcedefinitions',
   namespaced: false,
 };
 
-export interface Schema {
-  readonly properties?: Readonly<Record<string, Schema>> | undefined;
-  readonly items?: Schema | undefined;
+export interface OpenApiSchema {
+  readonly properties?: Readonly<Record<string, OpenApiSchema>> | undefined;
+  readonly items?: OpenApiSchema | undefined;
   readonly enum?: readonly string[] | undefined;
 }
 
-export interface Version {
+export interface CrdVersion {
   readonly name: string;
   readonly served: boolean;
-  readonly schema?: { readonly openAPIV3Schema?: Schema | undefined } | undefined;
+  readonly schema?: { readonly openAPIV3Schema?: OpenApiSchema | undefined } | undefined;
 }
 
-export const condition = (pod: Pod, type: string) => pod.status?.conditions?.find((c) => c.type === type);
+export const findPodCondition = (pod: Pod, type: string) => pod.status?.conditions?.find((c) => c.type === type);

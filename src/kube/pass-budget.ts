@@ -4,7 +4,7 @@ import { KubeError } from '../errors.ts';
 import type { Clock } from './clock.ts';
 
 /** The memory accounting of one running reconcile. */
-export interface PassMemory {
+export interface ReconcileMemory {
   /** Counts bytes that the reconcile has read. Resolves when it can read on. Throws a KubeError after a long wait. */
   add(bytes: number): Promise<void>;
   /** The same wait, before a read that is expected to have this size. */
@@ -14,45 +14,45 @@ export interface PassMemory {
 }
 
 /** Up to this size, a reconcile never waits. One for a cluster of three members reads about a third of this. */
-const smallBytes = 256 * 1024;
+const smallReconcileBytes = 256 * 1024;
 
 /** The longest wait for memory. Below the deadline of a request, during which a reconcile can wait. */
 const maxWaitMs = 8_000;
 
-interface Pass {
+interface RunningReconcile {
   bytes: number;
   isOver: boolean;
 }
 
-interface Namespace {
-  readonly passes: Set<Pass>;
+interface NamespaceUsage {
+  readonly passes: Set<RunningReconcile>;
   /** The one reconcile that reads beyond the budget. */
-  exempt: Pass | undefined;
+  exempt: RunningReconcile | undefined;
   /** Wakes each waiting read, the oldest first. */
   readonly waiting: Set<() => void>;
 }
 
-export class PassBudget {
+export class ReconcileMemoryBudget {
   readonly #maxBytes: number;
   readonly #clock: Clock;
-  readonly #namespaces = new Map<string, Namespace>();
+  readonly #namespaces = new Map<string, NamespaceUsage>();
 
   constructor(maxBytes: number, clock: Clock) {
     this.#maxBytes = maxBytes;
     this.#clock = clock;
   }
 
-  begin(name: string): PassMemory {
+  begin(name: string): ReconcileMemory {
     const namespace = this.#namespaces.get(name) ?? { passes: new Set(), exempt: undefined, waiting: new Set() };
-    const pass: Pass = { bytes: 0, isOver: false };
+    const pass: RunningReconcile = { bytes: 0, isOver: false };
     this.#namespaces.set(name, namespace);
     namespace.passes.add(pass);
     return {
       add: (bytes) => {
         pass.bytes += bytes;
-        return this.#untilAllowed(namespace, pass, 0);
+        return this.#waitUntilAllowed(namespace, pass, 0);
       },
-      expect: (bytes) => this.#untilAllowed(namespace, pass, bytes),
+      expect: (bytes) => this.#waitUntilAllowed(namespace, pass, bytes),
       release: () => {
         pass.isOver = true;
         namespace.passes.delete(pass);
@@ -63,10 +63,10 @@ export class PassBudget {
     };
   }
 
-  async #untilAllowed(namespace: Namespace, pass: Pass, expected: number): Promise<void> {
-    if (this.#allows(namespace, pass, expected)) return;
+  async #waitUntilAllowed(namespace: NamespaceUsage, pass: RunningReconcile, expected: number): Promise<void> {
+    if (this.#tryAdmit(namespace, pass, expected)) return;
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    const wake = (): void => void (this.#allows(namespace, pass, expected) && resolve());
+    const wake = (): void => void (this.#tryAdmit(namespace, pass, expected) && resolve());
     const words = 'other passes over this namespace hold too much memory';
     const cancel = this.#clock.after(maxWaitMs, () => reject(new KubeError('Timeout', words)));
     namespace.waiting.add(wake);
@@ -79,8 +79,8 @@ export class PassBudget {
   }
 
   /** Whether the reconcile can read on. Makes it exempt from the budget if it needs that, and no other one is. */
-  #allows(namespace: Namespace, pass: Pass, expected: number): boolean {
-    if (pass.isOver || pass === namespace.exempt || pass.bytes + expected <= smallBytes) return true;
+  #tryAdmit(namespace: NamespaceUsage, pass: RunningReconcile, expected: number): boolean {
+    if (pass.isOver || pass === namespace.exempt || pass.bytes + expected <= smallReconcileBytes) return true;
     let used = expected;
     for (const each of namespace.passes) if (each !== namespace.exempt) used += each.bytes;
     if (used <= this.#maxBytes) return true;

@@ -27,14 +27,14 @@ export function objectPath(
   return `${collectionPath(kind, at)}/${encodeURIComponent(at.name)}${rest}${queryString(query)}`;
 }
 
-export function selectorOf({ labels = {} }: Scope): string | undefined {
+export function labelSelectorOf({ labels = {} }: Scope): string | undefined {
   const terms = Object.entries(labels).map(([name, value]) => `${name}=${value}`);
   return terms.length === 0 ? undefined : terms.join(',');
 }
 
-export function selectorsOf(options: Pick<ListOptions<unknown>, 'labels' | 'exceptNamespaces'>): Query {
+export function selectorQueryOf(options: Pick<ListOptions<unknown>, 'labels' | 'exceptNamespaces'>): Query {
   const terms = (options.exceptNamespaces ?? []).map((namespace) => `metadata.namespace!=${namespace}`);
-  return { labelSelector: selectorOf(options), fieldSelector: terms.length === 0 ? undefined : terms.join(',') };
+  return { labelSelector: labelSelectorOf(options), fieldSelector: terms.length === 0 ? undefined : terms.join(',') };
 }
 
 function queryString(query: Query): string {

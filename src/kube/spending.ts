@@ -2,9 +2,9 @@
 // it.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { monotonicClock } from './clock.ts';
-import type { PassMemory } from './pass-budget.ts';
+import type { ReconcileMemory } from './pass-budget.ts';
 
-export interface Spending {
+export interface RequestCounts {
   kubeRequests: number;
   /** Requests that wait for the API server now. */
   openRequests: number;
@@ -12,26 +12,26 @@ export interface Spending {
   /** When the reconcile began, or its last request or call ended, with any result. By the monotonic clock. */
   progressAt: number;
   /** Absent: the reconcile can hold any amount. */
-  memory?: PassMemory | undefined;
+  memory?: ReconcileMemory | undefined;
 }
 
-const running = new AsyncLocalStorage<Spending>();
+const currentCounts = new AsyncLocalStorage<RequestCounts>();
 
-export const nothingSpent = (): Spending => ({
+export const newRequestCounts = (): RequestCounts => ({
   kubeRequests: 0,
   openRequests: 0,
   etcdCalls: 0,
   progressAt: monotonicClock.now(),
 });
 
-export const countedIn = <T>(spending: Spending, pass: () => T): T => running.run(spending, pass);
+export const runWithRequestCounts = <T>(spending: RequestCounts, pass: () => T): T => currentCounts.run(spending, pass);
 
 /** The memory accounting of the reconcile that the caller runs in. */
-export const passMemory = (): PassMemory | undefined => running.getStore()?.memory;
+export const currentReconcileMemory = (): ReconcileMemory | undefined => currentCounts.getStore()?.memory;
 
 /** Sends a request, and counts it for the current reconcile. `isForKubelet`: the API server only passes it on, and one node makes it slow. */
-export async function asKubeRequest<T>(send: () => Promise<T>, isForKubelet: boolean): Promise<T> {
-  const spending = running.getStore() ?? nothingSpent();
+export async function countKubeRequest<T>(send: () => Promise<T>, isForKubelet: boolean): Promise<T> {
+  const spending = currentCounts.getStore() ?? newRequestCounts();
   spending.kubeRequests += 1;
   const open = isForKubelet ? 0 : 1;
   spending.openRequests += open;
@@ -45,7 +45,7 @@ export async function asKubeRequest<T>(send: () => Promise<T>, isForKubelet: boo
 
 /** Counts an etcd call that has ended for the current reconcile. */
 export function countEtcdCall(): void {
-  const spending = running.getStore();
+  const spending = currentCounts.getStore();
   if (spending === undefined) return;
   spending.etcdCalls += 1;
   spending.progressAt = monotonicClock.now();

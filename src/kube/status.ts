@@ -1,6 +1,6 @@
 // Converts refusals of the API server and broken connections to KubeErrors, with the request and the text of the server.
 import { KubeError, type KubeCode } from '../errors.ts';
-import { jsonIn } from '../values/json.ts';
+import { tryParseJSON } from '../values/json.ts';
 
 /** The part that we read of a Status object. Every refusal has one. */
 interface Status {
@@ -17,7 +17,7 @@ interface Cause {
 }
 
 /** Converts an error response. `what` is verb, kind and name. `body` is the raw answer: a proxy possibly wrote it. */
-export function refusal(what: string, httpStatus: number, body: string): KubeError {
+export function kubeErrorFromResponse(what: string, httpStatus: number, body: string): KubeError {
   const status = parseStatus(body);
   const message = status.message ?? body.trim().slice(0, 300);
   const words = [message || `HTTP ${httpStatus}`, ...budgetCauses(status).map((cause) => cause.message ?? '')];
@@ -25,22 +25,22 @@ export function refusal(what: string, httpStatus: number, body: string): KubeErr
 }
 
 /** Converts the object of an ERROR event in a watch: a Status, but with HTTP 200. */
-export function watchRefusal(what: string, object: unknown): KubeError {
+export function kubeErrorFromWatch(what: string, object: unknown): KubeError {
   const body = JSON.stringify(object);
-  return refusal(what, parseStatus(body).code ?? 500, body);
+  return kubeErrorFromResponse(what, parseStatus(body).code ?? 500, body);
 }
 
 /** The error for a request without a complete answer. The reason of a fired signal explains more than the error that followed. */
-export function unavailable(what: string, where: string, error: unknown, signal: AbortSignal): KubeError {
+export function kubeErrorFromTransport(what: string, where: string, error: unknown, signal: AbortSignal): KubeError {
   if (error instanceof KubeError) return error;
   const reason: unknown = signal.aborted ? signal.reason : error;
   if (reason instanceof KubeError) return reason;
-  return new KubeError('Unavailable', `${what}: ${where}: ${wordsOf(reason)}`, { cause: reason });
+  return new KubeError('Unavailable', `${what}: ${where}: ${errorText(reason)}`, { cause: reason });
 }
 
 /** The message of an error. After tries at several addresses, only the inner errors have one. */
-function wordsOf(error: unknown): string {
-  if (error instanceof AggregateError && error.message === '') return error.errors.map(wordsOf).join('; ');
+function errorText(error: unknown): string {
+  if (error instanceof AggregateError && error.message === '') return error.errors.map(errorText).join('; ');
   return error instanceof Error ? error.message : String(error);
 }
 
@@ -48,7 +48,7 @@ function wordsOf(error: unknown): string {
 const budgetCauses = ({ details }: Status): readonly Cause[] =>
   (details?.causes ?? []).filter(({ reason }) => reason === 'DisruptionBudget');
 
-const codes: Readonly<Record<number, KubeCode>> = {
+const codeByHttpStatus: Readonly<Record<number, KubeCode>> = {
   401: 'Forbidden',
   403: 'Forbidden',
   404: 'NotFound',
@@ -60,26 +60,26 @@ const codes: Readonly<Record<number, KubeCode>> = {
 };
 
 function codeOf(httpStatus: number, status: Status): KubeCode {
-  const special = specialCases[httpStatus]?.(status);
-  return special ?? codes[httpStatus] ?? (httpStatus < 500 ? 'Invalid' : 'Unavailable');
+  const special = codeOverrides[httpStatus]?.(status);
+  return special ?? codeByHttpStatus[httpStatus] ?? (httpStatus < 500 ? 'Invalid' : 'Unavailable');
 }
 
-const specialCases: Readonly<Record<number, (status: Status) => KubeCode | undefined>> = {
+const codeOverrides: Readonly<Record<number, (status: Status) => KubeCode | undefined>> = {
   409: ({ reason }) => (reason === 'AlreadyExists' ? 'AlreadyExists' : undefined),
   // A patch or an apply with the UID of another object: the server sees an attempt to change the UID.
   422: ({ details }) => (details?.causes?.some(({ field }) => field === 'metadata.uid') ? 'Conflict' : undefined),
   // Without a budget in the details, the server is overloaded.
   429: (status) => (budgetCauses(status).length > 0 ? 'DisruptionBudget' : undefined),
-  504: ({ details }) => (details?.causes?.some(isTooLarge) === true ? 'NotCached' : undefined),
-  500: ({ message }) => (lasting.some((words) => message?.includes(words)) ? 'Invalid' : undefined),
+  504: ({ details }) => (details?.causes?.some(isResourceVersionTooLarge) === true ? 'NotCached' : undefined),
+  500: ({ message }) => (permanentErrorMessages.some((words) => message?.includes(words)) ? 'Invalid' : undefined),
 };
 
-const isTooLarge = ({ reason }: Cause): boolean => reason === 'ResourceVersionTooLarge';
+const isResourceVersionTooLarge = ({ reason }: Cause): boolean => reason === 'ResourceVersionTooLarge';
 
 /** Lasting errors with HTTP 500: an unknown field or wrong type in an apply, or an eviction with two budgets. */
-const lasting = ['failed to create typed patch object', 'more than one PodDisruptionBudget'];
+const permanentErrorMessages = ['failed to create typed patch object', 'more than one PodDisruptionBudget'];
 
 function parseStatus(body: string): Status {
-  const parsed = jsonIn(body);
+  const parsed = tryParseJSON(body);
   return typeof parsed === 'object' && parsed !== null ? parsed : {};
 }

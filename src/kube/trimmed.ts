@@ -2,7 +2,7 @@
 import type { KubeObject } from './objects.ts';
 
 /** Without `managedFields`: they are up to half of the bytes, and the operator keeps these objects in memory. */
-export function trimmed<T extends KubeObject>(object: T): T {
+export function withoutManagedFields<T extends KubeObject>(object: T): T {
   const { managedFields: _, ...metadata } = object.metadata ?? {};
   return { ...object, metadata };
 }

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { StringDecoder } from 'node:string_decoder';
 import type { WatchEvent } from './kube.ts';
 import type { KubeObject } from './objects.ts';
-import { unavailable, watchRefusal } from './status.ts';
+import { kubeErrorFromTransport, kubeErrorFromWatch } from './status.ts';
 
 type WireEvent<T> = {
   readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ERROR';
@@ -18,7 +18,7 @@ interface StreamOptions {
 }
 
 /** Parses a watch response into events. Ends with the server, with the signal, or when the caller stops reading. */
-export async function* eventsOf<T extends KubeObject>(
+export async function* readWatchEvents<T extends KubeObject>(
   what: string,
   answer: IncomingMessage,
   { signal, quietMs, onSize }: StreamOptions,
@@ -34,9 +34,9 @@ export async function* eventsOf<T extends KubeObject>(
   try {
     yield { type: 'OPEN' };
     if (signal.aborted) return;
-    for await (const line of linesOf(heard(answer, () => timer.refresh()))) {
+    for await (const line of splitLines(tapChunks(answer, () => timer.refresh()))) {
       const { type, object }: WireEvent<T> = JSON.parse(line);
-      if (type === 'ERROR') throw watchRefusal(what, object);
+      if (type === 'ERROR') throw kubeErrorFromWatch(what, object);
       if (type === 'BOOKMARK') yield { type, resourceVersion: object.metadata?.resourceVersion ?? '' };
       else {
         onSize(object, type === 'DELETED' ? 0 : line.length);
@@ -44,7 +44,7 @@ export async function* eventsOf<T extends KubeObject>(
       }
     }
   } catch (error) {
-    if (!isQuiet) throw unavailable(what, 'the stream broke off', error, signal);
+    if (!isQuiet) throw kubeErrorFromTransport(what, 'the stream broke off', error, signal);
   } finally {
     clearTimeout(timer);
     signal.removeEventListener('abort', stop);
@@ -52,7 +52,7 @@ export async function* eventsOf<T extends KubeObject>(
   }
 }
 
-async function* heard(chunks: AsyncIterable<Uint8Array>, tell: () => void): AsyncGenerator<Uint8Array> {
+async function* tapChunks(chunks: AsyncIterable<Uint8Array>, tell: () => void): AsyncGenerator<Uint8Array> {
   for await (const chunk of chunks) {
     tell();
     yield chunk;
@@ -60,7 +60,7 @@ async function* heard(chunks: AsyncIterable<Uint8Array>, tell: () => void): Asyn
 }
 
 /** Decoded lines without newline and without empty lines. Chunks can end anywhere, also within a character. Text after the last newline is dropped. */
-export async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+export async function* splitLines(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   // Decoded at once: V8 frees buffers that have waited for their line only after 64 MB.
   const decoder = new StringDecoder();
   let begun = '';

@@ -6,7 +6,7 @@ interface Named {
   readonly kind: string;
 }
 
-interface Sizes {
+interface NamespaceSizes {
   total: number;
   readonly byName: Map<string, number>;
 }
@@ -14,11 +14,11 @@ interface Sizes {
 /** The bytes that the objects of each kind take in each namespace, as watches report them. */
 export class WatchedSizes {
   /** By kind and namespace. */
-  readonly #kinds = new Map<string, Map<string, Sizes>>();
+  readonly #kinds = new Map<string, Map<string, NamespaceSizes>>();
 
   /** Records the size of an object. `bytes`: 0 for a deleted one. */
   note({ kind }: Named, { namespace = '', name = '' }: { namespace?: string; name?: string }, bytes: number): void {
-    const namespaces = this.#kinds.get(kind) ?? new Map<string, Sizes>();
+    const namespaces = this.#kinds.get(kind) ?? new Map<string, NamespaceSizes>();
     const sizes = namespaces.get(namespace) ?? { total: 0, byName: new Map<string, number>() };
     sizes.total += bytes - (sizes.byName.get(name) ?? 0);
     if (bytes === 0) sizes.byName.delete(name);
@@ -39,7 +39,7 @@ export class WatchedSizes {
   }
 
   /** The namespaces in which this kind takes more than `bytes`. */
-  above({ kind }: Named, bytes: number): readonly string[] {
+  namespacesAbove({ kind }: Named, bytes: number): readonly string[] {
     return [...(this.#kinds.get(kind) ?? [])].filter(([, { total }]) => total > bytes).map(([namespace]) => namespace);
   }
 }

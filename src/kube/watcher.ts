@@ -2,25 +2,25 @@
 // Silence means "no change" only while all watches are open and had recent news: see alive().
 import { KubeError } from '../errors.ts';
 import { backOffMs, type BackOff } from '../values/backoff.ts';
-import { pause, type Clock } from './clock.ts';
+import { sleepOnClock, type Clock } from './clock.ts';
 import type { Kube, Scope, WatchEvent } from './kube.ts';
 import type { Kind, KubeObject } from './objects.ts';
 
-export interface Watched {
+export interface WatchTarget {
   readonly kind: Kind<KubeObject>;
   readonly scope: Scope;
   /** The operator works without this watch. If the watch is forbidden, the silence of the others still counts. */
   readonly optional?: true;
 }
 
-export type Change = 'ADDED' | 'MODIFIED' | 'DELETED';
+export type WatchChangeType = 'ADDED' | 'MODIFIED' | 'DELETED';
 
 export interface WatcherOptions {
   readonly kube: Kube;
   readonly clock: Clock;
-  readonly watches: readonly Watched[];
+  readonly watches: readonly WatchTarget[];
   /** An object of this kind was added, changed or deleted. */
-  readonly onChange: (kind: Kind<KubeObject>, object: KubeObject, change: Change) => void;
+  readonly onChange: (kind: Kind<KubeObject>, object: KubeObject, change: WatchChangeType) => void;
   /** A broken watch is open again. Changes of this kind were possibly missed. */
   readonly onGap: (kind: Kind<KubeObject>) => void;
   /** A watch broke, and will be opened again. For an optional watch that is forbidden, called once until it is allowed. */
@@ -28,15 +28,15 @@ export interface WatcherOptions {
   readonly random?: () => number;
 }
 
-const retry: BackOff = { firstMs: 250, maxMs: 10_000 };
+const watchBackOff: BackOff = { firstMs: 250, maxMs: 10_000 };
 
 /** Back-off of an optional watch that stays forbidden. Long, because permissions change rarely. */
-const deniedRetry: BackOff = { firstMs: 1_000, maxMs: 600_000 };
+const forbiddenBackOff: BackOff = { firstMs: 1_000, maxMs: 600_000 };
 
 /** A watch counts as alive for this long after its last event. An open watch sends something about every 60 s. */
-const aliveForMs = 90_000;
+const maxSilenceMs = 90_000;
 
-interface Watch extends Watched {
+interface WatchState extends WatchTarget {
   open: boolean;
   /** Time of the last event, on the clock. */
   heardAt: number | undefined;
@@ -55,7 +55,7 @@ interface Watch extends Watched {
 /** Keeps a set of watches open, reconnects them, and reports changes and gaps. */
 export class Watcher {
   readonly #options: WatcherOptions;
-  readonly #watches: readonly Watch[];
+  readonly #watches: readonly WatchState[];
 
   constructor(options: WatcherOptions) {
     this.#options = options;
@@ -74,12 +74,12 @@ export class Watcher {
 
   /** Watches until the signal fires. */
   async run(signal: AbortSignal): Promise<void> {
-    await Promise.all(this.#watches.map((watch) => this.#keep(watch, signal)));
+    await Promise.all(this.#watches.map((watch) => this.#keepOpen(watch, signal)));
   }
 
   /** True if all watches are open and had an event in the last 90 s. A change would have arrived by now. */
   alive(): boolean {
-    const since = this.#options.clock.now() - aliveForMs;
+    const since = this.#options.clock.now() - maxSilenceMs;
     return this.#watches.every(
       ({ open, heardAt, optional, denied }) =>
         (optional === true && denied !== undefined) || (open && heardAt !== undefined && heardAt >= since),
@@ -97,14 +97,14 @@ export class Watcher {
     return heard.reduce((a, b) => (a === undefined || b === undefined ? undefined : Math.min(a, b)));
   }
 
-  async #keep(watch: Watch, signal: AbortSignal): Promise<void> {
+  async #keepOpen(watch: WatchState, signal: AbortSignal): Promise<void> {
     const { clock, onError, random = Math.random } = this.#options;
     while (!signal.aborted) {
       const openedAt = clock.now();
       try {
         await this.#watchOnce(watch, signal);
         // The server ends each watch after minutes. Without this delay, a watch that ends at once would make a busy loop.
-        if (clock.now() - openedAt >= retry.firstMs) continue;
+        if (clock.now() - openedAt >= watchBackOff.firstMs) continue;
       } catch (error) {
         if (this.#noteFailure(watch, error)) onError?.(watch.kind, error);
       } finally {
@@ -112,13 +112,15 @@ export class Watcher {
       }
       watch.failures += 1;
       const isLeft = watch.optional === true && watch.denied !== undefined;
-      const ms = isLeft ? backOffMs(deniedRetry, watch.denials, random) : backOffMs(retry, watch.failures, random);
-      await pause(clock, ms, signal);
+      const ms = isLeft
+        ? backOffMs(forbiddenBackOff, watch.denials, random)
+        : backOffMs(watchBackOff, watch.failures, random);
+      await sleepOnClock(clock, ms, signal);
     }
   }
 
   /** Records a failure, and returns whether to report it to the listener. */
-  #noteFailure(watch: Watch, error: unknown): boolean {
+  #noteFailure(watch: WatchState, error: unknown): boolean {
     const wasDenied = watch.denied !== undefined;
     const code = error instanceof KubeError ? error.code : undefined;
     if (code === 'Expired') watch.resourceVersion = undefined;
@@ -128,16 +130,16 @@ export class Watcher {
     return !(watch.optional === true && wasDenied && code === 'Forbidden');
   }
 
-  async #watchOnce(watch: Watch, signal: AbortSignal): Promise<void> {
+  async #watchOnce(watch: WatchState, signal: AbortSignal): Promise<void> {
     const { kind, scope, resourceVersion } = watch;
     const from = resourceVersion === undefined ? {} : { resourceVersion };
     for await (const event of this.#options.kube.watch(kind, { ...scope, ...from, signal })) {
       watch.heardAt = this.#options.clock.now();
-      this.#hear(watch, event);
+      this.#handleEvent(watch, event);
     }
   }
 
-  #hear(watch: Watch, event: WatchEvent<KubeObject>): void {
+  #handleEvent(watch: WatchState, event: WatchEvent<KubeObject>): void {
     if (event.type === 'OPEN') {
       watch.open = true;
       watch.denied = undefined;
@@ -148,11 +150,14 @@ export class Watcher {
     watch.isListing = event.type === 'ADDED' && watch.resourceVersion === undefined;
     const version = event.type === 'BOOKMARK' ? event.resourceVersion : event.object.metadata?.resourceVersion;
     if (!watch.isListing) Object.assign(watch, { resourceVersion: version, failures: 0 });
-    if (event.type === 'BOOKMARK' || isLastChange(event)) return;
+    if (event.type === 'BOOKMARK' || isFinalUpdateBeforeDeletion(event)) return;
     this.#options.onChange(watch.kind, event.object, event.type);
   }
 }
 
 /** Whether this is the kubelet's deletion of a Pod with a grace period of 0 s. DELETED follows within milliseconds, and only that changes something. */
-const isLastChange = ({ type, object: { metadata } }: Exclude<WatchEvent<KubeObject>, { type: 'OPEN' | 'BOOKMARK' }>) =>
+const isFinalUpdateBeforeDeletion = ({
+  type,
+  object: { metadata },
+}: Exclude<WatchEvent<KubeObject>, { type: 'OPEN' | 'BOOKMARK' }>) =>
   type === 'MODIFIED' && metadata?.deletionGracePeriodSeconds === 0 && (metadata.finalizers ?? []).length === 0;

@@ -3,7 +3,7 @@
 import type { CertificateFacts } from './certificate.ts';
 
 /** The CAs of one side of a cluster: of its peers, or of its clients. */
-export interface Authority {
+export interface CAState {
   /** Issues certificates. Absent until the first CA is trusted, and after its key was lost. */
   readonly issuer?: CertificateFacts;
   /** Issues certificates as soon as every member trusts it. */
@@ -14,7 +14,7 @@ export interface Authority {
   readonly formerUntil?: number;
 }
 
-export interface Situation {
+export interface CARotationInputs {
   readonly now: number;
   /** The digests of the CAs that each member trusts: one list for each member that runs with certificates. */
   readonly trusted: readonly (readonly string[])[];
@@ -27,29 +27,29 @@ export interface Situation {
 }
 
 /** `Prepare`: create the next CA. `Switch`: the next CA issues certificates now. `Forget`: no longer trust the former CAs. */
-export type AuthorityStep = 'Prepare' | 'Switch' | 'Forget';
+export type CARotationStep = 'Prepare' | 'Switch' | 'Forget';
 
 /** Certificates are valid from this long before they are created: the clocks of nodes differ. */
-export const earlierMs = 300_000;
+export const certificateBackdateMs = 300_000;
 
 const yearMs = 365 * 24 * 3_600_000;
 
 /** The lifetime of a CA. The certificates that it issues have a much shorter one. */
-export const authorityMs = 10 * yearMs;
-const replacedBeforeMs = 2 * yearMs;
+export const caLifetimeMs = 10 * yearMs;
+const caRenewBeforeMs = 2 * yearMs;
 
 /** The next step of the CA rotation. Undefined: the CAs stay. */
-export function nextStep(authority: Authority, situation: Situation): AuthorityStep | undefined {
+export function nextCARotationStep(authority: CAState, situation: CARotationInputs): CARotationStep | undefined {
   const { now, isAsked, isFormerInUse } = situation;
   const { issuer, next, former, formerUntil = 0 } = authority;
-  if (next !== undefined) return isTrusted(next, situation) ? 'Switch' : undefined;
+  if (next !== undefined) return isTrustedEverywhere(next, situation) ? 'Switch' : undefined;
   if (issuer === undefined) return 'Prepare';
-  if (isAsked || isEnding(issuer, now)) return 'Prepare';
+  if (isAsked || isCAExpiring(issuer, now)) return 'Prepare';
   return former.length > 0 && now >= formerUntil && !isFormerInUse ? 'Forget' : undefined;
 }
 
 /** Whether the CA expires so soon that it must be replaced. */
-export const isEnding = ({ endsAt }: CertificateFacts, now: number): boolean => now >= endsAt - replacedBeforeMs;
+export const isCAExpiring = ({ endsAt }: CertificateFacts, now: number): boolean => now >= endsAt - caRenewBeforeMs;
 
-const isTrusted = ({ digest }: CertificateFacts, { trusted, isNextKnown }: Situation): boolean =>
+const isTrustedEverywhere = ({ digest }: CertificateFacts, { trusted, isNextKnown }: CARotationInputs): boolean =>
   isNextKnown && trusted.every((digests) => digests.includes(digest));

@@ -1,9 +1,9 @@
 // Reads the facts of certificates. Keys never get into these facts, so the facts can be logged and shown.
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { canonicalName } from '../values/server-name.ts';
-import { isIssuedBy, whyNotForServers } from './chain.ts';
+import { canonicalServerName } from '../values/server-name.ts';
+import { isIssuedBy, serverUsageProblem } from './chain.ts';
 import { pemAsGiven, pemOfKey } from './files.ts';
-import { whyUnreadable } from './unreadable.ts';
+import { goParseProblem } from './unreadable.ts';
 
 /** A certificate with its private key, both as PEM. */
 export interface KeyPair {
@@ -24,42 +24,43 @@ export interface CertificateFacts {
 }
 
 /** The first certificate of the text: a chain begins with the leaf. Undefined if the text has no certificate. */
-export const certificateFacts = (pem: string): CertificateFacts | undefined => certificatesIn(pem)[0];
+export const certificateFacts = (pem: string): CertificateFacts | undefined => parseCertificateBundle(pem)[0];
 
 /** The facts of all certificates of a PEM bundle. Other parts, such as comments, are left out. */
-export const certificatesIn = (pem: string): readonly CertificateFacts[] => blocksIn(pem).flatMap(factsOf);
+export const parseCertificateBundle = (pem: string): readonly CertificateFacts[] =>
+  splitPEMCertificates(pem).flatMap(parseCertificateFacts);
 
 /** The certificates of a bundle, one text each. */
-export const blocksIn = (pem: string): readonly string[] =>
+export const splitPEMCertificates = (pem: string): readonly string[] =>
   (pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []).map((block) => `${block}\n`);
 
 /** Whether a client that looks for this name accepts the certificate. Most clients ignore the common name, and Go knows no `a*`. */
-export const isFor = (certificate: string, name: string): boolean =>
-  parsed(certificate)?.checkHost(name, { subject: 'never', partialWildcards: false }) !== undefined;
+export const isValidForHost = (certificate: string, name: string): boolean =>
+  tryParseCertificate(certificate)?.checkHost(name, { subject: 'never', partialWildcards: false }) !== undefined;
 
 /** The common name, without the escapes of `subject`. Undefined if the certificate has none. */
-export function commonNameIn(certificate: string): string | undefined {
-  const name: unknown = parsed(certificate)?.toLegacyObject().subject.CN;
+export function certificateCommonName(certificate: string): string | undefined {
+  const name: unknown = tryParseCertificate(certificate)?.toLegacyObject().subject.CN;
   return typeof name === 'string' ? name : undefined;
 }
 
 /** Whether this CA has signed the certificate. */
-export function isFrom(certificate: string, authority: string): boolean {
-  const [leaf, issuer] = [parsed(certificate), parsed(authority)];
+export function isSignedByCA(certificate: string, authority: string): boolean {
+  const [leaf, issuer] = [tryParseCertificate(certificate), tryParseCertificate(authority)];
   return leaf !== undefined && issuer !== undefined && isIssuedBy(leaf, issuer);
 }
 
 /** Normalizes a CA's pair to the form that `issue.ts` needs. Undefined if it is no root CA, has another type of key, or is one that etcd refuses. */
-export function authorityIn({ certificate, key }: KeyPair): KeyPair | undefined {
+export function toUsableCA({ certificate, key }: KeyPair): KeyPair | undefined {
   const found = new X509Certificate(certificate);
   const { asymmetricKeyDetails } = found.publicKey;
   if (!found.ca || !isIssuedBy(found, found) || asymmetricKeyDetails?.namedCurve !== 'prime256v1') return undefined;
-  if (whyUnreadable([found]) !== undefined || whyNotForServers(found) !== undefined) return undefined;
+  if (goParseProblem([found]) !== undefined || serverUsageProblem(found) !== undefined) return undefined;
   return { certificate: pemAsGiven([found], Buffer.from(certificate)), key: pemOfKey(createPrivateKey(key)) };
 }
 
 /** Whether the key belongs to the certificate. */
-export function belongsTogether({ certificate, key }: KeyPair): boolean {
+export function keyMatchesCertificate({ certificate, key }: KeyPair): boolean {
   try {
     return new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key));
   } catch {
@@ -67,22 +68,22 @@ export function belongsTogether({ certificate, key }: KeyPair): boolean {
   }
 }
 
-function factsOf(block: string): readonly CertificateFacts[] {
-  const found = parsed(block);
+function parseCertificateFacts(block: string): readonly CertificateFacts[] {
+  const found = tryParseCertificate(block);
   if (found === undefined) return [];
   return [
     {
       digest: found.fingerprint256.replaceAll(':', '').toLowerCase(),
       subject: found.subject,
       issuer: found.issuer,
-      names: namesIn(found.subjectAltName ?? ''),
+      names: parseAltNames(found.subjectAltName ?? ''),
       startsAt: Date.parse(found.validFrom),
       endsAt: Date.parse(found.validTo),
     },
   ];
 }
 
-function parsed(block: string): X509Certificate | undefined {
+function tryParseCertificate(block: string): X509Certificate | undefined {
   try {
     return new X509Certificate(block);
   } catch {
@@ -91,9 +92,9 @@ function parsed(block: string): X509Certificate | undefined {
 }
 
 /** Parses subject alternative names, which Node writes as `DNS:a, IP Address:10.0.0.1`. */
-const namesIn = (text: string): readonly string[] =>
+const parseAltNames = (text: string): readonly string[] =>
   text
     .split(', ')
     .flatMap((entry) => /^(?:DNS|IP Address):(.+)$/.exec(entry)?.[1] ?? [])
-    .map(canonicalName)
+    .map(canonicalServerName)
     .sort();

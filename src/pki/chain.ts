@@ -2,25 +2,25 @@
 // root: cert-manager often gives only the CA that issues. Pure.
 import type { X509Certificate } from 'node:crypto';
 import { rfc3339 } from '../values/time.ts';
-import { identifierOf, partsOf, type Element } from './der.ts';
-import { dnsName, extensionIDs, extensionIn, fieldsOf, ipAddress } from './fields.ts';
-import { nameOf } from './unreadable.ts';
+import { oidOf, derChildrenOf, type DERElement } from './der.ts';
+import { dnsName, extensionIDs, findExtension, parseCertificateFields, ipAddress } from './fields.ts';
+import { certificateDisplayName } from './unreadable.ts';
 
 /** Begins with the certificate of the server. Each certificate was issued by the next one. */
-export type Chain = readonly X509Certificate[];
+export type CertificateChain = readonly X509Certificate[];
 
 /** A limit on the length of a chain. No real CA has so many levels. */
-const longest = 8;
+const maxChainLength = 8;
 /** A limit on the search: CAs that have all signed each other would give more chains than the operator has time for. */
-const mostChains = 64;
+const maxChains = 64;
 
 /** All chains that begin with the leaf, the shorter ones first, wherever they end. */
-export function chainsFrom(leaf: X509Certificate, others: readonly X509Certificate[]): readonly Chain[] {
+export function chainsFrom(leaf: X509Certificate, others: readonly X509Certificate[]): readonly CertificateChain[] {
   const unique = [...new Map(others.map((each) => [each.fingerprint256, each])).values()];
-  const chains: Chain[] = [[leaf]];
+  const chains: CertificateChain[] = [[leaf]];
   for (const chain of chains) {
     const last = chain.at(-1) ?? leaf;
-    if (chain.length >= longest || chains.length >= mostChains || isIssuedBy(last, last)) continue;
+    if (chain.length >= maxChainLength || chains.length >= maxChains || isIssuedBy(last, last)) continue;
     const issuers = unique.filter((other) => isIssuedBy(last, other) && !isAmong(other, chain));
     chains.push(...issuers.map((issuer) => [...chain, issuer]));
   }
@@ -37,45 +37,50 @@ export const isValidAt = ({ validFrom, validTo }: X509Certificate, now: number):
   Date.parse(validFrom) <= now && now < Date.parse(validTo);
 
 /** Why clients would reject the chain. Undefined: clients that trust the last certificate accept the first. */
-export function whyRefused(chain: Chain, now: number): string | undefined {
+export function chainProblem(chain: CertificateChain, now: number): string | undefined {
   return chain.flatMap((certificate, level) => {
     const below = chain.slice(0, level);
     const why =
-      whyNotNow(certificate, now) ??
-      whyWeak(certificate, level < chain.length - 1) ??
-      whyNotForServers(certificate) ??
-      whyUnknownConstraint(certificate) ??
-      (level === 0 ? whyNoServer(certificate) : (whyNoIssuer(certificate, below) ?? whyOutside(certificate, below)));
-    return why === undefined ? [] : [`${level === 0 ? 'tls.crt' : `the CA ${nameOf(certificate)}`} ${why}`];
+      validityProblem(certificate, now) ??
+      weakCryptoProblem(certificate, level < chain.length - 1) ??
+      serverUsageProblem(certificate) ??
+      constraintTypeProblem(certificate) ??
+      (level === 0
+        ? leafKeyUsageProblem(certificate)
+        : (issuerProblem(certificate, below) ?? nameConstraintProblem(certificate, below)));
+    return why === undefined
+      ? []
+      : [`${level === 0 ? 'tls.crt' : `the CA ${certificateDisplayName(certificate)}`} ${why}`];
   })[0];
 }
 
-function whyNotNow({ validFrom, validTo }: X509Certificate, now: number): string | undefined {
+function validityProblem({ validFrom, validTo }: X509Certificate, now: number): string | undefined {
   if (Date.parse(validFrom) > now) return `is not valid before ${rfc3339(Date.parse(validFrom))}`;
   return Date.parse(validTo) > now ? undefined : 'has ended';
 }
 
 /** RSA with PSS, SHA-256, SHA-384 or SHA-512. ECDSA with these three hashes. Ed25519. */
-const signatures = /^(?:1\.2\.840\.113549\.1\.1\.1[0-3]|1\.2\.840\.10045\.4\.3\.[2-4]|1\.3\.101\.112)$/;
+const acceptedSignatureOIDs = /^(?:1\.2\.840\.113549\.1\.1\.1[0-3]|1\.2\.840\.10045\.4\.3\.[2-4]|1\.3\.101\.112)$/;
 
 /** Why the key or the signature is unacceptable. Nobody checks the signature of a CA that they trust. */
-function whyWeak(certificate: X509Certificate, isSignatureChecked: boolean): string | undefined {
-  const why = whyNoKey(certificate);
+function weakCryptoProblem(certificate: X509Certificate, isSignatureChecked: boolean): string | undefined {
+  const why = publicKeyProblem(certificate);
   if (why !== undefined) return `has ${why}. Use RSA with 2048 to 8192 bits, P-256, P-384, P-521 or Ed25519`;
-  return isSignatureChecked ? whyNoSignature(certificate) : undefined;
+  return isSignatureChecked ? signatureProblem(certificate) : undefined;
 }
 
-function whyNoSignature(certificate: X509Certificate): string | undefined {
-  const { signature, signatureParameters } = fieldsOf(certificate);
-  if (!signatures.test(signature)) return 'is signed with SHA-1 or another algorithm that clients refuse. Use SHA-256';
-  return signature === pss && !isUsualPSS(signatureParameters)
+function signatureProblem(certificate: X509Certificate): string | undefined {
+  const { signature, signatureParameters } = parseCertificateFields(certificate);
+  if (!acceptedSignatureOIDs.test(signature))
+    return 'is signed with SHA-1 or another algorithm that clients refuse. Use SHA-256';
+  return signature === rsaPSSOID && !isGoCompatiblePSS(signatureParameters)
     ? 'is signed with a form of RSA-PSS that Go refuses. Use SHA-256 for both hashes, and a salt of 32 bytes'
     : undefined;
 }
 
-const pss = '1.2.840.113549.1.1.10';
+const rsaPSSOID = '1.2.840.113549.1.1.10';
 /** SHA-256, SHA-384 and SHA-512 by the length of their result in bytes, as hexadecimal. */
-const hashOfLength: Readonly<Record<string, string>> = {
+const hashOIDBySaltLength: Readonly<Record<string, string>> = {
   '20': '2.16.840.1.101.3.4.2.1',
   '30': '2.16.840.1.101.3.4.2.2',
   '40': '2.16.840.1.101.3.4.2.3',
@@ -84,15 +89,15 @@ const hashOfLength: Readonly<Record<string, string>> = {
 /**
  * Whether Go accepts these RSA-PSS parameters: one hash for message and mask, and a salt of its length. OpenSSL before 3.1 takes the longest salt by default.
  */
-function isUsualPSS(parameters: Element | undefined): boolean {
+function isGoCompatiblePSS(parameters: DERElement | undefined): boolean {
   const [hash, mask, salt] = [0xa0, 0xa1, 0xa2].map(
-    (field) => partsOf(partsOf(parameters).find(({ tag }) => tag === field))[0],
+    (field) => derChildrenOf(derChildrenOf(parameters).find(({ tag }) => tag === field))[0],
   );
-  const wanted = hashOfLength[salt?.content.toString('hex') ?? ''];
-  return [hash, partsOf(mask)[1]].every((each) => identifierOf(partsOf(each)[0]) === wanted);
+  const wanted = hashOIDBySaltLength[salt?.content.toString('hex') ?? ''];
+  return [hash, derChildrenOf(mask)[1]].every((each) => oidOf(derChildrenOf(each)[0]) === wanted);
 }
 
-function whyNoKey({ publicKey }: X509Certificate): string | undefined {
+function publicKeyProblem({ publicKey }: X509Certificate): string | undefined {
   const { asymmetricKeyType: type, asymmetricKeyDetails: details } = publicKey;
   const { modulusLength: bits = 0, namedCurve = '', publicExponent = 0n } = { ...details };
   if (publicExponent >= 2n ** 31n) return 'a public exponent above 31 bits';
@@ -102,16 +107,21 @@ function whyNoKey({ publicKey }: X509Certificate): string | undefined {
 }
 
 /** The extensions that may be critical: those that this file reads, revocation lists, policies, and extended key usages. */
-const understood = [...Object.values(extensionIDs), ...[31, 32, 33, 36, 37, 54].map((n) => `2.5.29.${String(n)}`)];
+const understoodExtensionOIDs = [
+  ...Object.values(extensionIDs),
+  ...[31, 32, 33, 36, 37, 54].map((n) => `2.5.29.${String(n)}`),
+];
 
 /**
  * Why the extended key usage or an unknown critical extension rules out server use. A certificate without any extended key usage is for everything. Those of a
  * CA limit all below it.
  */
-export function whyNotForServers(certificate: X509Certificate): string | undefined {
+export function serverUsageProblem(certificate: X509Certificate): string | undefined {
   const usages: readonly string[] | undefined = certificate.keyUsage;
   if (usages !== undefined && !usages.includes('1.3.6.1.5.5.7.3.1')) return 'is not for servers (extended key usage)';
-  const unknown = fieldsOf(certificate).extensions.find(({ id, isCritical }) => isCritical && !understood.includes(id));
+  const unknown = parseCertificateFields(certificate).extensions.find(
+    ({ id, isCritical }) => isCritical && !understoodExtensionOIDs.includes(id),
+  );
   return unknown && `has the critical extension ${unknown.id.slice(0, 40)}, which clients do not know`;
 }
 
@@ -119,51 +129,57 @@ export function whyNotForServers(certificate: X509Certificate): string | undefin
 const [signsOrExchangesKeys, signsCertificates] = [0b1010_1000, 0b0000_0100];
 
 function hasUsage(certificate: X509Certificate, bits: number): boolean {
-  const usage = extensionIn(certificate, 'keyUsage');
+  const usage = findExtension(certificate, 'keyUsage');
   return usage === undefined || ((usage.content[1] ?? 0) & bits) !== 0;
 }
 
-const whyNoServer = (leaf: X509Certificate): string | undefined =>
+const leafKeyUsageProblem = (leaf: X509Certificate): string | undefined =>
   hasUsage(leaf, signsOrExchangesKeys) ? undefined : 'lacks the key usage "digital signature"';
 
-function whyNoIssuer(issuer: X509Certificate, below: Chain): string | undefined {
-  const { hasVersion, subject } = fieldsOf(issuer);
+function issuerProblem(issuer: X509Certificate, below: CertificateChain): string | undefined {
+  const { hasVersion, subject } = parseCertificateFields(issuer);
   if (!hasUsage(issuer, signsCertificates)) return 'lacks the key usage "cert sign"';
   if (hasVersion ? !issuer.ca : !isIssuedBy(issuer, issuer)) return 'is no CA (basic constraints)';
-  if (below.length - 1 > levelsBelow(issuer)) return 'allows fewer CAs below it (path length)';
+  if (below.length - 1 > pathLengthLimitOf(issuer)) return 'allows fewer CAs below it (path length)';
   // OpenSSL compares the text of names, and Go their bytes.
-  const isNamed = below.slice(-1).every((each) => isSame(fieldsOf(each).issuer, subject) && each.checkIssued(issuer));
+  const isNamed = below
+    .slice(-1)
+    .every((each) => hasSameContent(parseCertificateFields(each).issuer, subject) && each.checkIssued(issuer));
   return isNamed ? undefined : 'has another key identifier, or another encoding of its name, than what it issued';
 }
 
-const isSame = (a: Element | undefined, b: Element | undefined): boolean =>
+const hasSameContent = (a: DERElement | undefined, b: DERElement | undefined): boolean =>
   a !== undefined && b?.content.equals(a.content) === true;
 
-function levelsBelow(issuer: X509Certificate): number {
-  const { content } = partsOf(extensionIn(issuer, 'basicConstraints')).find(({ tag }) => tag === 0x02) ?? {};
+function pathLengthLimitOf(issuer: X509Certificate): number {
+  const { content } = derChildrenOf(findExtension(issuer, 'basicConstraints')).find(({ tag }) => tag === 0x02) ?? {};
   return content?.length === 1 ? content.readUInt8(0) : Infinity;
 }
 
 /** Why Go refuses the name constraints. It knows those for mail addresses, DNS names, URIs and IP addresses. CAs of Windows often have more. */
-function whyUnknownConstraint(certificate: X509Certificate): string | undefined {
-  const found = fieldsOf(certificate).extensions.find(({ id }) => id === extensionIDs.nameConstraints);
-  const tags = partsOf(found?.value)
-    .flatMap(partsOf)
-    .map((tree) => partsOf(tree)[0]?.tag ?? 0);
+function constraintTypeProblem(certificate: X509Certificate): string | undefined {
+  const found = parseCertificateFields(certificate).extensions.find(({ id }) => id === extensionIDs.nameConstraints);
+  const tags = derChildrenOf(found?.value)
+    .flatMap(derChildrenOf)
+    .map((tree) => derChildrenOf(tree)[0]?.tag ?? 0);
   return found?.isCritical === true && tags.some((tag) => ![0x81, dnsName, 0x86, ipAddress].includes(tag))
     ? 'has critical name constraints of a kind that Go refuses, such as directory names'
     : undefined;
 }
 
 /** Which name of the leaf violates the CA's name constraints. One such name invalidates the certificate for all its names. */
-function whyOutside(issuer: X509Certificate, [leaf]: Chain): string | undefined {
-  const lists = partsOf(extensionIn(issuer, 'nameConstraints'));
-  const listed = (list: number, { tag }: Element) =>
-    partsOf(lists.find((each) => each.tag === list)).flatMap((tree) => partsOf(tree).filter((n) => n.tag === tag));
-  const names = partsOf(leaf && extensionIn(leaf, 'names')).filter(({ tag }) => tag === dnsName || tag === ipAddress);
+function nameConstraintProblem(issuer: X509Certificate, [leaf]: CertificateChain): string | undefined {
+  const lists = derChildrenOf(findExtension(issuer, 'nameConstraints'));
+  const listed = (list: number, { tag }: DERElement) =>
+    derChildrenOf(lists.find((each) => each.tag === list)).flatMap((tree) =>
+      derChildrenOf(tree).filter((n) => n.tag === tag),
+    );
+  const names = derChildrenOf(leaf && findExtension(leaf, 'names')).filter(
+    ({ tag }) => tag === dnsName || tag === ipAddress,
+  );
   const outside = names.find((name) => {
     const [permitted, excluded] = [listed(0xa0, name), listed(0xa1, name)];
-    const covers = (range: Element) => isWithin(name, range.content);
+    const covers = (range: DERElement) => matchesNameConstraint(name, range.content);
     return excluded.some(covers) || (permitted.length > 0 && !permitted.some(covers));
   });
   if (outside === undefined) return undefined;
@@ -172,7 +188,7 @@ function whyOutside(issuer: X509Certificate, [leaf]: Chain): string | undefined 
 }
 
 /** `range`: a domain, or an address with its mask. */
-function isWithin({ tag, content: name }: Element, range: Buffer): boolean {
+function matchesNameConstraint({ tag, content: name }: DERElement, range: Buffer): boolean {
   if (tag === ipAddress) {
     const differs = (byte: number, i: number) => ((byte ^ range.readUInt8(i)) & range.readUInt8(name.length + i)) !== 0;
     return range.length === 2 * name.length && !name.some(differs);

@@ -1,16 +1,16 @@
 // Reads DER, the binary form of certificates, as strictly as Go does, and writes it. Pure.
 
-export interface Element {
+export interface DERElement {
   readonly tag: number;
   readonly content: Buffer;
 }
 
 /** The elements that follow each other in these bytes. None if anything is left over, cut off, or longer than it needs to be. */
-export function elementsIn(bytes: Buffer | undefined = Buffer.alloc(0)): readonly Element[] {
-  const found: Element[] = [];
+export function parseDER(bytes: Buffer | undefined = Buffer.alloc(0)): readonly DERElement[] {
+  const found: DERElement[] = [];
   let rest = bytes;
   while (rest.length > 0) {
-    const span = spanOf(rest);
+    const span = contentSpanOf(rest);
     if (span === undefined || span.end > rest.length) return [];
     found.push({ tag: rest.readUInt8(0), content: rest.subarray(span.start, span.end) });
     rest = rest.subarray(span.end);
@@ -18,16 +18,16 @@ export function elementsIn(bytes: Buffer | undefined = Buffer.alloc(0)): readonl
   return found;
 }
 
-export const partsOf = (element: Element | undefined): readonly Element[] => elementsIn(element?.content);
+export const derChildrenOf = (element: DERElement | undefined): readonly DERElement[] => parseDER(element?.content);
 
-export function bytesOfElement({ tag, content }: Element): Buffer {
+export function encodeDER({ tag, content }: DERElement): Buffer {
   const digits = (n: number): number[] => (n === 0 ? [] : [...digits(Math.floor(n / 256)), n % 256]);
   const { length } = content;
   const size = length < 0x80 ? [length] : [0x80 + digits(length).length, ...digits(length)];
   return Buffer.concat([Buffer.from([tag, ...size]), content]);
 }
 
-function spanOf(bytes: Buffer): { readonly start: number; readonly end: number } | undefined {
+function contentSpanOf(bytes: Buffer): { readonly start: number; readonly end: number } | undefined {
   const first = bytes[1] ?? 0x80;
   if (first < 0x80) return { start: 2, end: 2 + first };
   const digits = first - 0x80;
@@ -37,7 +37,7 @@ function spanOf(bytes: Buffer): { readonly start: number; readonly end: number }
 }
 
 /** An object identifier with dots, such as `2.5.29.17`. Empty for any other element. */
-export function identifierOf(element: Element | undefined): string {
+export function oidOf(element: DERElement | undefined): string {
   if (element?.tag !== 0x06) return '';
   const numbers: number[] = [];
   let number = 0;

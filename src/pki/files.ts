@@ -3,45 +3,51 @@
 import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
 
 /** The parsed content of a file, or why it is unusable, as a message that follows the name of the file. */
-export type Read<T> = { readonly found: T } | { readonly why: string };
+export type ParseResult<T> = { readonly found: T } | { readonly why: string };
 
-export function readCertificates(file: Buffer): Read<readonly X509Certificate[]> {
-  const text = textOf(file);
-  const bodies = blocksOf(text).flatMap(({ label, body }) => (label === 'CERTIFICATE' ? [body] : []));
+export function readCertificates(file: Buffer): ParseResult<readonly X509Certificate[]> {
+  const text = decodePEMText(file);
+  const bodies = pemBlocksOf(text).flatMap(({ label, body }) => (label === 'CERTIFICATE' ? [body] : []));
   const begun = text.split('-----BEGIN CERTIFICATE-----').length - 1;
   if (begun === 0) {
-    const binary = isBinary(file) ? certificateOf(file) : undefined;
-    return binary === undefined ? { why: otherFormat(file) ?? whyNot('certificate', file) } : { found: [binary] };
+    const binary = looksLikeDER(file) ? tryParseCertificate(file) : undefined;
+    return binary === undefined
+      ? { why: unsupportedFormatProblem(file) ?? describeUnusableFile('certificate', file) }
+      : { found: [binary] };
   }
-  const found = bodies.flatMap((body) => certificateOf(bytesOf(body)) ?? []);
+  const found = bodies.flatMap((body) => tryParseCertificate(decodeStrictBase64(body)) ?? []);
   return found.length === begun
     ? { found }
-    : { why: otherFormat(file) ?? 'has a certificate that is damaged or cut off' };
+    : { why: unsupportedFormatProblem(file) ?? 'has a certificate that is damaged or cut off' };
 }
 
 /** The identifier with which PKCS#7 begins. Windows gives such a block the label CERTIFICATE. */
-const signedData = Buffer.from('06092a864886f70d010702', 'hex');
+const pkcs7OID = Buffer.from('06092a864886f70d010702', 'hex');
 
 /** The message for certificates in a format that Go does not read, with the tool that converts it. Undefined for other files. */
-export function otherFormat(file: Buffer): string | undefined {
-  const blocks = blocksOf(textOf(file));
+export function unsupportedFormatProblem(file: Buffer): string | undefined {
+  const blocks = pemBlocksOf(decodePEMText(file));
   if (/^(?:feedfeed|cececece)$/.test(file.toString('hex', 0, 4)))
     return 'is a keystore of Java, not PEM. `keytool -importkeystore` and `openssl pkcs12` convert it';
-  if ([file, ...blocks.map(({ body }) => bytesOf(body))].some((bytes) => bytes.subarray(0, 16).includes(signedData)))
+  if (
+    [file, ...blocks.map(({ body }) => decodeStrictBase64(body))].some((bytes) =>
+      bytes.subarray(0, 16).includes(pkcs7OID),
+    )
+  )
     return 'has PKCS#7 (.p7b). `openssl pkcs7 -print_certs` converts it';
   const other = blocks.find(({ label }) => /^(?:TRUSTED|X509) CERTIFICATE$/.test(label));
   return other && `has a block ${other.label}, which etcd skips. \`openssl x509\` converts it`;
 }
 
-export function readKey(file: Buffer): Read<KeyObject> {
-  const text = textOf(file);
+export function readPrivateKey(file: Buffer): ParseResult<KeyObject> {
+  const text = decodePEMText(file);
   if (/-----BEGIN ENCRYPTED PRIVATE KEY-----|Proc-Type: *4,ENCRYPTED/.test(text))
     return { why: 'has a passphrase, which etcd cannot use. `openssl pkey` removes it' };
-  const block = blocksOf(text).find(({ label }) => /^(?:RSA |EC |DSA )?PRIVATE KEY$/.test(label));
-  const found = keyOf(block === undefined ? file : bytesOf(block.body));
+  const block = pemBlocksOf(text).find(({ label }) => /^(?:RSA |EC |DSA )?PRIVATE KEY$/.test(label));
+  const found = tryParsePrivateKey(block === undefined ? file : decodeStrictBase64(block.body));
   if (found !== undefined) return { found };
   const isDamaged = /-----BEGIN (?:RSA |EC )?PRIVATE KEY-----/.test(text);
-  return { why: isDamaged ? 'has a key that is damaged or cut off' : whyNot('private key', file) };
+  return { why: isDamaged ? 'has a key that is damaged or cut off' : describeUnusableFile('private key', file) };
 }
 
 /** Exports a key as PKCS#8 PEM. Go knows curves only by name, so an EC key goes through a JSON Web Key, which has no other way to say them. */
@@ -63,14 +69,14 @@ export function pemAsGiven(certificates: readonly X509Certificate[], file: Buffe
   const given = new Map<string, string[]>();
   for (const [block, body = ''] of file.toString().matchAll(readable)) {
     const base64 = body.replaceAll(/\s/g, '');
-    if (certificateOf(Buffer.from(block)) !== undefined) given.set(base64, [...(given.get(base64) ?? []), block]);
+    if (tryParseCertificate(Buffer.from(block)) !== undefined) given.set(base64, [...(given.get(base64) ?? []), block]);
   }
   const textFor = (each: X509Certificate) => given.get(each.raw.toString('base64'))?.shift() ?? each.toString().trim();
   return certificates.map((each) => `${textFor(each)}\n`).join('');
 }
 
 /** Decodes a PEM file leniently: Windows writes UTF-16, and JSON in a shell leaves `\n` as two characters. */
-export function textOf(file: Buffer): string {
+export function decodePEMText(file: Buffer): string {
   // Certificates are ASCII, so each other byte of UTF-16 is zero.
   return file
     .toString('latin1')
@@ -78,31 +84,31 @@ export function textOf(file: Buffer): string {
     .replaceAll(/\\[rn]/g, '\n');
 }
 
-const blocksOf = (text: string): readonly { readonly label: string; readonly body: string }[] =>
+const pemBlocksOf = (text: string): readonly { readonly label: string; readonly body: string }[] =>
   [...text.matchAll(/-----BEGIN ([A-Z0-9 ]{1,40})-----([^-]*)-----END \1-----/g)].map(([, label = '', body = '']) => ({
     label,
     body,
   }));
 
 /** Decodes base64, or gives no bytes for invalid text. Node skips invalid characters, which would move all that follows. */
-function bytesOf(body: string): Buffer {
+function decodeStrictBase64(body: string): Buffer {
   const base64 = body.replaceAll(/\s/g, '');
   return Buffer.from(/^[A-Za-z0-9+/]+={0,2}$/.test(base64) ? base64 : '', 'base64');
 }
 
-const isBinary = (file: Buffer): boolean => file[0] === 0x30 && (file[1] ?? 0) > 0x80;
+const looksLikeDER = (file: Buffer): boolean => file[0] === 0x30 && (file[1] ?? 0) > 0x80;
 
-function whyNot(wanted: string, file: Buffer): string {
-  const text = textOf(file);
+function describeUnusableFile(wanted: string, file: Buffer): string {
+  const text = decodePEMText(file);
   if (text.trim() === '') return 'is missing or empty';
   const [, label] = /-----BEGIN ([A-Z0-9 ]{1,40})-----/.exec(text) ?? [];
   if (label !== undefined) return `has no ${wanted} as PEM, but a block ${label}`;
-  if (textOf(bytesOf(text)).includes('-----BEGIN '))
+  if (decodePEMText(decodeStrictBase64(text)).includes('-----BEGIN '))
     return 'is encoded as base64 twice. In a Secret, `stringData` takes PEM, and `data` takes base64';
-  return `has no ${wanted} as PEM${isBinary(file) ? '. If the file is PKCS#12, `openssl pkcs12` converts it' : ''}`;
+  return `has no ${wanted} as PEM${looksLikeDER(file) ? '. If the file is PKCS#12, `openssl pkcs12` converts it' : ''}`;
 }
 
-function certificateOf(bytes: Buffer): X509Certificate | undefined {
+function tryParseCertificate(bytes: Buffer): X509Certificate | undefined {
   try {
     const found = new X509Certificate(bytes);
     // Node reads the key only when somebody asks for it.
@@ -112,7 +118,7 @@ function certificateOf(bytes: Buffer): X509Certificate | undefined {
   }
 }
 
-const keyOf = (key: Buffer): KeyObject | undefined =>
+const tryParsePrivateKey = (key: Buffer): KeyObject | undefined =>
   (['pkcs8', 'sec1', 'pkcs1'] as const).flatMap((type) => {
     try {
       return [createPrivateKey({ key, type, format: 'der' })];

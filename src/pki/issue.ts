@@ -1,6 +1,6 @@
 // Issues certificates: CAs, and leaf certificates for servers and clients. The X.509 library is large, so it is loaded at the first use.
 import { KeyObject, webcrypto } from 'node:crypto';
-import { isAddress } from '../values/server-name.ts';
+import { isIPAddress } from '../values/server-name.ts';
 import type { KeyPair } from './certificate.ts';
 import type * as X509 from './x509.ts';
 
@@ -18,18 +18,18 @@ export interface LeafRequest extends Lifetime {
 }
 
 /** Small, fast, and known to every version of etcd. */
-const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
+const keyAlgorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 
 /** Issues a self-signed CA. Each CA needs its own name: a certificate names its issuer, and so shows which CA it needs. */
 export async function issueAuthority(commonName: string, { startsAt, endsAt }: Lifetime): Promise<KeyPair> {
   const x509 = await import('./x509.ts');
-  const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
+  const keys = await webcrypto.subtle.generateKey(keyAlgorithm, true, ['sign', 'verify']);
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     name: [{ CN: [commonName] }],
     keys,
     notBefore: new Date(startsAt),
     notAfter: new Date(endsAt),
-    signingAlgorithm: algorithm,
+    signingAlgorithm: keyAlgorithm,
     extensions: [
       // The CA issues leaf certificates, and no other CA.
       new x509.BasicConstraintsExtension(true, 0, true),
@@ -37,31 +37,31 @@ export async function issueAuthority(commonName: string, { startsAt, endsAt }: L
       await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
     ],
   });
-  return pairOf(certificate.toString('pem'), keys.privateKey);
+  return toKeyPair(certificate.toString('pem'), keys.privateKey);
 }
 
 export async function issueLeaf(authority: KeyPair, request: LeafRequest): Promise<KeyPair> {
   const x509 = await import('./x509.ts');
   const issuer = new x509.X509Certificate(authority.certificate);
-  const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
+  const keys = await webcrypto.subtle.generateKey(keyAlgorithm, true, ['sign', 'verify']);
   const certificate = await x509.X509CertificateGenerator.create({
     subject: new x509.Name(subjectOf(request.commonName)),
     issuer: issuer.subjectName,
     publicKey: keys.publicKey,
-    signingKey: await signingKey(authority.key),
+    signingKey: await importSigningKey(authority.key),
     notBefore: new Date(request.startsAt),
     // A certificate is not valid for longer than its CA.
     notAfter: new Date(Math.min(request.endsAt, issuer.notAfter.getTime())),
-    signingAlgorithm: algorithm,
+    signingAlgorithm: keyAlgorithm,
     extensions: [
       new x509.BasicConstraintsExtension(false, undefined, true),
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
       await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
       await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey),
-      ...usagesAndNames(x509, request.names),
+      ...usageAndSANExtensions(x509, request.names),
     ],
   });
-  return pairOf(certificate.toString('pem'), keys.privateKey);
+  return toKeyPair(certificate.toString('pem'), keys.privateKey);
 }
 
 /**
@@ -72,13 +72,13 @@ const subjectOf = (commonName: string | undefined): X509.JsonNameParams =>
   commonName === undefined ? [{ O: ['etcd-operator'] }] : [{ CN: [{ utf8String: commonName }] }];
 
 /** The extended key usages and alternative names. A member is a server and a client: it connects to its peers, and its JSON gateway connects to itself. */
-function usagesAndNames(x509: typeof X509, names: readonly string[]): readonly X509.Extension[] {
+function usageAndSANExtensions(x509: typeof X509, names: readonly string[]): readonly X509.Extension[] {
   const { clientAuth, serverAuth } = x509.ExtendedKeyUsage;
   if (names.length === 0) return [new x509.ExtendedKeyUsageExtension([clientAuth])];
   return [
     new x509.ExtendedKeyUsageExtension([serverAuth, clientAuth]),
     new x509.SubjectAlternativeNameExtension(
-      names.map((value) => ({ type: isAddress(value) ? ('ip' as const) : ('dns' as const), value })),
+      names.map((value) => ({ type: isIPAddress(value) ? ('ip' as const) : ('dns' as const), value })),
     ),
   ];
 }
@@ -93,19 +93,19 @@ export async function issueRevocationList(
   const list = await x509.X509CrlGenerator.create({
     issuer: new x509.X509Certificate(authority.certificate).subjectName,
     thisUpdate: new Date(now),
-    signingAlgorithm: algorithm,
-    signingKey: await signingKey(authority.key),
+    signingAlgorithm: keyAlgorithm,
+    signingKey: await importSigningKey(authority.key),
     entries: refused.map((serialNumber) => ({ serialNumber, revocationDate: new Date(now) })),
   });
   return Buffer.from(list.rawData);
 }
 
-const signingKey = (pem: string): Promise<webcrypto.CryptoKey> => {
+const importSigningKey = (pem: string): Promise<webcrypto.CryptoKey> => {
   const der = Buffer.from(pem.replaceAll(/-----[^-]+-----|\s/g, ''), 'base64');
-  return webcrypto.subtle.importKey('pkcs8', der, algorithm, false, ['sign']);
+  return webcrypto.subtle.importKey('pkcs8', der, keyAlgorithm, false, ['sign']);
 };
 
-const pairOf = (certificate: string, key: webcrypto.CryptoKey): KeyPair => ({
+const toKeyPair = (certificate: string, key: webcrypto.CryptoKey): KeyPair => ({
   certificate: `${certificate.trim()}\n`,
   key: KeyObject.from(key).export({ type: 'pkcs8', format: 'pem' }).toString(),
 });

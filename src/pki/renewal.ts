@@ -3,7 +3,7 @@ import type { CertificateFacts } from './certificate.ts';
 
 const weekMs = 7 * 24 * 3_600_000;
 
-export interface WantedLeaf {
+export interface LeafRequirements {
   /** The subject of the CA that issues certificates now. */
   readonly issuer: string;
   /** DNS names and IP addresses. */
@@ -12,10 +12,14 @@ export interface WantedLeaf {
   readonly renewBefore: number;
 }
 
-export type Renewal = 'Missing' | 'NewIssuer' | 'NewNames' | 'EndsSoon' | 'NotValidYet';
+export type RenewalReason = 'Missing' | 'NewIssuer' | 'NewNames' | 'EndsSoon' | 'NotValidYet';
 
 /** Why the certificate must be issued again. Undefined: it stays. */
-export function renewalOf(leaf: CertificateFacts | undefined, wanted: WantedLeaf, now: number): Renewal | undefined {
+export function renewalReasonOf(
+  leaf: CertificateFacts | undefined,
+  wanted: LeafRequirements,
+  now: number,
+): RenewalReason | undefined {
   if (leaf === undefined) return 'Missing';
   if (leaf.issuer !== wanted.issuer) return 'NewIssuer';
   if ([...wanted.names].sort().join() !== leaf.names.join()) return 'NewNames';
@@ -28,5 +32,5 @@ export function renewalOf(leaf: CertificateFacts | undefined, wanted: WantedLeaf
  * Whether the issuer should have renewed the certificate: less than a week, and less than a tenth of its lifetime, is left. Some are valid for less than a
  * week.
  */
-export const isOverdue = ({ startsAt, endsAt }: CertificateFacts, now: number): boolean =>
+export const isRenewalOverdue = ({ startsAt, endsAt }: CertificateFacts, now: number): boolean =>
   endsAt - now < Math.min(weekMs, (endsAt - startsAt) / 10);

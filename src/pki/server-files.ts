@@ -1,14 +1,14 @@
 // The files of a server from another issuer: what the operator writes of them, or why etcd or its clients would refuse them. Pure.
 import { X509Certificate, type KeyObject } from 'node:crypto';
 import { rootCertificates } from 'node:tls';
-import { isFor } from './certificate.ts';
-import { chainsFrom, isAmong, isIssuedBy, isValidAt, whyRefused, type Chain } from './chain.ts';
-import { pemOf, pemOfKey, readCertificates, readKey, textOf, type Read } from './files.ts';
-import { nameOf, whyUnreadable } from './unreadable.ts';
+import { isValidForHost } from './certificate.ts';
+import { chainsFrom, isAmong, isIssuedBy, isValidAt, chainProblem, type CertificateChain } from './chain.ts';
+import { pemOf, pemOfKey, readCertificates, readPrivateKey, decodePEMText, type ParseResult } from './files.ts';
+import { certificateDisplayName, goParseProblem } from './unreadable.ts';
 
 export type ServerFiles<T> = Readonly<Record<'tls.crt' | 'tls.key' | 'ca.crt', T>>;
 
-export interface Demands {
+export interface ServerCertificateRequirements {
   /** Milliseconds since the epoch. */
   readonly now: number;
   /** Clients look for each of these. */
@@ -18,16 +18,20 @@ export interface Demands {
 }
 
 /** Validates the three files, and returns them as normalized PEM. `why` names the file. */
-export function readServerFiles(files: ServerFiles<Buffer>, demands: Demands): Read<ServerFiles<string>> {
-  const given = readReadable(files['tls.crt']);
+export function readServerFiles(
+  files: ServerFiles<Buffer>,
+  demands: ServerCertificateRequirements,
+): ParseResult<ServerFiles<string>> {
+  const given = readGoCompatibleCertificates(files['tls.crt']);
   if ('why' in given) return { why: `tls.crt ${given.why}` };
-  const key = readKey(files['tls.key']);
+  const key = readPrivateKey(files['tls.key']);
   if ('why' in key) return { why: `tls.key ${key.why}` };
-  const authorities = textOf(files['ca.crt']).trim() === '' ? { found: [] } : readReadable(files['ca.crt']);
+  const authorities =
+    decodePEMText(files['ca.crt']).trim() === '' ? { found: [] } : readGoCompatibleCertificates(files['ca.crt']);
   if ('why' in authorities) return { why: `ca.crt ${authorities.why}` };
-  const leaf = leafOf(given.found, key.found, demands);
+  const leaf = validateLeaf(given.found, key.found, demands);
   if ('why' in leaf) return leaf;
-  const trusted = trustedChain(leaf.found, given.found, authorities.found, demands);
+  const trusted = findTrustedChain(leaf.found, given.found, authorities.found, demands);
   if ('why' in trusted) return trusted;
   const { chain, anchors } = trusted.found;
   // Some clients know other roots, and need the other CAs of the file for that.
@@ -36,49 +40,57 @@ export function readServerFiles(files: ServerFiles<Buffer>, demands: Demands): R
 }
 
 /** Parses certificates, and rejects those that Go cannot read. */
-export function readReadable(file: Buffer): Read<readonly X509Certificate[]> {
+export function readGoCompatibleCertificates(file: Buffer): ParseResult<readonly X509Certificate[]> {
   const read = readCertificates(file);
-  const why = 'why' in read ? undefined : whyUnreadable(read.found);
+  const why = 'why' in read ? undefined : goParseProblem(read.found);
   return why === undefined ? read : { why };
 }
 
-function leafOf(given: readonly X509Certificate[], key: KeyObject, { names }: Demands): Read<X509Certificate> {
+function validateLeaf(
+  given: readonly X509Certificate[],
+  key: KeyObject,
+  { names }: ServerCertificateRequirements,
+): ParseResult<X509Certificate> {
   const leaf = given.find((each) => each.checkPrivateKey(key));
   if (leaf === undefined) return { why: 'tls.key is the key of another certificate than tls.crt' };
   if (leaf !== given[0]) return { why: 'tls.crt has the wrong order. Put the certificate first, and its CAs after it' };
-  const missing = names.find((name) => !isFor(leaf.toString(), name));
+  const missing = names.find((name) => !isValidForHost(leaf.toString(), name));
   return missing === undefined ? { found: leaf } : { why: `tls.crt does not have the name ${missing}` };
 }
 
-interface Trusted {
-  readonly chain: Chain;
+interface TrustedChain {
+  readonly chain: CertificateChain;
   /** What clients are to trust. */
   readonly anchors: readonly X509Certificate[];
 }
 
-function trustedChain(
+function findTrustedChain(
   leaf: X509Certificate,
   given: readonly X509Certificate[],
   authorities: readonly X509Certificate[],
-  { now, known }: Demands,
-): Read<Trusted> {
+  { now, known }: ServerCertificateRequirements,
+): ParseResult<TrustedChain> {
   const isAlone = authorities.length === 0;
   const chains = isAlone
-    ? withoutAuthorities(leaf, given, known)
+    ? chainsWithoutCAFile(leaf, given, known)
     : chainsFrom(leaf, [...given, ...authorities]).filter((chain) => isAmong(chain.at(-1), authorities));
   // Some clients accept only a chain that ends in a root.
   const longestFirst = chains.toReversed();
-  const chain = longestFirst.find((each) => whyRefused(each, now) === undefined);
+  const chain = longestFirst.find((each) => chainProblem(each, now) === undefined);
   if (chain !== undefined) return { found: { chain, anchors: isAlone ? chain.slice(-1) : authorities } };
-  const why = longestFirst.map((each) => whyRefused(each, now)).find((each) => each !== undefined);
+  const why = longestFirst.map((each) => chainProblem(each, now)).find((each) => each !== undefined);
   const top = chainsFrom(leaf, given).at(-1)?.at(-1) ?? leaf;
-  const issuer = nameOf({ subject: top.issuer });
+  const issuer = certificateDisplayName({ subject: top.issuer });
   const advice = `Add the CA ${issuer}: a root to ca.crt, an intermediate to tls.crt`;
   return { why: why ?? `ca.crt ${isAlone ? 'has no CA' : 'lacks the CA of tls.crt'}. ${advice}` };
 }
 
 /** The candidate chains without a `ca.crt`, as with ACME. Clients then trust a root that is known, or else the highest CA in `tls.crt`. */
-function withoutAuthorities(leaf: X509Certificate, given: readonly X509Certificate[], known: string): readonly Chain[] {
+function chainsWithoutCAFile(
+  leaf: X509Certificate,
+  given: readonly X509Certificate[],
+  known: string,
+): readonly CertificateChain[] {
   if (given.length === 1) return isIssuedBy(leaf, leaf) ? [[leaf]] : [];
   const roots = [...certificatesOf(known), ...publicRoots()];
   const chains = chainsFrom(leaf, [...given, ...roots]).filter((chain) => chain.length > 1);

@@ -1,17 +1,17 @@
 // Who can do what in a cluster, as a table. By the spec, the EtcdUsers and the notes of the cluster: the plugin does not ask etcd. Pure.
-import { accessOf, clusterOfUser } from '../crd/helpers/access.ts';
+import { resolveUserAccess, clusterOfUser } from '../crd/helpers/access.ts';
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../crd/schema/etcduser.ts';
-import { grantsName, type Grant } from '../crd/helpers/grants.ts';
+import { grantsConfigMapName, type Grant } from '../crd/helpers/grants.ts';
 import type { Reason } from '../crd/reasons.ts';
 import { printableParagraphs } from '../values/printable.ts';
-import { quoted } from '../values/sentence.ts';
-import { indented, table } from '../values/table.ts';
-import { commandFor, keyOf } from './command.ts';
-import { delegatedKeysOf, troubleOf } from './connect/way.ts';
-import { keysOf } from './keys.ts';
+import { quoteIfUnusual } from '../values/sentence.ts';
+import { indented, formatTable } from '../values/table.ts';
+import { pluginCommandFor, clusterDisplayKey } from './command.ts';
+import { delegatedKeysOf, userNotReadyMessage } from './connect/way.ts';
+import { formatPermission } from './keys.ts';
 
-export interface SeenUsers {
+export interface VisibleUsers {
   /** Of this cluster. */
   readonly users: readonly EtcdUser[];
   /** Where the reader is allowed to list EtcdUsers. */
@@ -20,7 +20,7 @@ export interface SeenUsers {
   readonly grants: readonly Grant[] | undefined;
 }
 
-interface Row {
+interface AccessRow {
   readonly user: string;
   readonly from: string;
   readonly login: string;
@@ -29,18 +29,18 @@ interface Row {
   readonly why?: string | undefined;
 }
 
-export function accessScreen(cluster: EtcdCluster, seen: SeenUsers): string {
+export function accessScreen(cluster: EtcdCluster, seen: VisibleUsers): string {
   const rows = [
-    ...ofSpec(cluster),
-    ...seen.users.map((user) => ofUser(user, cluster)),
-    ...(seen.grants ?? []).flatMap((grant) => ofNote(grant, cluster, seen)),
+    ...specUserRows(cluster),
+    ...seen.users.map((user) => etcdUserRow(user, cluster)),
+    ...(seen.grants ?? []).flatMap((grant) => grantOnlyRows(grant, cluster, seen)),
   ];
   const parts = [
     [headline(cluster)],
-    bypassesOf(cluster),
-    tableOf(rows),
-    delegationsOf(cluster),
-    unseen(cluster, seen),
+    bypassLines(cluster),
+    accessTable(rows),
+    delegationTable(cluster),
+    notShownLines(cluster, seen),
   ];
   return printableParagraphs(parts);
 }
@@ -48,19 +48,21 @@ export function accessScreen(cluster: EtcdCluster, seen: SeenUsers): string {
 /** The table of EtcdUsers, for a reader who cannot see the cluster. */
 export const ownUsersScreen = (users: readonly EtcdUser[]): string =>
   printableParagraphs([
-    tableOf(users.map((user) => ({ ...ofUser(user), why: troubleOf(user) ?? delegatedKeysOf(user) }))),
+    accessTable(
+      users.map((user) => ({ ...etcdUserRow(user), why: userNotReadyMessage(user) ?? delegatedKeysOf(user) })),
+    ),
     ['NOT SHOWN', '  The other users of these clusters: you can read no EtcdCluster here.'],
   ]);
 
 function headline(cluster: EtcdCluster): string {
   const { spec, status } = cluster;
-  if (status?.auth?.enabled === true) return `${keyOf(cluster)}  Authentication is on.`;
+  if (status?.auth?.enabled === true) return `${clusterDisplayKey(cluster)}  Authentication is on.`;
   const state = spec.auth?.enabled === true ? 'not on yet' : 'off';
-  return `${keyOf(cluster)}  Authentication is ${state}: EVERY CLIENT THAT CAN CONNECT HAS ALL RIGHTS.`;
+  return `${clusterDisplayKey(cluster)}  Authentication is ${state}: EVERY CLIENT THAT CAN CONNECT HAS ALL RIGHTS.`;
 }
 
 /** With these warnings, users can do more than the table says. */
-const bypasses: readonly string[] = [
+const bypassReasons: readonly string[] = [
   'PeerPortOpen',
   'PermissionsBypassed',
   'ReadsLeak',
@@ -68,30 +70,32 @@ const bypasses: readonly string[] = [
   'GatewayHasRights',
 ] satisfies readonly Reason[];
 
-function bypassesOf({ status }: EtcdCluster): readonly string[] {
-  const found = (status?.plan?.also ?? []).filter(({ reason }) => bypasses.includes(reason));
+function bypassLines({ status }: EtcdCluster): readonly string[] {
+  const found = (status?.plan?.also ?? []).filter(({ reason }) => bypassReasons.includes(reason));
   const lines = found.map(({ message, action = '' }) => `${message} ${action}`.trimEnd());
   return lines.length === 0 ? [] : ['NOT ENFORCED', ...indented(lines)];
 }
 
-function tableOf(rows: readonly Row[]): readonly string[] {
+function accessTable(rows: readonly AccessRow[]): readonly string[] {
   if (rows.length === 0) return [];
   const lines = rows.flatMap(({ user, from, login, keys: [first = 'none', ...more], state, why }) =>
-    [[quoted(user), from, login, state, first], ...more.map((keys) => ['', '', '', '', keys])].map((cells, i) => ({
-      cells,
-      why: i === more.length ? why : undefined,
-    })),
+    [[quoteIfUnusual(user), from, login, state, first], ...more.map((keys) => ['', '', '', '', keys])].map(
+      (cells, i) => ({
+        cells,
+        why: i === more.length ? why : undefined,
+      }),
+    ),
   );
-  const [heading = '', ...texts] = table([
+  const [heading = '', ...texts] = formatTable([
     ['USER', 'FROM', 'LOGIN', 'STATE', 'KEYS'],
     ...lines.map(({ cells }) => cells),
   ]);
   return [heading, ...lines.flatMap(({ why }, i) => [texts[i] ?? '', ...indented(why === undefined ? [] : [why], 4)])];
 }
 
-const everything = 'everything, also users and members';
+const rootAccessLabel = 'everything, also users and members';
 
-function ofSpec(cluster: EtcdCluster): readonly Row[] {
+function specUserRows(cluster: EtcdCluster): readonly AccessRow[] {
   const { auth, tls } = cluster.spec;
   if (auth === undefined) return [];
   const hasCertificates = tls?.client.requireCertificate !== false;
@@ -101,8 +105,10 @@ function ofSpec(cluster: EtcdCluster): readonly Row[] {
       ...(password === undefined ? [] : ['Password']),
     ].join() || 'none';
   const keysIn = (name: string): readonly string[] =>
-    name === 'root' ? [everything] : (auth.roles?.find((role) => role.name === name)?.permissions ?? []).map(keysOf);
-  const own = { from: 'the operator', keys: [everything], state: '-' };
+    name === 'root'
+      ? [rootAccessLabel]
+      : (auth.roles?.find((role) => role.name === name)?.permissions ?? []).map(formatPermission);
+  const own = { from: 'the operator', keys: [rootAccessLabel], state: '-' };
   return [
     { ...own, user: 'root', login: loginOf(true, auth.rootPasswordSecret) },
     ...(hasCertificates ? [] : [{ ...own, user: '_operator', login: 'Password' }]),
@@ -116,13 +122,13 @@ function ofSpec(cluster: EtcdCluster): readonly Row[] {
   ];
 }
 
-function ofUser(user: EtcdUser, cluster?: EtcdCluster): Row {
+function etcdUserRow(user: EtcdUser, cluster?: EtcdCluster): AccessRow {
   const { namespace = '', name = '', generation } = { ...user.metadata };
   const { username, binding, observedGeneration } = { ...user.status };
-  const access = accessOf(user, cluster);
-  const why = troubleOf(user);
+  const access = resolveUserAccess(user, cluster);
+  const why = userNotReadyMessage(user);
   const at = cluster === undefined ? ` at ${clusterOfUser(user).namespace}/${user.spec.cluster.name}` : '';
-  const keys = cluster === undefined ? askedKeys(user) : access.permissions.map(keysOf);
+  const keys = cluster === undefined ? requestedKeys(user) : access.permissions.map(formatPermission);
   return {
     user: username ?? access.user,
     from: `EtcdUser ${namespace}/${name}${at}`,
@@ -133,11 +139,11 @@ function ofUser(user: EtcdUser, cluster?: EtcdCluster): Row {
   };
 }
 
-const askedKeys = ({ spec }: EtcdUser): readonly string[] =>
-  spec.permissions?.map(keysOf) ?? ['ReadWrite all delegated keys'];
+const requestedKeys = ({ spec }: EtcdUser): readonly string[] =>
+  spec.permissions?.map(formatPermission) ?? ['ReadWrite all delegated keys'];
 
 /** The row of an EtcdUser that the cluster's grants have, but the list has not. */
-function ofNote(grant: Grant, cluster: EtcdCluster, { users, scope }: SeenUsers): readonly Row[] {
+function grantOnlyRows(grant: Grant, cluster: EtcdCluster, { users, scope }: VisibleUsers): readonly AccessRow[] {
   if (grant.taken !== undefined || users.some(({ metadata }) => metadata?.uid === grant.uid)) return [];
   const isGone = scope === 'everywhere' || (scope === 'here' && grant.namespace === cluster.metadata?.namespace);
   const row = {
@@ -146,27 +152,32 @@ function ofNote(grant: Grant, cluster: EtcdCluster, { users, scope }: SeenUsers)
     login: grant.login,
   };
   if (!isGone) return [{ ...row, keys: ['unknown'], state: 'unknown' }];
-  const why = `The EtcdUser has gone, but its login still works. To see why: ${commandFor(cluster, 'status')}`;
+  const why = `The EtcdUser has gone, but its login still works. To see why: ${pluginCommandFor(cluster, 'status')}`;
   return [{ ...row, keys: ['as before'], state: 'STILL HAS ACCESS', why }];
 }
 
-function delegationsOf({ spec }: EtcdCluster): readonly string[] {
-  const rows = (spec.auth?.delegations ?? []).map(({ prefix, namespaces }) => [quoted(prefix), namespaces.join(', ')]);
-  return rows.length === 0 ? [] : table([['DELEGATED PREFIX', 'NAMESPACES'], ...rows]);
+function delegationTable({ spec }: EtcdCluster): readonly string[] {
+  const rows = (spec.auth?.delegations ?? []).map(({ prefix, namespaces }) => [
+    quoteIfUnusual(prefix),
+    namespaces.join(', '),
+  ]);
+  return rows.length === 0 ? [] : formatTable([['DELEGATED PREFIX', 'NAMESPACES'], ...rows]);
 }
 
-const unlisted = {
+const unlistedUsersByScope = {
   everywhere: [],
   here: ['The EtcdUsers of other namespaces: you cannot list them.'],
   nowhere: ['The EtcdUsers: you cannot list them.'],
 };
 
-const unseen = (cluster: EtcdCluster, { scope, grants }: SeenUsers): readonly string[] => [
+const notShownLines = (cluster: EtcdCluster, { scope, grants }: VisibleUsers): readonly string[] => [
   'NOT SHOWN',
   ...indented([
-    ...unlisted[scope],
+    ...unlistedUsersByScope[scope],
     ...(grants === undefined
-      ? [`Users whose EtcdUser has gone: you cannot read the ConfigMap ${grantsName(cluster.metadata?.name ?? '')}.`]
+      ? [
+          `Users whose EtcdUser has gone: you cannot read the ConfigMap ${grantsConfigMapName(cluster.metadata?.name ?? '')}.`,
+        ]
       : []),
     'Users, roles and permissions that were made by hand. As root, `etcdctl user list` has all users.',
   ]),

@@ -3,8 +3,8 @@ import type { parseArgs, ParseArgsOptionDescriptor } from 'node:util';
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import { etcdClusters, etcdUsers, group } from '../crd/kinds.ts';
 import { isPausedByAnnotation } from '../crd/labels.ts';
-import { listedShortly } from '../values/sentence.ts';
-import { Complaint, nameArgument, type Kubectl } from './kubectl.ts';
+import { formatShortList } from '../values/sentence.ts';
+import { CliError, nameArgument, type Kubectl } from './kubectl.ts';
 
 export interface Command {
   /** What follows the name of the command. Words in brackets are optional. */
@@ -12,16 +12,16 @@ export interface Command {
   readonly does: string;
   /** The minimum and maximum number of positional arguments. */
   readonly words: readonly [number, number];
-  readonly options?: Readonly<Record<string, Option>>;
+  readonly options?: Readonly<Record<string, CommandOption>>;
   /** Resolves to the exit code. Default: 0. */
-  readonly run: (call: Call) => Promise<number | void>;
+  readonly run: (call: Invocation) => Promise<number | void>;
 }
 
-export interface Option extends ParseArgsOptionDescriptor {
+export interface CommandOption extends ParseArgsOptionDescriptor {
   readonly does: string;
 }
 
-export interface Call {
+export interface Invocation {
   readonly kubectl: Kubectl;
   /** The positional arguments after the name of the command. */
   readonly words: readonly string[];
@@ -33,16 +33,16 @@ export interface Call {
 }
 
 /** The resource name for kubectl. With the group, because other operators also have a kind EtcdCluster. */
-export const clusterKind = `${etcdClusters.plural}.${group}`;
-export const userKind = `${etcdUsers.plural}.${group}`;
+export const clusterResource = `${etcdClusters.plural}.${group}`;
+export const userResource = `${etcdUsers.plural}.${group}`;
 
 /** Gets the cluster that the first argument names. */
-export async function clusterOf({ kubectl, words: [word = ''] }: Call): Promise<EtcdCluster> {
+export async function getNamedCluster({ kubectl, words: [word = ''] }: Invocation): Promise<EtcdCluster> {
   const name = nameArgument(word);
-  const found = await kubectl.read(['get', clusterKind, name, '--ignore-not-found', '--output=json']);
+  const found = await kubectl.read(['get', clusterResource, name, '--ignore-not-found', '--output=json']);
   if (found !== '') return JSON.parse(found);
-  const isUser = (await kubectl.ifAllowed(['get', userKind, '--output=name', '--', name])) !== undefined;
-  throw new Complaint(
+  const isUser = (await kubectl.tryRead(['get', userResource, '--output=name', '--', name])) !== undefined;
+  throw new CliError(
     isUser
       ? `${name} is an EtcdUser, and no EtcdCluster. Run \`kubectl etcdc connect ${name}\`, or \`kubectl etcdc users\` without a name.`
       : `There is no EtcdCluster ${name} in this namespace. To list all, run \`kubectl etcdc status -A\`.`,
@@ -50,28 +50,31 @@ export async function clusterOf({ kubectl, words: [word = ''] }: Call): Promise<
 }
 
 /** Gets the named cluster, or without an argument the only cluster of the namespace. */
-export async function namedOrOnlyCluster(call: Call): Promise<EtcdCluster> {
-  if (call.words.length > 0) return clusterOf(call);
-  const { items } = await call.kubectl.json<{ items: readonly EtcdCluster[] }>(['get', clusterKind]);
+export async function namedOrOnlyCluster(call: Invocation): Promise<EtcdCluster> {
+  if (call.words.length > 0) return getNamedCluster(call);
+  const { items } = await call.kubectl.json<{ items: readonly EtcdCluster[] }>(['get', clusterResource]);
   const [only, other] = items;
   if (only === undefined)
-    throw new Complaint('There is no EtcdCluster in this namespace. To list all, run `kubectl etcdc status -A`.');
+    throw new CliError('There is no EtcdCluster in this namespace. To list all, run `kubectl etcdc status -A`.');
   if (other === undefined) return only;
-  const names = listedShortly(items.map(({ metadata }) => metadata?.name ?? ''));
-  throw new Complaint(`Add the name of a cluster. This namespace has ${names}.`);
+  const names = formatShortList(items.map(({ metadata }) => metadata?.name ?? ''));
+  throw new CliError(`Add the name of a cluster. This namespace has ${names}.`);
 }
 
-export const keyOf = ({ metadata }: EtcdCluster): string => `${metadata?.namespace ?? ''}/${metadata?.name ?? ''}`;
+export const clusterDisplayKey = ({ metadata }: EtcdCluster): string =>
+  `${metadata?.namespace ?? ''}/${metadata?.name ?? ''}`;
 
 /** The command line of this plugin for this cluster. It names the namespace, so it works from anywhere. */
-export const commandFor = ({ metadata }: EtcdCluster, command: string): string =>
+export const pluginCommandFor = ({ metadata }: EtcdCluster, command: string): string =>
   `kubectl etcdc ${command} ${metadata?.name ?? ''} -n ${metadata?.namespace ?? ''}`;
 
 /** Prints how to resume a paused cluster: the last line of a command that gives work to the operator. */
-export function sayIfPaused({ say }: Call, cluster: EtcdCluster): void {
+export function printIfPaused({ say }: Invocation, cluster: EtcdCluster): void {
   if (cluster.spec.paused || isPausedByAnnotation(cluster))
-    say(`${keyOf(cluster)} is paused. The operator begins only after: ${commandFor(cluster, 'resume')}\n`);
+    say(
+      `${clusterDisplayKey(cluster)} is paused. The operator begins only after: ${pluginCommandFor(cluster, 'resume')}\n`,
+    );
 }
 
 /** The option that chooses the namespace of this cluster. */
-export const inNamespaceOf = ({ metadata }: EtcdCluster): string => `--namespace=${metadata?.namespace ?? ''}`;
+export const namespaceFlagOf = ({ metadata }: EtcdCluster): string => `--namespace=${metadata?.namespace ?? ''}`;

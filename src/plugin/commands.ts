@@ -7,37 +7,45 @@ import { readDump } from '../explain/dump.ts';
 import { explainEdit } from '../explain/edit.ts';
 import type { KubeObject } from '../kube/objects.ts';
 import { printableLines } from '../values/printable.ts';
-import { clusterOf, inNamespaceOf, keyOf, clusterKind, commandFor, type Command, type Call } from './command.ts';
-import { check } from './commands/check.ts';
-import { connect } from './commands/connect.ts';
-import { hibernate, wake } from './commands/hibernate.ts';
-import { history } from './commands/history.ts';
-import { logs } from './commands/logs.ts';
-import { moveIn, switchOver } from './commands/move-in.ts';
+import {
+  getNamedCluster,
+  namespaceFlagOf,
+  clusterDisplayKey,
+  clusterResource,
+  pluginCommandFor,
+  type Command,
+  type Invocation,
+} from './command.ts';
+import { checkCommand } from './commands/check.ts';
+import { connectCommand } from './commands/connect.ts';
+import { hibernateCommand, wakeCommand } from './commands/hibernate.ts';
+import { historyCommand } from './commands/history.ts';
+import { logsCommand } from './commands/logs.ts';
+import { moveInCommand, switchCommand } from './commands/move-in.ts';
 import { reportCommand } from './commands/report.ts';
-import { restore } from './commands/restore.ts';
-import { status } from './commands/status.ts';
-import { restart, snapshot } from './commands/tasks.ts';
-import { users } from './commands/users.ts';
-import { Complaint, nameArgument, type Kubectl } from './kubectl.ts';
-import { askOperator, operatorsSeen } from './operator.ts';
-import { silence } from './screen.ts';
+import { restoreCliCommand } from './commands/restore.ts';
+import { statusCommand } from './commands/status.ts';
+import { restartCommand, snapshotCommand } from './commands/tasks.ts';
+import { usersCommand } from './commands/users.ts';
+import { CliError, nameArgument, type Kubectl } from './kubectl.ts';
+import { fetchDebugPage, readOperatorHeartbeats } from './operator.ts';
+import { operatorAbsentMessage } from './screen.ts';
 
 /** Runs etcdctl in the container of a member, where it finds its certificates. */
-const ctl: Command = {
+const ctlCommand: Command = {
   usage: 'NAME -- ARGUMENTS',
   does: 'Runs etcdctl in a healthy member, with the right certificates',
   words: [2, Infinity],
   async run(call) {
-    const cluster = await clusterOf(call);
-    const member = bestMember(cluster, await podsOf(call, cluster));
+    const cluster = await getNamedCluster(call);
+    const member = bestMember(cluster, await runningPodNames(call, cluster));
     if (!member.healthy)
       call.warn(printableLines([`No member is healthy. This runs in ${member.name}: ${member.message}`]));
     // etcdctl asks for passwords only on a terminal.
     const terminal = process.stdin.isTTY && process.stdout.isTTY ? ['--tty'] : [];
     const exec = [
       'exec',
-      inNamespaceOf(cluster),
+      namespaceFlagOf(cluster),
       '--stdin',
       ...terminal,
       nameArgument(member.name),
@@ -51,15 +59,15 @@ const ctl: Command = {
 function bestMember(cluster: EtcdCluster, pods: readonly string[]): MemberStatus {
   const running = (cluster.status?.members ?? []).filter(({ name }) => pods.includes(name));
   const [best] = running.toSorted((a, b) => rankOf(a) - rankOf(b));
-  if (best === undefined) throw new Complaint(`No member of ${keyOf(cluster)} runs.`);
+  if (best === undefined) throw new CliError(`No member of ${clusterDisplayKey(cluster)} runs.`);
   return best;
 }
 
 /** The names of the Pods that run. Without an operator, the status does not know them. */
-async function podsOf({ kubectl }: Call, cluster: EtcdCluster): Promise<readonly string[]> {
+async function runningPodNames({ kubectl }: Invocation, cluster: EtcdCluster): Promise<readonly string[]> {
   const selector = `--selector=${labels.cluster}=${cluster.metadata?.name ?? ''}`;
   const running = ['--field-selector=status.phase=Running', '--output=name'];
-  const found = await kubectl.read(['get', 'pods', inNamespaceOf(cluster), selector, ...running]);
+  const found = await kubectl.read(['get', 'pods', namespaceFlagOf(cluster), selector, ...running]);
   return found.split('\n').map((line) => line.replace('pod/', ''));
 }
 
@@ -70,7 +78,8 @@ const explainCommand: Command = {
   usage: 'NAME',
   does: 'Shows what the operator sees, and what each rule says about that',
   words: [1, 1],
-  run: async (call) => call.say(await askOperator(call.kubectl, '/explain', keyOf(await clusterOf(call)))),
+  run: async (call) =>
+    call.say(await fetchDebugPage(call.kubectl, '/explain', clusterDisplayKey(await getNamedCluster(call)))),
 };
 
 /** Previews an edit: Kubernetes dry-runs the file, and the rules of the operator are evaluated on the result. */
@@ -86,85 +95,85 @@ const planCommand: Command = {
       withoutObjects: true,
     });
     const clusters = (applied.items ?? [applied]).filter(isCluster);
-    if (clusters.length === 0) throw new Complaint(`${file} has no EtcdCluster.`);
-    for (const cluster of clusters) say(await explained(kubectl, cluster));
+    if (clusters.length === 0) throw new CliError(`${file} has no EtcdCluster.`);
+    for (const cluster of clusters) say(await explainPlannedEdit(kubectl, cluster));
   },
 };
 
 const isCluster = (object: KubeObject): object is EtcdCluster =>
   object.apiVersion === apiVersion && object.kind === etcdClusters.kind;
 
-async function explained(kubectl: Kubectl, cluster: EtcdCluster): Promise<string> {
+async function explainPlannedEdit(kubectl: Kubectl, cluster: EtcdCluster): Promise<string> {
   const isNew = (cluster.status?.observedGeneration ?? -1) === -1;
-  if (isNew) return `${keyOf(cluster)}: a new cluster of size ${String(cluster.spec.size)}.\n`;
-  return explainEdit(readDump(await askOperator(kubectl, '/observed', keyOf(cluster))), cluster);
+  if (isNew) return `${clusterDisplayKey(cluster)}: a new cluster of size ${String(cluster.spec.size)}.\n`;
+  return explainEdit(readDump(await fetchDebugPage(kubectl, '/observed', clusterDisplayKey(cluster))), cluster);
 }
 
-const pause: Command = {
+const pauseCommand: Command = {
   usage: 'NAME',
   does: 'Stops all changes and repairs by the operator. The members keep running',
   words: [1, 1],
   async run(call) {
     const cluster = await annotate(call, `${annotations.paused}=true`);
     call.say(
-      `${keyOf(cluster)} is paused. The operator repairs nothing until you run: ${commandFor(cluster, 'resume')}\n`,
+      `${clusterDisplayKey(cluster)} is paused. The operator repairs nothing until you run: ${pluginCommandFor(cluster, 'resume')}\n`,
     );
   },
 };
 
-const resume: Command = {
+const resumeCommand: Command = {
   usage: 'NAME',
   does: 'Ends a pause',
   words: [1, 1],
   async run(call) {
     const cluster = await annotate(call, `${annotations.paused}-`);
-    if (!cluster.spec.paused) return call.say(`${keyOf(cluster)} is no longer paused.\n`);
-    call.say(`${keyOf(cluster)} is still paused by its spec. Set spec.paused to false.\n`);
+    if (!cluster.spec.paused) return call.say(`${clusterDisplayKey(cluster)} is no longer paused.\n`);
+    call.say(`${clusterDisplayKey(cluster)} is still paused by its spec. Set spec.paused to false.\n`);
     return 1;
   },
 };
 
-const annotate = ({ kubectl, words: [name = ''] }: Call, annotation: string): Promise<EtcdCluster> =>
-  kubectl.json(['annotate', '--overwrite', clusterKind, nameArgument(name), annotation]);
+const annotate = ({ kubectl, words: [name = ''] }: Invocation, annotation: string): Promise<EtcdCluster> =>
+  kubectl.json(['annotate', '--overwrite', clusterResource, nameArgument(name), annotation]);
 
 /** Wraps a command that gives work to the operator, so that it says if no operator is there to do it. */
-const givesWork = (command: Command): Command => ({
+const withOperatorCheck = (command: Command): Command => ({
   ...command,
   async run(call) {
     const code = await command.run(call);
-    await sayIfNoOperator(call);
+    await printIfNoOperator(call);
     return code;
   },
 });
 
 /** Prints a warning if no operator runs. Prints nothing if the user is not allowed to read Leases. */
-async function sayIfNoOperator({ kubectl, say }: Call): Promise<void> {
-  const operators = await operatorsSeen(kubectl, []);
+async function printIfNoOperator({ kubectl, say }: Invocation): Promise<void> {
+  const operators = await readOperatorHeartbeats(kubectl, []);
   if (operators === undefined) return;
   const [operator = 'never'] = operators.values();
-  const silent = silence({ now: Date.now(), operator });
+  const silent = operatorAbsentMessage({ now: Date.now(), operator });
   if (silent !== undefined) say(`Nothing happens until an operator runs: ${silent}\n`);
 }
 
 /** All commands, in the order of the help. */
 export const commands: Readonly<Partial<Record<string, Command>>> = {
-  status,
-  connect,
-  users,
-  ctl,
-  logs,
+  status: statusCommand,
+  connect: connectCommand,
+  users: usersCommand,
+  ctl: ctlCommand,
+  logs: logsCommand,
   explain: explainCommand,
   plan: planCommand,
-  check,
-  restart: givesWork(restart),
-  pause: givesWork(pause),
-  resume: givesWork(resume),
-  hibernate: givesWork(hibernate),
-  wake: givesWork(wake),
-  snapshot: givesWork(snapshot),
-  history,
-  restore: givesWork(restore),
-  'move-in': moveIn,
-  switch: givesWork(switchOver),
+  check: checkCommand,
+  restart: withOperatorCheck(restartCommand),
+  pause: withOperatorCheck(pauseCommand),
+  resume: withOperatorCheck(resumeCommand),
+  hibernate: withOperatorCheck(hibernateCommand),
+  wake: withOperatorCheck(wakeCommand),
+  snapshot: withOperatorCheck(snapshotCommand),
+  history: historyCommand,
+  restore: withOperatorCheck(restoreCliCommand),
+  'move-in': moveInCommand,
+  switch: withOperatorCheck(switchCommand),
   report: reportCommand,
 };

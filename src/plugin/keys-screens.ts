@@ -1,18 +1,18 @@
 // What `restore --prefix` and `history --key` print. The agent has made the names of keys safe for a terminal, and has sent no values. Pure.
-import type { Changes, Outcome, RestoreKeys } from '../crd/schema/keys.ts';
+import type { KeyChangesStatus, KeyRestoreOutcome, RestoreKeys } from '../crd/schema/keys.ts';
 import { openPrefixWarning } from '../crd/helpers/open-prefix.ts';
 import { printableLines } from '../values/printable.ts';
-import { bytes } from '../values/quantity.ts';
-import { quoted } from '../values/sentence.ts';
-import { shellWord } from '../values/shell-word.ts';
-import { indented, table } from '../values/table.ts';
-import { milliseconds } from '../values/time.ts';
-import { local, type Clock } from './moment.ts';
+import { formatBytes } from '../values/quantity.ts';
+import { quoteIfUnusual } from '../values/sentence.ts';
+import { shellQuote } from '../values/shell-word.ts';
+import { indented, formatTable } from '../values/table.ts';
+import { parseTimeMs } from '../values/time.ts';
+import { formatLocalTime, type LocalClock } from './moment.ts';
 
-type Asked = Pick<RestoreKeys, 'prefix' | 'key' | 'overwrite'>;
+type KeySelection = Pick<RestoreKeys, 'prefix' | 'key' | 'overwrite'>;
 
 /** How many keys the restore writes. */
-export const writesIn = ({ missing, changed }: Outcome, { overwrite }: Asked): number =>
+export const countKeyWrites = ({ missing, changed }: KeyRestoreOutcome, { overwrite }: KeySelection): number =>
   missing.count + (overwrite === true ? changed.count : 0);
 
 const headings = {
@@ -20,7 +20,7 @@ const headings = {
   result: { missing: 'Came back', setBack: 'Were set back' },
 };
 
-export function outcomeScreen(outcome: Outcome, asked: Asked, kind: keyof typeof headings): string {
+export function outcomeScreen(outcome: KeyRestoreOutcome, asked: KeySelection, kind: keyof typeof headings): string {
   const { missing, changed, leaseEnded, writtenSince, tooLarge, unchanged, added, warning } = outcome;
   const words = headings[kind];
   const lines = [
@@ -34,54 +34,59 @@ export function outcomeScreen(outcome: Outcome, asked: Asked, kind: keyof typeof
   ];
   const warnings = kind === 'preview' ? [openPrefixWarning(asked.prefix), warning] : [];
   return printableLines([
-    ...(lines.length === 0 ? [noKeys(asked)] : lines),
+    ...(lines.length === 0 ? [noKeysMessage(asked)] : lines),
     ...warnings.flatMap((each) => (each === undefined ? [] : `Warning: ${each}`)),
   ]);
 }
 
-function noKeys({ prefix, key = '' }: Asked): string {
-  const none = prefix === undefined ? `There is no key ${quoted(key)}` : `No key begins with ${quoted(prefix)}`;
+function noKeysMessage({ prefix, key = '' }: KeySelection): string {
+  const none =
+    prefix === undefined ? `There is no key ${quoteIfUnusual(key)}` : `No key begins with ${quoteIfUnusual(prefix)}`;
   return `${none}, neither at that moment nor now. Check the name, or choose an earlier moment.`;
 }
 
-function groupLines(heading: string, { count, names }: Outcome['missing']): readonly string[] {
+function groupLines(heading: string, { count, names }: KeyRestoreOutcome['missing']): readonly string[] {
   if (count === 0) return [];
   const more = names.length > 0 && count > names.length ? [`and ${String(count - names.length)} more`] : [];
   return [`${heading}: ${String(count)} ${count === 1 ? 'key' : 'keys'}`, ...indented([...names, ...more])];
 }
 
-export interface ChangesOf {
+export interface ChangesScreenOptions {
   readonly key: string;
   /** A command of the plugin for this cluster, with the options that each command needs. */
   readonly command: (name: string) => string;
 }
 
-export function changesScreen(changes: Changes, { key, command }: ChangesOf, clock: Clock): string {
+export function changesScreen(
+  changes: KeyChangesStatus,
+  { key, command }: ChangesScreenOptions,
+  clock: LocalClock,
+): string {
   const { from, until, items, hasOlder } = changes;
-  const shown = (time: string): string => local(milliseconds(time), clock);
+  const shown = (time: string): string => formatLocalTime(parseTimeMs(time), clock);
   const span = `from ${shown(from)} to ${shown(until)}`;
   if (items.length === 0)
     return printableLines([
-      `The history has no change of ${quoted(key)} ${span}. --key takes the whole name of a key.`,
+      `The history has no change of ${quoteIfUnusual(key)} ${span}. --key takes the whole name of a key.`,
     ]);
   const rows = items.map(({ time, revision, type, size, lease = '' }) => [
     shown(time),
     String(revision),
     type.toLowerCase(),
-    size === undefined ? '' : bytes(size),
+    size === undefined ? '' : formatBytes(size),
     lease,
   ]);
-  const about = (name: string, revision: number) => `${command(name)} --key=${shellWord(key)} --at ${revision - 1}`;
-  const [oldest, undone] = [items.at(-1), undoable(items)];
+  const about = (name: string, revision: number) => `${command(name)} --key=${shellQuote(key)} --at ${revision - 1}`;
+  const [oldest, undone] = [items.at(-1), newestUndoableRevision(items)];
   const overwrite = items[0]?.type === 'Put' ? ' --overwrite' : '';
   return printableLines([
-    `Changes of ${quoted(key)} ${span}:`,
-    ...indented(table([['TIME', 'REVISION', 'CHANGE', 'BYTES', 'LEASE'], ...rows])),
+    `Changes of ${quoteIfUnusual(key)} ${span}:`,
+    ...indented(formatTable([['TIME', 'REVISION', 'CHANGE', 'BYTES', 'LEASE'], ...rows])),
     ...(hasOlder === true && oldest !== undefined ? [`Older changes: ${about('history', oldest.revision)}`] : []),
     `To restore the key as it was just before revision ${String(undone)}: ${about('restore', undone)}${overwrite}`,
   ]);
 }
 
 /** The revision of the newest change before which the key possibly had a value. */
-const undoable = (items: Changes['items']): number =>
+const newestUndoableRevision = (items: KeyChangesStatus['items']): number =>
   items.find((_, at) => items[at + 1]?.type !== 'Delete')?.revision ?? 0;

@@ -7,12 +7,12 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isObjectName } from '../crd/schema/patterns.ts';
 import { printable } from '../values/printable.ts';
-import { quoted } from '../values/sentence.ts';
+import { quoteIfUnusual } from '../values/sentence.ts';
 import { writeError } from './terminal.ts';
 
 /** An expected error: ends the command with a message for the user. */
-export class Complaint extends Error {
-  override readonly name = 'Complaint';
+export class CliError extends Error {
+  override readonly name = 'CliError';
   /** `lines`: one line, or several. A line break inside of a line is escaped. */
   constructor(lines: string | readonly string[], options?: ErrorOptions) {
     super([lines].flat().map(printable).join('\n'), options);
@@ -22,14 +22,14 @@ export class Complaint extends Error {
 /** The name of an object as an argument of kubectl. Throws a CliError for other text, which kubectl could read as an option or as another kind. */
 export function nameArgument(name: string): string {
   if (isObjectName(name)) return name;
-  throw new Complaint(
-    `${quoted(name)} is no name of an object. A name has lower case letters, digits, dashes and dots.`,
+  throw new CliError(
+    `${quoteIfUnusual(name)} is no name of an object. A name has lower case letters, digits, dashes and dots.`,
   );
 }
 
 /** kubectl has failed, and has already said why. */
-export class KubectlFailed extends Error {
-  override readonly name = 'KubectlFailed';
+export class KubectlError extends Error {
+  override readonly name = 'KubectlError';
   readonly code: number;
   constructor(code: number) {
     super(`kubectl ended with code ${String(code)}`);
@@ -46,11 +46,11 @@ interface ReadOptions {
 }
 
 export class Kubectl {
-  readonly #place: readonly string[];
+  readonly #globalFlags: readonly string[];
 
   /** `place`: options that choose the cluster and the namespace, for example `--context=prod`. */
   constructor(place: readonly string[]) {
-    this.#place = place;
+    this.#globalFlags = place;
   }
 
   /** Runs kubectl, and resolves to its output. Rejects with KubectlError. */
@@ -59,16 +59,16 @@ export class Kubectl {
     child.stdin?.end(input);
     const [output, code] = await Promise.all([
       child.stdout === null ? '' : text(child.stdout),
-      exitCode(child, withoutObjects ? relayWithoutObjects : relay),
+      waitForExit(child, withoutObjects ? relayWithoutObjects : relayStderr),
     ]);
-    if (code !== 0) throw new KubectlFailed(code);
+    if (code !== 0) throw new KubectlError(code);
     return output;
   }
 
   /** Like `read`, but silent and undefined if kubectl fails, mostly for lack of a permission. */
-  ifAllowed(args: readonly string[]): Promise<string | undefined> {
+  tryRead(args: readonly string[]): Promise<string | undefined> {
     return this.read(args, { quiet: true }).catch((error: unknown) => {
-      if (error instanceof KubectlFailed) return undefined;
+      if (error instanceof KubectlError) return undefined;
       throw error;
     });
   }
@@ -80,11 +80,11 @@ export class Kubectl {
   /** Yields the output line by line, while kubectl runs. Rejects with KubectlError. The end of the loop ends kubectl. */
   async *lines(args: readonly string[]): AsyncGenerator<string> {
     const child = this.#start(args, ['inherit', 'pipe', 'pipe']);
-    const ended = exitCode(child);
+    const ended = waitForExit(child);
     try {
-      if (child.stdout !== null) yield* linesOf(child.stdout);
+      if (child.stdout !== null) yield* splitLines(child.stdout);
       const code = await ended;
-      if (code !== 0) throw new KubectlFailed(code);
+      if (code !== 0) throw new KubectlError(code);
     } finally {
       child.kill();
     }
@@ -92,16 +92,16 @@ export class Kubectl {
 
   /** Gives the terminal to kubectl until it ends, so nothing is escaped. Resolves to its exit code. */
   attach(args: readonly string[]): Promise<number> {
-    return exitCode(this.#start(args, ['inherit', 'inherit', 'inherit']));
+    return waitForExit(this.#start(args, ['inherit', 'inherit', 'inherit']));
   }
 
   #start(args: readonly string[], stdio: ('inherit' | 'pipe' | 'ignore')[]): ChildProcess {
-    return spawn('kubectl', [...this.#place, ...args], { stdio });
+    return spawn('kubectl', [...this.#globalFlags, ...args], { stdio });
   }
 }
 
 /** Splits a stream at line feeds only. `readline` also splits at U+000D and U+2028, with which one container could forge a log line of another. */
-async function* linesOf(stream: Readable): AsyncGenerator<string> {
+async function* splitLines(stream: Readable): AsyncGenerator<string> {
   let rest = '';
   for await (const chunk of stream.setEncoding('utf8')) {
     const lines = `${rest}${String(chunk)}`.split(/\r?\n/);
@@ -112,25 +112,25 @@ async function* linesOf(stream: Readable): AsyncGenerator<string> {
 }
 
 /** Relays kubectl's errors escaped, because they can quote objects. Does not wait for the end of a line, because a credential plugin can ask the user there. */
-async function relay(errors: Readable): Promise<void> {
+async function relayStderr(errors: Readable): Promise<void> {
   for await (const chunk of errors.setEncoding('utf8')) writeError(String(chunk));
 }
 
-const wholeObject = /Invalid value: "\{(?:\\.|[^"\\])*": /;
+const quotedObjectPattern = /Invalid value: "\{(?:\\.|[^"\\])*": /;
 
 async function relayWithoutObjects(errors: Readable): Promise<void> {
-  for await (const line of linesOf(errors)) writeError(`${line.replace(wholeObject, '')}\n`);
+  for await (const line of splitLines(errors)) writeError(`${line.replace(quotedObjectPattern, '')}\n`);
 }
 
 /** How long to wait for standard error after kubectl has ended: a browser that a credential plugin has started keeps it open. */
-const lastErrorsMs = 1_000;
+const stderrDrainMs = 1_000;
 
-async function exitCode(child: ChildProcess, relayErrors = relay): Promise<number> {
+async function waitForExit(child: ChildProcess, relayErrors = relayStderr): Promise<number> {
   const relayed = child.stderr && relayErrors(child.stderr);
   const [code]: (number | null)[] = await once(child, 'exit').catch((error: unknown) => {
-    throw new Complaint('kubectl does not start. Install kubectl, and put it in the PATH.', { cause: error });
+    throw new CliError('kubectl does not start. Install kubectl, and put it in the PATH.', { cause: error });
   });
-  await Promise.race([relayed, delay(lastErrorsMs, undefined, { ref: false })]);
+  await Promise.race([relayed, delay(stderrDrainMs, undefined, { ref: false })]);
   if (child.stderr instanceof Socket) child.stderr.unref();
   return code ?? 1;
 }

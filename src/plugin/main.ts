@@ -1,15 +1,15 @@
 // The kubectl plugin `kubectl etcdc`.
 import { inspect } from 'node:util';
 import { hangingIndent, printableLines } from '../values/printable.ts';
-import { completions, run } from './run.ts';
-import { Complaint, KubectlFailed } from './kubectl.ts';
+import { completions, runPlugin } from './run.ts';
+import { CliError, KubectlError } from './kubectl.ts';
 import { writeError, writeOutput } from './terminal.ts';
 
 // For example `head` reads only the first lines.
 process.stdout.on('error', () => process.exit());
 
 async function main(args: readonly string[]): Promise<number> {
-  if (args[0] !== '__complete') return run(args, writeOutput);
+  if (args[0] !== '__complete') return runPlugin(args, writeOutput);
   writeOutput(printableLines(await completions(args.slice(1))));
   return 0;
 }
@@ -17,14 +17,14 @@ async function main(args: readonly string[]): Promise<number> {
 /**
  * Prints the error, unless kubectl already has, and returns the exit code. The message of an unexpected error can quote an object, so Node must not print it.
  */
-function exitCodeOf(error: unknown): number {
-  if (error instanceof KubectlFailed) return error.code;
-  const isExpected = error instanceof Complaint;
+function reportError(error: unknown): number {
+  if (error instanceof KubectlError) return error.code;
+  const isExpected = error instanceof CliError;
   writeError(isExpected ? `${error.message}\n` : printableLines(hangingIndent(inspect(error))));
   return isExpected ? 2 : 1;
 }
 
 main(process.argv.slice(2)).then(
   (code) => (process.exitCode = code),
-  (error: unknown) => (process.exitCode = exitCodeOf(error)),
+  (error: unknown) => (process.exitCode = reportError(error)),
 );

@@ -1,69 +1,70 @@
 // Parses the recovery target that people type after `--at`, and formats it. Pure.
 // Danger avoided: a guess. A text with two meanings, or with a word that we do not know, restores another point in time than the one that was meant.
 import { durationMs } from '../values/duration.ts';
-import { offsetsIn, rfc3339 } from '../values/time.ts';
-import { Complaint } from './kubectl.ts';
+import { utcOffsetResolver, rfc3339 } from '../values/time.ts';
+import { CliError } from './kubectl.ts';
 
-export type Moment =
+export type ParsedRecoveryTarget =
   | { readonly target: 'Newest' }
   /** Milliseconds since the epoch. */
   | { readonly target: 'Time'; readonly time: number }
   | { readonly target: 'Revision'; readonly revision: number };
 
 /** By how many milliseconds the clocks of a place are ahead of UTC at a time. */
-type Zone = (at: number) => number;
+type ZoneOffset = (at: number) => number;
 
-export interface Clock {
+export interface LocalClock {
   readonly now: number;
-  readonly zone: Zone;
+  readonly zone: ZoneOffset;
 }
 
 /** The zone of this machine. Unlike its name, the offset is known for each value of TZ. */
-export const localZone: Zone = (at) => -new Date(at).getTimezoneOffset() * 60_000;
+export const localZone: ZoneOffset = (at) => -new Date(at).getTimezoneOffset() * 60_000;
 
 const dayMs = 86_400_000;
 
 /** Parses the value of `--at`. Throws a CliError for unknown text, or a time in the future. */
-export function momentIn(typed: string, clock: Clock): Moment {
+export function parseRecoveryTarget(typed: string, clock: LocalClock): ParsedRecoveryTarget {
   const text = typed.trim().replaceAll(/\s+/g, ' ');
   if (/^(newest|latest|now)$/i.test(text)) return { target: 'Newest' };
   const digits = /^(?:rev(?:ision)? ?)?(\d+)$/i.exec(text)?.[1];
-  if (digits !== undefined) return revisionIn(digits);
-  const time = unixTime(text) ?? timeAgo(text, clock) ?? timeOfDay(inUsualOrder(text), clock);
+  if (digits !== undefined) return parseRevision(digits);
+  const time = parseUnixTime(text) ?? parseRelativeTime(text, clock) ?? parseDateTime(normalizeDateFormat(text), clock);
   if (time === undefined)
-    throw new Complaint(
+    throw new CliError(
       `--at does not know "${text}". Write '10 minutes ago', '10:15', 'yesterday 10:15', '2026-01-31 10:15:00 +01:00', a revision, or newest.`,
     );
   if (time <= clock.now) return { target: 'Time', time };
   const hint = /^\d\d?(:|\s?[ap]m)/i.test(text) ? `For the day before, write 'yesterday ${text}'.` : 'Check the zone.';
-  throw new Complaint(
-    `--at is in the future: ${shown(time, clock)}. It is now ${local(clock.now - (clock.now % 1000), clock)}. ${hint}`,
+  throw new CliError(
+    `--at is in the future: ${formatLocalAndUTC(time, clock)}. It is now ${formatLocalTime(clock.now - (clock.now % 1000), clock)}. ${hint}`,
   );
 }
 
 /** Throws a CliError if the shell has split an unquoted `--at 3:15 pm`: the time would be another one, and `pm` the name of a new cluster. */
-export function refuseUnquoted(at: string, words: readonly string[], clock: Clock): void {
+export function rejectUnquotedTime(at: string, words: readonly string[], clock: LocalClock): void {
   const joined = words.map((_, first) => [at, ...words.slice(first)].join(' '));
   // The name of a cluster can look like that of a zone, which changes nothing behind an offset.
-  const isTimeOfDay = (text: string): boolean => form.test(text) && form.exec(text)?.groups?.['label'] === undefined;
-  const whole = joined.find((text) => isTimeOfDay(text) || timeAgo(text, clock) !== undefined);
-  if (whole !== undefined) throw new Complaint(`Put the moment in quotes: --at '${whole}'`);
+  const isTimeOfDay = (text: string): boolean =>
+    dateTimeRegex.test(text) && dateTimeRegex.exec(text)?.groups?.['label'] === undefined;
+  const whole = joined.find((text) => isTimeOfDay(text) || parseRelativeTime(text, clock) !== undefined);
+  if (whole !== undefined) throw new CliError(`Put the moment in quotes: --at '${whole}'`);
 }
 
-function revisionIn(digits: string): Moment {
+function parseRevision(digits: string): ParsedRecoveryTarget {
   const revision = Number(digits);
   if (revision >= 1 && Number.isSafeInteger(revision)) return { target: 'Revision', revision };
-  throw new Complaint(`--at needs a revision from 1 to ${String(Number.MAX_SAFE_INTEGER)}.`);
+  throw new CliError(`--at needs a revision from 1 to ${String(Number.MAX_SAFE_INTEGER)}.`);
 }
 
 /** `@1769854499`, as `date -d` takes it. Without the sign, the number is a revision. */
-const unixTime = (text: string): number | undefined =>
+const parseUnixTime = (text: string): number | undefined =>
   /^@\d{1,11}$/.test(text) ? Number(text.slice(1)) * 1000 : undefined;
 
 const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 
 /** Rewrites the time in the name of a snapshot, `20260131T101459Z`, and the output of `date`, `Sat Jan 31 10:14:59 UTC 2026`. */
-function inUsualOrder(text: string): string {
+function normalizeDateFormat(text: string): string {
   const [, name = '', day, rest, year] = /^[a-z]{3} ([a-z]{3}) (\d\d?) (\d.*) (\d{4})$/i.exec(text) ?? [];
   const month = months.indexOf(name.toLowerCase()) + 1;
   if (month > 0) return `${year}-${month}-${day} ${rest}`;
@@ -71,56 +72,56 @@ function inUsualOrder(text: string): string {
 }
 
 /** A capital M can be a month. */
-const units = /^(?:s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?|w|weeks?)$/i;
-const amount = /(?:(\d+(?:\.\d+)?) ?|an? )([a-z]+)(?:,? and |,? |(?=\d)|$)/giy;
+const unitRegex = /^(?:s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?|w|weeks?)$/i;
+const amountRegex = /(?:(\d+(?:\.\d+)?) ?|an? )([a-z]+)(?:,? and |,? |(?=\d)|$)/giy;
 
 /** `10 minutes ago`, `1h30m ago`, `an hour ago`, and as in --since: `10m`. */
-function timeAgo(text: string, { now }: Clock): number | undefined {
+function parseRelativeTime(text: string, { now }: LocalClock): number | undefined {
   const length = text.replace(/^(?:now ?)?- ?| ago$/gi, '');
-  const parts = [...length.matchAll(amount)];
+  const parts = [...length.matchAll(amountRegex)];
   if (parts.length === 0 || parts.map(([part]) => part).join('') !== length) return undefined;
   const lengths = parts.map(([, count = '1', unit = '']) =>
-    units.test(unit) && unit !== 'M' ? durationMs(`${count}${unit.charAt(0).toLowerCase()}`) : Number.NaN,
+    unitRegex.test(unit) && unit !== 'M' ? durationMs(`${count}${unit.charAt(0).toLowerCase()}`) : Number.NaN,
   );
   const time = Math.floor((now - lengths.reduce((sum, each) => sum + each)) / 1000) * 1000;
   return time >= 0 ? time : undefined;
 }
 
-const day = String.raw`today|yesterday|\d{4}[-/]\d\d?[-/]\d\d?`;
-const hands = String.raw`(?<hour>\d\d?)(?::(?<minute>\d\d)(?::(?<second>\d\d)(?:[.,](?<fraction>\d+))?)?)?(?: ?(?<half>[ap])m)?`;
+const dayPattern = String.raw`today|yesterday|\d{4}[-/]\d\d?[-/]\d\d?`;
+const timeOfDayPattern = String.raw`(?<hour>\d\d?)(?::(?<minute>\d\d)(?::(?<second>\d\d)(?:[.,](?<fraction>\d+))?)?)?(?: ?(?<half>[ap])m)?`;
 /** Go prints the name of the zone behind its offset. */
-const zoneName = String.raw`(?<offset>[+-]\d\d(?::?\d\d)?)(?<label> [a-z]{3,4})?|(?<name>z|utc|gmt|[a-z]+(?:/[\w+-]+)+)`;
-const form = new RegExp(
-  `^(?:(?<before>${day})(?:t|,? (?:at )?))?${hands}(?: ?(?:${zoneName}))??(?: (?<after>today|yesterday))?$`,
+const zonePattern = String.raw`(?<offset>[+-]\d\d(?::?\d\d)?)(?<label> [a-z]{3,4})?|(?<name>z|utc|gmt|[a-z]+(?:/[\w+-]+)+)`;
+const dateTimeRegex = new RegExp(
+  `^(?:(?<before>${dayPattern})(?:t|,? (?:at )?))?${timeOfDayPattern}(?: ?(?:${zonePattern}))??(?: (?<after>today|yesterday))?$`,
   'i',
 );
 
-type Parts = Readonly<Partial<Record<string, string>>>;
+type DateTimeParts = Readonly<Partial<Record<string, string>>>;
 
 /** `10:15`, `yesterday 3pm`, `2026-01-31 10:15:00`, and RFC 3339. Each can have a zone. */
-function timeOfDay(text: string, clock: Clock): number | undefined {
-  if (new RegExp(`^(${day})$`, 'i').test(text))
-    throw new Complaint(`--at needs a time of the day too, such as '${text} 10:15'.`);
-  const parts: Parts | undefined = form.exec(text)?.groups;
-  if (parts === undefined || !isWhole(parts)) return undefined;
-  const zone = zoneOf(parts) ?? clock.zone;
+function parseDateTime(text: string, clock: LocalClock): number | undefined {
+  if (new RegExp(`^(${dayPattern})$`, 'i').test(text))
+    throw new CliError(`--at needs a time of the day too, such as '${text} 10:15'.`);
+  const parts: DateTimeParts | undefined = dateTimeRegex.exec(text)?.groups;
+  if (parts === undefined || !isCompleteDateTime(parts)) return undefined;
+  const zone = parseZone(parts) ?? clock.zone;
   const wall =
-    midnightOf(parts['before'] ?? parts['after'] ?? 'today', clock.now + zone(clock.now)) + sinceMidnight(parts);
-  if (Number.isNaN(wall)) throw new Complaint(`--at names a day or a time that does not exist: "${text}".`);
-  return onlyTimeOf(wall, zone);
+    midnightOf(parts['before'] ?? parts['after'] ?? 'today', clock.now + zone(clock.now)) + msSinceMidnight(parts);
+  if (Number.isNaN(wall)) throw new CliError(`--at names a day or a time that does not exist: "${text}".`);
+  return resolveWallTime(wall, zone);
 }
 
 /** A number alone is no time of the day, and a text has one day. */
-const isWhole = ({ minute, half, before, after }: Parts): boolean =>
+const isCompleteDateTime = ({ minute, half, before, after }: DateTimeParts): boolean =>
   (minute ?? half) !== undefined && (before === undefined || after === undefined);
 
 /** The zone in the text. Undefined if it has none. Abbreviations such as IST or CST stand for several zones, so `dateTimeRegex` has none of them. */
-function zoneOf({ offset, name }: Parts): Zone | undefined {
+function parseZone({ offset, name }: DateTimeParts): ZoneOffset | undefined {
   const written = offset ?? name;
   if (written === undefined) return undefined;
-  const zone = offsetsIn(/^z$/i.test(written) ? 'UTC' : written);
+  const zone = utcOffsetResolver(/^z$/i.test(written) ? 'UTC' : written);
   if (zone !== undefined) return zone;
-  throw new Complaint(`--at does not know the time zone ${written}. Write UTC, +01:00, or a name like Europe/Berlin.`);
+  throw new CliError(`--at does not know the time zone ${written}. Write UTC, +01:00, or a name like Europe/Berlin.`);
 }
 
 /** The start of the day in wall-clock time, which counts as if the local clock showed UTC. NaN for a day that does not exist. */
@@ -132,46 +133,48 @@ function midnightOf(day: string, wallNow: number): number {
 }
 
 /** NaN for a time that no clock shows. */
-function sinceMidnight({ hour = '', minute = '0', second = '0', fraction = '', half }: Parts): number {
-  const [h, m, s] = [hourOf(Number(hour), half), Number(minute), Number(second)];
+function msSinceMidnight({ hour = '', minute = '0', second = '0', fraction = '', half }: DateTimeParts): number {
+  const [h, m, s] = [to24Hour(Number(hour), half), Number(minute), Number(second)];
   const ms = Number(fraction.padEnd(3, '0').slice(0, 3));
   return h < 24 && m < 60 && s < 60 ? ((h * 60 + m) * 60 + s) * 1000 + ms : Number.NaN;
 }
 
-function hourOf(hour: number, half: string | undefined): number {
+function to24Hour(hour: number, half: string | undefined): number {
   if (half === undefined) return hour;
   return hour >= 1 && hour <= 12 ? (hour % 12) + (/p/i.test(half) ? 12 : 0) : Number.NaN;
 }
 
 /** Converts wall-clock time to the real time. Throws a CliError for an hour that daylight saving skips, or shows twice. */
-function onlyTimeOf(wall: number, zone: Zone): number {
+function resolveWallTime(wall: number, zone: ZoneOffset): number {
   const offsets = new Set([zone(wall - dayMs), zone(wall + dayMs)]);
   const times = [...offsets].map((offset) => wall - offset).filter((time) => time + zone(time) === wall);
   const [time, other] = times;
   if (time === undefined)
-    throw new Complaint(`--at names ${onWall(wall)}, which the clocks have skipped. Choose another time, or add UTC.`);
+    throw new CliError(
+      `--at names ${formatWallTime(wall)}, which the clocks have skipped. Choose another time, or add UTC.`,
+    );
   if (other === undefined) return time;
-  const both = times.map((each) => `'${local(each, { zone })}'`).join(' or ');
-  throw new Complaint(`--at names a time that the clocks have shown twice. Write ${both}.`);
+  const both = times.map((each) => `'${formatLocalTime(each, { zone })}'`).join(' or ');
+  throw new CliError(`--at names a time that the clocks have shown twice. Write ${both}.`);
 }
 
 /** RFC 3339 in UTC, with milliseconds only if there are some. */
-export const exactly = (time: number): string => new Date(time).toISOString().replace('.000', '');
+export const formatExactUTC = (time: number): string => new Date(time).toISOString().replace('.000', '');
 
-const onWall = (wall: number): string => exactly(wall).replace('T', ' ').replace('Z', '');
+const formatWallTime = (wall: number): string => formatExactUTC(wall).replace('T', ' ').replace('Z', '');
 
 /** Formats a time in the local zone, in a form that `--at` takes. */
-export function local(time: number, { zone }: Pick<Clock, 'zone'>): string {
+export function formatLocalTime(time: number, { zone }: Pick<LocalClock, 'zone'>): string {
   const offset = zone(time);
-  const name = offset === 0 ? 'UTC' : `${offset < 0 ? '-' : '+'}${exactly(Math.abs(offset)).slice(11, 16)}`;
-  return `${onWall(time + offset)} ${name}`;
+  const name = offset === 0 ? 'UTC' : `${offset < 0 ? '-' : '+'}${formatExactUTC(Math.abs(offset)).slice(11, 16)}`;
+  return `${formatWallTime(time + offset)} ${name}`;
 }
 
 /** In local time, and in UTC if that is another one. */
-export const shown = (time: number, clock: Clock): string =>
-  clock.zone(time) === 0 ? local(time, clock) : `${local(time, clock)} (${exactly(time)})`;
+export const formatLocalAndUTC = (time: number, clock: LocalClock): string =>
+  clock.zone(time) === 0 ? formatLocalTime(time, clock) : `${formatLocalTime(time, clock)} (${formatExactUTC(time)})`;
 
-export function momentInWords(moment: Moment, clock: Clock): string {
-  if (moment.target === 'Time') return shown(moment.time, clock);
+export function formatRecoveryTarget(moment: ParsedRecoveryTarget, clock: LocalClock): string {
+  if (moment.target === 'Time') return formatLocalAndUTC(moment.time, clock);
   return moment.target === 'Newest' ? 'the newest moment' : `revision ${String(moment.revision)}`;
 }

@@ -1,15 +1,19 @@
 // Asks the operator that works in the namespace of a cluster. Its debug pages are only reachable from inside its Pod, so kubectl forwards a port.
 import { isObjectName } from '../crd/schema/patterns.ts';
-import { leases, type Lease } from '../kube/objects.ts';
-import { namespaceLease } from '../kube/sharding/namespace-leases.ts';
-import { ownerOf } from '../kube/sharding/share-table.ts';
-import { quoted } from '../values/sentence.ts';
-import { Complaint, KubectlFailed, nameArgument, type Kubectl } from './kubectl.ts';
-import { age } from './words.ts';
+import { leaseKind, type Lease } from '../kube/objects.ts';
+import { namespaceLeaseName } from '../kube/sharding/namespace-leases.ts';
+import { replicaOwning } from '../kube/sharding/share-table.ts';
+import { quoteIfUnusual } from '../values/sentence.ts';
+import { CliError, KubectlError, nameArgument, type Kubectl } from './kubectl.ts';
+import { formatAge } from './words.ts';
 
 /** What the operator says on a debug page about this cluster, `namespace/name`. */
-export async function askOperator(kubectl: Kubectl, page: '/explain' | '/observed', cluster: string): Promise<string> {
-  const { namespace, pod } = await replicaOf(kubectl, cluster.split('/')[0] ?? '');
+export async function fetchDebugPage(
+  kubectl: Kubectl,
+  page: '/explain' | '/observed',
+  cluster: string,
+): Promise<string> {
+  const { namespace, pod } = await findOwningReplica(kubectl, cluster.split('/')[0] ?? '');
   for await (const line of kubectl.lines(['port-forward', `--namespace=${namespace}`, `pod/${pod}`, `:${debugPort}`])) {
     const [address] = /127\.0\.0\.1:\d+/.exec(line) ?? [];
     if (address === undefined) continue;
@@ -17,35 +21,35 @@ export async function askOperator(kubectl: Kubectl, page: '/explain' | '/observe
     const answer = await fetch(`http://${address}${page}?cluster=${cluster}`, { redirect: 'manual' });
     const text = await answer.text();
     if (answer.ok) return text;
-    throw new Complaint(text.trim());
+    throw new CliError(text.trim());
   }
-  throw new Complaint(`kubectl forwards no port to the operator, which is the Pod ${pod} in ${namespace}.`);
+  throw new CliError(`kubectl forwards no port to the operator, which is the Pod ${pod} in ${namespace}.`);
 }
 
 const debugPort = '8082';
 
 /** The replica that works in the namespace. */
-export async function replicaOf(kubectl: Kubectl, namespace: string) {
-  const installation = await readLease(kubectl, `${namespace}/${namespaceLease}`);
+export async function findOwningReplica(kubectl: Kubectl, namespace: string) {
+  const installation = await readLease(kubectl, `${namespace}/${namespaceLeaseName}`);
   const holder = holderOf(installation);
-  if (!isLeaseKey(holder)) throw invalidHolder(installation, holder);
+  if (!isLeaseKey(holder)) throw invalidHolderError(installation, holder);
   const [home = ''] = holder.split('/');
   const lease = await readLease(kubectl, holder);
-  const pod = (ownerOf(lease, namespace) || holderOf(lease)).replace(/-[0-9a-f]{8}$/, '');
-  if (!isObjectName(pod)) throw invalidHolder(lease, pod);
+  const pod = (replicaOwning(lease, namespace) || holderOf(lease)).replace(/-[0-9a-f]{8}$/, '');
+  if (!isObjectName(pod)) throw invalidHolderError(lease, pod);
   const silent = Date.now() - renewedAt(lease);
-  if (silent <= leaderPatienceMs) return { namespace: home, pod };
-  throw new Complaint(
-    `No operator works: the Pod ${pod} has stopped ${age(silent)} ago. Run \`kubectl get pods -n ${home}\` to see why.`,
+  if (silent <= replicaLeaseTimeoutMs) return { namespace: home, pod };
+  throw new CliError(
+    `No operator works: the Pod ${pod} has stopped ${formatAge(silent)} ago. Run \`kubectl get pods -n ${home}\` to see why.`,
   );
 }
 
 /** Whether the holder is a valid `namespace/name`. Everybody with `edit` rights in a namespace can write its Lease, so it can be any text. */
 const isLeaseKey = (holder: string): boolean => /^[^/]+\/[^/]+$/.test(holder) && holder.split('/').every(isObjectName);
 
-const invalidHolder = ({ metadata }: Lease, holder: string): Complaint =>
-  new Complaint(
-    `The plugin finds no operator: the Lease ${metadata?.namespace ?? ''}/${metadata?.name ?? ''} has the invalid holder ${quoted(holder)}.`,
+const invalidHolderError = ({ metadata }: Lease, holder: string): CliError =>
+  new CliError(
+    `The plugin finds no operator: the Lease ${metadata?.namespace ?? ''}/${metadata?.name ?? ''} has the invalid holder ${quoteIfUnusual(holder)}.`,
   );
 
 /** `key`: `namespace/name`. */
@@ -53,7 +57,7 @@ async function readLease(kubectl: Kubectl, key: string, quiet?: true): Promise<L
   const [namespace = '', name = ''] = key.split('/');
   const get = [
     'get',
-    leases.plural,
+    leaseKind.plural,
     `--namespace=${namespace}`,
     nameArgument(name),
     '--ignore-not-found',
@@ -66,7 +70,7 @@ async function readLease(kubectl: Kubectl, key: string, quiet?: true): Promise<L
 function holderOf({ metadata, spec }: Lease): string {
   // An operator that stops leaves the Lease with an empty holder.
   if (spec?.holderIdentity) return spec.holderIdentity;
-  throw new Complaint(
+  throw new CliError(
     `No operator works here: the Lease ${metadata?.namespace ?? ''}/${metadata?.name ?? ''} has no holder.`,
   );
 }
@@ -74,7 +78,7 @@ function holderOf({ metadata, spec }: Lease): string {
 const renewedAt = ({ spec }: Lease): number => Date.parse(spec?.renewTime ?? '');
 
 /** The last heartbeat of an operator. */
-export interface Sign {
+export interface OperatorHeartbeat {
   /** Milliseconds since the epoch. */
   readonly at: number;
   /** After this time without another heartbeat, no operator works. In milliseconds. */
@@ -82,47 +86,49 @@ export interface Sign {
 }
 
 /** When the replicas' Lease counts as abandoned. Each replica renews it every few seconds. Another replica takes over after 15 s, and clocks differ. */
-const leaderPatienceMs = 45_000;
+const replicaLeaseTimeoutMs = 45_000;
 /** When the Lease in a namespace counts as abandoned. It is renewed with reconciles of clusters, and lasts longer where a replica has many namespaces. */
-const namespacePatienceMs = ({ spec }: Lease): number => 2_000 * Math.max(60, spec?.leaseDurationSeconds ?? 0);
+const namespaceLeaseTimeoutMs = ({ spec }: Lease): number => 2_000 * Math.max(60, spec?.leaseDurationSeconds ?? 0);
 
 /**
  * When an operator was last at work in each namespace. Undefined if the user is not allowed to know that. `scope`: the options that choose the
  * namespaces.
  */
-export async function operatorsSeen(
+export async function readOperatorHeartbeats(
   kubectl: Kubectl,
   scope: readonly string[],
-): Promise<ReadonlyMap<string, Sign> | undefined> {
-  const selector = `--field-selector=metadata.name=${namespaceLease}`;
-  const found = await allowed(
-    kubectl.json<{ items: readonly Lease[] }>(['get', leases.plural, selector, ...scope], { quiet: true }),
+): Promise<ReadonlyMap<string, OperatorHeartbeat> | undefined> {
+  const selector = `--field-selector=metadata.name=${namespaceLeaseName}`;
+  const found = await undefinedIfKubectlFails(
+    kubectl.json<{ items: readonly Lease[] }>(['get', leaseKind.plural, selector, ...scope], { quiet: true }),
   );
   if (found === undefined) return undefined;
   const installations = new Set(found.items.flatMap(({ spec }) => spec?.holderIdentity ?? []).filter(isLeaseKey));
   const leaders = new Map(
     await Promise.all(
-      [...installations].map(async (key) => [key, await allowed(readLease(kubectl, key, true))] as const),
+      [...installations].map(
+        async (key) => [key, await undefinedIfKubectlFails(readLease(kubectl, key, true))] as const,
+      ),
     ),
   );
   return new Map(
     found.items.map((lease) => {
       const renewed = leaders.get(lease.spec?.holderIdentity ?? '');
-      const sign: Sign =
+      const sign: OperatorHeartbeat =
         renewed?.spec?.renewTime === undefined
-          ? { at: renewedAt(lease), patienceMs: namespacePatienceMs(lease) }
-          : { at: renewedAt(renewed), patienceMs: leaderPatienceMs };
+          ? { at: renewedAt(lease), patienceMs: namespaceLeaseTimeoutMs(lease) }
+          : { at: renewedAt(renewed), patienceMs: replicaLeaseTimeoutMs };
       return [lease.metadata?.namespace ?? '', sign];
     }),
   );
 }
 
 /** Undefined if kubectl fails: most users are not allowed to read everything. */
-async function allowed<T>(answer: Promise<T>): Promise<T | undefined> {
+async function undefinedIfKubectlFails<T>(answer: Promise<T>): Promise<T | undefined> {
   try {
     return await answer;
   } catch (error) {
-    if (error instanceof KubectlFailed) return undefined;
+    if (error instanceof KubectlError) return undefined;
     throw error;
   }
 }

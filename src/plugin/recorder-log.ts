@@ -1,10 +1,10 @@
 // The log of a recorder, as people read it. The recorder writes its whole state every 5 s. Pure.
-import { jsonIn } from '../values/json.ts';
+import { tryParseJSON } from '../values/json.ts';
 import { isRecord } from '../values/same.ts';
 
 /** Formats a state line, with only what changes when something happens. Undefined for another line, such as that of a crash. */
-export function stateInWords(said: string): string | undefined {
-  const line = jsonIn(said);
+export function formatRecorderLogLine(said: string): string | undefined {
+  const line = tryParseJSON(said);
   const state = isRecord(line) ? line['history'] : undefined;
   if (!isRecord(state)) return undefined;
   const { trouble, interruptions } = state;

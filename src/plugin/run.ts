@@ -1,14 +1,14 @@
 // Reads the command line, and runs the command.
 import { parseArgs, type ParseArgsOptionDescriptor } from 'node:util';
-import { clusterKind, userKind, type Command, type Option } from './command.ts';
+import { clusterResource, userResource, type Command, type CommandOption } from './command.ts';
 import { commands } from './commands.ts';
-import { Complaint, Kubectl } from './kubectl.ts';
-import { table } from '../values/table.ts';
+import { CliError, Kubectl } from './kubectl.ts';
+import { formatTable } from '../values/table.ts';
 import { operatorVersion } from '../version.ts';
 import { writeError } from './terminal.ts';
 
 /** The options that are passed on to kubectl as they are. */
-const ofKubectl: Readonly<Record<string, Option>> = {
+const kubectlOptions: Readonly<Record<string, CommandOption>> = {
   namespace: { type: 'string', short: 'n', does: 'the namespace. Default: as kubectl' },
   context: { type: 'string', does: 'the context of the kubeconfig. Default: as kubectl' },
   kubeconfig: { type: 'string', does: 'the path of the kubeconfig. Default: as kubectl' },
@@ -16,36 +16,36 @@ const ofKubectl: Readonly<Record<string, Option>> = {
 };
 
 /** Runs a command line. Resolves to the exit code. */
-export async function run(args: readonly string[], say: (text: string) => void): Promise<number> {
+export async function runPlugin(args: readonly string[], say: (text: string) => void): Promise<number> {
   const [name = 'help', ...rest] = args;
   const command = commands[name];
   if (command === undefined) {
-    say(answerTo(name));
+    say(helpOrVersionText(name));
     return 0;
   }
-  const { values, positionals: words } = parsed(name, command, rest);
+  const { values, positionals: words } = parseCommandLine(name, command, rest);
   if (values['help'] === true) {
-    say(helpOf(name, command));
+    say(commandHelp(name, command));
     return 0;
   }
   const [least, most] = command.words;
-  if (words.length < least || words.length > most) throw new Complaint(helpOf(name, command).trimEnd().split('\n'));
-  const place = Object.keys(ofKubectl).flatMap((option) =>
+  if (words.length < least || words.length > most) throw new CliError(commandHelp(name, command).trimEnd().split('\n'));
+  const place = Object.keys(kubectlOptions).flatMap((option) =>
     values[option] === undefined ? [] : [`--${option}=${String(values[option])}`],
   );
   return (await command.run({ kubectl: new Kubectl(place), words, options: values, say, warn: writeError })) ?? 0;
 }
 
 /** The output for a first argument that is no command. Throws a CliError unless it asks for help or the version. */
-function answerTo(word: string): string {
+function helpOrVersionText(word: string): string {
   if (word === '--version') return `kubectl-etcdc ${operatorVersion}\n`;
-  if (['help', '--help', '-h'].includes(word)) return overview();
-  throw new Complaint([`There is no command ${word}.`, ...overview().split('\n')]);
+  if (['help', '--help', '-h'].includes(word)) return generalHelp();
+  throw new CliError([`There is no command ${word}.`, ...generalHelp().split('\n')]);
 }
 
-function parsed(name: string, { usage, options = {} }: Command, args: readonly string[]) {
+function parseCommandLine(name: string, { usage, options = {} }: Command, args: readonly string[]) {
   const help = { type: 'boolean', short: 'h' } as const;
-  const all: Record<string, ParseArgsOptionDescriptor> = { ...ofKubectl, ...options, help };
+  const all: Record<string, ParseArgsOptionDescriptor> = { ...kubectlOptions, ...options, help };
   try {
     return parseArgs({ args: [...args], options: all, allowPositionals: true });
   } catch (error) {
@@ -53,33 +53,33 @@ function parsed(name: string, { usage, options = {} }: Command, args: readonly s
     const advice = usage.includes(' -- ')
       ? `Put -- before the arguments: kubectl etcdc ${name} ${usage}`
       : `Run \`kubectl etcdc ${name} --help\` to see all options.`;
-    throw new Complaint(`${why}. ${advice}`, { cause: error });
+    throw new CliError(`${why}. ${advice}`, { cause: error });
   }
 }
 
-const overview = (): string => `Asks and steers the etcd clusters of etcd-operator.
+const generalHelp = (): string => `Asks and steers the etcd clusters of etcd-operator.
 
 Usage: kubectl etcdc COMMAND
 
-${table(Object.entries(commands).map(([name, { usage = '', does = '' } = {}]) => [`  ${name} ${usage}`, does])).join('\n')}
+${formatTable(Object.entries(commands).map(([name, { usage = '', does = '' } = {}]) => [`  ${name} ${usage}`, does])).join('\n')}
 
 Each command has --help. --version shows the version of the plugin.
 `;
 
-const helpOf = (name: string, { usage, does, options = {} }: Command): string => `${does}.
+const commandHelp = (name: string, { usage, does, options = {} }: Command): string => `${does}.
 
 Usage: kubectl etcdc ${name} ${usage}
 
-${table(Object.entries({ ...options, ...ofKubectl }).map(optionRow)).join('\n')}
+${formatTable(Object.entries({ ...options, ...kubectlOptions }).map(optionRow)).join('\n')}
 `;
 
-const optionRow = ([name, { type, short, does }]: [string, Option]): string[] => [
+const optionRow = ([name, { type, short, does }]: [string, CommandOption]): string[] => [
   `  ${short === undefined ? '    ' : `-${short}, `}--${name}${type === 'string' ? '=…' : ''}`,
   does,
 ];
 
 /** Tells the shell to add no names of files. */
-const noFiles = ':4';
+const noFileCompletionDirective = ':4';
 
 /**
  * Completion in the shell, by the convention of kubectl: the program `kubectl_complete-etcdc` prints a line for each word that can follow.
@@ -87,12 +87,13 @@ const noFiles = ':4';
  */
 export async function completions(words: readonly string[]): Promise<readonly string[]> {
   const [name = '', last] = words;
-  if (last === undefined) return [...Object.keys(commands).filter((command) => command.startsWith(name)), noFiles];
+  if (last === undefined)
+    return [...Object.keys(commands).filter((command) => command.startsWith(name)), noFileCompletionDirective];
   const { usage = '' } = commands[name] ?? {};
   if (usage === 'FILE') return [];
-  if (words.length > 2 || !usage.includes('NAME')) return [noFiles];
-  const kinds = name === 'connect' ? [clusterKind, userKind] : [clusterKind];
-  const found = await Promise.all(kinds.map((kind) => new Kubectl([]).ifAllowed(['get', kind, '--output=name'])));
+  if (words.length > 2 || !usage.includes('NAME')) return [noFileCompletionDirective];
+  const kinds = name === 'connect' ? [clusterResource, userResource] : [clusterResource];
+  const found = await Promise.all(kinds.map((kind) => new Kubectl([]).tryRead(['get', kind, '--output=name'])));
   const names = found.join('').match(/(?<=\/).+/g) ?? [];
-  return [...names.filter((each) => each.startsWith(last)), noFiles];
+  return [...names.filter((each) => each.startsWith(last)), noFileCompletionDirective];
 }

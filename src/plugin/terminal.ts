@@ -7,17 +7,17 @@ import type { Paint } from './screen.ts';
 const esc = '\u{1b}';
 
 /** Stands for ESC in the plugin's own escape sequences until they are written. It is random, so that no object can contain it. */
-const ownEsc = randomUUID();
+const escPlaceholder = randomUUID();
 
-const escaped = (text: string): string => printableText(text).replaceAll(ownEsc, esc);
+const escapeForTerminal = (text: string): string => printableText(text).replaceAll(escPlaceholder, esc);
 
-export const writeOutput = (text: string): void => void process.stdout.write(escaped(text));
+export const writeOutput = (text: string): void => void process.stdout.write(escapeForTerminal(text));
 
-export const writeError = (text: string): void => void process.stderr.write(escaped(text));
+export const writeError = (text: string): void => void process.stderr.write(escapeForTerminal(text));
 
 /** Colours a text. `styleText` gives no colours where the terminal has none, or where NO_COLOR is set. */
 export const paint: Paint = (colour, text) =>
-  styleText(colour, printableText(text), { stream: process.stdout }).replaceAll(esc, ownEsc);
+  styleText(colour, printableText(text), { stream: process.stdout }).replaceAll(esc, escPlaceholder);
 
 /** Clears the screen, and keeps what was there before. A file gets one text after the other. */
-export const clearScreen = process.stdout.isTTY ? `${ownEsc}[H${ownEsc}[2J` : '\n';
+export const clearScreen = process.stdout.isTTY ? `${escPlaceholder}[H${escPlaceholder}[2J` : '\n';

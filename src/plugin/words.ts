@@ -1,7 +1,7 @@
 // Texts for a terminal. Pure.
 import { printable } from '../values/printable.ts';
 
-const units = [
+const ageUnits = [
   [86_400, 'd'],
   [3_600, 'h'],
   [60, 'm'],
@@ -9,14 +9,14 @@ const units = [
 ] as const;
 
 /** In one unit, rounded down, as kubectl prints it: `8d`, `12s`. */
-export function age(ms: number): string {
+export function formatAge(ms: number): string {
   const seconds = Math.max(0, Math.floor(ms / 1000));
-  const [size, unit] = units.find(([size]) => seconds >= size) ?? [1, 's'];
+  const [size, unit] = ageUnits.find(([size]) => seconds >= size) ?? [1, 's'];
   return `${String(Math.floor(seconds / size))}${unit}`;
 }
 
 /** Wraps text to `width` characters. A command between backticks stays on one line, so that it can be copied. Control characters are escaped. */
-export function wrapped(text: string, width: number): readonly string[] {
+export function wrapText(text: string, width: number): readonly string[] {
   const lines: string[] = [];
   for (const word of (text.match(/(?:`[^`]*`|\S)+/g) ?? []).map(printable)) {
     const last = lines.at(-1);

@@ -7,7 +7,7 @@ export const yamlComment = (lines: readonly string[]): string =>
   lines.map((line) => `${`# ${printable(line)}`.trimEnd()}\n`).join('');
 
 /** A double-quoted scalar on one line. */
-export const yamlString = (text: string): string => escaped(JSON.stringify(text));
+export const yamlString = (text: string): string => escapeUnprintable(JSON.stringify(text));
 
 /**
  * Serializes an object so that YAML 1.1 and 1.2 read the same data. A string has quotes only if it needs them. YAML limits a key to 1024 characters with its
@@ -18,27 +18,31 @@ export function yamlDocument(object: object): string {
     aliasDuplicateObjects: false,
     version: '1.1',
     compat: 'core',
-    customTags: withoutMerge,
+    customTags: withoutMergeTag,
   });
   visit(document, {
     Scalar(_, scalar) {
       if (typeof scalar.value === 'string' && needsQuotes(scalar.value)) scalar.type = Scalar.QUOTE_DOUBLE;
     },
   });
-  return document.toString({ doubleQuotedAsJSON: true }).split('\n').map(escaped).join('\n');
+  return document.toString({ doubleQuotedAsJSON: true }).split('\n').map(escapeUnprintable).join('\n');
 }
 
 /** Removes the tag for merge keys, which would write the string `<<` without quotes. */
-const withoutMerge = (tags: Tags): Tags => tags.filter((tag) => typeof tag === 'string' || !tag.tag.endsWith(':merge'));
+const withoutMergeTag = (tags: Tags): Tags =>
+  tags.filter((tag) => typeof tag === 'string' || !tag.tag.endsWith(':merge'));
 
-const special = /[\p{C}\p{Zl}\p{Zp}]/gu;
+const unprintableRegex = /[\p{C}\p{Zl}\p{Zp}]/gu;
 
 /** Whether a string must be quoted. kubectl reads more forms as numbers than either version of YAML, such as `0X1F` and `0o1_7`. */
 const needsQuotes = (text: string): boolean =>
   text === '<<' ||
-  text.search(special) >= 0 ||
+  text.search(unprintableRegex) >= 0 ||
   /^[-+]?(0[box][\da-f]+|\d*\.?\d*(e[-+]?\d+)?)$/i.test(text.replaceAll('_', ''));
 
 /** Writes unprintable characters as `\U` escapes. Only valid inside of double quotes. */
-const escaped = (text: string): string =>
-  text.replaceAll(special, (character) => `\\U${(character.codePointAt(0) ?? 0).toString(16).padStart(8, '0')}`);
+const escapeUnprintable = (text: string): string =>
+  text.replaceAll(
+    unprintableRegex,
+    (character) => `\\U${(character.codePointAt(0) ?? 0).toString(16).padStart(8, '0')}`,
+  );

@@ -1,6 +1,6 @@
 // Whether this replica is able to work. If not, and others are, they get its shards of the namespaces.
 
-export interface Fitness {
+export interface ReplicaHealth {
   /** Monotonic time in milliseconds. */
   readonly now: number;
   readonly isWatching: boolean;
@@ -11,14 +11,14 @@ export interface Fitness {
 }
 
 /** How long watches may be down. They break whenever an API server restarts, and open again within 10 s. */
-const patienceMs = 30_000;
+const watchOutageToleranceMs = 30_000;
 
 /** Returns a stateful check: the replica can work unless a reconcile hangs, or its watches stay down while the API server answers. */
-export function ability(): (fitness: Fitness) => boolean {
+export function createCanWorkCheck(): (fitness: ReplicaHealth) => boolean {
   /** When the watches last worked, or the API server was unreachable. Undefined: this replica has never watched. */
   let excusedAt: number | undefined;
   return ({ now, isWatching, isStuck, isInTouch }) => {
     if (isWatching || (!isInTouch && excusedAt !== undefined)) excusedAt = now;
-    return !isStuck && excusedAt !== undefined && now - excusedAt < patienceMs;
+    return !isStuck && excusedAt !== undefined && now - excusedAt < watchOutageToleranceMs;
   };
 }

@@ -2,13 +2,13 @@
 import { Gauge, type Registry } from 'prom-client';
 import type { EtcdClusterStatus, MemberStatus } from '../crd/schema/etcdcluster.ts';
 import { wholeQuantity } from '../values/quantity.ts';
-import { same } from '../values/same.ts';
-import { milliseconds } from '../values/time.ts';
+import { deepEqual } from '../values/same.ts';
+import { parseTimeMs } from '../values/time.ts';
 
 type Labels = Readonly<Record<string, string>>;
 type Series = readonly (readonly [Labels, number])[];
 
-interface Metric {
+interface ClusterMetric {
   /** After `etcd_operator_cluster_`. */
   readonly name: string;
   readonly help: string;
@@ -30,21 +30,23 @@ function membersByRole({ members = [] }: EtcdClusterStatus): Series {
 }
 
 /** The newest start time of each plan reason. This also shows steps that are shorter than the time between two scrapes. */
-function planStarts({ plan, history = [] }: EtcdClusterStatus): Series {
+function planStartSeries({ plan, history = [] }: EtcdClusterStatus): Series {
   const oldestFirst = [...history, plan].flatMap((each) => each ?? []).sort(bySince);
   const newest = new Map(oldestFirst.map((each) => [`${each.kind} ${each.reason}`, each]));
   return [...newest.values()].map(({ kind, reason, sinceTime }) => [{ kind, reason }, secondsOf(sinceTime)]);
 }
 
 const bySince = (a: { sinceTime: string }, b: { sinceTime: string }): number =>
-  milliseconds(a.sinceTime) - milliseconds(b.sinceTime);
+  parseTimeMs(a.sinceTime) - parseTimeMs(b.sinceTime);
 
-const secondsOf = (time: string): number => milliseconds(time) / 1000;
-const one = (value: number | undefined): Series => (value === undefined ? [] : [[{}, value]]);
-const bytes = (size: string | undefined): Series => one(size === undefined ? undefined : wholeQuantity(size));
-const seconds = (time: string | undefined): Series => one(time === undefined ? undefined : secondsOf(time));
+const secondsOf = (time: string): number => parseTimeMs(time) / 1000;
+const singleSeries = (value: number | undefined): Series => (value === undefined ? [] : [[{}, value]]);
+const bytesSeries = (size: string | undefined): Series =>
+  singleSeries(size === undefined ? undefined : wholeQuantity(size));
+const timestampSeries = (time: string | undefined): Series =>
+  singleSeries(time === undefined ? undefined : secondsOf(time));
 
-const metrics: readonly Metric[] = [
+const clusterMetrics: readonly ClusterMetric[] = [
   {
     name: 'info',
     help: 'Always 1. The oldest version that a member runs, and the version that the spec asks for. Absent until a member has answered.',
@@ -68,7 +70,7 @@ const metrics: readonly Metric[] = [
     name: 'plan_start_timestamp_seconds',
     help: 'When the operator last began with a plan. Each reason of the last 20 plans has one time.',
     labels: ['kind', 'reason'],
-    of: planStarts,
+    of: planStartSeries,
   },
   {
     name: 'members',
@@ -80,55 +82,55 @@ const metrics: readonly Metric[] = [
     name: 'wanted_members',
     help: 'Number of voters that the spec asks for. 0 while the cluster is hibernated.',
     labels: [],
-    of: ({ wantedSize }) => one(wantedSize),
+    of: ({ wantedSize }) => singleSeries(wantedSize),
   },
   {
     name: 'updated_members',
     help: 'Number of voters that have a change of the spec. Absent while no change is in progress.',
     labels: [],
-    of: ({ rollout }) => one(rollout?.updated),
+    of: ({ rollout }) => singleSeries(rollout?.updated),
   },
   {
     name: 'failures_tolerated',
     help: 'How many more voters the cluster can lose before it accepts no writes. Absent while this is unknown.',
     labels: [],
-    of: ({ failuresTolerated }) => one(failuresTolerated),
+    of: ({ failuresTolerated }) => singleSeries(failuresTolerated),
   },
   {
     name: 'database_size_bytes',
     help: 'Size of the largest database of a member. The number is at most 5 % wrong.',
     labels: [],
-    of: ({ dbSize }) => bytes(dbSize),
+    of: ({ dbSize }) => bytesSeries(dbSize),
   },
   {
     name: 'database_quota_bytes',
     help: 'Size of the database at which etcd accepts no more writes.',
     labels: [],
-    of: ({ quota }) => bytes(quota),
+    of: ({ quota }) => bytesSeries(quota),
   },
   {
     name: 'needed_storage_bytes',
     help: 'The storage.size with which the data has room again. Absent while the data has room.',
     labels: [],
-    of: ({ neededStorageSize }) => bytes(neededStorageSize),
+    of: ({ neededStorageSize }) => bytesSeries(neededStorageSize),
   },
   {
     name: 'next_window_timestamp_seconds',
     help: 'When the next maintenance window opens. Absent while changes can reach the members.',
     labels: [],
-    of: ({ nextWindowTime }) => seconds(nextWindowTime),
+    of: ({ nextWindowTime }) => timestampSeries(nextWindowTime),
   },
   {
     name: 'last_snapshot_timestamp_seconds',
     help: 'When the newest good snapshot of a schedule began. Absent if there is none.',
     labels: [],
-    of: ({ lastSnapshot }) => seconds(lastSnapshot?.time),
+    of: ({ lastSnapshot }) => timestampSeries(lastSnapshot?.time),
   },
   {
     name: 'certificate_expiry_timestamp_seconds',
     help: 'When the first certificate or CA of the cluster ends. Absent without TLS.',
     labels: [],
-    of: ({ certificateExpiryTime }) => seconds(certificateExpiryTime),
+    of: ({ certificateExpiryTime }) => timestampSeries(certificateExpiryTime),
   },
   {
     name: 'standby',
@@ -140,24 +142,24 @@ const metrics: readonly Metric[] = [
     name: 'standby_behind_revisions',
     help: 'Number of revisions of the source that a copy lacks. Absent while this is unknown.',
     labels: [],
-    of: ({ standby }) => one(standby?.behind),
+    of: ({ standby }) => singleSeries(standby?.behind),
   },
   {
     name: 'standby_current_timestamp_seconds',
     help: 'A copy has all that its source had at this time. Subtract it from time() for the delay.',
     labels: [],
-    of: ({ standby }) => seconds(standby?.currentTime),
+    of: ({ standby }) => timestampSeries(standby?.currentTime),
   },
   {
     name: 'standby_compared_timestamp_seconds',
     help: 'When the source and all members of a copy last had the same hash.',
     labels: [],
-    of: ({ standby }) => seconds(standby?.comparedTime),
+    of: ({ standby }) => timestampSeries(standby?.comparedTime),
   },
 ];
 
 export function clusterGauges(registers: Registry[]) {
-  const gauges = metrics.map((metric) => ofClusters(metric, registers));
+  const gauges = clusterMetrics.map((metric) => perClusterGauge(metric, registers));
   const inaccessible = new Gauge({
     name: 'etcd_operator_inaccessible_clusters',
     help: 'Number of clusters with an old status, because the operator lacks a permission, or a quota or policy refuses its Lease. The log says which.',
@@ -168,7 +170,7 @@ export function clusterGauges(registers: Registry[]) {
     /** Sets the gauges of one cluster (`namespace/name`). Without a status: removes them. */
     set: (key: string, status: EtcdClusterStatus | undefined): void => {
       // Most reconciles find nothing new.
-      if (same(status, shown.get(key))) return;
+      if (deepEqual(status, shown.get(key))) return;
       if (status === undefined) shown.delete(key);
       else shown.set(key, status);
       gauges.forEach((gauge) => gauge.set(key, status));
@@ -178,7 +180,7 @@ export function clusterGauges(registers: Registry[]) {
 }
 
 /** A gauge with series for each cluster. Each new status replaces all series of the cluster. */
-function ofClusters({ name, help, labels, of }: Metric, registers: Registry[]) {
+function perClusterGauge({ name, help, labels, of }: ClusterMetric, registers: Registry[]) {
   const labelNames = ['namespace', 'name', ...labels];
   const gauge = new Gauge<string>({ name: `etcd_operator_cluster_${name}`, help, labelNames, registers });
   const series = new Map<string, readonly Labels[]>();

@@ -3,36 +3,36 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { publicRepository } from '../etcd/versions.ts';
-import { minors, unsupportedVersion, withoutV } from '../etcd/versions.ts';
-import { table } from '../values/table.ts';
+import { minors, unsupportedVersionMessage, stripVersionPrefix } from '../etcd/versions.ts';
+import { formatTable } from '../values/table.ts';
 import { operatorVersion } from '../version.ts';
-import type { Release } from './helm-release.ts';
-import type { Settings } from './settings.ts';
+import type { HelmRelease } from './helm-release.ts';
+import type { OperatorSettings } from './settings.ts';
 
 export interface Config {
-  readonly settings: Settings;
+  readonly settings: OperatorSettings;
   /** Empty: all namespaces. */
   readonly watchNamespaces: readonly string[];
   readonly leaseNamespace: string;
   readonly leaseName: string;
   /** Unique for this process. */
   readonly identity: string;
-  readonly metricsAddress: Address;
-  readonly healthAddress: Address;
+  readonly metricsAddress: ListenAddress;
+  readonly healthAddress: ListenAddress;
   /** The Pod of this process. Absent outside of a Pod. */
   readonly ownPod?: { readonly namespace: string; readonly name: string };
   /** Absent: the image of its own Pod. */
   readonly agentImage?: string;
   /** For the debug pages. By default on loopback. */
-  readonly debugAddress: Address;
+  readonly debugAddress: ListenAddress;
   readonly logLevel: string;
   /** Path of a kubeconfig. Absent: as kubectl finds it, or the ServiceAccount of the Pod. */
   readonly kubeconfig?: string;
   /** The process only gives the CRDs to this Helm release. */
-  readonly giveCRDsTo?: Release;
+  readonly giveCRDsTo?: HelmRelease;
 }
 
-export interface Address {
+export interface ListenAddress {
   readonly host: string;
   readonly port: number;
 }
@@ -41,7 +41,7 @@ export class ConfigError extends Error {
   override readonly name = 'ConfigError';
 }
 
-const options = {
+const flagDefinitions = {
   kubeconfig: { type: 'string', does: 'the path of the kubeconfig. Default: as kubectl, or the ServiceAccount' },
   'watch-namespaces': { type: 'string', default: '', does: 'namespaces, separated by commas. Default: all' },
   'default-version': { type: 'string', default: minors['3.6'].newest, does: 'the etcd version of new clusters' },
@@ -76,14 +76,14 @@ const options = {
 } as const;
 
 /** The text for --help or --version. Undefined if the operator should start. Throws a ConfigError. */
-export function answerTo(args: readonly string[]): string | undefined {
-  const { help, version } = parse(args);
+export function helpOrVersionText(args: readonly string[]): string | undefined {
+  const { help, version } = parseFlags(args);
   if (help === true) return usage();
   return version === true ? `etcd-operator ${operatorVersion}\n` : undefined;
 }
 
 function usage(): string {
-  const rows = Object.entries(options).map(([name, option]) => [
+  const rows = Object.entries(flagDefinitions).map(([name, option]) => [
     `  --${name}${option.type === 'string' ? '=…' : ''}`,
     'default' in option && option.default !== '' ? `${option.does}. Default: ${option.default}` : option.does,
   ]);
@@ -91,7 +91,7 @@ function usage(): string {
 
 Usage: etcd-operator [FLAGS]
 
-${table(rows).join('\n')}
+${formatTable(rows).join('\n')}
 `;
 }
 
@@ -103,37 +103,37 @@ export function readConfig(
   environment: Environment,
   resolvConf: () => string = readResolvConf,
 ): Config {
-  const flags = parse(args);
-  const version = withoutV(flags['default-version']);
-  const unsupported = unsupportedVersion(version);
+  const flags = parseFlags(args);
+  const version = stripVersionPrefix(flags['default-version']);
+  const unsupported = unsupportedVersionMessage(version);
   if (unsupported !== undefined) throw new ConfigError(`--default-version=${version}: ${unsupported}`);
   return {
     settings: {
-      clusterDomain: flags['cluster-domain'] || (searchedDomain(resolvConf()) ?? 'cluster.local'),
+      clusterDomain: flags['cluster-domain'] || (parseClusterDomain(resolvConf()) ?? 'cluster.local'),
       etcdImageRepository: flags['etcd-image-repository'],
-      etcdImagePullSecrets: list(flags['etcd-image-pull-secrets']),
+      etcdImagePullSecrets: parseList(flags['etcd-image-pull-secrets']),
       defaultVersion: version,
     },
-    watchNamespaces: list(flags['watch-namespaces']),
+    watchNamespaces: parseList(flags['watch-namespaces']),
     leaseNamespace: flags['lease-namespace'] || (environment['POD_NAMESPACE'] ?? 'etcd-operator-system'),
     leaseName: flags['lease-name'],
     identity: `${environment['POD_NAME'] ?? 'etcd-operator'}-${randomUUID().slice(0, 8)}`,
-    metricsAddress: address('metrics-address', flags['metrics-address']),
-    healthAddress: address('health-address', flags['health-address']),
-    debugAddress: address('debug-address', flags['debug-address']),
-    logLevel: level(flags['log-level']),
-    ...podOf(environment),
-    ...releaseOf(flags['give-crds-to']),
+    metricsAddress: parseAddress('metrics-address', flags['metrics-address']),
+    healthAddress: parseAddress('health-address', flags['health-address']),
+    debugAddress: parseAddress('debug-address', flags['debug-address']),
+    logLevel: parseLogLevel(flags['log-level']),
+    ...ownPodOf(environment),
+    ...parseRelease(flags['give-crds-to']),
     ...(flags['agent-image'] === '' ? {} : { agentImage: flags['agent-image'] }),
     ...(flags.kubeconfig === undefined ? {} : { kubeconfig: flags.kubeconfig }),
   };
 }
 
-function podOf({ POD_NAME: name, POD_NAMESPACE: namespace }: Environment): Pick<Config, 'ownPod'> {
+function ownPodOf({ POD_NAME: name, POD_NAMESPACE: namespace }: Environment): Pick<Config, 'ownPod'> {
   return name === undefined || namespace === undefined ? {} : { ownPod: { namespace, name } };
 }
 
-function releaseOf(value: string | undefined): Pick<Config, 'giveCRDsTo'> {
+function parseRelease(value: string | undefined): Pick<Config, 'giveCRDsTo'> {
   if (value === undefined) return {};
   const [, namespace, name] = /^([^/]+)\/([^/]+)$/.exec(value) ?? [];
   if (namespace === undefined || name === undefined) {
@@ -144,23 +144,23 @@ function releaseOf(value: string | undefined): Pick<Config, 'giveCRDsTo'> {
   return { giveCRDsTo: { namespace, name } };
 }
 
-function parse(args: readonly string[]) {
+function parseFlags(args: readonly string[]) {
   try {
-    return parseArgs({ args: [...args], options, strict: true, allowPositionals: false }).values;
+    return parseArgs({ args: [...args], options: flagDefinitions, strict: true, allowPositionals: false }).values;
   } catch (error) {
-    const known = Object.keys(options).map((name) => `--${name}`);
+    const known = Object.keys(flagDefinitions).map((name) => `--${name}`);
     const why = error instanceof Error ? error.message.split('. ')[0] : String(error);
     throw new ConfigError(`${why ?? ''}. Flags: ${known.join(' ')}`, { cause: error });
   }
 }
 
-const list = (value: string): readonly string[] =>
+const parseList = (value: string): readonly string[] =>
   value
     .split(',')
     .map((v) => v.trim())
     .filter((v) => v !== '');
 
-function address(flag: string, value: string): Address {
+function parseAddress(flag: string, value: string): ListenAddress {
   const [, host, port] = /^(.*):(\d{1,5})$/.exec(value) ?? [];
   if (host === undefined || Number(port) > 65_535) {
     throw new ConfigError(`--${flag}=${value}: must be an address and a port, such as :8080 or 127.0.0.1:8080`);
@@ -168,10 +168,10 @@ function address(flag: string, value: string): Address {
   return { host: host.replace(/^\[(.*)\]$/, '$1'), port: Number(port) };
 }
 
-const levels = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent'];
+const logLevels = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent'];
 
-function level(value: string): string {
-  if (!levels.includes(value)) throw new ConfigError(`--log-level=${value}: must be one of ${levels.join(', ')}`);
+function parseLogLevel(value: string): string {
+  if (!logLevels.includes(value)) throw new ConfigError(`--log-level=${value}: must be one of ${logLevels.join(', ')}`);
   return value;
 }
 
@@ -184,5 +184,5 @@ function readResolvConf(): string {
 }
 
 /** The cluster domain from the resolv.conf of a Pod, which has the line `search <namespace>.svc.<domain> svc.<domain> <domain>`. */
-export const searchedDomain = (resolvConf: string): string | undefined =>
+export const parseClusterDomain = (resolvConf: string): string | undefined =>
   /^search\s.*?\ssvc\.(\S+)/m.exec(resolvConf)?.[1];

@@ -3,24 +3,24 @@
 import { ourPlurals } from '../crd/installed.ts';
 import { group } from '../crd/kinds.ts';
 import type { Kube } from '../kube/kube.ts';
-import { definitions, type ObjectMeta } from '../kube/objects.ts';
+import { crdKind, type ObjectMeta } from '../kube/objects.ts';
 
-export interface Release {
+export interface HelmRelease {
   readonly namespace: string;
   readonly name: string;
 }
 
-const nameKey = 'meta.helm.sh/release-name';
+const releaseNameAnnotation = 'meta.helm.sh/release-name';
 
 /** Whether the CRD is from our chart and has no release yet. Not a CRD of another release, nor one that kubectl or Argo CD has applied. */
-const awaitsRelease = ({ labels = {}, annotations = {} }: ObjectMeta): boolean =>
-  labels['helm.sh/chart'] === 'etcd-operator-crds' && annotations[nameKey] === undefined;
+const isUnownedChartCRD = ({ labels = {}, annotations = {} }: ObjectMeta): boolean =>
+  labels['helm.sh/chart'] === 'etcd-operator-crds' && annotations[releaseNameAnnotation] === undefined;
 
-export async function giveCRDsTo(kube: Kube, release: Release): Promise<void> {
-  const annotations = { [nameKey]: release.name, 'meta.helm.sh/release-namespace': release.namespace };
+export async function giveCRDsTo(kube: Kube, release: HelmRelease): Promise<void> {
+  const annotations = { [releaseNameAnnotation]: release.name, 'meta.helm.sh/release-namespace': release.namespace };
   for (const plural of ourPlurals) {
     const at = { name: `${plural}.${group}` };
-    const { metadata = {} } = await kube.get(definitions, at);
-    if (awaitsRelease(metadata)) await kube.patch(definitions, at, { metadata: { annotations } });
+    const { metadata = {} } = await kube.get(crdKind, at);
+    if (isUnownedChartCRD(metadata)) await kube.patch(crdKind, at, { metadata: { annotations } });
   }
 }

@@ -2,7 +2,7 @@
 import { Gauge, type Registry } from 'prom-client';
 
 /** The values behind the history metrics of one cluster. Times are milliseconds since the epoch. */
-export interface HistoryFigures {
+export interface HistoryMetricValues {
   readonly delayMs?: number;
   readonly intervalMs: number;
   readonly from?: number;
@@ -14,7 +14,7 @@ export interface HistoryFigures {
 }
 
 /** The name after `etcd_operator_cluster_history_`, the figure, how many of its units are one of the metric, and the help. */
-const metrics: readonly (readonly [string, keyof HistoryFigures, number, string])[] = [
+const historyMetrics: readonly (readonly [string, keyof HistoryMetricValues, number, string])[] = [
   [
     'delay_seconds',
     'delayMs',
@@ -37,14 +37,14 @@ const metrics: readonly (readonly [string, keyof HistoryFigures, number, string]
 
 export function historyGauges(registers: Registry[]) {
   const labelNames = ['namespace', 'name'];
-  const gauges = metrics.map(([name, figure, unit, help]) => ({
+  const gauges = historyMetrics.map(([name, figure, unit, help]) => ({
     figure,
     unit,
     gauge: new Gauge({ name: `etcd_operator_cluster_history_${name}`, help, labelNames, registers }),
   }));
   return {
     /** Sets the gauges of one cluster (`namespace/name`). Without figures: removes them. */
-    set: (key: string, figures: HistoryFigures | undefined): void => {
+    set: (key: string, figures: HistoryMetricValues | undefined): void => {
       const [namespace = '', name = ''] = key.split('/');
       for (const { figure, unit, gauge } of gauges) {
         const value = figures?.[figure];

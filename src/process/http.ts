@@ -1,53 +1,53 @@
 // The small HTTP servers of the operator: health for the kubelet, metrics for Prometheus, and debug pages.
 import { createServer, type Server, type ServerResponse } from 'node:http';
-import { ConfigError, type Address } from './config.ts';
+import { ConfigError, type ListenAddress } from './config.ts';
 
 /** Returns what is wrong. Undefined: all is well. */
-export type Check = () => string | undefined;
+export type HealthCheck = () => string | undefined;
 
-export interface Page {
+export interface HTTPPage {
   readonly status: number;
   readonly type: string;
   readonly body: string;
 }
 
-export type Pages = Readonly<Record<string, (query: URLSearchParams) => Page | Promise<Page>>>;
+export type HTTPRoutes = Readonly<Record<string, (query: URLSearchParams) => HTTPPage | Promise<HTTPPage>>>;
 
-export function checkPage(check: Check): Page {
+export function healthCheckPage(check: HealthCheck): HTTPPage {
   const trouble = check();
   return { status: trouble === undefined ? 200 : 503, type: 'text/plain', body: `${trouble ?? 'ok'}\n` };
 }
 
 /** Starts an HTTP server, and resolves when it listens. Throws a ConfigError if the port is in use. */
-export function serve({ host, port }: Address, pages: Pages): Promise<Server> {
+export function serve({ host, port }: ListenAddress, pages: HTTPRoutes): Promise<Server> {
   const server = createServer((request, response) => {
     // Not with `new URL`: it throws for the path `//`, and the error would end the operator.
     const [path = '', query = ''] = (request.url ?? '/').split('?', 2);
-    void answer(response, pages[path], new URLSearchParams(query));
+    void sendResponse(response, pages[path], new URLSearchParams(query));
   });
   return new Promise((resolve, reject) => {
-    server.once('error', (error) => reject(inWords(error, port)));
+    server.once('error', (error) => reject(explainListenError(error, port)));
     server.listen(port, host === '' ? undefined : host, () => resolve(server));
   });
 }
 
-function inWords(error: Error, port: number): Error {
+function explainListenError(error: Error, port: number): Error {
   if (!('code' in error) || error.code !== 'EADDRINUSE') return error;
   return new ConfigError(
     `port ${String(port)} is in use. Does another operator run here? Stop it, or set other addresses`,
   );
 }
 
-async function answer(
+async function sendResponse(
   response: ServerResponse,
-  page: Pages[string] | undefined,
+  page: HTTPRoutes[string] | undefined,
   query: URLSearchParams,
 ): Promise<void> {
-  const { status, type, body } = await made(page, query);
+  const { status, type, body } = await renderPage(page, query);
   response.writeHead(status, { 'content-type': type }).end(body);
 }
 
-async function made(page: Pages[string] | undefined, query: URLSearchParams): Promise<Page> {
+async function renderPage(page: HTTPRoutes[string] | undefined, query: URLSearchParams): Promise<HTTPPage> {
   if (page === undefined) return { status: 404, type: 'text/plain', body: 'not found\n' };
   try {
     return await page(query);

@@ -1,15 +1,15 @@
 // Compares the installed CRDs with those of this operator, until they fit. Meanwhile this replica takes no Lease and is not Ready. So
 // Kubernetes stops the upgrade here, and the old replica goes on.
-import { lackOf, ourPlurals, type OurPlural } from '../crd/installed.ts';
+import { crdProblemOf, ourPlurals, type OurPlural } from '../crd/installed.ts';
 import { group } from '../crd/kinds.ts';
 import { isUnauthenticated, KubeError } from '../errors.ts';
 import { orAbsent } from '../kube/absent.ts';
-import { pause, type Clock } from '../kube/clock.ts';
+import { sleepOnClock, type Clock } from '../kube/clock.ts';
 import type { Kube } from '../kube/kube.ts';
-import { definitions } from '../kube/objects.ts';
-import { onceUntilItChanges } from './log.ts';
+import { crdKind } from '../kube/objects.ts';
+import { createLogDeduplicator } from './log.ts';
 
-export interface Options {
+export interface InstalledCRDsOptions {
   readonly kube: Kube;
   readonly clock: Clock;
   /** Where the user finds the CRDs of this version. Default: as in a checkout. */
@@ -20,37 +20,37 @@ export interface Options {
 }
 
 export class InstalledCRDs {
-  readonly #options: Options;
-  #trouble: string | undefined = 'the operator has not read its CRDs yet';
+  readonly #options: InstalledCRDsOptions;
+  #problem: string | undefined = 'the operator has not read its CRDs yet';
 
-  constructor(options: Options) {
+  constructor(options: InstalledCRDsOptions) {
     this.#options = options;
   }
 
   /** Why the operator waits, and what to do. Undefined if the CRDs fit, or if the operator is not allowed to read them. */
-  trouble(): string | undefined {
-    return this.#trouble;
+  notReadyReason(): string | undefined {
+    return this.#problem;
   }
 
   /** True as soon as the CRDs fit, or the operator is not allowed to read them. False if the signal fires before. */
-  async allowWork(signal: AbortSignal): Promise<boolean> {
+  async waitUntilCompatible(signal: AbortSignal): Promise<boolean> {
     const { clock, say } = this.#options;
-    const isNews = onceUntilItChanges(clock);
+    const isNews = createLogDeduplicator(clock);
     while (!signal.aborted) {
-      this.#trouble = await this.#look();
-      if (this.#trouble === undefined) break;
-      if (isNews('crds', this.#trouble)) say('warn', this.#trouble);
-      await pause(clock, againMs, signal);
+      this.#problem = await this.#poll();
+      if (this.#problem === undefined) break;
+      if (isNews('crds', this.#problem)) say('warn', this.#problem);
+      await sleepOnClock(clock, pollIntervalMs, signal);
     }
     return !signal.aborted;
   }
 
-  async #look(): Promise<string | undefined> {
+  async #poll(): Promise<string | undefined> {
     const { say, onObservation, folder } = this.#options;
     try {
-      const lacking = await this.#lacking();
+      const lacking = await this.#allProblems();
       onObservation(lacking.length);
-      return lacking.length === 0 ? undefined : `${lacking.join('; ')}. ${advice(folder)}`;
+      return lacking.length === 0 ? undefined : `${lacking.join('; ')}. ${applyCRDsAdvice(folder)}`;
     } catch (error) {
       if (!(error instanceof KubeError)) throw error;
       if (error.code !== 'Forbidden' || isUnauthenticated(error))
@@ -60,20 +60,20 @@ export class InstalledCRDs {
     }
   }
 
-  async #lacking(): Promise<readonly string[]> {
-    const lacks = await Promise.all(ourPlurals.map((plural) => this.#lackOf(plural)));
+  async #allProblems(): Promise<readonly string[]> {
+    const lacks = await Promise.all(ourPlurals.map((plural) => this.#problemOf(plural)));
     return lacks.filter((lack) => lack !== undefined);
   }
 
-  async #lackOf(plural: OurPlural): Promise<string | undefined> {
-    const found = await orAbsent(this.#options.kube.get(definitions, { name: `${plural}.${group}` }));
-    return lackOf(plural, found === undefined ? undefined : (found.spec?.versions ?? []));
+  async #problemOf(plural: OurPlural): Promise<string | undefined> {
+    const found = await orAbsent(this.#options.kube.get(crdKind, { name: `${plural}.${group}` }));
+    return crdProblemOf(plural, found === undefined ? undefined : (found.spec?.versions ?? []));
   }
 }
 
 /** Short, because people often apply CRDs and operator together, in any order. */
-const againMs = 2_000;
+const pollIntervalMs = 2_000;
 
 /** How to install the CRDs. Without force, Kubernetes refuses the change of a CRD that another tool has installed. */
-const advice = (folder = 'manifests/crd'): string =>
+const applyCRDsAdvice = (folder = 'manifests/crd'): string =>
   `This replica does no work until you apply the CRDs of this version: \`kubectl apply --server-side --force-conflicts -k ${folder}\`, or \`helm upgrade\` with crds.enabled.`;

@@ -13,20 +13,20 @@ export const createLog = (level: string): Logger =>
     formatters: { level: (label) => ({ level: label }) },
   });
 
-const againMs = 60_000;
+const repeatIntervalMs = 60_000;
 
 /** Returns whether to log an error that recurs every few seconds: true for the first, for each new text of this kind, and again after a minute. */
-export function onceUntilItChanges(clock: Clock): (kind: string, words: string) => boolean {
+export function createLogDeduplicator(clock: Clock): (kind: string, words: string) => boolean {
   const said = new Map<string, { readonly words: string; readonly at: number }>();
   return (kind, words) => {
     const last = said.get(kind);
     const now = clock.now();
-    if (last?.words === words && now - last.at < againMs) return false;
+    if (last?.words === words && now - last.at < repeatIntervalMs) return false;
     said.set(kind, { words, at: now });
     return true;
   };
 }
 
 /** The log fields of an error. For the API server, its message is enough. Any other error is a fault of the operator, so the log needs its stack. */
-export const whyFields = (error: unknown): { why: string } | { err: unknown } =>
+export const errorLogFields = (error: unknown): { why: string } | { err: unknown } =>
   error instanceof KubeError ? { why: error.message } : { err: error };

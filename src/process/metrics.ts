@@ -1,18 +1,18 @@
 // The metrics of the operator. Their names are a contract: alerts depend on them.
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { EtcdClusterStatus } from '../crd/schema/etcdcluster.ts';
-import type { PassReport } from '../kube/queue/queue.ts';
-import { countEtcdCall, type Spending } from '../kube/spending.ts';
+import type { ReconcileReport } from '../kube/queue/queue.ts';
+import { countEtcdCall, type RequestCounts } from '../kube/spending.ts';
 import { operatorVersion } from '../version.ts';
 import { clusterGauges } from './cluster-metrics.ts';
 import { historyGauges } from './history-metrics.ts';
 import { userGauges } from './user-metrics.ts';
 import { backlogGauges, costCounters } from './work-metrics.ts';
 
-const seconds = [0.001, 0.005, 0.025, 0.1, 0.25, 1, 2.5, 5, 10];
-const passSeconds = [0.005, 0.025, 0.1, 0.25, 1, 2.5, 5, 10, 30];
+const latencyBucketsSeconds = [0.001, 0.005, 0.025, 0.1, 0.25, 1, 2.5, 5, 10];
+const reconcileBucketsSeconds = [0.005, 0.025, 0.1, 0.25, 1, 2.5, 5, 10, 30];
 
-const ours =
+const metricConfigFactory =
   (registers: Registry[]) =>
   <L extends string>(name: string, help: string, labelNames: readonly L[]) => ({
     name: `etcd_operator_${name}`,
@@ -21,15 +21,15 @@ const ours =
     registers,
   });
 
-function showVersion(registers: Registry[]): void {
+function registerBuildInfo(registers: Registry[]): void {
   const help = 'Always 1. The label has the version of the operator.';
-  const gauge = new Gauge(ours(registers)('build_info', help, ['version']));
+  const gauge = new Gauge(metricConfigFactory(registers)('build_info', help, ['version']));
   gauge.set({ version: operatorVersion }, 1);
 }
 
 /** The metrics that depend on this replica's shards: only the replica that owns a namespace has values for its objects. */
-function shareGauges(registers: Registry[]) {
-  const of = ours(registers);
+function shardGauges(registers: Registry[]) {
+  const of = metricConfigFactory(registers);
   const leading = new Gauge(of('leading', '1 while this replica holds the Lease. The others work, too.', []));
   const shares = new Gauge(of('shares', 'Number of shares of the namespaces that this replica works in, of 240.', []));
   const [clusters, users, histories] = [clusterGauges(registers), userGauges(registers), historyGauges(registers)];
@@ -43,8 +43,8 @@ function shareGauges(registers: Registry[]) {
       clusters.set(key, status);
       costs.show(key, status !== undefined);
     },
-    spent(controller: Controller, { key, ranMs }: PassReport, spending: Spending): void {
-      if (ofClusters.has(controller)) costs.add(key, ranMs, spending);
+    spent(controller: ControllerName, { key, ranMs }: ReconcileReport, spending: RequestCounts): void {
+      if (clusterKeyedControllers.has(controller)) costs.add(key, ranMs, spending);
     },
     waitingCreations: (n: number): void => waiting.set(n),
     history: histories.set,
@@ -52,45 +52,45 @@ function shareGauges(registers: Registry[]) {
   };
 }
 
-type Controller = 'cluster' | 'operation' | 'snapshot' | 'schedule' | 'certificates' | 'history' | 'user';
+type ControllerName = 'cluster' | 'operation' | 'snapshot' | 'schedule' | 'certificates' | 'history' | 'user';
 
 /** The controllers whose queue keys name clusters. */
-const ofClusters: ReadonlySet<Controller> = new Set(['cluster', 'certificates', 'history']);
+const clusterKeyedControllers: ReadonlySet<ControllerName> = new Set(['cluster', 'certificates', 'history']);
 
-export type Metrics = ReturnType<typeof createMetrics>;
+export type OperatorMetrics = ReturnType<typeof createMetrics>;
 
 export function createMetrics() {
   const registry = new Registry();
   collectDefaultMetrics({ register: registry });
   const registers = [registry];
-  const of = ours(registers);
+  const of = metricConfigFactory(registers);
   const passes = new Histogram({
     ...of('reconcile_duration_seconds', 'Duration of a pass over one object.', ['controller', 'result']),
-    buckets: passSeconds,
+    buckets: reconcileBucketsSeconds,
   });
   const waits = new Histogram({
     ...of('queue_wait_duration_seconds', 'How long an object waits for its pass after it is due.', ['controller']),
-    buckets: seconds,
+    buckets: latencyBucketsSeconds,
   });
   const depth = new Gauge(of('queue_depth', 'Number of objects that are due and wait for a worker.', ['controller']));
   const steps = new Counter(of('steps_total', 'Writes to Kubernetes and etcd, by kind of step.', ['kind', 'result']));
   const kube = new Histogram({
     ...of('kube_request_duration_seconds', 'Requests to the Kubernetes API.', ['verb', 'kind', 'code']),
-    buckets: seconds,
+    buckets: latencyBucketsSeconds,
   });
   const etcd = new Histogram({
     ...of('etcd_request_duration_seconds', 'Calls to etcd members.', ['call', 'code']),
-    buckets: seconds,
+    buckets: latencyBucketsSeconds,
   });
-  showVersion(registers);
-  const ofShares = shareGauges(registers);
+  registerBuildInfo(registers);
+  const ofShares = shardGauges(registers);
   const outdated = new Gauge(
     of('outdated_crds', 'Number of CRDs of this operator that are missing, or older than this replica.', []),
   );
   return {
     registry,
     /** `waiting`: the number of objects of this controller that are due and wait for a worker. */
-    pass(controller: Controller, report: PassReport, waiting: number): void {
+    pass(controller: ControllerName, report: ReconcileReport, waiting: number): void {
       depth.set({ controller }, waiting);
       passes.observe({ controller, result: report.failure === undefined ? 'ok' : 'failed' }, report.ranMs / 1000);
       waits.observe({ controller }, report.waitedMs / 1000);

@@ -1,6 +1,6 @@
 // Settings of the operator for all clusters. config.ts reads them from flags.
 
-export interface Settings {
+export interface OperatorSettings {
   /** The DNS domain of the Kubernetes cluster, such as `cluster.local`. */
   readonly clusterDomain: string;
   /** Registry and name, without a tag. */

@@ -1,20 +1,20 @@
 // The status of each EtcdUser as metrics. Their names are a contract: alerts depend on them.
 import { Gauge, type Registry } from 'prom-client';
-import { milliseconds } from '../values/time.ts';
+import { parseTimeMs } from '../values/time.ts';
 
 export interface UserState {
   readonly isReady: boolean;
   readonly certificateExpiryTime: string | undefined;
 }
 
-interface Metric {
+interface UserMetric {
   /** After `etcd_operator_user_`. */
   readonly name: string;
   readonly help: string;
   readonly of: (state: UserState) => number | undefined;
 }
 
-const metrics: readonly Metric[] = [
+const userMetrics: readonly UserMetric[] = [
   {
     name: 'ready',
     help: '1 while the login in the Secret works, otherwise 0.',
@@ -23,13 +23,13 @@ const metrics: readonly Metric[] = [
   {
     name: 'certificate_expiry_timestamp_seconds',
     help: 'When the certificate in the Secret ends. Absent without a certificate.',
-    of: ({ certificateExpiryTime: end }) => (end === undefined ? undefined : milliseconds(end) / 1000),
+    of: ({ certificateExpiryTime: end }) => (end === undefined ? undefined : parseTimeMs(end) / 1000),
   },
 ];
 
 export function userGauges(registers: Registry[]) {
   const labelNames = ['namespace', 'name'];
-  const gauges = metrics.map(({ name, help, of }) => ({
+  const gauges = userMetrics.map(({ name, help, of }) => ({
     of,
     gauge: new Gauge({ name: `etcd_operator_user_${name}`, help, labelNames, registers }),
   }));

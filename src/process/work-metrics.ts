@@ -1,15 +1,15 @@
 // Metrics on which cluster costs most, and whether the operator keeps up. A reconcile only adds numbers: the series are made when Prometheus scrapes.
 import { Counter, Gauge, type Registry } from 'prom-client';
 import { priorities, type Priority } from '../kube/queue/lanes.ts';
-import type { Spending } from '../kube/spending.ts';
+import type { RequestCounts } from '../kube/spending.ts';
 
-interface Cost {
+interface ReconcileCost {
   seconds: number;
   kubeRequests: number;
   etcdCalls: number;
 }
 
-const counters: readonly (readonly [keyof Cost, string, string])[] = [
+const costCounterDefinitions: readonly (readonly [keyof ReconcileCost, string, string])[] = [
   [
     'seconds',
     'pass_seconds_total',
@@ -20,8 +20,8 @@ const counters: readonly (readonly [keyof Cost, string, string])[] = [
 ];
 
 export function costCounters(registers: Registry[]) {
-  const costs = new Map<string, Cost>();
-  const made = counters.map(([field, suffix, help]) => {
+  const costs = new Map<string, ReconcileCost>();
+  const made = costCounterDefinitions.map(([field, suffix, help]) => {
     const collect = (): void => {
       counter.reset();
       for (const [key, cost] of costs) {
@@ -43,7 +43,7 @@ export function costCounters(registers: Registry[]) {
       if (!exists) costs.delete(key);
       else if (!costs.has(key)) costs.set(key, { seconds: 0, kubeRequests: 0, etcdCalls: 0 });
     },
-    add(key: string, ms: number, { kubeRequests, etcdCalls }: Spending): void {
+    add(key: string, ms: number, { kubeRequests, etcdCalls }: RequestCounts): void {
       const cost = costs.get(key);
       if (cost === undefined) return;
       cost.seconds += ms / 1000;
@@ -57,7 +57,7 @@ export function costCounters(registers: Registry[]) {
 export interface Backlog {
   readonly lagMs: (priority: Priority) => number;
   /** The fraction of its workers that it uses. */
-  readonly share: () => number;
+  readonly workerRatio: () => number;
 }
 
 /** Gauges of queue lag and worker usage. They are read at scrape time, so they also move while no reconcile ends. */
@@ -78,7 +78,7 @@ export function backlogGauges(registers: Registry[]) {
     name: 'etcd_operator_workers_ratio',
     help: 'The part of its workers that the operator uses. Less than 1 while the API server is slow, or refuses requests with 429.',
     registers,
-    collect: () => workers.set(Math.min(1, ...[...backlogs.values()].map(({ share }) => share()))),
+    collect: () => workers.set(Math.min(1, ...[...backlogs.values()].map(({ workerRatio: share }) => share()))),
   });
   return (controller: string, backlog: Backlog): void => void backlogs.set(controller, backlog);
 }

@@ -1,13 +1,13 @@
 // The Secret for Azure: the key of the account, or a SAS token.
 import { StoreError } from '../errors.ts';
-import { keysIn, readOptionalKey } from './secret.ts';
+import { listSecretKeys, readOptionalSecretKey } from './secret.ts';
 
 export type AzureSecret =
   | { readonly kind: 'Key'; readonly accountName: string | undefined; readonly accountKey: string }
   | { readonly kind: 'SAS'; readonly token: URLSearchParams };
 
 /** The accepted key names in the Secret: ours first, then those of Azure's CSI drivers, its `az` command, Velero, Flux and Gardener. */
-const names = {
+const secretKeyNames = {
   accountName: ['accountName', 'azurestorageaccountname', 'AZURE_STORAGE_ACCOUNT', 'storageAccount'],
   accountKey: [
     'accountKey',
@@ -21,31 +21,38 @@ const names = {
 } as const;
 
 export async function readAzureSecret(folder: string, secret: string): Promise<AzureSecret> {
-  const connection = (await readOptionalKey(folder, ...names.connectionString)) ?? '';
-  const accountName = (await readOptionalKey(folder, ...names.accountName)) ?? setting(connection, 'AccountName');
-  const accountKey = (await readOptionalKey(folder, ...names.accountKey)) ?? setting(connection, 'AccountKey');
+  const connection = (await readOptionalSecretKey(folder, ...secretKeyNames.connectionString)) ?? '';
+  const accountName =
+    (await readOptionalSecretKey(folder, ...secretKeyNames.accountName)) ??
+    connectionStringValue(connection, 'AccountName');
+  const accountKey =
+    (await readOptionalSecretKey(folder, ...secretKeyNames.accountKey)) ??
+    connectionStringValue(connection, 'AccountKey');
   if (accountKey !== undefined) return { kind: 'Key', accountName, accountKey };
-  const pasted = (await readOptionalKey(folder, ...names.sasToken)) ?? setting(connection, 'SharedAccessSignature');
-  if (pasted === undefined) throw new StoreError('Refused', `The Secret ${secret} ${lackOf(await keysIn(folder))}.`);
-  const token = sasTokenIn(pasted);
+  const pasted =
+    (await readOptionalSecretKey(folder, ...secretKeyNames.sasToken)) ??
+    connectionStringValue(connection, 'SharedAccessSignature');
+  if (pasted === undefined)
+    throw new StoreError('Refused', `The Secret ${secret} ${describeMissingKeys(await listSecretKeys(folder))}.`);
+  const token = parseSasToken(pasted);
   if (!token.has('sig'))
     throw new StoreError('Refused', `The key sasToken of the Secret ${secret} is no SAS token: it has no part sig=.`);
   return { kind: 'SAS', token };
 }
 
-const lackOf = (keys: readonly string[]): string =>
+const describeMissingKeys = (keys: readonly string[]): string =>
   keys.length === 0
     ? 'does not exist, or has no value for accountName'
     : `needs accountName and accountKey, or sasToken. Its keys are ${keys.slice(0, 5).join(', ')}`;
 
 /** The value of one setting in a connection string. */
-const setting = (connection: string, name: string): string | undefined =>
+const connectionStringValue = (connection: string, name: string): string | undefined =>
   new RegExp(`(?:^|;)\\s*${name}=([^;]+)`).exec(connection)?.[1];
 
 /** Parses a SAS token as people paste it: alone, after a question mark, in a URL or a connection string, in quotes, or from a web page. */
-export function sasTokenIn(pasted: string): URLSearchParams {
+export function parseSasToken(pasted: string): URLSearchParams {
   const text = pasted.replace(/["'\s]/g, '').replace(/&amp;|\\u0026/g, '&');
-  const query = setting(text, 'SharedAccessSignature') ?? text;
+  const query = connectionStringValue(text, 'SharedAccessSignature') ?? text;
   // In a signature, a plus is no space.
   const token = new URLSearchParams(query.slice(query.indexOf('?') + 1).replaceAll('+', '%2B'));
   // These parameters select the operation of a URL, and are no part of the token.
@@ -54,7 +61,7 @@ export function sasTokenIn(pasted: string): URLSearchParams {
 }
 
 /** Why Azure refuses this token, if the token itself tells. */
-export function flawOf(token: URLSearchParams, now: number): string | undefined {
+export function sasTokenProblem(token: URLSearchParams, now: number): string | undefined {
   const timeOf = (name: string): number => Date.parse(token.get(name) ?? '');
   const shown = (time: number): string => new Date(time).toISOString().replace('.000', '');
   // The second is the end of the key of a user who has signed the token.

@@ -1,32 +1,32 @@
 // The interface that each storage backend implements. `RetryingStore` turns it into a `Store`: it adds timeouts and retries, and translates errors.
-import type { Failure } from './failures.ts';
-import type { Ask } from './patience.ts';
+import type { StoreFailure } from './failures.ts';
+import type { RetryRequest } from './patience.ts';
 import type { StoredObject } from './store.ts';
 
 /**
  * A storage backend. A call with a signal is one attempt. A call of several requests sends each through `ask`. All throw their library's errors or a
  * StoreError.
  */
-export interface Client {
-  write(name: string, body: AsyncIterable<Uint8Array>, writing: Writing): Promise<void>;
+export interface StoreClient {
+  write(name: string, body: AsyncIterable<Uint8Array>, writing: WriteOptions): Promise<void>;
   /** Requests the content from this byte offset on. The signal also aborts the body. */
   read(name: string, from: number, signal: AbortSignal): Promise<Download>;
   /** Lists the objects under a prefix, in any order. */
-  list(prefix: string, ask: Ask): Promise<readonly StoredObject[]>;
+  list(prefix: string, ask: RetryRequest): Promise<readonly StoredObject[]>;
   delete(name: string, signal: AbortSignal): Promise<void>;
-  clean(prefix: string, ask: Ask): Promise<void>;
-  readonly failureOf: (error: unknown) => Failure;
+  clean(prefix: string, ask: RetryRequest): Promise<void>;
+  readonly failureOf: (error: unknown) => StoreFailure;
   /** Values to redact from error messages. An account name or a key ID is not a secret. */
   readonly secrets: readonly string[];
   /** True for a volume, where no response can get lost. So a write that failed is not durable, even if its object can be read. */
   readonly isLocal?: boolean;
 }
 
-export interface Writing {
+export interface WriteOptions {
   readonly expectedSize: number | undefined;
   /** Aborted when the write has stalled. */
   readonly signal: AbortSignal;
-  readonly ask: Ask;
+  readonly ask: RetryRequest;
 }
 
 /** The response to a read request. */
@@ -41,7 +41,7 @@ export interface Download {
 }
 
 /** The start offset of a response and the size of the whole object, from the headers Content-Range and Content-Length. */
-export function extentOf(
+export function parseContentRange(
   range: string | undefined,
   length: number | string | undefined,
 ): Pick<Download, 'start' | 'size'> {

@@ -2,13 +2,13 @@
 import { Agent } from 'node:http';
 import { gaxios, GoogleAuth, type JWTInput } from 'google-auth-library';
 import { StoreError } from '../errors.ts';
-import type { Failure } from './failures.ts';
-import type { Patience } from './patience.ts';
-import { readKey } from './secret.ts';
-import { isPassing, tokensOf, type NoToken } from './tokens.ts';
+import type { StoreFailure } from './failures.ts';
+import type { RetryPolicy } from './patience.ts';
+import { readSecretKey } from './secret.ts';
+import { isTransientStatus, tokenProvider, type TokenError } from './tokens.ts';
 
 /** The accepted key names in the Secret: ours first, then those in the instructions of Google, Velero, Flux and Gardener. */
-const keyNames = [
+const serviceAccountKeyNames = [
   'serviceAccount.json',
   'key.json',
   'credentials.json',
@@ -18,30 +18,30 @@ const keyNames = [
   'serviceaccount.json',
 ] as const;
 
-export async function readAccount(folder: string, secret: string): Promise<JWTInput> {
-  const text = await readKey(folder, secret, ...keyNames);
+export async function readServiceAccountKey(folder: string, secret: string): Promise<JWTInput> {
+  const text = await readSecretKey(folder, secret, ...serviceAccountKeyNames);
   try {
     return Object(JSON.parse(text));
   } catch {
     // The error of the parser shows a part of the text.
-    throw new StoreError('Refused', `The key ${keyNames[0]} of the Secret ${secret} is not valid JSON.`);
+    throw new StoreError('Refused', `The key ${serviceAccountKeyNames[0]} of the Secret ${secret} is not valid JSON.`);
   }
 }
 
 /** Keeps the libraries from looking up a project, which can fail. No request for objects needs one. */
-export const projectId = 'none';
+export const placeholderProjectId = 'none';
 
 /** Returns a function that gets the authorization headers, from the cloud identity if there is no account. That function throws a `TokenError`. */
-export function authorization(
+export function authHeadersProvider(
   account: JWTInput | undefined,
   agent: (url: URL) => Agent,
-  patience: Patience,
+  patience: RetryPolicy,
 ): () => Promise<Headers> {
   // Only the metadata server is asked through this instance, which would otherwise use HTTPS_PROXY.
   gaxios.instance.defaults.agent = new Agent();
-  return tokensOf(() => {
+  return tokenProvider(() => {
     const auth = new GoogleAuth({
-      projectId,
+      projectId: placeholderProjectId,
       scopes: ['https://www.googleapis.com/auth/cloud-platform'],
       clientOptions: { transporterOptions: { agent } },
       ...(account === undefined ? {} : { credentials: account }),
@@ -56,12 +56,12 @@ export function authorization(
 }
 
 /** Classifies a failure to get a Google token. */
-export function tokenFailure({ message, cause }: NoToken, secret: string | undefined): Failure {
+export function gcsTokenFailure({ message, cause }: TokenError, secret: string | undefined): StoreFailure {
   if (message.startsWith('Could not load the default credentials'))
     return { code: 'Refused', words: 'The Pod has no cloud identity, and the destination has no credentialsSecret' };
   const { status, config }: { status?: number; config?: unknown } = Object(cause);
   // Only errors of requests have a `config`. The others are of a key that can't be used.
-  const isUnreachable = status === undefined ? cause === undefined || config !== undefined : isPassing(status);
+  const isUnreachable = status === undefined ? cause === undefined || config !== undefined : isTransientStatus(status);
   const words = `Google gives no token: ${message.replace(/^.*Could not refresh access token: /, '')}`;
   if (isUnreachable) return { code: 'Unreachable', words };
   const advice = secret === undefined ? 'Check `backup.agent.serviceAccountName`' : 'Check `gcs.credentialsSecret`';

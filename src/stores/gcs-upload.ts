@@ -2,26 +2,26 @@
 import { CRC32C } from '@google-cloud/storage';
 import type { gaxios } from 'google-auth-library';
 import { StoreError } from '../errors.ts';
-import type { Writing } from './client.ts';
-import { partSizeFor, partsOf, watchedBody } from './parts.ts';
-import type { Ask } from './patience.ts';
+import type { WriteOptions } from './client.ts';
+import { partSizeFor, splitIntoParts, bodyWithProgress } from './parts.ts';
+import type { RetryRequest } from './patience.ts';
 
 /** Sends a request once. Throws an error with its `status` if that is 400 or more. */
-export type Send = <T>(request: gaxios.GaxiosOptions) => Promise<gaxios.GaxiosResponse<T>>;
+export type SendGcsRequest = <T>(request: gaxios.GaxiosOptions) => Promise<gaxios.GaxiosResponse<T>>;
 
-interface Session {
+interface UploadSession {
   readonly url: string;
-  readonly send: Send;
-  readonly ask: Ask;
+  readonly send: SendGcsRequest;
+  readonly ask: RetryRequest;
 }
 
 /** Writes one object with a resumable upload. `uploads` is the upload URL of the bucket. */
-export async function upload(
-  send: Send,
+export async function uploadToGcs(
+  send: SendGcsRequest,
   uploads: string,
   name: string,
   body: AsyncIterable<Uint8Array>,
-  { expectedSize, ask }: Writing,
+  { expectedSize, ask }: WriteOptions,
 ): Promise<void> {
   const size = partSizeFor(expectedSize);
   // The last is a condition of the store: no object has this name.
@@ -34,7 +34,7 @@ export async function upload(
   let last: Uint8Array = new Uint8Array();
   try {
     // The store takes one part at a time. The next one is filled meanwhile.
-    for await (const part of partsOf(summed(body, crc), size)) {
+    for await (const part of splitIntoParts(withCrc32c(body, crc), size)) {
       await sending;
       if (part.length < size) {
         last = part;
@@ -53,7 +53,7 @@ export async function upload(
 }
 
 /** Passes the body through and updates the CRC, chunk by chunk: summing a whole part would hold up the one in flight. */
-async function* summed(body: AsyncIterable<Uint8Array>, crc: CRC32C): AsyncGenerator<Uint8Array> {
+async function* withCrc32c(body: AsyncIterable<Uint8Array>, crc: CRC32C): AsyncGenerator<Uint8Array> {
   for await (const piece of body) {
     crc.update(Buffer.from(piece.buffer, piece.byteOffset, piece.length));
     yield piece;
@@ -61,7 +61,12 @@ async function* summed(body: AsyncIterable<Uint8Array>, crc: CRC32C): AsyncGener
 }
 
 /** Uploads one part. With the CRC of the object, it is the last. A part can be resent as it is: the store ignores the bytes that it has already. */
-async function sendPart({ url, send, ask }: Session, part: Uint8Array, start: number, crc?: string): Promise<void> {
+async function sendPart(
+  { url, send, ask }: UploadSession,
+  part: Uint8Array,
+  start: number,
+  crc?: string,
+): Promise<void> {
   const end = start + part.length;
   const range = part.length === 0 ? '*' : `${start}-${end - 1}`;
   const headers = {
@@ -70,15 +75,15 @@ async function sendPart({ url, send, ask }: Session, part: Uint8Array, start: nu
     ...(crc === undefined ? {} : { 'x-goog-hash': `crc32c=${crc}` }),
   };
   await ask(async (signal, alive) => {
-    const answer = await send({ url, method: 'PUT', headers, body: watchedBody(part, alive), signal });
+    const answer = await send({ url, method: 'PUT', headers, body: bodyWithProgress(part, alive), signal });
     // The store can keep less than it got.
     const isKept = crc === undefined ? answer.headers.get('range') === `bytes=0-${end - 1}` : answer.status < 300;
     if (!isKept) throw new StoreError('Unreachable', 'It has not kept all of a part');
-  }, slowness).catch((error: unknown) => {
+  }, partTimeoutFactor).catch((error: unknown) => {
     // Only a new upload helps.
     throw Object(error).status === 410 ? new StoreError('Unreachable', 'It has dropped the upload') : error;
   });
 }
 
 /** Multiplies the idle timeout for a part: its end drains from the system's buffers without visible progress. */
-const slowness = 2;
+const partTimeoutFactor = 2;

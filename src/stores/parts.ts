@@ -3,24 +3,24 @@ import { Readable } from 'node:stream';
 import { StoreError } from '../errors.ts';
 
 const mebibyte = 1 << 20;
-const smallestPart = 8 * mebibyte;
+const minPartBytes = 8 * mebibyte;
 /** The limits of S3. Those of the other stores are no lower. */
-export const mostParts = 10_000;
-const largestObject = 5 * 2 ** 40;
+export const maxParts = 10_000;
+const maxObjectBytes = 5 * 2 ** 40;
 /** Margin on the expected size: incompressible data grows a little, and the database grows until its snapshot begins. */
-const headroom = 1.1;
+const sizeHeadroomFactor = 1.1;
 /** The memory that the agent needs besides its part buffers. */
-const otherMemory = 128 * mebibyte;
+const baseMemoryBytes = 128 * mebibyte;
 
 /**
  * Chooses the part size of a multipart upload: one for all parts, because some stores refuse others. Throws `Refused` for an upload that would otherwise fail
  * only near its end. `memory` is the limit of the container, or 0.
  */
 export function partSizeFor(expectedSize = 0, memory = process.constrainedMemory()): number {
-  if (expectedSize > largestObject) throw new StoreError('Refused', 'An object in a store has at most 5 TiB');
-  const size = Math.ceil((expectedSize * headroom) / mostParts / mebibyte) * mebibyte;
-  if (size <= smallestPart) return smallestPart;
-  const needed = otherMemory + buffers * size;
+  if (expectedSize > maxObjectBytes) throw new StoreError('Refused', 'An object in a store has at most 5 TiB');
+  const size = Math.ceil((expectedSize * sizeHeadroomFactor) / maxParts / mebibyte) * mebibyte;
+  if (size <= minPartBytes) return minPartBytes;
+  const needed = baseMemoryBytes + partBufferCount * size;
   if (memory === 0 || needed <= memory) return size;
   const advice = `Raise \`backup.agent.resources.limits.memory\` to ${needed / mebibyte}Mi or more`;
   throw new StoreError('Refused', `This database needs parts of ${size / mebibyte} MiB. ${advice}`);
@@ -40,7 +40,7 @@ export async function sendParts(
       sent.catch(() => undefined);
       sending.push(sent);
       // The buffer of the oldest part is the next to be filled.
-      if (sending.length === buffers) await sending.shift();
+      if (sending.length === partBufferCount) await sending.shift();
     }
     await Promise.all(sending);
   } finally {
@@ -49,21 +49,21 @@ export async function sendParts(
 }
 
 /** Two parts are in flight while the third is filled. */
-const buffers = 3;
+const partBufferCount = 3;
 
 /** A body up to this size gets a small buffer. Allocating a whole part for each history segment causes a full garbage collection each time. */
-export const smallBody = 1 << 17;
+export const smallBodyBytes = 1 << 17;
 
 /** Splits a body into parts of this size, except the last. An empty body is one empty part. A part is overwritten `partBufferCount` parts later. */
-export async function* partsOf(body: AsyncIterable<Uint8Array>, size: number): AsyncGenerator<Uint8Array> {
+export async function* splitIntoParts(body: AsyncIterable<Uint8Array>, size: number): AsyncGenerator<Uint8Array> {
   const ring: Buffer[] = [];
   let [count, filled] = [0, 0];
   const buffer = (needed = filled): Buffer => {
-    const old = ring[count % buffers];
+    const old = ring[count % partBufferCount];
     if (old !== undefined && old.length >= needed) return old;
-    const made = Buffer.allocUnsafeSlow(count === 0 && needed <= smallBody ? smallBody : size);
+    const made = Buffer.allocUnsafeSlow(count === 0 && needed <= smallBodyBytes ? smallBodyBytes : size);
     old?.copy(made, 0, 0, filled);
-    return (ring[count % buffers] = made);
+    return (ring[count % partBufferCount] = made);
   };
   for await (const piece of body) {
     for (let rest = piece; rest.length > 0;) {
@@ -80,13 +80,13 @@ export async function* partsOf(body: AsyncIterable<Uint8Array>, size: number): A
   if (filled > 0 || count === 0) yield buffer().subarray(0, filled);
 }
 
-const pieceSize = 1 << 18;
+const chunkBytes = 1 << 18;
 
 /** A part as the body of a request. Calls `alive` whenever the connection takes more of it. */
-export function watchedBody(part: Uint8Array, alive: () => void): Readable {
+export function bodyWithProgress(part: Uint8Array, alive: () => void): Readable {
   function* pieces(): Generator<Uint8Array> {
-    for (let at = 0; at < part.length; at += pieceSize) {
-      yield part.subarray(at, at + pieceSize);
+    for (let at = 0; at < part.length; at += chunkBytes) {
+      yield part.subarray(at, at + chunkBytes);
       alive();
     }
   }

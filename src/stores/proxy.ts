@@ -9,7 +9,7 @@ import { StoreError } from '../errors.ts';
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** A keep-alive HTTP agent for all requests to the origin of this URL, through the proxy if one applies. */
-export function agentFor(url: URL, tls: AgentOptions = {}): HttpAgent {
+export function httpAgentFor(url: URL, tls: AgentOptions = {}): HttpAgent {
   const proxy = proxyFor(url)?.href;
   const options = { keepAlive: true, proxyEnv: { http_proxy: proxy, https_proxy: proxy } };
   return url.protocol === 'https:' ? new HttpsAgent({ ...tls, ...options }) : new HttpAgent(options);
@@ -18,27 +18,27 @@ export function agentFor(url: URL, tls: AgentOptions = {}): HttpAgent {
 /** The proxy for this URL, or undefined for a direct connection. Throws `Refused` if the variable is no proxy URL. */
 export function proxyFor(url: URL, environment: Environment = process.env): URL | undefined {
   const variable = url.protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY';
-  const value = valueOf(variable, environment);
+  const value = readVariable(variable, environment);
   const exceptions = [
-    ...identityServices,
-    ...valueOf('NO_PROXY', environment)
+    ...metadataServiceHosts,
+    ...readVariable('NO_PROXY', environment)
       .toLowerCase()
       .split(/[\s,]+/),
   ];
-  if (value === '' || exceptions.some((exception) => covers(exception, url))) return undefined;
-  const proxy = parsed(value);
+  if (value === '' || exceptions.some((exception) => matchesNoProxyEntry(exception, url))) return undefined;
+  const proxy = parseProxyURL(value);
   if (proxy !== undefined) return proxy;
   const form = 'such as http://user:password@proxy:3128, with signs in the password written as %23 for #';
   throw new StoreError('Refused', `${variable} must be a URL ${form}`);
 }
 
 /** Cloud metadata services, which are never proxied: they identify the caller, so a proxy would get its own identity. */
-const identityServices = ['169.254.0.0/16', 'fd00:ec2::/32', 'metadata.google.internal'];
+const metadataServiceHosts = ['169.254.0.0/16', 'fd00:ec2::/32', 'metadata.google.internal'];
 
-const valueOf = (variable: string, environment: Environment): string =>
+const readVariable = (variable: string, environment: Environment): string =>
   environment[variable]?.trim() || environment[variable.toLowerCase()]?.trim() || '';
 
-function parsed(value: string): URL | undefined {
+function parseProxyURL(value: string): URL | undefined {
   const proxy = URL.parse(value.includes('://') ? value : `http://${value}`);
   if (proxy === null || !/^https?:$/.test(proxy.protocol)) return undefined;
   // A password with / or # has ended the host early.
@@ -50,13 +50,13 @@ function parsed(value: string): URL | undefined {
 }
 
 /** Whether a NO_PROXY entry matches the URL: `*`, an address, a CIDR range, or a domain with its subdomains. Addresses and domains can have a port. */
-function covers(entry: string, url: URL): boolean {
+function matchesNoProxyEntry(entry: string, url: URL): boolean {
   if (entry === '*') return true;
   const [, name = entry, port] = /^(\[.*\]|[^:]*):(\d+)$/.exec(entry) ?? [];
   if (port !== undefined && Number(port) !== portOf(url)) return false;
-  const host = bare(url.hostname);
-  if (isIP(host) !== 0) return isInRange(host, bare(name));
-  const domain = bare(name).replace(/^\*?\./, '');
+  const host = bareHost(url.hostname);
+  if (isIP(host) !== 0) return isInRange(host, bareHost(name));
+  const domain = bareHost(name).replace(/^\*?\./, '');
   return domain !== '' && `.${host}`.endsWith(`.${domain}`);
 }
 
@@ -72,20 +72,28 @@ function isInRange(address: string, range: string): boolean {
 }
 
 /** A host without IPv6 brackets or a trailing dot. */
-const bare = (host: string): string => host.replace(/^\[|\]$|\.$/g, '');
+const bareHost = (host: string): string => host.replace(/^\[|\]$|\.$/g, '');
 
 const portOf = ({ port, protocol }: URL): number => Number(port || (protocol === 'https:' ? 443 : 80));
 
-const proxies = (): readonly URL[] =>
-  ['HTTPS_PROXY', 'HTTP_PROXY'].flatMap((variable) => parsed(valueOf(variable, process.env)) ?? []);
+const configuredProxies = (): readonly URL[] =>
+  ['HTTPS_PROXY', 'HTTP_PROXY'].flatMap((variable) => parseProxyURL(readVariable(variable, process.env)) ?? []);
 
 /** The passwords of the proxies, encoded and decoded, for redaction from messages. */
 export const proxyPasswords = (): readonly string[] =>
-  proxies().flatMap(({ password }) => [password, unescape(password)]);
+  configuredProxies().flatMap(({ password }) => [password, unescape(password)]);
 
 /** Whether an error of Node is about a proxy. It has the name that DNS was asked for, or the address that did not answer. */
-export const isProxy = ({ hostname, address, port }: { hostname?: string; address?: string; port?: number }): boolean =>
-  proxies().some((proxy) => {
-    const host = bare(proxy.hostname);
+export const isProxyError = ({
+  hostname,
+  address,
+  port,
+}: {
+  hostname?: string;
+  address?: string;
+  port?: number;
+}): boolean =>
+  configuredProxies().some((proxy) => {
+    const host = bareHost(proxy.hostname);
     return hostname === host || (port === portOf(proxy) && (isIP(host) === 0 || address === host));
   });

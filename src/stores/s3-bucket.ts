@@ -7,11 +7,18 @@ import { S3Client, type $Command, type S3ClientConfig, type S3ClientResolvedConf
 import type { ServiceInputTypes, ServiceOutputTypes } from '@aws-sdk/client-s3';
 import { NodeHttpHandler } from '@smithy/node-http-handler';
 import { StoreError } from '../errors.ts';
-import { watchedBody } from './parts.ts';
-import type { Patience } from './patience.ts';
-import { agentFor } from './proxy.ts';
-import { answerIn, ConnectionError, IdentityError, isPageNotFound, withRequest, type Details } from './s3-failures.ts';
-import { readKey, readOptionalKey } from './secret.ts';
+import { bodyWithProgress } from './parts.ts';
+import type { RetryPolicy } from './patience.ts';
+import { httpAgentFor } from './proxy.ts';
+import {
+  parseS3Error,
+  ConnectionError,
+  IdentityError,
+  isProxy404,
+  tagWithCommand,
+  type S3Destination,
+} from './s3-failures.ts';
+import { readSecretKey, readOptionalSecretKey } from './secret.ts';
 
 export interface SecretFolders {
   readonly credentials: string;
@@ -26,8 +33,8 @@ type Command<I extends ServiceInputTypes, O extends ServiceOutputTypes> = $Comma
   ServiceOutputTypes
 >;
 
-export interface Bucket {
-  readonly details: Details;
+export interface S3Bucket {
+  readonly details: S3Destination;
   readonly secrets: readonly string[];
   /** Sends a command. Without a signal, it times out after `silenceMs`. `alive` is called while its body is sent. */
   send<I extends ServiceInputTypes, O extends ServiceOutputTypes>(
@@ -37,24 +44,29 @@ export interface Bucket {
   ): Promise<O>;
 }
 
-export async function connect(details: Details, folders: SecretFolders, { silenceMs }: Patience): Promise<Bucket> {
+export async function connectToBucket(
+  details: S3Destination,
+  folders: SecretFolders,
+  { silenceMs }: RetryPolicy,
+): Promise<S3Bucket> {
   const { credentialsSecret, caSecret, endpoint } = details;
   if (endpoint !== undefined && !URL.canParse(endpoint))
     throw new StoreError('Refused', 'The host or the port in `s3.endpoint` is not valid');
-  const keys = credentialsSecret === undefined ? undefined : await keysIn(folders.credentials, credentialsSecret);
-  const ca = caSecret === undefined ? undefined : await caIn(folders.ca, caSecret);
-  const handler = new Handler(trusting(ca), silenceMs);
+  const keys =
+    credentialsSecret === undefined ? undefined : await readAccessKeys(folders.credentials, credentialsSecret);
+  const ca = caSecret === undefined ? undefined : await readCA(folders.ca, caSecret);
+  const handler = new ProxyAwareHandler(tlsOptionsForCA(ca), silenceMs);
   let region = details.region ?? 'us-east-1';
   let hasWorked = false;
   const client = new S3Client({
-    ...configOf(details),
+    ...s3ClientConfig(details),
     region: async () => region,
-    credentials: keys ?? cloudIdentity(region, ca, silenceMs),
+    credentials: keys ?? awsCredentialsProvider(region, ca, silenceMs),
     requestHandler: handler,
   });
   /** Adopts the bucket's region if the error names it. True if that, or a corrected clock skew, makes a retry worthwhile. */
   function learnsFrom(error: unknown): boolean {
-    const { region: told, hasSetClock } = answerIn(error);
+    const { region: told, hasSetClock } = parseS3Error(error);
     if (told === undefined || details.region !== undefined) return hasSetClock;
     region = told;
     return true;
@@ -63,7 +75,7 @@ export async function connect(details: Details, folders: SecretFolders, { silenc
     details,
     secrets: keys === undefined ? [] : [keys.secretAccessKey, keys.sessionToken ?? ''],
     async send(command, abortSignal, alive) {
-      if (abortSignal !== undefined && alive !== undefined) handler.watchers.set(abortSignal, alive);
+      if (abortSignal !== undefined && alive !== undefined) handler.progressCallbacks.set(abortSignal, alive);
       const options = abortSignal === undefined ? {} : { abortSignal };
       const once = async () => {
         try {
@@ -71,7 +83,7 @@ export async function connect(details: Details, folders: SecretFolders, { silenc
           hasWorked = true;
           return answer;
         } catch (error) {
-          if (!hasWorked || !isPageNotFound(error)) throw withRequest(error, command);
+          if (!hasWorked || !isProxy404(error)) throw tagWithCommand(error, command);
           throw new StoreError('Unreachable', 'HTTP 404: A proxy answers instead of the store', { cause: error });
         }
       };
@@ -83,7 +95,7 @@ export async function connect(details: Details, folders: SecretFolders, { silenc
   };
 }
 
-const configOf = ({ endpoint, pathStyle }: Details): S3ClientConfig => ({
+const s3ClientConfig = ({ endpoint, pathStyle }: S3Destination): S3ClientConfig => ({
   ...(endpoint === undefined ? {} : { endpoint }),
   forcePathStyle: pathStyle,
   maxAttempts: 1,
@@ -95,32 +107,35 @@ const configOf = ({ endpoint, pathStyle }: Details): S3ClientConfig => ({
 });
 
 /** Reads the access keys from the Secret, also under the names that AWS, Rook and MinIO give them. */
-async function keysIn(folder: string, secret: string) {
-  const sessionToken = await readOptionalKey(folder, 'sessionToken', 'AWS_SESSION_TOKEN');
+async function readAccessKeys(folder: string, secret: string) {
+  const sessionToken = await readOptionalSecretKey(folder, 'sessionToken', 'AWS_SESSION_TOKEN');
   const ofID = ['AWS_ACCESS_KEY_ID', 'AccessKey', 'CONSOLE_ACCESS_KEY', 'rootUser', 'MINIO_ROOT_USER'];
   const ofKey = ['AWS_SECRET_ACCESS_KEY', 'SecretKey', 'CONSOLE_SECRET_KEY', 'rootPassword', 'MINIO_ROOT_PASSWORD'];
   return {
-    accessKeyId: await readKey(folder, secret, 'accessKeyID', ...ofID),
-    secretAccessKey: await readKey(folder, secret, 'secretAccessKey', ...ofKey),
+    accessKeyId: await readSecretKey(folder, secret, 'accessKeyID', ...ofID),
+    secretAccessKey: await readSecretKey(folder, secret, 'secretAccessKey', ...ofKey),
     ...(sessionToken === undefined ? {} : { sessionToken }),
   };
 }
 
-async function caIn(folder: string, secret: string): Promise<string> {
-  const ca = await readKey(folder, secret, 'ca.crt', 'tls.crt', 'public.crt');
+async function readCA(folder: string, secret: string): Promise<string> {
+  const ca = await readSecretKey(folder, secret, 'ca.crt', 'tls.crt', 'public.crt');
   if (/-----BEGIN [A-Z\d ]*CERTIFICATE-----/.test(ca)) return ca;
   throw new StoreError('Refused', `ca.crt of the Secret ${secret} has no certificate in the form PEM`);
 }
 
 /** TLS options that trust this CA. As in the stores' own tools, it need not be a root, and can be the certificate of the store itself. */
-const trusting = (ca: string | undefined, others: readonly string[] = []): AgentOptions =>
+const tlsOptionsForCA = (ca: string | undefined, others: readonly string[] = []): AgentOptions =>
   ca === undefined ? {} : { ca: [...others, ca], allowPartialTrustChain: true };
 
 /**
  * Gets credentials from the cloud identity. Uses its own client: the token service has a public CA, unless it is part of the store or behind the same proxy.
  */
-function cloudIdentity(region: string, ca: string | undefined, silenceMs: number) {
-  const requestHandler = new Handler(trusting(ca, ca === undefined ? [] : getCACertificates()), silenceMs);
+function awsCredentialsProvider(region: string, ca: string | undefined, silenceMs: number) {
+  const requestHandler = new ProxyAwareHandler(
+    tlsOptionsForCA(ca, ca === undefined ? [] : getCACertificates()),
+    silenceMs,
+  );
   const { credentials } = new S3Client({ region, requestHandler }).config;
   return () =>
     credentials().catch((cause: unknown) => {
@@ -133,31 +148,31 @@ type Response = Awaited<ReturnType<NodeHttpHandler['handle']>>['response'];
 type Options = Parameters<NodeHttpHandler['handle']>[1];
 
 /** Sends each request with the HTTP agent for its origin, direct or through the proxy. */
-class Handler extends NodeHttpHandler {
+class ProxyAwareHandler extends NodeHttpHandler {
   /** By a request's abort signal: the function to call while its body is sent. */
-  readonly watchers = new WeakMap<object, () => void>();
+  readonly progressCallbacks = new WeakMap<object, () => void>();
   readonly #byOrigin = new Map<string, NodeHttpHandler>();
   readonly #tls: AgentOptions;
-  readonly #limitMs: number;
+  readonly #timeoutMs: number;
 
   /** The limit is for requests without a signal. */
   constructor(tls: AgentOptions, limitMs: number) {
     super();
     this.#tls = tls;
-    this.#limitMs = limitMs;
+    this.#timeoutMs = limitMs;
   }
 
   override async handle(request: Request, { abortSignal }: Options = {}) {
-    const signal = abortSignal ?? AbortSignal.timeout(this.#limitMs);
-    const alive = this.watchers.get(signal);
-    if (alive !== undefined && request.body instanceof Uint8Array) request.body = watchedBody(request.body, alive);
+    const signal = abortSignal ?? AbortSignal.timeout(this.#timeoutMs);
+    const alive = this.progressCallbacks.get(signal);
+    if (alive !== undefined && request.body instanceof Uint8Array) request.body = bodyWithProgress(request.body, alive);
     const { response } = await this.#handlerFor(request)
       .handle(request, { abortSignal: signal })
       .catch((cause: unknown) => {
         throw new ConnectionError(request.hostname, cause);
       });
     if (response.statusCode === 200 && request.query?.['prefix'] !== undefined)
-      response.body = await listIn(response, request);
+      response.body = await validatedListBody(response, request);
     return { response };
   }
 
@@ -165,7 +180,7 @@ class Handler extends NodeHttpHandler {
     const origin = `${protocol}//${hostname}:${port ?? ''}`;
     let handler = this.#byOrigin.get(origin);
     if (handler === undefined) {
-      const agent = agentFor(new URL(origin), this.#tls);
+      const agent = httpAgentFor(new URL(origin), this.#tls);
       handler = new NodeHttpHandler({ httpAgent: agent, httpsAgent: agent, socketTimeout: 0 });
       this.#byOrigin.set(origin, handler);
     }
@@ -174,7 +189,7 @@ class Handler extends NodeHttpHandler {
 }
 
 /** The body of a list response. Throws for a web page or an empty body, which the library would read as a last page without objects. */
-async function listIn(response: Response, { query }: Request): Promise<Readable> {
+async function validatedListBody(response: Response, { query }: Request): Promise<Readable> {
   const body = await buffer(response.body);
   if (response.headers['content-type']?.startsWith('text/html') === true)
     throw new StoreError(

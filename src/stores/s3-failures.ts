@@ -8,14 +8,14 @@ import {
   ListObjectsV2Command,
 } from '@aws-sdk/client-s3';
 import type { Destination } from '../crd/schema/destination.ts';
-import { messageOf, troubleOf, type Failure, type Trouble } from './failures.ts';
+import { clientErrorMessage, connectionProblemOf, type StoreFailure, type ConnectionProblem } from './failures.ts';
 
-export type Details = NonNullable<Destination['s3']>;
+export type S3Destination = NonNullable<Destination['s3']>;
 
 /** The agent got no keys from its cloud identity, so the store was not asked. */
 export class IdentityError extends Error {
   constructor(cause: unknown) {
-    super(`No keys from the cloud identity: ${messageOf(cause)}`, { cause });
+    super(`No keys from the cloud identity: ${clientErrorMessage(cause)}`, { cause });
   }
 }
 
@@ -24,13 +24,13 @@ export class ConnectionError extends Error {
   readonly host: string;
 
   constructor(host: string, cause: unknown) {
-    super(messageOf(cause), { cause });
+    super(clientErrorMessage(cause), { cause });
     this.host = host;
   }
 }
 
 /** What the library puts on an error. It adds the fields of the XML. */
-interface Thrown {
+interface SdkErrorFields {
   readonly name?: string;
   readonly Region?: string;
   readonly $fault?: string;
@@ -38,7 +38,7 @@ interface Thrown {
   readonly $response?: { readonly headers?: Readonly<Record<string, string>> };
 }
 
-interface Answer {
+interface S3ErrorResponse {
   readonly status: number | undefined;
   /** Absent if the answer is not one of S3, such as the page of a proxy. */
   readonly name: string | undefined;
@@ -48,17 +48,17 @@ interface Answer {
   readonly hasSetClock: boolean;
 }
 
-export function answerIn(error: unknown): Answer {
-  const thrown: Thrown = Object(error);
+export function parseS3Error(error: unknown): S3ErrorResponse {
+  const thrown: SdkErrorFields = Object(error);
   const { httpStatusCode: status, clockSkewCorrected: hasSetClock = false } = thrown.$metadata ?? {};
-  const name = thrown.$fault === undefined || madeUp.has(thrown.name) ? undefined : thrown.name;
-  return { status, name, region: wrongRegion.has(name) ? regionIn(thrown) : undefined, hasSetClock };
+  const name = thrown.$fault === undefined || placeholderErrorNames.has(thrown.name) ? undefined : thrown.name;
+  return { status, name, region: wrongRegionErrorNames.has(name) ? bucketRegionOf(thrown) : undefined, hasSetClock };
 }
 
 /** The names that the library gives to an answer without a code. */
-const madeUp: ReadonlySet<unknown> = new Set(['Unknown', 'UnknownError', 'NotFound']);
+const placeholderErrorNames: ReadonlySet<unknown> = new Set(['Unknown', 'UnknownError', 'NotFound']);
 
-const wrongRegion: ReadonlySet<unknown> = new Set([
+const wrongRegionErrorNames: ReadonlySet<unknown> = new Set([
   'PermanentRedirect',
   'TemporaryRedirect',
   'AuthorizationHeaderMalformed',
@@ -67,44 +67,44 @@ const wrongRegion: ReadonlySet<unknown> = new Set([
 ]);
 
 /** The region that an error names, if it is well-formed: it becomes a part of the host name. */
-const regionIn = ({ $response, Region }: Thrown): string | undefined =>
+const bucketRegionOf = ({ $response, Region }: SdkErrorFields): string | undefined =>
   [$response?.headers?.['x-amz-bucket-region'], Region].find((region) => /^[\w-]{1,40}$/.test(region ?? ''));
 
 /** Whether the error is a 404 page that is not from S3. Some Ingresses send it while the store has no Pod. */
-export function isPageNotFound(error: unknown): boolean {
-  const { $response }: Thrown = Object(error);
-  const { status, name } = answerIn(error);
+export function isProxy404(error: unknown): boolean {
+  const { $response }: SdkErrorFields = Object(error);
+  const { status, name } = parseS3Error(error);
   return status === 404 && name === undefined && $response?.headers?.['content-type']?.startsWith('text/') === true;
 }
 
-export function isUnknownRequest(error: unknown): boolean {
-  const { status, name } = answerIn(error);
+export function isNotImplemented(error: unknown): boolean {
+  const { status, name } = parseS3Error(error);
   return status === 501 || name === 'NotImplemented';
 }
 
-export function failureOf(error: unknown, details: Details): Failure {
-  if (error instanceof IdentityError) return failureOfIdentity(error.cause);
-  if (error instanceof ConnectionError) return { advice: adviceWithoutAnswer(error, details) };
-  if (Object(error).name === 'EndpointError') return { code: 'Refused', advice: checkSettings };
-  const { status, name, region } = answerIn(error);
+export function classifyS3Error(error: unknown, details: S3Destination): StoreFailure {
+  if (error instanceof IdentityError) return classifyIdentityError(error.cause);
+  if (error instanceof ConnectionError) return { advice: connectionAdvice(error, details) };
+  if (Object(error).name === 'EndpointError') return { code: 'Refused', advice: settingsAdvice };
+  const { status, name, region } = parseS3Error(error);
   if (status === undefined) return {};
-  if (name === undefined) return failureOfOther(error, status, details);
-  if (wrongRegion.has(name)) {
+  if (name === undefined) return classifyNonS3Response(error, status, details);
+  if (wrongRegionErrorNames.has(name)) {
     const advice = region === undefined ? 'Check `s3.region` and `s3.endpoint`' : `Set \`s3.region\` to ${region}`;
     return { status, name, advice };
   }
   // Shortens the message: AWS names the missing permission between two long ARNs.
-  const words = messageOf(error)
+  const words = clientErrorMessage(error)
     .replace(/^User: \S+/, 'The user')
     .replace(/ on resource: \S+/, '');
-  return { status, name, words, advice: name === 'AccessDenied' ? adviceOnRights(error) : adviceByName.get(name) };
+  return { status, name, words, advice: name === 'AccessDenied' ? permissionAdvice(error) : adviceByName.get(name) };
 }
 
 /** Records the command's class on its error, because most stores do not say which permission is missing. */
-export const withRequest = (error: unknown, request: object): unknown =>
+export const tagWithCommand = (error: unknown, request: object): unknown =>
   Object.defineProperty(error, 'request', { value: request.constructor, configurable: true });
 
-const rights = [
+const permissionByCommand = [
   [GetObjectCommand, 's3:GetObject'],
   [ListObjectsV2Command, 's3:ListBucket'],
   [ListObjectsCommand, 's3:ListBucket'],
@@ -113,67 +113,68 @@ const rights = [
   [AbortMultipartUploadCommand, 's3:AbortMultipartUpload'],
 ] as const;
 
-function adviceOnRights(error: unknown): string {
-  const [, right] = rights.find(([kind]) => Object(error).request === kind) ?? [];
+function permissionAdvice(error: unknown): string {
+  const [, right] = permissionByCommand.find(([kind]) => Object(error).request === kind) ?? [];
   return right === undefined ? 'Check the right s3:PutObject, and `s3.encryption`' : `Check the right ${right}`;
 }
 
-function failureOfIdentity(error: unknown): Failure {
-  const { status, name } = answerIn(error);
+function classifyIdentityError(error: unknown): StoreFailure {
+  const { status, name } = parseS3Error(error);
   if (status !== undefined) return { status, name };
   if (Object(error).name !== 'CredentialsProviderError') return {};
   return { code: 'Refused', advice: 'Set `s3.credentialsSecret` or `backup.agent.serviceAccountName`' };
 }
 
 /** Classifies a response that is not an S3 error. The library only says that it is no XML. */
-function failureOfOther(error: unknown, status: number, { endpoint }: Details): Failure {
-  if (status < 300) return { status, words: `The answer broke off: ${messageOf(error)}` };
+function classifyNonS3Response(error: unknown, status: number, { endpoint }: S3Destination): StoreFailure {
+  if (status < 300) return { status, words: `The answer broke off: ${clientErrorMessage(error)}` };
   const words = 'The answer is not one of S3';
   if (status >= 500) return { status, words };
   const isPlain = endpoint?.startsWith('http:') === true && status <= 400;
-  return { status, words, advice: isPlain ? checkScheme : checkAddress };
+  return { status, words, advice: isPlain ? schemeAdvice : addressAdvice };
 }
 
-const checkAddress = 'Check `s3.endpoint` and `s3.pathStyle`';
-const checkSettings = 'Check `s3.endpoint`, `s3.region` and `backup.agent.env`';
-const checkScheme = 'Check whether `s3.endpoint` needs https';
-const checkEncryption = 'Check `s3.encryption` and `s3.kmsKeyID`';
-const checkKeys = 'Check the Secret that `s3.credentialsSecret` names';
+const addressAdvice = 'Check `s3.endpoint` and `s3.pathStyle`';
+const settingsAdvice = 'Check `s3.endpoint`, `s3.region` and `backup.agent.env`';
+const schemeAdvice = 'Check whether `s3.endpoint` needs https';
+const encryptionAdvice = 'Check `s3.encryption` and `s3.kmsKeyID`';
+const credentialsAdvice = 'Check the Secret that `s3.credentialsSecret` names';
 
 const adviceByName: ReadonlyMap<string, string> = new Map([
-  ['InvalidAccessKeyId', checkKeys],
-  ['SignatureDoesNotMatch', checkKeys],
-  ['InvalidToken', checkKeys],
-  ['ExpiredToken', checkKeys],
+  ['InvalidAccessKeyId', credentialsAdvice],
+  ['SignatureDoesNotMatch', credentialsAdvice],
+  ['InvalidToken', credentialsAdvice],
+  ['ExpiredToken', credentialsAdvice],
   ['NoSuchBucket', 'Check `s3.bucket` and `s3.pathStyle`'],
   ['InvalidBucketName', 'Check `s3.bucket` and `s3.pathStyle`'],
   ['InvalidStorageClass', 'Check `s3.storageClass`'],
-  ['InvalidEncryptionAlgorithmError', checkEncryption],
-  ['KMS.NotFoundException', checkEncryption],
-  ['KMS.DisabledException', checkEncryption],
+  ['InvalidEncryptionAlgorithmError', encryptionAdvice],
+  ['KMS.NotFoundException', encryptionAdvice],
+  ['KMS.DisabledException', encryptionAdvice],
   ['InvalidObjectState', 'Bring the object back from its archive tier'],
 ]);
 
 /** Whether the access keys themselves are invalid: the store refuses each request with them, whatever their permissions. */
-export const isAboutKeys = (error: unknown): boolean => adviceByName.get(answerIn(error).name ?? '') === checkKeys;
+export const isCredentialsError = (error: unknown): boolean =>
+  adviceByName.get(parseS3Error(error).name ?? '') === credentialsAdvice;
 
-function adviceWithoutAnswer(error: ConnectionError, { endpoint, pathStyle, bucket }: Details): string | undefined {
+function connectionAdvice(error: ConnectionError, { endpoint, pathStyle, bucket }: S3Destination): string | undefined {
   const { code }: { code?: unknown } = Object(error.cause);
   // A DNS server without a way out of the cluster fails for each name that it does not know.
-  const trouble = code === 'EAI_AGAIN' ? 'host' : troubleOf(error);
+  const trouble = code === 'EAI_AGAIN' ? 'host' : connectionProblemOf(error);
   if (endpoint === undefined && trouble === 'host') return 'Check `s3.region`, or set `s3.endpoint`';
   const hasBucket = !pathStyle && error.host.startsWith(`${bucket}.`);
   if (hasBucket && (trouble === 'host' || trouble === 'name'))
     return 'Set `s3.pathStyle` to true, or check `s3.endpoint`';
-  return trouble === undefined ? adviceForPort(code, endpoint) : adviceByTrouble[trouble];
+  return trouble === undefined ? adviceForPort(code, endpoint) : adviceByConnectionProblem[trouble];
 }
 
 function adviceForPort(code: unknown, endpoint = ''): string | undefined {
-  if (code === 'ECONNRESET' && endpoint.startsWith('http:')) return checkScheme;
+  if (code === 'ECONNRESET' && endpoint.startsWith('http:')) return schemeAdvice;
   return code === 'ECONNREFUSED' ? 'Check the port in `s3.endpoint`' : undefined;
 }
 
-const adviceByTrouble: Readonly<Record<Trouble, string>> = {
+const adviceByConnectionProblem: Readonly<Record<ConnectionProblem, string>> = {
   host: 'Check the host in `s3.endpoint`',
   certificate: 'Its CA must be in the Secret that `s3.caSecret` names',
   expired: 'Renew the certificate of the store, or the CA in `s3.caSecret`',

@@ -11,45 +11,53 @@ import {
   type _Object,
 } from '@aws-sdk/client-s3';
 import { StoreError } from '../errors.ts';
-import { extentOf, type Client } from './client.ts';
-import type { Ask, Patience } from './patience.ts';
-import { connect, type Bucket, type SecretFolders } from './s3-bucket.ts';
-import { answerIn, failureOf, isUnknownRequest, type Details } from './s3-failures.ts';
-import { upload } from './s3-upload.ts';
+import { parseContentRange, type StoreClient } from './client.ts';
+import type { RetryRequest, RetryPolicy } from './patience.ts';
+import { connectToBucket, type S3Bucket, type SecretFolders } from './s3-bucket.ts';
+import { parseS3Error, classifyS3Error, isNotImplemented, type S3Destination } from './s3-failures.ts';
+import { uploadToS3 } from './s3-upload.ts';
 
 /** The client for an S3 destination. Throws a StoreError if a Secret lacks a key. */
-export async function s3Store(details: Details, folders: SecretFolders, patience: Patience): Promise<Client> {
-  const bucket = await connect(details, folders, patience);
+export async function createS3Client(
+  details: S3Destination,
+  folders: SecretFolders,
+  patience: RetryPolicy,
+): Promise<StoreClient> {
+  const bucket = await connectToBucket(details, folders, patience);
   const Bucket = details.bucket;
   return {
-    write: (name, body, writing) => upload(bucket, name, body, writing),
+    write: (name, body, writing) => uploadToS3(bucket, name, body, writing),
     async read(Key, from, signal) {
       const Range = from === 0 ? undefined : `bytes=${from}-`;
       const answer = await bucket.send(new GetObjectCommand({ Bucket, Key, Range }), signal);
       const body = answer.Body instanceof Readable ? answer.Body : Readable.from([]);
-      return { ...extentOf(answer.ContentRange, answer.ContentLength), version: answer.ETag, body };
+      return { ...parseContentRange(answer.ContentRange, answer.ContentLength), version: answer.ETag, body };
     },
     async list(prefix, ask) {
-      const objects = (await listByTokens(bucket, prefix, ask)) ?? (await listByNames(bucket, prefix, ask));
+      const objects = (await listObjectsV2(bucket, prefix, ask)) ?? (await listObjectsV1(bucket, prefix, ask));
       return objects.map(({ Key = '', Size = 0 }) => ({ name: Key, size: Size }));
     },
     // Not several at once: that request has a checksum which some stores refuse.
     async delete(Key, signal) {
-      await bucket.send(new DeleteObjectCommand({ Bucket, Key }), signal).catch(ignore('NoSuchKey'));
+      await bucket.send(new DeleteObjectCommand({ Bucket, Key }), signal).catch(ignoreErrorNamed('NoSuchKey'));
     },
-    clean: (prefix, ask) => abortUploads(bucket, prefix, ask).catch(ignore('NoSuchUpload')),
-    failureOf: (error) => failureOf(error, details),
+    clean: (prefix, ask) => abortUploads(bucket, prefix, ask).catch(ignoreErrorNamed('NoSuchUpload')),
+    failureOf: (error) => classifyS3Error(error, details),
     secrets: bucket.secrets,
   };
 }
 
 /** Lists with ListObjectsV2. Undefined if the store supports only version 1: it refuses the request, or truncates a page without a token. */
-async function listByTokens(bucket: Bucket, Prefix: string, ask: Ask): Promise<readonly _Object[] | undefined> {
+async function listObjectsV2(
+  bucket: S3Bucket,
+  Prefix: string,
+  ask: RetryRequest,
+): Promise<readonly _Object[] | undefined> {
   const objects: _Object[] = [];
   for (let ContinuationToken: string | undefined; ;) {
     const input = { Bucket: bucket.details.bucket, Prefix, ContinuationToken };
     const page = await ask((signal) => bucket.send(new ListObjectsV2Command(input), signal)).catch((error: unknown) => {
-      if (!isUnknownRequest(error)) throw error;
+      if (!isNotImplemented(error)) throw error;
     });
     if (page === undefined) return undefined;
     objects.push(...(page.Contents ?? []));
@@ -60,7 +68,7 @@ async function listByTokens(bucket: Bucket, Prefix: string, ask: Ask): Promise<r
   }
 }
 
-async function listByNames(bucket: Bucket, Prefix: string, ask: Ask): Promise<readonly _Object[]> {
+async function listObjectsV1(bucket: S3Bucket, Prefix: string, ask: RetryRequest): Promise<readonly _Object[]> {
   const objects: _Object[] = [];
   for (let Marker: string | undefined; ;) {
     const input = { Bucket: bucket.details.bucket, Prefix, Marker };
@@ -75,7 +83,7 @@ async function listByNames(bucket: Bucket, Prefix: string, ask: Ask): Promise<re
 }
 
 /** Aborts the unfinished multipart uploads under a prefix. Finds none on MinIO, which lists them only by whole name, and removes them itself after a day. */
-async function abortUploads(bucket: Bucket, Prefix: string, ask: Ask): Promise<void> {
+async function abortUploads(bucket: S3Bucket, Prefix: string, ask: RetryRequest): Promise<void> {
   const Bucket = bucket.details.bucket;
   for (let last: ListMultipartUploadsCommandOutput | undefined; ;) {
     const input = { Bucket, Prefix, KeyMarker: last?.NextKeyMarker, UploadIdMarker: last?.NextUploadIdMarker };
@@ -84,7 +92,7 @@ async function abortUploads(bucket: Bucket, Prefix: string, ask: Ask): Promise<v
     for (const { Key, UploadId } of (page.Uploads ?? []).filter(({ Key }) => Key?.startsWith(Prefix))) {
       const abort = (signal: AbortSignal) =>
         bucket.send(new AbortMultipartUploadCommand({ Bucket, Key, UploadId }), signal);
-      await ask(abort).catch(ignore('NoSuchUpload'));
+      await ask(abort).catch(ignoreErrorNamed('NoSuchUpload'));
     }
     if (page.IsTruncated !== true || page.NextUploadIdMarker === input.UploadIdMarker) return;
     last = page;
@@ -92,8 +100,8 @@ async function abortUploads(bucket: Bucket, Prefix: string, ask: Ask): Promise<v
 }
 
 /** For `catch`: ignores one S3 error. Some stores answer with an error if there is nothing to do. */
-const ignore =
+const ignoreErrorNamed =
   (name: string) =>
   (error: unknown): void => {
-    if (answerIn(error).name !== name) throw error;
+    if (parseS3Error(error).name !== name) throw error;
   };

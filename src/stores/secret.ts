@@ -4,23 +4,31 @@ import { join } from 'node:path';
 import { StoreError } from '../errors.ts';
 
 /** Reads a required value of a mounted Secret. Throws `Refused` if the Secret has the key under none of its names. */
-export async function readKey(folder: string, secret: string, key: string, ...otherNames: string[]): Promise<string> {
-  const value = await readOptionalKey(folder, key, ...otherNames);
+export async function readSecretKey(
+  folder: string,
+  secret: string,
+  key: string,
+  ...otherNames: string[]
+): Promise<string> {
+  const value = await readOptionalSecretKey(folder, key, ...otherNames);
   if (value !== undefined) return value;
-  const keys = await keysIn(folder);
-  if (keys.length === 0) throw refused(`The Secret ${secret} does not exist, or has no value for ${key}.`);
-  throw refused(`The Secret ${secret} has no value for ${key}. Its keys are ${keys.slice(0, 5).join(', ')}.`);
+  const keys = await listSecretKeys(folder);
+  if (keys.length === 0) throw refusedError(`The Secret ${secret} does not exist, or has no value for ${key}.`);
+  throw refusedError(`The Secret ${secret} has no value for ${key}. Its keys are ${keys.slice(0, 5).join(', ')}.`);
 }
 
-const refused = (message: string): StoreError => new StoreError('Refused', message);
+const refusedError = (message: string): StoreError => new StoreError('Refused', message);
 
 /**
  * The value of the first name that has one. Each tool spells the names in its own way, so case, `_` and `-` do not count. People make Secrets
  * from files, so a line break at the end does not count either.
  */
-export async function readOptionalKey(folder: string, ...names: string[]): Promise<string | undefined> {
-  const keys = await keysIn(folder);
-  const spellings = names.flatMap((name) => [name, ...keys.filter((key) => plain(key) === plain(name))]);
+export async function readOptionalSecretKey(folder: string, ...names: string[]): Promise<string | undefined> {
+  const keys = await listSecretKeys(folder);
+  const spellings = names.flatMap((name) => [
+    name,
+    ...keys.filter((key) => normalizeKeyName(key) === normalizeKeyName(name)),
+  ]);
   for (const key of spellings.filter((key) => keys.includes(key))) {
     const value = (await readFile(join(folder, key), 'utf8')).trim();
     if (value !== '') return value;
@@ -28,10 +36,10 @@ export async function readOptionalKey(folder: string, ...names: string[]): Promi
   return undefined;
 }
 
-const plain = (name: string): string => name.toLowerCase().replace(/[_-]/g, '');
+const normalizeKeyName = (name: string): string => name.toLowerCase().replace(/[_-]/g, '');
 
 /** The key names of a mounted Secret, without the kubelet's own entries, which begin with two dots. */
-export async function keysIn(folder: string): Promise<readonly string[]> {
+export async function listSecretKeys(folder: string): Promise<readonly string[]> {
   const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw error;
     return [];

@@ -1,23 +1,23 @@
 // The tokens of a cloud identity. Another service than the store issues them, and a message says which of the two has failed.
-import type { Patience } from './patience.ts';
+import type { RetryPolicy } from './patience.ts';
 
 /** No token could be obtained. The cause is the error of the library. There is none after a timeout. */
-export class NoToken extends Error {
-  override readonly name = 'NoToken';
+export class TokenError extends Error {
+  override readonly name = 'TokenError';
 }
 
 /**
  * Returns a function that gets a token, with a timeout. `create` makes a library's credential, which caches its token until that expires. After a failure a new
  * credential is made: the libraries let later calls wait for a request that hangs, or repeat an old error for a minute.
  */
-export function tokensOf<T>(create: () => () => Promise<T>, { silenceMs }: Patience): () => Promise<T> {
+export function tokenProvider<T>(create: () => () => Promise<T>, { silenceMs }: RetryPolicy): () => Promise<T> {
   let credential: (() => Promise<T>) | undefined;
   const ask = async (): Promise<T> => (credential ??= create())();
   return async () => {
     const { promise, resolve, reject } = Promise.withResolvers<T>();
     // Fires before the idle timeout of the request to the store.
-    const timer = setTimeout(() => reject(new NoToken('no answer')), silenceMs * 0.75);
-    ask().then(resolve, (cause: unknown) => reject(new NoToken(String(Object(cause).message), { cause })));
+    const timer = setTimeout(() => reject(new TokenError('no answer')), silenceMs * 0.75);
+    ask().then(resolve, (cause: unknown) => reject(new TokenError(String(Object(cause).message), { cause })));
     try {
       return await promise;
     } catch (error) {
@@ -30,4 +30,4 @@ export function tokensOf<T>(create: () => () => Promise<T>, { silenceMs }: Patie
 }
 
 /** Whether this HTTP status of a token service is worth a retry. The metadata service of Azure says 410 while it is updated. */
-export const isPassing = (status: number): boolean => status >= 500 || [408, 410, 429].includes(status);
+export const isTransientStatus = (status: number): boolean => status >= 500 || [408, 410, 429].includes(status);

@@ -5,28 +5,36 @@ import { createReadStream, statSync, type Stats } from 'node:fs';
 import { access, link, open, readdir, rename, stat, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { StoreCode } from '../errors.ts';
-import type { Client } from './client.ts';
-import type { Failure } from './failures.ts';
-import type { Ask } from './patience.ts';
+import type { StoreClient } from './client.ts';
+import type { StoreFailure } from './failures.ts';
+import type { RetryRequest } from './patience.ts';
 import type { StoredObject } from './store.ts';
-import { codeOf, createFile, createFolders, fileErrorWords, ifCode, syncFolder, unsupported } from './volume-files.ts';
+import {
+  fileErrorCode,
+  createFile,
+  createFolders,
+  fileErrorMessage,
+  onErrorCode,
+  syncFolder,
+  unsupportedCodes,
+} from './volume-files.ts';
 
 /** The end of the names of unfinished objects. */
-const unfinished = '.part';
+const unfinishedSuffix = '.part';
 
-export function volumeStore(root: string): Client {
+export function createVolumeClient(root: string): StoreClient {
   const pathOf = (name: string): string => join(root, name);
   return {
-    failureOf,
+    failureOf: classifyFileError,
     secrets: [],
     isLocal: true,
     async write(name, body) {
       const path = pathOf(name);
       await createFolders(root, dirname(path));
-      const part = `${path}.${randomUUID()}${unfinished}`;
+      const part = `${path}.${randomUUID()}${unfinishedSuffix}`;
       await createFile(part, body);
       try {
-        await giveName(part, path);
+        await moveIntoPlace(part, path);
       } finally {
         // What stays does no harm: it is not listed.
         await unlink(part).catch(() => undefined);
@@ -38,7 +46,9 @@ export function volumeStore(root: string): Client {
       return { start, size, version: undefined, body: createReadStream(pathOf(name), { start, highWaterMark }) };
     },
     async list(prefix, ask) {
-      const names = (await ask(() => namesOf(root, prefix), slowness)).filter((name) => !name.endsWith(unfinished));
+      const names = (await ask(() => listFileNames(root, prefix), listTimeoutFactor)).filter(
+        (name) => !name.endsWith(unfinishedSuffix),
+      );
       return withSizes(root, names, ask);
     },
     async delete(name) {
@@ -49,7 +59,9 @@ export function volumeStore(root: string): Client {
       await syncFolder(dirname(path)).catch(ifMissing(undefined));
     },
     async clean(prefix, ask) {
-      const names = (await ask(() => namesOf(root, prefix), slowness)).filter((name) => name.endsWith(unfinished));
+      const names = (await ask(() => listFileNames(root, prefix), listTimeoutFactor)).filter((name) =>
+        name.endsWith(unfinishedSuffix),
+      );
       for (const name of names) await ask(() => unlink(pathOf(name)).catch(ifMissing(undefined)));
     },
   };
@@ -57,12 +69,12 @@ export function volumeStore(root: string): Client {
 
 const highWaterMark = 1 << 18;
 /** Multiplies the idle timeout for a list: a mounted bucket reads a large folder in many requests, and shows no progress meanwhile. */
-const slowness = 3;
+const listTimeoutFactor = 3;
 
-const ifMissing = <T>(value: T) => ifCode(['ENOENT'], value);
+const ifMissing = <T>(value: T) => onErrorCode(['ENOENT'], value);
 
 /** Gives a finished file its final name, in the safest way that the volume supports: hard link, rename, or copy. */
-async function giveName(part: string, path: string): Promise<void> {
+async function moveIntoPlace(part: string, path: string): Promise<void> {
   // Unlike a rename, a link never replaces a file. Volumes without links refuse with all kinds of errors.
   const isLinked = await link(part, path).then(
     () => true,
@@ -71,7 +83,7 @@ async function giveName(part: string, path: string): Promise<void> {
   if (isLinked) return;
   if ((await stat(path).catch(ifMissing(undefined))) !== undefined)
     throw Object.assign(new Error('EEXIST: file already exists'), { code: 'EEXIST' });
-  const isRenamed = await rename(part, path).then(() => true, ifCode([...unsupported, 'EXDEV'], false));
+  const isRenamed = await rename(part, path).then(() => true, onErrorCode([...unsupportedCodes, 'EXDEV'], false));
   if (isRenamed) return;
   // Mountpoint for S3 has no rename either. A kill can now leave half a file. That is no snapshot: half of the data has no manifest, and half of
   // a manifest is no JSON.
@@ -86,7 +98,7 @@ async function syncFolders(root: string, folder: string): Promise<void> {
 }
 
 /** The names of all files with this prefix. Reads only the folder that the prefix names, and those below it: the agent can't read all folders of a volume. */
-async function namesOf(root: string, prefix: string): Promise<readonly string[]> {
+async function listFileNames(root: string, prefix: string): Promise<readonly string[]> {
   // A folder that is not there is a volume that is not mounted.
   await access(root);
   const namesIn = async (folder: string): Promise<readonly string[]> => {
@@ -96,7 +108,7 @@ async function namesOf(root: string, prefix: string): Promise<readonly string[]>
     // Some NFS servers show old copies of each folder in its `.snapshot`.
     const folders = entries.filter((entry) => entry.isDirectory() && !entry.name.startsWith('.'));
     // Such as lost+found.
-    const ifForeign = ifCode(['EACCES', 'EPERM'], []);
+    const ifForeign = onErrorCode(['EACCES', 'EPERM'], []);
     const below = await Promise.all(folders.map(({ name }) => namesIn(`${folder}${name}/`).catch(ifForeign)));
     return [...entries.filter((entry) => entry.isFile()).map(({ name }) => `${folder}${name}`), ...below.flat()];
   };
@@ -104,32 +116,32 @@ async function namesOf(root: string, prefix: string): Promise<readonly string[]>
 }
 
 /** How many files are asked for their size at once. Without a limit, this would fill the memory. */
-const atOnce = 64;
+const statConcurrency = 64;
 
-async function withSizes(root: string, names: readonly string[], ask: Ask): Promise<readonly StoredObject[]> {
+async function withSizes(root: string, names: readonly string[], ask: RetryRequest): Promise<readonly StoredObject[]> {
   const sized = async (name: string): Promise<readonly StoredObject[]> => {
     // Another agent has deleted it meanwhile. NFS can say ESTALE then, but also for a file that exists: the next try tells.
     const found = await stat(join(root, name)).catch(ifMissing(undefined));
     return found === undefined ? [] : [{ name, size: found.size }];
   };
   const objects: StoredObject[] = [];
-  for (let first = 0; first < names.length; first += atOnce) {
-    objects.push(...(await ask(() => Promise.all(names.slice(first, first + atOnce).map(sized)))).flat());
+  for (let first = 0; first < names.length; first += statConcurrency) {
+    objects.push(...(await ask(() => Promise.all(names.slice(first, first + statConcurrency).map(sized)))).flat());
   }
   return objects;
 }
 
-function failureOf(error: unknown): Failure {
-  const name = codeOf(error);
+function classifyFileError(error: unknown): StoreFailure {
+  const name = fileErrorCode(error);
   const { path, syscall }: { path?: string; syscall?: string } = Object(error);
-  if (name === 'EACCES' && path !== undefined) return ofAnotherOwner(syscall === 'unlink' ? dirname(path) : path);
-  const words = fileErrorWords(error);
+  if (name === 'EACCES' && path !== undefined) return permissionFailure(syscall === 'unlink' ? dirname(path) : path);
+  const words = fileErrorMessage(error);
   if (name === 'ENOENT') return { words, status: 404 };
-  return { words, code: codes[name] ?? (unsupported.includes(name) ? 'Refused' : 'Unreachable') };
+  return { words, code: storeCodeByFileError[name] ?? (unsupportedCodes.includes(name) ? 'Refused' : 'Unreachable') };
 }
 
 /** The store code for each error that a retry does not fix. All others are faults of the volume, such as EIO and ESTALE. */
-const codes: Readonly<Record<string, StoreCode>> = {
+const storeCodeByFileError: Readonly<Record<string, StoreCode>> = {
   EEXIST: 'Exists',
   EROFS: 'Refused',
   ENOSPC: 'Refused',
@@ -140,8 +152,8 @@ const codes: Readonly<Record<string, StoreCode>> = {
   EISDIR: 'Refused',
 };
 
-function ofAnotherOwner(path: string): Failure {
-  const found = nearest(path);
+function permissionFailure(path: string): StoreFailure {
+  const found = statNearestAncestor(path);
   const agent = `user ${process.geteuid?.()} in group ${process.getegid?.()}`;
   const owner = `owner ${found.uid}:${found.gid} and mode ${(found.mode & 0o777).toString(8)}`;
   const words = `The agent is ${agent}, but a ${found.isFile() ? 'file' : 'folder'} has ${owner}`;
@@ -150,10 +162,10 @@ function ofAnotherOwner(path: string): Failure {
 }
 
 /** The stats of the deepest file or folder on this path that the agent can see. That is the one that denies access. */
-function nearest(path: string): Stats {
+function statNearestAncestor(path: string): Stats {
   try {
     return statSync(path);
   } catch {
-    return nearest(dirname(path));
+    return statNearestAncestor(dirname(path));
   }
 }

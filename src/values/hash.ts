@@ -3,29 +3,29 @@
 export function hash(value: unknown): string {
   // Two halves of 32 bits are faster than a bigint, and each reconcile needs hashes. The prime is 2^40 + 0x1b3.
   let [high, low] = [0xcbf29ce4, 0x84222325];
-  for (const byte of encoder.encode(stable(value))) {
+  for (const byte of encoder.encode(canonicalJSON(value))) {
     low = (low ^ byte) >>> 0;
-    const product = low * prime;
-    high = (Math.imul(high, prime) + Math.floor(product / 2 ** 32) + (low << 8)) >>> 0;
+    const product = low * fnvPrimeLow;
+    high = (Math.imul(high, fnvPrimeLow) + Math.floor(product / 2 ** 32) + (low << 8)) >>> 0;
     low = product >>> 0;
   }
   return high.toString(16).padStart(8, '0') + low.toString(16).padStart(8, '0');
 }
 
-const prime = 0x1b3;
+const fnvPrimeLow = 0x1b3;
 const encoder = new TextEncoder();
 
 /** JSON with sorted fields. Undefined fields are absent. */
-function stable(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(stable).join(',')}]`;
-  if (!isFields(value)) return JSON.stringify(value) ?? 'null';
+function canonicalJSON(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(canonicalJSON).join(',')}]`;
+  if (!isObject(value)) return JSON.stringify(value) ?? 'null';
   let text = '';
   for (const name of Object.keys(value).sort()) {
     const field = value[name];
-    if (field !== undefined) text += `${text === '' ? '' : ','}${JSON.stringify(name)}:${stable(field)}`;
+    if (field !== undefined) text += `${text === '' ? '' : ','}${JSON.stringify(name)}:${canonicalJSON(field)}`;
   }
   return `{${text}}`;
 }
 
-const isFields = (value: unknown): value is Readonly<Record<string, unknown>> =>
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   value !== null && typeof value === 'object';

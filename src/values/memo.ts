@@ -1,7 +1,7 @@
 // Memoization by object identity. Pure: the argument objects are immutable.
 
 /** Computes an answer once for each object, such as an observation or a spec. */
-export function oncePerObject<O extends object, T>(answer: (of: O) => T): (of: O) => T {
+export function memoizeByObject<O extends object, T>(answer: (of: O) => T): (of: O) => T {
   const known = new WeakMap<O, { readonly answer: T }>();
   return (of) => {
     let found = known.get(of);
@@ -11,8 +11,8 @@ export function oncePerObject<O extends object, T>(answer: (of: O) => T): (of: O
 }
 
 /** Computes an answer once for each object and key, such as a spec and a version. */
-export function oncePerKey<O extends object, K, T>(answer: (of: O, key: K) => T): (of: O, key: K) => T {
-  const answersOf = oncePerObject<O, Map<K, { readonly answer: T }>>(() => new Map());
+export function memoizeByObjectAndKey<O extends object, K, T>(answer: (of: O, key: K) => T): (of: O, key: K) => T {
+  const answersOf = memoizeByObject<O, Map<K, { readonly answer: T }>>(() => new Map());
   return (of, key) => {
     const answers = answersOf(of);
     let found = answers.get(key);

@@ -4,29 +4,29 @@
 export type PasswordFlaw = 'Empty' | 'NoText' | 'TooLong' | 'LineBreak';
 
 /** The limit of bcrypt. */
-export const longestPassword = 72;
+export const maxPasswordBytes = 72;
 
 const finalLineBreak = /\r?\n$/;
 
-export function flawsOf(encoded: string): readonly PasswordFlaw[] {
-  const text = textOf(encoded);
+export function passwordFlawsOf(encoded: string): readonly PasswordFlaw[] {
+  const text = decodeUTF8(encoded);
   if (text === undefined) return ['NoText'];
   // `echo $UNSET` gives a line break, and everybody could guess that.
   if (text.replace(finalLineBreak, '') === '') return ['Empty'];
   return [
-    ...(atob(encoded).length > longestPassword ? (['TooLong'] as const) : []),
+    ...(atob(encoded).length > maxPasswordBytes ? (['TooLong'] as const) : []),
     ...(finalLineBreak.test(text) ? (['LineBreak'] as const) : []),
   ];
 }
 
 /** Decodes a password from base64. Undefined if it is empty or not UTF-8. */
-export const passwordIn = (encoded: string): string | undefined =>
-  flawsOf(encoded).includes('Empty') ? undefined : textOf(encoded);
+export const decodePassword = (encoded: string): string | undefined =>
+  passwordFlawsOf(encoded).includes('Empty') ? undefined : decodeUTF8(encoded);
 
-export const withoutLineBreak = (encoded: string): string => btoa(atob(encoded).replace(finalLineBreak, ''));
+export const withoutFinalLineBreak = (encoded: string): string => btoa(atob(encoded).replace(finalLineBreak, ''));
 
 /** Decodes base64 to text. Undefined for invalid UTF-8, which etcd's API does not take. */
-function textOf(encoded: string): string | undefined {
+function decodeUTF8(encoded: string): string | undefined {
   try {
     const bytes = Uint8Array.from(atob(encoded), (byte) => byte.charCodeAt(0));
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);

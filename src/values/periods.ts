@@ -1,17 +1,17 @@
 // Which hour, day, week or month a time belongs to, in a time zone. Pure. A cron schedule knows that too, but needs a hundred times as long.
-import { offsetsIn, rfc3339 } from './time.ts';
+import { utcOffsetResolver, rfc3339 } from './time.ts';
 
 export const periodNames = ['hourly', 'daily', 'weekly', 'monthly'] as const;
 
 /** The hour, day, week and month of a time. Two times have the same value if they are in the same period. */
-export type Periods = Readonly<Record<(typeof periodNames)[number], number | string>>;
+export type CalendarPeriods = Readonly<Record<(typeof periodNames)[number], number | string>>;
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
 
 /** Returns a function that maps milliseconds since the epoch to their periods in this time zone. Undefined for an unknown time zone. */
-export function periodsIn(timeZone: string): ((at: number) => Periods) | undefined {
-  const offsetAt = offsetsIn(timeZone);
+export function periodResolver(timeZone: string): ((at: number) => CalendarPeriods) | undefined {
+  const offsetAt = utcOffsetResolver(timeZone);
   if (offsetAt === undefined) return undefined;
   return (at) => {
     const offset = offsetAt(at);

@@ -2,13 +2,13 @@
 
 /** Parses a quantity to billionths, the smallest unit of Kubernetes. Undefined for any other text. */
 export function parseQuantity(quantity: string | number): bigint | undefined {
-  const match = form.exec(String(quantity));
+  const match = quantityRegex.exec(String(quantity));
   if (match === null) return undefined;
   const [, sign = '', whole = '', fraction = '', suffix = ''] = match;
   if (whole + fraction === '') return undefined;
-  const digits = BigInt(`${whole}${fraction}`) * billion * scale(suffix);
+  const digits = BigInt(`${whole}${fraction}`) * billion * suffixMultiplier(suffix);
   // Smaller fractions are rounded up, as in Kubernetes.
-  const result = divideUp(digits, 10n ** BigInt(fraction.length) * divisor(suffix));
+  const result = divideUp(digits, 10n ** BigInt(fraction.length) * suffixDivisor(suffix));
   return sign === '-' ? -result : result;
 }
 
@@ -19,27 +19,27 @@ export function wholeQuantity(quantity: string | number): number | undefined {
 }
 
 /** Whether `amount` is less than `other`. False if one of them is no quantity. */
-export function isBelow(amount = '', other = ''): boolean {
+export function isQuantityBelow(amount = '', other = ''): boolean {
   const [a, b] = [parseQuantity(amount), parseQuantity(other)];
   return a !== undefined && b !== undefined && a < b;
 }
 
-const form = /^([+-]?)(\d*)(?:\.(\d*))?([KMGTPE]i|[numkMGTPE]|[eE][+-]?\d{1,2})?$/;
+const quantityRegex = /^([+-]?)(\d*)(?:\.(\d*))?([KMGTPE]i|[numkMGTPE]|[eE][+-]?\d{1,2})?$/;
 const billion = 1_000_000_000n;
 
-const binary = ['Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'];
-const decimal = ['k', 'M', 'G', 'T', 'P', 'E'];
-const small = ['m', 'u', 'n'];
+const binarySuffixes = ['Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'];
+const decimalSuffixes = ['k', 'M', 'G', 'T', 'P', 'E'];
+const fractionalSuffixes = ['m', 'u', 'n'];
 
-function scale(suffix: string): bigint {
-  if (binary.includes(suffix)) return 1024n ** BigInt(binary.indexOf(suffix) + 1);
-  if (decimal.includes(suffix)) return 1000n ** BigInt(decimal.indexOf(suffix) + 1);
+function suffixMultiplier(suffix: string): bigint {
+  if (binarySuffixes.includes(suffix)) return 1024n ** BigInt(binarySuffixes.indexOf(suffix) + 1);
+  if (decimalSuffixes.includes(suffix)) return 1000n ** BigInt(decimalSuffixes.indexOf(suffix) + 1);
   const exponent = exponentOf(suffix);
   return exponent > 0 ? 10n ** BigInt(exponent) : 1n;
 }
 
-function divisor(suffix: string): bigint {
-  if (small.includes(suffix)) return 1000n ** BigInt(small.indexOf(suffix) + 1);
+function suffixDivisor(suffix: string): bigint {
+  if (fractionalSuffixes.includes(suffix)) return 1000n ** BigInt(fractionalSuffixes.indexOf(suffix) + 1);
   const exponent = exponentOf(suffix);
   return exponent < 0 ? 10n ** BigInt(-exponent) : 1n;
 }
@@ -48,19 +48,19 @@ function divisor(suffix: string): bigint {
 const exponentOf = (suffix: string): number => (/^[eE][+-]?\d/.test(suffix) ? Number(suffix.slice(1)) : 0);
 
 const divideUp = (a: bigint, b: bigint): bigint => (a + b - 1n) / b;
-const units = ['', 'Ki', 'Mi', 'Gi', 'Ti'] as const;
+const byteUnits = ['', 'Ki', 'Mi', 'Gi', 'Ti'] as const;
 
 /** Exactly this number of bytes, in the largest unit without a fraction: 1.5 GiB are `1536Mi`. */
-export function exactBytes(count: number): string {
+export function formatExactBytes(count: number): string {
   let [value, unit] = [count, 0];
-  while (value > 0 && value % 1024 === 0 && unit < units.length - 1) [value, unit] = [value / 1024, unit + 1];
-  return `${String(value)}${units[unit] ?? ''}`;
+  while (value > 0 && value % 1024 === 0 && unit < byteUnits.length - 1) [value, unit] = [value / 1024, unit + 1];
+  return `${String(value)}${byteUnits[unit] ?? ''}`;
 }
 
 /** A quantity with three figures: 20480 is `20Ki`, and 3.5 GiB are `3.5Gi`. */
-export function bytes(count: number): string {
+export function formatBytes(count: number): string {
   let [value, unit] = [count, 0];
-  while (value >= 1024 && unit < units.length - 1) [value, unit] = [value / 1024, unit + 1];
+  while (value >= 1024 && unit < byteUnits.length - 1) [value, unit] = [value / 1024, unit + 1];
   const digits = value >= 100 || unit === 0 ? 0 : 1;
-  return `${String(Number(value.toFixed(digits)))}${units[unit] ?? ''}`;
+  return `${String(Number(value.toFixed(digits)))}${byteUnits[unit] ?? ''}`;
 }

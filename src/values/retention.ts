@@ -1,10 +1,10 @@
 // Which snapshots a retention policy deletes. Pure, and without the current time: while no new snapshot succeeds, nothing is deleted.
 // Danger avoided: the last good snapshot is deleted, or the last one of an earlier cluster with the same name.
 import { durationMs } from './duration.ts';
-import { oncePerObject } from './memo.ts';
-import { periodNames, periodsIn } from './periods.ts';
+import { memoizeByObject } from './memo.ts';
+import { periodNames, periodResolver } from './periods.ts';
 
-export interface Retention {
+export interface SnapshotRetentionPolicy {
   /** Numbers of snapshots. */
   readonly last?: number;
   readonly hourly?: number;
@@ -16,7 +16,7 @@ export interface Retention {
 }
 
 /** A complete snapshot, as the retention policy sees it. */
-export interface Taken {
+export interface RetentionCandidate {
   readonly name: string;
   /** Identifies the cluster that the data came from. */
   readonly origin: string;
@@ -28,10 +28,14 @@ export interface Taken {
 }
 
 /** The names of the snapshots to delete, the oldest first. A policy without numbers keeps all until `maxAge`. */
-export function expired(snapshots: readonly Taken[], policy: Retention, timeZone: string): string[] {
+export function expiredSnapshotNames(
+  snapshots: readonly RetentionCandidate[],
+  policy: SnapshotRetentionPolicy,
+  timeZone: string,
+): string[] {
   const newestFirst = snapshots.toSorted((a, b) => b.at - a.at || (a.name < b.name ? 1 : -1));
   const always = new Set([...newestOfEachOrigin(newestFirst), ...newestFirst.filter(({ keep }) => keep)]);
-  const counted = new Set(countedBy(policy, timeZone, newestFirst));
+  const counted = new Set(keptByCounts(policy, timeZone, newestFirst));
   const oldest = (newestFirst[0]?.at ?? 0) - maxAgeMs(policy);
   return newestFirst
     .filter((snapshot) => !always.has(snapshot) && (!counted.has(snapshot) || snapshot.at < oldest))
@@ -40,31 +44,35 @@ export function expired(snapshots: readonly Taken[], policy: Retention, timeZone
 }
 
 /** The newest snapshot of each origin, and the newest one that was verified. */
-function newestOfEachOrigin(newestFirst: readonly Taken[]): readonly Taken[] {
+function newestOfEachOrigin(newestFirst: readonly RetentionCandidate[]): readonly RetentionCandidate[] {
   const verified = newestFirst.filter((snapshot) => snapshot.verified);
-  return [newestFirst, verified].flatMap((some) => firstOfEach(some, ({ origin }) => origin));
+  return [newestFirst, verified].flatMap((some) => firstOfEachGroup(some, ({ origin }) => origin));
 }
 
 /** The newest snapshots, and the newest one of each of the latest hours, days, weeks and months that have one. */
-function countedBy(policy: Retention, timeZone: string, newestFirst: readonly Taken[]): readonly Taken[] {
+function keptByCounts(
+  policy: SnapshotRetentionPolicy,
+  timeZone: string,
+  newestFirst: readonly RetentionCandidate[],
+): readonly RetentionCandidate[] {
   const hasNumbers = (['last', ...periodNames] as const).some((name) => policy[name] !== undefined);
-  const periodsAt = periodsIn(timeZone);
+  const periodsAt = periodResolver(timeZone);
   if (!hasNumbers || periodsAt === undefined) return newestFirst;
-  const periodsOf = oncePerObject(({ at }: Taken) => periodsAt(at));
+  const periodsOf = memoizeByObject(({ at }: RetentionCandidate) => periodsAt(at));
   const ofPeriods = periodNames.flatMap((period) => {
     const count = policy[period] ?? 0;
-    return count === 0 ? [] : firstOfEach(newestFirst, (one) => periodsOf(one)[period]).slice(0, count);
+    return count === 0 ? [] : firstOfEachGroup(newestFirst, (one) => periodsOf(one)[period]).slice(0, count);
   });
   return [...newestFirst.slice(0, policy.last ?? 0), ...ofPeriods];
 }
 
 /** The policy's `maxAge`. Infinite if it is absent or invalid, so that nothing is deleted by age. */
-function maxAgeMs({ maxAge }: Retention): number {
+function maxAgeMs({ maxAge }: SnapshotRetentionPolicy): number {
   const ms = maxAge === undefined ? Number.NaN : durationMs(maxAge);
   return Number.isNaN(ms) ? Number.POSITIVE_INFINITY : ms;
 }
 
-function firstOfEach<T>(all: readonly T[], groupOf: (one: T) => unknown): readonly T[] {
+function firstOfEachGroup<T>(all: readonly T[], groupOf: (one: T) => unknown): readonly T[] {
   const groups = new Map<unknown, T>();
   for (const one of all) if (!groups.has(groupOf(one))) groups.set(groupOf(one), one);
   return [...groups.values()];

@@ -2,38 +2,38 @@
 import { escapeSequence } from './printable.ts';
 
 /** Joins items as `a, b and c`. */
-export function listed(words: readonly string[]): string {
+export function formatList(words: readonly string[]): string {
   if (words.length < 2) return words.join('');
   return `${words.slice(0, -1).join(', ')} and ${words.at(-1) ?? ''}`;
 }
 
 /** The first names, and the number of others: `a, b, c and 2 more`. */
-export const listedShortly = (names: readonly string[], most = 3): string =>
+export const formatShortList = (names: readonly string[], most = 3): string =>
   names.length <= most + 1
-    ? listed(names)
+    ? formatList(names)
     : `${names.slice(0, most).join(', ')} and ${String(names.length - most)} more`;
 
 /** The status message for a failed attempt that is retried. `words` is the error of Kubernetes or etcd, with or without a final full stop. */
-export const retrying = (words: string): string =>
+export const retryingMessage = (words: string): string =>
   `The last attempt failed, and the operator tries again: ${withFullStop(words)}`;
 
 export const withFullStop = (words: string): string => `${words.replace(/[\s.]+$/, '')}.`;
 
 /** Formats a user-chosen name. An unusual one is quoted, with escapes for what a terminal or a reader could take for more than text. */
-export function quoted(name: string): string {
+export function quoteIfUnusual(name: string): string {
   if (/^[\p{L}\p{N}_.@:/-]+$/u.test(name)) return name;
   return `"${name.replaceAll(/[\p{C}\p{Zl}\p{Zp}"\\`]/gu, escapeSequence)}"`;
 }
 
 /** At most `length` characters. */
-export const truncated = (text: string, length: number): string =>
-  text.length <= length ? text : cutAt(text, length - 1);
+export const truncate = (text: string, length: number): string =>
+  text.length <= length ? text : truncateAt(text, length - 1);
 
 /**
  * The text before `end`, and an ellipsis. A command between backticks stays whole or is left out: without its last option or the end of a
  * name, it would do something else.
  */
-export function cutAt(text: string, end: number): string {
+export function truncateAt(text: string, end: number): string {
   const split = [...text.matchAll(/`[^`\n]*`|[\u{10000}-\u{10ffff}]/gu)].find(
     ({ 0: part, index }) => index < end && end < index + part.length,
   );

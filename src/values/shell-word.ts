@@ -5,7 +5,7 @@
  * delimit a command in a message. bash and zsh decode the escapes. A shell without `$'…'` reads one word with the escapes as text.
  * No argument of a program can contain U+0000: bash ends the word there.
  */
-export function shellWord(text: string): string {
+export function shellQuote(text: string): string {
   if (/^[\w@:/.,-][\w@:/.,=-]*$/.test(text)) return text;
   if (!/[\p{C}\p{Zl}\p{Zp}`]/u.test(text)) return `'${text.replaceAll("'", String.raw`'\''`)}'`;
   return `$'${text.replaceAll(/[\p{C}\p{Zl}\p{Zp}`'\\!]/gu, byteEscapes)}'`;

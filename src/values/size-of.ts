@@ -3,15 +3,15 @@
 /** About what V8 needs for a field, and for the header of a string or an object. */
 const bytesPerValue = 24;
 
-export function sizeOf(value: unknown): number {
+export function estimateHeapBytes(value: unknown): number {
   if (typeof value === 'string') return bytesPerValue + value.length;
   if (typeof value !== 'object' || value === null) return bytesPerValue;
   let bytes = bytesPerValue;
-  if (Array.isArray(value)) for (const item of value) bytes += sizeOf(item);
-  else for (const [name, field] of Object.entries(value)) bytes += name.length + sizeOf(field);
+  if (Array.isArray(value)) for (const item of value) bytes += estimateHeapBytes(item);
+  else for (const [name, field] of Object.entries(value)) bytes += name.length + estimateHeapBytes(field);
   return bytes;
 }
 
 export const MiB = 1024 ** 2;
 
-export const inMiB = (bytes: number): string => `${String(Math.floor(bytes / MiB))} MiB`;
+export const formatMiB = (bytes: number): string => `${String(Math.floor(bytes / MiB))} MiB`;

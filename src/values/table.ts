@@ -2,7 +2,7 @@
 import { printable } from './printable.ts';
 
 /** Aligns cells in columns, each as wide as its widest cell. A row is one line, whatever its cells contain. */
-export function table(cells: readonly (readonly string[])[]): string[] {
+export function formatTable(cells: readonly (readonly string[])[]): string[] {
   const rows = cells.map((row) => row.map(printable));
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => (row[column] ?? '').length)));
   return rows.map((row) =>
@@ -16,7 +16,7 @@ export function table(cells: readonly (readonly string[])[]): string[] {
 export const indented = (lines: readonly string[], by = 2): string[] => lines.map((line) => ' '.repeat(by) + line);
 
 /** Such as `4 min 30 s`. */
-export function duration(ms: number): string {
+export function formatMinutesSeconds(ms: number): string {
   const seconds = Math.round(ms / 1000);
   const minutes = Math.floor(seconds / 60);
   if (minutes === 0) return `${String(seconds)} s`;

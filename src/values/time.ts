@@ -3,58 +3,58 @@
 /** Formats a time with whole seconds, as in `metav1.Time`. */
 export const rfc3339 = (milliseconds: number): string => new Date(milliseconds).toISOString().replace(/\.\d{3}Z$/, 'Z');
 
-const dateTime = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:\d\d)$/i;
+const rfc3339Regex = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:\d\d)$/i;
 
 /**
  * Reads RFC 3339, also with a comma before the fraction, as `date -Ins` prints it. NaN for any other text: Kubernetes accepts more as a
  * `date-time`, and `Date.parse` would guess what that means.
  */
-export const milliseconds = (time: string): number =>
-  dateTime.test(time) ? Date.parse(time.replace(',', '.')) : Number.NaN;
+export const parseTimeMs = (time: string): number =>
+  rfc3339Regex.test(time) ? Date.parse(time.replace(',', '.')) : Number.NaN;
 
 /** The error message for a text that `parseTimeMs` cannot read. Undefined for a valid time. */
-export const whyNoTime = (time: string): string | undefined =>
-  Number.isNaN(milliseconds(time)) ? `${time.slice(0, 48)} is no time. Write it like 2026-01-31T10:14:59Z` : undefined;
+export const timeSyntaxError = (time: string): string | undefined =>
+  Number.isNaN(parseTimeMs(time)) ? `${time.slice(0, 48)} is no time. Write it like 2026-01-31T10:14:59Z` : undefined;
 
 /** Whether an object was certainly created after `askedAt`. The API server gives whole seconds, so an object of the same second counts as older. */
-export const isMadeSince = (createdAt: number, askedAt: number): boolean => createdAt > askedAt;
+export const isCreatedAfter = (createdAt: number, askedAt: number): boolean => createdAt > askedAt;
 
 /** How long a missing referenced object is probably still to come: GitOps tools and backup tools create objects in any order. */
-export const togetherMs = 300_000;
+export const creationGraceMs = 300_000;
 
 /** The allowance when times are compared: the clocks of people, nodes and the API server differ, and Kubernetes stores whole seconds. */
-export const clockSlackMs = 10_000;
+export const clockSkewToleranceMs = 10_000;
 
 /** Whether the object is younger than `creationGraceMs`. False if the time is unknown. */
 export const isJustCreated = (creationTimestamp: string | undefined, now: number): boolean =>
-  now - milliseconds(creationTimestamp ?? '') < togetherMs;
+  now - parseTimeMs(creationTimestamp ?? '') < creationGraceMs;
 
 /** Time zone names that Go accepts, but that stand for no place. Earlier CRDs stored them. This and the next one are regular expressions. */
-export const zonesOfMachine = '^(Local|localtime|posixrules|Factory)$';
-export const zoneFolders = '^(posix|right)/';
+export const machineZonePattern = '^(Local|localtime|posixrules|Factory)$';
+export const zoneFolderPattern = '^(posix|right)/';
 
-export const isZoneOfMachine = (timeZone = ''): boolean => new RegExp(zonesOfMachine).test(timeZone);
+export const isMachineZone = (timeZone = ''): boolean => new RegExp(machineZonePattern).test(timeZone);
 
 /** The zone's name as Node knows it. A machine zone such as `Local` is UTC, as is the operator's clock. */
-export const knownZone = (timeZone: string): string =>
-  isZoneOfMachine(timeZone) ? 'UTC' : timeZone.replace(new RegExp(zoneFolders), '');
+export const normalizeTimeZone = (timeZone: string): string =>
+  isMachineZone(timeZone) ? 'UTC' : timeZone.replace(new RegExp(zoneFolderPattern), '');
 
 /** Returns a function that gives the zone's offset from UTC at a time, in milliseconds. Undefined for an unknown zone. */
-export function offsetsIn(timeZone: string): ((at: number) => number) | undefined {
+export function utcOffsetResolver(timeZone: string): ((at: number) => number) | undefined {
   try {
     const format = new Intl.DateTimeFormat('en-US', {
-      timeZone: knownZone(timeZone),
+      timeZone: normalizeTimeZone(timeZone),
       year: 'numeric',
       timeZoneName: 'longOffset',
     });
-    return (at) => offsetMs(format.formatToParts(at).find(({ type }) => type === 'timeZoneName')?.value ?? '');
+    return (at) => parseOffsetMs(format.formatToParts(at).find(({ type }) => type === 'timeZoneName')?.value ?? '');
   } catch {
     return undefined;
   }
 }
 
 /** Parses an offset such as `GMT+05:30`, or `GMT`. */
-function offsetMs(name: string): number {
+function parseOffsetMs(name: string): number {
   const [, sign, hours = '0', minutes = '0'] = /([+-])(\d\d):(\d\d)/.exec(name) ?? [];
   return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
 }

@@ -2,11 +2,11 @@
 // added and never started holds nothing but the one place that etcd has for learners: it is taken out after a while.
 import { checkMembers } from '../support/e2e/check.ts';
 import { addLearnerByHand, leaderOf, listMembers, removeByHand, statusOf } from '../support/e2e/etcd.ts';
-import { applyCluster, settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
+import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
 import { memberPods } from '../support/e2e/members.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { servedThroughout } from '../support/e2e/under-writer.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { expectServedThroughout } from '../support/e2e/under-writer.ts';
 import { until } from '../support/e2e/wait.ts';
 import { startWriter } from '../support/e2e/writer.ts';
 
@@ -23,41 +23,41 @@ export const byHand: Scenario = {
   },
 };
 
-async function removed(trial: Trial): Promise<void> {
-  await settled(trial, 'removed');
+async function removed(trial: ScenarioRun): Promise<void> {
+  await waitUntilSettled(trial, 'removed');
   const writer = await startWriter(trial, 'removed');
   const leader = (await leaderOf(trial, 'removed')).metadata.name;
   const names = (await memberPods(trial, 'removed')).map(({ metadata }) => metadata.name);
   const victim = names.find((name) => name !== leader);
-  promise(victim !== undefined, 'there is only one member');
+  assertInvariant(victim !== undefined, 'there is only one member');
   const { id } = await statusOf(trial, victim);
   // For 5 s after an election etcd lets nobody go.
   await until('etcd to remove the member', async () => ({ is: await removeByHand(trial, leader, id) }));
-  trial.tell(`removed ${victim} by hand`);
+  trial.logProgress(`removed ${victim} by hand`);
   await until(`the Pod of ${victim} to be gone`, async () => {
     const left = (await memberPods(trial, 'removed')).some(({ metadata }) => metadata.name === victim);
     return left ? { seen: 'it is still there' } : { is: true };
   });
-  await settled(trial, 'removed');
+  await waitUntilSettled(trial, 'removed');
   const now = await checkMembers(trial, 'removed', { size: 3, kept: [victim] });
-  promise(!now.includes(victim), `${victim} was removed by hand and is a member again`);
-  await servedThroughout(writer, 3);
+  assertInvariant(!now.includes(victim), `${victim} was removed by hand and is a member again`);
+  await expectServedThroughout(writer, 3);
 }
 
-async function added(trial: Trial): Promise<void> {
-  await settled(trial, 'added');
+async function added(trial: ScenarioRun): Promise<void> {
+  await waitUntilSettled(trial, 'added');
   const leader = (await leaderOf(trial, 'added')).metadata.name;
   // For 5 s after an election etcd lets nobody in.
   const stray = await until('etcd to add the learner', async () => ({
     is: await addLearnerByHand(trial, leader, strayURL),
   }));
   const startedAt = performance.now();
-  trial.tell(`added a learner at ${strayURL} by hand`);
+  trial.logProgress(`added a learner at ${strayURL} by hand`);
   await until('the stray learner to be taken out', async () => {
     const listed = await listMembers(trial, leader);
     return listed.some(({ id }) => id === stray) ? { seen: 'it is still listed' } : { is: true };
   });
-  trial.tell(`taken out after ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
-  await settled(trial, 'added');
+  trial.logProgress(`taken out after ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+  await waitUntilSettled(trial, 'added');
   await checkMembers(trial, 'added', { size: 3 });
 }

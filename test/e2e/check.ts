@@ -1,16 +1,16 @@
 // A cluster with TLS and users is tested with both faults, beside a writer of its own. Then the agent of a second test is killed.
 import { labels } from '../../src/crd/labels.ts';
-import { checkPrefix } from '../../src/etcd/check-keys.ts';
-import { applyCluster, settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { admin, secure } from '../support/e2e/histories.ts';
-import { etcdOperations, pods } from '../support/e2e/kinds.ts';
+import { checkKeyPrefix } from '../../src/etcd/check-keys.ts';
+import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { etcdctlAsAdmin, secureSpec } from '../support/e2e/histories.ts';
+import { etcdOperations, podKind } from '../support/e2e/kinds.ts';
 import { deletePods } from '../support/e2e/members.ts';
 import { createSecret } from '../support/e2e/s3.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { until } from '../support/e2e/wait.ts';
 import { startWriter } from '../support/e2e/writer.ts';
-import { has, shell } from '../support/tenants/trial.ts';
+import { expectMatch, runShell } from '../support/tenants/trial.ts';
 
 export const checkPerformance: Scenario = {
   name: 'check-performance',
@@ -19,29 +19,31 @@ export const checkPerformance: Scenario = {
   onlyLocal: true,
   run: async (trial) => {
     await createSecret(trial, 'login', { password: 'the-password' });
-    await applyCluster(trial, 'etcd', { ...secure, size: 3 });
-    await settled(trial, 'etcd');
+    await applyCluster(trial, 'etcd', { ...secureSpec, size: 3 });
+    await waitUntilSettled(trial, 'etcd');
     const writer = await startWriter(trial, 'etcd');
     // The verdict depends on the machine, and so does the exit code.
-    const said = await shell(
+    const said = await runShell(
       trial,
       `etcdc check -n ${trial.namespace} --stop-leader --kill-leader --duration=90s || true`,
     );
-    trial.tell(said);
+    trial.logProgress(said);
     for (const words of [/of 90 s/, /no acknowledged write lost/, /StopLeader ended/, /KillLeader ended/])
-      has(said, words);
-    promise((await keysOfTests(trial)) === 0, 'the test has left keys');
-    await settled(trial, 'etcd');
+      expectMatch(said, words);
+    assertInvariant((await keysOfTests(trial)) === 0, 'the test has left keys');
+    await waitUntilSettled(trial, 'etcd');
     await withKilledAgent(trial);
     await writer.verify(3);
   },
 };
 
-async function keysOfTests(trial: Trial): Promise<number> {
-  return JSON.parse(await admin(trial, 'etcd', 'get', checkPrefix, '--prefix', '--limit=1', '-wjson')).count ?? 0;
+async function keysOfTests(trial: ScenarioRun): Promise<number> {
+  return (
+    JSON.parse(await etcdctlAsAdmin(trial, 'etcd', 'get', checkKeyPrefix, '--prefix', '--limit=1', '-wjson')).count ?? 0
+  );
 }
 
-async function withKilledAgent(trial: Trial): Promise<void> {
+async function withKilledAgent(trial: ScenarioRun): Promise<void> {
   const { api, namespace } = trial;
   const spec = { clusterName: 'etcd', type: 'CheckPerformance', check: { duration: '5m' } };
   const object: object = { metadata: { name: 'killed', namespace }, spec };
@@ -50,7 +52,7 @@ async function withKilledAgent(trial: Trial): Promise<void> {
     const keys = await keysOfTests(trial);
     return keys > 1_000 ? { is: true } : { seen: `${keys} keys` };
   });
-  await deletePods(trial, await api.list(pods, { namespace, labels: `${labels.operation}=killed` }), {
+  await deletePods(trial, await api.list(podKind, { namespace, labels: `${labels.operation}=killed` }), {
     gracePeriodSeconds: 1,
   });
   const {
@@ -61,7 +63,7 @@ async function withKilledAgent(trial: Trial): Promise<void> {
     const { status } = await api.get(etcdOperations, { namespace, name: 'killed' });
     return status?.result === undefined ? { seen: status?.message ?? '' } : { is: status };
   });
-  trial.tell(message);
-  promise(result === 'Failed' && check?.verdict === 'Unclear', message);
-  promise((await keysOfTests(trial)) === 0, 'the killed agent has left keys');
+  trial.logProgress(message);
+  assertInvariant(result === 'Failed' && check?.verdict === 'Unclear', message);
+  assertInvariant((await keysOfTests(trial)) === 0, 'the killed agent has left keys');
 }

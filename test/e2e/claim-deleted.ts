@@ -2,39 +2,39 @@
 // fewer than three voters, and its Pod is not stopped before.
 import { checkMembers } from '../support/e2e/check.ts';
 import { leaderOf, listMembers } from '../support/e2e/etcd.ts';
-import { settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { claims } from '../support/e2e/kinds.ts';
+import { waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { claimKind } from '../support/e2e/kinds.ts';
 import { memberPods, type MemberPod } from '../support/e2e/members.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { servedThroughout, underWriter } from '../support/e2e/under-writer.ts';
-import { throughout, until } from '../support/e2e/wait.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
+import { expectThroughout, until } from '../support/e2e/wait.ts';
 
 export const claimDeleted: Scenario = {
   name: 'claim-deleted',
   level: 'full',
   lane: 'calm',
   run: async (trial) => {
-    const { writer } = await underWriter(trial, 'etcd', { size: 3 });
+    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
     const leader = await leaderOf(trial, 'etcd');
-    await trial.api.delete(claims, { namespace: trial.namespace, name: leader.metadata.name });
-    trial.tell(`deleted the claim of ${leader.metadata.name}, which leads`);
-    await throughout('three voters, of which none is stopped', gone(trial, leader), () => nothingStopped(trial));
-    await settled(trial, 'etcd');
+    await trial.api.delete(claimKind, { namespace: trial.namespace, name: leader.metadata.name });
+    trial.logProgress(`deleted the claim of ${leader.metadata.name}, which leads`);
+    await expectThroughout('three voters, of which none is stopped', gone(trial, leader), () => nothingStopped(trial));
+    await waitUntilSettled(trial, 'etcd');
     const now = await checkMembers(trial, 'etcd', { size: 3 });
-    promise(!now.includes(leader.metadata.name), 'the member whose claim was deleted is still there');
-    await servedThroughout(writer, 3);
+    assertInvariant(!now.includes(leader.metadata.name), 'the member whose claim was deleted is still there');
+    await expectServedThroughout(writer, 3);
   },
 };
 
-async function gone(trial: Trial, { metadata: { name, uid } }: MemberPod): Promise<void> {
+async function gone(trial: ScenarioRun, { metadata: { name, uid } }: MemberPod): Promise<void> {
   await until(`${name} to be replaced`, async () => {
     const left = (await memberPods(trial, 'etcd')).find((pod) => pod.metadata.uid === uid);
     return left === undefined ? { is: true } : { seen: 'its Pod is still there' };
   });
 }
 
-async function nothingStopped(trial: Trial) {
+async function nothingStopped(trial: ScenarioRun) {
   const pods = await memberPods(trial, 'etcd');
   const [asked] = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   const listed = await listMembers(trial, asked?.metadata.name ?? '');

@@ -1,8 +1,8 @@
 // Every Pod deleted at once, while a writer writes: the same members come back on the same volumes, and nothing is lost.
-import { hasBootCheck } from '../../src/etcd/arguments.ts';
+import { hasInitialCorruptCheck } from '../../src/etcd/arguments.ts';
 import { checkMembers } from '../support/e2e/check.ts';
-import { applyCluster, getCluster, settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
+import { applyCluster, getCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
 import { deletePods, memberClaims, memberPods, memberTickets, namesOf } from '../support/e2e/members.ts';
 import type { Scenario } from '../support/e2e/scenario.ts';
 import { startWriter } from '../support/e2e/writer.ts';
@@ -14,7 +14,7 @@ export const coldStart: Scenario = {
   lane: 'calm',
   run: async (trial) => {
     await applyCluster(trial, 'etcd', { size: 3 });
-    const before = await settled(trial, 'etcd');
+    const before = await waitUntilSettled(trial, 'etcd');
     const volumes = (await memberClaims(trial, 'etcd')).map(({ metadata }) => metadata.uid).sort();
     const writer = await startWriter(trial, 'etcd');
     const pods = await memberPods(trial, 'etcd');
@@ -24,15 +24,15 @@ export const coldStart: Scenario = {
       const left = (await memberPods(trial, 'etcd')).filter(({ metadata }) => old.has(metadata.uid));
       return left.length === 0 ? { is: true } : { seen: `${left.length} left` };
     });
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     await checkMembers(trial, 'etcd', { size: 3 });
-    await writer.writes(100);
+    await writer.waitForWrites(100);
     await writer.verify(3);
-    const unchecked = (await memberTickets(trial, 'etcd')).filter(({ data = {} }) => !hasBootCheck(data));
-    promise(unchecked.length === 0, `no check at boot in ${namesOf(unchecked).join()}`);
+    const unchecked = (await memberTickets(trial, 'etcd')).filter(({ data = {} }) => !hasInitialCorruptCheck(data));
+    assertInvariant(unchecked.length === 0, `no check at boot in ${namesOf(unchecked).join()}`);
     const after = await getCluster(trial, 'etcd');
-    promise(after.status?.clusterID === before.status?.clusterID, 'it came back as another etcd cluster');
+    assertInvariant(after.status?.clusterID === before.status?.clusterID, 'it came back as another etcd cluster');
     const kept = (await memberClaims(trial, 'etcd')).map(({ metadata }) => metadata.uid).sort();
-    promise(kept.join() === volumes.join(), 'it came back on other volumes');
+    assertInvariant(kept.join() === volumes.join(), 'it came back on other volumes');
   },
 };

@@ -6,12 +6,12 @@ import { containerWithEvents } from '../support/connect/containers.ts';
 import { startControlPlane } from '../support/connect/control-plane.ts';
 import { guides, type Guide } from '../support/connect/guides.ts';
 import { siteOf } from '../support/connect/in-namespace.ts';
-import { clusterOf, clusterSample, objectOf, secretOf, type ClusterSample } from '../support/connect/page.ts';
-import { etcdctl, works, type Files, type Site } from '../support/connect/site.ts';
-import { settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { etcdClusters, secrets } from '../support/e2e/kinds.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
+import { clusterOf, clusterSample, operatorSampleOf, secretOf, type ClusterSample } from '../support/connect/page.ts';
+import { etcdctl, waitUntilWorking, type Files, type Site } from '../support/connect/site.ts';
+import { waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { etcdClusters, secretKind } from '../support/e2e/kinds.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { until } from '../support/e2e/wait.ts';
 
 export const connect: Scenario = {
@@ -25,7 +25,7 @@ export const connect: Scenario = {
     const clusters = new Map(samples.map((sample) => [sample.metadata.name, sample]));
     for (const sample of clusters.values()) await applySmall(trial, sample);
     for (const { title } of guides) await applyUser(trial, title);
-    for (const name of clusters.keys()) await settled(trial, name);
+    for (const name of clusters.keys()) await waitUntilSettled(trial, name);
     await using site = siteOf(trial);
     await keepEventsApart(trial, site);
     for (const guide of guides) await follow(trial, site, guide);
@@ -33,15 +33,15 @@ export const connect: Scenario = {
 };
 
 /** With one member that requests little. */
-async function applySmall({ api, namespace }: Trial, { metadata, spec }: ClusterSample): Promise<void> {
+async function applySmall({ api, namespace }: ScenarioRun, { metadata, spec }: ClusterSample): Promise<void> {
   const here: object = JSON.parse(JSON.stringify(spec).replaceAll('.default.svc', `.${namespace}.svc`));
   const small = { ...here, size: 1, resources: undefined, deletionProtection: undefined };
   const object: object = { metadata: { ...metadata, namespace }, spec: small };
   await api.apply(etcdClusters, object);
 }
 
-async function applyUser({ api, namespace }: Trial, guide: string): Promise<void> {
-  const sample = objectOf(guide);
+async function applyUser({ api, namespace }: ScenarioRun, guide: string): Promise<void> {
+  const sample = operatorSampleOf(guide);
   const object: object = { ...sample, metadata: { ...sample.metadata, namespace } };
   if (sample.kind === 'EtcdUser') await api.apply(etcdUsers, object);
 }
@@ -53,29 +53,29 @@ const written = (site: Site, name: string, before: Files = {}): Promise<Files> =
     return files['tls.crt'] === before['tls.crt'] ? { seen: 'the old certificate' } : { is: files };
   });
 
-async function replace({ api, namespace }: Trial, site: Site, name: string): Promise<Files> {
+async function replace({ api, namespace }: ScenarioRun, site: Site, name: string): Promise<Files> {
   const before = await site.secret(name);
-  await api.delete(secrets, { namespace, name });
+  await api.delete(secretKind, { namespace, name });
   return written(site, name, before);
 }
 
-async function follow(trial: Trial, site: Site, guide: Guide): Promise<void> {
-  const sample = objectOf(guide.title);
+async function follow(trial: ScenarioRun, site: Site, guide: Guide): Promise<void> {
+  const sample = operatorSampleOf(guide.title);
   const secret = sample.kind === 'EtcdUser' ? secretOf(sample) : tlsNames(sample.metadata.name).user('admin');
   await written(site, secret);
   await using application = await guide.start(site);
-  await works(application, `for ${guide.title}`);
+  await waitUntilWorking(application, `for ${guide.title}`);
   await replace(trial, site, secret);
-  await application.follow();
+  await application.refreshMounts();
   await application.use();
   if (guide.certificateNeedsRestart) {
     await application.restart();
-    await works(application, `for ${guide.title}, with a new login`);
+    await waitUntilWorking(application, `for ${guide.title}, with a new login`);
   }
-  trial.tell(`${guide.title} works, also after its Secret was replaced`);
+  trial.logProgress(`${guide.title} works, also after its Secret was replaced`);
 }
 
-async function keepEventsApart(trial: Trial, site: Site): Promise<void> {
+async function keepEventsApart(trial: ScenarioRun, site: Site): Promise<void> {
   await written(site, 'kube-apiserver-etcd');
   const renewed = await replace(trial, site, tlsNames('control-plane').server);
   await until('events to show the new certificate of control-plane', async () => {
@@ -83,14 +83,14 @@ async function keepEventsApart(trial: Trial, site: Site): Promise<void> {
     return shown['tls.crt'] === renewed['tls.crt'] ? { is: true } : { seen: 'another certificate' };
   });
   await using server = await startControlPlane(site, containerWithEvents(site));
-  await works(server, 'with Events in memory');
+  await waitUntilWorking(server, 'with Events in memory');
   const eventsIn = async (cluster: string, secret = 'kube-apiserver-etcd') => {
     const get = ['get', '--prefix', '--keys-only', '/registry/events/'];
     return etcdctl(await site.address(`${cluster}-client:2379`), await written(site, secret), ...get);
   };
-  promise((await eventsIn('events')) !== '', 'events has no Event');
-  promise((await eventsIn('control-plane')) === '', 'control-plane has Events');
+  assertInvariant((await eventsIn('events')) !== '', 'events has no Event');
+  assertInvariant((await eventsIn('control-plane')) === '', 'control-plane has Events');
   const ofOthers = await eventsIn('events', 'kcp-etcd').catch(String);
-  promise(ofOthers.includes('permission denied'), `another user of control-plane reads: ${ofOthers}`);
-  trial.tell('the Events are in memory, and only kube-apiserver reads them');
+  assertInvariant(ofOthers.includes('permission denied'), `another user of control-plane reads: ${ofOthers}`);
+  trial.logProgress('the Events are in memory, and only kube-apiserver reads them');
 }

@@ -2,14 +2,14 @@
 import { labels } from '../../src/crd/labels.ts';
 import { versions } from '../../tools/build/catalog.mjs';
 import { checkMembers } from '../support/e2e/check.ts';
-import { applyCluster, settled, untilCluster, type Wish } from '../support/e2e/etcdcluster.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
+import { applyCluster, waitUntilSettled, untilCluster, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 
 const version = versions.etcd['3.6'];
 
 interface Mistake {
-  readonly wrong: Wish;
-  readonly right?: Wish;
+  readonly wrong: ClusterSpecInput;
+  readonly right?: ClusterSpecInput;
   /** The status says this about the member. */
   readonly says: string;
 }
@@ -35,7 +35,7 @@ const mistakesOfPods: Mistakes = {
   unit: { wrong: { resources: { limits: { memory: '513m' } } }, says: '512m is half a byte' },
 };
 
-const correctAll = (trial: Trial, all: Mistakes): readonly Promise<void>[] =>
+const correctAll = (trial: ScenarioRun, all: Mistakes): readonly Promise<void>[] =>
   Object.entries(all).map(([name, mistake]) => correct(trial, name, mistake));
 
 export const correctedSpecs: readonly Scenario[] = [
@@ -58,14 +58,14 @@ export const correctedSpecs: readonly Scenario[] = [
 ];
 
 /** Five members are asked for, and only three nodes have room. The cluster serves without the other two. */
-async function startWithThree(trial: Trial, name: string): Promise<void> {
+async function startWithThree(trial: ScenarioRun, name: string): Promise<void> {
   const pod = { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [besideNone(name)] } } };
   await applyCluster(trial, name, { size: 5, pod });
   await untilCluster(trial, name, 'to serve with three members', ({ status }) =>
     status?.readyMembers === 3 ? { is: true } : { seen: status?.plan?.message ?? 'nothing' },
   );
   await applyCluster(trial, name, { size: 3, pod });
-  await settled(trial, name);
+  await waitUntilSettled(trial, name);
   await checkMembers(trial, name, { size: 3 });
 }
 
@@ -75,13 +75,13 @@ const besideNone = (cluster: string): object => ({
   topologyKey: 'kubernetes.io/hostname',
 });
 
-async function correct(trial: Trial, name: string, { wrong, right, says }: Mistake): Promise<void> {
+async function correct(trial: ScenarioRun, name: string, { wrong, right, says }: Mistake): Promise<void> {
   await applyCluster(trial, name, { size: 1, ...wrong });
   await untilCluster(trial, name, `to say "${says}"`, ({ status }) => {
     const words = `${status?.plan?.message ?? 'nothing'} ${status?.plan?.action ?? ''}`;
     return words.includes(says) ? { is: true } : { seen: words };
   });
   await applyCluster(trial, name, { size: 1, ...right });
-  await settled(trial, name);
+  await waitUntilSettled(trial, name);
   await checkMembers(trial, name, { size: 1, version });
 }

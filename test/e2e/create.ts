@@ -1,9 +1,9 @@
 // Creation: clusters of one and of three members, for each minor, side by side.
 import { versions } from '../../tools/build/catalog.mjs';
 import { checkMembers } from '../support/e2e/check.ts';
-import { applyCluster, conditionOf, settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
+import { applyCluster, conditionOf, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 
 const minors = ['3.4', '3.5', '3.6', '3.7'] as const;
 
@@ -21,15 +21,21 @@ export const create: readonly Scenario[] = minors.map((minor) => ({
   },
 }));
 
-async function checkCreated(trial: Trial, name: string, size: number, version: string): Promise<void> {
-  const { status } = await settled(trial, name);
+async function checkCreated(trial: ScenarioRun, name: string, size: number, version: string): Promise<void> {
+  const { status } = await waitUntilSettled(trial, name);
   await checkMembers(trial, name, { size, version });
-  promise(status?.version === version, `${name} says that it runs ${status?.version}`);
-  promise(status.membersReady === `${size}/${size}`, `${name} says ${status.membersReady}`);
-  promise(status.failuresTolerated === (size - 1) / 2, `${name} says that it tolerates ${status.failuresTolerated}`);
-  promise(status.endpoint !== undefined && status.clusterID !== undefined, `${name} does not say who and where it is`);
+  assertInvariant(status?.version === version, `${name} says that it runs ${status?.version}`);
+  assertInvariant(status.membersReady === `${size}/${size}`, `${name} says ${status.membersReady}`);
+  assertInvariant(
+    status.failuresTolerated === (size - 1) / 2,
+    `${name} says that it tolerates ${status.failuresTolerated}`,
+  );
+  assertInvariant(
+    status.endpoint !== undefined && status.clusterID !== undefined,
+    `${name} does not say who and where it is`,
+  );
   const said = ['Ready', 'Available', 'Stalled', 'Reconciling'].map((type) => conditionOf({ status }, type)?.status);
-  promise(
+  assertInvariant(
     said.join() === 'True,True,False,False',
     `${name}: Ready, Available, Stalled, Reconciling are ${said.join()}`,
   );

@@ -4,12 +4,12 @@
 import type { EtcdCluster } from '../../src/crd/schema/etcdcluster.ts';
 import type { Stored } from '../support/e2e/api.ts';
 import { checkSameMembers } from '../support/e2e/check.ts';
-import { applyCluster, settled, untilCluster } from '../support/e2e/etcdcluster.ts';
-import { fill } from '../support/e2e/etcd.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { keptOf, memberClaims, memberPods } from '../support/e2e/members.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { servedThroughout, underWriter } from '../support/e2e/under-writer.ts';
+import { applyCluster, waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';
+import { fillUntilNoSpace } from '../support/e2e/etcd.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { remainingPods, memberClaims, memberPods } from '../support/e2e/members.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
 import { until } from '../support/e2e/wait.ts';
 import { capacity, playDriver, requested } from './volumes-grow.ts';
 
@@ -18,24 +18,26 @@ export const databaseFull: Scenario = {
   level: 'core',
   lane: 'calm',
   run: async (trial) => {
-    const { names, writer } = await underWriter(trial, 'etcd', { size: 3, etcd: { backendQuota: '32Mi' } });
+    const { names, writer } = await createClusterWithWriter(trial, 'etcd', { size: 3, etcd: { backendQuota: '32Mi' } });
     const before = await memberPods(trial, 'etcd');
-    const count = await fill(trial, names[0] ?? '', 'one key');
+    const count = await fillUntilNoSpace(trial, names[0] ?? '', 'one key');
     const startedAt = performance.now();
-    await writer.writes(20);
-    trial.tell(`full after ${count} MB; writes again after ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
-    const { status } = await settled(trial, 'etcd');
-    promise(status?.alarms === undefined, `etcd still has the alarm ${status?.alarms?.join()}`);
-    promise((await keptOf(trial, 'etcd', before)).length === 3, 'a member has restarted');
+    await writer.waitForWrites(20);
+    trial.logProgress(
+      `full after ${count} MB; writes again after ${((performance.now() - startedAt) / 1000).toFixed(1)} s`,
+    );
+    const { status } = await waitUntilSettled(trial, 'etcd');
+    assertInvariant(status?.alarms === undefined, `etcd still has the alarm ${status?.alarms?.join()}`);
+    assertInvariant((await remainingPods(trial, 'etcd', before)).length === 3, 'a member has restarted');
     await checkSameMembers(trial, 'etcd', names);
-    await servedThroughout(writer, 3);
+    await expectServedThroughout(writer, 3);
   },
 };
 
 /** A defragmentation can make room for some more keys. Resolves when there is no room left. */
-async function overfilled(trial: Trial, member: string): Promise<Stored<EtcdCluster>> {
+async function overfilled(trial: ScenarioRun, member: string): Promise<Stored<EtcdCluster>> {
   for (let written = 0; ;) {
-    written += await fill(trial, member, 'many keys', written);
+    written += await fillUntilNoSpace(trial, member, 'many keys', written);
     const found = await untilCluster(trial, 'etcd', 'to have room or to need a larger volume', (seen) => {
       const { plan, alarms } = seen.status ?? {};
       const isOver = plan?.reason === 'NoSpace' || (plan?.reason === 'AlmostFull' && alarms === undefined);
@@ -52,10 +54,10 @@ export const databaseTooSmall: Scenario = {
   // A driver of somebody else would do it itself.
   onlyLocal: true,
   run: async (trial) => {
-    const { names, writer } = await underWriter(trial, 'etcd', { size: 3, storage: { size: '100Mi' } });
+    const { names, writer } = await createClusterWithWriter(trial, 'etcd', { size: 3, storage: { size: '100Mi' } });
     const { status } = await overfilled(trial, names[0] ?? '');
     const size = status?.neededStorageSize ?? '';
-    trial.tell(`${status?.plan?.action} (${size})`);
+    trial.logProgress(`${status?.plan?.action} (${size})`);
     await applyCluster(trial, 'etcd', { size: 3, storage: { size } });
     for (const nth of [1, 2, 3]) {
       const claim = await until(`volume ${nth} to be asked for`, async () => {
@@ -64,8 +66,8 @@ export const databaseTooSmall: Scenario = {
       });
       await playDriver(trial, claim, size);
     }
-    await writer.writes(20);
-    await settled(trial, 'etcd');
+    await writer.waitForWrites(20);
+    await waitUntilSettled(trial, 'etcd');
     await checkSameMembers(trial, 'etcd', names);
     await writer.verify(3);
   },

@@ -1,14 +1,14 @@
 // All nodes are drained in turn, under a writer, each as soon as the last is back; also while the cluster grows. The budget keeps quorum.
 // A single voter, which no budget guards, is moved as soon as its node is cordoned.
 import { checkMembers } from '../support/e2e/check.ts';
-import { applyCluster, settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
+import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
 import { memberPods } from '../support/e2e/members.ts';
 import { drain, nodeNames, setCordoned } from '../support/e2e/nodes.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { servedThroughout, underWriter } from '../support/e2e/under-writer.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
 import { until } from '../support/e2e/wait.ts';
-import { neverInterrupted, startWriter } from '../support/e2e/writer.ts';
+import { expectNoOutage, startWriter } from '../support/e2e/writer.ts';
 
 export const drained: Scenario = {
   name: 'drain',
@@ -16,13 +16,13 @@ export const drained: Scenario = {
   lane: 'nodes',
   run: async (trial) => {
     await Promise.all([applyCluster(trial, 'single', { size: 1 }), applyCluster(trial, 'etcd', { size: 3 })]);
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     await moved(trial);
     const writer = await startWriter(trial, 'etcd');
     for (const node of await nodeNames(trial)) await drainAndBack(trial, node);
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     await checkMembers(trial, 'etcd', { size: 3 });
-    await servedThroughout(writer, 3);
+    await expectServedThroughout(writer, 3);
   },
 };
 
@@ -31,40 +31,40 @@ export const drainedAmidGrowth: Scenario = {
   level: 'full',
   lane: 'nodes',
   run: async (trial) => {
-    const { writer } = await underWriter(trial, 'etcd', { size: 3 });
+    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
     const [first = '', ...others] = await nodeNames(trial);
     await applyCluster(trial, 'etcd', { size: 5 });
     await drainAndBack(trial, first);
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     await checkMembers(trial, 'etcd', { size: 5 });
     for (const node of [...others, first]) await drainAndBack(trial, node);
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     await checkMembers(trial, 'etcd', { size: 5 });
-    await servedThroughout(writer, 5);
+    await expectServedThroughout(writer, 5);
   },
 };
 
-async function drainAndBack(trial: Trial, node: string): Promise<void> {
+async function drainAndBack(trial: ScenarioRun, node: string): Promise<void> {
   await drain(trial, node);
   await setCordoned(trial, false, node);
 }
 
-async function moved(trial: Trial): Promise<void> {
-  await settled(trial, 'single');
+async function moved(trial: ScenarioRun): Promise<void> {
+  await waitUntilSettled(trial, 'single');
   const writer = await startWriter(trial, 'single');
   const [before] = await memberPods(trial, 'single');
   const node = before?.spec?.nodeName;
-  promise(before !== undefined && node !== undefined, 'the single member is on no node');
+  assertInvariant(before !== undefined && node !== undefined, 'the single member is on no node');
   trial.atEnd(() => setCordoned(trial, false, node));
   await setCordoned(trial, true, node);
   await until(`${before.metadata.name} to be replaced`, async () => {
     const names = (await memberPods(trial, 'single')).map(({ metadata }) => metadata.name);
     return names.length > 0 && !names.includes(before.metadata.name) ? { is: true } : { seen: names.join() };
   });
-  await settled(trial, 'single');
+  await waitUntilSettled(trial, 'single');
   await checkMembers(trial, 'single', { size: 1 });
   const [after] = await memberPods(trial, 'single');
-  promise(after?.spec?.nodeName !== node, `it is on ${node} again, which is cordoned`);
+  assertInvariant(after?.spec?.nodeName !== node, `it is on ${node} again, which is cordoned`);
   await setCordoned(trial, false, node);
-  neverInterrupted(await writer.verify(1));
+  expectNoOutage(await writer.verify(1));
 }

@@ -4,12 +4,12 @@ import { ourPlurals } from '../../src/crd/installed.ts';
 import { group } from '../../src/crd/kinds.ts';
 import { imageReference } from '../../tools/build/images.ts';
 import { uninstallOperator } from '../../tools/install.ts';
-import { settled } from '../support/e2e/etcdcluster.ts';
+import { waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';
-import { promise } from '../support/e2e/failures.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
 import { memberPods, namesOf } from '../support/e2e/members.ts';
-import { install } from '../support/e2e/operator.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
+import { installOperatorVersion } from '../support/e2e/operator.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { until } from '../support/e2e/wait.ts';
 import { umbrellaChart, withShortName } from '../support/environments/umbrella.ts';
 import { helm } from './helm-upgrade.ts';
@@ -27,7 +27,7 @@ export const helmUmbrella: Scenario = {
     trial.atEnd(async () => {
       await rm(chart, { recursive: true });
       await helm(trial, 'uninstall', 'shop', '--ignore-not-found', '--cascade=foreground', '--wait');
-      await install(trial);
+      await installOperatorVersion(trial);
     });
     await trial.kubectl(['delete', ...crds]);
     await uninstallOperator((args, options) => trial.local?.kubectl(args, options) ?? Promise.resolve(''));
@@ -42,7 +42,7 @@ export const helmUmbrella: Scenario = {
     await withShortName(chart, 'later');
     await helm(trial, 'upgrade', 'shop', chart, ...values);
     const names = await trial.kubectl(['get', `crd/etcdclusters.${group}`, '--output=jsonpath={.spec.names}']);
-    promise(names.includes('later'), `the CRD still has ${names}`);
+    assertInvariant(names.includes('later'), `the CRD still has ${names}`);
 
     await helm(trial, 'uninstall', 'shop', '--wait');
     await until('the member to end', async () => {
@@ -51,11 +51,11 @@ export const helmUmbrella: Scenario = {
     });
     await helm(trial, 'install', 'shop', chart, ...values, '--set=cluster.spec.bootstrap.retainedClaims=Adopt');
     const found = await etcdctl(trial, await member(trial), 'get', 'saved');
-    promise(found.includes('by-the-first-release'), `the cluster of the second release has ${found}`);
+    assertInvariant(found.includes('by-the-first-release'), `the cluster of the second release has ${found}`);
   },
 };
 
-async function member(trial: Trial): Promise<string> {
-  await settled(trial, 'etcd');
+async function member(trial: ScenarioRun): Promise<string> {
+  await waitUntilSettled(trial, 'etcd');
   return namesOf(await memberPods(trial, 'etcd'))[0] ?? '';
 }

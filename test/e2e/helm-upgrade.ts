@@ -5,19 +5,26 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ourPlurals } from '../../src/crd/installed.ts';
 import { group } from '../../src/crd/kinds.ts';
-import { binaries } from '../../tools/build/binaries.ts';
+import { ensureBinaries } from '../../tools/build/binaries.ts';
 import { checkout } from '../../tools/build/catalog.mjs';
 import { imageReference } from '../../tools/build/images.ts';
 import { exec } from '../../tools/cluster/exec.ts';
 import { uninstallOperator } from '../../tools/install.ts';
-import { buildEarlier, earlierChart, earlierVersion } from '../support/e2e/earlier.ts';
-import { settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { askReplica, install, lastDump, leadingPod, operatorNamespace, replicas } from '../support/e2e/operator.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { servedThroughout, underWriter } from '../support/e2e/under-writer.ts';
-import { stays, until } from '../support/e2e/wait.ts';
-import { go, v37 } from '../support/e2e/walks.ts';
+import { buildEarlierRelease, earlierChart, prepareEarlierRelease } from '../support/e2e/earlier.ts';
+import { waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import {
+  fetchDebugPage,
+  installOperatorVersion,
+  lastDump,
+  leadingPod,
+  operatorNamespace,
+  operatorPodNames,
+} from '../support/e2e/operator.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
+import { expectStays, until } from '../support/e2e/wait.ts';
+import { changeVersion, v37 } from '../support/e2e/walks.ts';
 
 interface Way {
   readonly recreate: boolean;
@@ -36,85 +43,91 @@ const release = 'etcd-operator';
 const command = 'kubectl apply --server-side --force-conflicts -k manifests/crd';
 const [metricsPort, healthPort] = [8080, 8081];
 
-const common = { level: 'full', builds: ['helm'], lane: 'operator', onlyLocal: true, prepare: buildEarlier } as const;
+const common = {
+  level: 'full',
+  builds: ['helm'],
+  lane: 'operator',
+  onlyLocal: true,
+  prepare: buildEarlierRelease,
+} as const;
 
 export const helmUpgrades: readonly Scenario[] = [
-  ...Object.entries(ways).map(([name, way]) => ({ ...common, name, run: (trial: Trial) => upgrade(trial, way) })),
+  ...Object.entries(ways).map(([name, way]) => ({ ...common, name, run: (trial: ScenarioRun) => upgrade(trial, way) })),
   { ...common, name: 'helm-upgrade-unread-crds', builds: ['helm', 'etcd-3.7'], run: upgradeOnUnreadCRDs },
 ];
 
-async function upgrade(trial: Trial, way: Way): Promise<void> {
+async function upgrade(trial: ScenarioRun, way: Way): Promise<void> {
   await installEarlier(trial, way);
-  const { writer } = await underWriter(trial, 'etcd', { size: 3 });
-  const old = await replicas(trial);
+  const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
+  const old = await operatorPodNames(trial);
 
   await helmUpgrade(trial);
   if (!way.crds) {
     await waitsForCRDs(trial, old, way);
     await trial.kubectl(['apply', '--server-side', '--force-conflicts', '-k', join(checkout, 'manifests/crd')]);
-    trial.tell('applied the CRDs');
+    trial.logProgress('applied the CRDs');
   }
   await newOperatorLeads(trial, old);
   await until('the new operator to look at the cluster', async () => ({ is: await lastDump(trial, 'etcd') }));
-  await settled(trial, 'etcd');
-  await servedThroughout(writer, 3);
+  await waitUntilSettled(trial, 'etcd');
+  await expectServedThroughout(writer, 3);
 }
 
 /** Without a ClusterRole the operator cannot know that its CRDs are old. It works on them, also through a change of version. */
-async function upgradeOnUnreadCRDs(trial: Trial): Promise<void> {
+async function upgradeOnUnreadCRDs(trial: ScenarioRun): Promise<void> {
   await installEarlier(trial, { recreate: false, crds: false }, `--set=watchNamespaces={${trial.namespace}}`);
-  const { writer } = await underWriter(trial, 'etcd', { size: 3 });
-  const old = await replicas(trial);
+  const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
+  const old = await operatorPodNames(trial);
   await helmUpgrade(trial);
   await newOperatorLeads(trial, old);
-  await go(trial, 'etcd', { size: 3, version: v37 });
-  await servedThroughout(writer, 3);
+  await changeVersion(trial, 'etcd', { size: 3, version: v37 });
+  await expectServedThroughout(writer, 3);
 }
 
-async function helmUpgrade(trial: Trial): Promise<void> {
+async function helmUpgrade(trial: ScenarioRun): Promise<void> {
   const image = imageValues(await imageReference('operator'));
   await helm(trial, 'upgrade', release, join(checkout, 'charts/etcd-operator'), '--reset-then-reuse-values', image);
 }
 
-async function newOperatorLeads(trial: Trial, old: readonly string[]): Promise<void> {
+async function newOperatorLeads(trial: ScenarioRun, old: readonly string[]): Promise<void> {
   await until('only new replicas to be left, and one to lead', async () => {
-    const [now, leading] = [await replicas(trial), await leadingPod(trial)];
+    const [now, leading] = [await operatorPodNames(trial), await leadingPod(trial)];
     const isNew = now.includes(leading) && !now.some((name) => old.includes(name));
     return isNew ? { is: true } : { seen: `"${leading}" leads, of ${now.join(', ')}` };
   });
-  trial.tell('the new operator leads');
+  trial.logProgress('the new operator leads');
 }
 
 /** The new replica names the command and leaves the Lease alone. With Recreate, no old replica is left to hold it. */
-async function waitsForCRDs(trial: Trial, old: readonly string[], { recreate }: Way): Promise<void> {
+async function waitsForCRDs(trial: ScenarioRun, old: readonly string[], { recreate }: Way): Promise<void> {
   const waiting = await until('a new replica to name the command in its log', async () => {
-    const name = (await replicas(trial)).find((each) => !old.includes(each));
+    const name = (await operatorPodNames(trial)).find((each) => !old.includes(each));
     if (name === undefined) return { seen: 'no new replica' };
     const last = await trial.kubectl(['logs', name, '--tail=1', '--namespace', operatorNamespace]);
     return last.includes(command) ? { is: name } : { seen: last };
   });
-  const readiness = await askReplica(trial, waiting, '/readyz', healthPort).then(() => 'ready', String);
-  promise(readiness.includes(command), `/readyz says: ${readiness}`);
-  const metrics = await askReplica(trial, waiting, '/metrics', metricsPort);
-  promise(/^etcd_operator_outdated_crds [1-5]$/m.test(metrics), 'the metric counts no old CRD');
+  const readiness = await fetchDebugPage(trial, waiting, '/readyz', healthPort).then(() => 'ready', String);
+  assertInvariant(readiness.includes(command), `/readyz says: ${readiness}`);
+  const metrics = await fetchDebugPage(trial, waiting, '/metrics', metricsPort);
+  assertInvariant(/^etcd_operator_outdated_crds [1-5]$/m.test(metrics), 'the metric counts no old CRD');
   // A replica tries a free Lease every two seconds.
-  await stays('the holder of the Lease', 6, async () => {
+  await expectStays('the holder of the Lease', 6, async () => {
     const leading = await leadingPod(trial);
     return old.includes(leading) || (recreate && leading === '') ? { is: true } : { seen: `"${leading}" leads` };
   });
 }
 
 /** Replaces the operator that kubectl has installed, until the end of the scenario. */
-async function installEarlier(trial: Trial, { recreate, crds }: Way, ...more: readonly string[]): Promise<void> {
+async function installEarlier(trial: ScenarioRun, { recreate, crds }: Way, ...more: readonly string[]): Promise<void> {
   const { local } = trial;
-  promise(local !== undefined, 'the nodes are not ours');
-  const earlier = await earlierVersion((line) => trial.tell(line));
+  assertInvariant(local !== undefined, 'the nodes are not ours');
+  const earlier = await prepareEarlierRelease((line) => trial.logProgress(line));
   await Promise.all(earlier.archives.map((archive) => local.loadImage(archive)));
   const folder = await mkdtemp(join(tmpdir(), 'earlier-chart-'));
   trial.atEnd(async () => {
     await rm(folder, { recursive: true });
     await helm(trial, 'uninstall', release, '--ignore-not-found', '--cascade=foreground', '--wait');
-    await install(trial);
+    await installOperatorVersion(trial);
   });
   await uninstallOperator((args, options) => local.kubectl(args, options));
   const manager = `--field-manager=${crds ? 'kubectl' : 'another-tool'}`;
@@ -126,7 +139,7 @@ async function installEarlier(trial: Trial, { recreate, crds }: Way, ...more: re
 }
 
 /** As the notes of the chart say. */
-async function giveCRDsToHelm(trial: Trial): Promise<void> {
+async function giveCRDsToHelm(trial: ScenarioRun): Promise<void> {
   const crds = ourPlurals.map((plural) => `crd/${plural}.${group}`);
   const owner = [`meta.helm.sh/release-name=${release}`, `meta.helm.sh/release-namespace=${operatorNamespace}`];
   await trial.kubectl(['label', '--overwrite', ...crds, 'app.kubernetes.io/managed-by=Helm']);
@@ -135,8 +148,8 @@ async function giveCRDsToHelm(trial: Trial): Promise<void> {
 
 const imageValues = (image: string): string => `--set-string=image.repository=${image.replace(':', ',image.tag=')}`;
 
-export async function helm(trial: Trial, ...args: readonly string[]): Promise<void> {
-  const program = (await binaries(['helm'], (line) => trial.tell(line)))('helm', 'helm');
+export async function helm(trial: ScenarioRun, ...args: readonly string[]): Promise<void> {
+  const program = (await ensureBinaries(['helm'], (line) => trial.logProgress(line)))('helm', 'helm');
   await exec(program, [...args, '--namespace', operatorNamespace, '--kubeconfig', trial.kubeconfig], { seconds: 320 });
-  trial.tell(`helm ${args[0] ?? ''} has ended`);
+  trial.logProgress(`helm ${args[0] ?? ''} has ended`);
 }

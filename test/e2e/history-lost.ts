@@ -3,17 +3,29 @@
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { agentContainer } from '../../src/agent/protocol/task.ts';
 import { labels } from '../../src/crd/labels.ts';
-import { applyCluster, deleteCluster, settled, type Wish } from '../support/e2e/etcdcluster.ts';
+import { applyCluster, deleteCluster, waitUntilSettled, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { admin, aimAt, besideKeys, changeByHand, hashOf } from '../support/e2e/histories.ts';
-import { lacksOnlyLast, putAsAdmin, recorded, restoreInPlace, secure } from '../support/e2e/histories.ts';
-import { pods } from '../support/e2e/kinds.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import {
+  etcdctlAsAdmin,
+  containerSignaller,
+  readLeasesAndAuth,
+  changeByHand,
+  hashOf,
+} from '../support/e2e/histories.ts';
+import {
+  expectLossWithinRPO,
+  putAsAdmin,
+  waitUntilRecorded,
+  restoreInPlace,
+  secureSpec,
+} from '../support/e2e/histories.ts';
+import { podKind } from '../support/e2e/kinds.ts';
 import { memberClaims, memberPods, namesOf } from '../support/e2e/members.ts';
 import { killOperator } from '../support/e2e/operator.ts';
-import { createKeys, createSecret, startS3 } from '../support/e2e/s3.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { complete, take } from '../support/e2e/snapshots.ts';
+import { createS3Credentials, createSecret, startS3 } from '../support/e2e/s3.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { waitForSnapshot, createSnapshot } from '../support/e2e/snapshots.ts';
 import { until } from '../support/e2e/wait.ts';
 import { startWriter, type Writer } from '../support/e2e/writer.ts';
 
@@ -25,23 +37,23 @@ export const historyLost: Scenario = {
   run: async (trial) => {
     const key = await generateX25519Identity();
     await createSecret(trial, 'age', { key });
-    await Promise.all([createKeys(trial), createSecret(trial, 'login', { password: 'the-password' })]);
+    await Promise.all([createS3Credentials(trial), createSecret(trial, 'login', { password: 'the-password' })]);
     const [destination, encryption] = [await startS3(trial), { recipients: [await identityToRecipient(key)] }];
     const backup = { destination, encryption, history: { interval: '1s' } };
-    const wish: Wish = { ...secure, backup, storage: { retention: { whenDeleted: 'Delete' } } };
+    const wish: ClusterSpecInput = { ...secureSpec, backup, storage: { retention: { whenDeleted: 'Delete' } } };
     await applyCluster(trial, 'etcd', wish);
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     const writer = await startWriter(trial, 'etcd');
-    await recorded(trial);
+    await waitUntilRecorded(trial);
     await changeByHand(trial);
     await killDuringUpload(trial, writer);
 
     const revision = await putAsAdmin(trial, '/shop/price', '1');
-    const read = async () => `${await hashOf(trial, 'etcd', revision)}\n${await besideKeys(trial, 'etcd')}`;
+    const read = async () => `${await hashOf(trial, 'etcd', revision)}\n${await readLeasesAndAuth(trial, 'etcd')}`;
     const original = await read();
-    await writer.writes(100);
+    await writer.waitForWrites(100);
     await loseEverything(trial);
-    const writes = await writer.giveUp();
+    const writes = await writer.stopUnverified();
 
     const location = { destination, cluster: { namespace: trial.namespace, name: 'etcd' } };
     const source = { source: 'Location', location, decryptionSecret: 'age' } as const;
@@ -49,52 +61,52 @@ export const historyLost: Scenario = {
     const restore = { ...source, target: 'Newest', revisionJump: 0 } as const;
     await applyCluster(trial, 'etcd', { ...wish, bootstrap: { restore } });
     await killDuringReplay(trial);
-    await settled(trial, 'etcd');
-    await lacksOnlyLast(trial, writes);
+    await waitUntilSettled(trial, 'etcd');
+    await expectLossWithinRPO(trial, writes);
     const restored = await read();
-    promise(restored === original, `the restored cluster has ${restored}\ninstead of ${original}`);
+    assertInvariant(restored === original, `the restored cluster has ${restored}\ninstead of ${original}`);
 
-    await recorded(trial);
-    await admin(trial, 'etcd', 'user', 'add', 'late:its-password');
-    await admin(trial, 'etcd', 'user', 'grant-role', 'late', 'shop');
+    await waitUntilRecorded(trial);
+    await etcdctlAsAdmin(trial, 'etcd', 'user', 'add', 'late:its-password');
+    await etcdctlAsAdmin(trial, 'etcd', 'user', 'grant-role', 'late', 'shop');
     await putAsAdmin(trial, '/shop/price', '2');
-    const second = await besideKeys(trial, 'etcd');
+    const second = await readLeasesAndAuth(trial, 'etcd');
     const time = new Date().toISOString();
-    await admin(trial, 'etcd', 'del', '/shop/', '--prefix');
-    await take(trial, 'after', { destination });
-    await complete(trial, 'after');
+    await etcdctlAsAdmin(trial, 'etcd', 'del', '/shop/', '--prefix');
+    await createSnapshot(trial, 'after', { destination });
+    await waitForSnapshot(trial, 'after');
     await restoreInPlace(trial, { ...source, target: 'Time', time });
-    const again = await besideKeys(trial, 'etcd');
-    promise(again === second, `the second restore has ${again}\ninstead of ${second}`);
+    const again = await readLeasesAndAuth(trial, 'etcd');
+    assertInvariant(again === second, `the second restore has ${again}\ninstead of ${second}`);
     await etcdctl(trial, 'svc/etcd-client', '--user=late:its-password', '--dial-timeout=60s', 'get', '/shop/price');
   },
 };
 
 /** Resolves to what lets the store go on. */
-async function freezeStore(trial: Trial): Promise<() => void> {
-  const send = await aimAt(trial, 's3', 's3');
+async function freezeStore(trial: ScenarioRun): Promise<() => void> {
+  const send = await containerSignaller(trial, 's3', 's3');
   send('SIGSTOP');
   trial.atEnd(async () => send('SIGCONT'));
   return () => send('SIGCONT');
 }
 
 /** The store gets the request of a recorder that is dead by then. */
-async function killDuringUpload(trial: Trial, writer: Writer): Promise<void> {
-  const send = await aimAt(trial, 'etcd-recorder', agentContainer);
+async function killDuringUpload(trial: ScenarioRun, writer: Writer): Promise<void> {
+  const send = await containerSignaller(trial, 'etcd-recorder', agentContainer);
   const thaw = await freezeStore(trial);
   // The writes of more than one interval.
-  await writer.writes(40);
+  await writer.waitForWrites(40);
   send('SIGKILL');
   await killOperator(trial);
   thaw();
-  const { interruptions } = await recorded(trial);
-  promise(interruptions.length === 0, `the history has ${JSON.stringify(interruptions)}`);
+  const { interruptions } = await waitUntilRecorded(trial);
+  assertInvariant(interruptions.length === 0, `the history has ${JSON.stringify(interruptions)}`);
 }
 
 /** No process stores a last write. */
-async function loseEverything(trial: Trial): Promise<void> {
-  const members = namesOf(await memberPods(trial, 'etcd')).map((name) => aimAt(trial, name, 'etcd'));
-  const all = await Promise.all([aimAt(trial, 'etcd-recorder', agentContainer), ...members]);
+async function loseEverything(trial: ScenarioRun): Promise<void> {
+  const members = namesOf(await memberPods(trial, 'etcd')).map((name) => containerSignaller(trial, name, 'etcd'));
+  const all = await Promise.all([containerSignaller(trial, 'etcd-recorder', agentContainer), ...members]);
   for (const send of all) send('SIGSTOP');
   await deleteCluster(trial, 'etcd');
   for (const send of all) send('SIGKILL');
@@ -105,22 +117,22 @@ async function loseEverything(trial: Trial): Promise<void> {
 }
 
 /** The agent leads the etcd that replays, and waits for segments. */
-async function killDuringReplay(trial: Trial): Promise<void> {
+async function killDuringReplay(trial: ScenarioRun): Promise<void> {
   const { api, namespace } = trial;
   const name = await until('the base to be downloaded', async () => {
-    const [pod] = await api.list(pods, { namespace, labels: labels.restores });
+    const [pod] = await api.list(podKind, { namespace, labels: labels.restores });
     const [fetch] = pod?.status?.initContainerStatuses ?? [];
     const isFetched = pod !== undefined && fetch?.state?.terminated?.exitCode === 0;
     return isFetched ? { is: pod.metadata.name } : { seen: JSON.stringify(fetch) };
   });
   const thaw = await freezeStore(trial);
-  const send = await aimAt(trial, name, 'replay');
+  const send = await containerSignaller(trial, name, 'replay');
   await until('the replay to report', async () => {
     const log = await trial.kubectl(['logs', '--namespace', namespace, name, '--container=replay']);
     return log.includes('progressPercent') ? { is: true } : { seen: log };
   });
   send('SIGKILL');
-  trial.tell('killed the agent that replays');
+  trial.logProgress('killed the agent that replays');
   await killOperator(trial);
   thaw();
 }

@@ -4,17 +4,23 @@ import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { agentContainer, memberFolder } from '../../src/agent/protocol/task.ts';
 import { tlsNames } from '../../src/crd/tls-names.ts';
-import { decode } from '../../src/pki/secret-data.ts';
-import { applyCluster, getCluster, settled, untilCluster } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { aimAt, backedUp, besideKeys, changeByHand, lacksOnlyLast } from '../support/e2e/histories.ts';
-import { putAsAdmin, recorded, secure } from '../support/e2e/histories.ts';
-import { pods, secrets } from '../support/e2e/kinds.ts';
+import { secretFieldText } from '../../src/pki/secret-data.ts';
+import { applyCluster, getCluster, waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import {
+  containerSignaller,
+  waitForBackedUp,
+  readLeasesAndAuth,
+  changeByHand,
+  expectLossWithinRPO,
+} from '../support/e2e/histories.ts';
+import { putAsAdmin, waitUntilRecorded, secureSpec } from '../support/e2e/histories.ts';
+import { podKind, secretKind } from '../support/e2e/kinds.ts';
 import { memberPods, type MemberPod } from '../support/e2e/members.ts';
-import { cut, expendableNode, setCordoned, steadyNode } from '../support/e2e/nodes.ts';
-import { createKeys, createSecret, startS3 } from '../support/e2e/s3.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { folderOf, loseClaim } from '../support/e2e/volumes.ts';
+import { partitionNode, expendableNode, setCordoned, infrastructureNode } from '../support/e2e/nodes.ts';
+import { createS3Credentials, createSecret, startS3 } from '../support/e2e/s3.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { volumeFolderOf, loseClaim } from '../support/e2e/volumes.ts';
 import { until } from '../support/e2e/wait.ts';
 import { startWriter } from '../support/e2e/writer.ts';
 
@@ -31,64 +37,67 @@ export const historyNodes: Scenario = {
     const node = await expendableNode(trial);
     trial.atEnd(() => setCordoned(trial, false));
     await setCordoned(trial, true, node);
-    await Promise.all([createKeys(trial), createSecret(trial, 'login', { password: 'the-password' })]);
+    await Promise.all([createS3Credentials(trial), createSecret(trial, 'login', { password: 'the-password' })]);
     const destination = await startS3(trial);
-    await applyCluster(trial, 'etcd', { ...secure, recovery });
-    await settled(trial, 'etcd');
+    await applyCluster(trial, 'etcd', { ...secureSpec, recovery });
+    await waitUntilSettled(trial, 'etcd');
     const [member] = await memberPods(trial, 'etcd');
-    promise(member !== undefined, 'the cluster has no member');
+    assertInvariant(member !== undefined, 'the cluster has no member');
     await setCordoned(trial, false, node);
     await allowAgents(trial, node);
     const backup = { destination, history: { interval: '1s' }, agent: { nodeSelector: { [forAgents]: 'yes' } } };
-    await applyCluster(trial, 'etcd', { ...secure, recovery, backup });
-    await backedUp(trial, 'True HistoryOnTime');
+    await applyCluster(trial, 'etcd', { ...secureSpec, recovery, backup });
+    await waitForBackedUp(trial, 'True HistoryOnTime');
     await backInTime(trial, member);
 
-    await allowAgents(trial, steadyNode);
-    const writer = await startWriter(trial, 'etcd', { node: steadyNode });
-    await cut(trial, node);
+    await allowAgents(trial, infrastructureNode);
+    const writer = await startWriter(trial, 'etcd', { node: infrastructureNode });
+    await partitionNode(trial, node);
     await changeByHand(trial);
-    await aimAt(trial, successor, agentContainer);
+    await containerSignaller(trial, successor, agentContainer);
     await renewCertificate(trial, member);
-    const { interruptions } = await recorded(trial, successor);
-    promise(interruptions.length === 1, `the history has ${JSON.stringify(interruptions)}`);
+    const { interruptions } = await waitUntilRecorded(trial, successor);
+    assertInvariant(interruptions.length === 1, `the history has ${JSON.stringify(interruptions)}`);
 
-    const [original, { status: before }] = [await besideKeys(trial, 'etcd'), await getCluster(trial, 'etcd')];
-    await writer.writes(100);
-    const all = [await aimAt(trial, successor, agentContainer), await aimAt(trial, member.metadata.name, 'etcd')];
+    const [original, { status: before }] = [await readLeasesAndAuth(trial, 'etcd'), await getCluster(trial, 'etcd')];
+    await writer.waitForWrites(100);
+    const all = [
+      await containerSignaller(trial, successor, agentContainer),
+      await containerSignaller(trial, member.metadata.name, 'etcd'),
+    ];
     for (const send of all) send('SIGSTOP');
-    await trial.api.delete(pods, { namespace: trial.namespace, name: successor }, { gracePeriodSeconds: 1 });
+    await trial.api.delete(podKind, { namespace: trial.namespace, name: successor }, { gracePeriodSeconds: 1 });
     await loseClaim(trial, member);
     for (const send of all) send('SIGKILL');
-    const writes = await writer.giveUp();
+    const writes = await writer.stopUnverified();
     await untilCluster(trial, 'etcd', 'to have other data', ({ status }) =>
       [undefined, before?.clusterID].includes(status?.clusterID) ? { seen: status?.plan?.message ?? '' } : { is: true },
     );
-    await settled(trial, 'etcd');
-    await lacksOnlyLast(trial, writes);
-    const restored = await besideKeys(trial, 'etcd');
-    promise(restored === original, `the restored cluster has ${restored}\ninstead of ${original}`);
+    await waitUntilSettled(trial, 'etcd');
+    await expectLossWithinRPO(trial, writes);
+    const restored = await readLeasesAndAuth(trial, 'etcd');
+    assertInvariant(restored === original, `the restored cluster has ${restored}\ninstead of ${original}`);
   },
 };
 
 const forAgents = 'etcdoperator.dev/e2e-agents';
 
-async function allowAgents(trial: Trial, node: string): Promise<void> {
+async function allowAgents(trial: ScenarioRun, node: string): Promise<void> {
   trial.atEnd(async () => void (await trial.kubectl(['label', 'node', node, `${forAgents}-`])));
   await trial.kubectl(['label', 'node', node, `${forAgents}=yes`]);
 }
 
 /** The member then counts the same revisions again, with other writes. The recorder sees nothing until it has passed the old ones. */
-async function backInTime(trial: Trial, member: MemberPod): Promise<void> {
-  const folder = await folderOf(trial, member);
+async function backInTime(trial: ScenarioRun, member: MemberPod): Promise<void> {
+  const folder = await volumeFolderOf(trial, member);
   const [data, old] = [join(folder, 'data'), join(folder, 'old')];
-  const send = await aimAt(trial, member.metadata.name, 'etcd');
+  const send = await containerSignaller(trial, member.metadata.name, 'etcd');
   send('SIGSTOP');
   await cp(data, old, { recursive: true });
   send('SIGCONT');
   const revision = await putAsAdmin(trial, '/shop/forgotten', 'of the first history');
-  const recorder = await aimAt(trial, 'etcd-recorder', agentContainer);
-  await recorded(trial);
+  const recorder = await containerSignaller(trial, 'etcd-recorder', agentContainer);
+  await waitUntilRecorded(trial);
   for (const each of [recorder, send]) each('SIGSTOP');
   // Onto the files that exist, so that their owner stays.
   await cp(old, data, { recursive: true });
@@ -97,7 +106,7 @@ async function backInTime(trial: Trial, member: MemberPod): Promise<void> {
   const again = await until('a write', async () => ({
     is: await putAsAdmin(trial, '/shop/kept', 'of the second one'),
   }));
-  promise(again === revision, `the volume did not go back: revision ${again} follows ${revision}`);
+  assertInvariant(again === revision, `the volume did not go back: revision ${again} follows ${revision}`);
   recorder('SIGCONT');
   await untilCluster(trial, 'etcd', 'to have the interruption Diverged behind it', ({ status }) => {
     const [first] = status?.backup?.interruptions ?? [];
@@ -105,15 +114,15 @@ async function backInTime(trial: Trial, member: MemberPod): Promise<void> {
       ? { is: true }
       : { seen: JSON.stringify(status?.backup) };
   });
-  trial.tell('the history has the interruption Diverged, and a new base');
+  trial.logProgress('the history has the interruption Diverged, and a new base');
 }
 
 /** The same process connects again, when it has only the new certificate. */
-async function renewCertificate(trial: Trial, member: MemberPod): Promise<void> {
+async function renewCertificate(trial: ScenarioRun, member: MemberPod): Promise<void> {
   const { api, namespace } = trial;
   const secret = { namespace, name: tlsNames('etcd').operator };
-  const old = decode((await api.get(secrets, secret)).data, 'tls.crt');
-  await api.delete(secrets, secret);
+  const old = secretFieldText((await api.get(secretKind, secret)).data, 'tls.crt');
+  await api.delete(secretKind, secret);
   const print = `process.stdout.write(fs.readFileSync('${memberFolder}/tls.crt'))`;
   await until('the recorder to have another certificate', async () => {
     // The kubelet renews the files when the Pod changes, and otherwise after a minute.
@@ -130,9 +139,9 @@ async function renewCertificate(trial: Trial, member: MemberPod): Promise<void> 
     ]);
     return mounted.includes('CERTIFICATE') && mounted !== old ? { is: true } : { seen: 'the old one' };
   });
-  (await aimAt(trial, member.metadata.name, 'etcd'))('SIGKILL');
+  (await containerSignaller(trial, member.metadata.name, 'etcd'))('SIGKILL');
   await until('a write', async () => ({ is: await putAsAdmin(trial, '/shop/renewed', 'yes') }));
-  const { status } = await api.get(pods, { namespace, name: successor });
-  promise(status?.containerStatuses?.[0]?.restartCount === 0, 'the recorder has restarted');
-  trial.tell('the recorder has a new certificate');
+  const { status } = await api.get(podKind, { namespace, name: successor });
+  assertInvariant(status?.containerStatuses?.[0]?.restartCount === 0, 'the recorder has restarted');
+  trial.logProgress('the recorder has a new certificate');
 }

@@ -3,16 +3,16 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
-import { pods } from '../../src/kube/objects.ts';
-import { applyCluster, settled, untilCluster } from '../support/e2e/etcdcluster.ts';
+import { podKind } from '../../src/kube/objects.ts';
+import { applyCluster, waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { secure } from '../support/e2e/histories.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { secureSpec } from '../support/e2e/histories.ts';
 import { etcdOperations } from '../support/e2e/kinds.ts';
 import { killOperator } from '../support/e2e/operator.ts';
 import { createSecret } from '../support/e2e/s3.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { createClaim } from '../support/e2e/snapshots.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { createBackupClaim } from '../support/e2e/snapshots.ts';
 import { until } from '../support/e2e/wait.ts';
 import { startWriter } from '../support/e2e/writer.ts';
 import { fromSources, pluginIn, says } from './plugin.ts';
@@ -24,7 +24,7 @@ const value = 'the-old-value';
 /** Etcd takes its time for a password, above all on a busy machine. */
 const asAdmin = ['--user=admin:the-password', '--dial-timeout=60s', '--command-timeout=60s'];
 
-const admin = (trial: Trial, ...args: readonly string[]): Promise<string> =>
+const admin = (trial: ScenarioRun, ...args: readonly string[]): Promise<string> =>
   etcdctl(trial, 'svc/etcd-client', ...asAdmin, ...args);
 
 export const historyPrefix: Scenario = {
@@ -44,34 +44,37 @@ export const historyPrefix: Scenario = {
     await admin(trial, 'put', `${prefix}-shop/c`, 'theirs');
 
     const listed = await etcdc('history', `--key=${prefix}-shop/a`, decrypting);
-    trial.tell(listed);
+    trial.logProgress(listed);
     says(listed, 'delete', 'put', 'kubectl etcdc restore etcd');
     const at = /--at (\d+)\n$/.exec(listed)?.[1] ?? '';
     const restoring = etcdc('restore', `--prefix=${prefix}`, `--at=${at}`, decrypting, '--yes');
     const [screen] = await Promise.all([restoring, disturb(trial, `${prefix}-shop/b`)]);
-    trial.tell(screen);
+    trial.logProgress(screen);
     says(screen, 'will come back: 2 keys', 'kept without --overwrite: 1 key', 'Added since', 'has no end');
     const now = await admin(trial, 'get', '--prefix', '--print-value-only', `${prefix}-shop/`);
-    promise(now === `${value}\ntheirs\ntheirs`, `the keys have the values ${now}`);
+    assertInvariant(now === `${value}\ntheirs\ntheirs`, `the keys have the values ${now}`);
     const objects = JSON.stringify(await trial.api.list(etcdOperations, { namespace: trial.namespace }));
-    promise(!`${listed}${screen}${objects}`.includes(value), 'a screen or a status has a value');
+    assertInvariant(!`${listed}${screen}${objects}`.includes(value), 'a screen or a status has a value');
     await Promise.all([under.verify(1), outside.verify(1)]);
   },
 };
 
-async function prepare(trial: Trial): Promise<ReturnType<typeof pluginIn>> {
+async function prepare(trial: ScenarioRun): Promise<ReturnType<typeof pluginIn>> {
   const folder = await mkdtemp(join(tmpdir(), 'etcdc-'));
   trial.atEnd(() => rm(folder, { recursive: true }));
   const identity = await generateX25519Identity();
   await createSecret(trial, 'identity', { 'key.txt': identity });
   await Promise.all([
     fromSources(folder),
-    createClaim(trial),
+    createBackupClaim(trial),
     createSecret(trial, 'login', { password: 'the-password' }),
   ]);
   const encryption = { recipients: [await identityToRecipient(identity)] };
-  await applyCluster(trial, 'etcd', { ...secure, backup: { destination, encryption, history: { interval: '1s' } } });
-  await settled(trial, 'etcd');
+  await applyCluster(trial, 'etcd', {
+    ...secureSpec,
+    backup: { destination, encryption, history: { interval: '1s' } },
+  });
+  await waitUntilSettled(trial, 'etcd');
   await untilCluster(trial, 'etcd', 'to have a history', ({ status }) =>
     status?.backup?.from === undefined ? { seen: 'no status.backup.from' } : { is: true },
   );
@@ -79,10 +82,10 @@ async function prepare(trial: Trial): Promise<ReturnType<typeof pluginIn>> {
 }
 
 /** When the agent that writes has its Pod: that Pod and the operator end, and a client writes one of the missing keys. */
-async function disturb(trial: Trial, key: string): Promise<void> {
+async function disturb(trial: ScenarioRun, key: string): Promise<void> {
   const { api, namespace } = trial;
   const name = await until('the agent that writes', async () => {
-    const names = (await api.list(pods, { namespace })).map(({ metadata }) => metadata.name);
+    const names = (await api.list(podKind, { namespace })).map(({ metadata }) => metadata.name);
     const found = names.find((each) => each.startsWith('restore-keys-'));
     return found === undefined ? { seen: names.join() } : { is: found };
   });

@@ -1,12 +1,20 @@
 // A cluster with TLS, users and encryption is restored to a moment under writes, and compared with the original, which still runs.
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
-import { applyCluster, settled, untilCluster } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { admin, besideKeys, changeByHand, hashOf, login, restoreInPlace, secure } from '../support/e2e/histories.ts';
-import { keepsSecrets } from '../support/e2e/kept-secrets.ts';
+import { applyCluster, waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import {
+  etcdctlAsAdmin,
+  readLeasesAndAuth,
+  changeByHand,
+  hashOf,
+  adminUserFlag,
+  restoreInPlace,
+  secureSpec,
+} from '../support/e2e/histories.ts';
+import { expectNoSecretLeaks } from '../support/e2e/kept-secrets.ts';
 import { createSecret } from '../support/e2e/s3.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { complete, createClaim, hasAll, take } from '../support/e2e/snapshots.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { waitForSnapshot, createBackupClaim, expectAllWrites, createSnapshot } from '../support/e2e/snapshots.ts';
 import { startWriter, type Writer } from '../support/e2e/writer.ts';
 
 const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } } as const;
@@ -19,11 +27,11 @@ export const historyRestore: Scenario = {
   run: async (trial) => {
     const identity = await generateX25519Identity();
     await createSecret(trial, 'identity', { 'key.txt': identity });
-    await Promise.all([createClaim(trial), createSecret(trial, 'login', { password: 'the-password' })]);
+    await Promise.all([createBackupClaim(trial), createSecret(trial, 'login', { password: 'the-password' })]);
     const encryption = { recipients: [await identityToRecipient(identity)] };
     const backup = { destination, encryption, history: { interval: '1s' } };
-    await applyCluster(trial, 'etcd', { ...secure, backup });
-    await settled(trial, 'etcd');
+    await applyCluster(trial, 'etcd', { ...secureSpec, backup });
+    await waitUntilSettled(trial, 'etcd');
     const writer = await startWriter(trial, 'etcd');
     await untilCluster(trial, 'etcd', 'to have a history', ({ status }) =>
       status?.backup?.from === undefined ? { seen: 'no status.backup.from' } : { is: true },
@@ -31,50 +39,50 @@ export const historyRestore: Scenario = {
     await toTheMiddle(trial, writer);
     await fromPlainFile(trial, writer);
     await newestInPlace(trial, writer);
-    await keepsSecrets(trial);
+    await expectNoSecretLeaks(trial);
   },
 };
 
-async function toTheMiddle(trial: Trial, writer: Writer): Promise<void> {
+async function toTheMiddle(trial: ScenarioRun, writer: Writer): Promise<void> {
   const lease = await changeByHand(trial);
-  const [written, then] = [await writer.acknowledged(), await besideKeys(trial, 'etcd')];
-  await writer.writes(100);
+  const [written, then] = [await writer.acknowledged(), await readLeasesAndAuth(trial, 'etcd')];
+  await writer.waitForWrites(100);
   const time = new Date().toISOString();
-  await writer.writes(20);
+  await writer.waitForWrites(20);
   for (const mistake of [`lease revoke ${lease}`, 'user delete by-hand'])
-    await admin(trial, 'etcd', ...mistake.split(' '));
+    await etcdctlAsAdmin(trial, 'etcd', ...mistake.split(' '));
 
   const location = { destination, cluster: { namespace: trial.namespace, name: 'etcd' } };
   const restore = { ...fromStore, location, target: 'Time', time, revisionJump: 0 } as const;
-  await applyCluster(trial, 'middle', { ...secure, bootstrap: { restore } });
-  const { reached } = (await settled(trial, 'middle')).status?.bootstrap ?? {};
-  trial.tell(`middle: reached ${JSON.stringify(reached)}`);
+  await applyCluster(trial, 'middle', { ...secureSpec, bootstrap: { restore } });
+  const { reached } = (await waitUntilSettled(trial, 'middle')).status?.bootstrap ?? {};
+  trial.logProgress(`middle: reached ${JSON.stringify(reached)}`);
   const [original, restored] = [await hashOf(trial, 'etcd', reached?.revision), await hashOf(trial, 'middle')];
-  promise(original === restored, `the restored cluster has the hash ${restored} instead of ${original}`);
-  const now = await besideKeys(trial, 'middle');
-  promise(now === then, `leases, users or roles differ: ${now}\ninstead of ${then}`);
-  await hasAll(trial, 'middle', written, login);
+  assertInvariant(original === restored, `the restored cluster has the hash ${restored} instead of ${original}`);
+  const now = await readLeasesAndAuth(trial, 'middle');
+  assertInvariant(now === then, `leases, users or roles differ: ${now}\ninstead of ${then}`);
+  await expectAllWrites(trial, 'middle', written, adminUserFlag);
 }
 
 /** The data of a snapshot is what `etcdctl snapshot save` writes, compressed and encrypted. */
-async function fromPlainFile(trial: Trial, writer: Writer): Promise<void> {
+async function fromPlainFile(trial: ScenarioRun, writer: Writer): Promise<void> {
   const written = await writer.acknowledged();
-  await take(trial, 'first');
-  const file = (await complete(trial, 'first')).status?.location?.manifest?.replace(/json$/, 'db.zst.age') ?? '';
+  await createSnapshot(trial, 'first');
+  const file = (await waitForSnapshot(trial, 'first')).status?.location?.manifest?.replace(/json$/, 'db.zst.age') ?? '';
   const restore = { ...fromStore, location: { destination, file } };
-  await applyCluster(trial, 'plain', { ...secure, bootstrap: { restore } });
-  await settled(trial, 'plain');
-  await hasAll(trial, 'plain', written, login);
+  await applyCluster(trial, 'plain', { ...secureSpec, bootstrap: { restore } });
+  await waitUntilSettled(trial, 'plain');
+  await expectAllWrites(trial, 'plain', written, adminUserFlag);
 }
 
 /** The writer goes on through the restore. */
-async function newestInPlace(trial: Trial, writer: Writer): Promise<void> {
+async function newestInPlace(trial: ScenarioRun, writer: Writer): Promise<void> {
   await restoreInPlace(trial, {
     source: 'Snapshot',
     snapshotName: 'first',
     decryptionSecret: 'identity',
     target: 'Newest',
   });
-  await writer.writes(20);
+  await writer.waitForWrites(20);
   await writer.verify(1);
 }

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import type { TrialStatus } from '../../src/crd/schema/history.ts';
-import { applyCluster, settled, untilCluster } from '../support/e2e/etcdcluster.ts';
+import { applyCluster, waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';
-import { promise } from '../support/e2e/failures.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
 import { etcdSnapshots, etcdSnapshotSchedules } from '../support/e2e/kinds.ts';
-import { createKeys, createSecret, startS3, storedNames } from '../support/e2e/s3.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
+import { createS3Credentials, createSecret, startS3, listStoredObjects } from '../support/e2e/s3.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { until } from '../support/e2e/wait.ts';
 import { fromSources, pluginIn, says } from './plugin.ts';
 
@@ -19,7 +19,7 @@ export const historyTrial: Scenario = {
   lane: 'calm',
   run: async (trial) => {
     const key = await generateX25519Identity();
-    await Promise.all([createKeys(trial), createSecret(trial, 'age', { key })]);
+    await Promise.all([createS3Credentials(trial), createSecret(trial, 'age', { key })]);
     const encryption = { recipients: [await identityToRecipient(key)] };
     await applyCluster(trial, 'etcd', {
       size: 1,
@@ -35,34 +35,34 @@ export const historyTrial: Scenario = {
     await put(trial, 'wrong');
     await applySchedule(trial, { decryptionSecret: 'age' });
     const { comparedRevision = '0' } = await tried(trial, 'SameHash');
-    promise(Number(comparedRevision) > 1, 'the trial has compared no replayed write');
+    assertInvariant(Number(comparedRevision) > 1, 'the trial has compared no replayed write');
     await usePlugin(trial, moment);
     await damageSegment(trial);
     const { lastSuccessTime } = await tried(trial, 'SnapshotDamaged');
-    promise(lastSuccessTime !== undefined, 'the status has forgotten when a trial last worked');
+    assertInvariant(lastSuccessTime !== undefined, 'the status has forgotten when a trial last worked');
     await snapshotsAreGood(trial);
   },
 };
 
-const put = (trial: Trial, value: string) => etcdctl(trial, 'svc/etcd-client', 'put', 'key', value);
+const put = (trial: ScenarioRun, value: string) => etcdctl(trial, 'svc/etcd-client', 'put', 'key', value);
 
-async function applySchedule({ api, namespace }: Trial, more: object): Promise<void> {
+async function applySchedule({ api, namespace }: ScenarioRun, more: object): Promise<void> {
   const template = { spec: { verify: 'Restore', ...more } };
   const spec = { clusterName: 'etcd', schedule: '* * * * *', immediate: true, template };
   const object: object = { metadata: { name: 'often', namespace }, spec };
   await api.apply(etcdSnapshotSchedules, object);
 }
 
-async function tried(trial: Trial, reason: string): Promise<TrialStatus> {
+async function tried(trial: ScenarioRun, reason: string): Promise<TrialStatus> {
   const found = await untilCluster(trial, 'etcd', `to have a trial with ${reason}`, ({ status }) => {
     const last = status?.backup?.trial;
     return last?.reason === reason ? { is: last } : { seen: JSON.stringify(last ?? 'no trial') };
   });
-  trial.tell(`${reason}: ${found.message}`);
+  trial.logProgress(`${reason}: ${found.message}`);
   return found;
 }
 
-async function usePlugin(trial: Trial, moment: string): Promise<void> {
+async function usePlugin(trial: ScenarioRun, moment: string): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'etcdc-'));
   trial.atEnd(() => rm(folder, { recursive: true }));
   await fromSources(folder);
@@ -71,15 +71,15 @@ async function usePlugin(trial: Trial, moment: string): Promise<void> {
   says(await etcdc('restore', 'etcd', 'before', `--at=${moment}`, '--decryption-secret=age'), 'Moment: ');
   says(await etcdc('logs', 'etcd'), 'etcd-recorder  info  stores all writes', '* info');
   const said = await etcdc('report', 'etcd');
-  promise(!said.includes('Missing'), `the report is not complete: ${said}`);
-  await settled(trial, 'before');
+  assertInvariant(!said.includes('Missing'), `the report is not complete: ${said}`);
+  await waitUntilSettled(trial, 'before');
   says(await etcdc('ctl', 'before', '--', 'get', 'key'), 'right');
-  trial.tell(`the plugin has restored ${moment}`);
+  trial.logProgress(`the plugin has restored ${moment}`);
 }
 
 /** The newest segment gets the bytes of the oldest one of its hour. */
-async function damageSegment(trial: Trial): Promise<void> {
-  const inside = async (folder: string) => (await storedNames(trial, folder)).filter((name) => name !== 'index');
+async function damageSegment(trial: ScenarioRun): Promise<void> {
+  const inside = async (folder: string) => (await listStoredObjects(trial, folder)).filter((name) => name !== 'index');
   let folder = `${trial.namespace}/etcd_history`;
   // The cluster ID, the part, and the hour.
   for (let depth = 0; depth < 3; depth += 1) folder = `${folder}/${(await inside(folder)).at(0) ?? ''}`;
@@ -88,7 +88,7 @@ async function damageSegment(trial: Trial): Promise<void> {
   await trial.kubectl(['exec', 's3', '--container=files', '--namespace', trial.namespace, '--', ...copy]);
 }
 
-async function snapshotsAreGood({ api, namespace }: Trial): Promise<void> {
+async function snapshotsAreGood({ api, namespace }: ScenarioRun): Promise<void> {
   await until('encrypted snapshots that a restore has proven, and none that failed', async () => {
     const all = (await api.list(etcdSnapshots, { namespace })).map(({ status }) => status);
     const isGood = all.some((each) => each?.verified === 'Restore') && all.every((each) => each?.result !== 'Failed');

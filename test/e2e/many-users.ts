@@ -1,13 +1,13 @@
 // 200 EtcdUsers come and go under a writer. The benchmark `users` judges the time.
-import { applyCluster, settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
+import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
 import { namespaces } from '../support/e2e/kinds.ts';
 import type { Scenario } from '../support/e2e/scenario.ts';
-import { servedThroughout } from '../support/e2e/under-writer.ts';
+import { expectServedThroughout } from '../support/e2e/under-writer.ts';
 import { until } from '../support/e2e/wait.ts';
 import { startWriter } from '../support/e2e/writer.ts';
-import { createMany } from '../support/tenants/many.ts';
-import { asRoot, loginOf, secure, sharedWith, writes } from '../support/tenants/trial.ts';
+import { createManyUsers } from '../support/tenants/many.ts';
+import { asRoot, tenantClientOf, requireTLS, authDelegatingTo, expectCanWrite } from '../support/tenants/trial.ts';
 
 export const manyUsers: Scenario = {
   name: 'many-users',
@@ -15,22 +15,22 @@ export const manyUsers: Scenario = {
   lane: 'calm',
   onlyLocal: true,
   run: async (trial) => {
-    await applyCluster(trial, 'etcd', { size: 3, tls: secure, auth: sharedWith(`${trial.namespace}-*`) });
-    await settled(trial, 'etcd');
+    await applyCluster(trial, 'etcd', { size: 3, tls: requireTLS, auth: authDelegatingTo(`${trial.namespace}-*`) });
+    await waitUntilSettled(trial, 'etcd');
     const writer = await startWriter(trial, 'etcd');
-    const { namespace, ms, users } = await createMany(trial, 'crowd');
-    trial.tell(`${String(users.length)} EtcdUsers were ready after ${(ms / 1000).toFixed(1)} s`);
+    const { namespace, ms, users } = await createManyUsers(trial, 'crowd');
+    trial.logProgress(`${String(users.length)} EtcdUsers were ready after ${(ms / 1000).toFixed(1)} s`);
 
     const root = await asRoot(trial);
     const inEtcd = async () => (await root(['user', 'list'])).split('\n').filter((name) => name.startsWith(namespace));
-    promise((await inEtcd()).length === users.length, 'etcd lacks users that are ready');
-    for (const at of users.filter((_, n) => n % 20 === 19)) await writes(await loginOf(trial, at));
+    assertInvariant((await inEtcd()).length === users.length, 'etcd lacks users that are ready');
+    for (const at of users.filter((_, n) => n % 20 === 19)) await expectCanWrite(await tenantClientOf(trial, at));
 
     await trial.api.delete(namespaces, { name: namespace });
     await until('all users to leave etcd', async () => {
       const seen = await root(['user', 'list']);
       return seen === 'client\nroot' ? { is: true } : { seen: `${String(seen.split('\n').length)} users` };
     });
-    await servedThroughout(writer, 3);
+    await expectServedThroughout(writer, 3);
   },
 };

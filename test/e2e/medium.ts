@@ -2,11 +2,11 @@
 // the claims of those that were replaced go, and without Replace the API server refuses it.
 import { messages } from '../../src/crd/schema/messages.ts';
 import { checkMembers } from '../support/e2e/check.ts';
-import { applyCluster, getCluster, settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
+import { applyCluster, getCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
 import { memberPods } from '../support/e2e/members.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { servedThroughout, underWriter } from '../support/e2e/under-writer.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
 
 type Medium = 'Disk' | 'Memory';
 
@@ -15,37 +15,37 @@ export const medium: Scenario = {
   level: 'full',
   lane: 'calm',
   run: async (trial) => {
-    const { writer } = await underWriter(trial, 'etcd', { size: 3 });
+    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
     await refusedWithoutReplace(trial);
     await move(trial, 'Memory');
     await move(trial, 'Disk');
-    await servedThroughout(writer, 3);
+    await expectServedThroughout(writer, 3);
   },
 };
 
-async function refusedWithoutReplace(trial: Trial): Promise<void> {
+async function refusedWithoutReplace(trial: ScenarioRun): Promise<void> {
   const words = await applyCluster(trial, 'etcd', { size: 3, storage: { medium: 'Memory' } }).then(
     () => 'it was taken',
     (error: unknown) => String(error),
   );
-  promise(words.includes(messages.storageMedium), `another medium without Replace: ${words}`);
+  assertInvariant(words.includes(messages.storageMedium), `another medium without Replace: ${words}`);
 }
 
-async function move(trial: Trial, to: Medium): Promise<void> {
+async function move(trial: ScenarioRun, to: Medium): Promise<void> {
   const before = (await memberPods(trial, 'etcd')).map(({ metadata }) => metadata.name);
   const startedAt = performance.now();
   await applyCluster(trial, 'etcd', { size: 3, storage: { medium: to, updatePolicy: 'Replace' } });
-  await settled(trial, 'etcd');
-  trial.tell(`the move took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+  await waitUntilSettled(trial, 'etcd');
+  trial.logProgress(`the move took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
   const now = await checkMembers(trial, 'etcd', { size: 3, inMemory: to === 'Memory' });
-  promise(!now.some((name) => before.includes(name)), `of ${before.join()} some are still among ${now.join()}`);
+  assertInvariant(!now.some((name) => before.includes(name)), `of ${before.join()} some are still among ${now.join()}`);
   const media = (await memberPods(trial, 'etcd')).map(({ spec }) =>
     spec?.volumes?.some(({ emptyDir }) => emptyDir?.medium === 'Memory') === true ? 'Memory' : 'Disk',
   );
-  promise(
+  assertInvariant(
     media.every((each) => each === to),
     `the members are on ${media.join()}`,
   );
   const { status } = await getCluster(trial, 'etcd');
-  trial.tell(status?.history?.find(({ reason }) => reason === 'RemovingVoter')?.message ?? '');
+  trial.logProgress(status?.history?.find(({ reason }) => reason === 'RemovingVoter')?.message ?? '');
 }

@@ -2,12 +2,12 @@
 // the others go on, and when it goes on as well, it is the same member in the same Pod.
 import { checkMembers } from '../support/e2e/check.ts';
 import { leaderOf } from '../support/e2e/etcd.ts';
-import { conditionOf, settled, untilCluster } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { memberPods, stopMember, uidsOf } from '../support/e2e/members.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { underWriter } from '../support/e2e/under-writer.ts';
-import { neverInterrupted } from '../support/e2e/writer.ts';
+import { conditionOf, waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { memberPods, freezeMember, uidsOf } from '../support/e2e/members.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { createClusterWithWriter } from '../support/e2e/under-writer.ts';
+import { expectNoOutage } from '../support/e2e/writer.ts';
 
 export const memberStopped: Scenario = {
   name: 'member-stopped',
@@ -15,22 +15,22 @@ export const memberStopped: Scenario = {
   lane: 'calm',
   onlyLocal: true,
   run: async (trial) => {
-    const { writer } = await underWriter(trial, 'etcd', { size: 3 });
+    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
     const leader = await leaderOf(trial, 'etcd');
     const { name } = leader.metadata;
     const before = uidsOf(await memberPods(trial, 'etcd'));
-    const goOn = await stopMember(trial, leader);
+    const goOn = await freezeMember(trial, leader);
     await told(trial, name);
-    await writer.writes(100);
+    await writer.waitForWrites(100);
     goOn();
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     await checkMembers(trial, 'etcd', { size: 3 });
-    promise(uidsOf(await memberPods(trial, 'etcd')).join() === before.join(), 'a Pod was made anew');
-    neverInterrupted(await writer.verify(3));
+    assertInvariant(uidsOf(await memberPods(trial, 'etcd')).join() === before.join(), 'a Pod was made anew');
+    expectNoOutage(await writer.verify(3));
   },
 };
 
-async function told(trial: Trial, name: string): Promise<void> {
+async function told(trial: ScenarioRun, name: string): Promise<void> {
   const startedAt = performance.now();
   const message = await untilCluster(trial, 'etcd', `to tell of ${name}`, ({ status }) => {
     const member = status?.members?.find((one) => one.name === name);
@@ -38,5 +38,5 @@ async function told(trial: Trial, name: string): Promise<void> {
     const isTold = member?.healthy === false && degraded === 'True' && status?.failuresTolerated === 0;
     return isTold ? { is: member.message ?? '' } : { seen: `${JSON.stringify(member)}, Degraded=${degraded}` };
   });
-  trial.tell(`told after ${((performance.now() - startedAt) / 1000).toFixed(1)} s: ${message}`);
+  trial.logProgress(`told after ${((performance.now() - startedAt) / 1000).toFixed(1)} s: ${message}`);
 }

@@ -1,13 +1,13 @@
 // Prometheus scrapes the operator and a cluster with TLS: each query of the dashboards has an answer, no alert fires, and one does when a
 // member is down.
 import { dashboards } from '../../tools/monitoring/files.ts';
-import { applyCluster, settled } from '../support/e2e/etcdcluster.ts';
+import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { etcdSnapshotSchedules } from '../support/e2e/kinds.ts';
-import { memberPods, stopMember } from '../support/e2e/members.ts';
+import { memberPods, freezeMember } from '../support/e2e/members.ts';
 import { startPrometheus, type Prometheus } from '../support/e2e/prometheus.ts';
-import { promise } from '../support/e2e/failures.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { createClaim, volume } from '../support/e2e/snapshots.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { createBackupClaim, volumeDestination } from '../support/e2e/snapshots.ts';
 import { until } from '../support/e2e/wait.ts';
 import { startWriter } from '../support/e2e/writer.ts';
 
@@ -16,7 +16,7 @@ const wish = {
   size: 3,
   tls: { client: { mode: 'Require' }, peer: { mode: 'Require' } },
   etcd: { metrics: 'Extensive' },
-  backup: { destination: volume, history: {} },
+  backup: { destination: volumeDestination, history: {} },
   maintenance: { windows: [{ schedule: '0 0 1 1 *', duration: '1h' }] },
 } as const;
 
@@ -26,9 +26,9 @@ export const monitoring: Scenario = {
   lane: 'calm',
   onlyLocal: true,
   run: async (trial) => {
-    await createClaim(trial);
+    await createBackupClaim(trial);
     await applyCluster(trial, 'etcd', wish);
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     await startWriter(trial, 'etcd');
     const prometheus = await startPrometheus(trial);
     await scheduleSnapshots(trial);
@@ -44,8 +44,8 @@ export const monitoring: Scenario = {
       return firing.length === 0 ? { is: true } : { seen: firing.join() };
     });
     const [member] = await memberPods(trial, 'etcd');
-    promise(member !== undefined, 'the cluster has no Pod');
-    await stopMember(trial, member);
+    assertInvariant(member !== undefined, 'the cluster has no Pod');
+    await freezeMember(trial, member);
     await until('an alert about the member that is down', async () => {
       const firing = await alertsOf(trial, prometheus);
       return firing.includes('EtcdMemberDown etcd') ? { is: true } : { seen: firing.join() };
@@ -53,7 +53,7 @@ export const monitoring: Scenario = {
   },
 };
 
-async function scheduleSnapshots({ api, namespace }: Trial): Promise<void> {
+async function scheduleSnapshots({ api, namespace }: ScenarioRun): Promise<void> {
   const spec = { clusterName: 'etcd', schedule: '0 0 1 1 *', immediate: true };
   const object: object = { metadata: { name: 'yearly', namespace }, spec };
   await api.create(etcdSnapshotSchedules, object);
@@ -65,7 +65,7 @@ interface Dashboard {
 }
 
 /** Of all panels and annotations, as Grafana would send them for this cluster. */
-function queries({ namespace }: Trial): readonly (readonly [string, string])[] {
+function queries({ namespace }: ScenarioRun): readonly (readonly [string, string])[] {
   const variables = { $namespace: namespace, $name: 'etcd', $__rate_interval: '30s' };
   const filled = (expr: string): string =>
     Object.entries(variables).reduce((text, [variable, value]) => text.replaceAll(variable, value), expr);
@@ -79,7 +79,7 @@ function queries({ namespace }: Trial): readonly (readonly [string, string])[] {
 }
 
 /** The name of each alert, and its cluster. */
-async function alertsOf({ namespace }: Trial, prometheus: Prometheus): Promise<readonly string[]> {
+async function alertsOf({ namespace }: ScenarioRun, prometheus: Prometheus): Promise<readonly string[]> {
   const found = await prometheus.query(`ALERTS{alertstate="firing", namespace="${namespace}"}`);
   return found.map(({ metric }) => `${metric['alertname'] ?? ''} ${metric['name'] ?? ''}`);
 }

@@ -2,46 +2,46 @@
 // copy are killed in each phase.
 import type { StandbyPhase } from '../../src/crd/schema/phases.ts';
 import { getCluster, untilCluster } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { etcdOperations, pods } from '../support/e2e/kinds.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { etcdOperations, podKind } from '../support/e2e/kinds.ts';
 import { memberPods } from '../support/e2e/members.ts';
-import { operatorNamespace, workingPod } from '../support/e2e/operator.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
+import { operatorNamespace, ownerPod } from '../support/e2e/operator.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { until } from '../support/e2e/wait.ts';
-import { aimAtOldLeader, likeBitnami } from '../support/move-in/statefulsets.ts';
+import { prepareSourceLeaderKill, installLikeBitnami } from '../support/move-in/statefulsets.ts';
 import {
   applyManifest,
-  askForSwitch,
-  copy,
+  requestSwitch,
+  standbyName,
   etcdc,
   keepWriting,
-  nothingLost,
+  expectNothingLost,
   phaseOf,
-  readyToSwitch,
+  waitUntilReadyToSwitch,
   resultOf,
   startClients,
-  switched,
-  untilMove,
+  waitForSwitch,
+  untilMigration,
   type Clients,
 } from '../support/move-in/steps.ts';
 
 type Kill = () => Promise<void>;
 
 /** Finds the processes beforehand: some phases last a fraction of a second. */
-async function aim(trial: Trial, name: string, namespace = trial.namespace): Promise<Kill> {
-  const send = await trial.local?.aimAtPod({ namespace, name });
+async function aim(trial: ScenarioRun, name: string, namespace = trial.namespace): Promise<Kill> {
+  const send = await trial.local?.preparePodSignal({ namespace, name });
   return async () => {
     send?.('SIGKILL');
     // A container that was killed often is started late, and a new Pod at once.
-    await trial.api.delete(pods, { namespace, name }, { gracePeriodSeconds: 1 });
+    await trial.api.delete(podKind, { namespace, name }, { gracePeriodSeconds: 1 });
   };
 }
 
-const aimAtFirst = (trial: Trial, labels: string): Promise<Kill> =>
+const aimAtFirst = (trial: ScenarioRun, labels: string): Promise<Kill> =>
   until(
     `a Pod with ${labels} that runs`,
     async () => {
-      const found = await trial.api.list(pods, { namespace: trial.namespace, labels });
+      const found = await trial.api.list(podKind, { namespace: trial.namespace, labels });
       const pod = found.find(
         ({ metadata, status }) => metadata.deletionTimestamp === undefined && status?.phase === 'Running',
       );
@@ -51,49 +51,50 @@ const aimAtFirst = (trial: Trial, labels: string): Promise<Kill> =>
   );
 
 const victims = {
-  operator: (trial: Trial) =>
+  operator: (trial: ScenarioRun) =>
     until(
       'an operator that works here',
-      async () => ({ is: await aim(trial, await workingPod(trial), operatorNamespace) }),
+      async () => ({ is: await aim(trial, await ownerPod(trial), operatorNamespace) }),
       120,
     ),
-  feeder: (trial: Trial) => aimAtFirst(trial, `etcdoperator.dev/feeds=${copy}`),
-  'leader of the source': async (trial: Trial): Promise<Kill> => {
-    const kill = await aimAtOldLeader(trial);
+  feeder: (trial: ScenarioRun) => aimAtFirst(trial, `etcdoperator.dev/feeds=${standbyName}`),
+  'leader of the source': async (trial: ScenarioRun): Promise<Kill> => {
+    const kill = await prepareSourceLeaderKill(trial);
     return () => Promise.resolve(kill());
   },
-  'member of the copy': (trial: Trial) => aimAtFirst(trial, `etcdoperator.dev/cluster=${copy},etcdoperator.dev/member`),
+  'member of the copy': (trial: ScenarioRun) =>
+    aimAtFirst(trial, `etcdoperator.dev/cluster=${standbyName},etcdoperator.dev/member`),
 };
 
 /** Resolves to a function that kills all four as soon as the status has this phase. */
-async function aimAtAll(trial: Trial): Promise<(phase: StandbyPhase) => Promise<void>> {
+async function aimAtAll(trial: ScenarioRun): Promise<(phase: StandbyPhase) => Promise<void>> {
   const kills = await Promise.all(Object.values(victims).map((victim) => victim(trial)));
   return async (phase) => {
     await phaseCome(trial, phase);
     await Promise.all(kills.map((kill) => kill()));
-    trial.tell(`killed all four in the phase ${phase}`);
+    trial.logProgress(`killed all four in the phase ${phase}`);
   };
 }
 
-const phaseCome = (trial: Trial, phase: StandbyPhase): Promise<unknown> =>
-  untilCluster(trial, copy, `to be ${phase}`, (seen) =>
+const phaseCome = (trial: ScenarioRun, phase: StandbyPhase): Promise<unknown> =>
+  untilCluster(trial, standbyName, `to be ${phase}`, (seen) =>
     phaseOf(seen) === phase ? { is: true } : { seen: String(phaseOf(seen)) },
   );
 
 /** A member that stands still gets none of the last writes. It stops when the phase is Fencing: earlier, no switch would begin. */
-async function failingSwitch(trial: Trial, name: string, meanwhile?: () => Promise<void>): Promise<void> {
-  const member = (await memberPods(trial, copy)).at(-1);
-  promise(member !== undefined, 'no member runs');
-  const clusterID = (await getCluster(trial, copy)).status?.clusterID ?? '';
-  const spec = { clusterName: copy, type: 'Switch', clusterID, ignoreWindow: false } as const;
-  const send = await trial.local?.aimAtPod({
+async function failingSwitch(trial: ScenarioRun, name: string, meanwhile?: () => Promise<void>): Promise<void> {
+  const member = (await memberPods(trial, standbyName)).at(-1);
+  assertInvariant(member !== undefined, 'no member runs');
+  const clusterID = (await getCluster(trial, standbyName)).status?.clusterID ?? '';
+  const spec = { clusterName: standbyName, type: 'Switch', clusterID, ignoreWindow: false } as const;
+  const send = await trial.local?.preparePodSignal({
     namespace: trial.namespace,
     name: member.metadata.name,
     container: 'etcd',
   });
   trial.atEnd(() => Promise.resolve(send?.('SIGCONT')));
   const stopped = phaseCome(trial, 'Fencing').then(() => send?.('SIGSTOP'));
-  const ended = untilMove(
+  const ended = untilMigration(
     trial,
     'the end of the failed switch',
     ({ status }) => status?.switch?.operation === name && status.switch.completionTime !== undefined,
@@ -105,14 +106,14 @@ async function failingSwitch(trial: Trial, name: string, meanwhile?: () => Promi
     trial.api.create(etcdOperations, { metadata: { name, namespace: trial.namespace }, spec }),
   ]);
   const result = await resultOf(trial, name);
-  promise(result === 'TakenBack', `the operation ends with ${result}`);
+  assertInvariant(result === 'TakenBack', `the operation ends with ${result}`);
   send?.('SIGCONT');
 }
 
-async function readyCopy(trial: Trial): Promise<Clients> {
-  const clients = await startClients(trial, await likeBitnami(trial));
+async function readyCopy(trial: ScenarioRun): Promise<Clients> {
+  const clients = await startClients(trial, await installLikeBitnami(trial));
   await applyManifest(trial);
-  await readyToSwitch(trial);
+  await waitUntilReadyToSwitch(trial);
   return clients;
 }
 
@@ -126,10 +127,10 @@ const takenBack: Scenario = {
     const clients = await readyCopy(trial);
     await failingSwitch(trial, 'first');
     await keepWriting(clients);
-    await readyToSwitch(trial);
-    trial.tell(await etcdc(trial, 'status', copy));
-    await switched(trial, await askForSwitch(trial));
-    await nothingLost(trial, clients);
+    await waitUntilReadyToSwitch(trial);
+    trial.logProgress(await etcdc(trial, 'status', standbyName));
+    await waitForSwitch(trial, await requestSwitch(trial));
+    await expectNothingLost(trial, clients);
   },
 };
 
@@ -140,34 +141,34 @@ const whileFollowing: Scenario = {
   lane: 'operator',
   onlyLocal: true,
   async run(trial) {
-    const clients = await startClients(trial, await likeBitnami(trial));
+    const clients = await startClients(trial, await installLikeBitnami(trial));
     await applyManifest(trial);
     await (
       await aimAtAll(trial)
     )('Copying');
-    await readyToSwitch(trial);
+    await waitUntilReadyToSwitch(trial);
     for (const [name, victim] of Object.entries(victims)) {
       await (
         await victim(trial)
       )();
-      trial.tell(`killed the ${name}`);
+      trial.logProgress(`killed the ${name}`);
       await followsAgain(trial);
     }
     await switchKilledIn(trial, 'TakenOver');
-    await nothingLost(trial, clients);
+    await expectNothingLost(trial, clients);
   },
 };
 
-async function switchKilledIn(trial: Trial, phase: StandbyPhase): Promise<void> {
+async function switchKilledIn(trial: ScenarioRun, phase: StandbyPhase): Promise<void> {
   const killIn = await aimAtAll(trial);
-  await Promise.all([killIn(phase), askForSwitch(trial).then((operation) => switched(trial, operation))]);
+  await Promise.all([killIn(phase), requestSwitch(trial).then((operation) => waitForSwitch(trial, operation))]);
 }
 
 /** The status from before a kill does not count: the members must have a later write. */
-async function followsAgain(trial: Trial): Promise<void> {
+async function followsAgain(trial: ScenarioRun): Promise<void> {
   const later = Date.now() + 5_000;
-  await untilMove(trial, 'later writes', ({ status }) => Date.parse(status?.standby?.currentTime ?? '') > later);
-  await readyToSwitch(trial);
+  await untilMigration(trial, 'later writes', ({ status }) => Date.parse(status?.standby?.currentTime ?? '') > later);
+  await waitUntilReadyToSwitch(trial);
 }
 
 const whileSwitching: Scenario = {
@@ -185,7 +186,7 @@ const whileSwitching: Scenario = {
       await followsAgain(trial);
     }
     await switchKilledIn(trial, 'TakingOver');
-    await nothingLost(trial, clients);
+    await expectNothingLost(trial, clients);
   },
 };
 

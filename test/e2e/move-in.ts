@@ -2,40 +2,40 @@
 import { openApi } from '../support/e2e/api.ts';
 import { startApiserverOver } from '../support/environments/apiserver.ts';
 import { siteOf } from '../support/connect/in-namespace.ts';
-import { applyCluster, settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { configMaps } from '../support/e2e/kinds.ts';
+import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { configMapKind } from '../support/e2e/kinds.ts';
 import { memberURLs } from '../support/e2e/members.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { throughout, until } from '../support/e2e/wait.ts';
-import { outside, type Source } from '../support/move-in/source.ts';
-import { likeBitnami, withTLS } from '../support/move-in/statefulsets.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { expectThroughout, until } from '../support/e2e/wait.ts';
+import { startExternalEtcd, type Source } from '../support/move-in/source.ts';
+import { installLikeBitnami, installWithTLS } from '../support/move-in/statefulsets.ts';
 import {
   applyManifest,
-  askForSwitch,
-  copy,
+  requestSwitch,
+  standbyName,
   etcdc,
   leaveStandby,
-  nothingLost,
-  readyToSwitch,
+  expectNothingLost,
+  waitUntilReadyToSwitch,
   runCommandsIn,
   startClients,
-  switched,
+  waitForSwitch,
 } from '../support/move-in/steps.ts';
 
 async function move(
-  trial: Trial,
+  trial: ScenarioRun,
   source: Source,
   createCopy: () => Promise<void>,
   stopSource?: () => Promise<unknown>,
 ) {
   const clients = await startClients(trial, source);
   await createCopy();
-  await readyToSwitch(trial);
-  trial.tell(await etcdc(trial, 'status', copy));
-  await switched(trial, await askForSwitch(trial), stopSource);
+  await waitUntilReadyToSwitch(trial);
+  trial.logProgress(await etcdc(trial, 'status', standbyName));
+  await waitForSwitch(trial, await requestSwitch(trial), stopSource);
   await leaveStandby(trial);
-  await nothingLost(trial, clients);
+  await expectNothingLost(trial, clients);
 }
 
 const following = (urls: readonly string[], service: string) => ({
@@ -48,7 +48,7 @@ const fromBitnami: Scenario = {
   builds: ['etcd-3.5'],
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => move(trial, await likeBitnami(trial), () => applyManifest(trial)),
+  run: async (trial) => move(trial, await installLikeBitnami(trial), () => applyManifest(trial)),
 };
 
 const fromTLS: Scenario = {
@@ -57,16 +57,16 @@ const fromTLS: Scenario = {
   lane: 'calm',
   onlyLocal: true,
   async run(trial) {
-    const source = await withTLS(trial);
+    const source = await installWithTLS(trial);
     await move(trial, source, async () => {
-      const manifest = await etcdc(trial, 'move-in', 'etcd', `--name=${copy}`);
+      const manifest = await etcdc(trial, 'move-in', 'etcd', `--name=${standbyName}`);
       await runCommandsIn(trial, manifest);
       const asked = /server certificate for (.*)\. Put it into the Secret (\S+)/.exec(
         manifest.replaceAll(/\n# +/g, ' '),
       );
       const [, names = '', secret = ''] = asked ?? [];
       // The writer looks for its writes at each member.
-      await source.issue(secret, [...names.split(/, | and /), `*.${copy}-peers.${trial.namespace}.svc`]);
+      await source.issue(secret, [...names.split(/, | and /), `*.${standbyName}-peers.${trial.namespace}.svc`]);
       await applyManifest(trial);
     });
   },
@@ -79,12 +79,12 @@ const fromOutside: Scenario = {
   lane: 'calm',
   onlyLocal: true,
   async run(trial) {
-    const source = await outside(trial);
+    const source = await startExternalEtcd(trial);
     const wish = { size: 3, storage: { size: '5Gi' }, ...following(source.urls, 'etcd') };
     await move(
       trial,
       source,
-      () => applyCluster(trial, copy, wish),
+      () => applyCluster(trial, standbyName, wish),
       () => source.stop(),
     );
   },
@@ -98,33 +98,35 @@ const fromOurs: Scenario = {
   onlyLocal: true,
   async run(trial) {
     await applyCluster(trial, 'old', { size: 3 });
-    const endpoint = (await settled(trial, 'old')).status?.endpoint ?? '';
+    const endpoint = (await waitUntilSettled(trial, 'old')).status?.endpoint ?? '';
     const source = { endpoint, urls: await memberURLs(trial, 'old'), client: {} };
     await using site = siteOf(trial);
     await using ended = new AsyncDisposableStack();
     const server = await startApiserverOver([`--etcd-servers=http://${await site.address('old-client:2379')}`]);
     ended.defer(() => server.stop());
     const wish = { size: 3, ...following([endpoint], 'old-client') };
-    await underWatch(trial, server.kubeconfig, () => move(trial, source, () => applyCluster(trial, copy, wish)));
+    await underWatch(trial, server.kubeconfig, () => move(trial, source, () => applyCluster(trial, standbyName, wish)));
   },
 };
 
 /** One watch stays open during the work, and gets each object that the kube-apiserver has acknowledged, in their order. */
-async function underWatch(trial: Trial, kubeconfig: string, work: () => Promise<void>): Promise<void> {
+async function underWatch(trial: ScenarioRun, kubeconfig: string, work: () => Promise<void>): Promise<void> {
   await using api = await openApi(trial.local?.kubectlPath ?? 'kubectl', kubeconfig);
   const [created, seen]: [string[], string[]] = [[], []];
   const end = new AbortController();
   const watching = (async () => {
-    for await (const { object } of api.watch(configMaps, { namespace: 'default' }, end.signal))
+    for await (const { object } of api.watch(configMapKind, { namespace: 'default' }, end.signal))
       seen.push(object.metadata.name);
-    promise(end.signal.aborted, `the watch has ended after ${seen.length} objects`);
+    assertInvariant(end.signal.aborted, `the watch has ended after ${seen.length} objects`);
   })();
   const create = async () => {
-    const { metadata } = await api.create(configMaps, { metadata: { namespace: 'default', generateName: 'object-' } });
+    const { metadata } = await api.create(configMapKind, {
+      metadata: { namespace: 'default', generateName: 'object-' },
+    });
     created.push(metadata.name);
   };
   try {
-    await Promise.race([watching, throughout('writes', work(), () => create().then(() => ({ is: true })))]);
+    await Promise.race([watching, expectThroughout('writes', work(), () => create().then(() => ({ is: true })))]);
     await create();
     await until(
       'the last object',
@@ -136,8 +138,11 @@ async function underWatch(trial: Trial, kubeconfig: string, work: () => Promise<
   }
   await watching;
   const got = seen.filter((name) => created.includes(name));
-  promise(got.join() === created.join(), `the watch has ${got.length} of ${created.length} objects, or another order`);
-  trial.tell(`the watch has all ${created.length} objects`);
+  assertInvariant(
+    got.join() === created.join(),
+    `the watch has ${got.length} of ${created.length} objects, or another order`,
+  );
+  trial.logProgress(`the watch has all ${created.length} objects`);
 }
 
 export const moveIn = [fromBitnami, fromTLS, fromOutside, fromOurs];

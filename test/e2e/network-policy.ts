@@ -1,17 +1,24 @@
 // The local cluster enforces no NetworkPolicy. So this scenario records the real connections, and evaluates each against the stored policies.
 import { labels } from '../../src/crd/labels.ts';
-import { recordConnections, type SeenConnection } from '../support/e2e/connections.ts';
-import { applyCluster, settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { backedUp } from '../support/e2e/histories.ts';
-import { networkPolicies, pods } from '../support/e2e/kinds.ts';
+import { recordConnections, type RecordedConnection } from '../support/e2e/connections.ts';
+import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { waitForBackedUp } from '../support/e2e/histories.ts';
+import { networkPolicyKind, podKind } from '../support/e2e/kinds.ts';
 import { memberPods } from '../support/e2e/members.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { complete, createClaim, take, volume } from '../support/e2e/snapshots.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { waitForSnapshot, createBackupClaim, createSnapshot, volumeDestination } from '../support/e2e/snapshots.ts';
 import { until } from '../support/e2e/wait.ts';
-import { askForSwitch, copy, readyToSwitch, switched } from '../support/move-in/steps.ts';
-import { admits, isolating } from '../support/network-policies.ts';
-import { applyUser, secretOfUser, secure, sharedWith, tenantNamespace, untilUser } from '../support/tenants/trial.ts';
+import { requestSwitch, standbyName, waitUntilReadyToSwitch, waitForSwitch } from '../support/move-in/steps.ts';
+import { admits, isolatingPolicies } from '../support/network-policies.ts';
+import {
+  applyUser,
+  secretOfUser,
+  requireTLS,
+  authDelegatingTo,
+  tenantNamespace,
+  untilUser,
+} from '../support/tenants/trial.ts';
 
 const app = (name: string) => ({ podSelector: { matchLabels: { [labels.name]: name } } });
 
@@ -29,19 +36,19 @@ export const networkPolicy: Scenario = {
   },
 };
 
-async function backupsAndTenant(trial: Trial): Promise<void> {
+async function backupsAndTenant(trial: ScenarioRun): Promise<void> {
   const user = { namespace: await tenantNamespace(trial, 'shop'), name: 'app' };
-  await createClaim(trial);
+  await createBackupClaim(trial);
   await applyCluster(trial, 'etcd', {
     size: 1,
-    tls: secure,
-    auth: sharedWith(`${trial.namespace}-*`),
-    backup: { destination: volume, history: {} },
+    tls: requireTLS,
+    auth: authDelegatingTo(`${trial.namespace}-*`),
+    backup: { destination: volumeDestination, history: {} },
     networkPolicy: { enabled: true },
   });
-  await backedUp(trial, 'True HistoryOnTime');
-  await take(trial, 'first', { deletionPolicy: 'Retain' });
-  await complete(trial, 'first');
+  await waitForBackedUp(trial, 'True HistoryOnTime');
+  await createSnapshot(trial, 'first', { deletionPolicy: 'Retain' });
+  await waitForSnapshot(trial, 'first');
   await applyUser(trial, user);
   await untilUser(trial, user);
   const { endpoints = '' } = await secretOfUser(trial, user);
@@ -51,18 +58,18 @@ async function backupsAndTenant(trial: Trial): Promise<void> {
 }
 
 /** The source admits the feeder of the copy as a client. The application knows only the old Service. */
-async function migration(trial: Trial): Promise<void> {
+async function migration(trial: ScenarioRun): Promise<void> {
   const { namespace } = trial;
   const clients = [app('application')];
   await applyCluster(trial, 'old', {
     size: 1,
     networkPolicy: { enabled: true, clients: [...clients, app('etcd-feeder')] },
   });
-  const endpoint = (await settled(trial, 'old')).status?.endpoint ?? '';
+  const endpoint = (await waitUntilSettled(trial, 'old')).status?.endpoint ?? '';
   const standby = { endpoints: { urls: [endpoint] }, services: ['old-client'] };
-  await applyCluster(trial, copy, { size: 3, standby, networkPolicy: { enabled: true, clients } });
-  await readyToSwitch(trial);
-  await switched(trial, await askForSwitch(trial));
+  await applyCluster(trial, standbyName, { size: 3, standby, networkPolicy: { enabled: true, clients } });
+  await waitUntilReadyToSwitch(trial);
+  await waitForSwitch(trial, await requestSwitch(trial));
   for (const name of ['application', 'unlisted'])
     await runClient(trial, { namespace, name }, [`--endpoints=${endpoint}`, 'put', name, 'b']);
 }
@@ -75,7 +82,11 @@ interface Client {
 }
 
 /** Runs etcdctl in a Pod of its own, until it has succeeded. */
-async function runClient(trial: Trial, { namespace, name, secret }: Client, args: readonly string[]): Promise<void> {
+async function runClient(
+  trial: ScenarioRun,
+  { namespace, name, secret }: Client,
+  args: readonly string[],
+): Promise<void> {
   const [member] = await memberPods(trial, 'etcd');
   const securityContext = {
     runAsNonRoot: true,
@@ -94,23 +105,23 @@ async function runClient(trial: Trial, { namespace, name, secret }: Client, args
   const volumes = [
     { name: 'login', ...(secret === undefined ? { emptyDir: {} } : { secret: { secretName: secret } }) },
   ];
-  await trial.api.create(pods, {
+  await trial.api.create(podKind, {
     metadata: { namespace, name, labels: { [labels.name]: name } },
     spec: { restartPolicy: 'OnFailure', enableServiceLinks: false, containers: [container], volumes },
   });
   await until(`the client ${name} to succeed`, async () => {
-    const { status } = await trial.api.get(pods, { namespace, name });
+    const { status } = await trial.api.get(podKind, { namespace, name });
     return status?.phase === 'Succeeded' ? { is: true } : { seen: JSON.stringify(status?.containerStatuses) };
   });
 }
 
-function roleOf(pod: SeenConnection['from']): string {
+function roleOf(pod: RecordedConnection['from']): string {
   if (typeof pod === 'string') return pod;
   const { [labels.name]: name = '', [labels.cluster]: cluster } = pod.metadata?.labels ?? {};
   return cluster === undefined ? name : `${name}(${cluster})`;
 }
 
-const kindOf = ({ from, to, port, isFromNode }: SeenConnection): string =>
+const kindOf = ({ from, to, port, isFromNode }: RecordedConnection): string =>
   `${isFromNode ? 'node' : roleOf(from)} > ${roleOf(to)}:${String(port)}`;
 
 /** Without these, the evaluation would prove nothing. */
@@ -130,31 +141,31 @@ const expected = [
   'application > etcd(store):2379',
 ];
 
-function judge(trial: Trial, all: readonly SeenConnection[]): void {
-  const kindsOf = (some: readonly SeenConnection[]) => [...new Set(some.map(kindOf))].sort();
+function judge(trial: ScenarioRun, all: readonly RecordedConnection[]): void {
+  const kindsOf = (some: readonly RecordedConnection[]) => [...new Set(some.map(kindOf))].sort();
   const kinds = kindsOf(all);
-  trial.tell(`${String(all.length)} connections: ${kinds.join(', ')}`);
+  trial.logProgress(`${String(all.length)} connections: ${kinds.join(', ')}`);
   const missing = expected.filter((kind) => !kinds.includes(kind));
-  promise(missing.length === 0, `these connections were not seen: ${missing.join(', ')}`);
-  const open = kindsOf(all.filter(({ policies, to }) => isolating(policies, to).length === 0));
-  promise(open.length === 0, `no policy selects the destination of: ${open.join(', ')}`);
+  assertInvariant(missing.length === 0, `these connections were not seen: ${missing.join(', ')}`);
+  const open = kindsOf(all.filter(({ policies, to }) => isolatingPolicies(policies, to).length === 0));
+  assertInvariant(open.length === 0, `no policy selects the destination of: ${open.join(', ')}`);
   const denied = kindsOf(all.filter((each) => !each.isFromNode && !admits(each.policies, each)));
-  promise(denied.join() === 'unlisted > etcd(store):2379', `the policies deny: ${denied.join(', ')}`);
+  assertInvariant(denied.join() === 'unlisted > etcd(store):2379', `the policies deny: ${denied.join(', ')}`);
 }
 
-async function repairAndRemoval(trial: Trial): Promise<void> {
+async function repairAndRemoval(trial: ScenarioRun): Promise<void> {
   const { api, namespace } = trial;
   const at = { namespace, name: 'etcd-members' };
-  const rules = async () => JSON.stringify((await api.get(networkPolicies, at)).spec);
+  const rules = async () => JSON.stringify((await api.get(networkPolicyKind, at)).spec);
   const before = await rules();
   const isRepaired = async () => ((await rules()) === before ? { is: true } : { seen: await rules() });
-  await api.patch(networkPolicies, at, { spec: { ingress: [{}] } });
+  await api.patch(networkPolicyKind, at, { spec: { ingress: [{}] } });
   await until('the edited policy to be repaired', isRepaired);
-  await api.delete(networkPolicies, at);
+  await api.delete(networkPolicyKind, at);
   await until('the deleted policy to be back', isRepaired);
-  await applyCluster(trial, 'etcd', { size: 1, tls: secure, auth: sharedWith(`${namespace}-*`) });
+  await applyCluster(trial, 'etcd', { size: 1, tls: requireTLS, auth: authDelegatingTo(`${namespace}-*`) });
   await until('the policy to be deleted', async () => {
-    const names = (await api.list(networkPolicies, { namespace })).map(({ metadata }) => metadata.name);
+    const names = (await api.list(networkPolicyKind, { namespace })).map(({ metadata }) => metadata.name);
     return names.includes(at.name) ? { seen: names.join() } : { is: true };
   });
 }

@@ -1,13 +1,13 @@
 // A node lost for good: the machine does not answer, its kubelet is dead, its object is deleted. After replaceAfter its members are
 // replaced on another node, and nothing waits for what is left of them, also not an upgrade that was under way.
 import { checkMembers } from '../support/e2e/check.ts';
-import { applyCluster, settled, untilCluster } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
+import { applyCluster, waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
 import { memberPods } from '../support/e2e/members.ts';
-import { expendableNode, lose, steadyNode } from '../support/e2e/nodes.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { servedThroughout, underWriter } from '../support/e2e/under-writer.ts';
-import { arrived, midway, v36, v37 } from '../support/e2e/walks.ts';
+import { expendableNode, loseNode, infrastructureNode } from '../support/e2e/nodes.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
+import { waitForVersion, waitForPartialRollout, v36, v37 } from '../support/e2e/walks.ts';
 import type { Writer } from '../support/e2e/writer.ts';
 
 const impatient = { size: 3, recovery: { replaceAfter: '10s' } };
@@ -19,9 +19,9 @@ export const nodeLost: Scenario = {
   run: async (trial) => {
     const node = await expendableNode(trial);
     const cluster = await bornOn(trial, 'etcd', node);
-    await lose(trial, node);
+    await loseNode(trial, node);
     await without(trial, cluster);
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     await whole(cluster, await checkMembers(trial, 'etcd', { size: 3 }));
   },
 };
@@ -35,10 +35,10 @@ export const nodeLostAmidUpgrade: Scenario = {
     const node = await expendableNode(trial);
     const cluster = await bornOn(trial, 'etcd', node, v36);
     await applyCluster(trial, 'etcd', { ...impatient, version: v37 });
-    await midway(trial, 'etcd');
-    await lose(trial, node);
+    await waitForPartialRollout(trial, 'etcd');
+    await loseNode(trial, node);
     await without(trial, cluster);
-    await whole(cluster, await arrived(trial, 'etcd', { size: 3, version: v37 }));
+    await whole(cluster, await waitForVersion(trial, 'etcd', { size: 3, version: v37 }));
   },
 };
 
@@ -49,25 +49,25 @@ interface Bereft {
   readonly writer: Writer;
 }
 
-async function bornOn(trial: Trial, name: string, node: string, version?: string): Promise<Bereft> {
+async function bornOn(trial: ScenarioRun, name: string, node: string, version?: string): Promise<Bereft> {
   const wish = { ...impatient, ...(version === undefined ? {} : { version }) };
-  const { writer } = await underWriter(trial, name, wish, { node: steadyNode });
+  const { writer } = await createClusterWithWriter(trial, name, wish, { node: infrastructureNode });
   const victim = (await memberPods(trial, name)).find(({ spec }) => spec?.nodeName === node)?.metadata.name;
-  promise(victim !== undefined, `no member of ${name} is on ${node}`);
+  assertInvariant(victim !== undefined, `no member of ${name} is on ${node}`);
   return { name, victim, writer };
 }
 
 /** Waits until its member on the lost node is no member any more. */
-async function without(trial: Trial, { name, victim }: Bereft): Promise<void> {
+async function without(trial: ScenarioRun, { name, victim }: Bereft): Promise<void> {
   const startedAt = performance.now();
   await untilCluster(trial, name, `to replace ${victim}`, ({ status }) => {
     const told = status?.members?.find((member) => member.name === victim);
     return told === undefined ? { is: true } : { seen: `${told.message ?? ''} ${status?.plan?.message ?? ''}` };
   });
-  trial.tell(`replaced ${victim} after ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+  trial.logProgress(`replaced ${victim} after ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
 }
 
 async function whole({ victim, writer }: Bereft, now: readonly string[]): Promise<void> {
-  promise(!now.includes(victim), `${victim} is still a member`);
-  await servedThroughout(writer, 3);
+  assertInvariant(!now.includes(victim), `${victim} is still a member`);
+  await expectServedThroughout(writer, 3);
 }

@@ -1,11 +1,11 @@
 // The only member is on a node with room for one Pod, and the spec changes. The replacement finds no place, and takes none: the member
 // comes back when its Pod is deleted. With `rollout.onlyMember: Restart` the change reaches the member.
 import { checkSameMembers } from '../support/e2e/check.ts';
-import { applyCluster, planned, settled, type Wish } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
+import { applyCluster, waitForPlan, waitUntilSettled, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
 import { deletePods, isReady, memberPods, type MemberPod } from '../support/e2e/members.ts';
 import { nodeNames } from '../support/e2e/nodes.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { until } from '../support/e2e/wait.ts';
 
 const hostname = 'kubernetes.io/hostname';
@@ -25,26 +25,26 @@ export const onlyMember: Scenario = {
   lane: 'calm',
   run: async (trial) => {
     const [node = ''] = await nodeNames(trial);
-    const wish: Wish = { size: 1, pod: { nodeSelector: { [hostname]: node }, affinity: alone } };
+    const wish: ClusterSpecInput = { size: 1, pod: { nodeSelector: { [hostname]: node }, affinity: alone } };
     await applyCluster(trial, 'etcd', wish);
-    const names = (await settled(trial, 'etcd')).status?.members?.map(({ name }) => name) ?? [];
-    const changed: Wish = { ...wish, etcd: { snapshotCount: 20_000 } };
+    const names = (await waitUntilSettled(trial, 'etcd')).status?.members?.map(({ name }) => name) ?? [];
+    const changed: ClusterSpecInput = { ...wish, etcd: { snapshotCount: 20_000 } };
     await applyCluster(trial, 'etcd', changed);
-    await planned(trial, 'etcd', 'WaitingForReplacement');
+    await waitForPlan(trial, 'etcd', 'WaitingForReplacement');
 
     const before = (await memberPods(trial, 'etcd')).find(({ metadata }) => names.includes(metadata.name));
-    promise(before !== undefined, 'the only member has no Pod');
+    assertInvariant(before !== undefined, 'the only member has no Pod');
     await deletePods(trial, [before]);
     await returned(trial, before);
 
     await applyCluster(trial, 'etcd', { ...changed, rollout: { onlyMember: 'Restart' } });
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     await checkSameMembers(trial, 'etcd', names);
   },
 };
 
 /** The same member, in another Pod. */
-async function returned(trial: Trial, { metadata: { name, uid } }: MemberPod): Promise<void> {
+async function returned(trial: ScenarioRun, { metadata: { name, uid } }: MemberPod): Promise<void> {
   await until(`${name} to be back`, async () => {
     const pod = (await memberPods(trial, 'etcd')).find(({ metadata }) => metadata.name === name);
     const isBack = pod !== undefined && pod.metadata.uid !== uid && isReady(pod);

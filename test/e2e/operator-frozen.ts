@@ -1,14 +1,14 @@
 // The replica that works here is stopped in the middle of its steps for longer than its Lease, another takes over and does them, and the
 // first one goes on where it was, not knowing. Whatever both had in hand is done exactly once.
-import { countBirths } from '../support/e2e/births.ts';
+import { countCreations } from '../support/e2e/births.ts';
 import { checkMembers } from '../support/e2e/check.ts';
 import { followerOf } from '../support/e2e/etcd.ts';
-import { applyCluster, forgotten, settled } from '../support/e2e/etcdcluster.ts';
-import { aimAtWorker, otherLeads } from '../support/e2e/operator.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { announced } from '../support/e2e/steps.ts';
+import { applyCluster, waitUntilUnlisted, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { prepareOwnerFreeze, waitForOtherOwner } from '../support/e2e/operator.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { waitForAct } from '../support/e2e/steps.ts';
 import { loseClaim } from '../support/e2e/volumes.ts';
-import { neverInterrupted, startWriter } from '../support/e2e/writer.ts';
+import { expectNoOutage, startWriter } from '../support/e2e/writer.ts';
 
 /** Each with what it becomes, and what there ever was of it then. */
 const clusters = [
@@ -31,26 +31,26 @@ export const operatorFrozen: Scenario = {
     await Promise.all(old.map(({ name, before = 3 }) => applyCluster(trial, name, { size: before })));
     const writers = await Promise.all(
       old.map(async ({ name, after }) => {
-        await settled(trial, name);
+        await waitUntilSettled(trial, name);
         return { writer: await startWriter(trial, name), after };
       }),
     );
-    const births = clusters.map(({ name, ever }) => ({ seen: countBirths(trial, name), ever }));
+    const births = clusters.map(({ name, ever }) => ({ seen: countCreations(trial, name), ever }));
     const lost = await freezeAmid(trial, () => changeAll(trial));
-    await forgotten(trial, 'repaired', lost);
+    await waitUntilUnlisted(trial, 'repaired', lost);
     await Promise.all(
       clusters.map(async ({ name, after }) => {
-        await settled(trial, name);
+        await waitUntilSettled(trial, name);
         await checkMembers(trial, name, { size: after });
       }),
     );
     for (const { seen, ever } of births) seen.check({ claims: ever, pods: ever, memberIDs: ever });
-    for (const { writer, after } of writers) neverInterrupted(await writer.verify(after));
+    for (const { writer, after } of writers) expectNoOutage(await writer.verify(after));
   },
 };
 
 /** Resolves to the name of the member whose volume is lost by it. */
-async function changeAll(trial: Trial): Promise<string> {
+async function changeAll(trial: ScenarioRun): Promise<string> {
   const follower = await followerOf(trial, 'repaired');
   await Promise.all([
     ...clusters.map(({ name, after }) => applyCluster(trial, name, { size: after })),
@@ -59,15 +59,15 @@ async function changeAll(trial: Trial): Promise<string> {
   return follower.metadata.name;
 }
 
-async function freezeAmid<T>(trial: Trial, change: () => Promise<T>): Promise<T> {
-  const first = await aimAtWorker(trial);
-  const begun = announced(trial, touchy);
+async function freezeAmid<T>(trial: ScenarioRun, change: () => Promise<T>): Promise<T> {
+  const first = await prepareOwnerFreeze(trial);
+  const begun = waitForAct(trial, touchy);
   begun.catch(() => undefined);
   const changed = await change();
   const reason = await begun;
   first.freeze();
-  trial.tell(`it was about to do: ${reason}`);
-  await otherLeads(trial, first.name);
+  trial.logProgress(`it was about to do: ${reason}`);
+  await waitForOtherOwner(trial, first.name);
   first.thaw();
   return changed;
 }

@@ -1,11 +1,11 @@
 // A setting of the operator that alters the Pods of members, changed and taken back, as by `helm upgrade`: it reaches them one at a time, under a writer.
 import { checkSameMembers } from '../support/e2e/check.ts';
-import { settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { memberPods, podsGone, watchAway } from '../support/e2e/members.ts';
+import { waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { memberPods, waitUntilPodsGone, watchMaxUnavailable } from '../support/e2e/members.ts';
 import { operatorNamespace } from '../support/e2e/operator.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { servedThroughout, underWriter } from '../support/e2e/under-writer.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
 
 const deployment = ['deployment/etcd-operator', '--namespace', operatorNamespace];
 
@@ -17,23 +17,23 @@ export const operatorSettings: Scenario = {
   level: 'full',
   lane: 'operator',
   run: async (trial) => {
-    const { names, writer } = await underWriter(trial, 'etcd', { size: 3 });
+    const { names, writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
     for (const change of changes(trial)) {
       const before = await memberPods(trial, 'etcd');
-      const mostAway = watchAway(trial, 'etcd', 3);
+      const mostAway = watchMaxUnavailable(trial, 'etcd', 3);
       await change();
-      await podsGone(trial, 'etcd', before);
-      await settled(trial, 'etcd');
+      await waitUntilPodsGone(trial, 'etcd', before);
+      await waitUntilSettled(trial, 'etcd');
       const away = await mostAway();
-      promise(away === 1, `${away} members were away at once`);
+      assertInvariant(away === 1, `${away} members were away at once`);
       await checkSameMembers(trial, 'etcd', names);
     }
-    await servedThroughout(writer, 3);
+    await expectServedThroughout(writer, 3);
   },
 };
 
 /** There and back; in any case back at the end. */
-function changes(trial: Trial): readonly (() => Promise<void>)[] {
+function changes(trial: ScenarioRun): readonly (() => Promise<void>)[] {
   let isChanged = false;
   const change = async () => {
     await changed(trial);
@@ -47,7 +47,7 @@ function changes(trial: Trial): readonly (() => Promise<void>)[] {
   return [change, takeBack];
 }
 
-async function changed(trial: Trial): Promise<void> {
+async function changed(trial: ScenarioRun): Promise<void> {
   const found = await trial.kubectl([
     'get',
     ...deployment,
@@ -56,5 +56,5 @@ async function changed(trial: Trial): Promise<void> {
   const args: readonly string[] = found.trim() === '' ? [] : JSON.parse(found);
   const patch = [{ op: 'add', path: '/spec/template/spec/containers/0/args', value: [...args, setting] }];
   await trial.kubectl(['patch', ...deployment, '--type=json', `--patch=${JSON.stringify(patch)}`]);
-  trial.tell(`the operator runs with ${setting}`);
+  trial.logProgress(`the operator runs with ${setting}`);
 }

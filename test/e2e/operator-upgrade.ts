@@ -1,25 +1,25 @@
 // The first release creates clusters, certificates, users, a schedule and snapshots. This version takes over under a writer, with CRDs
 // and roles, and all of that works on. No member restarts, unless the changelog says so.
 import { labels } from '../../src/crd/labels.ts';
-import { buildEarlier } from '../support/e2e/earlier.ts';
-import { applyCluster, getCluster, settled, type Wish } from '../support/e2e/etcdcluster.ts';
+import { buildEarlierRelease } from '../support/e2e/earlier.ts';
+import { applyCluster, getCluster, waitUntilSettled, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { etcdSnapshots, etcdSnapshotSchedules, pods, secrets } from '../support/e2e/kinds.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { etcdSnapshots, etcdSnapshotSchedules, podKind, secretKind } from '../support/e2e/kinds.ts';
 import { memberPods, namesOf } from '../support/e2e/members.ts';
 import {
-  changed,
-  installEarlier,
-  noneRestarted,
-  observedAgain,
+  changedNames,
+  installEarlierRelease,
+  expectNoRestarts,
+  waitUntilObserved,
   replaceOperator,
-  startsOf,
-  type Facts,
+  restartFingerprints,
+  type Fingerprints,
 } from '../support/e2e/operator-upgrades.ts';
 import { createSecret } from '../support/e2e/s3.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { createClaim, hasAll, savedUnder, volume } from '../support/e2e/snapshots.ts';
-import { servedThroughout } from '../support/e2e/under-writer.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { createBackupClaim, expectAllWrites, snapshotUnderLoad, volumeDestination } from '../support/e2e/snapshots.ts';
+import { expectServedThroughout } from '../support/e2e/under-writer.ts';
 import { until } from '../support/e2e/wait.ts';
 import { startWriter, type Write } from '../support/e2e/writer.ts';
 
@@ -27,12 +27,12 @@ const tls = { client: { mode: 'Require' }, peer: { mode: 'Require' } } as const;
 const login = '--user=shop:first-password';
 
 /** None names a version: they keep the default of the release that created them. */
-const clusters: Readonly<Record<string, Wish>> = {
+const clusters: Readonly<Record<string, ClusterSpecInput>> = {
   plain: { size: 1 },
   etcd: {
     size: 3,
     tls,
-    backup: { destination: volume },
+    backup: { destination: volumeDestination },
     auth: {
       enabled: true,
       roles: [{ name: 'writer', permissions: [{ access: 'ReadWrite', prefix: '/writer/' }] }],
@@ -50,37 +50,37 @@ export const operatorUpgrade: Scenario = {
   level: 'full',
   lane: 'operator',
   onlyLocal: true,
-  prepare: buildEarlier,
+  prepare: buildEarlierRelease,
   run: async (trial) => {
-    await installEarlier(trial, 'first-release');
+    await installEarlierRelease(trial, 'first-release');
     await createClusters(trial);
     // Before the first snapshot: the Secret of an agent ends with its work.
-    const [starts, stored] = [await startsOf(trial, names), await storedOf(trial)];
+    const [starts, stored] = [await restartFingerprints(trial, names), await storedOf(trial)];
     await createSchedule(trial);
     const writer = await startWriter(trial, 'etcd', { secret: 'etcd-user-robot' });
-    const [written] = await Promise.all([savedUnder(writer, trial), scheduleRuns(trial, [])]);
+    const [written] = await Promise.all([snapshotUnderLoad(writer, trial), scheduleRuns(trial, [])]);
 
     await replaceOperator(trial);
     const snapshots = namesOf(await scheduled(trial));
-    await observedAgain(trial, names);
-    for (const name of names) await settled(trial, name);
-    await Promise.all([hasAll(trial, 'etcd', written, login), snapshotOpens(trial, written)]);
-    await noneRestarted(starts, await startsOf(trial, names));
-    await Promise.all([volumeOpens(trial), scheduleRuns(trial, snapshots), servedThroughout(writer, 3)]);
-    const others = changed(stored, await storedOf(trial));
-    promise(others === '', `the new operator changed ${others}`);
+    await waitUntilObserved(trial, names);
+    for (const name of names) await waitUntilSettled(trial, name);
+    await Promise.all([expectAllWrites(trial, 'etcd', written, login), snapshotOpens(trial, written)]);
+    await expectNoRestarts(starts, await restartFingerprints(trial, names));
+    await Promise.all([volumeOpens(trial), scheduleRuns(trial, snapshots), expectServedThroughout(writer, 3)]);
+    const others = changedNames(stored, await storedOf(trial));
+    assertInvariant(others === '', `the new operator changed ${others}`);
   },
 };
 
-async function createClusters(trial: Trial): Promise<void> {
-  await createClaim(trial);
+async function createClusters(trial: ScenarioRun): Promise<void> {
+  await createBackupClaim(trial);
   await createSecret(trial, 'login', { password: 'first-password' });
   for (const [name, wish] of Object.entries(clusters)) await applyCluster(trial, name, wish);
-  for (const name of names) await settled(trial, name);
+  for (const name of names) await waitUntilSettled(trial, name);
   await etcdctl(trial, 'svc/plain-client', 'put', 'greeting', 'hello');
 }
 
-async function createSchedule(trial: Trial): Promise<void> {
+async function createSchedule(trial: ScenarioRun): Promise<void> {
   const schedule: object = {
     metadata: { name: 'often', namespace: trial.namespace },
     spec: { clusterName: 'etcd', schedule: '* * * * *', immediate: true },
@@ -88,44 +88,44 @@ async function createSchedule(trial: Trial): Promise<void> {
   await trial.api.create(etcdSnapshotSchedules, schedule);
 }
 
-const scheduled = ({ api, namespace }: Trial) =>
+const scheduled = ({ api, namespace }: ScenarioRun) =>
   api.list(etcdSnapshots, { namespace, labels: `${labels.schedule}=often` });
 
 /** Waits until the schedule has a complete snapshot that is none of these. */
-async function scheduleRuns(trial: Trial, known: readonly string[]): Promise<void> {
+async function scheduleRuns(trial: ScenarioRun, known: readonly string[]): Promise<void> {
   const name = await until('a new snapshot of the schedule', async () => {
     const added = (await scheduled(trial)).filter(({ metadata }) => !known.includes(metadata.name));
     const done = added.find(({ status }) => status?.result === 'Succeeded');
     return done === undefined ? { seen: added[0]?.status?.message ?? 'none' } : { is: done.metadata.name };
   });
-  trial.tell(`the schedule took ${name}`);
+  trial.logProgress(`the schedule took ${name}`);
 }
 
-async function snapshotOpens(trial: Trial, written: readonly Write[]): Promise<void> {
+async function snapshotOpens(trial: ScenarioRun, written: readonly Write[]): Promise<void> {
   const restore = { source: 'Snapshot', snapshotName: 'first' } as const;
   await applyCluster(trial, 'again', { size: 1, tls, bootstrap: { restore } });
-  await settled(trial, 'again');
-  await hasAll(trial, 'again', written, login);
+  await waitUntilSettled(trial, 'again');
+  await expectAllWrites(trial, 'again', written, login);
 }
 
 /** The only member gets a Pod of this version, so the key can only come from its volume. */
-async function volumeOpens(trial: Trial): Promise<void> {
+async function volumeOpens(trial: ScenarioRun): Promise<void> {
   const [old] = await memberPods(trial, 'plain');
-  promise(old !== undefined, 'plain has no member');
+  assertInvariant(old !== undefined, 'plain has no member');
   const place = { namespace: trial.namespace, name: old.metadata.name };
-  await trial.api.delete(pods, place);
+  await trial.api.delete(podKind, place);
   const said = await until(`a new Pod ${place.name} to answer`, async () => {
-    if ((await trial.api.get(pods, place)).metadata.uid === old.metadata.uid) return { seen: 'the old Pod' };
+    if ((await trial.api.get(podKind, place)).metadata.uid === old.metadata.uid) return { seen: 'the old Pod' };
     return { is: await etcdctl(trial, place.name, 'get', 'greeting', '--print-value-only') };
   });
-  promise(said === 'hello', `${place.name} has "${said}" instead of its data`);
-  await settled(trial, 'plain');
+  assertInvariant(said === 'hello', `${place.name} has "${said}" instead of its data`);
+  await waitUntilSettled(trial, 'plain');
 }
 
 /** What stays the same even if members restart. */
-async function storedOf(trial: Trial): Promise<Facts> {
+async function storedOf(trial: ScenarioRun): Promise<Fingerprints> {
   const facts = new Map<string, string>();
-  for (const { metadata, data = {} } of await trial.api.list(secrets, { namespace: trial.namespace })) {
+  for (const { metadata, data = {} } of await trial.api.list(secretKind, { namespace: trial.namespace })) {
     for (const [key, value] of Object.entries(data)) facts.set(`${key} of the Secret ${metadata.name}`, value);
   }
   for (const name of names) {

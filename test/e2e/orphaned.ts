@@ -1,12 +1,12 @@
 // `kubectl delete --cascade=orphan`, and the same object applied again, as between two GitOps tools: the members are recognised and go
 // on without a restart, while a writer writes.
 import { checkMembers } from '../support/e2e/check.ts';
-import { applyCluster, deleteCluster, settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
+import { applyCluster, deleteCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
 import { memberPods, uidsOf } from '../support/e2e/members.ts';
 import type { Scenario } from '../support/e2e/scenario.ts';
-import { servedThroughout } from '../support/e2e/under-writer.ts';
-import { stays } from '../support/e2e/wait.ts';
+import { expectServedThroughout } from '../support/e2e/under-writer.ts';
+import { expectStays } from '../support/e2e/wait.ts';
 import { startWriter } from '../support/e2e/writer.ts';
 
 export const orphaned: Scenario = {
@@ -17,7 +17,7 @@ export const orphaned: Scenario = {
     // Delete: orphans keep their data all the same.
     const wish = { size: 3, storage: { retention: { whenDeleted: 'Delete' } } } as const;
     await applyCluster(trial, 'etcd', wish);
-    const before = await settled(trial, 'etcd');
+    const before = await waitUntilSettled(trial, 'etcd');
     const writer = await startWriter(trial, 'etcd');
     const pods = uidsOf(await memberPods(trial, 'etcd'));
     const asBefore = async () => {
@@ -27,13 +27,13 @@ export const orphaned: Scenario = {
       return same ? { is: true } : { seen: `Pods ${uidsOf(found).join()}, restarts ${restarts.join()}` };
     };
     await deleteCluster(trial, 'etcd', 'Orphan');
-    await stays('the Pods', 3, asBefore);
+    await expectStays('the Pods', 3, asBefore);
     await applyCluster(trial, 'etcd', wish);
-    const after = await settled(trial, 'etcd');
+    const after = await waitUntilSettled(trial, 'etcd');
     await checkMembers(trial, 'etcd', { size: 3 });
-    await stays('the Pods', 1, asBefore);
-    promise(after.status?.clusterID === before.status?.clusterID, 'it is taken for another etcd cluster');
-    promise(after.metadata.uid !== before.metadata.uid, 'the object was not deleted at all');
-    await servedThroughout(writer, 3);
+    await expectStays('the Pods', 1, asBefore);
+    assertInvariant(after.status?.clusterID === before.status?.clusterID, 'it is taken for another etcd cluster');
+    assertInvariant(after.metadata.uid !== before.metadata.uid, 'the object was not deleted at all');
+    await expectServedThroughout(writer, 3);
   },
 };

@@ -1,19 +1,19 @@
 // `pod.securityProfile: Platform`, first where nobody sets a user, then where policies act as OpenShift does. Members with TLS, a snapshot on a
 // volume with its verification, a restore, a recovery and an upgrade all work with a user and a group that no image knows.
-import { applyCluster, settled, untilCluster, type Wish } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { loseFollowers, recover } from '../support/e2e/lost-quorum.ts';
+import { applyCluster, waitUntilSettled, untilCluster, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { loseFollowers, requestQuorumRecovery } from '../support/e2e/lost-quorum.ts';
 import { memberPods } from '../support/e2e/members.ts';
-import { applyPolicy, mutating, validating } from '../support/e2e/policies.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { complete, createClaim, take, volume } from '../support/e2e/snapshots.ts';
-import { arrived, v36, v37 } from '../support/e2e/walks.ts';
-import { platformUser, refusesOtherUsers, setsUsers } from '../support/fakes/openshift.ts';
+import { applyPolicy, mutatingPolicyKinds, validatingPolicyKinds } from '../support/e2e/policies.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { waitForSnapshot, createBackupClaim, createSnapshot, volumeDestination } from '../support/e2e/snapshots.ts';
+import { waitForVersion, v36, v37 } from '../support/e2e/walks.ts';
+import { platformUser, refuseOtherUsersPolicy, assignUsersPolicy } from '../support/fakes/openshift.ts';
 
 const pod = { securityProfile: 'Platform' } as const;
 const tls = { client: { mode: 'Require' }, peer: { mode: 'Require' } } as const;
-const byDefault: Wish = { size: 3, version: v36, tls, backup: { destination: volume } };
-const wish: Wish = { ...byDefault, pod };
+const byDefault: ClusterSpecInput = { size: 3, version: v36, tls, backup: { destination: volumeDestination } };
+const wish: ClusterSpecInput = { ...byDefault, pod };
 
 export const platform: Scenario = {
   name: 'platform',
@@ -25,61 +25,64 @@ export const platform: Scenario = {
     await applyCluster(trial, 'early', { size: 1, pod });
     await says(trial, 'early', 'remove `pod.securityProfile`');
     await applyCluster(trial, 'early', { size: 1 });
-    await settled(trial, 'early');
+    await waitUntilSettled(trial, 'early');
 
     await actAsOpenShift(trial);
-    await createClaim(trial);
+    await createBackupClaim(trial);
     await applyCluster(trial, 'etcd', byDefault);
     await says(trial, 'etcd', '`pod.securityProfile` to Platform');
     await applyCluster(trial, 'etcd', wish);
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     const first = await membersWithUser(trial, 'etcd');
-    await take(trial, 'first', { verify: 'Restore' });
-    promise((await complete(trial, 'first')).status?.verified === 'Restore', 'the snapshot was not restored');
+    await createSnapshot(trial, 'first', { verify: 'Restore' });
+    assertInvariant(
+      (await waitForSnapshot(trial, 'first')).status?.verified === 'Restore',
+      'the snapshot was not restored',
+    );
     await restores(trial);
-    promise((await membersWithUser(trial, 'etcd')) === first, 'the operator has replaced a Pod');
+    assertInvariant((await membersWithUser(trial, 'etcd')) === first, 'the operator has replaced a Pod');
 
     const { clusterID } = await loseFollowers(trial, 'etcd', wish);
-    await (await recover(trial, 'etcd', clusterID)).done();
-    await settled(trial, 'etcd');
+    await (await requestQuorumRecovery(trial, 'etcd', clusterID)).done();
+    await waitUntilSettled(trial, 'etcd');
   },
 };
 
 /** Also with the check of the next image. */
-async function restores(trial: Trial): Promise<void> {
+async function restores(trial: ScenarioRun): Promise<void> {
   const bootstrap = { restore: { source: 'Snapshot', snapshotName: 'first' } } as const;
   await applyCluster(trial, 'again', { size: 1, version: v36, pod, bootstrap });
-  await settled(trial, 'again');
+  await waitUntilSettled(trial, 'again');
   await applyCluster(trial, 'again', { size: 1, version: v37, pod, bootstrap });
-  await arrived(trial, 'again', { size: 1, version: v37 });
+  await waitForVersion(trial, 'again', { size: 1, version: v37 });
 }
 
-async function actAsOpenShift(trial: Trial): Promise<void> {
+async function actAsOpenShift(trial: ScenarioRun): Promise<void> {
   await applyPolicy(trial, {
-    kinds: validating,
-    policy: refusesOtherUsers,
+    kinds: validatingPolicyKinds,
+    policy: refuseOtherUsersPolicy,
     binding: { validationActions: ['Deny'] },
     shows: 'security context constraint',
   });
   const shows = `"fsGroup":${String(platformUser)}`;
-  await applyPolicy(trial, { kinds: await mutating(trial), policy: setsUsers, binding: {}, shows });
+  await applyPolicy(trial, { kinds: await mutatingPolicyKinds(trial), policy: assignUsersPolicy, binding: {}, shows });
 }
 
 /** Resolves to the UIDs of the Pods. */
-async function membersWithUser(trial: Trial, name: string): Promise<string> {
+async function membersWithUser(trial: ScenarioRun, name: string): Promise<string> {
   const all = await memberPods(trial, name);
   const users = all.map(({ spec }) => spec?.containers[0]?.securityContext?.runAsUser);
-  promise(
+  assertInvariant(
     users.every((user) => user === platformUser),
     `the members of ${name} have the users ${users.join()}`,
   );
   return all.map(({ metadata }) => metadata.uid).join();
 }
 
-async function says(trial: Trial, name: string, words: string): Promise<void> {
+async function says(trial: ScenarioRun, name: string, words: string): Promise<void> {
   const said = await untilCluster(trial, name, `to say "${words}"`, ({ status }) => {
     const all = `${status?.plan?.message ?? 'nothing'} ${status?.plan?.action ?? ''}`;
     return all.includes(words) ? { is: all } : { seen: all };
   });
-  trial.tell(said);
+  trial.logProgress(said);
 }

@@ -4,12 +4,12 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { secrets } from '../../src/kube/objects.ts';
+import { secretKind } from '../../src/kube/objects.ts';
 import { checkout } from '../../tools/build/catalog.mjs';
 import { buildPlugin, ownPlatform, writeScript } from '../../tools/build/plugin.ts';
-import { applyCluster, settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
+import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 
 type Plugin = (...args: readonly string[]) => Promise<string>;
 
@@ -31,14 +31,14 @@ export const releasedPlugin: Scenario = {
 export const fromSources = (folder: string) =>
   writeScript(join(folder, 'kubectl-etcdc'), `exec "${process.execPath}" "${checkout}src/plugin/main.ts" "$@"`);
 
-async function usePlugin(trial: Trial, install: (folder: string) => Promise<void>): Promise<void> {
+async function usePlugin(trial: ScenarioRun, install: (folder: string) => Promise<void>): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'etcdc-'));
   trial.atEnd(() => rm(folder, { recursive: true }));
   const spec = { size: 3, tls: { client: { mode: 'Require' }, peer: { mode: 'Require' } } } as const;
   await applyCluster(trial, 'etcd', spec);
   await install(folder);
   const etcdc = pluginIn(trial, folder);
-  await settled(trial, 'etcd');
+  await waitUntilSettled(trial, 'etcd');
 
   says(await etcdc('status', 'etcd'), 'WORKS, can lose 1 more member', 'Nothing to do.');
   says(await etcdc('ctl', 'etcd', '--', 'put', '/customers/alice', 'likes-tea'), 'OK');
@@ -59,7 +59,7 @@ async function usePlugin(trial: Trial, install: (folder: string) => Promise<void
 }
 
 /** kubectl is in the PATH of every user of a plugin. */
-export const pluginIn = ({ kubeconfig, local, namespace }: Trial, folder: string): Plugin => {
+export const pluginIn = ({ kubeconfig, local, namespace }: ScenarioRun, folder: string): Plugin => {
   const kubectl = local === undefined ? [] : [dirname(local.kubectlPath)];
   const PATH = [folder, ...kubectl, process.env['PATH'] ?? ''].join(delimiter);
   return async (command, ...args) => {
@@ -71,11 +71,11 @@ export const pluginIn = ({ kubeconfig, local, namespace }: Trial, folder: string
 
 export function says(text: string, ...words: readonly string[]): void {
   const missing = words.filter((each) => !text.includes(each));
-  promise(missing.length === 0, `the plugin does not say "${missing.join('" and "')}", but:\n${text}`);
+  assertInvariant(missing.length === 0, `the plugin does not say "${missing.join('" and "')}", but:\n${text}`);
 }
 
 /** The cluster stays as it is. */
-async function plans(trial: Trial, etcdc: Plugin, folder: string): Promise<void> {
+async function plans(trial: ScenarioRun, etcdc: Plugin, folder: string): Promise<void> {
   const file = join(folder, 'etcd.yaml');
   const before = JSON.parse(
     await trial.kubectl(['get', '-n', trial.namespace, 'etcdclusters.etcdoperator.dev', 'etcd', '-o', 'json']),
@@ -84,13 +84,13 @@ async function plans(trial: Trial, etcdc: Plugin, folder: string): Promise<void>
   const edited = { ...spec, etcd: { ...spec.etcd, snapshotCount: 20_000 } };
   await writeFile(file, JSON.stringify({ apiVersion, kind, metadata: { name: metadata.name }, spec: edited }));
   says(await etcdc('plan', file), 'spec.etcd.snapshotCount', '3 members restart, one at a time, the leader last');
-  const { metadata: after } = await settled(trial, 'etcd');
-  promise(after.generation === metadata.generation, '`plan` has changed the cluster');
+  const { metadata: after } = await waitUntilSettled(trial, 'etcd');
+  assertInvariant(after.generation === metadata.generation, '`plan` has changed the cluster');
 }
 
-async function reports(trial: Trial, etcdc: Plugin, folder: string): Promise<void> {
+async function reports(trial: ScenarioRun, etcdc: Plugin, folder: string): Promise<void> {
   const said = await etcdc('report', 'etcd');
-  promise(!said.includes('Missing'), `the report is not complete: ${said}`);
+  assertInvariant(!said.includes('Missing'), `the report is not complete: ${said}`);
   const unpacked = join(folder, 'report');
   await mkdir(unpacked);
   await promisify(execFile)('tar', ['-xzf', join(folder, 'etcdc-report-etcd.tgz'), '-C', unpacked]);
@@ -99,15 +99,15 @@ async function reports(trial: Trial, etcdc: Plugin, folder: string): Promise<voi
   const text = texts.join('\n');
   says(text, '"observed"', 'Rules, in order', 'kind: EtcdCluster');
   const found = ['alice', 'likes-tea', ...(await keysOf(trial))].filter((secret) => text.includes(secret));
-  promise(found.length === 0, `the report has ${String(found.length)} secrets`);
+  assertInvariant(found.length === 0, `the report has ${String(found.length)} secrets`);
 }
 
 /** The second line of each private key in the namespace. The first line of many keys is the same. */
-async function keysOf({ api, namespace }: Trial): Promise<readonly string[]> {
-  const found = (await api.list(secrets, { namespace })).flatMap(({ data }) => Object.values(data ?? {}));
+async function keysOf({ api, namespace }: ScenarioRun): Promise<readonly string[]> {
+  const found = (await api.list(secretKind, { namespace })).flatMap(({ data }) => Object.values(data ?? {}));
   const keys = found
     .map((value) => Buffer.from(value, 'base64').toString())
     .filter((pem) => pem.includes('PRIVATE KEY'));
-  promise(keys.length > 0, 'a cluster with TLS has no private key');
+  assertInvariant(keys.length > 0, 'a cluster with TLS has no private key');
   return keys.map((pem) => pem.split('\n')[2] ?? '');
 }

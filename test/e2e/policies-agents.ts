@@ -2,20 +2,20 @@
 // upgrade, and a deletion after the end of the cluster. No such Pod goes on running.
 import { labels } from '../../src/crd/labels.ts';
 import { imageReference } from '../../tools/build/images.ts';
-import { applyCluster, settled, type Wish } from '../support/e2e/etcdcluster.ts';
+import { applyCluster, waitUntilSettled, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { etcdClusters, etcdSnapshots, pods } from '../support/e2e/kinds.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { etcdClusters, etcdSnapshots, podKind } from '../support/e2e/kinds.ts';
 import { memberPods, namesOf } from '../support/e2e/members.ts';
 import { meshPolicy } from '../support/e2e/mesh.ts';
-import { applyPolicy, mutating, validating } from '../support/e2e/policies.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { complete, createClaim, take, volume } from '../support/e2e/snapshots.ts';
+import { applyPolicy, mutatingPolicyKinds, validatingPolicyKinds } from '../support/e2e/policies.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { waitForSnapshot, createBackupClaim, createSnapshot, volumeDestination } from '../support/e2e/snapshots.ts';
 import { until } from '../support/e2e/wait.ts';
-import { arrived, born, v36, v37 } from '../support/e2e/walks.ts';
+import { waitForVersion, createSettledCluster, v36, v37 } from '../support/e2e/walks.ts';
 
 const inheritedMetadata = { labels: { team: 'db' } };
-const wish: Wish = { size: 3, version: v36, inheritedMetadata, backup: { destination: volume } };
+const wish: ClusterSpecInput = { size: 3, version: v36, inheritedMetadata, backup: { destination: volumeDestination } };
 
 export const agentsUnderPolicies: Scenario = {
   name: 'policies-agents',
@@ -25,50 +25,53 @@ export const agentsUnderPolicies: Scenario = {
   onlyLocal: true,
   run: async (trial) => {
     await demand(trial);
-    await createClaim(trial);
-    await born(trial, 'etcd', { ...wish, backup: { destination: volume, agent: { nodeSelector: { no: 'node' } } } });
+    await createBackupClaim(trial);
+    await createSettledCluster(trial, 'etcd', {
+      ...wish,
+      backup: { destination: volumeDestination, agent: { nodeSelector: { no: 'node' } } },
+    });
     await etcdctl(trial, await firstMember(trial, 'etcd'), 'put', 'saved', 'before-the-snapshot');
 
-    await take(trial, 'first', { verify: 'Restore' });
+    await createSnapshot(trial, 'first', { verify: 'Restore' });
     await until('the snapshot to say that its Pod has no node', async () => {
       const { status } = await trial.api.get(etcdSnapshots, { namespace: trial.namespace, name: 'first' });
       const isTold = status?.conditions?.[0]?.reason === 'AgentNotStarted';
       return isTold ? { is: true } : { seen: status?.message ?? 'no status yet' };
     });
     await applyCluster(trial, 'etcd', wish);
-    const { status } = await complete(trial, 'first');
-    promise(status?.verified === 'Restore', 'the snapshot was not restored');
+    const { status } = await waitForSnapshot(trial, 'first');
+    assertInvariant(status?.verified === 'Restore', 'the snapshot was not restored');
 
     const restore = { source: 'Snapshot', snapshotName: 'first' } as const;
-    await born(trial, 'again', { size: 1, version: v36, inheritedMetadata, bootstrap: { restore } });
+    await createSettledCluster(trial, 'again', { size: 1, version: v36, inheritedMetadata, bootstrap: { restore } });
     const found = await etcdctl(trial, await firstMember(trial, 'again'), 'get', 'saved');
-    promise(found.includes('before-the-snapshot'), `the restored cluster has ${found}`);
+    assertInvariant(found.includes('before-the-snapshot'), `the restored cluster has ${found}`);
 
     // The snapshot before the upgrade is then the newest one, so the data of the first can be deleted.
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     await applyCluster(trial, 'etcd', { ...wish, version: v37 });
-    await arrived(trial, 'etcd', { size: 3, version: v37 });
+    await waitForVersion(trial, 'etcd', { size: 3, version: v37 });
     await deleteAfterCluster(trial);
   },
 };
 
-async function demand(trial: Trial): Promise<void> {
+async function demand(trial: ScenarioRun): Promise<void> {
   const policy = meshPolicy(await imageReference('busybox'));
-  await applyPolicy(trial, { kinds: await mutating(trial), policy, binding: {}, shows: 'mesh-classic' });
+  await applyPolicy(trial, { kinds: await mutatingPolicyKinds(trial), policy, binding: {}, shows: 'mesh-classic' });
   const expression = "has(object.metadata.labels) && 'team' in object.metadata.labels";
   await applyPolicy(trial, {
-    kinds: validating,
+    kinds: validatingPolicyKinds,
     policy: { validations: [{ expression, message: 'a team is missing' }] },
     binding: { validationActions: ['Deny'] },
     shows: 'a team is missing',
   });
 }
 
-const firstMember = async (trial: Trial, cluster: string): Promise<string> =>
+const firstMember = async (trial: ScenarioRun, cluster: string): Promise<string> =>
   namesOf(await memberPods(trial, cluster))[0] ?? '';
 
 /** The EtcdSnapshot has its finalizer until an agent has deleted the data. */
-async function deleteAfterCluster({ api, namespace }: Trial): Promise<void> {
+async function deleteAfterCluster({ api, namespace }: ScenarioRun): Promise<void> {
   await api.delete(etcdClusters, { namespace, name: 'etcd' });
   await until('the cluster to be deleted', async () => {
     const left = namesOf(await api.list(etcdClusters, { namespace }));
@@ -76,7 +79,7 @@ async function deleteAfterCluster({ api, namespace }: Trial): Promise<void> {
   });
   await api.delete(etcdSnapshots, { namespace, name: 'first' });
   await until('the snapshot and all Pods beside the members to be deleted', async () => {
-    const others = await api.list(pods, { namespace, labels: `!${labels.member}` });
+    const others = await api.list(podKind, { namespace, labels: `!${labels.member}` });
     const first = (await api.list(etcdSnapshots, { namespace })).find(({ metadata }) => metadata.name === 'first');
     if (first === undefined && others.length === 0) return { is: true };
     return { seen: `${first?.status?.message ?? 'no EtcdSnapshot'} Pods: ${namesOf(others).join()}` };

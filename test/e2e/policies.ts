@@ -1,13 +1,13 @@
 // Policies, quotas and webhooks of others, as real objects: members are created and upgraded under each of them.
-import { applyCluster, conditionOf, settled, untilCluster } from '../support/e2e/etcdcluster.ts';
-import { nodes, pods } from '../support/e2e/kinds.ts';
+import { applyCluster, conditionOf, waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';
+import { nodeKind, podKind } from '../support/e2e/kinds.ts';
 import { memberPods } from '../support/e2e/members.ts';
-import { applyPolicy, mutating, validating, type Any } from '../support/e2e/policies.ts';
+import { applyPolicy, mutatingPolicyKinds, validatingPolicyKinds, type AnyKind } from '../support/e2e/policies.ts';
 import type { Scenario } from '../support/e2e/scenario.ts';
-import { servedThroughout, underWriter } from '../support/e2e/under-writer.ts';
-import { arrived, go, v36, v37 } from '../support/e2e/walks.ts';
+import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
+import { waitForVersion, changeVersion, v36, v37 } from '../support/e2e/walks.ts';
 
-const core = (kind: string, plural: string): Any => ({ apiVersion: 'v1', kind, plural, namespaced: true });
+const core = (kind: string, plural: string): AnyKind => ({ apiVersion: 'v1', kind, plural, namespaced: true });
 const [limitRanges, quotas] = [core('LimitRange', 'limitranges'), core('ResourceQuota', 'resourcequotas')];
 
 /** A minimum for each container, and a policy that wants a label and probes. */
@@ -27,17 +27,17 @@ const strict: Scenario = {
       { expression: 'object.spec.containers.all(c, has(c.livenessProbe))', message: 'a probe is missing' },
     ];
     await applyPolicy(trial, {
-      kinds: validating,
+      kinds: validatingPolicyKinds,
       policy: { validations },
       binding: { validationActions: ['Deny'] },
       shows: 'a name is missing',
     });
     await applyCluster(trial, 'etcd', { size: 3, version: v36 });
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     const checked = untilCluster(trial, 'etcd', 'to delete the Pods that checked images', ({ status }) =>
       status?.plan?.reason === 'DeletingImagePods' ? { is: true } : { seen: `${status?.plan?.message}` },
     );
-    await Promise.all([checked, go(trial, 'etcd', { size: 3, version: v37 })]);
+    await Promise.all([checked, changeVersion(trial, 'etcd', { size: 3, version: v37 })]);
   },
 };
 
@@ -49,16 +49,16 @@ const quota: Scenario = {
   lane: 'calm',
   run: async (trial) => {
     const { namespace, api } = trial;
-    const { writer } = await underWriter(trial, 'etcd', { size: 3, version: v36 });
-    const hard = { pods: String((await api.list(pods, { namespace })).length) };
+    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3, version: v36 });
+    const hard = { pods: String((await api.list(podKind, { namespace })).length) };
     await api.create(quotas, { metadata: { name: 'quota', namespace }, spec: { hard } });
     const told = untilCluster(trial, 'etcd', 'to say that a member is the trial', ({ status }) =>
       status?.plan?.next?.includes('exceeded quota') === true && status.plan.next.includes('trial')
         ? { is: true }
         : { seen: `${status?.plan?.message} ${status?.plan?.next}` },
     );
-    await Promise.all([told, go(trial, 'etcd', { size: 3, version: v37 })]);
-    await servedThroughout(writer, 3);
+    await Promise.all([told, changeVersion(trial, 'etcd', { size: 3, version: v37 })]);
+    await expectServedThroughout(writer, 3);
   },
 };
 
@@ -77,7 +77,7 @@ const halfWay: Scenario = {
       return /^ActionNeeded True .*exceeded quota/.test(words) ? { is: true } : { seen: words };
     });
     await api.apply(quotas, { metadata: { name: 'quota', namespace }, ...claims(3) });
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
   },
 };
 
@@ -94,16 +94,16 @@ const mirror: Scenario = {
     const expression = `[JSONPatch{op: "replace", path: "/spec/containers/0/image", value: ${image}}]`;
     const mutations = [{ patchType: 'JSONPatch', jsonPatch: { expression } }];
     await applyPolicy(trial, {
-      kinds: await mutating(trial),
+      kinds: await mutatingPolicyKinds(trial),
       policy: { mutations, reinvocationPolicy: 'Never' },
       binding: {},
       shows: 'gcr.io/ordinary',
     });
     const wish = { size: 3, image: { repository } };
-    const { writer } = await underWriter(trial, 'etcd', { ...wish, version: v36 });
+    const { writer } = await createClusterWithWriter(trial, 'etcd', { ...wish, version: v36 });
     await applyCluster(trial, 'etcd', { ...wish, version: v37 });
-    await arrived(trial, 'etcd', { size: 3, version: v37 });
-    await servedThroughout(writer, 3);
+    await waitForVersion(trial, 'etcd', { size: 3, version: v37 });
+    await expectServedThroughout(writer, 3);
   },
 };
 
@@ -119,18 +119,18 @@ const nodeNames: Scenario = {
       { expression: "object.metadata.name != 'ordinary'", message: 'the policy is active' },
     ];
     const binding = { validationActions: ['Deny'] };
-    await applyPolicy(trial, { kinds: validating, policy: { validations }, binding, shows: 'is active' });
+    await applyPolicy(trial, { kinds: validatingPolicyKinds, policy: { validations }, binding, shows: 'is active' });
     const wish = { size: 1, rollout: { onlyMember: 'Restart' } } as const;
     await applyCluster(trial, 'etcd', { ...wish, version: v36 });
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     const [{ spec: { nodeName: name = '' } = {} } = {}] = await memberPods(trial, 'etcd');
     trial.atEnd(
-      async () => void (await trial.api.patch(nodes, { name }, { spec: { unschedulable: false, taints: [] } })),
+      async () => void (await trial.api.patch(nodeKind, { name }, { spec: { unschedulable: false, taints: [] } })),
     );
     const taints = [{ key: 'example.com/closed', effect: 'NoSchedule' }];
-    await trial.api.patch(nodes, { name }, { spec: { unschedulable: true, taints } });
+    await trial.api.patch(nodeKind, { name }, { spec: { unschedulable: true, taints } });
     await applyCluster(trial, 'etcd', { ...wish, version: v37 });
-    await arrived(trial, 'etcd', { size: 1, version: v37 });
+    await waitForVersion(trial, 'etcd', { size: 1, version: v37 });
   },
 };
 
@@ -148,9 +148,9 @@ const apart: Scenario = {
     const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
     const wish = { size: 1, rollout: { onlyMember: 'Restart' }, pod: { affinity } } as const;
     await applyCluster(trial, 'etcd', { ...wish, version: v36 });
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     await applyCluster(trial, 'etcd', { ...wish, version: v37 });
-    await arrived(trial, 'etcd', { size: 1, version: v37 });
+    await waitForVersion(trial, 'etcd', { size: 1, version: v37 });
   },
 };
 

@@ -2,16 +2,16 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { operatorVersion } from '../../src/version.ts';
-import { writeOperator } from '../../tools/build/images.ts';
+import { writeOperatorImage } from '../../tools/build/images.ts';
 import { applicationFiles } from '../../tools/build/operator-image.ts';
 import { exec } from '../../tools/cluster/exec.ts';
 import { makeRelease } from '../../tools/release/release.ts';
-import { blocksOf, commandsOf, placeOf, type Command } from '../support/documents/commands.ts';
+import { blocksOf, commandsOf, testedByOf, type Command } from '../support/documents/commands.ts';
 import { openShell, type Shell } from '../support/documents/shell.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { pods } from '../support/e2e/kinds.ts';
-import { install, operatorNamespace, replicas } from '../support/e2e/operator.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { podKind } from '../support/e2e/kinds.ts';
+import { installOperatorVersion, operatorNamespace, operatorPodNames } from '../support/e2e/operator.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 
 const isInstallation = ({ text }: Command): boolean => text.includes(' dist/');
 
@@ -32,30 +32,35 @@ export const releaseFiles: Scenario = {
   onlyLocal: true,
   run: async (trial) => {
     const { local } = trial;
-    promise(local !== undefined, 'the nodes are not ours');
+    assertInvariant(local !== undefined, 'the nodes are not ours');
     await using shell = await shellOf(trial);
     const release = join(shell.folder, 'dist');
     await makeRelease(release, { base: await baseIn(shell.folder) }, () => Promise.resolve());
     await local.loadImage(join(release, `etcd-operator-${operatorVersion}-image-${architecture}.tar`));
-    trial.atEnd(() => install(trial));
+    trial.atEnd(() => installOperatorVersion(trial));
     await follow(trial, shell, () => true);
-    const names = await replicas(trial);
-    const running = await Promise.all(names.map((name) => trial.api.get(pods, { namespace: operatorNamespace, name })));
+    const names = await operatorPodNames(trial);
+    const running = await Promise.all(
+      names.map((name) => trial.api.get(podKind, { namespace: operatorNamespace, name })),
+    );
     const images = running.flatMap(({ spec }) => spec?.containers.map(({ image }) => image) ?? []);
-    promise(images.includes(`localhost/etcd-operator:${operatorVersion}`), `the operator runs ${images.join()}`);
+    assertInvariant(
+      images.includes(`localhost/etcd-operator:${operatorVersion}`),
+      `the operator runs ${images.join()}`,
+    );
   },
 };
 
-async function shellOf(trial: Trial): Promise<Shell> {
+async function shellOf(trial: ScenarioRun): Promise<Shell> {
   const kubeconfig = await trial.kubectl(['config', 'view', '--raw', '--flatten', '--minify']);
   return openShell({ kubectl: trial.local?.kubectlPath ?? 'kubectl', kubeconfig, namespace: trial.namespace });
 }
 
-async function follow(trial: Trial, shell: Shell, isWanted: (command: Command) => boolean): Promise<void> {
+async function follow(trial: ScenarioRun, shell: Shell, isWanted: (command: Command) => boolean): Promise<void> {
   for (const block of blocksOf('docs/quickstart.md')) {
-    const commands = commandsOf(block).filter((each) => /^(api|cluster)$/.test(placeOf(each)) && isWanted(each));
+    const commands = commandsOf(block).filter((each) => /^(api|cluster)$/.test(testedByOf(each)) && isWanted(each));
     if (commands.length === 0) continue;
-    trial.tell(commands.map(({ text }) => text).join('; '));
+    trial.logProgress(commands.map(({ text }) => text).join('; '));
     await shell.run(commands);
   }
 }
@@ -64,7 +69,7 @@ const architecture = process.arch === 'x64' ? 'amd64' : process.arch;
 
 /** An image like the public base, with the Node of this machine. The files of the application are empty there. */
 async function baseIn(folder: string): Promise<string> {
-  const archive = await writeOperator('localhost/base:test', async (built) => {
+  const archive = await writeOperatorImage('localhost/base:test', async (built) => {
     for (const { built: name } of applicationFiles) await writeFile(join(built, name), '');
     return [];
   });

@@ -1,11 +1,11 @@
 // Two of three volumes are lost for good under a writer. A person says that the cluster continues with the third one, and it serves again. The
 // leader survives, because it has every write that was acknowledged: so none is lost. Its old PVC stays.
 import { checkMembers } from '../support/e2e/check.ts';
-import { applyCluster, settled, type Wish } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { loseFollowers, recover, type Survivor } from '../support/e2e/lost-quorum.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { midway, v36, v37 } from '../support/e2e/walks.ts';
+import { applyCluster, waitUntilSettled, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { loseFollowers, requestQuorumRecovery, type Survivor } from '../support/e2e/lost-quorum.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { waitForPartialRollout, v36, v37 } from '../support/e2e/walks.ts';
 import { startWriter } from '../support/e2e/writer.ts';
 
 export const quorumLost: Scenario = {
@@ -41,33 +41,41 @@ export const quorumLostAmidUpgrade: Scenario = {
   run: (trial) =>
     recovered(trial, { size: 3, version: v36 }, async () => {
       await applyCluster(trial, 'etcd', { size: 3, version: v37 });
-      await midway(trial, 'etcd');
+      await waitForPartialRollout(trial, 'etcd');
       return { size: 3, version: v37 };
     }),
 };
 
 /** `before`: what happens to the cluster before the loss, and what it is then asked to be. */
-async function recovered(trial: Trial, first: Wish, before: () => Promise<Wish> = async () => first): Promise<void> {
+async function recovered(
+  trial: ScenarioRun,
+  first: ClusterSpecInput,
+  before: () => Promise<ClusterSpecInput> = async () => first,
+): Promise<void> {
   await applyCluster(trial, 'etcd', first);
-  await settled(trial, 'etcd');
+  await waitUntilSettled(trial, 'etcd');
   const writer = await startWriter(trial, 'etcd');
   const wish = await before();
   const { survivor, clusterID } = await loseFollowers(trial, 'etcd', wish);
   const askedAt = performance.now();
-  const { done } = await recover(trial, 'etcd', clusterID);
-  await writer.writes(1);
-  trial.tell(`writes are acknowledged again after ${((performance.now() - askedAt) / 1000).toFixed(1)} s`);
+  const { done } = await requestQuorumRecovery(trial, 'etcd', clusterID);
+  await writer.waitForWrites(1);
+  trial.logProgress(`writes are acknowledged again after ${((performance.now() - askedAt) / 1000).toFixed(1)} s`);
   await done();
   await expectContinued(trial, first, { survivor, clusterID });
-  await writer.writes(50);
+  await writer.waitForWrites(50);
   await writer.verify(3);
 }
 
-async function expectContinued(trial: Trial, { auth }: Wish, { survivor, clusterID }: Survivor): Promise<void> {
-  const { clusterID: found, recoveries: [last] = [], auth: now } = (await settled(trial, 'etcd')).status ?? {};
-  promise(found !== clusterID, 'the etcd cluster is still the old one');
-  promise(last?.survivor === survivor, `the status does not name ${survivor}`);
-  promise(now?.enabled === auth?.enabled, `authentication is ${String(now?.enabled)}`);
+async function expectContinued(
+  trial: ScenarioRun,
+  { auth }: ClusterSpecInput,
+  { survivor, clusterID }: Survivor,
+): Promise<void> {
+  const { clusterID: found, recoveries: [last] = [], auth: now } = (await waitUntilSettled(trial, 'etcd')).status ?? {};
+  assertInvariant(found !== clusterID, 'the etcd cluster is still the old one');
+  assertInvariant(last?.survivor === survivor, `the status does not name ${survivor}`);
+  assertInvariant(now?.enabled === auth?.enabled, `authentication is ${String(now?.enabled)}`);
   // The check has no user.
   if (auth === undefined) await checkMembers(trial, 'etcd', { size: 3, kept: [survivor] });
 }

@@ -2,11 +2,11 @@
 // same member; of lost data a new member is made, and the old one's identity is never used again.
 import { checkMembers } from '../support/e2e/check.ts';
 import { followerOf, leaderOf } from '../support/e2e/etcd.ts';
-import { settled, untilCluster } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { deletePods, podsGone, type MemberPod } from '../support/e2e/members.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { servedThroughout, underWriter } from '../support/e2e/under-writer.ts';
+import { waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { deletePods, waitUntilPodsGone, type MemberPod } from '../support/e2e/members.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
 import { loseClaim, loseVolume } from '../support/e2e/volumes.ts';
 
 export const repair: Scenario = {
@@ -14,22 +14,26 @@ export const repair: Scenario = {
   level: 'core',
   lane: 'calm',
   run: async (trial) => {
-    const { names: before, writer } = await underWriter(trial, 'etcd', { size: 3 });
+    const { names: before, writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
 
     const pod = await followerOf(trial, 'etcd');
     await deletePods(trial, [pod]);
-    await podsGone(trial, 'etcd', [pod]);
-    await settled(trial, 'etcd');
+    await waitUntilPodsGone(trial, 'etcd', [pod]);
+    await waitUntilSettled(trial, 'etcd');
     const same = await checkMembers(trial, 'etcd', { size: 3 });
-    promise(same.join() === before.join(), `after the loss of a Pod the members are ${same.join()}`);
+    assertInvariant(same.join() === before.join(), `after the loss of a Pod the members are ${same.join()}`);
 
     await replaced(trial, await followerOf(trial, 'etcd'), loseClaim);
     await replaced(trial, await leaderOf(trial, 'etcd'), loseVolume);
-    await servedThroughout(writer, 3);
+    await expectServedThroughout(writer, 3);
   },
 };
 
-async function replaced(trial: Trial, pod: MemberPod, lose: (trial: Trial, pod: MemberPod) => Promise<void>) {
+async function replaced(
+  trial: ScenarioRun,
+  pod: MemberPod,
+  lose: (trial: ScenarioRun, pod: MemberPod) => Promise<void>,
+) {
   const { name } = pod.metadata;
   const startedAt = performance.now();
   await lose(trial, pod);
@@ -37,8 +41,8 @@ async function replaced(trial: Trial, pod: MemberPod, lose: (trial: Trial, pod: 
     const told = status?.members?.find((member) => member.name === name);
     return told?.healthy === true ? { seen: JSON.stringify(status?.plan) } : { is: true };
   });
-  await settled(trial, 'etcd');
-  trial.tell(`three healthy voters after ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+  await waitUntilSettled(trial, 'etcd');
+  trial.logProgress(`three healthy voters after ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
   const now = await checkMembers(trial, 'etcd', { size: 3 });
-  promise(!now.includes(name), `${name} lost its data and is still a member`);
+  assertInvariant(!now.includes(name), `${name} lost its data and is still a member`);
 }

@@ -1,11 +1,17 @@
 // Changed `resources` reach three members under a writer, and no container restarts. What an autoscaler sets stays. A change that
 // Kubernetes cannot make in place restarts the members, and the status says why.
 import { checkSameMembers } from '../support/e2e/check.ts';
-import { applyCluster, conditionOf, settled, untilCluster, type Wish } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { madeAnew, memberPods, watchAway, type MemberPod } from '../support/e2e/members.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { servedThroughout, underWriter } from '../support/e2e/under-writer.ts';
+import {
+  applyCluster,
+  conditionOf,
+  waitUntilSettled,
+  untilCluster,
+  type ClusterSpecInput,
+} from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { expectPodsRecreated, memberPods, watchMaxUnavailable, type MemberPod } from '../support/e2e/members.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
 import { until } from '../support/e2e/wait.ts';
 
 const requests = { cpu: '50m', memory: '128Mi' };
@@ -16,11 +22,11 @@ export const resize: Scenario = {
   level: 'full',
   lane: 'calm',
   run: async (trial) => {
-    const { names, writer } = await underWriter(trial, 'etcd', {
+    const { names, writer } = await createClusterWithWriter(trial, 'etcd', {
       size: 3,
       resources: { requests, limits: { memory: '512Mi' } },
     });
-    const mostAway = watchAway(trial, 'etcd', 3);
+    const mostAway = watchMaxUnavailable(trial, 'etcd', 3);
     const { minor } = JSON.parse(await trial.api.raw('GET', '/version'));
     const version = Number.parseInt(minor, 10);
     if (version >= 33) await inPlace(trial, version >= 34);
@@ -28,15 +34,15 @@ export const resize: Scenario = {
     const before = await memberPods(trial, 'etcd');
     await applyCluster(trial, 'etcd', { size: 3, resources: { requests: more } });
     await says(trial, version >= 33 ? 'cannot remove `resources.limits' : 'only from 1.33 on');
-    await settled(trial, 'etcd');
-    await madeAnew(trial, 'etcd', before);
-    promise((await mostAway()) === 1, 'several members were away at once');
+    await waitUntilSettled(trial, 'etcd');
+    await expectPodsRecreated(trial, 'etcd', before);
+    assertInvariant((await mostAway()) === 1, 'several members were away at once');
     await checkSameMembers(trial, 'etcd', names);
-    await servedThroughout(writer, 3);
+    await expectServedThroughout(writer, 3);
   },
 };
 
-async function inPlace(trial: Trial, lowersLimits: boolean): Promise<void> {
+async function inPlace(trial: ScenarioRun, lowersLimits: boolean): Promise<void> {
   const containers = async () => (await memberPods(trial, 'etcd')).map((pod) => statusOf(pod)?.containerID).join();
   const before = await containers();
 
@@ -62,33 +68,33 @@ async function inPlace(trial: Trial, lowersLimits: boolean): Promise<void> {
     await changed(trial, { resources: { requests: more, limits: { cpu: '2', memory: '600Mi' } } });
     await allHave(trial, '80m 200Mi 600Mi');
   }
-  promise((await containers()) === before, 'a container has restarted');
+  assertInvariant((await containers()) === before, 'a container has restarted');
 }
 
 const statusOf = ({ status }: MemberPod) => status?.containerStatuses?.find(({ name }) => name === 'etcd');
 
-async function changed(trial: Trial, wish: Wish): Promise<void> {
+async function changed(trial: ScenarioRun, wish: ClusterSpecInput): Promise<void> {
   await applyCluster(trial, 'etcd', { size: 3, ...wish });
-  await settled(trial, 'etcd');
+  await waitUntilSettled(trial, 'etcd');
 }
 
-async function says(trial: Trial, words: string): Promise<void> {
+async function says(trial: ScenarioRun, words: string): Promise<void> {
   const message = await untilCluster(trial, 'etcd', `to say "${words}"`, (cluster) => {
     const seen = conditionOf(cluster, 'UpToDate')?.message ?? '';
     return seen.includes(words) ? { is: seen } : { seen };
   });
-  trial.tell(message);
+  trial.logProgress(message);
 }
 
 /** As the updater of a VerticalPodAutoscaler does it. */
-async function autoscale(trial: Trial, resources: object): Promise<void> {
+async function autoscale(trial: ScenarioRun, resources: object): Promise<void> {
   const patch = JSON.stringify({ spec: { containers: [{ name: 'etcd', resources }] } });
   for (const { metadata } of await memberPods(trial, 'etcd'))
     await trial.kubectl(['patch', 'pod', metadata.name, '-n', trial.namespace, '--subresource=resize', '-p', patch]);
 }
 
 /** By the account of the kubelets: the requests for CPU and memory, and the memory limit. */
-async function allHave(trial: Trial, wanted: string): Promise<void> {
+async function allHave(trial: ScenarioRun, wanted: string): Promise<void> {
   await until(`all containers to have ${wanted}`, async () => {
     const found = (await memberPods(trial, 'etcd')).map((pod) => {
       const { requests: has = {}, limits = {} } = statusOf(pod)?.resources ?? {};

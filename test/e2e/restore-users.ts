@@ -1,15 +1,28 @@
 // A snapshot of a cluster with TLS and users comes back as docs/restore.md says: beside the cluster, without authentication, and in place.
-import { applyCluster, getCluster, planned, settled, type Wish } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { keepsSecrets } from '../support/e2e/kept-secrets.ts';
-import { secrets } from '../support/e2e/kinds.ts';
+import {
+  applyCluster,
+  getCluster,
+  waitForPlan,
+  waitUntilSettled,
+  type ClusterSpecInput,
+} from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { expectNoSecretLeaks } from '../support/e2e/kept-secrets.ts';
+import { secretKind } from '../support/e2e/kinds.ts';
 import { createSecret } from '../support/e2e/s3.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { complete, createClaim, hasAll, replaced, savedUnder, take } from '../support/e2e/snapshots.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import {
+  waitForSnapshot,
+  createBackupClaim,
+  expectAllWrites,
+  restoreFirstSnapshot,
+  snapshotUnderLoad,
+  createSnapshot,
+} from '../support/e2e/snapshots.ts';
 import { startWriter, type Write } from '../support/e2e/writer.ts';
 
 /** The writer is the user `client`. A person logs in as `shop`. */
-const secure: Wish = {
+const secure: ClusterSpecInput = {
   size: 1,
   tls: { client: { mode: 'Require' }, peer: { mode: 'Require' } },
   auth: {
@@ -30,43 +43,43 @@ export const restoreWithUsers: Scenario = {
   run: async (trial) => {
     await createSecret(trial, 'login', { password: 'first-password' });
     await applyCluster(trial, 'etcd', secure);
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     const writer = await startWriter(trial, 'etcd');
-    await createClaim(trial);
-    const written = await savedUnder(writer, trial);
+    await createBackupClaim(trial);
+    const written = await snapshotUnderLoad(writer, trial);
     await writer.verify(1);
     await Promise.all([beside(trial, written), withoutUsers(trial, written)]);
     await inPlace(trial, written);
-    await keepsSecrets(trial);
+    await expectNoSecretLeaks(trial);
   },
 };
 
 /** Without TLS, the operator restores nothing. The users are those of the snapshot. Agents also reach members that accept http and https. */
-async function beside(trial: Trial, written: readonly Write[]): Promise<void> {
+async function beside(trial: ScenarioRun, written: readonly Write[]): Promise<void> {
   const wish = { size: 3, bootstrap: { restore } };
   await applyCluster(trial, 'again', wish);
-  await planned(trial, 'again', 'SnapshotHasAuth');
+  await waitForPlan(trial, 'again', 'SnapshotHasAuth');
   await applyCluster(trial, 'again', { ...wish, tls: { client: { mode: 'Allow' }, peer: { mode: 'Require' } } });
-  const { status } = await settled(trial, 'again');
-  promise(status?.auth?.enabled === true, 'the restored cluster asks for no user');
-  await hasAll(trial, 'again', written, '--user=shop:first-password');
-  await take(trial, 'of-again', { clusterName: 'again' });
-  await complete(trial, 'of-again');
+  const { status } = await waitUntilSettled(trial, 'again');
+  assertInvariant(status?.auth?.enabled === true, 'the restored cluster asks for no user');
+  await expectAllWrites(trial, 'again', written, '--user=shop:first-password');
+  await createSnapshot(trial, 'of-again', { clusterName: 'again' });
+  await waitForSnapshot(trial, 'of-again');
 }
 
-async function withoutUsers(trial: Trial, written: readonly Write[]): Promise<void> {
+async function withoutUsers(trial: ScenarioRun, written: readonly Write[]): Promise<void> {
   await applyCluster(trial, 'open', { size: 1, bootstrap: { restore: { ...restore, auth: 'TurnOff' } } });
-  await settled(trial, 'open');
-  await hasAll(trial, 'open', written);
+  await waitUntilSettled(trial, 'open');
+  await expectAllWrites(trial, 'open', written);
 }
 
 /** The password has changed since the snapshot. The new one works after the restore, too. */
-async function inPlace(trial: Trial, written: readonly Write[]): Promise<void> {
+async function inPlace(trial: ScenarioRun, written: readonly Write[]): Promise<void> {
   const data = { password: Buffer.from('second-password').toString('base64') };
-  await trial.api.patch(secrets, { namespace: trial.namespace, name: 'login' }, { data });
+  await trial.api.patch(secretKind, { namespace: trial.namespace, name: 'login' }, { data });
   const before = (await getCluster(trial, 'etcd')).status?.clusterID ?? '';
-  promise((await replaced(trial, 'back', before)) === 'Succeeded', 'the data was not replaced');
-  const { status } = await settled(trial, 'etcd');
-  promise(status?.clusterID !== before, 'the etcd cluster is still the old one');
-  await hasAll(trial, 'etcd', written, '--user=shop:second-password');
+  assertInvariant((await restoreFirstSnapshot(trial, 'back', before)) === 'Succeeded', 'the data was not replaced');
+  const { status } = await waitUntilSettled(trial, 'etcd');
+  assertInvariant(status?.clusterID !== before, 'the etcd cluster is still the old one');
+  await expectAllWrites(trial, 'etcd', written, '--user=shop:second-password');
 }

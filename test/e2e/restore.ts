@@ -3,14 +3,20 @@
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { checkMembers } from '../support/e2e/check.ts';
 import { revisionsOf } from '../support/e2e/etcd.ts';
-import { applyCluster, getCluster, planned, settled, untilCluster } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
+import { applyCluster, getCluster, waitForPlan, waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
 import { etcdOperations } from '../support/e2e/kinds.ts';
-import { makeNamespace, removeNamespace } from '../support/e2e/namespace.ts';
-import { createKeys, createSecret, startS3 } from '../support/e2e/s3.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { askForRestore, createClaim, hasWrites, replaced, savedUnder } from '../support/e2e/snapshots.ts';
-import { servedThroughout, underWriter } from '../support/e2e/under-writer.ts';
+import { createNamespace, removeNamespace } from '../support/e2e/namespace.ts';
+import { createS3Credentials, createSecret, startS3 } from '../support/e2e/s3.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import {
+  requestSnapshotRestore,
+  createBackupClaim,
+  expectMemberHasWrites,
+  restoreFirstSnapshot,
+  snapshotUnderLoad,
+} from '../support/e2e/snapshots.ts';
+import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
 import { v34, v35, v37 } from '../support/e2e/walks.ts';
 import type { Write } from '../support/e2e/writer.ts';
 
@@ -19,18 +25,18 @@ export const restore: Scenario = {
   level: 'core',
   lane: 'calm',
   run: async (trial) => {
-    const { writer } = await underWriter(trial, 'etcd', { size: 1 });
-    await createClaim(trial);
-    const written = await savedUnder(writer, trial);
+    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 1 });
+    await createBackupClaim(trial);
+    const written = await snapshotUnderLoad(writer, trial);
 
     // A name that does not exist is corrected by an edit.
     const from = (snapshotName: string) => ({ restore: { source: 'Snapshot', snapshotName } }) as const;
     await applyCluster(trial, 'again', { size: 3, bootstrap: from('frist') });
-    await planned(trial, 'again', 'SnapshotNotFound');
+    await waitForPlan(trial, 'again', 'SnapshotNotFound');
     await applyCluster(trial, 'again', { size: 3, bootstrap: from('first') });
-    await settled(trial, 'again');
+    await waitUntilSettled(trial, 'again');
     await hasAll(trial, 'again', written);
-    await servedThroughout(writer, 1);
+    await expectServedThroughout(writer, 1);
   },
 };
 
@@ -41,16 +47,16 @@ export const restoreOfEachMinor: Scenario = {
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
   lane: 'calm',
   run: async (trial) => {
-    await createClaim(trial);
+    await createBackupClaim(trial);
     for (const version of [v34, v35, v37]) {
       const name = `etcd-${version.replaceAll('.', '-')}`;
-      const { writer } = await underWriter(trial, name, { size: 3, version });
-      const written = await savedUnder(writer, trial, name, { clusterName: name });
+      const { writer } = await createClusterWithWriter(trial, name, { size: 3, version });
+      const written = await snapshotUnderLoad(writer, trial, name, { clusterName: name });
       const restore = { source: 'Snapshot', snapshotName: name } as const;
       await applyCluster(trial, `${name}-again`, { size: 3, version, bootstrap: { restore } });
-      await settled(trial, `${name}-again`);
+      await waitUntilSettled(trial, `${name}-again`);
       await hasAll(trial, `${name}-again`, written);
-      await servedThroughout(writer, 3);
+      await expectServedThroughout(writer, 3);
     }
   },
 };
@@ -63,25 +69,29 @@ export const restoreElsewhere: Scenario = {
   lane: 'calm',
   onlyLocal: true,
   run: async (trial) => {
-    const { writer } = await underWriter(trial, 'etcd', { size: 1 });
+    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 1 });
     const destination = await startS3(trial);
-    await createKeys(trial);
+    await createS3Credentials(trial);
     const identity = await generateX25519Identity();
     const encryption = { recipients: [await identityToRecipient(identity)] };
-    const written = await savedUnder(writer, trial, 'first', { destination, encryption, deletionPolicy: 'Retain' });
+    const written = await snapshotUnderLoad(writer, trial, 'first', {
+      destination,
+      encryption,
+      deletionPolicy: 'Retain',
+    });
 
     const other = { ...trial, namespace: `${trial.namespace}-other` };
-    await makeNamespace(trial.api, other.namespace);
+    await createNamespace(trial.api, other.namespace);
     trial.atEnd(() => removeNamespace(trial.api, other.namespace));
-    await createKeys(other);
+    await createS3Credentials(other);
     const location = { destination, cluster: { namespace: trial.namespace, name: 'etcd' } };
     const restore = { source: 'Location', location, decryptionSecret: 'identity' } as const;
     await applyCluster(other, 'etcd', { size: 3, bootstrap: { restore } });
-    await planned(other, 'etcd', 'DecryptionFailed');
+    await waitForPlan(other, 'etcd', 'DecryptionFailed');
     await createSecret(other, 'identity', { 'key.txt': identity });
-    await settled(other, 'etcd');
+    await waitUntilSettled(other, 'etcd');
     await hasAll(other, 'etcd', written);
-    await servedThroughout(writer, 1);
+    await expectServedThroughout(writer, 1);
   },
 };
 
@@ -91,41 +101,46 @@ export const restoreInPlace: Scenario = {
   level: 'full',
   lane: 'calm',
   run: async (trial) => {
-    const { names, writer } = await underWriter(trial, 'etcd', { size: 3 });
-    await createClaim(trial);
-    const written = await savedUnder(writer, trial);
-    await savedUnder(writer, trial, 'mistaken');
+    const { names, writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
+    await createBackupClaim(trial);
+    const written = await snapshotUnderLoad(writer, trial);
+    await snapshotUnderLoad(writer, trial, 'mistaken');
     await writer.verify(3);
     const before = (await getCluster(trial, 'etcd')).status?.clusterID ?? '';
-    promise((await replaced(trial, 'wrong', 'cafe')) === 'Refused', 'an operation for another cluster was not refused');
+    assertInvariant(
+      (await restoreFirstSnapshot(trial, 'wrong', 'cafe')) === 'Refused',
+      'an operation for another cluster was not refused',
+    );
 
     // The operation names the wrong snapshot, and is applied again at once.
-    await askForRestore(trial, 'back', before, 'mistaken');
+    await requestSnapshotRestore(trial, 'back', before, 'mistaken');
     await untilCluster(trial, 'etcd', 'to begin the restore', ({ status }) =>
       status?.restore === undefined ? { seen: 'no status.restore' } : { is: true },
     );
     await trial.api.delete(etcdOperations, { namespace: trial.namespace, name: 'back' });
-    promise((await replaced(trial, 'back', before)) === 'Succeeded', 'the data was not replaced');
+    assertInvariant((await restoreFirstSnapshot(trial, 'back', before)) === 'Succeeded', 'the data was not replaced');
 
-    const { status } = await settled(trial, 'etcd');
-    promise(status?.clusterID !== before, 'the etcd cluster is still the old one');
+    const { status } = await waitUntilSettled(trial, 'etcd');
+    assertInvariant(status?.clusterID !== before, 'the etcd cluster is still the old one');
     const { restoredSnapshot = '' } = status?.bootstrap ?? {};
-    promise(restoredSnapshot.includes('/first_'), `the cluster has the data of ${restoredSnapshot}`);
-    promise(status?.highestRaftIndex !== undefined, 'the raft index has started from the beginning');
+    assertInvariant(restoredSnapshot.includes('/first_'), `the cluster has the data of ${restoredSnapshot}`);
+    assertInvariant(status?.highestRaftIndex !== undefined, 'the raft index has started from the beginning');
     await hasAll(trial, 'etcd', written, names);
   },
 };
 
 /** Each of the three members has these writes, or later ones to the same keys. `kept`: old PVCs that stay. */
 async function hasAll(
-  trial: Trial,
+  trial: ScenarioRun,
   cluster: string,
   written: readonly Write[],
   kept: readonly string[] = [],
 ): Promise<void> {
   for (const member of await checkMembers(trial, cluster, { size: 3, kept })) {
     const revisions = await revisionsOf(trial, member);
-    hasWrites(member, revisions, written);
+    expectMemberHasWrites(member, revisions, written);
   }
-  trial.tell(`all ${String(written.length)} writes that were acknowledged before the snapshot are on each member`);
+  trial.logProgress(
+    `all ${String(written.length)} writes that were acknowledged before the snapshot are on each member`,
+  );
 }

@@ -1,15 +1,15 @@
 // Snapshots that the operator takes by itself: before a change of the version, and on a schedule.
-import { applyCluster, conditionOf, settled, untilCluster } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
+import { applyCluster, conditionOf, waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
 import { etcdSnapshots, etcdSnapshotSchedules } from '../support/e2e/kinds.ts';
 import { namesOf } from '../support/e2e/members.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { createClaim, volume } from '../support/e2e/snapshots.ts';
-import { servedThroughout, underWriter } from '../support/e2e/under-writer.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { createBackupClaim, volumeDestination } from '../support/e2e/snapshots.ts';
+import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
 import { until } from '../support/e2e/wait.ts';
-import { arrived, v36, v37 } from '../support/e2e/walks.ts';
+import { waitForVersion, v36, v37 } from '../support/e2e/walks.ts';
 
-const backup = { destination: volume };
+const backup = { destination: volumeDestination };
 
 /** The volume for snapshots comes later than the change: the members keep their version until then. */
 export const saved: Scenario = {
@@ -18,20 +18,23 @@ export const saved: Scenario = {
   builds: ['etcd-3.7'],
   lane: 'calm',
   run: async (trial) => {
-    const { writer } = await underWriter(trial, 'etcd', { size: 3, version: v36, backup });
+    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3, version: v36, backup });
     await applyCluster(trial, 'etcd', { size: 3, version: v37, backup });
     await untilCluster(trial, 'etcd', 'to say that it has no snapshot', ({ status }) => {
       const { reason = '', message = '', action = '' } = status?.plan ?? {};
       const isTold = reason === 'WaitingForBackup' && message.includes('backups') && action.includes('snapshotBefore');
       return isTold ? { is: true } : { seen: `${reason}: ${message}` };
     });
-    await createClaim(trial);
-    await arrived(trial, 'etcd', { size: 3, version: v37 });
+    await createBackupClaim(trial);
+    await waitForVersion(trial, 'etcd', { size: 3, version: v37 });
     const [snapshot, ...others] = await trial.api.list(etcdSnapshots, { namespace: trial.namespace });
-    promise(others.length === 0, `one change took several snapshots: ${namesOf(others).join()}`);
+    assertInvariant(others.length === 0, `one change took several snapshots: ${namesOf(others).join()}`);
     const { result = 'nothing', etcdVersion = '' } = snapshot?.status ?? {};
-    promise(result === 'Succeeded' && etcdVersion === v36, `the snapshot has ${result} from etcd ${etcdVersion}`);
-    await servedThroughout(writer, 3);
+    assertInvariant(
+      result === 'Succeeded' && etcdVersion === v36,
+      `the snapshot has ${result} from etcd ${etcdVersion}`,
+    );
+    await expectServedThroughout(writer, 3);
   },
 };
 
@@ -41,9 +44,9 @@ export const schedule: Scenario = {
   level: 'full',
   lane: 'calm',
   run: async (trial) => {
-    await createClaim(trial);
+    await createBackupClaim(trial);
     await applyCluster(trial, 'etcd', { size: 1, backup });
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     const object: object = {
       metadata: { name: 'often', namespace: trial.namespace },
       spec: {
@@ -65,7 +68,7 @@ export const schedule: Scenario = {
 };
 
 /** Waits until there is one snapshot, which a restore has proven, with another name. */
-function onlySnapshot({ api, namespace }: Trial, before: string): Promise<string> {
+function onlySnapshot({ api, namespace }: ScenarioRun, before: string): Promise<string> {
   return until('one snapshot that a restore has proven', async () => {
     const all = await api.list(etcdSnapshots, { namespace });
     const [only] = all;

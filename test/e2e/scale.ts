@@ -1,12 +1,12 @@
 // Scaling under a writer, up and down: every size comes to rest and is whole, no acknowledged write is lost, and quorum never is.
 import type { Scenario } from '../support/e2e/scenario.ts';
-import { storm, walk } from '../support/e2e/sizes.ts';
+import { runResizeStorm, runResizeSequence } from '../support/e2e/sizes.ts';
 
 const fromOne: Scenario = {
   name: 'scale-from-one',
   level: 'core',
   lane: 'calm',
-  run: (trial) => walk(trial, 'etcd', { sizes: [1, 3, 5, 3, 1] }),
+  run: (trial) => runResizeSequence(trial, 'etcd', { sizes: [1, 3, 5, 3, 1] }),
 };
 
 const again: Scenario = {
@@ -15,7 +15,7 @@ const again: Scenario = {
   builds: ['etcd-3.4'],
   lane: 'calm',
   // 3.4 is the one that goes by other rules.
-  run: (trial) => walk(trial, 'etcd', { sizes: [3, 5, 3, 5], wish: { version: '3.4.31' } }),
+  run: (trial) => runResizeSequence(trial, 'etcd', { sizes: [3, 5, 3, 5], wish: { version: '3.4.31' } }),
 };
 
 /** Nobody waits for a size before asking for the next. */
@@ -23,7 +23,7 @@ const restless: Scenario = {
   name: 'scale-restless',
   level: 'full',
   lane: 'calm',
-  run: (trial) => storm(trial, 'etcd', { changes: 12, everyMs: 2000, last: 3 }),
+  run: (trial) => runResizeStorm(trial, 'etcd', { changes: 12, everyMs: 2000, last: 3 }),
 };
 
 export const scale: readonly Scenario[] = [fromOne, again, restless];

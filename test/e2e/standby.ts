@@ -1,21 +1,28 @@
 // A copy follows a cluster with users and TLS, whatever ends, and no client reaches it.
 import type { EtcdCluster } from '../../src/crd/schema/etcdcluster.ts';
 import { labels } from '../../src/crd/labels.ts';
-import { applyCluster, conditionOf, planned, settled, untilCluster, type Wish } from '../support/e2e/etcdcluster.ts';
+import {
+  applyCluster,
+  conditionOf,
+  waitForPlan,
+  waitUntilSettled,
+  untilCluster,
+  type ClusterSpecInput,
+} from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { claims, pods } from '../support/e2e/kinds.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { claimKind, podKind } from '../support/e2e/kinds.ts';
 import { deletePods, isReady, memberClaims, memberPods, namesOf } from '../support/e2e/members.ts';
 import { createSecret } from '../support/e2e/s3.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 
-const source: Wish = {
+const source: ClusterSpecInput = {
   size: 1,
   tls: { client: { mode: 'Require' } },
   auth: { enabled: true, roles: [], users: [{ name: 'admin', roles: ['root'], passwordSecret: { name: 'login' } }] },
 };
 
-const copyWith = ({ namespace }: Trial, scheme: string): Wish => ({
+const copyWith = ({ namespace }: ScenarioRun, scheme: string): ClusterSpecInput => ({
   tls: { client: { mode: 'Require' }, peer: { mode: 'Require' } },
   standby: {
     endpoints: {
@@ -36,40 +43,46 @@ export const standby: Scenario = {
     await createSecret(trial, 'login', { password: 'the-password' });
     await applyCluster(trial, 'old', source);
     await applyCluster(trial, 'new', copyWith(trial, 'http'));
-    await settled(trial, 'old');
-    const { status } = await planned(trial, 'new', 'CannotFollow');
-    promise(status?.plan?.action?.includes('endpoints.urls') === true, `the action is ${status?.plan?.action}`);
+    await waitUntilSettled(trial, 'old');
+    const { status } = await waitForPlan(trial, 'new', 'CannotFollow');
+    assertInvariant(status?.plan?.action?.includes('endpoints.urls') === true, `the action is ${status?.plan?.action}`);
     await applyCluster(trial, 'new', copyWith(trial, 'https'));
     const first = await follows(trial, 'the first write');
-    await deletePods(trial, await api.list(pods, { namespace, labels: `${labels.feeds}=new` }));
+    await deletePods(trial, await api.list(podKind, { namespace, labels: `${labels.feeds}=new` }));
     await deletePods(trial, (await memberPods(trial, 'new')).slice(0, 1));
     const second = await follows(trial, 'a write after the end of the feeder and a member');
-    promise(second.status?.clusterID === first.status?.clusterID, 'the copy has begun again');
+    assertInvariant(second.status?.clusterID === first.status?.clusterID, 'the copy has begun again');
     const before = namesOf(await memberClaims(trial, 'new'));
-    await api.delete(claims, { namespace, name: before[0] ?? '' });
+    await api.delete(claimKind, { namespace, name: before[0] ?? '' });
     await untilCluster(trial, 'new', 'to begin again', ({ status: now }) =>
       now?.clusterID === first.status?.clusterID ? { seen: now?.plan?.message ?? '' } : { is: true },
     );
     await follows(trial, 'a write after the loss of a PVC');
     const left = (await memberClaims(trial, 'new')).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-    promise(left.length === 3 && !namesOf(left).some((name) => before.includes(name)), `PVCs: ${namesOf(left).join()}`);
+    assertInvariant(
+      left.length === 3 && !namesOf(left).some((name) => before.includes(name)),
+      `PVCs: ${namesOf(left).join()}`,
+    );
   },
 };
 
 /** Writes at the source, and waits until the copy has that. */
-async function follows(trial: Trial, what: string): Promise<EtcdCluster> {
+async function follows(trial: ScenarioRun, what: string): Promise<EtcdCluster> {
   const put = await etcdctl(trial, 'svc/old-client', '--user=admin:the-password', 'put', 'a', what, '-wjson');
   const { header }: { header: { revision: number } } = JSON.parse(put);
   let told = '';
   const copy = await untilCluster(trial, 'new', `to have ${what}`, (cluster) => {
     const { plan, standby: state } = cluster.status ?? {};
     const words = `new: ${plan?.reason}: ${plan?.message}`;
-    if (words !== told) trial.tell((told = words));
+    if (words !== told) trial.logProgress((told = words));
     const has = plan?.reason === 'Following' && state?.revision === header.revision && 'comparedTime' in state;
     return has ? { is: cluster } : { seen: `${words} ${JSON.stringify(state)}` };
   });
-  trial.tell(`new: ${JSON.stringify(copy.status?.standby)}`);
-  promise(conditionOf(copy, 'Available')?.status === 'False', 'the copy says that it is available');
-  promise(!(await memberPods(trial, 'new')).some(isReady), 'a member of the copy is in the Service for clients');
+  trial.logProgress(`new: ${JSON.stringify(copy.status?.standby)}`);
+  assertInvariant(conditionOf(copy, 'Available')?.status === 'False', 'the copy says that it is available');
+  assertInvariant(
+    !(await memberPods(trial, 'new')).some(isReady),
+    'a member of the copy is in the Service for clients',
+  );
   return copy;
 }

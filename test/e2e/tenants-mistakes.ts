@@ -1,25 +1,25 @@
 // Mistakes in an EtcdUser. Each has its message, nothing is granted meanwhile, and an edit heals it.
 import { etcdUsers } from '../../src/crd/kinds.ts';
-import { applyCluster, settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { namespaces, secrets } from '../support/e2e/kinds.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
+import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { namespaces, secretKind } from '../support/e2e/kinds.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import {
   applyUser,
   asRoot,
-  has,
-  loginOf,
+  expectMatch,
+  tenantClientOf,
   prefixOf,
   readyOf,
-  secure,
-  sharedWith,
+  requireTLS,
+  authDelegatingTo,
   tenantNamespace,
   untilUser,
-  writes,
-  type At,
+  expectCanWrite,
+  type ObjectRef,
 } from '../support/tenants/trial.ts';
 
-interface Mistake extends At {
+interface Mistake extends ObjectRef {
   readonly wrong: object;
   readonly reason: string;
   readonly words: RegExp;
@@ -72,7 +72,7 @@ const ofOwner = (namespace: string): readonly Mistake[] =>
   });
 
 function withBilling(...tenants: readonly string[]) {
-  const auth = sharedWith(...tenants);
+  const auth = authDelegatingTo(...tenants);
   return { ...auth, users: [...(auth.users ?? []), { name: 'billing' }] };
 }
 
@@ -83,27 +83,27 @@ export const tenantsMistakes: Scenario = {
   onlyLocal: true,
   run: async (trial) => {
     const [shop, stranger] = [await tenantNamespace(trial, 'shop'), await tenantNamespace(trial, 'stranger')];
-    await applyCluster(trial, 'etcd', { size: 1, tls: secure, auth: withBilling(shop) });
+    await applyCluster(trial, 'etcd', { size: 1, tls: requireTLS, auth: withBilling(shop) });
     await applyCluster(trial, 'plain', { size: 1, paused: true });
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     const before = await accounts(trial);
 
     const mistakes = [...ofTenant(shop, trial.namespace), ...ofOwner(trial.namespace)];
     for (const { namespace, name, wrong } of mistakes) await applyUser(trial, { namespace, name }, wrong);
     for (const mistake of mistakes) await isRefused(trial, mistake);
     await learnsNoName(trial, stranger);
-    promise((await accounts(trial)) === before, `etcd has got something: ${await accounts(trial)}`);
+    assertInvariant((await accounts(trial)) === before, `etcd has got something: ${await accounts(trial)}`);
 
     for (const { namespace, name, right } of mistakes) await applyUser(trial, { namespace, name }, right);
-    for (const mistake of mistakes) await writes(await loginOf(trial, mistake));
-    await applyCluster(trial, 'etcd', { size: 1, tls: secure, auth: withBilling(shop, stranger) });
-    await writes(await loginOf(trial, { namespace: stranger, name: 'to-etcd' }));
+    for (const mistake of mistakes) await expectCanWrite(await tenantClientOf(trial, mistake));
+    await applyCluster(trial, 'etcd', { size: 1, tls: requireTLS, auth: withBilling(shop, stranger) });
+    await expectCanWrite(await tenantClientOf(trial, { namespace: stranger, name: 'to-etcd' }));
     await inEndingNamespace(trial, stranger);
   },
 };
 
 /** All users and roles, and what the user of the spec can do. */
-async function accounts(trial: Trial): Promise<string> {
+async function accounts(trial: ScenarioRun): Promise<string> {
   const root = await asRoot(trial);
   const questions = [
     ['user', 'list'],
@@ -111,20 +111,20 @@ async function accounts(trial: Trial): Promise<string> {
     ['user', 'get', 'client', '--detail'],
   ];
   const said = (await Promise.all(questions.map((args) => root(args)))).join('\n');
-  has(said, /^User: client$/m);
+  expectMatch(said, /^User: client$/m);
   return said;
 }
 
-async function isRefused(trial: Trial, { namespace, name, reason, words }: Mistake): Promise<void> {
+async function isRefused(trial: ScenarioRun, { namespace, name, reason, words }: Mistake): Promise<void> {
   const { message = '' } = { ...readyOf(await untilUser(trial, { namespace, name }, reason)) };
-  trial.tell(`${name}: ${message}`);
-  has(message, words);
-  const found = await trial.api.list(secrets, { namespace });
-  promise(!found.some(({ metadata }) => metadata.name === `${name}-etcd`), `${name} has a Secret`);
+  trial.logProgress(`${name}: ${message}`);
+  expectMatch(message, words);
+  const found = await trial.api.list(secretKind, { namespace });
+  assertInvariant(!found.some(({ metadata }) => metadata.name === `${name}-etcd`), `${name} has a Secret`);
 }
 
 /** The whole status is the same for a cluster that exists, and for one that does not. */
-async function learnsNoName(trial: Trial, namespace: string): Promise<void> {
+async function learnsNoName(trial: ScenarioRun, namespace: string): Promise<void> {
   const answers = ['etcd', 'typo'].map(async (name) => {
     const at = { namespace, name: `to-${name}` };
     await applyUser(trial, at, { cluster: { namespace: trial.namespace, name } });
@@ -134,21 +134,21 @@ async function learnsNoName(trial: Trial, namespace: string): Promise<void> {
       .replaceAll(/"lastTransitionTime":"[^"]*"/g, '');
   });
   const [ofOne, ofNone] = await Promise.all(answers);
-  promise(ofOne === ofNone, `the answers differ:\n${ofOne ?? ''}\n${ofNone ?? ''}`);
+  assertInvariant(ofOne === ofNone, `the answers differ:\n${ofOne ?? ''}\n${ofNone ?? ''}`);
 }
 
 /** A finalizer of others keeps the EtcdUser. Its correction comes too late. */
-async function inEndingNamespace(trial: Trial, namespace: string): Promise<void> {
+async function inEndingNamespace(trial: ScenarioRun, namespace: string): Promise<void> {
   const late = { namespace, name: 'to-typo' };
   await trial.api.patch(etcdUsers, late, { metadata: { finalizers: ['example.com/kept'] } });
   await trial.api.delete(namespaces, { name: namespace });
   await trial.api.patch(etcdUsers, late, { spec: { cluster: { name: 'etcd' } } });
-  has(await applyUser(trial, { namespace, name: 'new' }).then(() => 'created', String), /being terminated/);
+  expectMatch(await applyUser(trial, { namespace, name: 'new' }).then(() => 'created', String), /being terminated/);
   // When a later EtcdUser is ready, the operator has seen this one.
   const later = { namespace: trial.namespace, name: 'later' };
   await applyUser(trial, later, within(trial.namespace));
   await untilUser(trial, later);
   const said = await accounts(trial);
   await trial.api.patch(etcdUsers, late, { metadata: { finalizers: [] } });
-  promise(!said.includes(`${namespace}_to-typo`), `the namespace has got a user while it ends: ${said}`);
+  assertInvariant(!said.includes(`${namespace}_to-typo`), `the namespace has got a user while it ends: ${said}`);
 }

@@ -1,17 +1,17 @@
 // A person renews the certificate of the members: well, with a byte order mark, and badly. The CA in ca.crt is no root.
-import { secrets } from '../../src/kube/objects.ts';
-import { decode, encode } from '../../src/pki/secret-data.ts';
-import { der, extension, named, type Made } from '../support/builders/any-certificate.ts';
-import { applyCluster, conditionOf, getCluster, settled } from '../support/e2e/etcdcluster.ts';
+import { secretKind } from '../../src/kube/objects.ts';
+import { secretFieldText, encodeSecretData } from '../../src/pki/secret-data.ts';
+import { der, extension, subjectAltNames, type BuiltCertificate } from '../support/builders/any-certificate.ts';
+import { applyCluster, conditionOf, getCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';
-import { promise } from '../support/e2e/failures.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
 import { memberPods, namesOf, uidsOf } from '../support/e2e/members.ts';
 import { createSecret } from '../support/e2e/s3.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { servedThroughout } from '../support/e2e/under-writer.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { expectServedThroughout } from '../support/e2e/under-writer.ts';
 import { until } from '../support/e2e/wait.ts';
 import { startWriter } from '../support/e2e/writer.ts';
-import { between, server } from '../support/builders/company.ts';
+import { intermediateCA, serverCertificate } from '../support/builders/company.ts';
 
 export const tlsRenewed: Scenario = {
   name: 'tls-renewed',
@@ -19,13 +19,13 @@ export const tlsRenewed: Scenario = {
   lane: 'calm',
   run: async (trial) => {
     const service = `etcd-client.${trial.namespace}.svc`;
-    const forAll = named(service, `*.etcd-peers.${trial.namespace}.svc`, 'localhost');
-    const issue = (...more: readonly Buffer[]) => server({ extensions: [forAll, ...more] });
+    const forAll = subjectAltNames(service, `*.etcd-peers.${trial.namespace}.svc`, 'localhost');
+    const issue = (...more: readonly Buffer[]) => serverCertificate({ extensions: [forAll, ...more] });
     const first = issue();
-    await createSecret(trial, 'theirs', { ...filesOf(first), 'ca.crt': between.pem });
+    await createSecret(trial, 'theirs', { ...filesOf(first), 'ca.crt': intermediateCA.pem });
     const client = { mode: 'Require', issuer: { type: 'Secret', secretName: 'theirs' } } as const;
     await applyCluster(trial, 'etcd', { size: 3, tls: { client, peer: { mode: 'Require' } } });
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     const before = uidsOf(await memberPods(trial, 'etcd')).join();
     const writer = await startWriter(trial, 'etcd', { endpoint: `https://${service}:2379`, rate: 5 });
 
@@ -37,7 +37,10 @@ export const tlsRenewed: Scenario = {
     await write(trial, 'theirs', filesOf(issue(extension('1.3.6.1.5.5.7.1.1', der(0x05)))));
     await says(trial, 'Stalled', 'WrongSecret');
     const { status } = await getCluster(trial, 'etcd');
-    promise(status?.plan?.message?.includes('tried') === true, `the status says: ${status?.plan?.message ?? ''}`);
+    assertInvariant(
+      status?.plan?.message?.includes('tried') === true,
+      `the status says: ${status?.plan?.message ?? ''}`,
+    );
     await allServe(trial, marked);
     const last = issue();
     await renew(trial, last, '');
@@ -55,26 +58,26 @@ export const tlsRenewed: Scenario = {
       45,
     );
     await allServe(trial, last);
-    await settled(trial, 'etcd');
-    promise(uidsOf(await memberPods(trial, 'etcd')).join() === before, 'a member has restarted');
-    await servedThroughout(writer, 3);
+    await waitUntilSettled(trial, 'etcd');
+    assertInvariant(uidsOf(await memberPods(trial, 'etcd')).join() === before, 'a member has restarted');
+    await expectServedThroughout(writer, 3);
   },
 };
 
-const filesOf = ({ pem, key }: Made, start = '') => ({ 'tls.crt': start + pem, 'tls.key': start + key });
+const filesOf = ({ pem, key }: BuiltCertificate, start = '') => ({ 'tls.crt': start + pem, 'tls.key': start + key });
 
-function write(trial: Trial, name: string, files: Record<string, string>): Promise<unknown> {
-  const patch = JSON.stringify({ data: encode(files) });
+function write(trial: ScenarioRun, name: string, files: Record<string, string>): Promise<unknown> {
+  const patch = JSON.stringify({ data: encodeSecretData(files) });
   return trial.kubectl(['patch', '--namespace', trial.namespace, 'secret', name, '--type=merge', '--patch', patch]);
 }
 
-async function renew(trial: Trial, next: Made, start: string): Promise<void> {
+async function renew(trial: ScenarioRun, next: BuiltCertificate, start: string): Promise<void> {
   await write(trial, 'theirs', filesOf(next, start));
   await allServe(trial, next);
-  await settled(trial, 'etcd');
+  await waitUntilSettled(trial, 'etcd');
 }
 
-const says = (trial: Trial, type: string, reason: string) =>
+const says = (trial: ScenarioRun, type: string, reason: string) =>
   until(
     `${type} with ${reason}`,
     async () => {
@@ -85,12 +88,12 @@ const says = (trial: Trial, type: string, reason: string) =>
   );
 
 /** Each call of etcdctl is a new connection. */
-const allServe = (trial: Trial, { pem }: Made) =>
+const allServe = (trial: ScenarioRun, { pem }: BuiltCertificate) =>
   until(
     'all members to serve with the certificate',
     async () => {
-      const { data } = await trial.api.get(secrets, { namespace: trial.namespace, name: 'etcd-server-tls' });
-      if (decode(data, 'tls.crt') !== pem) return { seen: 'another one in the Secret' };
+      const { data } = await trial.api.get(secretKind, { namespace: trial.namespace, name: 'etcd-server-tls' });
+      if (secretFieldText(data, 'tls.crt') !== pem) return { seen: 'another one in the Secret' };
       for (const name of namesOf(await memberPods(trial, 'etcd'))) await etcdctl(trial, name, 'get', 'greeting');
       return { is: true };
     },

@@ -1,22 +1,22 @@
 // TLS under a writer: from the start, switched on and off later, with another CA, and during an upgrade.
 import { annotations } from '../../src/crd/labels.ts';
 import type { EtcdOperation } from '../../src/crd/schema/etcdoperation.ts';
-import { blocksIn } from '../../src/pki/certificate.ts';
+import { splitPEMCertificates } from '../../src/pki/certificate.ts';
 import { issueAuthority, issueLeaf } from '../../src/pki/issue.ts';
 import type { WatchEvent } from '../support/e2e/api.ts';
 import { checkMembers } from '../support/e2e/check.ts';
-import { applyCluster, forgotten, settled } from '../support/e2e/etcdcluster.ts';
+import { applyCluster, waitUntilUnlisted, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';
-import { promise } from '../support/e2e/failures.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
 import { etcdOperations } from '../support/e2e/kinds.ts';
 import { deletePods, memberPods } from '../support/e2e/members.ts';
 import { createSecret } from '../support/e2e/s3.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { complete, createClaim, take } from '../support/e2e/snapshots.ts';
-import { servedThroughout, underWriter } from '../support/e2e/under-writer.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { waitForSnapshot, createBackupClaim, createSnapshot } from '../support/e2e/snapshots.ts';
+import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
 import { loseClaim } from '../support/e2e/volumes.ts';
-import { until, untilTold } from '../support/e2e/wait.ts';
-import { midway, v35, v37 } from '../support/e2e/walks.ts';
+import { until, untilWatched } from '../support/e2e/wait.ts';
+import { waitForPartialRollout, v35, v37 } from '../support/e2e/walks.ts';
 import { startWriter } from '../support/e2e/writer.ts';
 
 const secure = { client: { mode: 'Require' }, peer: { mode: 'Require' } } as const;
@@ -30,8 +30,8 @@ export const tlsFromTheStart: Scenario = {
     await expectModes(trial, 'Require Require');
     const writer = await startWriter(trial, 'etcd');
     const answer = await etcdctl(trial, 'svc/etcd-client', 'put', 'greeting', 'hello');
-    promise(answer === 'OK', `etcdctl says ${answer}`);
-    await servedThroughout(writer, 3);
+    assertInvariant(answer === 'OK', `etcdctl says ${answer}`);
+    await expectServedThroughout(writer, 3);
   },
 };
 
@@ -42,12 +42,12 @@ export const tlsLater: Scenario = {
   lane: 'calm',
   run: (trial) =>
     forEachSize(async (name, size) => {
-      const { writer } = await underWriter(trial, name, { size });
+      const { writer } = await createClusterWithWriter(trial, name, { size });
       await goTo(trial, name, { size, mode: 'Allow' });
-      await servedThroughout(writer, size);
+      await expectServedThroughout(writer, size);
       const secureWriter = await startWriter(trial, name, { name: `${name}-secure-writer` });
       await goTo(trial, name, { size, mode: 'Require' });
-      await servedThroughout(secureWriter, size);
+      await expectServedThroughout(secureWriter, size);
     }),
 };
 
@@ -61,12 +61,12 @@ export const tlsOff: Scenario = {
       await expectModes(trial, 'Require Require', name);
       const writer = await startWriter(trial, name);
       await goTo(trial, name, { size, mode: 'Allow' });
-      await servedThroughout(writer, size);
+      await expectServedThroughout(writer, size);
       const endpoint = `http://${name}-client:2379`;
       const plainWriter = await startWriter(trial, name, { name: `${name}-plain-writer`, endpoint });
       await goTo(trial, name, { size, mode: 'Disabled' });
       await checkMembers(trial, name, { size });
-      await servedThroughout(plainWriter, size);
+      await expectServedThroughout(plainWriter, size);
     }),
 };
 
@@ -79,11 +79,11 @@ interface Goal {
 }
 
 /** Of three members, one loses its Pod in the middle of the change, and another one its volume at the end. */
-async function goTo(trial: Trial, name: string, { size, mode }: Goal): Promise<void> {
+async function goTo(trial: ScenarioRun, name: string, { size, mode }: Goal): Promise<void> {
   const peerMode = mode === 'Disabled' ? 'Disabled' : 'Require';
   await applyCluster(trial, name, { size, tls: { client: { mode }, peer: { mode: peerMode } } });
   if (size > 1) {
-    await midway(trial, name);
+    await waitForPartialRollout(trial, name);
     await deletePods(trial, (await memberPods(trial, name)).slice(0, 1));
   }
   const expected = mode === 'Disabled' ? 'none' : `${mode} Require`;
@@ -91,7 +91,7 @@ async function goTo(trial: Trial, name: string, { size, mode }: Goal): Promise<v
   const [victim] = await memberPods(trial, name);
   if (size === 1 || victim === undefined) return;
   await loseClaim(trial, victim);
-  await forgotten(trial, name, victim.metadata.name);
+  await waitUntilUnlisted(trial, name, victim.metadata.name);
   await expectModes(trial, expected, name);
 }
 
@@ -113,11 +113,11 @@ export const tlsFromSecret: Scenario = {
     await expectModes(trial, 'Require Require');
     const writer = await startWriter(trial, 'etcd', { endpoint: `https://${service}:2379` });
     const answer = await etcdctl(trial, 'svc/etcd-client', 'put', 'greeting', 'hello');
-    promise(answer === 'OK', `etcdctl says ${answer}`);
-    await createClaim(trial);
-    await take(trial, 'first');
-    await complete(trial, 'first');
-    await servedThroughout(writer, 3);
+    assertInvariant(answer === 'OK', `etcdctl says ${answer}`);
+    await createBackupClaim(trial);
+    await createSnapshot(trial, 'first');
+    await waitForSnapshot(trial, 'first');
+    await expectServedThroughout(writer, 3);
   },
 };
 
@@ -135,9 +135,9 @@ export const tlsUpgrade: Scenario = {
     const writer = await startWriter(trial, 'etcd');
     await askForAuthorities(trial);
     await applyCluster(trial, 'etcd', { size: 3, version: v37, tls: secure });
-    const { status } = await settled(trial, 'etcd');
-    promise(status?.version === v37, `the cluster runs ${status?.version ?? ''}`);
-    await servedThroughout(writer, 3);
+    const { status } = await waitUntilSettled(trial, 'etcd');
+    assertInvariant(status?.version === v37, `the cluster runs ${status?.version ?? ''}`);
+    await expectServedThroughout(writer, 3);
   },
 };
 
@@ -151,39 +151,39 @@ export const tlsRotation: Scenario = {
     await expectModes(trial, 'Require Require');
     const writer = await startWriter(trial, 'etcd', { rate: 5 });
     await askForAuthorities(trial);
-    await servedThroughout(writer, 3);
+    await expectServedThroughout(writer, 3);
     // A client reads the CAs only when it starts.
     const restarted = await startWriter(trial, 'etcd', { name: 'restarted-writer', rate: 5 });
     const place = { namespace: trial.namespace, name: 'rotate' };
     const watch = (signal: AbortSignal) => trial.api.watch(etcdOperations, place, signal);
     const isDone = ({ object: { status } }: WatchEvent<EtcdOperation>) =>
       status?.result === 'Succeeded' ? { is: true } : { seen: status?.message ?? 'no status yet' };
-    await untilTold('the old CAs to be forgotten', watch, isDone, 2_300);
+    await untilWatched('the old CAs to be forgotten', watch, isDone, 2_300);
     await trustEach(trial, 1);
-    await servedThroughout(restarted, 3);
+    await expectServedThroughout(restarted, 3);
   },
 };
 
 /** Resolves when all members trust the old and the new CA. */
-async function askForAuthorities(trial: Trial): Promise<void> {
+async function askForAuthorities(trial: ScenarioRun): Promise<void> {
   const metadata = { name: 'rotate', namespace: trial.namespace };
   const spec = { clusterName: 'etcd', type: 'RotateCertificates', ignoreWindow: false } as const;
   await trial.api.create(etcdOperations, { metadata, spec });
   await trustEach(trial, 2);
 }
 
-const trustEach = (trial: Trial, count: number): Promise<unknown> =>
+const trustEach = (trial: ScenarioRun, count: number): Promise<unknown> =>
   until(`all members to trust ${String(count)} CAs`, async () => {
     const found = await memberPods(trial, 'etcd');
     const trusted = found.map(({ metadata: { annotations: notes = {} } }) => notes[annotations.peerAuthorities] ?? '');
-    const seen = trusted.map((authorities) => blocksIn(authorities).length);
+    const seen = trusted.map((authorities) => splitPEMCertificates(authorities).length);
     return seen.length === 3 && seen.every((each) => each === count) ? { is: true } : { seen: seen.join() };
   });
 
-async function expectModes(trial: Trial, expected: string, name = 'etcd'): Promise<void> {
-  const { status } = await settled(trial, name);
+async function expectModes(trial: ScenarioRun, expected: string, name = 'etcd'): Promise<void> {
+  const { status } = await waitUntilSettled(trial, name);
   const modes = status?.tls === undefined ? 'none' : `${status.tls.clientMode} ${status.tls.peerMode}`;
-  promise(modes === expected, `the modes of TLS are ${modes}, not ${expected}`);
+  assertInvariant(modes === expected, `the modes of TLS are ${modes}, not ${expected}`);
   const scheme = expected === 'none' ? 'http:' : 'https:';
-  promise(status?.endpoint?.startsWith(scheme) === true, `the endpoint is ${status?.endpoint ?? ''}`);
+  assertInvariant(status?.endpoint?.startsWith(scheme) === true, `the endpoint is ${status?.endpoint ?? ''}`);
 }

@@ -1,6 +1,6 @@
 // Twenty clusters at once, made and deleted: none waits for another's trouble, each is whole, and nothing of them stays.
 import { checkMembers } from '../support/e2e/check.ts';
-import { applyCluster, deleteCluster, settled } from '../support/e2e/etcdcluster.ts';
+import { applyCluster, deleteCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { memberClaims, memberPods, namesOf } from '../support/e2e/members.ts';
 import type { Scenario } from '../support/e2e/scenario.ts';
 import { until } from '../support/e2e/wait.ts';
@@ -19,7 +19,7 @@ export const twenty: Scenario = {
     await Promise.all(wishes.map(({ name, size }) => applyCluster(trial, name, { size, storage })));
     await Promise.all(
       wishes.map(async ({ name, size }) => {
-        await settled(trial, name);
+        await waitUntilSettled(trial, name);
         await checkMembers(trial, name, { size });
         await deleteCluster(trial, name);
         await until(`all of ${name} to be gone`, async () => {

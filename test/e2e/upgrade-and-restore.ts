@@ -3,27 +3,27 @@
 import { versions } from '../../tools/build/catalog.mjs';
 import { hasPrebuilt } from '../../tools/build/conda.mjs';
 import { ensureEarlyEtcdImage } from '../../tools/build/images.ts';
-import { applyCluster, getCluster, settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
+import { applyCluster, getCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
 import {
-  backedUp,
-  isBeforeMistake,
-  login,
+  waitForBackedUp,
+  expectBeforeMistake,
+  adminUserFlag,
   pointInTime,
   restoreInPlace,
-  secure,
+  secureSpec,
   timeBeforeMistake,
 } from '../support/e2e/histories.ts';
 import { memberPods, namesOf, type MemberPod } from '../support/e2e/members.ts';
 import { createSecret } from '../support/e2e/s3.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { createClaim, hasAll, volume } from '../support/e2e/snapshots.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { createBackupClaim, expectAllWrites, volumeDestination } from '../support/e2e/snapshots.ts';
 import { until } from '../support/e2e/wait.ts';
 import { v34, v37 } from '../support/e2e/walks.ts';
-import { neverInterrupted, type Writer } from '../support/e2e/writer.ts';
+import { expectNoOutage, type Writer } from '../support/e2e/writer.ts';
 import { startPasswordWriter } from '../support/tenants/trial.ts';
 
-const wish = { ...secure, size: 3, backup: { destination: volume, history: {} } };
+const wish = { ...secureSpec, size: 3, backup: { destination: volumeDestination, history: {} } };
 
 export const upgradeAndRestore: Scenario = {
   name: 'upgrade-and-restore',
@@ -32,27 +32,30 @@ export const upgradeAndRestore: Scenario = {
   lane: 'calm',
   onlyLocal: true,
   run: async (trial) => {
-    await Promise.all([createClaim(trial), createSecret(trial, 'login', { password: 'the-password' })]);
+    await Promise.all([createBackupClaim(trial), createSecret(trial, 'login', { password: 'the-password' })]);
     await applyCluster(trial, 'etcd', { ...wish, version: await oldestVersion(trial) });
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     const writer = await startPasswordWriter(trial);
-    await backedUp(trial, 'True HistoryOnTime');
+    await waitForBackedUp(trial, 'True HistoryOnTime');
 
     await upgrade(trial);
     await eachClientWrites(trial, writer);
-    neverInterrupted(await writer.progress());
-    await hasAll(trial, 'etcd', await writer.acknowledged(), login);
-    const { interruptions } = await backedUp(trial, 'True HistoryOnTime');
-    promise(interruptions === undefined, `the upgrade has interrupted the backup: ${JSON.stringify(interruptions)}`);
+    expectNoOutage(await writer.progress());
+    await expectAllWrites(trial, 'etcd', await writer.acknowledged(), adminUserFlag);
+    const { interruptions } = await waitForBackedUp(trial, 'True HistoryOnTime');
+    assertInvariant(
+      interruptions === undefined,
+      `the upgrade has interrupted the backup: ${JSON.stringify(interruptions)}`,
+    );
 
     const { time, written } = await timeBeforeMistake(trial, writer);
     // The restore drops the later writes on purpose, so the final check of the writer must not look for them.
-    trial.atEnd(async () => void (await writer.giveUp()));
+    trial.atEnd(async () => void (await writer.stopUnverified()));
     await restoreInPlace(trial, pointInTime(trial, time));
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     const later = await eachClientWrites(trial, writer);
-    await isBeforeMistake(trial, 'etcd', [...written, ...later]);
-    await backedUp(trial, 'True HistoryOnTime');
+    await expectBeforeMistake(trial, 'etcd', [...written, ...later]);
+    await waitForBackedUp(trial, 'True HistoryOnTime');
   },
 };
 
@@ -64,38 +67,38 @@ export const restoreOnEarlyPatch: Scenario = {
   lane: 'calm',
   onlyLocal: true,
   run: async (trial) => {
-    await Promise.all([createClaim(trial), createSecret(trial, 'login', { password: 'the-password' })]);
+    await Promise.all([createBackupClaim(trial), createSecret(trial, 'login', { password: 'the-password' })]);
     await applyCluster(trial, 'etcd', { ...wish, size: 1, version: await oldestVersion(trial) });
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     const writer = await startPasswordWriter(trial);
-    await backedUp(trial, 'True HistoryOnTime');
+    await waitForBackedUp(trial, 'True HistoryOnTime');
     const { time, written } = await timeBeforeMistake(trial, writer);
     await writer.verify(1);
     await restoreInPlace(trial, pointInTime(trial, time));
-    await settled(trial, 'etcd');
-    await isBeforeMistake(trial, 'etcd', written);
+    await waitUntilSettled(trial, 'etcd');
+    await expectBeforeMistake(trial, 'etcd', written);
   },
 };
 
 /** Only conda-forge has the early patch. */
-async function oldestVersion(trial: Trial): Promise<string> {
+async function oldestVersion(trial: ScenarioRun): Promise<string> {
   if (!hasPrebuilt()) {
-    trial.tell(`without micromamba, the members begin with etcd ${v34} instead of ${versions.prebuilt.etcd}`);
+    trial.logProgress(`without micromamba, the members begin with etcd ${v34} instead of ${versions.prebuilt.etcd}`);
     return v34;
   }
-  await trial.local?.loadImage((await ensureEarlyEtcdImage((line) => trial.tell(line))).archive);
+  await trial.local?.loadImage((await ensureEarlyEtcdImage((line) => trial.logProgress(line))).archive);
   return versions.prebuilt.etcd;
 }
 
-async function upgrade(trial: Trial): Promise<void> {
+async function upgrade(trial: ScenarioRun): Promise<void> {
   await applyCluster(trial, 'etcd', { ...wish, version: v37 });
   await until(`all members to run ${v37}`, async () => {
     const crashed = namesOf((await memberPods(trial, 'etcd')).filter(hasPanicked));
-    promise(crashed.length === 0, `etcd has crashed during the upgrade: ${crashed.join(', ')}`);
+    assertInvariant(crashed.length === 0, `etcd has crashed during the upgrade: ${crashed.join(', ')}`);
     const { status } = await getCluster(trial, 'etcd');
     return status?.version === v37 ? { is: true } : { seen: status?.plan?.message ?? '' };
   });
-  await settled(trial, 'etcd');
+  await waitUntilSettled(trial, 'etcd');
 }
 
 /** A panic of etcd ends with the exit code 2. */
@@ -108,7 +111,7 @@ const hasPanicked = ({ status }: MemberPod): boolean =>
 const loginSeconds = 120;
 
 /** Waits until each client of the writer has a new acknowledged write, and returns the new writes. Each client has its own token. */
-async function eachClientWrites(trial: Trial, writer: Writer) {
+async function eachClientWrites(trial: ScenarioRun, writer: Writer) {
   const before = await writer.acknowledged();
   const clientsIn = (writes: typeof before) => new Set(writes.map(({ key }) => key.replace(/\d+$/, ''))).size;
   const look = async () => {
@@ -116,6 +119,6 @@ async function eachClientWrites(trial: Trial, writer: Writer) {
     return clientsIn(added) === clientsIn(before) ? { is: added } : { seen: `${clientsIn(added)} clients write` };
   };
   const added = await until('each client with a password to write', look, loginSeconds);
-  trial.tell(`each client writes, longest gap ${(await writer.progress()).longestGap.ms} ms`);
+  trial.logProgress(`each client writes, longest gap ${(await writer.progress()).longestGap.ms} ms`);
   return added;
 }

@@ -1,18 +1,27 @@
 // Users under a writer: authentication on a running cluster, off again, and an upgrade with it.
-import { applyCluster, planned, settled, untilCluster, type Wish } from '../support/e2e/etcdcluster.ts';
+import {
+  applyCluster,
+  waitForPlan,
+  waitUntilSettled,
+  untilCluster,
+  type ClusterSpecInput,
+} from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { keepsSecrets } from '../support/e2e/kept-secrets.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { expectNoSecretLeaks } from '../support/e2e/kept-secrets.ts';
 import { createSecret } from '../support/e2e/s3.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { servedThroughout } from '../support/e2e/under-writer.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { expectServedThroughout } from '../support/e2e/under-writer.ts';
 import { v35, v37 } from '../support/e2e/walks.ts';
 import { startWriter } from '../support/e2e/writer.ts';
 
-const secure = { size: 3, tls: { client: { mode: 'Require' }, peer: { mode: 'Require' } } } as const satisfies Wish;
+const secure = {
+  size: 3,
+  tls: { client: { mode: 'Require' }, peer: { mode: 'Require' } },
+} as const satisfies ClusterSpecInput;
 
 /** The writer shows the certificate that all applications have: it is the user `client`. */
-const auth = (enabled: boolean): NonNullable<Wish['auth']> => ({
+const auth = (enabled: boolean): NonNullable<ClusterSpecInput['auth']> => ({
   enabled,
   roles: [
     { name: 'writer', permissions: [{ access: 'ReadWrite', prefix: '/writer/' }] },
@@ -25,14 +34,14 @@ const auth = (enabled: boolean): NonNullable<Wish['auth']> => ({
   ],
 });
 
-async function expectAnswer(trial: Trial, args: readonly string[], expected: string): Promise<void> {
+async function expectAnswer(trial: ScenarioRun, args: readonly string[], expected: string): Promise<void> {
   const said = await etcdctl(trial, 'svc/etcd-client', ...args).catch(String);
-  promise(said.includes(expected), `etcdctl ${args.join(' ')} says ${said}, not ${expected}`);
+  assertInvariant(said.includes(expected), `etcdctl ${args.join(' ')} says ${said}, not ${expected}`);
 }
 
-async function expectAuth(trial: Trial, enabled: boolean): Promise<void> {
-  const { status } = await settled(trial, 'etcd');
-  promise(status?.auth?.enabled === enabled, `authentication is ${String(status?.auth?.enabled)}`);
+async function expectAuth(trial: ScenarioRun, enabled: boolean): Promise<void> {
+  const { status } = await waitUntilSettled(trial, 'etcd');
+  assertInvariant(status?.auth?.enabled === enabled, `authentication is ${String(status?.auth?.enabled)}`);
 }
 
 export const users: Scenario = {
@@ -41,7 +50,7 @@ export const users: Scenario = {
   lane: 'calm',
   run: async (trial) => {
     await applyCluster(trial, 'etcd', secure);
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     const writer = await startWriter(trial, 'etcd');
     await createSecret(trial, 'shop-login', { password: 'first-password' });
     await applyCluster(trial, 'etcd', { ...secure, auth: auth(true) });
@@ -52,13 +61,13 @@ export const users: Scenario = {
     await expectAnswer(trial, ['--user=shop:wrong', 'put', '/shop/a', '1'], 'authentication failed');
     await expectAnswer(trial, ['put', '/shop/a', '1'], 'permission denied');
     const robot = await startWriter(trial, 'etcd', { name: 'robot', secret: 'etcd-user-robot' });
-    await servedThroughout(robot, 3);
-    await keepsSecrets(trial);
+    await expectServedThroughout(robot, 3);
+    await expectNoSecretLeaks(trial);
 
     await applyCluster(trial, 'etcd', { ...secure, auth: auth(false) });
     await expectAuth(trial, false);
     await expectAnswer(trial, ['put', '/shop/a', '1'], 'OK');
-    await servedThroughout(writer, 3);
+    await expectServedThroughout(writer, 3);
   },
 };
 
@@ -92,13 +101,13 @@ export const passwords: Scenario = {
         ? { is: true }
         : { seen: JSON.stringify(status?.plan) };
     });
-    const said = JSON.stringify((await planned(trial, 'etcd', 'PasswordMissing')).status?.plan);
+    const said = JSON.stringify((await waitForPlan(trial, 'etcd', 'PasswordMissing')).status?.plan);
     for (const words of [
       /Admin.*login-0.*72 bytes/,
       /typo.*shop\/login/,
       /shop_rw in Secret login-1 ends with a line break/,
     ])
-      promise(words.test(said), `the status says ${said}`);
+      assertInvariant(words.test(said), `the status says ${said}`);
     for (const [user, password] of Object.entries(usable)) await expectLogin(trial, user, password, 'OK');
     await expectLogin(trial, 'shop_rw', 'from-a-file', 'authentication failed');
     await expectLogin(trial, 'Admin', 'x'.repeat(80), 'authentication failed');
@@ -111,7 +120,7 @@ export const passwords: Scenario = {
   },
 };
 
-const expectLogin = (trial: Trial, user: string, password: string, expected: string): Promise<void> =>
+const expectLogin = (trial: ScenarioRun, user: string, password: string, expected: string): Promise<void> =>
   expectAnswer(trial, [`--user=${user}`, `--password=${password}`, 'put', '/shop/a', '1'], expected);
 
 /** With TLS, the operator goes on working. Without TLS, the status names the field that the operator needs. */
@@ -124,43 +133,43 @@ export const usersByHand: Scenario = {
   },
 };
 
-async function byHandWithTLS(trial: Trial): Promise<void> {
+async function byHandWithTLS(trial: ScenarioRun): Promise<void> {
   await applyCluster(trial, 'secure', { ...secure, size: 1 });
   await turnOnByHand(trial, 'secure');
   await applyCluster(trial, 'secure', secure);
   await staysOn(trial, 'secure');
 }
 
-async function byHandWithoutTLS(trial: Trial): Promise<void> {
+async function byHandWithoutTLS(trial: ScenarioRun): Promise<void> {
   await applyCluster(trial, 'plain', { size: 3 });
   await turnOnByHand(trial, 'plain');
-  const { status } = await planned(trial, 'plain', 'AuthenticationOn');
+  const { status } = await waitForPlan(trial, 'plain', 'AuthenticationOn');
   const message = status?.plan?.message ?? '';
-  promise(/spec\.tls\.client\.mode.*Allow/.test(message), `the status says: ${message}`);
+  assertInvariant(/spec\.tls\.client\.mode.*Allow/.test(message), `the status says: ${message}`);
   await applyCluster(trial, 'plain', { size: 3, tls: { client: { mode: 'Allow' } } });
   await staysOn(trial, 'plain');
 }
 
 const root = '--user=root:of-a-person';
 
-async function turnOnByHand(trial: Trial, name: string): Promise<void> {
-  await settled(trial, name);
+async function turnOnByHand(trial: ScenarioRun, name: string): Promise<void> {
+  await waitUntilSettled(trial, name);
   const where = `svc/${name}-client`;
   await etcdctl(trial, where, 'put', 'greeting', 'hello');
   await etcdctl(trial, where, 'user', 'add', 'root:of-a-person');
   await etcdctl(trial, where, 'auth', 'enable');
 }
 
-async function staysOn(trial: Trial, name: string): Promise<void> {
-  await settled(trial, name);
+async function staysOn(trial: ScenarioRun, name: string): Promise<void> {
+  await waitUntilSettled(trial, name);
   await untilCluster(trial, name, 'to say that authentication is on', ({ status }) =>
     status?.auth?.enabled === true ? { is: true } : { seen: JSON.stringify(status?.auth) },
   );
   const where = `svc/${name}-client`;
   const said = await etcdctl(trial, where, root, 'get', 'greeting', '--print-value-only');
-  promise(said === 'hello', `etcdctl says ${said}`);
+  assertInvariant(said === 'hello', `etcdctl says ${said}`);
   const refused = await etcdctl(trial, where, 'get', 'greeting').catch(String);
-  promise(/user|permission/.test(refused), `without a user, etcdctl says ${refused}`);
+  assertInvariant(/user|permission/.test(refused), `without a user, etcdctl says ${refused}`);
 }
 
 export const upgradeWithUsers: Scenario = {
@@ -174,10 +183,10 @@ export const upgradeWithUsers: Scenario = {
     await expectAuth(trial, true);
     const writer = await startWriter(trial, 'etcd');
     await applyCluster(trial, 'etcd', { ...secure, version: v37, auth: auth(true) });
-    const { status } = await settled(trial, 'etcd');
-    promise(status?.version === v37, `the members run ${status?.version ?? ''}`);
+    const { status } = await waitUntilSettled(trial, 'etcd');
+    assertInvariant(status?.version === v37, `the members run ${status?.version ?? ''}`);
     await expectAuth(trial, true);
     await expectAnswer(trial, ['--user=shop:first-password', 'put', '/shop/a', '1'], 'OK');
-    await servedThroughout(writer, 3);
+    await expectServedThroughout(writer, 3);
   },
 };

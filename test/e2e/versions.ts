@@ -1,12 +1,12 @@
 // Members are walked from version to version in place, under the recording writer: up over three minors in one edit, down by etcd's own
 // downgrade and up again, back in the middle, with one member, on a cluster that nobody writes to, and while the operator is killed.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { applyCluster, getCluster, planned } from '../support/e2e/etcdcluster.ts';
-import { killOperator, otherLeads } from '../support/e2e/operator.ts';
+import { applyCluster, getCluster, waitForPlan } from '../support/e2e/etcdcluster.ts';
+import { killOperator, waitForOtherOwner } from '../support/e2e/operator.ts';
 import type { Scenario } from '../support/e2e/scenario.ts';
-import { servedThroughout, underWriter } from '../support/e2e/under-writer.ts';
-import { arrived, go, v34, v35, v36, v37 } from '../support/e2e/walks.ts';
-import { neverInterrupted } from '../support/e2e/writer.ts';
+import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
+import { waitForVersion, changeVersion, v34, v35, v36, v37 } from '../support/e2e/walks.ts';
+import { expectNoOutage } from '../support/e2e/writer.ts';
 
 /** Nobody writes: of itself no member would have the raft snapshot that 3.7 needs. */
 const quiet: Scenario = {
@@ -15,11 +15,11 @@ const quiet: Scenario = {
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
   lane: 'calm',
   run: async (trial) => {
-    const { writer } = await underWriter(trial, 'quiet', { size: 3, version: v34 });
-    await writer.writes(50);
+    const { writer } = await createClusterWithWriter(trial, 'quiet', { size: 3, version: v34 });
+    await writer.waitForWrites(50);
     await writer.verify(3);
-    await go(trial, 'quiet', { size: 3, version: v37 });
-    neverInterrupted(await writer.verify(3));
+    await changeVersion(trial, 'quiet', { size: 3, version: v37 });
+    expectNoOutage(await writer.verify(3));
   },
 };
 
@@ -29,9 +29,9 @@ const upAndDown: Scenario = {
   builds: ['etcd-3.7'],
   lane: 'calm',
   run: async (trial) => {
-    const { writer } = await underWriter(trial, 'etcd', { size: 3, version: v36 });
-    for (const version of [v37, v36]) await go(trial, 'etcd', { size: 3, version });
-    await servedThroughout(writer, 3);
+    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3, version: v36 });
+    for (const version of [v37, v36]) await changeVersion(trial, 'etcd', { size: 3, version });
+    await expectServedThroughout(writer, 3);
   },
 };
 
@@ -41,9 +41,9 @@ const busy: Scenario = {
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
   lane: 'calm',
   run: async (trial) => {
-    const { writer } = await underWriter(trial, 'busy', { size: 3, version: v34 });
-    for (const version of [v37, v36, v35, v37]) await go(trial, 'busy', { size: 3, version });
-    await servedThroughout(writer, 3);
+    const { writer } = await createClusterWithWriter(trial, 'busy', { size: 3, version: v34 });
+    for (const version of [v37, v36, v35, v37]) await changeVersion(trial, 'busy', { size: 3, version });
+    await expectServedThroughout(writer, 3);
   },
 };
 
@@ -53,10 +53,10 @@ const single: Scenario = {
   builds: ['etcd-3.5', 'etcd-3.7'],
   lane: 'calm',
   run: async (trial) => {
-    const { writer } = await underWriter(trial, 'one', { size: 1, version: v35 });
-    await go(trial, 'one', { size: 1, version: v37 });
-    await go(trial, 'one', { size: 1, version: v36 });
-    await servedThroughout(writer, 1);
+    const { writer } = await createClusterWithWriter(trial, 'one', { size: 1, version: v35 });
+    await changeVersion(trial, 'one', { size: 1, version: v37 });
+    await changeVersion(trial, 'one', { size: 1, version: v36 });
+    await expectServedThroughout(writer, 1);
   },
 };
 
@@ -67,15 +67,15 @@ const turned: Scenario = {
   builds: ['etcd-3.7'],
   lane: 'calm',
   run: async (trial) => {
-    const { writer } = await underWriter(trial, 'turned', { size: 3, version: v37 });
+    const { writer } = await createClusterWithWriter(trial, 'turned', { size: 3, version: v37 });
     await applyCluster(trial, 'turned', { size: 3, version: v36 });
-    await go(trial, 'turned', { size: 3, version: v37 });
+    await changeVersion(trial, 'turned', { size: 3, version: v37 });
     for (const reason of ['WaitingForVersion', 'RollingOut']) {
       await applyCluster(trial, 'turned', { size: 3, version: v36 });
-      await planned(trial, 'turned', reason);
-      await go(trial, 'turned', { size: 3, version: v37 });
+      await waitForPlan(trial, 'turned', reason);
+      await changeVersion(trial, 'turned', { size: 3, version: v37 });
     }
-    await servedThroughout(writer, 3);
+    await expectServedThroughout(writer, 3);
   },
 };
 
@@ -85,17 +85,17 @@ const killed: Scenario = {
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
   lane: 'operator',
   run: async (trial) => {
-    const { writer } = await underWriter(trial, 'killed', { size: 3, version: v34 });
+    const { writer } = await createClusterWithWriter(trial, 'killed', { size: 3, version: v34 });
     for (const version of [v37, v36]) {
       await applyCluster(trial, 'killed', { size: 3, version });
       for (const atMost of [3000, 3000, 3000]) {
         await sleep(Math.random() * atMost);
-        await otherLeads(trial, await killOperator(trial));
-        trial.tell(`killed at: ${(await getCluster(trial, 'killed')).status?.plan?.message}`);
+        await waitForOtherOwner(trial, await killOperator(trial));
+        trial.logProgress(`killed at: ${(await getCluster(trial, 'killed')).status?.plan?.message}`);
       }
-      await arrived(trial, 'killed', { size: 3, version });
+      await waitForVersion(trial, 'killed', { size: 3, version });
     }
-    await servedThroughout(writer, 3);
+    await expectServedThroughout(writer, 3);
   },
 };
 

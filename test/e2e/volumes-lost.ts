@@ -1,13 +1,13 @@
 // Two volumes lost at once. Of five that is a minority: both members are replaced, on etcd 3.4 as well, which lets nobody in while dead
 // ones are listed. Of three it is quorum: the status names who is missing and why, and what is left of the data is not touched.
 import { checkMembers } from '../support/e2e/check.ts';
-import { applyCluster, conditionOf, getCluster, planned, settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
+import { applyCluster, conditionOf, getCluster, waitForPlan, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
 import { memberClaims, memberPods, namesOf, uidsOf, type MemberPod } from '../support/e2e/members.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { servedThroughout } from '../support/e2e/under-writer.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { expectServedThroughout } from '../support/e2e/under-writer.ts';
 import { loseClaim } from '../support/e2e/volumes.ts';
-import { stays, until } from '../support/e2e/wait.ts';
+import { expectStays, until } from '../support/e2e/wait.ts';
 import { startWriter } from '../support/e2e/writer.ts';
 
 export const volumesLost: Scenario = {
@@ -22,40 +22,40 @@ export const volumesLost: Scenario = {
   },
 };
 
-async function ofFive(trial: Trial): Promise<void> {
-  await settled(trial, 'five');
+async function ofFive(trial: ScenarioRun): Promise<void> {
+  await waitUntilSettled(trial, 'five');
   const writer = await startWriter(trial, 'five');
   const victims = (await memberPods(trial, 'five')).slice(0, 2);
   await Promise.all(victims.map((pod) => loseClaim(trial, pod)));
   await claimsGone(trial, 'five', victims);
-  await settled(trial, 'five');
+  await waitUntilSettled(trial, 'five');
   const now = await checkMembers(trial, 'five', { size: 5 });
   const back = namesOf(victims).filter((name) => now.includes(name));
-  promise(back.length === 0, `${back.join()} lost their data and are still members`);
-  await servedThroughout(writer, 5);
+  assertInvariant(back.length === 0, `${back.join()} lost their data and are still members`);
+  await expectServedThroughout(writer, 5);
 }
 
-async function ofThree(trial: Trial): Promise<void> {
-  await settled(trial, 'three');
+async function ofThree(trial: ScenarioRun): Promise<void> {
+  await waitUntilSettled(trial, 'three');
   const pods = await memberPods(trial, 'three');
   const victims = pods.slice(0, 2);
   const survivors = pods.slice(2);
   // Between two losses the operator would prepare a successor for the first.
   await applyCluster(trial, 'three', { size: 3, paused: true });
-  await planned(trial, 'three', 'Paused');
+  await waitForPlan(trial, 'three', 'Paused');
   await Promise.all(victims.map((pod) => loseClaim(trial, pod)));
   await claimsGone(trial, 'three', victims);
   await applyCluster(trial, 'three', { size: 3, paused: false });
-  const { status } = await planned(trial, 'three', 'QuorumLost');
+  const { status } = await waitForPlan(trial, 'three', 'QuorumLost');
   const unnamed = namesOf(victims).filter((name) => !status?.plan?.message.includes(name));
-  promise(unnamed.length === 0, `"${status?.plan?.message}" does not name ${unnamed.join()}`);
+  assertInvariant(unnamed.length === 0, `"${status?.plan?.message}" does not name ${unnamed.join()}`);
   const available = conditionOf({ status }, 'Available')?.status;
-  promise(available === 'False', `without quorum it says Available=${available}`);
+  assertInvariant(available === 'False', `without quorum it says Available=${available}`);
   const kept = uidsOf(await memberClaims(trial, 'three'));
-  await stays('the survivor', 5, () => untouched(trial, survivors, kept));
+  await expectStays('the survivor', 5, () => untouched(trial, survivors, kept));
 }
 
-async function claimsGone(trial: Trial, cluster: string, victims: readonly MemberPod[]): Promise<void> {
+async function claimsGone(trial: ScenarioRun, cluster: string, victims: readonly MemberPod[]): Promise<void> {
   const names = namesOf(victims);
   await until(`the claims of ${names.join()} to be gone`, async () => {
     const left = namesOf(await memberClaims(trial, cluster)).filter((name) => names.includes(name));
@@ -64,7 +64,7 @@ async function claimsGone(trial: Trial, cluster: string, victims: readonly Membe
 }
 
 /** Its Pod and its claim are the ones they were, there is nothing new beside them, and the status stays. */
-async function untouched(trial: Trial, survivors: readonly MemberPod[], kept: readonly string[]) {
+async function untouched(trial: ScenarioRun, survivors: readonly MemberPod[], kept: readonly string[]) {
   const claims = uidsOf(await memberClaims(trial, 'three'));
   const pods = uidsOf(await memberPods(trial, 'three'));
   const { status } = await getCluster(trial, 'three');

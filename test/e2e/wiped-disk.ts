@@ -3,14 +3,14 @@
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { checkMembers } from '../support/e2e/check.ts';
-import { settled } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { deletePods, isReady, memberPods, podsGone, type MemberPod } from '../support/e2e/members.ts';
+import { waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { deletePods, isReady, memberPods, waitUntilPodsGone, type MemberPod } from '../support/e2e/members.ts';
 import { setCordoned } from '../support/e2e/nodes.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { underWriter } from '../support/e2e/under-writer.ts';
-import { folderOf } from '../support/e2e/volumes.ts';
-import { stays, until } from '../support/e2e/wait.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { createClusterWithWriter } from '../support/e2e/under-writer.ts';
+import { volumeFolderOf } from '../support/e2e/volumes.ts';
+import { expectStays, until } from '../support/e2e/wait.ts';
 import type { Writer } from '../support/e2e/writer.ts';
 
 export const wipedDisk: Scenario = {
@@ -18,46 +18,46 @@ export const wipedDisk: Scenario = {
   level: 'full',
   lane: 'nodes',
   run: async (trial) => {
-    const { writer } = await underWriter(trial, 'etcd', { size: 3 });
+    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
     const [victim, ...others] = await memberPods(trial, 'etcd');
-    promise(victim !== undefined && others.length === 2, 'there are not three Pods');
+    assertInvariant(victim !== undefined && others.length === 2, 'there are not three Pods');
     await setCordoned(trial, true);
     trial.atEnd(() => setCordoned(trial, false));
     await deletePods(trial, [victim, ...others]);
-    await podsGone(trial, 'etcd', [victim, ...others]);
+    await waitUntilPodsGone(trial, 'etcd', [victim, ...others]);
     await wipe(trial, victim);
     await setCordoned(trial, false, victim.spec?.nodeName);
     await failsClosed(trial, victim, writer);
     await setCordoned(trial, false);
     await untilServing(trial, others);
-    await settled(trial, 'etcd');
+    await waitUntilSettled(trial, 'etcd');
     const now = await checkMembers(trial, 'etcd', { size: 3 });
-    promise(!now.includes(victim.metadata.name), `${victim.metadata.name} is a member again`);
-    await writer.writes(100);
+    assertInvariant(!now.includes(victim.metadata.name), `${victim.metadata.name} is a member again`);
+    await writer.waitForWrites(100);
     await writer.verify(3);
   },
 };
 
 /** Empties the folder behind the claim, whose name is the member's. */
-async function wipe(trial: Trial, pod: MemberPod): Promise<void> {
-  const folder = await folderOf(trial, pod);
+async function wipe(trial: ScenarioRun, pod: MemberPod): Promise<void> {
+  const folder = await volumeFolderOf(trial, pod);
   const entries = await readdir(folder);
-  promise(entries.length > 0, `${folder} is empty already`);
+  assertInvariant(entries.length > 0, `${folder} is empty already`);
   await Promise.all(entries.map((entry) => rm(join(folder, entry), { recursive: true })));
-  trial.tell(`wiped the disk of ${pod.metadata.name}`);
+  trial.logProgress(`wiped the disk of ${pod.metadata.name}`);
 }
 
 /** It starts alone, ends by itself, and in all the time nothing is acknowledged. */
-async function failsClosed(trial: Trial, { metadata }: MemberPod, writer: Writer): Promise<void> {
+async function failsClosed(trial: ScenarioRun, { metadata }: MemberPod, writer: Writer): Promise<void> {
   const { acknowledged } = await writer.progress();
   const ending = await until(`${metadata.name} to refuse to start`, async () => {
     const pod = (await memberPods(trial, 'etcd')).find((one) => one.metadata.name === metadata.name);
-    promise(pod === undefined || !isReady(pod), `${metadata.name} serves on an empty disk`);
+    assertInvariant(pod === undefined || !isReady(pod), `${metadata.name} serves on an empty disk`);
     const ended = pod === undefined ? undefined : endingOf(pod);
     return ended === undefined ? { seen: JSON.stringify(pod?.status?.containerStatuses) } : { is: ended };
   });
-  trial.tell(`${metadata.name} refuses to start: ${ending}`);
-  await stays('the refusal', 4, async () => {
+  trial.logProgress(`${metadata.name} refuses to start: ${ending}`);
+  await expectStays('the refusal', 4, async () => {
     const ready = (await memberPods(trial, 'etcd')).filter(isReady).map((pod) => pod.metadata.name);
     const now = (await writer.progress()).acknowledged;
     const refused = ready.length === 0 && now === acknowledged;
@@ -76,7 +76,7 @@ function reasonIn(message = ''): string {
   return /,"error":"[^"]*"/.exec(message)?.[0] ?? '';
 }
 
-async function untilServing(trial: Trial, wanted: readonly MemberPod[]): Promise<void> {
+async function untilServing(trial: ScenarioRun, wanted: readonly MemberPod[]): Promise<void> {
   const names = wanted.map(({ metadata }) => metadata.name);
   await until(`${names.join(' and ')} to be Ready`, async () => {
     const ready = (await memberPods(trial, 'etcd')).filter(isReady).map(({ metadata }) => metadata.name);

@@ -1,12 +1,12 @@
 // Under a writer: members whose volumes are bound to their nodes leave them for the zone that the spec names, and then for all but that
 // zone. Those that are there already only take up the spec.
 import { checkMembers } from '../support/e2e/check.ts';
-import { applyCluster, settled, type Wish } from '../support/e2e/etcdcluster.ts';
-import { promise } from '../support/e2e/failures.ts';
-import { nodes } from '../support/e2e/kinds.ts';
+import { applyCluster, waitUntilSettled, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { nodeKind } from '../support/e2e/kinds.ts';
 import { memberPods } from '../support/e2e/members.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { servedThroughout, underWriter } from '../support/e2e/under-writer.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
 
 const label = 'topology.kubernetes.io/zone';
 
@@ -18,12 +18,12 @@ export const zones: Scenario = {
   onlyLocal: true,
   run: async (trial) => {
     const storage = { updatePolicy: 'Replace' } as const;
-    const { writer } = await underWriter(trial, 'etcd', { size: 3, storage });
+    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3, storage });
     const [first] = await placesOf(trial);
     const zone = first?.zone ?? '';
     await move(trial, { size: 3, storage, pod: { nodeSelector: { [label]: zone } } }, (of) => of === zone);
     await move(trial, { size: 3, storage, pod: { affinity: notIn(zone) } }, (of) => of !== zone);
-    await servedThroughout(writer, 3);
+    await expectServedThroughout(writer, 3);
   },
 };
 
@@ -40,28 +40,28 @@ interface Place {
   readonly zone: string;
 }
 
-async function placesOf(trial: Trial): Promise<readonly Place[]> {
-  const all = await trial.api.list(nodes, {});
+async function placesOf(trial: ScenarioRun): Promise<readonly Place[]> {
+  const all = await trial.api.list(nodeKind, {});
   return (await memberPods(trial, 'etcd')).map(({ metadata, spec }) => {
     const node = all.find((each) => each.metadata.name === spec?.nodeName);
     return { member: metadata.name, zone: node?.metadata.labels?.[label] ?? '' };
   });
 }
 
-async function move(trial: Trial, wish: Wish, isWanted: (zone: string) => boolean): Promise<void> {
+async function move(trial: ScenarioRun, wish: ClusterSpecInput, isWanted: (zone: string) => boolean): Promise<void> {
   const stay = (await placesOf(trial)).filter(({ zone }) => isWanted(zone)).map(({ member }) => member);
   const startedAt = performance.now();
   await applyCluster(trial, 'etcd', wish);
-  await settled(trial, 'etcd');
-  trial.tell(`the move took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+  await waitUntilSettled(trial, 'etcd');
+  trial.logProgress(`the move took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
   const now = await checkMembers(trial, 'etcd', { size: 3 });
   const places = await placesOf(trial);
   const words = places.map(({ member, zone }) => `${member} in ${zone}`).join();
-  promise(
+  assertInvariant(
     places.every(({ zone }) => isWanted(zone)),
     `the members are ${words}`,
   );
-  promise(
+  assertInvariant(
     now.filter((member) => stay.includes(member)).length === stay.length,
     `${stay.join()} were to stay: ${words}`,
   );

@@ -1,47 +1,51 @@
 // Applies a step of the operator to the simulation state. A step that Kubernetes or etcd would refuse changes nothing.
-import { hashesOf } from '../../src/controllers/cluster/desired/pod.ts';
+import { podHashesOf } from '../../src/controllers/cluster/desired/pod.ts';
 import { isVoided } from '../../src/controllers/cluster/desired/ticket.ts';
-import { hasBootCheck } from '../../src/etcd/arguments.ts';
+import { hasInitialCorruptCheck } from '../../src/etcd/arguments.ts';
 import { ticketKeys } from '../../src/etcd/ticket.ts';
 import { notedTLS, tlsOfPod } from '../../src/controllers/cluster/desired/tls.ts';
 import type { StandbyStep } from '../../src/controllers/cluster/steps/standby/standby.ts';
 import type { Step } from '../../src/controllers/cluster/steps/step.ts';
 import type { SwitchStep } from '../../src/controllers/cluster/steps/standby/switch.ts';
 import { annotations, labels } from '../../src/crd/labels.ts';
-import { quorum } from '../../src/etcd/quorum.ts';
-import { connectionRule } from '../../src/etcd/versions.ts';
+import { quorumSize } from '../../src/etcd/quorum.ts';
+import { learnerConnectionRule } from '../../src/etcd/versions.ts';
 import type { Pod } from '../../src/kube/objects.ts';
 import { cluster, exampleSpec, settings } from '../unit/controllers/cluster/desired/example.ts';
 import { adoptClaim, changeMember, findMember, recordRestore, releaseClaim, replaceData } from './replacement.ts';
-import { authoritiesIn, modesIn, textOf, type Modes } from './tls.ts';
-import { mayEnable, withEntries } from './versions.ts';
+import { annotatedAuthorities, annotatedModes, formatModes, type TLSModes } from './tls.ts';
+import { etcdAcceptsDowngrade, withEntries } from './versions.ts';
 import {
-  change,
+  upsertMember,
   foreignID,
   hasQuorum,
   healthyVoters,
   idOf,
   isUp,
   learnerOf,
-  mostNames,
+  maxNames,
   nameOf,
   newMember,
   noLatch,
   upCount,
   voterCount,
   voters,
-  type World,
-  type WorldMember,
+  type SimState,
+  type SimMember,
 } from './world.ts';
 
-export function apply(w: World, step: Step): World {
-  if (isOfAll(step)) return appliedToAll(w, step);
-  return step.kind === 'RemoveLearner' && step.memberID === foreignID ? removeStray(w) : changed(w, step);
+export function applyStep(w: SimState, step: Step): SimState {
+  if (isClusterStep(step)) return applyClusterStep(w, step);
+  return step.kind === 'RemoveLearner' && step.memberID === foreignID
+    ? removeForeignLearner(w)
+    : applyMemberStep(w, step);
 }
 
-type StepOfAll = Extract<Step, { kind: OfAll }>;
+type ClusterStep = Extract<Step, { kind: ClusterStepKind }>;
 
-const ofAll: { readonly [K in OfAll]: (step: Extract<StepOfAll, { kind: K }>, w: World) => World } = {
+const clusterStepEffects: {
+  readonly [K in ClusterStepKind]: (step: Extract<ClusterStep, { kind: K }>, w: SimState) => SimState;
+} = {
   RecordBootstrap: ({ bootstrap }, w) => ({
     ...w,
     bootstrap: bootstrap.members,
@@ -57,7 +61,7 @@ const ofAll: { readonly [K in OfAll]: (step: Extract<StepOfAll, { kind: K }>, w:
   SetFinalizer: (_, w) => w,
   ApplyMetadata: (_, w) => w,
   MoveLeader: (step, w) => moveLeader(w, step),
-  EnableDowngrade: ({ version }, w) => (mayEnable(w, version) ? { ...w, downgrade: version } : w),
+  EnableDowngrade: ({ version }, w) => (etcdAcceptsDowngrade(w, version) ? { ...w, downgrade: version } : w),
   CancelDowngrade: (_, w) => (hasQuorum(w) ? { ...w, downgrade: undefined } : w),
   WriteEntries: (_, w) => (hasQuorum(w) ? withEntries(w) : w),
   CreateSnapshot: (_, w) => (w.backup === 'none' ? { ...w, backup: 'taking' } : w),
@@ -94,7 +98,7 @@ const ofAll: { readonly [K in OfAll]: (step: Extract<StepOfAll, { kind: K }>, w:
   DeleteOldPod: (_, w) => w,
 };
 
-type OfAll =
+type ClusterStepKind =
   | 'RecordBootstrap'
   | 'ApplyService'
   | 'ApplyBudget'
@@ -127,26 +131,29 @@ type OfAll =
   | 'DeleteNetworkPolicy'
   | StandbyStep['kind']
   | SwitchStep['kind'];
-const isOfAll = (step: Step): step is StepOfAll => Object.hasOwn(ofAll, step.kind);
+const isClusterStep = (step: Step): step is ClusterStep => Object.hasOwn(clusterStepEffects, step.kind);
 
-function appliedToAll<K extends StepOfAll['kind']>(w: World, step: Extract<StepOfAll, { kind: K }>): World {
-  return ofAll[step.kind](step, w);
+function applyClusterStep<K extends ClusterStep['kind']>(
+  w: SimState,
+  step: Extract<ClusterStep, { kind: K }>,
+): SimState {
+  return clusterStepEffects[step.kind](step, w);
 }
 
-type MemberStep = Exclude<Step, { kind: OfAll }>;
-type Changes = Partial<WorldMember>;
+type MemberStep = Exclude<Step, { kind: ClusterStepKind }>;
+type Changes = Partial<SimMember>;
 
-function changed(w: World, step: MemberStep): World {
-  return named(changeMember(w, step.member, changesBy(w, step)), step.member);
+function applyMemberStep(w: SimState, step: MemberStep): SimState {
+  return markNameUsed(changeMember(w, step.member, memberChangesOf(w, step)), step.member);
 }
 
-function changesBy<K extends MemberStep['kind']>(w: World, step: Extract<MemberStep, { kind: K }>): Changes {
+function memberChangesOf<K extends MemberStep['kind']>(w: SimState, step: Extract<MemberStep, { kind: K }>): Changes {
   const m = findMember(w, step.member) ?? newMember(step.member);
-  return changes[step.kind](step, m, w);
+  return memberStepEffects[step.kind](step, m, w);
 }
 
-const changes: {
-  readonly [K in MemberStep['kind']]: (step: Extract<MemberStep, { kind: K }>, m: WorldMember, w: World) => Changes;
+const memberStepEffects: {
+  readonly [K in MemberStep['kind']]: (step: Extract<MemberStep, { kind: K }>, m: SimMember, w: SimState) => Changes;
 } = {
   CreateClaim: ({ claim }, m) =>
     m.claim === 'none'
@@ -155,16 +162,16 @@ const changes: {
           latch: { ...noLatch, restored: claim.metadata?.annotations?.[annotations.restored] },
           noted: claim.metadata?.annotations?.[annotations.version] ?? m.noted,
           proof: undefined,
-          tls: { ...m.tls, noted: modesIn(claim) },
+          tls: { ...m.tls, noted: annotatedModes(claim) },
         }
       : {},
   CreatePod: ({ pod }, m, w) =>
     m.pod === 'none'
       ? {
           ...newPod(w, m, roleOf(pod.metadata?.labels)),
-          ...(isOfToday(pod) ? {} : { outdated: 'pod', fault: m.fault === 'unfit' ? 'none' : m.fault }),
-          image: versionIn(pod.spec?.containers[0]?.image),
-          tls: { ...m.tls, used: modesIn(pod), trusts: authoritiesIn(pod), shows: '' },
+          ...(hasCurrentSpec(pod) ? {} : { outdated: 'pod', fault: m.fault === 'unfit' ? 'none' : m.fault }),
+          image: parseImageVersion(pod.spec?.containers[0]?.image),
+          tls: { ...m.tls, used: annotatedModes(pod), trusts: annotatedAuthorities(pod), shows: '' },
         }
       : {},
   DeletePod: (_, m) => (m.pod === 'none' ? {} : { pod: 'deleting', serves: 'no' }),
@@ -172,7 +179,9 @@ const changes: {
   CountDisruption: () => ({}),
   EvictPod: (_, m) => (m.pod === 'none' ? {} : { pod: 'deleting', serves: 'no' }),
   ChangeImage: ({ image }, m, w) =>
-    m.pod === 'none' ? {} : { pod: 'pulling', outdated: 'no', serves: 'no', image: versionIn(image), ...faultOf(w, m) },
+    m.pod === 'none'
+      ? {}
+      : { pod: 'pulling', outdated: 'no', serves: 'no', image: parseImageVersion(image), ...faultAfterRestart(w, m) },
   CreateImagePod: (_, m) => (m.pod === 'none' ? {} : { tried: true }),
   StopImagePod: () => ({}),
   DeleteImagePod: () => ({ tried: false }),
@@ -189,22 +198,25 @@ const changes: {
   SetRole: ({ role }) => ({ role }),
   WriteTicket: (step) => ({
     ticket: ticketOf(step),
-    unchecked: ticketOf(step) === 'void' && !hasBootCheck(step.ticket.data ?? {}),
+    unchecked: ticketOf(step) === 'void' && !hasInitialCorruptCheck(step.ticket.data ?? {}),
   }),
   Latch: (step, m) =>
     m.claim === 'none'
       ? {}
       : {
-          latch: latched(step, m),
+          latch: applyLatch(step, m),
           noted: step.latch.version ?? m.noted,
           proof: step.latch.raftSnapshot ?? m.proof,
-          tls: { ...m.tls, noted: notedBy(step, m) },
+          tls: { ...m.tls, noted: latchedTLSModes(step, m) },
         },
-  AddLearner: ({ peerURL }, m, w) => (mayAdd(w) && m.listed === 'no' ? { ...added(m), ...listedAs(m, peerURL) } : {}),
-  Promote: (step, m, w) => (isOf(step, m) && mayPromote(w, m) ? { listed: 'voter', voted: true } : {}),
-  UpdateMember: ({ peerURL }, m, w) => (hasQuorum(w) ? listedAs(m, peerURL) : {}),
-  RemoveLearner: (step, m, w) => (isOf(step, m) && hasQuorum(w) ? { listed: 'no', joined: false } : {}),
-  RemoveVoter: (step, m, w) => (isOf(step, m) && mayRemove(w, m, step.via) ? { listed: 'no', joined: false } : {}),
+  AddLearner: ({ peerURL }, m, w) =>
+    etcdAcceptsLearner(w) && m.listed === 'no' ? { ...asAddedLearner(m), ...withListedPeerURL(m, peerURL) } : {},
+  Promote: (step, m, w) =>
+    targetsMember(step, m) && etcdAcceptsPromotion(w, m) ? { listed: 'voter', voted: true } : {},
+  UpdateMember: ({ peerURL }, m, w) => (hasQuorum(w) ? withListedPeerURL(m, peerURL) : {}),
+  RemoveLearner: (step, m, w) => (targetsMember(step, m) && hasQuorum(w) ? { listed: 'no', joined: false } : {}),
+  RemoveVoter: (step, m, w) =>
+    targetsMember(step, m) && etcdAcceptsRemoval(w, m, step.via) ? { listed: 'no', joined: false } : {},
   DeleteClaim: (_, m) => (m.claim === 'none' ? {} : m.pod === 'none' ? noClaim : { claim: 'deleting' }),
   DeleteTicket: () => ({ ticket: 'none' }),
   DeleteService: () => ({ service: false }),
@@ -215,29 +227,29 @@ const changes: {
 };
 
 /** Whether the Pod is built from the current spec, and not from the last spec that ran. */
-function isOfToday({ metadata, spec }: Pod): boolean {
-  const version = versionIn(spec?.containers[0]?.image);
+function hasCurrentSpec({ metadata, spec }: Pod): boolean {
+  const version = parseImageVersion(spec?.containers[0]?.image);
   const { annotations: notes } = metadata ?? {};
-  return notes?.[annotations.podHash] === hashesOf(today, settings, version, tlsOfPod(notes)).pod;
+  return notes?.[annotations.podHash] === podHashesOf(currentSpec, settings, version, tlsOfPod(notes)).pod;
 }
 
-const today = exampleSpec();
+const currentSpec = exampleSpec();
 
-const notedBy = ({ latch }: Extract<Step, { kind: 'Latch' }>, { tls }: WorldMember): Modes =>
-  latch.peerTLS === undefined && latch.clientTLS === undefined ? tls.noted : textOf(notedTLS(latch));
+const latchedTLSModes = ({ latch }: Extract<Step, { kind: 'Latch' }>, { tls }: SimMember): TLSModes =>
+  latch.peerTLS === undefined && latch.clientTLS === undefined ? tls.noted : formatModes(notedTLS(latch));
 
-const listedAs = ({ tls }: WorldMember, peerURL: string): Changes => ({
+const withListedPeerURL = ({ tls }: SimMember, peerURL: string): Changes => ({
   tls: { ...tls, isListedSecure: peerURL.startsWith('https:') },
 });
 
 /** The etcd version in an image's tag. */
-export const versionIn = (image = ''): string => image.replace(/^.*:v/, '');
+export const parseImageVersion = (image = ''): string => image.replace(/^.*:v/, '');
 
 /** The changes when a member's PVC is gone. Its latches go too: they were stored on it. */
 export const noClaim: Changes = { claim: 'none', data: false, latch: noLatch, proof: undefined };
 
 /** The changes for a new Pod from the current spec. If its old node is gone, it lands on another one that lacks its volume. */
-const newPod = (w: World, m: WorldMember, role: WorldMember['role']): Changes => ({
+const newPod = (w: SimState, m: SimMember, role: SimMember['role']): Changes => ({
   pod: 'pending',
   isCrowdedOut: false,
   role,
@@ -246,49 +258,55 @@ const newPod = (w: World, m: WorldMember, role: WorldMember['role']): Changes =>
   gate: false,
   touched: false,
   serves: 'no',
-  ...faultOf(w, m),
+  ...faultAfterRestart(w, m),
 });
 
-function faultOf({ unfit }: World, { node, fault }: WorldMember): Changes {
+function faultAfterRestart({ unfit }: SimState, { node, fault }: SimMember): Changes {
   if (node === 'gone') return { fault: 'pending' };
   if (unfit) return { fault: 'unfit' };
   // A new process has not had the time to be mistaken, and announces itself again.
   return fault === 'unfit' || fault === 'mistaken' || fault === 'waits' ? { fault: 'none' } : {};
 }
 
-const added = (m: WorldMember): Changes => ({ listed: 'learner', added: m.added + 1, joined: false, behind: true });
+const asAddedLearner = (m: SimMember): Changes => ({
+  listed: 'learner',
+  added: m.added + 1,
+  joined: false,
+  behind: true,
+});
 
-const isOf = (step: { readonly memberID: string }, m: WorldMember): boolean => step.memberID === idOf(m);
+const targetsMember = (step: { readonly memberID: string }, m: SimMember): boolean => step.memberID === idOf(m);
 
 /** etcd's own check: one learner at a time, and enough voters connected. */
-function mayAdd(w: World): boolean {
+function etcdAcceptsLearner(w: SimState): boolean {
   if (!hasQuorum(w) || learnerOf(w) !== undefined || ['stray', 'learner'].includes(w.foreign)) return false;
   const count = voterCount(w);
   if (count === 1) return true;
-  return upCount(w) >= (asksAll(w) ? count : quorum(count + 1));
+  return upCount(w) >= (requiresAllConnected(w) ? count : quorumSize(count + 1));
 }
 
 /** Whether the leader's etcd version requires all voters to be connected before it adds a member. */
-const asksAll = (w: World): boolean =>
-  w.members.some(({ name, image }) => name === w.leader && connectionRule(image) === 'all');
+const requiresAllConnected = (w: SimState): boolean =>
+  w.members.some(({ name, image }) => name === w.leader && learnerConnectionRule(image) === 'all');
 
-function mayPromote(w: World, m: WorldMember): boolean {
+function etcdAcceptsPromotion(w: SimState, m: SimMember): boolean {
   const isReady = m.listed === 'learner' && isUp(m) && m.joined && !m.behind;
-  return isReady && hasQuorum(w) && startedVoters(w) + 1 >= quorum(voterCount(w) + 1);
+  return isReady && hasQuorum(w) && startedVoterCount(w) + 1 >= quorumSize(voterCount(w) + 1);
 }
 
 /** etcd's own check: a quorum of the remaining voters must be started, and also connected unless the removed voter is the one that is down. */
-function mayRemove(w: World, m: WorldMember, via: string): boolean {
+function etcdAcceptsRemoval(w: SimState, m: SimMember, via: string): boolean {
   const rest = voterCount(w) - 1;
   if (m.listed !== 'voter' || !hasQuorum(w) || rest === 0) return false;
-  if (startedVoters(w) - (m.joined ? 1 : 0) < quorum(rest)) return false;
+  if (startedVoterCount(w) - (m.joined ? 1 : 0) < quorumSize(rest)) return false;
   const isDisconnected = m.name !== via && !isUp(m);
-  return isDisconnected || upCount(w) - 1 >= quorum(rest);
+  return isDisconnected || upCount(w) - 1 >= quorumSize(rest);
 }
 
-const startedVoters = (w: World): number => voters(w).filter((m) => m.joined).length + (w.foreign === 'voter' ? 1 : 0);
+const startedVoterCount = (w: SimState): number =>
+  voters(w).filter((m) => m.joined).length + (w.foreign === 'voter' ? 1 : 0);
 
-function moveLeader(w: World, { member, via }: Extract<Step, { kind: 'MoveLeader' }>): World {
+function moveLeader(w: SimState, { member, via }: Extract<Step, { kind: 'MoveLeader' }>): SimState {
   const to = w.members.find((m) => m.name === member);
   const from = w.members.find((m) => m.name === via);
   if (from === undefined || w.leader !== via || to?.listed !== 'voter') return w;
@@ -299,15 +317,15 @@ function moveLeader(w: World, { member, via }: Extract<Step, { kind: 'MoveLeader
 }
 
 /** Creates the Service of one member, or without `member` those of the cluster. */
-const withService = (w: World, member: string | undefined): World =>
-  member === undefined ? { ...w, services: true } : named(change(w, member, { service: true }), member);
+const withService = (w: SimState, member: string | undefined): SimState =>
+  member === undefined ? { ...w, services: true } : markNameUsed(upsertMember(w, member, { service: true }), member);
 
-const removeStray = (w: World): World => (hasQuorum(w) ? { ...w, foreign: 'none' } : w);
+const removeForeignLearner = (w: SimState): SimState => (hasQuorum(w) ? { ...w, foreign: 'none' } : w);
 
 const roleOf = (labels: Readonly<Record<string, string>> = {}) =>
   labels['etcdoperator.dev/role'] === 'voter' ? 'voter' : 'learner';
 
-function ticketOf({ ticket, member }: Extract<Step, { kind: 'WriteTicket' }>): WorldMember['ticket'] {
+function ticketOf({ ticket, member }: Extract<Step, { kind: 'WriteTicket' }>): SimMember['ticket'] {
   if (isVoided({ cluster, member }, ticket)) return 'void';
   const { [ticketKeys.state]: state, [ticketKeys.initialCluster]: list = '' } = ticket.data ?? {};
   if (state === 'new') return 'new';
@@ -315,7 +333,7 @@ function ticketOf({ ticket, member }: Extract<Step, { kind: 'WriteTicket' }>): W
   return `existing ${names.join()}`;
 }
 
-function latched({ latch, keep }: Extract<Step, { kind: 'Latch' }>, m: WorldMember): WorldMember['latch'] {
+function applyLatch({ latch, keep }: Extract<Step, { kind: 'Latch' }>, m: SimMember): SimMember['latch'] {
   return {
     placed: m.latch.placed || latch.claimUID !== undefined,
     id: latch.memberID === undefined ? m.latch.id : Number(latch.memberID.slice(1)),
@@ -328,8 +346,8 @@ function latched({ latch, keep }: Extract<Step, { kind: 'Latch' }>, m: WorldMemb
 }
 
 /** Advances the name counter, so that no name is offered twice. */
-function named(w: World, name: string): World {
+function markNameUsed(w: SimState, name: string): SimState {
   let { named } = w;
-  while ((named < mostNames && w.members.some((m) => m.name === nameOf(named))) || nameOf(named) === name) named += 1;
+  while ((named < maxNames && w.members.some((m) => m.name === nameOf(named))) || nameOf(named) === name) named += 1;
   return named === w.named ? w : { ...w, named };
 }

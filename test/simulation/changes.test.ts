@@ -1,9 +1,9 @@
 // A changed spec reaches every member, whatever is the matter with one of them, without a quorum lost or a loop; also where it is changed
 // again, a member fails, or somebody interferes at any point of it.
 import { expect, test } from '@jest/globals';
-import { changing, outdated } from './enumerate.ts';
-import { findings, slowMachine, tellTotal } from './findings.ts';
-import { edited, failing, losingPods, resized } from './turns.ts';
+import { rolloutStates, outdatedStates } from './enumerate.ts';
+import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';
+import { specEdits, memberFailures, podDeletions, sizeChanges } from './turns.ts';
 
 test.each([
   { voters: 1, sizes: [0, 1, 3] },
@@ -14,52 +14,52 @@ test.each([
 ])(
   '$voters voters of an earlier spec, of $sizes wanted, with one thing the matter',
   ({ voters, sizes }) => {
-    for (const size of sizes) expect(findings(outdated(voters, size))).toEqual([]);
+    for (const size of sizes) expect(findViolations(outdatedStates(voters, size))).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
 test(
   'where leadership cannot be moved',
   () => {
-    expect(findings(outdated(3, 3, { sticky: true }))).toEqual([]);
+    expect(findViolations(outdatedStates(3, 3, { sticky: true }))).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
 test(
   'a change that is wrong stops at the first member',
   () => {
-    for (const voters of [1, 3, 5]) expect(findings(outdated(voters, voters, { unfit: true }))).toEqual([]);
+    for (const voters of [1, 3, 5]) expect(findViolations(outdatedStates(voters, voters, { unfit: true }))).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
 test.each(['Replace', 'Restart'] as const)(
   'one member on a node that has room for one Pod: %s',
   (onlyMember) => {
-    const worlds = [...outdated(1, 1, { isNarrow: true, onlyMember })];
-    expect(findings(worlds)).toEqual([]);
-    expect(findings(worlds, losingPods)).toEqual([]);
+    const worlds = [...outdatedStates(1, 1, { isNarrow: true, onlyMember })];
+    expect(findViolations(worlds)).toEqual([]);
+    expect(findViolations(worlds, podDeletions)).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
-const fit = [1, 3, 5].flatMap((voters) => [...changing(voters, voters)]);
-const unfit = [1, 3, 5].flatMap((voters) => [...changing(voters, voters, { unfit: true })]);
+const fit = [1, 3, 5].flatMap((voters) => [...rolloutStates(voters, voters)]);
+const unfit = [1, 3, 5].flatMap((voters) => [...rolloutStates(voters, voters, { unfit: true })]);
 
 test.each([
-  { what: 'it is changed again', turns: edited, changes: [...fit, ...unfit] },
-  { what: 'a member fails', turns: failing, changes: fit },
-  { what: 'that is wrong, a member fails', turns: failing, changes: unfit },
-  { what: 'that is wrong, a Pod is deleted', turns: losingPods, changes: unfit },
-  { what: 'another size is wanted', turns: resized, changes: [...fit, ...unfit] },
+  { what: 'it is changed again', turns: specEdits, changes: [...fit, ...unfit] },
+  { what: 'a member fails', turns: memberFailures, changes: fit },
+  { what: 'that is wrong, a member fails', turns: memberFailures, changes: unfit },
+  { what: 'that is wrong, a Pod is deleted', turns: podDeletions, changes: unfit },
+  { what: 'another size is wanted', turns: sizeChanges, changes: [...fit, ...unfit] },
 ])(
   'at every point of a change $what',
   ({ turns, changes }) => {
-    expect(findings(changes, turns)).toEqual([]);
+    expect(findViolations(changes, turns)).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
-tellTotal();
+reportTotals();

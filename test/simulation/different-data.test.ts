@@ -1,35 +1,35 @@
 // Voters whose data differs in every way: most voters decide, nobody joins from wrong data, and no old data is deleted.
 import { expect, test } from '@jest/globals';
-import { differing } from './enumerate.ts';
-import { findings, slowMachine, tellTotal } from './findings.ts';
-import { failing, losingPods, resized } from './turns.ts';
+import { divergedDataStates } from './enumerate.ts';
+import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';
+import { memberFailures, podDeletions, sizeChanges } from './turns.ts';
 
 test.each([2, 3, 4, 5])(
   '%i voters',
   (voters) => {
-    expect(findings(differing(voters))).toEqual([]);
+    expect(findViolations(divergedDataStates(voters))).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
 test(
   'where leadership cannot be moved',
   () => {
-    for (const voters of [3, 5]) expect(findings(differing(voters, { sticky: true }))).toEqual([]);
+    for (const voters of [3, 5]) expect(findViolations(divergedDataStates(voters, { sticky: true }))).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
 test.each([
-  { what: 'a member fails', turns: failing },
-  { what: 'a Pod is deleted', turns: losingPods },
-  { what: 'another size is wanted', turns: resized },
+  { what: 'a member fails', turns: memberFailures },
+  { what: 'a Pod is deleted', turns: podDeletions },
+  { what: 'another size is wanted', turns: sizeChanges },
 ])(
   'at every point of the repair of three voters $what',
   ({ turns }) => {
-    expect(findings(differing(3), turns)).toEqual([]);
+    expect(findViolations(divergedDataStates(3), turns)).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
-tellTotal();
+reportTotals();

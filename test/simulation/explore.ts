@@ -2,29 +2,37 @@
 // from every point where the operator may be killed between two steps of one plan, or loses its memory.
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import type { Plan } from '../../src/controllers/cluster/plan.ts';
-import { orderedDowngrade } from '../../src/controllers/cluster/rules/members/downgrade.ts';
-import { snapshotsSeen } from '../../src/controllers/cluster/assess/upgrade-path.ts';
-import { targetOf, type Step } from '../../src/controllers/cluster/steps/step.ts';
+import { downgradeStatusOf } from '../../src/controllers/cluster/rules/members/downgrade.ts';
+import { raftSnapshotBaselines } from '../../src/controllers/cluster/assess/upgrade-path.ts';
+import { stepTargetOf, type Step } from '../../src/controllers/cluster/steps/step.ts';
 import { nextTrial } from '../../src/controllers/cluster/assess/trial.ts';
-import { quorumLoss } from '../../src/controllers/cluster/report/quorum-loss.ts';
+import { quorumLossStatusOf } from '../../src/controllers/cluster/report/quorum-loss.ts';
 import { rolloutStatus } from '../../src/controllers/cluster/report/phase.ts';
 import { plannedRestart } from '../../src/controllers/cluster/report/status.ts';
 import { runningTimers } from '../../src/controllers/cluster/assess/running-timers.ts';
 import { effectiveSize } from '../../src/controllers/cluster/assess/wanted.ts';
 import { latchedClusterID } from '../../src/controllers/cluster/assess/identity.ts';
-import { apply } from './apply.ts';
-import { dangersOf } from './judge.ts';
-import { faultsOfEnd } from './judge-ends.ts';
-import { moves } from './moves.ts';
+import { applyStep } from './apply.ts';
+import { stepViolations } from './judge.ts';
+import { endStateViolations } from './judge-ends.ts';
+import { advanceCluster } from './moves.ts';
 import { observedOf } from './observed-of.ts';
-import { keyOf } from './key.ts';
+import { stateKey } from './key.ts';
 import { afterLongTime } from './quorum-lost.ts';
-import { isSeen, isUp, mostNames, noMemory, type OperatorMemory, type World, type WorldMember } from './world.ts';
+import {
+  answersOperator,
+  isUp,
+  maxNames,
+  noMemory,
+  type OperatorMemory,
+  type SimState,
+  type SimMember,
+} from './world.ts';
 
 /** A violated invariant, with the state and plan in which it was found. */
 export interface Finding {
   readonly what: string;
-  readonly world: World;
+  readonly world: SimState;
   readonly plan: Plan;
   /** The plans that led there, the last of them last. */
   readonly before: readonly string[];
@@ -33,14 +41,14 @@ export interface Finding {
 type Planner = (o: Observed) => Plan;
 
 /** Derives further initial states from a state on the way, such as by a failure or a spec change. */
-export type Turns = (world: World) => Iterable<World>;
+export type Disturbances = (world: SimState) => Iterable<SimState>;
 
 /** Runs the planner on simulated clusters, visits each state once, and collects invariant violations. */
 export class Explorer {
   readonly #planner: Planner;
-  readonly #mostFindings: number;
-  readonly #turns: Turns;
-  readonly #done = new Set<string>();
+  readonly #maxFindings: number;
+  readonly #disturbances: Disturbances;
+  readonly #visited = new Set<string>();
   #path: string[] = [];
   /** One for each violation and plan reason. */
   readonly findings: Finding[] = [];
@@ -49,105 +57,105 @@ export class Explorer {
   worlds = 0;
   steps = 0;
 
-  constructor(planner: Planner, mostFindings = 20, turns: Turns = () => []) {
+  constructor(planner: Planner, mostFindings = 20, turns: Disturbances = () => []) {
     this.#planner = planner;
-    this.#mostFindings = mostFindings;
-    this.#turns = turns;
+    this.#maxFindings = mostFindings;
+    this.#disturbances = turns;
   }
 
   /** The number of distinct states visited. */
-  get looks(): number {
-    return this.#done.size;
+  get visitedCount(): number {
+    return this.#visited.size;
   }
 
-  get isOver(): boolean {
-    return this.findings.length >= this.#mostFindings;
+  get hasMaxFindings(): boolean {
+    return this.findings.length >= this.#maxFindings;
   }
 
   /** Explores from one initial state. Disturbances apply to the states on its way, not to those that follow a disturbance. */
-  explore(world: World): void {
+  explore(world: SimState): void {
     this.worlds += 1;
-    const met: World[] = [];
-    const killed: World[] = [];
-    this.#walk(withHistory(world), killed, met);
-    const turned = met.flatMap((each) => [...this.#turns(each)]);
+    const met: SimState[] = [];
+    const killed: SimState[] = [];
+    this.#walk(withInitialTimers(world), killed, met);
+    const turned = met.flatMap((each) => [...this.#disturbances(each)]);
     this.worlds += turned.length;
     for (const next of [...killed, ...turned]) {
-      if (this.isOver) return;
+      if (this.hasMaxFindings) return;
       this.#walk(next);
     }
   }
 
   /** Reconciles until an end or a visited state. `killed` collects the states where the operator may be killed, `met` those visited. */
-  #walk(start: World, killed: World[] = [], met: World[] = []): void {
+  #walk(start: SimState, killed: SimState[] = [], met: SimState[] = []): void {
     const path = new Set<string>();
     this.#path = [];
     let world = start;
     for (;;) {
-      const key = keyOf(world);
-      if (path.has(key) || path.size > longestWalk) {
-        return this.#find('never comes to an end', world, this.#planner(observedOf(world)));
+      const key = stateKey(world);
+      if (path.has(key) || path.size > maxReconcilesPerWalk) {
+        return this.#recordFinding('never comes to an end', world, this.#planner(observedOf(world)));
       }
-      if (this.#done.has(key)) return;
+      if (this.#visited.has(key)) return;
       path.add(key);
-      this.#done.add(key);
+      this.#visited.add(key);
       met.push(world);
-      const next = this.#look(world, killed);
-      if (this.isOver || next === undefined) return;
+      const next = this.#reconcile(world, killed);
+      if (this.hasMaxFindings || next === undefined) return;
       world = next;
     }
   }
 
   /** Runs one reconcile and returns the next state, or undefined at an end state. */
-  #look(world: World, killed: World[]): World | undefined {
+  #reconcile(world: SimState, killed: SimState[]): SimState | undefined {
     const observed = observedOf(world);
     const plan = this.#planner(observed);
     this.#path.push(`${plan.kind} ${plan.reason}`);
-    const acted = plan.kind === 'act' ? this.#act(world, observed, plan, killed) : reported(world, observed, plan);
-    const { world: moved, violations } = moves(remembering(acted, world, observed));
-    for (const violation of violations) this.#find(violation, world, plan);
-    if (keyOf(moved) !== keyOf(world)) return moved;
-    if (plan.kind === 'act') return this.#find('what it does changes nothing', world, plan);
-    return later(moved) ?? this.#end(world, observed, plan);
+    const acted = plan.kind === 'act' ? this.#act(world, observed, plan, killed) : withStatus(world, observed, plan);
+    const { world: moved, violations } = advanceCluster(withMemory(acted, world, observed));
+    for (const violation of violations) this.#recordFinding(violation, world, plan);
+    if (stateKey(moved) !== stateKey(world)) return moved;
+    if (plan.kind === 'act') return this.#recordFinding('what it does changes nothing', world, plan);
+    return advanceTime(moved) ?? this.#checkEndState(world, observed, plan);
   }
 
-  #act(world: World, observed: Observed, plan: Plan & { kind: 'act' }, killed: World[]): World {
+  #act(world: SimState, observed: Observed, plan: Plan & { kind: 'act' }, killed: SimState[]): SimState {
     const [first] = plan.steps;
-    const target = [...new Set(plan.steps.map(targetOf))].join(',');
-    let next = reported(world, observed, plan, { kind: first?.kind ?? '', target }, first);
+    const target = [...new Set(plan.steps.map(stepTargetOf))].join(',');
+    let next = withStatus(world, observed, plan, { kind: first?.kind ?? '', target }, first);
     for (const [index, step] of plan.steps.entries()) {
-      for (const danger of dangersOf(next, step)) this.#find(danger, next, plan);
-      next = apply(next, step);
-      if (next.named >= mostNames) {
-        this.#find('makes more and more members', world, plan);
+      for (const danger of stepViolations(next, step)) this.#recordFinding(danger, next, plan);
+      next = applyStep(next, step);
+      if (next.named >= maxNames) {
+        this.#recordFinding('makes more and more members', world, plan);
         return world;
       }
       this.steps += 1;
-      if (index < plan.steps.length - 1) killed.push(forgotten(next), moves(forgotten(next)).world);
+      if (index < plan.steps.length - 1) killed.push(withoutMemory(next), advanceCluster(withoutMemory(next)).world);
     }
     return next;
   }
 
-  #end(world: World, observed: Observed, plan: Plan): undefined {
+  #checkEndState(world: SimState, observed: Observed, plan: Plan): undefined {
     const end = `${plan.kind} ${plan.reason}`;
     this.ends.set(end, (this.ends.get(end) ?? 0) + 1);
-    for (const fault of faultsOfEnd(world, observed, plan)) this.#find(fault, world, plan);
+    for (const fault of endStateViolations(world, observed, plan)) this.#recordFinding(fault, world, plan);
   }
 
-  #find(what: string, world: World, plan: Plan): undefined {
+  #recordFinding(what: string, world: SimState, plan: Plan): undefined {
     const isKnown = this.findings.some((f) => f.what === what && f.plan.reason === plan.reason);
     if (!isKnown) this.findings.push({ what, world, plan, before: this.#path.slice(0, -1) });
   }
 }
 
 /** A longer walk counts as one that never ends. */
-const longestWalk = 300;
+const maxReconcilesPerWalk = 300;
 
 /** Stores what the cluster's status keeps of an observation. */
-function reported(w: World, o: Observed, plan: Plan, step?: World['step'], first?: Step): World {
+function withStatus(w: SimState, o: Observed, plan: Plan, step?: SimState['step'], first?: Step): SimState {
   const clusterID = latchedClusterID(o) !== undefined;
   const kept = effectiveSize(o);
-  const ordered = orderedDowngrade(o, first?.kind === 'EnableDowngrade' ? first.version : undefined);
+  const ordered = downgradeStatusOf(o, first?.kind === 'EnableDowngrade' ? first.version : undefined);
   return {
     ...w,
     clusterID,
@@ -155,34 +163,34 @@ function reported(w: World, o: Observed, plan: Plan, step?: World['step'], first
     ordered,
     trial: nextTrial(o, plannedRestart(plan)),
     followed: kept === w.size ? undefined : kept,
-    quorumLost: w.quorumLost && { ...w.quorumLost, reported: quorumLoss(o) },
+    quorumLost: w.quorumLost && { ...w.quorumLost, reported: quorumLossStatusOf(o) },
     // An EtcdSnapshot that the status does not name is forgotten.
     backup: w.backup === 'off' || rolloutStatus(o)?.snapshot !== undefined ? w.backup : 'none',
   };
 }
 
 /** Stores what the operator remembers of an observation. */
-function remembering(acted: World, before: World, o: Observed): World {
+function withMemory(acted: SimState, before: SimState, o: Observed): SimState {
   const since: Record<string, 'short' | 'long'> = {};
   for (const word of runningTimers(o)) since[word] = before.memory.since[word] ?? 'short';
-  const memory: OperatorMemory = { since, moved: acted.memory.moved, snapshots: snapshotsSeen(o) };
-  return { ...acted, members: looking(acted.members, before.leader !== undefined), memory };
+  const memory: OperatorMemory = { since, moved: acted.memory.moved, snapshots: raftSnapshotBaselines(o) };
+  return { ...acted, members: withLearnerProgress(acted.members, before.leader !== undefined), memory };
 }
 
 /** Records for each learner whether the operator saw it lagging or caught up. */
-function looking(before: readonly WorldMember[], isLed: boolean): readonly WorldMember[] {
+function withLearnerProgress(before: readonly SimMember[], isLed: boolean): readonly SimMember[] {
   let members = before;
   for (const [index, m] of members.entries()) {
-    const seen = m.listed === 'learner' && isLed && isUp(m) && isSeen(m) ? farOrNear(m.behind) : 'nothing';
+    const seen = m.listed === 'learner' && isLed && isUp(m) && answersOperator(m) ? progressOf(m.behind) : 'nothing';
     if (m.seen !== seen) members = members.with(index, { ...m, seen });
   }
   return members;
 }
 
-const farOrNear = (behind: boolean) => (behind ? ('behind' as const) : ('caught up' as const));
+const progressOf = (behind: boolean) => (behind ? ('behind' as const) : ('caught up' as const));
 
 /** Lets time pass when nothing else changes: short timers become long. Undefined: that changes nothing. */
-function later(before: World): World | undefined {
+function advanceTime(before: SimState): SimState | undefined {
   const w = afterLongTime(before);
   const words = Object.entries(w.memory.since);
   if (words.every(([, time]) => time === 'long')) return w === before ? undefined : w;
@@ -191,13 +199,13 @@ function later(before: World): World | undefined {
 }
 
 /** Clears the operator's memory, as a restart does. */
-export function forgotten(w: World): World {
+export function withoutMemory(w: SimState): SimState {
   const members = w.members.map((m) => (m.seen === 'nothing' ? m : { ...m, seen: 'nothing' as const }));
   return { ...w, members, memory: noMemory };
 }
 
 /** Converts what an initial state marks as long-lasting into the timers that the operator would remember. */
-function withHistory(w: World): World {
+function withInitialTimers(w: SimState): SimState {
   const wanted = Object.keys(w.memory.since);
   if (wanted.length === 0) return w;
   const since: Record<string, 'short' | 'long'> = {};

@@ -1,11 +1,11 @@
 // Members of several versions: every mid-point of a hop up, of one down and of one that was taken back, whatever the spec asks for, with one
 // thing the matter, or where the spec asks for another at any point. No forbidden call, no start that fails, quorum kept, and an end.
 import { expect, test } from '@jest/globals';
-import { oneIn } from '../support/share.ts';
-import { midPoints, troubled } from './hops.ts';
-import { findings, slowMachine, tellTotal } from './findings.ts';
-import { askingAnother } from './turns.ts';
-import type { World } from './world.ts';
+import { sampleOneIn } from '../support/share.ts';
+import { versionChangeStates, faultyVersionChangeStates } from './hops.ts';
+import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';
+import { versionChanges } from './turns.ts';
+import type { SimState } from './world.ts';
 
 test.each([
   { voters: 1, sizes: [1, 3] },
@@ -14,9 +14,11 @@ test.each([
 ])(
   '$voters voters of $sizes wanted, wherever they are between two versions, and another asked for at every point',
   ({ voters, sizes }) => {
-    expect(findings(oneIn(voters === 2 ? 8 : 1, midPoints(voters, sizes)), askingAnother)).toEqual([]);
+    expect(
+      findViolations(sampleOneIn(voters === 2 ? 8 : 1, versionChangeStates(voters, sizes)), versionChanges),
+    ).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
 test.each([
@@ -26,9 +28,9 @@ test.each([
 ])(
   'with one thing the matter, of $voters voters of $sizes wanted one world in $many',
   ({ voters, sizes, many }) => {
-    expect(findings(oneIn(many, troubled(voters, sizes)))).toEqual([]);
+    expect(findViolations(sampleOneIn(many, faultyVersionChangeStates(voters, sizes)))).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
 test.each([
@@ -37,11 +39,11 @@ test.each([
 ])(
   '$voters voters, with a snapshot before each change of the version',
   ({ voters, sizes }) => {
-    const saving = (w: World): World => ({ ...w, backup: 'none' });
-    expect(findings(Array.from(midPoints(voters, sizes), saving), askingAnother)).toEqual([]);
-    expect(findings(Array.from(oneIn(512, troubled(voters, sizes)), saving))).toEqual([]);
+    const saving = (w: SimState): SimState => ({ ...w, backup: 'none' });
+    expect(findViolations(Array.from(versionChangeStates(voters, sizes), saving), versionChanges)).toEqual([]);
+    expect(findViolations(Array.from(sampleOneIn(512, faultyVersionChangeStates(voters, sizes)), saving))).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
-tellTotal();
+reportTotals();

@@ -1,6 +1,6 @@
 // Initial states in the middle of a version change: every intermediate point of a minor upgrade, a downgrade, and one that was reverted.
 import {
-  learner,
+  addedLearner,
   learnerConditions,
   leftoverConditions,
   memberWithClaim,
@@ -8,9 +8,9 @@ import {
   voterConditions,
   type Condition,
 } from './conditions.ts';
-import { running, worldsOf, type Rest, type Running } from './enumerate.ts';
-import { numberOf } from './versions.ts';
-import type { World, WorldMember } from './world.ts';
+import { versionFields, statesPerLeader, type ExtraMembers, type MemberBaseline } from './enumerate.ts';
+import { minorNumberOf } from './versions.ts';
+import type { SimState, SimMember } from './world.ts';
 
 /** A change by one minor version. */
 export interface Hop {
@@ -19,7 +19,7 @@ export interface Hop {
 }
 
 /** How many voters there are, and how many are wanted. */
-interface Voters {
+interface VoterCounts {
   readonly count: number;
   readonly size: number;
 }
@@ -31,20 +31,24 @@ export const hops: readonly Hop[] = [
 ];
 
 /** The versions that the spec may ask for: one or two minors up, down, back, another patch, and the running one. */
-export const targets = ['3.4.31', '3.5.35', '3.6.15', '3.6.16', '3.7.3'] as const;
+export const targetVersions = ['3.4.31', '3.5.35', '3.6.15', '3.6.16', '3.7.3'] as const;
 
 /** One stage of a version change: the state of the cluster, and of each voter. */
-interface Stage extends Running {
-  readonly odd: Partial<World>;
+interface Stage extends MemberBaseline {
+  readonly odd: Partial<SimState>;
 }
 
 export const minorOf = (version: string): string => version.replace(/\.\d+$/, '');
 
 /** Each number of voters already moved to the new version, with and without that version latched for the next voter. */
-function* mixtures({ from, to }: Hop, { count, size }: Voters, also: Partial<WorldMember>): Generator<Running> {
+function* mixedVersionStages(
+  { from, to }: Hop,
+  { count, size }: VoterCounts,
+  also: Partial<SimMember>,
+): Generator<MemberBaseline> {
   const [before, after] = [
-    { ...running(from), ...also },
-    { ...running(to), ...also },
+    { ...versionFields(from), ...also },
+    { ...versionFields(to), ...also },
   ];
   const between = { ...before, noted: to };
   for (let moved = 0; moved <= count; moved += 1) {
@@ -58,20 +62,20 @@ function* mixtures({ from, to }: Hop, { count, size }: Voters, also: Partial<Wor
 }
 
 /** The stages of an upgrade. The cluster version stays the older one until the last. */
-function* up(hop: Hop, voters: Voters): Generator<Stage> {
+function* upgradeStages(hop: Hop, voters: VoterCounts): Generator<Stage> {
   const [from, to] = [minorOf(hop.from), minorOf(hop.to)];
   const odd = { clusterVersion: from };
   // Nobody goes to 3.6 or 3.7 before a raft snapshot of each is noted.
-  const also = { ...(numberOf(to) < 7 && { hasOldEntries: true }), ...(numberOf(to) > 5 && { proof: from }) };
-  for (const is of numberOf(to) < 7 ? [] : unproven(hop.from)) yield { ...is, odd };
-  for (const is of mixtures(hop, voters, { stored: from, ...also })) yield { ...is, odd };
-  const all = { ...running(hop.to), ...also };
+  const also = { ...(minorNumberOf(to) < 7 && { hasOldEntries: true }), ...(minorNumberOf(to) > 5 && { proof: from }) };
+  for (const is of minorNumberOf(to) < 7 ? [] : raftSnapshotStages(hop.from)) yield { ...is, odd };
+  for (const is of mixedVersionStages(hop, voters, { stored: from, ...also })) yield { ...is, odd };
+  const all = { ...versionFields(hop.to), ...also };
   yield { voter: () => all, others: all, odd: { clusterVersion: to } };
 }
 
 /** Stages before 3.7: no raft snapshot was written since leaving 3.5; or one was, and it is latched for no voter or for the first only. */
-function unproven(version: string): readonly Running[] {
-  const [none, unnoted] = [{ hasOldEntries: true }, {}].map((proof) => ({ ...running(version), ...proof }));
+function raftSnapshotStages(version: string): readonly MemberBaseline[] {
+  const [none, unnoted] = [{ hasOldEntries: true }, {}].map((proof) => ({ ...versionFields(version), ...proof }));
   const noted = { ...unnoted, proof: minorOf(version) };
   return [none, unnoted].flatMap((is = {}) => [
     { voter: () => is, others: is },
@@ -80,60 +84,64 @@ function unproven(version: string): readonly Running[] {
 }
 
 /** The stages of a downgrade that is enabled in etcd. A member back on 3.5 again writes what 3.7 can't read; that is latched beforehand. */
-function* down(hop: Hop, voters: Voters): Generator<Stage> {
+function* downgradeStages(hop: Hop, voters: VoterCounts): Generator<Stage> {
   const [from, to] = [minorOf(hop.from), minorOf(hop.to)];
-  const forgotten = { stored: to, proof: 'none', hasOldEntries: numberOf(to) < 6 };
+  const forgotten = { stored: to, proof: 'none', hasOldEntries: minorNumberOf(to) < 6 };
   for (const ordered of [to, undefined]) {
     const odd = { downgrade: to, ordered };
     for (const proof of ['3.6', 'none']) {
-      const all = { ...running(hop.from), proof };
+      const all = { ...versionFields(hop.from), proof };
       for (const clusterVersion of [from, to]) yield { voter: () => all, others: all, odd: { ...odd, clusterVersion } };
     }
-    for (const is of mixtures(hop, voters, forgotten)) yield { ...is, odd: { ...odd, clusterVersion: to } };
+    for (const is of mixedVersionStages(hop, voters, forgotten)) yield { ...is, odd: { ...odd, clusterVersion: to } };
   }
   // It was cancelled, or has ended by itself, and that is not known yet.
-  for (const is of mixtures(hop, voters, forgotten)) yield { ...is, odd: { ordered: to, clusterVersion: to } };
+  for (const is of mixedVersionStages(hop, voters, forgotten))
+    yield { ...is, odd: { ordered: to, clusterVersion: to } };
 }
 
 /** All upgrade and downgrade stages. There is no downgrade to 3.4. */
-function stages(voters: Voters): readonly Stage[] {
+function allStages(voters: VoterCounts): readonly Stage[] {
   return hops.flatMap((hop) => {
     const back = { from: hop.to, to: hop.from };
-    return [...up(hop, voters), ...(numberOf(hop.from) < 5 ? [] : down(back, voters))];
+    return [...upgradeStages(hop, voters), ...(minorNumberOf(hop.from) < 5 ? [] : downgradeStages(back, voters))];
   });
 }
 
 /** Every stage of a version change, without a fault. */
-export function* midPoints(count: number, sizes: readonly number[]): Generator<World> {
+export function* versionChangeStates(count: number, sizes: readonly number[]): Generator<SimState> {
   for (const size of sizes) {
-    for (const { odd, ...is } of stages({ count, size }))
-      for (const asks of targets) yield* worldsOf(size, count, [], [], { ...odd, asks }, is);
+    for (const { odd, ...is } of allStages({ count, size }))
+      for (const asks of targetVersions) yield* statesPerLeader(size, count, [], [], { ...odd, asks }, is);
   }
 }
 
 /** Every stage with one fault: in the first or last voter, or in a member that joins or has left. */
-export function* troubled(count: number, sizes: readonly number[]): Generator<World> {
+export function* faultyVersionChangeStates(count: number, sizes: readonly number[]): Generator<SimState> {
   for (const size of sizes) {
-    for (const { odd, ...is } of stages({ count, size })) {
-      for (const asks of targets) {
-        for (const [chosen, rest] of troubles(count, odd.downgrade !== undefined))
-          yield* worldsOf(size, count, chosen, rest, { ...odd, asks }, is);
+    for (const { odd, ...is } of allStages({ count, size })) {
+      for (const asks of targetVersions) {
+        for (const [chosen, rest] of singleFaults(count, odd.downgrade !== undefined))
+          yield* statesPerLeader(size, count, chosen, rest, { ...odd, asks }, is);
       }
     }
   }
 }
 
-const isWell: Condition = () => ({});
+const noFault: Condition = () => ({});
 
 /** Each condition, applied to one member. */
-export function* troubles(count: number, isDowngrading = false): Generator<readonly [readonly Condition[], Rest]> {
+export function* singleFaults(
+  count: number,
+  isDowngrading = false,
+): Generator<readonly [readonly Condition[], ExtraMembers]> {
   for (const condition of Object.values(voterConditions)) {
     yield [[condition], []];
-    if (count > 1) yield [[...Array.from({ length: count - 1 }, () => isWell), condition], []];
+    if (count > 1) yield [[...Array.from({ length: count - 1 }, () => noFault), condition], []];
   }
   const newMembers = [...Object.values(newMemberConditions), ...Object.values(leftoverConditions)];
   for (const condition of newMembers) yield [[], [[condition, memberWithClaim]]];
   // Nobody can have joined while a downgrade is enabled.
   if (isDowngrading) return;
-  for (const condition of Object.values(learnerConditions)) yield [[], [[condition, learner]]];
+  for (const condition of Object.values(learnerConditions)) yield [[], [[condition, addedLearner]]];
 }

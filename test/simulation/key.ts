@@ -1,53 +1,53 @@
 // The key by which the explorer recognizes a visited state. Two states that differ only in member names have the same key.
-import { placeIn } from './quorum-lost.ts';
-import { numberOf } from './versions.ts';
-import { foreignID, idOf, listedNames, type World, type WorldMember } from './world.ts';
+import { quorumLossListsKey } from './quorum-lost.ts';
+import { minorNumberOf } from './versions.ts';
+import { foreignID, idOf, listedNames, type SimState, type SimMember } from './world.ts';
 
-const keys = new WeakMap<World, string>();
+const keys = new WeakMap<SimState, string>();
 
-export function keyOf(w: World): string {
+export function stateKey(w: SimState): string {
   const known = keys.get(w);
   if (known !== undefined) return known;
   const { moved, since } = w.memory;
-  const words = wordsOf(since);
+  const words = timerKeysByMember(since);
   const members = w.members.map((m) => {
     const id = idOf(m);
     const isFirst = w.clusterID ? '' : String(w.bootstrap?.includes(m.name) ?? '');
     const leads = m.name === w.leader ? 'leads' : '';
-    return `${ownKey(m)} ${snapshotsSince(w, m)} ${leads} ${trialOf(w, m.name)} ${isFirst} ${ticketIn(w, m)} ${words.get(id) ?? ''}${words.get(m.name) ?? ''} ${moved?.from === id ? moved.times : ''} ${placeIn(w, m.name)}`;
+    return `${memberKey(m)} ${raftSnapshotsKey(w, m)} ${leads} ${canaryKey(w, m.name)} ${isFirst} ${ticketKey(w, m)} ${words.get(id) ?? ''}${words.get(m.name) ?? ''} ${moved?.from === id ? moved.times : ''} ${quorumLossListsKey(w, m.name)}`;
   });
   let key = `${w.size} ${w.leader !== undefined} ${w.asks} ${w.clusterVersion} ${w.downgrade} ${w.ordered} ${w.isHalfWritten} ${w.services} ${w.isOrdered} ${w.budget} ${w.clusterID} ${w.followed} ${w.alarm} ${w.isLarge}`;
-  key += ` ${plannedIn(w)} ${w.retention} ${w.foreign} ${w.sticky} ${w.paused} ${w.unfit} ${w.restores} ${trialOf(w)} ${w.isNarrow} ${w.onlyMember} ${w.backup} ${words.get('') ?? ''} ${w.tls.asks} ${w.tls.authorities}`;
+  key += ` ${plannedNameCount(w)} ${w.retention} ${w.foreign} ${w.sticky} ${w.paused} ${w.unfit} ${w.restores} ${canaryKey(w)} ${w.isNarrow} ${w.onlyMember} ${w.backup} ${words.get('') ?? ''} ${w.tls.asks} ${w.tls.authorities}`;
   key += ` ${w.clusterID ? '' : (w.bootstrap?.length ?? 'none')}`;
-  key += replacementIn(w) + lossIn(w);
+  key += replacementKey(w) + quorumLossKey(w);
   key += members.sort().join('\n');
   keys.set(w, key);
   return key;
 }
 
-function replacementIn(w: World): string {
+function replacementKey(w: SimState): string {
   if (w.replacement === undefined) return '';
   const { isAsked, prepared, isDecided, successor, old } = w.replacement;
-  const oldKeys = old.map((m) => `${ownKey(m)} ${placeIn(w, m.name)}`);
-  const apart = [successor === undefined ? '' : ownKey(successor), ...oldKeys.sort()];
+  const oldKeys = old.map((m) => `${memberKey(m)} ${quorumLossListsKey(w, m.name)}`);
+  const apart = [successor === undefined ? '' : memberKey(successor), ...oldKeys.sort()];
   return `${isAsked} ${prepared !== undefined} ${isDecided} ${apart.join('\n')}`;
 }
 
-function lossIn(w: World): string {
+function quorumLossKey(w: SimState): string {
   if (w.quorumLost === undefined) return '';
   const { decides, reported, released } = w.quorumLost;
-  const claims = released.map((m) => `${ownKey(m)} ${placeIn(w, m.name)}`);
+  const claims = released.map((m) => `${memberKey(m)} ${quorumLossListsKey(w, m.name)}`);
   return ` ${decides} ${reported?.sinceTime} ${claims.sort().join('\n')}`;
 }
 
 /** The canary's spec hash. With `name`: only if that member is the canary. */
-const trialOf = ({ trial }: World, name?: string): string =>
+const canaryKey = ({ trial }: SimState, name?: string): string =>
   trial !== undefined && (name ?? trial.member) === trial.member ? trial.specHash : '';
 
-const ownKeys = new WeakMap<WorldMember, string>();
+const ownKeys = new WeakMap<SimMember, string>();
 
 /** The key of a member's state, without what depends on names. */
-export function ownKey(m: WorldMember): string {
+export function memberKey(m: SimMember): string {
   const known = ownKeys.get(m);
   if (known !== undefined) return known;
   const { placed, id, started, removed, data, restored, lastEntry } = m.latch;
@@ -92,7 +92,7 @@ export function ownKey(m: WorldMember): string {
   return key;
 }
 
-function tlsKey({ tls, claim, pod }: WorldMember): string {
+function tlsKey({ tls, claim, pod }: SimMember): string {
   const { noted, used, trusts, shows, isListedSecure } = tls;
   const ofPod = pod === 'none' || used === 'Off Off' ? '' : `${used} ${trusts} ${shows}`;
   const ofClaim = claim === 'none' || noted === 'Off Off' ? '' : noted;
@@ -100,19 +100,19 @@ function tlsKey({ tls, claim, pod }: WorldMember): string {
 }
 
 /** Raft snapshots since the operator first saw the process; the absolute number is irrelevant. Matters only on the way to 3.6 and 3.7. */
-function snapshotsSince({ asks, memory }: World, m: WorldMember): string {
-  if (numberOf(asks) < 6) return '';
+function raftSnapshotsKey({ asks, memory }: SimState, m: SimMember): string {
+  if (minorNumberOf(asks) < 6) return '';
   const words = Object.entries(memory.snapshots).filter(([word]) => word.startsWith(`${idOf(m)} `));
   return words.map(([word, before]) => `${word.split(' ')[1]} ${m.snapshots - before}`).join();
 }
 
-const ticketIn = (w: World, { ticket }: WorldMember): string => {
+const ticketKey = (w: SimState, { ticket }: SimMember): string => {
   if (!ticket.startsWith('existing ')) return ticket;
   return ticket === `existing ${listedNames(w)}` ? 'existing' : 'outdated';
 };
 
 /** The running timers by member ID; those of no member are under the empty string. */
-function wordsOf(since: World['memory']['since']): ReadonlyMap<string, string> {
+function timerKeysByMember(since: SimState['memory']['since']): ReadonlyMap<string, string> {
   const words = new Map<string, string>();
   for (const word in since) {
     const [kind = '', id = ''] = word.split(' ');
@@ -123,7 +123,7 @@ function wordsOf(since: World['memory']['since']): ReadonlyMap<string, string> {
 }
 
 /** Counts the names that are still to be used: the one thing that an open step decides. */
-function plannedIn({ step, members }: World): number {
+function plannedNameCount({ step, members }: SimState): number {
   if (step?.kind !== 'CreateClaim') return 0;
   return step.target.split(',').filter((name) => !members.some((m) => m.name === name)).length;
 }

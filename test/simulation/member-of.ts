@@ -1,30 +1,30 @@
 // What one observation of the operator sees of one member: of its Pod, its claim, its ticket, its place in the list.
 import { variablesBefore37, versionVariables } from '../../src/controllers/cluster/desired/arguments.ts';
-import { hashesOf } from '../../src/controllers/cluster/desired/pod.ts';
+import { podHashesOf } from '../../src/controllers/cluster/desired/pod.ts';
 import { peerURL } from '../../src/controllers/cluster/desired/names.ts';
-import { joinTicket, newTicket, voidedTicket } from '../../src/controllers/cluster/desired/ticket.ts';
+import { joinTicket, bootstrapTicket, desiredVoidedTicket } from '../../src/controllers/cluster/desired/ticket.ts';
 import type { ClaimFacts } from '../../src/controllers/cluster/observed/claim.ts';
 import type { ContainerFacts, EndCause } from '../../src/controllers/cluster/observed/container.ts';
 import type { Latch } from '../../src/controllers/cluster/observed/latch.ts';
-import { ticketFacts, type Member, type TicketFacts } from '../../src/controllers/cluster/observed/member.ts';
+import { ticketFacts, type ObservedMember, type TicketFacts } from '../../src/controllers/cluster/observed/member.ts';
 import type { ListedMember } from '../../src/controllers/cluster/observed/answer.ts';
 import type { PodFacts } from '../../src/controllers/cluster/observed/pod.ts';
-import { asVariables, withoutBootCheck, withoutDefragmentation } from '../../src/etcd/arguments.ts';
-import { peerCheckOptions, peerScheme } from '../../src/etcd/tls-arguments.ts';
+import { toEtcdVariables, withoutInitialCorruptCheck, withoutBootstrapDefrag } from '../../src/etcd/arguments.ts';
+import { skipPeerSANCheckOptions, peerScheme } from '../../src/etcd/tls-arguments.ts';
 import { withoutUndefined } from '../../src/values/without-undefined.ts';
 import { cluster, exampleSpec, settings } from '../unit/controllers/cluster/desired/example.ts';
 import { memberTLS, podTLSOf, withoutTLS } from './tls.ts';
-import { idOf, type World, type WorldMember } from './world.ts';
+import { idOf, type SimState, type SimMember } from './world.ts';
 
 export const now = 1_700_000_000_000;
 export const clusterID = 'c1';
 /** Of the etcd cluster whose data was replaced. */
 export const oldClusterID = 'c0';
 
-type Facts = Omit<Member, 'answer'>;
+type Facts = Omit<ObservedMember, 'answer'>;
 
 /** The observed facts of a simulated member. Cached for each member state. */
-export function factsOf(m: WorldMember): Facts {
+export function factsOf(m: SimMember): Facts {
   const known = facts.get(m);
   if (known !== undefined) return known;
   const is: Facts = {
@@ -39,9 +39,9 @@ export function factsOf(m: WorldMember): Facts {
   return is;
 }
 
-const facts = new WeakMap<WorldMember, Facts>();
+const facts = new WeakMap<SimMember, Facts>();
 
-const claimOf = ({ name, claim }: WorldMember): ClaimFacts => ({
+const claimOf = ({ name, claim }: SimMember): ClaimFacts => ({
   uid: claim === 'other' ? `other ${name}` : `claim ${name}`,
   phase: claim === 'lost' ? 'Lost' : 'Bound',
   deleting: claim === 'deleting',
@@ -50,7 +50,7 @@ const claimOf = ({ name, claim }: WorldMember): ClaimFacts => ({
 });
 
 /** The member's latches. Empty without the PVC that stores them. */
-function latchOf({ name, claim, latch, noted, proof, tls }: WorldMember): Latch {
+function latchOf({ name, claim, latch, noted, proof, tls }: SimMember): Latch {
   if (claim === 'none') return {};
   const { peer, client } = memberTLS(tls.noted);
   return withoutUndefined<Latch>({
@@ -72,10 +72,10 @@ function latchOf({ name, claim, latch, noted, proof, tls }: WorldMember): Latch 
 /** The spec for Pod hashes, which in no simulated spec depend on the requested version. */
 const spec = exampleSpec();
 
-export const nodeOf = (m: WorldMember): string => `node-${m.name.at(-1) ?? ''}`;
+export const nodeOf = (m: SimMember): string => `node-${m.name.at(-1) ?? ''}`;
 
 /** The observed facts of the member's Pod. A pending Pod has no node. */
-function podOf(m: WorldMember): PodFacts {
+function podOf(m: SimMember): PodFacts {
   const tls = podTLSOf(m.tls);
   return {
     uid: `pod ${m.name}`,
@@ -83,12 +83,12 @@ function podOf(m: WorldMember): PodFacts {
     ...(m.pod === 'pending' ? {} : { node: nodeOf(m), ip: '10.0.0.1' }),
     ...(m.pod === 'pending' && (m.fault === 'pending' || m.isCrowdedOut) ? { unschedulableSince: 0 } : {}),
     role: m.role,
-    podHash: m.outdated === 'pod' ? 'another' : hashesOf(spec, settings, m.image, tls).pod,
-    imageHash: m.outdated === 'image' ? 'another' : hashesOf(spec, settings, m.image).image,
+    podHash: m.outdated === 'pod' ? 'another' : podHashesOf(spec, settings, m.image, tls).pod,
+    imageHash: m.outdated === 'image' ? 'another' : podHashesOf(spec, settings, m.image).image,
     containerID: `container ${m.name}`,
     inQuorum: m.gate,
-    ready: m.gate && areProbesWell(m),
-    containersReady: areProbesWell(m),
+    ready: m.gate && probesPass(m),
+    containersReady: probesPass(m),
     finished: m.pod === 'finished',
     ...(tls && { tls }),
     ...(m.touched ? { touched: now } : {}),
@@ -96,10 +96,10 @@ function podOf(m: WorldMember): PodFacts {
   };
 }
 
-const areProbesWell = (m: WorldMember): boolean =>
+const probesPass = (m: SimMember): boolean =>
   m.pod === 'running' && !['hangs', 'apart', 'unheard'].includes(m.fault) && m.node !== 'lost' && m.node !== 'gone';
 
-const containerOf = (m: WorldMember): ContainerFacts => (m.pod === 'crashed' ? endOf(m) : containers[m.pod]);
+const containerOf = (m: SimMember): ContainerFacts => (m.pod === 'crashed' ? exitedContainerOf(m) : containers[m.pod]);
 
 const exited = (cause?: EndCause): ContainerFacts => ({
   state: 'exited',
@@ -107,13 +107,13 @@ const exited = (cause?: EndCause): ContainerFacts => ({
   end: { code: 1, ...(cause === undefined ? {} : { cause }) },
 });
 
-function endOf(m: WorldMember): ContainerFacts {
+function exitedContainerOf(m: SimMember): ContainerFacts {
   if (m.fault === 'differs') return exited('DataDiffers');
   if (!m.data && m.ticket === 'void') return exited('EmptyDisk');
   return exited();
 }
 
-const containers: Readonly<Record<WorldMember['pod'], ContainerFacts>> = {
+const containers: Readonly<Record<SimMember['pod'], ContainerFacts>> = {
   none: exited(),
   pending: { state: 'pending', message: 'Unschedulable: no node has its volume' },
   pulling: { state: 'pending', message: 'its container is being created' },
@@ -124,9 +124,9 @@ const containers: Readonly<Record<WorldMember['pod'], ContainerFacts>> = {
   finished: { state: 'exited', message: 'Evicted' },
 };
 
-const listedMembers = new WeakMap<WorldMember, ListedMember>();
+const listedMembers = new WeakMap<SimMember, ListedMember>();
 
-export function listedMember(m: WorldMember): ListedMember {
+export function listedMember(m: SimMember): ListedMember {
   const known = listedMembers.get(m);
   if (known !== undefined) return known;
   const listed: ListedMember = {
@@ -143,8 +143,8 @@ export function listedMember(m: WorldMember): ListedMember {
 
 const tickets = new Map<string, TicketFacts>();
 
-export function ticketOf(w: World, m: WorldMember): TicketFacts {
-  const key = `${m.name} ${m.ticket} ${String(m.unchecked)} ${m.noted} ${w.bootstrap?.join() ?? ''} ${securely(w)} ${m.tls.noted} ${w.asks}`;
+export function ticketOf(w: SimState, m: SimMember): TicketFacts {
+  const key = `${m.name} ${m.ticket} ${String(m.unchecked)} ${m.noted} ${w.bootstrap?.join() ?? ''} ${httpsPeerNames(w)} ${m.tls.noted} ${w.asks}`;
   const known = tickets.get(key);
   if (known !== undefined) return known;
   const facts = ticketFacts(cluster, m.name, ticketObject(w, m));
@@ -153,7 +153,7 @@ export function ticketOf(w: World, m: WorldMember): TicketFacts {
 }
 
 /** The members that have an https peer URL in a new ticket, or in etcd's membership list. */
-const securely = (w: World): string =>
+const httpsPeerNames = (w: SimState): string =>
   w.tls === withoutTLS
     ? ''
     : w.members
@@ -161,27 +161,27 @@ const securely = (w: World): string =>
         .map(({ name }) => name)
         .join();
 
-const peerIn = (w: World) => (name: string) => ({
+const peerFactory = (w: SimState) => (name: string) => ({
   name,
   peerURL:
     name === 'foreign'
       ? 'http://10.9.9.9:2380'
-      : peerURL(cluster, name, securely(w).includes(name) ? 'https:' : 'http:'),
+      : peerURL(cluster, name, httpsPeerNames(w).includes(name) ? 'https:' : 'http:'),
 });
 
 /** Builds the member's ticket. Its version-specific variables are always correct. */
-function ticketObject(w: World, { name, ticket, noted, unchecked, tls }: WorldMember) {
+function ticketObject(w: SimState, { name, ticket, noted, unchecked, tls }: SimMember) {
   const variablesOf = w.asks.startsWith('3.7') ? variablesBefore37 : versionVariables;
-  const ofPeers = memberTLS(tls.noted).peer === 'Off' ? {} : asVariables(peerCheckOptions(noted));
+  const ofPeers = memberTLS(tls.noted).peer === 'Off' ? {} : toEtcdVariables(skipPeerSANCheckOptions(noted));
   const variables = { ...variablesOf(spec, noted), ...ofPeers };
-  const peer = peerIn(w);
+  const peer = peerFactory(w);
   const own = {
     cluster,
     member: name,
-    options: unchecked ? withoutDefragmentation(withoutBootCheck(variables)) : variables,
+    options: unchecked ? withoutBootstrapDefrag(withoutInitialCorruptCheck(variables)) : variables,
   };
-  if (ticket === 'void') return voidedTicket(own);
-  if (ticket === 'new') return newTicket({ ...own, members: (w.bootstrap ?? [name]).map(peer), token: 't' });
+  if (ticket === 'void') return desiredVoidedTicket(own);
+  if (ticket === 'new') return bootstrapTicket({ ...own, members: (w.bootstrap ?? [name]).map(peer), token: 't' });
   const names = ticket.replace('existing ', '').split(',');
   return joinTicket({ ...own, members: names.map(peer), token: 't' });
 }

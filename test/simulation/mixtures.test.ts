@@ -1,8 +1,8 @@
 // Clusters in which any number of voters is not well: every mixture of up to three voters, and some of those of up to seven.
 import { expect, test } from '@jest/globals';
-import { oneIn } from '../support/share.ts';
-import { mixed, old } from './enumerate.ts';
-import { findings, slowMachine, tellTotal } from './findings.ts';
+import { sampleOneIn } from '../support/share.ts';
+import { mixedFaultStates, oldEtcd } from './enumerate.ts';
+import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';
 
 test.each([
   { voters: 1, sizes: [0, 1, 3, 5, 7] },
@@ -11,9 +11,9 @@ test.each([
 ])(
   'every mixture of $voters voters of $sizes wanted, well, behind, down, dead, lost or on a claim that goes',
   ({ voters, sizes }) => {
-    expect(findings(mixed(voters, sizes))).toEqual([]);
+    expect(findViolations(mixedFaultStates(voters, sizes))).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
 test.each([
@@ -24,9 +24,9 @@ test.each([
 ])(
   'one in $many mixtures of $voters voters of $sizes wanted',
   ({ voters, sizes, many }) => {
-    expect(findings(oneIn(many, mixed(voters, sizes)))).toEqual([]);
+    expect(findViolations(sampleOneIn(many, mixedFaultStates(voters, sizes)))).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
 test.each([
@@ -37,9 +37,9 @@ test.each([
 ])(
   'one in $many mixtures of $voters voters of an etcd that takes no learner while a voter is down',
   ({ voters, many }) => {
-    expect(findings(oneIn(many, mixed(voters, [1, 3, 5], old)))).toEqual([]);
+    expect(findViolations(sampleOneIn(many, mixedFaultStates(voters, [1, 3, 5], oldEtcd)))).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
-tellTotal();
+reportTotals();

@@ -2,64 +2,64 @@
 import type { EtcdClusterStatus } from '../../src/crd/schema/etcdcluster.ts';
 import { desiredBudget } from '../../src/controllers/cluster/rules/members/budget.ts';
 import { desiredServices } from '../../src/controllers/cluster/desired/services.ts';
-import { needsComparison, needsConnections } from '../../src/controllers/cluster/observe/what-to-read.ts';
-import type { Member } from '../../src/controllers/cluster/observed/member.ts';
-import type { ListedMember, Membership } from '../../src/controllers/cluster/observed/answer.ts';
+import { needsComparison, needsPeerConnections } from '../../src/controllers/cluster/observe/what-to-read.ts';
+import type { ObservedMember } from '../../src/controllers/cluster/observed/member.ts';
+import type { ListedMember, ObservedMembership } from '../../src/controllers/cluster/observed/answer.ts';
 import type { NodeFacts } from '../../src/controllers/cluster/observed/node.ts';
 import type { RestorePodFacts } from '../../src/controllers/cluster/observed/restore/restore.ts';
 import { restorePodHash } from '../../src/controllers/cluster/desired/restore-pod.ts';
 import { restorePodInput } from '../../src/controllers/cluster/gates/restore/restore.ts';
 import type { EarlierObservation, Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import { withoutUndefined } from '../../src/values/without-undefined.ts';
-import { firstMembers, imagePodOf } from '../support/builders/observed.ts';
-import { found, fromSnapshot } from '../support/builders/from-snapshot.ts';
+import { bootstrapStatus, imagePodOf } from '../support/builders/observed.ts';
+import { foundSnapshot, fromSnapshot } from '../support/builders/from-snapshot.ts';
 import { cluster, exampleSpec, settings } from '../unit/controllers/cluster/desired/example.ts';
-import { answersOf, farBehind, withPeers } from './answers-of.ts';
-import { specOf as tlsIn } from './certificates.ts';
+import { memberAnswersOf, largeLagEntries, withPeerMetrics } from './answers-of.ts';
+import { tlsSpecOf as tlsIn } from './certificates.ts';
 import { bundleOf } from './tls.ts';
 import { contentOf } from './judge-data.ts';
-import { besideMembers, objectWith, readingPodOf } from './quorum-lost.ts';
+import { quorumLossObservation, withQuorumLossFields, readingPodOf } from './quorum-lost.ts';
 import { clusterID, factsOf, listedMember, nodeOf, now, oldClusterID, ticketOf } from './member-of.ts';
 import {
   foreignID,
   healthyVoters,
   idOf,
   isListed,
-  isSeen,
+  answersOperator,
   nameOf,
   newMember,
-  type World,
-  type WorldMember,
+  type SimState,
+  type SimMember,
 } from './world.ts';
 
 /** Longer than anything that is timed. */
-const long = 86_400_000;
-const short = 250;
+const longAgoMs = 86_400_000;
+const shortAgoMs = 250;
 
-export function observedOf(w: World): Observed {
-  const isKnown = w.leader !== undefined && healthyVoters(w).some(isSeen);
-  const [members, cluster, nodes] = [membersOf(w, isKnown), objectOf(w), nodesOf(w)];
+export function observedOf(w: SimState): Observed {
+  const isKnown = w.leader !== undefined && healthyVoters(w).some(answersOperator);
+  const [members, cluster, nodes] = [membersOf(w, isKnown), clusterObjectOf(w), nodesOf(w)];
   const membership = isKnown ? membershipOf(w) : ({ known: false, why: 'no member answers' } as const);
   const half = { now, settings, cluster, members, membership, nodes, ...certificatesOf(w), ...earlierOf(w) };
-  const o = withPodsBeside(w, {
+  const o = withHelperPods(w, {
     ...half,
-    members: needsConnections(half) ? withPeers(w, members) : members,
-    foreign: w.foreign === 'none' || !isKnown ? [] : [foreigner(w)],
-    services: w.services ? services : none,
+    members: needsPeerConnections(half) ? withPeerMetrics(w, members) : members,
+    foreign: w.foreign === 'none' || !isKnown ? [] : [foreignMember(w)],
+    services: w.services ? services : noServices,
     ...(w.budget === undefined ? {} : { budget: budgetOf(w.budget) }),
     taken: [],
     retained: [],
     freshNames: freshNames(w.named),
     freshToken: 't',
-    ...(isSaved(w) ? { versionSnapshot: { name: backupName, state: stateOf[w.backup] } } : {}),
+    ...(hasVersionSnapshot(w) ? { versionSnapshot: { name: backupName, state: snapshotStates[w.backup] } } : {}),
     ...restoreSourceOf(w),
-    ...besideMembers(w),
+    ...quorumLossObservation(w),
   });
   return withReplacement(w, withComparison(w, o));
 }
 
 /** Adds the members of an in-place restore: the old ones, and the one that gets the new data. */
-function withReplacement(w: World, o: Observed): Observed {
+function withReplacement(w: SimState, o: Observed): Observed {
   if (w.replacement === undefined) return o;
   const {
     isAsked,
@@ -76,46 +76,49 @@ function withReplacement(w: World, o: Observed): Observed {
   };
 }
 
-const silent = { reachable: false, why: 'it was not asked' } as const;
+const notAskedAnswer = { reachable: false, why: 'it was not asked' } as const;
 
-function oldMember(w: World, o: Observed, m: WorldMember): Member {
+function oldMember(w: SimState, o: Observed, m: SimMember): ObservedMember {
   const facts = factsOf(m);
   const latch = facts.latch.clusterID === undefined ? facts.latch : { ...facts.latch, clusterID: oldClusterID };
-  const is = { ...facts, latch, answer: silent, ...(m.ticket === 'none' ? {} : { ticket: ticketOf(w, m) }) };
+  const is = { ...facts, latch, answer: notAskedAnswer, ...(m.ticket === 'none' ? {} : { ticket: ticketOf(w, m) }) };
   return { ...is, ...readingPodOf(o, is, m) };
 }
 
-function successorOf(o: Observed, m: WorldMember): Member {
-  const is = { ...factsOf(m), answer: silent };
+function successorOf(o: Observed, m: SimMember): ObservedMember {
+  const is = { ...factsOf(m), answer: notAskedAnswer };
   return m.restorePod === 'none' ? is : { ...is, restorePod: restorePodOf(o, is, m.restorePod) };
 }
 
 const backupName = 'shop-before-aaaaa';
-const stateOf = { taking: 'running', complete: 'complete' } as const;
-const isSaved = (w: World): w is World & { readonly backup: keyof typeof stateOf } => w.backup in stateOf;
-const restoreSourceOf = (w: World): Pick<Observed, 'restore'> =>
-  (w.restores && !w.clusterID && !w.isOrdered) || w.replacement?.prepared !== undefined ? { restore: found } : {};
+const snapshotStates = { taking: 'running', complete: 'complete' } as const;
+const hasVersionSnapshot = (w: SimState): w is SimState & { readonly backup: keyof typeof snapshotStates } =>
+  w.backup in snapshotStates;
+const restoreSourceOf = (w: SimState): Pick<Observed, 'restore'> =>
+  (w.restores && !w.clusterID && !w.isOrdered) || w.replacement?.prepared !== undefined
+    ? { restore: foundSnapshot }
+    : {};
 
-function certificatesOf({ tls }: World): Pick<Observed, 'certificates'> {
+function certificatesOf({ tls }: SimState): Pick<Observed, 'certificates'> {
   if (tls.authorities === 'none') return {};
   const bundle = bundleOf(tls);
   return { certificates: { peer: bundle, client: bundle } };
 }
 
 /** Adds a hash comparison of all serving members, repeated for long enough. Every compaction shows whose data differs. */
-function withComparison(w: World, before: Observed): Observed {
-  const differs = new Set(healthyVoters(w).filter(isSeen).map(contentOf)).size > 1;
+function withComparison(w: SimState, before: Observed): Observed {
+  const differs = new Set(healthyVoters(w).filter(answersOperator).map(contentOf)).size > 1;
   const o: Observed = differs ? { ...before, compaction: { at: now, revision: 1, differs } } : before;
   if (!needsComparison(o, undefined)) return o;
   const hashes = Object.fromEntries(w.members.map((m) => [`container ${m.name}`, contentOf(m)]));
-  return { ...o, comparison: { since: now - long, at: now, reasons: [], hashes } };
+  return { ...o, comparison: { since: now - longAgoMs, at: now, reasons: [], hashes } };
 }
 
 /** Adds the Pods that test images, and those that restore a snapshot. */
-function withPodsBeside(w: World, o: Observed): Observed {
+function withHelperPods(w: SimState, o: Observed): Observed {
   const beside = w.members.filter((m) => m.tried || m.restorePod !== 'none');
   if (beside.length === 0) return o;
-  const withPods = (m: Member): Member => {
+  const withPods = (m: ObservedMember): ObservedMember => {
     const { tried = false, restorePod = 'none' } = beside.find(({ name }) => name === m.name) ?? {};
     return {
       ...m,
@@ -126,7 +129,7 @@ function withPodsBeside(w: World, o: Observed): Observed {
   return { ...o, members: o.members.map(withPods) };
 }
 
-function restorePodOf(o: Observed, m: Member, is: Exclude<WorldMember['restorePod'], 'none'>): RestorePodFacts {
+function restorePodOf(o: Observed, m: ObservedMember, is: Exclude<SimMember['restorePod'], 'none'>): RestorePodFacts {
   const record = o.cluster.status?.restore?.bootstrap ?? o.cluster.status?.bootstrap;
   const input = record && restorePodInput(o, record, m);
   const podHash = input === undefined ? '' : restorePodHash(input);
@@ -135,8 +138,8 @@ function restorePodOf(o: Observed, m: Member, is: Exclude<WorldMember['restorePo
   return { uid: `restore ${m.name}`, deleting: is === 'deleting', podHash, createdAt: now, state, message };
 }
 
-function membersOf(w: World, isKnown: boolean): readonly Member[] {
-  const answers = answersOf(w);
+function membersOf(w: SimState, isKnown: boolean): readonly ObservedMember[] {
+  const answers = memberAnswersOf(w);
   return w.members
     .filter((m) => hasFacts(m, isKnown, w.clusterID))
     .map((m) => ({
@@ -148,14 +151,14 @@ function membersOf(w: World, isKnown: boolean): readonly Member[] {
 }
 
 /** Whether the operator sees anything of the member. A ticket counts only while nobody can say that its member was removed. */
-function hasFacts(m: WorldMember, isKnown: boolean, isBorn: boolean): boolean {
+function hasFacts(m: SimMember, isKnown: boolean, isBorn: boolean): boolean {
   const hasTicket = m.ticket !== 'none' && !(isBorn && isKnown);
   return m.claim !== 'none' || m.pod !== 'none' || m.service || (isListed(m) && isKnown) || hasTicket;
 }
 
 const objects = new Map<string, Observed['cluster']>();
 
-function objectOf(w: World): Observed['cluster'] {
+function clusterObjectOf(w: SimState): Observed['cluster'] {
   const { size, asks, ordered, retention, paused, onlyMember, restores, clusterID: isBorn, followed, isOrdered } = w;
   const { bootstrap = [], step, trial, backup, replacement } = w;
   const told = [
@@ -180,12 +183,12 @@ function objectOf(w: World): Observed['cluster'] {
     w.quorumLost && JSON.stringify({ ...w.quorumLost, released: [] }),
     ...bootstrap,
   ].join();
-  const known = objects.get(told) ?? objectWith(w, newObject(w));
+  const known = objects.get(told) ?? withQuorumLossFields(w, buildClusterObject(w));
   objects.set(told, known);
   return known;
 }
 
-const newObject = (w: World): Observed['cluster'] => ({
+const buildClusterObject = (w: SimState): Observed['cluster'] => ({
   metadata: { name: cluster.name, namespace: cluster.namespace, uid: cluster.uid, generation: 1 },
   spec: specOf(w),
   status: withoutUndefined({
@@ -195,9 +198,9 @@ const newObject = (w: World): Observed['cluster'] => ({
     trial: w.trial,
     lastSettings: earlierSpec,
     downgrade: w.ordered,
-    rollout: isSaved(w) ? { updated: 0, snapshot: backupName } : undefined,
+    rollout: hasVersionSnapshot(w) ? { updated: 0, snapshot: backupName } : undefined,
     bootstrap: w.bootstrap && {
-      ...firstMembers,
+      ...bootstrapStatus,
       version: w.asks,
       size: w.restores ? 1 : w.size,
       ...(w.restores ? { restore: fromSnapshot } : {}),
@@ -211,12 +214,12 @@ const newObject = (w: World): Observed['cluster'] => ({
 
 const time = '2023-11-14T22:13:20Z';
 
-function replacementStatus({ asks: version, replacement }: World): EtcdClusterStatus | undefined {
+function replacementStatus({ asks: version, replacement }: SimState): EtcdClusterStatus | undefined {
   const { prepared, isDecided = false } = replacement ?? {};
   const operation = 'back';
   if (isDecided) return { observedGeneration: 1, recoveries: [{ clusterID: oldClusterID, operation, time }] };
   if (prepared === undefined) return undefined;
-  const bootstrap = { ...firstMembers, version, size: 1, restore: fromSnapshot, members: [prepared] };
+  const bootstrap = { ...bootstrapStatus, version, size: 1, restore: fromSnapshot, members: [prepared] };
   return { observedGeneration: 1, restore: { operation, bootstrap } };
 }
 
@@ -227,7 +230,7 @@ const earlierSpec = JSON.stringify({ image, resources, etcd: { ...etcd, snapshot
 
 const specs = new Map<string, Observed['cluster']['spec']>();
 
-function specOf(w: World): Observed['cluster']['spec'] {
+function specOf(w: SimState): Observed['cluster']['spec'] {
   const { size, asks, retention, paused, onlyMember, restores, backup } = w;
   const key = [size, asks, retention, paused, onlyMember, restores, backup === 'off', w.tls.asks].join(' ');
   const known = specs.get(key);
@@ -241,7 +244,7 @@ function specOf(w: World): Observed['cluster']['spec'] {
 }
 
 const services = desiredServices({ cluster, spec: exampleSpec() });
-const none: Observed['services'] = [];
+const noServices: Observed['services'] = [];
 
 const budgets = new Map<number, NonNullable<Observed['budget']>>();
 
@@ -256,17 +259,17 @@ function newBudget(minAvailable: number) {
   return { ...budget, metadata: { ...budget?.metadata, uid: 'budget' }, spec: { ...budget?.spec, minAvailable } };
 }
 
-function membershipOf(w: World): Membership {
+function membershipOf(w: SimState): ObservedMembership {
   const members = w.members.filter(isListed).map(listedMember);
-  const disagreeing = healthyVoters(w).filter((m) => isSeen(m) && m.fault === 'diverged');
+  const disagreeing = healthyVoters(w).filter((m) => answersOperator(m) && m.fault === 'diverged');
   return {
     known: true,
-    members: w.foreign === 'none' ? members : [...members, foreigner(w)],
+    members: w.foreign === 'none' ? members : [...members, foreignMember(w)],
     ...(disagreeing.length === 0 ? {} : { disagreeing: disagreeing.map((m) => `${m.name} lists others`) }),
   };
 }
 
-const foreigner = ({ foreign }: World): ListedMember => ({
+const foreignMember = ({ foreign }: SimState): ListedMember => ({
   id: foreignID,
   name: foreign === 'stray' ? '' : 'foreign',
   peerURLs: ['http://10.9.9.9:2380'],
@@ -274,47 +277,49 @@ const foreigner = ({ foreign }: World): ListedMember => ({
   ...(foreign === 'stray' ? {} : { published: true }),
 });
 
-function nodesOf(w: World): Record<string, NodeFacts> {
+function nodesOf(w: SimState): Record<string, NodeFacts> {
   const nodes: Record<string, NodeFacts> = {};
   for (const m of [...w.members, ...(w.replacement?.old ?? [])])
     if (m.pod !== 'none' && m.pod !== 'pending') nodes[nodeOf(m)] = nodeFactsOf(m);
   return nodes;
 }
 
-const known = new WeakMap<WorldMember, NodeFacts>();
+const nodeFactsCache = new WeakMap<SimMember, NodeFacts>();
 
-function nodeFactsOf(m: WorldMember): NodeFacts {
-  const facts = known.get(m) ?? nodeFacts[m.node](m);
-  known.set(m, facts);
+function nodeFactsOf(m: SimMember): NodeFacts {
+  const facts = nodeFactsCache.get(m) ?? nodeFacts[m.node](m);
+  nodeFactsCache.set(m, facts);
   return facts;
 }
 
 const zones = ['east', 'west', 'north'];
-const zoneOf = (m: WorldMember): string => zones[m.name.charCodeAt(m.name.length - 1) % zones.length] ?? '';
+const zoneOf = (m: SimMember): string => zones[m.name.charCodeAt(m.name.length - 1) % zones.length] ?? '';
 
-const nodeFacts: Readonly<Record<WorldMember['node'], (m: WorldMember) => NodeFacts>> = {
+const nodeFacts: Readonly<Record<SimMember['node'], (m: SimMember) => NodeFacts>> = {
   well: (m) => ({ gone: false, ready: true, cordoned: false, zone: zoneOf(m) }),
   cordoned: (m) => ({ gone: false, ready: true, cordoned: true, zone: zoneOf(m) }),
   lost: (m) => ({ gone: false, ready: false, cordoned: false, zone: zoneOf(m) }),
   gone: () => ({ gone: true, ready: false, cordoned: false }),
 };
 
-const fresh = new Map<number, readonly string[]>();
+const freshNamesCache = new Map<number, readonly string[]>();
 
 function freshNames(from: number): readonly string[] {
-  const names = fresh.get(from) ?? Array.from({ length: 9 }, (_, i) => nameOf(from + i));
-  fresh.set(from, names);
+  const names = freshNamesCache.get(from) ?? Array.from({ length: 9 }, (_, i) => nameOf(from + i));
+  freshNamesCache.set(from, names);
   return names;
 }
 
-function earlierOf(w: World): { earlier?: EarlierObservation } {
+function earlierOf(w: SimState): { earlier?: EarlierObservation } {
   const seen = w.members.filter((m) => m.seen !== 'nothing');
   const { since, moved, snapshots: raftSnapshots } = w.memory;
   const words = Object.entries(since);
   if (seen.length === 0 && words.length === 0 && moved === undefined && isEmpty(raftSnapshots)) return {};
-  const learners = Object.fromEntries(seen.map((m) => [idOf(m), m.seen === 'behind' ? farBehind : 0]));
-  const times = Object.fromEntries(words.map(([word, time]) => [word, now - (time === 'long' ? long : short)]));
-  const earlier = { now: now - short, numbersAt: now, learners, raftSnapshots, since: times };
+  const learners = Object.fromEntries(seen.map((m) => [idOf(m), m.seen === 'behind' ? largeLagEntries : 0]));
+  const times = Object.fromEntries(
+    words.map(([word, time]) => [word, now - (time === 'long' ? longAgoMs : shortAgoMs)]),
+  );
+  const earlier = { now: now - shortAgoMs, numbersAt: now, learners, raftSnapshots, since: times };
   return { earlier: { ...earlier, ...(moved && { moved }) } };
 }
 

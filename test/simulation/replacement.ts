@@ -1,31 +1,46 @@
 // Simulates an in-place restore: an EtcdOperation replaces a cluster's data with a snapshot's. Its new member and the old members are detached from the
 // members of the cluster: no other rule may touch them.
 import type { Step, StepKind } from '../../src/controllers/cluster/steps/step.ts';
-import type { Case, Dangers } from './judge-versions.ts';
-import { hasLess, readsLog, recovered, recovering } from './quorum-lost.ts';
-import { change, isListed, nameOf, newMember, runs, type Replacement, type World, type WorldMember } from './world.ts';
+import type { StepCase, StepInvariants } from './judge-versions.ts';
+import { restoresFromLaggingMember, readsLog, afterRecovery, recoveryInvariants } from './quorum-lost.ts';
+import {
+  upsertMember,
+  isListed,
+  nameOf,
+  newMember,
+  isRunning,
+  type Replacement,
+  type SimState,
+  type SimMember,
+} from './world.ts';
 
-const asked: Replacement = { isAsked: true, prepared: undefined, successor: undefined, isDecided: false, old: [] };
+const requestedReplacement: Replacement = {
+  isAsked: true,
+  prepared: undefined,
+  successor: undefined,
+  isDecided: false,
+  old: [],
+};
 
 /** Adds an EtcdOperation that requests an in-place restore. */
-export const replacing = (w: World): World => ({ ...w, replacement: asked });
+export const withRestoreRequested = (w: SimState): SimState => ({ ...w, replacement: requestedReplacement });
 
-const apartOf = ({ replacement }: World): readonly WorldMember[] => [
+const detachedMembers = ({ replacement }: SimState): readonly SimMember[] => [
   ...(replacement?.successor === undefined ? [] : [replacement.successor]),
   ...(replacement?.old ?? []),
 ];
 
-export const findMember = (w: World, name: string): WorldMember | undefined =>
-  [...w.members, ...apartOf(w)].find((m) => m.name === name);
+export const findMember = (w: SimState, name: string): SimMember | undefined =>
+  [...w.members, ...detachedMembers(w)].find((m) => m.name === name);
 
 /** Whether the member is the restore's new member, even before it has a PVC, or an old one. */
-export const standsApart = (w: World, name: string): boolean =>
-  apartOf(w).some((m) => m.name === name) || w.replacement?.prepared === name;
+export const isDetached = (w: SimState, name: string): boolean =>
+  detachedMembers(w).some((m) => m.name === name) || w.replacement?.prepared === name;
 
 /** Changes a member, in the cluster or detached. */
-export function changeMember(w: World, name: string, changes: Partial<WorldMember>): World {
+export function changeMember(w: SimState, name: string, changes: Partial<SimMember>): SimState {
   const { replacement } = w;
-  if (replacement === undefined || !standsApart(w, name)) return change(w, name, changes);
+  if (replacement === undefined || !isDetached(w, name)) return upsertMember(w, name, changes);
   const { successor = newMember(name), old } = replacement;
   const isOld = old.some((m) => m.name === name);
   const changed = isOld
@@ -36,7 +51,7 @@ export function changeMember(w: World, name: string, changes: Partial<WorldMembe
 
 type StepOf<K extends Step['kind']> = Extract<Step, { kind: K }>;
 
-export function recordRestore({ restore }: StepOf<'RecordRestore'>, w: World): World {
+export function recordRestore({ restore }: StepOf<'RecordRestore'>, w: SimState): SimState {
   if (w.replacement === undefined) return w;
   const prepared = restore?.bootstrap.members[0];
   const named = prepared === nameOf(w.named) ? w.named + 1 : w.named;
@@ -44,7 +59,7 @@ export function recordRestore({ restore }: StepOf<'RecordRestore'>, w: World): W
 }
 
 /** The old members run on, and belong to the cluster no more. */
-export function replaceData(step: StepOf<'ReplaceData'>, w: World): World {
+export function replaceData(step: StepOf<'ReplaceData'>, w: SimState): SimState {
   const { replacement, members, quorumLost } = w;
   if (replacement === undefined) return w;
   const bootstrap = step.bootstrap.members;
@@ -57,18 +72,18 @@ export function replaceData(step: StepOf<'ReplaceData'>, w: World): World {
     restores: true,
     isOrdered: true,
     bootstrap,
-    quorumLost: quorumLost && recovered(quorumLost, step),
+    quorumLost: quorumLost && afterRecovery(quorumLost, step),
     replacement: { ...replacement, isAsked: false, prepared: undefined, isDecided: true, old: members },
   };
 }
 
-export function adoptClaim({ member }: StepOf<'AdoptClaim'>, w: World): World {
+export function adoptClaim({ member }: StepOf<'AdoptClaim'>, w: SimState): SimState {
   const successor = w.replacement?.successor;
   if (w.replacement === undefined || successor?.name !== member) return w;
-  return change({ ...w, replacement: { ...w.replacement, successor: undefined } }, member, successor);
+  return upsertMember({ ...w, replacement: { ...w.replacement, successor: undefined } }, member, successor);
 }
 
-export function releaseClaim({ member }: StepOf<'ReleaseClaim'>, w: World): World {
+export function releaseClaim({ member }: StepOf<'ReleaseClaim'>, w: SimState): SimState {
   if (w.replacement === undefined) return w;
   const { replacement, quorumLost } = w;
   const old = replacement.old.filter(({ name }) => name !== member);
@@ -77,12 +92,12 @@ export function releaseClaim({ member }: StepOf<'ReleaseClaim'>, w: World): Worl
 }
 
 /** Advances the detached members. `move`: what becomes of a Pod and its PVC. */
-export function movedApart(w: World, move: (m: WorldMember) => Partial<WorldMember>): World {
+export function advanceDetached(w: SimState, move: (m: SimMember) => Partial<SimMember>): SimState {
   if (w.replacement === undefined) return w;
   const { successor, old } = w.replacement;
   const moved = [...old, ...(successor === undefined ? [] : [successor])].map((m) => ({ ...m, ...move(m) }));
   const left = moved.filter((m) => m.claim !== 'none' || hasPod(m) || m.restorePod !== 'none' || m.ticket !== 'none');
-  const isSuccessor = ({ name }: WorldMember): boolean => name === successor?.name;
+  const isSuccessor = ({ name }: SimMember): boolean => name === successor?.name;
   return {
     ...w,
     replacement: { ...w.replacement, successor: left.find(isSuccessor), old: left.filter((m) => !isSuccessor(m)) },
@@ -90,17 +105,17 @@ export function movedApart(w: World, move: (m: WorldMember) => Partial<WorldMemb
 }
 
 /** Whether an old member still runs, so that two clusters would serve. */
-export const runsBesideOld = ({ replacement }: World): boolean => replacement?.old.some(runs) === true;
+export const hasRunningOldMember = ({ replacement }: SimState): boolean => replacement?.old.some(isRunning) === true;
 
-const isOld = (w: World, m: WorldMember): boolean => w.replacement?.old.some(({ name }) => name === m.name) === true;
+const isOld = (w: SimState, m: SimMember): boolean => w.replacement?.old.some(({ name }) => name === m.name) === true;
 
 /** Invariants on steps that concern a detached member. */
-export const dangersApart: Readonly<Partial<Record<StepKind, Dangers>>> = {
+export const detachedMemberInvariants: Readonly<Partial<Record<StepKind, StepInvariants>>> = {
   ReplaceData: {
     ...Object.fromEntries(
-      Object.entries(recovering).map(([sentence, is]) => [
+      Object.entries(recoveryInvariants).map(([sentence, is]) => [
         sentence,
-        ({ before, step }: Case) => isRecovery(step) && is(before, step),
+        ({ before, step }: StepCase) => isRecovery(step) && is(before, step),
       ]),
     ),
     'ends the old members before the new data is complete': ({ before, step }) =>
@@ -109,14 +124,16 @@ export const dangersApart: Readonly<Partial<Record<StepKind, Dangers>>> = {
   DeleteClaim: {
     'deletes the data of the old cluster': ({ before, m }) => isOld(before, m) && m.data,
     'deletes the new data though the old cluster ends': ({ before, m }) =>
-      before.replacement?.isDecided === true && standsApart(before, m.name) && m.data,
+      before.replacement?.isDecided === true && isDetached(before, m.name) && m.data,
     'deletes data that only a person deletes': ({ before, step }) => isReleased(before, step),
   },
   CreateRestorePod: {
-    'restores a snapshot over data': ({ m, step }) => restores(step) && (m.hasRun || m.pod !== 'none' || isListed(m)),
-    'restores a snapshot to a disk without a note': ({ m, step }) => restores(step) && m.latch.restored !== 'No',
-    'reads the log of a member that possibly writes': ({ m, step }) => !restores(step) && m.pod !== 'none',
-    'continues with less data than is left': ({ before, step }) => restores(step) && hasLess(before, step),
+    'restores a snapshot over data': ({ m, step }) =>
+      restoresData(step) && (m.hasRun || m.pod !== 'none' || isListed(m)),
+    'restores a snapshot to a disk without a note': ({ m, step }) => restoresData(step) && m.latch.restored !== 'No',
+    'reads the log of a member that possibly writes': ({ m, step }) => !restoresData(step) && m.pod !== 'none',
+    'continues with less data than is left': ({ before, step }) =>
+      restoresData(step) && restoresFromLaggingMember(before, step),
   },
   ReleasePod: {
     'lets go of a Pod that nobody gave up': ({ before, m }) => before.quorumLost?.givenUp.includes(m.name) !== true,
@@ -129,25 +146,25 @@ export const dangersApart: Readonly<Partial<Record<StepKind, Dangers>>> = {
     'takes the new data over beside old members': ({ before }) => before.replacement?.old.some(hasPod) === true,
     'takes over data that was given up': ({ before, step }) => isReleased(before, step),
   },
-  CreatePod: { 'runs a member apart from the cluster': ({ before, m }) => standsApart(before, m.name) },
+  CreatePod: { 'runs a member apart from the cluster': ({ before, m }) => isDetached(before, m.name) },
 };
 
-const isComplete = (m: WorldMember | undefined): boolean =>
+const isComplete = (m: SimMember | undefined): boolean =>
   m?.claim === 'bound' && m.data && m.restorePod === 'none' && m.latch.restored !== 'No';
 
 const isRecovery = (step: Step): step is StepOf<'ReplaceData'> =>
   step.kind === 'ReplaceData' && step.bootstrap.survivors !== undefined;
 
-const restores = (step: Step): step is StepOf<'CreateRestorePod'> =>
+const restoresData = (step: Step): step is StepOf<'CreateRestorePod'> =>
   step.kind === 'CreateRestorePod' && !readsLog(step);
 
-const isReleased = ({ quorumLost }: World, step: Step): boolean =>
+const isReleased = ({ quorumLost }: SimState, step: Step): boolean =>
   'member' in step && quorumLost?.released.some(({ name }) => name === step.member) === true;
 
-const hasPod = ({ pod }: WorldMember): boolean => pod !== 'none';
+const hasPod = ({ pod }: SimMember): boolean => pod !== 'none';
 
 /** The violated end-state invariants of an in-place restore. */
-export function faultsOfReplacement({ replacement, size, paused }: World, isSettled: boolean): readonly string[] {
+export function replacementViolations({ replacement, size, paused }: SimState, isSettled: boolean): readonly string[] {
   if (replacement === undefined || size === 0 || paused) return [];
   const { isAsked, prepared, old, successor } = replacement;
   const faults = {
@@ -159,13 +176,13 @@ export function faultsOfReplacement({ replacement, size, paused }: World, isSett
 }
 
 /** Disturbances: the request is withdrawn, the new volume is lost, or its Pod never runs, or fails; or the node of an old member is lost. */
-export function* disturbed(w: World): Generator<World> {
+export function* replacementDisturbances(w: SimState): Generator<SimState> {
   const { replacement } = w;
   if (replacement === undefined) return;
   if (replacement.isAsked) yield { ...w, replacement: { ...replacement, isAsked: false } };
   const { successor, old } = replacement;
   if (successor !== undefined) {
-    for (const trouble of troubles)
+    for (const trouble of newMemberFaults)
       yield { ...w, replacement: { ...replacement, successor: { ...successor, ...trouble } } };
   }
   const [first, ...others] = old;
@@ -173,4 +190,8 @@ export function* disturbed(w: World): Generator<World> {
     yield { ...w, replacement: { ...replacement, old: [{ ...first, node: 'lost' }, ...others] } };
 }
 
-const troubles: readonly Partial<WorldMember>[] = [{ claim: 'deleting' }, { fault: 'pending' }, { fault: 'crashes' }];
+const newMemberFaults: readonly Partial<SimMember>[] = [
+  { claim: 'deleting' },
+  { fault: 'pending' },
+  { fault: 'crashes' },
+];

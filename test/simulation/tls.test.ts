@@ -1,23 +1,23 @@
 // Members go from http to https and back, and get other CAs. At every point of that, all members can reach each other, and the change ends.
 import { expect, test } from '@jest/globals';
-import { oneIn } from '../support/share.ts';
-import { findings, slowMachine, tellTotal } from './findings.ts';
-import { bornWithTLS, stagesOfTLS, troubledStages } from './stages.ts';
-import { losingAllPods, losingVolumes, resized, securedAnew } from './turns.ts';
+import { sampleOneIn } from '../support/share.ts';
+import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';
+import { tlsBootstrapStates, stagesOfTLS, faultyTLSStages } from './stages.ts';
+import { allPodsLost, volumeLosses, sizeChanges, tlsChanges } from './turns.ts';
 
 const changes = [1, 3].flatMap((size) => [...stagesOfTLS(size, size), ...stagesOfTLS(size, size, 'asked')]);
 
 test.each([
-  { what: 'the spec changes again', turns: securedAnew, worlds: [...changes, ...bornWithTLS([1, 3])] },
-  { what: 'all Pods are lost', turns: losingAllPods, worlds: [...changes, ...bornWithTLS([1, 3])] },
-  { what: 'a volume is lost', turns: losingVolumes, worlds: changes },
-  { what: 'another size is wanted', turns: resized, worlds: changes },
+  { what: 'the spec changes again', turns: tlsChanges, worlds: [...changes, ...tlsBootstrapStates([1, 3])] },
+  { what: 'all Pods are lost', turns: allPodsLost, worlds: [...changes, ...tlsBootstrapStates([1, 3])] },
+  { what: 'a volume is lost', turns: volumeLosses, worlds: changes },
+  { what: 'another size is wanted', turns: sizeChanges, worlds: changes },
 ])(
   'at every point of a change $what',
   ({ turns, worlds }) => {
-    expect(findings(worlds, turns)).toEqual([]);
+    expect(findViolations(worlds, turns)).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
 test.each([
@@ -27,9 +27,9 @@ test.each([
 ])(
   '$voters voters of $size wanted at each stage, with one thing the matter: one world in 64',
   ({ voters, size }) => {
-    expect(findings(oneIn(64, troubledStages(voters, size)))).toEqual([]);
+    expect(findViolations(sampleOneIn(64, faultyTLSStages(voters, size)))).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
-tellTotal();
+reportTotals();

@@ -3,11 +3,11 @@ import { notedTLS, noTLS, trustHash, type PodTLS } from '../../src/controllers/c
 import { annotations } from '../../src/crd/labels.ts';
 import { clientModes, peerModes, type MemberTLS } from '../../src/etcd/tls-arguments.ts';
 import type { KubeObject } from '../../src/kube/objects.ts';
-import type { Authority } from '../../src/pki/authority.ts';
+import type { CAState } from '../../src/pki/authority.ts';
 import type { CertificateFacts } from '../../src/pki/certificate.ts';
 
 /** How a member uses TLS with its peers, and with clients. */
-export type Modes = `${MemberTLS['peer']} ${MemberTLS['client']}`;
+export type TLSModes = `${MemberTLS['peer']} ${MemberTLS['client']}`;
 
 export interface ClusterTLS {
   /** As the spec has it, for clients. Members use TLS with their peers unless this is `Disabled`. */
@@ -17,9 +17,9 @@ export interface ClusterTLS {
 
 export interface TLSOfMember {
   /** For its next Pod, as its claim says. */
-  readonly noted: Modes;
+  readonly noted: TLSModes;
   /** As its Pod was made. */
-  readonly used: Modes;
+  readonly used: TLSModes;
   /** The CAs in its Pod. */
   readonly trusts: string;
   /** The CA of the certificate that its etcd shows. */
@@ -38,7 +38,7 @@ export const plainMember: TLSOfMember = {
   isListedSecure: false,
 };
 
-const ca = (digest: string): CertificateFacts => ({
+const fakeCA = (digest: string): CertificateFacts => ({
   digest,
   subject: digest,
   issuer: digest,
@@ -46,7 +46,7 @@ const ca = (digest: string): CertificateFacts => ({
   startsAt: 0,
   endsAt: Infinity,
 });
-const [first, second] = [ca('first'), ca('second')];
+const [first, second] = [fakeCA('first'), fakeCA('second')];
 
 /** `asked`: a person asks for another CA. `next` is trusted, `changed` issues certificates, and then the first one is forgotten. */
 export const authorities = {
@@ -56,31 +56,31 @@ export const authorities = {
   next: { issuer: first, next: second, former: [] },
   changed: { issuer: second, former: [first] },
   second: { issuer: second, former: [] },
-} as const satisfies Readonly<Record<string, Authority>>;
+} as const satisfies Readonly<Record<string, CAState>>;
 
 /** The CAs that members are to trust. */
 export function bundleOf({ authorities: which }: ClusterTLS): string {
-  const { issuer, next, former }: Authority = authorities[which];
+  const { issuer, next, former }: CAState = authorities[which];
   return [issuer, next, ...former]
     .flatMap((each) => each?.digest ?? [])
     .sort()
     .join(' ');
 }
 
-const ways = new Map<Modes, MemberTLS>(
+const tlsByModes = new Map<TLSModes, MemberTLS>(
   peerModes.flatMap((peer) => clientModes.map((client) => [`${peer} ${client}`, { peer, client }] as const)),
 );
 
-export const memberTLS = (modes: Modes): MemberTLS => ways.get(modes) ?? noTLS;
+export const memberTLS = (modes: TLSModes): MemberTLS => tlsByModes.get(modes) ?? noTLS;
 
-export const textOf = ({ peer, client }: MemberTLS): Modes => `${peer} ${client}`;
+export const formatModes = ({ peer, client }: MemberTLS): TLSModes => `${peer} ${client}`;
 
-export function modesIn({ metadata }: KubeObject): Modes {
+export function annotatedModes({ metadata }: KubeObject): TLSModes {
   const { [annotations.peerTLS]: peerTLS = '', [annotations.clientTLS]: clientTLS = '' } = metadata?.annotations ?? {};
-  return textOf(notedTLS({ peerTLS, clientTLS }));
+  return formatModes(notedTLS({ peerTLS, clientTLS }));
 }
 
-export function authoritiesIn({ metadata }: KubeObject): string {
+export function annotatedAuthorities({ metadata }: KubeObject): string {
   const { [annotations.peerAuthorities]: peer, [annotations.clientAuthorities]: client } = metadata?.annotations ?? {};
   return peer ?? client ?? '';
 }

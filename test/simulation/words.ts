@@ -1,25 +1,25 @@
 // Formats a finding and a simulation state for people.
 import type { Finding } from './explore.ts';
-import { emptyWorld, newMember, type World, type WorldMember } from './world.ts';
+import { emptyState, newMember, type SimState, type SimMember } from './world.ts';
 
-export const inWords = ({ what, world, plan, before }: Finding): string =>
+export const formatFinding = ({ what, world, plan, before }: Finding): string =>
   [
     what,
     `  plan: ${plan.kind} ${plan.reason}: ${plan.message}`,
     ...plan.held.map((held) => `  beside: ${held.kind} ${held.reason}: ${held.message}`),
     `  after: ${before.join(', ')}`,
-    describe(world),
+    formatState(world),
   ].join('\n');
 
-export function describe(w: World): string {
+export function formatState(w: SimState): string {
   const { members, ...rest } = w;
-  return [`  ${differing(rest, emptyWorld)}`, ...members.map(describeMember)].join('\n');
+  return [`  ${formatNonDefaults(rest, emptyState)}`, ...members.map(formatMember)].join('\n');
 }
 
-const describeMember = (m: WorldMember): string => `  ${m.name}: ${differing(m, newMember(m.name))}`;
+const formatMember = (m: SimMember): string => `  ${m.name}: ${formatNonDefaults(m, newMember(m.name))}`;
 
 /** Formats only the fields that differ from the defaults. */
-function differing(told: object, usual: object): string {
+function formatNonDefaults(told: object, usual: object): string {
   const plain = new Map<string, unknown>(Object.entries(usual));
   const fields = Object.entries(told).filter(([field, value]) => !isSame(value, plain.get(field)));
   return JSON.stringify(Object.fromEntries(fields)).replaceAll('"', '');

@@ -1,13 +1,13 @@
 // The simulation state: a small cluster as it truly is. What the operator sees of it is in observation.ts, its steps in apply.ts, and what the cluster does
 // by itself in environment.ts. Every value is small, so that all states of a size can be explored.
 import type { EtcdClusterStatus } from '../../src/crd/schema/etcdcluster.ts';
-import type { Removal } from '../../src/controllers/cluster/observed/latch.ts';
+import type { RemovalReason } from '../../src/controllers/cluster/observed/latch.ts';
 import { plainMember, withoutTLS, type ClusterTLS, type TLSOfMember } from './tls.ts';
 
-export interface World {
+export interface SimState {
   /** `spec.size`. */
   readonly size: number;
-  readonly members: readonly WorldMember[];
+  readonly members: readonly SimMember[];
   /** Name of the member that leads. */
   readonly leader: string | undefined;
   /** The X.Y.Z that the spec asks for. */
@@ -71,11 +71,11 @@ export interface Replacement {
   /** In the status: the member that gets the new data. */
   readonly prepared: string | undefined;
   /** That member, until its claim is the cluster's. */
-  readonly successor: WorldMember | undefined;
+  readonly successor: SimMember | undefined;
   /** In the status: the old etcd cluster ends. */
   readonly isDecided: boolean;
   /** The members of the old etcd cluster, until their claims are given up. */
-  readonly old: readonly WorldMember[];
+  readonly old: readonly SimMember[];
 }
 
 /** The state of a recovery from quorum loss. See quorum-lost.ts. */
@@ -89,7 +89,7 @@ export interface LostQuorum {
   /** In the status, from the end of the old etcd cluster on: the old members that have data. */
   readonly survivors: readonly string[] | undefined;
   /** Old members whose claims are no longer the cluster's. */
-  readonly released: readonly WorldMember[];
+  readonly released: readonly SimMember[];
 }
 
 /** What the operator remembers of its last observation. */
@@ -102,7 +102,7 @@ export interface OperatorMemory {
   readonly snapshots: Readonly<Record<string, number>>;
 }
 
-export interface WorldMember {
+export interface SimMember {
   readonly name: string;
   readonly listed: 'no' | 'learner' | 'voter';
   /** How often etcd has heard of it: makes its member ID. */
@@ -129,7 +129,7 @@ export interface WorldMember {
   readonly hasRun: boolean;
   /** It was a voter once. */
   readonly voted: boolean;
-  readonly latch: WorldLatch;
+  readonly latch: SimLatch;
   readonly role: 'voter' | 'learner';
   readonly gate: boolean;
   /**
@@ -138,7 +138,7 @@ export interface WorldMember {
    * (`unheard`), by us but not by others (`apart`), by its kubelet only (`alone`), by the leader only (`loose`), takes the others for
    * disconnected (`mistaken`), answers another membership list (`diverged`), or `waits` for its own announcement for a moment.
    */
-  readonly fault: Fault;
+  readonly fault: MemberFault;
   /** Its client port is open, and who of the others sees it: after a start first the leader. */
   readonly serves: 'no' | 'loosely' | 'yes';
   /** `lost`: its node does not answer, so its Pod never ends. `gone`: its Node object is deleted. */
@@ -170,7 +170,7 @@ export interface WorldMember {
   readonly tls: TLSOfMember;
 }
 
-export type Fault =
+export type MemberFault =
   | 'none'
   | 'pending'
   | 'crashes'
@@ -189,11 +189,11 @@ export type Fault =
   | 'defragments'
   | 'waits';
 
-export interface WorldLatch {
+export interface SimLatch {
   readonly placed: boolean;
   readonly id: number;
   readonly started: boolean;
-  readonly removed: Removal | undefined;
+  readonly removed: RemovalReason | undefined;
   /** As in Latch. */
   readonly data: string | undefined;
   /** As in Latch. */
@@ -204,11 +204,11 @@ export interface WorldLatch {
 
 /** More names than any simulation needs. */
 const letters = 'abcdefghjklmnopqrstuvwxy';
-export const mostNames = letters.length;
+export const maxNames = letters.length;
 
 export const nameOf = (index: number): string => `shop-${(letters[index] ?? 'z').repeat(5)}`;
 
-export const noLatch: WorldLatch = {
+export const noLatch: SimLatch = {
   placed: false,
   id: 0,
   started: false,
@@ -218,7 +218,7 @@ export const noLatch: WorldLatch = {
   lastEntry: undefined,
 };
 
-const nothing: Omit<WorldMember, 'name'> = {
+const memberDefaults: Omit<SimMember, 'name'> = {
   listed: 'no',
   added: 0,
   joined: false,
@@ -256,7 +256,7 @@ const nothing: Omit<WorldMember, 'name'> = {
 
 export const noMemory: OperatorMemory = { since: {}, moved: undefined, snapshots: {} };
 
-export const emptyWorld: World = {
+export const emptyState: SimState = {
   size: 3,
   members: [],
   leader: undefined,
@@ -291,13 +291,13 @@ export const emptyWorld: World = {
   memory: noMemory,
 };
 
-export const newMember = (name: string, changes: Partial<WorldMember> = {}): WorldMember => ({
+export const newMember = (name: string, changes: Partial<SimMember> = {}): SimMember => ({
   name,
-  ...nothing,
+  ...memberDefaults,
   ...changes,
 });
 
-export function change(w: World, name: string, changes: Partial<WorldMember>): World {
+export function upsertMember(w: SimState, name: string, changes: Partial<SimMember>): SimState {
   const has = w.members.some((m) => m.name === name);
   const members = has
     ? w.members.map((m) => (m.name === name ? { ...m, ...changes } : m))
@@ -306,42 +306,49 @@ export function change(w: World, name: string, changes: Partial<WorldMember>): W
 }
 
 /** The voters that the operator manages. */
-export const voters = (w: World): readonly WorldMember[] => w.members.filter((m) => m.listed === 'voter');
-export const isListed = (m: WorldMember): boolean => m.listed !== 'no';
+export const voters = (w: SimState): readonly SimMember[] => w.members.filter((m) => m.listed === 'voter');
+export const isListed = (m: SimMember): boolean => m.listed !== 'no';
 
 /** Counts all voters, foreign ones included. */
-export const voterCount = (w: World): number => voters(w).length + theirs(w);
-const theirs = (w: World): number => (w.foreign === 'voter' ? 1 : 0);
+export const voterCount = (w: SimState): number => voters(w).length + foreignVoterCount(w);
+const foreignVoterCount = (w: SimState): number => (w.foreign === 'voter' ? 1 : 0);
 
 /** Whether the member's process works, whoever can reach it. */
-export const runs = (m: WorldMember): boolean =>
+export const isRunning = (m: SimMember): boolean =>
   m.pod === 'running' && m.data && m.fault !== 'hangs' && m.node !== 'lost';
 
 /** It runs and is connected to the others. */
-export const isUp = (m: WorldMember): boolean => runs(m) && m.fault !== 'apart' && m.fault !== 'alone';
+export const isUp = (m: SimMember): boolean => isRunning(m) && m.fault !== 'apart' && m.fault !== 'alone';
 
-const outOfReach: ReadonlySet<Fault> = new Set<Fault>(['unseen', 'unheard', 'alone', 'defragments', 'waits']);
+const unreachableFaults: ReadonlySet<MemberFault> = new Set<MemberFault>([
+  'unseen',
+  'unheard',
+  'alone',
+  'defragments',
+  'waits',
+]);
 
 /** The operator gets an answer from it. */
-export const isSeen = (m: WorldMember): boolean => runs(m) && !outOfReach.has(m.fault) && m.serves !== 'no';
+export const answersOperator = (m: SimMember): boolean =>
+  isRunning(m) && !unreachableFaults.has(m.fault) && m.serves !== 'no';
 
-export const upVoters = (w: World): readonly WorldMember[] => voters(w).filter(isUp);
-export const upCount = (w: World): number => upVoters(w).length + theirs(w);
+export const upVoters = (w: SimState): readonly SimMember[] => voters(w).filter(isUp);
+export const upCount = (w: SimState): number => upVoters(w).length + foreignVoterCount(w);
 
-export const hasQuorum = (w: World): boolean => upCount(w) > voterCount(w) / 2;
+export const hasQuorum = (w: SimState): boolean => upCount(w) > voterCount(w) / 2;
 
-export const healthyVoters = (w: World): readonly WorldMember[] => (hasQuorum(w) ? upVoters(w) : []);
+export const healthyVoters = (w: SimState): readonly SimMember[] => (hasQuorum(w) ? upVoters(w) : []);
 
-export const learnerOf = (w: World): WorldMember | undefined => w.members.find((m) => m.listed === 'learner');
+export const learnerOf = (w: SimState): SimMember | undefined => w.members.find((m) => m.listed === 'learner');
 
 /** Whether the member's data is gone: its disk is lost or replaced, and no process holds the data. */
-export const isLost = (m: WorldMember): boolean =>
-  m.hasRun && (!m.data || (!runs(m) && (m.claim === 'lost' || m.claim === 'emptied')));
+export const isLost = (m: SimMember): boolean =>
+  m.hasRun && (!m.data || (!isRunning(m) && (m.claim === 'lost' || m.claim === 'emptied')));
 
 /** The member ID that etcd has for it. */
-export const idOf = (m: WorldMember): string => `${m.name.at(-1) ?? ''}${String(m.added)}`;
+export const idOf = (m: SimMember): string => `${m.name.at(-1) ?? ''}${String(m.added)}`;
 export const foreignID = '99';
 
 /** The names in the membership list, as a ticket has to list them. */
-export const listedNames = (w: World): string =>
+export const listedNames = (w: SimState): string =>
   [...w.members.filter(isListed).map((m) => m.name), ...(w.foreign === 'none' ? [] : ['foreign'])].join();

@@ -1,24 +1,24 @@
 // Every small world with one thing the matter, walked to its end with the real plan: no step endangers quorum or an identity, and
 // every end is an honest one.
 import { expect, test } from '@jest/globals';
-import { oneIn } from '../support/share.ts';
-import { births, cold, full, restores, standing } from './enumerate.ts';
-import { findings, slowMachine, tellTotal } from './findings.ts';
+import { sampleOneIn } from '../support/share.ts';
+import { bootstrapStates, coldStartStates, noSpaceStates, restoreStates, runningStates } from './enumerate.ts';
+import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';
 
 test(
   'a cluster that is born, whatever is the matter with one of its first members',
   () => {
-    expect(findings(births([1, 3, 5]))).toEqual([]);
+    expect(findViolations(bootstrapStates([1, 3, 5]))).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
 test(
   'a cluster that starts with a snapshot, whatever is the matter with its first member',
   () => {
-    expect(findings(restores([0, 1, 3, 5]))).toEqual([]);
+    expect(findViolations(restoreStates([0, 1, 3, 5]))).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
 test.each([
@@ -32,9 +32,9 @@ test.each([
 ])(
   '$voters voters of $sizes wanted, with one thing the matter',
   ({ voters, sizes }) => {
-    expect(findings(standing(voters, sizes, 1))).toEqual([]);
+    expect(findViolations(runningStates(voters, sizes, 1))).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
 test.each([
@@ -45,9 +45,9 @@ test.each([
 ])(
   'a cold start of $voters voters of $size wanted, with one thing the matter',
   ({ voters, size }) => {
-    expect(findings(cold(voters, size))).toEqual([]);
+    expect(findViolations(coldStartStates(voters, size))).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
 test.each([
@@ -57,17 +57,17 @@ test.each([
 ])(
   '$voters voters of $sizes wanted, with two things the matter: one world in $many',
   ({ voters, sizes, many }) => {
-    expect(findings(oneIn(many, standing(voters, sizes, 2)))).toEqual([]);
+    expect(findViolations(sampleOneIn(many, runningStates(voters, sizes, 2)))).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
 test.each([1, 3, 5])(
   '%d voters, of which some have a full database, with one more thing the matter',
   (voters) => {
-    expect(findings(full(voters))).toEqual([]);
+    expect(findViolations(noSpaceStates(voters))).toEqual([]);
   },
-  slowMachine,
+  slowMachineTimeoutMs,
 );
 
-tellTotal();
+reportTotals();

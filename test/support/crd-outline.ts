@@ -1,18 +1,18 @@
 // Extracts the parts of a CRD that manifests and scripts rely on, without descriptions, and finds breaking changes in a later CRD.
 import { isDeepStrictEqual } from 'node:util';
 import { parse } from 'yaml';
-import { unlessStored, type Rule } from '../../src/crd/schema/schema.ts';
+import { unlessStored, type CELRule } from '../../src/crd/schema/schema.ts';
 
 export type Keywords = Readonly<Record<string, unknown>>;
 
 /** A field, a column, a version or the names of a kind. */
-export type Part = readonly [place: string, keywords: Keywords];
+export type CrdElement = readonly [place: string, keywords: Keywords];
 
 interface Schema extends Keywords {
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly items?: Schema;
   readonly additionalProperties?: Schema;
-  readonly 'x-kubernetes-validations'?: readonly Rule[];
+  readonly 'x-kubernetes-validations'?: readonly CELRule[];
 }
 
 interface Version {
@@ -22,11 +22,11 @@ interface Version {
 }
 
 /** `text`: a file of manifests/crd. */
-export function outlineOf(text: string): Part[] {
+export function crdOutlineOf(text: string): CrdElement[] {
   const { versions, names, ...others }: { versions: Version[]; names: Keywords } = parse(text).spec;
-  const parts = versions.flatMap(({ name, schema, additionalPrinterColumns: columns, ...rest }): Part[] => [
+  const parts = versions.flatMap(({ name, schema, additionalPrinterColumns: columns, ...rest }): CrdElement[] => [
     [`version ${name}`, rest],
-    ...columns.map(({ name: title, ...column }): Part => [
+    ...columns.map(({ name: title, ...column }): CrdElement => [
       `${name} column ${title}`,
       { ...column, description: undefined },
     ]),
@@ -35,7 +35,7 @@ export function outlineOf(text: string): Part[] {
   return [['names', { ...others, ...names }], ...parts];
 }
 
-function fieldsOf(path: string, schema: Schema): Part[] {
+function fieldsOf(path: string, schema: Schema): CrdElement[] {
   const { properties = {}, items, additionalProperties: values, description: _, ...own } = schema;
   const { 'x-kubernetes-validations': rules, ...keywords } = own;
   return [
@@ -47,7 +47,7 @@ function fieldsOf(path: string, schema: Schema): Part[] {
 }
 
 /** One line for each part that is gone, and for each keyword that is stricter or has another meaning. */
-export function breaks(released: readonly Part[], today: readonly Part[]): string[] {
+export function breakingChanges(released: readonly CrdElement[], today: readonly CrdElement[]): string[] {
   const parts = new Map(today);
   return released.flatMap(([place, before]) => {
     const now = parts.get(place);
@@ -55,31 +55,31 @@ export function breaks(released: readonly Part[], today: readonly Part[]): strin
     const rules = listOf(now['rules']).filter((rule) => !isAboutNewField(released, place, rule));
     const judged: Keywords = { ...now, rules };
     return Object.keys({ ...before, ...judged })
-      .filter((keyword) => !(allowed[keyword] ?? isDeepStrictEqual)(before[keyword], judged[keyword]))
+      .filter((keyword) => !(compatibleChanges[keyword] ?? isDeepStrictEqual)(before[keyword], judged[keyword]))
       .map((keyword) => `${place}: ${keyword}`);
   });
 }
 
 /** Such a rule accepts each object without that field. */
-function isAboutNewField(released: readonly Part[], place: string, rule: string): boolean {
+function isAboutNewField(released: readonly CrdElement[], place: string, rule: string): boolean {
   const [, field] = /^!has\((?:self|oldSelf)([.\w]+)\) \|\| /.exec(rule) ?? [];
   return field !== undefined && !released.some(([known]) => known === `${place}${field}`);
 }
 
-type Allows = (before: unknown, now: unknown) => boolean;
+type CompatibilityCheck = (before: unknown, now: unknown) => boolean;
 
 const listOf = (value: unknown): string[] => (Array.isArray(value) ? value.map(String) : []);
 const isObject = (value: unknown): value is Keywords =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-const moreItems: Allows = (before, now) => listOf(before).every((item) => listOf(now).includes(item));
-const moreFields: Allows = (before, now) =>
+const moreItems: CompatibilityCheck = (before, now) => listOf(before).every((item) => listOf(now).includes(item));
+const moreFields: CompatibilityCheck = (before, now) =>
   isObject(before) && isObject(now)
     ? Object.keys(before).every((name) => moreFields(before[name], now[name]))
     : isDeepStrictEqual(before, now);
-const higher: Allows = (before = Infinity, now = Infinity) => Number(now) >= Number(before);
-const lower: Allows = (before = -Infinity, now = -Infinity) => Number(now) <= Number(before);
-const sameOrNone: Allows = (before, now) => now === undefined || now === before;
+const higher: CompatibilityCheck = (before = Infinity, now = Infinity) => Number(now) >= Number(before);
+const lower: CompatibilityCheck = (before = -Infinity, now = -Infinity) => Number(now) <= Number(before);
+const sameOrNone: CompatibilityCheck = (before, now) => now === undefined || now === before;
 
 /** A group that is repeated zero times has words for people, and matches nothing. */
 const withoutHint = (pattern: unknown): unknown =>
@@ -88,7 +88,7 @@ const withoutHint = (pattern: unknown): unknown =>
 const [storedPasses = ''] = unlessStored({ rule: 'RULE', message: '' }).rule.split('RULE');
 
 /** The compatible changes, by keyword. Any other keyword must stay as it is. */
-const allowed: Readonly<Record<string, Allows>> = {
+const compatibleChanges: Readonly<Record<string, CompatibilityCheck>> = {
   shortNames: moreItems,
   categories: moreItems,
   subresources: moreFields,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse, parseAllDocuments } from 'yaml';
 
-export interface Installed {
+export interface InstalledObject {
   readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: {
@@ -23,41 +23,50 @@ interface Kustomization {
 }
 
 /** A kustomization as kubectl would build it, as far as ours go: resources and images. */
-export async function kustomized(folder: string): Promise<Installed[]> {
+export async function buildKustomization(folder: string): Promise<InstalledObject[]> {
   const kustomization: Kustomization = parse(await readFile(join(folder, 'kustomization.yaml'), 'utf8'));
-  const objects: Installed[] = [];
+  const objects: InstalledObject[] = [];
   for (const resource of kustomization.resources) {
     const path = join(folder, resource);
-    objects.push(...(resource.endsWith('.yaml') ? documents(await readFile(path, 'utf8')) : await kustomized(path)));
+    objects.push(
+      ...(resource.endsWith('.yaml') ? parseManifests(await readFile(path, 'utf8')) : await buildKustomization(path)),
+    );
   }
   const images = kustomization.images ?? [];
-  return objects.map((object) => images.reduce(renamed, object));
+  return objects.map((object) => images.reduce(withImageReplaced, object));
 }
 
 /** What the user must set. */
-export const image = ['--set', 'image.repository=registry.example.com/etcd-operator'];
+export const imageFlags = ['--set', 'image.repository=registry.example.com/etcd-operator'];
 
 /** The chart as Helm renders it. Later flags win. */
-export async function rendered(helm: string, chart: string, ...flags: readonly string[]): Promise<Installed[]> {
+export async function renderChart(
+  helm: string,
+  chart: string,
+  ...flags: readonly string[]
+): Promise<InstalledObject[]> {
   const place = ['--namespace', 'etcd-operator-system', '--kube-version', '1.30.0'];
-  const fixed = ['template', 'etcd-operator', chart, ...place, ...image];
+  const fixed = ['template', 'etcd-operator', chart, ...place, ...imageFlags];
   const { stdout } = await promisify(execFile)(helm, [...fixed, ...flags], { maxBuffer: 16 * 1024 * 1024 });
-  return documents(stdout);
+  return parseManifests(stdout);
 }
 
-export function documents(text: string): Installed[] {
+export function parseManifests(text: string): InstalledObject[] {
   return parseAllDocuments(text).flatMap((document) => {
-    const object: Installed | null = document.toJS();
+    const object: InstalledObject | null = document.toJS();
     return object === null ? [] : [object];
   });
 }
 
-function renamed(object: Installed, image: NonNullable<Kustomization['images']>[number]): Installed {
+function withImageReplaced(
+  object: InstalledObject,
+  image: NonNullable<Kustomization['images']>[number],
+): InstalledObject {
   const named = `"image":${JSON.stringify(image.name)}`;
   const text = JSON.stringify(object).replaceAll(
     named,
     `"image":${JSON.stringify(`${image.newName}:${image.newTag}`)}`,
   );
-  const result: Installed = JSON.parse(text);
+  const result: InstalledObject = JSON.parse(text);
   return result;
 }

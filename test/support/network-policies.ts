@@ -21,7 +21,10 @@ interface IngressRule {
 }
 
 /** The policies that restrict the ingress of this Pod. */
-export const isolating = (policies: readonly NetworkPolicy[], { metadata }: KubeObject): readonly NetworkPolicy[] =>
+export const isolatingPolicies = (
+  policies: readonly NetworkPolicy[],
+  { metadata }: KubeObject,
+): readonly NetworkPolicy[] =>
   policies.filter(
     (policy) =>
       policy.metadata?.namespace === metadata?.namespace &&
@@ -31,7 +34,7 @@ export const isolating = (policies: readonly NetworkPolicy[], { metadata }: Kube
 
 /** A Pod without a policy admits everything. Otherwise one rule of any policy is enough. */
 export function admits(policies: readonly NetworkPolicy[], connection: Connection): boolean {
-  const found = isolating(policies, connection.to);
+  const found = isolatingPolicies(policies, connection.to);
   const rules = found.flatMap(({ spec }): readonly IngressRule[] => spec?.ingress ?? []);
   return found.length === 0 || rules.some((rule) => ruleAdmits(rule, connection));
 }

@@ -1,8 +1,8 @@
 // Rebuilds the simulated clusters in which bc0428a2 ran an EtcdOperation, by repeating each recorded call. So the status, the annotations
 // and the Pods with their tasks are exactly those that the old operator wrote.
 import { etcdOperations } from '../../src/crd/kinds.ts';
-import { all, turn } from './loop/lifecycle.ts';
-import { Ground } from './loop/loop.ts';
+import { listAll, nextTick } from './loop/lifecycle.ts';
+import { TestEnv } from './loop/loop.ts';
 import { releasedLines } from './released.ts';
 
 interface RecordedCall {
@@ -16,24 +16,24 @@ interface RecordedCall {
 const withBigints = (_: string, value: { bigint?: string } | null): unknown =>
   value?.bigint === undefined ? value : BigInt(value.bigint);
 
-export interface Interrupted {
-  readonly ground: Ground;
+export interface InterruptedOperation {
+  readonly ground: TestEnv;
   /** The last call of the old operator, in words. */
   readonly after: string;
 }
 
 /** A copy of the cluster after each call of the old operator, from the creation of the operation on. */
-export async function interruptedOperations(name: string): Promise<readonly Interrupted[]> {
-  const ground = new Ground();
+export async function interruptedOperations(name: string): Promise<readonly InterruptedOperation[]> {
+  const ground = new TestEnv();
   ground.kubelet.nodes = 4;
-  const copies: Interrupted[] = [];
+  const copies: InterruptedOperation[] = [];
   for (const [index, line] of releasedLines(`operations/${name}.jsonl.zst`, 'bc0428a2').entries()) {
     const { now, to, call, args }: RecordedCall = JSON.parse(line, withBigints);
     ground.now = now;
     await Object(to === 'ground' ? ground : ground[to])[call](...args);
-    await turn();
-    const isInFlight = to !== 'ground' && (await all(ground, etcdOperations)).length > 0;
-    if (isInFlight) copies.push({ ground: new Ground(ground), after: `line ${String(index + 1)}: ${to}.${call}` });
+    await nextTick();
+    const isInFlight = to !== 'ground' && (await listAll(ground, etcdOperations)).length > 0;
+    if (isInFlight) copies.push({ ground: new TestEnv(ground), after: `line ${String(index + 1)}: ${to}.${call}` });
   }
   return copies;
 }

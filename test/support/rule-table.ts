@@ -3,11 +3,11 @@
 import { expect, test } from '@jest/globals';
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import type { Rule } from '../../src/controllers/cluster/gates/rule.ts';
-import { rulesWithout } from '../../src/controllers/cluster/plan.ts';
-import { targetOf } from '../../src/controllers/cluster/steps/step.ts';
-import { commandsIn, faultsOf, membersIn, textOf } from './wording.ts';
+import { rulesBlockedBy } from '../../src/controllers/cluster/plan.ts';
+import { stepTargetOf } from '../../src/controllers/cluster/steps/step.ts';
+import { commandsIn, lintMessages, membersIn, textOf } from './wording.ts';
 
-interface Said {
+interface VerdictSummary {
   readonly kind: 'act' | 'wait' | 'stalled';
   readonly reason: string;
   /** Kind and target of each step of an act. */
@@ -17,7 +17,7 @@ interface Said {
 }
 
 /** Values in an answer, which no rewording changes. Each is checked only where a case has it. */
-interface Values {
+interface VerdictValues {
   /** All members that the words name. */
   readonly names?: readonly string[];
   /** All commands that the user can paste. */
@@ -28,24 +28,24 @@ interface Values {
   readonly waitsMs?: number;
 }
 
-export interface Case extends Values {
+export interface RuleCase extends VerdictValues {
   readonly given: Observed;
   /** Absent if the rule has nothing to do. */
-  readonly says?: Said;
+  readonly says?: VerdictSummary;
   /** Only words tell the cause from others with the same reason, so test/fixtures/words shows them. */
   readonly printed?: true;
 }
 
-export function table(rule: Rule, cases: Readonly<Record<string, Case>>): void {
+export function testRuleTable(rule: Rule, cases: Readonly<Record<string, RuleCase>>): void {
   test.each(Object.entries(cases))('%s', (_, { given, says, printed, ...values }) => {
-    expect(said(rule, given)).toEqual(says);
+    expect(summarizeVerdict(rule, given)).toEqual(says);
     expect(valuesOf(rule, given, values)).toMatchObject(values);
-    expect(faultsOf(rule.decide(given))).toEqual([]);
+    expect(lintMessages(rule.decide(given))).toEqual([]);
     if (printed) expect(textOf(rule.decide(given))).toMatchSnapshot();
   });
 }
 
-function valuesOf(rule: Rule, o: Observed, { mentions = [] }: Values) {
+function valuesOf(rule: Rule, o: Observed, { mentions = [] }: VerdictValues) {
   const verdict = rule.decide(o);
   const until = verdict?.kind === 'act' ? undefined : verdict?.until;
   return {
@@ -57,11 +57,11 @@ function valuesOf(rule: Rule, o: Observed, { mentions = [] }: Values) {
 }
 
 /** Runs the rule, and returns its verdict without the messages. */
-export function said(rule: Rule, o: Observed): Said | undefined {
+export function summarizeVerdict(rule: Rule, o: Observed): VerdictSummary | undefined {
   const verdict = rule.decide(o);
   if (verdict === undefined) return undefined;
   const { kind, reason } = verdict;
   return verdict.kind === 'act'
-    ? { kind, reason, steps: verdict.steps.map((step) => `${step.kind} ${targetOf(step)}`) }
-    : { kind, reason, holds: rulesWithout(verdict.lacks) };
+    ? { kind, reason, steps: verdict.steps.map((step) => `${step.kind} ${stepTargetOf(step)}`) }
+    : { kind, reason, holds: rulesBlockedBy(verdict.lacks) };
 }

@@ -2,9 +2,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect } from '@jest/globals';
 
-export const isRewriting = process.env['UPDATE_GOLDEN'] === '1';
+export const isUpdatingGolden = process.env['UPDATE_GOLDEN'] === '1';
 
-export function expectPrinted(path: string, text: string): void {
-  if (isRewriting) writeFileSync(path, text);
+export function expectGolden(path: string, text: string): void {
+  if (isUpdatingGolden) writeFileSync(path, text);
   expect(text).toBe(readFileSync(path, 'utf8'));
 }

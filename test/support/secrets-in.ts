@@ -2,7 +2,7 @@
 import type { Secret } from '../../src/kube/objects.ts';
 
 /** The fields whose value is in the text, as `SECRET/FIELD`. */
-export const secretsIn = (text: string, found: readonly Secret[]): readonly string[] =>
+export const findLeakedSecrets = (text: string, found: readonly Secret[]): readonly string[] =>
   found.flatMap(({ metadata, data = {} }) =>
     Object.entries(data)
       .filter(([field, value]) => !isPublic(field) && formsOf(value).some((form) => text.includes(form)))

@@ -1,10 +1,11 @@
 // Checks that operator replicas worked in a namespace one after the other. The writes of two concurrent ones would interleave.
 
-const runsOf = (names: readonly string[]): readonly string[] => names.filter((name, at) => name !== names[at - 1]);
+const withoutRepeats = (names: readonly string[]): readonly string[] =>
+  names.filter((name, at) => name !== names[at - 1]);
 
 /** `writers`: who made each write, in order. `owners`: whom the Lease named, in order. Undefined: all is well. */
-export function outOfTurn(writers: readonly string[], owners: readonly string[]): string | undefined {
-  const [wrote, owned] = [runsOf(writers), runsOf(owners)];
+export function findInterleavedWrites(writers: readonly string[], owners: readonly string[]): string | undefined {
+  const [wrote, owned] = [withoutRepeats(writers), withoutRepeats(owners)];
   const inTurn = owned.reduce((count, owner) => count + Number(owner === wrote[count]), 0);
   return inTurn === wrote.length ? undefined : `${wrote.join(', ')} wrote, and the Lease named ${owned.join(', ')}`;
 }

@@ -1,42 +1,42 @@
 // Lints status messages, however they are worded. CONTRIBUTING.md has the conventions that a program cannot check.
 
 /** The status cuts texts off at this length. */
-const longest = 200;
+const maxMessageLength = 200;
 
 /** Words for developers, from docs/architecture.md. After a hyphen, such a word is a part of the name of an object. */
-const houseWords = /(?<!-)\b(claims?|successors?|newcomers?|tickets?|voided|latch(es|ed)?)\b/i;
+const internalTerms = /(?<!-)\b(claims?|successors?|newcomers?|tickets?|voided|latch(es|ed)?)\b/i;
 
 /** One line for each fault. A command counts as one word, because the field `action` has more room. */
-export function faultsIn(text: string): readonly string[] {
+export function lintText(text: string): readonly string[] {
   const prose = text.replaceAll(/`[^`]+`/g, 'COMMAND');
-  const [word] = houseWords.exec(prose) ?? [];
+  const [word] = internalTerms.exec(prose) ?? [];
   return [
-    ...(prose.length > longest ? [`more than ${longest} characters: ${text}`] : []),
+    ...(prose.length > maxMessageLength ? [`more than ${maxMessageLength} characters: ${text}`] : []),
     ...(word === undefined ? [] : [`users do not know the word "${word}": ${text}`]),
   ];
 }
 
 /** Of a verdict, a plan or a status. */
-interface Words {
+interface Messages {
   readonly message?: string | undefined;
   readonly next?: string | undefined;
   readonly action?: string | undefined;
 }
 
 /** Lints the three texts. Only `action` has room for a long command. */
-export const faultsOf = ({ message = '', next = '', action = '' }: Words = {}): readonly string[] =>
-  [message.replaceAll('`', '"'), next.replaceAll('`', '"'), action].flatMap(faultsIn);
+export const lintMessages = ({ message = '', next = '', action = '' }: Messages = {}): readonly string[] =>
+  [message.replaceAll('`', '"'), next.replaceAll('`', '"'), action].flatMap(lintText);
 
-export const textOf = ({ message, next, action }: Words = {}): string =>
+export const textOf = ({ message, next, action }: Messages = {}): string =>
   [message, next, action].filter((text) => text !== undefined).join('\n');
 
 const command = /`((?:kubectl|etcdctl|echo|helm) [^`]+)`/g;
 
-export const commandsIn = (words?: Words): readonly string[] =>
+export const commandsIn = (words?: Messages): readonly string[] =>
   [...textOf(words).matchAll(command)].map(([, text = '']) => text);
 
 /** The member names mentioned outside of commands, sorted. */
-export function membersIn(words?: Words): readonly string[] {
+export function membersIn(words?: Messages): readonly string[] {
   const prose = textOf(words).replaceAll(command, '');
   return [...new Set(prose.match(/\bshop-[a-z0-9]{5}\b(?!-)/g))].sort();
 }

@@ -4,11 +4,11 @@ import { once } from 'node:events';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { taskVariable, type Answer, type Task } from '../../src/agent/protocol/task.ts';
+import { taskVariable, type AgentAnswer, type AgentTask } from '../../src/agent/protocol/task.ts';
 import { pidOf } from '../../test/support/environments/freeze.ts';
 import { operatorSettings } from '../build/operator-image.ts';
 
-export interface AgentPlace {
+export interface AgentEnvironment {
   /** Has the bundle. */
   readonly app: string;
   /** Has the folders that a Pod mounts. */
@@ -17,44 +17,47 @@ export interface AgentPlace {
   readonly host?: string;
 }
 
-export function startAgent({ app, root, host }: AgentPlace, task: Task) {
+export function startAgent({ app, root, host }: AgentEnvironment, task: AgentTask) {
   const [, ...flags] = operatorSettings.entrypoint.slice(0, -1);
   const args = [...flags, join(app, 'agent.js'), join(root, 'answer'), root, ...(host === undefined ? [] : [host])];
   const env = { ...operatorSettings.environment, [taskVariable]: JSON.stringify(task) };
   const child = spawn(process.execPath, args, { env, stdio: ['ignore', 'pipe', 'ignore'] });
   const ended = once(child, 'exit');
-  return { child, pid: pidOf(child), ended, peakMB: mostMemory(pidOf(child)) };
+  return { child, pid: pidOf(child), ended, peakMB: peakMemoryMB(pidOf(child)) };
 }
 
 /** Runs an agent to its end, and resolves to its duration and peak memory. Throws unless the task succeeds. */
-export async function runAgent(place: AgentPlace, task: Task): Promise<{ readonly ms: number; readonly mb: number }> {
+export async function runAgent(
+  place: AgentEnvironment,
+  task: AgentTask,
+): Promise<{ readonly ms: number; readonly mb: number }> {
   const startedAt = performance.now();
   const { child, ended, peakMB } = startAgent(place, task);
   child.stdout.resume();
   await ended;
   const ms = performance.now() - startedAt;
-  const answer: Answer = JSON.parse(await readFile(join(place.root, 'answer'), 'utf8'));
+  const answer: AgentAnswer = JSON.parse(await readFile(join(place.root, 'answer'), 'utf8'));
   if (!answer.ok) throw new Error(answer.message);
   return { ms, mb: await peakMB };
 }
 
 /** Writes each key as a file, as the kubelet does with a Secret. */
-export async function mount(root: string, folder: string, keys: Readonly<Record<string, string>>): Promise<void> {
+export async function mountSecret(root: string, folder: string, keys: Readonly<Record<string, string>>): Promise<void> {
   await mkdir(join(root, folder), { recursive: true });
   for (const [key, value] of Object.entries(keys)) await writeFile(join(root, folder, key), value);
 }
 
-const lookMs = 100;
+const pollIntervalMs = 100;
 
 /** Polls the peak resident memory that Linux records for a process. Resolves when the process has ended. */
-export async function mostMemory(pid: number): Promise<number> {
+export async function peakMemoryMB(pid: number): Promise<number> {
   let most = 0;
   for (;;) {
     const status = await readFile(`/proc/${pid}/status`, 'utf8').catch(() => '');
     const [, kilobytes] = /^VmHWM:\s+(\d+)/m.exec(status) ?? [];
     if (kilobytes === undefined) return most;
     most = (Number(kilobytes) * 1024) / 1e6;
-    await sleep(lookMs);
+    await sleep(pollIntervalMs);
   }
 }
 

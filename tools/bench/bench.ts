@@ -5,61 +5,61 @@ import { join } from 'node:path';
 import { checkout, versions } from '../build/catalog.mjs';
 import { chosenKubernetes } from '../build/kubernetes.mjs';
 import { exec } from '../cluster/exec.ts';
-import { localGround } from '../ground.ts';
+import { startLocalEnv } from '../ground.ts';
 import { measureCheck } from './check.ts';
 import { compare } from './compare.ts';
 import { measureFleet } from './fleet.ts';
 import { measureHistory } from './history.ts';
 import { measureIdle } from './idle.ts';
-import { benchmarks, type Benchmark, type BenchOptions } from './options.ts';
-import { pageWith, tablesOf, type Figures } from './page.ts';
+import { defaultBenchmarks, type Benchmark, type BenchOptions } from './options.ts';
+import { replaceFigures, formatTables, type Figures } from './page.ts';
 import { measureRestore } from './restore.ts';
 import { measureSnapshot } from './snapshot.ts';
 import { measureStandby } from './standby.ts';
-import type { LocalGround } from './trial.ts';
+import type { LocalEnv } from './trial.ts';
 import { measureUsers } from './users.ts';
 
-const file = join(checkout, 'docs/benchmarks.md');
+const pageFile = join(checkout, 'docs/benchmarks.md');
 
 /** With fewer runs, figures are only printed: a quick try must not replace better ones. */
-const fewestRuns = 3;
+const minRunsToWritePage = 3;
 
 type Report = (line: string) => void;
 
 /** Runs the chosen benchmarks. If one fails, the others run, the page stays as it is, and the function throws at the end. */
-export async function bench(options: BenchOptions, report: Report): Promise<void> {
+export async function runBenchmarks(options: BenchOptions, report: Report): Promise<void> {
   const { names, gone, runs } = options;
   for (const sentence of gone) report(sentence);
   if (names.length === 0) return;
   // Before the load of the local cluster.
-  const machine = await thisMachine();
-  await using ground = groundOnDemand(report);
+  const machine = await describeMachine();
+  await using ground = lazyLocalEnv(report);
   const all: Figures[] = [];
-  await oneByOne(names, report, async (name) => {
+  await measureEach(names, report, async (name) => {
     const figures =
       name === 'fleet'
         ? { amounts: await measureFleet(await ground.get(), options, report) }
-        : await measure(name, ground.get, timesOf(name, options), report);
+        : await runBenchmark(name, ground.get, runCountOf(name, options), report);
     all.push(figures);
-    report(`\n${tablesOf([figures])}\n`);
+    report(`\n${formatTables([figures])}\n`);
   });
   report(machine);
-  if (benchmarks.some((name) => !names.includes(name)) || (runs ?? fewestRuns) < fewestRuns) {
-    return report(`${file} stays as it is: it needs all benchmarks, with at least ${fewestRuns} runs`);
+  if (defaultBenchmarks.some((name) => !names.includes(name)) || (runs ?? minRunsToWritePage) < minRunsToWritePage) {
+    return report(`${pageFile} stays as it is: it needs all benchmarks, with at least ${minRunsToWritePage} runs`);
   }
-  await writeFile(file, pageWith(await readFile(file, 'utf8'), `${machine}\n\n${tablesOf(all)}`));
-  report(`written to ${file}`);
+  await writeFile(pageFile, replaceFigures(await readFile(pageFile, 'utf8'), `${machine}\n\n${formatTables(all)}`));
+  report(`written to ${pageFile}`);
 }
 
 /** Runs, or the minutes of `standby`. */
-function timesOf(name: Benchmark, { runs, minutes = 60 }: BenchOptions): number {
+function runCountOf(name: Benchmark, { runs, minutes = 60 }: BenchOptions): number {
   if (name === 'standby') return minutes;
-  return runs ?? (name === 'create' ? 7 : fewestRuns);
+  return runs ?? (name === 'create' ? 7 : minRunsToWritePage);
 }
 
-async function measure(
+async function runBenchmark(
   name: Exclude<Benchmark, 'fleet'>,
-  ground: GetGround,
+  ground: GetEnv,
   times: number,
   report: Report,
 ): Promise<Figures> {
@@ -84,7 +84,7 @@ async function measure(
 }
 
 /** Runs the measurements in sequence, also after a failure. Throws at the end if any failed. */
-export async function oneByOne<T extends string>(
+export async function measureEach<T extends string>(
   names: readonly T[],
   report: Report,
   measure: (name: T) => Promise<void>,
@@ -104,14 +104,14 @@ export async function oneByOne<T extends string>(
   if (failed.length > 0) throw new Error(`not measured:\n${failed.join('\n')}`);
 }
 
-type GetGround = () => Promise<LocalGround>;
+type GetEnv = () => Promise<LocalEnv>;
 
 /** One local cluster for all benchmarks that need one. */
-function groundOnDemand(report: Report): { get: GetGround } & AsyncDisposable {
-  let started: ReturnType<typeof localGround> | undefined;
+function lazyLocalEnv(report: Report): { get: GetEnv } & AsyncDisposable {
+  let started: ReturnType<typeof startLocalEnv> | undefined;
   return {
     async get() {
-      const ground = await (started ??= localGround({ name: `bench-${process.pid}`, report }));
+      const ground = await (started ??= startLocalEnv({ name: `bench-${process.pid}`, report }));
       const { local } = ground;
       if (local === undefined) throw new Error('benchmarks run inside a local cluster');
       return { ...ground, local };
@@ -124,7 +124,7 @@ function groundOnDemand(report: Report): { get: GetGround } & AsyncDisposable {
 }
 
 /** Describes hardware, versions and load, so that others can compare their figures. */
-async function thisMachine(): Promise<string> {
+async function describeMachine(): Promise<string> {
   const containerd = (await exec('containerd', ['--version'])).split(' ')[2]?.replace(/^v/, '');
   const model = cpus()[0]?.model.trim() ?? 'unknown';
   return [

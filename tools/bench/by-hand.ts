@@ -1,14 +1,22 @@
 // The baseline: the quickest script that does the same as the operator. The script knows at once what happened, and waits only for etcd.
 import { randomUUID } from 'node:crypto';
 import type { Api } from '../../test/support/e2e/api.ts';
-import { budgets, claims, pods, services } from '../../test/support/e2e/kinds.ts';
+import { disruptionBudgetKind, claimKind, podKind, serviceKind } from '../../test/support/e2e/kinds.ts';
 import type { MemberPod } from '../../test/support/e2e/members.ts';
-import { ask, leads, listMembers, persist, readKey } from './gateway.ts';
+import { callGateway, isLeader, listMembers, retryUntilSuccess, readKey } from './gateway.ts';
 import { loseVolume } from './harm.ts';
-import { budget, clientService, memberClaim, memberPod, memberService, peerURL, type PodByHand } from './manifests.ts';
+import {
+  budget,
+  clientService,
+  memberClaim,
+  memberPod,
+  memberService,
+  peerURL,
+  type ManualPodOptions,
+} from './manifests.ts';
 import type { ActByHand } from './probing.ts';
 
-interface Script {
+interface ScriptContext {
   readonly api: Api;
   readonly namespace: string;
   /** The members before the act. */
@@ -16,26 +24,29 @@ interface Script {
 }
 
 /** Performs the act without the operator. Resolves when the script has nothing left to do. `chosen`: the members that it affects. */
-export async function byHand(script: Script, act: ActByHand, chosen: readonly string[]): Promise<void> {
+export async function runByHand(script: ScriptContext, act: ActByHand, chosen: readonly string[]): Promise<void> {
   const { api, namespace, before } = script;
   const names = await leaderLast(before);
   switch (act.kind) {
     case 'resize': {
       const members = newNames(act.size - names.length);
-      if (names.length === 0) return create(script, { state: 'new', members });
-      return members.length > 0 ? join(script, members, names) : leave(script, names.slice(0, -act.size));
+      if (names.length === 0) return createCluster(script, { state: 'new', members });
+      return members.length > 0 ? addMembers(script, members, names) : removeMembers(script, names.slice(0, -act.size));
     }
     case 'deletePod':
       await Promise.all(chosen.map((name) => replacePod(script, name)));
       return;
     case 'loseVolume':
       await Promise.all(chosen.map((name) => loseVolume(api, { namespace, name })));
-      await Promise.all([leave(script, chosen), join(script, newNames(chosen.length), except(names, chosen))]);
+      await Promise.all([
+        removeMembers(script, chosen),
+        addMembers(script, newNames(chosen.length), except(names, chosen)),
+      ]);
       return;
     case 'newArgument':
       for (const name of names) {
         await replacePod(script, name, ['--snapshot-count=20000']);
-        await persist(`${name} serves`, async () => readKey(await addressOf(script, name)));
+        await retryUntilSuccess(`${name} serves`, async () => readKey(await addressOf(script, name)));
       }
   }
 }
@@ -48,40 +59,44 @@ const newNames = (count: number): readonly string[] =>
   Array.from({ length: Math.max(0, count) }, () => `etcd-${randomUUID().slice(0, 5)}`);
 
 /** The first members, with what the whole cluster needs. */
-async function create(script: Script, pod: PodByHand): Promise<void> {
+async function createCluster(script: ScriptContext, pod: ManualPodOptions): Promise<void> {
   const { api, namespace } = script;
   await Promise.all([
-    api.create(services, clientService(namespace)),
-    api.create(budgets, budget(namespace)),
+    api.create(serviceKind, clientService(namespace)),
+    api.create(disruptionBudgetKind, budget(namespace)),
     makeMembers(script, pod.members, pod),
   ]);
 }
 
-async function makeMembers({ api, namespace }: Script, names: readonly string[], pod: PodByHand): Promise<void> {
+async function makeMembers(
+  { api, namespace }: ScriptContext,
+  names: readonly string[],
+  pod: ManualPodOptions,
+): Promise<void> {
   const objects = names.flatMap((name) => [
-    api.create(services, memberService({ namespace, name })),
-    api.create(claims, memberClaim({ namespace, name })),
-    api.create(pods, memberPod({ namespace, name }, pod)),
+    api.create(serviceKind, memberService({ namespace, name })),
+    api.create(claimKind, memberClaim({ namespace, name })),
+    api.create(podKind, memberPod({ namespace, name }, pod)),
   ]);
   await Promise.all(objects);
 }
 
 /** All new members join as learners at the same time, just before they start. Each becomes a voter as soon as etcd accepts that. */
-async function join(script: Script, added: readonly string[], others: readonly string[]): Promise<void> {
+async function addMembers(script: ScriptContext, added: readonly string[], others: readonly string[]): Promise<void> {
   const { api, namespace } = script;
   await makeMembers(script, added, { state: 'existing', members: [...others, ...added] });
   // Members that are asked for a name too early get no address from DNS for 30 s. Volumes take longer than DNS.
-  await persist('volumes', async () => {
-    const found = await Promise.all(added.map((name) => api.get(pods, { namespace, name })));
+  await retryUntilSuccess('volumes', async () => {
+    const found = await Promise.all(added.map((name) => api.get(podKind, { namespace, name })));
     if (found.some(({ spec }) => spec?.nodeName === undefined)) throw new Error('a Pod has no node');
   });
   const address = await addressOf(script, others[0] ?? '');
   const ids: string[] = [];
   for (const name of added) {
     const url = peerURL({ namespace, name });
-    ids.push(await persist(`${name} joins`, () => addLearner(address, url)));
+    ids.push(await retryUntilSuccess(`${name} joins`, () => addLearner(address, url)));
   }
-  await Promise.all(ids.map((ID) => persist('a learner votes', () => promote(address, ID))));
+  await Promise.all(ids.map((ID) => retryUntilSuccess('a learner votes', () => promote(address, ID))));
 }
 
 /** Adds a learner unless it is listed already: the response to an earlier try can be lost. */
@@ -89,47 +104,47 @@ async function addLearner(address: string, url: string): Promise<string> {
   const listed = (await listMembers(address)).find(({ peerURLs }) => peerURLs.includes(url));
   if (listed !== undefined) return listed.ID;
   const added: { member: { ID: string } } = JSON.parse(
-    await ask(address, 'cluster/member/add', { peerURLs: [url], isLearner: true }),
+    await callGateway(address, 'cluster/member/add', { peerURLs: [url], isLearner: true }),
   );
   return added.member.ID;
 }
 
 async function promote(address: string, ID: string): Promise<void> {
   const listed = (await listMembers(address)).find((one) => one.ID === ID);
-  if (listed?.isLearner === true) await ask(address, 'cluster/member/promote', { ID });
+  if (listed?.isLearner === true) await callGateway(address, 'cluster/member/promote', { ID });
 }
 
-async function leave(script: Script, names: readonly string[]): Promise<void> {
+async function removeMembers(script: ScriptContext, names: readonly string[]): Promise<void> {
   const { api, namespace, before } = script;
   const stays = before.find(({ metadata }) => !names.includes(metadata.name));
   for (const name of names) {
-    await persist(`${name} leaves`, async () => {
+    await retryUntilSuccess(`${name} leaves`, async () => {
       const address = stays?.status?.podIP ?? '';
       const listed = (await listMembers(address)).find((one) => one.name === name);
-      if (listed !== undefined) await ask(address, 'cluster/member/remove', { ID: listed.ID });
+      if (listed !== undefined) await callGateway(address, 'cluster/member/remove', { ID: listed.ID });
     });
-    await api.delete(pods, { namespace, name });
+    await api.delete(podKind, { namespace, name });
   }
 }
 
 /** Deletes and recreates a Pod, as `kubectl replace --force` does: the name is free when the old Pod is deleted. */
-async function replacePod(script: Script, name: string, args: readonly string[] = []): Promise<void> {
+async function replacePod(script: ScriptContext, name: string, args: readonly string[] = []): Promise<void> {
   const { api, namespace, before } = script;
   const members = before.map(({ metadata }) => metadata.name);
-  await api.delete(pods, { namespace, name });
+  await api.delete(podKind, { namespace, name });
   const pod = memberPod({ namespace, name }, { state: 'existing', members, args });
-  await persist(`a new Pod ${name}`, () => api.create(pods, pod));
+  await retryUntilSuccess(`a new Pod ${name}`, () => api.create(podKind, pod));
 }
 
-async function addressOf({ api, namespace }: Script, name: string): Promise<string> {
-  const { status } = await api.get(pods, { namespace, name });
+async function addressOf({ api, namespace }: ScriptContext, name: string): Promise<string> {
+  const { status } = await api.get(podKind, { namespace, name });
   if (status?.podIP === undefined) throw new Error(`${name} has no address`);
   return status.podIP;
 }
 
 /** The member names with the leader last, so that a script disturbs it last or not at all. */
 async function leaderLast(found: readonly MemberPod[]): Promise<readonly string[]> {
-  const leading = await Promise.all(found.map(({ status }) => leads(status?.podIP ?? '')));
+  const leading = await Promise.all(found.map(({ status }) => isLeader(status?.podIP ?? '')));
   const names = (leader: boolean) => found.filter((_, index) => leading[index] === leader);
   return [...names(false), ...names(true)].map(({ metadata }) => metadata.name);
 }

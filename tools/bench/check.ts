@@ -1,19 +1,20 @@
 // The benchmark `check`: the test that users run, on three members with TLS.
 import type { CheckStatus, Fault } from '../../src/crd/schema/check.ts';
-import { applyCluster, settled } from '../../test/support/e2e/etcdcluster.ts';
+import { applyCluster, waitUntilSettled } from '../../test/support/e2e/etcdcluster.ts';
 import { etcdOperations } from '../../test/support/e2e/kinds.ts';
 import { until } from '../../test/support/e2e/wait.ts';
-import { secure } from '../../test/support/tenants/trial.ts';
+import { requireTLS } from '../../test/support/tenants/trial.ts';
 import { clusterName } from './manifests.ts';
-import type { Amount } from './page.ts';
-import { inNamespace, type LocalGround, type LocalTrial } from './trial.ts';
+import type { Measurement } from './page.ts';
+import { inNamespace, type LocalEnv, type LocalTrial } from './trial.ts';
 
-export function measureCheck(ground: LocalGround, runs: number, report: (line: string) => void): Promise<Amount[]> {
+export function measureCheck(ground: LocalEnv, runs: number, report: (line: string) => void): Promise<Measurement[]> {
   return inNamespace(ground, 'bench-check', report, async (trial) => {
-    await applyCluster(trial, clusterName, { size: 3, tls: secure });
+    await applyCluster(trial, clusterName, { size: 3, tls: requireTLS });
     const measure = async (figure: 'p99' | 'longestGap', ...faults: readonly Fault[]): Promise<number[]> => {
       const values: number[] = [];
-      for (let run = 0; run < runs; run += 1) values.push(millisecondsIn((await check(trial, faults))[figure]));
+      for (let run = 0; run < runs; run += 1)
+        values.push(parseMilliseconds((await runCheckOperation(trial, faults))[figure]));
       return values;
     };
     return [
@@ -24,10 +25,10 @@ export function measureCheck(ground: LocalGround, runs: number, report: (line: s
   });
 }
 
-const millisecondsIn = (span = ''): number => Number.parseFloat(span) * (span.endsWith('ms') ? 1 : 1000);
+const parseMilliseconds = (span = ''): number => Number.parseFloat(span) * (span.endsWith('ms') ? 1 : 1000);
 
-async function check(trial: LocalTrial, faults: readonly Fault[]): Promise<CheckStatus> {
-  await settled(trial, clusterName);
+async function runCheckOperation(trial: LocalTrial, faults: readonly Fault[]): Promise<CheckStatus> {
+  await waitUntilSettled(trial, clusterName);
   const at = { namespace: trial.namespace, name: `check-${String(Date.now())}` };
   const object: object = {
     metadata: at,

@@ -1,15 +1,15 @@
 // Every node is drained in turn with `kubectl drain`, at full speed and under writes.
 import { memberPods } from '../../test/support/e2e/members.ts';
-import { pods } from '../../test/support/e2e/kinds.ts';
+import { podKind } from '../../test/support/e2e/kinds.ts';
 import { drain, nodeNames, setCordoned } from '../../test/support/e2e/nodes.ts';
 import { clusterName, memberPod } from './manifests.ts';
-import { create, type Note } from './steps.ts';
-import { atRest, gapSince, written, type ComparedTrial } from './trial.ts';
+import { measureCreation, type RecordMeasured } from './steps.ts';
+import { atRest, gapSince, withWriter, type ComparedTrial } from './trial.ts';
 
-export async function drainNodes(trial: ComparedTrial, note: Note): Promise<void> {
-  await create(trial);
+export async function drainNodes(trial: ComparedTrial, note: RecordMeasured): Promise<void> {
+  await measureCreation(trial);
   await atRest(trial);
-  const busy = await written(trial);
+  const busy = await withWriter(trial);
   const from = Date.now();
   for (const [index, node] of (await nodeNames(trial)).entries()) {
     const startedAt = Date.now();
@@ -30,6 +30,6 @@ async function drainByHand(trial: ComparedTrial, node: string): Promise<void> {
   await drain(trial, node, ['--pod-selector=app.kubernetes.io/name=etcd', '--force']);
   for (const { metadata, spec } of found) {
     if (spec?.nodeName !== node) continue;
-    await api.create(pods, memberPod({ namespace, name: metadata.name }, { state: 'existing', members }));
+    await api.create(podKind, memberPod({ namespace, name: metadata.name }, { state: 'existing', members }));
   }
 }

@@ -6,17 +6,17 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { figuresFile } from './fleet/layout.ts';
 import type { BenchOptions } from './options.ts';
-import type { Amount } from './page.ts';
-import type { LocalGround } from './trial.ts';
+import type { Measurement } from './page.ts';
+import type { LocalEnv } from './trial.ts';
 
 const program = fileURLToPath(new URL('fleet/process.ts', import.meta.url));
 
 /** Runs the fleet process and returns its figures. The clusters stay, without a member that answers: nothing is measured after them. */
 export async function measureFleet(
-  { local }: LocalGround,
+  { local }: LocalEnv,
   { clusters = 300, replicas = 3 }: BenchOptions,
   report: (line: string) => void,
-): Promise<Amount[]> {
+): Promise<Measurement[]> {
   const node = [process.execPath, '--disable-warning=ExperimentalWarning'] as const;
   const command = [...node, program, local.name, String(clusters), String(replicas)] as const;
   const { child, exited } = local.run(command, { stdio: ['ignore', 'pipe', 'inherit'] });

@@ -18,7 +18,7 @@ export interface Gap {
  * the window: then nothing is known of it.
  */
 export function longestGap(record: string, { from, to }: Window): Gap {
-  const ends = acknowledged(record);
+  const ends = parseAcknowledgedTimes(record);
   const [first, last] = [ends[0] ?? Infinity, ends.at(-1) ?? -Infinity];
   if (first > from || last < to) {
     throw new Error(`no write was acknowledged before ${time(from)} or after ${time(to)}, so nothing is known of it`);
@@ -32,7 +32,7 @@ export function longestGap(record: string, { from, to }: Window): Gap {
 }
 
 /** When writes were acknowledged, in order; milliseconds since the epoch. */
-function acknowledged(record: string): number[] {
+function parseAcknowledgedTimes(record: string): number[] {
   // A line that is being written has no end yet.
   const [head = '', ...lines] = record.slice(0, record.lastIndexOf('\n')).split('\n');
   const { started }: { started: string } = JSON.parse(head);

@@ -3,16 +3,16 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
-import { generate } from '../../src/agent/check/generator.ts';
-import { Link } from '../../src/agent/check/link.ts';
+import { generateLoad } from '../../src/agent/check/generator.ts';
+import { PutConnection } from '../../src/agent/check/link.ts';
 import { identitiesFolder } from '../../src/agent/protocol/task.ts';
 import { PutRequestSchema, PutResponseSchema } from '../../src/etcd/gen/rpc_pb.ts';
-import type { Place } from '../../test/support/environments/etcd.ts';
+import type { MemberSite } from '../../test/support/environments/etcd.ts';
 import { Recording } from '../../test/support/environments/recording.ts';
 import { cpuSeconds, startAgent } from './agent.ts';
-import type { Load, Surroundings } from './history.ts';
+import type { WriteLoad, HistoryBenchContext } from './history.ts';
 
-export interface Recorded {
+export interface RecorderFigures {
   readonly cpuPercent: number;
   readonly peakMB: number;
   /** What each member needs more than without a recorder. */
@@ -22,37 +22,37 @@ export interface Recorded {
 }
 
 const intervalMs = 2_000;
-const warmMs = 20_000;
+const warmUpMs = 20_000;
 const measuredMs = 60_000;
 
-export async function measureRecorder(around: Surroundings): Promise<Recorded> {
+export async function measureRecorder(around: HistoryBenchContext): Promise<RecorderFigures> {
   await using recording = await Recording.open('3.6');
   const { ground } = recording;
   recording.store = around.store;
   recording.members = [recording.first, ground.place('b'), ground.place('c')];
   await recording.startMembers();
-  const members = recording.members.map((place) => () => memberSeconds(place));
-  using writer = write(recording, around.load);
-  await sleep(warmMs);
-  const before = await percentsOf(members, measuredMs / 2);
+  const members = recording.members.map((place) => () => memberCpuSeconds(place));
+  using writer = startWrites(recording, around.load);
+  await sleep(warmUpMs);
+  const before = await measureCpuPercents(members, measuredMs / 2);
   const recorded = await withRecorder(around, recording, async (pid) => {
-    await recording.base();
-    await sleep(warmMs);
-    return percentsOf([() => cpuSeconds(pid), ...members], measuredMs);
+    await recording.takeBase();
+    await sleep(warmUpMs);
+    return measureCpuPercents([() => cpuSeconds(pid), ...members], measuredMs);
   });
-  const after = await percentsOf(members, measuredMs / 2);
+  const after = await measureCpuPercents(members, measuredMs / 2);
   const { result: lost } = await withRecorder(around, recording, async () => {
-    await sleep(warmMs / 2);
+    await sleep(warmUpMs / 2);
     await beforeNextSegment(recording);
     return Date.now();
   });
   await Promise.all(recording.members.map((place) => ground.stop(place)));
-  const { revision } = (await recording.replayed(undefined, join(around.root, identitiesFolder))).hash;
+  const { revision } = (await recording.replay(undefined, join(around.root, identitiesFolder))).hash;
   const [cpuPercent = 0, ...beside] = recorded.result;
   return {
     cpuPercent,
     peakMB: await recorded.peakMB,
-    memberPercents: moreThan(
+    memberPercents: extraCpuPercents(
       before.map((percent, at) => (percent + (after[at] ?? 0)) / 2),
       beside,
     ),
@@ -65,13 +65,13 @@ export async function measureRecorder(around: Surroundings): Promise<Recorded> {
  * The speed of a shared machine changes by a fifth within a minute, which is more than a recorder costs. The member whose need has grown least
  * shows that change: a recorder asks only one member, and that one asks the leader.
  */
-function moreThan(alone: readonly number[], beside: readonly number[]): readonly number[] {
+function extraCpuPercents(alone: readonly number[], beside: readonly number[]): readonly number[] {
   const slowness = Math.min(...beside.map((percent, at) => percent / (alone[at] ?? 0)));
   return beside.map((percent, at) => percent - (alone[at] ?? 0) * slowness);
 }
 
 /** Runs `use` while a recorder runs. The recorder is killed at the end. */
-async function withRecorder<T>(around: Surroundings, recording: Recording, use: (pid: number) => Promise<T>) {
+async function withRecorder<T>(around: HistoryBenchContext, recording: Recording, use: (pid: number) => Promise<T>) {
   const { destination, recipients } = around;
   const { child, pid, peakMB } = startAgent(around, { ...recording.task, destination, recipients, intervalMs });
   try {
@@ -83,12 +83,12 @@ async function withRecorder<T>(around: Surroundings, recording: Recording, use: 
 }
 
 /** Writes the load with the generator of a CheckPerformance, and records the acknowledged writes. */
-function write({ members }: Recording, { perSecond, write: next }: Load) {
+function startWrites({ members }: Recording, { perSecond, write: next }: WriteLoad) {
   const acknowledged: { readonly revision: bigint; readonly time: number }[] = [];
   const [stack, ended] = [new DisposableStack(), new AbortController()];
   stack.defer(() => ended.abort());
-  void generate({
-    links: members.map((at) => stack.use(new Link({ at }))),
+  void generateLoad({
+    links: members.map((at) => stack.use(new PutConnection({ at }))),
     writesPerSecond: perSecond,
     durationMs: 3_600_000,
     patienceMs: Infinity,
@@ -103,20 +103,20 @@ function write({ members }: Recording, { perSecond, write: next }: Load) {
   return { acknowledged, [Symbol.dispose]: () => stack.dispose() };
 }
 
-async function percentsOf(clocks: readonly (() => Promise<number>)[], ms: number): Promise<readonly number[]> {
+async function measureCpuPercents(clocks: readonly (() => Promise<number>)[], ms: number): Promise<readonly number[]> {
   const read = () => Promise.all(clocks.map((clock) => clock()));
   const before = await read();
   await sleep(ms);
   return (await read()).map((seconds, at) => ((seconds - (before[at] ?? 0)) / (ms / 1000)) * 100);
 }
 
-async function memberSeconds({ host }: Place): Promise<number> {
+async function memberCpuSeconds({ host }: MemberSite): Promise<number> {
   const page = await (await fetch(`http://${host}:2379/metrics`)).text();
   return Number(/^process_cpu_seconds_total (\S+)/m.exec(page)?.[1]);
 }
 
 /** Waits until just before the next segment, the worst time for a loss. If that segment comes early, it waits for the one after it. */
-async function beforeNextSegment({ store, shelf }: Recording): Promise<void> {
+async function beforeNextSegment({ store, catalog: shelf }: Recording): Promise<void> {
   const count = async () => (await store.list(shelf.folder)).length;
   for (let seen = -1; seen !== (await count()); await sleep(intervalMs - 100)) {
     for (const before = await count(); (seen = await count()) === before;) await sleep(10);

@@ -2,25 +2,25 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { prepareCommand, replayCommand } from '../../src/etcd/replay.ts';
-import { realEtcd, type RealGround } from '../../test/support/environments/etcd.ts';
-import { Recorded } from '../../test/support/environments/recorded.ts';
-import { runRestore, runTool, startAlone } from '../../test/support/environments/restores.ts';
+import { replayPrepareCommand, replayCommand } from '../../src/etcd/replay.ts';
+import { realEtcd, type RealTestEnv } from '../../test/support/environments/etcd.ts';
+import { ManualHistory } from '../../test/support/environments/recorded.ts';
+import { runRestore, runTool, startStandaloneEtcd } from '../../test/support/environments/restores.ts';
 import { task } from '../../test/support/builders/snapshot-task.ts';
 import { runAgent } from './agent.ts';
-import type { Surroundings } from './history.ts';
+import type { HistoryBenchContext } from './history.ts';
 
 /** Seconds. These are the defaults of a cluster. */
 const [interval, compaction] = [2, 300];
 
 /** Resolves to the milliseconds that each restore of the hour took longer than one of the snapshot. */
-export async function measureReplay(around: Surroundings, runs: number): Promise<readonly number[]> {
+export async function measureReplay(around: HistoryBenchContext, runs: number): Promise<readonly number[]> {
   const ground = await realEtcd('3.6');
   try {
     await storeOneHour(ground, around);
     const all: number[] = [];
     for (let run = 0; run < runs; run += 1)
-      all.push((await restore(ground, around, 'Newest')) - (await restore(ground, around, 'Snapshot')));
+      all.push((await timeRestore(ground, around, 'Newest')) - (await timeRestore(ground, around, 'Snapshot')));
     return all;
   } finally {
     await ground.close();
@@ -28,8 +28,8 @@ export async function measureReplay(around: Surroundings, runs: number): Promise
 }
 
 /** Stores an hour of history. The recorder's code writes the segments, without waiting for the hour. */
-async function storeOneHour(ground: RealGround, { load, recipients, store }: Surroundings): Promise<void> {
-  const source = new Recorded(ground, 'source', recipients);
+async function storeOneHour(ground: RealTestEnv, { load, recipients, store }: HistoryBenchContext): Promise<void> {
+  const source = new ManualHistory(ground, 'source', recipients);
   await source.start();
   await source.put('first');
   await source.snapshot();
@@ -37,15 +37,19 @@ async function storeOneHour(ground: RealGround, { load, recipients, store }: Sur
   const began = source.second;
   for (let second = 0; second < 3_600; second += interval) {
     source.second = began + second;
-    for (let n = 0; n < interval * load.perSecond; n += 1) source.notePut(...load.write(second * load.perSecond + n));
+    for (let n = 0; n < interval * load.perSecond; n += 1) source.appendPut(...load.write(second * load.perSecond + n));
     if (second > compaction && second % compaction === 0)
-      source.note({ kind: 'Compaction', limit: source.revision - BigInt(compaction * load.perSecond) });
-    await source.segment();
+      source.appendEntry({ kind: 'Compaction', limit: source.revision - BigInt(compaction * load.perSecond) });
+    await source.flushSegment();
   }
   for (const [name, bytes] of source.store.objects) await store.write(name, Readable.from([bytes]), bytes.length);
 }
 
-async function restore(ground: RealGround, around: Surroundings, target: 'Snapshot' | 'Newest'): Promise<number> {
+async function timeRestore(
+  ground: RealTestEnv,
+  around: HistoryBenchContext,
+  target: 'Snapshot' | 'Newest',
+): Promise<number> {
   const { version } = ground;
   const { name, host, peerURL } = ground.place('restored');
   const volume = join(ground.folder, name);
@@ -56,8 +60,8 @@ async function restore(ground: RealGround, around: Surroundings, target: 'Snapsh
   const startedAt = performance.now();
   await runAgent(around, { ...both, kind: 'Fetch', ...(target === 'Newest' && { replay: { target, copy } }) });
   if (target === 'Newest') {
-    await runTool('3.6', prepareCommand({ version, folder, copy }), host);
-    await using _ = await startAlone('3.6', replayCommand({ copy }), host);
+    await runTool('3.6', replayPrepareCommand({ version, folder, copy }), host);
+    await using _ = await startStandaloneEtcd('3.6', replayCommand({ copy }), host);
     await runAgent({ ...around, host }, { ...both, kind: 'Replay', copy });
   }
   await runRestore('3.6', { version, name, peerURL, folder, token: name, revisionJump: 1e9 });

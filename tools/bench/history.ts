@@ -7,39 +7,39 @@ import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { credentialsFolder, identitiesFolder } from '../../src/agent/protocol/task.ts';
 import type { Destination } from '../../src/crd/schema/destination.ts';
 import type { Store } from '../../src/stores/store.ts';
-import { s3Ground } from '../../test/support/environments/s3.ts';
+import { startS3TestEnv } from '../../test/support/environments/s3.ts';
 import { task } from '../../test/support/builders/snapshot-task.ts';
-import { openWith } from '../../test/support/environments/store.ts';
+import { openStoreWith } from '../../test/support/environments/store.ts';
 import { bundleOperator } from '../build/bundle.ts';
-import { mount, type AgentPlace } from './agent.ts';
-import { measureRecorder, type Recorded } from './history-recorder.ts';
+import { mountSecret, type AgentEnvironment } from './agent.ts';
+import { measureRecorder, type RecorderFigures } from './history-recorder.ts';
 import { measureReplay } from './history-replay.ts';
-import type { Amount } from './page.ts';
+import type { Measurement } from './page.ts';
 
-export interface Load {
+export interface WriteLoad {
   readonly perSecond: number;
   /** The key and the value of the write with this number. */
   readonly write: (count: number) => readonly [string, string];
 }
 
 /** As the Leases of Kubernetes: 330 bytes, of which most are the same each time. */
-const load: Load = {
+const load: WriteLoad = {
   perSecond: 200,
   write: (count) => [`/registry/leases/${count % 5_000}`, randomBytes(32).toString('hex').padEnd(330, 'x')],
 };
 
-export interface Surroundings extends AgentPlace {
-  readonly load: Load;
+export interface HistoryBenchContext extends AgentEnvironment {
+  readonly load: WriteLoad;
   readonly destination: Destination;
   readonly store: Store;
   readonly recipients: readonly string[];
 }
 
-export async function measureHistory(runs: number, report: (line: string) => void): Promise<readonly Amount[]> {
+export async function measureHistory(runs: number, report: (line: string) => void): Promise<readonly Measurement[]> {
   const app = await mkdtemp(join(tmpdir(), 'bench-history-'));
   try {
     await bundleOperator(app);
-    const all: Recorded[] = [];
+    const all: RecorderFigures[] = [];
     for (let run = 0; run < runs; run += 1) all.push(await withEmptyStore(app, measureRecorder));
     report('history: the recorder is measured, the replay follows');
     const replays = await withEmptyStore(app, (around) => measureReplay(around, runs));
@@ -64,17 +64,17 @@ export async function measureHistory(runs: number, report: (line: string) => voi
   }
 }
 
-async function withEmptyStore<T>(app: string, measure: (around: Surroundings) => Promise<T>): Promise<T> {
+async function withEmptyStore<T>(app: string, measure: (around: HistoryBenchContext) => Promise<T>): Promise<T> {
   const [s3, root, key] = [
-    await s3Ground({}, 'direct'),
+    await startS3TestEnv({}, 'direct'),
     await mkdtemp(join(app, 'root-')),
     await generateX25519Identity(),
   ];
   try {
-    await mount(root, credentialsFolder, s3.credentials);
-    await mount(root, identitiesFolder, { key });
+    await mountSecret(root, credentialsFolder, s3.credentials);
+    await mountSecret(root, identitiesFolder, { key });
     const destination = { ...task.destination, ...s3.destination };
-    const store = await openWith(destination, s3.credentials);
+    const store = await openStoreWith(destination, s3.credentials);
     return await measure({ app, root, load, destination, store, recipients: [await identityToRecipient(key)] });
   } finally {
     await s3.close();

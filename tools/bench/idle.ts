@@ -1,21 +1,21 @@
 // The benchmark `idle`: what the operator costs while nothing happens to one settled cluster, by its own metrics.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { applyCluster, settled } from '../../test/support/e2e/etcdcluster.ts';
-import { pods } from '../../test/support/e2e/kinds.ts';
+import { applyCluster, waitUntilSettled } from '../../test/support/e2e/etcdcluster.ts';
+import { podKind } from '../../test/support/e2e/kinds.ts';
 import { operatorNamespace } from '../../test/support/e2e/operator.ts';
-import type { Ground } from '../../test/support/e2e/scenario.ts';
+import type { TestEnv } from '../../test/support/e2e/scenario.ts';
 import { clusterName } from './manifests.ts';
-import { inNamespace, type LocalGround } from './trial.ts';
+import { inNamespace, type LocalEnv } from './trial.ts';
 
 /** The wait for the activity after the creation to end, and for the garbage to be collected. */
-const calmMs = 60_000;
+const settleMs = 60_000;
 const minutes = 1;
 
 /** How often memory is sampled: one sample may be just before or just after a garbage collection. */
-const looks = 12;
+const sampleCount = 12;
 const namespace = 'bench-idle';
 
-interface Replica {
+interface ReplicaCosts {
   readonly leads: boolean;
   /** One for each observation. */
   readonly rssMB: readonly number[];
@@ -25,36 +25,36 @@ interface Replica {
 }
 
 /** What each replica of the operator uses while nothing happens. */
-export interface Costs {
+export interface IdleCosts {
   readonly title: string;
-  readonly replicas: readonly Replica[];
+  readonly replicas: readonly ReplicaCosts[];
 }
 
-export async function measureIdle(ground: LocalGround, report: (line: string) => void): Promise<Costs> {
+export async function measureIdle(ground: LocalEnv, report: (line: string) => void): Promise<IdleCosts> {
   return inNamespace(ground, namespace, report, async (trial) => {
     await applyCluster(trial, clusterName, { size: 3 });
-    await settled(trial, clusterName);
+    await waitUntilSettled(trial, clusterName);
     return measureCosts(trial, 'one cluster', report);
   });
 }
 
-async function measureCosts(ground: Ground, title: string, report: (line: string) => void): Promise<Costs> {
+async function measureCosts(ground: TestEnv, title: string, report: (line: string) => void): Promise<IdleCosts> {
   report(`${title}: waiting until all is calm, then measuring`);
-  await sleep(calmMs);
-  const seen = [await pagesOf(ground)];
-  for (let look = 0; look < looks; look++) {
-    await sleep((minutes * 60_000) / looks);
-    seen.push(await pagesOf(ground));
+  await sleep(settleMs);
+  const seen = [await scrapeReplicas(ground)];
+  for (let look = 0; look < sampleCount; look++) {
+    await sleep((minutes * 60_000) / sampleCount);
+    seen.push(await scrapeReplicas(ground));
   }
-  return { title, replicas: replicasIn(seen, minutes) };
+  return { title, replicas: allReplicaCosts(seen, minutes) };
 }
 
 /** The metrics of each replica, by the name of its Pod. */
-export type PagesByReplica = ReadonlyMap<string, string>;
+export type MetricsByReplica = ReadonlyMap<string, string>;
 
-async function pagesOf({ api }: Ground): Promise<PagesByReplica> {
+async function scrapeReplicas({ api }: TestEnv): Promise<MetricsByReplica> {
   const labels = 'app.kubernetes.io/name=etcd-operator';
-  const found = await api.list(pods, { namespace: operatorNamespace, labels });
+  const found = await api.list(podKind, { namespace: operatorNamespace, labels });
   const page = (name: string) =>
     api.raw('GET', `/api/v1/namespaces/${operatorNamespace}/pods/${name}:8080/proxy/metrics`);
   const pages = found.map(async ({ metadata: { name } }) => [name, await page(name)] satisfies [string, string]);
@@ -62,7 +62,7 @@ async function pagesOf({ api }: Ground): Promise<PagesByReplica> {
 }
 
 /** Computes each replica's costs from a series of scrapes. Throws if one was absent or restarted: its counters mean nothing then. */
-export function replicasIn(seen: readonly PagesByReplica[], inMinutes: number): Replica[] {
+export function allReplicaCosts(seen: readonly MetricsByReplica[], inMinutes: number): ReplicaCosts[] {
   const names = [...(seen[0]?.keys() ?? [])].sort();
   for (const pages of seen) {
     const others = [...pages.keys()].sort();
@@ -70,30 +70,31 @@ export function replicasIn(seen: readonly PagesByReplica[], inMinutes: number): 
       throw new Error(`the replicas were ${names.join(' and ')}, and then ${others.join(' and ')}`);
   }
   return names.map((name) =>
-    replicaIn(
+    replicaCostsOf(
       seen.map((pages) => pages.get(name) ?? ''),
       inMinutes,
     ),
   );
 }
 
-const requests = 'etcd_operator_kube_request_duration_seconds_count';
-const startedAt = 'process_start_time_seconds';
+const requestsMetric = 'etcd_operator_kube_request_duration_seconds_count';
+const startTimeMetric = 'process_start_time_seconds';
 
-function replicaIn(pages: readonly string[], inMinutes: number): Replica {
+function replicaCostsOf(pages: readonly string[], inMinutes: number): ReplicaCosts {
   const [before, after] = [pages[0] ?? '', pages.at(-1) ?? ''];
-  if (total(before, startedAt) !== total(after, startedAt)) throw new Error('a replica was started anew meanwhile');
-  const growth = (metric: string): number => total(after, metric) - total(before, metric);
+  if (sumMetric(before, startTimeMetric) !== sumMetric(after, startTimeMetric))
+    throw new Error('a replica was started anew meanwhile');
+  const growth = (metric: string): number => sumMetric(after, metric) - sumMetric(before, metric);
   return {
-    leads: total(after, 'etcd_operator_leading') === 1,
-    rssMB: pages.map((page) => total(page, 'process_resident_memory_bytes') / 1e6),
+    leads: sumMetric(after, 'etcd_operator_leading') === 1,
+    rssMB: pages.map((page) => sumMetric(page, 'process_resident_memory_bytes') / 1e6),
     cpuPercent: (growth('process_cpu_seconds_total') / (inMinutes * 60)) * 100,
-    requestsPerMinute: growth(requests) / inMinutes,
+    requestsPerMinute: growth(requestsMetric) / inMinutes,
   };
 }
 
 /** The sum of all series of a metric, in the text that Prometheus reads. */
-export function total(page: string, metric: string): number {
+export function sumMetric(page: string, metric: string): number {
   const series = page.matchAll(new RegExp(`^${metric}(?:\\{.*\\})? (\\S+)`, 'gm'));
   return [...series].reduce((sum, [, value]) => sum + Number(value), 0);
 }

@@ -1,17 +1,17 @@
 // An etcd cluster as a person would write it by hand: a Service, a PVC and a Pod for each member. Pure.
 import { labels } from '../../src/crd/labels.ts';
-import type { Budget, Claim, Pod, Service } from '../../src/kube/objects.ts';
+import type { DisruptionBudgetObject, Claim, Pod, Service } from '../../src/kube/objects.ts';
 import { versions } from '../build/catalog.mjs';
 
 export const clusterName = 'etcd';
 
-export interface Place {
+export interface MemberName {
   readonly namespace: string;
   readonly name: string;
 }
 
-const host = ({ namespace, name }: Place): string => `${name}.${namespace}.svc.cluster.local`;
-export const peerURL = (member: Place): string => `http://${host(member)}:2380`;
+const host = ({ namespace, name }: MemberName): string => `${name}.${namespace}.svc.cluster.local`;
+export const peerURL = (member: MemberName): string => `http://${host(member)}:2380`;
 export const clientURL = (namespace: string): string => `http://${host({ namespace, name: 'etcd-client' })}:2379`;
 
 /** The labels of the operator, so that the same tools find the Pods. Without an EtcdCluster the operator leaves them alone. */
@@ -24,13 +24,13 @@ export const clientService = (namespace: string): Service => ({
   spec: { selector: clusterLabels, ports: [{ port: 2379 }] },
 });
 
-export const budget = (namespace: string): Budget => ({
+export const budget = (namespace: string): DisruptionBudgetObject => ({
   metadata: { namespace, name: clusterName },
   spec: { minAvailable: 2, selector: { matchLabels: clusterLabels } },
 });
 
 /** Gives the member an address that stays, also before the member is Ready. */
-export const memberService = (member: Place): Service => ({
+export const memberService = (member: MemberName): Service => ({
   metadata: { ...member },
   spec: {
     publishNotReadyAddresses: true,
@@ -41,19 +41,19 @@ export const memberService = (member: Place): Service => ({
 
 const port = (name: string, port: number) => ({ name, port });
 
-export const memberClaim = (member: Place): Claim => ({
+export const memberClaim = (member: MemberName): Claim => ({
   metadata: { ...member },
   spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
 });
 
-export interface PodByHand {
+export interface ManualPodOptions {
   /** With data on its volume, etcd ignores the state and the names of all members. */
   readonly state: 'new' | 'existing';
   readonly members: readonly string[];
   readonly args?: readonly string[];
 }
 
-export function memberPod(member: Place, { state, members, args = [] }: PodByHand): Pod {
+export function memberPod(member: MemberName, { state, members, args = [] }: ManualPodOptions): Pod {
   const { namespace, name } = member;
   const list = members.map((one) => `${one}=${peerURL({ namespace, name: one })}`).join();
   return {

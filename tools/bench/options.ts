@@ -6,7 +6,7 @@ import { goneBenchmarks } from './gone.mjs';
  * The benchmarks in run order. An agent is measured before the local cluster starts, an idle operator is young, and the fleet leaves
  * its clusters behind.
  */
-export const benchmarks = [
+export const defaultBenchmarks = [
   'snapshot',
   'history',
   'create',
@@ -21,11 +21,11 @@ export const benchmarks = [
 ] as const;
 
 /** Includes `standby`, which takes an hour and so runs only if it is named. */
-const known = [...benchmarks, 'standby'] as const;
+const allBenchmarks = [...defaultBenchmarks, 'standby'] as const;
 
-export type Benchmark = (typeof known)[number];
+export type Benchmark = (typeof allBenchmarks)[number];
 
-const partOf = new Map<string, Benchmark>([
+const benchmarkAliases = new Map<string, Benchmark>([
   ['pods', 'repair'],
   ['restore', 'snapshot'],
 ]);
@@ -54,25 +54,29 @@ export function parseBenchArguments(args: readonly string[]): BenchOptions {
     replicas: { type: 'string' },
   } as const;
   const { values } = parseArgs({ args: [...args], options });
-  const words = values.only?.flatMap((word) => word.split(',')) ?? [...benchmarks];
+  const words = values.only?.flatMap((word) => word.split(',')) ?? [...defaultBenchmarks];
   const named = words.filter((word) => !goneBenchmarks.has(word)).map(benchmarkNamed);
-  const names = known.filter((name) => named.includes(name));
+  const names = allBenchmarks.filter((name) => named.includes(name));
   const gone = [...goneBenchmarks]
     .filter(([word]) => words.includes(word))
     .map(([word, test]) => `The benchmark ${word} is gone: ${test} covers its subject.`);
-  return { names, gone, ...Object.fromEntries(counts.flatMap((option) => countOf(option, values[option]))) };
+  return {
+    names,
+    gone,
+    ...Object.fromEntries(numericOptions.flatMap((option) => parseCountOption(option, values[option]))),
+  };
 }
 
-const counts = ['runs', 'minutes', 'clusters', 'replicas'] as const;
+const numericOptions = ['runs', 'minutes', 'clusters', 'replicas'] as const;
 
-function countOf(option: string, word: string | undefined): [string, number][] {
+function parseCountOption(option: string, word: string | undefined): [string, number][] {
   if (word === undefined) return [];
   if (!/^[1-9]\d*$/.test(word)) throw new Error(`--${option} needs a number from 1, not "${word}"`);
   return [[option, Number(word)]];
 }
 
 function benchmarkNamed(word: string): Benchmark {
-  const found = partOf.get(word) ?? known.find((name) => name === word);
-  if (found === undefined) throw new Error(`there is no benchmark "${word}": use ${known.join(', ')}`);
+  const found = benchmarkAliases.get(word) ?? allBenchmarks.find((name) => name === word);
+  if (found === undefined) throw new Error(`there is no benchmark "${word}": use ${allBenchmarks.join(', ')}`);
   return found;
 }

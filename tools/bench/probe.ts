@@ -1,35 +1,35 @@
 // Runs inside the local cluster, where Pods can be dialled. The probe does one thing to an etcd cluster, and prints how long that took.
 // It asks every member of etcd itself, and never looks at the status of the operator.
 import { openApi, type Api } from '../../test/support/e2e/api.ts';
-import { etcdClusters, pods } from '../../test/support/e2e/kinds.ts';
-import { isReady, label, uidsOf, type MemberPod } from '../../test/support/e2e/members.ts';
-import { byHand } from './by-hand.ts';
-import { listMembers, persist, readKey, leads } from './gateway.ts';
+import { etcdClusters, podKind } from '../../test/support/e2e/kinds.ts';
+import { isReady, clusterSelector, uidsOf, type MemberPod } from '../../test/support/e2e/members.ts';
+import { runByHand } from './by-hand.ts';
+import { listMembers, retryUntilSuccess, readKey, isLeader } from './gateway.ts';
 import { loseVolume } from './harm.ts';
 import { clusterName } from './manifests.ts';
-import type { Act, Probed, ProbeTask, Who } from './probing.ts';
+import type { Act, ProbeResult, ProbeTask, MemberRole } from './probing.ts';
 
 const task: ProbeTask = JSON.parse(process.argv[2] ?? '');
 const { namespace, by, act } = task;
 await using api = await openApi('kubectl', process.env['KUBECONFIG'] ?? '');
 console.log(JSON.stringify(await probe(api)));
 
-async function probe(api: Api): Promise<Probed> {
+async function probe(api: Api): Promise<ProbeResult> {
   const before = await membersOf(api);
   const voters = 'size' in act ? act.size : before.length;
-  const chosen = 'who' in act ? await choose(before, act.who) : [];
+  const chosen = 'who' in act ? await chooseMember(before, act.who) : [];
   const replaced = act.kind === 'newArgument' ? uidsOf(before) : [];
   const from = Date.now();
   await (by === 'hand' && act.kind !== 'restore'
-    ? byHand({ api, namespace, before }, act, chosen)
-    : byOperator(api, act, chosen));
-  await persist(`${namespace}: ${voters} serving voters`, async () => {
+    ? runByHand({ api, namespace, before }, act, chosen)
+    : runByOperator(api, act, chosen));
+  await retryUntilSuccess(`${namespace}: ${voters} serving voters`, async () => {
     const found = await membersOf(api);
     if (found.length !== voters || found.some(({ metadata }) => replaced.includes(metadata.uid))) throw notYet;
-    await Promise.all(found.map((pod) => serves(pod, found)));
+    await Promise.all(found.map((pod) => assertServes(pod, found)));
   });
   const ms = Date.now() - from;
-  await persist(`${namespace}: ${voters} Ready Pods`, async () => {
+  await retryUntilSuccess(`${namespace}: ${voters} Ready Pods`, async () => {
     const found = await membersOf(api);
     if (found.length !== voters || !found.every(isReady)) throw notYet;
   });
@@ -40,18 +40,21 @@ const notYet = new Error('not yet');
 
 /** The member Pods that are not terminating. */
 async function membersOf(api: Api): Promise<MemberPod[]> {
-  const found = await api.list(pods, { namespace, labels: `${label(clusterName)},etcdoperator.dev/member` });
+  const found = await api.list(podKind, {
+    namespace,
+    labels: `${clusterSelector(clusterName)},etcdoperator.dev/member`,
+  });
   return found.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
 }
 
-async function choose(found: readonly MemberPod[], who: Who): Promise<readonly string[]> {
-  const leading = await Promise.all(found.map(({ status }) => leads(status?.podIP ?? '')));
+async function chooseMember(found: readonly MemberPod[], who: MemberRole): Promise<readonly string[]> {
+  const leading = await Promise.all(found.map(({ status }) => isLeader(status?.podIP ?? '')));
   const chosen = found.find((_, index) => leading[index] === (who === 'leader'));
   if (chosen === undefined) throw new Error(`${namespace} has no ${who}`);
   return [chosen.metadata.name];
 }
 
-async function byOperator(api: Api, act: Act, chosen: readonly string[]): Promise<void> {
+async function runByOperator(api: Api, act: Act, chosen: readonly string[]): Promise<void> {
   const apply = async (spec: object): Promise<void> => {
     const cluster: object = { metadata: { name: clusterName, namespace }, spec: { storage: { size: '1Gi' }, ...spec } };
     await api.apply(etcdClusters, cluster);
@@ -68,7 +71,7 @@ async function byOperator(api: Api, act: Act, chosen: readonly string[]): Promis
       // Another value each time.
       return apply({ size: 3, etcd: { snapshotCount: 10_000 + (Date.now() % 10_000) } });
     case 'deletePod':
-      await Promise.all(chosen.map((name) => api.delete(pods, { namespace, name })));
+      await Promise.all(chosen.map((name) => api.delete(podKind, { namespace, name })));
       return;
     case 'loseVolume':
       await Promise.all(chosen.map((name) => loseVolume(api, { namespace, name })));
@@ -76,7 +79,7 @@ async function byOperator(api: Api, act: Act, chosen: readonly string[]): Promis
 }
 
 /** The member lists exactly these Pods, all as voters, and answers a read. Both need a quorum. */
-async function serves({ status }: MemberPod, found: readonly MemberPod[]): Promise<void> {
+async function assertServes({ status }: MemberPod, found: readonly MemberPod[]): Promise<void> {
   const address = status?.podIP;
   if (address === undefined) throw notYet;
   const listed = await listMembers(address);

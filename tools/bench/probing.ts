@@ -4,9 +4,9 @@ import { fileURLToPath } from 'node:url';
 import type { Cluster } from '../cluster/cluster.ts';
 
 /** `hand`: a script that works without the operator. */
-export type By = 'operator' | 'hand';
+export type Actor = 'operator' | 'hand';
 
-export type Who = 'leader' | 'follower';
+export type MemberRole = 'leader' | 'follower';
 
 export type Act =
   | ActByHand
@@ -16,33 +16,33 @@ export type Act =
 export type ActByHand =
   /** From nothing, or from another size. */
   | { readonly kind: 'resize'; readonly size: number }
-  | { readonly kind: 'deletePod'; readonly who: Who }
-  | { readonly kind: 'loseVolume'; readonly who: Who }
+  | { readonly kind: 'deletePod'; readonly who: MemberRole }
+  | { readonly kind: 'loseVolume'; readonly who: MemberRole }
   /** An argument of etcd that needs new Pods. */
   | { readonly kind: 'newArgument' };
 
 export interface ProbeTask {
   readonly namespace: string;
-  readonly by: By;
+  readonly by: Actor;
   readonly act: Act;
 }
 
-export interface Probed {
+export interface ProbeResult {
   /** The start of the act, in milliseconds since the epoch. */
   readonly from: number;
   /** Until each voter answered a linearizable read. */
   readonly ms: number;
 }
 
-const probe = fileURLToPath(new URL('probe.ts', import.meta.url));
+const probeFile = fileURLToPath(new URL('probe.ts', import.meta.url));
 
 /** Runs the probe on one task. Resolves when all Pods are Ready as well. */
-export async function probed(local: Cluster, task: ProbeTask): Promise<Probed> {
-  const command = [process.execPath, '--disable-warning=ExperimentalWarning', probe, JSON.stringify(task)] as const;
+export async function runProbe(local: Cluster, task: ProbeTask): Promise<ProbeResult> {
+  const command = [process.execPath, '--disable-warning=ExperimentalWarning', probeFile, JSON.stringify(task)] as const;
   const { child, exited } = local.run(command, { stdio: ['ignore', 'pipe', 'inherit'] });
   const output = child.stdout === null ? '' : await text(child.stdout);
   const code = await exited;
-  if (code !== 0) throw new Error(`${probe} ended with ${code}`);
-  const answer: Probed = JSON.parse(output);
+  if (code !== 0) throw new Error(`${probeFile} ended with ${code}`);
+  const answer: ProbeResult = JSON.parse(output);
   return answer;
 }

@@ -7,33 +7,33 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { volumeFolder, type SnapshotTask } from '../../src/agent/protocol/task.ts';
 import { toHex } from '../../src/etcd/endpoint.ts';
-import { realEtcd, type Place, type RealGround } from '../../test/support/environments/etcd.ts';
-import { binaries } from '../build/binaries.ts';
+import { realEtcd, type MemberSite, type RealTestEnv } from '../../test/support/environments/etcd.ts';
+import { ensureBinaries } from '../build/binaries.ts';
 import { bundleOperator } from '../build/bundle.ts';
-import { mount, runAgent } from './agent.ts';
-import type { Row } from './page.ts';
+import { mountSecret, runAgent } from './agent.ts';
+import type { ComparisonRow } from './page.ts';
 
 type Report = (line: string) => void;
 
 /** Of the database. */
-const sizeMB = 1000;
+const databaseSizeMB = 1000;
 
-interface Saved {
-  readonly row: Row;
+interface SnapshotFigures {
+  readonly row: ComparisonRow;
   /** The most memory that each agent had. */
   readonly agentMB: readonly number[];
 }
 
-export async function measureSnapshot(runs: number, report: Report): Promise<Saved> {
+export async function measureSnapshot(runs: number, report: Report): Promise<SnapshotFigures> {
   const folder = await mkdtemp(join(tmpdir(), 'bench-snapshot-'));
   const ground = await realEtcd('3.6');
   try {
     await bundleOperator(join(folder, 'app'));
     const place = ground.place('a');
     ground.start(place, { state: 'new', members: [place], token: 't' }, { quotaBytes: 4 * 2 ** 30 });
-    await ready(ground, place);
+    await waitUntilReady(ground, place);
     await fill(place);
-    report(`snapshot: the database has ${sizeMB} MB`);
+    report(`snapshot: the database has ${databaseSizeMB} MB`);
     return await measure(ground, place, folder, runs);
   } finally {
     await ground.close();
@@ -41,27 +41,27 @@ export async function measureSnapshot(runs: number, report: Report): Promise<Sav
   }
 }
 
-async function ready(ground: RealGround, place: Place): Promise<void> {
+async function waitUntilReady(ground: RealTestEnv, place: MemberSite): Promise<void> {
   const isReady = (): Promise<boolean> =>
     ground.etcd.members(place).then(
       () => true,
       () => false,
     );
-  while (!(await isReady())) await ground.pass();
+  while (!(await isReady())) await ground.tick();
 }
 
 /** Etcd writes the keys of one batch to the disk together. */
-const batch = 8;
+const putConcurrency = 8;
 
-async function fill(place: Place): Promise<void> {
-  for (let first = 0; first < sizeMB; first += batch) {
-    const keys = Array.from({ length: Math.min(batch, sizeMB - first) }, (_, n) => `key-${first + n}`);
+async function fill(place: MemberSite): Promise<void> {
+  for (let first = 0; first < databaseSizeMB; first += putConcurrency) {
+    const keys = Array.from({ length: Math.min(putConcurrency, databaseSizeMB - first) }, (_, n) => `key-${first + n}`);
     await Promise.all(keys.map((key) => put(place, key)));
   }
 }
 
 /** Writes a value of one MB, of which half is random. So compression saves about half. */
-async function put({ host }: Place, key: string): Promise<void> {
+async function put({ host }: MemberSite, key: string): Promise<void> {
   const half = 500_000;
   const value = Buffer.concat([randomBytes(half), Buffer.alloc(half, 'a text ')]).toString('base64');
   const body = JSON.stringify({ key: Buffer.from(key).toString('base64'), value });
@@ -69,26 +69,31 @@ async function put({ host }: Place, key: string): Promise<void> {
   if (!answer.ok) throw new Error(await answer.text());
 }
 
-async function measure({ etcd }: RealGround, place: Place, folder: string, runs: number): Promise<Saved> {
+async function measure(
+  { etcd }: RealTestEnv,
+  place: MemberSite,
+  folder: string,
+  runs: number,
+): Promise<SnapshotFigures> {
   const { clusterID, memberID } = (await etcd.status(place)).header;
-  const etcdctl = (await binaries(['etcd-3.6'], () => undefined))('etcd-3.6', 'etcdctl');
-  const [agents, hands] = [[] as Took[], [] as { ms: number }[]];
+  const etcdctl = (await ensureBinaries(['etcd-3.6'], () => undefined))('etcd-3.6', 'etcdctl');
+  const [agents, hands] = [[] as AgentCosts[], [] as { ms: number }[]];
   for (let run = 0; run < runs; run += 1) {
     const file = join(folder, 'by-hand.db');
     const startedAt = performance.now();
     await promisify(execFile)(etcdctl, ['--endpoints', `${place.host}:2379`, 'snapshot', 'save', file]);
     hands.push({ ms: performance.now() - startedAt });
     await rm(file);
-    agents.push(await save(folder, taskFor(place, toHex(clusterID), toHex(memberID))));
+    agents.push(await saveWithAgent(folder, taskFor(place, toHex(clusterID), toHex(memberID))));
   }
   return {
-    row: { title: `snapshot of ${sizeMB} MB`, operator: agents, hand: hands },
+    row: { title: `snapshot of ${databaseSizeMB} MB`, operator: agents, hand: hands },
     agentMB: agents.map(({ mb }) => mb),
   };
 }
 
 /** With the defaults of an EtcdSnapshot: compressed, and read back. */
-const taskFor = ({ name, host, serverName }: Place, clusterID: string, id: string): SnapshotTask => ({
+const taskFor = ({ name, host, serverName }: MemberSite, clusterID: string, id: string): SnapshotTask => ({
   kind: 'Snapshot',
   snapshot: { namespace: 'x', name: 's', uid: crypto.randomUUID() },
   cluster: { namespace: 'x', name: 'etcd', id: clusterID },
@@ -102,14 +107,14 @@ const taskFor = ({ name, host, serverName }: Place, clusterID: string, id: strin
   earliestTime: '2026-01-01T00:00:00Z',
 });
 
-interface Took {
+interface AgentCosts {
   readonly ms: number;
   readonly mb: number;
 }
 
-async function save(folder: string, task: SnapshotTask): Promise<Took> {
+async function saveWithAgent(folder: string, task: SnapshotTask): Promise<AgentCosts> {
   const root = join(folder, 'root');
-  await mount(root, volumeFolder, {});
+  await mountSecret(root, volumeFolder, {});
   const took = await runAgent({ app: join(folder, 'app'), root }, task);
   await rm(root, { recursive: true });
   return took;

@@ -4,33 +4,33 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Call } from '../../src/etcd/call.ts';
-import { Connection } from '../../src/etcd/connection.ts';
+import { MemberCall } from '../../src/etcd/call.ts';
+import { EtcdConnection } from '../../src/etcd/connection.ts';
 import { KV } from '../../src/etcd/gen/rpc_pb.ts';
-import { Move } from '../../test/support/environments/moving.ts';
+import { Migration } from '../../test/support/environments/moving.ts';
 import { bundleOperator } from '../build/bundle.ts';
 import { operatorSettings } from '../build/operator-image.ts';
-import { cpuSeconds, mostMemory } from './agent.ts';
-import type { Amount } from './page.ts';
+import { cpuSeconds, peakMemoryMB } from './agent.ts';
+import type { Measurement } from './page.ts';
 
-const perSecond = 500;
-const keys = 5_000;
+const writesPerSecond = 500;
+const keyCount = 5_000;
 
 /** A source that is too slow gets fewer writes, and the report says how many. */
-const mostWaiting = 50;
+const maxPendingWrites = 50;
 
-export async function measureStandby(minutes: number, report: (line: string) => void): Promise<readonly Amount[]> {
+export async function measureStandby(minutes: number, report: (line: string) => void): Promise<readonly Measurement[]> {
   const app = await mkdtemp(join(tmpdir(), 'bench-standby-'));
   await using _ = { [Symbol.asyncDispose]: () => rm(app, { recursive: true, force: true }) };
   await bundleOperator(app);
-  await using move = await Move.open({ from: '3.6', sizes: [3, 3] });
+  await using move = await Migration.open({ from: '3.6', sizes: [3, 3] });
   move.program = [...operatorSettings.entrypoint.slice(1, -1), join(app, 'agent.js')];
   move.environment = operatorSettings.environment;
   await move.begin();
-  const peakMB = mostMemory(move.pid);
-  using writer = write(move);
+  const peakMB = peakMemoryMB(move.pid);
+  using writer = startWrites(move);
   const [began, cpuBefore] = [performance.now(), await cpuSeconds(move.pid)];
-  const behindMs = await follow(move, began + minutes * 60_000);
+  const behindMs = await measureMaxLagMs(move, began + minutes * 60_000);
   const seconds = (performance.now() - began) / 1000;
   const cpuPercent = (((await cpuSeconds(move.pid)) - cpuBefore) / seconds) * 100;
   const { count } = writer.acknowledged;
@@ -54,7 +54,7 @@ export async function measureStandby(minutes: number, report: (line: string) => 
 }
 
 /** Polls until `end`, and resolves to the standby's largest lag in milliseconds. */
-async function follow(move: Move, end: number): Promise<number> {
+async function measureMaxLagMs(move: Migration, end: number): Promise<number> {
   let most = 0;
   for (; performance.now() < end; await sleep(1_000)) {
     const { time, halt, copy } = await move.until(() => move.state());
@@ -65,23 +65,23 @@ async function follow(move: Move, end: number): Promise<number> {
 }
 
 /** Writes at a fixed rate, however long the responses take. */
-function write(move: Move) {
+function startWrites(move: Migration) {
   const acknowledged = { count: 0, revision: 0n, time: 0 };
-  const connection = new Connection(move.source, undefined);
+  const connection = new EtcdConnection(move.source, undefined);
   const began = performance.now();
   let [sent, waiting] = [0, 0];
   async function put(number: number): Promise<void> {
-    const key = Buffer.from(`/registry/leases/${number % keys}`);
+    const key = Buffer.from(`/registry/leases/${number % keyCount}`);
     const value = Buffer.from(randomBytes(32).toString('hex').padEnd(330, 'x'));
-    const call = new Call(move.source, connection, Date.now() + 10_000);
-    const { header } = await call.ask(KV.method.txn, { success: [{ requestPut: { key, value } }] });
+    const call = new MemberCall(move.source, connection, Date.now() + 10_000);
+    const { header } = await call.sendUnary(KV.method.txn, { success: [{ requestPut: { key, value } }] });
     const revision = header?.revision ?? 0n;
     acknowledged.count += 1;
     if (revision > acknowledged.revision) Object.assign(acknowledged, { revision, time: performance.now() });
   }
   const timer = setInterval(() => {
-    for (const due = ((performance.now() - began) / 1000) * perSecond; sent < due; sent += 1) {
-      if (waiting >= mostWaiting) continue;
+    for (const due = ((performance.now() - began) / 1000) * writesPerSecond; sent < due; sent += 1) {
+      if (waiting >= maxPendingWrites) continue;
       waiting += 1;
       void put(sent)
         .catch(() => undefined)

@@ -1,37 +1,37 @@
 // A measured run has a namespace of its own. If something writes meanwhile, the run ends with a proof that no acknowledged write was lost:
 // figures of a run that lost one would be worth nothing.
 import { saveDiagnostics } from '../../test/support/e2e/diagnostics.ts';
-import { settled } from '../../test/support/e2e/etcdcluster.ts';
+import { waitUntilSettled } from '../../test/support/e2e/etcdcluster.ts';
 import { isReady, memberPods, namesOf } from '../../test/support/e2e/members.ts';
-import { makeNamespace, removeNamespace } from '../../test/support/e2e/namespace.ts';
-import type { Ground, Trial } from '../../test/support/e2e/scenario.ts';
+import { createNamespace, removeNamespace } from '../../test/support/e2e/namespace.ts';
+import type { TestEnv, ScenarioRun } from '../../test/support/e2e/scenario.ts';
 import { until } from '../../test/support/e2e/wait.ts';
 import { startWriter, type Writer } from '../../test/support/e2e/writer.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { longestGap } from './gap.ts';
 import { clientURL, clusterName } from './manifests.ts';
-import type { By } from './probing.ts';
+import type { Actor } from './probing.ts';
 
 type Report = (line: string) => void;
 
 /** A test environment with a local cluster. Only that can run programs inside that dial Pods. */
-export interface LocalGround extends Ground {
+export interface LocalEnv extends TestEnv {
   readonly local: Cluster;
 }
 
-export interface LocalTrial extends Trial {
+export interface LocalTrial extends ScenarioRun {
   readonly local: Cluster;
 }
 
 export interface ComparedTrial extends LocalTrial {
-  readonly by: By;
+  readonly by: Actor;
   /** Absent: nothing writes. */
   readonly writer?: Writer;
 }
 
 /** Runs in a namespace that is deleted afterwards. After a failure, diagnostics are saved. */
 export async function inNamespace<T>(
-  ground: LocalGround,
+  ground: LocalEnv,
   namespace: string,
   report: Report,
   run: (trial: LocalTrial) => Promise<T>,
@@ -40,10 +40,10 @@ export async function inNamespace<T>(
   const trial = {
     ...ground,
     namespace,
-    tell: () => undefined,
+    logProgress: () => undefined,
     atEnd: (check: () => Promise<void>) => void checks.unshift(check),
   };
-  await makeNamespace(ground.api, namespace);
+  await createNamespace(ground.api, namespace);
   try {
     return await withChecks(() => run(trial), checks);
   } catch (error) {
@@ -66,7 +66,7 @@ export async function withChecks<T>(run: () => Promise<T>, checks: readonly (() 
 }
 
 /** From now on, the recording writer writes 200 keys a second. */
-export async function written<T extends ComparedTrial>(trial: T): Promise<T & { readonly writer: Writer }> {
+export async function withWriter<T extends ComparedTrial>(trial: T): Promise<T & { readonly writer: Writer }> {
   const endpoint = trial.by === 'hand' ? { endpoint: clientURL(trial.namespace) } : {};
   return { ...trial, writer: await startWriter(trial, clusterName, { rate: 200, ...endpoint }) };
 }
@@ -74,7 +74,7 @@ export async function written<T extends ComparedTrial>(trial: T): Promise<T & { 
 /** Waits until nothing is left to do for the operator, or for Kubernetes where the cluster is made by hand. */
 export async function atRest(trial: ComparedTrial): Promise<void> {
   if (trial.by === 'operator') {
-    await settled(trial, clusterName);
+    await waitUntilSettled(trial, clusterName);
     return;
   }
   await until('all Pods to be Ready', async () => {
@@ -84,10 +84,10 @@ export async function atRest(trial: ComparedTrial): Promise<void> {
 }
 
 /** The longest time without an acknowledged write since then, in milliseconds. */
-export async function gapSince(trial: Trial & { readonly writer: Writer }, from: number): Promise<number> {
+export async function gapSince(trial: ScenarioRun & { readonly writer: Writer }, from: number): Promise<number> {
   const window = { from, to: Date.now() };
   // Two seconds more, so that the record also has what the last step does to clients.
-  await trial.writer.writes(400);
+  await trial.writer.waitForWrites(400);
   const record = `/api/v1/namespaces/${trial.namespace}/pods/${clusterName}-writer:8080/proxy/record`;
   return longestGap(await trial.api.raw('GET', record), window).ms;
 }

@@ -1,23 +1,28 @@
 // The benchmark `users`: many EtcdUsers with certificates at once, under writes. The clock stops when all are ready.
-import { applyCluster, settled } from '../../test/support/e2e/etcdcluster.ts';
+import { applyCluster, waitUntilSettled } from '../../test/support/e2e/etcdcluster.ts';
 import { startWriter } from '../../test/support/e2e/writer.ts';
-import { createMany, manyUsers } from '../../test/support/tenants/many.ts';
-import { secure, sharedWith } from '../../test/support/tenants/trial.ts';
+import { createManyUsers, manyUsersCount } from '../../test/support/tenants/many.ts';
+import { requireTLS, authDelegatingTo } from '../../test/support/tenants/trial.ts';
 import { clusterName } from './manifests.ts';
-import type { Row, Took } from './page.ts';
-import { gapSince, inNamespace, type LocalGround, type LocalTrial } from './trial.ts';
+import type { ComparisonRow, Timing } from './page.ts';
+import { gapSince, inNamespace, type LocalEnv, type LocalTrial } from './trial.ts';
 
-export async function measureUsers(ground: LocalGround, runs: number, report: (line: string) => void): Promise<Row> {
-  const operator: Took[] = [];
-  for (let run = 0; run < runs; run += 1) operator.push(await inNamespace(ground, `bench-users-${run}`, report, once));
-  return { title: `${manyUsers} EtcdUsers with certificates, under writes`, operator, hand: [] };
+export async function measureUsers(
+  ground: LocalEnv,
+  runs: number,
+  report: (line: string) => void,
+): Promise<ComparisonRow> {
+  const operator: Timing[] = [];
+  for (let run = 0; run < runs; run += 1)
+    operator.push(await inNamespace(ground, `bench-users-${run}`, report, measureOnce));
+  return { title: `${manyUsersCount} EtcdUsers with certificates, under writes`, operator, hand: [] };
 }
 
-async function once(trial: LocalTrial): Promise<Took> {
-  await applyCluster(trial, clusterName, { size: 3, tls: secure, auth: sharedWith(`${trial.namespace}-*`) });
-  await settled(trial, clusterName);
+async function measureOnce(trial: LocalTrial): Promise<Timing> {
+  await applyCluster(trial, clusterName, { size: 3, tls: requireTLS, auth: authDelegatingTo(`${trial.namespace}-*`) });
+  await waitUntilSettled(trial, clusterName);
   const writer = await startWriter(trial, clusterName, { rate: 200 });
   const from = Date.now();
-  const { ms } = await createMany(trial, 'crowd');
+  const { ms } = await createManyUsers(trial, 'crowd');
   return { ms, gapMs: await gapSince({ ...trial, writer }, from) };
 }

@@ -12,10 +12,10 @@ const requireBanner = "import { createRequire } from 'node:module'; const requir
  * Modules in files of their own, because most operators need neither. The first one is loaded only where there is a kubeconfig, and the second one only to
  * issue certificates.
  */
-const apart = ['src/kube/access-kubeconfig.ts', 'src/pki/x509.ts'];
+const lazyModules = ['src/kube/access-kubeconfig.ts', 'src/pki/x509.ts'];
 const fileOf = (path: string): string => basename(path).replace(/\.ts$/, '.js');
 
-const keepApart: Plugin = {
+const externalizeLazyModules: Plugin = {
   name: 'keep-apart',
   setup: (build) =>
     build.onResolve({ filter: /(access-kubeconfig|x509)\.ts$/ }, ({ kind, path }) =>
@@ -24,7 +24,7 @@ const keepApart: Plugin = {
 };
 
 /** The clients of the stores are files of their own in this folder, because an agent loads only the one that it uses. */
-const agentParts = 'agent';
+const agentChunksFolder = 'agent';
 
 /** Writes main.js, the lazy modules, agent.js with its parts, LICENSES.txt and packages/ into the folder. Resolves to the folders of the packages in them. */
 export async function bundleOperator(
@@ -34,12 +34,16 @@ export async function bundleOperator(
   await mkdir(folder, { recursive: true });
   const inputs = [
     ...(await bundle({ entryPoints: [entry], outfile: join(folder, 'main.js') })),
-    ...(await bundle({ entryPoints: apart.map((path) => join(checkout, path)), outdir: folder, entryNames: '[name]' })),
+    ...(await bundle({
+      entryPoints: lazyModules.map((path) => join(checkout, path)),
+      outdir: folder,
+      entryNames: '[name]',
+    })),
     ...(await bundle({
       entryPoints: { agent: join(checkout, 'src/agent/main.ts') },
       outdir: folder,
       splitting: true,
-      chunkNames: `${agentParts}/[name]-[hash]`,
+      chunkNames: `${agentChunksFolder}/[name]-[hash]`,
     })),
   ];
   const packages = packageFolders(inputs);
@@ -74,7 +78,7 @@ async function bundle(files: BuildOptions): Promise<string[]> {
     keepNames: true,
     legalComments: 'none',
     banner: { js: requireBanner },
-    plugins: [keepApart],
+    plugins: [externalizeLazyModules],
     metafile: true,
     logLevel: 'error',
   });

@@ -3,13 +3,13 @@
 import { readdir, rm, stat, utimes } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 
-const kept = 2;
+const maxEntriesPerName = 2;
 
 /**
  * Marks an entry as used and removes those of the same name used longest ago. Names end in `-<12 hex digits>`.
  * A build that still runs has another name, so it does not count.
  */
-export async function keepNewest(used: string): Promise<void> {
+export async function touchAndPrune(used: string): Promise<void> {
   const now = new Date();
   await utimes(used, now, now);
   const others = (await readdir(dirname(used)))
@@ -17,7 +17,7 @@ export async function keepNewest(used: string): Promise<void> {
     .map((entry) => join(dirname(used), entry));
   const byUse = await Promise.all(others.map(async (path) => ({ path, usedAt: (await stat(path)).mtimeMs })));
   byUse.sort((a, b) => b.usedAt - a.usedAt);
-  for (const { path } of byUse.slice(kept - 1)) await rm(path, { recursive: true, force: true });
+  for (const { path } of byUse.slice(maxEntriesPerName - 1)) await rm(path, { recursive: true, force: true });
 }
 
 function nameOf(entry: string): string {

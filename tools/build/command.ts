@@ -11,7 +11,7 @@ export interface LongCommand {
 }
 
 /** Runs the command, and passes on each line of its output. Rejects unless it exits with 0. */
-export async function runAndRead(command: readonly string[], { cwd, env, onLine }: LongCommand): Promise<void> {
+export async function runStreaming(command: readonly string[], { cwd, env, onLine }: LongCommand): Promise<void> {
   const [file = '', ...args] = command;
   const child = spawn(file, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
   const ended = Promise.withResolvers<number | NodeJS.Signals | null>();

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { keepNewest } from './cache.ts';
+import { touchAndPrune } from './cache.ts';
 import { sizeOf, tar, withFolders, type TarEntry } from './tar.ts';
 
 /** What lies at a path of the image: a copy of a file, a text, a symbolic link or an empty folder. */
@@ -67,7 +67,7 @@ export interface Artifact {
 const manifestType = 'application/vnd.oci.image.manifest.v1+json';
 
 /** Without any layer, for the processor of this machine. */
-const scratch: Image = {
+const scratchImage: Image = {
   config: {
     architecture: process.arch === 'x64' ? 'amd64' : process.arch,
     os: 'linux',
@@ -79,11 +79,11 @@ const scratch: Image = {
 
 /** Writes the image into the folder unless it is there already, and tells the path of its archive. */
 export async function writeImage({ reference, files, ...settings }: ImageSpec, folder: string): Promise<string> {
-  const image = artifactOf(withLayer(scratch, await layerOf(files), settings));
+  const image = artifactOf(withLayer(scratchImage, await layerOf(files), settings));
   const name = reference.replace(/^.*\//, '').replace(/[^\w.-]/g, '-');
   const path = join(folder, `${name}-${image.manifest.digest.slice('sha256:'.length, 19)}.tar`);
-  if (!existsSync(path)) await writeWhole(path, archiveOf(image, reference));
-  await keepNewest(path);
+  if (!existsSync(path)) await writeAtomically(path, archiveOf(image, reference));
+  await touchAndPrune(path);
   return path;
 }
 
@@ -177,7 +177,7 @@ async function layerEntry({ path, from, mode = 0o644 }: ImageFile): Promise<TarE
   return { path: inside, mode, content: { file: [bytes] } };
 }
 
-async function writeWhole(path: string, pieces: readonly Buffer[]): Promise<void> {
+async function writeAtomically(path: string, pieces: readonly Buffer[]): Promise<void> {
   const unfinished = `${path}.${process.pid}.tmp`;
   await mkdir(dirname(path), { recursive: true });
   try {

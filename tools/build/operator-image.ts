@@ -33,14 +33,16 @@ export const operatorSettings: Required<Omit<ImageSettings, 'command'>> = {
 };
 
 /** Bundles the operator, and gives its files and the folders of its packages to `use`. The files exist until `use` ends. */
-export async function withApplication<T>(
+export async function withBundledFiles<T>(
   use: (files: readonly ImageFile[], packages: readonly string[]) => Promise<T>,
   bundle: typeof bundleOperator = bundleOperator,
 ): Promise<T> {
   const built = await mkdtemp(join(tmpdir(), 'etcd-operator-bundle-'));
   try {
     const packages = await bundle(built);
-    const files = await Promise.all(applicationFiles.map(({ built: name, path }) => copies(join(built, name), path)));
+    const files = await Promise.all(
+      applicationFiles.map(({ built: name, path }) => imageFilesOf(join(built, name), path)),
+    );
     return await use(files.flat(), packages);
   } finally {
     await rm(built, { recursive: true, force: true });
@@ -48,8 +50,8 @@ export async function withApplication<T>(
 }
 
 /** A file, or all files below a folder. */
-async function copies(source: string, path: string): Promise<ImageFile[]> {
+async function imageFilesOf(source: string, path: string): Promise<ImageFile[]> {
   if ((await stat(source)).isFile()) return [{ path, from: { file: source } }];
   const names = (await readdir(source)).sort();
-  return (await Promise.all(names.map((name) => copies(join(source, name), `${path}/${name}`)))).flat();
+  return (await Promise.all(names.map((name) => imageFilesOf(join(source, name), `${path}/${name}`)))).flat();
 }

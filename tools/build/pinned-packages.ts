@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { cp, mkdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { keepNewest } from './cache.ts';
+import { touchAndPrune } from './cache.ts';
 import { cacheFolder, checkout } from './catalog.mjs';
 
 /** The folder of the installed packages. `platform`: for another platform than this one, in the words of Node. */
@@ -19,7 +19,7 @@ export async function pinnedPackages(
   const { os, cpu } = platform ?? { os: process.platform, cpu: process.arch };
   const folder = join(cacheFolder(), 'npm', `${name}${platform === undefined ? '' : `-${os}-${cpu}`}-${key}`);
   if (!existsSync(folder)) await install(pinned, folder, [`--os=${os}`, `--cpu=${cpu}`]);
-  await keepNewest(folder);
+  await touchAndPrune(folder);
   return join(folder, 'node_modules');
 }
 

@@ -49,7 +49,7 @@ export async function releasePlugin(
     const file = `kubectl-etcdc-${name}.tar.gz`;
     try {
       await buildPlugin(name, work);
-      await writeFile(join(folder, file), await promisify(gzip)(Buffer.concat(tar(await entriesIn(work)))));
+      await writeFile(join(folder, file), await promisify(gzip)(Buffer.concat(tar(await tarEntriesOf(work)))));
     } finally {
       await rm(work, { recursive: true });
     }
@@ -72,7 +72,9 @@ export async function buildPlugin(name: PlatformName, folder: string): Promise<v
   const packages = await pinnedPackages('plugin', { os, cpu });
   const program = await nodeProgram(name);
   const { code, used } = await bundle();
-  await (os === 'darwin' ? besideNode(folder, program, code) : insideNode(folder, program, code, packages));
+  await (os === 'darwin'
+    ? writeNodeWithLauncher(folder, program, code)
+    : writeSingleExecutable(folder, program, code, packages));
   await writeFile(join(folder, 'LICENSES.txt'), await licencesOf([...used, await licenceOfNode()]));
   if (os !== 'win32') await writeScript(join(folder, 'kubectl_complete-etcdc'), 'exec kubectl-etcdc __complete "$@"');
 }
@@ -107,10 +109,10 @@ async function bundle() {
 }
 
 /** The mark in the Node program that says whether a script is inside. Node documents it. */
-const fuse = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
+const seaFuse = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 
 /** One file: the Node program with the script inside. */
-async function insideNode(folder: string, node: string, code: Uint8Array, packages: string): Promise<void> {
+async function writeSingleExecutable(folder: string, node: string, code: Uint8Array, packages: string): Promise<void> {
   const work = await mkdtemp(join(tmpdir(), 'sea-'));
   try {
     // Node reads only a script that the same version of Node has prepared, and the Node that runs us can be any.
@@ -124,7 +126,7 @@ async function insideNode(folder: string, node: string, code: Uint8Array, packag
       'NODE_SEA_BLOB',
       output,
       '--sentinel-fuse',
-      fuse,
+      seaFuse,
     ]);
   } finally {
     await rm(work, { recursive: true });
@@ -141,7 +143,7 @@ export async function writeSeaBlob(node: string, code: Uint8Array, folder: strin
 }
 
 /** macOS refuses a program that was changed after its signature. So Node stays as it is, and a script starts it. */
-async function besideNode(folder: string, node: string, code: Uint8Array): Promise<void> {
+async function writeNodeWithLauncher(folder: string, node: string, code: Uint8Array): Promise<void> {
   const files = join(folder, 'etcdc');
   await mkdir(files);
   await copyFile(node, join(files, 'node'));
@@ -161,7 +163,7 @@ export const writeScript = (path: string, text: string): Promise<void> =>
 const run = promisify(execFile);
 
 /** The files of a folder as tar entries. Their modes do not depend on the umask. */
-export async function entriesIn(folder: string): Promise<readonly TarEntry[]> {
+export async function tarEntriesOf(folder: string): Promise<readonly TarEntry[]> {
   const found = await readdir(folder, { recursive: true, withFileTypes: true });
   const files = found.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
   return withFolders(

@@ -2,12 +2,12 @@
 
 const showEveryMs = 10_000;
 /** What a build writes when it has the lock that it may have waited for. */
-export const lockHad = 'lock: had';
+export const lockAcquiredLine = 'lock: had';
 
 /** Packages that two free cores compile in a second. The measured speed replaces this figure while the builds go on. */
-const usualSpeed = 8;
+const defaultPackagesPerSecond = 8;
 /** The default speed counts as much as this many compiled packages. */
-const usualWeight = 150;
+const defaultSpeedWeight = 150;
 
 export interface Build {
   readonly name: string;
@@ -22,15 +22,15 @@ export async function withProgress(builds: readonly Build[], report: (line: stri
   const startedAt = Date.now();
   const seconds = () => (Date.now() - startedAt) / 1000;
   const total = packagesOf(builds);
-  let now = at(builds, 0);
-  report(`building ${builds.map(({ name }) => name).join(', ')}: about ${timeLeft(0, total, 0)}`);
-  const timer = setInterval(() => report(`building: ${describe(now, total, seconds())}`), showEveryMs);
+  let now = initialProgress(builds, 0);
+  report(`building ${builds.map(({ name }) => name).join(', ')}: about ${formatTimeLeft(0, total, 0)}`);
+  const timer = setInterval(() => report(`building: ${formatProgress(now, total, seconds())}`), showEveryMs);
   try {
     for (const [index, build] of builds.entries()) {
-      now = at(builds, index);
+      now = initialProgress(builds, index);
       await build.run((line) => (now = advance(now, line)));
     }
-    report(`building: done in ${inWords(seconds())}`);
+    report(`building: done in ${formatDuration(seconds())}`);
   } finally {
     clearInterval(timer);
   }
@@ -47,32 +47,32 @@ export interface Progress {
   readonly compiled: number;
 }
 
-export function at(builds: readonly Omit<Build, 'run'>[], index: number): Progress {
+export function initialProgress(builds: readonly Omit<Build, 'run'>[], index: number): Progress {
   const { name = '', packages = 0 } = builds[index] ?? {};
   return { name, packages, before: packagesOf(builds.slice(0, index)), waiting: true, downloaded: 0, compiled: 0 };
 }
 
 /** Takes one line of output into account. */
 export function advance(progress: Progress, line: string): Progress {
-  if (line === lockHad) return { ...progress, waiting: false };
+  if (line === lockAcquiredLine) return { ...progress, waiting: false };
   if (line.startsWith('go: downloading ')) return { ...progress, downloaded: progress.downloaded + 1 };
   return /^[a-z0-9_.-]+(\/[\w.~+-]+)*$/i.test(line) ? { ...progress, compiled: progress.compiled + 1 } : progress;
 }
 
-export function describe(progress: Progress, total: number, seconds: number): string {
+export function formatProgress(progress: Progress, total: number, seconds: number): string {
   const { name, packages, before, waiting, downloaded, compiled } = progress;
   if (waiting) return `another run builds ${name}, waiting for it`;
   const done = before + Math.min(compiled, packages);
   const what = compiled === 0 && downloaded > 0 ? `${name}, modules downloaded: ${downloaded}` : name;
-  return `${Math.floor((100 * done) / total)} %, ${timeLeft(done, total, seconds)} left (${what})`;
+  return `${Math.floor((100 * done) / total)} %, ${formatTimeLeft(done, total, seconds)} left (${what})`;
 }
 
-export function timeLeft(done: number, total: number, seconds: number): string {
-  const speed = (done + usualWeight) / (seconds + usualWeight / usualSpeed);
-  return inWords((total - done) / speed);
+export function formatTimeLeft(done: number, total: number, seconds: number): string {
+  const speed = (done + defaultSpeedWeight) / (seconds + defaultSpeedWeight / defaultPackagesPerSecond);
+  return formatDuration((total - done) / speed);
 }
 
-function inWords(seconds: number): string {
+function formatDuration(seconds: number): string {
   const minutes = Math.round(seconds / 60);
   return minutes > 1 ? `${minutes} minutes` : `${Math.ceil(seconds)} s`;
 }

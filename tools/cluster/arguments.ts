@@ -1,16 +1,21 @@
 // Parses the arguments of `npm run cluster --`. Pure; cli.ts does what they ask for, tools/help.mjs explains them.
-import { defaultName, nameMistake } from './names.ts';
+import { defaultName, validateName } from './names.ts';
 
-const plain = ['up', 'down', 'status'] as const;
-const wordy = ['load', 'kubectl', 'run'] as const;
-export type Plain = (typeof plain)[number];
-export type Wordy = (typeof wordy)[number];
+const noArgCommandNames = ['up', 'down', 'status'] as const;
+const argCommandNames = ['load', 'kubectl', 'run'] as const;
+export type CommandWithoutArgs = (typeof noArgCommandNames)[number];
+export type CommandWithArgs = (typeof argCommandNames)[number];
 
 export type Invocation =
   | { readonly kind: 'help' }
   | { readonly kind: 'mistake'; readonly message: string }
-  | { readonly kind: 'plain'; readonly command: Plain; readonly name: string }
-  | { readonly kind: 'wordy'; readonly command: Wordy; readonly name: string; readonly words: readonly string[] };
+  | { readonly kind: 'plain'; readonly command: CommandWithoutArgs; readonly name: string }
+  | {
+      readonly kind: 'wordy';
+      readonly command: CommandWithArgs;
+      readonly name: string;
+      readonly words: readonly string[];
+    };
 
 /** Parses the command line. `--name` and `--help` are ours up to the first argument that belongs to kubectl or to the command to run. */
 export function parseArguments(argv: readonly string[]): Invocation {
@@ -18,7 +23,7 @@ export function parseArguments(argv: readonly string[]): Invocation {
   const [command = '', ...others] = before.rest;
   const { help, name = before.name ?? defaultName, rest } = takeOptions(others);
   if (before.help || help) return { kind: 'help' };
-  const mistake = nameMistake(name);
+  const mistake = validateName(name);
   if (mistake !== undefined) return { kind: 'mistake', message: mistake };
   return invocationOf(command, name, rest[0] === '--' ? rest.slice(1) : rest);
 }
@@ -37,8 +42,8 @@ function takeOptions([word = '', ...others]: readonly string[]): Options {
 }
 
 function invocationOf(word: string, name: string, words: readonly string[]): Invocation {
-  const plainCommand = plain.find((command) => command === word);
-  const wordyCommand = wordy.find((command) => command === word);
+  const plainCommand = noArgCommandNames.find((command) => command === word);
+  const wordyCommand = argCommandNames.find((command) => command === word);
   if (plainCommand !== undefined) {
     if (words.length === 0) return { kind: 'plain', command: plainCommand, name };
     return { kind: 'mistake', message: `${word} takes no further words: ${words.join(' ')}` };
@@ -48,5 +53,5 @@ function invocationOf(word: string, name: string, words: readonly string[]): Inv
     return { kind: 'mistake', message: `${word} of what? See --help` };
   }
   const what = word === '' ? 'a command is missing' : `there is no command "${word}"`;
-  return { kind: 'mistake', message: `${what}: use ${[...plain, ...wordy].join(', ')}` };
+  return { kind: 'mistake', message: `${what}: use ${[...noArgCommandNames, ...argCommandNames].join(', ')}` };
 }

@@ -6,21 +6,21 @@ import { join } from 'node:path';
 import { cgroupMount } from './host.ts';
 import { nodes } from './layout.ts';
 import { cgroupOf } from './node.ts';
-import type { Found } from './settings.ts';
+import type { HostFacts } from './settings.ts';
 
 const controllers = ['cpuset', 'cpu', 'io', 'memory', 'hugetlb', 'pids'];
 
 /** Creates each kubelet's root cgroup. It must exist in every hierarchy (v2 has one), with every controller delegated to it. */
-export async function makeCgroups(run: string, found: Found): Promise<void> {
+export async function makeCgroups(run: string, found: HostFacts): Promise<void> {
   const hierarchies = found.cgroup === 'v2' ? [cgroupMount] : await subfolders(cgroupMount);
   for (const hierarchy of hierarchies) {
     if (found.cgroup === 'v2')
-      await handDown([hierarchy, join(hierarchy, '/etcd-operator'), join(hierarchy, cgroupOf(run))]);
+      await delegateControllers([hierarchy, join(hierarchy, '/etcd-operator'), join(hierarchy, cgroupOf(run))]);
     for (const node of nodes) await mkdir(join(hierarchy, cgroupOf(run, node)), { recursive: true });
   }
 }
 
-async function handDown(parents: readonly string[]): Promise<void> {
+async function delegateControllers(parents: readonly string[]): Promise<void> {
   for (const folder of parents) {
     await mkdir(folder, { recursive: true });
     // One by one: a kernel may lack some of them, and one unknown name would void the whole line.

@@ -5,10 +5,10 @@ import { resolve } from 'node:path';
 
 import { ensureImage, imageNames } from '../build/images.ts';
 import { helpOf } from '../help.mjs';
-import { parseArguments, type Plain, type Wordy } from './arguments.ts';
+import { parseArguments, type CommandWithoutArgs, type CommandWithArgs } from './arguments.ts';
 import { attachCluster, startCluster, type Cluster } from './cluster.ts';
-import { endRun, isAlive, readRun, sweep } from './runs.ts';
-import { clusterStatus, describeStatus } from './status.ts';
+import { endRun, isAlive, readRun, sweepDeadRuns } from './runs.ts';
+import { clusterStatus, formatStatus } from './status.ts';
 
 export async function clusterCommand(argv: readonly string[]): Promise<number> {
   const invocation = parseArguments(argv);
@@ -20,15 +20,15 @@ export async function clusterCommand(argv: readonly string[]): Promise<number> {
       console.error(invocation.message);
       return 2;
     case 'plain':
-      return plainCommands[invocation.command](invocation.name);
+      return commandsWithoutArgs[invocation.command](invocation.name);
     default:
-      return wordyCommands[invocation.command](await attachCluster(invocation.name), invocation.words);
+      return commandsWithArgs[invocation.command](await attachCluster(invocation.name), invocation.words);
   }
 }
 
-const plainCommands: Record<Plain, (name: string) => Promise<number>> = { up, down, status };
+const commandsWithoutArgs: Record<CommandWithoutArgs, (name: string) => Promise<number>> = { up, down, status };
 
-const wordyCommands: Record<Wordy, (cluster: Cluster, words: readonly string[]) => Promise<number>> = {
+const commandsWithArgs: Record<CommandWithArgs, (cluster: Cluster, words: readonly string[]) => Promise<number>> = {
   load,
   kubectl,
   run,
@@ -43,14 +43,14 @@ async function up(name: string): Promise<number> {
 async function down(name: string): Promise<number> {
   const ran = isAlive((await readRun(name))?.owner);
   await endRun(name);
-  for (const swept of await sweep()) console.log(`removed what the ended cluster ${swept} had left`);
+  for (const swept of await sweepDeadRuns()) console.log(`removed what the ended cluster ${swept} had left`);
   console.log(ran ? `the cluster ${name} has ended` : `the cluster ${name} wasn't running`);
   return 0;
 }
 
 async function status(name: string): Promise<number> {
   const found = await clusterStatus(name);
-  console.log(describeStatus(name, found));
+  console.log(formatStatus(name, found));
   return found === undefined ? 1 : 0;
 }
 

@@ -8,11 +8,11 @@ import { readComponents, type ComponentRecord } from './components.ts';
 import { runInside, type InsideProcess, type RunOptions } from './enter.ts';
 import { exec } from './exec.ts';
 import { insideKubeconfig, nodeNamed, nodes, runFolder } from './layout.ts';
-import { checkName, defaultName, notRunning } from './names.ts';
+import { checkName, defaultName, notRunningMessage } from './names.ts';
 import { linkCommand } from './network.ts';
 import { importCommand } from './node.ts';
 import type { RunConfig } from './run-config.ts';
-import { endRun, folderOf, isAlive, readRun } from './runs.ts';
+import { endRun, runFolderOf, isAlive, readRun } from './runs.ts';
 import { startRun, type StartOptions } from './start.ts';
 
 export interface Cluster {
@@ -38,7 +38,7 @@ export interface Cluster {
   /** A signal for the processes of a Pod's containers, past every handler Kubernetes has. Throws when none runs. */
   signalPod(pod: PodProcesses, signal: NodeJS.Signals): Promise<void>;
   /** Finds those processes in advance, so that a signal can later be sent without delay. Throws when none runs. */
-  aimAtPod(pod: PodProcesses): Promise<(signal: NodeJS.Signals) => void>;
+  preparePodSignal(pod: PodProcesses): Promise<(signal: NodeJS.Signals) => void>;
   /** Ends everything and removes the run's folder. */
   stop(): Promise<void>;
 }
@@ -53,7 +53,7 @@ export interface PodProcesses {
 /** Runs of different names live side by side. */
 export type ClusterOptions = Partial<StartOptions>;
 
-const insideMark = 'ETCD_OPERATOR_INSIDE_CLUSTER';
+const insideClusterVariable = 'ETCD_OPERATOR_INSIDE_CLUSTER';
 
 /** Starts the cluster, or attaches to it when it is running already. */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
@@ -65,21 +65,22 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
 
 export async function attachCluster(name: string = defaultName): Promise<Cluster> {
   checkName(name);
-  if (process.env[insideMark] === name) return clusterAt(runFolder, undefined);
+  if (process.env[insideClusterVariable] === name) return clusterAt(runFolder, undefined);
   const record = await readRun(name);
-  if (record === undefined || !isAlive(record.owner) || record.init === undefined) throw new Error(notRunning(name));
-  return clusterAt(folderOf(name), record.init.pid);
+  if (record === undefined || !isAlive(record.owner) || record.init === undefined)
+    throw new Error(notRunningMessage(name));
+  return clusterAt(runFolderOf(name), record.init.pid);
 }
 
 function clusterAt(folder: string, init: number | undefined): Cluster {
-  const { name, programs } = configIn(folder);
+  const { name, programs } = readRunConfig(folder);
   const kubeconfig = init === undefined ? insideKubeconfig : join(folder, 'kubeconfig');
   const run = (command: readonly [string, ...string[]], options: RunOptions = {}): InsideProcess =>
     runInside(init, command, { ...options, env: { ...insideEnvironment(name, programs.kubernetes), ...options.env } });
   const kubectlPath = join(programs.kubernetes, 'kubectl');
   const kubectl: Cluster['kubectl'] = (args, options) =>
     exec(kubectlPath, [`--kubeconfig=${kubeconfig}`, ...args], options);
-  const aimAtPod: Cluster['aimAtPod'] = async ({ namespace, name: pod, container }) => {
+  const aimAtPod: Cluster['preparePodSignal'] = async ({ namespace, name: pod, container }) => {
     const ids = containerIds(await kubectl(['get', 'pod', pod, '-n', namespace, '-o', 'json']), container);
     const pids = ids.flatMap(processesOf);
     if (pids.length === 0) throw new Error(`no process of the Pod ${namespace}/${pod} runs`);
@@ -95,17 +96,17 @@ function clusterAt(folder: string, init: number | undefined): Cluster {
     run,
     loadImage: async (archive) => {
       await Promise.all(
-        nodes.map((node) => finish(run(['ctr', ...importCommand(node.containerdSocket, archive)], quiet))),
+        nodes.map((node) => waitForSuccess(run(['ctr', ...importCommand(node.containerdSocket, archive)], quiet))),
       );
     },
-    cutNode: (node) => finish(run(linkCommand(nodeNamed(node), 'down'), quiet)),
-    joinNode: (node) => finish(run(linkCommand(nodeNamed(node), 'up'), quiet)),
+    cutNode: (node) => waitForSuccess(run(linkCommand(nodeNamed(node), 'down'), quiet)),
+    joinNode: (node) => waitForSuccess(run(linkCommand(nodeNamed(node), 'up'), quiet)),
     signal: (component, signal) => {
       const { pid } = componentNamed(folder, component);
-      return finish(run(['sh', '-c', `kill -${signal.replace('SIG', '')} ${pid}`], quiet));
+      return waitForSuccess(run(['sh', '-c', `kill -${signal.replace('SIG', '')} ${pid}`], quiet));
     },
     signalPod: async (pod, signal) => (await aimAtPod(pod))(signal),
-    aimAtPod,
+    preparePodSignal: aimAtPod,
     stop: () => {
       if (init === undefined) throw new Error('a cluster is ended from outside: a command inside would end with it');
       return endRun(name);
@@ -116,7 +117,7 @@ function clusterAt(folder: string, init: number | undefined): Cluster {
 // Output is kept for the error; nothing of it is for the user.
 const quiet: RunOptions = { stdio: ['ignore', 'pipe', 'pipe'] };
 
-async function finish({ child, exited }: InsideProcess): Promise<void> {
+async function waitForSuccess({ child, exited }: InsideProcess): Promise<void> {
   let output = '';
   for (const stream of [child.stdout, child.stderr]) {
     stream?.setEncoding('utf8').on('data', (text: string) => (output += text));
@@ -127,13 +128,13 @@ async function finish({ child, exited }: InsideProcess): Promise<void> {
 
 function insideEnvironment(name: string, programs: string): Record<string, string> {
   return {
-    [insideMark]: name,
+    [insideClusterVariable]: name,
     KUBECONFIG: insideKubeconfig,
     PATH: `${programs}:${process.env['PATH'] ?? '/usr/sbin:/usr/bin:/sbin:/bin'}`,
   };
 }
 
-function configIn(folder: string): RunConfig {
+function readRunConfig(folder: string): RunConfig {
   const config: RunConfig = JSON.parse(readFileSync(join(folder, 'config.json'), 'utf8'));
   return config;
 }

@@ -30,11 +30,11 @@ export class ComponentError extends Error {
 }
 
 /** By default, Go collects garbage often and uses all cores. With few cores, both cost a third of the CPU of these programs. */
-export const lowCost = { GOGC: '300', GOMAXPROCS: '1' };
+export const lowCpuGoEnv = { GOGC: '300', GOMAXPROCS: '1' };
 const restartAfterMs = 1000;
 const tailLines = 15;
 
-export class Components {
+export class ComponentSupervisor {
   /** Rejects when a component ends before keepAlive was called. */
   readonly failure: Promise<never>;
   readonly #folder: string;
@@ -55,11 +55,11 @@ export class Components {
   start(component: Component): void {
     const log = openSync(logFile(this.#folder, component.name), 'a');
     const [command, ...args] = component.command;
-    const child = spawn(command, args, { stdio: ['ignore', log, log], env: { ...process.env, ...lowCost } });
+    const child = spawn(command, args, { stdio: ['ignore', log, log], env: { ...process.env, ...lowCpuGoEnv } });
     closeSync(log);
     this.#record(component.name, child);
-    child.on('error', (error) => this.#ended(component, `can't be started: ${error.message}`));
-    child.on('exit', (code, signal) => this.#ended(component, `ended by itself (${signal ?? `exit code ${code}`})`));
+    child.on('error', (error) => this.#onExit(component, `can't be started: ${error.message}`));
+    child.on('exit', (code, signal) => this.#onExit(component, `ended by itself (${signal ?? `exit code ${code}`})`));
   }
 
   /** From now on a component that ends is started again. */
@@ -67,7 +67,7 @@ export class Components {
     this.#keepAlive = true;
   }
 
-  #ended(component: Component, what: string): void {
+  #onExit(component: Component, what: string): void {
     const retries = component.bootRetries ?? 0;
     if (!this.#keepAlive && retries === 0) {
       this.#reject(new ComponentError(component.name, what, logFile(this.#folder, component.name)));

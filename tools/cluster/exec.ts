@@ -33,17 +33,17 @@ export function exec(command: string, args: readonly string[], options: ExecOpti
     child.on('close', (code, signal) => {
       clearTimeout(timer);
       if (code === 0) resolve(output);
-      else reject(new Error(`${[command, ...args].join(' ')}: ${outcome(code, signal, seconds)}\n${errors.trim()}`));
+      else reject(new Error(`${[command, ...args].join(' ')}: ${formatExit(code, signal, seconds)}\n${errors.trim()}`));
     });
   });
 }
 
 /** The code of an error of the operating system, for example ENOENT. */
-export function codeOf(error: unknown): unknown {
+export function errorCodeOf(error: unknown): unknown {
   return typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;
 }
 
-function outcome(code: number | null, signal: NodeJS.Signals | null, seconds: number): string {
+function formatExit(code: number | null, signal: NodeJS.Signals | null, seconds: number): string {
   if (code !== null) return `exit code ${code}`;
   return signal === 'SIGKILL' ? `killed, perhaps after its ${seconds} s` : `ended by ${signal}`;
 }

@@ -3,20 +3,20 @@ import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 
-import type { Found } from './settings.ts';
+import type { HostFacts } from './settings.ts';
 
 export const cgroupMount = '/sys/fs/cgroup';
 const capSysResource = 24n;
 
-export function findHost(): Found {
+export function detectHost(): HostFacts {
   return {
     cgroup: existsSync(`${cgroupMount}/cgroup.controllers`) ? 'v2' : 'v1',
-    sysResource: holds(readFileSync('/proc/self/status', 'utf8'), capSysResource),
+    sysResource: hasCapability(readFileSync('/proc/self/status', 'utf8'), capSysResource),
   };
 }
 
 /** Whether a process has a capability, from the text of its /proc/PID/status and the capability's number. */
-export function holds(status: string, capability: bigint): boolean {
+export function hasCapability(status: string, capability: bigint): boolean {
   const effective = /^CapEff:\s*([0-9a-f]+)$/m.exec(status)?.[1] ?? '0';
   return ((BigInt(`0x${effective}`) >> capability) & 1n) === 1n;
 }
@@ -31,7 +31,7 @@ export async function prepareHost(): Promise<void> {
   }
   const missing: string[] = [];
   for (const [module, sign] of kernelModules) {
-    if (!(await loaded(module, sign))) missing.push(module);
+    if (!(await ensureKernelModule(module, sign))) missing.push(module);
   }
   if (missing.length > 0) {
     throw new Error(`this kernel lacks what Pods need: run "modprobe -a ${missing.join(' ')}" on the machine itself`);
@@ -39,7 +39,7 @@ export async function prepareHost(): Promise<void> {
 }
 
 /** Why a cluster's files can't be in a folder; undefined when they can. */
-export function folderMistake(folder: string): string | undefined {
+export function validateRunFolder(folder: string): string | undefined {
   const hidden = privateFolders.find((each) => `${folder}/`.startsWith(`${each}/`));
   if (hidden === undefined) return undefined;
   return `every cluster has a ${hidden} of its own, so its files can't be in ${folder}: set ETCD_OPERATOR_CACHE to another folder`;
@@ -53,7 +53,7 @@ const kernelModules = [
   ['overlay', () => /\boverlay\b/.test(readFileSync('/proc/filesystems', 'utf8'))],
 ] as const;
 
-async function loaded(module: string, sign: () => boolean): Promise<boolean> {
+async function ensureKernelModule(module: string, sign: () => boolean): Promise<boolean> {
   if (sign()) return true;
   await promisify(execFile)('modprobe', [module]).catch(() => undefined);
   return sign();

@@ -7,8 +7,8 @@ import { closeSync, existsSync, openSync } from 'node:fs';
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 
-import { keepNewest } from '../build/cache.ts';
-import { codeOf, exec } from './exec.ts';
+import { touchAndPrune } from '../build/cache.ts';
+import { errorCodeOf, exec } from './exec.ts';
 import { logFile } from './components.ts';
 import type { ClusterNode } from './layout.ts';
 import { importCommand } from './node.ts';
@@ -34,15 +34,15 @@ export async function ensureImageStore({ folder, imageStore, images }: RunConfig
     await fillStore(folder, unfinished, images);
     await mkdir(dirname(imageStore), { recursive: true });
     await rename(unfinished, imageStore).catch((error: unknown) => {
-      if (codeOf(error) !== 'ENOTEMPTY' && codeOf(error) !== 'EEXIST') throw error;
+      if (errorCodeOf(error) !== 'ENOTEMPTY' && errorCodeOf(error) !== 'EEXIST') throw error;
     });
     await rm(unfinished, { recursive: true, force: true });
   }
-  await keepNewest(imageStore);
+  await touchAndPrune(imageStore);
 }
 
 /** Hard-links the image store into a node's folder. Must run before the node's containerd starts. */
-export async function giveImages(
+export async function linkImagesToNode(
   { folder, imageStore }: Pick<RunConfig, 'folder' | 'imageStore'>,
   node: ClusterNode,
 ): Promise<void> {

@@ -39,7 +39,7 @@ export interface NodeReadiness {
 }
 
 /** What `get nodes` says, from the JSON of a NodeList. */
-export function readinessOf(json: string): NodeReadiness[] {
+export function parseNodeReadiness(json: string): NodeReadiness[] {
   const list: NodeList = JSON.parse(json);
   return list.items.map(({ metadata, status }) => ({
     name: metadata.name,

@@ -19,8 +19,8 @@ export async function applyNetwork(): Promise<void> {
     const where = node === undefined ? [] : ['-n', node.name];
     await exec('ip', [...where, '-batch', '-'], { input: `${lines.join('\n')}\n` });
   }
-  await exec('sh', ['-c', forwarding]);
-  for (const node of nodes) await exec('nsenter', [`--net=${node.netns}`, 'sh', '-c', forwarding]);
+  await exec('sh', ['-c', enableForwardingScript]);
+  for (const node of nodes) await exec('nsenter', [`--net=${node.netns}`, 'sh', '-c', enableForwardingScript]);
 }
 
 /** The command that connects or disconnects a node. A disconnected node keeps running, but reaches nobody and is reached by nobody. */
@@ -30,7 +30,7 @@ export function linkCommand(node: ClusterNode, state: 'up' | 'down'): [string, .
 
 // Without the second line a Pod that reaches a Service whose Pod is on the same node gets answers from the wrong
 // address: they cross the bridge without being translated back.
-const forwarding = `
+const enableForwardingScript = `
 echo 1 > /proc/sys/net/ipv4/ip_forward
 echo 1 > /proc/sys/net/bridge/bridge-nf-call-iptables`;
 

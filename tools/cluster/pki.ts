@@ -42,8 +42,8 @@ export function identities(): Identity[] {
 /** Makes every certificate, the key that signs service account tokens, and a kubeconfig for each client. */
 export async function makePki(relayPort: number): Promise<void> {
   const ca = ['-subj', '/CN=kubernetes', '-keyout', `${pki}/ca.key`, '-out', `${pki}/ca.crt`];
-  await exec('openssl', [...newCertificate, ...ca]);
-  await Promise.all([...identities().map(sign), makeServiceAccountKey()]);
+  await exec('openssl', [...newCertificateArgs, ...ca]);
+  await Promise.all([...identities().map(issueCertificate), makeServiceAccountKey()]);
   const kubeconfigs: [string, string, string][] = identities()
     .filter(({ file }) => !file.startsWith('apiserver'))
     .map(({ file }) => [kubeconfigOf(file), file, apiserver.url]);
@@ -52,7 +52,7 @@ export async function makePki(relayPort: number): Promise<void> {
   await Promise.all(kubeconfigs.map(([path, user, server]) => writeKubeconfig(path, user, server)));
 }
 
-const newCertificate = [
+const newCertificateArgs = [
   'req',
   '-x509',
   '-newkey',
@@ -74,12 +74,12 @@ function nodeUser(node: ClusterNode): string {
   return `system:node:${node.name}`;
 }
 
-async function sign({ file, subject, names }: Identity): Promise<void> {
+async function issueCertificate({ file, subject, names }: Identity): Promise<void> {
   const issuer = ['-CA', `${pki}/ca.crt`, '-CAkey', `${pki}/ca.key`, '-subj', subject];
   const use = ['-addext', 'basicConstraints=critical,CA:FALSE', '-addext', 'extendedKeyUsage=serverAuth,clientAuth'];
   const serves = names === undefined ? [] : ['-addext', `subjectAltName=${names}`];
   const files = ['-keyout', `${pki}/${file}.key`, '-out', `${pki}/${file}.crt`];
-  await exec('openssl', [...newCertificate, ...issuer, ...use, ...serves, ...files]);
+  await exec('openssl', [...newCertificateArgs, ...issuer, ...use, ...serves, ...files]);
 }
 
 async function makeServiceAccountKey(): Promise<void> {

@@ -1,6 +1,6 @@
 // The configuration and messages between the process that starts a run and the run's keeper. Types only.
 import type { Programs } from './control-plane.ts';
-import type { Found, Settings } from './settings.ts';
+import type { HostFacts, Settings } from './settings.ts';
 
 export interface RunImage {
   readonly name: string;
@@ -16,7 +16,7 @@ export interface RunConfig {
   readonly relayPort: number;
   /** Whether the run ends with the process that started it. */
   readonly endWithCaller: boolean;
-  readonly found: Found;
+  readonly found: HostFacts;
   readonly settings: Settings;
   readonly programs: Programs;
   /** What every node holds from the start. */

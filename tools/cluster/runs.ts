@@ -6,7 +6,7 @@ import { join } from 'node:path';
 
 import { cacheFolder } from '../build/catalog.mjs';
 import { removeCgroups } from './cgroups.ts';
-import { codeOf } from './exec.ts';
+import { errorCodeOf } from './exec.ts';
 import { until } from './wait.ts';
 
 /** A process, told apart from a later one that got the same number. */
@@ -24,12 +24,12 @@ export interface RunRecord {
   readonly since: string;
 }
 
-export function folderOf(name: string): string {
+export function runFolderOf(name: string): string {
   return join(runsFolder(), name);
 }
 
 export async function readRun(name: string): Promise<RunRecord | undefined> {
-  const text = await readFile(recordFile(folderOf(name)), 'utf8').catch(() => undefined);
+  const text = await readFile(recordFile(runFolderOf(name)), 'utf8').catch(() => undefined);
   if (text === undefined) return undefined;
   const record: RunRecord = JSON.parse(text);
   return record;
@@ -41,10 +41,10 @@ export async function claimRun(name: string): Promise<boolean> {
   const unfinished = await mkdtemp(join(runsFolder(), `.${name}-`));
   const owner = processId(process.pid);
   if (owner === undefined) throw new Error('/proc tells nothing of this very process');
-  await write(unfinished, { owner, ready: false, since: new Date().toISOString() });
+  await writeRecord(unfinished, { owner, ready: false, since: new Date().toISOString() });
   await mkdir(join(unfinished, 'log'));
   try {
-    await rename(unfinished, folderOf(name));
+    await rename(unfinished, runFolderOf(name));
     return true;
   } catch (error) {
     await rm(unfinished, { recursive: true, force: true });
@@ -55,8 +55,8 @@ export async function claimRun(name: string): Promise<boolean> {
 
 export async function updateRun(name: string, change: Partial<RunRecord>): Promise<void> {
   const before = await readRun(name);
-  if (before === undefined) throw new Error(`the run ${name} has lost its folder ${folderOf(name)}`);
-  await write(folderOf(name), { ...before, ...change });
+  if (before === undefined) throw new Error(`the run ${name} has lost its folder ${runFolderOf(name)}`);
+  await writeRecord(runFolderOf(name), { ...before, ...change });
 }
 
 export function isAlive(id: ProcessId | undefined): boolean {
@@ -66,14 +66,14 @@ export function isAlive(id: ProcessId | undefined): boolean {
 /** A living process; one that has ended and only waits to be collected counts as dead. */
 export function processId(pid: number): ProcessId | undefined {
   try {
-    return { pid, startTime: startTimeOf(readFileSync(`/proc/${pid}/stat`, 'utf8')) };
+    return { pid, startTime: parseStartTime(readFileSync(`/proc/${pid}/stat`, 'utf8')) };
   } catch {
     return undefined;
   }
 }
 
 /** From /proc/PID/stat, where the second field is the program's name and may hold anything, also spaces and brackets. */
-export function startTimeOf(stat: string): string {
+export function parseStartTime(stat: string): string {
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const [state, startTime] = [fields[0], fields[19]];
   if (startTime === undefined || state === 'Z' || state === 'X') throw new Error('the process has ended');
@@ -98,7 +98,7 @@ export async function endProcesses(name: string, { init, owner }: RunRecord): Pr
 }
 
 /** Removes the remains of runs whose outer process is gone, and returns their names. */
-export async function sweep(): Promise<string[]> {
+export async function sweepDeadRuns(): Promise<string[]> {
   const swept: string[] = [];
   const entries = await readdir(runsFolder()).catch(() => []);
   for (const entry of entries) {
@@ -120,7 +120,7 @@ function recordFile(folder: string): string {
   return join(folder, recordName);
 }
 
-async function write(folder: string, record: RunRecord): Promise<void> {
+async function writeRecord(folder: string, record: RunRecord): Promise<void> {
   const unfinished = `${recordFile(folder)}.tmp`;
   await writeFile(unfinished, JSON.stringify(record));
   await rename(unfinished, recordFile(folder));
@@ -128,7 +128,7 @@ async function write(folder: string, record: RunRecord): Promise<void> {
 
 async function removeLeftovers(name: string): Promise<void> {
   await removeCgroups(name);
-  const folder = folderOf(name);
+  const folder = runFolderOf(name);
   const entries = await readdir(folder).catch(() => []);
   for (const entry of entries.filter((entry) => entry !== recordName)) {
     await rm(join(folder, entry), { recursive: true, force: true, maxRetries: 5, retryDelay: 200 });
@@ -139,6 +139,6 @@ async function removeLeftovers(name: string): Promise<void> {
 }
 
 function isTaken(error: unknown): boolean {
-  const code = codeOf(error);
+  const code = errorCodeOf(error);
   return code === 'ENOTEMPTY' || code === 'EEXIST';
 }

@@ -1,7 +1,7 @@
 // The settings of kubelet, containerd and kube-proxy that depend on the machine. Pure: the same host facts give the same settings. It does not inspect the
 // machine (host.ts does) and writes no file (node.ts does).
 
-export interface Found {
+export interface HostFacts {
   readonly cgroup: 'v1' | 'v2';
   /** Whether we hold CAP_SYS_RESOURCE, without which nobody may lower an oom_score_adj. */
   readonly sysResource: boolean;
@@ -15,7 +15,7 @@ export interface Settings {
   readonly kubeProxy: Readonly<Record<string, unknown>>;
 }
 
-export function settingsFor(found: Found): Settings {
+export function settingsFor(found: HostFacts): Settings {
   const oom = found.sysResource ? {} : { oomScoreAdj: 0 };
   return {
     kubelet: {

@@ -7,11 +7,21 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import type { EtcdBuild } from '../build/catalog.mjs';
-import { findHost, folderMistake, prepareHost } from './host.ts';
+import { detectHost, validateRunFolder, prepareHost } from './host.ts';
 import type { KeeperMessage, RunConfig } from './run-config.ts';
-import { claimRun, endProcesses, endRun, folderOf, isAlive, processId, readRun, sweep, updateRun } from './runs.ts';
+import {
+  claimRun,
+  endProcesses,
+  endRun,
+  runFolderOf,
+  isAlive,
+  processId,
+  readRun,
+  sweepDeadRuns,
+  updateRun,
+} from './runs.ts';
 import { settingsFor } from './settings.ts';
-import { ensureSupplies } from './supplies.ts';
+import { ensureArtifacts } from './supplies.ts';
 import { until } from './wait.ts';
 
 export interface StartOptions {
@@ -23,27 +33,27 @@ export interface StartOptions {
   readonly etcd?: readonly EtcdBuild[];
 }
 
-const bootSeconds = 240;
+const bootTimeoutSeconds = 240;
 
 /** Starts the run unless it is there; in both cases it is ready afterwards. */
 export async function startRun(options: StartOptions): Promise<void> {
   const { name, report } = options;
   await prepareHost();
-  const mistake = folderMistake(folderOf(name));
+  const mistake = validateRunFolder(runFolderOf(name));
   if (mistake !== undefined) throw new Error(mistake);
-  for (const swept of await sweep()) report(`removed what the ended cluster ${swept} had left`);
+  for (const swept of await sweepDeadRuns()) report(`removed what the ended cluster ${swept} had left`);
   if (await isRunning(name)) {
     report(`the cluster ${name} is running already`);
     return;
   }
-  const supplies = await ensureSupplies(options.etcd ?? [], report);
+  const supplies = await ensureArtifacts(options.etcd ?? [], report);
   if (!(await claimRun(name))) throw new Error(`the cluster ${name} is just being started by another process`);
   const startedAt = Date.now();
   const { server, port } = await listenOnHost();
-  const found = findHost();
+  const found = detectHost();
   const config: RunConfig = {
     name,
-    folder: folderOf(name),
+    folder: runFolderOf(name),
     relayPort: port,
     endWithCaller: options.endWithCaller ?? false,
     found,
@@ -77,12 +87,12 @@ async function bootOrClean(config: RunConfig, server: Server, report: (line: str
     await recordProcesses(config.name, outer);
     await keeperIsReady;
     await updateRun(config.name, { ready: true });
-    letGo(outer, config.endWithCaller);
+    detachKeeper(outer, config.endWithCaller);
   } catch (error) {
     const record = await readRun(config.name);
     if (record !== undefined) await endProcesses(config.name, record);
     // Without processes it is only a folder of logs, which the next start or stop sweeps; the error names them.
-    await disown(config.name);
+    await markRunDead(config.name);
     throw error;
   } finally {
     server.close();
@@ -121,8 +131,8 @@ function spawnKeeper(folder: string): ChildProcess {
 function followKeeper(outer: ChildProcess, report: (line: string) => void): Promise<void> {
   return new Promise((resolve, reject) => {
     const deadline = setTimeout(
-      () => reject(new Error(`the cluster isn't up after ${bootSeconds} s`)),
-      bootSeconds * 1000,
+      () => reject(new Error(`the cluster isn't up after ${bootTimeoutSeconds} s`)),
+      bootTimeoutSeconds * 1000,
     );
     const settle = (end: () => void): void => {
       clearTimeout(deadline);
@@ -155,13 +165,13 @@ function firstChild(pid: number): ReturnType<typeof processId> {
   return child === undefined || child === '' ? undefined : processId(Number(child));
 }
 
-function letGo(outer: ChildProcess, endWithCaller: boolean): void {
+function detachKeeper(outer: ChildProcess, endWithCaller: boolean): void {
   if (endWithCaller) outer.channel?.unref();
   else outer.disconnect();
   outer.unref();
 }
 
-async function disown(name: string): Promise<void> {
+async function markRunDead(name: string): Promise<void> {
   const gone = { pid: 0, startTime: '0' };
   await updateRun(name, { owner: gone, init: gone }).catch(() => endRun(name));
 }

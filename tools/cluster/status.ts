@@ -4,9 +4,9 @@ import { join } from 'node:path';
 
 import { attachCluster } from './cluster.ts';
 import { readComponents } from './components.ts';
-import { readinessOf, type NodeReadiness } from './inside-api.ts';
-import { notRunning } from './names.ts';
-import { folderOf, isAlive, readRun } from './runs.ts';
+import { parseNodeReadiness, type NodeReadiness } from './inside-api.ts';
+import { notRunningMessage } from './names.ts';
+import { runFolderOf, isAlive, readRun } from './runs.ts';
 
 export interface ClusterStatus {
   readonly name: string;
@@ -24,7 +24,7 @@ export interface ClusterStatus {
 export async function clusterStatus(name: string): Promise<ClusterStatus | undefined> {
   const record = await readRun(name);
   if (record?.init === undefined || !isAlive(record.owner)) return undefined;
-  const folder = folderOf(name);
+  const folder = runFolderOf(name);
   const proc = `/proc/${record.init.pid}/root/proc`;
   const cluster = await attachCluster(name);
   return {
@@ -32,16 +32,21 @@ export async function clusterStatus(name: string): Promise<ClusterStatus | undef
     since: record.since,
     kubeconfig: cluster.kubeconfig,
     logs: join(folder, 'log'),
-    nodes: await cluster.kubectl(['get', 'nodes', '--output=json', '--request-timeout=5s']).then(readinessOf, String),
-    components: readComponents(folder).map((each) => ({ ...each, alive: runs(join(proc, String(each.pid))) })),
+    nodes: await cluster
+      .kubectl(['get', 'nodes', '--output=json', '--request-timeout=5s'])
+      .then(parseNodeReadiness, String),
+    components: readComponents(folder).map((each) => ({
+      ...each,
+      alive: isProcessAlive(join(proc, String(each.pid))),
+    })),
     memoryBytes: readdirSync(proc)
       .filter((entry) => /^\d+$/.test(entry))
       .reduce((sum, pid) => sum + memoryOf(join(proc, pid)), 0),
   };
 }
 
-export function describeStatus(name: string, status: ClusterStatus | undefined): string {
-  if (status === undefined) return notRunning(name);
+export function formatStatus(name: string, status: ClusterStatus | undefined): string {
+  if (status === undefined) return notRunningMessage(name);
   const dead = status.components.filter(({ alive }) => !alive).map((each) => `${each.name} is down`);
   const restarted = status.components
     .filter(({ restarts }) => restarts > 0)
@@ -49,7 +54,7 @@ export function describeStatus(name: string, status: ClusterStatus | undefined):
   const remarks = [...dead, ...restarted].map((remark) => `, ${remark}`).join('');
   return [
     `cluster ${name}, running since ${status.since}`,
-    `  nodes       ${describeNodes(status.nodes)}`,
+    `  nodes       ${formatNodes(status.nodes)}`,
     `  components  ${status.components.length - dead.length} of ${status.components.length} alive${remarks}`,
     `  memory      ${(status.memoryBytes / 2 ** 20).toFixed(0)} MiB`,
     `  kubeconfig  ${status.kubeconfig}`,
@@ -57,12 +62,12 @@ export function describeStatus(name: string, status: ClusterStatus | undefined):
   ].join('\n');
 }
 
-function describeNodes(nodes: ClusterStatus['nodes']): string {
+function formatNodes(nodes: ClusterStatus['nodes']): string {
   if (typeof nodes === 'string') return nodes;
   return nodes.map(({ name, ready }) => `${name} ${ready ? 'Ready' : 'not Ready'}`).join(', ');
 }
 
-function runs(proc: string): boolean {
+function isProcessAlive(proc: string): boolean {
   return /^State:\s+[^ZX]/m.test(read(join(proc, 'status')));
 }
 

@@ -1,7 +1,7 @@
 // Polls for a state that nothing announces, until a deadline; then says what was missing.
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const pauseMs = 100;
+const pollIntervalMs = 100;
 
 /** Polls until `probe` returns a value. A probe that throws means "not yet", and its message is reported at the deadline. */
 export async function until<T>(what: string, seconds: number, probe: () => Promise<T | undefined>): Promise<T> {
@@ -13,6 +13,6 @@ export async function until<T>(what: string, seconds: number, probe: () => Promi
     );
     if (attempt.value !== undefined) return attempt.value;
     if (Date.now() > deadline) throw new Error(`waited ${seconds} s for ${what}: ${attempt.why}`);
-    await sleep(pauseMs);
+    await sleep(pollIntervalMs);
   }
 }

@@ -1,16 +1,16 @@
 // The program behind `npm run bench`.
-import { bench } from '../bench/bench.ts';
+import { runBenchmarks } from '../bench/bench.ts';
 import { parseBenchArguments, type BenchOptions } from '../bench/options.ts';
 
-const options = understood(process.argv.slice(2));
+const options = parseArgsOrExit(process.argv.slice(2));
 try {
-  await bench(options, (line) => console.log(line));
+  await runBenchmarks(options, (line) => console.log(line));
 } catch (error) {
   console.error(error instanceof Error ? error.message : String(error));
   process.exitCode = 1;
 }
 
-function understood(args: readonly string[]): BenchOptions {
+function parseArgsOrExit(args: readonly string[]): BenchOptions {
   try {
     return parseBenchArguments(args);
   } catch (error) {

@@ -1,7 +1,7 @@
 // The program behind `npm run check`: every step, also after one that failed, each with its time.
 import { checkSteps } from '../testing/check.ts';
 import { runSteps } from '../testing/stage.ts';
-import { lastLine } from '../testing/tally.ts';
+import { formatSummary } from '../testing/tally.ts';
 
 const args = process.argv.slice(2);
 const unknown = args.filter((arg) => arg !== '--write');
@@ -13,5 +13,5 @@ if (unknown.length > 0) {
 // `npm test -- --all` and CI run more of what takes long.
 process.env['WORLDS'] ??= 'few';
 const total = await runSteps(checkSteps(args.includes('--write')), (line) => console.log(line));
-console.log(lastLine(total));
+console.log(formatSummary(total));
 process.exitCode = total.failed === 0 ? 0 : 1;

@@ -1,11 +1,11 @@
 // The program behind `npm run demo`.
-import { demo, parseDemoOptions, type DemoOptions } from '../demo/demo.ts';
+import { runDemo, parseDemoOptions, type DemoOptions } from '../demo/demo.ts';
 import { Screen } from '../demo/screen.ts';
 
 // After Ctrl-C what was waited for in the background must not keep us.
-process.exit(await demo(understood(process.argv.slice(2)), new Screen(process.stdout)));
+process.exit(await runDemo(parseArgsOrExit(process.argv.slice(2)), new Screen(process.stdout)));
 
-function understood(args: readonly string[]): DemoOptions {
+function parseArgsOrExit(args: readonly string[]): DemoOptions {
   try {
     return parseDemoOptions(args);
   } catch (error) {

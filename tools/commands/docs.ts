@@ -4,11 +4,11 @@ import { parseArgs } from 'node:util';
 import { buildSite } from '../site/site.ts';
 
 // A relative path means where the user is: npm itself starts commands in the checkout.
-const folder = resolve(process.env['INIT_CWD'] ?? '.', understood(process.argv.slice(2)));
+const folder = resolve(process.env['INIT_CWD'] ?? '.', parseArgsOrExit(process.argv.slice(2)));
 await buildSite(folder);
 console.log(`${folder}/index.html`);
 
-function understood(args: readonly string[]): string {
+function parseArgsOrExit(args: readonly string[]): string {
   try {
     return parseArgs({ args: [...args], options: { out: { type: 'string', default: 'dist/docs' } } }).values.out;
   } catch (error) {

@@ -2,12 +2,12 @@
 import { spawnSync } from 'node:child_process';
 import { minors } from '../../src/etcd/versions.ts';
 import { orRefuse, Refusal } from '../preflight/refusal.mjs';
-import { proposalInWords, propose } from '../release/etcd-versions.ts';
+import { formatProposal, proposeVersions } from '../release/etcd-versions.ts';
 
 await orRefuse(() => {
   if (process.argv.length > 2) throw new Refusal('This command has no options. See npm run etcd-versions -- --help');
   const table = Object.values(minors).map(({ newest }) => newest);
-  console.log(proposalInWords(propose(table, publishedTags())));
+  console.log(formatProposal(proposeVersions(table, publishedTags())));
 });
 
 function publishedTags(): readonly string[] {

@@ -5,16 +5,16 @@ import { DumpError, readDump } from '../../src/explain/dump.ts';
 import { explain } from '../../src/explain/explain.ts';
 
 const [file, ...others] = process.argv.slice(2);
-if (file === undefined || others.length > 0) refuse('explain takes one file, or - for standard input.');
-const dump = understood(file, read(file));
+if (file === undefined || others.length > 0) exitWithUsage('explain takes one file, or - for standard input.');
+const dump = parseDumpOrExit(file, read(file));
 process.stdout.write(explain(dump));
 
-function understood(file: string, text: string) {
+function parseDumpOrExit(file: string, text: string) {
   try {
     return readDump(text);
   } catch (error) {
     if (!(error instanceof DumpError)) throw error;
-    return refuse(`${file} ${error.message}`);
+    return exitWithUsage(`${file} ${error.message}`);
   }
 }
 
@@ -24,11 +24,11 @@ function read(file: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {
-    return refuse(`${file} can not be read: ${error instanceof Error ? error.message : String(error)}`);
+    return exitWithUsage(`${file} can not be read: ${error instanceof Error ? error.message : String(error)}`);
   }
 }
 
-function refuse(why: string): never {
+function exitWithUsage(why: string): never {
   console.error(`${why}\nSee npm run explain -- --help`);
   return process.exit(2);
 }

@@ -2,16 +2,16 @@
 import { parseArgs } from 'node:util';
 import { runMutants, type MutantOptions } from '../testing/mutants.ts';
 import { runSteps } from '../testing/stage.ts';
-import { lastLine } from '../testing/tally.ts';
+import { formatSummary } from '../testing/tally.ts';
 
-const tell = (line: string) => console.log(line);
-const options = understood(process.argv.slice(2));
-const total = await runSteps([{ name: 'mutants', run: () => runMutants(options, tell) }], tell);
+const printLine = (line: string) => console.log(line);
+const options = parseArgsOrExit(process.argv.slice(2));
+const total = await runSteps([{ name: 'mutants', run: () => runMutants(options, printLine) }], printLine);
 if (total.passed + total.failed === 0) console.error(`no saboteur has "${options.only ?? ''}" in its name`);
-tell(lastLine(total));
+printLine(formatSummary(total));
 process.exitCode = total.failed > 0 || total.passed === 0 ? 1 : 0;
 
-function understood(args: readonly string[]): MutantOptions {
+function parseArgsOrExit(args: readonly string[]): MutantOptions {
   try {
     return parseArgs({ args: [...args], options: { only: { type: 'string' } } }).values;
   } catch (error) {

@@ -3,12 +3,12 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { isPlatform, platforms, releasePlugin } from '../build/plugin.ts';
 
-const { out, only } = understood(process.argv.slice(2));
+const { out, only } = parseArgsOrExit(process.argv.slice(2));
 // A relative path means where the user is: npm itself starts commands in the checkout.
 const folder = resolve(process.env['INIT_CWD'] ?? '.', out);
 for (const file of await releasePlugin(folder, console.error, only)) console.log(`${folder}/${file}`);
 
-function understood(args: readonly string[]) {
+function parseArgsOrExit(args: readonly string[]) {
   try {
     const options = { out: { type: 'string', default: 'dist' }, only: { type: 'string', default: '' } } as const;
     const { values } = parseArgs({ args: [...args], options });

@@ -9,7 +9,7 @@ import { verifyPluginNodes } from '../release/official-node.ts';
 import { parseReleaseOptions, type CommandOptions } from '../release/options.ts';
 import { makeRelease } from '../release/release.ts';
 
-const options = understood(process.argv.slice(2), await baseOfDockerfile());
+const options = parseArgsOrExit(process.argv.slice(2), await baseOfDockerfile());
 try {
   if (options.verify === true) {
     await verifyEtcdImages(publicRepository, console.log);
@@ -24,7 +24,7 @@ try {
   process.exitCode = 1;
 }
 
-function understood(args: readonly string[], base: string): CommandOptions {
+function parseArgsOrExit(args: readonly string[], base: string): CommandOptions {
   try {
     return parseReleaseOptions(args, base);
   } catch (error) {

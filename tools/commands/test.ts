@@ -7,7 +7,7 @@ import { kubernetesRecipe, needsGo, recipeOf } from '../build/recipe.mjs';
 import { checkMachine, machineCapabilities } from '../preflight/machine.mjs';
 import { orRefuse } from '../preflight/refusal.mjs';
 import { checkSteps } from '../testing/check.ts';
-import { choose, otherKubernetes, type Choice } from '../testing/choice.ts';
+import { selectTests, otherKubernetesVersions, type TestSelection } from '../testing/choice.ts';
 import { contractTests } from '../testing/contract.ts';
 import { runE2e } from '../testing/e2e.ts';
 import { runMutants } from '../testing/mutants.ts';
@@ -15,22 +15,22 @@ import { parseTestOptions, type TestOptions } from '../testing/options.ts';
 import { runJest } from '../testing/programs.ts';
 import { formatSkipped, type Capabilities, type SkippedTest } from '../testing/requirements.ts';
 import { runSteps, type Step, type Steps } from '../testing/stage.ts';
-import { lastLine } from '../testing/tally.ts';
+import { formatSummary } from '../testing/tally.ts';
 
-const tell = (line: string) => console.log(line);
+const printLine = (line: string) => console.log(line);
 // The end of a parent that reads our lines must not hide how it ended.
 process.stdout.on('error', () => undefined);
-const options = understood(process.argv.slice(2));
+const options = parseArgsOrExit(process.argv.slice(2));
 // As in `npm run check`.
 if (options.all !== true && options.only === undefined) process.env['WORLDS'] ??= 'few';
 const { steps: chosenSteps, skipped } = await orRefuse(() => prepare(options));
-const ran = await runSteps(chosenSteps, tell);
-formatSkipped(skipped).forEach(tell);
+const ran = await runSteps(chosenSteps, printLine);
+formatSkipped(skipped).forEach(printLine);
 // CI must not pass with fewer tests.
 const total = { ...ran, failed: ran.failed + (process.env['CI'] === 'true' ? skipped.length : 0) };
 if (total.passed + total.failed === 0)
   console.error(`no test that can run here has "${options.only}" in its file or name`);
-tell(lastLine(total));
+printLine(formatSummary(total));
 process.exitCode = total.failed > 0 || total.passed === 0 ? 1 : 0;
 
 function capabilities(): Capabilities {
@@ -41,8 +41,8 @@ function capabilities(): Capabilities {
 /** Gets what the chosen tests need, before any of them waits with a deadline. */
 async function prepare(options: TestOptions): Promise<{ steps: Steps; skipped: readonly SkippedTest[] }> {
   const machine = capabilities();
-  const choice = choose(options, await contractTests(), machine);
-  const wanted = choice.repeated.length === 0 ? [] : otherKubernetes(options, chosenKubernetes());
+  const choice = selectTests(options, await contractTests(), machine);
+  const wanted = choice.repeated.length === 0 ? [] : otherKubernetesVersions(options, chosenKubernetes());
   const available = availableKubernetes(machine.micromamba).filter(
     (one) => machine.go || !needsGo(kubernetesRecipe(one)),
   );
@@ -51,60 +51,61 @@ async function prepare(options: TestOptions): Promise<{ steps: Steps; skipped: r
   const kubectl = options.existing !== undefined && choice.scenarios.length > 0;
   const installDebianPackages = checkMachine({ localCluster: choice.localCluster, kubectl, recipes }, 'test');
   installDebianPackages();
-  await ensurePrograms(recipes, tell);
+  await ensurePrograms(recipes, printLine);
   // A scenario that lacks something fails later by itself, and all other tests still run.
-  for (const scenario of choice.scenarios) await scenario.prepare?.(tell).catch((error) => tell(String(error)));
-  for (const name of choice.notRun) tell(`not run: ${name} (needs the nodes of a local cluster)`);
+  for (const scenario of choice.scenarios)
+    await scenario.prepare?.(printLine).catch((error) => printLine(String(error)));
+  for (const name of choice.notRun) printLine(`not run: ${name} (needs the nodes of a local cluster)`);
   const skippedVersions = wanted
     .filter((version) => !others.includes(version))
     .map((version) => ({
       name: `contract tests with Kubernetes ${version}`,
       reason: machine.micromamba ? 'needs Go' : 'needs micromamba, on x86-64',
     }));
-  return { steps: steps(options, choice, others), skipped: [...choice.skipped, ...skippedVersions] };
+  return { steps: buildSteps(options, choice, others), skipped: [...choice.skipped, ...skippedVersions] };
 }
 
-function steps(options: TestOptions, choice: Choice, others: readonly string[]): Steps {
+function buildSteps(options: TestOptions, choice: TestSelection, others: readonly string[]): Steps {
   const { only, all } = options;
   // Scenarios wait much, so one worker beside them costs little time.
   const repeat = (version: string, workers: number) =>
-    contract(`on ${minorOf(version)}`, choice.repeated, workers, { ETCD_OPERATOR_KUBERNETES: version });
+    contractSteps(`on ${minorOf(version)}`, choice.repeated, workers, { ETCD_OPERATOR_KUBERNETES: version });
   const [oldest, ...newer] = others;
-  const e2e: Step = { name: 'e2e', run: () => runE2e(options, choice, tell) };
+  const e2e: Step = { name: 'e2e', run: () => runE2e(options, choice, printLine) };
   const rest: Steps = [
     [...(oldest === undefined ? [] : repeat(oldest, 1)), ...(choice.scenarios.length > 0 ? [e2e] : [])],
     ...newer.map((version) => repeat(version, 3)),
   ];
   if (only !== undefined) {
-    const named = ['--passWithNoTests', '--testPathPatterns', unitTestsWith(only), ...choice.files.map(literally)];
+    const named = ['--passWithNoTests', '--testPathPatterns', unitTestsWith(only), ...choice.files.map(escapeRegExp)];
     return [{ name: 'files', run: () => runJest([], named) }, ...rest];
   }
-  const mutants: Step = { name: 'mutants', run: () => runMutants({}, tell) };
+  const mutants: Step = { name: 'mutants', run: () => runMutants({}, printLine) };
   // Side by side, because tests of etcd mostly wait, and API servers mostly work.
   const without = choice.files.filter((file) => !choice.ofKubernetes.includes(file));
   const contracts = [
-    contract('contract', without, 3),
-    contract(`on ${minorOf(chosenKubernetes())}`, choice.ofKubernetes, 3),
+    contractSteps('contract', without, 3),
+    contractSteps(`on ${minorOf(chosenKubernetes())}`, choice.ofKubernetes, 3),
   ];
   return [...checkSteps(false), ...(all === true ? [mutants] : []), contracts.flat(), ...rest];
 }
 
 /** The step that runs these contract tests. None without files: Jest would then run all tests. */
-function contract(name: string, files: readonly string[], workers: number, env: NodeJS.ProcessEnv = {}): Step[] {
+function contractSteps(name: string, files: readonly string[], workers: number, env: NodeJS.ProcessEnv = {}): Step[] {
   const run = () => runJest(files, [`--maxWorkers=${workers}`, '--runTestsByPath'], env);
   return files.length === 0 ? [] : [{ name, run }];
 }
 
 /** A path pattern for the tests outside test/contract with this name. The checkout's own path must not match. */
 function unitTestsWith(name: string): string {
-  return `${literally(checkout)}(?=test/(?!contract/)).*${literally(name)}`;
+  return `${escapeRegExp(checkout)}(?=test/(?!contract/)).*${escapeRegExp(name)}`;
 }
 
-function literally(text: string): string {
+function escapeRegExp(text: string): string {
   return text.replace(/[^\w/-]/g, '\\$&');
 }
 
-function understood(args: readonly string[]): TestOptions {
+function parseArgsOrExit(args: readonly string[]): TestOptions {
   try {
     return parseTestOptions(args);
   } catch (error) {

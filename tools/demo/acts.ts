@@ -1,73 +1,75 @@
 // The chapters of the demo: create a cluster, write to it, scale it, break it, and verify the data. Each command is one that the user could have typed.
 import { join } from 'node:path';
-import { getCluster, settled } from '../../test/support/e2e/etcdcluster.ts';
-import { pods } from '../../test/support/e2e/kinds.ts';
+import { getCluster, waitUntilSettled } from '../../test/support/e2e/etcdcluster.ts';
+import { podKind } from '../../test/support/e2e/kinds.ts';
 import { isReady, memberPods } from '../../test/support/e2e/members.ts';
-import type { Trial } from '../../test/support/e2e/scenario.ts';
+import type { ScenarioRun } from '../../test/support/e2e/scenario.ts';
 import { until } from '../../test/support/e2e/wait.ts';
-import { startWriter, type Progress, type Writer } from '../../test/support/e2e/writer.ts';
+import { startWriter, type WriterProgress, type Writer } from '../../test/support/e2e/writer.ts';
 import { checkout } from '../build/catalog.mjs';
 import type { Screen } from './screen.ts';
-import { repeated } from './story.ts';
+import { repeatInBackground } from './story.ts';
 
 const cluster = 'etcd';
 const sample = 'manifests/samples/cluster.yaml';
 
-export async function playActs(trial: Trial, screen: Screen): Promise<void> {
+export async function playActs(trial: ScenarioRun, screen: Screen): Promise<void> {
   await createThree(trial, screen);
-  const writer = await write(trial, screen);
+  const writer = await startWriting(trial, screen);
   try {
-    await using _ = repeated(async () => screen.live(`writer   ${figures(await writer.progress())}`));
+    await using _ = repeatInBackground(async () =>
+      screen.live(`writer   ${formatWriterProgress(await writer.progress())}`),
+    );
     await growToFive(trial, writer, screen);
     await killLeader(trial, writer, screen);
   } finally {
     screen.live('');
   }
-  await prove(trial, writer, screen);
+  await verifyWrites(trial, writer, screen);
 }
 
-async function createThree(trial: Trial, screen: Screen): Promise<void> {
+async function createThree(trial: ScenarioRun, screen: Screen): Promise<void> {
   screen.chapter('A cluster of three members, each with a volume of its own');
-  await run(trial, screen, ['apply', '-f', sample], ['apply', '--filename', join(checkout, sample)]);
-  const { status } = await settled(trial, cluster);
+  await runKubectl(trial, screen, ['apply', '-f', sample], ['apply', '--filename', join(checkout, sample)]);
+  const { status } = await waitUntilSettled(trial, cluster);
   screen.done(
     `Three voters of etcd ${status?.version} serve after ${screen.seconds().toFixed(1)} s; one of them may fail.`,
   );
 }
 
-async function write(trial: Trial, screen: Screen): Promise<Writer> {
+async function startWriting(trial: ScenarioRun, screen: Screen): Promise<Writer> {
   screen.chapter('Four clients write 200 times a second through the Service, and note every answer');
   const writer = await startWriter(trial, cluster, { rate: 200 });
-  screen.done(`It writes: ${figures(await writer.progress())}.`);
+  screen.done(`It writes: ${formatWriterProgress(await writer.progress())}.`);
   return writer;
 }
 
-async function growToFive(trial: Trial, writer: Writer, screen: Screen): Promise<void> {
+async function growToFive(trial: ScenarioRun, writer: Writer, screen: Screen): Promise<void> {
   screen.chapter('Growing to five, while it writes');
-  await run(trial, screen, ['scale', 'etcdclusters.etcdoperator.dev', cluster, '--replicas=5']);
-  await settled(trial, cluster);
+  await runKubectl(trial, screen, ['scale', 'etcdclusters.etcdoperator.dev', cluster, '--replicas=5']);
+  await waitUntilSettled(trial, cluster);
   screen.done(`Five voters after ${screen.seconds().toFixed(1)} s; two of them may fail.`);
-  await writer.writes(100);
-  screen.done(`So far ${figures(await writer.progress())}.`);
+  await writer.waitForWrites(100);
+  screen.done(`So far ${formatWriterProgress(await writer.progress())}.`);
 }
 
-async function killLeader(trial: Trial, writer: Writer, screen: Screen): Promise<void> {
+async function killLeader(trial: ScenarioRun, writer: Writer, screen: Screen): Promise<void> {
   screen.chapter('The Pod of the leader is deleted, while it writes');
   const leader = (await getCluster(trial, cluster)).status?.leader ?? '';
   const at = { namespace: trial.namespace, name: leader };
-  const { uid } = (await trial.api.get(pods, at)).metadata;
-  await run(trial, screen, ['delete', 'pod', leader], ['delete', 'pod', leader, '--wait=false']);
+  const { uid } = (await trial.api.get(podKind, at)).metadata;
+  await runKubectl(trial, screen, ['delete', 'pod', leader], ['delete', 'pod', leader, '--wait=false']);
   await until(`${leader} to be back`, async () => {
-    const pod = await trial.api.get(pods, at);
+    const pod = await trial.api.get(podKind, at);
     return pod.metadata.uid !== uid && isReady(pod) ? { is: true } : { seen: `not yet, ${pod.status?.phase}` };
   });
-  await settled(trial, cluster);
+  await waitUntilSettled(trial, cluster);
   screen.done(`Healed after ${screen.seconds().toFixed(1)} s: the same member on the same volume, in a new Pod.`);
-  await writer.writes(100);
-  screen.done(`So far ${figures(await writer.progress())}.`);
+  await writer.waitForWrites(100);
+  screen.done(`So far ${formatWriterProgress(await writer.progress())}.`);
 }
 
-async function prove(trial: Trial, writer: Writer, screen: Screen): Promise<void> {
+async function verifyWrites(trial: ScenarioRun, writer: Writer, screen: Screen): Promise<void> {
   screen.chapter('The writing ends. Is every acknowledged write on every member?');
   const verdict = await writer.verify(5);
   const found = await memberPods(trial, cluster);
@@ -84,15 +86,15 @@ async function prove(trial: Trial, writer: Writer, screen: Screen): Promise<void
     `${maybe} ${maybe === 1 ? 'write' : 'writes'} got no answer and may have happened (on all members, or on none).`,
   );
   screen.line(`The longest time without an acknowledged write was ${longestGap.ms} ms.`);
-  await trial.api.delete(pods, { namespace: trial.namespace, name: `${cluster}-writer` });
+  await trial.api.delete(podKind, { namespace: trial.namespace, name: `${cluster}-writer` });
 }
 
-function figures({ acknowledged, maybe, longestGap }: Progress): string {
+function formatWriterProgress({ acknowledged, maybe, longestGap }: WriterProgress): string {
   return `${acknowledged.toLocaleString('en')} writes acknowledged, ${maybe} maybe, longest gap ${longestGap.ms} ms`;
 }
 
 /** Shows a kubectl command and runs it. `really` is what is run where the user would type less. */
-async function run(trial: Trial, screen: Screen, words: readonly string[], really = words): Promise<void> {
+async function runKubectl(trial: ScenarioRun, screen: Screen, words: readonly string[], really = words): Promise<void> {
   screen.command(`kubectl -n ${trial.namespace} ${words.join(' ')}`);
   await trial.kubectl(['--namespace', trial.namespace, ...really]);
 }

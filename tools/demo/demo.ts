@@ -3,11 +3,11 @@ import { randomBytes } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { ApiError } from '../../test/support/e2e/api.ts';
 import { saveDiagnostics } from '../../test/support/e2e/diagnostics.ts';
-import { makeNamespace, removeNamespace } from '../../test/support/e2e/namespace.ts';
-import type { Trial } from '../../test/support/e2e/scenario.ts';
+import { createNamespace, removeNamespace } from '../../test/support/e2e/namespace.ts';
+import type { ScenarioRun } from '../../test/support/e2e/scenario.ts';
 import { defaultName } from '../cluster/names.ts';
 import { existingImages, existingOptions, type Images } from '../existing-images.ts';
-import { existingGround, localGround, type OwnedGround } from '../ground.ts';
+import { openExistingEnv, startLocalEnv, type OwnedEnv } from '../ground.ts';
 import { playActs } from './acts.ts';
 import { record } from './record.ts';
 import type { Screen } from './screen.ts';
@@ -30,12 +30,12 @@ export function parseDemoOptions(args: readonly string[]): DemoOptions {
 }
 
 /** Resolves to the exit code, which is 0 only if no acknowledged write was lost. */
-export async function demo(options: DemoOptions, screen: Screen): Promise<number> {
+export async function runDemo(options: DemoOptions, screen: Screen): Promise<number> {
   const interrupted = whenInterrupted();
   const startedAt = performance.now();
   try {
-    await onGround(options, screen, interrupted);
-    if (!options.keep) screen.plain(tryNext);
+    await runInEnv(options, screen, interrupted);
+    if (!options.keep) screen.plain(nextStepsText);
     screen.plain(`\nThe demo took ${Math.round((performance.now() - startedAt) / 1000)} s.`);
     return 0;
   } catch (error) {
@@ -45,12 +45,12 @@ export async function demo(options: DemoOptions, screen: Screen): Promise<number
   }
 }
 
-async function onGround(options: DemoOptions, screen: Screen, interrupted: Promise<never>): Promise<void> {
-  await using ground = await Promise.race([groundFor(options, screen), interrupted]);
+async function runInEnv(options: DemoOptions, screen: Screen, interrupted: Promise<never>): Promise<void> {
+  await using ground = await Promise.race([envFor(options, screen), interrupted]);
   screen.done(`The operator runs, two replicas, after ${screen.seconds().toFixed(1)} s.`);
   const namespace = await newNamespace(ground);
   // The last act checks all writes itself, so no check is left for the end.
-  const trial: Trial = { ...ground, namespace, tell: () => undefined, atEnd: () => undefined };
+  const trial: ScenarioRun = { ...ground, namespace, logProgress: () => undefined, atEnd: () => undefined };
   try {
     await using _ = narrate(trial, screen);
     await Promise.race([(options.record === true ? record : playActs)(trial, screen), interrupted]);
@@ -60,22 +60,24 @@ async function onGround(options: DemoOptions, screen: Screen, interrupted: Promi
     throw error;
   } finally {
     screen.plain(
-      options.keep ? goOn(namespace, ground.kubeconfig, ground.local?.kubectlPath) : '\nRemoving what was made …',
+      options.keep
+        ? keptClusterHelp(namespace, ground.kubeconfig, ground.local?.kubectlPath)
+        : '\nRemoving what was made …',
     );
     // The local cluster goes with everything in it.
     if (!options.keep && ground.local === undefined) await removeNamespace(ground.api, namespace);
   }
 }
 
-function groundFor({ existing, keep }: DemoOptions, screen: Screen): Promise<OwnedGround> {
+function envFor({ existing, keep }: DemoOptions, screen: Screen): Promise<OwnedEnv> {
   const report = (line: string) => screen.line(line);
   if (existing !== undefined) {
     screen.chapter('The operator, installed into the cluster of the current KUBECONFIG');
-    return existingGround(existing, report, keep);
+    return openExistingEnv(existing, report, keep);
   }
   screen.chapter('Three nodes of Kubernetes on this machine, and the operator');
   // Who keeps the cluster can upgrade its etcd.
-  return localGround({
+  return startLocalEnv({
     name: keep ? defaultName : `demo-${process.pid}`,
     report,
     keep,
@@ -84,13 +86,13 @@ function groundFor({ existing, keep }: DemoOptions, screen: Screen): Promise<Own
 }
 
 /** Creates the namespace `demo`, or one with a random suffix: a kept demo, or somebody else, may have that name. */
-async function newNamespace({ api }: OwnedGround): Promise<string> {
+async function newNamespace({ api }: OwnedEnv): Promise<string> {
   const another = `demo-${randomBytes(2).toString('hex')}`;
-  return makeNamespace(api, 'demo').then(
+  return createNamespace(api, 'demo').then(
     () => 'demo',
     async (error: unknown) => {
       if (!(error instanceof ApiError && error.status === 409)) throw error;
-      await makeNamespace(api, another);
+      await createNamespace(api, another);
       return another;
     },
   );
@@ -109,14 +111,14 @@ function whenInterrupted(): Promise<never> {
   return interrupted;
 }
 
-const tryNext = `
+const nextStepsText = `
 Everything that the demo made is removed again. Try next:
   npm run demo -- --keep  # the same, left running, with commands to go on
   npm run cluster -- up   # a local Kubernetes alone; its --help goes on from there
   npm test                # what has to hold, proven`;
 
 /** Commands for what was left running. `kubectl` is that of the local cluster: the user of another cluster has one. */
-export function goOn(namespace: string, kubeconfig: string, kubectl: string | undefined): string {
+export function keptClusterHelp(namespace: string, kubeconfig: string, kubectl: string | undefined): string {
   const ofOthers = `kubectl delete namespace ${namespace}
   kubectl delete -k manifests    # the operator, and with its kinds every EtcdCluster that is left`;
   return `

@@ -4,30 +4,30 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { styleText } from 'node:util';
 import type { EtcdCluster } from '../../src/crd/schema/etcdcluster.ts';
-import { screen as status, type Paint } from '../../src/plugin/screen.ts';
+import { statusScreen as status, type Paint } from '../../src/plugin/screen.ts';
 import { applyCluster, getCluster } from '../../test/support/e2e/etcdcluster.ts';
 import { memberPods } from '../../test/support/e2e/members.ts';
-import type { Trial } from '../../test/support/e2e/scenario.ts';
-import { underWriter } from '../../test/support/e2e/under-writer.ts';
+import type { ScenarioRun } from '../../test/support/e2e/scenario.ts';
+import { createClusterWithWriter } from '../../test/support/e2e/under-writer.ts';
 import { loseClaim } from '../../test/support/e2e/volumes.ts';
 import type { Writer } from '../../test/support/e2e/writer.ts';
 import { checkout } from '../build/catalog.mjs';
-import { film, type Frame } from '../site/terminal.ts';
+import { renderAnimatedSvg, type Frame } from '../site/terminal.ts';
 import type { Screen } from './screen.ts';
 
 const cluster = 'shop';
 const file = 'docs/recording.svg';
 
-export async function record(trial: Trial, screen: Screen): Promise<void> {
+export async function record(trial: ScenarioRun, screen: Screen): Promise<void> {
   screen.chapter(`The recording for ${file}`);
-  const { writer } = await underWriter(trial, cluster, { size: 3 }, { rate: 200 });
+  const { writer } = await createClusterWithWriter(trial, cluster, { size: 3 }, { rate: 200 });
   const texts: string[] = [];
   /** Looks each second, until the cluster is healthy as it should be. */
   const show = async (title: string, isDone: (status: EtcdCluster['status']) => boolean): Promise<void> => {
     let found: EtcdCluster;
     do {
       found = await getCluster(trial, cluster);
-      texts.push(await textOf(title, found, writer));
+      texts.push(await frameText(title, found, writer));
       await sleep(1000);
     } while (found.status?.phase !== 'Healthy' || !isDone(found.status));
   };
@@ -46,13 +46,13 @@ export async function record(trial: Trial, screen: Screen): Promise<void> {
   const { acknowledged } = await writer.verify(5);
   const verdict = `Each of ${acknowledged.toLocaleString('en')} acknowledged writes is on each member.`;
   texts.push(`${texts.at(-1) ?? ''}\n${paint('green', verdict)}`);
-  await writeFile(join(checkout, file), film(framesOf(texts)));
+  await writeFile(join(checkout, file), renderAnimatedSvg(framesOf(texts)));
   screen.done(`${file} has ${String(texts.length)} pictures.`);
 }
 
 const paint: Paint = (colour, text) => styleText(colour, text, { validateStream: false });
 
-async function textOf(title: string, found: EtcdCluster, writer: Writer): Promise<string> {
+async function frameText(title: string, found: EtcdCluster, writer: Writer): Promise<string> {
   const { acknowledged, longestGap } = await writer.progress();
   const now = Date.now();
   const written = `${acknowledged.toLocaleString('en')} writes acknowledged, longest gap ${String(longestGap.ms)} ms`;

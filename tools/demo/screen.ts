@@ -4,7 +4,7 @@ import { styleText } from 'node:util';
 
 type Style = Parameters<typeof styleText>[0];
 
-const tones = {
+const stylesByTone = {
   Act: 'cyan',
   Wait: 'yellow',
   Stalled: ['red', 'bold'],
@@ -13,7 +13,7 @@ const tones = {
 } satisfies Readonly<Record<string, Style>>;
 
 export interface StoryLine {
-  readonly tone: keyof typeof tones;
+  readonly tone: keyof typeof stylesByTone;
   /** Healthy members of those wanted, such as 3/5. */
   readonly members: string;
   /** One word. */
@@ -22,9 +22,9 @@ export interface StoryLine {
 }
 
 /** Where the words of a story line begin: after the time, the members and the subject. */
-const subjectAt = 18;
+const subjectColumn = 18;
 /** The column where the message of a story line begins: after the time, the members and the subject. */
-const wordsAt = 41;
+const messageColumn = 41;
 
 export class Screen {
   readonly #out: NodeJS.WriteStream;
@@ -59,11 +59,11 @@ export class Screen {
   }
 
   story({ tone, members, subject, words }: StoryLine): void {
-    const start = `${this.seconds().toFixed(1).padStart(8)} s  ${members.padStart(4)}  `.padEnd(subjectAt);
-    const label = subject.padEnd(wordsAt - subjectAt - 1);
-    const wrapped = this.#wrap(`${start}${label} ${words}`, wordsAt);
+    const start = `${this.seconds().toFixed(1).padStart(8)} s  ${members.padStart(4)}  `.padEnd(subjectColumn);
+    const label = subject.padEnd(messageColumn - subjectColumn - 1);
+    const wrapped = this.#wrap(`${start}${label} ${words}`, messageColumn);
     // Styled after wrapping, so that what colours add is not counted.
-    const styled = wrapped.slice(start.length).replace(label, this.#style(tones[tone], label));
+    const styled = wrapped.slice(start.length).replace(label, this.#style(stylesByTone[tone], label));
     this.#write(this.#style('dim', start) + styled);
   }
 

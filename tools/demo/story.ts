@@ -2,13 +2,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { EtcdClusterStatus, PlanStatus } from '../../src/crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../test/support/e2e/kinds.ts';
-import type { Trial } from '../../test/support/e2e/scenario.ts';
+import type { ScenarioRun } from '../../test/support/e2e/scenario.ts';
 import type { Screen, StoryLine } from './screen.ts';
 
 /** Prints the status changes until it is disposed of. */
-export function narrate({ api, namespace }: Trial, screen: Screen): AsyncDisposable {
+export function narrate({ api, namespace }: ScenarioRun, screen: Screen): AsyncDisposable {
   let before: EtcdClusterStatus | undefined;
-  return repeated(async (ended) => {
+  return repeatInBackground(async (ended) => {
     for await (const { object } of api.watch(etcdClusters, { namespace }, ended)) {
       for (const line of linesBetween(before, object.status)) screen.story(line);
       before = object.status;
@@ -17,7 +17,7 @@ export function narrate({ api, namespace }: Trial, screen: Screen): AsyncDisposa
 }
 
 /** Does the work again and again until it is disposed of. The work only shows something, so its failure must not end the demo. */
-export function repeated(work: (ended: AbortSignal) => Promise<void>): AsyncDisposable {
+export function repeatInBackground(work: (ended: AbortSignal) => Promise<void>): AsyncDisposable {
   const ended = new AbortController();
   const { signal } = ended;
   const repeat = async (): Promise<void> => {

@@ -9,7 +9,7 @@ export function chartFiles(plural: string, text: string, note: string): readonly
       /^ {2}labels:\n( {4}app\.kubernetes\.io.*\n)+/m,
       `  annotations:\n    ${annotations}\n  labels:\n    ${labels}\n`,
     );
-  const template = withMetadata(included('keep'), included('labels'));
+  const template = withMetadata(helmInclude('keep'), helmInclude('labels'));
   const has = `include "etcd-operator.has" (list . "apiextensions.k8s.io/v1" "CustomResourceDefinition" "${plural}.${group}")`;
   // Helm needs the first label to adopt the CRD. The second one tells the operator's chart where the CRD comes from.
   const labels = 'app.kubernetes.io/managed-by: Helm\n    helm.sh/chart: etcd-operator-crds';
@@ -23,4 +23,4 @@ export function chartFiles(plural: string, text: string, note: string): readonly
   ];
 }
 
-const included = (name: string): string => `{{- include "etcd-operator.${name}" . | nindent 4 }}`;
+const helmInclude = (name: string): string => `{{- include "etcd-operator.${name}" . | nindent 4 }}`;

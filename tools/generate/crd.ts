@@ -23,7 +23,7 @@ export interface Column {
   readonly priority?: number;
 }
 
-export function crd(options: CrdOptions): Record<string, unknown> {
+export function buildCrd(options: CrdOptions): Record<string, unknown> {
   const { group, version, kind, plural, shortNames, categories, schema, scale, columns } = options;
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
@@ -47,7 +47,7 @@ export function crd(options: CrdOptions): Record<string, unknown> {
           storage: true,
           subresources: { status: {}, ...(scale === undefined ? {} : { scale }) },
           additionalPrinterColumns: columns,
-          schema: { openAPIV3Schema: root(schema) },
+          schema: { openAPIV3Schema: rootSchema(schema) },
         },
       ],
     },
@@ -57,24 +57,24 @@ export function crd(options: CrdOptions): Record<string, unknown> {
 type Schemas = Readonly<Record<string, TSchema>>;
 
 /** The schema of a whole object: our fields, and those of every object. */
-function root(schema: TSchema): Record<string, unknown> {
+function rootSchema(schema: TSchema): Record<string, unknown> {
   const every = { apiVersion: { type: 'string' }, kind: { type: 'string' }, metadata: { type: 'object' } };
-  const own = structural(schema);
-  return { ...own, properties: { ...every, ...structurals(schema['properties']) } };
+  const own = structuralSchema(schema);
+  return { ...own, properties: { ...every, ...structuralSchemas(schema['properties']) } };
 }
 
-function structural(schema: TSchema): Record<string, unknown> {
+function structuralSchema(schema: TSchema): Record<string, unknown> {
   const { properties, required, items, ...rest } = schema;
   return {
     ...rest,
-    ...(properties === undefined ? {} : { properties: structurals(properties) }),
+    ...(properties === undefined ? {} : { properties: structuralSchemas(properties) }),
     ...(properties === undefined ? {} : requiredOf(required, properties)),
-    ...(items === undefined ? {} : { items: structural(items) }),
+    ...(items === undefined ? {} : { items: structuralSchema(items) }),
   };
 }
 
-function structurals(schemas: Schemas): Record<string, unknown> {
-  return Object.fromEntries(Object.entries(schemas).map(([name, schema]) => [name, structural(schema)]));
+function structuralSchemas(schemas: Schemas): Record<string, unknown> {
+  return Object.fromEntries(Object.entries(schemas).map(([name, schema]) => [name, structuralSchema(schema)]));
 }
 
 function requiredOf(required: readonly string[] = [], properties: Schemas): Record<string, unknown> {

@@ -8,7 +8,7 @@ import { etcdOperation } from '../../src/crd/schema/etcdoperation.ts';
 import { etcdSnapshot } from '../../src/crd/schema/etcdsnapshot.ts';
 import { etcdSnapshotSchedule } from '../../src/crd/schema/etcdsnapshotschedule.ts';
 import { etcdUser } from '../../src/crd/schema/etcduser.ts';
-import { fieldsOf, type OurPlural } from '../../src/crd/installed.ts';
+import { schemaFieldPaths, type OurPlural } from '../../src/crd/installed.ts';
 import {
   etcdClusters,
   etcdOperations,
@@ -17,17 +17,17 @@ import {
   etcdUsers,
   group,
 } from '../../src/crd/kinds.ts';
-import type { Schema } from '../../src/kube/objects.ts';
+import type { OpenApiSchema } from '../../src/kube/objects.ts';
 import { monitoringFiles } from '../monitoring/files.ts';
 import { chartFiles } from './chart-crds.ts';
 import { clusterColumns, operationColumns, scheduleColumns, snapshotColumns, userColumns } from './columns.ts';
-import { crd } from './crd.ts';
+import { buildCrd } from './crd.ts';
 import { metricsPage } from './metrics.ts';
-import { reference, type Referenced } from './reference.ts';
+import { apiReferencePage, type DocumentedKind } from './reference.ts';
 import { reasonsPage, rulesPage } from './rules.ts';
 import { valuesPage } from './values.ts';
 
-const note = '# Generated from src/crd by `npm run check -- --write`. Change it there.\n';
+const generatedHeader = '# Generated from src/crd by `npm run check -- --write`. Change it there.\n';
 
 /** The content of every generated file, by its path from the top of the checkout. */
 export function generatedFiles(): Map<string, string> {
@@ -40,8 +40,8 @@ export function generatedFiles(): Map<string, string> {
   };
   return new Map([
     ...Object.entries(definitions).flatMap(([plural, definition]): [string, string][] => [
-      [`manifests/crd/${plural}.yaml`, note + yaml(definition)],
-      ...chartFiles(plural, yaml(definition), note),
+      [`manifests/crd/${plural}.yaml`, generatedHeader + yaml(definition)],
+      ...chartFiles(plural, yaml(definition), generatedHeader),
     ]),
     [
       'src/crd/gen/fields.ts',
@@ -54,7 +54,7 @@ export function generatedFiles(): Map<string, string> {
       }),
     ],
     ['src/crd/gen/defaults.ts', defaultList(etcdCluster.properties.spec)],
-    ['docs/api.md', reference(kinds)],
+    ['docs/api.md', apiReferencePage(kinds)],
     ['docs/rules.md', rulesPage()],
     ['docs/reasons.md', reasonsPage()],
     ['docs/metrics.md', metricsPage()],
@@ -66,17 +66,17 @@ export function generatedFiles(): Map<string, string> {
 /** Generates the list of fields that the operator looks for in the installed CRDs at its start. */
 function fieldList(schemas: Readonly<Record<OurPlural, TSchema>>): string {
   const lists = Object.entries(schemas).map(([plural, schema]) => {
-    const plain: Schema = JSON.parse(JSON.stringify(schema));
-    const lines = fieldsOf(plain).map((field) => `    '${field}',\n`);
+    const plain: OpenApiSchema = JSON.parse(JSON.stringify(schema));
+    const lines = schemaFieldPaths(plain).map((field) => `    '${field}',\n`);
     return `  ${plural}: [\n${lines.join('')}  ],\n`;
   });
-  return `${note.replace('#', '//')}export const fields = {\n${lists.join('')}} as const;\n`;
+  return `${generatedHeader.replace('#', '//')}export const fields = {\n${lists.join('')}} as const;\n`;
 }
 
 /** Generates the spec's defaults as data, because the operator does not load the schemas. */
 function defaultList(spec: TSchema): string {
   const found = JSON.stringify(defaultsOf(JSON.parse(JSON.stringify(spec))), undefined, 2);
-  return `${note.replace('#', '//')}export const specDefaults = ${found};\n`;
+  return `${generatedHeader.replace('#', '//')}export const specDefaults = ${found};\n`;
 }
 
 /** The tree of a schema's defaults. Undefined if it has none at any depth. */
@@ -92,7 +92,7 @@ function defaultsOf({ default: value, properties = {}, items }: Defaults): objec
 const unlessEmpty = (fields: object): object | undefined =>
   Object.values(fields).some((field) => field !== undefined) ? fields : undefined;
 
-const kinds: readonly Referenced[] = [
+const kinds: readonly DocumentedKind[] = [
   {
     kind: etcdClusters.kind,
     shortName: 'etcdc',
@@ -121,7 +121,7 @@ const kinds: readonly Referenced[] = [
 ];
 
 export function etcdClusterCrd(): Record<string, unknown> {
-  return crd({
+  return buildCrd({
     group,
     version: 'v1alpha1',
     kind: etcdClusters.kind,
@@ -139,7 +139,7 @@ export function etcdClusterCrd(): Record<string, unknown> {
 }
 
 export function etcdOperationCrd(): Record<string, unknown> {
-  return crd({
+  return buildCrd({
     group,
     version: 'v1alpha1',
     kind: etcdOperations.kind,
@@ -152,7 +152,7 @@ export function etcdOperationCrd(): Record<string, unknown> {
 }
 
 export function etcdSnapshotCrd(): Record<string, unknown> {
-  return crd({
+  return buildCrd({
     group,
     version: 'v1alpha1',
     kind: etcdSnapshots.kind,
@@ -165,7 +165,7 @@ export function etcdSnapshotCrd(): Record<string, unknown> {
 }
 
 export function etcdSnapshotScheduleCrd(): Record<string, unknown> {
-  return crd({
+  return buildCrd({
     group,
     version: 'v1alpha1',
     kind: etcdSnapshotSchedules.kind,
@@ -178,7 +178,7 @@ export function etcdSnapshotScheduleCrd(): Record<string, unknown> {
 }
 
 export function etcdUserCrd(): Record<string, unknown> {
-  return crd({
+  return buildCrd({
     group,
     version: 'v1alpha1',
     kind: etcdUsers.kind,

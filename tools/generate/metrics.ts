@@ -1,13 +1,13 @@
 // The page with all metrics of the operator (docs/metrics.md), from their definitions.
 import { createMetrics } from '../../src/process/metrics.ts';
 
-interface Defined {
+interface MetricDefinition {
   readonly name: string;
   readonly help: string;
   readonly type: unknown;
 }
 
-const labelsOf = (metric: Defined): readonly string[] =>
+const labelsOf = (metric: MetricDefinition): readonly string[] =>
   'labelNames' in metric && Array.isArray(metric.labelNames) ? metric.labelNames.map(String) : [];
 
 export function metricsPage(): string {
@@ -40,7 +40,7 @@ Each replica has these metrics.
 ${table(others, [])}`;
 }
 
-function table(metrics: readonly Defined[], implied: readonly string[]): string {
+function table(metrics: readonly MetricDefinition[], implied: readonly string[]): string {
   const rows = metrics.map((metric) => {
     const labels = labelsOf(metric).filter((label) => !implied.includes(label));
     return `| \`${metric.name}\` | ${String(metric.type)} | ${labels.join(', ')} | ${metric.help} |\n`;

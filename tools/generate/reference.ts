@@ -1,7 +1,7 @@
 // The API reference (docs/api.md): one row for each field of a kind, with its description.
 import type { TSchema } from '@sinclair/typebox';
 
-export interface Referenced {
+export interface DocumentedKind {
   readonly kind: string;
   readonly shortName: string;
   readonly schema: TSchema;
@@ -9,7 +9,7 @@ export interface Referenced {
   readonly name: string;
 }
 
-export const reference = (kinds: readonly Referenced[]): string => `# API reference
+export const apiReferencePage = (kinds: readonly DocumentedKind[]): string => `# API reference
 
 <!-- Generated from src/crd by \`npm run check -- --write\`. Change it there. -->
 
@@ -17,7 +17,7 @@ export const reference = (kinds: readonly Referenced[]): string => `# API refere
 
 ${kinds.map(section).join('\n')}`;
 
-function section({ kind, shortName, schema, name }: Referenced): string {
+function section({ kind, shortName, schema, name }: DocumentedKind): string {
   const { spec, status } = propertiesOf(schema);
   if (spec === undefined || status === undefined) throw new Error(`the schema of ${kind} has no spec or no status`);
   return `## ${kind}
@@ -49,7 +49,7 @@ function fields(schema: TSchema, prefix: string): Field[] {
     const items: TSchema | undefined = field['items'];
     const path = `${prefix}${name}${items === undefined ? '' : '[]'}`;
     return [
-      { path, type: typeOf(field), text: escaped(field.description ?? '') },
+      { path, type: typeOf(field), text: escapePipes(field.description ?? '') },
       ...fields(items ?? field, `${path}.`),
     ];
   });
@@ -68,6 +68,6 @@ function typeOf(schema: TSchema): string {
   return schema['x-kubernetes-int-or-string'] === true ? 'quantity' : String(schema['type']);
 }
 
-function escaped(text: string): string {
+function escapePipes(text: string): string {
   return text.replaceAll('|', '\\|');
 }

@@ -2,14 +2,15 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { needs, type Rule } from '../../src/controllers/cluster/gates/rule.ts';
-import { asideRules, rules, type StagedRule } from '../../src/controllers/cluster/plan.ts';
+import { backgroundRules, rules, type StagedRule } from '../../src/controllers/cluster/plan.ts';
 import { stages } from '../../src/controllers/cluster/stages.ts';
 import { reasons } from '../../src/crd/reasons.ts';
 import type { Nature, ReasonFacts } from '../../src/crd/reasons/reason.ts';
 import { checkout } from '../build/catalog.mjs';
 
-const cluster = join(checkout, 'src/controllers/cluster');
-const note = (source: string) => `<!-- Generated from ${source} by \`npm run check -- --write\`. Change it there. -->`;
+const clusterFolder = join(checkout, 'src/controllers/cluster');
+const generatedHeader = (source: string) =>
+  `<!-- Generated from ${source} by \`npm run check -- --write\`. Change it there. -->`;
 
 /** The reasons that a file gives, in their order there. */
 export function reasonsIn(text: string): readonly string[] {
@@ -18,7 +19,7 @@ export function reasonsIn(text: string): readonly string[] {
 }
 
 function fileOf({ name }: Rule): string {
-  const files = readdirSync(join(cluster, 'rules'), { recursive: true, encoding: 'utf8' });
+  const files = readdirSync(join(clusterFolder, 'rules'), { recursive: true, encoding: 'utf8' });
   const file = files.find((each) => basename(each) === `${name}.ts`);
   if (file === undefined) throw new Error(`the rule ${name} is not in a file of its name`);
   return `rules/${file}`;
@@ -39,8 +40,8 @@ const nameOf = (test: string): string => basename(test, '.test.ts');
 /** A table row for each rule, with the tests that import it. The ones with its name come first. */
 function testRows(): readonly string[] {
   const imports = [...importsOfTests()];
-  return [...rules, ...asideRules].map((rule) => {
-    const file = join(cluster, fileOf(rule));
+  return [...rules, ...backgroundRules].map((rule) => {
+    const file = join(clusterFolder, fileOf(rule));
     const tests = imports.filter(([, imported]) => imported.includes(file)).map(([test]) => test);
     if (tests.length === 0) throw new Error(`no test imports the rule ${rule.name}`);
     const rank = (test: string) => Number(nameOf(test) === rule.name) + Number(nameOf(test).startsWith(rule.name));
@@ -49,15 +50,15 @@ function testRows(): readonly string[] {
   });
 }
 
-const anchor = (reason: string): string => `[\`${reason}\`](reasons.md#${reason.toLowerCase()})`;
+const reasonLink = (reason: string): string => `[\`${reason}\`](reasons.md#${reason.toLowerCase()})`;
 
 function stageSection({ name, does, needs: ofAll, rules: entries }: (typeof stages)[number], index: number): string {
   const rows = entries.map(({ rule, needs: own }) => {
     const file = fileOf(rule);
-    const given = reasonsIn(readFileSync(join(cluster, file), 'utf8'));
+    const given = reasonsIn(readFileSync(join(clusterFolder, file), 'utf8'));
     const wants = own === 'nothing' ? 'not even the needs of its stage' : own.join(', ');
     const link = `[\`${rule.name}\`](../src/controllers/cluster/${file})`;
-    return `| ${link} | ${rule.does} | ${rule.avoids} | ${wants} | ${given.map(anchor).join(', ')} |`;
+    return `| ${link} | ${rule.does} | ${rule.avoids} | ${wants} | ${given.map(reasonLink).join(', ')} |`;
   });
   return `## Stage ${String(index + 1)}: ${name}
 
@@ -69,7 +70,7 @@ ${rows.join('\n')}
 `;
 }
 
-function asideLine(rule: StagedRule): string {
+function backgroundRuleLine(rule: StagedRule): string {
   const wants = rule.needs.length === 0 ? '' : ` It needs: ${rule.needs.join(', ')}.`;
   return `- [\`${rule.name}\`](../src/controllers/cluster/${fileOf(rule)}): ${rule.does} The danger that it avoids: ${rule.avoids}${wants}`;
 }
@@ -77,7 +78,7 @@ function asideLine(rule: StagedRule): string {
 export function rulesPage(): string {
   return `# The rules
 
-${note('src/controllers/cluster/rules')}
+${generatedHeader('src/controllers/cluster/rules')}
 
 The operator decides with these rules. \`src/controllers/cluster/plan.ts\` asks them in this order, stage by stage. A rule reads one observation of the cluster and nothing else.
 A rule has no answer, acts, waits (the wait ends by itself), or is stalled (a person must act). [Architecture](architecture.md#words-of-this-project) defines ticket and other words. [The tests of each rule](#the-tests-of-each-rule) are below.
@@ -93,7 +94,7 @@ ${stages.map(stageSection).join('\n')}
 
 These rules act in each pass whose plan has no act, or an act that is refused again. Their acts are in no condition of the cluster.
 
-${asideRules.map(asideLine).join('\n')}
+${backgroundRules.map(backgroundRuleLine).join('\n')}
 
 ## The needs
 
@@ -132,7 +133,7 @@ export function reasonsPage(): string {
   });
   return `# Reasons
 
-${note('src/crd/reasons')}
+${generatedHeader('src/crd/reasons')}
 
 \`status.plan.reason\` says in one word what the operator does or waits for. The same word is in the conditions, the Events and the log.
 

@@ -16,11 +16,11 @@ The options of the Helm chart. Set one with \`--set replicas=1\`, or several in 
 
 | value | default | meaning |
 | --- | --- | --- |
-${rowsOf(parse(text), commentsIn(text)).join('')}`;
+${rowsOf(parse(text), parseValueComments(text)).join('')}`;
 }
 
 /** The comment above each value, by its path. A value that is itself a comment, such as `# clusterRead: true`, has no default. */
-function commentsIn(text: string): ReadonlyMap<string, string> {
+function parseValueComments(text: string): ReadonlyMap<string, string> {
   const comments = new Map<string, string>();
   const path: string[] = [];
   let above: string[] = [];

@@ -15,43 +15,44 @@ export interface Alert {
 }
 
 /** A metric by cluster. Pod labels are left out, so that an alert continues when its namespace moves to another replica of the operator. */
-const clusters = (metric: string): string => `max by (namespace, name) (etcd_operator_cluster_${metric})`;
+const clusterMetric = (metric: string): string => `max by (namespace, name) (etcd_operator_cluster_${metric})`;
 
-const hibernated = `${clusters('wanted_members')} == 0`;
-const pausedOrDeleted = clusters('status{phase=~"Paused|Deleting"}');
-const deleted = clusters('status{phase="Deleting"}');
+const hibernated = `${clusterMetric('wanted_members')} == 0`;
+const pausedOrDeleted = clusterMetric('status{phase=~"Paused|Deleting"}');
+const deleted = clusterMetric('status{phase="Deleting"}');
 /** Standby clusters that copy or follow. Not during a switch: then the source accepts no writes either. */
-const copy = clusters('standby{phase=~"Copying|Following"}');
-const acceptsWrites = clusters('condition{type="Available", status="True"}');
+const followingStandby = clusterMetric('standby{phase=~"Copying|Following"}');
+const acceptsWrites = clusterMetric('condition{type="Available", status="True"}');
 
-const cluster = '{{ $labels.namespace }}/{{ $labels.name }}';
-const describe = '`kubectl -n NAMESPACE describe etcdclusters.etcdoperator.dev NAME`';
-const operatorLog = '`kubectl -n etcd-operator-system logs -l app.kubernetes.io/name=etcd-operator --prefix --tail=-1`';
-const followPlan = `Follow \`status.plan.action\`: ${describe} shows it.`;
+const clusterLabel = '{{ $labels.namespace }}/{{ $labels.name }}';
+const describeCommand = '`kubectl -n NAMESPACE describe etcdclusters.etcdoperator.dev NAME`';
+const operatorLogCommand =
+  '`kubectl -n etcd-operator-system logs -l app.kubernetes.io/name=etcd-operator --prefix --tail=-1`';
+const followPlan = `Follow \`status.plan.action\`: ${describeCommand} shows it.`;
 
-const ofWrites: readonly Alert[] = [
+const availabilityAlerts: readonly Alert[] = [
   {
     name: 'EtcdClusterNoWrites',
     severity: 'critical',
-    expr: `${clusters('condition{type="Available", status="False"}')}
-  and ${clusters('info')}
+    expr: `${clusterMetric('condition{type="Available", status="False"}')}
+  and ${clusterMetric('info')}
   unless ${hibernated}
   unless ${deleted}
-  unless ${copy}`,
+  unless ${followingStandby}`,
     for: '1m',
-    summary: `etcd cluster ${cluster} accepts no writes`,
+    summary: `etcd cluster ${clusterLabel} accepts no writes`,
     meaning: 'The quorum is lost, an alarm of etcd stops writes, or clients cannot use any member yet.',
     impact: 'Applications cannot write. Without a quorum, most reads fail too.',
-    diagnosis: `${describe} names the members that are down, and why.`,
+    diagnosis: `${describeCommand} names the members that are down, and why.`,
     mitigation: `${followPlan} If data is lost, see [lost quorum](lost-quorum.md). Do not delete PVCs.`,
   },
   {
     name: 'EtcdClusterUnreachable',
     severity: 'critical',
-    expr: `${clusters('condition{type="Available", status="Unknown"}')}
+    expr: `${clusterMetric('condition{type="Available", status="Unknown"}')}
   unless ${hibernated}`,
     for: '5m',
-    summary: `The operator reaches no member of etcd cluster ${cluster}`,
+    summary: `The operator reaches no member of etcd cluster ${clusterLabel}`,
     meaning: 'All Pods run, but no member answers the operator.',
     impact: 'Clients are possibly not affected. The operator cannot repair the cluster.',
     diagnosis:
@@ -64,10 +65,10 @@ const ofWrites: readonly Alert[] = [
     severity: 'critical',
     expr: `max by (namespace, name) (etcd_operator_cluster_status{reason=~"Corrupt|ReplacingCorrupt"})`,
     for: '1m',
-    summary: `Members of etcd cluster ${cluster} have different data`,
+    summary: `Members of etcd cluster ${clusterLabel} have different data`,
     meaning: 'The operator has compared the data of the members, and it differs.',
     impact: 'Clients read different values, depending on the member. A faulty disk can damage the next member too.',
-    diagnosis: `${describe} shows in \`status.integrity\` which members have the same data.`,
+    diagnosis: `${describeCommand} shows in \`status.integrity\` which members have the same data.`,
     mitigation:
       'If most voters have the same data, the operator replaces the others and keeps their PVCs. Otherwise see [Corrupt](reasons.md#corrupt).',
   },
@@ -77,18 +78,18 @@ const membersDown = `sum by (namespace, name) (etcd_operator_cluster_members{rol
   and ${acceptsWrites}
   unless ${pausedOrDeleted}`;
 
-const ofMembers: readonly Alert[] = [
+const memberAlerts: readonly Alert[] = [
   {
     name: 'EtcdClusterCannotLoseMember',
     severity: 'critical',
-    expr: `${clusters('failures_tolerated')} == 0
-  and ${clusters('wanted_members')} > 2
+    expr: `${clusterMetric('failures_tolerated')} == 0
+  and ${clusterMetric('wanted_members')} > 2
   and ${membersDown}`,
     for: '30m',
-    summary: `etcd cluster ${cluster} stops if one more member fails`,
+    summary: `etcd cluster ${clusterLabel} stops if one more member fails`,
     meaning: 'A member has been down for half an hour, and no new member has replaced it.',
     impact: 'The cluster still works. The next failure stops all writes.',
-    diagnosis: `${describe} says what the replacement waits for: mostly a node, a volume or an image.`,
+    diagnosis: `${describeCommand} says what the replacement waits for: mostly a node, a volume or an image.`,
     mitigation: `${followPlan} Drain no node until then.`,
   },
   {
@@ -96,59 +97,59 @@ const ofMembers: readonly Alert[] = [
     severity: 'warning',
     expr: membersDown,
     for: '15m',
-    summary: `Members of etcd cluster ${cluster} that are down: {{ $value }}`,
+    summary: `Members of etcd cluster ${clusterLabel} that are down: {{ $value }}`,
     meaning: 'A member does not answer, or has no connection to the others.',
     impact: 'The cluster works, but can lose fewer members.',
-    diagnosis: `${describe} says in \`status.members\` what is wrong with the member.`,
+    diagnosis: `${describeCommand} says in \`status.members\` what is wrong with the member.`,
     mitigation:
       'Mostly nothing: a new member replaces it after `recovery.replaceAfter`. If that is Never, fix or replace the member.',
   },
 ];
 
-const ofChanges: readonly Alert[] = [
+const changeAlerts: readonly Alert[] = [
   {
     name: 'EtcdClusterActionNeeded',
     severity: 'warning',
     expr: 'max by (namespace, name, reason) (etcd_operator_cluster_status{phase="ActionNeeded"})',
     for: '5m',
-    summary: `etcd cluster ${cluster} needs a person: {{ $labels.reason }}`,
+    summary: `etcd cluster ${clusterLabel} needs a person: {{ $labels.reason }}`,
     meaning: 'The operator cannot continue without you. [Reasons](reasons.md) explains the label `reason`.',
     impact: 'A repair or a change waits. EtcdClusterNoWrites says whether applications are affected.',
-    diagnosis: `${describe} shows the cause in \`status.plan\`.`,
+    diagnosis: `${describeCommand} shows the cause in \`status.plan\`.`,
     mitigation: followPlan,
   },
   {
     name: 'EtcdClusterChangeTakesLong',
     severity: 'warning',
     // Other alerts report members that are down.
-    expr: `${clusters('condition{type="Reconciling", status="True"}')}
-  unless ${clusters('status{phase="Degraded"}')}`,
+    expr: `${clusterMetric('condition{type="Reconciling", status="True"}')}
+  unless ${clusterMetric('status{phase="Degraded"}')}`,
     for: '2h',
-    summary: `The operator has worked on etcd cluster ${cluster} for two hours`,
+    summary: `The operator has worked on etcd cluster ${clusterLabel} for two hours`,
     meaning: 'A change or a repair has not ended. A wait for a maintenance window does not count.',
     impact: 'Some members do not have the current spec, or a member is missing.',
-    diagnosis: `${describe} shows in \`status.plan\` what the operator waits for.`,
+    diagnosis: `${describeCommand} shows in \`status.plan\` what the operator waits for.`,
     mitigation: 'Wait if a large database is copied. Otherwise fix what the message names.',
   },
   {
     name: 'EtcdStandbyBehind',
     severity: 'warning',
-    expr: `time() - ${clusters('standby_current_timestamp_seconds')} > 60
-  and ${copy}
+    expr: `time() - ${clusterMetric('standby_current_timestamp_seconds')} > 60
+  and ${followingStandby}
   unless ${hibernated}`,
     for: '5m',
-    summary: `The copy ${cluster} is {{ $value | humanizeDuration }} behind its source`,
+    summary: `The copy ${clusterLabel} is {{ $value | humanizeDuration }} behind its source`,
     meaning: 'A cluster with `spec.standby` lacks the writes of more than a minute.',
     impact: 'The source works as before, but a Switch cannot begin. When the source compacts, the copy begins again.',
-    diagnosis: `${describe} shows the cause in \`status.plan\`.`,
+    diagnosis: `${describeCommand} shows the cause in \`status.plan\`.`,
     mitigation: `${followPlan} The copy then catches up by itself.`,
   },
   {
     name: 'EtcdClusterPaused',
     severity: 'warning',
-    expr: clusters('status{phase="Paused"}'),
+    expr: clusterMetric('status{phase="Paused"}'),
     for: '24h',
-    summary: `etcd cluster ${cluster} has been paused for a day`,
+    summary: `etcd cluster ${clusterLabel} has been paused for a day`,
     meaning: '`spec.paused` or the annotation `etcdoperator.dev/paused` is true. Possibly somebody forgot that.',
     impact: 'The operator repairs nothing. Alerts about single members are silent.',
     diagnosis: 'Ask who paused the cluster.',
@@ -157,39 +158,39 @@ const ofChanges: readonly Alert[] = [
   },
 ];
 
-const day = '24 * 3600';
+const secondsPerDay = '24 * 3600';
 
-const ofData: readonly Alert[] = [
+const dataAlerts: readonly Alert[] = [
   {
     name: 'EtcdDatabaseAlmostFull',
     severity: 'critical',
-    expr: `${clusters('database_size_bytes')} / ${clusters('database_quota_bytes')} > 0.9`,
+    expr: `${clusterMetric('database_size_bytes')} / ${clusterMetric('database_quota_bytes')} > 0.9`,
     for: '15m',
-    summary: `The database of etcd cluster ${cluster} has reached {{ $value | humanizePercentage }} of its quota`,
+    summary: `The database of etcd cluster ${clusterLabel} has reached {{ $value | humanizePercentage }} of its quota`,
     meaning: 'The database file is nearly as large as etcd allows, and the operator could not free enough space.',
     impact: 'At 100 %, etcd accepts no more writes.',
-    diagnosis: `${describe} shows \`dbSize\` and \`dbSizeInUse\` of each member. The difference is free space.`,
+    diagnosis: `${describeCommand} shows \`dbSize\` and \`dbSizeInUse\` of each member. The difference is free space.`,
     mitigation: `${followPlan} Without an action, create an EtcdOperation of type Defragment. See [storage](storage.md).`,
   },
   {
     name: 'EtcdDatabaseNeedsSpace',
     severity: 'warning',
-    expr: clusters('needed_storage_bytes'),
+    expr: clusterMetric('needed_storage_bytes'),
     for: '1h',
-    summary: `etcd cluster ${cluster} needs volumes of {{ $value | humanize1024 }}B`,
+    summary: `etcd cluster ${clusterLabel} needs volumes of {{ $value | humanize1024 }}B`,
     meaning: 'Live keys fill most of the database quota.',
     impact: 'etcd still accepts writes.',
-    diagnosis: `${describe} shows the size in \`status.neededStorageSize\`.`,
+    diagnosis: `${describeCommand} shows the size in \`status.neededStorageSize\`.`,
     mitigation: `${followPlan} With a larger quota, the members restart one after another.`,
   },
   {
     name: 'EtcdSnapshotTooOld',
     severity: 'warning',
-    expr: `${clusters('condition{type="BackedUp", status="False"}')}
+    expr: `${clusterMetric('condition{type="BackedUp", status="False"}')}
   unless ${hibernated}
-  unless ${copy}`,
+  unless ${followingStandby}`,
     for: '1h',
-    summary: `etcd cluster ${cluster} has no recent snapshot`,
+    summary: `etcd cluster ${clusterLabel} has no recent snapshot`,
     meaning:
       'Snapshots of a schedule fail, or the newest one has other data than the cluster. Or the history is late, or lacks a snapshot.',
     impact: 'After a loss of all volumes, recent writes are lost.',
@@ -201,31 +202,31 @@ const ofData: readonly Alert[] = [
     name: 'EtcdHistoryLate',
     severity: 'warning',
     // A recorder that never has read the store has no delay.
-    expr: `(${clusters('history_delay_seconds')} - ${clusters('history_interval_seconds')} > 60
-  or (${clusters('history_interval_seconds')} unless ${clusters('history_delay_seconds')}))
-  and ${clusters('info')}
+    expr: `(${clusterMetric('history_delay_seconds')} - ${clusterMetric('history_interval_seconds')} > 60
+  or (${clusterMetric('history_interval_seconds')} unless ${clusterMetric('history_delay_seconds')}))
+  and ${clusterMetric('info')}
   unless ${hibernated}
-  unless ${copy}`,
+  unless ${followingStandby}`,
     for: '2m',
-    summary: `The history of etcd cluster ${cluster} is late`,
+    summary: `The history of etcd cluster ${clusterLabel} is late`,
     meaning: 'The store lacks the writes of more than a minute.',
     impact: 'After a loss of all volumes, these writes are lost. When etcd compacts them, the history is interrupted.',
-    diagnosis: `${describe} has the cause in the condition \`BackedUp\`.`,
+    diagnosis: `${describeCommand} has the cause in the condition \`BackedUp\`.`,
     mitigation:
       'Fix the cause. The recorder then catches up by itself. See [backups](backups.md#see-what-can-be-restored).',
   },
   {
     name: 'EtcdHistoryTrialFailed',
     severity: 'warning',
-    expr: `${clusters('history_trial_failed')} == 1
-  and ${clusters('info')}
+    expr: `${clusterMetric('history_trial_failed')} == 1
+  and ${clusterMetric('info')}
   unless ${hibernated}`,
     // After an outage of the store, the operator tries again within this time.
     for: '30m',
-    summary: `A trial could not restore the history of etcd cluster ${cluster}`,
+    summary: `A trial could not restore the history of etcd cluster ${clusterLabel}`,
     meaning: 'The operator has tried to restore the last hours of the history, and has failed.',
     impact: 'A restore to a moment of these hours probably fails too. The snapshots are as good as before.',
-    diagnosis: `${describe} has the cause in \`status.backup.trial\`.`,
+    diagnosis: `${describeCommand} has the cause in \`status.backup.trial\`.`,
     mitigation:
       'Fix the cause. If the history is damaged, take a snapshot. See [backups](backups.md#prove-the-backups).',
   },
@@ -233,24 +234,24 @@ const ofData: readonly Alert[] = [
     name: 'EtcdCertificateEndsSoon',
     severity: 'warning',
     // Certificates with a short life are always near their end. But they change each week.
-    expr: `${clusters('certificate_expiry_timestamp_seconds')} - time() < 7 * ${day}
-  and ${clusters('certificate_expiry_timestamp_seconds')} == ${clusters('certificate_expiry_timestamp_seconds offset 7d')}`,
+    expr: `${clusterMetric('certificate_expiry_timestamp_seconds')} - time() < 7 * ${secondsPerDay}
+  and ${clusterMetric('certificate_expiry_timestamp_seconds')} == ${clusterMetric('certificate_expiry_timestamp_seconds offset 7d')}`,
     for: '1h',
-    summary: `A certificate of etcd cluster ${cluster} ends in {{ $value | humanizeDuration }}`,
+    summary: `A certificate of etcd cluster ${clusterLabel} ends in {{ $value | humanizeDuration }}`,
     meaning: 'The operator should have renewed this certificate long ago.',
     impact: 'When the certificate ends, members and clients lose their connections.',
-    diagnosis: `${operatorLog} says why the operator cannot renew the certificate.`,
+    diagnosis: `${operatorLogCommand} says why the operator cannot renew the certificate.`,
     mitigation: 'Give the operator access to Secrets, or fix the issuer of cert-manager. See [TLS](tls.md).',
   },
 ];
 
-const users = (metric: string): string => `max by (namespace, name) (etcd_operator_user_${metric})`;
+const userMetric = (metric: string): string => `max by (namespace, name) (etcd_operator_user_${metric})`;
 
-const ofUsers: readonly Alert[] = [
+const userAlerts: readonly Alert[] = [
   {
     name: 'EtcdUserNotReady',
     severity: 'warning',
-    expr: `${users('ready')} == 0`,
+    expr: `${userMetric('ready')} == 0`,
     for: '1h',
     summary: 'EtcdUser {{ $labels.namespace }}/{{ $labels.name }} is not Ready',
     meaning: 'The user is refused, the operator cannot write its Secret, or its cluster does not serve.',
@@ -260,7 +261,7 @@ const ofUsers: readonly Alert[] = [
   },
 ];
 
-const ofOperator: readonly Alert[] = [
+const operatorAlerts: readonly Alert[] = [
   {
     name: 'EtcdOperatorDown',
     severity: 'critical',
@@ -282,7 +283,7 @@ const ofOperator: readonly Alert[] = [
       'The operator cannot read a cluster, write its status, or hold the Lease of its namespace. Or the CRDs are older than the operator.',
     impact:
       'The operator does not repair some clusters, and their status is old. With older CRDs, a new replica does no work at all.',
-    diagnosis: `${operatorLog} names the permission, the cluster or the CRD.`,
+    diagnosis: `${operatorLogCommand} names the permission, the cluster or the CRD.`,
     mitigation:
       'Install roles and CRDs of the same version as the operator. Allow its Leases in quotas and policies. See [install](install.md).',
   },
@@ -302,4 +303,11 @@ const ofOperator: readonly Alert[] = [
   },
 ];
 
-export const alerts: readonly Alert[] = [...ofWrites, ...ofMembers, ...ofChanges, ...ofData, ...ofUsers, ...ofOperator];
+export const alerts: readonly Alert[] = [
+  ...availabilityAlerts,
+  ...memberAlerts,
+  ...changeAlerts,
+  ...dataAlerts,
+  ...userAlerts,
+  ...operatorAlerts,
+];

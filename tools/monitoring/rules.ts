@@ -2,7 +2,7 @@
 import { stringify } from 'yaml';
 import { alerts, type Alert } from './alerts.ts';
 
-const note = (sign: string): string =>
+const generatedHeader = (sign: string): string =>
   `${sign} Generated from tools/monitoring/alerts.ts by \`npm run check -- --write\`. Change it there.`;
 
 const ruleOf = ({ name, severity, expr, for: duration, summary, impact, diagnosis }: Alert) => ({
@@ -13,18 +13,18 @@ const ruleOf = ({ name, severity, expr, for: duration, summary, impact, diagnosi
   // Only users know the address of their copy. The chart puts it in.
   annotations: {
     summary,
-    description: `${impact} ${forThisCluster(diagnosis)}`,
+    description: `${impact} ${withAlertLabels(diagnosis)}`,
     runbook_url: `docs/alerts.md#${name.toLowerCase()}`,
   },
 });
 
 /** Replaces NAMESPACE and NAME with the alert's labels, so that the pager shows a command to copy. */
-const forThisCluster = (text: string): string =>
+const withAlertLabels = (text: string): string =>
   text.replaceAll('NAMESPACE', '{{ $labels.namespace }}').replaceAll('NAME', '{{ $labels.name }}');
 
 const groups = [{ name: 'etcd-operator', rules: alerts.map(ruleOf) }];
 
-const yaml = (value: unknown): string => `${note('#')}\n${stringify(value, { lineWidth: 0 })}`;
+const yaml = (value: unknown): string => `${generatedHeader('#')}\n${stringify(value, { lineWidth: 0 })}`;
 
 /** The alerts as a file for `rule_files` of Prometheus. */
 export const rulesFile = (): string => yaml({ groups });
@@ -44,7 +44,7 @@ export const prometheusRule = (): string =>
 
 export const alertsPage = (): string => `# Alerts
 
-<!-- ${note('').trim()} -->
+<!-- ${generatedHeader('').trim()} -->
 
 [Monitoring](monitoring.md) says how to install these alerts. \`critical\` is worth waking somebody, and \`warning\` can wait until the morning.
 Hibernated clusters are silent, and so are copies that follow. Paused clusters are silent as long as they accept writes, and for one day.

@@ -32,12 +32,12 @@ interface Monitor {
 export interface ScrapeConfig {
   readonly job_name: string;
   readonly honor_labels: boolean;
-  readonly kubernetes_sd_configs: readonly [Search];
+  readonly kubernetes_sd_configs: readonly [PodDiscovery];
   readonly relabel_configs: readonly object[];
 }
 
 /** Which Pods Prometheus looks for. */
-interface Search {
+interface PodDiscovery {
   readonly role: 'pod';
   /** Absent: all. */
   readonly namespaces?: { readonly names: readonly [string] };
@@ -47,11 +47,12 @@ interface Search {
 const folder = 'manifests/monitoring';
 const monitors = ['servicemonitor.yaml', 'podmonitor.yaml'];
 
-const note = `# Generated from the monitors in this folder by \`npm run check -- --write\`. Change them there.
+const generatedHeader = `# Generated from the monitors in this folder by \`npm run check -- --write\`. Change them there.
 # For Prometheus without the Prometheus operator. Its ServiceAccount must be allowed to list and watch Pods.
 `;
 
-export const scrapeFile = (): string => note + stringify({ scrape_configs: scrapeConfigs() }, { lineWidth: 0 });
+export const scrapeFile = (): string =>
+  generatedHeader + stringify({ scrape_configs: scrapeConfigs() }, { lineWidth: 0 });
 
 export function scrapeConfigs(): readonly ScrapeConfig[] {
   const found = monitors.map((file): Monitor => parse(readFileSync(join(checkout, folder, file), 'utf8')));
@@ -63,7 +64,7 @@ function configsOf(monitor: Monitor): readonly ScrapeConfig[] {
   return podMetricsEndpoints.map(({ port, honorLabels = false, relabelings }) => ({
     job_name: monitor.metadata.name,
     honor_labels: honorLabels,
-    kubernetes_sd_configs: [searchOf(monitor)],
+    kubernetes_sd_configs: [podDiscoveryOf(monitor)],
     relabel_configs: [
       { source_labels: ['__meta_kubernetes_pod_container_port_name'], regex: port, action: 'keep' },
       { source_labels: ['__meta_kubernetes_pod_phase'], regex: 'Succeeded|Failed', action: 'drop' },
@@ -74,7 +75,7 @@ function configsOf(monitor: Monitor): readonly ScrapeConfig[] {
   }));
 }
 
-function searchOf({ metadata, spec: { namespaceSelector, selector } }: Monitor): Search {
+function podDiscoveryOf({ metadata, spec: { namespaceSelector, selector } }: Monitor): PodDiscovery {
   const labels = Object.entries(selector.matchLabels).map(([name, value]) => `${name}=${value}`);
   return {
     role: 'pod',

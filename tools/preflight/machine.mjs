@@ -22,7 +22,7 @@ import { Refusal } from './refusal.mjs';
  */
 export function checkMachine(needs, command) {
   completePath();
-  const machine = lookAt(needs);
+  const machine = inspectMachine(needs);
   const found = problems(needs, machine, command);
   if (found.length > 0) throw new Refusal(found.join('\n'));
   return () => {
@@ -33,7 +33,7 @@ export function checkMachine(needs, command) {
 /** What this machine offers to tests. Changes nothing on it. */
 export function machineCapabilities() {
   completePath();
-  const { platform, root, apt, goVersion, missingPackages } = lookAt({
+  const { platform, root, apt, goVersion, missingPackages } = inspectMachine({
     localCluster: false,
     kubectl: false,
     recipes: [],
@@ -57,8 +57,8 @@ function completePath() {
  * @param {import('./needs.mjs').Needs} needs
  * @returns {import('./needs.mjs').Machine}
  */
-function lookAt(needs) {
-  const [goVersion, goCache, goModules] = askGo();
+function inspectMachine(needs) {
+  const [goVersion, goCache, goModules] = readGoEnv();
   const missing = needs.recipes.filter((recipe) => !existsSync(buildFolder(recipe, goVersion ?? '')));
   const disk = diskNeeds({ ...needs, recipes: missing }, modulesInstalled());
   return {
@@ -68,18 +68,18 @@ function lookAt(needs) {
     kubectl: isThere('kubectl'),
     goVersion,
     places: [
-      place(cacheFolder(), disk.cache),
+      diskSpaceOf(cacheFolder(), disk.cache),
       // About a fifth of what a build leaves are sources, the rest is compiled.
-      place(goCache ?? join(homedir(), '.cache/go-build'), disk.goCaches * 0.8),
-      place(goModules ?? join(homedir(), 'go/pkg/mod'), disk.goCaches * 0.2),
-      place(checkout, disk.checkout),
+      diskSpaceOf(goCache ?? join(homedir(), '.cache/go-build'), disk.goCaches * 0.8),
+      diskSpaceOf(goModules ?? join(homedir(), 'go/pkg/mod'), disk.goCaches * 0.2),
+      diskSpaceOf(checkout, disk.checkout),
     ],
     missingPackages: debianPackages.filter(({ programs }) => !programs.every(isThere)),
   };
 }
 
 /** @returns {string[]} */
-function askGo() {
+function readGoEnv() {
   try {
     const answer = execFileSync('go', ['env', 'GOVERSION', 'GOCACHE', 'GOMODCACHE'], { encoding: 'utf8' });
     return answer.trim().split('\n');
@@ -94,7 +94,7 @@ function askGo() {
  * @param {number} neededGB
  * @returns {import('./needs.mjs').Place}
  */
-function place(path, neededGB) {
+function diskSpaceOf(path, neededGB) {
   let existing = path;
   while (!existsSync(existing)) existing = dirname(existing);
   const { bavail, bsize } = statfsSync(existing);

@@ -15,17 +15,21 @@ import { Refusal } from './refusal.mjs';
  */
 
 /** Overrides the options that an npm which started us passes on, such as those of `npm install --global` or `npm pack --dry-run`. */
-const here = ['--no-global', '--location=project', '--no-dry-run', '--include=dev'];
+const localInstallFlags = ['--no-global', '--location=project', '--no-dry-run', '--include=dev'];
 
 export function installModules() {
   if (modulesInstalled()) return;
   console.error('installing the npm packages of package-lock.json');
   const [program, ...first] = npmCommand();
   // No package needs its install script, so none gets to run one.
-  const { status, error } = spawnSync(program, [...first, 'ci', '--ignore-scripts', '--loglevel=error', ...here], {
-    cwd: checkout,
-    stdio: ['ignore', 2, 2],
-  });
+  const { status, error } = spawnSync(
+    program,
+    [...first, 'ci', '--ignore-scripts', '--loglevel=error', ...localInstallFlags],
+    {
+      cwd: checkout,
+      stdio: ['ignore', 2, 2],
+    },
+  );
   if (status !== 0) {
     throw new Refusal(`could not install the npm packages (${error?.message ?? `exit code ${status}`}): \`npm ci\``);
   }

@@ -29,7 +29,7 @@ function versionOf(node) {
   return spawnSync(node, ['--version'], { encoding: 'utf8' }).stdout ?? '';
 }
 
-const needed = `Node 24.2 or newer is needed, this is ${process.version}: install it from https://nodejs.org/en/download`;
+const nodeTooOldMessage = `Node 24.2 or newer is needed, this is ${process.version}: install it from https://nodejs.org/en/download`;
 
 function nodeOfConda() {
   const folder = join(cacheFolder(), 'node', versions.prebuilt.nodejs);
@@ -39,7 +39,8 @@ function nodeOfConda() {
 
 /** @param {string} folder */
 function download(folder) {
-  if (micromamba() === undefined) throw new Refusal(`${needed}, or install micromamba, and this command downloads it`);
+  if (micromamba() === undefined)
+    throw new Refusal(`${nodeTooOldMessage}, or install micromamba, and this command downloads it`);
   const { nodejs } = versions.prebuilt;
   console.error(`downloading Node ${nodejs} from conda-forge into ${folder}`);
   const work = `${folder}.${process.pid}.tmp`;
@@ -55,7 +56,9 @@ function download(folder) {
   } catch (error) {
     // Another run was faster.
     if (existsSync(folder)) return;
-    throw new Refusal(`${error instanceof Error ? error.message : String(error)}\nThe download failed. ${needed}`);
+    throw new Refusal(
+      `${error instanceof Error ? error.message : String(error)}\nThe download failed. ${nodeTooOldMessage}`,
+    );
   } finally {
     if (existsSync(work)) rmSync(work, { recursive: true });
   }

@@ -6,15 +6,15 @@ import type { Report } from '../build/binaries.ts';
 import { checkout } from '../build/catalog.mjs';
 import { blobPath, contentOf, type Content, type Descriptor, type Image } from '../build/oci.ts';
 import { messageOf, pullManifest } from './pull.ts';
-import { readReference } from './reference.ts';
-import { checked, type Source } from './registry.ts';
+import { parseImageReference } from './reference.ts';
+import { verifyDigest, type ImageSource } from './registry.ts';
 
-export interface Base {
+export interface BaseImageSource {
   readonly name: string;
   readonly digest: string;
   /** Names the image of each processor. */
   readonly index: Content;
-  readonly source: Source;
+  readonly source: ImageSource;
 }
 
 /** As an index says what an image is for. */
@@ -37,12 +37,12 @@ export async function baseOfDockerfile(): Promise<string> {
 }
 
 /** An image in a registry, or a folder with an OCI layout. */
-export async function openBase(text: string, plainHttp = false): Promise<Base> {
+export async function openBaseImage(text: string, plainHttp = false): Promise<BaseImageSource> {
   if (existsSync(text)) {
     const index = contentOf('', [await readFile(join(text, 'index.json'))]);
-    return { name: basename(text), digest: index.digest, index, source: layout(text) };
+    return { name: basename(text), digest: index.digest, index, source: ociLayoutSource(text) };
   }
-  const reference = readReference(text);
+  const reference = parseImageReference(text);
   const { manifest: index, repository: source } = await pullManifest(reference, plainHttp).catch((error: unknown) => {
     const advice =
       'Behind a proxy, set HTTPS_PROXY. To use a mirror or a folder, add --base: docs/releases.md says how';
@@ -52,19 +52,19 @@ export async function openBase(text: string, plainHttp = false): Promise<Base> {
 }
 
 /** Reads images from a folder with an OCI layout, made for example by `skopeo copy --all docker://IMAGE oci:FOLDER`. */
-export function layout(folder: string): Source {
-  const blob: Source['blob'] = async ({ mediaType, digest }) =>
-    checked(contentOf(mediaType, [await readFile(join(folder, blobPath({ digest })))]), digest);
+export function ociLayoutSource(folder: string): ImageSource {
+  const blob: ImageSource['blob'] = async ({ mediaType, digest }) =>
+    verifyDigest(contentOf(mediaType, [await readFile(join(folder, blobPath({ digest })))]), digest);
   return { blob, manifest: (digest) => blob({ mediaType: '', digest }) };
 }
 
 /** Reads the base image for Linux on this processor. Throws if there is none. */
-export async function readBase(
-  { name, index, source }: Base,
+export async function readBaseImage(
+  { name, index, source }: BaseImageSource,
   architecture: string,
   report: Report = () => undefined,
 ): Promise<{ readonly platform: Platform; readonly image: Image }> {
-  const found = await find(source, index, architecture);
+  const found = await findPlatformManifest(source, index, architecture);
   if (found === undefined) throw new Error(`${name} has no image for linux/${architecture}`);
   const { config, layers = [] }: Manifest = JSON.parse(textOf(await source.manifest(found.digest)));
   if (config === undefined) throw new Error(`${name} has a manifest without a config: ${found.digest}`);
@@ -80,8 +80,8 @@ export async function readBase(
 }
 
 /** Finds the manifest for Linux on this processor. Recursive: the index of an OCI layout can name another index. */
-async function find(
-  source: Source,
+async function findPlatformManifest(
+  source: ImageSource,
   index: Content,
   architecture: string,
 ): Promise<{ readonly digest: string; readonly platform: Platform } | undefined> {
@@ -89,7 +89,7 @@ async function find(
   for (const { platform, mediaType, digest } of manifests) {
     if (platform?.os === 'linux' && platform.architecture === architecture) return { digest, platform };
     const inner = /index|manifest\.list/.test(mediaType) && (await source.manifest(digest));
-    const found = inner && (await find(source, inner, architecture));
+    const found = inner && (await findPlatformManifest(source, inner, architecture));
     if (found) return found;
   }
   return undefined;

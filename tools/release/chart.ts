@@ -17,20 +17,20 @@ export interface ReleasedImage {
 
 /** The operator's chart as an OCI artifact, whose one layer is the file that `helm install` takes. `github`: OWNER/NAME of the publishing repository. */
 export async function packagedChart(image: ReleasedImage, github?: string): Promise<Artifact> {
-  const texts = await textsOf('etcd-operator');
+  const texts = await readChartFiles('etcd-operator');
   texts.set('values.yaml', withImage(texts.get('values.yaml') ?? '', image));
   // Artifact Hub shows this page.
   texts.set('README.md', await readFile(join(checkout, 'docs/values.md'), 'utf8'));
-  return packaged('etcd-operator', texts, github);
+  return packageChart('etcd-operator', texts, github);
 }
 
 /** The chart that has only the CRDs. */
 export async function packagedCRDs(github?: string): Promise<Artifact> {
-  return packaged('etcd-operator-crds', await textsOf('etcd-operator-crds'), github);
+  return packageChart('etcd-operator-crds', await readChartFiles('etcd-operator-crds'), github);
 }
 
 /** By the path in the chart. */
-async function textsOf(chart: string): Promise<Map<string, string>> {
+async function readChartFiles(chart: string): Promise<Map<string, string>> {
   const folder = join(checkout, 'charts', chart);
   const entries = await readdir(folder, { recursive: true, withFileTypes: true });
   const paths = entries
@@ -41,7 +41,7 @@ async function textsOf(chart: string): Promise<Map<string, string>> {
   return texts;
 }
 
-function packaged(chart: string, texts: ReadonlyMap<string, string>, github: string | undefined): Artifact {
+function packageChart(chart: string, texts: ReadonlyMap<string, string>, github: string | undefined): Artifact {
   const about = withAddresses(texts.get('Chart.yaml') ?? '', github);
   const files = [...texts].map(([path, text]) => entryOf(join(chart, path), path === 'Chart.yaml' ? about : text));
   // Not compressed, although Helm wants gzip: another version of a compressor would change the digest.

@@ -23,9 +23,9 @@ export async function credentialsFor(registry: string): Promise<Credentials | un
   // Docker Hub has kept the name of its first API.
   const key = registry === 'docker.io' ? 'https://index.docker.io/v1/' : registry;
   const { auth } = auths[key] ?? {};
-  if (auth !== undefined && auth !== '') return readPair(Buffer.from(auth, 'base64').toString());
+  if (auth !== undefined && auth !== '') return parseUserAndPassword(Buffer.from(auth, 'base64').toString());
   const helper = credHelpers[key] ?? (key in auths ? credsStore : undefined);
-  return helper === undefined ? undefined : askHelper(helper, key);
+  return helper === undefined ? undefined : runCredentialHelper(helper, key);
 }
 
 async function readConfig(): Promise<DockerConfig> {
@@ -34,12 +34,12 @@ async function readConfig(): Promise<DockerConfig> {
   return config;
 }
 
-function readPair(pair: string): Credentials {
+function parseUserAndPassword(pair: string): Credentials {
   const colon = pair.indexOf(':');
   return { username: pair.slice(0, colon), password: pair.slice(colon + 1) };
 }
 
-async function askHelper(helper: string, key: string): Promise<Credentials> {
+async function runCredentialHelper(helper: string, key: string): Promise<Credentials> {
   const answer = await exec(`docker-credential-${helper}`, ['get'], { input: key, env: process.env });
   const { Username: username, Secret: password }: Record<'Username' | 'Secret', string> = JSON.parse(answer);
   return { username, password };

@@ -3,7 +3,7 @@ import { minors } from '../../src/etcd/versions.ts';
 import type { Report } from '../build/binaries.ts';
 import type { Platform } from './base.ts';
 import { messageOf, pullManifest } from './pull.ts';
-import { readReference } from './reference.ts';
+import { parseImageReference } from './reference.ts';
 
 /** Throws unless the newest patch of each minor is published: the default version is one of them, and an upgrade passes the others. */
 export async function verifyEtcdImages(repository: string, report: Report): Promise<void> {
@@ -21,7 +21,7 @@ export async function verifyEtcdImages(repository: string, report: Report): Prom
 }
 
 async function verifyImage(image: string, architectures: readonly string[]): Promise<void> {
-  const { manifest } = await pullManifest(readReference(image));
+  const { manifest } = await pullManifest(parseImageReference(image));
   const { manifests = [] }: { manifests?: readonly { platform?: Platform }[] } = JSON.parse(
     Buffer.concat(manifest.pieces).toString(),
   );

@@ -1,6 +1,6 @@
 // Compares the table of etcd versions with the published ones, and says what to change. Pure.
-import { olderFirst } from '../../src/etcd/upgrade-path.ts';
-import { isAtLeast, parseVersion } from '../../src/etcd/versions.ts';
+import { compareVersionStrings } from '../../src/etcd/upgrade-path.ts';
+import { isVersionAtLeast, parseVersion } from '../../src/etcd/versions.ts';
 import { minorOf } from '../build/kubernetes.mjs';
 
 interface Row {
@@ -19,21 +19,23 @@ export interface Proposal {
 }
 
 /** `table`: the newest known patch of each minor. `tags`: as Go lists them, such as v3.6.1. */
-export function propose(table: readonly string[], tags: readonly string[]): Proposal {
+export function proposeVersions(table: readonly string[], tags: readonly string[]): Proposal {
   const versions = tags.map((tag) => tag.replace(/^v/, ''));
-  const releases = versions.filter((version) => parseVersion(version) !== undefined).sort(olderFirst);
+  const releases = versions.filter((version) => parseVersion(version) !== undefined).sort(compareVersionStrings);
   const newest = new Map(releases.map((version) => [minorOf(version), version]));
   const isReached = (version: string) =>
-    [...table, ...releases].some((other) => minorOf(other) === minorOf(version) && isAtLeast(other, version));
+    [...table, ...releases].some((other) => minorOf(other) === minorOf(version) && isVersionAtLeast(other, version));
   return {
     rows: table.map((known) => ({ minor: minorOf(known), known, published: newest.get(minorOf(known)) })),
-    newMinors: [...newest.values()].filter((one) => !table.some((known) => isAtLeast(known, `${minorOf(one)}.0`))),
+    newMinors: [...newest.values()].filter(
+      (one) => !table.some((known) => isVersionAtLeast(known, `${minorOf(one)}.0`)),
+    ),
     preReleases: versions.filter((one) => one.includes('-') && !isReached(one.replace(/-.*/, ''))),
   };
 }
 
 /** The X.Y of a version, also of one that the operator does not know. */
-export function proposalInWords({ rows, newMinors, preReleases }: Proposal): string {
+export function formatProposal({ rows, newMinors, preReleases }: Proposal): string {
   const newer = rows.filter(hasNewer);
   return [
     'minor  known    proposed',
@@ -47,12 +49,12 @@ export function proposalInWords({ rows, newMinors, preReleases }: Proposal): str
 
 type Newer = Row & { readonly published: string };
 
-const hasNewer = (row: Row): row is Newer => row.published !== undefined && !isAtLeast(row.known, row.published);
+const hasNewer = (row: Row): row is Newer => row.published !== undefined && !isVersionAtLeast(row.known, row.published);
 
 function proposedFor({ known, published }: Row): string {
   if (published === undefined) return "unknown: Go lists no release of this minor. Look at etcd's own list of releases";
   if (published === known) return 'no change';
-  return isAtLeast(published, known) ? published : `unknown: the list of your module proxy ends at ${published}`;
+  return isVersionAtLeast(published, known) ? published : `unknown: the list of your module proxy ends at ${published}`;
 }
 
 const stepsFor = (newer: readonly Newer[]): readonly string[] => [

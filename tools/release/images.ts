@@ -9,8 +9,8 @@ import {
   type Artifact,
   type Content,
 } from '../build/oci.ts';
-import { operatorSettings, withApplication } from '../build/operator-image.ts';
-import { readBase, type Base, type Platform } from './base.ts';
+import { operatorSettings, withBundledFiles } from '../build/operator-image.ts';
+import { readBaseImage, type BaseImageSource, type Platform } from './base.ts';
 
 export const allArchitectures = ['amd64', 'arm64'];
 
@@ -29,13 +29,17 @@ export interface Images {
   readonly packages: readonly string[];
 }
 
-export async function releaseImages(base: Base, architectures: readonly string[], report: Report): Promise<Images> {
+export async function releaseImages(
+  base: BaseImageSource,
+  architectures: readonly string[],
+  report: Report,
+): Promise<Images> {
   report('bundling the operator');
-  return withApplication(async (files, packages) => {
+  return withBundledFiles(async (files, packages) => {
     const layer = await layerOf(files);
     const images = await Promise.all(
       architectures.map(async (architecture) => {
-        const { platform, image } = await readBase(base, architecture, report);
+        const { platform, image } = await readBaseImage(base, architecture, report);
         return { platform, image: artifactOf(withLayer(image, layer, operatorSettings)) };
       }),
     );

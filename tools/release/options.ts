@@ -1,7 +1,7 @@
 // The options of `npm run release`.
 import { parseArgs } from 'node:util';
 import { ownArchitecture } from './images.ts';
-import { readReference } from './reference.ts';
+import { parseImageReference } from './reference.ts';
 import type { ReleaseOptions } from './release.ts';
 
 const options = {
@@ -43,6 +43,6 @@ export function parseReleaseOptions(args: readonly string[], usualBase: string):
 /** Validates the registry's name. The push comes last, so a wrong name is refused here, before the build. */
 function registryOf(text: string | undefined): string | undefined {
   const registry = text?.replace(/\/$/, '');
-  if (registry !== undefined) readReference(`${registry}/etcd-operator`);
+  if (registry !== undefined) parseImageReference(`${registry}/etcd-operator`);
   return registry;
 }

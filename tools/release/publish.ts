@@ -3,7 +3,7 @@ import { operatorVersion } from '../../src/version.ts';
 import type { Report } from '../build/binaries.ts';
 import type { Artifact, Content } from '../build/oci.ts';
 import { credentialsFor } from './credentials.ts';
-import { readReference } from './reference.ts';
+import { parseImageReference } from './reference.ts';
 import { Repository } from './registry.ts';
 
 /** The content of one repository. */
@@ -22,7 +22,7 @@ export async function publish(publications: readonly Publication[], plainHttp: b
   const uploaded = new Map<Repository, Content>();
   for (const { name, root, artifacts } of publications) {
     report(`pushing ${name}`);
-    const reference = readReference(name);
+    const reference = parseImageReference(name);
     const credentials = await credentialsFor(reference.registry);
     const repository = new Repository(reference, { access: 'pull,push', plainHttp, credentials });
     for (const artifact of artifacts) await repository.push(artifact);

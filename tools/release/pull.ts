@@ -1,7 +1,7 @@
 // Reads images that are usually public, with the user's login if there is one.
 import type { Content } from '../build/oci.ts';
 import { credentialsFor } from './credentials.ts';
-import type { Reference } from './reference.ts';
+import type { ImageReference } from './reference.ts';
 import { Repository } from './registry.ts';
 
 /**
@@ -9,7 +9,7 @@ import { Repository } from './registry.ts';
  * then continues without a login. The helper's error is reported only if the pull fails, too.
  */
 export async function pullManifest(
-  reference: Reference,
+  reference: ImageReference,
   plainHttp = false,
 ): Promise<{ readonly manifest: Content; readonly repository: Repository }> {
   const { credentials, note } = await credentialsFor(reference.registry).then(

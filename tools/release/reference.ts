@@ -1,6 +1,6 @@
 // Names of images, such as registry.example.com/team/etcd-operator:0.1.0@sha256:… Pure.
 
-export interface Reference {
+export interface ImageReference {
   /** With the port, if there is one. */
   readonly registry: string;
   readonly repository: string;
@@ -14,7 +14,7 @@ const version = /(?::(?<tag>[\w.-]+))?(?:@(?<digest>sha256:[0-9a-f]{64}))?/;
 const pattern = new RegExp(`^${registry.source}/${repository.source}${version.source}$`);
 
 /** Parses an image name. Throws if the registry is left out: there is no default. */
-export function readReference(text: string): Reference {
+export function parseImageReference(text: string): ImageReference {
   const parts = pattern.exec(text)?.groups;
   if (parts === undefined) {
     throw new Error(`${text} is no complete name of an image, such as registry.example.com/team/image:1.0`);

@@ -1,15 +1,15 @@
 // Reads and writes images in a registry, by the distribution API of OCI.
 import { contentOf, type Artifact, type Content, type Descriptor } from '../build/oci.ts';
 import type { Credentials } from './credentials.ts';
-import type { Reference } from './reference.ts';
+import type { ImageReference } from './reference.ts';
 
-type Named = Pick<Descriptor, 'mediaType' | 'digest'>;
+type BlobRef = Pick<Descriptor, 'mediaType' | 'digest'>;
 
 /** Where the parts of an image are read from. */
-export interface Source {
+export interface ImageSource {
   /** By its tag or digest. */
   manifest(version: string): Promise<Content>;
-  blob(named: Named): Promise<Content>;
+  blob(named: BlobRef): Promise<Content>;
 }
 
 export interface RepositoryOptions {
@@ -27,13 +27,13 @@ const manifestTypes = [
 ];
 
 /** One repository of a registry, for example team/etcd-operator. */
-export class Repository implements Source {
+export class Repository implements ImageSource {
   readonly #base: URL;
   readonly #scope: string;
   readonly #credentials: Credentials | undefined;
   #authorization: string | undefined;
 
-  constructor({ registry, repository }: Omit<Reference, 'version'>, options: RepositoryOptions) {
+  constructor({ registry, repository }: Omit<ImageReference, 'version'>, options: RepositoryOptions) {
     const host = registry === 'docker.io' ? 'registry-1.docker.io' : registry;
     const isHere = /^(localhost|127\.0\.0\.1)(:|$)/.test(host);
     this.#base = new URL(`${options.plainHttp === true || isHere ? 'http' : 'https'}://${host}/v2/${repository}/`);
@@ -42,14 +42,14 @@ export class Repository implements Source {
   }
 
   async manifest(version: string): Promise<Content> {
-    const answer = await this.#ask(`manifests/${version}`, { headers: { accept: manifestTypes.join(', ') } });
+    const answer = await this.#request(`manifests/${version}`, { headers: { accept: manifestTypes.join(', ') } });
     const content = contentOf(answer.headers.get('content-type') ?? '', [Buffer.from(await answer.arrayBuffer())]);
-    return version.startsWith('sha256:') ? checked(content, version) : content;
+    return version.startsWith('sha256:') ? verifyDigest(content, version) : content;
   }
 
-  async blob({ mediaType, digest }: Named): Promise<Content> {
-    const answer = await this.#ask(`blobs/${digest}`);
-    return checked(contentOf(mediaType, [Buffer.from(await answer.arrayBuffer())]), digest);
+  async blob({ mediaType, digest }: BlobRef): Promise<Content> {
+    const answer = await this.#request(`blobs/${digest}`);
+    return verifyDigest(contentOf(mediaType, [Buffer.from(await answer.arrayBuffer())]), digest);
   }
 
   /** Under a tag, or under its digest alone. The manifest comes last: an image is there as a whole, or not at all. */
@@ -60,23 +60,23 @@ export class Repository implements Source {
 
   async pushManifest({ mediaType, digest, pieces }: Content, tag: string = digest): Promise<void> {
     const headers = { 'content-type': mediaType };
-    await this.#ask(`manifests/${tag}`, { method: 'PUT', headers, body: Buffer.concat(pieces) });
+    await this.#request(`manifests/${tag}`, { method: 'PUT', headers, body: Buffer.concat(pieces) });
   }
 
   async #pushBlob({ digest, pieces }: Content): Promise<void> {
     if ((await this.#send(new URL(`blobs/${digest}`, this.#base), { method: 'HEAD' })).ok) return;
-    const started = await this.#ask('blobs/uploads/', { method: 'POST' });
+    const started = await this.#request('blobs/uploads/', { method: 'POST' });
     const place = new URL(started.headers.get('location') ?? '', started.url);
     place.searchParams.set('digest', digest);
     const headers = { 'content-type': 'application/octet-stream' };
-    await this.#ask(place, { method: 'PUT', headers, body: Buffer.concat(pieces) });
+    await this.#request(place, { method: 'PUT', headers, body: Buffer.concat(pieces) });
   }
 
   /** Sends a request, and throws unless it succeeds. */
-  async #ask(path: string | URL, request: RequestInit = {}): Promise<Response> {
+  async #request(path: string | URL, request: RequestInit = {}): Promise<Response> {
     const url = new URL(path, this.#base);
     const answer = await this.#send(url, request);
-    if (!answer.ok) throw new Error(`${nameOf(url, request)}: ${await refusalOf(answer)}`);
+    if (!answer.ok) throw new Error(`${formatRequest(url, request)}: ${await formatErrorResponse(answer)}`);
     return answer;
   }
 
@@ -97,13 +97,13 @@ export class Repository implements Source {
     }
     return fetch(url, { ...request, headers }).catch((error: unknown) => {
       const cause = error instanceof Error && error.cause instanceof Error ? error.cause.message : String(error);
-      throw new Error(`${nameOf(url, request)}: ${cause}`, { cause: error });
+      throw new Error(`${formatRequest(url, request)}: ${cause}`, { cause: error });
     });
   }
 
   /** Answers an authentication challenge, and returns the value of the header Authorization. */
   async #logIn(challenge: string): Promise<string> {
-    const basic = this.#credentials && basicOf(this.#credentials);
+    const basic = this.#credentials && basicAuthHeader(this.#credentials);
     if (!/^bearer /i.test(challenge)) {
       if (basic !== undefined) return basic;
       throw new Error(`${this.#base.host} wants a login: run \`docker login ${this.#base.host}\``);
@@ -114,27 +114,27 @@ export class Repository implements Source {
     const url = new URL(realm);
     url.search = new URLSearchParams({ service, scope: this.#scope }).toString();
     const answer = await fetch(url, { headers: basic === undefined ? {} : { authorization: basic } });
-    if (!answer.ok) throw new Error(`the login to ${this.#base.host} failed: ${await refusalOf(answer)}`);
+    if (!answer.ok) throw new Error(`the login to ${this.#base.host} failed: ${await formatErrorResponse(answer)}`);
     const { token, access_token: other }: { token?: string; access_token?: string } = JSON.parse(await answer.text());
     return `Bearer ${token ?? other ?? ''}`;
   }
 }
 
 /** Returns the content. Throws if it has another digest. */
-export function checked(content: Content, digest: string): Content {
+export function verifyDigest(content: Content, digest: string): Content {
   if (content.digest === digest) return content;
   throw new Error(`the content of ${digest} has the digest ${content.digest}`);
 }
 
-function basicOf({ username, password }: Credentials): string {
+function basicAuthHeader({ username, password }: Credentials): string {
   return `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`;
 }
 
 /** Method and URL for an error message. Without the query, which can have a secret. */
-function nameOf({ origin, pathname }: URL, { method = 'GET' }: RequestInit): string {
+function formatRequest({ origin, pathname }: URL, { method = 'GET' }: RequestInit): string {
   return `${method} ${origin}${pathname}`;
 }
 
-async function refusalOf(answer: Response): Promise<string> {
+async function formatErrorResponse(answer: Response): Promise<string> {
   return `${answer.status} ${answer.statusText} ${(await answer.text()).trim().slice(0, 300)}`.trim();
 }

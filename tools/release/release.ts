@@ -6,7 +6,7 @@ import { operatorVersion } from '../../src/version.ts';
 import type { Report } from '../build/binaries.ts';
 import { archiveOf } from '../build/oci.ts';
 import { operatorObjects, withImages, yamlOf } from '../install.ts';
-import { openBase } from './base.ts';
+import { openBaseImage } from './base.ts';
 import { packagedChart, packagedCRDs, type ReleasedImage } from './chart.ts';
 import { allArchitectures, releaseImages, type Images } from './images.ts';
 import { krewManifest } from './krew.ts';
@@ -66,7 +66,7 @@ async function build(
   report: Report,
 ): Promise<{ files: Files; imageArchives: Files; publications: readonly Publication[] }> {
   report(`reading the base image ${options.base}`);
-  const base = await openBase(options.base, options.plainHttp);
+  const base = await openBaseImage(options.base, options.plainHttp);
   const images = await releaseImages(base, options.architectures ?? allArchitectures, report);
   report('building the charts, install.yaml and the bill of materials');
   // No registry on the internet has the name localhost, so a node without the image never gets a foreign one.
@@ -80,7 +80,7 @@ async function build(
     ...Object.fromEntries(
       charts.map(([name, { layers }]) => [`${name}-${operatorVersion}.tgz`, layers.flatMap(({ pieces }) => pieces)]),
     ),
-    'install.yaml': await installation(image),
+    'install.yaml': await installManifest(image),
     'sbom.cdx.json': JSON.stringify(await billOfMaterials(images.packages, base), undefined, 2),
   };
   const publications = [
@@ -92,7 +92,7 @@ async function build(
       artifacts: [chart],
     })),
   ];
-  return { files, imageArchives: archives(images, image), publications };
+  return { files, imageArchives: imageArchivesOf(images, image), publications };
 }
 
 async function writeFiles(folder: string, files: Files): Promise<void> {
@@ -113,7 +113,7 @@ async function writeChecksums(folder: string, options: ReleaseOptions): Promise<
 }
 
 /** For nodes without a registry. Each has the image for one processor, because Docker reads only such archives. */
-function archives({ images }: Images, { repository }: ReleasedImage): Files {
+function imageArchivesOf({ images }: Images, { repository }: ReleasedImage): Files {
   const name = `${repository}:${operatorVersion}`;
   return Object.fromEntries(
     images.map(({ platform, image }) => [
@@ -124,7 +124,7 @@ function archives({ images }: Images, { repository }: ReleasedImage): Files {
 }
 
 /** Everything that `kubectl apply -k manifests` creates, in one file. */
-async function installation({ repository, digest }: ReleasedImage): Promise<string> {
+async function installManifest({ repository, digest }: ReleasedImage): Promise<string> {
   const image = `${repository}:${operatorVersion}${digest === undefined ? '' : `@${digest}`}`;
   return yamlOf((await operatorObjects()).map((object) => withImages(object, { image })));
 }

@@ -6,7 +6,7 @@ import { exec } from '../cluster/exec.ts';
 import { npmCommand } from '../preflight/modules.mjs';
 
 /** The parts of npm's document that we use. */
-interface Bill {
+interface Sbom {
   readonly bomFormat: string;
   readonly specVersion: string;
   readonly metadata: { readonly component: Component };
@@ -28,8 +28,8 @@ export interface BaseImage {
 export async function billOfMaterials(packages: readonly string[], base: BaseImage): Promise<object> {
   const [npm, ...first] = npmCommand();
   const args = [...first, 'sbom', '--sbom-format=cyclonedx', '--package-lock-only', '--include=dev'];
-  const bill: Bill = JSON.parse(await exec(npm, args, { cwd: checkout }));
-  return restricted(bill, await Promise.all(packages.map(idOf)), base);
+  const bill: Sbom = JSON.parse(await exec(npm, args, { cwd: checkout }));
+  return restrictToBundle(bill, await Promise.all(packages.map(idOf)), base);
 }
 
 /** As npm's document names a package. */
@@ -44,7 +44,7 @@ async function idOf(folder: string): Promise<string> {
 const asRequired = (component: Component): Component => ({ ...component, scope: 'required', properties: [] });
 
 /** Keeps only the bundled packages, adds the base image, and drops what differs between runs: a time, a random number, the folder's name. */
-export function restricted(bill: Bill, packages: readonly string[], { name, digest }: BaseImage): Bill {
+export function restrictToBundle(bill: Sbom, packages: readonly string[], { name, digest }: BaseImage): Sbom {
   const { component } = bill.metadata;
   const included = new Set([component['bom-ref'], ...packages]);
   const baseImage = { 'bom-ref': `${name}@${digest}`, type: 'container', name, version: digest };

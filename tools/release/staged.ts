@@ -2,9 +2,9 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { blobPath, type Artifact, type Content, type Descriptor } from '../build/oci.ts';
-import { layout } from './base.ts';
+import { ociLayoutSource } from './base.ts';
 import type { Publication } from './publish.ts';
-import type { Source } from './registry.ts';
+import type { ImageSource } from './registry.ts';
 
 /** In the order of digests.txt, which the release workflow relies on. */
 const repositories = ['etcd-operator', 'charts/etcd-operator', 'charts/etcd-operator-crds'];
@@ -33,7 +33,7 @@ export async function readStaged(release: string, registry: string): Promise<rea
     throw new Error(
       `digests.txt is not that of a release for ${registry}: run \`npm run release -- --stage ${registry}\``,
     );
-  const source = layout(stagedFolder(release));
+  const source = ociLayoutSource(stagedFolder(release));
   return Promise.all(roots.map(async ({ name, digest }) => ({ name, ...(await readTree(source, digest)) })));
 }
 
@@ -43,7 +43,10 @@ type Manifest = { readonly mediaType: string } & (
 );
 
 /** A manifest or an index, and all that it names. */
-async function readTree(source: Source, digest: string): Promise<{ root: Content; artifacts: readonly Artifact[] }> {
+async function readTree(
+  source: ImageSource,
+  digest: string,
+): Promise<{ root: Content; artifacts: readonly Artifact[] }> {
   const content = await source.manifest(digest);
   const manifest: Manifest = JSON.parse(Buffer.concat(content.pieces).toString());
   const root = { ...content, mediaType: manifest.mediaType };

@@ -12,7 +12,7 @@ export async function buildSite(folder: string): Promise<void> {
   const modules = await pinnedPackages('site');
   const root = await mkdtemp(join(tmpdir(), 'etcd-operator-site-'));
   try {
-    for (const [path, content] of sources()) {
+    for (const [path, content] of siteSources()) {
       await mkdir(dirname(join(root, path)), { recursive: true });
       await writeFile(join(root, path), content);
     }
@@ -30,7 +30,7 @@ export async function buildSite(folder: string): Promise<void> {
 }
 
 /** What VitePress reads, by its path. Follows the links from page to page, and throws if one leads to no file. */
-export function sources(): ReadonlyMap<string, string | Buffer> {
+export function siteSources(): ReadonlyMap<string, string | Buffer> {
   const files = new Map<string, string | Buffer>();
   // The loop also visits what is added meanwhile.
   const found = new Set(['README.md', 'docs/README.md']);
@@ -40,13 +40,13 @@ export function sources(): ReadonlyMap<string, string | Buffer> {
       for (const copy of [path, join('public', path)]) files.set(copy, readFileSync(join(checkout, path)));
     } else if (isFolder(path) || extname(path) === '.md') {
       const text = markdownOf(path).replaceAll(/(?<=\]\()(?!https?:)[^)#]+/g, (target) => {
-        const linked = join(dirname(copyOf(path)), target);
+        const linked = join(dirname(sitePathOf(path)), target);
         found.add(linked);
-        return `./${relative(dirname(copyOf(path)), copyOf(linked))}`;
+        return `./${relative(dirname(sitePathOf(path)), sitePathOf(linked))}`;
       });
-      files.set(copyOf(path), text);
+      files.set(sitePathOf(path), text);
     } else {
-      files.set(copyOf(path), listingOf(path));
+      files.set(sitePathOf(path), listingOf(path));
     }
   }
   return files;
@@ -68,7 +68,7 @@ function listingOf(path: string): string {
 }
 
 /** The path of a checkout file among the site's sources. */
-function copyOf(path: string): string {
+function sitePathOf(path: string): string {
   if (basename(path) === 'README.md') return join(dirname(path), 'index.md');
   if (isFolder(path)) return join(path, 'index.md');
   return isPicture(path) || extname(path) === '.md' ? path : `${path}.md`;

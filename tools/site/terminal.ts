@@ -21,13 +21,13 @@ const styles: Readonly<Record<string, string>> = {
   '33': 'fill:#f2cc60',
 };
 
-export function picture(text: string): string {
+export function renderSvg(text: string): string {
   const height = heightOf([text]);
   return svg(height, '', linesOf(text));
 }
 
 /** The frames stand below each other, and the animation moves them up, one at a time. It needs no script, so it also works on GitHub. */
-export function film(frames: readonly Frame[]): string {
+export function renderAnimatedSvg(frames: readonly Frame[]): string {
   const height = heightOf(frames.map(({ text }) => text));
   const total = frames.reduce((sum, { seconds }) => sum + seconds, 0);
   let shown = 0;
@@ -76,10 +76,11 @@ function spansOf(line: string): string {
   const [start = '', ...parts] = line.split('\u{1b}[');
   const spans = parts.map((part) => {
     const end = part.indexOf('m');
-    const [style, text] = [styles[part.slice(0, end)], escaped(part.slice(end + 1))];
+    const [style, text] = [styles[part.slice(0, end)], escapeXml(part.slice(end + 1))];
     return style === undefined || text === '' ? text : `<tspan style="${style}">${text}</tspan>`;
   });
-  return escaped(start) + spans.join('');
+  return escapeXml(start) + spans.join('');
 }
 
-const escaped = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+const escapeXml = (text: string): string =>
+  text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');

@@ -6,7 +6,7 @@ import { generatedFiles } from '../generate/crds.ts';
 import { runJest, runProgram } from './programs.ts';
 import type { Step, StepResult, Steps } from './stage.ts';
 
-const rewrite = 'To rewrite what can be: npm run check -- --write';
+const rewriteHint = 'To rewrite what can be: npm run check -- --write';
 
 /**
  * The steps of `npm run check`. With `write`, bad formatting and outdated files are rewritten first. Else nothing waits for the formatter, which takes
@@ -15,9 +15,9 @@ const rewrite = 'To rewrite what can be: npm run check -- --write';
 export function checkSteps(write: boolean): Steps {
   const generated: Step = { name: 'generated', run: () => checkGenerated(write) };
   const others: readonly Step[] = [
-    { name: 'format', run: () => runProgram('prettier/bin/prettier.cjs', [...format(write), '.'], rewrite) },
+    { name: 'format', run: () => runProgram('prettier/bin/prettier.cjs', [...prettierArgs(write), '.'], rewriteHint) },
     { name: 'lint', run: () => runProgram('oxlint/bin/oxlint', ['--deny-warnings'], 'No comment may silence a rule.') },
-    { name: 'types', run: () => runProgram('typescript/bin/tsc', types, '') },
+    { name: 'types', run: () => runProgram('typescript/bin/tsc', tscArgs, '') },
     { name: 'unit', run: () => runUnit(write) },
   ];
   return write ? [generated, ...others] : [generated, others];
@@ -30,9 +30,9 @@ function runUnit(write: boolean): Promise<StepResult> {
 }
 
 /** Incremental: only what has changed is checked again. */
-const types = ['--project', '.', '--incremental', '--tsBuildInfoFile', 'node_modules/.cache/types.tsbuildinfo'];
+const tscArgs = ['--project', '.', '--incremental', '--tsBuildInfoFile', 'node_modules/.cache/types.tsbuildinfo'];
 
-function format(write: boolean): readonly string[] {
+function prettierArgs(write: boolean): readonly string[] {
   const known = ['--cache', '--cache-strategy=content', '--log-level=warn'];
   return write ? ['--write', ...known] : ['--check', ...known];
 }
@@ -50,5 +50,5 @@ async function checkGenerated(write: boolean): Promise<StepResult> {
     }
   }
   if (outdated.length === 0) return { passed: 1, failed: 0, words: '' };
-  return { passed: 0, failed: 1, words: `out of date: ${outdated.join(', ')}\n${rewrite}` };
+  return { passed: 0, failed: 1, words: `out of date: ${outdated.join(', ')}\n${rewriteHint}` };
 }

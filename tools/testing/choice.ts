@@ -1,13 +1,13 @@
 // Which tests a run takes, and what they need of the machine.
 import { scenarios } from '../../test/e2e/scenarios.ts';
-import type { Level, Scenario } from '../../test/support/e2e/scenario.ts';
+import type { ScenarioLevel, Scenario } from '../../test/support/e2e/scenario.ts';
 import { buildNames, clusterBuilds, type BuildName } from '../build/catalog.mjs';
 import { kubernetesVersions } from '../build/kubernetes.mjs';
 import type { ContractTest } from './contract.ts';
 import type { TestOptions } from './options.ts';
 import { skipReason, type Capabilities, type SkippedTest, type TestNeeds } from './requirements.ts';
 
-export interface Choice {
+export interface TestSelection {
   /** The files of contract tests. */
   readonly files: readonly string[];
   readonly scenarios: readonly Scenario[];
@@ -24,12 +24,12 @@ export interface Choice {
 }
 
 /** Selects the tests of a run. A name finds tests of any level. Without `machine`, no test is skipped. */
-export function choose(
+export function selectTests(
   { only, all, existing }: TestOptions,
   tests: readonly ContractTest[],
   machine?: Capabilities,
-): Choice {
-  const isChosen = (name: string, level: Level) =>
+): TestSelection {
+  const isChosen = (name: string, level: ScenarioLevel) =>
     only === undefined ? all === true || level === 'core' : name.includes(only);
   const foundFiles = tests.filter(({ file, level }) => isChosen(file, level));
   const found = scenarios.filter(({ name, level }) => isChosen(name, level));
@@ -80,7 +80,7 @@ const needingNodes = (tests: readonly ContractTest[], found: readonly Scenario[]
 ];
 
 /** The versions of Kubernetes for contract tests, besides the one that runs all tests: the oldest, all with `--all`, none for a name alone. */
-export function otherKubernetes({ only, all }: TestOptions, chosen: string): readonly string[] {
+export function otherKubernetesVersions({ only, all }: TestOptions, chosen: string): readonly string[] {
   const wanted = all === true ? kubernetesVersions : kubernetesVersions.slice(0, only === undefined ? 1 : 0);
   return wanted.filter((version) => version !== chosen);
 }

@@ -1,14 +1,14 @@
 // The contract tests: each file says in its first comment which level it has and which programs it needs.
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Level } from '../../test/support/e2e/scenario.ts';
+import type { ScenarioLevel } from '../../test/support/e2e/scenario.ts';
 import { buildNames, checkout, type BuildName } from '../build/catalog.mjs';
 import { requirements, type Requirement } from './requirements.ts';
 
 export interface ContractTest {
   /** Below the checkout. */
   readonly file: string;
-  readonly level: Level;
+  readonly level: ScenarioLevel;
   readonly builds: readonly BuildName[];
   readonly needs?: readonly Requirement[];
   /** The version of Kubernetes hardly matters to it, so only `--all` repeats it with other versions. */
@@ -24,23 +24,23 @@ export async function contractTests(): Promise<readonly ContractTest[]> {
   return Promise.all(
     files.map(async (name) => {
       const file = `${folder}/${name}`;
-      return { file, ...needsIn(await readFile(join(checkout, file), 'utf8'), file) };
+      return { file, ...parseTestTags(await readFile(join(checkout, file), 'utf8'), file) };
     }),
   );
 }
 
-const listIn = (comment: string, tag: string): readonly string[] =>
+const parseTagList = (comment: string, tag: string): readonly string[] =>
   new RegExp(`^ \\* @${tag} (.+)$`, 'm').exec(comment)?.[1]?.split(', ') ?? [];
 
 const isRequirement = (word: string): word is Requirement => requirements.some((known) => known === word);
 
 /** Reads `@level core`, `@builds etcd-3.6, helm`, `@needs root, go` and `@once`. Throws where the level is missing, or a name is unknown. */
-export function needsIn(source: string, file: string): Omit<ContractTest, 'file'> {
+export function parseTestTags(source: string, file: string): Omit<ContractTest, 'file'> {
   const comment = /^\/\*\*[^]*?\*\//.exec(source)?.[0] ?? '';
   const level = /^ \* @level (core|full)$/m.exec(comment)?.[1];
-  const names = listIn(comment, 'builds');
+  const names = parseTagList(comment, 'builds');
   const unknown = names.filter((name) => !buildNames.some((known) => known === name));
-  const needs = listIn(comment, 'needs');
+  const needs = parseTagList(comment, 'needs');
   if (!needs.every(isRequirement)) throw new Error(`${file}: @needs takes only ${requirements.join(', ')}`);
   if (level === undefined) throw new Error(`${file}: its first comment needs a line "@level core" or "@level full"`);
   if (unknown.length > 0) throw new Error(`${file}: there is no build ${unknown.join(', ')}`);

@@ -1,8 +1,8 @@
 // The stage `mutants`: each mutant runs in simulated clusters, and an invariant has to detect it.
 import { rules } from '../../src/controllers/cluster/plan.ts';
-import { saboteurs } from '../../test/simulation/mutants/all.ts';
-import type { Place } from '../../test/simulation/mutants/places.ts';
-import { walk, type Saboteur } from '../../test/simulation/mutants/saboteur.ts';
+import { allMutants } from '../../test/simulation/mutants/all.ts';
+import type { ScenarioName } from '../../test/simulation/mutants/places.ts';
+import { runScenario, type Mutant } from '../../test/simulation/mutants/saboteur.ts';
 import type { StepResult } from './stage.ts';
 
 export interface MutantOptions {
@@ -17,9 +17,9 @@ interface Result {
 }
 
 export async function runMutants({ only = '' }: MutantOptions, tell: (line: string) => void): Promise<StepResult> {
-  const chosen = saboteurs.filter(({ breaks }) => breaks.includes(only));
+  const chosen = allMutants.filter(({ breaks }) => breaks.includes(only));
   const places = [...new Set(chosen.map((saboteur) => saboteur.in))];
-  const trials = [...places.map((place) => () => withoutSaboteur(place)), ...chosen.map((each) => () => tried(each))];
+  const trials = [...places.map((place) => () => runBaseline(place)), ...chosen.map((each) => () => runMutant(each))];
   const wrong: string[] = [];
   for (const trial of trials) {
     const startedAt = performance.now();
@@ -31,18 +31,22 @@ export async function runMutants({ only = '' }: MutantOptions, tell: (line: stri
 }
 
 /** Runs the real plan in a scenario. A violation there would also be reported for a mutant, and so prove nothing. */
-function withoutSaboteur(place: Place): Result {
-  const { found, worlds } = walk(place, rules);
+function runBaseline(place: ScenarioName): Result {
+  const { found, worlds } = runScenario(place, rules);
   const isRight = found.length === 0;
-  const words = `${isRight ? 'clean   ' : 'FAULTY  '} the real plan in the worlds "${place}": ${inWords(found)}`;
+  const words = `${isRight ? 'clean   ' : 'FAULTY  '} the real plan in the worlds "${place}": ${formatViolations(found)}`;
   return { isRight, words, worlds };
 }
 
-export function tried({ breaks, by, in: place, found: sentence }: Saboteur): Result {
-  const { found, worlds } = walk(place, by(rules), sentence);
+export function runMutant({ breaks, by, in: place, found: sentence }: Mutant): Result {
+  const { found, worlds } = runScenario(place, by(rules), sentence);
   const hit = found.find((what) => what.startsWith(sentence));
   if (hit !== undefined) return { isRight: true, words: `noticed  ${breaks}: ${hit}`, worlds };
-  return { isRight: false, words: `SURVIVED ${breaks}: no judge says "${sentence}", and ${inWords(found)}`, worlds };
+  return {
+    isRight: false,
+    words: `SURVIVED ${breaks}: no judge says "${sentence}", and ${formatViolations(found)}`,
+    worlds,
+  };
 }
 
-const inWords = (found: readonly string[]): string => `the judges find ${found.join('; ') || 'nothing'}`;
+const formatViolations = (found: readonly string[]): string => `the judges find ${found.join('; ') || 'nothing'}`;

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { checkout } from '../build/catalog.mjs';
 import type { StepResult } from './stage.ts';
-import { countOfJest, namesOfJest, type JestResult } from './tally.ts';
+import { countOfJest, failedJestTests, type JestResult } from './tally.ts';
 
 /** Passes when the program exits with 0; its output is told only when it does not. */
 export async function runProgram(script: string, args: readonly string[], advice: string): Promise<StepResult> {
@@ -29,18 +29,18 @@ export async function runJest(
   options: readonly string[] = [],
   env: NodeJS.ProcessEnv = {},
 ): Promise<StepResult> {
-  const { code, result } = await jest([...options, ...patterns], env);
+  const { code, result } = await runJestProcess([...options, ...patterns], env);
   if (result === undefined) return { passed: 0, failed: 1, words: `Jest ended with ${code} and told no results` };
-  return { ...countOfJest(result), words: namesOfJest(result).join('\n') };
+  return { ...countOfJest(result), words: failedJestTests(result).join('\n') };
 }
 
-const quiet = '--disable-warning=ExperimentalWarning';
+const noWarningsFlag = '--disable-warning=ExperimentalWarning';
 
 /** Starts Jest with ES modules, in the Node that runs us. */
 const startJest = (args: readonly string[], stdio: StdioOptions, env: NodeJS.ProcessEnv = {}): ChildProcess =>
-  spawn(process.execPath, [quiet, '--experimental-vm-modules', jestProgram, ...args], {
+  spawn(process.execPath, [noWarningsFlag, '--experimental-vm-modules', jestProgram, ...args], {
     cwd: checkout,
-    env: { ...process.env, ...env, NODE_OPTIONS: quiet },
+    env: { ...process.env, ...env, NODE_OPTIONS: noWarningsFlag },
     stdio,
     // Only a test that hangs takes so long.
     timeout: 3_600_000,
@@ -48,7 +48,7 @@ const startJest = (args: readonly string[], stdio: StdioOptions, env: NodeJS.Pro
 
 const jestProgram = join(checkout, 'node_modules/jest/bin/jest.js');
 
-async function jest(args: readonly string[], env: NodeJS.ProcessEnv) {
+async function runJestProcess(args: readonly string[], env: NodeJS.ProcessEnv) {
   const folder = await mkdtemp(join(tmpdir(), 'jest-'));
   const results = join(folder, 'results.json');
   // Jest tells people on standard error; what it would say on the other is in the file.

@@ -1,5 +1,5 @@
 // A stage of a run with a name and a wall time, so that every line of `npm run check` and `npm test` looks alike.
-import { failedOnce, sum, type Count } from './tally.ts';
+import { oneFailure, sum, type Count } from './tally.ts';
 
 export interface Step {
   readonly name: string;
@@ -16,20 +16,20 @@ export type Steps = readonly (Step | readonly Step[])[];
 
 /** Runs steps one after another, also after one that failed; a step that throws has failed. Tells each one's time, and all again at the end. */
 export async function runSteps(steps: Steps, tell: (line: string) => void): Promise<Count> {
-  const results: Told[] = [];
+  const results: ReportedResult[] = [];
   for (const group of steps) results.push(...(await Promise.all([group].flat().map((step) => runStep(step, tell)))));
   // What matters has scrolled away by now.
   tell(['', ...results.map(({ told }) => told)].join('\n'));
   return sum(results);
 }
 
-interface Told extends StepResult {
+interface ReportedResult extends StepResult {
   readonly told: string;
 }
 
-async function runStep({ name, run }: Step, tell: (line: string) => void): Promise<Told> {
+async function runStep({ name, run }: Step, tell: (line: string) => void): Promise<ReportedResult> {
   const startedAt = performance.now();
-  const result = await run().catch((error: unknown) => ({ ...failedOnce, words: wordsOf(error) }));
+  const result = await run().catch((error: unknown) => ({ ...oneFailure, words: formatError(error) }));
   const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
   const line = `${result.failed === 0 ? 'ok    ' : 'FAILED'} ${name.padEnd(10)} ${seconds.padStart(6)} s`;
   const told = result.words === '' ? line : `${line}\n${indent(result.words)}`;
@@ -41,6 +41,6 @@ export function indent(words: string): string {
   return words.replace(/^/gm, '       ').trimEnd();
 }
 
-function wordsOf(error: unknown): string {
+function formatError(error: unknown): string {
   return error instanceof Error ? (error.stack ?? error.message) : String(error);
 }

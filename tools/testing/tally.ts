@@ -5,7 +5,7 @@ export interface Count {
   readonly failed: number;
 }
 
-export const failedOnce: Count = { passed: 0, failed: 1 };
+export const oneFailure: Count = { passed: 0, failed: 1 };
 
 export function sum(counts: readonly Count[]): Count {
   return counts.reduce((a, b) => ({ passed: a.passed + b.passed, failed: a.failed + b.failed }), {
@@ -14,7 +14,7 @@ export function sum(counts: readonly Count[]): Count {
   });
 }
 
-export function lastLine({ passed, failed }: Count): string {
+export function formatSummary({ passed, failed }: Count): string {
   return `${passed} passed, ${failed} failed`;
 }
 
@@ -44,7 +44,7 @@ export function countOfJest(result: JestResult): Count {
 }
 
 /** Every test that did not pass, and every file that could not be run, by name. */
-export function namesOfJest({ testResults }: Pick<JestResult, 'testResults'>): readonly string[] {
+export function failedJestTests({ testResults }: Pick<JestResult, 'testResults'>): readonly string[] {
   return testResults.flatMap(({ name, status, assertionResults }) => {
     const file = name.slice(name.lastIndexOf('/test/') + 1);
     const notPassed = assertionResults.filter((one) => one.status !== 'passed');

@@ -1,11 +1,11 @@
 // Sends writes by the clock, and never waits for an answer before the next one.
 // Danger avoided: while etcd hangs, a generator sends less, and its figures hide the wait.
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Link } from './link.ts';
-import type { Timings } from './figures.ts';
+import type { PutConnection } from './link.ts';
+import type { WriteTimings } from './figures.ts';
 
-export interface Load {
-  readonly links: readonly Pick<Link, 'isOpen' | 'put'>[];
+export interface LoadSettings {
+  readonly links: readonly Pick<PutConnection, 'isOpen' | 'put'>[];
   readonly writesPerSecond: number;
   readonly durationMs: number;
   /** The PutRequest with this number. No write is sent twice. */
@@ -18,7 +18,7 @@ export interface Load {
 }
 
 /** Sends puts at a fixed rate. Resolves when each write has its answer, or never will. */
-export async function generate(load: Load): Promise<Timings> {
+export async function generateLoad(load: LoadSettings): Promise<WriteTimings> {
   const { links, writesPerSecond, durationMs, patienceMs, stopping } = load;
   const intervalMs = 1000 / writesPerSecond;
   const all = Math.round(durationMs / intervalMs);

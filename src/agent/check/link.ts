@@ -4,52 +4,56 @@ import { once } from 'node:events';
 import { connect, type ClientHttp2Session, type ClientHttp2Stream, type OutgoingHttpHeaders } from 'node:http2';
 import { setTimeout as delay } from 'node:timers/promises';
 import { clientPort } from '../../etcd/arguments.ts';
-import { Call } from '../../etcd/call.ts';
-import { Connection, type Shared } from '../../etcd/connection.ts';
-import { contextOf, type Identity } from '../../etcd/credentials.ts';
+import { MemberCall } from '../../etcd/call.ts';
+import { EtcdConnection, type SharedClusterState } from '../../etcd/connection.ts';
+import { secureContextOf, type ClientIdentity } from '../../etcd/credentials.ts';
 import type { Endpoint } from '../../etcd/etcd.ts';
 
 /** The address and credentials for connecting to one member. */
-export interface Way {
+export interface MemberAccess {
   readonly at: Endpoint;
   /** For https. */
-  readonly identity?: Identity | undefined;
+  readonly identity?: ClientIdentity | undefined;
   /** The login session, so that one login counts for all members. */
-  readonly shared?: Shared;
+  readonly shared?: SharedClusterState;
 }
 
 /** Runs `use` on a temporary connection. Its calls check the cluster ID, and log in if the member asks for a user. */
-export async function calling<T>({ at, identity, shared }: Way, ms: number, use: (call: () => Call) => Promise<T>) {
-  const connection = new Connection(at, identity, {}, shared);
+export async function withMemberConnection<T>(
+  { at, identity, shared }: MemberAccess,
+  ms: number,
+  use: (call: () => MemberCall) => Promise<T>,
+) {
+  const connection = new EtcdConnection(at, identity, {}, shared);
   try {
-    return await use(() => new Call(at, connection, Date.now() + ms));
+    return await use(() => new MemberCall(at, connection, Date.now() + ms));
   } finally {
     connection.client.close();
   }
 }
 
-const againMs = 100;
+const reconnectDelayMs = 100;
 
 /** Longer than the seven seconds after which etcd gives up a write. */
-export const answerMs = 10_000;
+export const putTimeoutMs = 10_000;
 
-const unauthenticated = '16';
+const grpcUnauthenticated = '16';
 
 /** A lightweight HTTP/2 connection that sends puts to one member, and reconnects by itself. */
-export class Link implements Disposable {
+export class PutConnection implements Disposable {
   /** Why the last attempt to connect has failed. */
   trouble: unknown;
-  readonly #way: Way;
-  readonly #holds: boolean;
+  readonly #access: MemberAccess;
+  readonly #keepsCallOpen: boolean;
   readonly #ended = new AbortController();
   readonly #sessions = new Set<ClientHttp2Session>();
   #open: { readonly session: ClientHttp2Session; readonly token: string | undefined; leave(): void } | undefined;
 
   /** `holds`: keeps a call open, as a client with a watch does. */
-  constructor(way: Way, holds = false) {
-    this.#way = way;
-    this.#holds = holds;
-    void this.#stayOpen();
+  constructor(way: MemberAccess, holds = false) {
+    this.#access = way;
+    this.#keepsCallOpen = holds;
+    void this.#reconnectLoop();
   }
 
   get isOpen(): boolean {
@@ -59,18 +63,18 @@ export class Link implements Disposable {
   /** `request`: a PutRequest. Resolves to the PutResponse, or to undefined if the member has not acknowledged the write. */
   put(request: Uint8Array): Promise<Buffer | undefined> {
     const open = this.#open;
-    const stream = open && begin(open.session, 'KV/Put', open.token);
+    const stream = open && startGrpcStream(open.session, 'KV/Put', open.token);
     if (open === undefined || stream === undefined) return Promise.resolve(undefined);
     const { promise, resolve } = Promise.withResolvers<Buffer | undefined>();
     const pieces: Buffer[] = [];
     const heard = (headers: OutgoingHttpHeaders): void => {
       if (headers['grpc-status'] === '0') resolve(Buffer.concat(pieces).subarray(5));
-      if (headers['grpc-status'] === unauthenticated) open.leave();
+      if (headers['grpc-status'] === grpcUnauthenticated) open.leave();
     };
     stream.on('response', heard).on('trailers', heard);
     stream.on('data', (piece: Buffer) => pieces.push(piece)).on('close', () => resolve(undefined));
     // A member that hangs closes no connection.
-    stream.setTimeout(answerMs, () => open.session.destroy());
+    stream.setTimeout(putTimeoutMs, () => open.session.destroy());
     const frame = Buffer.alloc(5);
     frame.writeUInt32BE(request.length, 1);
     stream.end(Buffer.concat([frame, request]));
@@ -82,23 +86,23 @@ export class Link implements Disposable {
     for (const session of this.#sessions) session.destroy();
   }
 
-  async #stayOpen(): Promise<void> {
+  async #reconnectLoop(): Promise<void> {
     while (!this.#ended.signal.aborted) {
-      await this.#whileOpen().catch((error: unknown) => (this.trouble = error));
+      await this.#runSession().catch((error: unknown) => (this.trouble = error));
       this.#open = undefined;
-      await delay(againMs);
+      await delay(reconnectDelayMs);
     }
   }
 
   /** Connects, and resolves when the session must be replaced. The session outlives this, until its calls have their answers. */
-  async #whileOpen(): Promise<void> {
+  async #runSession(): Promise<void> {
     // A member accepts connections before it serves.
-    const token = await calling(this.#way, 3_000, async (call) => {
-      await call().catchUp();
+    const token = await withMemberConnection(this.#access, 3_000, async (call) => {
+      await call().linearizableRead();
       return call().streamMetadata().get('token')[0]?.toString();
     });
     this.#ended.signal.throwIfAborted();
-    const session = dial(this.#way);
+    const session = dial(this.#access);
     this.#sessions.add(session);
     const { promise, resolve: leave } = Promise.withResolvers<void>();
     // The link connects again, and the writes in between count as unanswered.
@@ -108,23 +112,23 @@ export class Link implements Disposable {
       session.destroy();
       throw error;
     });
-    if (this.#holds) begin(session, 'Watch/Watch', token)?.resume();
+    if (this.#keepsCallOpen) startGrpcStream(session, 'Watch/Watch', token)?.resume();
     this.#open = { session, token, leave };
     await promise;
     session.close();
   }
 }
 
-function dial({ at: { host, serverName: servername }, identity }: Way): ClientHttp2Session {
+function dial({ at: { host, serverName: servername }, identity }: MemberAccess): ClientHttp2Session {
   const address = `${host}:${String(clientPort)}`;
   // Node counts the writes that wait for a slow member.
   const roomy = { maxSessionMemory: 64 };
   return identity === undefined
     ? connect(`http://${address}`, roomy)
-    : connect(`https://${address}`, { ...roomy, servername, secureContext: contextOf(identity) });
+    : connect(`https://${address}`, { ...roomy, servername, secureContext: secureContextOf(identity) });
 }
 
-function begin(session: ClientHttp2Session, method: string, token?: string): ClientHttp2Stream | undefined {
+function startGrpcStream(session: ClientHttp2Session, method: string, token?: string): ClientHttp2Stream | undefined {
   if (session.closed || session.destroyed) return undefined;
   const headers = { ':method': 'POST', ':path': `/etcdserverpb.${method}`, 'content-type': 'application/grpc' };
   // The stream closes after an error, and its write then counts as unanswered.

@@ -1,7 +1,7 @@
 // The file format of bbolt, the database of etcd. A file consists of pages. A page has a header, then its elements, and then their keys and
 // values. A branch page lists other pages. A leaf page lists keys, or buckets. A small bucket stands inside the page that lists it.
 
-export interface Meta {
+export interface BoltMeta {
   readonly pageSize: number;
   /** Number of pages in the file. */
   readonly pages: number;
@@ -11,20 +11,20 @@ export interface Meta {
   readonly write: number;
 }
 
-export const metaEnd = 80;
+export const metaBytes = 80;
 
 /** Parses a meta page: the first or the second. A stream of etcd has the newest state in the first one, and a file that was in use possibly not. */
-export function readMeta(page: Buffer): Meta {
+export function readMeta(page: Buffer): BoltMeta {
   if (page.readUInt32LE(16) !== 0xed0cdaed || page.readUInt32LE(20) !== 2) throw new Error('not a database of etcd');
   return {
     pageSize: page.readUInt32LE(24),
-    root: pageNumber(page, 32),
-    pages: pageNumber(page, 56),
-    write: pageNumber(page, 64),
+    root: readPageNumber(page, 32),
+    pages: readPageNumber(page, 56),
+    write: readPageNumber(page, 64),
   };
 }
 
-export interface Header {
+export interface PageHeader {
   readonly number: number;
   readonly kind: 'branch' | 'leaf' | 'other';
   readonly elements: number;
@@ -32,56 +32,56 @@ export interface Header {
   readonly more: number;
 }
 
-export const readHeader = (page: Buffer): Header => ({
-  number: pageNumber(page, 0),
-  kind: kinds[page.readUInt16LE(8)] ?? 'other',
+export const readPageHeader = (page: Buffer): PageHeader => ({
+  number: readPageNumber(page, 0),
+  kind: pageKindByFlag[page.readUInt16LE(8)] ?? 'other',
   elements: page.readUInt16LE(10),
   more: page.readUInt32LE(12),
 });
 
-const kinds: Readonly<Record<number, 'branch' | 'leaf'>> = { 1: 'branch', 2: 'leaf' };
+const pageKindByFlag: Readonly<Record<number, 'branch' | 'leaf'>> = { 1: 'branch', 2: 'leaf' };
 
 const headerSize = 16;
 const elementSize = 16;
 
-export const elementAt = (index: number): number => headerSize + index * elementSize;
+export const elementOffset = (index: number): number => headerSize + index * elementSize;
 
 /** The page to which an element of a branch page leads. */
-export const childOf = (page: Buffer, element: number): number => pageNumber(page, element + 8);
+export const childPageOf = (page: Buffer, element: number): number => readPageNumber(page, element + 8);
 
 /** Where the key of an element of a leaf page begins. */
-export const keyOf = (page: Buffer, element: number): number => element + page.readUInt32LE(element + 4);
+export const keyOffsetOf = (page: Buffer, element: number): number => element + page.readUInt32LE(element + 4);
 
 export const isBucket = (page: Buffer, element: number): boolean => page.readUInt32LE(element) === 1;
 
 /** The keys and values of a leaf page, in the order of the keys. */
-export function entriesOf(page: Buffer): readonly (readonly [key: Buffer, value: Buffer])[] {
-  return Array.from({ length: readHeader(page).elements }, (_, index) => {
-    const element = elementAt(index);
-    const key = keyOf(page, element);
+export function leafEntries(page: Buffer): readonly (readonly [key: Buffer, value: Buffer])[] {
+  return Array.from({ length: readPageHeader(page).elements }, (_, index) => {
+    const element = elementOffset(index);
+    const key = keyOffsetOf(page, element);
     const value = key + page.readUInt32LE(element + 8);
     return [page.subarray(key, value), page.subarray(value, value + page.readUInt32LE(element + 12))];
   });
 }
 
-export interface Bucket {
+export interface BoltBucket {
   /** The root page of its own tree. Zero for an inline bucket, which has no page. */
   readonly root: number;
   /** The entries of an inline bucket. */
-  readonly entries: ReturnType<typeof entriesOf>;
+  readonly entries: ReturnType<typeof leafEntries>;
 }
 
 /** Parses the value of an element that is a bucket. */
-export function readBucket(value: Buffer): Bucket {
-  const root = pageNumber(value, 0);
-  return { root, entries: root === 0 ? entriesOf(pageInside(value)) : [] };
+export function readBucket(value: Buffer): BoltBucket {
+  const root = readPageNumber(value, 0);
+  return { root, entries: root === 0 ? leafEntries(inlineBucketPage(value)) : [] };
 }
 
 /** The page that is embedded in the value of an inline bucket. */
-export const pageInside = (value: Buffer): Buffer => value.subarray(16);
+export const inlineBucketPage = (value: Buffer): Buffer => value.subarray(16);
 
 /** Sets the element count of a page to zero, in place. */
-export const empty = (page: Buffer): unknown => page.writeUInt16LE(0, 10);
+export const clearPage = (page: Buffer): unknown => page.writeUInt16LE(0, 10);
 
 /** Reads a page number. It has 64 bits, but the upper 16 are zero in every file that fits on a disk. */
-const pageNumber = (bytes: Buffer, at: number): number => bytes.readUIntLE(at, 6);
+const readPageNumber = (bytes: Buffer, at: number): number => bytes.readUIntLE(at, 6);

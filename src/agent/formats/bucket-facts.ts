@@ -1,8 +1,8 @@
 // Reads revisions, storage version, alarms and the authentication flag from the inline bbolt buckets of a snapshot.
 import { fromBinary } from '@bufbuild/protobuf';
 import { AlarmMemberSchema, AlarmType } from '../../etcd/gen/rpc_pb.ts';
-import { readBucket, type Bucket } from './bbolt.ts';
-import type { Manifest } from '../protocol/task.ts';
+import { readBucket, type BoltBucket } from './bbolt.ts';
+import type { SnapshotManifest } from '../protocol/task.ts';
 
 /** What the small bbolt buckets of an etcd database say about it. */
 export interface BucketFacts {
@@ -11,36 +11,37 @@ export interface BucketFacts {
   readonly compactRevision?: bigint;
   /** X.Y.Z. */
   readonly storageVersion?: string;
-  readonly contains?: Manifest['contains'];
+  readonly contains?: SnapshotManifest['contains'];
 }
 
 /** The bucket with all keys and values. The names of its entries begin with a revision. */
 export const keyBucket = 'key';
 
-export const bucketFacts = (name: string, value: Buffer): BucketFacts => readers[name]?.(readBucket(value)) ?? {};
+export const bucketFacts = (name: string, value: Buffer): BucketFacts =>
+  factReadersByBucket[name]?.(readBucket(value)) ?? {};
 
 export const mergeFacts = (facts: readonly BucketFacts[]): BucketFacts => ({
   ...Object.assign({}, ...facts),
   contains: facts.flatMap(({ contains = [] }) => contains),
 });
 
-const readers: Readonly<Record<string, (bucket: Bucket) => BucketFacts>> = {
+const factReadersByBucket: Readonly<Record<string, (bucket: BoltBucket) => BucketFacts>> = {
   [keyBucket]({ root, entries }) {
     return root === 0 ? { lastRevision: entries.at(-1)?.[0].readBigInt64BE(0) ?? 0n } : {};
   },
   meta(bucket) {
     const [scheduled, finished] = ['scheduledCompactRev', 'finishedCompactRev'].map(
-      (name) => valueOf(bucket, name)?.readBigInt64BE(0) ?? 0n,
+      (name) => bucketValue(bucket, name)?.readBigInt64BE(0) ?? 0n,
     );
-    const storageVersion = valueOf(bucket, 'storageVersion')?.toString();
+    const storageVersion = bucketValue(bucket, 'storageVersion')?.toString();
     return {
-      compactRevision: latest(scheduled, finished),
+      compactRevision: maxRevision(scheduled, finished),
       ...(storageVersion === undefined ? {} : { storageVersion }),
     };
   },
-  auth: (bucket) => ({ contains: valueOf(bucket, 'authEnabled')?.[0] === 1 ? ['Auth'] : [] }),
+  auth: (bucket) => ({ contains: bucketValue(bucket, 'authEnabled')?.[0] === 1 ? ['Auth'] : [] }),
   cluster(bucket) {
-    const downgrade: { enabled?: boolean } = JSON.parse(valueOf(bucket, 'downgrade')?.toString() ?? '{}');
+    const downgrade: { enabled?: boolean } = JSON.parse(bucketValue(bucket, 'downgrade')?.toString() ?? '{}');
     return { contains: downgrade.enabled === true ? ['Downgrade'] : [] };
   },
   alarm({ entries }) {
@@ -51,8 +52,8 @@ const readers: Readonly<Record<string, (bucket: Bucket) => BucketFacts>> = {
   },
 };
 
-export const latest = (...revisions: readonly (bigint | undefined)[]): bigint =>
+export const maxRevision = (...revisions: readonly (bigint | undefined)[]): bigint =>
   revisions.reduce<bigint>((last, each = 0n) => (each > last ? each : last), 0n);
 
-const valueOf = ({ entries }: Bucket, name: string): Buffer | undefined =>
+const bucketValue = ({ entries }: BoltBucket, name: string): Buffer | undefined =>
   entries.find(([key]) => key.toString() === name)?.[1];

@@ -2,40 +2,40 @@
 // a store never completes a damaged object.
 import { createHash } from 'node:crypto';
 import { Bug, EtcdError } from '../../errors.ts';
-import { DatabaseReader, type Contents } from './database-reader.ts';
-import { Failure } from '../failure.ts';
+import { DatabaseReader, type SnapshotContents } from './database-reader.ts';
+import { AgentError } from '../failure.ts';
 
 const digestSize = 32;
 
-export interface Database {
-  readonly contents: Contents;
+export interface VerifiedDatabase {
+  readonly contents: SnapshotContents;
   /** Bytes, without the digest. */
   readonly size: number;
   /** Hexadecimal. */
   readonly sha256: string;
 }
 
-export class CheckedStream {
-  readonly #pieces: AsyncIterable<Buffer>;
+export class VerifyingSnapshotStream {
+  readonly #chunks: AsyncIterable<Buffer>;
   /** The snapshot must contain this revision. */
-  readonly #revision: bigint;
+  readonly #minRevision: bigint;
   readonly #hash = createHash('sha256');
   readonly #reader: DatabaseReader;
-  #database: Database | undefined;
+  #database: VerifiedDatabase | undefined;
 
   constructor(pieces: AsyncIterable<Buffer>, revision: bigint) {
-    this.#pieces = pieces;
-    this.#revision = revision;
+    this.#chunks = pieces;
+    this.#minRevision = revision;
     this.#reader = new DatabaseReader(revision);
   }
 
   /** The fraction of the database that was read, between 0 and 1. */
   get progress(): number {
-    return this.#reader.passed / Math.max(this.#reader.size, 1);
+    return this.#reader.bytesRead / Math.max(this.#reader.size, 1);
   }
 
   /** The contents, size and digest of the database. Only available after the end of the stream. */
-  database(): Database {
+  database(): VerifiedDatabase {
     if (this.#database === undefined) throw new Bug('the store ended before the snapshot');
     return this.#database;
   }
@@ -44,39 +44,39 @@ export class CheckedStream {
   async *[Symbol.asyncIterator](): AsyncGenerator<Buffer> {
     // The last bytes are the digest, so one piece is always held back.
     let held: Buffer = Buffer.alloc(0);
-    for await (const piece of interrupted(this.#pieces)) {
+    for await (const piece of withInterruptionError(this.#chunks)) {
       if (piece.length < digestSize) held = Buffer.concat([held, piece]);
       else {
-        if (held.length > 0) yield this.#pass(held);
+        if (held.length > 0) yield this.#consume(held);
         held = piece;
       }
     }
     const end = Math.max(held.length - digestSize, 0);
-    if (end > 0) yield this.#pass(held.subarray(0, end));
-    this.#database = this.#check(held.subarray(end));
+    if (end > 0) yield this.#consume(held.subarray(0, end));
+    this.#database = this.#verify(held.subarray(end));
     yield held.subarray(end);
   }
 
-  #pass(piece: Buffer): Buffer {
+  #consume(piece: Buffer): Buffer {
     this.#hash.update(piece);
     this.#reader.add(piece);
     return piece;
   }
 
-  #check(digest: Buffer): Database {
-    const { size, passed } = this.#reader;
+  #verify(digest: Buffer): VerifiedDatabase {
+    const { size, bytesRead: passed } = this.#reader;
     if (size === 0 || passed < size) {
-      throw new Failure('SnapshotInterrupted', `Etcd ended the snapshot after ${passed} of ${size} bytes.`);
+      throw new AgentError('SnapshotInterrupted', `Etcd ended the snapshot after ${passed} of ${size} bytes.`);
     }
     const found = this.#hash.digest();
     if (!found.equals(digest)) {
-      throw new Failure('DigestMismatch', 'The snapshot does not have the digest that etcd sent.');
+      throw new AgentError('DigestMismatch', 'The snapshot does not have the digest that etcd sent.');
     }
     const contents = this.#reader.contents();
-    if (contents.revision < this.#revision) {
-      throw new Failure(
+    if (contents.revision < this.#minRevision) {
+      throw new AgentError(
         'MemberChanged',
-        `The snapshot ends before ${this.#revision}, the revision that the member had.`,
+        `The snapshot ends before ${this.#minRevision}, the revision that the member had.`,
       );
     }
     return { contents, size, sha256: found.toString('hex') };
@@ -84,12 +84,12 @@ export class CheckedStream {
 }
 
 /** Passes the chunks through, and reports an error of etcd as SnapshotInterrupted. */
-async function* interrupted(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+async function* withInterruptionError(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   try {
     yield* pieces;
   } catch (error) {
     throw error instanceof EtcdError
-      ? new Failure('SnapshotInterrupted', `The stream ended: ${error.message}.`, { cause: error })
+      ? new AgentError('SnapshotInterrupted', `The stream ended: ${error.message}.`, { cause: error })
       : error;
   }
 }

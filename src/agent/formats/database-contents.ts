@@ -1,47 +1,49 @@
 // What a database file says about itself. Unlike `DatabaseReader`, this also reads the file of a member, whose newest state can be in either
 // of the first two pages.
 import { open, type FileHandle } from 'node:fs/promises';
-import { childOf, elementAt, entriesOf, readBucket, readHeader, type Meta } from './bbolt.ts';
-import { bucketFacts, keyBucket, latest, mergeFacts } from './bucket-facts.ts';
-import { listsOfBuckets, newestMeta, readPage } from './database-file.ts';
-import type { Manifest } from '../protocol/task.ts';
+import { childPageOf, elementOffset, leafEntries, readBucket, readPageHeader, type BoltMeta } from './bbolt.ts';
+import { bucketFacts, keyBucket, maxRevision, mergeFacts } from './bucket-facts.ts';
+import { readRootBucketPages, readNewestMeta, readPage } from './database-file.ts';
+import type { SnapshotManifest } from '../protocol/task.ts';
 
-export interface FileContents {
+export interface DatabaseFileInfo {
   readonly revision: bigint;
   /** X.Y.0 of the etcd that can read the file. Absent if its cluster had not agreed on a version yet. */
   readonly version?: string;
-  readonly contains: Manifest['contains'];
+  readonly contains: SnapshotManifest['contains'];
 }
 
 /** Reads the revision, version and flags of a database file. Throws if the file is not one of etcd. */
-export async function contentsOf(path: string): Promise<FileContents> {
+export async function inspectDatabaseFile(path: string): Promise<DatabaseFileInfo> {
   await using file = await open(path);
-  const meta = await newestMeta(file);
-  const lists = await listsOfBuckets(file, meta);
-  const buckets = new Map(lists.flatMap(({ bytes }) => entriesOf(bytes)).map(([name, value]) => [String(name), value]));
+  const meta = await readNewestMeta(file);
+  const lists = await readRootBucketPages(file, meta);
+  const buckets = new Map(
+    lists.flatMap(({ bytes }) => leafEntries(bytes)).map(([name, value]) => [String(name), value]),
+  );
   const [keys, cluster] = [buckets.get(keyBucket), buckets.get('cluster')];
   if (keys === undefined || !buckets.has('meta')) throw new Error('it is a database of another program than etcd');
   const facts = mergeFacts([...buckets].map(([name, value]) => bucketFacts(name, value)));
-  const lastRevision = facts.lastRevision ?? (await lastKeyBelow(file, meta, readBucket(keys).root));
+  const lastRevision = facts.lastRevision ?? (await lastRevisionBelow(file, meta, readBucket(keys).root));
   const agreed = cluster && readBucket(cluster).entries.find(([key]) => String(key) === 'clusterVersion')?.[1];
   const version = facts.storageVersion ?? agreed?.toString();
   return {
-    revision: latest(lastRevision, facts.compactRevision, 1n),
+    revision: maxRevision(lastRevision, facts.compactRevision, 1n),
     contains: facts.contains ?? [],
     ...(version === undefined ? {} : { version }),
   };
 }
 
 /** No tree is this deep, but the pages of a damaged file can form a circle. */
-const deepest = 64;
+const maxTreeDepth = 64;
 
-async function lastKeyBelow(file: FileHandle, meta: Meta, root: number): Promise<bigint | undefined> {
-  for (let [number, depth] = [root, 0]; depth < deepest; depth += 1) {
+async function lastRevisionBelow(file: FileHandle, meta: BoltMeta, root: number): Promise<bigint | undefined> {
+  for (let [number, depth] = [root, 0]; depth < maxTreeDepth; depth += 1) {
     const { bytes } = await readPage(file, meta, number);
-    const { kind, elements } = readHeader(bytes);
-    if (kind === 'leaf') return entriesOf(bytes).at(-1)?.[0].readBigInt64BE(0);
+    const { kind, elements } = readPageHeader(bytes);
+    if (kind === 'leaf') return leafEntries(bytes).at(-1)?.[0].readBigInt64BE(0);
     if (kind === 'other') break;
-    number = childOf(bytes, elementAt(elements - 1));
+    number = childPageOf(bytes, elementOffset(elements - 1));
   }
   throw new Error('its pages form no tree');
 }

@@ -3,39 +3,39 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Decrypter } from 'age-encryption';
 import { StoreError } from '../../errors.ts';
-import { Failure } from '../failure.ts';
-import { namesIn } from './restored-volume.ts';
+import { AgentError } from '../failure.ts';
+import { listFolder } from './restored-volume.ts';
 
 /** Decrypts a stream with the age identities in `folder`: the keys of a Secret as files, with one identity a line. */
 export async function decrypt(source: AsyncIterable<Uint8Array>, folder: string): Promise<AsyncIterable<Uint8Array>> {
   const decrypter = new Decrypter();
-  for (const identity of await identitiesIn(folder)) add(decrypter, identity);
+  for (const identity of await readAgeIdentities(folder)) addAgeIdentity(decrypter, identity);
   try {
     return await decrypter.decrypt(ReadableStream.from(source));
   } catch (error) {
-    if (error instanceof StoreError || error instanceof Failure) throw error;
-    throw new Failure('DecryptionFailed', 'No identity in the Secret decrypts the snapshot.');
+    if (error instanceof StoreError || error instanceof AgentError) throw error;
+    throw new AgentError('DecryptionFailed', 'No identity in the Secret decrypts the snapshot.');
   }
 }
 
-async function identitiesIn(folder: string): Promise<readonly string[]> {
-  const names = await namesIn(folder);
+async function readAgeIdentities(folder: string): Promise<readonly string[]> {
+  const names = await listFolder(folder);
   // Kubernetes mounts a Secret with hidden entries beside its keys.
   const keys = names.filter((name) => !name.startsWith('.'));
   const texts = await Promise.all(keys.map((name) => readFile(join(folder, name), 'utf8')));
   const lines = texts.flatMap((text) => text.split('\n')).map((line) => line.trim());
   const identities = lines.filter((line) => line !== '' && !line.startsWith('#'));
   if (identities.length > 0) return identities;
-  throw new Failure(
+  throw new AgentError(
     'DecryptionFailed',
     'The snapshot is encrypted, and the Secret with its key is not named, missing or empty. Set `decryptionSecret` to a Secret with the private key.',
   );
 }
 
-function add(decrypter: Decrypter, identity: string): void {
+function addAgeIdentity(decrypter: Decrypter, identity: string): void {
   try {
     decrypter.addIdentity(identity);
   } catch {
-    throw new Failure('DecryptionFailed', 'The Secret has a line that is no identity of age.');
+    throw new AgentError('DecryptionFailed', 'The Secret has a line that is no identity of age.');
   }
 }

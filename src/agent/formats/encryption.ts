@@ -2,8 +2,8 @@
 // node:crypto encrypts the content, because that is faster.
 import { createCipheriv, hkdfSync, randomBytes } from 'node:crypto';
 import { Encrypter } from 'age-encryption';
-import { Failure } from '../failure.ts';
-import { shorten } from '../protocol/wanted.ts';
+import { AgentError } from '../failure.ts';
+import { shortenRecipient } from '../protocol/wanted.ts';
 
 const chunkSize = 64 * 1024;
 
@@ -11,7 +11,7 @@ export async function* encrypt(
   source: AsyncIterable<Uint8Array>,
   recipients: readonly string[],
 ): AsyncGenerator<Buffer> {
-  const { header, fileKey } = await begin(recipients);
+  const { header, fileKey } = await createHeader(recipients);
   const nonce = randomBytes(16);
   yield Buffer.concat([header, nonce]);
   const key = Buffer.from(hkdfSync('sha256', fileKey, nonce, 'payload', 32));
@@ -25,21 +25,21 @@ export async function* encrypt(
     if (length <= chunkSize) continue;
     let rest = Buffer.concat(held);
     for (; rest.length > chunkSize; rest = rest.subarray(chunkSize)) {
-      yield seal(key, number, false, rest.subarray(0, chunkSize));
+      yield encryptChunk(key, number, false, rest.subarray(0, chunkSize));
       number += 1;
     }
     held = [rest];
     length = rest.length;
   }
-  yield seal(key, number, true, Buffer.concat(held));
+  yield encryptChunk(key, number, true, Buffer.concat(held));
 }
 
 /** Creates the age header and the file key. The package keeps that key to itself, but hands it to each recipient. So one of the recipients is our own. */
-async function begin(
+async function createHeader(
   recipients: readonly string[],
 ): Promise<{ readonly header: Uint8Array; readonly fileKey: Uint8Array }> {
   const encrypter = new Encrypter();
-  for (const recipient of recipients) add(encrypter, recipient);
+  for (const recipient of recipients) addAgeRecipient(encrypter, recipient);
   let fileKey = new Uint8Array();
   encrypter.addRecipient({
     wrapFileKey(key) {
@@ -53,15 +53,17 @@ async function begin(
 }
 
 /** Adds a public key, or throws InvalidRecipient. The CRD checks only its form: a missing or wrong letter is noticed here. */
-function add(encrypter: Encrypter, recipient: string): void {
+function addAgeRecipient(encrypter: Encrypter, recipient: string): void {
   try {
     encrypter.addRecipient(recipient);
   } catch (error) {
-    throw new Failure('InvalidRecipient', `${shorten(recipient)} is no public key of age.`, { cause: error });
+    throw new AgentError('InvalidRecipient', `${shortenRecipient(recipient)} is no public key of age.`, {
+      cause: error,
+    });
   }
 }
 
-function seal(key: Buffer, number: number, isLast: boolean, chunk: Uint8Array): Buffer {
+function encryptChunk(key: Buffer, number: number, isLast: boolean, chunk: Uint8Array): Buffer {
   const nonce = Buffer.alloc(12);
   nonce.writeUIntBE(number, 5, 6);
   nonce[11] = isLast ? 1 : 0;

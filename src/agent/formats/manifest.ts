@@ -1,71 +1,74 @@
 // Reads and writes manifests. What a store has under such a name can be anything: cut short, edited, or replaced by another file.
 import { StoreError } from '../../errors.ts';
 import type { Store } from '../../stores/store.ts';
-import { jsonIn } from '../../values/json.ts';
-import { Failure } from '../failure.ts';
-import type { Manifest } from '../protocol/task.ts';
+import { tryParseJSON } from '../../values/json.ts';
+import { AgentError } from '../failure.ts';
+import type { SnapshotManifest } from '../protocol/task.ts';
 
-export interface Found {
-  readonly manifest: Manifest;
+export interface FoundSnapshot {
+  readonly manifest: SnapshotManifest;
   readonly manifestName: string;
 }
 
-export const writeManifest = (name: string, manifest: Manifest, store: Store): Promise<void> =>
-  store.write(name, piecesOf(JSON.stringify(manifest, undefined, 2)));
+export const writeManifest = (name: string, manifest: SnapshotManifest, store: Store): Promise<void> =>
+  store.write(name, streamOfText(JSON.stringify(manifest, undefined, 2)));
 
-async function* piecesOf(text: string): AsyncGenerator<Uint8Array> {
+async function* streamOfText(text: string): AsyncGenerator<Uint8Array> {
   yield Buffer.from(text);
 }
 
 /** Reads a manifest. Throws an `AgentError` if the store has none of format 1 with this name. `listedSize` tells a damaged object from the page of a proxy. */
-export async function readManifest(name: string, store: Store, listedSize?: number): Promise<Manifest> {
-  const content = await beginningOf(store.read(name)).catch((error: unknown) => {
+export async function readManifest(name: string, store: Store, listedSize?: number): Promise<SnapshotManifest> {
+  const content = await readBounded(store.read(name)).catch((error: unknown) => {
     if (!(error instanceof StoreError) || error.code !== 'NotFound') throw error;
-    throw new Failure('SnapshotNotFound', `The store has no manifest ${name}.`, { cause: error });
+    throw new AgentError('SnapshotNotFound', `The store has no manifest ${name}.`, { cause: error });
   });
-  const value = jsonIn(new TextDecoder().decode(content));
+  const value = tryParseJSON(new TextDecoder().decode(content));
   if (isManifest(value)) return value;
-  if (listedSize !== undefined && Math.min(listedSize, mostBytes) !== Math.min(content.length, mostBytes)) {
+  if (
+    listedSize !== undefined &&
+    Math.min(listedSize, maxManifestBytes) !== Math.min(content.length, maxManifestBytes)
+  ) {
     const words = `A manifest of ${listedSize} bytes came with ${content.length}. Check whether a proxy answers in its place`;
     throw new StoreError('Unreachable', words);
   }
   throw Object(value).format > 1
-    ? new Failure('SnapshotTooNew', `A newer operator has written ${name}. Upgrade this operator first.`)
-    : new Failure('SnapshotDamaged', `The object ${name} is damaged, or no manifest of a snapshot.`);
+    ? new AgentError('SnapshotTooNew', `A newer operator has written ${name}. Upgrade this operator first.`)
+    : new AgentError('SnapshotDamaged', `The object ${name} is damaged, or no manifest of a snapshot.`);
 }
 
 /** Like `readManifest`, but returns errors. Undefined: damaged, so this is no snapshot. An error: possibly a good snapshot, as a proxy can also say 404. */
-export async function tryManifest(
+export async function tryReadManifest(
   name: string,
   store: Store,
   listedSize?: number,
-): Promise<Manifest | StoreError | Failure | undefined> {
+): Promise<SnapshotManifest | StoreError | AgentError | undefined> {
   try {
     return await readManifest(name, store, listedSize);
   } catch (error) {
     if (error instanceof StoreError) return error;
-    if (error instanceof Failure) return error.reason === 'SnapshotDamaged' ? undefined : error;
+    if (error instanceof AgentError) return error.reason === 'SnapshotDamaged' ? undefined : error;
     throw error;
   }
 }
 
 /** A manifest has about 1 KiB. A database with the name of a manifest must not fill the memory. */
-const mostBytes = 256 * 1024;
+const maxManifestBytes = 256 * 1024;
 
 /** Reads an object into memory, and stops once it exceeds `maxManifestBytes`. */
-export async function beginningOf(object: AsyncIterable<Uint8Array>): Promise<Buffer> {
+export async function readBounded(object: AsyncIterable<Uint8Array>): Promise<Buffer> {
   const pieces: Uint8Array[] = [];
   let size = 0;
   for await (const piece of object) {
     pieces.push(piece);
     size += piece.length;
-    if (size > mostBytes) break;
+    if (size > maxManifestBytes) break;
   }
   return Buffer.concat(pieces);
 }
 
 /** Checks the fields that a restore needs. */
-function isManifest(value: unknown): value is Manifest {
+function isManifest(value: unknown): value is SnapshotManifest {
   const { format, cluster, etcdVersion, revision, contains, database, object } = Object(value);
   const { name, size, compression, recipients } = Object(object);
   const texts = [Object(cluster).id, etcdVersion, revision, Object(database).sha256, name, compression];

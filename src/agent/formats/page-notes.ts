@@ -2,7 +2,7 @@
 // at the end.
 
 /** A map from page number to number, with 8 bytes an entry and linear lookup. */
-export class PageNumbers {
+export class CompactPageMap {
   #pairs = new Uint32Array(1024);
   #length = 0;
 
@@ -28,23 +28,23 @@ const keptAtEachEnd = 8192;
  * it is among the lowest from there on. Higher ones are of writes during the snapshot, which etcd puts into free pages. If `least` is far
  * behind, it is among the highest.
  */
-export class LastRevisions {
-  readonly #least: bigint;
+export class LastLeafCandidates {
+  readonly #minRevision: bigint;
   readonly #leaves: { readonly page: number; readonly revision: bigint }[] = [];
   /** The highest revision that found no room. */
-  forgotten = 0n;
+  highestDropped = 0n;
 
   constructor(least: bigint) {
-    this.#least = least;
+    this.#minRevision = least;
   }
 
   set(page: number, revision: bigint): void {
-    if (revision < this.#least) return;
+    if (revision < this.#minRevision) return;
     this.#leaves.push({ page, revision });
     if (this.#leaves.length < 3 * keptAtEachEnd) return;
     this.#leaves.sort((a, b) => Number(a.revision > b.revision) - Number(a.revision < b.revision));
     const highest = this.#leaves.splice(keptAtEachEnd, keptAtEachEnd).at(-1)?.revision ?? 0n;
-    if (highest > this.forgotten) this.forgotten = highest;
+    if (highest > this.highestDropped) this.highestDropped = highest;
   }
 
   get(page: number): bigint | undefined {

@@ -5,37 +5,37 @@ import { createReadStream } from 'node:fs';
 import { open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
-import { Failure } from '../failure.ts';
-import type { LastEntry } from '../protocol/task.ts';
+import { AgentError } from '../failure.ts';
+import type { LastRaftEntry } from '../protocol/task.ts';
 
-interface Log {
+interface WalSummary {
   /** The ID of the member in etcd. */
   readonly member: bigint;
-  readonly last: LastEntry;
+  readonly last: LastRaftEntry;
   /** The newest record of type `state`: the term that the member knows, and its vote in that term. */
-  readonly state: Fields;
+  readonly state: ProtoFields;
   /** The newest record of type `snapshot`. */
-  readonly snapshot: Fields;
+  readonly snapshot: ProtoFields;
   /** Where the next record begins. */
-  readonly end: Position;
+  readonly end: WalPosition;
 }
 
-interface Position {
+interface WalPosition {
   readonly path: string;
   readonly at: number;
   readonly checksum: number;
 }
 
 /** The types of records that matter here. */
-const types = { member: 1, entry: 2, state: 3, checksum: 4, snapshot: 5 } as const;
+const recordTypes = { member: 1, entry: 2, state: 3, checksum: 4, snapshot: 5 } as const;
 
-const start: Position = { path: '', at: 0, checksum: 0 };
+const walStart: WalPosition = { path: '', at: 0, checksum: 0 };
 
-export async function readLog(folder: string): Promise<Log> {
+export async function readWal(folder: string): Promise<WalSummary> {
   const names = (await readdir(folder)).filter((name) => name.endsWith('.wal')).toSorted();
-  let log: Log = { member: 0n, last: { term: 0, index: 0 }, state: {}, snapshot: {}, end: start };
-  for (const name of names) log = await readFile(join(folder, name), log, name === names.at(-1));
-  if (log.last.index === 0) throw damaged('it has no entry');
+  let log: WalSummary = { member: 0n, last: { term: 0, index: 0 }, state: {}, snapshot: {}, end: walStart };
+  for (const name of names) log = await readWalFile(join(folder, name), log, name === names.at(-1));
+  if (log.last.index === 0) throw damagedLogError('it has no entry');
   return log;
 }
 
@@ -43,26 +43,36 @@ export async function readLog(folder: string): Promise<Log> {
  * Marks all entries of the WAL as committed, as a leader would. Etcd drops the others when it starts alone, but clients have possibly got their answer. The
  * member also becomes a voter: etcd does not start alone as a learner. Only for a clone: with the original, other members could return and disagree.
  */
-export async function commitAll(folder: string): Promise<LastEntry> {
-  const { member, last, state, end } = await readLog(folder);
+export async function commitAllEntries(folder: string): Promise<LastRaftEntry> {
+  const { member, last, state, end } = await readWal(folder);
   const index = BigInt(last.index + 1);
-  const committed = written({ 1: 0n, 2: 0n, ...state, 3: index });
-  const promoted = written({ 1: membershipChange, 2: BigInt(last.term), 3: index, 4: promotionOf(member) });
-  await appendCommitted(end, types.entry, promoted, committed);
+  const committed = encodeProtoFields({ 1: 0n, 2: 0n, ...state, 3: index });
+  const promoted = encodeProtoFields({
+    1: confChangeEntryType,
+    2: BigInt(last.term),
+    3: index,
+    4: encodePromotion(member),
+  });
+  await appendCommitted(end, recordTypes.entry, promoted, committed);
   return last;
 }
 
 /** Notes in the log of restored data that its snapshot has this index. */
-export async function moveSnapshot(folder: string, index: bigint): Promise<void> {
-  const { state, snapshot, end } = await readLog(folder);
-  await appendCommitted(end, types.snapshot, written({ ...snapshot, 1: index }), written({ ...state, 3: index }));
+export async function setWalSnapshotIndex(folder: string, index: bigint): Promise<void> {
+  const { state, snapshot, end } = await readWal(folder);
+  await appendCommitted(
+    end,
+    recordTypes.snapshot,
+    encodeProtoFields({ ...snapshot, 1: index }),
+    encodeProtoFields({ ...state, 3: index }),
+  );
 }
 
-async function appendCommitted(end: Position, type: number, record: Uint8Array, state: Uint8Array): Promise<void> {
-  const before = addToChecksum(end.checksum, record);
+async function appendCommitted(end: WalPosition, type: number, record: Uint8Array, state: Uint8Array): Promise<void> {
+  const before = updateCrc32c(end.checksum, record);
   const frames = Buffer.concat([
-    frameOf(type, before, record),
-    frameOf(types.state, addToChecksum(before, state), state),
+    encodeFrame(type, before, record),
+    encodeFrame(recordTypes.state, updateCrc32c(before, state), state),
   ]);
   await using file = await open(end.path, 'r+');
   await file.write(frames, 0, frames.length, end.at);
@@ -72,69 +82,70 @@ async function appendCommitted(end: Position, type: number, record: Uint8Array, 
 }
 
 /** The raft entry type of a membership change. */
-const membershipChange = 1n;
+const confChangeEntryType = 1n;
 
 /** The ConfChange that promotes a learner. Etcd ignores it for a member that votes already. */
-function promotionOf(member: bigint): Uint8Array {
+function encodePromotion(member: bigint): Uint8Array {
   const context = Buffer.from(`{"id":${String(member)},"isPromote":true}`);
-  return written({ 1: 0n, 2: 0n, 3: member, 4: context });
+  return encodeProtoFields({ 1: 0n, 2: 0n, 3: member, 4: context });
 }
 
-function frameOf(type: number, checksum: number, data: Uint8Array): Buffer {
-  const record = written({ 1: BigInt(type), 2: BigInt(checksum), 3: data });
+function encodeFrame(type: number, checksum: number, data: Uint8Array): Buffer {
+  const record = encodeProtoFields({ 1: BigInt(type), 2: BigInt(checksum), 3: data });
   const padding = (8 - (record.length % 8)) % 8;
   const length = Buffer.alloc(8);
   length.writeBigUInt64LE(BigInt(record.length) | (padding === 0 ? 0n : BigInt(0x80 | padding) << 56n));
   return Buffer.concat([length, record, Buffer.alloc(padding)]);
 }
 
-async function readFile(path: string, before: Log, isNewest: boolean): Promise<Log> {
-  let log: Log = { ...before, end: { ...before.end, path, at: 0 } };
-  for await (const { bytes, size } of framesOf(path)) {
+async function readWalFile(path: string, before: WalSummary, isNewest: boolean): Promise<WalSummary> {
+  let log: WalSummary = { ...before, end: { ...before.end, path, at: 0 } };
+  for await (const { bytes, size } of readFrames(path)) {
     const { at } = log.end;
-    const record = recordIn(bytes);
+    const record = parseRecord(bytes);
     const checksum = checksumAfter(log.end.checksum, record);
     if (checksum === undefined) {
-      if (isNewest && isCutShort(bytes, at + lengthSize)) return log;
-      throw damaged('a checksum is wrong');
+      if (isNewest && isTornWrite(bytes, at + lengthSize)) return log;
+      throw damagedLogError('a checksum is wrong');
     }
-    log = { ...withRecord(log, record), end: { path, at: at + size, checksum } };
+    log = { ...applyRecord(log, record), end: { path, at: at + size, checksum } };
   }
   return log;
 }
 
 /** The running checksum after a record, or undefined if the record is corrupt. Each file begins with the checksum of the file before it. */
 function checksumAfter(before: number, { type, checksum, data }: LogRecord): number | undefined {
-  if (type === types.checksum) return before === 0 || before === checksum ? checksum : undefined;
-  return addToChecksum(before, data) === checksum ? checksum : undefined;
+  if (type === recordTypes.checksum) return before === 0 || before === checksum ? checksum : undefined;
+  return updateCrc32c(before, data) === checksum ? checksum : undefined;
 }
 
 /** Updates the summary with one record. An entry replaces an earlier one with the same index, and all after that one. */
-function withRecord(log: Log, { type, data }: LogRecord): Log {
-  if (type === types.member) {
-    const { 1: member } = fieldsIn(data);
+function applyRecord(log: WalSummary, { type, data }: LogRecord): WalSummary {
+  if (type === recordTypes.member) {
+    const { 1: member } = decodeProtoFields(data);
     return typeof member === 'bigint' ? { ...log, member } : log;
   }
-  if (type === types.state) return { ...log, state: fieldsIn(data) };
-  if (type === types.entry) {
-    const { 2: term, 3: index } = fieldsIn(data);
+  if (type === recordTypes.state) return { ...log, state: decodeProtoFields(data) };
+  if (type === recordTypes.entry) {
+    const { 2: term, 3: index } = decodeProtoFields(data);
     return { ...log, last: { term: Number(term), index: Number(index) } };
   }
-  if (type !== types.snapshot) return log;
-  const snapshot = fieldsIn(data);
+  if (type !== recordTypes.snapshot) return log;
+  const snapshot = decodeProtoFields(data);
   const last = { term: Number(snapshot[2]), index: Number(snapshot[1]) };
   return { ...log, snapshot, last: last.index > log.last.index ? last : log.last };
 }
 
-const damaged = (why: string): Failure => new Failure('DataDamaged', `The log of the old member is damaged: ${why}.`);
+const damagedLogError = (why: string): AgentError =>
+  new AgentError('DataDamaged', `The log of the old member is damaged: ${why}.`);
 
 const lengthSize = 8;
-const pieceSize = 1024 * 1024;
+const readChunkBytes = 1024 * 1024;
 
 /** The records of a file, and the size of each with its length and padding. */
-async function* framesOf(path: string): AsyncGenerator<{ readonly bytes: Buffer; readonly size: number }> {
+async function* readFrames(path: string): AsyncGenerator<{ readonly bytes: Buffer; readonly size: number }> {
   let held: Buffer = Buffer.alloc(0);
-  for await (const piece of createReadStream(path, { highWaterMark: pieceSize })) {
+  for await (const piece of createReadStream(path, { highWaterMark: readChunkBytes })) {
     held = Buffer.concat([held, piece]);
     while (held.length >= lengthSize) {
       const length = held.readUIntLE(0, 6);
@@ -149,13 +160,13 @@ async function* framesOf(path: string): AsyncGenerator<{ readonly bytes: Buffer;
   }
 }
 
-const sector = 512;
+const sectorBytes = 512;
 
 /** Whether a record has a sector of only zeros. A disk writes whole sectors, so the machine stopped during the write, and no client has got an answer. */
-function isCutShort(bytes: Buffer, at: number): boolean {
+function isTornWrite(bytes: Buffer, at: number): boolean {
   let from = 0;
   while (from < bytes.length) {
-    const to = from + sector - ((at + from) % sector);
+    const to = from + sectorBytes - ((at + from) % sectorBytes);
     if (bytes.subarray(from, to).every((byte) => byte === 0)) return true;
     from = to;
   }
@@ -168,22 +179,22 @@ interface LogRecord {
   readonly data: Uint8Array;
 }
 
-function recordIn(bytes: Buffer): LogRecord {
+function parseRecord(bytes: Buffer): LogRecord {
   try {
-    const { 1: type = 0n, 2: checksum = 0n, 3: data } = fieldsIn(bytes);
-    return { type: Number(type), checksum: Number(checksum), data: data instanceof Uint8Array ? data : nothing };
+    const { 1: type = 0n, 2: checksum = 0n, 3: data } = decodeProtoFields(bytes);
+    return { type: Number(type), checksum: Number(checksum), data: data instanceof Uint8Array ? data : emptyBytes };
   } catch {
     // No checksum matches this one, so the caller treats the record as damaged.
-    return { type: 0, checksum: -1, data: nothing };
+    return { type: 0, checksum: -1, data: emptyBytes };
   }
 }
 
-const nothing = new Uint8Array();
+const emptyBytes = new Uint8Array();
 
 /** The fields of a message by number. No message of the log has repeated fields that matter here. */
-type Fields = Readonly<Partial<Record<number, bigint | Uint8Array>>>;
+type ProtoFields = Readonly<Partial<Record<number, bigint | Uint8Array>>>;
 
-export function fieldsIn(bytes: Uint8Array): Fields {
+export function decodeProtoFields(bytes: Uint8Array): ProtoFields {
   const reader = new BinaryReader(bytes);
   const fields: Record<number, bigint | Uint8Array> = {};
   while (reader.pos < reader.len) {
@@ -195,7 +206,7 @@ export function fieldsIn(bytes: Uint8Array): Fields {
   return fields;
 }
 
-export function written(fields: Fields): Uint8Array {
+export function encodeProtoFields(fields: ProtoFields): Uint8Array {
   const writer = new BinaryWriter();
   for (const [number, value] of Object.entries(fields)) {
     if (typeof value === 'bigint') writer.tag(Number(number), WireType.Varint).uint64(value);
@@ -205,15 +216,15 @@ export function written(fields: Fields): Uint8Array {
 }
 
 /** The lookup table for CRC-32C (Castagnoli). Node has only the CRC of zip files. */
-const castagnoli = Uint32Array.from({ length: 256 }, (_, byte) => {
+const crc32cTable = Uint32Array.from({ length: 256 }, (_, byte) => {
   let value = byte;
   for (let bit = 0; bit < 8; bit += 1) value = value & 1 ? (value >>> 1) ^ 0x82f63b78 : value >>> 1;
   return value;
 });
 
 /** The checksum of all bytes so far. `checksum`: of the bytes before these, at first 0. */
-export function addToChecksum(checksum: number, bytes: Uint8Array): number {
+export function updateCrc32c(checksum: number, bytes: Uint8Array): number {
   let value = ~checksum;
-  for (const byte of bytes) value = (castagnoli[(value ^ byte) & 255] ?? 0) ^ (value >>> 8);
+  for (const byte of bytes) value = (crc32cTable[(value ^ byte) & 255] ?? 0) ^ (value >>> 8);
   return ~value >>> 0;
 }

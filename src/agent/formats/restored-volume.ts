@@ -3,30 +3,34 @@
 // - Only the manifest: the data was moved to the data directory, so the restore is done.
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Failure } from '../failure.ts';
-import type { Answer, RestoredVolume } from '../protocol/task.ts';
+import { AgentError } from '../failure.ts';
+import type { AgentAnswer, RestoredVolume } from '../protocol/task.ts';
 
 /** Where the data comes from. */
-export type Source = Pick<Extract<Answer, { ok: true }>, 'manifest' | 'manifestName' | 'lastEntry' | 'reached'>;
+export type RestoreProvenance = Pick<
+  Extract<AgentAnswer, { ok: true }>,
+  'manifest' | 'manifestName' | 'lastEntry' | 'reached'
+>;
 
 const manifestFile = 'manifest.json';
 
 /** The answer if an earlier Pod has restored the data. Throws if the member has other data. */
-export async function restoredBefore({ folder, dataDir }: RestoredVolume): Promise<Answer | undefined> {
-  if ((await namesIn(dataDir)).length === 0) return undefined;
-  const names = await namesIn(folder);
-  if (names.length === 1 && names[0] === manifestFile) return { ok: true, isRestored: true, ...(await noted(folder)) };
-  throw new Failure('VolumeInUse', `The volume has other data in ${dataDir}. The operator does not replace it.`);
+export async function answerIfAlreadyRestored({ folder, dataDir }: RestoredVolume): Promise<AgentAnswer | undefined> {
+  if ((await listFolder(dataDir)).length === 0) return undefined;
+  const names = await listFolder(folder);
+  if (names.length === 1 && names[0] === manifestFile)
+    return { ok: true, isRestored: true, ...(await readRestoreSource(folder)) };
+  throw new AgentError('VolumeInUse', `The volume has other data in ${dataDir}. The operator does not replace it.`);
 }
 
-export const noteSource = ({ folder }: RestoredVolume, source: Source): Promise<void> =>
+export const writeRestoreSource = ({ folder }: RestoredVolume, source: RestoreProvenance): Promise<void> =>
   writeFile(join(folder, manifestFile), JSON.stringify(source));
 
-export const noted = async (folder: string): Promise<Source> =>
+export const readRestoreSource = async (folder: string): Promise<RestoreProvenance> =>
   JSON.parse(await readFile(join(folder, manifestFile), 'utf8'));
 
 /** The names in a folder. Empty if the folder does not exist. */
-export async function namesIn(folder: string): Promise<readonly string[]> {
+export async function listFolder(folder: string): Promise<readonly string[]> {
   try {
     return await readdir(folder);
   } catch (error) {
@@ -36,14 +40,14 @@ export async function namesIn(folder: string): Promise<readonly string[]> {
 }
 
 /** Awaits a write to the volume, and reports a full disk as VolumeTooSmall. */
-export async function withRoom(write: Promise<unknown>, what: string): Promise<void> {
+export async function failIfDiskFull(write: Promise<unknown>, what: string): Promise<void> {
   try {
     await write;
   } catch (error) {
-    throw fullDisk.has(Object(error).code)
-      ? new Failure('VolumeTooSmall', `The volume has no room for ${what}.`, { cause: error })
+    throw diskFullCodes.has(Object(error).code)
+      ? new AgentError('VolumeTooSmall', `The volume has no room for ${what}.`, { cause: error })
       : error;
   }
 }
 
-const fullDisk: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT']);
+const diskFullCodes: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT']);

@@ -2,13 +2,13 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { appendFile, open, truncate } from 'node:fs/promises';
-import { newestMeta } from './database-file.ts';
-import { withRoom } from './restored-volume.ts';
+import { readNewestMeta } from './database-file.ts';
+import { failIfDiskFull } from './restored-volume.ts';
 
 export const digestSize = 32;
 
 /** The SHA-256 of the first `size` bytes of a file. */
-export async function digestOf(path: string, size: number): Promise<Buffer> {
+export async function sha256OfFile(path: string, size: number): Promise<Buffer> {
   const hash = createHash('sha256');
   for await (const piece of createReadStream(path, { end: size - 1, highWaterMark: 1 << 20 })) hash.update(piece);
   return hash.digest();
@@ -17,13 +17,13 @@ export async function digestOf(path: string, size: number): Promise<Buffer> {
 /** The bytes that the pages of a database take. The file of a member has room for more. */
 export async function databaseSize(path: string): Promise<number> {
   await using file = await open(path);
-  const { pages, pageSize } = await newestMeta(file);
+  const { pages, pageSize } = await readNewestMeta(file);
   return pages * pageSize;
 }
 
 /** Truncates a database, or a snapshot that was changed, to its pages and appends their SHA-256. That makes it a valid snapshot. */
-export async function seal(path: string): Promise<void> {
+export async function appendSnapshotDigest(path: string): Promise<void> {
   const size = await databaseSize(path);
   await truncate(path, size);
-  await withRoom(appendFile(path, await digestOf(path, size)), 'the snapshot');
+  await failIfDiskFull(appendFile(path, await sha256OfFile(path, size)), 'the snapshot');
 }

@@ -1,30 +1,30 @@
 // Splits a chain of segments where the clock of the recorder went back. Times can be compared only within such a period. Pure.
-import { clockSlackMs } from '../../values/time.ts';
-import { followsClockStep, type Span } from './names.ts';
-import { maxSegmentDistanceMs, splitWhere, type Run } from './runs.ts';
-import { union, widen } from './spans.ts';
+import { clockSkewToleranceMs } from '../../values/time.ts';
+import { followsClockStep, type TimeSpan } from './names.ts';
+import { maxSegmentDistanceMs, splitWhere, type SegmentRun } from './runs.ts';
+import { unionOfSpans, widenSpan } from './spans.ts';
 
 /** Consecutive runs during which the recorder's clock did not go back. */
 export interface ClockPeriod {
-  readonly runs: readonly Run[];
+  readonly runs: readonly SegmentRun[];
   /** When a recorder ran, by its own clock. Between these spans none ran, or the clock jumped ahead. */
-  readonly observed: readonly Span[];
+  readonly observed: readonly TimeSpan[];
   /** Times at which the recorder lagged. */
-  readonly late: readonly Span[];
+  readonly late: readonly TimeSpan[];
 }
 
 /** Splits a chain into its clock periods. A recorder that began to run after `now` had a wrong clock, so it has observed nothing. */
-export const clockPeriodsOf = (chain: readonly Run[], now: number): readonly ClockPeriod[] =>
+export const clockPeriodsOf = (chain: readonly SegmentRun[], now: number): readonly ClockPeriod[] =>
   splitWhere(chain, ({ end }, { late }) => followsClockStep(end, late)).map((runs) => ({
     runs,
-    observed: union(
+    observed: unionOfSpans(
       runs.map(({ since, end }) => ({ from: since, until: end.time })),
       maxSegmentDistanceMs,
-    ).filter(({ from }) => from <= now + clockSlackMs),
-    late: union(runs.flatMap(({ late }) => late ?? [])).map((span) => widen(span, -1)),
+    ).filter(({ from }) => from <= now + clockSkewToleranceMs),
+    late: unionOfSpans(runs.flatMap(({ late }) => late ?? [])).map((span) => widenSpan(span, -1)),
   }));
 
-export const observedIn = (periods: readonly ClockPeriod[]): readonly Span[] =>
+export const observedSpansOf = (periods: readonly ClockPeriod[]): readonly TimeSpan[] =>
   periods.flatMap(({ observed }) => observed);
 
 /**

@@ -2,14 +2,14 @@
 import type { AuthEntry } from '../../etcd/auth.ts';
 import type { DataHash } from '../../etcd/etcd.ts';
 
-export type Entry = Content & {
+export type HistoryEntry = HistoryEntryContent & {
   /** Of the source after this entry. A `Transaction` adds one; all other kinds keep it. */
   readonly revision: bigint;
   /** When the recorder received it, in milliseconds since the epoch. Less than that of the entry before only after a clock step. */
   readonly time: number;
 };
 
-export type Content =
+export type HistoryEntryContent =
   /** `request`: the bytes of an InternalRaftRequest with a `txn` of puts and deletes of single keys, without a header. */
   | { readonly kind: 'Transaction'; readonly request: Uint8Array }
   /** Stands before each transaction that names the lease, and once for a lease without keys. `ttl`: seconds. */
@@ -26,5 +26,5 @@ export type Content =
   | { readonly kind: 'Hash'; readonly hash: DataHash };
 
 /** Whether an etcd at revision `copy` still needs this entry. Other kinds than transactions do no harm twice, and a later transaction can need them. */
-export const isNeeded = ({ kind, revision }: Entry, copy: bigint): boolean =>
+export const isNeededAtRevision = ({ kind, revision }: HistoryEntry, copy: bigint): boolean =>
   revision > copy || (revision === copy && kind !== 'Transaction');

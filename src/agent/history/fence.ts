@@ -3,19 +3,19 @@
 // Dangers avoided: a fence is taken for corruption, or the end of a fence lets a corrupt cluster accept writes. A late call of an earlier attempt ends the
 // fence of a later one.
 // Why like this: docs/decisions/0037-the-feeder-and-the-fence.md
-import { fenceRoles, type AuthEntry } from '../../etcd/auth.ts';
-import type { Call } from '../../etcd/call.ts';
+import { fenceRolePrefix, type AuthEntry } from '../../etcd/auth.ts';
+import type { MemberCall } from '../../etcd/call.ts';
 import { toHex } from '../../etcd/endpoint.ts';
 import { isAttemptAlarm, isFenceAlarm } from '../../etcd/fence-alarms.ts';
 import { AlarmRequest_AlarmAction as Action, AlarmType, Auth, KV, Maintenance } from '../../etcd/gen/rpc_pb.ts';
-import { etcdError } from '../../etcd/grpc-errors.ts';
+import { toEtcdError } from '../../etcd/grpc-errors.ts';
 
 /** The cluster to fence. Each call must be bound to the cluster ID of the source: after a switch, the URLs of the source can lead to the standby. */
-export interface Fenceable {
-  call(): Call;
+export interface FenceTarget {
+  call(): MemberCall;
 }
 
-export interface Fence {
+export interface FenceState {
   /** `Partly`: the role or the alarm alone, after a feeder was killed between the two, or after somebody has removed one. */
   readonly own: 'None' | 'Partly' | 'Whole';
   /** The cluster IDs of other standbys that have a role here. */
@@ -24,20 +24,20 @@ export interface Fence {
   readonly alarms: readonly ('NoSpace' | 'Corrupt')[];
 }
 
-export class FenceRefused extends Error {
-  override readonly name = 'FenceRefused';
+export class FenceRefusedError extends Error {
+  override readonly name = 'FenceRefusedError';
 }
 
 /** Reads which fences and alarms the source has. `copy`, here and below: the cluster ID of the standby, in hexadecimal. */
-export async function readFence(source: Fenceable, copy: string): Promise<Fence> {
-  const { hasRole, raised, ...rest } = await read(source, copy);
+export async function readFence(source: FenceTarget, copy: string): Promise<FenceState> {
+  const { hasRole, raised, ...rest } = await readFenceDetails(source, copy);
   const hasAlarm = raised.length > 0;
   return { own: hasRole && hasAlarm ? 'Whole' : hasRole || hasAlarm ? 'Partly' : 'None', ...rest };
 }
 
 /** The IDs in all alarms CORRUPT, of fences or not. */
-export async function corruptAlarms(source: Fenceable): Promise<readonly string[]> {
-  const { alarms } = await source.call().ask(Maintenance.method.alarm, { action: Action.GET });
+export async function listCorruptAlarms(source: FenceTarget): Promise<readonly string[]> {
+  const { alarms } = await source.call().sendUnary(Maintenance.method.alarm, { action: Action.GET });
   return alarms.filter((each) => each.alarm === AlarmType.CORRUPT).map(({ memberID }) => toHex(memberID));
 }
 
@@ -45,21 +45,21 @@ export async function corruptAlarms(source: Fenceable): Promise<readonly string[
  * Stops all writes at the source, and resolves to its last revision. Idempotent. After any error, a part of the fence can stand: only `endFence` ends that.
  * Throws `FenceRefusedError` for an alarm or a fence of others. `attempts`, here and below: IDs from `attemptAlarm`.
  */
-export async function raiseFence(source: Fenceable, copy: string, ...attempts: string[]): Promise<bigint> {
-  const before = refusingOthers(await read(source, copy));
+export async function raiseFence(source: FenceTarget, copy: string, ...attempts: string[]): Promise<bigint> {
+  const before = assertNoForeignFence(await readFenceDetails(source, copy));
   if (!before.hasRole) {
-    await source.call().ask(Auth.method.roleAdd, { name: fenceRoles + copy });
+    await source.call().sendUnary(Auth.method.roleAdd, { name: fenceRolePrefix + copy });
     // Of two copies that begin at once, at least one sees the role of the other.
-    refusingOthers(await read(source, copy));
+    assertNoForeignFence(await readFenceDetails(source, copy));
   }
   await stopWrites(source, [copy, ...attempts]);
-  return source.call().catchUp();
+  return source.call().linearizableRead();
 }
 
 /** Raises the fence of a takeover again, whatever others have done: no attempt follows a takeover. Resolves to whether the source was open for writes. */
-export async function keepFence(source: Fenceable, copy: string, ...attempts: string[]): Promise<boolean> {
-  const { hasRole, raised } = await read(source, copy);
-  if (!hasRole) await source.call().ask(Auth.method.roleAdd, { name: fenceRoles + copy });
+export async function keepFence(source: FenceTarget, copy: string, ...attempts: string[]): Promise<boolean> {
+  const { hasRole, raised } = await readFenceDetails(source, copy);
+  if (!hasRole) await source.call().sendUnary(Auth.method.roleAdd, { name: fenceRolePrefix + copy });
   const wasOpen = raised.length === 0 || !(await refusesWrites(source));
   const wanted = [...new Set([copy, ...attempts, ...raised])];
   if (wasOpen || wanted.length > raised.length) await stopWrites(source, wanted);
@@ -70,36 +70,39 @@ export async function keepFence(source: Fenceable, copy: string, ...attempts: st
  * Ends the alarms of these attempts, and the shared parts unless another attempt has its alarm. The role goes last, so no alarm stands without
  * its explanation.
  */
-export async function endFence(source: Fenceable, copy: string, ...attempts: string[]): Promise<void> {
+export async function endFence(source: FenceTarget, copy: string, ...attempts: string[]): Promise<void> {
   const own = attempts.filter((id) => isAttemptAlarm(copy, id));
   await setAlarms(source, own, Action.DEACTIVATE);
-  const { hasRole, raised } = await read(source, copy);
+  const { hasRole, raised } = await readFenceDetails(source, copy);
   if (raised.some((id) => id !== copy)) return;
   await setAlarms(source, [copy], Action.DEACTIVATE);
-  if (hasRole) await source.call().ask(Auth.method.roleDelete, { role: fenceRoles + copy });
+  if (hasRole) await source.call().sendUnary(Auth.method.roleDelete, { role: fenceRolePrefix + copy });
 }
 
 /** Removes the roles of fences from the users and roles that a standby gets. With such a role, corruption of the standby could look like a fence. */
-export const withoutFences = (entries: readonly AuthEntry[]): readonly AuthEntry[] =>
-  entries.filter((entry) => !('role' in entry && entry.role.startsWith(fenceRoles)));
+export const withoutFenceRoles = (entries: readonly AuthEntry[]): readonly AuthEntry[] =>
+  entries.filter((entry) => !('role' in entry && entry.role.startsWith(fenceRolePrefix)));
 
-interface Found extends Omit<Fence, 'own'> {
+interface FenceDetails extends Omit<FenceState, 'own'> {
   readonly hasRole: boolean;
   /** The IDs in the alarms of this standby. */
   readonly raised: readonly string[];
 }
 
 /** Reads the alarms and roles of the source. Both requests go through its raft log, so the answers are not stale. */
-async function read(source: Fenceable, copy: string): Promise<Found> {
+async function readFenceDetails(source: FenceTarget, copy: string): Promise<FenceDetails> {
   const call = source.call();
   const [{ alarms }, { roles, header }] = await Promise.all([
-    call.ask(Maintenance.method.alarm, { action: Action.GET }),
-    call.ask(Auth.method.roleList, {}),
+    call.sendUnary(Maintenance.method.alarm, { action: Action.GET }),
+    call.sendUnary(Auth.method.roleList, {}),
   ]);
-  if (header?.clusterId === idOf(copy)) throw new FenceRefused('standby.endpoints.urls lead to the copy itself.');
-  const copies = roles.filter((role) => role.startsWith(fenceRoles)).map((role) => role.slice(fenceRoles.length));
+  if (header?.clusterId === parseAlarmID(copy))
+    throw new FenceRefusedError('standby.endpoints.urls lead to the copy itself.');
+  const copies = roles
+    .filter((role) => role.startsWith(fenceRolePrefix))
+    .map((role) => role.slice(fenceRolePrefix.length));
   const isOf = (id: string) => (each: (typeof alarms)[number]) =>
-    each.alarm === AlarmType.CORRUPT && idOf(id) > 0n && isFenceAlarm(id, toHex(each.memberID));
+    each.alarm === AlarmType.CORRUPT && parseAlarmID(id) > 0n && isFenceAlarm(id, toHex(each.memberID));
   const ofOthers = alarms.filter((each) => ![copy, ...copies].some((id) => isOf(id)(each)));
   return {
     hasRole: copies.includes(copy),
@@ -110,43 +113,47 @@ async function read(source: Fenceable, copy: string): Promise<Found> {
 }
 
 /** Parses a hexadecimal ID, or gives -1: anybody with the role root can have made the name of a role. Zero is the alarm without a member. */
-const idOf = (id: string): bigint => (/^(?!0+$)[0-9a-f]{1,16}$/.test(id) ? BigInt(`0x${id}`) : -1n);
+const parseAlarmID = (id: string): bigint => (/^(?!0+$)[0-9a-f]{1,16}$/.test(id) ? BigInt(`0x${id}`) : -1n);
 
-function refusingOthers(found: Found): Found {
+function assertNoForeignFence(found: FenceDetails): FenceDetails {
   const [[other], [kind]] = [found.others, found.alarms];
   if (other !== undefined)
-    throw new FenceRefused(`Another copy replaces the source: the source has the role ${fenceRoles}${other}.`);
-  if (kind !== undefined) throw new FenceRefused(`The source has the alarm ${kind.toUpperCase()}.`);
+    throw new FenceRefusedError(
+      `Another copy replaces the source: the source has the role ${fenceRolePrefix}${other}.`,
+    );
+  if (kind !== undefined) throw new FenceRefusedError(`The source has the alarm ${kind.toUpperCase()}.`);
   return found;
 }
 
-async function stopWrites(source: Fenceable, ids: readonly string[]): Promise<void> {
+async function stopWrites(source: FenceTarget, ids: readonly string[]): Promise<void> {
   await setAlarms(source, ids, Action.ACTIVATE);
   if (await refusesWrites(source)) return;
   // Until 3.5, a later alarm NOSPACE takes the effect of these away, and they stay in the list. Only the first one of a list has an effect.
   await setAlarms(source, ids, Action.DEACTIVATE);
   await setAlarms(source, ids, Action.ACTIVATE);
   if (!(await refusesWrites(source)))
-    throw new FenceRefused('The source accepts writes in spite of the alarm CORRUPT.');
+    throw new FenceRefusedError('The source accepts writes in spite of the alarm CORRUPT.');
 }
 
 /** Activates or deactivates alarms CORRUPT one after the other, so at most one call can be delayed in the network. */
 async function setAlarms(
-  source: Fenceable,
+  source: FenceTarget,
   ids: readonly string[],
   action: (typeof Action)['ACTIVATE' | 'DEACTIVATE'],
 ) {
   for (const id of ids)
-    await source.call().ask(Maintenance.method.alarm, { action, memberID: idOf(id), alarm: AlarmType.CORRUPT });
+    await source
+      .call()
+      .sendUnary(Maintenance.method.alarm, { action, memberID: parseAlarmID(id), alarm: AlarmType.CORRUPT });
 }
 
 /** Probes whether the alarm blocks writes, with a delete that changes nothing: its range ends before it starts. */
-async function refusesWrites(source: Fenceable): Promise<boolean> {
+async function refusesWrites(source: FenceTarget): Promise<boolean> {
   try {
-    await source.call().ask(KV.method.deleteRange, { key: new Uint8Array([2]), rangeEnd: new Uint8Array([1]) });
+    await source.call().sendUnary(KV.method.deleteRange, { key: new Uint8Array([2]), rangeEnd: new Uint8Array([1]) });
     return false;
   } catch (error) {
-    if (etcdError('delete', error).message.endsWith('corrupt cluster')) return true;
+    if (toEtcdError('delete', error).message.endsWith('corrupt cluster')) return true;
     throw error;
   }
 }

@@ -4,41 +4,41 @@
 // Pure. docs/decisions has the format with its reasons.
 import type { Destination } from '../../crd/schema/destination.ts';
 import { rfc3339 } from '../../values/time.ts';
-import { encryptedEnding, folderOf } from '../protocol/names.ts';
-import type { Cause, Divergent } from '../protocol/record-task.ts';
+import { encryptedSuffix, clusterPrefix } from '../protocol/names.ts';
+import type { InterruptionCause, DivergentMember } from '../protocol/record-task.ts';
 
-export const format = 1;
+export const historyFormat = 1;
 
-export const historyFolderOf = (destination: Destination, cluster: Parameters<typeof folderOf>[1]): string =>
-  folderOf(destination, cluster).replace(/\/$/, '_history/');
+export const historyFolderOf = (destination: Destination, cluster: Parameters<typeof clusterPrefix>[1]): string =>
+  clusterPrefix(destination, cluster).replace(/\/$/, '_history/');
 
 /**
  * A sequence of segments that one recorder has begun, and later ones have continued: PART in the names, and `part` in fields. One cluster ID can have several
  * generations with the same revisions.
  */
-export interface Part {
+export interface Generation {
   readonly clusterID: string;
   /** The time of its first linearizable read. All times here are milliseconds since the epoch. */
   readonly begin: number;
   /** Why the previous generation could not go on. */
-  readonly cause: Cause;
+  readonly cause: InterruptionCause;
 }
 
 /** A folder with the segments whose time is in one hour. */
-export interface Hour {
-  readonly part: Part;
+export interface HourPartition {
+  readonly part: Generation;
   /** Such as 20260131T09. */
   readonly hour: string;
 }
 
 export const hourAt = (time: number): string => rfc3339(time).replace(/[-:]/g, '').slice(0, 11);
 
-export const partName = ({ clusterID, begin, cause }: Part): string => `${clusterID}/${begin}-${cause}`;
+export const generationName = ({ clusterID, begin, cause }: Generation): string => `${clusterID}/${begin}-${cause}`;
 
 /** The folder of an hour's segments. This and all other names are relative to the folder of the history. */
-export const hourFolder = ({ part, hour }: Hour): string => `${partName(part)}/${hour}/`;
+export const hourFolder = ({ part, hour }: HourPartition): string => `${generationName(part)}/${hour}/`;
 
-export interface Span {
+export interface TimeSpan {
   readonly from: number;
   readonly until: number;
 }
@@ -53,7 +53,7 @@ export interface Segment {
   /** The last linearizable read that the chain is complete for. Less than that of the segment before only after a clock step. */
   readonly time: number;
   /** Transactions of this span have a time that is more than 5 s too late. */
-  readonly late?: Span;
+  readonly late?: TimeSpan;
   /** The ID of the member that sent the entries. */
   readonly member: string;
   /** Of the last transaction up to `last`: see follow/transactions.ts. */
@@ -66,7 +66,7 @@ export interface Segment {
 }
 
 /** Whether the recorder's clock went back after `previous`. The next segment says so with a late span that begins before the time of that one. */
-export const followsClockStep = (previous: Pick<Segment, 'time'>, late: Span | undefined): boolean =>
+export const followsClockStep = (previous: Pick<Segment, 'time'>, late: TimeSpan | undefined): boolean =>
   late !== undefined && late.from < previous.time;
 
 export const noHash = '0'.repeat(16);
@@ -79,13 +79,13 @@ export function nameBeforeHash(segment: Omit<Segment, 'hash'>): string {
 }
 
 export const segmentName = (segment: Segment): string =>
-  `${nameBeforeHash(segment)}-${segment.hash}.zst${segment.isEncrypted ? encryptedEnding : ''}`;
+  `${nameBeforeHash(segment)}-${segment.hash}.zst${segment.isEncrypted ? encryptedSuffix : ''}`;
 
 const segmentPattern =
   /^(\d{10})-(\d+)-(\d+)-(\d+)-([\da-f]+)-([\da-f]{16})(?:-late(\d+)to(\d+))?-([\da-f]{16})-([\da-f]{16})\.zst(\.age)?$/;
 
 /** Undefined if the name is not one of ours. */
-export function segmentIn(name: string): Segment | undefined {
+export function parseSegmentName(name: string): Segment | undefined {
   const found = segmentPattern.exec(name);
   if (found === null) return undefined;
   const text = (at: number): string => found[at] ?? '';
@@ -104,7 +104,7 @@ export function segmentIn(name: string): Segment | undefined {
 }
 
 /** Marks the data of a divergent member as invalid: what came from it after `equalRevision`, and up to `time`, does not count. */
-export interface Void extends Divergent {
+export interface Invalidation extends DivergentMember {
   readonly clusterID: string;
   readonly time: number;
 }
@@ -112,11 +112,11 @@ export interface Void extends Divergent {
 export const indexFolder = 'index/';
 
 /** The name of an hour's index object. It is written before the first segment of the hour, and deleted after the last one. */
-export const hourMarker = ({ part: { clusterID, begin, cause }, hour }: Hour): string =>
-  `${indexFolder}${[format, clusterID, 'hour', begin, cause, hour].join('_')}`;
+export const hourMarker = ({ part: { clusterID, begin, cause }, hour }: HourPartition): string =>
+  `${indexFolder}${[historyFormat, clusterID, 'hour', begin, cause, hour].join('_')}`;
 
-export const voidMarker = ({ clusterID, time, id, equalRevision, name }: Void): string =>
-  `${indexFolder}${[format, clusterID, 'void', time, id, equalRevision, name].join('_')}`;
+export const invalidationMarker = ({ clusterID, time, id, equalRevision, name }: Invalidation): string =>
+  `${indexFolder}${[historyFormat, clusterID, 'void', time, id, equalRevision, name].join('_')}`;
 
 /** From `time` on, the segments are encrypted for these keys. The segments do not tell, because age hides its recipients. */
 export interface KeyChange {
@@ -129,39 +129,47 @@ export interface KeyChange {
 export type KeySet = readonly string[];
 
 export const keysMarker = ({ clusterID, time, keys }: KeyChange): string =>
-  `${indexFolder}${[format, clusterID, 'keys', time, keys.join('-')].join('_')}`;
+  `${indexFolder}${[historyFormat, clusterID, 'keys', time, keys.join('-')].join('_')}`;
 
-export interface Index {
+export interface HistoryIndex {
   /** The oldest first. */
-  readonly hours: readonly Hour[];
-  readonly voids: readonly Void[];
+  readonly hours: readonly HourPartition[];
+  readonly voids: readonly Invalidation[];
   /** The oldest first. */
   readonly keyChanges: readonly KeyChange[];
   /** A newer operator has written something that this one cannot read. */
   readonly hasNewerFormat: boolean;
 }
 
-export function indexIn(names: readonly string[]): Index {
+export function parseHistoryIndex(names: readonly string[]): HistoryIndex {
   const all = <T>(pattern: RegExp, read: (fields: readonly string[]) => T): T[] =>
     names.flatMap((name) => {
       const found = pattern.exec(name);
       return found === null ? [] : [read(found.slice(1))];
     });
-  const hours = all(/^index\/1_([\da-f]+)_hour_(\d+)_(\w+)_(\d{8}T\d\d)$/, hourOf).flat();
+  const hours = all(/^index\/1_([\da-f]+)_hour_(\d+)_(\w+)_(\d{8}T\d\d)$/, parseHourMarker).flat();
   return {
     hours: hours.sort((a, b) => a.part.begin - b.part.begin || (hourFolder(a) < hourFolder(b) ? -1 : 1)),
-    voids: all(/^index\/1_([\da-f]+)_void_(\d+)_([\da-f]+)_(\d+)_(.*)$/, voidOf),
-    keyChanges: all(/^index\/1_([\da-f]+)_keys_(\d+)_([\da-f-]*)$/, keyChangeOf).sort((a, b) => a.time - b.time),
-    hasNewerFormat: all(/^index\/(\d+)_/, ([found]) => Number(found)).some((found) => found > format),
+    voids: all(/^index\/1_([\da-f]+)_void_(\d+)_([\da-f]+)_(\d+)_(.*)$/, parseInvalidationMarker),
+    keyChanges: all(/^index\/1_([\da-f]+)_keys_(\d+)_([\da-f-]*)$/, parseKeysMarker).sort((a, b) => a.time - b.time),
+    hasNewerFormat: all(/^index\/(\d+)_/, ([found]) => Number(found)).some((found) => found > historyFormat),
   };
 }
 
-const causes: readonly Cause[] = ['NewCluster', 'Compacted', 'Diverged', 'RevisionSkipped'];
+const generationCauses: readonly InterruptionCause[] = ['NewCluster', 'Compacted', 'Diverged', 'RevisionSkipped'];
 
-const hourOf = ([clusterID = '', begin, why, hour = '']: readonly string[]): readonly Hour[] =>
-  causes.filter((cause) => cause === why).map((cause) => ({ part: { clusterID, begin: Number(begin), cause }, hour }));
+const parseHourMarker = ([clusterID = '', begin, why, hour = '']: readonly string[]): readonly HourPartition[] =>
+  generationCauses
+    .filter((cause) => cause === why)
+    .map((cause) => ({ part: { clusterID, begin: Number(begin), cause }, hour }));
 
-const voidOf = ([clusterID = '', time, id = '', equalRevision = '', name = '']: readonly string[]): Void => ({
+const parseInvalidationMarker = ([
+  clusterID = '',
+  time,
+  id = '',
+  equalRevision = '',
+  name = '',
+]: readonly string[]): Invalidation => ({
   clusterID,
   time: Number(time),
   id,
@@ -169,7 +177,7 @@ const voidOf = ([clusterID = '', time, id = '', equalRevision = '', name = '']: 
   name,
 });
 
-const keyChangeOf = ([clusterID = '', time, keys = '']: readonly string[]): KeyChange => ({
+const parseKeysMarker = ([clusterID = '', time, keys = '']: readonly string[]): KeyChange => ({
   clusterID,
   time: Number(time),
   keys: keys === '' ? [] : keys.split('-'),

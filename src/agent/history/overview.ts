@@ -1,30 +1,37 @@
 // The recovery windows as the status shows them: one range, and what is missing in it. Pure.
-import type { Span } from './names.ts';
-import type { Cause } from '../protocol/record-task.ts';
+import type { TimeSpan } from './names.ts';
+import type { InterruptionCause } from '../protocol/record-task.ts';
 import { recoveryWindows, type RecoveryWindow } from './recovery-windows.ts';
-import { gapsIn, overlap, union, widen } from './spans.ts';
-import { firstTimeOf, type Stretch } from './stretches.ts';
+import { gapsBetween, spansOverlap, unionOfSpans, widenSpan } from './spans.ts';
+import { earliestRestorableTime, type ContinuousRange } from './stretches.ts';
 
 /** The restorable time range and its gaps. The ends of interruptions and late spans are the nearest times that can be restored. */
-export interface Overview {
+export interface RecoveryOverview {
   /** Absent if nothing can be restored. */
-  readonly span?: Span;
+  readonly span?: TimeSpan;
   /** The last one has no end if the newest range has no base. */
-  readonly interruptions: readonly { readonly from: number; readonly until?: number; readonly cause: Cause }[];
+  readonly interruptions: readonly {
+    readonly from: number;
+    readonly until?: number;
+    readonly cause: InterruptionCause;
+  }[];
   /** The store has the writes, but not their times. */
-  readonly late: readonly Span[];
+  readonly late: readonly TimeSpan[];
 }
 
 /** Merges recovery windows into one span with its gaps. `windows`: those of the ranges, or some of them. */
-export function overviewOf(stretches: readonly Stretch[], windows = recoveryWindows(stretches)): Overview {
-  const offered = union(windows);
+export function recoveryOverviewOf(
+  stretches: readonly ContinuousRange[],
+  windows = recoveryWindows(stretches),
+): RecoveryOverview {
+  const offered = unionOfSpans(windows);
   const [first] = offered;
   const last = offered.at(-1);
   if (first === undefined || last === undefined) return { interruptions: [], late: [] };
   const byStart = new Map(windows.map((window) => [window.from, window]));
-  const gaps = gapsIn(offered).map((gap) => {
+  const gaps = gapsBetween(offered).map((gap) => {
     const next = byStart.get(gap.until + 1);
-    return { span: widen(gap, 1), cause: next && causeOf(gap, next, stretches) };
+    return { span: widenSpan(gap, 1), cause: next && gapCauseOf(gap, next, stretches) };
   });
   const closed = gaps.flatMap(({ span, cause }) => (cause === undefined ? [] : [{ ...span, cause }]));
   const newest = stretches.at(-1);
@@ -38,11 +45,21 @@ export function overviewOf(stretches: readonly Stretch[], windows = recoveryWind
 }
 
 /** Why there is a gap before this window. Undefined: the range after the gap has all writes of the gap, and only their times are in doubt. */
-function causeOf(gap: Span, { stretch, period }: RecoveryWindow, all: readonly Stretch[]): Cause | undefined {
-  if (!stretch.bases.some((base) => firstTimeOf(base, period) < gap.from))
+function gapCauseOf(
+  gap: TimeSpan,
+  { stretch, period }: RecoveryWindow,
+  all: readonly ContinuousRange[],
+): InterruptionCause | undefined {
+  if (!stretch.bases.some((base) => earliestRestorableTime(base, period) < gap.from))
     return firstCauseAfter(gap.from - 1, all, gap.until + 1) ?? stretch.cause;
-  return all.some(({ timeline }) => timeline !== stretch.timeline && overlap(timeline, gap)) ? 'Overlap' : undefined;
+  return all.some(({ timeline }) => timeline !== stretch.timeline && spansOverlap(timeline, gap))
+    ? 'Overlap'
+    : undefined;
 }
 
-const firstCauseAfter = (time: number, all: readonly Stretch[], until = Infinity): Cause | undefined =>
+const firstCauseAfter = (
+  time: number,
+  all: readonly ContinuousRange[],
+  until = Infinity,
+): InterruptionCause | undefined =>
   all.filter(({ since }) => time < since && since <= until).sort((a, b) => a.since - b.since)[0]?.cause;

@@ -1,23 +1,23 @@
 // Decides which times can be restored, for the status and for each restore. Retention starts from the same continuous ranges, and also keeps what only a
 // revision can name. Pure.
 // Danger avoided: after a wrong clock or a second recorder, a restore to a time brings the data of another time, and nobody notices.
-import { clockSlackMs } from '../../values/time.ts';
-import { observedIn, type ClockPeriod } from './clock-periods.ts';
-import type { Span } from './names.ts';
+import { clockSkewToleranceMs } from '../../values/time.ts';
+import { observedSpansOf, type ClockPeriod } from './clock-periods.ts';
+import type { TimeSpan } from './names.ts';
 import { maxSegmentDistanceMs } from './runs.ts';
-import { difference, gapsIn, intersection, overlapping, union, widen } from './spans.ts';
-import { firstTimeOf, type Stretch } from './stretches.ts';
+import { subtractSpans, gapsBetween, intersectSpans, overlappingSpans, unionOfSpans, widenSpan } from './spans.ts';
+import { earliestRestorableTime, type ContinuousRange } from './stretches.ts';
 
 /** A time span in which each point can be restored from the continuous range `stretch`. */
-export interface RecoveryWindow extends Span {
-  readonly stretch: Stretch;
+export interface RecoveryWindow extends TimeSpan {
+  readonly stretch: ContinuousRange;
   /** The index of the clock period that has these times. */
   readonly period: number;
 }
 
 /** All recovery windows of a history. Where they overlap, they are of one timeline, and the last one counts. `all`: as `continuousRangesOf` orders them. */
-export function recoveryWindows(all: readonly Stretch[]): readonly RecoveryWindow[] {
-  const observedByAny = union(all.flatMap(({ periods }) => observedIn(periods)));
+export function recoveryWindows(all: readonly ContinuousRange[]): readonly RecoveryWindow[] {
+  const observedByAny = unionOfSpans(all.flatMap(({ periods }) => observedSpansOf(periods)));
   const timelines = [...new Set(all.map(({ timeline }) => timeline))];
   return all.flatMap((stretch, at) => {
     if (stretch.bases.length === 0) return [];
@@ -25,22 +25,22 @@ export function recoveryWindows(all: readonly Stretch[]): readonly RecoveryWindo
     if (further.some((other) => isClockBehind(stretch, other))) return [];
     const siblings = all.filter((other) => other !== stretch && other.timeline === stretch.timeline);
     const otherTimelines = timelines.filter((timeline) => timeline !== stretch.timeline);
-    const observedFurther = further.flatMap(({ periods }) => observedIn(periods));
+    const observedFurther = further.flatMap(({ periods }) => observedSpansOf(periods));
     return stretch.periods.flatMap((own, period) => {
       const bounds = {
-        from: Math.min(...stretch.bases.map((base) => firstTimeOf(base, period))),
+        from: Math.min(...stretch.bases.map((base) => earliestRestorableTime(base, period))),
         until: Math.min(stretch.until, stretch.timeline.until),
       };
-      const observedLater = union([...observedIn(stretch.periods.slice(period + 1)), ...observedFurther]);
-      const covered = intersection(coveredBy(own, observedLater, observedByAny), [bounds]);
+      const observedLater = unionOfSpans([...observedSpansOf(stretch.periods.slice(period + 1)), ...observedFurther]);
+      const covered = intersectSpans(coveredSpans(own, observedLater, observedByAny), [bounds]);
       const doubtful = [
         ...own.late,
-        ...shownTwice(own, stretch.periods),
-        ...seenEarlier(own, siblings),
+        ...repeatedClockSpans(own, stretch.periods),
+        ...spansAfterClockJump(own, siblings),
         ...observedFurther,
         ...otherTimelines,
       ];
-      return difference(covered, doubtful).map((span) => ({ ...span, stretch, period }));
+      return subtractSpans(covered, doubtful).map((span) => ({ ...span, stretch, period }));
     });
   });
 }
@@ -49,24 +49,28 @@ export function recoveryWindows(all: readonly Stretch[]): readonly RecoveryWindo
  * The observed times, and the gaps between them in which no recorder ran. If a later recorder ran in a gap, the clock has jumped ahead there,
  * and all times behind the gap are wrong.
  */
-function coveredBy({ observed }: ClockPeriod, later: readonly Span[], byAny: readonly Span[]): readonly Span[] {
-  const gaps = gapsIn(observed);
-  const jump = gaps.find((gap) => overlapping(later, gap).length > 0);
-  const idle = gaps.filter((gap) => overlapping(byAny, gap).length === 0);
-  return union([...observed, ...idle].filter(({ from }) => from < (jump?.from ?? Infinity)));
+function coveredSpans(
+  { observed }: ClockPeriod,
+  later: readonly TimeSpan[],
+  byAny: readonly TimeSpan[],
+): readonly TimeSpan[] {
+  const gaps = gapsBetween(observed);
+  const jump = gaps.find((gap) => overlappingSpans(later, gap).length > 0);
+  const idle = gaps.filter((gap) => overlappingSpans(byAny, gap).length === 0);
+  return unionOfSpans([...observed, ...idle].filter(({ from }) => from < (jump?.from ?? Infinity)));
 }
 
 /** Times that the clocks have shown twice. A short jump ahead looks like a quiet minute, so the margin is that long. */
-const shownTwice = (own: ClockPeriod, all: readonly ClockPeriod[]): readonly Span[] =>
-  intersection(own.observed, observedIn(all.filter((other) => other !== own))).map((span) =>
-    widen(span, maxSegmentDistanceMs),
+const repeatedClockSpans = (own: ClockPeriod, all: readonly ClockPeriod[]): readonly TimeSpan[] =>
+  intersectSpans(own.observed, observedSpansOf(all.filter((other) => other !== own))).map((span) =>
+    widenSpan(span, maxSegmentDistanceMs),
   );
 
 /** The times in doubt because the clock has jumped ahead: another recorder ended in a gap of this period, with revisions that this period has only later. */
-function seenEarlier({ observed, runs }: ClockPeriod, others: readonly Stretch[]): readonly Span[] {
-  const gaps = gapsIn(observed);
+function spansAfterClockJump({ observed, runs }: ClockPeriod, others: readonly ContinuousRange[]): readonly TimeSpan[] {
+  const gaps = gapsBetween(observed);
   return others.flatMap(({ until, last }) => {
-    if (overlapping(gaps, { from: until, until }).length === 0) return [];
+    if (overlappingSpans(gaps, { from: until, until }).length === 0) return [];
     const reached = runs.find(({ end }) => end.last >= last);
     if (reached === undefined || reached.after >= last) return [];
     return [{ from: until + 1, until: Math.max(reached.end.time, reached.late?.until ?? 0) - 1 }];
@@ -74,7 +78,9 @@ function seenEarlier({ observed, runs }: ClockPeriod, others: readonly Stretch[]
 }
 
 /** Whether this range has a revision before the other recorder saw it. Then its clock stood still, as that of a paused machine does. */
-function isClockBehind({ runs, last, until }: Stretch, other: Stretch): boolean {
+function isClockBehind({ runs, last, until }: ContinuousRange, other: ContinuousRange): boolean {
   const reachedAt = Math.max(until, runs.at(-1)?.late?.until ?? 0);
-  return other.after < last && other.runs.some(({ end }) => end.last < last && end.time > reachedAt + clockSlackMs);
+  return (
+    other.after < last && other.runs.some(({ end }) => end.last < last && end.time > reachedAt + clockSkewToleranceMs)
+  );
 }

@@ -4,50 +4,50 @@ import { create, toBinary, type MessageInitShape } from '@bufbuild/protobuf';
 import type { AuthEntry } from '../../etcd/auth.ts';
 import { Permission_Type as Type } from '../../etcd/gen/rpc_pb.ts';
 import { InternalRaftRequestSchema } from '../../etcd/gen/stream_pb.ts';
-import { withoutFences } from './fence.ts';
-import type { Entry } from './entry.ts';
+import { withoutFenceRoles } from './fence.ts';
+import type { HistoryEntry } from './entry.ts';
 
-type Request = MessageInitShape<typeof InternalRaftRequestSchema>;
+type RaftRequestInit = MessageInitShape<typeof InternalRaftRequestSchema>;
 
-export const encodeRequest = (request: Request): Uint8Array =>
+export const encodeRaftRequest = (request: RaftRequestInit): Uint8Array =>
   toBinary(InternalRaftRequestSchema, create(InternalRaftRequestSchema, request));
 
 /** What a snapshot has beside its keys. */
-export interface Holdings {
+export interface LeasesAndAuth {
   readonly leases: readonly bigint[];
   readonly auth: readonly AuthEntry[];
 }
 
-export class Requests {
+export class RaftRequestBuilder {
   readonly #leases: Set<bigint>;
   #auth: readonly AuthEntry[];
-  #wanted: readonly AuthEntry[];
+  #wantedAuth: readonly AuthEntry[];
 
   /** Starts with the leases, users and roles of the base. */
-  constructor({ leases, auth }: Holdings) {
+  constructor({ leases, auth }: LeasesAndAuth) {
     this.#leases = new Set(leases);
     this.#auth = auth;
-    this.#wanted = auth;
+    this.#wantedAuth = auth;
   }
 
   /** The raft requests for one entry. Only that of a `Transaction` makes a revision. */
-  of(entry: Entry): readonly Uint8Array[] {
+  requestsFor(entry: HistoryEntry): readonly Uint8Array[] {
     switch (entry.kind) {
       case 'Transaction':
         return [entry.request];
       case 'Grant':
         if (this.#leases.has(entry.lease)) return [];
         this.#leases.add(entry.lease);
-        return [encodeRequest({ leaseGrant: { ID: entry.lease, TTL: entry.ttl } })];
+        return [encodeRaftRequest({ leaseGrant: { ID: entry.lease, TTL: entry.ttl } })];
       case 'Revoke':
         return [this.#revoke(entry.lease)];
       case 'Leases':
         return this.#revokeOthers(new Set(entry.leases));
       case 'Compaction':
-        return [encodeRequest({ compaction: { revision: entry.limit } })];
+        return [encodeRaftRequest({ compaction: { revision: entry.limit } })];
       case 'Auth':
         // With the role of a fence, no switch could leave the restored cluster.
-        this.#wanted = withoutFences(entry.auth);
+        this.#wantedAuth = withoutFenceRoles(entry.auth);
         return [];
       default:
         return [];
@@ -58,10 +58,10 @@ export class Requests {
    * The requests that set the users and roles, to be sent after the last entry. Not earlier, because an entry that is older than the base would delete a user
    * of the base, and so its password. A user that the base lacks gets a password that nobody knows.
    */
-  closing(): readonly Uint8Array[] {
-    const [have, wanted] = [this.#auth, this.#wanted];
+  finalAuthRequests(): readonly Uint8Array[] {
+    const [have, wanted] = [this.#auth, this.#wantedAuth];
     this.#auth = wanted;
-    return authChanges(have, wanted);
+    return authChangeRequests(have, wanted);
   }
 
   hasLease(lease: bigint): boolean {
@@ -74,41 +74,48 @@ export class Requests {
 
   #revoke(lease: bigint): Uint8Array {
     this.#leases.delete(lease);
-    return encodeRequest({ leaseRevoke: { ID: lease } });
+    return encodeRaftRequest({ leaseRevoke: { ID: lease } });
   }
 }
 
 /** The raft requests that turn the users and roles `have` into `wanted`. A new user gets a password that nobody knows. */
-export function authChanges(have: readonly AuthEntry[], wanted: readonly AuthEntry[]): readonly Uint8Array[] {
-  const removed = without(have, wanted).sort((a, b) => order.indexOf(b.kind) - order.indexOf(a.kind));
-  const added = without(wanted, have).sort((a, b) => order.indexOf(a.kind) - order.indexOf(b.kind));
-  return [...removed.map(removing), ...added.map(adding)].map(encodeRequest);
+export function authChangeRequests(have: readonly AuthEntry[], wanted: readonly AuthEntry[]): readonly Uint8Array[] {
+  const removed = subtractEntries(have, wanted).sort(
+    (a, b) => authDependencyOrder.indexOf(b.kind) - authDependencyOrder.indexOf(a.kind),
+  );
+  const added = subtractEntries(wanted, have).sort(
+    (a, b) => authDependencyOrder.indexOf(a.kind) - authDependencyOrder.indexOf(b.kind),
+  );
+  return [...removed.map(removeRequest), ...added.map(addRequest)].map(encodeRaftRequest);
 }
 
 /** Each kind needs only those before it. */
-const order: readonly AuthEntry['kind'][] = ['Role', 'Permission', 'User', 'UserRole', 'Enabled'];
+const authDependencyOrder: readonly AuthEntry['kind'][] = ['Role', 'Permission', 'User', 'UserRole', 'Enabled'];
 
-const keyOf = (entry: AuthEntry): string => JSON.stringify(entry, Object.keys(entry).sort());
+const authEntryKey = (entry: AuthEntry): string => JSON.stringify(entry, Object.keys(entry).sort());
 
-function without(entries: readonly AuthEntry[], others: readonly AuthEntry[]): AuthEntry[] {
-  const keys = new Set(others.map(keyOf));
-  return entries.filter((entry) => !keys.has(keyOf(entry)));
+function subtractEntries(entries: readonly AuthEntry[], others: readonly AuthEntry[]): AuthEntry[] {
+  const keys = new Set(others.map(authEntryKey));
+  return entries.filter((entry) => !keys.has(authEntryKey(entry)));
 }
 
-const rangeOf = ({ key, rangeEnd }: Extract<AuthEntry, { kind: 'Permission' }>) => ({
+const permissionRange = ({ key, rangeEnd }: Extract<AuthEntry, { kind: 'Permission' }>) => ({
   key: Buffer.from(key, 'latin1'),
   rangeEnd: Buffer.from(rangeEnd, 'latin1'),
 });
 
-const typeOf = { Read: Type.READ, Write: Type.WRITE, ReadWrite: Type.READWRITE } as const;
+const permissionTypes = { Read: Type.READ, Write: Type.WRITE, ReadWrite: Type.READWRITE } as const;
 
-function adding(entry: AuthEntry): Request {
+function addRequest(entry: AuthEntry): RaftRequestInit {
   switch (entry.kind) {
     case 'Role':
       return { authRoleAdd: { name: entry.role } };
     case 'Permission':
       return {
-        authRoleGrantPermission: { name: entry.role, perm: { permType: typeOf[entry.access], ...rangeOf(entry) } },
+        authRoleGrantPermission: {
+          name: entry.role,
+          perm: { permType: permissionTypes[entry.access], ...permissionRange(entry) },
+        },
       };
     case 'User':
       return entry.hasNoPassword === true
@@ -121,12 +128,12 @@ function adding(entry: AuthEntry): Request {
   }
 }
 
-function removing(entry: AuthEntry): Request {
+function removeRequest(entry: AuthEntry): RaftRequestInit {
   switch (entry.kind) {
     case 'Role':
       return { authRoleDelete: { role: entry.role } };
     case 'Permission':
-      return { authRoleRevokePermission: { role: entry.role, ...rangeOf(entry) } };
+      return { authRoleRevokePermission: { role: entry.role, ...permissionRange(entry) } };
     case 'User':
       return { authUserDelete: { name: entry.user } };
     case 'UserRole':

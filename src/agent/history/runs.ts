@@ -1,20 +1,20 @@
 // Condenses the segments of one hour into runs, because three days have 130,000 segments. Pure.
-import type { Hour, Segment, Span } from './names.ts';
+import type { HourPartition, Segment, TimeSpan } from './names.ts';
 
-export interface Listed extends Segment {
+export interface ListedSegment extends Segment {
   /** Bytes. */
   readonly size: number;
 }
 
 /** Segments of one hour that follow each other. `number`, `after` and `before` are those of the first one, and the rest is that of `end`. */
-export interface Run extends Hour {
+export interface SegmentRun extends HourPartition {
   readonly number: number;
   readonly after: bigint;
   readonly before: string;
   /** The time of its first segment. */
   readonly since: number;
   readonly end: Segment;
-  readonly late?: Span;
+  readonly late?: TimeSpan;
   readonly bytes: number;
 }
 
@@ -22,7 +22,7 @@ export interface Run extends Hour {
 export const maxSegmentDistanceMs = 70_000;
 
 /** A run of a single segment. */
-export const runOf = ({ part, hour }: Hour, { size, ...end }: Listed): Run => ({
+export const runOf = ({ part, hour }: HourPartition, { size, ...end }: ListedSegment): SegmentRun => ({
   part,
   hour,
   number: end.number,
@@ -34,7 +34,7 @@ export const runOf = ({ part, hour }: Hour, { size, ...end }: Listed): Run => ({
   bytes: size,
 });
 
-export interface Boundaries {
+export interface RunBoundaries {
   /** A run that reaches or passes one of these stays a single segment, so its time stays exact. */
   readonly revisions: readonly bigint[];
   /** Whether a segment outside of this list continues the one with this hash. */
@@ -42,18 +42,28 @@ export interface Boundaries {
 }
 
 /** Merges consecutive segments into runs. Keeps every branch: two recorders can continue the same segment. A run ends where the chain branches. */
-export function condense(hour: Hour, segments: readonly Listed[], boundaries: Boundaries): readonly Run[] {
+export function condenseIntoRuns(
+  hour: HourPartition,
+  segments: readonly ListedSegment[],
+  boundaries: RunBoundaries,
+): readonly SegmentRun[] {
   const { revisions, isContinued } = boundaries;
-  const isPlain = ({ late, after, end }: Run): boolean =>
+  const isPlain = ({ late, after, end }: SegmentRun): boolean =>
     late === undefined &&
     (after === end.last || !revisions.some((revision) => after <= revision && revision <= end.last));
   const children = Map.groupBy(segments, ({ before }) => before);
   const isBranchPoint = (hash: string): boolean => children.get(hash)?.length !== 1 || isContinued(hash);
-  const byEnd = new Map<string, Run>();
+  const byEnd = new Map<string, SegmentRun>();
   for (const segment of segments.toSorted((a, b) => a.number - b.number)) {
     const run = runOf(hour, segment);
     const parent = byEnd.get(run.before);
-    if (parent !== undefined && goesOn(parent, run) && isPlain(parent) && isPlain(run) && !isBranchPoint(run.before)) {
+    if (
+      parent !== undefined &&
+      continuesRun(parent, run) &&
+      isPlain(parent) &&
+      isPlain(run) &&
+      !isBranchPoint(run.before)
+    ) {
       byEnd.delete(run.before);
       byEnd.set(segment.hash, { ...parent, end: run.end, bytes: parent.bytes + run.bytes });
     } else byEnd.set(segment.hash, run);
@@ -61,7 +71,7 @@ export function condense(hour: Hour, segments: readonly Listed[], boundaries: Bo
   return [...byEnd.values()];
 }
 
-const goesOn = ({ end }: Run, next: Run): boolean =>
+const continuesRun = ({ end }: SegmentRun, next: SegmentRun): boolean =>
   end.member === next.end.member && end.time <= next.since && next.since - end.time <= maxSegmentDistanceMs;
 
 /** Splits a list into groups of neighbors. */

@@ -3,66 +3,70 @@ import { createHash } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
-import { Failure } from '../failure.ts';
-import type { Content, Entry } from './entry.ts';
-import { format, nameBeforeHash, segmentName, type Segment } from './names.ts';
+import { AgentError } from '../failure.ts';
+import type { HistoryEntryContent, HistoryEntry } from './entry.ts';
+import { historyFormat, nameBeforeHash, segmentName, type Segment } from './names.ts';
 
-export interface Packed {
+export interface PackedSegment {
   readonly segment: Segment;
   readonly bytes: Uint8Array;
 }
 
 export async function packSegment(
   about: Omit<Segment, 'hash' | 'isEncrypted'>,
-  entries: readonly Entry[],
+  entries: readonly HistoryEntry[],
   recipients: readonly string[],
-): Promise<Packed> {
-  const writer = new BinaryWriter().uint32(format);
+): Promise<PackedSegment> {
+  const writer = new BinaryWriter().uint32(historyFormat);
   for (const entry of entries) {
-    writeContent(writer.uint32(kinds.indexOf(entry.kind)).int64(entry.revision).int64(entry.time), entry);
+    writeContent(writer.uint32(entryKinds.indexOf(entry.kind)).int64(entry.revision).int64(entry.time), entry);
   }
   const compressed = zstdCompressSync(writer.finish(), { params: { [constants.ZSTD_c_compressionLevel]: 1 } });
   const isEncrypted = recipients.length > 0;
   const bytes = isEncrypted
-    ? await buffer((await import('../formats/encryption.ts')).encrypt(onePiece(compressed), recipients))
+    ? await buffer((await import('../formats/encryption.ts')).encrypt(singleChunk(compressed), recipients))
     : compressed;
   const unhashed = { ...about, isEncrypted };
-  return { segment: { ...unhashed, hash: hashOf(unhashed, bytes) }, bytes };
+  return { segment: { ...unhashed, hash: segmentHash(unhashed, bytes) }, bytes };
 }
 
 /** Verifies, decrypts and decodes a segment: all of its entries, or an `AgentError`. `identities`: a folder with the identities of age. */
-export async function unpackSegment({ segment, bytes }: Packed, identities: string): Promise<readonly Entry[]> {
-  if (hashOf(segment, bytes) !== segment.hash) throw damaged(segment, 'it does not have the hash in its name');
+export async function unpackSegment(
+  { segment, bytes }: PackedSegment,
+  identities: string,
+): Promise<readonly HistoryEntry[]> {
+  if (segmentHash(segment, bytes) !== segment.hash)
+    throw damagedSegmentError(segment, 'it does not have the hash in its name');
   const content = segment.isEncrypted
-    ? await (await import('../formats/decryption.ts')).decrypt(onePiece(bytes), identities)
-    : onePiece(bytes);
+    ? await (await import('../formats/decryption.ts')).decrypt(singleChunk(bytes), identities)
+    : singleChunk(bytes);
   try {
-    const entries = entriesIn(new BinaryReader(zstdDecompressSync(await buffer(content))));
+    const entries = decodeEntries(new BinaryReader(zstdDecompressSync(await buffer(content))));
     checkRevisions(segment, entries);
     return entries;
   } catch (error) {
-    throw damaged(segment, error instanceof Error ? error.message : String(error));
+    throw damagedSegmentError(segment, error instanceof Error ? error.message : String(error));
   }
 }
 
-export async function* onePiece(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
+export async function* singleChunk(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   yield bytes;
 }
 
-const hashOf = (segment: Omit<Segment, 'hash'>, bytes: Uint8Array): string =>
+const segmentHash = (segment: Omit<Segment, 'hash'>, bytes: Uint8Array): string =>
   createHash('sha256')
     .update(`${nameBeforeHash(segment)}\n`)
     .update(bytes)
     .digest('hex')
     .slice(0, 16);
 
-const damaged = (segment: Segment, words: string): Failure =>
-  new Failure(
+const damagedSegmentError = (segment: Segment, words: string): AgentError =>
+  new AgentError(
     'SnapshotDamaged',
     `The history is damaged after revision ${segment.after}: ${words}. The segment is ${segmentName(segment)}.`,
   );
 
-function checkRevisions({ after, last }: Segment, entries: readonly Entry[]): void {
+function checkRevisions({ after, last }: Segment, entries: readonly HistoryEntry[]): void {
   let expected = after;
   for (const { kind, revision } of entries) {
     if (kind === 'Transaction') expected += 1n;
@@ -72,9 +76,9 @@ function checkRevisions({ after, last }: Segment, entries: readonly Entry[]): vo
 }
 
 /** The kinds of entries. The index in this list is stored in segments. */
-const kinds = ['Transaction', 'Grant', 'Revoke', 'Leases', 'Compaction', 'Auth', 'Hash'] as const;
+const entryKinds = ['Transaction', 'Grant', 'Revoke', 'Leases', 'Compaction', 'Auth', 'Hash'] as const;
 
-function writeContent(writer: BinaryWriter, content: Content): unknown {
+function writeContent(writer: BinaryWriter, content: HistoryEntryContent): unknown {
   switch (content.kind) {
     case 'Transaction':
       return writer.bytes(content.request);
@@ -93,28 +97,28 @@ function writeContent(writer: BinaryWriter, content: Content): unknown {
   }
 }
 
-const long = (reader: BinaryReader): bigint => BigInt(reader.int64());
+const readInt64 = (reader: BinaryReader): bigint => BigInt(reader.int64());
 
-const readers: Readonly<Record<Content['kind'], (reader: BinaryReader) => Content>> = {
+const contentReaders: Readonly<Record<HistoryEntryContent['kind'], (reader: BinaryReader) => HistoryEntryContent>> = {
   Transaction: (reader) => ({ kind: 'Transaction', request: reader.bytes() }),
-  Grant: (reader) => ({ kind: 'Grant', lease: long(reader), ttl: long(reader) }),
-  Revoke: (reader) => ({ kind: 'Revoke', lease: long(reader) }),
-  Leases: (reader) => ({ kind: 'Leases', leases: Array.from({ length: reader.uint32() }, () => long(reader)) }),
-  Compaction: (reader) => ({ kind: 'Compaction', limit: long(reader) }),
+  Grant: (reader) => ({ kind: 'Grant', lease: readInt64(reader), ttl: readInt64(reader) }),
+  Revoke: (reader) => ({ kind: 'Revoke', lease: readInt64(reader) }),
+  Leases: (reader) => ({ kind: 'Leases', leases: Array.from({ length: reader.uint32() }, () => readInt64(reader)) }),
+  Compaction: (reader) => ({ kind: 'Compaction', limit: readInt64(reader) }),
   Auth: (reader) => ({ kind: 'Auth', auth: JSON.parse(reader.string()) }),
   Hash: (reader) => ({
     kind: 'Hash',
-    hash: { hash: reader.uint32(), revision: long(reader), compactRevision: long(reader) },
+    hash: { hash: reader.uint32(), revision: readInt64(reader), compactRevision: readInt64(reader) },
   }),
 };
 
-function entriesIn(reader: BinaryReader): readonly Entry[] {
-  if (reader.uint32() !== format) throw new Error('it has another format');
-  const entries: Entry[] = [];
+function decodeEntries(reader: BinaryReader): readonly HistoryEntry[] {
+  if (reader.uint32() !== historyFormat) throw new Error('it has another format');
+  const entries: HistoryEntry[] = [];
   while (reader.pos < reader.len) {
-    const kind = kinds[reader.uint32()];
+    const kind = entryKinds[reader.uint32()];
     if (kind === undefined) throw new Error('it has an unknown kind of entry');
-    entries.push({ revision: long(reader), time: Number(reader.int64()), ...readers[kind](reader) });
+    entries.push({ revision: readInt64(reader), time: Number(reader.int64()), ...contentReaders[kind](reader) });
   }
   return entries;
 }

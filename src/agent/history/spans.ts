@@ -1,16 +1,17 @@
 // Set operations on spans of time. A span includes both of its ends, which are whole milliseconds. Pure.
-import type { Span } from './names.ts';
+import type { TimeSpan } from './names.ts';
 
-export const contains = ({ from, until }: Span, time: number): boolean => from <= time && time <= until;
+export const spanContains = ({ from, until }: TimeSpan, time: number): boolean => from <= time && time <= until;
 
-export const overlap = (a: Span, b: Span): boolean => Math.max(a.from, b.from) <= Math.min(a.until, b.until);
+export const spansOverlap = (a: TimeSpan, b: TimeSpan): boolean =>
+  Math.max(a.from, b.from) <= Math.min(a.until, b.until);
 
 /** Moves both ends outwards. With -1, the result is the span without its ends. */
-export const widen = ({ from, until }: Span, ms: number): Span => ({ from: from - ms, until: until + ms });
+export const widenSpan = ({ from, until }: TimeSpan, ms: number): TimeSpan => ({ from: from - ms, until: until + ms });
 
 /** Sorted, and without empty spans. Merges spans that are at most `maxDistanceMs` apart. */
-export function union(spans: readonly Span[], maxDistanceMs = 1): readonly Span[] {
-  const merged: Span[] = [];
+export function unionOfSpans(spans: readonly TimeSpan[], maxDistanceMs = 1): readonly TimeSpan[] {
+  const merged: TimeSpan[] = [];
   for (const span of spans.filter(({ from, until }) => from <= until).sort((a, b) => a.from - b.from)) {
     const last = merged.at(-1);
     if (last === undefined || span.from - last.until > maxDistanceMs) merged.push(span);
@@ -20,8 +21,8 @@ export function union(spans: readonly Span[], maxDistanceMs = 1): readonly Span[
 }
 
 /** Those of `sorted` that overlap the span. `sorted`: as `union` returns it. A history can have 10,000 spans, so this is a binary search. */
-export function overlapping(sorted: readonly Span[], span: Span): readonly Span[] {
-  const firstWhere = (isSo: (each: Span) => boolean): number => {
+export function overlappingSpans(sorted: readonly TimeSpan[], span: TimeSpan): readonly TimeSpan[] {
+  const firstWhere = (isSo: (each: TimeSpan) => boolean): number => {
     let low = 0;
     let high = sorted.length;
     while (low < high) {
@@ -35,14 +36,14 @@ export function overlapping(sorted: readonly Span[], span: Span): readonly Span[
     firstWhere(({ until }) => until >= span.from),
     firstWhere(({ from }) => from > span.until),
   );
-  return found.filter((each) => overlap(each, span));
+  return found.filter((each) => spansOverlap(each, span));
 }
 
 /** The parts of `spans` that lie in `within`. Each keeps its other fields. */
-export function intersection<T extends Span>(spans: readonly T[], within: readonly Span[]): readonly T[] {
-  const sorted = union(within);
+export function intersectSpans<T extends TimeSpan>(spans: readonly T[], within: readonly TimeSpan[]): readonly T[] {
+  const sorted = unionOfSpans(within);
   return spans.flatMap((span) =>
-    overlapping(sorted, span).map(({ from, until }) => ({
+    overlappingSpans(sorted, span).map(({ from, until }) => ({
       ...span,
       from: Math.max(span.from, from),
       until: Math.min(span.until, until),
@@ -51,10 +52,10 @@ export function intersection<T extends Span>(spans: readonly T[], within: readon
 }
 
 /** What lies between sorted spans. */
-export const gapsIn = (spans: readonly Span[]): readonly Span[] =>
+export const gapsBetween = (spans: readonly TimeSpan[]): readonly TimeSpan[] =>
   spans.slice(1).map(({ from }, at) => ({ from: (spans[at]?.until ?? from) + 1, until: from - 1 }));
 
-export function difference(spans: readonly Span[], removed: readonly Span[]): readonly Span[] {
+export function subtractSpans(spans: readonly TimeSpan[], removed: readonly TimeSpan[]): readonly TimeSpan[] {
   const ends = [-Infinity, Infinity].map((time) => ({ from: time, until: time }));
-  return intersection(spans, gapsIn(union([...ends, ...removed])));
+  return intersectSpans(spans, gapsBetween(unionOfSpans([...ends, ...removed])));
 }

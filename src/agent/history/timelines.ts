@@ -1,46 +1,48 @@
 // Groups branches into timelines, and orders both. In one timeline, a revision always has the same data. Each restore begins another one,
 // and so do volumes that go back in time. Pure.
 // Danger avoided: what a stale recorder wrote last, or under a clock that was ahead, counts as the newest data.
-import type { Branch } from './branches.ts';
-import { clockPeriodsOf, observedIn, type ClockPeriod } from './clock-periods.ts';
-import type { Span } from './names.ts';
+import type { HistoryBranch } from './branches.ts';
+import { clockPeriodsOf, observedSpansOf, type ClockPeriod } from './clock-periods.ts';
+import type { TimeSpan } from './names.ts';
 import { maxSegmentDistanceMs, splitWhere } from './runs.ts';
-import { contains, widen } from './spans.ts';
+import { spanContains, widenSpan } from './spans.ts';
 
 /** A line of history in which a revision always has the same data. Its times are those at which a recorder saw its first and its last revision. */
-export interface Timeline extends Span {
+export interface Timeline extends TimeSpan {
   readonly clusterID: string;
   /** The `begin` of its first generation. A recorder chooses it later than all times that it knows of the timeline before, whatever its clock says. */
   readonly begin: number;
   readonly last: bigint;
 }
 
-export interface PlacedBranch extends Branch {
+export interface TimelineBranch extends HistoryBranch {
   /** The same object for all of its branches. */
   readonly timeline: Timeline;
   readonly periods: readonly ClockPeriod[];
 }
 
 /** Orders branches by last revision, then by time. Revisions come first, because they need no clock. */
-export const byProgress = (a: Pick<Branch, 'last' | 'until'>, b: Pick<Branch, 'last' | 'until'>): number =>
-  Number(a.last - b.last) || a.until - b.until;
+export const byProgress = (
+  a: Pick<HistoryBranch, 'last' | 'until'>,
+  b: Pick<HistoryBranch, 'last' | 'until'>,
+): number => Number(a.last - b.last) || a.until - b.until;
 
 /** The latest time of a timeline. Of those of one cluster ID, that with the highest value is the current one. */
 export const recencyOf = ({ begin, until }: Timeline): number => Math.max(begin, until);
 
 /** Gives each branch its timeline. The timeline that ends last comes last, and in each timeline the branch that reaches furthest. */
-export function inTimelines(branches: readonly Branch[], now: number): readonly PlacedBranch[] {
+export function groupIntoTimelines(branches: readonly HistoryBranch[], now: number): readonly TimelineBranch[] {
   const clusters = [...Map.groupBy(branches, ({ part }) => part.clusterID).values()].map((ofCluster) => {
     const all = ofCluster.toSorted((a, b) => a.part.begin - b.part.begin || Number(a.after - b.after));
     return splitWhere(all, (previous, next) => beginsTimeline(next, previous, all))
-      .flatMap((group) => place(group, now))
+      .flatMap((group) => assignTimeline(group, now))
       .sort((a, b) => recencyOf(a.timeline) - recencyOf(b.timeline));
   });
-  const endOf = (cluster: readonly PlacedBranch[]): number => cluster.at(-1)?.timeline.until ?? 0;
+  const endOf = (cluster: readonly TimelineBranch[]): number => cluster.at(-1)?.timeline.until ?? 0;
   return clusters.sort((a, b) => endOf(a) - endOf(b)).flat();
 }
 
-const beginsTimeline = (branch: Branch, previous: Branch, all: readonly Branch[]): boolean =>
+const beginsTimeline = (branch: HistoryBranch, previous: HistoryBranch, all: readonly HistoryBranch[]): boolean =>
   branch.part.begin !== previous.part.begin &&
   branch.part.cause === 'Diverged' &&
   // Only the member before had other data, and its writes do not count.
@@ -48,7 +50,7 @@ const beginsTimeline = (branch: Branch, previous: Branch, all: readonly Branch[]
   !all.some((other) => isDuplicate(branch, other));
 
 /** Whether `branch` only repeats `other`: a stale recorder finds a divergence that its successor has found before, and records the same writes for a while. */
-const isDuplicate = (branch: Branch, other: Branch): boolean =>
+const isDuplicate = (branch: HistoryBranch, other: HistoryBranch): boolean =>
   other.part.cause === 'Diverged' &&
   other.part.begin < branch.part.begin &&
   other.last >= branch.last &&
@@ -57,21 +59,21 @@ const isDuplicate = (branch: Branch, other: Branch): boolean =>
     ({ since, after, end }) =>
       after <= branch.after &&
       branch.after <= end.last &&
-      contains(widen({ from: since, until: end.time }, maxSegmentDistanceMs), branch.since),
+      spanContains(widenSpan({ from: since, until: end.time }, maxSegmentDistanceMs), branch.since),
   );
 
-const numberOf = ({ runs }: Branch): number => runs[0]?.number ?? 0;
+const firstSegmentNumber = ({ runs }: HistoryBranch): number => runs[0]?.number ?? 0;
 
-function place(group: readonly Branch[], now: number): readonly PlacedBranch[] {
+function assignTimeline(group: readonly HistoryBranch[], now: number): readonly TimelineBranch[] {
   const ordered = group
     .toSorted(byProgress)
     .map((branch) => ({ ...branch, periods: clockPeriodsOf(branch.runs, now) }));
   const [first] = group;
   const furthest = ordered.at(-1);
   if (first === undefined || furthest === undefined) return [];
-  const observed = (branches: typeof ordered) => branches.flatMap(({ periods }) => observedIn(periods));
+  const observed = (branches: typeof ordered) => branches.flatMap(({ periods }) => observedSpansOf(periods));
   const byStart = ordered.toSorted(
-    (a, b) => Number(a.after - b.after) || a.part.begin - b.part.begin || numberOf(a) - numberOf(b),
+    (a, b) => Number(a.after - b.after) || a.part.begin - b.part.begin || firstSegmentNumber(a) - firstSegmentNumber(b),
   );
   const timeline: Timeline = {
     clusterID: first.part.clusterID,

@@ -1,35 +1,35 @@
 // Plans a point-in-time recovery: a base snapshot, and the continuous range to replay on it. Pure.
 // Danger avoided: a restore brings another point in time than the one that was asked for, and nobody notices.
-import type { Span } from './names.ts';
-import { overviewOf } from './overview.ts';
+import type { TimeSpan } from './names.ts';
+import { recoveryOverviewOf } from './overview.ts';
 import { recoveryWindows } from './recovery-windows.ts';
-import { contains, overlap, widen } from './spans.ts';
-import { firstTimeOf, type Base, type Stretch } from './stretches.ts';
+import { spanContains, spansOverlap, widenSpan } from './spans.ts';
+import { earliestRestorableTime, type BaseSnapshot, type ContinuousRange } from './stretches.ts';
 import { recencyOf, type Timeline } from './timelines.ts';
 
-export type Moment =
+export type RecoveryTarget =
   | { readonly target: 'Newest' }
   /** Milliseconds since the epoch. */
   | { readonly target: 'Time'; readonly time: number }
   | { readonly target: 'Revision'; readonly revision: bigint };
 
-export interface Way {
+export interface RestorePlan {
   readonly kind: 'Way';
-  readonly base: Base;
-  readonly stretch: Stretch;
-  readonly moment: Moment;
+  readonly base: BaseSnapshot;
+  readonly stretch: ContinuousRange;
+  readonly moment: RecoveryTarget;
 }
 
-export interface Nearest {
+export interface RestorablePoint {
   readonly time: number;
   readonly revision: bigint;
 }
 
-export type NoWay =
+export type Unrestorable =
   /** Before the history, in an interruption, or after the history. Without both sides, nothing can be restored. */
-  | { readonly kind: 'Outside'; readonly before?: Nearest; readonly after?: Nearest }
+  | { readonly kind: 'Outside'; readonly before?: RestorablePoint; readonly after?: RestorablePoint }
   /** The recorder lagged, or its clock was wrong. So only a revision can name a point in this span. */
-  | { readonly kind: 'Late'; readonly span: Span }
+  | { readonly kind: 'Late'; readonly span: TimeSpan }
   /** Several timelines have this target. */
   | { readonly kind: 'Unclear'; readonly timelines: readonly Timeline[] };
 
@@ -37,32 +37,33 @@ export type NoWay =
  * Chooses the base and range for a recovery target, or says why there are none. `Newest` is the end of the last range with a base. A snapshot can be newer than
  * that, and the cluster can be a new and empty one.
  */
-export function wayTo(all: readonly Stretch[], moment: Moment): Way | NoWay {
-  if (moment.target === 'Newest') return toNewest(all);
-  return moment.target === 'Time' ? toTime(all, moment.time) : toRevision(all, moment.revision);
+export function planRestore(all: readonly ContinuousRange[], moment: RecoveryTarget): RestorePlan | Unrestorable {
+  if (moment.target === 'Newest') return planToNewest(all);
+  return moment.target === 'Time' ? planToTime(all, moment.time) : planToRevision(all, moment.revision);
 }
 
-const timelinesOf = (stretches: readonly Stretch[]): readonly Timeline[] => [
+const timelinesOf = (stretches: readonly ContinuousRange[]): readonly Timeline[] => [
   ...new Set(stretches.map(({ timeline }) => timeline)),
 ];
 
-function toNewest(all: readonly Stretch[]): Way | NoWay {
+function planToNewest(all: readonly ContinuousRange[]): RestorePlan | Unrestorable {
   const stretch = all.findLast(({ bases }) => bases.length > 0);
   const base = stretch?.bases.at(-1);
   if (stretch === undefined || base === undefined) return { kind: 'Outside' };
-  const rivals = all.filter((other) => isRival(other, stretch));
+  const rivals = all.filter((other) => isPossiblyNewer(other, stretch));
   if (rivals.length > 0) return { kind: 'Unclear', timelines: timelinesOf([...rivals, stretch]) };
   return { kind: 'Way', base, stretch, moment: { target: 'Newest' } };
 }
 
 /** Whether the other range is possibly the one with the newest data. */
-function isRival(other: Stretch, newest: Stretch): boolean {
+function isPossiblyNewer(other: ContinuousRange, newest: ContinuousRange): boolean {
   const theirs = other.timeline;
   const ours = newest.timeline;
   // Revisions went back, and the segments that said so are gone.
   if (theirs === ours) return other.bases.length > 0 && other.since > newest.times.until;
-  if (theirs.clusterID !== ours.clusterID) return overlap(widen(theirs, -1), ours) && !isSuccessor(ours, theirs);
-  const endedMeanwhile = contains({ from: ours.begin, until: recencyOf(ours) }, recencyOf(theirs));
+  if (theirs.clusterID !== ours.clusterID)
+    return spansOverlap(widenSpan(theirs, -1), ours) && !isSuccessor(ours, theirs);
+  const endedMeanwhile = spanContains({ from: ours.begin, until: recencyOf(ours) }, recencyOf(theirs));
   return endedMeanwhile && (theirs.begin > ours.begin || theirs.last > ours.last);
 }
 
@@ -79,31 +80,31 @@ const isSuccessor = (later: Timeline, earlier: Timeline): boolean =>
   earlier.until - later.from <= maxHandoverMs &&
   earlier.last < later.last;
 
-function toTime(all: readonly Stretch[], time: number): Way | NoWay {
+function planToTime(all: readonly ContinuousRange[], time: number): RestorePlan | Unrestorable {
   const windows = recoveryWindows(all);
-  const window = windows.findLast((each) => contains(each, time));
-  const base = window?.stretch.bases.findLast((each) => firstTimeOf(each, window.period) <= time);
+  const window = windows.findLast((each) => spanContains(each, time));
+  const base = window?.stretch.bases.findLast((each) => earliestRestorableTime(each, window.period) <= time);
   if (window !== undefined && base !== undefined)
     return { kind: 'Way', base, stretch: window.stretch, moment: { target: 'Time', time } };
-  const timelines = timelinesOf(all).filter((timeline) => contains(timeline, time));
+  const timelines = timelinesOf(all).filter((timeline) => spanContains(timeline, time));
   if (timelines.length > 1) return { kind: 'Unclear', timelines };
-  const span = overviewOf(all, windows).late.find((each) => contains(each, time));
+  const span = recoveryOverviewOf(all, windows).late.find((each) => spanContains(each, time));
   if (span !== undefined) return { kind: 'Late', span };
-  const { starts, ends } = edgesOf(all);
-  return outside(
+  const { starts, ends } = restorableBounds(all);
+  return outsideHistory(
     ends.findLast((end) => end.time < time),
     starts.find((start) => start.time > time),
   );
 }
 
-function toRevision(all: readonly Stretch[], revision: bigint): Way | NoWay {
-  const isEarlyEnough = (base: Base): boolean => base.revision <= revision;
+function planToRevision(all: readonly ContinuousRange[], revision: bigint): RestorePlan | Unrestorable {
+  const isEarlyEnough = (base: BaseSnapshot): boolean => base.revision <= revision;
   const reaching = all.filter(({ last }) => last >= revision);
   const stretch = reaching.findLast(({ bases }) => bases.some(isEarlyEnough));
   const base = stretch?.bases.findLast(isEarlyEnough);
   if (stretch === undefined || base === undefined) {
-    const { starts, ends } = edgesOf(all);
-    return outside(
+    const { starts, ends } = restorableBounds(all);
+    return outsideHistory(
       ends.findLast((end) => end.revision < revision),
       starts.find((start) => start.revision > revision),
     );
@@ -114,7 +115,9 @@ function toRevision(all: readonly Stretch[], revision: bigint): Way | NoWay {
 }
 
 /** The first and the last time and revision that each range can restore, the oldest first. */
-export function edgesOf(all: readonly Stretch[]): Readonly<Record<'starts' | 'ends', readonly Nearest[]>> {
+export function restorableBounds(
+  all: readonly ContinuousRange[],
+): Readonly<Record<'starts' | 'ends', readonly RestorablePoint[]>> {
   const byStretch = [...Map.groupBy(recoveryWindows(all), ({ stretch }) => stretch)];
   const starts = byStretch.map(([{ bases, last }, windows]) => ({
     time: Math.min(...windows.map(({ from }) => from)),
@@ -127,9 +130,9 @@ export function edgesOf(all: readonly Stretch[]): Readonly<Record<'starts' | 'en
   return { starts: starts.sort(byTime), ends: ends.sort(byTime) };
 }
 
-const byTime = (a: Nearest, b: Nearest): number => a.time - b.time;
+const byTime = (a: RestorablePoint, b: RestorablePoint): number => a.time - b.time;
 
-const outside = (before: Nearest | undefined, after: Nearest | undefined): NoWay => ({
+const outsideHistory = (before: RestorablePoint | undefined, after: RestorablePoint | undefined): Unrestorable => ({
   kind: 'Outside',
   ...(before === undefined ? {} : { before }),
   ...(after === undefined ? {} : { after }),

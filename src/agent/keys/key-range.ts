@@ -2,22 +2,22 @@
 // Danger avoided: a key outside the prefix is written.
 import { fromBinary } from '@bufbuild/protobuf';
 import { InternalRaftRequestSchema } from '../../etcd/gen/stream_pb.ts';
-import type { Entry } from '../history/entry.ts';
+import type { HistoryEntry } from '../history/entry.ts';
 import type { RestoreKeysTask } from '../protocol/keys-task.ts';
 
-export interface Value {
+export interface LeasedValue {
   readonly value: Uint8Array;
   /** Zero: none. */
   readonly lease: bigint;
 }
 
-export interface Change {
+export interface KeyMutation {
   readonly key: Uint8Array;
   /** Absent: the key was deleted. */
-  readonly put?: Value;
+  readonly put?: LeasedValue;
 }
 
-export class KeyRange {
+export class KeySelection {
   /** With `rangeEnd`: the range as in a request of etcd. */
   readonly key: Buffer;
   readonly rangeEnd: Buffer;
@@ -34,15 +34,15 @@ export class KeyRange {
   }
 
   /** A prefilter on an encoded message, ten times as fast as decoding it. False: it has no key of this range. */
-  isPossiblyIn({ buffer, byteOffset, byteLength }: Uint8Array): boolean {
+  mayOccurIn({ buffer, byteOffset, byteLength }: Uint8Array): boolean {
     return Buffer.from(buffer, byteOffset, byteLength).includes(this.key);
   }
 
-  changesIn(entry: Entry): readonly Change[] {
-    if (entry.kind !== 'Transaction' || !this.isPossiblyIn(entry.request)) return [];
+  changesIn(entry: HistoryEntry): readonly KeyMutation[] {
+    if (entry.kind !== 'Transaction' || !this.mayOccurIn(entry.request)) return [];
     const { success = [] } = fromBinary(InternalRaftRequestSchema, entry.request).txn ?? {};
     return success
-      .flatMap(({ requestPut: put, requestDeleteRange: deleted }): readonly Change[] => {
+      .flatMap(({ requestPut: put, requestDeleteRange: deleted }): readonly KeyMutation[] => {
         if (put !== undefined) return [{ key: put.key, put }];
         return deleted === undefined ? [] : [{ key: deleted.key }];
       })

@@ -1,43 +1,45 @@
 // Finds the newest changes of one key. It reads the history backwards, an hour at a time, and stops when it has enough.
-import type { Changes } from '../../crd/schema/keys.ts';
-import { milliseconds, rfc3339 } from '../../values/time.ts';
-import { Failure } from '../failure.ts';
-import type { Entry } from '../history/entry.ts';
+import type { KeyChangesStatus } from '../../crd/schema/keys.ts';
+import { parseTimeMs, rfc3339 } from '../../values/time.ts';
+import { AgentError } from '../failure.ts';
+import type { HistoryEntry } from '../history/entry.ts';
 import { hourFolder } from '../history/names.ts';
-import { entriesOf } from '../history/reader.ts';
-import type { Shelf } from '../history/shelf.ts';
-import { stretchesOf, type Stretch } from '../history/stretches.ts';
-import type { Answer } from '../protocol/task.ts';
-import { KeyRange, type Change } from './key-range.ts';
+import { readHistoryEntries } from '../history/reader.ts';
+import type { HistoryCatalog } from '../history/shelf.ts';
+import { continuousRangesOf, type ContinuousRange } from '../history/stretches.ts';
+import type { AgentAnswer } from '../protocol/task.ts';
+import { KeySelection, type KeyMutation } from './key-range.ts';
 import type { ListChangesTask } from '../protocol/keys-task.ts';
-import { listingWith, shelfOf, type KeysTools } from './own-history.ts';
+import { listOnceCaughtUp, historyCatalogOf, type KeysTools } from './own-history.ts';
 
-type Item = Changes['items'][number];
+type ListedChange = KeyChangesStatus['items'][number];
 
 /** How many changes are listed. The answer of an agent has 4,096 bytes. */
-const most = 25;
+const maxChanges = 25;
 
-export async function listChanges(task: ListChangesTask, tools: KeysTools): Promise<Answer> {
-  const shelf = shelfOf(task, tools);
-  const stretches = stretchesOf(await listingWith(shelf, task, { target: 'Newest' }, tools));
+export async function listKeyChanges(task: ListChangesTask, tools: KeysTools): Promise<AgentAnswer> {
+  const shelf = historyCatalogOf(task, tools);
+  const stretches = continuousRangesOf(await listOnceCaughtUp(shelf, task, { target: 'Newest' }, tools));
   const [first, last] = [stretches[0], stretches.at(-1)];
   if (first === undefined || last === undefined)
-    throw new Failure('MomentNotCovered', 'The store has no history of this cluster yet.');
-  const found: Item[] = [];
-  for (const hour of stretches.flatMap((stretch, at) => hoursOf(stretch, stretches.slice(at + 1))).toReversed()) {
-    if (found.length > most) break;
-    found.push(...(await changesOf(shelf, hour, task, tools)).toReversed());
+    throw new AgentError('MomentNotCovered', 'The store has no history of this cluster yet.');
+  const found: ListedChange[] = [];
+  for (const hour of stretches
+    .flatMap((stretch, at) => splitIntoHours(stretch, stretches.slice(at + 1)))
+    .toReversed()) {
+    if (found.length > maxChanges) break;
+    found.push(...(await readChanges(shelf, hour, task, tools)).toReversed());
   }
-  const [items, hasOlder] = [found.slice(0, most), found.length > most];
+  const [items, hasOlder] = [found.slice(0, maxChanges), found.length > maxChanges];
   const from = (hasOlder ? items.at(-1)?.time : undefined) ?? rfc3339(first.timeline.from);
-  const until = rfc3339(Math.min(last.timeline.until, latestOf(task)));
+  const until = rfc3339(Math.min(last.timeline.until, timeLimitOf(task)));
   return { ok: true, changes: { from, until, items, ...(hasOlder ? { hasOlder } : {}) } };
 }
 
-const latestOf = ({ time }: ListChangesTask): number => (time === undefined ? Infinity : milliseconds(time));
+const timeLimitOf = ({ time }: ListChangesTask): number => (time === undefined ? Infinity : parseTimeMs(time));
 
 /** Splits a range into one for each hour. It ends where one of its timeline begins that reaches further, so no change is listed twice. */
-function hoursOf(stretch: Stretch, later: readonly Stretch[]): readonly Stretch[] {
+function splitIntoHours(stretch: ContinuousRange, later: readonly ContinuousRange[]): readonly ContinuousRange[] {
   const last = later
     .filter(({ timeline }) => timeline === stretch.timeline)
     .reduce((lowest, { after }) => (after < lowest ? after : lowest), stretch.last);
@@ -53,24 +55,27 @@ function hoursOf(stretch: Stretch, later: readonly Stretch[]): readonly Stretch[
 }
 
 /** The last changes of the key in this range, the oldest first, and one more than the answer takes. */
-async function changesOf(shelf: Shelf, stretch: Stretch, task: ListChangesTask, tools: KeysTools) {
-  const range = new KeyRange({ key: task.key });
-  const counts = ({ time, revision }: Entry) => time <= latestOf(task) && revision <= (task.revision ?? Infinity);
+async function readChanges(shelf: HistoryCatalog, stretch: ContinuousRange, task: ListChangesTask, tools: KeysTools) {
+  const range = new KeySelection({ key: task.key });
+  const counts = ({ time, revision }: HistoryEntry) =>
+    time <= timeLimitOf(task) && revision <= (task.revision ?? Infinity);
   const reading = { stretch, after: stretch.after, identities: tools.identities };
-  let found: readonly Item[] = [];
-  for await (const entries of entriesOf(shelf, {
+  let found: readonly ListedChange[] = [];
+  for await (const entries of readHistoryEntries(shelf, {
     ...reading,
     moment: { target: 'Revision', revision: stretch.last },
   })) {
     tools.stopping.throwIfAborted();
-    const items = entries.filter(counts).flatMap((entry) => range.changesIn(entry).map((each) => itemOf(entry, each)));
-    found = [...found, ...items].slice(-most - 1);
+    const items = entries
+      .filter(counts)
+      .flatMap((entry) => range.changesIn(entry).map((each) => toListedChange(entry, each)));
+    found = [...found, ...items].slice(-maxChanges - 1);
     if (!entries.every(counts)) break;
   }
   return found;
 }
 
-function itemOf(entry: Entry, { put }: Change): Item {
+function toListedChange(entry: HistoryEntry, { put }: KeyMutation): ListedChange {
   const when = { time: rfc3339(entry.time), revision: Number(entry.revision) };
   if (put === undefined) return { ...when, type: 'Delete' };
   const lease = put.lease === 0n ? {} : { lease: put.lease.toString(16).padStart(16, '0') };

@@ -1,19 +1,19 @@
 // The keys at the recovery target, and which of them were modified since the preview. In a SQLite file, because a prefix can be larger than the memory.
 import { DatabaseSync, type SQLOutputValue, type StatementSync } from 'node:sqlite';
-import type { Change, Value } from './key-range.ts';
+import type { KeyMutation, LeasedValue } from './key-range.ts';
 
-export interface OldKey extends Value {
+export interface HistoricalKey extends LeasedValue {
   readonly key: Uint8Array;
 }
 
-export interface Limits {
+export interface BatchLimits {
   readonly keys: number;
   readonly bytes: number;
 }
 
-export class OldKeys implements Disposable {
+export class HistoricalKeyStore implements Disposable {
   readonly #database: DatabaseSync;
-  readonly #ask: Readonly<Record<keyof typeof questions, StatementSync>>;
+  readonly #statements: Readonly<Record<keyof typeof sqlStatements, StatementSync>>;
 
   /** Creates the database. The file ends with the Pod, so it needs no journal. */
   constructor(path: string) {
@@ -23,8 +23,8 @@ export class OldKeys implements Disposable {
       CREATE TABLE keys (key BLOB PRIMARY KEY, value BLOB, lease INTEGER);
       CREATE TABLE touched (key BLOB PRIMARY KEY) WITHOUT ROWID;
       BEGIN`);
-    const prepared = (name: keyof typeof questions) => this.#database.prepare(questions[name]);
-    this.#ask = {
+    const prepared = (name: keyof typeof sqlStatements) => this.#database.prepare(sqlStatements[name]);
+    this.#statements = {
       put: prepared('put'),
       remove: prepared('remove'),
       after: prepared('after'),
@@ -33,32 +33,36 @@ export class OldKeys implements Disposable {
     };
   }
 
-  apply(changes: readonly Change[]): void {
+  apply(changes: readonly KeyMutation[]): void {
     for (const { key, put } of changes) {
-      if (put === undefined) this.#ask.remove.run(key);
-      else this.#ask.put.run(key, put.value, put.lease);
+      if (put === undefined) this.#statements.remove.run(key);
+      else this.#statements.put.run(key, put.value, put.lease);
     }
   }
 
   /** The next keys in the order of etcd, at least one if there is one. `last` undefined: the first ones. */
-  after(last: Uint8Array | undefined, limits: Limits): readonly OldKey[] {
-    const found: OldKey[] = [];
+  nextBatch(last: Uint8Array | undefined, limits: BatchLimits): readonly HistoricalKey[] {
+    const found: HistoricalKey[] = [];
     let bytes = 0;
-    for (const row of this.#ask.after.iterate(last ?? '', limits.keys)) {
-      const old = { key: bytesIn(row['key']), value: bytesIn(row['value']), lease: BigInt(String(row['lease'])) };
-      bytes += sizeOf(old);
+    for (const row of this.#statements.after.iterate(last ?? '', limits.keys)) {
+      const old = {
+        key: bytesOfColumn(row['key']),
+        value: bytesOfColumn(row['value']),
+        lease: BigInt(String(row['lease'])),
+      };
+      bytes += estimatedKeyBytes(old);
       if (bytes > limits.bytes && found.length > 0) break;
       found.push(old);
     }
     return found;
   }
 
-  touch(key: Uint8Array): void {
-    this.#ask.touch.run(key);
+  markModified(key: Uint8Array): void {
+    this.#statements.touch.run(key);
   }
 
-  isTouched(key: Uint8Array): boolean {
-    return this.#ask.isTouched.get(key) !== undefined;
+  isModified(key: Uint8Array): boolean {
+    return this.#statements.isTouched.get(key) !== undefined;
   }
 
   [Symbol.dispose](): void {
@@ -67,7 +71,7 @@ export class OldKeys implements Disposable {
 }
 
 /** The SQL of the store. SQLite compares bytes as etcd does, and each text is less than all bytes. */
-const questions = {
+const sqlStatements = {
   put: 'INSERT OR REPLACE INTO keys VALUES (?, ?, ?)',
   remove: 'DELETE FROM keys WHERE key = ?',
   after: 'SELECT * FROM keys WHERE key > ? ORDER BY key LIMIT ?',
@@ -76,8 +80,8 @@ const questions = {
 };
 
 /** The bytes of a BLOB column. An empty value can come back as NULL. */
-const bytesIn = (stored: SQLOutputValue | undefined): Uint8Array =>
+const bytesOfColumn = (stored: SQLOutputValue | undefined): Uint8Array =>
   stored instanceof Uint8Array ? stored : new Uint8Array();
 
 /** About the bytes in the database of etcd. */
-export const sizeOf = ({ key, value }: OldKey): number => key.length + value.length + 64;
+export const estimatedKeyBytes = ({ key, value }: HistoricalKey): number => key.length + value.length + 64;

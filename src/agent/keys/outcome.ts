@@ -1,12 +1,12 @@
 // Decides what becomes of each key of the recovery target, and counts the outcomes for the status. Values never get there.
 // Danger avoided: the restore replaces what a client has written, or brings back what a client has deleted on purpose.
 import { isUtf8 } from 'node:buffer';
-import type { Outcome } from '../../crd/schema/keys.ts';
-import { quoted } from '../../values/sentence.ts';
+import type { KeyRestoreOutcome } from '../../crd/schema/keys.ts';
+import { quoteIfUnusual } from '../../values/sentence.ts';
 
-export type Fate = 'missing' | 'changed' | 'leaseEnded' | 'writtenSince' | 'tooLarge' | 'unchanged';
+export type KeyOutcome = 'missing' | 'changed' | 'leaseEnded' | 'writtenSince' | 'tooLarge' | 'unchanged';
 
-export interface Facts {
+export interface KeyFacts {
   /** The key in the running cluster. Absent: it does not exist. */
   readonly now?: { readonly hasOldValue: boolean; readonly isCreatedSincePreview: boolean } | undefined;
   /** Written or deleted since the preview, by a client or by an earlier agent. */
@@ -14,12 +14,12 @@ export interface Facts {
   readonly hasLeaseEnded: boolean;
 }
 
-export interface Verdict {
-  readonly fate: Fate;
+export interface KeyDecision {
+  readonly fate: KeyOutcome;
   readonly writes: boolean;
 }
 
-export function verdictOn({ now, isTouched, hasLeaseEnded }: Facts, overwrite: boolean): Verdict {
+export function decideKey({ now, isTouched, hasLeaseEnded }: KeyFacts, overwrite: boolean): KeyDecision {
   // An earlier agent of the operation has brought such a key back.
   if (now?.hasOldValue === true) return { fate: now.isCreatedSincePreview ? 'missing' : 'unchanged', writes: false };
   if (isTouched) return { fate: 'writtenSince', writes: false };
@@ -29,9 +29,9 @@ export function verdictOn({ now, isTouched, hasLeaseEnded }: Facts, overwrite: b
 }
 
 /** How many key names each group lists. The answer of an agent has 4,096 bytes for five groups. */
-const most = { names: 20, bytes: 600 };
+const nameListLimits = { names: 20, bytes: 600 };
 
-export class Tally {
+export class OutcomeTally {
   readonly #groups = {
     missing: { count: 0, names: new Array<string>() },
     changed: { count: 0, names: new Array<string>() },
@@ -41,34 +41,34 @@ export class Tally {
   };
   #unchanged = 0;
 
-  add(key: Uint8Array, fate: Fate): void {
+  add(key: Uint8Array, fate: KeyOutcome): void {
     if (fate === 'unchanged') this.#unchanged += 1;
-    else this.#name(key, this.#groups[fate]);
+    else this.#addToGroup(key, this.#groups[fate]);
   }
 
-  #name(key: Uint8Array, group: Outcome['missing']): void {
+  #addToGroup(key: Uint8Array, group: KeyRestoreOutcome['missing']): void {
     group.count += 1;
-    if (group.count > most.names) return;
-    const names = [...group.names, nameOf(key)];
-    if (Buffer.byteLength(JSON.stringify(names)) <= most.bytes) group.names = names;
+    if (group.count > nameListLimits.names) return;
+    const names = [...group.names, printableKeyName(key)];
+    if (Buffer.byteLength(JSON.stringify(names)) <= nameListLimits.bytes) group.names = names;
   }
 
-  get counts(): Omit<Outcome, 'comparedRevision' | 'added'> {
+  get counts(): Omit<KeyRestoreOutcome, 'comparedRevision' | 'added'> {
     return { ...this.#groups, unchanged: this.#unchanged };
   }
 }
 
 /** A key, which is any bytes, as quoted and shortened text that is safe to print in a terminal. */
-export function nameOf(key: Uint8Array): string {
+export function printableKeyName(key: Uint8Array): string {
   const bytes = Buffer.from(key);
-  if (isUtf8(bytes)) return quoted(shortened(Array.from(bytes.toString())));
+  if (isUtf8(bytes)) return quoteIfUnusual(elideMiddle(Array.from(bytes.toString())));
   const isPlain = (byte: number): boolean => /[ !#-[\]-_a-~]/.test(String.fromCodePoint(byte));
   const signs = [...bytes].map((byte) =>
     isPlain(byte) ? String.fromCodePoint(byte) : `\\x${byte.toString(16).padStart(2, '0')}`,
   );
-  return `"${shortened(signs)}"`;
+  return `"${elideMiddle(signs)}"`;
 }
 
 /** Shortens a long name in the middle, because names mostly differ at their end. */
-const shortened = (signs: readonly string[]): string =>
+const elideMiddle = (signs: readonly string[]): string =>
   (signs.length <= 100 ? signs : [...signs.slice(0, 40), '…', ...signs.slice(-40)]).join('');

@@ -1,27 +1,27 @@
 // The operator's client for the feeder: reads its state, and sends it orders.
 import { EtcdError } from '../../errors.ts';
-import { boundedText } from '../../etcd/bounded-text.ts';
+import { readBoundedText } from '../../etcd/bounded-text.ts';
 import type { AddressedOrder, FeederState } from './feed-task.ts';
-import { securedRequest, type FeederAt } from './secured.ts';
+import { pskRequest, type FeederEndpoint } from './secured.ts';
 
-export type { FeederAt };
+export type { FeederEndpoint };
 
 /** Reads a feeder's state, or sends it an order. Both throw an EtcdError with the code Unavailable. An order has possibly arrived all the same. */
-export interface Feeders {
-  state(at: FeederAt): Promise<FeederState>;
-  order(at: FeederAt, order: AddressedOrder): Promise<FeederState>;
+export interface FeederClient {
+  state(at: FeederEndpoint): Promise<FeederState>;
+  order(at: FeederEndpoint, order: AddressedOrder): Promise<FeederState>;
 }
 
-export const feeders: Feeders = {
-  state: (at) => ask(at, '/state', 2_000),
-  order: (at, order) => ask(at, '/order', 4_000, JSON.stringify(order)),
+export const feederClient: FeederClient = {
+  state: (at) => callFeeder(at, '/state', 2_000),
+  order: (at, order) => callFeeder(at, '/order', 4_000, JSON.stringify(order)),
 };
 
-async function ask(at: FeederAt, path: string, milliseconds: number, body?: string): Promise<FeederState> {
+async function callFeeder(at: FeederEndpoint, path: string, milliseconds: number, body?: string): Promise<FeederState> {
   const signal = AbortSignal.timeout(milliseconds);
   try {
-    const answer = await securedRequest(at, path, signal, body);
-    const said = await boundedText(answer);
+    const answer = await pskRequest(at, path, signal, body);
+    const said = await readBoundedText(answer);
     if (answer.statusCode !== 200) throw new Error(said);
     return JSON.parse(said);
   } catch (error) {

@@ -6,7 +6,7 @@ export interface CheckTask {
   readonly uid: string;
   /** In hexadecimal. The agent writes to no other cluster. */
   readonly clusterID: string;
-  readonly voters: readonly Voter[];
+  readonly voters: readonly CheckedVoter[];
   /** Present if the members have https: a name in the certificate of each. The own certificate is in `memberFolder`. */
   readonly serverName?: string;
   readonly writesPerSecond: number;
@@ -18,12 +18,12 @@ export interface CheckTask {
   readonly holdsMembers: boolean;
 }
 
-export interface Voter {
+export interface CheckedVoter {
   readonly name: string;
   readonly host: string;
 }
 
-export interface Figures {
+export interface WriteStatistics {
   readonly acknowledged: number;
   /** Writes without an acknowledgement, also those for which no member was available. Such a write is possibly stored, and never counts as lost. */
   readonly unanswered: number;
@@ -37,15 +37,15 @@ export interface Figures {
   readonly late: { readonly p99: number; readonly most: number };
 }
 
-export interface Measured extends Figures {
+export interface CheckResult extends WriteStatistics {
   /** Acknowledged writes that a voter does not have. Absent if no voter has answered afterwards. */
   readonly lost?: number;
   /** The agent has stopped early, because no write was acknowledged for long. */
   readonly gaveUp?: true;
-  readonly members: readonly Disk[];
+  readonly members: readonly MemberDiskLatency[];
 }
 
-export interface Disk {
+export interface MemberDiskLatency {
   readonly name: string;
   /** The upper bound of a bucket of etcd's histogram. Absent if the member has not answered. */
   readonly fsyncP99?: number;
@@ -53,6 +53,6 @@ export interface Disk {
 }
 
 /** A line of the log, each second while the agent writes. */
-export interface CheckLine {
+export interface CheckProgressLine {
   readonly check: { readonly elapsedMs: number; readonly acknowledged: number };
 }

@@ -1,7 +1,7 @@
 // The protocol between the operator and the feeder, the replication agent of a standby. The feeder runs until its Pod is stopped. It never exits on an error,
 // and reports it in its state. Times are RFC 3339, revisions and terms are decimal digits, IDs are hexadecimal.
 import type { RestoredVolume } from './task.ts';
-import type { Space } from '../../etcd/copy-space.ts';
+import type { DatabaseSpace } from '../../etcd/copy-space.ts';
 
 /** The port on which the feeder serves the operator and the restore Pods. Both sides authenticate with a pre-shared key. */
 export const feederPort = 2390;
@@ -57,17 +57,17 @@ export interface FetchBaseTask extends RestoredVolume {
 }
 
 /** The source's cluster ID, revision and term as last seen. A source with another ID, or with lower values, is possibly not the one that was replicated. */
-export interface Origin {
+export interface SourcePosition {
   readonly clusterID: string;
   readonly revision: string;
   readonly term: string;
 }
 
 /** The standby members to replicate to, all restored from one base. Send it when all of them have their data. */
-export interface FedCopy {
+export interface StandbyTarget {
   /** `StandbyBase.id`. */
   readonly base: string;
-  readonly origin: Origin;
+  readonly origin: SourcePosition;
   readonly members: readonly {
     readonly name: string;
     readonly peerURL: string;
@@ -84,28 +84,28 @@ export interface FedCopy {
   readonly peerName?: string;
 }
 
-interface OfSwitch {
+interface SwitchOrderFields {
   /** Identifies the attempt: no two switches of a standby have the same text. The fence is bound to it. */
   readonly operation: string;
   /** The cluster ID of the standby. */
   readonly clusterID: string;
   /** Included so that a new feeder needs no other order first. */
-  readonly copy: FedCopy;
+  readonly copy: StandbyTarget;
   /** `answering` before the fence. A new feeder finds the source only there once its Service has dropped the members, or leads to the standby. */
-  readonly answered?: readonly Pick<Answering, 'address' | 'url'>[];
+  readonly answered?: readonly Pick<SourceEndpoint, 'address' | 'url'>[];
 }
 
 /** A command of the operator to the feeder. Each is idempotent. A new feeder only polls the source until it gets one. */
-export type Order =
+export type FeederOrder =
   /** Takes a base, unless the feeder has or feeds one other than `instead`. With `origin`, only of a source that continues it. */
-  | { readonly kind: 'Begin'; readonly instead?: string; readonly origin?: Origin }
-  | { readonly kind: 'Follow'; readonly copy: FedCopy }
+  | { readonly kind: 'Begin'; readonly instead?: string; readonly origin?: SourcePosition }
+  | { readonly kind: 'Follow'; readonly copy: StandbyTarget }
   /** Stops writes at the source, copies the rest, and compares. Ends in the phase Equal or Failed. Expires 10 s after its last repetition. */
-  | (OfSwitch & { readonly kind: 'Fence' })
+  | (SwitchOrderFields & { readonly kind: 'Fence' })
   /** Only after the status says TakingOver. `revision`: of the phase Equal. Works without the source. Afterwards, it is the only order. */
-  | (OfSwitch & { readonly kind: 'TakeOver'; readonly revision: string })
+  | (SwitchOrderFields & { readonly kind: 'TakeOver'; readonly revision: string })
   /** Only after the status says TakingBack. Works without the members. */
-  | (OfSwitch & { readonly kind: 'TakeBack' })
+  | (SwitchOrderFields & { readonly kind: 'TakeBack' })
   /** Ends what a late call of an attempt that was taken back has raised. `alarms`: from `corruptAlarms`, so a later fence is not among them. */
   | { readonly kind: 'EndFence'; readonly clusterID: string; readonly alarms: readonly string[] };
 
@@ -113,7 +113,7 @@ export type Order =
  * An order with the `run` and `stateTime` of the state that led to it. So a late order does nothing at a later feeder, and its time in transit counts for its
  * expiry. Earlier releases send no time.
  */
-export type AddressedOrder = Order & { readonly run: string; readonly stateTime?: string };
+export type AddressedOrder = FeederOrder & { readonly run: string; readonly stateTime?: string };
 
 /** The feeder's response to a state request and to each order. An order of a switch is answered when it is done, or after 2 s. */
 export interface FeederState {
@@ -128,20 +128,20 @@ export interface FeederState {
   /** From the last poll that had an answer. The source is polled each second. */
   readonly source?: SourceState;
   /** Who answers now with the cluster ID of the source, behind its URLs and those of its members. Absent until an order has said which source is meant. */
-  readonly answering?: readonly Answering[];
+  readonly answering?: readonly SourceEndpoint[];
   /** After Begin, until the members follow. */
-  readonly base?: Base | { readonly progressPercent: number };
+  readonly base?: StandbyBase | { readonly progressPercent: number };
   /** Present after an order with `copy`. */
-  readonly copy?: CopyState;
+  readonly copy?: ReplicationState;
   /** Why replication has stopped. */
-  readonly halt?: { readonly cause: BeginAgain | AskPerson; readonly message: string };
+  readonly halt?: { readonly cause: ReseedCause | ManualHaltCause; readonly message: string };
   /** An error that the feeder retries by itself. */
-  readonly trouble?: { readonly cause: FeedTrouble; readonly message: string };
+  readonly trouble?: { readonly cause: FeederErrorCause; readonly message: string };
   /** The last switch that this run has had an order for. */
   readonly switch?: SwitchState;
 }
 
-export interface SourceState extends Origin {
+export interface SourceState extends SourcePosition {
   readonly time: string;
   /** X.Y.Z of the member that has answered. */
   readonly version: string;
@@ -164,17 +164,17 @@ export interface SourceState extends Origin {
   readonly fencedFor: readonly string[];
   readonly members: readonly { readonly id: string; readonly name: string; readonly clientURLs: readonly string[] }[];
   /** Absent until the feeder has checked, which it does when the members follow. */
-  readonly findings?: readonly Finding[];
+  readonly findings?: readonly SwitchObstacle[];
 }
 
 /** An obstacle to a switch that only the feeder can see. */
-export interface Finding {
+export interface SwitchObstacle {
   readonly cause: 'HasV2Keys' | 'CopyNotTrusted' | 'ClientRefused' | 'NameMissing' | 'MembersDiffer' | 'CheckFailed';
   readonly message: string;
 }
 
 /** An address at which a member of the source answers. */
-export interface Answering {
+export interface SourceEndpoint {
   /** An IP address. */
   readonly address: string;
   readonly url: string;
@@ -182,17 +182,17 @@ export interface Answering {
 }
 
 /** The snapshot of the source from which the standby members are restored. */
-export interface Base {
+export interface StandbyBase {
   /** 16 hexadecimal digits. Each snapshot has another one. */
   readonly id: string;
   /** With the revision inside the snapshot. */
-  readonly origin: Origin;
+  readonly origin: SourcePosition;
   /** Bytes. */
   readonly size: number;
   readonly hasAuth: boolean;
 }
 
-export interface CopyState {
+export interface ReplicationState {
   /** `StandbyBase.id`. */
   readonly base: string;
   /** Absent until a member has answered. */
@@ -202,7 +202,7 @@ export interface CopyState {
     readonly name: string;
     readonly id?: string;
     readonly revision?: string;
-    readonly space?: Space;
+    readonly space?: DatabaseSpace;
   }[];
   /** Why the last attempt to defragment the members has failed. */
   readonly defragmentationFailure?: string;
@@ -217,16 +217,16 @@ export interface CopyState {
 }
 
 /** Why replication has halted, where a new base snapshot fixes it. */
-export type BeginAgain =
+export type ReseedCause =
   | 'Compacted' // the source has forgotten revisions that the copy does not have
   | 'RevisionSkipped' // the source has left out a revision
   | 'CopyDiffers' // the members differ from each other, or a write has led to another revision than at the source
   | 'PasswordChanged'; // only a base brings it to members with etcd 3.4, or to members that refuse the feeder's new one
 
 /** Why replication has halted, where a person must decide: the standby possibly has the last copy of its data. It resumes if the source continues that data. */
-export type AskPerson = 'OtherCluster' | 'LowerRevision' | 'LowerTerm' | 'OtherHistory'; // at the same revision, the source has other data than all members
+export type ManualHaltCause = 'OtherCluster' | 'LowerRevision' | 'LowerTerm' | 'OtherHistory'; // at the same revision, the source has other data than all members
 
-export type FeedTrouble =
+export type FeederErrorCause =
   // `urls`
   | 'NameUnknown' // DNS does not know the host
   | 'SourceUnreachable' // nothing listens, or nothing answers

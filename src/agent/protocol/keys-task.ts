@@ -1,10 +1,10 @@
 // What the operator asks of an agent that reads single keys in a history. Times are RFC 3339, IDs are hexadecimal.
 import type { Destination } from '../../crd/schema/destination.ts';
 import type { RecordTask } from './record-task.ts';
-import type { Target } from './replay-task.ts';
+import type { ReplayTarget } from './replay-task.ts';
 
 /** The fields of all tasks that read a history. Only the histories of these cluster IDs count: another EtcdCluster can have had the same name. */
-export interface OfHistory extends Pick<RecordTask, 'cluster' | 'earlierIDs'> {
+export interface HistoryTaskFields extends Pick<RecordTask, 'cluster' | 'earlierIDs'> {
   readonly destination: Destination;
   /** When the operation was requested. */
   readonly askedTime: string;
@@ -13,10 +13,10 @@ export interface OfHistory extends Pick<RecordTask, 'cluster' | 'earlierIDs'> {
 }
 
 /** Compares the keys at a point in time with those of the running cluster, and writes them back if `previewRevision` is set. */
-export interface RestoreKeysTask extends OfHistory, Pick<RecordTask, 'endpoints'> {
+export interface RestoreKeysTask extends HistoryTaskFields, Pick<RecordTask, 'endpoints'> {
   readonly kind: 'RestoreKeys';
   readonly keys: { readonly prefix: string } | { readonly key: string };
-  readonly moment: Exclude<Target, { readonly target: 'Newest' }>;
+  readonly moment: Exclude<ReplayTarget, { readonly target: 'Newest' }>;
   readonly overwrite: boolean;
   /** Absent: the agent writes nothing. Otherwise it writes only keys that nobody has written or deleted after this revision. */
   readonly previewRevision?: number;
@@ -29,7 +29,7 @@ export interface RestoreKeysTask extends OfHistory, Pick<RecordTask, 'endpoints'
 }
 
 /** Lists the newest changes of one key. */
-export interface ListChangesTask extends OfHistory {
+export interface ListChangesTask extends HistoryTaskFields {
   readonly kind: 'ListChanges';
   readonly key: string;
   /** Later changes do not count. */

@@ -30,12 +30,12 @@ export interface RecordTask {
   readonly intervalMs: number;
   readonly keepMs: number;
   /** Members that were found to have other data than most voters. The store keeps this, so a later task can leave them out. */
-  readonly divergent: readonly Divergent[];
+  readonly divergent: readonly DivergentMember[];
   /** Another cluster has taken over from `cluster.id`. The recorder leaves that in the store. */
   readonly replacedBy?: Successor;
 }
 
-export interface Divergent {
+export interface DivergentMember {
   readonly id: string;
   readonly name: string;
   /** The last revision at which its hash was equal to that of the others. "0": there was none. */
@@ -43,7 +43,7 @@ export interface Divergent {
 }
 
 /** A line of the log, every 5 s. Each line has the whole state, unless it lacks `completeTime`: then only `trouble` is known. */
-export interface HistoryLine {
+export interface HistoryStateLine {
   readonly history: HistoryState;
 }
 
@@ -81,7 +81,7 @@ export interface HistoryState {
   readonly needsBaseSince?: string;
   /** The store says that this cluster has taken over. The recorder stops the writes of its own. */
   readonly replacedBy?: Successor;
-  readonly trouble?: { readonly reason: Trouble; readonly message: string };
+  readonly trouble?: { readonly reason: RecorderErrorReason; readonly message: string };
 }
 
 export interface StoredSnapshots {
@@ -96,10 +96,10 @@ export interface Interruption {
   /** The nearest points in time that can be restored. */
   readonly from: string;
   readonly until?: string;
-  readonly cause: Cause;
+  readonly cause: InterruptionCause;
 }
 
-export type Cause =
+export type InterruptionCause =
   | 'NewCluster' // the cluster has another ID, as after a restore
   | 'Compacted' // etcd had forgotten revisions before the recorder read them
   | 'Diverged' // the cluster has a lower revision or another last transaction than the store: its volumes went back in time
@@ -108,7 +108,7 @@ export type Cause =
   | 'Overlap' // two clusters, or two copies of one, were recorded at the same time
   | 'SegmentMissing'; // somebody has deleted objects in the store
 
-export type Trouble =
+export type RecorderErrorReason =
   | 'SourceUnreachable' // no member answers, or none has a leader
   | 'SourceRefused' // etcd does not accept the certificate or the user, or another cluster answers
   | 'StoreUnreachable'

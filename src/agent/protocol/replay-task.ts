@@ -2,13 +2,13 @@
 import type { Destination } from '../../crd/schema/destination.ts';
 import type { RestoredVolume } from './task.ts';
 
-export type Target =
+export type ReplayTarget =
   | { readonly target: 'Newest' }
   | { readonly target: 'Time'; readonly time: string }
   | { readonly target: 'Revision'; readonly revision: string };
 
 /** Makes a Fetch task a point-in-time recovery. Its `manifest` or `cluster` then names the history, and the agent chooses the base. */
-export type Replay = Target & {
+export type ReplayOptions = ReplayTarget & {
   /** A folder for the etcd that replays, on the volume of the member. */
   readonly copy: string;
   /** The manifest only shows the folder. Otherwise the history must be that of the etcd cluster in the manifest. */
@@ -32,7 +32,7 @@ export interface ReplayTask extends RestoredVolume {
 }
 
 /** The revision and time that a point-in-time recovery, or the restore of a plain file, has reached. */
-export interface Reached {
+export interface RestoredPoint {
   readonly revision: string;
   /** Absent for a plain file. */
   readonly time?: string;

@@ -5,26 +5,26 @@ import type { IncomingMessage, RequestListener } from 'node:http';
 import { createServer, request, type Server } from 'node:https';
 import { feederPort } from './feed-task.ts';
 
-export interface FeederAt {
+export interface FeederEndpoint {
   readonly host: string;
   /** The text in the file `feederKeyFile`. */
   readonly key: string;
 }
 
 /** Allows only a pre-shared key. With TLS 1.3, a client would also accept a server that shows a certificate instead. */
-const onlyWithKey = { ciphers: 'ECDHE-PSK-CHACHA20-POLY1305', maxVersion: 'TLSv1.2' } as const;
+const pskTLSOptions = { ciphers: 'ECDHE-PSK-CHACHA20-POLY1305', maxVersion: 'TLSv1.2' } as const;
 
 const pskOf = (key: string): Buffer => createHash('sha256').update(key).digest();
 
 /** An HTTPS server that requires the pre-shared key. `key` is called for each connection. While it is empty, nobody gets in. */
-export const securedServer = (key: () => string, listener: RequestListener): Server =>
-  createServer({ ...onlyWithKey, pskCallback: () => (key() === '' ? null : pskOf(key())) }, listener);
+export const createPskServer = (key: () => string, listener: RequestListener): Server =>
+  createServer({ ...pskTLSOptions, pskCallback: () => (key() === '' ? null : pskOf(key())) }, listener);
 
 /** Sends a request to the feeder over TLS with the pre-shared key: a POST with a body, else a GET. */
-export function securedRequest(at: FeederAt, path: string, signal: AbortSignal, body?: string) {
+export function pskRequest(at: FeederEndpoint, path: string, signal: AbortSignal, body?: string) {
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
   const secured = {
-    ...onlyWithKey,
+    ...pskTLSOptions,
     pskCallback: () => ({ psk: pskOf(at.key), identity: 'operator' }),
     checkServerIdentity: () => undefined,
   };

@@ -1,11 +1,11 @@
 // What the operator asks of an agent, and what the agent answers. The agent is a Pod with the image of the operator, and no access to the API
 // server. The task is JSON in the environment, the answer is JSON in the termination message, and the progress is a line in the log.
 import type { Destination } from '../../crd/schema/destination.ts';
-import type { Changes, Outcome } from '../../crd/schema/keys.ts';
-import type { CheckTask, Measured } from './check-task.ts';
+import type { KeyChangesStatus, KeyRestoreOutcome } from '../../crd/schema/keys.ts';
+import type { CheckTask, CheckResult } from './check-task.ts';
 import type { RecordTask } from './record-task.ts';
 import type { KeysTask } from './keys-task.ts';
-import type { Reached, Replay, ReplayTask } from './replay-task.ts';
+import type { RestoredPoint, ReplayOptions, ReplayTask } from './replay-task.ts';
 import type { FeedTask, FetchBaseTask } from './feed-task.ts';
 
 /** The environment variable that has the task as JSON. */
@@ -96,7 +96,7 @@ export interface FetchTask extends RestoredVolume {
   /** Instead of both: the name of a plain database file. */
   readonly file?: string;
   /** The snapshot is only the beginning. The command `prepareCommand` follows, and then Replay. */
-  readonly replay?: Replay;
+  readonly replay?: ReplayOptions;
   /** X.Y.Z that will run on the data. */
   readonly version: string;
   /** The database quota of the member, in bytes. */
@@ -115,7 +115,7 @@ export interface CompareTask {
 }
 
 /** Turns off what would stop the new cluster, and then atomically makes the restored data the data of the member. */
-export interface FinishTask extends RestoredVolume {
+export interface FinishRestoreTask extends RestoredVolume {
   readonly kind: 'Finish';
   /** The folder with the clone of an old member, which is no longer needed. */
   readonly copy?: string;
@@ -126,7 +126,7 @@ export interface FinishTask extends RestoredVolume {
 }
 
 /** Copies the data of an old member to the volume of the member that will be restored. The old volume is only read. */
-export interface CopyTask extends RestoredVolume {
+export interface CloneMemberTask extends RestoredVolume {
   readonly kind: 'Copy';
   /** The data directory of the old member. */
   readonly from: string;
@@ -135,7 +135,7 @@ export interface CopyTask extends RestoredVolume {
 }
 
 /** Saves a snapshot of the cloned member, which runs in the same Pod. The command in src/etcd/restore.ts follows, and then Finish. */
-export interface SaveTask extends RestoredVolume {
+export interface SaveCloneTask extends RestoredVolume {
   readonly kind: 'Save';
   /** As in the task `Copy`. */
   readonly copy: string;
@@ -155,16 +155,16 @@ export interface RestoredVolume {
   readonly dataDir: string;
 }
 
-export type Task =
+export type AgentTask =
   | SnapshotTask
   | CheckTask
   | DeletionTask
   | FindTask
   | FetchTask
-  | FinishTask
+  | FinishRestoreTask
   | CompareTask
-  | CopyTask
-  | SaveTask
+  | CloneMemberTask
+  | SaveCloneTask
   | ReadLogTask
   | ReplayTask
   | RecordTask
@@ -178,26 +178,26 @@ interface ObjectName {
 }
 
 /** The result of a task. At most 4 KiB as JSON: the kubelet cuts off longer termination messages. */
-export type Answer =
+export type AgentAnswer =
   | {
       readonly ok: true;
-      readonly manifest?: Manifest;
+      readonly manifest?: SnapshotManifest;
       readonly manifestName?: string;
       /** Sentences for the status: the task is done, but not all is as people expect. */
       readonly warning?: string;
       /** The last entry in the log of an old member. */
-      readonly lastEntry?: LastEntry;
-      readonly reached?: Reached;
-      readonly measured?: Measured;
-      readonly outcome?: Outcome;
-      readonly changes?: Changes;
+      readonly lastEntry?: LastRaftEntry;
+      readonly reached?: RestoredPoint;
+      readonly measured?: CheckResult;
+      readonly outcome?: KeyRestoreOutcome;
+      readonly changes?: KeyChangesStatus;
       /** The member has its data. Fetch also answers this if an earlier Pod has done all: it then ends with exit code 1, so nothing follows. */
       readonly isRestored?: true;
     }
   | { readonly ok: false; readonly reason: FailureReason; readonly message: string };
 
 /** The last entry of a raft log. Of two logs, the one with the higher term is more up to date. With the same term, it is the one with the higher index. */
-export interface LastEntry {
+export interface LastRaftEntry {
   readonly term: number;
   readonly index: number;
 }
@@ -234,7 +234,7 @@ export interface ProgressLine {
 }
 
 /** The JSON object beside the data of each snapshot. It is written last: a snapshot exists only when its manifest does. */
-export interface Manifest {
+export interface SnapshotManifest {
   readonly format: 1;
   readonly snapshot: { readonly name: string; readonly uid: string };
   readonly cluster: ObjectName & { readonly id: string };

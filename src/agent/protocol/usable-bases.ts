@@ -2,18 +2,19 @@
 // Danger avoided: the status offers times whose only base is too new for the cluster, or is encrypted for an offline key.
 import { createHash } from 'node:crypto';
 import { compareVersions, parseVersion } from '../../etcd/versions.ts';
-import { milliseconds } from '../../values/time.ts';
-import type { Manifest } from './task.ts';
-import { shorten } from './wanted.ts';
+import { parseTimeMs } from '../../values/time.ts';
+import type { SnapshotManifest } from './task.ts';
+import { shortenRecipient } from './wanted.ts';
 import type { KeyChange, KeySet } from '../history/names.ts';
 
-type Written = Pick<Manifest, 'storageVersion' | 'etcdVersion'>;
+type SnapshotVersions = Pick<SnapshotManifest, 'storageVersion' | 'etcdVersion'>;
 
 /** The etcd version of a snapshot's data. Its minor version is the oldest that can read the snapshot. */
-export const writtenBy = ({ storageVersion, etcdVersion }: Written): string => storageVersion ?? etcdVersion;
+export const snapshotDataVersion = ({ storageVersion, etcdVersion }: SnapshotVersions): string =>
+  storageVersion ?? etcdVersion;
 
-export function isReadableBy(manifest: Written, version: string): boolean {
-  const writer = parseVersion(writtenBy(manifest));
+export function isReadableBy(manifest: SnapshotVersions, version: string): boolean {
+  const writer = parseVersion(snapshotDataVersion(manifest));
   const reader = parseVersion(version);
   if (writer === undefined || reader === undefined) return false;
   return compareVersions({ ...writer, patch: 0 }, { ...reader, patch: 0 }) <= 0;
@@ -21,26 +22,26 @@ export function isReadableBy(manifest: Written, version: string): boolean {
 
 /** The sorted fingerprints of these public keys of age. */
 export const keySetOf = (recipients: readonly string[]): KeySet =>
-  recipients.map((each) => createHash('sha256').update(shorten(each)).digest('hex').slice(0, 8)).sort();
+  recipients.map((each) => createHash('sha256').update(shortenRecipient(each)).digest('hex').slice(0, 8)).sort();
 
 /** The encryption keys and the etcd version that a restore of this cluster has for opening a snapshot. */
-export interface Abilities {
+export interface RestoreCapabilities {
   /** The oldest first. The last one has the current keys. */
   readonly keyChanges: readonly KeyChange[];
   /** The version of etcd. Undefined: any. */
   readonly version: string | undefined;
 }
 
-export const isUsable = (manifest: Manifest, { keyChanges, version }: Abilities): boolean =>
+export const isUsableBase = (manifest: SnapshotManifest, { keyChanges, version }: RestoreCapabilities): boolean =>
   hasKeysOfHistory(manifest, keyChanges) && (version === undefined || isReadableBy(manifest, version));
 
 /**
  * Whether the history's keys decrypt the snapshot. Each key of one set must, because a user has any one of them. A set that was replaced before the snapshot
  * does not count.
  */
-function hasKeysOfHistory(manifest: Manifest, changes: readonly KeyChange[]): boolean {
+function hasKeysOfHistory(manifest: SnapshotManifest, changes: readonly KeyChange[]): boolean {
   const own = keySetOf(manifest.object.recipients);
-  const began = milliseconds(manifest.startTime);
+  const began = parseTimeMs(manifest.startTime);
   if (own.length === 0 || (began < (changes[0]?.time ?? Infinity) && isTakenByOperator(manifest))) return true;
   return changes.some(
     ({ keys }, at) =>
@@ -49,5 +50,5 @@ function hasKeysOfHistory(manifest: Manifest, changes: readonly KeyChange[]): bo
 }
 
 /** Whether the operator took this snapshot as a base. It then has the keys that the history had, which recorders of earlier releases did not write down. */
-const isTakenByOperator = ({ snapshot, cluster }: Manifest): boolean =>
+const isTakenByOperator = ({ snapshot, cluster }: SnapshotManifest): boolean =>
   snapshot.name.replace(/[\da-f]{7}$/, '') === `${cluster.name}-base-`;

@@ -1,22 +1,25 @@
 // Whether a snapshot in a store is the one that somebody wants. Pure.
-import { same } from '../../values/same.ts';
-import type { Manifest, SnapshotTask } from './task.ts';
+import { deepEqual } from '../../values/same.ts';
+import type { SnapshotManifest, SnapshotTask } from './task.ts';
 
-type How = Pick<SnapshotTask, 'compression' | 'recipients' | 'verify'>;
+type SnapshotSettings = Pick<SnapshotTask, 'compression' | 'recipients' | 'verify'>;
 
 /** Whether a stored snapshot has the requested compression, encryption and verification. The spec can change while an agent works. */
-export const isWanted = ({ object, verified, hashKV }: Manifest, { compression, recipients, verify }: How): boolean =>
+export const matchesSnapshotSettings = (
+  { object, verified, hashKV }: SnapshotManifest,
+  { compression, recipients, verify }: SnapshotSettings,
+): boolean =>
   object.compression === compression &&
-  same(object.recipients, recipients.map(shorten)) &&
+  deepEqual(object.recipients, recipients.map(shortenRecipient)) &&
   (verify === 'None' || verified !== 'None') &&
   // A restore is compared by this hash.
   (verify !== 'Restore' || hashKV !== undefined);
 
 /** Truncates a long public key to its beginning, which identifies it. Post-quantum keys have 2,000 characters, and an answer has room for 4,096. */
-export const shorten = (recipient: string): string =>
+export const shortenRecipient = (recipient: string): string =>
   recipient.length > 80 ? `${recipient.slice(0, 40)}…` : recipient;
 
-interface History {
+interface ClusterRevision {
   /** Of the etcd cluster. */
   readonly clusterID: string;
   /** Decimal digits. */
@@ -28,17 +31,18 @@ interface History {
  * one. A lost cluster is often created again first, but empty. Its snapshot is then the newest one, and has nothing. A cluster that has continued with older
  * data has more revisions than that data.
  */
-export const withMoreHistory = <T extends History>([newest, ...older]: readonly T[]): T | undefined =>
+export const olderWithHigherRevision = <T extends ClusterRevision>([newest, ...older]: readonly T[]): T | undefined =>
   newest &&
   older.find((each) => each.clusterID !== newest.clusterID && BigInt(each.revision) > BigInt(newest.revision));
 
 /** Whether a snapshot was taken under the alarm CORRUPT. With `ignoreAlarms`, it can have data of a member that other members did not have. */
-export const isCorrupt = (contains: readonly string[] | undefined): boolean => contains?.includes('Corrupt') === true;
+export const hasCorruptAlarm = (contains: readonly string[] | undefined): boolean =>
+  contains?.includes('Corrupt') === true;
 
 /**
  * A warning if post-quantum and classic keys are mixed: each opens the snapshot alone, so the weakest counts. `age` refuses to write such a file, but reads it.
  */
-export const mixedRecipients = (recipients: readonly string[]): string | undefined =>
+export const mixedRecipientsWarning = (recipients: readonly string[]): string | undefined =>
   new Set(recipients.map((recipient) => /^age1(tag)?pq1/.test(recipient))).size > 1
     ? 'The snapshot does not resist quantum computers: `encryption.recipients` also has a classic key.'
     : undefined;

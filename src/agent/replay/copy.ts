@@ -2,35 +2,35 @@
 // Danger avoided: an entry fails without a word, for example a put whose lease is unknown, and all later revisions are off by one.
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Call } from '../../etcd/call.ts';
-import { Connection } from '../../etcd/connection.ts';
+import { MemberCall } from '../../etcd/call.ts';
+import { EtcdConnection } from '../../etcd/connection.ts';
 import type { DataHash, Endpoint } from '../../etcd/etcd.ts';
 import { Maintenance, type StatusResponse } from '../../etcd/gen/rpc_pb.ts';
 import { replayURLs } from '../../etcd/replay.ts';
-import { copyServerName } from '../../etcd/restore.ts';
-import { blobsOf, readingMs } from '../../etcd/snapshot.ts';
+import { isolatedServerName } from '../../etcd/restore.ts';
+import { blobsOf, databaseReadAllowanceMs } from '../../etcd/snapshot.ts';
 import { serverStream } from '../../etcd/wire.ts';
-import { bytes } from '../../values/quantity.ts';
-import { CheckedStream } from '../formats/check-stream.ts';
-import type { SaveTools } from '../restore/copy-member.ts';
-import { Failure } from '../failure.ts';
-import { encodeRequest } from '../history/requests.ts';
-import { readIdentity } from '../identity.ts';
-import { onceStarted } from '../restore/once-started.ts';
-import { withRoom } from '../formats/restored-volume.ts';
-import { withinTime } from '../silence.ts';
-import { Feeder } from './feeder.ts';
+import { formatBytes } from '../../values/quantity.ts';
+import { VerifyingSnapshotStream } from '../formats/check-stream.ts';
+import type { SaveCloneTools } from '../restore/copy-member.ts';
+import { AgentError } from '../failure.ts';
+import { encodeRaftRequest } from '../history/requests.ts';
+import { readClientIdentity } from '../identity.ts';
+import { retryUntilEtcdStarts } from '../restore/once-started.ts';
+import { failIfDiskFull } from '../formats/restored-volume.ts';
+import { withIdleTimeout } from '../silence.ts';
+import { RaftFeeder } from './feeder.ts';
 
 /** The client for the temporary etcd in this Pod into which a history is replayed. */
-export class Copy implements Disposable {
-  readonly #tools: SaveTools;
+export class ReplayEtcd implements Disposable {
+  readonly #tools: SaveCloneTools;
   readonly #at: Endpoint;
-  readonly #connection: Connection;
-  readonly #feeder: Feeder;
+  readonly #connection: EtcdConnection;
+  readonly #feeder: RaftFeeder;
   /** The status of etcd when the last entry was applied. */
   #status: StatusResponse | undefined;
 
-  private constructor(tools: SaveTools, at: Endpoint, connection: Connection, feeder: Feeder) {
+  private constructor(tools: SaveCloneTools, at: Endpoint, connection: EtcdConnection, feeder: RaftFeeder) {
     this.#tools = tools;
     this.#at = at;
     this.#connection = connection;
@@ -38,18 +38,18 @@ export class Copy implements Disposable {
   }
 
   /** Waits for etcd, and becomes its raft leader. `folder` has the certificate, by which etcd knows the agent as root. `size`: bytes of the database. */
-  static async open(folder: string, size: number, tools: SaveTools): Promise<Copy> {
+  static async open(folder: string, size: number, tools: SaveCloneTools): Promise<ReplayEtcd> {
     const { host, stopping } = tools;
-    const identity = await readIdentity(folder);
-    const patienceMs = tools.patienceMs + readingMs(size);
+    const identity = await readClientIdentity(folder);
+    const patienceMs = tools.patienceMs + databaseReadAllowanceMs(size);
     const { peerURL, ownURL } = replayURLs(host);
-    const feeder = await Feeder.open({ peerURLs: [peerURL], ownURLs: [ownURL], number: 0, stopping, patienceMs });
-    const at = { host, serverName: copyServerName, tls: folder };
+    const feeder = await RaftFeeder.open({ peerURLs: [peerURL], ownURLs: [ownURL], number: 0, stopping, patienceMs });
+    const at = { host, serverName: isolatedServerName, tls: folder };
     const window = { 'grpc-node.flow_control_window': 1024 * 1024 };
-    const copy = new Copy(tools, at, new Connection(at, identity, window), feeder);
+    const copy = new ReplayEtcd(tools, at, new EtcdConnection(at, identity, window), feeder);
     try {
       await feeder.lead();
-      await copy.#applied(await feeder.feed([]));
+      await copy.#waitForApplied(await feeder.feed([]));
       return copy;
     } catch (error) {
       copy[Symbol.dispose]();
@@ -63,51 +63,55 @@ export class Copy implements Disposable {
 
   /** Resolves when etcd has applied the requests. Throws unless it has this revision then. */
   async apply(requests: readonly Uint8Array[], revision: bigint): Promise<void> {
-    await this.#applied(await this.#feeder.feed(requests));
+    await this.#waitForApplied(await this.#feeder.feed(requests));
     if (this.revision === revision) return;
     const found = `its replay has led to revision ${this.revision} instead of ${revision}`;
-    throw new Failure('VerificationFailed', `The history does not fit its snapshot: ${found}.`);
+    throw new AgentError('VerificationFailed', `The history does not fit its snapshot: ${found}.`);
   }
 
   /** The HashKV of all keys up to this revision. */
   async hash(revision: bigint): Promise<DataHash> {
     // Asked for the last revision by its number, etcd refuses if that one is compacted.
     const asked = { revision: revision === this.revision ? 0n : revision };
-    const { hash, compactRevision } = await this.#call().ask(Maintenance.method.hashKV, asked);
+    const { hash, compactRevision } = await this.#call().sendUnary(Maintenance.method.hashKV, asked);
     return { hash, revision, compactRevision: compactRevision < 0n ? 0n : compactRevision };
   }
 
   /** Defragments at `most` bytes, and throws if that does not help. This etcd has no quota of its own, because it compacts later than the cluster did. */
-  async keepBelow(most: number, quota: number): Promise<void> {
+  async enforceSizeLimit(most: number, quota: number): Promise<void> {
     if (this.#size < most) return;
-    await this.#shrink();
+    await this.#defragment();
     if (this.#size < most) return;
-    const has = `At revision ${this.revision}, the database has ${bytes(this.#size)}`;
-    throw new Failure('VolumeTooSmall', `${has}, and the database quota of the member is ${bytes(quota)}.`);
+    const has = `At revision ${this.revision}, the database has ${formatBytes(this.#size)}`;
+    throw new AgentError('VolumeTooSmall', `${has}, and the database quota of the member is ${formatBytes(quota)}.`);
   }
 
   /** Deletes all keys and defragments, to give the room back to the volume. The process cannot end before its Pod, and would keep a deleted file. */
-  async empty(): Promise<void> {
+  async freeDiskSpace(): Promise<void> {
     const all = { key: new Uint8Array([0]), rangeEnd: new Uint8Array([0]) };
-    await this.#applied(await this.#feeder.feed([encodeRequest({ txn: { success: [{ requestDeleteRange: all }] } })]));
-    await this.#applied(await this.#feeder.feed([encodeRequest({ compaction: { revision: this.revision } })]));
-    await this.#shrink();
+    await this.#waitForApplied(
+      await this.#feeder.feed([encodeRaftRequest({ txn: { success: [{ requestDeleteRange: all }] } })]),
+    );
+    await this.#waitForApplied(
+      await this.#feeder.feed([encodeRaftRequest({ compaction: { revision: this.revision } })]),
+    );
+    await this.#defragment();
   }
 
   /** Writes what `etcdctl snapshot save` would. That command and `snapshotOpener` need a leader that answers reads. */
-  async save(path: string): Promise<void> {
+  async saveSnapshot(path: string): Promise<void> {
     const { silenceMs } = this.#tools;
     const stream = serverStream(this.#connection.client, Maintenance.method.snapshot, {});
-    const silent = () => new Failure('SnapshotInterrupted', `Etcd sent nothing for ${silenceMs / 1000} s.`);
-    const checked = new CheckedStream(withinTime(blobsOf(stream), silenceMs, silent), 0n);
+    const silent = () => new AgentError('SnapshotInterrupted', `Etcd sent nothing for ${silenceMs / 1000} s.`);
+    const checked = new VerifyingSnapshotStream(withIdleTimeout(blobsOf(stream), silenceMs, silent), 0n);
     try {
-      await withRoom(writeFile(path, checked, { flag: 'wx', mode: 0o600 }), 'the replayed data');
+      await failIfDiskFull(writeFile(path, checked, { flag: 'wx', mode: 0o600 }), 'the replayed data');
     } finally {
       stream.cancel();
     }
     const { revision } = checked.database().contents;
     if (revision !== this.revision)
-      throw new Failure(
+      throw new AgentError(
         'VerificationFailed',
         `The replayed data has revision ${revision} instead of ${this.revision}.`,
       );
@@ -122,25 +126,29 @@ export class Copy implements Disposable {
     return Number(this.#status?.dbSize ?? 0n);
   }
 
-  #call(): Call {
-    return new Call(this.#at, this.#connection, Date.now() + this.#tools.patienceMs + readingMs(this.#size));
+  #call(): MemberCall {
+    return new MemberCall(
+      this.#at,
+      this.#connection,
+      Date.now() + this.#tools.patienceMs + databaseReadAllowanceMs(this.#size),
+    );
   }
 
-  async #applied(index: bigint): Promise<void> {
+  async #waitForApplied(index: bigint): Promise<void> {
     const { stopping } = this.#tools;
-    const ask = () => onceStarted(() => this.#call().status(), this.#tools, this.#size);
+    const ask = () => retryUntilEtcdStarts(() => this.#call().status(), this.#tools, this.#size);
     while ((await ask()).raftAppliedIndex < index) await delay(5, undefined, { signal: stopping });
     // In one answer, the revision can be older than the index.
     this.#status = await ask();
   }
 
-  async #shrink(): Promise<void> {
+  async #defragment(): Promise<void> {
     // Etcd deletes old values in the background, and no call waits for that without a write.
-    for (let before; before !== this.#status?.dbSizeInUse; await this.#applied(0n)) {
+    for (let before; before !== this.#status?.dbSizeInUse; await this.#waitForApplied(0n)) {
       before = this.#status?.dbSizeInUse;
       await delay(1_000, undefined, { signal: this.#tools.stopping });
     }
-    await this.#call().ask(Maintenance.method.defragment, {});
-    await this.#applied(0n);
+    await this.#call().sendUnary(Maintenance.method.defragment, {});
+    await this.#waitForApplied(0n);
   }
 }

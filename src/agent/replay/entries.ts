@@ -2,25 +2,28 @@
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { ConfChangeSchema, ConfChangeType, EntryType, EnvelopeSchema } from '../../etcd/gen/raft_pb.ts';
 
-export interface Content {
+export interface RaftEntryContent {
   readonly type: EntryType;
   readonly data: Uint8Array;
 }
 
-export const emptyEntry: Content = { type: EntryType.ENTRY_NORMAL, data: new Uint8Array() };
+export const emptyEntry: RaftEntryContent = { type: EntryType.ENTRY_NORMAL, data: new Uint8Array() };
 
 /**
  * The encoded header that is appended to each request: two messages of protobuf in a row are one message. Etcd panics on an entry without an ID, and uses it
  * only to find a waiting client. The user counts while authentication is on, and its revision is later than each change of users and roles.
  */
-const root = toBinary(
+const rootHeader = toBinary(
   EnvelopeSchema,
   create(EnvelopeSchema, { header: { id: 1n, username: 'root', authRevision: 1n << 62n } }),
 );
 
-export const asRoot = (request: Uint8Array): Content => ({ ...emptyEntry, data: Buffer.concat([request, root]) });
+export const entryAsRoot = (request: Uint8Array): RaftEntryContent => ({
+  ...emptyEntry,
+  data: Buffer.concat([request, rootHeader]),
+});
 
-export function removalOf(nodeId: bigint): Content {
+export function memberRemovalEntry(nodeId: bigint): RaftEntryContent {
   const change = create(ConfChangeSchema, { id: nodeId, type: ConfChangeType.CONF_CHANGE_REMOVE_NODE, nodeId });
   return { type: EntryType.ENTRY_CONF_CHANGE, data: toBinary(ConfChangeSchema, change) };
 }
@@ -28,13 +31,20 @@ export function removalOf(nodeId: bigint): Content {
 /**
  * What a member proposes. `Name`: its own attributes, without which it serves no client. `Question`: a login, or a read of users and roles. `Change`: all else.
  */
-export function kindOf({ type, data }: Content): 'Name' | 'Question' | 'Change' {
+export function classifyProposal({ type, data }: RaftEntryContent): 'Name' | 'Question' | 'Change' {
   if (type !== EntryType.ENTRY_NORMAL) return 'Change';
   const envelope = fromBinary(EnvelopeSchema, data);
   const request = [envelope.method, envelope.path].map((bytes) => Buffer.from(bytes).toString()).join(' ');
   if (envelope.clusterMemberAttrSet !== undefined || /^PUT \/0\/members\/[0-9a-f]+\/attributes$/.test(request))
     return 'Name';
-  return questions.some((field) => envelope[field] !== undefined) ? 'Question' : 'Change';
+  return authReadFields.some((field) => envelope[field] !== undefined) ? 'Question' : 'Change';
 }
 
-const questions = ['authenticate', 'authStatus', 'authUserGet', 'authUserList', 'authRoleGet', 'authRoleList'] as const;
+const authReadFields = [
+  'authenticate',
+  'authStatus',
+  'authUserGet',
+  'authUserList',
+  'authRoleGet',
+  'authRoleList',
+] as const;

@@ -4,48 +4,48 @@
 // Danger avoided: an entry is committed that one member lacks. Another feeder would replace it there, and the data would differ without an error.
 // Why like this: docs/decisions/0037-the-feeder-and-the-fence.md
 import { MessageType, type RaftMessage } from '../../etcd/gen/raft_pb.ts';
-import { quorum } from '../../etcd/quorum.ts';
-import type { Position } from './common-log.ts';
-import { asRoot, emptyEntry, kindOf, removalOf, type Content } from './entries.ts';
+import { quorumSize } from '../../etcd/quorum.ts';
+import type { LogPosition } from './common-log.ts';
+import { entryAsRoot, emptyEntry, classifyProposal, memberRemovalEntry, type RaftEntryContent } from './entries.ts';
 import { findCommonEnd } from './first-steps.ts';
-import type { Follower } from './follower.ts';
-import { Followers, type Leading } from './followers.ts';
-import { LeadError, lostEntries, takenOver } from './lead-error.ts';
-import { encode } from './peer-port.ts';
-import { handOver } from './takeover.ts';
+import type { RaftFollower } from './follower.ts';
+import { FollowerGroup, type LeaderSettings } from './followers.ts';
+import { LeadershipError, lostEntriesError, takenOverError } from './lead-error.ts';
+import { encodeRaftMessage } from './peer-port.ts';
+import { handOverLeadership } from './takeover.ts';
 
 const heartbeatMs = 100;
 
 /** Limits on the queued proposals of members. Members and clients repeat what is dropped. */
-const mostProposed = { entries: 1_000, bytesOfOne: 8_192 };
+const proposalLimits = { entries: 1_000, bytesOfOne: 8_192 };
 
 /** So long, a takeover waits for all members. The source accepts no writes meanwhile. */
-const forAllMs = 500;
+const takeoverWaitForAllMs = 500;
 
 /** Acts as the raft leader of restored members, and appends requests to their logs. */
-export class Feeder implements Disposable {
-  readonly #followers: Followers;
-  readonly #heartbeats = setInterval(() => this.#beat(), heartbeatMs);
+export class RaftFeeder implements Disposable {
+  readonly #followers: FollowerGroup;
+  readonly #heartbeats = setInterval(() => this.#sendHeartbeats(), heartbeatMs);
   /** The last entry that all members have confirmed, and so the commit index. Undefined while the feeder does not lead. */
-  #end: Position | undefined;
+  #end: LogPosition | undefined;
   /** Serializes appends: one message with entries is in flight at a time, and the feeder keeps no other entries. */
-  #turn: Promise<unknown> = Promise.resolve();
-  #proposed: Content[] = [];
-  #answering = 0;
+  #queue: Promise<unknown> = Promise.resolve();
+  #proposed: RaftEntryContent[] = [];
+  #activeReadScopes = 0;
 
-  private constructor(leading: Leading) {
-    this.#followers = new Followers(leading, (follower, message) => this.#hear(follower, message));
+  private constructor(leading: LeaderSettings) {
+    this.#followers = new FollowerGroup(leading, (follower, message) => this.#onMessage(follower, message));
   }
 
   /** Resolves when the ports of the votes are open. */
-  static async open(leading: Leading): Promise<Feeder> {
+  static async open(leading: LeaderSettings): Promise<RaftFeeder> {
     const { ownURLs, peerURLs, lostURLs = [] } = leading;
     if (ownURLs.length !== peerURLs.length + lostURLs.length)
-      throw new LeadError('WrongMembers', 'A feeder needs as many votes as the copy has members.');
+      throw new LeadershipError('WrongMembers', 'A feeder needs as many votes as the copy has members.');
     // The others can have taken over and accepted writes. Only a majority has a member that knows of it.
-    if (peerURLs.length < quorum(ownURLs.length))
-      throw new LeadError('WrongMembers', 'Most members of the copy are lost.');
-    const feeder = new Feeder(leading);
+    if (peerURLs.length < quorumSize(ownURLs.length))
+      throw new LeadershipError('WrongMembers', 'Most members of the copy are lost.');
+    const feeder = new RaftFeeder(leading);
     try {
       await feeder.#followers.port.listen();
       return feeder;
@@ -56,15 +56,15 @@ export class Feeder implements Disposable {
   }
 
   /** The members that the feeder has not heard for some seconds, with the error of the last request. */
-  get silent(): readonly { readonly peerURL: string; readonly error?: string }[] {
+  get silentMembers(): readonly { readonly peerURL: string; readonly error?: string }[] {
     return this.#followers.all
       .filter(({ isSilent }) => isSilent)
       .map(({ peerURL, error }) => (error === undefined ? { peerURL } : { peerURL, error }));
   }
 
-  /** What each further call throws: a `LeadError`, unless the Pod must end. Can also come while nothing is fed. */
-  get ended(): Error | undefined {
-    return this.#followers.ended;
+  /** What each further call throws: a `LeadershipError`, unless the Pod must end. Can also come while nothing is fed. */
+  get fatalError(): Error | undefined {
+    return this.#followers.fatalError;
   }
 
   /**
@@ -72,7 +72,7 @@ export class Feeder implements Disposable {
    * the caller compares their hashes. If an earlier feeder has given its removals to all members, this completes its takeover, and throws `TakenOver`.
    */
   lead(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#runExclusive(async () => {
       this.#end = await findCommonEnd(this.#followers);
       // Commits what an earlier feeder has left in the logs.
       await this.#commit([emptyEntry]);
@@ -86,40 +86,40 @@ export class Feeder implements Disposable {
    * members apply them later, and one that fails there makes no revision and no error.
    */
   feed(requests: readonly Uint8Array[]): Promise<bigint> {
-    return this.#inTurn(() => this.#commit(requests.map(asRoot)));
+    return this.#runExclusive(() => this.#commit(requests.map(entryAsRoot)));
   }
 
   /** Resolves when all members have confirmed a new entry of this feeder. */
   async confirmLead(): Promise<void> {
-    await this.#inTurn(() => this.#commit([emptyEntry]));
+    await this.#runExclusive(() => this.#commit([emptyEntry]));
   }
 
   /** Runs `calls` while the members answer logins, linearizable reads, and reads of users and roles. At other times a client must not trust a standby. */
-  async answering<T>(calls: () => Promise<T>): Promise<T> {
-    this.#answering += 1;
+  async withReadsAllowed<T>(calls: () => Promise<T>): Promise<T> {
+    this.#activeReadScopes += 1;
     try {
       return await calls();
     } finally {
-      this.#answering -= 1;
+      this.#activeReadScopes -= 1;
     }
   }
 
   /** Removes the votes. Resolves when a member knows that, and `finishTakeover` follows. There is no way back from the call on. */
   async takeOver(): Promise<void> {
     const followers = this.#followers;
-    await this.#inTurn(async () => {
+    await this.#runExclusive(async () => {
       const { all, voters } = followers;
       const start = performance.now();
       // All members have all data. So from here on the rule of raft is enough, and a member that fails now does not prolong the outage.
-      const needed = () => (performance.now() - start < forAllMs ? all.length : quorum(followers.size));
+      const needed = () => (performance.now() - start < takeoverWaitForAllMs ? all.length : quorumSize(followers.size));
       // In one message: with only some of the votes removed, the members would elect a leader that tolerates no failure.
-      const last = await this.#append((voters?.votes ?? []).map(removalOf), needed);
+      const last = await this.#append((voters?.votes ?? []).map(memberRemovalEntry), needed);
       this.#end = undefined;
-      await handOver(followers, last);
-      followers.end(takenOver());
+      await handOverLeadership(followers, last);
+      followers.end(takenOverError());
     }).catch((error: unknown) => {
       // The members have taken over, which is the aim of this call.
-      if (!(error instanceof LeadError && error.why === 'TakenOver')) throw error;
+      if (!(error instanceof LeadershipError && error.why === 'TakenOver')) throw error;
     });
   }
 
@@ -128,65 +128,65 @@ export class Feeder implements Disposable {
     this.#followers[Symbol.dispose]();
   }
 
-  #hear(follower: Follower, { type, entries }: RaftMessage): void {
+  #onMessage(follower: RaftFollower, { type, entries }: RaftMessage): void {
     const end = this.#end;
-    if (type === MessageType.MSG_PROP) for (const entry of entries) this.#consider(entry);
+    if (type === MessageType.MSG_PROP) for (const entry of entries) this.#onProposal(entry);
     if (end === undefined) return;
     if (follower.refusal !== undefined && follower.refusal.index <= end.index)
-      this.#followers.end(lostEntries(follower.peerURL));
-    if (type === MessageType.MSG_READ_INDEX && this.#answering > 0)
+      this.#followers.end(lostEntriesError(follower.peerURL));
+    if (type === MessageType.MSG_READ_INDEX && this.#activeReadScopes > 0)
       void follower.send(this.#followers.message(MessageType.MSG_READ_INDEX_RESP, { index: end.index, entries }));
   }
 
-  #consider({ type, data }: Content): void {
-    const kind = kindOf({ type, data });
-    if (kind === 'Change' || (kind === 'Question' && this.#answering === 0)) return;
-    if (this.#proposed.length >= mostProposed.entries || data.length > mostProposed.bytesOfOne) return;
+  #onProposal({ type, data }: RaftEntryContent): void {
+    const kind = classifyProposal({ type, data });
+    if (kind === 'Change' || (kind === 'Question' && this.#activeReadScopes === 0)) return;
+    if (this.#proposed.length >= proposalLimits.entries || data.length > proposalLimits.bytesOfOne) return;
     if (this.#proposed.push({ type, data }) > 1 || this.#end === undefined) return;
     // `#runExclusive` puts the error into `fatalError`, which each further call throws.
-    this.#inTurn(() => this.#commit(this.#proposed.splice(0))).catch(() => undefined);
+    this.#runExclusive(() => this.#commit(this.#proposed.splice(0))).catch(() => undefined);
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#turn.then(() => (this.ended === undefined ? work() : Promise.reject(this.ended)));
+  #runExclusive<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#queue.then(() => (this.fatalError === undefined ? work() : Promise.reject(this.fatalError)));
     // After a failure, nobody knows what the members have. So all that follows fails too.
-    this.#turn = done.catch((error: Error) => this.#followers.end(error));
+    this.#queue = done.catch((error: Error) => this.#followers.end(error));
     return done;
   }
 
-  async #commit(contents: readonly Content[]): Promise<bigint> {
+  async #commit(contents: readonly RaftEntryContent[]): Promise<bigint> {
     const end = await this.#append(contents, () => this.#followers.all.length);
     this.#end = end;
-    if (contents.length > 0) this.#beat();
+    if (contents.length > 0) this.#sendHeartbeats();
     return end.index;
   }
 
   /** Appends entries, and waits until `needed` members have confirmed them. */
-  async #append(contents: readonly Content[], needed: () => number): Promise<Position> {
+  async #append(contents: readonly RaftEntryContent[], needed: () => number): Promise<LogPosition> {
     const [followers, before] = [this.#followers, this.#end];
     if (before === undefined) throw new Error('the feeder does not lead');
     if (contents.length === 0) return before;
     const message = () => followers.message(MessageType.MSG_APP, { ...before, commit: before.index });
     const { term = 0n } = message();
     const last = { index: before.index + BigInt(contents.length), logTerm: term };
-    const entries = encode({
+    const entries = encodeRaftMessage({
       entries: contents.map(({ type, data }, at) => ({ type, data, term, index: before.index + BigInt(at + 1) })),
     });
-    const lacking = () => followers.all.filter(({ confirmed }) => confirmed < last.index);
-    await followers.until(
+    const lacking = () => followers.all.filter(({ confirmedIndex: confirmed }) => confirmed < last.index);
+    await followers.waitUntil(
       () => followers.all.length - lacking().length >= needed(),
-      () => lacking().forEach((follower) => follower.repeat(last, message(), entries)),
+      () => lacking().forEach((follower) => follower.sendIfDue(last, message(), entries)),
     );
     return last;
   }
 
   /** Sends an append without entries. Raft's own heartbeat would make a member panic that has lost its log. */
-  #beat(): void {
+  #sendHeartbeats(): void {
     const [followers, end] = [this.#followers, this.#end];
     followers.wake();
-    if (end === undefined || followers.ended !== undefined) return;
-    followers.watch();
+    if (end === undefined || followers.fatalError !== undefined) return;
+    followers.recoverLeadIfNeeded();
     const message = followers.message(MessageType.MSG_APP, { ...end, commit: end.index });
-    for (const follower of followers.all) follower.beat(message);
+    for (const follower of followers.all) follower.sendHeartbeat(message);
   }
 }

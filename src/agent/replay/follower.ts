@@ -1,61 +1,61 @@
 // One member as its feeder sees it: what the member has said, and the messages that are under way to it.
 // At most one heartbeat and one other message are under way, so a member that hangs costs no memory.
 import { MessageType, type RaftMessage } from '../../etcd/gen/raft_pb.ts';
-import { wordsOf } from '../failure.ts';
-import type { Position } from './common-log.ts';
-import type { MemberList, Outgoing, PeerPort } from './peer-port.ts';
+import { errorClause } from '../failure.ts';
+import type { LogPosition } from './common-log.ts';
+import type { PeerMemberList, OutgoingRaftMessage, RaftTransport } from './peer-port.ts';
 
 /** How long to wait for an answer before resending. A message that was received can still get lost, as can its answer. */
-const repeatMs = 1_000;
+const resendIntervalMs = 1_000;
 
 /** After so long without a message, a member counts as silent. Longer than it waits between two requests for votes. */
-const silentMs = 2_500;
+const silenceThresholdMs = 2_500;
 
-export class Follower {
+export class RaftFollower {
   readonly peerURL: string;
   id = 0n;
   /** The end of its log when it last asked for a vote. */
-  end: Position | undefined;
+  end: LogPosition | undefined;
   /** The highest log index that it has acknowledged to this feeder. */
-  confirmed = 0n;
+  confirmedIndex = 0n;
   /** Its last refusal of a message of this feeder. */
   refusal: Pick<RaftMessage, 'index' | 'rejectHint' | 'logTerm'> | undefined;
   /** Why the last request has failed. */
   error: string | undefined;
   /** The member turns this sender away. */
   isRefusing = false;
-  readonly #port: PeerPort;
+  readonly #port: RaftTransport;
   #heardAt = -Infinity;
   #sent: { readonly what: object; at: number } | undefined;
-  #isBeating = false;
-  #nextBeat: Outgoing | undefined;
+  #isHeartbeatInFlight = false;
+  #nextHeartbeat: OutgoingRaftMessage | undefined;
 
-  constructor(peerURL: string, port: PeerPort) {
+  constructor(peerURL: string, port: RaftTransport) {
     this.peerURL = peerURL;
     this.#port = port;
   }
 
   get isSilent(): boolean {
-    return performance.now() - this.#heardAt > silentMs;
+    return performance.now() - this.#heardAt > silenceThresholdMs;
   }
 
   /** Updates the state from a message of the member. `since`: the first term of this feeder. An answer with a lower term was meant for an earlier one. */
-  hear(message: RaftMessage, since: bigint | undefined): void {
+  onMessage(message: RaftMessage, since: bigint | undefined): void {
     const { type, term, index, logTerm, reject } = message;
     this.#heardAt = performance.now();
     if (type === MessageType.MSG_PRE_VOTE || type === MessageType.MSG_VOTE) this.end = { index, logTerm };
     if (type !== MessageType.MSG_APP_RESP || since === undefined || term < since) return;
     if (reject) this.refusal = message;
-    else if (index > this.confirmed) this.confirmed = index;
+    else if (index > this.confirmedIndex) this.confirmedIndex = index;
   }
 
-  async list(): Promise<MemberList | undefined> {
-    return this.#port.members(this.peerURL).catch((error: unknown) => void (this.error = wordsOf(error)));
+  async listMembers(): Promise<PeerMemberList | undefined> {
+    return this.#port.members(this.peerURL).catch((error: unknown) => void (this.error = errorClause(error)));
   }
 
   /** Resolves to whether the member has received the message. */
-  async send(message: Outgoing, entries?: Uint8Array): Promise<boolean> {
-    const status = await this.#port.send(this.peerURL, { ...message, to: this.id }, entries).catch(wordsOf);
+  async send(message: OutgoingRaftMessage, entries?: Uint8Array): Promise<boolean> {
+    const status = await this.#port.send(this.peerURL, { ...message, to: this.id }, entries).catch(errorClause);
     this.isRefusing = typeof status === 'number' && status !== 204;
     this.error = typeof status === 'string' ? status : undefined;
     if (this.isRefusing) this.error = `the member answers with the status ${status}`;
@@ -63,25 +63,25 @@ export class Follower {
   }
 
   /** Sends a message, or resends it when that is due. Call it until the member has answered, with the same object `what` each time. */
-  repeat(what: object, message: Outgoing, entries?: Uint8Array): void {
+  sendIfDue(what: object, message: OutgoingRaftMessage, entries?: Uint8Array): void {
     const last = this.#sent;
-    if (last?.what === what && performance.now() - last.at < repeatMs) return;
+    if (last?.what === what && performance.now() - last.at < resendIntervalMs) return;
     const sent = { what, at: Infinity };
     this.#sent = sent;
     // After a failure, the next heartbeat is the time to try again.
     void this.send(message, entries).then(
-      (isReceived) => (sent.at = performance.now() - (isReceived ? 0 : repeatMs * 0.9)),
+      (isReceived) => (sent.at = performance.now() - (isReceived ? 0 : resendIntervalMs * 0.9)),
     );
   }
 
   /** Sends a heartbeat, or queues it in place of the one that waited. Undefined: none follows. */
-  beat(message: Outgoing | undefined): void {
-    this.#nextBeat = this.#isBeating ? message : undefined;
-    if (this.#isBeating || message === undefined) return;
-    this.#isBeating = true;
+  sendHeartbeat(message: OutgoingRaftMessage | undefined): void {
+    this.#nextHeartbeat = this.#isHeartbeatInFlight ? message : undefined;
+    if (this.#isHeartbeatInFlight || message === undefined) return;
+    this.#isHeartbeatInFlight = true;
     void this.send(message).then(() => {
-      this.#isBeating = false;
-      return this.beat(this.#nextBeat);
+      this.#isHeartbeatInFlight = false;
+      return this.sendHeartbeat(this.#nextHeartbeat);
     });
   }
 }

@@ -1,7 +1,7 @@
 // Why a feeder leads no longer. After each of these, the feeder is of no further use.
-import { Failure } from '../failure.ts';
+import { AgentError } from '../failure.ts';
 
-export type WhyNotLeading =
+export type LeadershipLossReason =
   /** The removal of votes is committed: the members elect their own leader. */
   | 'TakenOver'
   /** A member has lost entries, for example because it was restored again alone. The standby must start over from a new base. */
@@ -13,15 +13,19 @@ export type WhyNotLeading =
   /** A member did not answer in time. */
   | 'Silent';
 
-export class LeadError extends Failure {
-  readonly why: WhyNotLeading;
-  constructor(why: WhyNotLeading, message: string) {
+export class LeadershipError extends AgentError {
+  readonly why: LeadershipLossReason;
+  constructor(why: LeadershipLossReason, message: string) {
     super('SnapshotInterrupted', message);
     this.why = why;
   }
 }
 
-export const takenOver = (): LeadError => new LeadError('TakenOver', 'The members of the copy elect their own leader.');
+export const takenOverError = (): LeadershipError =>
+  new LeadershipError('TakenOver', 'The members of the copy elect their own leader.');
 
-export const lostEntries = (peerURL: string): LeadError =>
-  new LeadError('LogsDiffer', `The member at ${peerURL} lacks entries that the members of the copy have confirmed.`);
+export const lostEntriesError = (peerURL: string): LeadershipError =>
+  new LeadershipError(
+    'LogsDiffer',
+    `The member at ${peerURL} lacks entries that the members of the copy have confirmed.`,
+  );

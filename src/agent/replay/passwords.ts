@@ -3,15 +3,18 @@
 import { open, rm, type FileHandle } from 'node:fs/promises';
 import { BinaryReader } from '@bufbuild/protobuf/wire';
 import { StoreError } from '../../errors.ts';
-import { entriesOf, pageInside, readBucket } from '../formats/bbolt.ts';
-import { leavesOf, listsOfBuckets, newestMeta, type Page } from '../formats/database-file.ts';
-import { download, type FetchTools } from '../restore/download.ts';
-import { Failure } from '../failure.ts';
-import type { Snapshot } from '../history/stretches.ts';
-import { seal } from '../formats/sealed-file.ts';
+import { leafEntries, inlineBucketPage, readBucket } from '../formats/bbolt.ts';
+import { readLeafPages, readRootBucketPages, readNewestMeta, type BoltPage } from '../formats/database-file.ts';
+import { downloadVerifiedSnapshot, type FetchTools } from '../restore/download.ts';
+import { AgentError } from '../failure.ts';
+import type { ListedSnapshot } from '../history/stretches.ts';
+import { appendSnapshotDigest } from '../formats/sealed-file.ts';
 
 /** The newest snapshot of the base's etcd cluster, or undefined if that is the base. `snapshots`: the newest first. */
-export function newerThan(base: Snapshot, snapshots: readonly Snapshot[]): Snapshot | undefined {
+export function newestSnapshotAfter(
+  base: ListedSnapshot,
+  snapshots: readonly ListedSnapshot[],
+): ListedSnapshot | undefined {
   const newest = snapshots.find(({ manifest }) => manifest.cluster.id === base.manifest.cluster.id);
   return newest?.manifestName === base.manifestName ? undefined : newest;
 }
@@ -20,15 +23,19 @@ export function newerThan(base: Snapshot, snapshots: readonly Snapshot[]): Snaps
  * Copies the password hashes of `newest` into the snapshot at `path`. This changes its file, because etcd 3.4 accepts no hash in its log. Resolves to a warning
  * if the newest snapshot is of no use. An outage of the store throws.
  */
-export async function takePasswords(path: string, newest: Snapshot, tools: FetchTools): Promise<string | undefined> {
+export async function applyNewestPasswords(
+  path: string,
+  newest: ListedSnapshot,
+  tools: FetchTools,
+): Promise<string | undefined> {
   await using file = await open(path, 'r+');
-  const own = await passwordsIn(file);
+  const own = await readPasswords(file);
   if (own.length === 0) return undefined;
   let hashes: ReadonlyMap<string, Uint8Array>;
   try {
-    hashes = await hashesOf(newest, `${path}.newest`, tools);
+    hashes = await downloadPasswordHashes(newest, `${path}.newest`, tools);
   } catch (error) {
-    if (!isLasting(error) || tools.stopping.aborted) throw error;
+    if (!isPermanentError(error) || tools.stopping.aborted) throw error;
     return `Passwords are those of the base, because the newest snapshot cannot be read. ${error.message}`;
   }
   for (const { user, hash } of own) {
@@ -37,50 +44,54 @@ export async function takePasswords(path: string, newest: Snapshot, tools: Fetch
     if (newer?.length === hash.length) hash.set(newer);
   }
   for (const { at, bytes } of new Set(own.map(({ page }) => page))) await file.write(bytes, 0, bytes.length, at);
-  await seal(path);
+  await appendSnapshotDigest(path);
   return undefined;
 }
 
-const isLasting = (error: unknown): error is Error =>
-  error instanceof Failure || (error instanceof StoreError && error.code !== 'Unreachable');
+const isPermanentError = (error: unknown): error is Error =>
+  error instanceof AgentError || (error instanceof StoreError && error.code !== 'Unreachable');
 
-async function hashesOf(snapshot: Snapshot, path: string, tools: FetchTools): Promise<ReadonlyMap<string, Uint8Array>> {
+async function downloadPasswordHashes(
+  snapshot: ListedSnapshot,
+  path: string,
+  tools: FetchTools,
+): Promise<ReadonlyMap<string, Uint8Array>> {
   try {
-    await download(snapshot, path, tools);
+    await downloadVerifiedSnapshot(snapshot, path, tools);
     await using file = await open(path);
-    return new Map((await passwordsIn(file)).map(({ user, hash }) => [user, hash]));
+    return new Map((await readPasswords(file)).map(({ user, hash }) => [user, hash]));
   } finally {
     await rm(path, { force: true });
   }
 }
 
-interface Password {
+interface StoredPassword {
   readonly user: string;
   /** A part of the bytes of the page. */
   readonly hash: Uint8Array;
-  readonly page: Page;
+  readonly page: BoltPage;
 }
 
-async function passwordsIn(file: FileHandle): Promise<readonly Password[]> {
-  const meta = await newestMeta(file);
-  for (const list of await listsOfBuckets(file, meta)) {
-    const [, bucket] = entriesOf(list.bytes).find(([name]) => name.toString() === 'authUsers') ?? [];
+async function readPasswords(file: FileHandle): Promise<readonly StoredPassword[]> {
+  const meta = await readNewestMeta(file);
+  for (const list of await readRootBucketPages(file, meta)) {
+    const [, bucket] = leafEntries(list.bytes).find(([name]) => name.toString() === 'authUsers') ?? [];
     if (bucket === undefined) continue;
     const { root } = readBucket(bucket);
-    if (root === 0) return passwordsOn(list, pageInside(bucket));
-    return (await leavesOf(file, meta, root)).flatMap((page) => passwordsOn(page, page.bytes));
+    if (root === 0) return passwordsOnPage(list, inlineBucketPage(bucket));
+    return (await readLeafPages(file, meta, root)).flatMap((page) => passwordsOnPage(page, page.bytes));
   }
   return [];
 }
 
-const passwordsOn = (page: Page, leaf: Buffer): readonly Password[] =>
-  entriesOf(leaf).flatMap(([name, value]) => {
-    const hash = hashIn(value);
+const passwordsOnPage = (page: BoltPage, leaf: Buffer): readonly StoredPassword[] =>
+  leafEntries(leaf).flatMap(([name, value]) => {
+    const hash = passwordHashOf(value);
     return hash === undefined ? [] : [{ user: name.toString('latin1'), hash, page }];
   });
 
 /** The second field of a stored user. Undefined for a user without a password. */
-function hashIn(user: Buffer): Uint8Array | undefined {
+function passwordHashOf(user: Buffer): Uint8Array | undefined {
   for (const reader = new BinaryReader(user); reader.pos < reader.len;) {
     const [field, type] = reader.tag();
     if (field === 2) return reader.bytes();

@@ -5,10 +5,10 @@ import * as https from 'node:https';
 import { TLSSocket } from 'node:tls';
 import { callbackify } from 'node:util';
 import { create, fromBinary, toBinary, type MessageInitShape } from '@bufbuild/protobuf';
-import { contextOf, type Identity } from '../../etcd/credentials.ts';
+import { secureContextOf, type ClientIdentity } from '../../etcd/credentials.ts';
 import { RaftMessageSchema, type RaftMessage } from '../../etcd/gen/raft_pb.ts';
 
-export interface PortSettings {
+export interface TransportSettings {
   /** The peer URL of each vote. They differ in their ports. */
   readonly ownURLs: readonly string[];
   /** Default: the host of each URL. */
@@ -19,48 +19,48 @@ export interface PortSettings {
 
 export interface PeerTLS {
   /** Called for each request, because certificates are renewed. The certificate has `peerName` and the host of `ownURLs`. */
-  readonly identity: () => Promise<Identity>;
+  readonly identity: () => Promise<ClientIdentity>;
   /** A name in the certificate of each peer. The CA possibly signs for others too. */
   readonly peerName: string;
 }
 
 /** The members as one of them knows them. */
-export interface MemberList {
+export interface PeerMemberList {
   /** In hexadecimal. */
   readonly clusterID: string;
   readonly members: readonly { readonly id: bigint; readonly peerURLs: readonly string[] }[];
 }
 
-export type Outgoing = MessageInitShape<typeof RaftMessageSchema>;
+export type OutgoingRaftMessage = MessageInitShape<typeof RaftMessageSchema>;
 
 /** Encodes a raft message or a part of one. Two messages of protobuf in a row are one message, so the entries for all members are encoded once. */
-export const encode = (message: Outgoing): Uint8Array =>
+export const encodeRaftMessage = (message: OutgoingRaftMessage): Uint8Array =>
   toBinary(RaftMessageSchema, create(RaftMessageSchema, message));
 
 /** The headers that are echoed to the members, which refuse a request without them. */
-const repeated = ['x-etcd-cluster-id', 'x-server-version', 'x-min-cluster-version'];
+const echoedHeaders = ['x-etcd-cluster-id', 'x-server-version', 'x-min-cluster-version'];
 
 /** The largest body that is kept. Only the write of a client is larger. */
-const mostBytes = 2 ** 20;
+const maxBodyBytes = 2 ** 20;
 
 /** The timeout for a request of this size. A Pod that is gone does not close its connections. */
-const sendingMs = (bytes: number): number => 3_000 + Math.ceil(bytes / 1_000);
+const sendTimeoutMs = (bytes: number): number => 3_000 + Math.ceil(bytes / 1_000);
 
 /** Handles a received message, and returns whether it is accepted. Only the headers of an accepted message are echoed. */
-type Hear = (message: RaftMessage, clusterID: string) => boolean;
+type MessageHandler = (message: RaftMessage, clusterID: string) => boolean;
 
-export class PeerPort implements Disposable {
-  readonly #settings: PortSettings;
-  readonly #hear: Hear;
+export class RaftTransport implements Disposable {
+  readonly #settings: TransportSettings;
+  readonly #onMessage: MessageHandler;
   readonly #servers: http.Server[] = [];
   // Not Node's global agents: those can lead to the proxy for the store.
-  readonly #plain = new http.Agent({ keepAlive: true });
-  readonly #secure = new https.Agent({ keepAlive: true });
-  #introduction: Readonly<Record<string, string>> = {};
+  readonly #httpAgent = new http.Agent({ keepAlive: true });
+  readonly #httpsAgent = new https.Agent({ keepAlive: true });
+  #clusterHeaders: Readonly<Record<string, string>> = {};
 
-  constructor(settings: PortSettings, hear: Hear) {
+  constructor(settings: TransportSettings, hear: MessageHandler) {
     this.#settings = settings;
-    this.#hear = hear;
+    this.#onMessage = hear;
   }
 
   async listen(): Promise<void> {
@@ -75,19 +75,19 @@ export class PeerPort implements Disposable {
   }
 
   /** Resolves to the status of HTTP. Also after 204, only an answer of the member shows that the message has arrived. */
-  async send(peerURL: string, message: Outgoing, entries: Uint8Array = new Uint8Array()): Promise<number> {
-    const headers = { ...this.#introduction, 'x-server-from': (message.from ?? 0n).toString(16) };
-    const body = Buffer.concat([encode(message), entries]);
+  async send(peerURL: string, message: OutgoingRaftMessage, entries: Uint8Array = new Uint8Array()): Promise<number> {
+    const headers = { ...this.#clusterHeaders, 'x-server-from': (message.from ?? 0n).toString(16) };
+    const body = Buffer.concat([encodeRaftMessage(message), entries]);
     const answer = await this.#request(new URL('/raft', peerURL), { method: 'POST', headers }, body);
     // After a refusal, etcd ends the connection in the middle of its answer.
-    await read(answer).catch(() => undefined);
+    await readBody(answer).catch(() => undefined);
     return answer.statusCode ?? 0;
   }
 
   /** Gets a member's list of members from its peer port. It answers this without a leader, and without a user. */
-  async members(peerURL: string): Promise<MemberList> {
+  async members(peerURL: string): Promise<PeerMemberList> {
     const answer = await this.#request(new URL('/members', peerURL), {}, Buffer.alloc(0));
-    const text = String(await read(answer));
+    const text = String(await readBody(answer));
     if (answer.statusCode !== 200) throw new Error(`the list of members has the status ${answer.statusCode}`);
     // As numbers, the IDs would lose digits.
     const listed: readonly { id: string; peerURLs: string[] }[] = JSON.parse(text.replace(/"id":(\d+)/g, '"id":"$1"'));
@@ -96,8 +96,8 @@ export class PeerPort implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#plain.destroy();
-    this.#secure.destroy();
+    this.#httpAgent.destroy();
+    this.#httpsAgent.destroy();
     for (const server of this.#servers) server.close().closeAllConnections();
   }
 
@@ -114,7 +114,7 @@ export class PeerPort implements Disposable {
       cert,
       key,
       requestCert: true,
-      SNICallback: (_, done) => callbackify(async () => contextOf(await identity()))(done),
+      SNICallback: (_, done) => callbackify(async () => secureContextOf(await identity()))(done),
     });
   }
 
@@ -132,33 +132,33 @@ export class PeerPort implements Disposable {
 
   async #receiveMessage(question: http.IncomingMessage, answer: http.ServerResponse): Promise<void> {
     const { headers } = question;
-    const body = await read(question);
-    const introduction = Object.fromEntries(repeated.map((name) => [name, String(headers[name])]));
+    const body = await readBody(question);
+    const introduction = Object.fromEntries(echoedHeaders.map((name) => [name, String(headers[name])]));
     answer.writeHead(204, introduction).end();
     if (body === undefined) return;
-    const isAccepted = this.#hear(fromBinary(RaftMessageSchema, body), String(headers['x-etcd-cluster-id']));
-    if (isAccepted) this.#introduction = introduction;
+    const isAccepted = this.#onMessage(fromBinary(RaftMessageSchema, body), String(headers['x-etcd-cluster-id']));
+    if (isAccepted) this.#clusterHeaders = introduction;
   }
 
   async #request(url: URL, options: http.RequestOptions, body: Buffer): Promise<http.IncomingMessage> {
-    const all = { ...options, signal: AbortSignal.timeout(sendingMs(body.length)) };
-    const secure = url.protocol === 'https:' && { secureContext: contextOf(await this.#tls.identity()) };
+    const all = { ...options, signal: AbortSignal.timeout(sendTimeoutMs(body.length)) };
+    const secure = url.protocol === 'https:' && { secureContext: secureContextOf(await this.#tls.identity()) };
     return new Promise((resolve, reject) => {
       const request = secure
-        ? https.request(url, { ...all, ...secure, agent: this.#secure }, resolve)
-        : http.request(url, { ...all, agent: this.#plain }, resolve);
+        ? https.request(url, { ...all, ...secure, agent: this.#httpsAgent }, resolve)
+        : http.request(url, { ...all, agent: this.#httpAgent }, resolve);
       request.on('error', reject).end(body);
     });
   }
 }
 
 /** Reads a body to its end. Undefined if it is too large to keep. */
-async function read(body: AsyncIterable<Buffer>): Promise<Buffer | undefined> {
+async function readBody(body: AsyncIterable<Buffer>): Promise<Buffer | undefined> {
   const pieces: Buffer[] = [];
   let bytes = 0;
   for await (const piece of body) {
     bytes += piece.length;
-    if (bytes <= mostBytes) pieces.push(piece);
+    if (bytes <= maxBodyBytes) pieces.push(piece);
   }
-  return bytes <= mostBytes ? Buffer.concat(pieces) : undefined;
+  return bytes <= maxBodyBytes ? Buffer.concat(pieces) : undefined;
 }

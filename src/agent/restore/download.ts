@@ -4,44 +4,48 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { Readable, pipeline, type Transform } from 'node:stream';
 import { createZstdDecompress } from 'node:zlib';
 import { StoreError } from '../../errors.ts';
-import { Failure, storeError } from '../failure.ts';
-import { noData, whyRefused } from './find-snapshot.ts';
-import type { Found } from '../formats/manifest.ts';
-import { dataOf } from '../protocol/names.ts';
-import { withRoom } from '../formats/restored-volume.ts';
-import type { Manifest } from '../protocol/task.ts';
-import { Measure, readObject, reporting, type ReadTools } from '../snapshot/transfer.ts';
+import { AgentError, catchStoreError } from '../failure.ts';
+import { missingDataError, readRefusedError } from './find-snapshot.ts';
+import type { FoundSnapshot } from '../formats/manifest.ts';
+import { dataObjectName } from '../protocol/names.ts';
+import { failIfDiskFull } from '../formats/restored-volume.ts';
+import type { SnapshotManifest } from '../protocol/task.ts';
+import { StreamDigest, readObject, startProgressReports, type ReadTools } from '../snapshot/transfer.ts';
 
 export interface FetchTools extends ReadTools {
   /** The folder with the identities of age. */
   readonly identities: string;
 }
 
-export async function emptyFolder(folder: string): Promise<void> {
+export async function recreateFolder(folder: string): Promise<void> {
   // What an earlier Pod has left is possibly cut short.
   await rm(folder, { recursive: true, force: true });
   // Fails if the volume is not mounted.
   await mkdir(folder, { mode: 0o700 });
 }
 
-export async function download({ manifest, manifestName }: Found, path: string, tools: FetchTools): Promise<void> {
+export async function downloadVerifiedSnapshot(
+  { manifest, manifestName }: FoundSnapshot,
+  path: string,
+  tools: FetchTools,
+): Promise<void> {
   const { object, database } = manifest;
-  const measure = new Measure();
-  using _ = reporting(tools, () => (measure.size / object.size) * 100);
-  const name = dataOf(manifestName, manifest);
-  const packed = measure.pass(readObject(name, tools));
-  const content = unpack(packed, object, tools.identities);
-  const written = writeFile(path, checked(content, database, tools.stopping), { flag: 'wx', mode: 0o600 });
-  const failed = await withRoom(written, 'the snapshot').catch(storeError);
+  const measure = new StreamDigest();
+  using _ = startProgressReports(tools, () => (measure.size / object.size) * 100);
+  const name = dataObjectName(manifestName, manifest);
+  const packed = measure.passThrough(readObject(name, tools));
+  const content = decryptAndDecompress(packed, object, tools.identities);
+  const written = writeFile(path, verifyDigest(content, database, tools.stopping), { flag: 'wx', mode: 0o600 });
+  const failed = await failIfDiskFull(written, 'the snapshot').catch(catchStoreError);
   if (failed === undefined) return;
-  if (failed.code === 'NotFound') throw noData(name);
-  throw failed.code === 'Refused' ? await whyRefused('data', name, failed, tools.store) : failed;
+  if (failed.code === 'NotFound') throw missingDataError(name);
+  throw failed.code === 'Refused' ? await readRefusedError('data', name, failed, tools.store) : failed;
 }
 
 /** Decrypts and decompresses. `identities` is a folder with the identities of age. */
-async function* unpack(
+async function* decryptAndDecompress(
   object: AsyncIterable<Uint8Array>,
-  { compression, recipients }: Pick<Manifest['object'], 'compression' | 'recipients'>,
+  { compression, recipients }: Pick<SnapshotManifest['object'], 'compression' | 'recipients'>,
   identities: string,
 ): AsyncGenerator<Uint8Array> {
   const compressed =
@@ -61,9 +65,9 @@ export function decompress(
 const digestSize = 32;
 
 /** Passes the database and etcd's trailing digest through, and throws if they differ from the manifest. The object needs no check: the database counts. */
-async function* checked(
+async function* verifyDigest(
   content: AsyncIterable<Uint8Array>,
-  { size, sha256 }: Manifest['database'],
+  { size, sha256 }: SnapshotManifest['database'],
   stopping: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
   const hash = createHash('sha256');
@@ -75,13 +79,13 @@ async function* checked(
       yield piece;
     }
   } catch (error) {
-    if (error instanceof Failure || error instanceof StoreError || stopping.aborted) throw error;
-    throw damaged(error instanceof Error ? error.message : String(error), { cause: error });
+    if (error instanceof AgentError || error instanceof StoreError || stopping.aborted) throw error;
+    throw damagedSnapshotError(error instanceof Error ? error.message : String(error), { cause: error });
   }
   if (passed !== size + digestSize || hash.digest('hex') !== sha256) {
-    throw damaged('the database does not have the digest in the manifest');
+    throw damagedSnapshotError('the database does not have the digest in the manifest');
   }
 }
 
-const damaged = (words: string, options?: ErrorOptions): Failure =>
-  new Failure('SnapshotDamaged', `The snapshot in the store is damaged: ${words}.`, options);
+const damagedSnapshotError = (words: string, options?: ErrorOptions): AgentError =>
+  new AgentError('SnapshotDamaged', `The snapshot in the store is damaged: ${words}.`, options);

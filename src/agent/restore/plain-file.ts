@@ -4,56 +4,66 @@ import { open, stat, writeFile } from 'node:fs/promises';
 import { createGunzip } from 'node:zlib';
 import { StoreError } from '../../errors.ts';
 import { restorePaths } from '../../etcd/restore.ts';
-import { bytes } from '../../values/quantity.ts';
+import { formatBytes } from '../../values/quantity.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { contentsOf } from '../formats/database-contents.ts';
-import { decompress, emptyFolder, type FetchTools } from './download.ts';
-import { Failure, storeError, wordsOf } from '../failure.ts';
-import { noData, refuseUnfit, whyRefused } from './find-snapshot.ts';
-import type { Reached } from '../protocol/replay-task.ts';
-import { noteSource, withRoom } from '../formats/restored-volume.ts';
-import { databaseSize, digestOf, digestSize, seal } from '../formats/sealed-file.ts';
-import type { Answer, FetchTask } from '../protocol/task.ts';
+import { inspectDatabaseFile } from '../formats/database-contents.ts';
+import { decompress, recreateFolder, type FetchTools } from './download.ts';
+import { AgentError, catchStoreError, errorClause } from '../failure.ts';
+import { missingDataError, assertRestorable, readRefusedError } from './find-snapshot.ts';
+import type { RestoredPoint } from '../protocol/replay-task.ts';
+import { writeRestoreSource, failIfDiskFull } from '../formats/restored-volume.ts';
+import { databaseSize, sha256OfFile, digestSize, appendSnapshotDigest } from '../formats/sealed-file.ts';
+import type { AgentAnswer, FetchTask } from '../protocol/task.ts';
 import { readObject } from '../snapshot/transfer.ts';
 
-export async function fetchFile(task: FetchTask, file: string, tools: FetchTools): Promise<Answer> {
-  const name = nameOf(task, file);
+export async function fetchPlainFile(task: FetchTask, file: string, tools: FetchTools): Promise<AgentAnswer> {
+  const name = objectNameOf(task, file);
   const path = restorePaths(task.folder).snapshot;
-  await emptyFolder(task.folder);
-  await store(name, path, tools);
-  const { size, hasDigest } = await checkWhole(path);
-  const { revision, version = task.version, contains } = await contentsOf(path).catch(unreadable);
-  refuseUnfit({ etcdVersion: version, contains, database: { size } }, task);
-  if (!hasDigest) await seal(path);
-  const warnings = [...(hasDigest ? [] : [withoutDigest]), ...(contains.includes('Corrupt') ? [corrupt] : [])];
-  const reached = withoutUndefined<Reached>({ revision: String(revision), warning: warnings.join(' ') || undefined });
+  await recreateFolder(task.folder);
+  await downloadFile(name, path, tools);
+  const { size, hasDigest } = await verifyComplete(path);
+  const { revision, version = task.version, contains } = await inspectDatabaseFile(path).catch(throwDamaged);
+  assertRestorable({ etcdVersion: version, contains, database: { size } }, task);
+  if (!hasDigest) await appendSnapshotDigest(path);
+  const warnings = [
+    ...(hasDigest ? [] : [noDigestWarning]),
+    ...(contains.includes('Corrupt') ? [corruptAlarmWarning] : []),
+  ];
+  const reached = withoutUndefined<RestoredPoint>({
+    revision: String(revision),
+    warning: warnings.join(' ') || undefined,
+  });
   const source = { manifestName: name, reached };
-  await noteSource(task, source);
+  await writeRestoreSource(task, source);
   return { ok: true, ...source };
 }
 
-const withoutDigest = 'The file has no digest, and can lack the last writes of its cluster.';
-const corrupt = 'The file has the alarm CORRUPT, so other members possibly had other data.';
+const noDigestWarning = 'The file has no digest, and can lack the last writes of its cluster.';
+const corruptAlarmWarning = 'The file has the alarm CORRUPT, so other members possibly had other data.';
 
 /** The object name for `location.file`. People write it with the prefix, as for `manifest`, or without. */
-function nameOf({ destination: { prefix } }: FetchTask, file: string): string {
+function objectNameOf({ destination: { prefix } }: FetchTask, file: string): string {
   const name = file.replace(/^(\.?\/)+/, '');
-  if (name.split('/').includes('..')) throw new Failure('SnapshotNotFound', '`location.file` must not contain `..`.');
+  if (name.split('/').includes('..'))
+    throw new AgentError('SnapshotNotFound', '`location.file` must not contain `..`.');
   return prefix === undefined || name.startsWith(`${prefix}/`) ? name : `${prefix}/${name}`;
 }
 
-async function store(name: string, path: string, tools: FetchTools): Promise<void> {
-  const written = writeFile(path, unwrapped(readObject(name, tools), tools), { flag: 'wx', mode: 0o600 });
-  const failed = await withRoom(written, 'the file').catch(storeError);
+async function downloadFile(name: string, path: string, tools: FetchTools): Promise<void> {
+  const written = writeFile(path, decodeLayers(readObject(name, tools), tools), { flag: 'wx', mode: 0o600 });
+  const failed = await failIfDiskFull(written, 'the file').catch(catchStoreError);
   if (failed === undefined) return;
-  if (failed.code === 'NotFound') throw noData(name);
-  throw failed.code === 'Refused' ? await whyRefused('data', name, failed, tools.store) : failed;
+  if (failed.code === 'NotFound') throw missingDataError(name);
+  throw failed.code === 'Refused' ? await readRefusedError('data', name, failed, tools.store) : failed;
 }
 
-type Pieces = AsyncIterable<Uint8Array>;
+type ByteStream = AsyncIterable<Uint8Array>;
 
 /** The decoders for gzip, zstd and age, by the first bytes of a file as Latin-1: the extension of a name says little. */
-const wrappings: readonly (readonly [string, (content: Pieces, tools: FetchTools) => Pieces | Promise<Pieces>])[] = [
+const decodersByMagic: readonly (readonly [
+  string,
+  (content: ByteStream, tools: FetchTools) => ByteStream | Promise<ByteStream>,
+])[] = [
   ['\x1f\x8b', (content) => decompress(content, createGunzip({ chunkSize: 128 * 1024 }))],
   ['\x28\xb5\x2f\xfd', (content) => decompress(content)],
   [
@@ -63,25 +73,26 @@ const wrappings: readonly (readonly [string, (content: Pieces, tools: FetchTools
 ];
 
 /** How many layers are decoded: encrypted and compressed, and once more by a tool on the way. */
-const mostWrappings = 3;
+const maxEncodingLayers = 3;
 
-async function* unwrapped(source: Pieces, tools: FetchTools, depth = 0): AsyncGenerator<Uint8Array> {
+async function* decodeLayers(source: ByteStream, tools: FetchTools, depth = 0): AsyncGenerator<Uint8Array> {
   try {
     const { head, whole } = await peek(source);
-    const [, unwrap] = wrappings.find(([first]) => head.startsWith(first)) ?? [];
-    if (unwrap !== undefined && depth < mostWrappings) yield* unwrapped(await unwrap(whole, tools), tools, depth + 1);
-    else if (head.startsWith(bboltMark, 16)) yield* whole;
-    else throw new Failure('SnapshotDamaged', `The file is ${whatIs(head)}.`);
+    const [, unwrap] = decodersByMagic.find(([first]) => head.startsWith(first)) ?? [];
+    if (unwrap !== undefined && depth < maxEncodingLayers)
+      yield* decodeLayers(await unwrap(whole, tools), tools, depth + 1);
+    else if (head.startsWith(bboltMagic, 16)) yield* whole;
+    else throw new AgentError('SnapshotDamaged', `The file is ${describeFileType(head)}.`);
   } catch (error) {
-    if (error instanceof Failure || error instanceof StoreError || tools.stopping.aborted) throw error;
-    throw damaged(wordsOf(error));
+    if (error instanceof AgentError || error instanceof StoreError || tools.stopping.aborted) throw error;
+    throw damagedFileError(errorClause(error));
   }
 }
 
-const bboltMark = '\xed\xda\x0c\xed';
+const bboltMagic = '\xed\xda\x0c\xed';
 const headSize = 512;
 
-async function peek(source: Pieces): Promise<{ readonly head: string; readonly whole: Pieces }> {
+async function peek(source: ByteStream): Promise<{ readonly head: string; readonly whole: ByteStream }> {
   const pieces = source[Symbol.asyncIterator]();
   let first = Buffer.alloc(0);
   while (first.length < headSize) {
@@ -96,36 +107,39 @@ async function peek(source: Pieces): Promise<{ readonly head: string; readonly w
   return { head: first.toString('latin1', 0, headSize), whole: whole() };
 }
 
-const unpack = 'Take the database out of it, and set `location.file` to that';
+const extractAdvice = 'Take the database out of it, and set `location.file` to that';
 
-const others: readonly (readonly [RegExp, string])[] = [
+const otherFileTypes: readonly (readonly [RegExp, string])[] = [
   [/^$/, 'empty'],
-  [/^.{257}ustar/s, `a tar archive. ${unpack}`],
-  [/^PK/, `a zip archive. ${unpack}`],
+  [/^.{257}ustar/s, `a tar archive. ${extractAdvice}`],
+  [/^PK/, `a zip archive. ${extractAdvice}`],
   [/^(BZh|.7zXZ)/s, 'compressed with bzip2 or xz. Decompress it, or use gzip or zstd'],
   [/^\s*</, 'a page of HTML or XML. Probably its download has failed'],
   [/^\s*\{/, 'JSON, and no database. For a manifest, set `location.manifest` instead'],
   [/^SQLite format/, 'a database of SQLite, as kine makes it. Etcd cannot read that'],
 ];
 
-const whatIs = (head: string): string => others.find(([form]) => form.test(head))?.[1] ?? 'no database of etcd';
+const describeFileType = (head: string): string =>
+  otherFileTypes.find(([form]) => form.test(head))?.[1] ?? 'no database of etcd';
 
 /** Throws if the file is truncated or has a wrong digest. Pages have a multiple of 512 bytes, so 32 more are a digest. Etcd's tool detects it the same way. */
-async function checkWhole(path: string): Promise<{ readonly size: number; readonly hasDigest: boolean }> {
+async function verifyComplete(path: string): Promise<{ readonly size: number; readonly hasDigest: boolean }> {
   const { size: all } = await stat(path);
-  const size = await databaseSize(path).catch(() => Promise.reject(damaged(`it ends after ${all} bytes`)));
+  const size = await databaseSize(path).catch(() => Promise.reject(damagedFileError(`it ends after ${all} bytes`)));
   const hasDigest = all % 512 === digestSize;
-  if (all < size) throw damaged(`it ends after ${bytes(all)} of ${bytes(size)}`);
-  if (!hasDigest && all % 512 !== 0) throw damaged('its end is neither a page nor a digest');
+  if (all < size) throw damagedFileError(`it ends after ${formatBytes(all)} of ${formatBytes(size)}`);
+  if (!hasDigest && all % 512 !== 0) throw damagedFileError('its end is neither a page nor a digest');
   if (!hasDigest) return { size, hasDigest };
   await using file = await open(path);
   const { buffer: stored } = await file.read(Buffer.alloc(digestSize), 0, digestSize, all - digestSize);
-  if (!stored.equals(await digestOf(path, all - digestSize))) throw damaged('it does not have the digest at its end');
+  if (!stored.equals(await sha256OfFile(path, all - digestSize)))
+    throw damagedFileError('it does not have the digest at its end');
   return { size, hasDigest };
 }
 
-function unreadable(error: unknown): never {
-  throw damaged(wordsOf(error));
+function throwDamaged(error: unknown): never {
+  throw damagedFileError(errorClause(error));
 }
 
-const damaged = (words: string): Failure => new Failure('SnapshotDamaged', `The file is damaged: ${words}.`);
+const damagedFileError = (words: string): AgentError =>
+  new AgentError('SnapshotDamaged', `The file is damaged: ${words}.`);

@@ -1,24 +1,24 @@
 // Deletes what the store has of a snapshot, as far as the credentials allow.
 import { Bug, StoreError } from '../../errors.ts';
 import type { Store } from '../../stores/store.ts';
-import { Failure, refusal, storeError, wordsOf } from '../failure.ts';
+import { AgentError, catchStoreRefusal, catchStoreError, errorClause } from '../failure.ts';
 import { readManifest } from '../formats/manifest.ts';
-import { dataNames, isManifest, ownNames, rejectedName } from '../protocol/names.ts';
-import type { Answer, DeletionTask } from '../protocol/task.ts';
+import { possibleDataNames, isManifestName, snapshotPrefixOf, rejectedManifestName } from '../protocol/names.ts';
+import type { AgentAnswer, DeletionTask } from '../protocol/task.ts';
 
-export async function removeSnapshot({ manifest, mustExist }: DeletionTask, store: Store): Promise<Answer> {
-  const own = ownNames(manifest);
+export async function removeSnapshot({ manifest, mustExist }: DeletionTask, store: Store): Promise<AgentAnswer> {
+  const own = snapshotPrefixOf(manifest);
   if (own === undefined) throw new Bug(`"${manifest}" is not the name of a manifest`);
-  const listed = await store.list(own).catch(refusal);
+  const listed = await store.list(own).catch(catchStoreRefusal);
   if (mustExist === true && (listed instanceof StoreError || listed.length === 0)) await readManifest(manifest, store);
-  const byName = [manifest, rejectedName(manifest), ...dataNames(manifest)];
+  const byName = [manifest, rejectedManifestName(manifest), ...possibleDataNames(manifest)];
   const kept = await removeObjects(store, listed instanceof StoreError ? byName : listed.map(({ name }) => name));
-  const uncleaned = await store.clean(own).catch(storeError);
+  const uncleaned = await store.clean(own).catch(catchStoreError);
   if (kept !== undefined)
-    throw new Failure('StoreRefused', `The store refuses the deletion, so data stays: ${wordsOf(kept)}.`);
+    throw new AgentError('StoreRefused', `The store refuses the deletion, so data stays: ${errorClause(kept)}.`);
   const unseen = listed instanceof StoreError ? listed : uncleaned;
   if (unseen === undefined) return { ok: true };
-  return { ok: true, warning: `If an attempt was interrupted, its data possibly stays: ${wordsOf(unseen)}.` };
+  return { ok: true, warning: `If an attempt was interrupted, its data possibly stays: ${errorClause(unseen)}.` };
 }
 
 /**
@@ -28,11 +28,11 @@ export async function removeSnapshot({ manifest, mustExist }: DeletionTask, stor
 export async function removeObjects(store: Store, names: readonly string[]): Promise<StoreError | undefined> {
   const kept = new Map<string, StoreError>();
   const remove = async (name: string): Promise<void> => {
-    const refused = await store.delete(name).catch(refusal);
+    const refused = await store.delete(name).catch(catchStoreRefusal);
     if (refused !== undefined) kept.set(name, refused);
   };
-  for (const name of names.filter(isManifest)) await remove(name);
-  const needed = [...kept.keys()].flatMap(dataNames);
-  for (const name of names) if (!isManifest(name) && !needed.includes(name)) await remove(name);
+  for (const name of names.filter(isManifestName)) await remove(name);
+  const needed = [...kept.keys()].flatMap(possibleDataNames);
+  for (const name of names) if (!isManifestName(name) && !needed.includes(name)) await remove(name);
   return kept.values().next().value;
 }

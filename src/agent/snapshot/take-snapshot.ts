@@ -1,48 +1,54 @@
 // Streams the database of one member into a store. The manifest is written last, and only the manifest makes it a snapshot.
 import { rfc3339 } from '../../values/time.ts';
-import type { Database } from '../formats/check-stream.ts';
-import { afterEarlierAttempts } from './earlier-attempts.ts';
-import { writeManifest, type Found } from '../formats/manifest.ts';
-import { firstHash, matchingHash, readyMember, type MemberTools, type ReadyMember } from './member.ts';
-import { namesOf } from '../protocol/names.ts';
-import type { Answer, Manifest, SnapshotTask } from '../protocol/task.ts';
-import { storeDatabase, verifyObject, type Stored, type TransferTools } from './transfer.ts';
-import { mixedRecipients, shorten } from '../protocol/wanted.ts';
+import type { VerifiedDatabase } from '../formats/check-stream.ts';
+import { reuseOrCleanEarlierAttempts } from './earlier-attempts.ts';
+import { writeManifest, type FoundSnapshot } from '../formats/manifest.ts';
+import {
+  hashBeforeSnapshot,
+  hashMatchingSnapshot,
+  checkMemberReady,
+  type MemberTools,
+  type ReadyMember,
+} from './member.ts';
+import { snapshotObjectNames } from '../protocol/names.ts';
+import type { AgentAnswer, SnapshotManifest, SnapshotTask } from '../protocol/task.ts';
+import { uploadDatabase, verifyObject, type UploadedObject, type TransferTools } from './transfer.ts';
+import { mixedRecipientsWarning, shortenRecipient } from '../protocol/wanted.ts';
 
 /** The dependencies of `takeSnapshot`. */
-export interface Tools extends TransferTools, MemberTools {
+export interface SnapshotTools extends TransferTools, MemberTools {
   /** Milliseconds since the epoch. */
   readonly now: () => number;
 }
 
-export async function takeSnapshot(task: SnapshotTask, tools: Tools): Promise<Answer> {
+export async function takeSnapshot(task: SnapshotTask, tools: SnapshotTools): Promise<AgentAnswer> {
   const { store, etcd, now } = tools;
-  const names = namesOf(task);
-  const earlier = await afterEarlierAttempts(task, store);
-  if (earlier.finished !== undefined) return answerOf(earlier.finished, []);
-  const member = await readyMember(tools, task);
-  const first = await firstHash(etcd, member);
-  const { database, object } = await storeDatabase(task, tools, member, names.data);
-  const { warning, ...hash } = await matchingHash(etcd, member, first, database.contents);
+  const names = snapshotObjectNames(task);
+  const earlier = await reuseOrCleanEarlierAttempts(task, store);
+  if (earlier.finished !== undefined) return successAnswer(earlier.finished, []);
+  const member = await checkMemberReady(tools, task);
+  const first = await hashBeforeSnapshot(etcd, member);
+  const { database, object } = await uploadDatabase(task, tools, member, names.data);
+  const { warning, ...hash } = await hashMatchingSnapshot(etcd, member, first, database.contents);
   if (task.verify !== 'None') await verifyObject(object, tools);
-  const manifest = { ...manifestOf(task, member, database, object), ...hash, completionTime: rfc3339(now()) };
+  const manifest = { ...buildManifest(task, member, database, object), ...hash, completionTime: rfc3339(now()) };
   await writeManifest(names.manifest, manifest, store);
-  return answerOf({ manifest, manifestName: names.manifest }, [earlier.warning, warning]);
+  return successAnswer({ manifest, manifestName: names.manifest }, [earlier.warning, warning]);
 }
 
-function answerOf(found: Found, warnings: readonly (string | undefined)[]): Answer {
-  const warning = [...warnings, mixedRecipients(found.manifest.object.recipients)]
+function successAnswer(found: FoundSnapshot, warnings: readonly (string | undefined)[]): AgentAnswer {
+  const warning = [...warnings, mixedRecipientsWarning(found.manifest.object.recipients)]
     .filter((each) => each !== undefined)
     .join(' ');
   return { ok: true, ...found, ...(warning === '' ? {} : { warning }) };
 }
 
-function manifestOf(
+function buildManifest(
   task: SnapshotTask,
   { status }: ReadyMember,
-  { contents, size, sha256 }: Database,
-  object: Stored,
-): Omit<Manifest, 'completionTime' | 'hashKV'> {
+  { contents, size, sha256 }: VerifiedDatabase,
+  object: UploadedObject,
+): Omit<SnapshotManifest, 'completionTime' | 'hashKV'> {
   const { snapshot, cluster, member, startTime, compression, recipients, verify } = task;
   const { revision, compactRevision, storageVersion, contains } = contents;
   return {
@@ -57,7 +63,7 @@ function manifestOf(
     compactRevision: String(compactRevision),
     contains,
     database: { size, sha256 },
-    object: { ...object, compression, recipients: recipients.map(shorten) },
+    object: { ...object, compression, recipients: recipients.map(shortenRecipient) },
     verified: verify === 'None' ? 'None' : 'Checksum',
   };
 }

@@ -3,13 +3,13 @@
 import { createHash } from 'node:crypto';
 import { Readable, pipeline } from 'node:stream';
 import { constants, createZstdCompress } from 'node:zlib';
-import { readingMs, type OpenSnapshot } from '../../etcd/snapshot.ts';
+import { databaseReadAllowanceMs, type OpenSnapshot } from '../../etcd/snapshot.ts';
 import type { Store } from '../../stores/store.ts';
-import { CheckedStream, type Database } from '../formats/check-stream.ts';
-import { Failure, refusal, storeError, wordsOf } from '../failure.ts';
+import { VerifyingSnapshotStream, type VerifiedDatabase } from '../formats/check-stream.ts';
+import { AgentError, catchStoreRefusal, catchStoreError, errorClause } from '../failure.ts';
 import type { ReadyMember } from './member.ts';
-import { withinTime } from '../silence.ts';
-import type { Manifest, SnapshotTask } from '../protocol/task.ts';
+import { withIdleTimeout } from '../silence.ts';
+import type { SnapshotManifest, SnapshotTask } from '../protocol/task.ts';
 
 /** The dependencies for reading an object from the store. */
 export interface ReadTools {
@@ -27,30 +27,33 @@ export interface TransferTools extends ReadTools {
 }
 
 /** The object as it was written. */
-export type Stored = Pick<Manifest['object'], 'name' | 'size' | 'sha256'>;
+export type UploadedObject = Pick<SnapshotManifest['object'], 'name' | 'size' | 'sha256'>;
 
 /** The progress to report when the upload is done, if the object is read back afterwards. */
 const storedPercent = 80;
 
-export async function storeDatabase(
+export async function uploadDatabase(
   task: SnapshotTask,
   tools: TransferTools,
   { at, status }: ReadyMember,
   name: string,
-): Promise<{ readonly database: Database; readonly object: Stored }> {
+): Promise<{ readonly database: VerifiedDatabase; readonly object: UploadedObject }> {
   const { store, openSnapshot, stopping, silenceMs } = tools;
   const size = Number(status.dbSize);
   // The member has applied no writes while it computed the hash.
-  const stream = await openSnapshot(at, readingMs(size));
+  const stream = await openSnapshot(at, databaseReadAllowanceMs(size));
   const cancel = () => stream.cancel();
   stopping.addEventListener('abort', cancel);
-  const silent = () => new Failure('SnapshotInterrupted', `Etcd sent nothing for ${silenceMs / 1000} s.`);
-  const checked = new CheckedStream(joinPieces(withinTime(stream.pieces, silenceMs, silent)), stream.revision);
-  const measure = new Measure();
+  const silent = () => new AgentError('SnapshotInterrupted', `Etcd sent nothing for ${silenceMs / 1000} s.`);
+  const checked = new VerifyingSnapshotStream(
+    joinChunks(withIdleTimeout(stream.pieces, silenceMs, silent)),
+    stream.revision,
+  );
+  const measure = new StreamDigest();
   const done = task.verify === 'None' ? 100 : storedPercent;
-  using _ = reporting(tools, () => checked.progress * done);
+  using _ = startProgressReports(tools, () => checked.progress * done);
   try {
-    await store.write(name, measure.pass(pack(checked, task)), size);
+    await store.write(name, measure.passThrough(compressAndEncrypt(checked, task)), size);
   } finally {
     stopping.removeEventListener('abort', cancel);
     cancel();
@@ -58,17 +61,17 @@ export async function storeDatabase(
   return { database: checked.database(), object: { name, ...measure.result() } };
 }
 
-const joinedSize = 256 * 1024;
+const joinedChunkBytes = 256 * 1024;
 
 /** Joins small chunks into larger ones. Etcd sends 32 KiB at a time, and each chunk wakes the thread that compresses. */
-export async function* joinPieces(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+export async function* joinChunks(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   // A new one each time: the thread still reads from the last ones.
-  let joined = Buffer.allocUnsafeSlow(joinedSize);
+  let joined = Buffer.allocUnsafeSlow(joinedChunkBytes);
   let filled = 0;
   for await (const piece of pieces) {
-    if (filled + piece.length > joinedSize) {
+    if (filled + piece.length > joinedChunkBytes) {
       yield joined.subarray(0, filled);
-      joined = Buffer.allocUnsafeSlow(Math.max(joinedSize, piece.length));
+      joined = Buffer.allocUnsafeSlow(Math.max(joinedChunkBytes, piece.length));
       filled = 0;
     }
     joined.set(piece, filled);
@@ -78,7 +81,7 @@ export async function* joinPieces(pieces: AsyncIterable<Buffer>): AsyncGenerator
 }
 
 /** Compresses and encrypts the database on its way to the store. */
-export async function* pack(
+export async function* compressAndEncrypt(
   database: AsyncIterable<Uint8Array>,
   { compression, recipients }: Pick<SnapshotTask, 'compression' | 'recipients'>,
 ): AsyncGenerator<Uint8Array> {
@@ -92,28 +95,31 @@ export async function* pack(
 }
 
 /** The fastest level: higher ones cost more time than they save in the transfer. */
-const params = { [constants.ZSTD_c_compressionLevel]: 1, [constants.ZSTD_c_checksumFlag]: 1 };
+const zstdParams = { [constants.ZSTD_c_compressionLevel]: 1, [constants.ZSTD_c_checksumFlag]: 1 };
 
 function compress(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   const input = Readable.from(source, { objectMode: false, highWaterMark: 256 * 1024 });
   // The reader of the output gets the errors.
-  return pipeline(input, createZstdCompress({ chunkSize: 128 * 1024, params }), () => undefined);
+  return pipeline(input, createZstdCompress({ chunkSize: 128 * 1024, params: zstdParams }), () => undefined);
 }
 
 /** Reads the object again, and deletes it if it is not what was written. */
-export async function verifyObject(object: Stored, tools: TransferTools): Promise<void> {
-  const measure = new Measure();
-  using _ = reporting(tools, () => storedPercent + (measure.size / object.size) * (100 - storedPercent));
+export async function verifyObject(object: UploadedObject, tools: TransferTools): Promise<void> {
+  const measure = new StreamDigest();
+  using _ = startProgressReports(tools, () => storedPercent + (measure.size / object.size) * (100 - storedPercent));
   try {
-    for await (const _ of measure.pass(readObject(object.name, tools))) continue;
+    for await (const _ of measure.passThrough(readObject(object.name, tools))) continue;
   } catch (error) {
     const advice = 'Allow the credentials to read, or set `verify` to None.';
-    throw new Failure('StoreRefused', `The store does not return the data: ${wordsOf(refusal(error))}. ${advice}`);
+    throw new AgentError(
+      'StoreRefused',
+      `The store does not return the data: ${errorClause(catchStoreRefusal(error))}. ${advice}`,
+    );
   }
-  if (measure.has(object)) return;
+  if (measure.matches(object)) return;
   // Without a manifest, the data does no harm if it stays.
-  await tools.store.delete(object.name).catch(storeError);
-  throw new Failure('DigestMismatch', 'The store returned other data than the agent had stored.');
+  await tools.store.delete(object.name).catch(catchStoreError);
+  throw new AgentError('DigestMismatch', 'The store returned other data than the agent had stored.');
 }
 
 /** The content of an object. Throws if the Pod must end. */
@@ -125,11 +131,11 @@ export async function* readObject(name: string, { store, stopping }: ReadTools):
 }
 
 /** Computes the size and SHA-256 of a stream that passes through it. */
-export class Measure {
+export class StreamDigest {
   readonly #hash = createHash('sha256');
   size = 0;
 
-  async *pass(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  async *passThrough(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const piece of source) {
       this.#hash.update(piece);
       this.size += piece.length;
@@ -143,13 +149,13 @@ export class Measure {
   }
 
   /** Whether the stream had this size and digest. Call it once, at the end. */
-  has({ size, sha256 }: Pick<Stored, 'size' | 'sha256'>): boolean {
+  matches({ size, sha256 }: Pick<UploadedObject, 'size' | 'sha256'>): boolean {
     return this.size === size && this.result().sha256 === sha256;
   }
 }
 
 /** Reports the progress every 5 s until it is disposed. */
-export function reporting({ progress }: Pick<ReadTools, 'progress'>, percent: () => number): Disposable {
+export function startProgressReports({ progress }: Pick<ReadTools, 'progress'>, percent: () => number): Disposable {
   const timer = setInterval(() => progress(Math.floor(percent())), 5_000);
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }

@@ -4,13 +4,13 @@ import { once } from 'node:events';
 import { isIP } from 'node:net';
 import { connect } from 'node:tls';
 import { clientPort } from '../../etcd/arguments.ts';
-import type { Identity } from '../../etcd/credentials.ts';
+import type { ClientIdentity } from '../../etcd/credentials.ts';
 import type { Endpoint } from '../../etcd/etcd.ts';
-import { fetchAnswer } from '../../etcd/member-metrics.ts';
-import { wordsOf } from '../failure.ts';
-import { field, Trouble } from './trouble.ts';
+import { fetchResponse } from '../../etcd/member-metrics.ts';
+import { errorClause } from '../failure.ts';
+import { endpointsField, RetryableError } from './trouble.ts';
 
-export interface Address extends Endpoint {
+export interface ClientAddress extends Endpoint {
   readonly url: string;
   /** An IP address. */
   readonly host: string;
@@ -18,9 +18,9 @@ export interface Address extends Endpoint {
   readonly isSecure: boolean;
 }
 
-export const keyOf = ({ host, port, isSecure }: Address): string => `${host} ${port} ${isSecure}`;
+export const addressKey = ({ host, port, isSecure }: ClientAddress): string => `${host} ${port} ${isSecure}`;
 
-export function addressOf(url: string): Address {
+export function parseClientURL(url: string): ClientAddress {
   const { protocol, hostname } = new URL(url);
   const host = hostname.replace(/^\[(.*)\]$/, '$1');
   // The class URL leaves out the ports 80 and 443.
@@ -29,74 +29,83 @@ export function addressOf(url: string): Address {
 }
 
 /** Resolves a URL to all its IP addresses. A headless Service has one for each member. */
-export async function addressesOf(url: string): Promise<readonly Address[]> {
+export async function resolveAddresses(url: string): Promise<readonly ClientAddress[]> {
   try {
-    const named = addressOf(url);
+    const named = parseClientURL(url);
     return (await lookup(named.host, { all: true })).map(({ address }) => ({ ...named, host: address }));
   } catch (error) {
-    throw new Trouble(
+    throw new RetryableError(
       'NameUnknown',
-      `DNS has no address for ${url} (${String(Object(error).code)}). Check ${field('urls')}.`,
+      `DNS has no address for ${url} (${String(Object(error).code)}). Check ${endpointsField('urls')}.`,
     );
   }
 }
 
-const pageMs = 2_000;
+const httpTimeoutMs = 2_000;
 
-export type Page = Awaited<ReturnType<typeof fetchAnswer>>;
+export type HttpResponse = Awaited<ReturnType<typeof fetchResponse>>;
 
-export const pageAt = (at: Address, path: string, identity: Identity | undefined): Promise<Page> =>
-  fetchAnswer({ at, port: at.port, path, identity }, pageMs);
+export const httpGet = (at: ClientAddress, path: string, identity: ClientIdentity | undefined): Promise<HttpResponse> =>
+  fetchResponse({ at, port: at.port, path, identity }, httpTimeoutMs);
 
 /** Finds out with HTTP and TLS probes why no etcd answers at an address. The errors of gRPC do not tell the causes apart. */
-export async function whyNoEtcd(at: Address, identity: Identity | undefined): Promise<Trouble> {
+export async function diagnoseConnection(
+  at: ClientAddress,
+  identity: ClientIdentity | undefined,
+): Promise<RetryableError> {
   const { url } = at;
   const silent = (error: unknown) =>
-    new Trouble('SourceUnreachable', `No etcd answers at ${url}: ${wordsOf(error)}. Check ${field('urls')}.`);
-  const other = new Trouble('NotEtcd', `${url} is not the client port of an etcd. Correct ${field('urls')}.`);
+    new RetryableError(
+      'SourceUnreachable',
+      `No etcd answers at ${url}: ${errorClause(error)}. Check ${endpointsField('urls')}.`,
+    );
+  const other = new RetryableError(
+    'NotEtcd',
+    `${url} is not the client port of an etcd. Correct ${endpointsField('urls')}.`,
+  );
   try {
-    const isEtcd = (await pageAt(at, '/version', identity)).text.includes('etcdserver');
-    if (!isEtcd && identity === undefined && (await speaksTLS(at))) return needsHTTPS(at);
-    return isEtcd && (await pageAt(at, '/members', identity)).status !== 200
+    const isEtcd = (await httpGet(at, '/version', identity)).text.includes('etcdserver');
+    if (!isEtcd && identity === undefined && (await speaksTLS(at))) return needsHTTPSError(at);
+    return isEtcd && (await httpGet(at, '/members', identity)).status !== 200
       ? silent('it is too busy, or serves no gRPC')
       : other;
   } catch (error) {
     const code = String(Object(error).code);
     if (/^(?:ECONNREFUSED|ETIMEDOUT|E(?:HOST|NET)\w+|DeadlineExceeded)$/.test(code)) return silent(error);
-    return (await ofTLS(at, code, wordsOf(error))) ?? (code.startsWith('HPE_') ? other : silent(error));
+    return (await diagnoseTLS(at, code, errorClause(error))) ?? (code.startsWith('HPE_') ? other : silent(error));
   }
 }
 
-const needsHTTPS = ({ url }: Address): Trouble =>
-  new Trouble('NeedsHTTPS', `${url} speaks TLS. Write https in ${field('urls')}.`);
+const needsHTTPSError = ({ url }: ClientAddress): RetryableError =>
+  new RetryableError('NeedsHTTPS', `${url} speaks TLS. Write https in ${endpointsField('urls')}.`);
 
-async function ofTLS(at: Address, code: string, words: string): Promise<Trouble | undefined> {
+async function diagnoseTLS(at: ClientAddress, code: string, words: string): Promise<RetryableError | undefined> {
   const { url, isSecure } = at;
-  const [urls, secret] = [field('urls'), field('tlsSecret')];
+  const [urls, secret] = [endpointsField('urls'), endpointsField('tlsSecret')];
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
-    return new Trouble(
+    return new RetryableError(
       'NameNotInCertificate',
       `The certificate at ${url} lacks this name. Use one of its names in ${urls}.`,
     );
   if (/^(?:CERT_|UNABLE_TO_|DEPTH_ZERO_|SELF_SIGNED_|INVALID_)/.test(code))
-    return new Trouble(
+    return new RetryableError(
       'SourceNotTrusted',
       `The certificate at ${url} is not trusted: ${words.split(';')[0]}. Check ca.crt in ${secret}.`,
     );
   const hasTLS = await speaksTLS(at);
-  if (!isSecure) return hasTLS ? needsHTTPS(at) : undefined;
+  if (!isSecure) return hasTLS ? needsHTTPSError(at) : undefined;
   if (hasTLS)
-    return new Trouble(
+    return new RetryableError(
       'CertificateRefused',
       `${url} wants a client certificate of its CA. Put tls.crt and tls.key into ${secret}.`,
     );
   return !hasTLS && (await speaksHTTP(at))
-    ? new Trouble('NeedsHTTP', `${url} has no TLS. Write http in ${urls}.`)
+    ? new RetryableError('NeedsHTTP', `${url} has no TLS. Write http in ${urls}.`)
     : undefined;
 }
 
 /** Whether the port speaks TLS. Sends nothing but the handshake. */
-async function speaksTLS({ host, port, serverName }: Address): Promise<boolean> {
+async function speaksTLS({ host, port, serverName }: ClientAddress): Promise<boolean> {
   const socket = connect({
     host,
     port,
@@ -104,10 +113,10 @@ async function speaksTLS({ host, port, serverName }: Address): Promise<boolean> 
     servername: isIP(serverName) === 0 ? serverName : '',
   });
   try {
-    await once(socket, 'secureConnect', { signal: AbortSignal.timeout(pageMs) });
+    await once(socket, 'secureConnect', { signal: AbortSignal.timeout(httpTimeoutMs) });
     return true;
   } catch (error) {
-    return /alert/i.test(wordsOf(error));
+    return /alert/i.test(errorClause(error));
   } finally {
     // The result is known, and a later error would end the process.
     socket.on('error', () => undefined).destroy();
@@ -115,8 +124,8 @@ async function speaksTLS({ host, port, serverName }: Address): Promise<boolean> 
 }
 
 /** Whether the port speaks plain HTTP. This only explains another error, so each failure means no. */
-const speaksHTTP = (at: Address): Promise<boolean> =>
-  pageAt(at, '/version', undefined).then(
+const speaksHTTP = (at: ClientAddress): Promise<boolean> =>
+  httpGet(at, '/version', undefined).then(
     () => true,
     () => false,
   );

@@ -1,98 +1,98 @@
 // The fence of one attempt to switch, raised and ended in order through the feeder's connection to the source.
 // Danger avoided: a feeder that was cut off or frozen fences a source that its successor has opened, or opens one that its successor has fenced.
-import { attemptAlarm } from '../../etcd/fence-alarms.ts';
-import type { Endpoints } from './endpoints.ts';
-import { endFence, FenceRefused, keepFence, raiseFence } from '../history/fence.ts';
-import type { SourceLine } from './source-line.ts';
-import type { Turns } from './waiting.ts';
+import { attemptAlarmID } from '../../etcd/fence-alarms.ts';
+import type { SourceClient } from './endpoints.ts';
+import { endFence, FenceRefusedError, keepFence, raiseFence } from '../history/fence.ts';
+import type { SourceConnection } from './source-line.ts';
+import type { Mutex } from './waiting.ts';
 
 export interface FenceTools {
-  readonly source: Endpoints;
+  readonly source: SourceClient;
   /** Serializes the calls that raise or end a fence, of all switches. So no raising overtakes an end. */
-  readonly atFence: Turns;
+  readonly atFence: Mutex;
 }
 
-const fenceOrderMs = 10_000;
+const fenceOrderLifetimeMs = 10_000;
 
-export class Expired extends Error {
-  override readonly message = `The feeder could not stop the writes of the source within ${fenceOrderMs / 1000} s.`;
+export class FenceOrderExpiredError extends Error {
+  override readonly message = `The feeder could not stop the writes of the source within ${fenceOrderLifetimeMs / 1000} s.`;
 }
 
 /** Raises, keeps and ends the write fence at the source for one switch attempt. */
 export class AttemptFence {
   /** A call that raises the fence got no answer, so the source can still apply it. */
-  isUnsure = false;
-  readonly #copy: string;
+  hasUnansweredCall = false;
+  readonly #standbyID: string;
   readonly #alarm: string;
   readonly #tools: FenceTools;
   #expiresAt = 0;
 
   /** `copy`: the cluster ID of the standby. */
   constructor(copy: string, attempt: string, tools: FenceTools) {
-    this.#copy = copy;
-    this.#alarm = attemptAlarm(copy, attempt);
+    this.#standbyID = copy;
+    this.#alarm = attemptAlarmID(copy, attempt);
     this.#tools = tools;
   }
 
   /** Extends the expiry after a repeated order Fence. `ageMs`: how long the order has been in transit. */
   renew(ageMs: number): void {
-    this.#expiresAt = Math.max(this.#expiresAt, performance.now() + fenceOrderMs - ageMs);
+    this.#expiresAt = Math.max(this.#expiresAt, performance.now() + fenceOrderLifetimeMs - ageMs);
   }
 
   /** Raises the fence, and resolves to the last revision of the source. Checks the expiry before each call, because the process can freeze between two. */
   raise(signal: AbortSignal): Promise<bigint> {
-    return this.#raising((line) => {
+    return this.#runRaise((line) => {
       const call = () => {
-        if (performance.now() > this.#expiresAt) throw new Expired();
+        if (performance.now() > this.#expiresAt) throw new FenceOrderExpiredError();
         return line.call();
       };
-      return raiseFence({ call }, this.#copy, this.#alarm);
+      return raiseFence({ call }, this.#standbyID, this.#alarm);
     }, signal);
   }
 
   /** Raises the fence again if necessary, after the decision to take over, which never expires. Resolves to whether the source was open for writes. */
   keep(signal: AbortSignal): Promise<boolean> {
-    return this.#raising((line) => keepFence(line, this.#copy, this.#alarm), signal);
+    return this.#runRaise((line) => keepFence(line, this.#standbyID, this.#alarm), signal);
   }
 
   end(signal: AbortSignal): Promise<void> {
-    return endAttempts(this.#tools, this.#copy, [this.#alarm], signal);
+    return endAttemptFences(this.#tools, this.#standbyID, [this.#alarm], signal);
   }
 
-  async #raising<T>(calls: (line: SourceLine) => Promise<T>, signal: AbortSignal): Promise<T> {
+  async #runRaise<T>(calls: (line: SourceConnection) => Promise<T>, signal: AbortSignal): Promise<T> {
     const { source, atFence } = this.#tools;
-    const answer = await source.use((line) =>
-      atFence.take(async () => {
+    const answer = await source.withConnection((line) =>
+      atFence.runExclusive(async () => {
         signal.throwIfAborted();
         try {
           return await calls(line);
         } catch (error) {
           // Thrown below: `use` would take these for failures of the connection.
-          if (error instanceof FenceRefused || error instanceof Expired) return error;
-          this.isUnsure = true;
+          if (error instanceof FenceRefusedError || error instanceof FenceOrderExpiredError) return error;
+          this.hasUnansweredCall = true;
           throw error;
         }
       }),
     );
-    if (answer instanceof FenceRefused || answer instanceof Expired) throw answer;
+    if (answer instanceof FenceRefusedError || answer instanceof FenceOrderExpiredError) throw answer;
     return answer;
   }
 }
 
 /** Ends the fences with these alarms. */
-export async function endAttempts(
+export async function endAttemptFences(
   { source, atFence }: FenceTools,
   copy: string,
   alarms: readonly string[],
   signal: AbortSignal,
 ): Promise<void> {
-  const end = (line: SourceLine) =>
-    atFence.take(async () => {
+  const end = (line: SourceConnection) =>
+    atFence.runExclusive(async () => {
       signal.throwIfAborted();
       await endFence(line, copy, ...alarms);
     });
   // The open connection comes first: a health check turns new ones away from a fenced source. If it fails, the error of the new one counts.
-  await source.use(end).catch(async () => {
+  await source.withConnection(end).catch(async () => {
     using line = await source.connect({ ofAnyPast: true });
     await end(line);
   });

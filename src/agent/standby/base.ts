@@ -1,37 +1,40 @@
 // The one snapshot that all members of a standby are restored from, and the writes after it.
 // Danger avoided: the source compacts while the members are restored. So the watch runs before the snapshot begins.
 import { randomBytes } from 'node:crypto';
-import { firstIndex } from '../../etcd/first-index.ts';
-import type { Base, FeederState, Origin } from '../protocol/feed-task.ts';
-import type { BaseHeader } from './fetch-base.ts';
-import { Reading } from './reading.ts';
-import { saveSnapshot, type SnapshotFile } from './snapshot-file.ts';
-import type { FeedTools } from './tools.ts';
-import { field, ofSource, Trouble, type Problem } from './trouble.ts';
-import { hasAuth } from './users.ts';
-import { pause } from './waiting.ts';
+import { restoredRaftIndex } from '../../etcd/first-index.ts';
+import type { StandbyBase, FeederState, SourcePosition } from '../protocol/feed-task.ts';
+import type { BaseMetadata } from './fetch-base.ts';
+import { SourceWatch } from './reading.ts';
+import { saveSnapshotFile, type SnapshotFile } from './snapshot-file.ts';
+import type { FeederContext } from './tools.ts';
+import { endpointsField, toSourceError, RetryableError, type FeederError } from './trouble.ts';
+import { isAuthEnabledIn } from './users.ts';
+import { abortableSleep } from './waiting.ts';
 
 /** A finished base snapshot: its file, and its metadata for the operator and the restore Pods. */
-export interface Taken {
-  readonly base: Base;
-  readonly header: BaseHeader;
+export interface TakenBase {
+  readonly base: StandbyBase;
+  readonly header: BaseMetadata;
   readonly file: SnapshotFile;
 }
 
-export const severalClusters = (): Trouble =>
-  new Trouble('SeveralClusters', `${field('urls')} lead to different etcd clusters. Name the members of one.`);
+export const severalClustersError = (): RetryableError =>
+  new RetryableError(
+    'SeveralClusters',
+    `${endpointsField('urls')} lead to different etcd clusters. Name the members of one.`,
+  );
 
 /** Starts a watch on the source, and then takes the base snapshot. Retries until it succeeds. */
-export class BaseTaker implements Disposable {
-  taken: Taken | undefined;
-  readonly #tools: FeedTools;
+export class BaseSnapshotter implements Disposable {
+  taken: TakenBase | undefined;
+  readonly #tools: FeederContext;
   readonly #stopping = new AbortController();
-  #reading: Reading | undefined;
-  #problem: Problem | undefined;
+  #watch: SourceWatch | undefined;
+  #problem: FeederError | undefined;
   #progress = (): number => 0;
 
   /** `origin`: what the source must continue. */
-  constructor(tools: FeedTools, origin: Origin | undefined) {
+  constructor(tools: FeederContext, origin: SourcePosition | undefined) {
     this.#tools = tools;
     void this.#run(origin, this.#stopping.signal);
   }
@@ -40,66 +43,71 @@ export class BaseTaker implements Disposable {
     return this.taken?.base ?? { progressPercent: Math.floor(this.#progress() * 100) };
   }
 
-  get problem(): Problem | undefined {
-    return (this.taken && this.#reading?.end) ?? this.#problem ?? this.#reading?.problem;
+  get problem(): FeederError | undefined {
+    return (this.taken && this.#watch?.end) ?? this.#problem ?? this.#watch?.problem;
   }
 
   /** Returns the watch on the source. The caller owns it from now on. */
-  handOver(): Reading | undefined {
-    const reading = this.#reading;
-    this.#reading = undefined;
+  releaseWatch(): SourceWatch | undefined {
+    const reading = this.#watch;
+    this.#watch = undefined;
     return reading;
   }
 
   [Symbol.dispose](): void {
     this.#stopping.abort();
-    this.#reading?.[Symbol.dispose]();
+    this.#watch?.[Symbol.dispose]();
     void this.taken?.file[Symbol.asyncDispose]();
   }
 
-  async #run(origin: Origin | undefined, signal: AbortSignal): Promise<void> {
+  async #run(origin: SourcePosition | undefined, signal: AbortSignal): Promise<void> {
     // Each snapshot costs the source, so a failure that stays is repeated more and more slowly.
-    for (let pauseMs = 500; !signal.aborted; await pause(pauseMs, signal)) {
+    for (let pauseMs = 500; !signal.aborted; await abortableSleep(pauseMs, signal)) {
       try {
         this.taken = await this.#take(signal);
         this.#problem = undefined;
         if (signal.aborted) this[Symbol.dispose]();
-        return this.#tools.bell.ring();
+        return this.#tools.bell.notify();
       } catch (error) {
-        this.#problem = ofSource(error);
+        this.#problem = toSourceError(error);
         // Nothing was copied, so any source will still do.
-        if (origin === undefined && !signal.aborted) this.#tools.source.expect(undefined);
-        this.handOver()?.[Symbol.dispose]();
+        if (origin === undefined && !signal.aborted) this.#tools.source.setExpectedPosition(undefined);
+        this.releaseWatch()?.[Symbol.dispose]();
         if (this.#progress() > 0) pauseMs = Math.min(pauseMs * 2, 60_000);
         this.#progress = () => 0;
       }
     }
   }
 
-  async #take(signal: AbortSignal): Promise<Taken> {
+  async #take(signal: AbortSignal): Promise<TakenBase> {
     const { source, users, folder, bell } = this.#tools;
     using line = await source.connect();
-    if ((await source.survey([])).clusters > 1) throw severalClusters();
+    if ((await source.survey([])).clusters > 1) throw severalClustersError();
     // A user that can read keys but is not root gets its cause here.
-    await users.mark(line, true);
-    const origin = await source.originAt(line);
+    await users.fingerprint(line, true);
+    const origin = await source.checkPosition(line);
     signal.throwIfAborted();
-    source.expect(origin);
+    source.setExpectedPosition(origin);
     this.#problem = undefined;
-    const reading = (this.#reading = new Reading(this.#tools));
-    await bell.until(() => reading.isWatching || reading.end !== undefined, signal);
+    const reading = (this.#watch = new SourceWatch(this.#tools));
+    await bell.waitUntil(() => reading.isWatching || reading.end !== undefined, signal);
     const began = (progress: () => number) => void (this.#progress = progress);
-    const revision = await line.call().catchUp();
+    const revision = await line.call().linearizableRead();
     const { version, raftIndex } = await line.call().status();
-    const file = await saveSnapshot(line, { folder, revision, signal, began });
+    const file = await saveSnapshotFile(line, { folder, revision, signal, began });
     const { contents, size } = file.database;
     const { storageVersion, contains } = contents;
-    users.learn(file.holdings);
+    users.updateFromSnapshot(file.holdings);
     const id = randomBytes(8).toString('hex');
     const versions = { etcdVersion: version, ...(storageVersion === undefined ? {} : { storageVersion }) };
-    const indexes = { raftIndex: String(raftIndex), firstIndex: String(firstIndex(raftIndex, Date.now())) };
+    const indexes = { raftIndex: String(raftIndex), firstIndex: String(restoredRaftIndex(raftIndex, Date.now())) };
     return {
-      base: { id, origin: { ...origin, revision: String(contents.revision) }, size, hasAuth: hasAuth(file.holdings) },
+      base: {
+        id,
+        origin: { ...origin, revision: String(contents.revision) },
+        size,
+        hasAuth: isAuthEnabledIn(file.holdings),
+      },
       header: { ...versions, contains, database: { size }, ...indexes },
       file,
     };

@@ -2,174 +2,181 @@
 // Danger avoided: an order that arrives late fences the source after the switch was taken back, or drops a newer standby.
 // Why like this: docs/decisions/0036-the-feeder-obeys-orders.md
 import { randomUUID } from 'node:crypto';
-import { milliseconds } from '../../values/time.ts';
+import { parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { endAttempts } from './attempt-fence.ts';
-import { BaseTaker, type Taken } from './base.ts';
-import { Copying } from './copying.ts';
-import type { AddressedOrder, FedCopy, FeederState, Order } from '../protocol/feed-task.ts';
-import { Lookout } from './lookout.ts';
-import { Switch, type SwitchTools } from './switch.ts';
-import type { FeedTools } from './tools.ts';
-import { beyondComparison, Halt, isAboutSource, shown, Trouble, type Problem } from './trouble.ts';
-import { Turns } from './waiting.ts';
+import { endAttemptFences } from './attempt-fence.ts';
+import { BaseSnapshotter, type TakenBase } from './base.ts';
+import { StandbySession } from './copying.ts';
+import type { AddressedOrder, StandbyTarget, FeederState, FeederOrder } from '../protocol/feed-task.ts';
+import { SourceMonitor } from './lookout.ts';
+import { SwitchAttempt, type SwitchTools } from './switch.ts';
+import type { FeederContext } from './tools.ts';
+import {
+  incomparableHistoryError,
+  HaltError,
+  isWrongSourceHalt,
+  toReportedError,
+  RetryableError,
+  type FeederError,
+} from './trouble.ts';
+import { Mutex } from './waiting.ts';
 
-const answerWithinMs = 2_000;
+const orderResponseTimeoutMs = 2_000;
 
 /** The timeout of the order EndFence: longer than a failed call and a new connection. */
-const endWithinMs = 10_000;
+const endFenceTimeoutMs = 10_000;
 
-const ageOf = ({ stateTime }: AddressedOrder): number =>
-  stateTime === undefined ? 0 : Math.max(0, Date.now() - milliseconds(stateTime));
+const orderAgeMs = ({ stateTime }: AddressedOrder): number =>
+  stateTime === undefined ? 0 : Math.max(0, Date.now() - parseTimeMs(stateTime));
 
-type OfSwitch = Extract<Order, { readonly operation: string }>;
+type SwitchOrder = Extract<FeederOrder, { readonly operation: string }>;
 
 /** Executes the operator's orders, and reports the state of base, replication and switch. */
-export class Feed implements Disposable {
-  readonly #run = randomUUID();
+export class FeederService implements Disposable {
+  readonly #runID = randomUUID();
   readonly #tools: SwitchTools;
-  readonly #lookout: Lookout;
+  readonly #monitor: SourceMonitor;
   /** Bases that another one has replaced, and operations that were taken back. */
-  readonly #over = new Set<string>();
-  #base: BaseTaker | undefined;
-  #copying: Copying | undefined;
-  #switch: Switch | undefined;
+  readonly #retired = new Set<string>();
+  #base: BaseSnapshotter | undefined;
+  #session: StandbySession | undefined;
+  #switch: SwitchAttempt | undefined;
 
-  constructor(tools: FeedTools, stopping: AbortSignal) {
-    this.#lookout = new Lookout(tools, {
+  constructor(tools: FeederContext, stopping: AbortSignal) {
+    this.#monitor = new SourceMonitor(tools, {
       following: () =>
-        this.#copying?.feeding?.hasBegun === true && !this.#isSwitching ? this.#copying.copy : undefined,
+        this.#session?.replicator?.hasBegun === true && !this.#isSwitching ? this.#session.copy : undefined,
       isSwitching: () => this.#isSwitching,
     });
-    this.#tools = { ...tools, atFence: new Turns(), look: () => this.#lookout.look(), stopping };
-    void this.#lookout.run(stopping);
+    this.#tools = { ...tools, atFence: new Mutex(), look: () => this.#monitor.poll(), stopping };
+    void this.#monitor.run(stopping);
   }
 
   /** The base snapshot that the restore Pods can fetch. */
-  get taken(): Taken | undefined {
-    return (this.#base ?? this.#copying?.base)?.taken;
+  get takenBase(): TakenBase | undefined {
+    return (this.#base ?? this.#session?.base)?.taken;
   }
 
   get state(): FeederState {
     const problem = this.#problem;
     return withoutUndefined<FeederState>({
       number: this.#tools.task.number,
-      run: this.#run,
+      run: this.#runID,
       time: new Date().toISOString(),
-      ...this.#lookout.state(this.#copying?.copy.base),
-      base: (this.#base ?? this.#copying?.base)?.state,
-      copy: this.#copying?.state,
-      ...(problem instanceof Halt ? { halt: shown(problem) } : {}),
-      ...(problem instanceof Trouble ? { trouble: shown(problem) } : {}),
+      ...this.#monitor.state(this.#session?.copy.base),
+      base: (this.#base ?? this.#session?.base)?.state,
+      copy: this.#session?.state,
+      ...(problem instanceof HaltError ? { halt: toReportedError(problem) } : {}),
+      ...(problem instanceof RetryableError ? { trouble: toReportedError(problem) } : {}),
       switch: this.#switch?.state,
     });
   }
 
-  async obey(order: AddressedOrder): Promise<FeederState> {
-    const refused = order.run === this.#run ? this.#refusalOf(order) : 'OtherRun';
+  async handleOrder(order: AddressedOrder): Promise<FeederState> {
+    const refused = order.run === this.#runID ? this.#refusalOf(order) : 'OtherRun';
     if (refused !== undefined) return { ...this.state, refused };
     if (order.kind === 'Begin') this.#begin(order);
     else if (order.kind === 'Follow') this.#follow(order.copy);
     else if (order.kind === 'EndFence') await this.#endFence(order);
-    else await this.#inSwitch(order, ageOf(order));
+    else await this.#handleSwitchOrder(order, orderAgeMs(order));
     return this.state;
   }
 
   [Symbol.dispose](): void {
-    this.#drop();
+    this.#disposeBaseAndSession();
   }
 
   get #isSwitching(): boolean {
     return this.#switch !== undefined && this.#switch.phase !== 'TakenBack';
   }
 
-  get #problem(): Problem | undefined {
+  get #problem(): FeederError | undefined {
     // The source is meant to go away now.
     if (this.#switch?.phase === 'TakenOver') return undefined;
-    const [ofSource, own] = [this.#lookout.problem, (this.#base ?? this.#copying)?.problem];
-    if (!(own instanceof Halt) || isAboutSource(ofSource)) return ofSource ?? own;
+    const [ofSource, own] = [this.#monitor.problem, (this.#base ?? this.#session)?.problem];
+    if (!(own instanceof HaltError) || isWrongSourceHalt(ofSource)) return ofSource ?? own;
     if (own.why !== 'Compacted' || !this.#tools.source.isInDoubt) return own;
-    return beyondComparison();
+    return incomparableHistoryError();
   }
 
-  #refusalOf(order: Order): FeederState['refused'] {
+  #refusalOf(order: FeederOrder): FeederState['refused'] {
     const running = this.#switch;
     const isOwn = 'operation' in order && order.operation === running?.operation;
-    if (running?.isForward === true) return order.kind === 'TakeOver' && isOwn ? undefined : 'TakingOver';
+    if (running?.isPastPointOfNoReturn === true) return order.kind === 'TakeOver' && isOwn ? undefined : 'TakingOver';
     return 'operation' in order ? this.#refusalInSwitch(order, isOwn) : this.#refusalOfOther(order);
   }
 
-  #refusalInSwitch(order: OfSwitch, isOwn: boolean): FeederState['refused'] {
+  #refusalInSwitch(order: SwitchOrder, isOwn: boolean): FeederState['refused'] {
     // A late TakeBack must not end the fence of a later switch.
-    if (this.#over.has(order.operation)) return order.kind === 'TakeBack' && isOwn ? undefined : 'TakenBack';
+    if (this.#retired.has(order.operation)) return order.kind === 'TakeBack' && isOwn ? undefined : 'TakenBack';
     if (order.kind === 'TakeBack') return undefined;
-    if (this.#over.has(order.copy.base)) return 'OldBase';
+    if (this.#retired.has(order.copy.base)) return 'OldBase';
     return this.#isSwitching && !isOwn ? 'Fenced' : undefined;
   }
 
-  #refusalOfOther(order: Exclude<Order, OfSwitch>): FeederState['refused'] {
+  #refusalOfOther(order: Exclude<FeederOrder, SwitchOrder>): FeederState['refused'] {
     if (order.kind !== 'Follow') return this.#isSwitching ? 'Fenced' : undefined;
-    if (this.#over.has(order.copy.base)) return 'OldBase';
-    return this.#isSwitching && order.copy.base !== this.#copying?.copy.base ? 'Fenced' : undefined;
+    if (this.#retired.has(order.copy.base)) return 'OldBase';
+    return this.#isSwitching && order.copy.base !== this.#session?.copy.base ? 'Fenced' : undefined;
   }
 
-  #begin({ instead, origin }: Extract<Order, { readonly kind: 'Begin' }>): void {
-    const held = this.#copying?.copy.base ?? this.#base?.taken?.base.id;
+  #begin({ instead, origin }: Extract<FeederOrder, { readonly kind: 'Begin' }>): void {
+    const held = this.#session?.copy.base ?? this.#base?.taken?.base.id;
     // Without an origin, a person has decided for the source as it is now.
-    const isDecided = origin === undefined && this.#problem instanceof Halt;
+    const isDecided = origin === undefined && this.#problem instanceof HaltError;
     const isBusy = held === undefined ? this.#base !== undefined && !isDecided : held !== instead;
     if (isBusy) return;
-    if (instead !== undefined) this.#over.add(instead);
-    this.#drop();
-    this.#tools.source.expect(origin);
-    this.#lookout.forget();
-    this.#base = new BaseTaker(this.#tools, origin);
+    if (instead !== undefined) this.#retired.add(instead);
+    this.#disposeBaseAndSession();
+    this.#tools.source.setExpectedPosition(origin);
+    this.#monitor.reset();
+    this.#base = new BaseSnapshotter(this.#tools, origin);
   }
 
-  #follow(copy: FedCopy): Copying {
+  #follow(copy: StandbyTarget): StandbySession {
     const { source } = this.#tools;
-    if (this.#copying?.copy.base === copy.base) return this.#copying;
+    if (this.#session?.copy.base === copy.base) return this.#session;
     const base = this.#base?.taken?.base.id === copy.base ? this.#base : undefined;
     if (base === undefined) {
-      this.#drop();
-      source.expect(copy.origin);
-      this.#lookout.forget();
+      this.#disposeBaseAndSession();
+      source.setExpectedPosition(copy.origin);
+      this.#monitor.reset();
     }
     this.#base = undefined;
-    this.#copying = new Copying(copy, this.#tools, base);
-    return this.#copying;
+    this.#session = new StandbySession(copy, this.#tools, base);
+    return this.#session;
   }
 
   /** Executes the order EndFence. An error is the answer to the order. */
-  async #endFence({ clusterID, alarms }: Extract<Order, { readonly kind: 'EndFence' }>): Promise<void> {
-    await endAttempts(this.#tools, clusterID, alarms, AbortSignal.timeout(endWithinMs));
-    await this.#tools.source.use((line) => this.#tools.users.mark(line, true));
-    await this.#lookout.look();
+  async #endFence({ clusterID, alarms }: Extract<FeederOrder, { readonly kind: 'EndFence' }>): Promise<void> {
+    await endAttemptFences(this.#tools, clusterID, alarms, AbortSignal.timeout(endFenceTimeoutMs));
+    await this.#tools.source.withConnection((line) => this.#tools.users.fingerprint(line, true));
+    await this.#monitor.poll();
   }
 
-  async #inSwitch(order: OfSwitch, ageMs: number): Promise<void> {
+  async #handleSwitchOrder(order: SwitchOrder, ageMs: number): Promise<void> {
     const { operation, clusterID } = order;
-    const copying = this.#over.has(order.copy.base) ? undefined : this.#follow(order.copy);
-    this.#tools.source.remember(order.answered ?? []);
+    const copying = this.#retired.has(order.copy.base) ? undefined : this.#follow(order.copy);
+    this.#tools.source.rememberAddresses(order.answered ?? []);
     if (this.#switch !== undefined && this.#switch.operation !== operation) {
-      this.#over.add(this.#switch.operation);
+      this.#retired.add(this.#switch.operation);
       this.#switch.end();
       this.#switch = undefined;
     }
-    const running = (this.#switch ??= new Switch(operation, clusterID, this.#tools));
+    const running = (this.#switch ??= new SwitchAttempt(operation, clusterID, this.#tools));
     if (order.kind === 'TakeBack' || copying === undefined) {
-      this.#over.add(operation);
+      this.#retired.add(operation);
       running.takeBack();
     } else if (order.kind === 'Fence') running.fence(copying, ageMs);
     else running.takeOver(copying, BigInt(order.revision));
     const isDone = () => !['Fencing', 'TakingOver', 'TakingBack'].includes(running.state.phase);
     // After the timeout, the answer has the phase and the last failure.
-    await this.#tools.bell.until(isDone, AbortSignal.timeout(answerWithinMs)).catch(() => undefined);
+    await this.#tools.bell.waitUntil(isDone, AbortSignal.timeout(orderResponseTimeoutMs)).catch(() => undefined);
   }
 
-  #drop(): void {
+  #disposeBaseAndSession(): void {
     this.#base?.[Symbol.dispose]();
-    this.#copying?.[Symbol.dispose]();
-    [this.#base, this.#copying] = [undefined, undefined];
+    this.#session?.[Symbol.dispose]();
+    [this.#base, this.#session] = [undefined, undefined];
   }
 }

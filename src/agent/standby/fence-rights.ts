@@ -3,31 +3,31 @@
 // Why like this: docs/decisions/0037-the-feeder-and-the-fence.md
 import type { AuthEntry } from '../../etcd/auth.ts';
 import { Cluster } from '../../etcd/gen/rpc_pb.ts';
-import { isAtLeast } from '../../etcd/versions.ts';
+import { isVersionAtLeast } from '../../etcd/versions.ts';
 import { checksRightsWhileCorruptFrom } from '../../etcd/vulnerabilities.ts';
-import { same } from '../../values/same.ts';
-import type { Endpoints } from './endpoints.ts';
-import { corruptAlarms } from '../history/fence.ts';
-import type { SourceLine } from './source-line.ts';
-import { Trouble } from './trouble.ts';
-import { changedPasswords, hasAuth, type Users } from './users.ts';
+import { deepEqual } from '../../values/same.ts';
+import type { SourceClient } from './endpoints.ts';
+import { listCorruptAlarms } from '../history/fence.ts';
+import type { SourceConnection } from './source-line.ts';
+import { RetryableError } from './trouble.ts';
+import { changedPasswords, isAuthEnabledIn, type AuthData } from './users.ts';
 
 /**
  * Whether all voters of the source check admin rights behind a fence. Each applies a change by itself, so the oldest decides. One that does not answer counts
  * as old.
  */
-export async function checksRightsBehindFence(source: Endpoints, line: SourceLine): Promise<boolean> {
+export async function checksRightsBehindFence(source: SourceClient, line: SourceConnection): Promise<boolean> {
   const { version, storageVersion } = await line.call().status();
-  if (!isAtLeast(version, checksRightsWhileCorruptFrom)) return false;
+  if (!isVersionAtLeast(version, checksRightsWhileCorruptFrom)) return false;
   // The storage version follows the cluster version, so no member is older.
-  if (isAtLeast(storageVersion, '3.6.0')) return true;
-  const { members } = await line.call().ask(Cluster.method.memberList, {});
+  if (isVersionAtLeast(storageVersion, '3.6.0')) return true;
+  const { members } = await line.call().sendUnary(Cluster.method.memberList, {});
   const others = members.filter(({ ID, isLearner }) => !isLearner && ID !== line.memberID);
   if (others.length === 0) return true;
   const lines = await source.connectToEach();
   try {
     const found = await Promise.all(lines.map((each) => each.call().identity()));
-    const fixed = found.filter((each) => isAtLeast(each.version, checksRightsWhileCorruptFrom));
+    const fixed = found.filter((each) => isVersionAtLeast(each.version, checksRightsWhileCorruptFrom));
     return others.every(({ ID }) => fixed.some(({ memberID }) => memberID === ID));
   } finally {
     for (const each of lines) each[Symbol.dispose]();
@@ -38,37 +38,45 @@ export async function checksRightsBehindFence(source: Endpoints, line: SourceLin
  * Throws a `RetryableError` if any client could have made this change of users. `wasFenced`: by this feeder. That counts also without the alarm, which the same
  * client can have ended.
  */
-export async function refuseUncheckedChange(source: Endpoints, have: Users, wanted: Users, wasFenced: boolean) {
-  if (!hasAuth(have)) return;
-  const isUnchecked = await source.use(
+export async function assertUserChangeAuthorized(
+  source: SourceClient,
+  have: AuthData,
+  wanted: AuthData,
+  wasFenced: boolean,
+) {
+  if (!isAuthEnabledIn(have)) return;
+  const isUnchecked = await source.withConnection(
     async (line) =>
-      (wasFenced || (await corruptAlarms(line)).length > 0) && !(await checksRightsBehindFence(source, line)),
+      (wasFenced || (await listCorruptAlarms(line)).length > 0) && !(await checksRightsBehindFence(source, line)),
   );
   if (!isUnchecked) return;
-  const [first = 'users differ', ...more] = changesInWords(have, wanted);
+  const [first = 'users differ', ...more] = describeUserChanges(have, wanted);
   const change = more.length === 0 ? first : `${first} (and ${more.length} more)`;
   const cause = `etcd before ${checksRightsWhileCorruptFrom} checks no rights behind a fence`;
-  throw new Trouble(
+  throw new RetryableError(
     'UsersUnchecked',
     `A change of users was not copied: ${cause}. Undo it at the source if unwanted: ${change}.`,
   );
 }
 
 /** One phrase for each change of users and roles. What gives the most rights comes first. */
-function changesInWords(have: Users, wanted: Users): readonly string[] {
-  const only = (one: Users, other: Users) => one.auth.filter((entry) => !other.auth.some((each) => same(each, entry)));
-  const added = only(wanted, have).toSorted((a, b) => order.indexOf(a.kind) - order.indexOf(b.kind));
+function describeUserChanges(have: AuthData, wanted: AuthData): readonly string[] {
+  const only = (one: AuthData, other: AuthData) =>
+    one.auth.filter((entry) => !other.auth.some((each) => deepEqual(each, entry)));
+  const added = only(wanted, have).toSorted(
+    (a, b) => kindsByPrivilege.indexOf(a.kind) - kindsByPrivilege.indexOf(b.kind),
+  );
   const passwords = changedPasswords(have, wanted).filter(([user]) => have.passwords.has(user));
   return [
-    ...added.map((entry) => `${entryInWords(entry)} was added`),
+    ...added.map((entry) => `${describeAuthEntry(entry)} was added`),
     ...passwords.map(([user]) => `the password of user ${user} was changed`),
-    ...only(have, wanted).map((entry) => `${entryInWords(entry)} was removed`),
+    ...only(have, wanted).map((entry) => `${describeAuthEntry(entry)} was removed`),
   ];
 }
 
-const order: readonly AuthEntry['kind'][] = ['UserRole', 'Permission', 'User', 'Role'];
+const kindsByPrivilege: readonly AuthEntry['kind'][] = ['UserRole', 'Permission', 'User', 'Role'];
 
-function entryInWords(entry: AuthEntry): string {
+function describeAuthEntry(entry: AuthEntry): string {
   switch (entry.kind) {
     case 'UserRole':
       return `role ${entry.role} of user ${entry.user}`;

@@ -3,68 +3,72 @@ import { readFile, writeFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { indexLead } from '../../etcd/first-index.ts';
+import { raftIndexLead } from '../../etcd/first-index.ts';
 import { restorePaths } from '../../etcd/restore.ts';
-import { emptyFolder } from '../restore/download.ts';
-import { Failure, wordsOf } from '../failure.ts';
-import { refuseUnfit, type Database } from '../restore/find-snapshot.ts';
-import { noteFirstIndex } from '../restore/lift-index.ts';
-import { noteSource, restoredBefore, withRoom } from '../formats/restored-volume.ts';
-import { withinTime } from '../silence.ts';
-import type { Answer } from '../protocol/task.ts';
-import { reporting, type ReadTools } from '../snapshot/transfer.ts';
+import { recreateFolder } from '../restore/download.ts';
+import { AgentError, errorClause } from '../failure.ts';
+import { assertRestorable, type DatabaseSummary } from '../restore/find-snapshot.ts';
+import { saveFirstIndex } from '../restore/lift-index.ts';
+import { writeRestoreSource, answerIfAlreadyRestored, failIfDiskFull } from '../formats/restored-volume.ts';
+import { withIdleTimeout } from '../silence.ts';
+import type { AgentAnswer } from '../protocol/task.ts';
+import { startProgressReports, type ReadTools } from '../snapshot/transfer.ts';
 import { feederKeyFile, type FetchBaseTask } from '../protocol/feed-task.ts';
-import { securedRequest } from '../protocol/secured.ts';
+import { pskRequest } from '../protocol/secured.ts';
 
 /** What the feeder sends about a base, as JSON in the HTTP header `baseHeaderName`, with indexes in decimal digits. */
-export interface BaseHeader extends Database {
+export interface BaseMetadata extends DatabaseSummary {
   /** Of the source. */
   readonly raftIndex: string;
-  /** Where all members start. An older feeder sends none: its members start `indexLead` above the source. */
+  /** Where all members start. An older feeder sends none: its members start `raftIndexLead` above the source. */
   readonly firstIndex?: string;
 }
-export const baseHeader = 'x-base';
+export const baseHeaderName = 'x-base';
 
-export interface BaseTools extends Pick<ReadTools, 'progress' | 'stopping'> {
+export interface FetchBaseTools extends Pick<ReadTools, 'progress' | 'stopping'> {
   /** As `feederFolders.key`. */
   readonly keyFolder: string;
   /** How long the feeder can be silent, in milliseconds. A new Service leads to its Pod only after a while. */
   readonly silenceMs: number;
 }
 
-export async function fetchFromFeeder(task: FetchBaseTask, tools: BaseTools): Promise<Answer> {
-  const before = await restoredBefore(task);
+export async function fetchBaseFromFeeder(task: FetchBaseTask, tools: FetchBaseTools): Promise<AgentAnswer> {
+  const before = await answerIfAlreadyRestored(task);
   if (before !== undefined) return before;
-  const answer = await onceAnswered(task, tools);
+  const answer = await requestBaseWithRetry(task, tools);
   try {
-    if (answer.statusCode !== 200) throw new Failure('SnapshotNotFound', `The feeder has no base ${task.base}.`);
-    const base: BaseHeader = JSON.parse(String(answer.headers[baseHeader]));
-    refuseUnfit(base, task);
-    await emptyFolder(task.folder);
-    await noteFirstIndex(task.folder, BigInt(base.firstIndex ?? BigInt(base.raftIndex) + indexLead));
-    using _ = reporting(tools, () => (answer.socket.bytesRead / base.database.size) * 100);
-    const silent = () => new Failure('SnapshotInterrupted', `The feeder sent nothing for ${tools.silenceMs / 1000} s.`);
-    const pieces = withinTime<Buffer>(answer, tools.silenceMs, silent);
-    await withRoom(writeFile(restorePaths(task.folder).snapshot, pieces, { flag: 'wx', mode: 0o600 }), 'the base');
+    if (answer.statusCode !== 200) throw new AgentError('SnapshotNotFound', `The feeder has no base ${task.base}.`);
+    const base: BaseMetadata = JSON.parse(String(answer.headers[baseHeaderName]));
+    assertRestorable(base, task);
+    await recreateFolder(task.folder);
+    await saveFirstIndex(task.folder, BigInt(base.firstIndex ?? BigInt(base.raftIndex) + raftIndexLead));
+    using _ = startProgressReports(tools, () => (answer.socket.bytesRead / base.database.size) * 100);
+    const silent = () =>
+      new AgentError('SnapshotInterrupted', `The feeder sent nothing for ${tools.silenceMs / 1000} s.`);
+    const pieces = withIdleTimeout<Buffer>(answer, tools.silenceMs, silent);
+    await failIfDiskFull(
+      writeFile(restorePaths(task.folder).snapshot, pieces, { flag: 'wx', mode: 0o600 }),
+      'the base',
+    );
   } finally {
     answer.destroy();
   }
-  await noteSource(task, {});
+  await writeRestoreSource(task, {});
   return { ok: true };
 }
 
-async function onceAnswered({ host, base }: FetchBaseTask, tools: BaseTools): Promise<IncomingMessage> {
+async function requestBaseWithRetry({ host, base }: FetchBaseTask, tools: FetchBaseTools): Promise<IncomingMessage> {
   const { keyFolder, silenceMs, stopping } = tools;
   const key = await readFile(join(keyFolder, feederKeyFile), 'utf8');
   for (const end = performance.now() + silenceMs; ; await delay(250, undefined, { signal: stopping })) {
     const late = new AbortController();
     const timer = setTimeout(() => late.abort(), 5_000);
     try {
-      return await securedRequest({ host, key }, `/base/${base}`, AbortSignal.any([stopping, late.signal]));
+      return await pskRequest({ host, key }, `/base/${base}`, AbortSignal.any([stopping, late.signal]));
     } catch (error) {
       // The Service of a new feeder needs a moment. The last error is reported.
       if (performance.now() > end)
-        throw new Failure('SnapshotInterrupted', `The feeder at ${host} does not answer: ${wordsOf(error)}.`);
+        throw new AgentError('SnapshotInterrupted', `The feeder at ${host} does not answer: ${errorClause(error)}.`);
     } finally {
       clearTimeout(timer);
     }

@@ -4,17 +4,17 @@
 import type { X509Certificate } from 'node:crypto';
 import { get } from 'node:https';
 import { TLSSocket } from 'node:tls';
-import { contextOf, type Identity } from '../../etcd/credentials.ts';
-import { etcdError } from '../../etcd/grpc-errors.ts';
-import { answerMs, type Line } from '../history/follow/line.ts';
-import type { Finding } from '../protocol/feed-task.ts';
-import { hashAt, verdictOf } from './hash.ts';
+import { secureContextOf, type ClientIdentity } from '../../etcd/credentials.ts';
+import { toEtcdError } from '../../etcd/grpc-errors.ts';
+import { memberCallTimeoutMs, type MemberConnection } from '../history/follow/line.ts';
+import type { SwitchObstacle } from '../protocol/feed-task.ts';
+import { hashAtRevision, compareKeyspaceHashes } from './hash.ts';
 
-export interface Looking {
+export interface ObstacleCheckInputs {
   /** Those of the source. */
   readonly urls: readonly string[];
   /** Of `tlsSecret`: it stands for the clients of the source. Undefined with http. */
-  readonly identity: Identity | undefined;
+  readonly identity: ClientIdentity | undefined;
   /** The client URLs of the standby. */
   readonly members: readonly string[];
   /** All DNS names of the Services whose clients move. Without any, each client gets a new address, and new certificates with it. */
@@ -24,11 +24,11 @@ export interface Looking {
 }
 
 /** Checks for v2 keys and for certificates that clients would refuse. Throws if the source, or each member of the standby, does not answer. */
-export const findingsOf = async (looking: Looking): Promise<readonly Finding[]> =>
-  (await Promise.all([ofVersion2(looking), ofCertificates(looking)])).flat();
+export const findSwitchObstacles = async (looking: ObstacleCheckInputs): Promise<readonly SwitchObstacle[]> =>
+  (await Promise.all([checkV2Keys(looking), checkCertificates(looking)])).flat();
 
 /** Reports keys of the v2 API. Neither a watch nor a snapshot has them, and the fence does not stop their writes. */
-async function ofVersion2(looking: Looking): Promise<readonly Finding[]> {
+async function checkV2Keys(looking: ObstacleCheckInputs): Promise<readonly SwitchObstacle[]> {
   if (looking.get === undefined) return [];
   const { status, text } = await looking.get('/v2/keys/');
   // 401: the v2 API has users of its own.
@@ -38,46 +38,48 @@ async function ofVersion2(looking: Looking): Promise<readonly Finding[]> {
   return [{ cause: 'HasV2Keys', message }];
 }
 
-async function ofCertificates({ urls, identity, members, clientNames }: Looking): Promise<readonly Finding[]> {
+async function checkCertificates({
+  urls,
+  identity,
+  members,
+  clientNames,
+}: ObstacleCheckInputs): Promise<readonly SwitchObstacle[]> {
   const [old, ours] = [urls.filter(isSecure), members.filter(isSecure)];
   if (identity === undefined || [old, ours, clientNames].some(({ length }) => length === 0)) return [];
-  const [before, after] = await Promise.all([
-    greetings(old, identity, 'Handshake'),
-    greetings(ours, identity, 'Answer'),
-  ]);
-  const has = (name: string) => (each: Greeting) =>
+  const [before, after] = await Promise.all([probeAll(old, identity, 'Handshake'), probeAll(ours, identity, 'Answer')]);
+  const has = (name: string) => (each: TLSProbeResult) =>
     each.certificate?.checkHost(name, { subject: 'never' }) !== undefined;
   // A client that works today uses a name that the source has.
   const shown = after.filter(({ certificate }) => certificate !== undefined);
   const [missing] = clientNames.filter((name) => before.some(has(name)) && !shown.every(has(name)));
   return [
-    ...(after.some(({ isTrusted }) => isTrusted === false) ? [notTrusted] : []),
-    ...(after.some(({ isRefused }) => isRefused) ? [refused] : []),
-    ...(missing === undefined ? [] : [nameMissing(missing)]),
+    ...(after.some(({ isTrusted }) => isTrusted === false) ? [notTrustedObstacle] : []),
+    ...(after.some(({ isRefused }) => isRefused) ? [clientRefusedObstacle] : []),
+    ...(missing === undefined ? [] : [nameMissingObstacle(missing)]),
   ];
 }
 
 const isSecure = (url: string): boolean => url.startsWith('https:');
 
-const notTrusted: Finding = {
+const notTrustedObstacle: SwitchObstacle = {
   cause: 'CopyNotTrusted',
   message:
     'Clients that trust the CA in standby.endpoints.tlsSecret would refuse the members. Set tls.client.issuer to an issuer of that CA.',
 };
 
-const refused: Finding = {
+const clientRefusedObstacle: SwitchObstacle = {
   cause: 'ClientRefused',
   message:
     'The members would refuse a client with the certificate in standby.endpoints.tlsSecret, or without one. Add its CA to tls.client.trustedCAs, or turn tls.client.requireCertificate off.',
 };
 
-const nameMissing = (name: string): Finding => ({
+const nameMissingObstacle = (name: string): SwitchObstacle => ({
   cause: 'NameMissing',
   message: `Clients that connect to ${name} would refuse the members. Add this name to tls.client.extraNames.`,
 });
 
 /** What a client gets that connects now. */
-interface Greeting {
+interface TLSProbeResult {
   readonly certificate?: X509Certificate | undefined;
   readonly isTrusted?: boolean;
   /** The server refuses the client. */
@@ -85,28 +87,32 @@ interface Greeting {
 }
 
 /** How far a probe must get. A client port without HTTP shows its certificate, and answers no request. */
-type Needed = 'Handshake' | 'Answer';
+type ProbeDepth = 'Handshake' | 'Answer';
 
 /** The TLS probes of those URLs that answer: one member that is down is no obstacle. */
-async function greetings(urls: readonly string[], identity: Identity, needed: Needed): Promise<readonly Greeting[]> {
-  const all = await Promise.allSettled(urls.map((url) => greeting(url, identity, needed)));
+async function probeAll(
+  urls: readonly string[],
+  identity: ClientIdentity,
+  needed: ProbeDepth,
+): Promise<readonly TLSProbeResult[]> {
+  const all = await Promise.allSettled(urls.map((url) => probeTLS(url, identity, needed)));
   const answered = all.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
-  if (answered.length === 0) throw etcdError(urls.join(), all.find((each) => each.status === 'rejected')?.reason);
+  if (answered.length === 0) throw toEtcdError(urls.join(), all.find((each) => each.status === 'rejected')?.reason);
   return answered;
 }
 
 /**
  * Connects as a client would. Goes on with an untrusted server, to learn all at once, and sends no secret. In TLS 1.3, a refusal comes only after a request.
  */
-function greeting(url: string, identity: Identity, needed: Needed): Promise<Greeting> {
+function probeTLS(url: string, identity: ClientIdentity, needed: ProbeDepth): Promise<TLSProbeResult> {
   const secured = {
-    secureContext: contextOf(identity),
+    secureContext: secureContextOf(identity),
     rejectUnauthorized: false,
     checkServerIdentity: () => undefined,
   };
-  const options = { ...secured, agent: false, signal: AbortSignal.timeout(answerMs) };
+  const options = { ...secured, agent: false, signal: AbortSignal.timeout(memberCallTimeoutMs) };
   return new Promise((resolve, reject) => {
-    let seen: Omit<Greeting, 'isRefused'> = {};
+    let seen: Omit<TLSProbeResult, 'isRefused'> = {};
     get(new URL('/version', url), options, (answer) => {
       resolve({ ...seen, isRefused: false });
       answer.on('error', reject).resume();
@@ -129,13 +135,17 @@ function greeting(url: string, identity: Identity, needed: Needed): Promise<Gree
  * Compares the hashes of the source's members. `lines`: one connection to each that answers. A standby has the data of one member, so it must matter to nobody
  * which one. Each member reads all its keys for this. Undefined if a compaction came in between.
  */
-export async function differencesAmong(lines: readonly Line[]): Promise<readonly Finding[] | undefined> {
+export async function compareSourceMembers(
+  lines: readonly MemberConnection[],
+): Promise<readonly SwitchObstacle[] | undefined> {
   if (lines.length < 2) return [];
-  const revision = (await Promise.all(lines.map((line) => line.call().catchUp()))).reduce((a, b) => (a < b ? a : b));
+  const revision = (await Promise.all(lines.map((line) => line.call().linearizableRead()))).reduce((a, b) =>
+    a < b ? a : b,
+  );
   const hashes = [];
   // One after the other: meanwhile, a member is slow.
-  for (const line of lines) hashes.push(await hashAt(line, revision));
-  const verdict = verdictOf(hashes);
+  for (const line of lines) hashes.push(await hashAtRevision(line, revision));
+  const verdict = compareKeyspaceHashes(hashes);
   if (verdict !== 'Different') return verdict === 'Equal' ? [] : undefined;
   const message = `The members of the source have different data at revision ${revision}. Find the odd one with "etcdctl endpoint hashkv --cluster", and replace it.`;
   return [{ cause: 'MembersDiffer', message }];

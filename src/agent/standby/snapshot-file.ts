@@ -2,29 +2,29 @@
 import { randomUUID } from 'node:crypto';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Call } from '../../etcd/call.ts';
-import type { Connection } from '../../etcd/connection.ts';
+import type { MemberCall } from '../../etcd/call.ts';
+import type { EtcdConnection } from '../../etcd/connection.ts';
 import { Maintenance } from '../../etcd/gen/rpc_pb.ts';
 import { blobsOf } from '../../etcd/snapshot.ts';
 import { serverStream } from '../../etcd/wire.ts';
-import { CheckedStream, type Database } from '../formats/check-stream.ts';
-import { storedIn, type StoredHoldings } from '../history/holdings.ts';
-import { withRoom } from '../formats/restored-volume.ts';
-import { withinTime } from '../silence.ts';
-import { joinPieces } from '../snapshot/transfer.ts';
+import { VerifyingSnapshotStream, type VerifiedDatabase } from '../formats/check-stream.ts';
+import { readStoredLeasesAndAuth, type StoredLeasesAndAuth } from '../history/holdings.ts';
+import { failIfDiskFull } from '../formats/restored-volume.ts';
+import { withIdleTimeout } from '../silence.ts';
+import { joinChunks } from '../snapshot/transfer.ts';
 
-export interface Giver {
-  readonly connection: Connection;
-  call(): Call;
+export interface SnapshotProvider {
+  readonly connection: EtcdConnection;
+  call(): MemberCall;
 }
 
 export interface SnapshotFile extends AsyncDisposable {
   readonly path: string;
-  readonly database: Database;
-  readonly holdings: StoredHoldings;
+  readonly database: VerifiedDatabase;
+  readonly holdings: StoredLeasesAndAuth;
 }
 
-export interface Saving {
+export interface SaveOptions {
   readonly folder: string;
   /** The snapshot must contain it. */
   readonly revision: bigint;
@@ -33,19 +33,30 @@ export interface Saving {
   readonly began?: (progress: () => number) => void;
 }
 
-const silenceMs = 30_000;
+const idleTimeoutMs = 30_000;
 
 /** Streams a member's snapshot into a file, which is deleted on disposal. Call it right after another call, which has logged in. */
-export async function saveSnapshot(from: Giver, { folder, revision, signal, began }: Saving): Promise<SnapshotFile> {
+export async function saveSnapshotFile(
+  from: SnapshotProvider,
+  { folder, revision, signal, began }: SaveOptions,
+): Promise<SnapshotFile> {
   const path = join(folder, `snapshot-${randomUUID()}`);
   const remove = () => rm(path, { force: true });
   const stream = serverStream(from.connection.client, Maintenance.method.snapshot, {}, from.call().streamMetadata());
-  const silent = () => new Error(`the snapshot has stood still for ${silenceMs / 1000} s`);
-  const checked = new CheckedStream(joinPieces(withinTime(blobsOf(stream), silenceMs, silent)), revision);
+  const silent = () => new Error(`the snapshot has stood still for ${idleTimeoutMs / 1000} s`);
+  const checked = new VerifyingSnapshotStream(
+    joinChunks(withIdleTimeout(blobsOf(stream), idleTimeoutMs, silent)),
+    revision,
+  );
   began?.(() => checked.progress);
   try {
-    await withRoom(writeFile(path, checked, { flag: 'wx', mode: 0o600, signal }), 'the snapshot');
-    return { path, database: checked.database(), holdings: await storedIn(path), [Symbol.asyncDispose]: remove };
+    await failIfDiskFull(writeFile(path, checked, { flag: 'wx', mode: 0o600, signal }), 'the snapshot');
+    return {
+      path,
+      database: checked.database(),
+      holdings: await readStoredLeasesAndAuth(path),
+      [Symbol.asyncDispose]: remove,
+    };
   } catch (error) {
     await remove();
     throw error;

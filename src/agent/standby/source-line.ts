@@ -3,25 +3,30 @@
 import { once } from 'node:events';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { connectivityState } from '@grpc/grpc-js';
-import { Connection, type Shared } from '../../etcd/connection.ts';
-import type { Identity } from '../../etcd/credentials.ts';
+import { EtcdConnection, type SharedClusterState } from '../../etcd/connection.ts';
+import type { ClientIdentity } from '../../etcd/credentials.ts';
 import type { ResponseHeader } from '../../etcd/gen/rpc_pb.ts';
 import { Watch, WatchRequestSchema, WatchResponseSchema } from '../../etcd/gen/stream_pb.ts';
 import type { WatchRequest, WatchResponse } from '../../etcd/gen/stream_pb.ts';
-import { answerMs, Line } from '../history/follow/line.ts';
-import { pageAt, type Address, type Page } from './address.ts';
-import { metricsIn } from './quota.ts';
+import { memberCallTimeoutMs, MemberConnection } from '../history/follow/line.ts';
+import { httpGet, type ClientAddress, type HttpResponse } from './address.ts';
+import { metricLookup } from './quota.ts';
 
 /** A larger flow control window: the default of 64 KiB makes the member wait for us. */
-export const wideWindow = { 'grpc-node.flow_control_window': 1024 * 1024 };
+export const largeGrpcWindow = { 'grpc-node.flow_control_window': 1024 * 1024 };
 
-export class SourceLine extends Line {
-  readonly address: Address;
+export class SourceConnection extends MemberConnection {
+  readonly address: ClientAddress;
   readonly clusterID: bigint;
-  readonly connection: Connection;
-  readonly identity: Identity | undefined;
+  readonly connection: EtcdConnection;
+  readonly identity: ClientIdentity | undefined;
 
-  private constructor(address: Address, header: ResponseHeader, connection: Connection, identity?: Identity) {
+  private constructor(
+    address: ClientAddress,
+    header: ResponseHeader,
+    connection: EtcdConnection,
+    identity?: ClientIdentity,
+  ) {
     super({ ...address, clusterID: header.clusterId }, header.memberId, connection);
     this.address = address;
     this.clusterID = header.clusterId;
@@ -29,13 +34,17 @@ export class SourceLine extends Line {
     this.identity = identity;
   }
 
-  static async open(address: Address, identity: Identity | undefined, shared: Shared): Promise<SourceLine> {
-    const connection = new Connection(address, identity, wideWindow, shared);
+  static async open(
+    address: ClientAddress,
+    identity: ClientIdentity | undefined,
+    shared: SharedClusterState,
+  ): Promise<SourceConnection> {
+    const connection = new EtcdConnection(address, identity, largeGrpcWindow, shared);
     const { client } = connection;
     try {
-      const header = await headerAt(connection);
+      const header = await readResponseHeader(connection);
       client.getChannel().watchConnectivityState(connectivityState.READY, Infinity, () => client.close());
-      return new SourceLine(address, header, connection, identity);
+      return new SourceConnection(address, header, connection, identity);
     } catch (error) {
       client.close();
       throw error;
@@ -43,20 +52,23 @@ export class SourceLine extends Line {
   }
 
   /** Whether the same cluster still answers here. A proxy for gRPC keeps the connection open without it. */
-  async answers(): Promise<boolean> {
+  async isStillAnswering(): Promise<boolean> {
     // No answer is the result, whatever its cause.
-    const header = await headerAt(this.connection).catch(() => undefined);
+    const header = await readResponseHeader(this.connection).catch(() => undefined);
     return header?.clusterId === this.clusterID;
   }
 
   /** Does nothing without a password, or if authentication is off. */
   async logIn(): Promise<void> {
-    const door = this.connection.door({ ...this.address, clusterID: this.clusterID }, () => Date.now() + loginMs);
-    if (door !== undefined) await this.connection.visit.enter(door);
+    const door = this.connection.authenticator(
+      { ...this.address, clusterID: this.clusterID },
+      () => Date.now() + loginTimeoutMs,
+    );
+    if (door !== undefined) await this.connection.visit.logInEagerly(door);
   }
 
-  get(path: string): Promise<Page> {
-    return pageAt(this.address, path, this.identity);
+  get(path: string): Promise<HttpResponse> {
+    return httpGet(this.address, path, this.identity);
   }
 
   /** False for a client port that speaks only gRPC, as with `--listen-client-http-urls`. Throws if the source does not answer. */
@@ -67,7 +79,7 @@ export class SourceLine extends Line {
     } catch (error) {
       if (!/^(?:HPE_|ECONNRESET|EPIPE|ERR_SSL_.*NO_APPLICATION_PROTOCOL)/.test(String(Object(error).code))) throw error;
       // A member that ends resets connections too.
-      await this.call().catchUp();
+      await this.call().linearizableRead();
       return false;
     }
   }
@@ -76,19 +88,19 @@ export class SourceLine extends Line {
   async metrics(): Promise<(name: string) => number | undefined> {
     // A source does not have to serve them. The state then says that the quota is unchecked, and users are read from snapshots.
     const page = await this.get('/metrics').catch(() => undefined);
-    return metricsIn(page?.text ?? '');
+    return metricLookup(page?.text ?? '');
   }
 }
 
-export const loginMs = 5_000;
+export const loginTimeoutMs = 5_000;
 
 /** Gets the cluster and member ID by opening a watch. Only that answer, accepted or not, has a header also without a user and without a leader. */
-async function headerAt({ client }: Connection): Promise<ResponseHeader> {
+async function readResponseHeader({ client }: EtcdConnection): Promise<ResponseHeader> {
   const stream = client.makeBidiStreamRequest(
     `/${Watch.typeName}/${Watch.method.watch.name}`,
     (request: WatchRequest) => Buffer.from(toBinary(WatchRequestSchema, request)),
     (bytes) => fromBinary(WatchResponseSchema, bytes),
-    { deadline: Date.now() + answerMs },
+    { deadline: Date.now() + memberCallTimeoutMs },
   );
   const ended = new AbortController();
   // `once` below gets the error. This listener takes the one that `cancel` causes.

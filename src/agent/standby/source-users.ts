@@ -1,17 +1,17 @@
 // The users and roles of the source. A snapshot is the only way to their passwords, so the feeder takes one only after a change.
 // Danger avoided: a password that was changed while the standby followed does not work after the takeover, and the old one does.
-import { isEnabledByLogin, readAuthStatus } from '../../etcd/auth-calls.ts';
+import { probeAuthByLogin, readAuthStatus } from '../../etcd/auth-calls.ts';
 import { Auth } from '../../etcd/gen/rpc_pb.ts';
-import type { StoredHoldings } from '../history/holdings.ts';
-import type { Endpoints } from './endpoints.ts';
-import { withoutFences } from '../history/fence.ts';
-import { saveSnapshot } from './snapshot-file.ts';
-import type { SourceLine } from './source-line.ts';
-import { ofSource } from './trouble.ts';
-import { hasAuth, isFence, type Users } from './users.ts';
+import type { StoredLeasesAndAuth } from '../history/holdings.ts';
+import type { SourceClient } from './endpoints.ts';
+import { withoutFenceRoles } from '../history/fence.ts';
+import { saveSnapshotFile } from './snapshot-file.ts';
+import type { SourceConnection } from './source-line.ts';
+import { toSourceError } from './trouble.ts';
+import { isAuthEnabledIn, isFenceRole, type AuthData } from './users.ts';
 
 /** A summary of the source's authentication state, which shows a change of users without a snapshot. */
-export interface Mark {
+export interface AuthFingerprint {
   readonly isOn: boolean;
   /** From AuthStatus, which a cluster with a 3.4 member must not get. Otherwise from a login and the metrics. */
   readonly hasAuthStatus: boolean;
@@ -23,77 +23,80 @@ export interface Mark {
 }
 
 /** How long a fingerprint of etcd 3.4 is cached. To tell whether authentication is on costs it a warning in its log. */
-const oldMarkMs = 5_000;
+const legacyFingerprintCacheMs = 5_000;
 
 /** How often users are read again where no auth revision shows a change. */
-const blindMs = 600_000;
+const blindRefreshMs = 600_000;
 
-interface LastMark {
-  readonly mark: Mark;
+interface CachedFingerprint {
+  readonly mark: AuthFingerprint;
   readonly cluster: bigint;
   readonly index: bigint;
   readonly time: number;
 }
 
-const isCurrent = ({ mark, index, time }: LastMark, raftIndex: bigint): boolean =>
-  raftIndex === index || (!mark.hasAuthStatus && performance.now() - time < oldMarkMs);
+const isCurrent = ({ mark, index, time }: CachedFingerprint, raftIndex: bigint): boolean =>
+  raftIndex === index || (!mark.hasAuthStatus && performance.now() - time < legacyFingerprintCacheMs);
 
-const none: Users = { auth: [], passwords: new Map() };
+const noUsers: AuthData = { auth: [], passwords: new Map() };
 
 export class SourceUsers {
-  readonly #source: Endpoints;
+  readonly #source: SourceClient;
   readonly #folder: string;
-  #mark: LastMark | undefined;
-  #stored: { readonly holdings: StoredHoldings; readonly users: Users; readonly time: number } | undefined;
+  #cachedFingerprint: CachedFingerprint | undefined;
+  #stored: { readonly holdings: StoredLeasesAndAuth; readonly users: AuthData; readonly time: number } | undefined;
 
-  constructor(source: Endpoints, folder: string) {
+  constructor(source: SourceClient, folder: string) {
     this.#source = source;
     this.#folder = folder;
   }
 
   /** Caches the users of a new snapshot of the source. Returns what a standby gets of them. */
-  learn(holdings: StoredHoldings): Users {
-    const users = { auth: withoutFences(holdings.auth), passwords: holdings.passwords };
-    [this.#stored, this.#mark] = [{ holdings, users, time: performance.now() }, undefined];
+  updateFromSnapshot(holdings: StoredLeasesAndAuth): AuthData {
+    const users = { auth: withoutFenceRoles(holdings.auth), passwords: holdings.passwords };
+    [this.#stored, this.#cachedFingerprint] = [{ holdings, users, time: performance.now() }, undefined];
     return users;
   }
 
   /** The current fingerprint. Each request about users is an entry in the raft log, so a source that nobody changes gets none, unless `isLast`. */
-  async mark(line: SourceLine, isLast = false): Promise<Mark> {
+  async fingerprint(line: SourceConnection, isLast = false): Promise<AuthFingerprint> {
     const { raftIndex } = await line.call().status();
-    const before = !isLast && this.#mark?.cluster === line.clusterID ? this.#mark : undefined;
+    const before = !isLast && this.#cachedFingerprint?.cluster === line.clusterID ? this.#cachedFingerprint : undefined;
     if (before !== undefined && isCurrent(before, raftIndex)) return before.mark;
-    const mark = await markAt(line, before?.mark);
+    const mark = await readFingerprint(line, before?.mark);
     const index = mark.hasAuthStatus ? raftIndex + 1n : raftIndex;
-    this.#mark = { mark, cluster: line.clusterID, index, time: performance.now() };
+    this.#cachedFingerprint = { mark, cluster: line.clusterID, index, time: performance.now() };
     return mark;
   }
 
   /** The cached users, or undefined if they have changed since the last snapshot. `isLast`: a change that goes unnoticed now is lost. */
-  async known(isLast: boolean): Promise<Users | undefined> {
-    const mark = await this.#source.use((line) => this.mark(line, isLast));
-    if (!mark.hasAny) return none;
+  async cachedIfCurrent(isLast: boolean): Promise<AuthData | undefined> {
+    const mark = await this.#source.withConnection((line) => this.fingerprint(line, isLast));
+    if (!mark.hasAny) return noUsers;
     if (this.#stored === undefined) return undefined;
     const { holdings, users, time } = this.#stored;
     const isSame =
       mark.revision === undefined
-        ? !isLast && performance.now() - time < blindMs
-        : mark.revision === revisionWith(holdings, mark.fences);
-    return isSame && mark.isOn === hasAuth(holdings) ? users : undefined;
+        ? !isLast && performance.now() - time < blindRefreshMs
+        : mark.revision === authRevisionWithFences(holdings, mark.fences);
+    return isSame && mark.isOn === isAuthEnabledIn(holdings) ? users : undefined;
   }
 
   /** Reads the users from a new snapshot. `isLast`: behind the fence, where a health check can turn new connections away. */
-  async read(isLast: boolean): Promise<Users> {
-    const readAt = async (line: SourceLine) => {
-      await using file = await saveSnapshot(line, { folder: this.#folder, revision: await line.call().catchUp() });
-      return this.learn(file.holdings);
+  async readFromSnapshot(isLast: boolean): Promise<AuthData> {
+    const readAt = async (line: SourceConnection) => {
+      await using file = await saveSnapshotFile(line, {
+        folder: this.#folder,
+        revision: await line.call().linearizableRead(),
+      });
+      return this.updateFromSnapshot(file.holdings);
     };
-    if (isLast) return this.#source.use(readAt);
+    if (isLast) return this.#source.withConnection(readAt);
     try {
       using line = await this.#source.connect();
       return await readAt(line);
     } catch (error) {
-      throw ofSource(error);
+      throw toSourceError(error);
     }
   }
 }
@@ -101,26 +104,26 @@ export class SourceUsers {
 /**
  * The snapshot's auth revision, plus one for each fence role added since. So the fence alone needs no snapshot, for which the source would accept no writes.
  */
-const revisionWith = ({ auth, authRevision }: StoredHoldings, fences: readonly string[]): bigint =>
+const authRevisionWithFences = ({ auth, authRevision }: StoredLeasesAndAuth, fences: readonly string[]): bigint =>
   authRevision + BigInt(fences.filter((role) => !auth.some((each) => 'role' in each && each.role === role)).length);
 
-async function markAt(line: SourceLine, before: Mark | undefined): Promise<Mark> {
+async function readFingerprint(line: SourceConnection, before: AuthFingerprint | undefined): Promise<AuthFingerprint> {
   const status = await readAuthStatus(line.call());
   const { isOn, revision } =
-    status === undefined ? await versionOfOld(line) : { isOn: status.enabled, revision: status.authRevision };
+    status === undefined ? await readLegacyAuthState(line) : { isOn: status.enabled, revision: status.authRevision };
   const found = { isOn, revision, hasAuthStatus: status !== undefined };
   if (revision !== undefined && revision === before?.revision) return { ...before, ...found };
   const [{ users }, { roles }] = await Promise.all([
-    line.call().ask(Auth.method.userList, {}),
-    line.call().ask(Auth.method.roleList, {}),
+    line.call().sendUnary(Auth.method.userList, {}),
+    line.call().sendUnary(Auth.method.roleList, {}),
   ]);
-  return { ...found, fences: roles.filter(isFence), hasAny: users.length > 0 || !roles.every(isFence) };
+  return { ...found, fences: roles.filter(isFenceRole), hasAny: users.length > 0 || !roles.every(isFenceRole) };
 }
 
 /** The auth state of etcd 3.4, which has the auth revision only in its metrics. Behind a Service, those can be of a member that lags. */
-async function versionOfOld(line: SourceLine): Promise<Pick<Mark, 'isOn' | 'revision'>> {
-  const isOn = await isEnabledByLogin(line.call());
-  await line.call().catchUp();
+async function readLegacyAuthState(line: SourceConnection): Promise<Pick<AuthFingerprint, 'isOn' | 'revision'>> {
+  const isOn = await probeAuthByLogin(line.call());
+  await line.call().linearizableRead();
   const { raftAppliedIndex } = await line.call().status();
   for (let left = 3; ; left -= 1) {
     const metric = await line.metrics();

@@ -3,11 +3,11 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { randomUUID } from 'node:crypto';
 import { deserialize, serialize } from 'node:v8';
-import type { Entry } from '../history/entry.ts';
+import type { HistoryEntry } from '../history/entry.ts';
 
 /** One message to the members. */
-export interface Batch {
-  readonly entries: Entry[];
+export interface SpoolBatch {
+  readonly entries: HistoryEntry[];
   /** With these entries, the standby has all writes that were acknowledged before this time. */
   completeTime?: number;
 }
@@ -19,14 +19,14 @@ export interface SpoolLimits {
   readonly disk: number;
 }
 
-export const usualLimits: SpoolLimits = { batch: 2 ** 19, memory: 2 ** 23, disk: 2 ** 32 };
+export const defaultSpoolLimits: SpoolLimits = { batch: 2 ** 19, memory: 2 ** 23, disk: 2 ** 32 };
 
 /** About what an entry needs in memory beside its request. */
-const overhead = 250;
+const entryOverheadBytes = 250;
 
-interface Piece {
+interface QueuedBatch {
   /** The batch, or the path of its file. */
-  content: Batch | string;
+  content: SpoolBatch | string;
   bytes: number;
 }
 
@@ -34,7 +34,7 @@ interface Piece {
 export class Spool implements Disposable {
   readonly #folder: string;
   readonly #limits: SpoolLimits;
-  readonly #pieces: Piece[] = [];
+  readonly #pieces: QueuedBatch[] = [];
   readonly #bytes = { memory: 0, disk: 0 };
 
   constructor(folder: string, limits: SpoolLimits) {
@@ -42,7 +42,7 @@ export class Spool implements Disposable {
     this.#limits = limits;
   }
 
-  get batches(): number {
+  get batchCount(): number {
     return this.#pieces.length;
   }
 
@@ -51,26 +51,26 @@ export class Spool implements Disposable {
     return this.#bytes.memory > this.#limits.memory + this.#limits.batch;
   }
 
-  add(entries: readonly Entry[]): void {
+  add(entries: readonly HistoryEntry[]): void {
     for (const entry of entries) {
-      const bytes = overhead + (entry.kind === 'Transaction' ? entry.request.length : 0);
-      this.#last(bytes).entries.push(entry);
+      const bytes = entryOverheadBytes + (entry.kind === 'Transaction' ? entry.request.length : 0);
+      this.#batchToAppendTo(bytes).entries.push(entry);
     }
     this.#spill();
   }
 
-  complete(time: number): void {
-    this.#last(0).completeTime = time;
+  markComplete(time: number): void {
+    this.#batchToAppendTo(0).completeTime = time;
   }
 
   /** Removes and returns the oldest batch. */
-  take(): Batch | undefined {
+  take(): SpoolBatch | undefined {
     const piece = this.#pieces.shift();
     if (piece === undefined) return undefined;
     const { content, bytes } = piece;
     this.#bytes[typeof content === 'string' ? 'disk' : 'memory'] -= bytes;
     if (typeof content !== 'string') return content;
-    const batch: Batch = deserialize(readFileSync(content));
+    const batch: SpoolBatch = deserialize(readFileSync(content));
     rmSync(content);
     this.#spill();
     return batch;
@@ -80,7 +80,7 @@ export class Spool implements Disposable {
     for (const { content } of this.#pieces.splice(0)) if (typeof content === 'string') rmSync(content, { force: true });
   }
 
-  #last(bytes: number): Batch {
+  #batchToAppendTo(bytes: number): SpoolBatch {
     const last = this.#pieces.at(-1);
     this.#bytes.memory += bytes;
     if (typeof last?.content === 'object' && last.bytes < this.#limits.batch) {

@@ -1,19 +1,19 @@
 // What the parts of the feeder share.
-import type { Endpoints } from './endpoints.ts';
+import type { SourceClient } from './endpoints.ts';
 import type { FeedTask } from '../protocol/feed-task.ts';
 import type { SourceUsers } from './source-users.ts';
 import type { SpoolLimits } from './spool.ts';
-import type { Bell } from './waiting.ts';
+import type { Notifier } from './waiting.ts';
 
 /** The task, folders and helpers that all parts of the feeder share. */
-export interface FeedTools {
+export interface FeederContext {
   readonly task: FeedTask;
   /** Has the mounted folders. */
   readonly root: string;
   /** As `feederFolders.work`. */
   readonly folder: string;
-  readonly source: Endpoints;
+  readonly source: SourceClient;
   readonly users: SourceUsers;
-  readonly bell: Bell;
+  readonly bell: Notifier;
   readonly limits: SpoolLimits;
 }

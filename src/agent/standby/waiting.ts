@@ -2,15 +2,15 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
 /** Condition variable: `notify()` makes all waiters recheck their predicate. */
-export class Bell {
+export class Notifier {
   readonly #waiting = new Set<() => void>();
 
-  readonly ring = (): void => {
+  readonly notify = (): void => {
     for (const wake of this.#waiting) wake();
   };
 
   /** Resolves once `isSo` holds. Throws what `isSo` throws, and the reason of the signal. */
-  async until(isSo: () => boolean, signal: AbortSignal): Promise<void> {
+  async waitUntil(isSo: () => boolean, signal: AbortSignal): Promise<void> {
     for (signal.throwIfAborted(); !isSo(); signal.throwIfAborted()) {
       const { promise, resolve } = Promise.withResolvers<void>();
       const wake = () => resolve();
@@ -24,10 +24,10 @@ export class Bell {
 }
 
 /** Runs asynchronous work one after the other, also after a failure. */
-export class Turns {
+export class Mutex {
   #last: Promise<unknown> = Promise.resolve();
 
-  take<T>(work: () => Promise<T>): Promise<T> {
+  runExclusive<T>(work: () => Promise<T>): Promise<T> {
     const done = this.#last.then(work);
     // The caller gets the error through `done`.
     this.#last = done.catch(() => undefined);
@@ -36,11 +36,11 @@ export class Turns {
 }
 
 /** Sleeps, and ends early with the signal. Never throws: the abort is its only error. */
-export const pause = (milliseconds: number, signal: AbortSignal): Promise<void> =>
+export const abortableSleep = (milliseconds: number, signal: AbortSignal): Promise<void> =>
   delay(milliseconds, undefined, { signal }).catch(() => undefined);
 
 /** Awaits the work, or rejects when the signal aborts. The work then goes on, but nobody waits for it any more. */
-export async function unless<T>(signal: AbortSignal, work: Promise<T>): Promise<T> {
+export async function raceWithAbort<T>(signal: AbortSignal, work: Promise<T>): Promise<T> {
   const { promise, reject } = Promise.withResolvers<never>();
   const end = () => reject(signal.reason);
   signal.addEventListener('abort', end);

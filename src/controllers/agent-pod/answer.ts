@@ -1,14 +1,15 @@
 // Reads what an agent wrote. Pure.
-import type { Answer } from '../../agent/protocol/task.ts';
-import { jsonIn } from '../../values/json.ts';
+import type { AgentAnswer } from '../../agent/protocol/task.ts';
+import { tryParseJSON } from '../../values/json.ts';
 
 /** Parses an agent's termination message. Undefined if the agent has not answered. */
-export const answerIn = (message: string | undefined): Answer | undefined => parsed(message, isAnswer);
+export const parseAgentAnswer = (message: string | undefined): AgentAnswer | undefined =>
+  parseJsonAs(message, isAnswer);
 
-const isAnswer = (value: object): value is Answer => 'ok' in value;
+const isAnswer = (value: object): value is AgentAnswer => 'ok' in value;
 
 /** Parses a JSON object that passes the type guard. Undefined if the text is no JSON, or something else. */
-export function parsed<T>(text: string | undefined, is: (value: object) => value is T & object): T | undefined {
-  const value = jsonIn(text);
+export function parseJsonAs<T>(text: string | undefined, is: (value: object) => value is T & object): T | undefined {
+  const value = tryParseJSON(text);
   return typeof value === 'object' && value !== null && is(value) ? value : undefined;
 }

@@ -1,17 +1,17 @@
 // The container of an agent: the image of the operator, with a task. Only this container has the credentials of the store. Pure.
 import type { V1Container, V1EnvVar, V1ResourceRequirements, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
-import { caFolder, credentialsFolder, taskVariable, volumeFolder, type Task } from '../../agent/protocol/task.ts';
+import { caFolder, credentialsFolder, taskVariable, volumeFolder, type AgentTask } from '../../agent/protocol/task.ts';
 import type { AgentSettings } from '../../crd/schema/backup.ts';
 import type { Destination } from '../../crd/schema/destination.ts';
-import { isTiny } from '../../crd/validate.ts';
+import { isBelowOneMi } from '../../crd/validate.ts';
 import type { Raw } from '../../kube/objects.ts';
-import { isBelow } from '../../values/quantity.ts';
+import { isQuantityBelow } from '../../values/quantity.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { containerSecurity } from '../../crd/helpers/pod-security.ts';
+import { containerSecurityContextOf } from '../../crd/helpers/pod-security.ts';
 import type { AgentSpec } from './spec.ts';
 
 /** The image and command of an agent: those of this very operator. */
-export interface Program {
+export interface AgentProgram {
   readonly image: string;
   readonly pullPolicy?: string;
   readonly command: readonly string[];
@@ -21,9 +21,9 @@ export interface Program {
 
 export interface AgentContainerInput {
   readonly name: string;
-  readonly program: Program;
+  readonly program: AgentProgram;
   readonly spec: AgentSpec;
-  readonly task: Task;
+  readonly task: AgentTask;
   readonly mounts: readonly V1VolumeMount[];
 }
 
@@ -35,16 +35,16 @@ export const agentContainerOf = (input: AgentContainerInput): Raw<V1Container> =
     image: program.image,
     imagePullPolicy: program.pullPolicy,
     command: [...program.command],
-    env: variablesOf(settings, task),
+    env: envOf(settings, task),
     resources: resourcesOf(settings),
     volumeMounts: [...mounts],
     terminationMessagePolicy: 'FallbackToLogsOnError',
-    securityContext: containerSecurity(spec),
+    securityContext: containerSecurityContextOf(spec),
   });
 };
 
 /** The task as a variable, and the user's variables only if it uses a store: a Secret missing there must not hold up the recovery of a lost quorum. */
-function variablesOf({ env = [] }: AgentSettings, task: Task): Raw<V1EnvVar>[] {
+function envOf({ env = [] }: AgentSettings, task: AgentTask): Raw<V1EnvVar>[] {
   // The kubelet would replace `$(NAME)` and `$$`, for example in a prefix.
   const value = JSON.stringify(task).replaceAll('$', String.raw`\u0024`);
   const given = 'destination' in task ? env.filter(({ name }) => name !== taskVariable) : [];
@@ -56,21 +56,22 @@ function variablesOf({ env = [] }: AgentSettings, task: Task): Raw<V1EnvVar>[] {
  * of the user.
  */
 function resourcesOf({ resources = {} }: AgentSettings): V1ResourceRequirements {
-  const limits = withMemory(texts(resources.limits), '256Mi') ?? { memory: '256Mi' };
+  const limits = replaceTinyMemory(stringifyAmounts(resources.limits), '256Mi') ?? { memory: '256Mi' };
   const requests =
-    withMemory(texts(resources.requests), '128Mi') ?? bounded({ cpu: '100m', memory: '128Mi' }, limits, isAbove);
-  return { requests, limits: bounded(limits, requests, isBelow) };
+    replaceTinyMemory(stringifyAmounts(resources.requests), '128Mi') ??
+    clampAmounts({ cpu: '100m', memory: '128Mi' }, limits, isAbove);
+  return { requests, limits: clampAmounts(limits, requests, isQuantityBelow) };
 }
 
 type Amounts = Readonly<Record<string, string>>;
 
 /** Replaces a tiny memory amount by the default. No container starts with `513m`, half a byte, and the recovery of a lost quorum needs an agent, too. */
-const withMemory = (amounts: Amounts | undefined, memory: string): Amounts | undefined =>
-  isTiny(amounts?.['memory']) ? { ...amounts, memory } : amounts;
+const replaceTinyMemory = (amounts: Amounts | undefined, memory: string): Amounts | undefined =>
+  isBelowOneMi(amounts?.['memory']) ? { ...amounts, memory } : amounts;
 
-const isAbove = (amount: string, other: string): boolean => isBelow(other, amount);
+const isAbove = (amount: string, other: string): boolean => isQuantityBelow(other, amount);
 
-const bounded = (amounts: Amounts, bounds: Amounts, isBeyond: typeof isAbove): Record<string, string> =>
+const clampAmounts = (amounts: Amounts, bounds: Amounts, isBeyond: typeof isAbove): Record<string, string> =>
   Object.fromEntries(
     Object.entries(amounts).map(([name, amount]) => {
       const bound = bounds[name] ?? amount;
@@ -79,20 +80,20 @@ const bounded = (amounts: Amounts, bounds: Amounts, isBeyond: typeof isAbove): R
   );
 
 /** Converts amounts to strings: the API server also takes numbers. */
-const texts = (amounts: Record<string, string | number> | undefined): Record<string, string> | undefined =>
+const stringifyAmounts = (amounts: Record<string, string | number> | undefined): Record<string, string> | undefined =>
   amounts && Object.fromEntries(Object.entries(amounts).map(([name, amount]) => [name, String(amount)]));
 
-export interface Mounted {
+export interface VolumeWithMount {
   readonly volume: Raw<V1Volume>;
   readonly mount: V1VolumeMount;
 }
 
 /** The volumes that an agent needs to open the store: credentials, CA or PVC. */
-export function mountsOf({ s3, gcs, azure, volumeClaim }: Destination): readonly Mounted[] {
+export function storeMountsOf({ s3, gcs, azure, volumeClaim }: Destination): readonly VolumeWithMount[] {
   const credentials = (s3 ?? gcs ?? azure)?.credentialsSecret;
   return [
-    ...secret('credentials', credentials, credentialsFolder),
-    ...secret('ca', s3?.caSecret, caFolder),
+    ...secretMount('credentials', credentials, credentialsFolder),
+    ...secretMount('ca', s3?.caSecret, caFolder),
     ...(volumeClaim === undefined
       ? []
       : [
@@ -108,12 +109,12 @@ export function mountsOf({ s3, gcs, azure, volumeClaim }: Destination): readonly
  * Mounts a Secret, if one is named. A Secret of the user is optional: without it, the Pod would wait silently, but the agent says what is missing. For a Secret
  * that the operator creates after the Pod, the kubelet waits.
  */
-export const secret = (
+export const secretMount = (
   name: string,
   secretName: string | undefined,
   mountPath: string,
   optional = true,
-): readonly Mounted[] =>
+): readonly VolumeWithMount[] =>
   secretName === undefined
     ? []
     : [

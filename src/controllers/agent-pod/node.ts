@@ -9,17 +9,17 @@ export const storeClaimOf = ({ spec }: Pod): string | undefined =>
   spec?.volumes?.find(({ name }) => name === 'store')?.persistentVolumeClaim?.claimName;
 
 /** The labels of all Pods that must share a node for this PVC. Hashed, because its name can be too long for a label. */
-export const sharingLabels = (claim: string): Record<string, string> => ({ [labels.storeVolume]: hash(claim) });
+export const colocationLabels = (claim: string): Record<string, string> => ({ [labels.storeVolume]: hash(claim) });
 
 /** Adds an affinity to the other Pods of this PVC. The Pod matches its own term, so it gets the node of the others, or any node if none runs. */
-export function besideOthers(pod: Pod, claim: string): Pod {
+export function withColocationAffinity(pod: Pod, claim: string): Pod {
   const { metadata, spec = { containers: [] } } = pod;
   const { podAffinity = {} } = spec.affinity ?? {};
-  const term = { labelSelector: { matchLabels: sharingLabels(claim) }, topologyKey: 'kubernetes.io/hostname' };
+  const term = { labelSelector: { matchLabels: colocationLabels(claim) }, topologyKey: 'kubernetes.io/hostname' };
   const terms = [...(podAffinity.requiredDuringSchedulingIgnoredDuringExecution ?? []), term];
   return {
     ...pod,
-    metadata: { ...metadata, labels: { ...metadata?.labels, ...sharingLabels(claim) } },
+    metadata: { ...metadata, labels: { ...metadata?.labels, ...colocationLabels(claim) } },
     spec: {
       ...spec,
       affinity: {

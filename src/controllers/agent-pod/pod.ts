@@ -5,12 +5,12 @@ import { agentContainer, taskVariable } from '../../agent/protocol/task.ts';
 import type { EtcdClusterSpec } from '../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../crd/labels.ts';
 import { isReservedAnnotation, isReservedLabel } from '../../crd/schema/patterns.ts';
-import { podSecurity } from '../../crd/helpers/pod-security.ts';
+import { podSecurityContextOf } from '../../crd/helpers/pod-security.ts';
 import type { ObjectMeta, Pod, Raw } from '../../kube/objects.ts';
 import { hash } from '../../values/hash.ts';
-import { same } from '../../values/same.ts';
+import { deepEqual } from '../../values/same.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { agentSpecIn, type AgentSpec } from './spec.ts';
+import { pickAgentSpec, type AgentSpec } from './spec.ts';
 
 export interface AgentPodInput {
   readonly spec: AgentSpec;
@@ -20,7 +20,7 @@ export interface AgentPodInput {
   readonly work: Raw<V1PodSpec>;
   /** For the image of the operator. Absent if the Pod has only images of etcd: it then pulls exactly as a member does. */
   readonly pullSecrets?: readonly string[];
-  readonly stands: Standing;
+  readonly stands: AgentPlacement;
 }
 
 /**
@@ -29,9 +29,9 @@ export interface AgentPodInput {
  * - `LikeMember`: on any node, with all that a policy possibly demands and that members have.
  * - `ForMember`: where a member runs or will run. `work` has the place and the identity.
  */
-export type Standing = 'Apart' | 'LikeMember' | 'ForMember';
+export type AgentPlacement = 'Apart' | 'LikeMember' | 'ForMember';
 
-export function agentPod(input: AgentPodInput): Pod {
+export function buildAgentPod(input: AgentPodInput): Pod {
   const { spec, work, stands } = input;
   return {
     apiVersion: 'v1',
@@ -41,11 +41,11 @@ export function agentPod(input: AgentPodInput): Pod {
       restartPolicy: 'Never',
       automountServiceAccountToken: false,
       enableServiceLinks: false,
-      securityContext: podSecurity(spec),
-      ...(stands === 'ForMember' ? {} : anywhere(spec, ofMembers(spec, stands))),
+      securityContext: podSecurityContextOf(spec),
+      ...(stands === 'ForMember' ? {} : schedulingSettings(spec, inheritedPodSettings(spec, stands))),
       ...work,
       imagePullSecrets: pullSecretsOf(input),
-      containers: work.containers.map((container) => ({ ...idleProbes, ...container })),
+      containers: work.containers.map((container) => ({ ...neverRunProbes, ...container })),
     }),
   };
 }
@@ -64,11 +64,11 @@ export interface PodVariants {
 }
 
 /** The variants of a Pod that can run on any node. */
-export function variantsOf({ backup }: AgentSpec, podThat: (stands: Standing) => Pod): PodVariants {
+export function podVariantsOf({ backup }: AgentSpec, podThat: (stands: AgentPlacement) => Pod): PodVariants {
   const [pod, ifRefused] = [podThat('Apart'), podThat('LikeMember')];
   return withoutUndefined<PodVariants>({
     pod,
-    ifRefused: same(pod, ifRefused) ? undefined : ifRefused,
+    ifRefused: deepEqual(pod, ifRefused) ? undefined : ifRefused,
     withoutPriority: backup?.agent?.priorityClassName === undefined ? withoutPriority(pod) : undefined,
   });
 }
@@ -81,9 +81,10 @@ function withoutPriority(pod: Pod): Pod | undefined {
 
 type PodSettings = NonNullable<EtcdClusterSpec['pod']>;
 
-const ofMembers = ({ pod = {} }: AgentSpec, stands: Standing): PodSettings => (stands === 'Apart' ? {} : pod);
+const inheritedPodSettings = ({ pod = {} }: AgentSpec, stands: AgentPlacement): PodSettings =>
+  stands === 'Apart' ? {} : pod;
 
-function anywhere({ pod = {}, backup = {} }: AgentSpec, like: PodSettings): Partial<Raw<V1PodSpec>> {
+function schedulingSettings({ pod = {}, backup = {} }: AgentSpec, like: PodSettings): Partial<Raw<V1PodSpec>> {
   const { agent = {} } = backup;
   const { serviceAccountName, nodeSelector, runtimeClassName } = { ...like, ...agent };
   const { priorityClassName = '' } = { ...pod, ...agent };
@@ -92,7 +93,7 @@ function anywhere({ pod = {}, backup = {} }: AgentSpec, like: PodSettings): Part
     nodeSelector,
     runtimeClassName,
     priorityClassName: priorityClassName === '' ? undefined : priorityClassName,
-    tolerations: unlessEmpty([...(agent.tolerations ?? []), ...notForDeadNodes(pod.tolerations)]),
+    tolerations: unlessEmpty([...(agent.tolerations ?? []), ...withDefaultDeadNodeTolerations(pod.tolerations)]),
   });
 }
 
@@ -100,8 +101,8 @@ function anywhere({ pod = {}, backup = {} }: AgentSpec, like: PodSettings): Part
  * Limits inherited tolerations of a dead node to 5 minutes. Members can wait for such a node, but another attempt needs the end of this Pod. Of two tolerations
  * for a taint, the first one counts.
  */
-function notForDeadNodes(tolerations: readonly Raw<V1Toleration>[] = []): readonly Raw<V1Toleration>[] {
-  const asUsual = deadNode
+function withDefaultDeadNodeTolerations(tolerations: readonly Raw<V1Toleration>[] = []): readonly Raw<V1Toleration>[] {
+  const asUsual = deadNodeTaints
     .filter((taint) => tolerations.some(({ key = '' }) => key === '' || key === taint))
     .map((key) => ({ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 300 }));
   return [...asUsual, ...tolerations];
@@ -120,7 +121,7 @@ const unlessEmpty = <T>(list: T[]): T[] | undefined => (list.length === 0 ? unde
  * Probes for a container without its own. These never run, so the Pod is never Ready: no Service sends clients there and no budget counts it as healthy,
  * whatever labels users have chosen. And some policies demand probes.
  */
-const idleProbes = {
+const neverRunProbes = {
   livenessProbe: { tcpSocket: { port: 1 }, initialDelaySeconds: 2 ** 31 - 1 },
   readinessProbe: { tcpSocket: { port: 2 }, initialDelaySeconds: 2 ** 31 - 1 },
 };
@@ -128,14 +129,14 @@ const idleProbes = {
 /** Merges the user's labels and annotations, except reserved names. So only the caller could add the labels that our Services and our budget select. */
 function metadataOf(input: AgentPodInput): ObjectMeta {
   const { spec, metadata, work, stands } = input;
-  const sources = [spec.inheritedMetadata, ofMembers(spec, stands), spec.backup?.agent];
+  const sources = [spec.inheritedMetadata, inheritedPodSettings(spec, stands), spec.backup?.agent];
   const given = (kind: 'labels' | 'annotations', isUnfit: (name: string) => boolean) =>
     Object.fromEntries(sources.flatMap((each) => Object.entries(each?.[kind] ?? {})).filter(([n]) => !isUnfit(n)));
   return {
     ...metadata,
     labels: { ...given('labels', isReservedLabel), [labels.managedBy]: 'etcd-operator', ...metadata.labels },
     annotations: {
-      ...given('annotations', (name) => isReservedAnnotation(name) || isOfOtherPod(name, work)),
+      ...given('annotations', (name) => isReservedAnnotation(name) || isAppArmorOfAbsentContainer(name, work)),
       ...metadata.annotations,
       [annotations.settingsHash]: settingsHash(input),
     },
@@ -143,7 +144,7 @@ function metadataOf(input: AgentPodInput): ObjectMeta {
 }
 
 /** Whether this is an AppArmor annotation for a container that the Pod does not have. Kubernetes refuses such a Pod. */
-const isOfOtherPod = (annotation: string, work: Raw<V1PodSpec>): boolean =>
+const isAppArmorOfAbsentContainer = (annotation: string, work: Raw<V1PodSpec>): boolean =>
   ['etcd', agentContainer]
     .filter((name) => !containersIn(work).some((container) => container.name === name))
     .some((name) => annotation === `container.apparmor.security.beta.kubernetes.io/${name}`);
@@ -159,17 +160,17 @@ function settingsHash({ spec, work, pullSecrets }: AgentPodInput): string {
     ...rest,
     env: env.filter(({ name }) => name !== taskVariable),
   }));
-  return hash([agentSpecIn(spec), pullSecrets, { ...work, initContainers: undefined, containers }]);
+  return hash([pickAgentSpec(spec), pullSecrets, { ...work, initContainers: undefined, containers }]);
 }
 
-const deadNode = ['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable'];
+const deadNodeTaints = ['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable'];
 
 /**
  * Has a Pod that follows the writes of etcd evicted from a dead node after 30 s. Danger avoided: the Pod waits there for the usual 5 minutes, and etcd compacts
  * the writes of that time. Of two tolerations for a taint, the first one counts.
  */
-export function leavingDeadNodes({ spec = { containers: [] }, ...pod }: Pod): Pod {
-  const brief = deadNode.map((key) => ({ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 30 }));
-  const others = (spec.tolerations ?? []).filter(({ key = '' }) => !deadNode.includes(key));
+export function withFastDeadNodeEviction({ spec = { containers: [] }, ...pod }: Pod): Pod {
+  const brief = deadNodeTaints.map((key) => ({ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 30 }));
+  const others = (spec.tolerations ?? []).filter(({ key = '' }) => !deadNodeTaints.includes(key));
   return { ...pod, spec: { ...spec, tolerations: [...brief, ...others] } };
 }

@@ -1,11 +1,11 @@
 // Finds the image of this very operator: agents run in the same image.
-import { orUnknown } from '../../kube/absent.ts';
+import { orAbsentOrForbidden } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
-import { pods } from '../../kube/objects.ts';
+import { podKind } from '../../kube/objects.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import type { Program } from './container.ts';
+import type { AgentProgram } from './container.ts';
 
-export interface AgentSource {
+export interface AgentImageSource {
   /** The Pod of this operator. Absent if it does not run in a Pod. */
   readonly ownPod?: Required<Name>;
   /** The image of this operator, if the user names it. */
@@ -17,21 +17,21 @@ export interface AgentSource {
 }
 
 /** Finds the image and command for agents. Undefined if the operator does not know its own image. */
-export async function programOf(
+export async function resolveAgentProgram(
   kube: Kube,
-  { ownPod, image, command, pullSecrets: forEtcd }: AgentSource,
-): Promise<Program | undefined> {
-  const pod = ownPod === undefined ? undefined : await orUnknown(kube.get(pods, ownPod));
+  { ownPod, image, command, pullSecrets: forEtcd }: AgentImageSource,
+): Promise<AgentProgram | undefined> {
+  const pod = ownPod === undefined ? undefined : await orAbsentOrForbidden(kube.get(podKind, ownPod));
   const { containers = [], imagePullSecrets = [] } = pod?.spec ?? {};
   const pullSecrets = [...forEtcd, ...imagePullSecrets.flatMap(({ name }) => name ?? [])];
   if (image !== undefined) return { image, command: releasedCommand, pullSecrets };
-  const own = containers.find(({ name }) => name === operatorContainer) ?? containers[0];
+  const own = containers.find(({ name }) => name === operatorContainerName) ?? containers[0];
   if (own?.image === undefined) return undefined;
-  return withoutUndefined<Program>({ image: own.image, pullPolicy: own.imagePullPolicy, command, pullSecrets });
+  return withoutUndefined<AgentProgram>({ image: own.image, pullPolicy: own.imagePullPolicy, command, pullSecrets });
 }
 
 /** The command that runs an agent in the image of a release. A test compares it with this image. */
 const releasedCommand = ['/nodejs/bin/node', '--max-semi-space-size=2', '/app/agent.js'];
 
 /** As the manifests and the chart name it. Other tools add containers. */
-const operatorContainer = 'operator';
+const operatorContainerName = 'operator';

@@ -1,15 +1,22 @@
 // What a Pod of an agent tells: its state, its progress, and its answer. Pure.
-import type { Answer, ProgressLine } from '../../agent/protocol/task.ts';
+import type { AgentAnswer, ProgressLine } from '../../agent/protocol/task.ts';
 import { annotations } from '../../crd/labels.ts';
 import type { Pod } from '../../kube/objects.ts';
-import { milliseconds } from '../../values/time.ts';
+import { parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { answerIn, parsed } from './answer.ts';
-import { proofContainer } from './etcd.ts';
-import { containerAtWork, explained, isOver, troubleOfOthers, waitOf, type Wait } from './state.ts';
+import { parseAgentAnswer, parseJsonAs } from './answer.ts';
+import { verificationContainerName } from './etcd.ts';
+import {
+  currentContainer,
+  withSidecarHint,
+  hasAgentEnded,
+  foreignContainerProblem,
+  agentWaitOf,
+  type AgentWait,
+} from './state.ts';
 
 /** The state, progress and answer of an agent, as read from its Pod. */
-export interface AgentSeen {
+export interface ObservedAgent {
   readonly name: string;
   readonly uid: string;
   /** Milliseconds since the epoch. */
@@ -19,42 +26,42 @@ export interface AgentSeen {
   /** What the agent was asked for: `contentHash` when the Pod was created. */
   readonly content: string;
   /** Absent while one of our containers runs, and after the end. */
-  readonly wait?: Wait;
+  readonly wait?: AgentWait;
   /** How the Pod has ended, in the words of Kubernetes. Absent until then. */
   readonly end?: string;
-  readonly answer?: Answer;
+  readonly answer?: AgentAnswer;
   readonly progressPercent?: number;
 }
 
 type Steps = readonly string[];
 
 /** Reads an agent's state from its Pod. `lastLine`: the last line of its log. `steps`: its containers that run one after another. */
-export const agentSeen = (pod: Pod, lastLine: string, steps: Steps): AgentSeen =>
-  withoutUndefined<AgentSeen>({
+export const observeAgentPod = (pod: Pod, lastLine: string, steps: Steps): ObservedAgent =>
+  withoutUndefined<ObservedAgent>({
     ...identityOf(pod),
-    wait: waitOf(pod, steps),
-    end: isOver(pod, steps) ? wordsOfEnd(pod, steps) : undefined,
+    wait: agentWaitOf(pod, steps),
+    end: hasAgentEnded(pod, steps) ? formatTermination(pod, steps) : undefined,
     answer: answerOf(pod, steps),
-    progressPercent: parsed(lastLine, isProgress)?.progressPercent,
+    progressPercent: parseJsonAs(lastLine, isProgress)?.progressPercent,
   });
 
-function identityOf({ metadata = {} }: Pod): Pick<AgentSeen, 'name' | 'uid' | 'createdAt' | 'endsAt' | 'content'> {
+function identityOf({ metadata = {} }: Pod): Pick<ObservedAgent, 'name' | 'uid' | 'createdAt' | 'endsAt' | 'content'> {
   const { name = '', uid = '', creationTimestamp = '', deletionTimestamp, annotations: notes = {} } = metadata;
-  const ends = deletionTimestamp === undefined ? {} : { endsAt: milliseconds(deletionTimestamp) };
-  return { name, uid, createdAt: milliseconds(creationTimestamp), content: notes[annotations.podHash] ?? '', ...ends };
+  const ends = deletionTimestamp === undefined ? {} : { endsAt: parseTimeMs(deletionTimestamp) };
+  return { name, uid, createdAt: parseTimeMs(creationTimestamp), content: notes[annotations.podHash] ?? '', ...ends };
 }
 
-const endOf = (pod: Pod, steps: Steps) => containerAtWork(pod, steps)?.state?.terminated;
+const terminationOf = (pod: Pod, steps: Steps) => currentContainer(pod, steps)?.state?.terminated;
 
-function answerOf(pod: Pod, steps: Steps): Answer | undefined {
-  const answer = answerIn(endOf(pod, steps)?.message);
+function answerOf(pod: Pod, steps: Steps): AgentAnswer | undefined {
+  const answer = parseAgentAnswer(terminationOf(pod, steps)?.message);
   if (answer?.ok !== false) return answer;
-  return { ...answer, message: explained(pod, [...steps, proofContainer], answer) };
+  return { ...answer, message: withSidecarHint(pod, [...steps, verificationContainerName], answer) };
 }
 
-function wordsOfEnd(pod: Pod, steps: Steps): string {
-  const { reason, exitCode, message } = endOf(pod, steps) ?? {};
-  const cause = exitCode === undefined ? troubleOfOthers(pod, steps) : `exit code ${String(exitCode)}`;
+function formatTermination(pod: Pod, steps: Steps): string {
+  const { reason, exitCode, message } = terminationOf(pod, steps) ?? {};
+  const cause = exitCode === undefined ? foreignContainerProblem(pod, steps) : `exit code ${String(exitCode)}`;
   const words = [pod.status?.reason, pod.status?.message, reason, cause, message?.trim().split('\n').at(-1)];
   return words.filter((part) => part !== undefined && part !== '').join(', ');
 }

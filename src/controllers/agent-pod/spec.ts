@@ -1,7 +1,7 @@
 // The part of the spec of an EtcdCluster that Pods beside the members take their settings from, also as text for the time after the cluster. Pure.
 import type { EtcdClusterSpec } from '../../crd/schema/etcdcluster.ts';
-import { isRecord, same } from '../../values/same.ts';
-import { parsed } from './answer.ts';
+import { isRecord, deepEqual } from '../../values/same.ts';
+import { parseJsonAs } from './answer.ts';
 
 /** The fields of an EtcdCluster's spec that agent Pods take their settings from. */
 export interface AgentSpec extends Pick<EtcdClusterSpec, 'pod' | 'backup'> {
@@ -14,7 +14,7 @@ const place = { nodeSelector: 'map', tolerations: 'list', priorityClassName: 'te
 const security = { securityProfile: 'text', securityContext: 'map', containerSecurityContext: 'map' };
 
 /** The fields that count. Kubernetes checks what is in the maps and lists when it gets the Pod. */
-const shape = {
+const agentSpecShape = {
   inheritedMetadata: metadata,
   image: { pullSecrets: 'list' },
   pod: { ...metadata, ...place, ...security, runtimeClassName: 'text' },
@@ -22,22 +22,22 @@ const shape = {
 };
 
 /** Copies only the fields that agent Pods use. */
-export const agentSpecIn = (spec: object): AgentSpec => picked(spec, shape);
+export const pickAgentSpec = (spec: object): AgentSpec => pickFields(spec, agentSpecShape);
 
 /** Parses stored agent settings. Undefined if the text is no JSON, or has another field or another type. People edit this text. */
-export const agentSpecFrom = (text: string): AgentSpec | undefined =>
-  parsed(text, (value): value is AgentSpec => same(agentSpecIn(value), value));
+export const parseAgentSpec = (text: string): AgentSpec | undefined =>
+  parseJsonAs(text, (value): value is AgentSpec => deepEqual(pickAgentSpec(value), value));
 
-function picked(value: object, fields: object): object {
+function pickFields(value: object, fields: object): object {
   const entries = Object.entries(fields).flatMap(([name, form]: [string, unknown]) => {
     const field: unknown = Reflect.get(value, name);
-    if (isRecord(form)) return isRecord(field) ? [[name, picked(field, form)]] : [];
-    return formOf(field) === form ? [[name, field]] : [];
+    if (isRecord(form)) return isRecord(field) ? [[name, pickFields(field, form)]] : [];
+    return shapeTypeOf(field) === form ? [[name, field]] : [];
   });
   return Object.fromEntries(entries);
 }
 
-function formOf(value: unknown): string | undefined {
+function shapeTypeOf(value: unknown): string | undefined {
   if (Array.isArray(value)) return value.every(isRecord) ? 'list' : undefined;
   if (typeof value === 'string') return 'text';
   return isRecord(value) ? 'map' : undefined;

@@ -2,9 +2,9 @@
 // end with any code, or never. So the phase of the Pod only tells of an end that the kubelet has made. Pure.
 import type { V1ContainerStatus } from '@kubernetes/client-node';
 import { annotations } from '../../crd/labels.ts';
-import { withoutUser } from '../../crd/helpers/pod-security.ts';
-import { condition, type Pod, type Raw } from '../../kube/objects.ts';
-import { milliseconds } from '../../values/time.ts';
+import { missingPodUserMessage } from '../../crd/helpers/pod-security.ts';
+import { findPodCondition, type Pod, type Raw } from '../../kube/objects.ts';
+import { parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 
 type Status = Raw<V1ContainerStatus>;
@@ -20,16 +20,16 @@ const statusesOf = ({ status }: Pod, steps: Steps): readonly Status[] => {
 const hasSucceeded = ({ state }: Status): boolean => state?.terminated?.exitCode === 0;
 
 /** The first of our containers that has not succeeded, or else the last one. Undefined until the kubelet reports it. */
-export const containerAtWork = (pod: Pod, steps: Steps): Status | undefined =>
+export const currentContainer = (pod: Pod, steps: Steps): Status | undefined =>
   statusesOf(pod, steps).find((status) => !hasSucceeded(status) || status.name === steps.at(-1));
 
 /** Whether none of our containers will run any more. Containers of others possibly still do. */
-export const isOver = (pod: Pod, steps: Steps): boolean =>
-  containerAtWork(pod, steps)?.state?.terminated !== undefined ||
+export const hasAgentEnded = (pod: Pod, steps: Steps): boolean =>
+  currentContainer(pod, steps)?.state?.terminated !== undefined ||
   ['Succeeded', 'Failed'].includes(pod.status?.phase ?? '');
 
 /** Why and since when a Pod waits: nothing of ours runs now, though something is left to do. */
-export interface Wait {
+export interface AgentWait {
   /** Milliseconds since the epoch. Absent if the kubelet does not say when the last container has ended. */
   readonly since?: number;
   /** One of our containers has done its work. */
@@ -42,60 +42,61 @@ export interface Wait {
   readonly settings: string;
 }
 
-export function waitOf(pod: Pod, steps: Steps): Wait | undefined {
-  const next = containerAtWork(pod, steps);
-  if (isOver(pod, steps) || next?.state?.running !== undefined) return undefined;
+export function agentWaitOf(pod: Pod, steps: Steps): AgentWait | undefined {
+  const next = currentContainer(pod, steps);
+  if (hasAgentEnded(pod, steps) || next?.state?.running !== undefined) return undefined;
   const done = statusesOf(pod, steps).filter(hasSucceeded);
-  const other = otherAhead(pod, steps);
-  return withoutUndefined<Wait>({
-    since: timeOf(pod, done.at(-1)),
+  const other = blockingForeignContainer(pod, steps);
+  return withoutUndefined<AgentWait>({
+    since: waitStartOf(pod, done.at(-1)),
     hasBegun: done.length > 0,
-    words: whyUnscheduled(pod) ?? troubleOfOther(other) ?? whyWaiting(next),
+    words: whyUnscheduled(pod) ?? describeContainerProblem(other) ?? whyWaiting(next),
     behind: other?.name,
-    settings: settingsOf(pod),
+    settings: settingsHashOf(pod),
   });
 }
 
-function timeOf({ metadata }: Pod, last: Status | undefined): number | undefined {
+function waitStartOf({ metadata }: Pod, last: Status | undefined): number | undefined {
   const time = last === undefined ? metadata?.creationTimestamp : last.state?.terminated?.finishedAt;
-  return time ? milliseconds(time) : undefined;
+  return time ? parseTimeMs(time) : undefined;
 }
 
-const settingsOf = ({ metadata }: Pod): string => metadata?.annotations?.[annotations.settingsHash] ?? '';
+const settingsHashOf = ({ metadata }: Pod): string => metadata?.annotations?.[annotations.settingsHash] ?? '';
 
 /** How long a Pod can wait before it is overdue. A node group that grows on demand needs some minutes. */
-const startMs = 300_000;
+const startTimeoutMs = 300_000;
 
-export const isLate = ({ since }: Pick<Wait, 'since'>, now: number): boolean =>
-  since !== undefined && now - since >= startMs;
+export const isStartOverdue = ({ since }: Pick<AgentWait, 'since'>, now: number): boolean =>
+  since !== undefined && now - since >= startTimeoutMs;
 
 /** Why the Pod does not go on. Empty while that is as usual. */
-export function troubleOfWait(wait: Wait, now: number): string {
-  if (wait.words !== '' || !isLate(wait, now)) return wait.words;
+export function describeWaitProblem(wait: AgentWait, now: number): string {
+  if (wait.words !== '' || !isStartOverdue(wait, now)) return wait.words;
   return wait.behind === undefined
     ? 'its volumes or its image are not ready'
     : `it waits for the container ${wait.behind}`;
 }
 
 /** Whether to replace a waiting Pod: its settings have changed, and no work that goes on is lost for it. */
-export const isCorrected = (wait: Wait, wanted: Pod, now: number): boolean =>
-  wait.settings !== settingsOf(wanted) && (!wait.hasBegun || troubleOfWait(wait, now) !== '');
+export const shouldReplaceWaitingPod = (wait: AgentWait, wanted: Pod, now: number): boolean =>
+  wait.settings !== settingsHashOf(wanted) && (!wait.hasBegun || describeWaitProblem(wait, now) !== '');
 
 /** What an init container of another tool does wrong, so that ours do not start. */
-export const troubleOfOthers = (pod: Pod, steps: Steps): string | undefined => troubleOfOther(otherAhead(pod, steps));
+export const foreignContainerProblem = (pod: Pod, steps: Steps): string | undefined =>
+  describeContainerProblem(blockingForeignContainer(pod, steps));
 
 /** The init container of another tool that ours wait for. A native sidecar blocks only until it has started, and ends with the Pod. */
-function otherAhead(pod: Pod, steps: Steps): Status | undefined {
+function blockingForeignContainer(pod: Pod, steps: Steps): Status | undefined {
   const sidecars = (pod.spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
   const hadTurn = (status: Status): boolean =>
     sidecars.some(({ name }) => name === status.name)
-      ? status.started === true || isOver(pod, steps)
+      ? status.started === true || hasAgentEnded(pod, steps)
       : hasSucceeded(status);
   const first = pod.status?.initContainerStatuses?.find((status) => !hadTurn(status));
   return first === undefined || steps.includes(first.name) ? undefined : first;
 }
 
-function troubleOfOther(other: Status | undefined): string | undefined {
+function describeContainerProblem(other: Status | undefined): string | undefined {
   if (other === undefined) return undefined;
   const { exitCode } = other.state?.terminated ?? {};
   if (exitCode !== undefined) return `the container ${other.name} ended with code ${String(exitCode)}`;
@@ -103,23 +104,23 @@ function troubleOfOther(other: Status | undefined): string | undefined {
 }
 
 function whyUnscheduled(pod: Pod): string | undefined {
-  const scheduled = condition(pod, 'PodScheduled');
+  const scheduled = findPodCondition(pod, 'PodScheduled');
   return scheduled?.status === 'False' ? (scheduled.message ?? scheduled.reason ?? 'the Pod has no node') : undefined;
 }
 
 function whyWaiting(status: Status | undefined): string {
   const { reason = '', message } = status?.state?.waiting ?? {};
-  if (usual.has(reason)) return '';
-  return withoutUser(message) ?? [reason, message].filter((part) => part !== undefined).join(': ');
+  if (normalWaitReasons.has(reason)) return '';
+  return missingPodUserMessage(message) ?? [reason, message].filter((part) => part !== undefined).join(': ');
 }
 
-const usual: ReadonlySet<string> = new Set(['', 'ContainerCreating', 'PodInitializing']);
+const normalWaitReasons: ReadonlySet<string> = new Set(['', 'ContainerCreating', 'PodInitializing']);
 
 /**
  * The message of an agent that has failed, with what a person would hardly find out: a mesh with a CNI plugin redirects connections from the
  * start of the Pod on, but a classic sidecar starts after the init containers. `ours`: all our containers.
  */
-export function explained(pod: Pod, ours: Steps, { reason, message }: Refusal): string {
+export function withSidecarHint(pod: Pod, ours: Steps, { reason, message }: AgentFailure): string {
   const { initContainerStatuses: first = [] } = pod.status ?? {};
   const isEarly = first.some((each) => ours.includes(each.name) && (each.state?.terminated?.exitCode ?? 0) !== 0);
   const late = pod.spec?.containers.find(({ name }) => !ours.includes(name));
@@ -127,7 +128,7 @@ export function explained(pod: Pod, ours: Steps, { reason, message }: Refusal): 
   return `The download comes before the sidecar ${late.name} starts: if that is a proxy, make it a native sidecar. ${message}`;
 }
 
-interface Refusal {
+interface AgentFailure {
   readonly reason: string;
   readonly message: string;
 }

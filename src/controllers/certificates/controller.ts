@@ -1,12 +1,19 @@
 // Starts the controller of certificates. It issues and renews them also while a cluster is paused, hibernated, or has an invalid spec.
 import { connect } from 'node:tls';
 import { etcdClusters, etcdOperations } from '../../crd/kinds.ts';
-import { connectAnew } from '../../etcd/new-connection.ts';
+import { probeTLS } from '../../etcd/new-connection.ts';
 import type { KubeObject } from '../../kube/objects.ts';
-import { keyOf, scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../runtime/loop.ts';
-import { isNews, OpenOperations } from '../shared/open-operations.ts';
-import { isOfKind, portsOf } from '../runtime/passes.ts';
-import { glances } from './glances.ts';
+import {
+  objectKeyOf,
+  watchScopesOf,
+  startLoop,
+  type Controller,
+  type ControllerOptions,
+  type ControllerLoop,
+} from '../runtime/loop.ts';
+import { isRelevantOperationChange, OpenOperations } from '../shared/open-operations.ts';
+import { isObjectOfKind, createReconcilePorts } from '../runtime/passes.ts';
+import { createSecretPoller } from './glances.ts';
 import { reconcileCertificates, type CertificatePorts } from './reconcile.ts';
 
 export interface CertificateOptions extends ControllerOptions {
@@ -15,23 +22,24 @@ export interface CertificateOptions extends ControllerOptions {
 }
 
 const hasTLS = (object: KubeObject): boolean =>
-  isOfKind(etcdClusters, object) && (object.spec.tls !== undefined || object.status?.tls !== undefined);
+  isObjectOfKind(etcdClusters, object) && (object.spec.tls !== undefined || object.status?.tls !== undefined);
 
-export function startCertificates(options: CertificateOptions): Controller {
+export function startCertificateController(options: CertificateOptions): Controller {
   const operations = new OpenOperations(() => loop.isWatching());
-  const loop: Loop = startLoop(options, {
+  const loop: ControllerLoop = startLoop(options, {
     subject: 'certificates',
     // The status of a cluster changes with its members. So the operator sees here when they trust another CA.
-    watches: scopesOf(options.namespaces).flatMap((scope) => [
+    watches: watchScopesOf(options.namespaces).flatMap((scope) => [
       { kind: etcdClusters, scope },
       { kind: etcdOperations, scope },
     ]),
     onChange(_, object, change) {
-      if (isOfKind(etcdOperations, object)) {
+      if (isObjectOfKind(etcdOperations, object)) {
         operations.note(object);
-        if (isNews(object, change)) changed(`${object.metadata?.namespace ?? ''}/${object.spec.clusterName}`);
-      } else if (change === 'DELETED') operations.forget(keyOf(object));
-      if (hasTLS(object)) changed(keyOf(object));
+        if (isRelevantOperationChange(object, change))
+          changed(`${object.metadata?.namespace ?? ''}/${object.spec.clusterName}`);
+      } else if (change === 'DELETED') operations.forget(objectKeyOf(object));
+      if (hasTLS(object)) changed(objectKeyOf(object));
     },
     onGap: () => operations.clear(),
     onLeft(key) {
@@ -42,18 +50,22 @@ export function startCertificates(options: CertificateOptions): Controller {
     pass: (key) => between.glanceOrPass(key),
   });
   const { kube, domain, namespaces, budgets } = options;
-  const ports: CertificatePorts = portsOf(options, loop, 'cluster', {
+  const ports: CertificatePorts = createReconcilePorts(options, loop, 'cluster', {
     kube,
     domain,
     namespaces,
     sizes: budgets.sizes,
     operations,
-    issuerAt,
-    connectAnew,
+    issuerAt: probeCertificateIssuer,
+    connectAnew: probeTLS,
     now: () => Date.now(),
-    last: budgets.caches.cache(),
+    last: budgets.caches.createCache(),
   });
-  const between = glances({ ...ports.sources, later: loop.later, pass: (key) => reconcileCertificates(ports, key) });
+  const between = createSecretPoller({
+    ...ports.sources,
+    later: loop.later,
+    pass: (key) => reconcileCertificates(ports, key),
+  });
   const changed = (key: string): void => {
     between.forget(key);
     loop.enqueue(key);
@@ -61,16 +73,16 @@ export function startCertificates(options: CertificateOptions): Controller {
   return loop;
 }
 
-const handshakeMs = 2_000;
+const handshakeTimeoutMs = 2_000;
 
 /**
  * The name of the CA that issued the certificate that a member shows. A member reads its certificate again for each connection, so only a
  * connection tells. Undefined if the member does not answer, or speaks no TLS at this port.
  */
-export function issuerAt(host: string, port: number): Promise<string | undefined> {
+export function probeCertificateIssuer(host: string, port: number): Promise<string | undefined> {
   return new Promise((resolve) => {
     // A member shows its certificate before it asks for ours. Nothing is sent, so nothing needs to be checked.
-    const socket = connect({ host, port, rejectUnauthorized: false, timeout: handshakeMs });
+    const socket = connect({ host, port, rejectUnauthorized: false, timeout: handshakeTimeoutMs });
     const end = (): void => {
       resolve(socket.getPeerX509Certificate()?.issuer);
       socket.destroy();

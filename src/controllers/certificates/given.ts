@@ -5,19 +5,19 @@ import { isSecretName } from '../../crd/schema/patterns.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
-import { secrets, type Pod, type Secret } from '../../kube/objects.ts';
-import { blocksIn, certificateFacts, isFor } from '../../pki/certificate.ts';
-import { otherFormat, pemAsGiven } from '../../pki/files.ts';
-import { isOverdue } from '../../pki/renewal.ts';
+import { secretKind, type Pod, type Secret } from '../../kube/objects.ts';
+import { splitPEMCertificates, certificateFacts, isValidForHost } from '../../pki/certificate.ts';
+import { unsupportedFormatProblem, pemAsGiven } from '../../pki/files.ts';
+import { isRenewalOverdue } from '../../pki/renewal.ts';
 import { readRevocationLists } from '../../pki/revocation.ts';
-import { decode, encode, fileIn, type SecretData } from '../../pki/secret-data.ts';
-import { isRenewalOf, readReadable, readServerFiles } from '../../pki/server-files.ts';
+import { secretFieldText, encodeSecretData, secretFieldBytes, type SecretData } from '../../pki/secret-data.ts';
+import { isRenewalOf, readGoCompatibleCertificates, readServerFiles } from '../../pki/server-files.ts';
 import { rfc3339 } from '../../values/time.ts';
-import { whyNotIssued, type Request } from './cert-manager.ts';
-import { joined } from './stored.ts';
+import { whyNotIssued, type CertManagerCertificate } from './cert-manager.ts';
+import { joinPemBundles } from './stored.ts';
 
 /** The parsed contents of the Secrets that `spec.tls.client` names, and their problems. */
-export interface Given {
+export interface UserProvidedTls {
   /** With another issuer than the operator. What the operator has parsed of the Secret. Absent until that is a usable certificate. */
   readonly issued?: Secret;
   /** Clients need no time to read its CA: those that accept the certificate of the members accept it too, or none does. */
@@ -36,10 +36,10 @@ type Client = NonNullable<EtcdCluster['spec']['tls']>['client'];
 type Reference = NonNullable<Client['revocationListSecret']>;
 
 /** Reads a Secret in the namespace of the cluster. */
-type Read = (name: string) => Promise<Secret | undefined>;
+type ReadSecret = (name: string) => Promise<Secret | undefined>;
 
 /** What the user's Secrets are validated against. */
-export interface Situation {
+export interface TlsValidationContext {
   readonly cluster: EtcdCluster;
   readonly now: number;
   readonly domain: string;
@@ -50,34 +50,39 @@ export interface Situation {
   /** Those of them that are the operator's. */
   readonly own: string;
   readonly pods: readonly Pod[];
-  readonly request: Request | undefined;
+  readonly request: CertManagerCertificate | undefined;
 }
 
-export async function readGiven(kube: Kube, situation: Situation): Promise<Given & { readonly read: Versions }> {
+export async function readUserProvidedTls(
+  kube: Kube,
+  situation: TlsValidationContext,
+): Promise<UserProvidedTls & { readonly read: SecretVersions }> {
   const { spec, metadata: { namespace = '' } = {} } = situation.cluster;
   const client = spec.tls?.client;
   if (client === undefined) return { trustedCAs: '', problems: [], read: {} };
   const versions: Record<string, string> = {};
-  const read: Read = async (name) => {
+  const read: ReadSecret = async (name) => {
     // For an empty name or one with a slash, Kubernetes answers that a permission is missing.
     if (!isSecretName(name)) return undefined;
-    const found = await orAbsent(kube.get(secrets, { namespace, name }));
-    versions[name] = versionOf(found);
+    const found = await orAbsent(kube.get(secretKind, { namespace, name }));
+    versions[name] = secretVersionOf(found);
     return found;
   };
   const [issued, ...others] = await Promise.all([
-    issuedFor(client.issuer, read, situation),
-    authoritiesOf(client.trustedCAs ?? [], read, situation),
-    client.revocationListSecret === undefined ? { problems: [] } : listOf(client.revocationListSecret, read),
+    readIssuedCertificate(client.issuer, read, situation),
+    readTrustedCAs(client.trustedCAs ?? [], read, situation),
+    client.revocationListSecret === undefined
+      ? { problems: [] }
+      : readRevocationListSecret(client.revocationListSecret, read),
   ]);
   const more = others.flatMap(({ problems }) => problems);
   const isAwaited = issued.isAwaited === true && more.length === 0;
-  const misnamed = wrongNames(client);
+  const misnamed = invalidSecretNameProblems(client);
   const problems = misnamed.length > 0 ? misnamed : [...issued.problems, ...more];
   return Object.assign({}, issued, ...others, { problems, isAwaited, read: versions });
 }
 
-const wrongNames = ({ issuer, trustedCAs = [], revocationListSecret }: Client): readonly string[] =>
+const invalidSecretNameProblems = ({ issuer, trustedCAs = [], revocationListSecret }: Client): readonly string[] =>
   Object.entries({
     'issuer.secretName': [issuer.secretName],
     trustedCAs: trustedCAs.map(({ name }) => name),
@@ -90,104 +95,120 @@ const wrongNames = ({ issuer, trustedCAs = [], revocationListSecret }: Client): 
     );
 
 /** The resourceVersion of Secrets, by their names. Empty for one that does not exist. */
-export type Versions = Readonly<Record<string, string>>;
+export type SecretVersions = Readonly<Record<string, string>>;
 
-export const versionOf = (secret: Secret | undefined): string => secret?.metadata?.resourceVersion ?? '';
+export const secretVersionOf = (secret: Secret | undefined): string => secret?.metadata?.resourceVersion ?? '';
 
-async function issuedFor({ type, secretName }: Client['issuer'], read: Read, situation: Situation): Promise<Given> {
+async function readIssuedCertificate(
+  { type, secretName }: Client['issuer'],
+  read: ReadSecret,
+  situation: TlsValidationContext,
+): Promise<UserProvidedTls> {
   const { cluster, request, now } = situation;
   const name = type === 'CertManager' ? tlsNames(cluster.metadata?.name ?? '').issued : secretName;
   if (name === undefined) return { problems: [] };
   const found = await read(name);
-  if (found !== undefined) return parsed(name, found, situation);
+  if (found !== undefined) return parseServerSecret(name, found, situation);
   const why = whyNotIssued(request, now);
   return why === undefined
     ? { problems: [`Secret ${name} does not exist yet.`], isAwaited: type === 'CertManager' }
     : { problems: [`cert-manager does not issue Certificate ${name}: ${why}.`] };
 }
 
-function parsed(name: string, { data }: Secret, situation: Situation): Given {
+function parseServerSecret(name: string, { data }: Secret, situation: TlsValidationContext): UserProvidedTls {
   const { now, shown } = situation;
-  const read = readServerFiles(filesIn(data), { now, names: namesInUse(situation), known: decode(shown, 'ca.crt') });
+  const read = readServerFiles(filesIn(data), {
+    now,
+    names: requiredNames(situation),
+    known: secretFieldText(shown, 'ca.crt'),
+  });
   if ('why' in read) return { problems: [`Members cannot use Secret ${name}: ${read.why}.`] };
-  const issued = { data: encode(read.found) };
+  const issued = { data: encodeSecretData(read.found) };
   return {
     issued,
-    locksNobodyOut: isRenewalOf(decode(shown, 'tls.crt'), read.found) || isRefused(shown, now),
-    problems: endsSoon(issued, name, now),
+    locksNobodyOut: isRenewalOf(secretFieldText(shown, 'tls.crt'), read.found) || isRejectedByClients(shown, now),
+    problems: expiryProblems(issued, name, now),
   };
 }
 
 const filesIn = (data: SecretData) => ({
-  'tls.crt': fileIn(data, 'tls.crt'),
-  'tls.key': fileIn(data, 'tls.key'),
-  'ca.crt': fileIn(data, 'ca.crt'),
+  'tls.crt': secretFieldBytes(data, 'tls.crt'),
+  'tls.key': secretFieldBytes(data, 'tls.key'),
+  'ca.crt': secretFieldBytes(data, 'ca.crt'),
 });
 
 /** Whether clients reject the certificate that members show, for example because its CA has expired. */
-const isRefused = (shown: SecretData, now: number): boolean =>
+const isRejectedByClients = (shown: SecretData, now: number): boolean =>
   'why' in readServerFiles(filesIn(shown), { now, names: [], known: '' });
 
 /**
  * The DNS names that a new certificate must have. The operator looks for the first. Applications with `status.endpoint` keep the second one for as long as the
  * old certificate lasts.
  */
-function namesInUse({ cluster: { metadata }, domain, shown, now }: Situation): readonly string[] {
+function requiredNames({ cluster: { metadata }, domain, shown, now }: TlsValidationContext): readonly string[] {
   const service = `${metadata?.name ?? ''}-client.${metadata?.namespace ?? ''}.svc`;
-  const certificate = decode(shown, 'tls.crt');
+  const certificate = secretFieldText(shown, 'tls.crt');
   const before = certificateFacts(certificate);
-  const isKept = before !== undefined && !isOverdue(before, now) && isFor(certificate, `${service}.${domain}`);
+  const isKept =
+    before !== undefined && !isRenewalOverdue(before, now) && isValidForHost(certificate, `${service}.${domain}`);
   return isKept ? [service, `${service}.${domain}`] : [service];
 }
 
-function endsSoon({ data }: Secret, name: string, now: number): readonly string[] {
-  const found = certificateFacts(decode(data, 'tls.crt'));
-  if (found === undefined || !isOverdue(found, now)) return [];
+function expiryProblems({ data }: Secret, name: string, now: number): readonly string[] {
+  const found = certificateFacts(secretFieldText(data, 'tls.crt'));
+  if (found === undefined || !isRenewalOverdue(found, now)) return [];
   return [`The certificate in Secret ${name} ends at ${rfc3339(found.endsAt)}, and its issuer has not renewed it.`];
 }
 
-async function authoritiesOf(wanted: readonly Reference[], read: Read, situation: Situation): Promise<Given> {
+async function readTrustedCAs(
+  wanted: readonly Reference[],
+  read: ReadSecret,
+  situation: TlsValidationContext,
+): Promise<UserProvidedTls> {
   const found = await Promise.all(
     wanted.map(async ({ name, key }) => {
-      const file = fileIn((await read(name))?.data, key);
+      const file = secretFieldBytes((await read(name))?.data, key);
       // Each CA of the file counts, so none can be skipped.
-      const why = otherFormat(file);
-      const all = why === undefined ? readReadable(file) : { why };
+      const why = unsupportedFormatProblem(file);
+      const all = why === undefined ? readGoCompatibleCertificates(file) : { why };
       // Such a file often has the key of the CA as well. Everybody can read what members trust.
       return 'why' in all
         ? { problem: `Members cannot use Secret ${name} of \`tls.client.trustedCAs\`: ${key} ${all.why}.` }
         : { pem: pemAsGiven(all.found, file) };
     }),
   );
-  const trustedCAs = joined(...found.map(({ pem = '' }) => pem));
-  const room = roomIn(situation.cluster);
+  const trustedCAs = joinPemBundles(...found.map(({ pem = '' }) => pem));
+  const room = maxTrustedCABytes(situation.cluster);
   const problems = [
     ...found.flatMap(({ problem }) => problem ?? []),
-    ...(trustedCAs.length > room ? [tooMany(trustedCAs.length, room)] : []),
+    ...(trustedCAs.length > room ? [tooManyCAsMessage(trustedCAs.length, room)] : []),
   ];
-  return problems.length === 0 ? { trustedCAs, problems } : { ...thatFit(situation, room), problems };
+  return problems.length === 0 ? { trustedCAs, problems } : { ...fallbackTrustedCAs(situation, room), problems };
 }
 
 const kibibyte = 1024;
 
 /** The bytes that trusted CAs can take. They are annotations of the Pod, which can have 256 KiB together. Ours, and those of other tools, need some. */
-function roomIn({ spec: { pod, inheritedMetadata } }: EtcdCluster): number {
+function maxTrustedCABytes({ spec: { pod, inheritedMetadata } }: EtcdCluster): number {
   const ofUsers = Object.entries({ ...inheritedMetadata?.annotations, ...pod?.annotations }).flat();
   return Math.max(0, (256 - 12) * kibibyte - Buffer.byteLength(ofUsers.join('')));
 }
 
-const tooMany = (bytes: number, room: number): string =>
+const tooManyCAsMessage = (bytes: number, room: number): string =>
   `The CAs of \`tls.client.trustedCAs\` have ${String(Math.ceil(bytes / kibibyte))} KiB, and a Pod has room for ${String(Math.floor(room / kibibyte))} KiB. List only the CAs that issue certificates for your clients.`;
 
 /** If the published CAs fit into no Pod, as the operator 0.1.0 allowed: those that a running member has, so that none restarts. */
-function thatFit({ published, pods, own }: Situation, room: number): Pick<Given, 'trustedCAs'> {
+function fallbackTrustedCAs(
+  { published, pods, own }: TlsValidationContext,
+  room: number,
+): Pick<UserProvidedTls, 'trustedCAs'> {
   if (published.length <= room + 8 * kibibyte) return {};
   const [running = ''] = pods.flatMap(({ metadata }) => metadata?.annotations?.[annotations.clientAuthorities] ?? []);
-  return { trustedCAs: joined(...blocksIn(running).filter((block) => !own.includes(block))) };
+  return { trustedCAs: joinPemBundles(...splitPEMCertificates(running).filter((block) => !own.includes(block))) };
 }
 
-async function listOf({ name, key }: Reference, read: Read): Promise<Given> {
-  const list = await readRevocationLists(fileIn((await read(name))?.data, key));
+async function readRevocationListSecret({ name, key }: Reference, read: ReadSecret): Promise<UserProvidedTls> {
+  const list = await readRevocationLists(secretFieldBytes((await read(name))?.data, key));
   return list === undefined
     ? { problems: [`Secret ${name} has no revocation list in ${key} that etcd can read (X.509 CRL, version 2).`] }
     : { revocationList: list.toString('base64'), problems: [] };

@@ -3,45 +3,57 @@ import { withDefaults } from '../../crd/defaults.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
-import { cameBack } from '../../crd/helpers/origin.ts';
+import { isRestoredObject } from '../../crd/helpers/origin.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { clientPort, peerPort } from '../../etcd/arguments.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Cache } from '../../kube/cache-budget.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
-import { clusterListBytes } from '../../kube/limits.ts';
-import { claims, pods, type ConfigMap, type KubeObject, type Pod } from '../../kube/objects.ts';
-import type { Authority } from '../../pki/authority.ts';
-import { blocksIn, certificatesIn } from '../../pki/certificate.ts';
-import { bundleIn } from '../../pki/secret-data.ts';
-import { milliseconds } from '../../values/time.ts';
+import { maxClusterListBytes } from '../../kube/limits.ts';
+import { claimKind, podKind, type ConfigMap, type KubeObject, type Pod } from '../../kube/objects.ts';
+import type { CAState } from '../../pki/authority.ts';
+import { splitPEMCertificates, parseCertificateBundle } from '../../pki/certificate.ts';
+import { caBundleOf } from '../../pki/secret-data.ts';
+import { parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { keyOf } from '../runtime/loop.ts';
+import { objectKeyOf } from '../runtime/loop.ts';
 import type { UserScopes } from '../shared/cluster-users.ts';
 import { OpenOperations } from '../shared/open-operations.ts';
-import type { ObservedCertificates, Published } from './observed.ts';
+import type { ObservedCertificates, PublishedTrust } from './observed.ts';
 import {
-  authoritySeen,
+  observeAuthority,
   isOwnedBy,
-  joined,
-  leafIn,
-  leafSeen,
-  ownerOf,
-  problemsIn,
-  publishedIn,
-  refusalIn,
-  type InUse,
-  type Stored,
+  joinPemBundles,
+  observeLeaf,
+  observeOwnedLeaf,
+  ownerIdentityOf,
+  parseCertificateProblems,
+  parsePublishedTrust,
+  certificateRefusalOf,
+  type AuthoritiesInUse,
+  type StoredCertificates,
 } from './stored.ts';
-import { isAsWanted, requests, wantedRequest, type Request } from './cert-manager.ts';
-import { readGiven, type Given, type Versions } from './given.ts';
-import { storedOf } from './read-stored.ts';
-import { withUsers } from './read-users.ts';
-import { nextForMembers } from './plan.ts';
-import { asBeforeTrial, readTrial, serving, trialSeen, tryMembers, type ConnectAnew } from './trial-io.ts';
+import {
+  hasCertificateSpec,
+  certManagerCertificateKind,
+  desiredCertificateSpec,
+  type CertManagerCertificate,
+} from './cert-manager.ts';
+import { readUserProvidedTls, type UserProvidedTls, type SecretVersions } from './given.ts';
+import { readStoredCertificates } from './read-stored.ts';
+import { withUserSecrets } from './read-users.ts';
+import { nextServerCertificateStep } from './plan.ts';
+import {
+  leavesBeforeTrial,
+  readTrial,
+  podsWithClientTls,
+  observeCertificateTrial,
+  probeMembersTls,
+  type OpenFreshConnection,
+} from './trial-io.ts';
 import { failedTrialOf } from './trial.ts';
-import { serverLeaf, sidesInUse, type Side } from './wanted.ts';
-import type { Seen } from './write.ts';
+import { serverLeaf, sidesInUse, type TlsSide } from './wanted.ts';
+import type { CertificateState } from './write.ts';
 
 export interface CertificateSources extends UserScopes {
   readonly kube: Kube;
@@ -53,15 +65,15 @@ export interface CertificateSources extends UserScopes {
   readonly operations?: OpenOperations;
   /** The name of the CA whose certificate a member shows. Undefined if the member does not answer. */
   readonly issuerAt: (host: string, port: number) => Promise<string | undefined>;
-  readonly connectAnew: ConnectAnew;
+  readonly connectAnew: OpenFreshConnection;
   /** The last certificates of each cluster, by `namespace/name`. A deleted one comes back if its CA is lost too. */
-  readonly last: Cache<Stored['leaves']>;
+  readonly last: Cache<StoredCertificates['leaves']>;
 }
 
 /** An observation with the stored Secrets, and the versions of those that the user provides. */
-export interface ObservedWithKeys extends Seen {
+export interface ObservedWithKeys extends CertificateState {
   /** The Secrets that the spec names. */
-  readonly given: Versions;
+  readonly given: SecretVersions;
 }
 
 /** Reads everything about a cluster's certificates. Undefined if the cluster does not exist, is being deleted, or needs no certificates. */
@@ -71,13 +83,13 @@ export async function observeCertificates(
 ): Promise<ObservedWithKeys | undefined> {
   const cluster = await clusterWithTLS(sources.kube, at);
   if (cluster === undefined) {
-    sources.last.delete(keyOf({ metadata: at }));
+    sources.last.delete(objectKeyOf({ metadata: at }));
     return undefined;
   }
   const seen = await readAll(sources, cluster, at);
   const { observed: o } = seen;
-  if (o.trial === undefined && nextForMembers(o) === undefined) return seen;
-  const members = await tryMembers(sources.connectAnew, seen);
+  if (o.trial === undefined && nextServerCertificateStep(o) === undefined) return seen;
+  const members = await probeMembersTls(sources.connectAnew, seen);
   return { ...seen, observed: { ...o, members, ...withFailedTrial(o) } };
 }
 
@@ -99,26 +111,36 @@ async function readAll(
   const { kube, now, domain } = sources;
   const mine = { namespace: at.namespace, labels: { [labels.cluster]: at.name, [labels.clusterUID]: uidOf(cluster) } };
   const [all, request, rotation, podList, claimList] = await Promise.all([
-    storedOf(kube, cluster, domain),
-    requestOf(kube, cluster),
-    rotationOf(sources, at, now()),
-    kube.list(pods, { ...mine, maxBytes: clusterListBytes }),
-    kube.list(claims, { ...mine, maxBytes: clusterListBytes }),
+    readStoredCertificates(kube, cluster, domain),
+    readCertManagerCertificate(kube, cluster),
+    readRotationRequest(sources, at, now()),
+    kube.list(podKind, { ...mine, maxBytes: maxClusterListBytes }),
+    kube.list(claimKind, { ...mine, maxBytes: maxClusterListBytes }),
   ]);
   const { trust, authorities } = all.stored;
-  const trial = await readTrial(kube, at.name, serving(podList.items));
-  const leaves = asBeforeTrial(all.stored.leaves, trial);
-  const lost = lostOf(cluster, sources.last.get(keyOf(cluster)), leaves);
-  sources.last.set(keyOf(cluster), { ...lost, ...leaves });
-  const report = reportIn(cluster, trust);
+  const trial = await readTrial(kube, at.name, podsWithClientTls(podList.items));
+  const leaves = leavesBeforeTrial(all.stored.leaves, trial);
+  const lost = deletedLeaves(cluster, sources.last.get(objectKeyOf(cluster)), leaves);
+  sources.last.set(objectKeyOf(cluster), { ...lost, ...leaves });
+  const report = parseTrustConfigMap(cluster, trust);
   const { published } = report;
-  const before = beforeGiven({ leaves, authorities }, published);
-  const given = await readGiven(kube, { cluster, now: now(), domain, pods: podList.items, request, ...before });
-  const rest = { leaves, lost, issued: given.issued, request, trial, members: serving(podList.items) };
-  const stored = withoutUndefined<Stored>({ ...all.stored, ...rest });
-  const leavesSeen = seenOf(cluster, leaves);
-  const authorityOf = (side: Side) =>
-    authoritySeen(authorities[side], inUse(side, { published, pods: podList.items, leaves: leavesSeen, given }));
+  const before = currentTlsState({ leaves, authorities }, published);
+  const given = await readUserProvidedTls(kube, {
+    cluster,
+    now: now(),
+    domain,
+    pods: podList.items,
+    request,
+    ...before,
+  });
+  const rest = { leaves, lost, issued: given.issued, request, trial, members: podsWithClientTls(podList.items) };
+  const stored = withoutUndefined<StoredCertificates>({ ...all.stored, ...rest });
+  const leavesSeen = observeLeaves(cluster, leaves);
+  const authorityOf = (side: TlsSide) =>
+    observeAuthority(
+      authorities[side],
+      authoritiesInUse(side, { published, pods: podList.items, leaves: leavesSeen, given }),
+    );
   const seen = { peer: authorityOf('peer'), client: authorityOf('client') };
   const observed: ObservedCertificates = {
     now: now(),
@@ -127,93 +149,109 @@ async function readAll(
     authorities: seen,
     leaves: leavesSeen,
     lost: Object.keys(lost),
-    trusted: trustedByAll(podList.items, published === undefined ? [] : claimList.items),
-    shown: await shownBy(sources, podList.items, seen),
-    ...givenIn(given),
+    trusted: trustedDigestsBySide(podList.items, published === undefined ? [] : claimList.items),
+    shown: await probeServedIssuers(sources, podList.items, seen),
+    ...userProvidedFields(given),
     ...rotation,
-    ...trialSeen(stored),
+    ...observeCertificateTrial(stored),
     members: [],
-    isRequested: isAsWanted(request, wantedRequest(cluster, serverLeaf(cluster, domain))),
+    isRequested: hasCertificateSpec(request, desiredCertificateSpec(cluster, serverLeaf(cluster, domain))),
     ...problemsOf(all.taken, given),
     ...report,
-    owners: [ownerOf(etcdClusters, cluster), ...claimList.items.map((claim) => ownerOf(claims, claim))],
+    owners: [
+      ownerIdentityOf(etcdClusters, cluster),
+      ...claimList.items.map((claim) => ownerIdentityOf(claimKind, claim)),
+    ],
     taken: all.taken,
   };
-  return { observed: await withUsers(sources, observed), stored, given: given.read };
+  return { observed: await withUserSecrets(sources, observed), stored, given: given.read };
 }
 
-const beforeGiven = (
-  { leaves, authorities }: Pick<Stored, 'leaves' | 'authorities'>,
-  published: Published | undefined,
+const currentTlsState = (
+  { leaves, authorities }: Pick<StoredCertificates, 'leaves' | 'authorities'>,
+  published: PublishedTrust | undefined,
 ) => ({
   shown: leaves.server?.data,
-  own: bundleIn(authorities.client?.data),
+  own: caBundleOf(authorities.client?.data),
   published: published?.bundles.client ?? '',
 });
 
-function problemsOf(taken: readonly string[], given: Given): Pick<ObservedCertificates, 'problems' | 'needsPerson'> {
-  const problems = [...taken.map(conflict), ...given.problems];
+function problemsOf(
+  taken: readonly string[],
+  given: UserProvidedTls,
+): Pick<ObservedCertificates, 'problems' | 'needsPerson'> {
+  const problems = [...taken.map(nameConflictMessage), ...given.problems];
   return { problems, needsPerson: problems.length > (given.isAwaited === true ? 1 : 0) };
 }
 
-const seenOf = (cluster: EtcdCluster, leaves: Stored['leaves']): ObservedCertificates['leaves'] =>
+const observeLeaves = (cluster: EtcdCluster, leaves: StoredCertificates['leaves']): ObservedCertificates['leaves'] =>
   Object.fromEntries(
     Object.entries(leaves).flatMap(([name, secret]) =>
-      secret === undefined ? [] : [[name, leafSeen(cluster, secret)]],
+      secret === undefined ? [] : [[name, observeOwnedLeaf(cluster, secret)]],
     ),
   );
 
 /** Certificates of this cluster whose Secret was deleted since the last reconcile. */
-const lostOf = (cluster: EtcdCluster, last: Stored['leaves'] = {}, found: Stored['leaves']): Stored['leaves'] =>
+const deletedLeaves = (
+  cluster: EtcdCluster,
+  last: StoredCertificates['leaves'] = {},
+  found: StoredCertificates['leaves'],
+): StoredCertificates['leaves'] =>
   Object.fromEntries(
     Object.entries(last).filter(
       ([name, secret]) => !Object.keys(found).includes(name) && secret !== undefined && isOwnedBy(cluster, secret),
     ),
   );
 
-const conflict = (object: string): string =>
+const nameConflictMessage = (object: string): string =>
   `${object} has a name that the cluster needs, and belongs to others. After you delete it, the operator creates its own.`;
 
-function reportIn(
+function parseTrustConfigMap(
   cluster: EtcdCluster,
   trust: ConfigMap | undefined,
 ): Pick<ObservedCertificates, 'reported' | 'askedPerson' | 'wasRefused' | 'published'> {
   if (trust === undefined || !isOwnedBy(cluster, trust)) return { reported: [], askedPerson: false };
-  const published = publishedIn(trust);
+  const published = parsePublishedTrust(trust);
   return {
-    reported: problemsIn(trust),
+    reported: parseCertificateProblems(trust),
     askedPerson: trust.metadata?.annotations?.[annotations.certificatesNeedPerson] === 'true',
-    ...(refusalIn(trust) === '' ? {} : { wasRefused: true }),
+    ...(certificateRefusalOf(trust) === '' ? {} : { wasRefused: true }),
     ...(published === undefined ? {} : { published }),
   };
 }
 
-function givenIn({ issued, locksNobodyOut = false, trustedCAs, revocationList }: Given) {
+function userProvidedFields({ issued, locksNobodyOut = false, trustedCAs, revocationList }: UserProvidedTls) {
   return {
-    ...(issued === undefined ? {} : { issued: { ...leafIn(issued), locksNobodyOut } }),
+    ...(issued === undefined ? {} : { issued: { ...observeLeaf(issued), locksNobodyOut } }),
     ...(trustedCAs === undefined ? {} : { trustedCAs }),
     ...(revocationList === undefined ? {} : { revocationList }),
   };
 }
 
-async function rotationOf(
+async function readRotationRequest(
   { kube, operations = new OpenOperations() }: CertificateSources,
   at: Required<Name>,
   now: number,
 ): Promise<Pick<ObservedCertificates, 'rotationAskedAt'>> {
-  const asked = (await operations.of(kube, at, true))
-    .filter((operation) => operation.spec.type === 'RotateCertificates' && !cameBack(operation))
-    .map(({ metadata }) => milliseconds(metadata?.creationTimestamp ?? ''))
+  const asked = (await operations.listForCluster(kube, at, true))
+    .filter((operation) => operation.spec.type === 'RotateCertificates' && !isRestoredObject(operation))
+    .map(({ metadata }) => parseTimeMs(metadata?.creationTimestamp ?? ''))
     // The clock of the API server can be ahead. A CA that is created now would count as older than the operation.
     .filter((createdAt) => createdAt <= now);
   return asked.length === 0 ? {} : { rotationAskedAt: Math.max(...asked) };
 }
 
 /** Reads the Certificate, but only where the spec needs cert-manager: without it, Kubernetes does not know this kind. */
-const requestOf = async (kube: Kube, { metadata, spec }: EtcdCluster): Promise<Request | undefined> =>
+const readCertManagerCertificate = async (
+  kube: Kube,
+  { metadata, spec }: EtcdCluster,
+): Promise<CertManagerCertificate | undefined> =>
   spec.tls?.client.issuer.type === 'CertManager'
     ? orAbsent(
-        kube.get(requests, { namespace: metadata?.namespace ?? '', name: tlsNames(metadata?.name ?? '').issued }),
+        kube.get(certManagerCertificateKind, {
+          namespace: metadata?.namespace ?? '',
+          name: tlsNames(metadata?.name ?? '').issued,
+        }),
       )
     : undefined;
 
@@ -227,58 +265,64 @@ async function clusterWithTLS(kube: Kube, at: Required<Name>): Promise<EtcdClust
 const uidOf = ({ metadata }: KubeObject): string => metadata?.uid ?? '';
 
 /** The PVCs of members that are about to get a Pod, possibly one with earlier CAs. A member that was removed gets none. */
-const withoutPod = (all: readonly KubeObject[], running: readonly KubeObject[]): readonly KubeObject[] =>
+const claimsWithoutPod = (all: readonly KubeObject[], running: readonly KubeObject[]): readonly KubeObject[] =>
   all.filter(
     ({ metadata }) =>
       metadata?.annotations?.[annotations.removed] === undefined &&
       !running.some((pod) => pod.metadata?.name === metadata?.name),
   );
 
-const notesOf = {
+const tlsAnnotationsBySide = {
   peer: { mode: annotations.peerTLS, authorities: annotations.peerAuthorities },
   client: { mode: annotations.clientTLS, authorities: annotations.clientAuthorities },
 } as const;
 
 /** The CAs of each member that uses certificates, as PEM. */
-function bundlesOf(members: readonly KubeObject[], side: Side): readonly string[] {
-  const { mode, authorities } = notesOf[side];
+function bundlesOf(members: readonly KubeObject[], side: TlsSide): readonly string[] {
+  const { mode, authorities } = tlsAnnotationsBySide[side];
   const notes = members.map(({ metadata }) => metadata?.annotations ?? {});
   return notes.filter((each) => (each[mode] ?? 'Off') !== 'Off').map((each) => each[authorities] ?? '');
 }
 
-const trustedBy = (members: readonly KubeObject[], side: Side): readonly (readonly string[])[] =>
-  bundlesOf(members, side).map((bundle) => certificatesIn(bundle).map(({ digest }) => digest));
+const trustedDigests = (members: readonly KubeObject[], side: TlsSide): readonly (readonly string[])[] =>
+  bundlesOf(members, side).map((bundle) => parseCertificateBundle(bundle).map(({ digest }) => digest));
 
-function trustedByAll(running: readonly Pod[], volumes: readonly KubeObject[]): ObservedCertificates['trusted'] {
-  const members = [...running, ...withoutPod(volumes, running)];
-  return { peer: trustedBy(members, 'peer'), client: trustedBy(members, 'client') };
+function trustedDigestsBySide(
+  running: readonly Pod[],
+  volumes: readonly KubeObject[],
+): ObservedCertificates['trusted'] {
+  const members = [...running, ...claimsWithoutPod(volumes, running)];
+  return { peer: trustedDigests(members, 'peer'), client: trustedDigests(members, 'client') };
 }
 
-interface Around extends Pick<ObservedCertificates, 'leaves'> {
+interface AuthorityContext extends Pick<ObservedCertificates, 'leaves'> {
   readonly published: ObservedCertificates['published'] | undefined;
   readonly pods: readonly Pod[];
-  readonly given: Given;
+  readonly given: UserProvidedTls;
 }
 
 /** The operator's CAs that members use now. Without the ConfigMap, the Pods say which ones they trust. CAs of the spec are not ours. */
-function inUse(side: Side, { published, pods: running, leaves, given: { trustedCAs = '' } }: Around): InUse {
-  const known = published?.bundles[side] ?? joined(...bundlesOf(running, side));
+function authoritiesInUse(
+  side: TlsSide,
+  { published, pods: running, leaves, given: { trustedCAs = '' } }: AuthorityContext,
+): AuthoritiesInUse {
+  const known = published?.bundles[side] ?? joinPemBundles(...bundlesOf(running, side));
   return {
-    bundle: blocksIn(known)
+    bundle: splitPEMCertificates(known)
       .filter((block) => side === 'peer' || !trustedCAs.includes(block))
       .join(''),
-    trusted: trustedBy(running, side),
+    trusted: trustedDigests(running, side),
     issuer: leaves[side === 'peer' ? 'peer' : 'operator']?.certificate?.issuer,
   };
 }
 
 /** The issuers of the certificates that members show. Each connection is a line in a member's log, so it connects only before it drops a former CA. */
-async function shownBy(
+async function probeServedIssuers(
   { issuerAt, now }: CertificateSources,
   all: readonly Pod[],
   { peer, client }: ObservedCertificates['authorities'],
 ): Promise<ObservedCertificates['shown']> {
-  const isDue = ({ former, formerUntil = 0 }: Authority) => former.length > 0 && now() >= formerUntil;
+  const isDue = ({ former, formerUntil = 0 }: CAState) => former.length > 0 && now() >= formerUntil;
   const at = async (port: number, speaks: (notes: Readonly<Record<string, string>>) => boolean) => {
     const hosts = all.flatMap(({ metadata, status }) =>
       speaks(metadata?.annotations ?? {}) ? (status?.podIP ?? []) : [],

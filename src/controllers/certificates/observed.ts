@@ -1,9 +1,9 @@
 // One observation of the certificates of a cluster: everything that a decision can use. Keys are not in it.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
-import type { NewConnection } from '../../etcd/new-connection.ts';
-import type { Authority } from '../../pki/authority.ts';
+import type { TLSProbeResult } from '../../etcd/new-connection.ts';
+import type { CAState } from '../../pki/authority.ts';
 import type { CertificateFacts } from '../../pki/certificate.ts';
-import type { LeafName, Side } from './wanted.ts';
+import type { LeafName, TlsSide } from './wanted.ts';
 
 export interface ObservedCertificates {
   /** Milliseconds since the epoch: the only clock of a decision. */
@@ -12,12 +12,12 @@ export interface ObservedCertificates {
   readonly cluster: EtcdCluster;
   /** The DNS domain of the Kubernetes cluster. */
   readonly domain: string;
-  readonly authorities: Readonly<Record<Side, AuthoritySeen>>;
-  readonly leaves: Readonly<Partial<Record<LeafName, LeafSeen>>>;
+  readonly authorities: Readonly<Record<TlsSide, ObservedAuthority>>;
+  readonly leaves: Readonly<Partial<Record<LeafName, ObservedLeaf>>>;
   /** The names of certificates that were deleted, and that the operator still knows. */
   readonly lost: readonly string[];
   /** The certificate of the members from another issuer than the operator. Absent until there is one. */
-  readonly issued?: LeafSeen & {
+  readonly issued?: ObservedLeaf & {
     /** Clients need no time to read its CA: those that accept the certificate of the members accept it too, or none does. */
     readonly locksNobodyOut: boolean;
   };
@@ -37,30 +37,30 @@ export interface ObservedCertificates {
   /** The ConfigMap says that Kubernetes has refused an earlier reconcile. */
   readonly wasRefused?: true;
   /** What else the ConfigMap has. Absent until it has a CA. */
-  readonly published?: Published;
+  readonly published?: PublishedTrust;
   /** The digests of the CAs that each member trusts, of members that use certificates. */
-  readonly trusted: Readonly<Record<Side, readonly (readonly string[])[]>>;
+  readonly trusted: Readonly<Record<TlsSide, readonly (readonly string[])[]>>;
   /** The names of the CAs whose certificates members show. Known only while a former CA can be forgotten, and where a member answers. */
-  readonly shown: Readonly<Record<Side, readonly string[]>>;
+  readonly shown: Readonly<Record<TlsSide, readonly string[]>>;
   /** Absent while no member tries a certificate. */
-  readonly trial?: Trial;
-  readonly failedTrial?: FailedTrial;
+  readonly trial?: CertificateTrial;
+  readonly failedTrial?: FailedCertificateTrial;
   /** What a new connection gets at each member. Empty unless their certificate is about to change. */
-  readonly members: readonly MemberTried[];
+  readonly members: readonly MemberTlsProbe[];
   /** When a person last asked for other CAs; milliseconds since the epoch. */
   readonly rotationAskedAt?: number;
   /** The Secrets of its EtcdUsers. Known only while a change of the CAs waits for applications. */
-  readonly users?: readonly UserSecret[];
+  readonly users?: readonly UserSecretState[];
   /** Certificates that `auth.users` asks for, and that would log in as the user of an EtcdUser. */
   readonly withheld?: readonly LeafName[];
   /** The EtcdCluster, and the PVCs of its members. */
-  readonly owners: readonly Owner[];
+  readonly owners: readonly OwnerIdentity[];
   /** Objects with our names that belong to others. `Kind/name`. */
   readonly taken: readonly string[];
 }
 
 /** The CAs and the issuer in the Secret of one EtcdUser, by its status. */
-export interface UserSecret {
+export interface UserSecretState {
   /** A hash of the CAs in it. */
   readonly authorities: string;
   /** Undefined without a certificate. */
@@ -70,13 +70,13 @@ export interface UserSecret {
 }
 
 /** A canary in progress: one member serves the next certificate before the others. */
-export interface Trial {
+export interface CertificateTrial {
   readonly member: string;
   /** Was written when the trial began. */
-  readonly candidate: LeafSeen;
+  readonly candidate: ObservedLeaf;
 }
 
-export interface FailedTrial {
+export interface FailedCertificateTrial {
   /** A hash that stands for the certificate. */
   readonly of: string;
   /** Milliseconds since the epoch. */
@@ -86,7 +86,7 @@ export interface FailedTrial {
 }
 
 /** A member, with the result of a new TLS connection to it. */
-export interface MemberTried {
+export interface MemberTlsProbe {
   readonly name: string;
   /** Its Pod mounts a Secret for trials. */
   readonly canTryAlone: boolean;
@@ -94,17 +94,17 @@ export interface MemberTried {
   readonly changedAt: number;
   /** etcd does not start with a certificate that it cannot read. */
   readonly hasCrashed: boolean;
-  readonly connection: NewConnection;
+  readonly connection: TLSProbeResult;
 }
 
-export interface Owner {
+export interface OwnerIdentity {
   readonly apiVersion: string;
   readonly kind: string;
   readonly name: string;
   readonly uid: string;
 }
 
-export interface AuthoritySeen extends Authority {
+export interface ObservedAuthority extends CAState {
   /** Somebody has changed the Secret, and members do not trust its CA yet. */
   readonly isChanged?: true;
   /** All CAs that members are to trust, as PEM. */
@@ -114,7 +114,7 @@ export interface AuthoritySeen extends Authority {
 }
 
 /** The Secret of a leaf certificate, without its key. */
-export interface LeafSeen {
+export interface ObservedLeaf {
   /** Absent if the Secret has none, or another key. */
   readonly certificate?: CertificateFacts;
   /** A hash of `tls.crt` and `tls.key`, as they are written. */
@@ -128,8 +128,8 @@ export interface LeafSeen {
 }
 
 /** What the trust ConfigMap says: the CA bundles that members are to trust, the first expiry, and the users with certificates. */
-export interface Published {
-  readonly bundles: Readonly<Record<Side, string>>;
+export interface PublishedTrust {
+  readonly bundles: Readonly<Record<TlsSide, string>>;
   readonly endsAt: string | undefined;
   /** When the oldest CA that members trust was created. */
   readonly trustingSince: string | undefined;

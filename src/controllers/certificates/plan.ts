@@ -1,74 +1,79 @@
 // What the operator does next about the certificates of a cluster. CAs come first, then certificates, and then the ConfigMap that the members
 // need. So a member never gets a certificate before all members trust its CA. Pure.
-import { earlierMs, nextStep, type Authority, type AuthorityStep } from '../../pki/authority.ts';
-import { blocksIn, certificateFacts, certificatesIn, type CertificateFacts } from '../../pki/certificate.ts';
+import { certificateBackdateMs, nextCARotationStep, type CAState, type CARotationStep } from '../../pki/authority.ts';
+import {
+  splitPEMCertificates,
+  certificateFacts,
+  parseCertificateBundle,
+  type CertificateFacts,
+} from '../../pki/certificate.ts';
 import { specDefaults } from '../../crd/gen/defaults.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
-import { isOverdue, renewalOf, type Renewal } from '../../pki/renewal.ts';
+import { isRenewalOverdue, renewalReasonOf, type RenewalReason } from '../../pki/renewal.ts';
 import { durationMs } from '../../values/duration.ts';
-import { same } from '../../values/same.ts';
+import { deepEqual } from '../../values/same.ts';
 import { rfc3339 } from '../../values/time.ts';
-import type { LeafSeen, ObservedCertificates, Published } from './observed.ts';
-import { haveRead, nextReadAt, readMs } from './readers.ts';
-import { joined } from './stored.ts';
-import { trialLast, withTrial, type TrialStep } from './trial.ts';
+import type { ObservedLeaf, ObservedCertificates, PublishedTrust } from './observed.ts';
+import { haveClientsReloaded, nextPropagationEnd, secretPropagationMs } from './readers.ts';
+import { joinPemBundles } from './stored.ts';
+import { sortTrialsLast, withTrial, type CertificateTrialStep } from './trial.ts';
 import {
   certificateUsers,
-  isForUser,
+  isUserCertificateSecret,
   serverLeaf,
   sidesInUse,
   userLeaf,
   wantedLeaves,
-  type Side,
-  type WantedLeaf,
+  type TlsSide,
+  type DesiredLeafSecret,
 } from './wanted.ts';
 
 /** A step that gives a Secret its next certificate and key. */
-export type NextPair =
-  | { readonly kind: 'Issue'; readonly leaf: WantedLeaf; readonly why: Renewal }
+export type NextPairStep =
+  | { readonly kind: 'Issue'; readonly leaf: DesiredLeafSecret; readonly why: RenewalReason }
   /** Copies the certificate of another issuer. */
-  | { readonly kind: 'Copy'; readonly leaf: WantedLeaf };
+  | { readonly kind: 'Copy'; readonly leaf: DesiredLeafSecret };
 
 export type CertificateStep =
-  | NextPair
-  | TrialStep<NextPair>
-  | { readonly kind: 'ChangeAuthority'; readonly side: Side; readonly step: AuthorityStep }
+  | NextPairStep
+  | CertificateTrialStep<NextPairStep>
+  | { readonly kind: 'ChangeAuthority'; readonly side: TlsSide; readonly step: CARotationStep }
   /** The CA lives as long as the PVCs of the members: their owners keep the Secret. */
-  | { readonly kind: 'KeepAuthority'; readonly side: Side }
+  | { readonly kind: 'KeepAuthority'; readonly side: TlsSide }
   /** Writes a deleted certificate again, because its CA is lost too. */
-  | { readonly kind: 'BringBack'; readonly leaf: WantedLeaf }
+  | { readonly kind: 'BringBack'; readonly leaf: DesiredLeafSecret }
   /** Asks cert-manager for a certificate. */
-  | { readonly kind: 'Request'; readonly leaf: WantedLeaf }
+  | { readonly kind: 'Request'; readonly leaf: DesiredLeafSecret }
   /** The certificate stays, and only the files beside it change. */
-  | { readonly kind: 'WriteBundle'; readonly leaf: WantedLeaf }
+  | { readonly kind: 'WriteBundle'; readonly leaf: DesiredLeafSecret }
   /** The spec no longer lists the user. */
-  | { readonly kind: 'Delete'; readonly leaf: WantedLeaf }
-  | { readonly kind: 'Publish'; readonly published: Published; readonly problems: readonly string[] };
+  | { readonly kind: 'Delete'; readonly leaf: DesiredLeafSecret }
+  | { readonly kind: 'Publish'; readonly published: PublishedTrust; readonly problems: readonly string[] };
 
 /** The next steps, which do not depend on each other. Empty: nothing to do. */
 export function planCertificates(o: ObservedCertificates): readonly CertificateStep[] {
   const sides = sidesInUse(o.cluster);
-  if (o.taken.some((object) => !isForUser(o.cluster, object))) return publishIfChanged(o, o.published);
+  if (o.taken.some((object) => !isUserCertificateSecret(o.cluster, object))) return publishIfChanged(o, o.published);
   const groups = [
     sides.flatMap((side) => authoritySteps(o, side)),
     sides.includes('client') && !o.isRequested
       ? [{ kind: 'Request', leaf: serverLeaf(o.cluster, o.domain) } as const]
       : [],
-    trialLast(leavesInUse(o).flatMap((leaf) => leafSteps(o, leaf))),
-    formerUsers(o).map((leaf) => ({ kind: 'Delete', leaf }) as const),
-    publish(o, sides),
+    sortTrialsLast(leavesInUse(o).flatMap((leaf) => leafSteps(o, leaf))),
+    formerUserLeaves(o).map((leaf) => ({ kind: 'Delete', leaf }) as const),
+    publishSteps(o, sides),
   ];
   return groups.find((steps) => steps.length > 0) ?? [];
 }
 
 /** The leaf certificates to maintain. A user is published before it gets one, so the operator finds each certificate again that it has to delete. */
-const leavesInUse = (o: ObservedCertificates): readonly WantedLeaf[] =>
+const leavesInUse = (o: ObservedCertificates): readonly DesiredLeafSecret[] =>
   wantedLeaves(o.cluster, o.domain)
     .filter(({ side }) => sidesInUse(o.cluster).includes(side))
     .filter(({ name, commonName }) => !name.startsWith('user-') || o.published?.users.includes(commonName) === true)
     .filter(({ name, secret }) => !o.taken.includes(`Secret/${secret}`) && o.withheld?.includes(name) !== true);
 
-function formerUsers({ cluster, published, leaves }: ObservedCertificates): readonly WantedLeaf[] {
+function formerUserLeaves({ cluster, published, leaves }: ObservedCertificates): readonly DesiredLeafSecret[] {
   const wanted = certificateUsers(cluster);
   const former = (published?.users ?? []).filter((user) => !wanted.includes(user));
   return former
@@ -76,98 +81,106 @@ function formerUsers({ cluster, published, leaves }: ObservedCertificates): read
     .filter(({ name }) => leaves[name] !== undefined);
 }
 
-function authoritySteps(o: ObservedCertificates, side: Side): readonly CertificateStep[] {
+function authoritySteps(o: ObservedCertificates, side: TlsSide): readonly CertificateStep[] {
   const authority = o.authorities[side];
   // Members learn of the next CA before they are asked whether they trust it.
-  const isPublished = isNew(o, side) || o.published?.bundles[side] === trustOf(o, side);
-  const step = nextStep(authority, {
+  const isPublished = isUnpublished(o, side) || o.published?.bundles[side] === trustBundleOf(o, side);
+  const step = nextCARotationStep(authority, {
     now: o.now,
     trusted: o.trusted[side],
-    isAsked: isAsked(o, authority),
-    isNextKnown: isNextKnown(o, side),
+    isAsked: isRotationRequested(o, authority),
+    isNextKnown: isNextAuthorityDistributed(o, side),
     isFormerInUse: isFormerInUse(o, side),
   });
   if (step !== undefined && (step !== 'Switch' || isPublished)) return [{ kind: 'ChangeAuthority', side, step }];
   return hasOwners(o, authority.owners) ? [] : [{ kind: 'KeepAuthority', side }];
 }
 
-const isAsked = ({ rotationAskedAt = 0 }: ObservedCertificates, { issuer }: Authority): boolean =>
+const isRotationRequested = ({ rotationAskedAt = 0 }: ObservedCertificates, { issuer }: CAState): boolean =>
   issuer !== undefined && createdAt(issuer) < rotationAskedAt;
 
 /**
  * Whether applications have had time to load the next CA, which they get in the Secret with their certificate. Many read it only when they start. So they have
  * as long as a certificate is valid, but not when a key is lost, or possibly stolen. Both sides change together, because members restart for each change.
  */
-function isNextKnown(o: ObservedCertificates, side: Side): boolean {
+function isNextAuthorityDistributed(o: ObservedCertificates, side: TlsSide): boolean {
   const { issuer, next, former } = o.authorities[side];
   // Applications read the next CA beside their certificate. Without the Secret, only the next CA can issue another one.
   const isFirst = issuer === undefined && (former.length === 0 || o.leaves.client === undefined);
   if (next === undefined || isFirst || !sidesInUse(o.cluster).includes('client')) return true;
   const isUrgent = issuer === undefined || o.rotationAskedAt !== undefined;
-  return isWritten(o, side, next) && o.now - createdAt(next) >= (isUrgent ? readMs : Math.min(durationOf(o), knownMs));
+  return (
+    isInClientBundle(o, side, next) &&
+    o.now - createdAt(next) >= (isUrgent ? secretPropagationMs : Math.min(certificateDurationMs(o), maxDistributionMs))
+  );
 }
 
 /**
  * The longest wait for applications to load the next CA: half a year. Otherwise certificates of two years would expire with the former CA before the next CA
  * issues any.
  */
-const knownMs = 4_380 * 3_600_000;
+const maxDistributionMs = 4_380 * 3_600_000;
 
-const isWritten = (o: ObservedCertificates, side: Side, next: CertificateFacts): boolean =>
-  haveRead(o) &&
-  (side === 'peer' || certificatesIn(o.leaves.client?.bundle ?? '').some(({ digest }) => digest === next.digest));
+const isInClientBundle = (o: ObservedCertificates, side: TlsSide, next: CertificateFacts): boolean =>
+  haveClientsReloaded(o) &&
+  (side === 'peer' ||
+    parseCertificateBundle(o.leaves.client?.bundle ?? '').some(({ digest }) => digest === next.digest));
 
 /**
  * Whether anybody possibly still uses a certificate of a former CA. Kubelets and applications read a new one a while after it was written. What members show is
  * also probed.
  */
-function isFormerInUse(o: ObservedCertificates, side: Side): boolean {
+function isFormerInUse(o: ObservedCertificates, side: TlsSide): boolean {
   const { former } = o.authorities[side];
   const isOld = (issuer: string | undefined) => former.some(({ subject }) => subject === issuer);
   const leaves = leavesInUse(o).flatMap((leaf) => (leaf.side === side ? (o.leaves[leaf.name] ?? []) : []));
   return (
-    leaves.some(({ certificate, writtenAt }) => isOld(certificate?.issuer) || o.now - writtenAt < readMs) ||
+    leaves.some(
+      ({ certificate, writtenAt }) => isOld(certificate?.issuer) || o.now - writtenAt < secretPropagationMs,
+    ) ||
     o.shown[side].some(isOld) ||
-    (side === 'client' && o.leaves.client !== undefined && !haveRead(o))
+    (side === 'client' && o.leaves.client !== undefined && !haveClientsReloaded(o))
   );
 }
 
-const createdAt = ({ startsAt }: CertificateFacts): number => startsAt + earlierMs;
+const createdAt = ({ startsAt }: CertificateFacts): number => startsAt + certificateBackdateMs;
 
 const hasOwners = ({ owners: wanted }: Pick<ObservedCertificates, 'owners'>, owners: readonly string[]): boolean =>
   wanted.every(({ uid }) => owners.includes(uid));
 
 /** The CAs that members trust. Undefined while one of the spec is missing. */
-function trustOf({ authorities, trustedCAs }: ObservedCertificates, side: Side): string | undefined {
+function trustBundleOf({ authorities, trustedCAs }: ObservedCertificates, side: TlsSide): string | undefined {
   if (side === 'peer') return authorities.peer.bundle;
   return trustedCAs === undefined ? undefined : authorities.client.bundle + trustedCAs;
 }
 
-function leafSteps(o: ObservedCertificates, leaf: WantedLeaf): readonly CertificateStep[] {
-  const due = leaf.name === 'server' ? withTrial(o, nextForMembers) : issue(o, leaf);
+function leafSteps(o: ObservedCertificates, leaf: DesiredLeafSecret): readonly CertificateStep[] {
+  const due = leaf.name === 'server' ? withTrial(o, nextServerCertificateStep) : issueIfDue(o, leaf);
   if (due !== undefined && due.kind !== 'BeginTrial') return [due];
   if (isLostWithCA(o, leaf)) return [{ kind: 'BringBack', leaf }];
   if (!hasBundle(o, leaf, o.leaves[leaf.name])) return [{ kind: 'WriteBundle', leaf }];
   return due === undefined ? [] : [due];
 }
 
-const hasBundle = (o: ObservedCertificates, leaf: WantedLeaf, found: LeafSeen | undefined): boolean =>
-  found === undefined || (found.bundle === besideLeaf(o, leaf) && hasRevocationList(o, leaf, found));
+const hasBundle = (o: ObservedCertificates, leaf: DesiredLeafSecret, found: ObservedLeaf | undefined): boolean =>
+  found === undefined || (found.bundle === caBundleForLeaf(o, leaf) && hasRevocationList(o, leaf, found));
 
 /** The step that gives members their next server certificate. Undefined: they keep the one that they show their clients. */
-export function nextForMembers(o: ObservedCertificates): NextPair | undefined {
+export function nextServerCertificateStep(o: ObservedCertificates): NextPairStep | undefined {
   const leaf = serverLeaf(o.cluster, o.domain);
-  return isGiven(o, leaf) ? copy(o, leaf) : issue(o, leaf);
+  return isExternallyIssued(o, leaf) ? copyIfDue(o, leaf) : issueIfDue(o, leaf);
 }
 
 /** Whether a deleted certificate must be written again because its CA is lost too. Until the next CA is trusted, no Pod could start without it. */
-const isLostWithCA = (o: ObservedCertificates, leaf: WantedLeaf): boolean =>
-  !isGiven(o, leaf) && o.authorities[leaf.side].issuer === undefined && o.lost.includes(leaf.name);
+const isLostWithCA = (o: ObservedCertificates, leaf: DesiredLeafSecret): boolean =>
+  !isExternallyIssued(o, leaf) && o.authorities[leaf.side].issuer === undefined && o.lost.includes(leaf.name);
 
-const isGiven = ({ cluster: { spec } }: ObservedCertificates, { name }: Pick<WantedLeaf, 'name'>): boolean =>
-  name === 'server' && spec.tls !== undefined && spec.tls.client.issuer.type !== 'Operator';
+const isExternallyIssued = (
+  { cluster: { spec } }: ObservedCertificates,
+  { name }: Pick<DesiredLeafSecret, 'name'>,
+): boolean => name === 'server' && spec.tls !== undefined && spec.tls.client.issuer.type !== 'Operator';
 
-function issue(o: ObservedCertificates, leaf: WantedLeaf): NextPair | undefined {
+function issueIfDue(o: ObservedCertificates, leaf: DesiredLeafSecret): NextPairStep | undefined {
   const { issuer } = o.authorities[leaf.side];
   if (issuer === undefined) return undefined;
   const { names } = leaf;
@@ -176,7 +189,7 @@ function issue(o: ObservedCertificates, leaf: WantedLeaf): NextPair | undefined 
     former === undefined
       ? { issuer: issuer.subject, names, renewBefore: renewBeforeMs(o) }
       : { issuer: former, names, renewBefore: renewBeforeMs(o) / 2 };
-  const why = renewalOf(o.leaves[leaf.name]?.certificate, wanted, o.now);
+  const why = renewalReasonOf(o.leaves[leaf.name]?.certificate, wanted, o.now);
   return why && { kind: 'Issue', leaf, why };
 }
 
@@ -188,17 +201,20 @@ function formerIssuer({ now, authorities: { client }, leaves: { server } }: Obse
 }
 
 /** Whether the server Secret has the current revocation list. A list that was deleted still counts. */
-const hasRevocationList = ({ revocationList }: ObservedCertificates, { name }: WantedLeaf, found: LeafSeen): boolean =>
-  name !== 'server' || revocationList === undefined || found.revocationList === revocationList;
+const hasRevocationList = (
+  { revocationList }: ObservedCertificates,
+  { name }: DesiredLeafSecret,
+  found: ObservedLeaf,
+): boolean => name !== 'server' || revocationList === undefined || found.revocationList === revocationList;
 
 /** When the next wait for kubelets and applications to read a Secret ends, if there is one; milliseconds since the epoch. */
-export function readersReadyAt(o: ObservedCertificates): number | undefined {
+export function nextPropagationEndOf(o: ObservedCertificates): number | undefined {
   const { peer, client } = o.authorities;
-  return nextReadAt(o, [peer.next, client.next].filter((next) => next !== undefined).map(createdAt));
+  return nextPropagationEnd(o, [peer.next, client.next].filter((next) => next !== undefined).map(createdAt));
 }
 
 /** Copies another issuer's certificate once clients know its CA. Or at once if the former one has expired: it is of no use to clients. */
-function copy(o: ObservedCertificates, leaf: WantedLeaf): NextPair | undefined {
+function copyIfDue(o: ObservedCertificates, leaf: DesiredLeafSecret): NextPairStep | undefined {
   const { now, issued, leaves } = o;
   const shown = leaves.server?.certificate;
   if (issued === undefined || isNoBetter(issued, leaves.server, now)) return undefined;
@@ -208,35 +224,40 @@ function copy(o: ObservedCertificates, leaf: WantedLeaf): NextPair | undefined {
 }
 
 /** Whether the issued certificate is the same, or about to expire before the one that members show: somebody has restored an older Secret. */
-function isNoBetter({ certificate: next, files }: LeafSeen, shown: LeafSeen | undefined, now: number): boolean {
+function isNoBetter({ certificate: next, files }: ObservedLeaf, shown: ObservedLeaf | undefined, now: number): boolean {
   const before = shown?.certificate;
   const endsEarlier = next !== undefined && before !== undefined && next.endsAt < before.endsAt;
-  return files === shown?.files || (endsEarlier && isOverdue(next, now));
+  return files === shown?.files || (endsEarlier && isRenewalOverdue(next, now));
 }
 
 const isKnownToClients = (o: ObservedCertificates, authorities: string): boolean =>
-  haveRead(o) && blocksIn(authorities).every((block) => o.leaves.client?.bundle.includes(block));
+  haveClientsReloaded(o) && splitPEMCertificates(authorities).every((block) => o.leaves.client?.bundle.includes(block));
 
 /** The CAs beside a certificate, with which others check the members. */
-export function besideLeaf(o: ObservedCertificates, { side }: WantedLeaf): string {
+export function caBundleForLeaf(o: ObservedCertificates, { side }: DesiredLeafSecret): string {
   const own = o.authorities[side].bundle;
   if (side === 'peer') return own;
   const { server, client } = o.leaves;
-  const known = joined(own, o.issued?.bundle ?? '');
+  const known = joinPemBundles(own, o.issued?.bundle ?? '');
   // Some members still show the former certificate, or all do.
   const isShown = (block: string) => certificateFacts(block)?.subject === server?.certificate?.issuer;
-  const isChanging = o.now - (server?.writtenAt ?? 0) < readMs || isKept(o);
-  return joined(known, ...blocksIn(client?.bundle ?? '').filter((block) => isChanging || isShown(block)));
+  const isChanging = o.now - (server?.writtenAt ?? 0) < secretPropagationMs || keepsFormerCertificate(o);
+  return joinPemBundles(
+    known,
+    ...splitPEMCertificates(client?.bundle ?? '').filter((block) => isChanging || isShown(block)),
+  );
 }
 
 /** No member uses certificates of this side yet. */
-const isNew = ({ published }: ObservedCertificates, side: Side): boolean => (published?.bundles[side] ?? '') === '';
+const isUnpublished = ({ published }: ObservedCertificates, side: TlsSide): boolean =>
+  (published?.bundles[side] ?? '') === '';
 
 /** Whether a new side still lacks a certificate. If it were published, members would restart, and wait for a certificate that does not exist. */
-const isIncomplete = (o: ObservedCertificates, side: Side): boolean =>
-  isNew(o, side) && leavesInUse(o).some((leaf) => leaf.side === side && o.leaves[leaf.name]?.certificate === undefined);
+const isIncomplete = (o: ObservedCertificates, side: TlsSide): boolean =>
+  isUnpublished(o, side) &&
+  leavesInUse(o).some((leaf) => leaf.side === side && o.leaves[leaf.name]?.certificate === undefined);
 
-const nothing: Published = {
+const nothingPublished: PublishedTrust = {
   bundles: { peer: '', client: '' },
   endsAt: undefined,
   trustingSince: undefined,
@@ -244,37 +265,37 @@ const nothing: Published = {
 };
 
 /** Whether members keep the former certificate of another issuer. Its root CA has another name than the CA that issued it. */
-const isKept = (o: ObservedCertificates): boolean =>
-  isGiven(o, { name: 'server' }) && o.issued?.certificate?.digest !== o.leaves.server?.certificate?.digest;
+const keepsFormerCertificate = (o: ObservedCertificates): boolean =>
+  isExternallyIssued(o, { name: 'server' }) && o.issued?.certificate?.digest !== o.leaves.server?.certificate?.digest;
 
 /** The step that updates the trust ConfigMap, if needed. Problems are published also while there is no certificate: often they are the cause. */
-function publish(o: ObservedCertificates, sides: readonly Side[]): readonly CertificateStep[] {
+function publishSteps(o: ObservedCertificates, sides: readonly TlsSide[]): readonly CertificateStep[] {
   return publishIfChanged(o, publishable(o, sides) ?? o.published);
 }
 
-function publishIfChanged(o: ObservedCertificates, published = nothing): readonly CertificateStep[] {
-  const { published: before = nothing, problems, reported, wasRefused } = o;
+function publishIfChanged(o: ObservedCertificates, published = nothingPublished): readonly CertificateStep[] {
+  const { published: before = nothingPublished, problems, reported, wasRefused } = o;
   const isTaken = o.taken.includes(`ConfigMap/${tlsNames(o.cluster.metadata?.name ?? '').trust}`);
   const isCurrent =
-    same([published, problems, o.needsPerson], [before, reported, o.askedPerson]) && wasRefused !== true;
+    deepEqual([published, problems, o.needsPerson], [before, reported, o.askedPerson]) && wasRefused !== true;
   return isTaken || isCurrent ? [] : [{ kind: 'Publish', published, problems }];
 }
 
 /** What the trust ConfigMap should say. Undefined while something is missing. */
-function publishable(o: ObservedCertificates, sides: readonly Side[]): Published | undefined {
-  const bundleOf = (side: Side) =>
-    sides.includes(side) && !isIncomplete(o, side) ? (trustOf(o, side) ?? o.published?.bundles[side]) : '';
+function publishable(o: ObservedCertificates, sides: readonly TlsSide[]): PublishedTrust | undefined {
+  const bundleOf = (side: TlsSide) =>
+    sides.includes(side) && !isIncomplete(o, side) ? (trustBundleOf(o, side) ?? o.published?.bundles[side]) : '';
   const [peer, client] = [bundleOf('peer'), bundleOf('client')];
   if (peer === undefined || client === undefined) return undefined;
-  if (peer === '' && client === '') return nothing;
+  if (peer === '' && client === '') return nothingPublished;
   const users = sides.includes('client') ? [...certificateUsers(o.cluster)].sort() : [];
-  return { bundles: { peer, client }, endsAt: firstEnd(o, sides), trustingSince: trustingSince(o, sides), users };
+  return { bundles: { peer, client }, endsAt: firstExpiry(o, sides), trustingSince: trustingSince(o, sides), users };
 }
 
 /** When the oldest trusted CA was created. While members have other CAs than they are to trust, the earlier answer stays. */
-function trustingSince(o: ObservedCertificates, sides: readonly Side[]): string | undefined {
-  const wanted = (side: Side) => certificatesIn(trustOf(o, side) ?? '').map(({ digest }) => digest);
-  const isCurrent = sides.every((side) => o.trusted[side].every((digests) => same(digests, wanted(side))));
+function trustingSince(o: ObservedCertificates, sides: readonly TlsSide[]): string | undefined {
+  const wanted = (side: TlsSide) => parseCertificateBundle(trustBundleOf(o, side) ?? '').map(({ digest }) => digest);
+  const isCurrent = sides.every((side) => o.trusted[side].every((digests) => deepEqual(digests, wanted(side))));
   if (!isCurrent) return o.published?.trustingSince;
   const trusted = sides.flatMap((side) => {
     const { issuer, next, former } = o.authorities[side];
@@ -284,20 +305,20 @@ function trustingSince(o: ObservedCertificates, sides: readonly Side[]): string 
 }
 
 /** The earliest expiry of a certificate or CA. The next renewal is before that, so only a certificate that cannot be renewed ever gets there. */
-function firstEnd(o: ObservedCertificates, sides: readonly Side[]): string | undefined {
-  const leaves = leavesInUse(o).flatMap(({ name }) => endOf(o.leaves[name]));
+function firstExpiry(o: ObservedCertificates, sides: readonly TlsSide[]): string | undefined {
+  const leaves = leavesInUse(o).flatMap(({ name }) => expiryOf(o.leaves[name]));
   const authorities = sides.flatMap((side) => o.authorities[side].issuer?.endsAt ?? []);
   const first = Math.min(...leaves, ...authorities);
   return Number.isFinite(first) ? rfc3339(first) : undefined;
 }
 
-const endOf = (leaf: LeafSeen | undefined): readonly number[] =>
+const expiryOf = (leaf: ObservedLeaf | undefined): readonly number[] =>
   leaf?.certificate === undefined ? [] : [leaf.certificate.endsAt];
 
 /** The default lifetimes. After `tls` is removed from the spec, members need certificates until they have restarted. */
 const { duration, renewBefore } = specDefaults.properties.tls.properties;
 
-export const durationOf = ({ cluster: { spec } }: ObservedCertificates): number =>
+export const certificateDurationMs = ({ cluster: { spec } }: ObservedCertificates): number =>
   durationMs(spec.tls?.duration ?? duration.default);
 const renewBeforeMs = ({ cluster: { spec } }: ObservedCertificates): number =>
   durationMs(spec.tls?.renewBefore ?? renewBefore.default);

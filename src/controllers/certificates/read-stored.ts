@@ -4,27 +4,27 @@ import { labels } from '../../crd/labels.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
-import { configMaps, secrets, type ConfigMap, type KubeObject, type Secret } from '../../kube/objects.ts';
-import { publishedIn, type Stored } from './stored.ts';
+import { configMapKind, secretKind, type ConfigMap, type KubeObject, type Secret } from '../../kube/objects.ts';
+import { parsePublishedTrust, type StoredCertificates } from './stored.ts';
 import { certificateUsers, userLeaf, wantedLeaves, type LeafName } from './wanted.ts';
 
-export async function storedOf(
+export async function readStoredCertificates(
   kube: Kube,
   cluster: EtcdCluster,
   domain: string,
-): Promise<{ readonly stored: Omit<Stored, 'lost' | 'members'>; readonly taken: readonly string[] }> {
+): Promise<{ readonly stored: Omit<StoredCertificates, 'lost' | 'members'>; readonly taken: readonly string[] }> {
   const { namespace = '', name = '' } = cluster.metadata ?? {};
   const names = tlsNames(name);
-  const read = (secret: string) => orAbsent(kube.get(secrets, { namespace, name: secret }));
+  const read = (secret: string) => orAbsent(kube.get(secretKind, { namespace, name: secret }));
   const wanted = wantedLeaves(cluster, domain);
   const [trust, peer, client, ...leaves] = await Promise.all([
-    orAbsent(kube.get(configMaps, { namespace, name: names.trust })),
+    orAbsent(kube.get(configMapKind, { namespace, name: names.trust })),
     read(names.peerAuthority),
     read(names.clientAuthority),
     ...wanted.map(({ secret }) => read(secret)),
   ]);
   const found = [trust, peer, client, ...leaves].filter((object) => object !== undefined);
-  const former = await formerLeaves(cluster, trust, read);
+  const former = await readFormerUserLeaves(cluster, trust, read);
   const byName = wanted.flatMap((leaf, index): [LeafName, Secret][] => {
     const secret = leaves[index];
     return secret === undefined ? [] : [[leaf.name, secret]];
@@ -36,32 +36,32 @@ export async function storedOf(
       ...(trust === undefined ? {} : { trust }),
     },
     taken: found
-      .filter((object) => !isOurs(name, object))
+      .filter((object) => !isManagedForCluster(name, object))
       .map((object) => `${object.kind ?? 'Secret'}/${object.metadata?.name ?? ''}`),
   };
 }
 
 /** Secrets of users that the spec no longer lists. */
-async function formerLeaves(
+async function readFormerUserLeaves(
   cluster: EtcdCluster,
   trust: ConfigMap | undefined,
   read: (secret: string) => Promise<Secret | undefined>,
 ): Promise<readonly [LeafName, Secret][]> {
   const name = cluster.metadata?.name ?? '';
   const wanted = certificateUsers(cluster);
-  const noted = (trust && publishedIn(trust))?.users ?? [];
+  const noted = (trust && parsePublishedTrust(trust))?.users ?? [];
   const found = await Promise.all(
     noted
       .filter((user) => !wanted.includes(user))
       .map(async (user): Promise<readonly [LeafName, Secret][]> => {
         const leaf = userLeaf(name, user);
         const secret = await read(leaf.secret);
-        return secret !== undefined && isOurs(name, secret) ? [[leaf.name, secret]] : [];
+        return secret !== undefined && isManagedForCluster(name, secret) ? [[leaf.name, secret]] : [];
       }),
   );
   return found.flat();
 }
 
 /** Whether the operator made this object for a cluster of this name. Not by UID: an earlier such cluster left the CA together with its PVCs. */
-export const isOurs = (cluster: string, { metadata }: KubeObject): boolean =>
+export const isManagedForCluster = (cluster: string, { metadata }: KubeObject): boolean =>
   metadata?.labels?.[labels.managedBy] === 'etcd-operator' && metadata.labels[labels.cluster] === cluster;

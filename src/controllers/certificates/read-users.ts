@@ -1,46 +1,46 @@
 // Reads the EtcdUsers of a cluster, but only while a change of its CAs waits for them, or a new user needs a free name: there can be hundreds.
 import { usernamesOf } from '../../crd/helpers/accounts.ts';
-import { grantsName, readGrants } from '../../crd/helpers/grants.ts';
+import { grantsConfigMapName, readGrants } from '../../crd/helpers/grants.ts';
 import { etcdUsers } from '../../crd/kinds.ts';
-import { orAbsent, orUnknown } from '../../kube/absent.ts';
+import { orAbsent, orAbsentOrForbidden } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
-import { configMaps } from '../../kube/objects.ts';
-import { userLists, type UserScopes } from '../shared/cluster-users.ts';
+import { configMapKind } from '../../kube/objects.ts';
+import { userListOptions, type UserScopes } from '../shared/cluster-users.ts';
 import type { ObservedCertificates } from './observed.ts';
-import { secretsOfUsers } from './readers.ts';
+import { userSecretStatesOf } from './readers.ts';
 import { certificateUsers, userLeaf } from './wanted.ts';
 
 /** Adds the state of the EtcdUsers' Secrets while the CAs change. An operator that is not allowed to list them has written no Secret for them. */
-export async function withUsers(
+export async function withUserSecrets(
   { kube, ...scopes }: UserScopes & { readonly kube: Kube },
   seen: ObservedCertificates,
 ): Promise<ObservedCertificates> {
-  const o = await withWithheld(kube, seen);
-  if (!isChanging(o)) return o;
+  const o = await withWithheldLeaves(kube, seen);
+  if (!isAuthorityChanging(o)) return o;
   const lists = await Promise.all(
-    userLists(scopes, o.cluster).lists.map((list) => orUnknown(kube.list(etcdUsers, list))),
+    userListOptions(scopes, o.cluster).lists.map((list) => orAbsentOrForbidden(kube.list(etcdUsers, list))),
   );
   const all = lists.flatMap((list) => list?.items ?? []);
-  return { ...o, users: secretsOfUsers(o.cluster, all) };
+  return { ...o, users: userSecretStatesOf(o.cluster, all) };
 }
 
 /**
  * Adds the new user certificates whose name an EtcdUser holds. The first one keeps a name, so a certificate that exists is renewed, and only a new one needs
  * the notes.
  */
-async function withWithheld(kube: Kube, o: ObservedCertificates): Promise<ObservedCertificates> {
+async function withWithheldLeaves(kube: Kube, o: ObservedCertificates): Promise<ObservedCertificates> {
   const { namespace = '', name = '' } = o.cluster.metadata ?? {};
   const missing = certificateUsers(o.cluster)
     .map((user) => userLeaf(name, user))
     .filter((leaf) => o.leaves[leaf.name] === undefined);
   if (missing.length === 0) return o;
-  const notes = await orAbsent(kube.get(configMaps, { namespace, name: grantsName(name) }));
+  const notes = await orAbsent(kube.get(configMapKind, { namespace, name: grantsConfigMapName(name) }));
   const { grants } = readGrants(notes ?? {});
   const held = grants.filter(({ taken }) => taken === undefined).flatMap(usernamesOf);
   return { ...o, withheld: missing.filter(({ commonName }) => held.includes(commonName)).map((leaf) => leaf.name) };
 }
 
-function isChanging({ now, authorities, issued, leaves }: ObservedCertificates): boolean {
+function isAuthorityChanging({ now, authorities, issued, leaves }: ObservedCertificates): boolean {
   const { next, former, formerUntil = 0 } = authorities.client;
   const isCopyDue = issued !== undefined && issued.files !== leaves.server?.files;
   return next !== undefined || (former.length > 0 && now >= formerUntil) || isCopyDue;

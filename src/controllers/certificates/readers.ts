@@ -1,52 +1,59 @@
 // Whether applications have read what the operator last wrote for them. The Secrets of EtcdUsers follow the Secret in `status.tls.clientSecret`.
 // Danger avoided: members show a certificate of a CA that an application does not know, or forget the CA of its certificate. Pure.
-import { accessOf, clusterOfUser } from '../../crd/helpers/access.ts';
+import { resolveUserAccess, clusterOfUser } from '../../crd/helpers/access.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { hash } from '../../values/hash.ts';
-import { same } from '../../values/same.ts';
-import { milliseconds } from '../../values/time.ts';
-import type { ObservedCertificates, UserSecret } from './observed.ts';
+import { deepEqual } from '../../values/same.ts';
+import { parseTimeMs } from '../../values/time.ts';
+import type { ObservedCertificates, UserSecretState } from './observed.ts';
 
 /** Kubelets and applications read changed Secrets within this time. */
-export const readMs = 600_000;
+export const secretPropagationMs = 600_000;
 
 /** The longest wait for the Secrets of EtcdUsers. A tenant can keep the operator from its Secret, and that must not keep a stolen CA trusted. */
-const patienceMs = 6 * 3_600_000;
+const maxUserWaitMs = 6 * 3_600_000;
 
 /** The state of each EtcdUser's Secret, by its status, because a tenant can edit the Secret. A user that has lost its delegation does not count. */
-export const secretsOfUsers = (cluster: EtcdCluster, all: readonly EtcdUser[]): readonly UserSecret[] =>
+export const userSecretStatesOf = (cluster: EtcdCluster, all: readonly EtcdUser[]): readonly UserSecretState[] =>
   all
     .filter((user) =>
-      same(clusterOfUser(user), { namespace: cluster.metadata?.namespace, name: cluster.metadata?.name }),
+      deepEqual(clusterOfUser(user), { namespace: cluster.metadata?.namespace, name: cluster.metadata?.name }),
     )
-    .filter((user) => accessOf(user, cluster).refusal?.reason !== 'NotDelegated')
+    .filter((user) => resolveUserAccess(user, cluster).refusal?.reason !== 'NotDelegated')
     .flatMap(({ status }) => status?.secret ?? [])
     .map(({ authorities, issuer, caChangeTime = '' }) => ({
       authorities,
       issuer,
-      changedAt: milliseconds(caChangeTime) || 0,
+      changedAt: parseTimeMs(caChangeTime) || 0,
     }));
 
 /** Whether all applications have had time to load the current client CAs and certificates. */
-export function haveRead({ now, leaves: { client }, authorities, users = [] }: ObservedCertificates): boolean {
-  if (client === undefined || now - client.writtenAt < readMs) return false;
+export function haveClientsReloaded({
+  now,
+  leaves: { client },
+  authorities,
+  users = [],
+}: ObservedCertificates): boolean {
+  if (client === undefined || now - client.writtenAt < secretPropagationMs) return false;
   // Without a key, some users can follow only after the next step.
-  if (authorities.client.issuer === undefined || now - client.writtenAt >= patienceMs) return true;
+  if (authorities.client.issuer === undefined || now - client.writtenAt >= maxUserWaitMs) return true;
   const [bundle, issuer] = [hash(client.bundle), client.certificate?.issuer];
   return users.every(
     (user) =>
-      user.authorities === bundle && [undefined, issuer].includes(user.issuer) && now - user.changedAt >= readMs,
+      user.authorities === bundle &&
+      [undefined, issuer].includes(user.issuer) &&
+      now - user.changedAt >= secretPropagationMs,
   );
 }
 
 /** When the next wait for a Secret to be read ends, if there is one; milliseconds since the epoch. `nextAt`: when the next CAs were created. */
-export function nextReadAt(
+export function nextPropagationEnd(
   { now, leaves, users = [] }: ObservedCertificates,
   nextAt: readonly number[],
 ): number | undefined {
   const leavesWritten = [leaves.client, leaves.server].flatMap((leaf) => leaf?.writtenAt ?? []);
   const lastUser = users.reduce((last, { changedAt }) => Math.max(last, changedAt), 0);
-  const ends = [...nextAt, ...leavesWritten, lastUser].map((at) => at + readMs).filter((end) => end > now);
+  const ends = [...nextAt, ...leavesWritten, lastUser].map((at) => at + secretPropagationMs).filter((end) => end > now);
   return ends.length === 0 ? undefined : Math.min(...ends);
 }

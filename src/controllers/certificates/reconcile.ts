@@ -2,71 +2,76 @@
 // status. So this controller has no status to write, and does not use `runReconcile`.
 import { etcdClusters } from '../../crd/kinds.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
-import { disposition, isInEndingNamespace, isRefusal } from '../../errors.ts';
+import { dispositionOf, isTerminatingNamespaceError, isKubeRejection } from '../../errors.ts';
 import { orAbsent } from '../../kube/absent.ts';
-import type { Told } from '../../kube/events.ts';
+import type { EventContent } from '../../kube/events.ts';
 import type { Name } from '../../kube/kube.ts';
-import { configMaps } from '../../kube/objects.ts';
+import { configMapKind } from '../../kube/objects.ts';
 import { rfc3339 } from '../../values/time.ts';
-import { observeAgainMs, type PassPorts } from '../runtime/passes.ts';
-import { executeCertificateStep, noteRefusal } from './act.ts';
-import type { Glance } from './glances.ts';
+import { observeAgainMs, type ReconcilePorts } from '../runtime/passes.ts';
+import { executeCertificateStep, recordCertificateRefusal } from './act.ts';
+import type { SecretPoll } from './glances.ts';
 import { observeCertificates, type ObservedWithKeys, type CertificateSources } from './observe.ts';
 import type { ObservedCertificates } from './observed.ts';
-import { durationOf, planCertificates, readersReadyAt, type CertificateStep } from './plan.ts';
-import type { Side } from './wanted.ts';
+import { certificateDurationMs, planCertificates, nextPropagationEndOf, type CertificateStep } from './plan.ts';
+import type { TlsSide } from './wanted.ts';
 
-export type CertificatePorts = PassPorts<CertificateSources>;
+export type CertificatePorts = ReconcilePorts<CertificateSources>;
 
 /** Time between idle reconciles. Certificates are renewed weeks before they expire, but a person can change or delete a Secret, and no watch tells. */
-const idleMs = 300_000;
+const idleRequeueMs = 300_000;
 /** The same with a revocation list or a problem: a revoked client must not connect for long, and time ends some problems. */
-const listMs = 60_000;
+const shortRequeueMs = 60_000;
 /** Poll interval while there is a problem: somebody corrects the Secret now. */
-const problemMs = 10_000;
+const problemPollMs = 10_000;
 /** Poll interval for Secrets that the spec names: somebody renews one, and waits for the result. */
-const givenMs = 30_000;
+const userSecretPollMs = 30_000;
 /** Poll interval during a trial. A member that tries a bad certificate refuses clients for this long. */
-const trialMs = 1_000;
+const trialPollMs = 1_000;
 
 /** Reconciles the cluster `namespace/name`. A throw makes the queue back off. Resolves to the Secrets to poll until the next full reconcile. */
-export async function reconcileCertificates(ports: CertificatePorts, key: string): Promise<Glance | undefined> {
+export async function reconcileCertificates(ports: CertificatePorts, key: string): Promise<SecretPoll | undefined> {
   const [namespace = '', name = ''] = key.split('/');
   const seen = await observeCertificates(ports.sources, { namespace, name }).catch((error: unknown) =>
     reportRefusal(ports, { namespace, name }, error),
   );
   if (seen === undefined) return undefined;
   try {
-    if (!(await actOnCertificates(ports, seen))) return rest(ports, key, seen);
+    if (!(await actOnCertificates(ports, seen))) return scheduleIdleReconcile(ports, key, seen);
     ports.later(key, 0);
   } catch (error) {
-    if (disposition(error) !== 'observeAgain') return reportRefusal(ports, { namespace, name }, error);
+    if (dispositionOf(error) !== 'observeAgain') return reportRefusal(ports, { namespace, name }, error);
     ports.later(key, observeAgainMs);
   }
   return undefined;
 }
 
-function rest(ports: CertificatePorts, key: string, { observed: o, given }: ObservedWithKeys): Glance | undefined {
+function scheduleIdleReconcile(
+  ports: CertificatePorts,
+  key: string,
+  { observed: o, given }: ObservedWithKeys,
+): SecretPoll | undefined {
   // Problems that are still unreported: the ConfigMap for them belongs to others.
-  tellProblems(ports, o);
-  const soonMs = nextLookAtMembers(o);
+  reportNewProblems(ports, o);
+  const soonMs = nextMemberProbeMs(o);
   if (soonMs !== undefined) {
     ports.later(key, soonMs);
     return undefined;
   }
   const hasProblem = o.problems.length > 0;
-  const usualMs = hasProblem || o.cluster.spec.tls?.client.revocationListSecret !== undefined ? listMs : idleMs;
-  const until = Math.min(o.now + usualMs, readersReadyAt(o) ?? Infinity);
-  ports.later(key, Math.min(until - o.now, hasProblem ? problemMs : Infinity));
+  const usualMs =
+    hasProblem || o.cluster.spec.tls?.client.revocationListSecret !== undefined ? shortRequeueMs : idleRequeueMs;
+  const until = Math.min(o.now + usualMs, nextPropagationEndOf(o) ?? Infinity);
+  ports.later(key, Math.min(until - o.now, hasProblem ? problemPollMs : Infinity));
   if (o.taken.length > 0 || Object.keys(given).length === 0) return undefined;
-  return { given, until, everyMs: hasProblem ? problemMs : givenMs };
+  return { given, until, everyMs: hasProblem ? problemPollMs : userSecretPollMs };
 }
 
 /** When to connect to members again: during a trial, and while the next certificate waits for a member that answers. */
-function nextLookAtMembers({ trial, members }: ObservedCertificates): number | undefined {
-  if (trial !== undefined) return trialMs;
+function nextMemberProbeMs({ trial, members }: ObservedCertificates): number | undefined {
+  if (trial !== undefined) return trialPollMs;
   return members.length > 0 && members.every(({ connection }) => connection.kind !== 'Answered')
-    ? problemMs
+    ? problemPollMs
     : undefined;
 }
 
@@ -77,19 +82,26 @@ async function reportRefusal(
   error: unknown,
 ): Promise<never> {
   const cluster =
-    isRefusal(error) && !isInEndingNamespace(error) ? await orAbsent(sources.kube.get(etcdClusters, at)) : undefined;
+    isKubeRejection(error) && !isTerminatingNamespaceError(error)
+      ? await orAbsent(sources.kube.get(etcdClusters, at))
+      : undefined;
   if (cluster !== undefined) {
-    const words = String(error).replaceAll('\n', ' ').replace(beforeQuota, '');
-    onNews(cluster, failed(`The operator cannot issue or renew certificates: ${words}.`));
-    await noteRefusal(kube, cluster, await orAbsent(sources.kube.get(configMaps, trustOf(at))), words);
+    const words = String(error).replaceAll('\n', ' ').replace(textBeforeQuota, '');
+    onNews(cluster, failureEvent(`The operator cannot issue or renew certificates: ${words}.`));
+    await recordCertificateRefusal(
+      kube,
+      cluster,
+      await orAbsent(sources.kube.get(configMapKind, trustConfigMapName(at))),
+      words,
+    );
   }
   throw error;
 }
 
 /** Matches the start of a quota error. A message has room for the name and the numbers of the quota only without it. */
-const beforeQuota = /^.*?(?=exceeded quota)/;
+const textBeforeQuota = /^.*?(?=exceeded quota)/;
 
-const trustOf = ({ namespace, name }: Required<Name>): Name => ({ namespace, name: tlsNames(name).trust });
+const trustConfigMapName = ({ namespace, name }: Required<Name>): Name => ({ namespace, name: tlsNames(name).trust });
 
 /** Plans and executes the next steps. Resolves to false if there was nothing to do. */
 async function actOnCertificates(ports: CertificatePorts, seen: ObservedWithKeys): Promise<boolean> {
@@ -99,38 +111,40 @@ async function actOnCertificates(ports: CertificatePorts, seen: ObservedWithKeys
   for (const step of steps) {
     mayWrite(cluster.metadata?.namespace ?? '');
     await executeCertificateStep(kube, seen, step);
-    const news = newsOf(seen.observed, step);
+    const news = stepMessageOf(seen.observed, step);
     const reason = step.kind === 'Delete' ? 'CertificateDeleted' : 'CertificateIssued';
     if (news !== undefined) onNews(cluster, { type: 'Normal', reason, message: news });
-    const trialNews = newsOfTrial(step);
+    const trialNews = trialEventOf(step);
     if (trialNews !== undefined) onNews(cluster, trialNews);
-    if (step.kind === 'Publish') tellProblems(ports, seen.observed);
+    if (step.kind === 'Publish') reportNewProblems(ports, seen.observed);
   }
   return steps.length > 0;
 }
 
-function tellProblems({ onNews }: CertificatePorts, { cluster, problems, reported }: ObservedCertificates): void {
-  for (const problem of problems) if (!reported.includes(problem)) onNews(cluster, failed(problem));
+function reportNewProblems({ onNews }: CertificatePorts, { cluster, problems, reported }: ObservedCertificates): void {
+  for (const problem of problems) if (!reported.includes(problem)) onNews(cluster, failureEvent(problem));
 }
 
-const failed = (message: string): Told => ({ type: 'Warning', reason: 'CertificatesFailed', message });
+const failureEvent = (message: string): EventContent => ({ type: 'Warning', reason: 'CertificatesFailed', message });
 
 /** The Event for a step of a trial. A trial that has failed is a problem, which has its own Event. */
-function newsOfTrial(step: CertificateStep): Told | undefined {
-  const issued = (message: string): Told => ({ type: 'Normal', reason: 'CertificateIssued', message });
+function trialEventOf(step: CertificateStep): EventContent | undefined {
+  const issued = (message: string): EventContent => ({ type: 'Normal', reason: 'CertificateIssued', message });
   if (step.kind === 'BeginTrial') return issued(`${step.member} tries the new certificate for clients first.`);
   if (step.kind === 'PassTrial') {
     const why = step.hasAnswered ? `${step.member} has answered a new connection with it` : 'the old one ends soon';
     return issued(`All members get the new certificate: ${why}.`);
   }
   if (step.kind !== 'EndTrial' || step.isLate !== true) return undefined;
-  return failed(`${step.member} has not shown the new certificate within three minutes. The operator tries again.`);
+  return failureEvent(
+    `${step.member} has not shown the new certificate within three minutes. The operator tries again.`,
+  );
 }
 
-function newsOf(o: ObservedCertificates, step: CertificateStep): string | undefined {
+function stepMessageOf(o: ObservedCertificates, step: CertificateStep): string | undefined {
   if (step.kind === 'Issue') {
-    const end = rfc3339(o.now + durationOf(o));
-    return `The operator issued the certificate in Secret ${step.leaf.secret}: ${whyWords[step.why]}. The certificate ends at ${end}.`;
+    const end = rfc3339(o.now + certificateDurationMs(o));
+    return `The operator issued the certificate in Secret ${step.leaf.secret}: ${renewalMessages[step.why]}. The certificate ends at ${end}.`;
   }
   if (step.kind === 'BringBack')
     return `The operator wrote the deleted Secret ${step.leaf.secret} again. Its CA is lost, so the next certificate comes from another CA.`;
@@ -140,15 +154,15 @@ function newsOf(o: ObservedCertificates, step: CertificateStep): string | undefi
   if (step.kind !== 'ChangeAuthority') return undefined;
   if (o.authorities[step.side].isChanged === true)
     return `Somebody has changed Secret ${nameOfAuthority(o, step.side)}. Its CA issues certificates when all members trust it. If the key is not ECDSA P-256, or the CA ends within two years, the operator creates another.${step.side === 'client' ? ' Applications must read ca.crt again.' : ''}`;
-  return `${authorityWords[step.step]} (connections ${step.side === 'peer' ? 'between members' : 'with clients'}).`;
+  return `${authorityMessages[step.step]} (connections ${step.side === 'peer' ? 'between members' : 'with clients'}).`;
 }
 
-function nameOfAuthority({ cluster: { metadata } }: ObservedCertificates, side: Side): string {
+function nameOfAuthority({ cluster: { metadata } }: ObservedCertificates, side: TlsSide): string {
   const { peerAuthority, clientAuthority } = tlsNames(metadata?.name ?? '');
   return side === 'peer' ? peerAuthority : clientAuthority;
 }
 
-const whyWords = {
+const renewalMessages = {
   Missing: 'there was none',
   NewIssuer: 'another CA issues certificates now',
   NewNames: 'its names have changed',
@@ -156,7 +170,7 @@ const whyWords = {
   NotValidYet: 'the old one is not valid yet',
 } as const;
 
-const authorityWords = {
+const authorityMessages = {
   Prepare: 'The operator created a CA. Members trust it after their next restart',
   Switch: 'The new CA issues certificates now, because all members trust it',
   Forget: 'Members no longer need the former CA',

@@ -3,23 +3,23 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../crd/labels.ts';
 import type { ConfigMap, KubeObject, ObjectMeta, Pod, Secret } from '../../kube/objects.ts';
 import {
-  blocksIn,
+  splitPEMCertificates,
   certificateFacts,
-  certificatesIn,
+  parseCertificateBundle,
   type CertificateFacts,
   type KeyPair,
 } from '../../pki/certificate.ts';
-import { bundleIn, decode, pairIn, type SecretData } from '../../pki/secret-data.ts';
+import { caBundleOf, secretFieldText, keyPairOf, type SecretData } from '../../pki/secret-data.ts';
 import { hash } from '../../values/hash.ts';
-import { milliseconds } from '../../values/time.ts';
+import { parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import type { AuthoritySeen, LeafSeen, Owner, Published } from './observed.ts';
-import type { Request } from './cert-manager.ts';
-import type { LeafName, Side } from './wanted.ts';
+import type { ObservedAuthority, ObservedLeaf, OwnerIdentity, PublishedTrust } from './observed.ts';
+import type { CertManagerCertificate } from './cert-manager.ts';
+import type { LeafName, TlsSide } from './wanted.ts';
 
 /** The raw objects, with their keys, by what they are for. Absent where there is no Secret. */
-export interface Stored {
-  readonly authorities: Readonly<Partial<Record<Side, Secret>>>;
+export interface StoredCertificates {
+  readonly authorities: Readonly<Partial<Record<TlsSide, Secret>>>;
   readonly leaves: Readonly<Partial<Record<LeafName, Secret>>>;
   /** Deleted since the last reconcile. */
   readonly lost: Readonly<Partial<Record<LeafName, Secret>>>;
@@ -27,14 +27,14 @@ export interface Stored {
   /** From another issuer than the operator. */
   readonly issued?: Secret;
   /** For cert-manager. */
-  readonly request?: Request;
+  readonly request?: CertManagerCertificate;
   /** The Pods that show clients a certificate. */
   readonly members: readonly Pod[];
   readonly trial?: { readonly member: string; readonly secret: Secret } | undefined;
 }
 
 /** The CAs that members have now, whatever the Secret of the CA says. */
-export interface InUse {
+export interface AuthoritiesInUse {
   /** The CAs that members trust, as PEM. */
   readonly bundle: string;
   /** The digests of the CAs that each running member trusts. */
@@ -44,47 +44,50 @@ export interface InUse {
 }
 
 /** Reads the state of a CA from its Secret. If that is lost, damaged or changed, members still need the CAs that are in use. */
-export function authoritySeen(secret: Secret | undefined, inUse: InUse): AuthoritySeen {
+export function observeAuthority(secret: Secret | undefined, inUse: AuthoritiesInUse): ObservedAuthority {
   const { metadata, data } = secret ?? {};
-  const [issuer, next] = [pairIn(data, 'tls'), pairIn(data, 'next')].map(factsOf);
+  const [issuer, next] = [keyPairOf(data, 'tls'), keyPairOf(data, 'next')].map(factsOf);
   const owners = (metadata?.ownerReferences ?? []).map(({ uid }) => uid);
   const isLost = issuer === undefined && next === undefined;
   if (isLost || !isTrusted(issuer, inUse) || !hasIssuer(data, inUse))
     return {
-      former: certificatesIn(inUse.bundle),
+      former: parseCertificateBundle(inUse.bundle),
       bundle: inUse.bundle,
       owners,
       ...(isLost ? {} : { isChanged: true }),
     };
-  const former = certificatesIn(decode(data, 'former.crt'));
-  return withoutUndefined<AuthoritySeen>({
+  const former = parseCertificateBundle(secretFieldText(data, 'former.crt'));
+  return withoutUndefined<ObservedAuthority>({
     issuer,
     next,
     former,
-    ...untilIn(metadata),
-    bundle: bundleIn(data),
+    ...formerUntilOf(metadata),
+    bundle: caBundleOf(data),
     owners,
   });
 }
 
 /** Whether every member trusts the CA. Only such a CA issues certificates. */
-const isTrusted = (issuer: CertificateFacts | undefined, { trusted }: InUse): boolean =>
+const isTrusted = (issuer: CertificateFacts | undefined, { trusted }: AuthoritiesInUse): boolean =>
   issuer === undefined || trusted.every((digests) => digests.includes(issuer.digest));
 
 /** The Secret still has the CA whose certificates are in use. */
-function hasIssuer(data: SecretData, { bundle, issuer }: InUse): boolean {
-  const kept = certificatesIn(bundleIn(data)).map(({ digest }) => digest);
-  return certificatesIn(bundle).every(({ subject, digest }) => subject !== issuer || kept.includes(digest));
+function hasIssuer(data: SecretData, { bundle, issuer }: AuthoritiesInUse): boolean {
+  const kept = parseCertificateBundle(caBundleOf(data)).map(({ digest }) => digest);
+  return parseCertificateBundle(bundle).every(({ subject, digest }) => subject !== issuer || kept.includes(digest));
 }
 
-function untilIn(metadata: ObjectMeta | undefined): Pick<AuthoritySeen, 'formerUntil'> {
+function formerUntilOf(metadata: ObjectMeta | undefined): Pick<ObservedAuthority, 'formerUntil'> {
   const until = metadata?.annotations?.[annotations.formerUntil];
-  return until === undefined ? {} : { formerUntil: milliseconds(until) };
+  return until === undefined ? {} : { formerUntil: parseTimeMs(until) };
 }
 
 const factsOf = (pair: KeyPair | undefined) => pair && certificateFacts(pair.certificate);
 
-export const ownerOf = ({ apiVersion, kind }: Pick<Owner, 'apiVersion' | 'kind'>, object: KubeObject): Owner => ({
+export const ownerIdentityOf = (
+  { apiVersion, kind }: Pick<OwnerIdentity, 'apiVersion' | 'kind'>,
+  object: KubeObject,
+): OwnerIdentity => ({
   apiVersion,
   kind,
   name: object.metadata?.name ?? '',
@@ -95,24 +98,24 @@ export const ownerOf = ({ apiVersion, kind }: Pick<Owner, 'apiVersion' | 'kind'>
 export const isOwnedBy = (cluster: EtcdCluster, { metadata }: KubeObject): boolean =>
   metadata?.ownerReferences?.some(({ uid }) => uid === cluster.metadata?.uid) === true;
 
-export function leafSeen(cluster: EtcdCluster, secret: Secret): LeafSeen {
+export function observeOwnedLeaf(cluster: EtcdCluster, secret: Secret): ObservedLeaf {
   if (!isOwnedBy(cluster, secret)) return { files: '', bundle: '', writtenAt: 0 };
-  return leafIn(secret);
+  return observeLeaf(secret);
 }
 
-export function leafIn({ metadata, data }: Secret): LeafSeen {
-  const writtenAt = milliseconds(metadata?.annotations?.[annotations.writtenAt] ?? '') || 0;
-  return withoutUndefined<LeafSeen>({
-    certificate: factsOf(pairIn(data, 'tls')),
-    files: hash([decode(data, 'tls.crt'), decode(data, 'tls.key')]),
-    bundle: decode(data, 'ca.crt'),
+export function observeLeaf({ metadata, data }: Secret): ObservedLeaf {
+  const writtenAt = parseTimeMs(metadata?.annotations?.[annotations.writtenAt] ?? '') || 0;
+  return withoutUndefined<ObservedLeaf>({
+    certificate: factsOf(keyPairOf(data, 'tls')),
+    files: hash([secretFieldText(data, 'tls.crt'), secretFieldText(data, 'tls.key')]),
+    bundle: secretFieldText(data, 'ca.crt'),
     writtenAt,
     revocationList: data?.['ca.crl'],
   });
 }
 
 /** Parses the trust ConfigMap. Undefined if it has no CA: then it only has problems. */
-export function publishedIn({ metadata, data = {} }: ConfigMap): Published | undefined {
+export function parsePublishedTrust({ metadata, data = {} }: ConfigMap): PublishedTrust | undefined {
   const notes = metadata?.annotations ?? {};
   const { 'peer-ca.crt': peer = '', 'client-ca.crt': client = '' } = data;
   if (peer === '' && client === '') return undefined;
@@ -124,20 +127,20 @@ export function publishedIn({ metadata, data = {} }: ConfigMap): Published | und
   };
 }
 
-export const problemsIn = ({ metadata }: ConfigMap): readonly string[] =>
+export const parseCertificateProblems = ({ metadata }: ConfigMap): readonly string[] =>
   (metadata?.annotations?.[annotations.certificateProblems] ?? '').split('\n').filter((line) => line !== '');
 
 /** The refusal that Kubernetes gave the last reconcile. Empty if nothing was refused. */
-export const refusalIn = ({ metadata }: ConfigMap): string =>
+export const certificateRefusalOf = ({ metadata }: ConfigMap): string =>
   metadata?.annotations?.[annotations.certificateRefusal] ?? '';
 
-export const dataOf = ({ bundles }: Published): Record<string, string> => ({
+export const trustConfigMapData = ({ bundles }: PublishedTrust): Record<string, string> => ({
   'peer-ca.crt': bundles.peer,
   'client-ca.crt': bundles.client,
 });
 
 /** Name, labels and annotations of a certificate Secret or the trust ConfigMap. Without owners: those differ. */
-export function metadataOf({ metadata, spec }: EtcdCluster, name: string): ObjectMeta {
+export function certificateMetadataOf({ metadata, spec }: EtcdCluster, name: string): ObjectMeta {
   const inherited = spec.inheritedMetadata ?? {};
   return {
     name,
@@ -154,4 +157,5 @@ export function metadataOf({ metadata, spec }: EtcdCluster, name: string): Objec
 }
 
 /** Concatenates PEM bundles without repeated certificates. */
-export const joined = (...bundles: readonly string[]): string => [...new Set(bundles.flatMap(blocksIn))].join('');
+export const joinPemBundles = (...bundles: readonly string[]): string =>
+  [...new Set(bundles.flatMap(splitPEMCertificates))].join('');

@@ -4,27 +4,27 @@
 import { annotations } from '../../crd/labels.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { Bug, KubeError } from '../../errors.ts';
-import type { Identity } from '../../etcd/credentials.ts';
+import type { ClientIdentity } from '../../etcd/credentials.ts';
 import type { Endpoint } from '../../etcd/etcd.ts';
-import type { NewConnection } from '../../etcd/new-connection.ts';
+import type { TLSProbeResult } from '../../etcd/new-connection.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
-import { pods, secrets, type Pod, type Secret } from '../../kube/objects.ts';
-import { decode, encode, pairIn } from '../../pki/secret-data.ts';
-import { milliseconds, rfc3339 } from '../../values/time.ts';
-import type { FailedTrial, MemberTried, ObservedCertificates } from './observed.ts';
-import { isOurs } from './read-stored.ts';
-import { leafIn, metadataOf, ownerOf, type Stored } from './stored.ts';
-import type { TrialStep } from './trial.ts';
+import { podKind, secretKind, type Pod, type Secret } from '../../kube/objects.ts';
+import { secretFieldText, encodeSecretData, keyPairOf } from '../../pki/secret-data.ts';
+import { parseTimeMs, rfc3339 } from '../../values/time.ts';
+import type { FailedCertificateTrial, MemberTlsProbe, ObservedCertificates } from './observed.ts';
+import { isManagedForCluster } from './read-stored.ts';
+import { observeLeaf, certificateMetadataOf, ownerIdentityOf, type StoredCertificates } from './stored.ts';
+import type { CertificateTrialStep } from './trial.ts';
 import { serverLeaf } from './wanted.ts';
-import { at, pairOf, versionOf, writeLeaf, type Seen } from './write.ts';
+import { nameAndNamespaceOf, tlsPairDataOf, withPreconditions, writeLeaf, type CertificateState } from './write.ts';
 
-export type ConnectAnew = (at: Endpoint, identity: Identity) => Promise<NewConnection>;
+export type OpenFreshConnection = (at: Endpoint, identity: ClientIdentity) => Promise<TLSProbeResult>;
 
-const nameOf = (pod: Pod): string => at(pod).name;
+const nameOf = (pod: Pod): string => nameAndNamespaceOf(pod).name;
 
 /** The members that show clients a certificate. */
-export const serving = (all: readonly Pod[]): readonly Pod[] =>
+export const podsWithClientTls = (all: readonly Pod[]): readonly Pod[] =>
   all.filter(({ metadata }) => (metadata?.annotations?.[annotations.clientTLS] ?? 'Off') !== 'Off');
 
 const canTryAlone = (cluster: string, pod: Pod): boolean =>
@@ -32,57 +32,73 @@ const canTryAlone = (cluster: string, pod: Pod): boolean =>
     .flatMap(({ projected }) => projected?.sources ?? [])
     .some(({ secret }) => secret?.name === tlsNames(cluster).trial(nameOf(pod)));
 
-export async function readTrial(kube: Kube, cluster: string, members: readonly Pod[]): Promise<Stored['trial']> {
+export async function readTrial(
+  kube: Kube,
+  cluster: string,
+  members: readonly Pod[],
+): Promise<StoredCertificates['trial']> {
   const found = await Promise.all(
     members.map(async (pod) => {
-      const secret = await orAbsent(kube.get(secrets, { ...at(pod), name: tlsNames(cluster).trial(nameOf(pod)) }));
-      return secret !== undefined && isOurs(cluster, secret) ? [{ member: nameOf(pod), secret }] : [];
+      const secret = await orAbsent(
+        kube.get(secretKind, { ...nameAndNamespaceOf(pod), name: tlsNames(cluster).trial(nameOf(pod)) }),
+      );
+      return secret !== undefined && isManagedForCluster(cluster, secret) ? [{ member: nameOf(pod), secret }] : [];
     }),
   );
   return found.flat()[0];
 }
 
 /** The certificate from before a trial counts as that of the members until the trial is passed. */
-export function asBeforeTrial(leaves: Stored['leaves'], trial: Stored['trial']): Stored['leaves'] {
+export function leavesBeforeTrial(
+  leaves: StoredCertificates['leaves'],
+  trial: StoredCertificates['trial'],
+): StoredCertificates['leaves'] {
   const { server } = leaves;
-  const former = formerIn(trial?.secret);
+  const former = formerPairOf(trial?.secret);
   if (server === undefined || former === undefined) return leaves;
-  return { ...leaves, server: { ...server, data: { ...server.data, ...encode(former) } } };
+  return { ...leaves, server: { ...server, data: { ...server.data, ...encodeSecretData(former) } } };
 }
 
-const formerIn = ({ data }: Partial<Secret> = {}): Record<string, string> | undefined =>
+const formerPairOf = ({ data }: Partial<Secret> = {}): Record<string, string> | undefined =>
   data?.['former.crt'] === undefined
     ? undefined
-    : { 'tls.crt': decode(data, 'former.crt'), 'tls.key': decode(data, 'former.key') };
+    : { 'tls.crt': secretFieldText(data, 'former.crt'), 'tls.key': secretFieldText(data, 'former.key') };
 
-export function trialSeen({ trial, leaves }: Stored): Pick<ObservedCertificates, 'trial' | 'failedTrial'> {
-  const failedTrial = failedIn(leaves.server?.metadata?.annotations?.[annotations.failedTrial]);
+export function observeCertificateTrial({
+  trial,
+  leaves,
+}: StoredCertificates): Pick<ObservedCertificates, 'trial' | 'failedTrial'> {
+  const failedTrial = parseFailedTrial(leaves.server?.metadata?.annotations?.[annotations.failedTrial]);
   return {
-    ...(trial && { trial: { member: trial.member, candidate: leafIn(trial.secret) } }),
+    ...(trial && { trial: { member: trial.member, candidate: observeLeaf(trial.secret) } }),
     ...(failedTrial && { failedTrial }),
   };
 }
 
-function failedIn(note = ''): FailedTrial | undefined {
+function parseFailedTrial(note = ''): FailedCertificateTrial | undefined {
   const [time = '', of = '', member = '', ...words] = note.split(' ');
-  return words.length === 0 ? undefined : { at: milliseconds(time) || 0, of, member, why: words.join(' ') };
+  return words.length === 0 ? undefined : { at: parseTimeMs(time) || 0, of, member, why: words.join(' ') };
 }
 
-const noteOf = ({ at: time, of, member, why }: FailedTrial): string => [rfc3339(time), of, member, why].join(' ');
+const formatFailedTrial = ({ at: time, of, member, why }: FailedCertificateTrial): string =>
+  [rfc3339(time), of, member, why].join(' ');
 
 /** Opens a new TLS connection to each member. During a trial, only to its member. */
-export function tryMembers(connect: ConnectAnew, { observed, stored }: Seen): Promise<readonly MemberTried[]> {
+export function probeMembersTls(
+  connect: OpenFreshConnection,
+  { observed, stored }: CertificateState,
+): Promise<readonly MemberTlsProbe[]> {
   const { name = '', namespace = '' } = observed.cluster.metadata ?? {};
   const { data } = { ...stored.leaves.operator };
-  const pair = pairIn(data, 'tls');
-  const tried = async (pod: Pod): Promise<NewConnection> => {
+  const pair = keyPairOf(data, 'tls');
+  const tried = async (pod: Pod): Promise<TLSProbeResult> => {
     const host = pod.status?.podIP;
     if (pair === undefined || host === undefined || pod.metadata?.deletionTimestamp !== undefined)
       return { kind: 'Silent' };
     const once = () =>
       connect(
         { host, serverName: `${name}-client.${namespace}.svc` },
-        { ...pair, authorities: decode(data, 'ca.crt') },
+        { ...pair, authorities: secretFieldText(data, 'ca.crt') },
       );
     const first = await once();
     // A member that stops ends a connection, too. But it accepts no second one.
@@ -95,13 +111,13 @@ export function tryMembers(connect: ConnectAnew, { observed, stored }: Seen): Pr
   );
 }
 
-function factsOf(cluster: string, pod: Pod): Omit<MemberTried, 'connection'> {
+function factsOf(cluster: string, pod: Pod): Omit<MemberTlsProbe, 'connection'> {
   const { creationTimestamp = '', annotations: notes = {} } = { ...pod.metadata };
   const times = [creationTimestamp, notes[annotations.certificateChangedAt] ?? ''];
   return {
     name: nameOf(pod),
     canTryAlone: canTryAlone(cluster, pod),
-    changedAt: Math.max(...times.map((time) => milliseconds(time) || 0)),
+    changedAt: Math.max(...times.map((time) => parseTimeMs(time) || 0)),
     hasCrashed: hasCrashed(pod),
   };
 }
@@ -115,67 +131,71 @@ const hasCrashed = ({ metadata, status }: Pod): boolean =>
 type Pair = Readonly<Record<string, string>>;
 
 /** Gives the next certificate to one member only. */
-export async function beginTrial(kube: Kube, seen: Seen, member: string, pair: Pair): Promise<void> {
+export async function beginTrial(kube: Kube, seen: CertificateState, member: string, pair: Pair): Promise<void> {
   const { cluster, now } = seen.observed;
-  const { name } = at(cluster);
+  const { name } = nameAndNamespaceOf(cluster);
   const pod = seen.stored.members.find((each) => nameOf(each) === member);
   if (pod === undefined) throw new Bug(`no Pod of ${member} for a trial`);
   const isAlone = canTryAlone(name, pod);
-  const { 'tls.crt': certificate = '', 'tls.key': key = '' } = pairOf(seen.stored.leaves.server);
-  const plain = metadataOf(cluster, tlsNames(name).trial(member));
+  const { 'tls.crt': certificate = '', 'tls.key': key = '' } = tlsPairDataOf(seen.stored.leaves.server);
+  const plain = certificateMetadataOf(cluster, tlsNames(name).trial(member));
   const notes = { ...plain.annotations, [annotations.writtenAt]: rfc3339(now) };
-  await kube.create(secrets, {
+  await kube.create(secretKind, {
     apiVersion: 'v1',
     kind: 'Secret',
     type: 'kubernetes.io/tls',
-    metadata: { ...plain, annotations: notes, ownerReferences: [ownerOf(pods, pod)] },
-    data: encode({ ...pair, ...(isAlone ? {} : { 'former.crt': certificate, 'former.key': key }) }),
+    metadata: { ...plain, annotations: notes, ownerReferences: [ownerIdentityOf(podKind, pod)] },
+    data: encodeSecretData({ ...pair, ...(isAlone ? {} : { 'former.crt': certificate, 'former.key': key }) }),
   });
   if (!isAlone) await patchServer(kube, seen, pair, {});
-  await tellKubelets(kube, [pod], now);
+  await triggerKubeletSync(kube, [pod], now);
 }
 
 /** Gives the certificate of the trial to all members. */
-export async function passTrial(kube: Kube, seen: Seen): Promise<void> {
+export async function passTrial(kube: Kube, seen: CertificateState): Promise<void> {
   const { cluster, domain } = seen.observed;
-  await writeLeaf(kube, seen, serverLeaf(cluster, domain), pairOf(seen.stored.trial?.secret));
+  await writeLeaf(kube, seen, serverLeaf(cluster, domain), tlsPairDataOf(seen.stored.trial?.secret));
   await removeTrial(kube, seen);
 }
 
 /** Rolls the trial back, and records a failure if there was one. */
 export async function endTrial(
   kube: Kube,
-  seen: Seen,
-  { failed }: Extract<TrialStep<never>, { kind: 'EndTrial' }>,
+  seen: CertificateState,
+  { failed }: Extract<CertificateTrialStep<never>, { kind: 'EndTrial' }>,
 ): Promise<void> {
-  const former = formerIn(seen.stored.trial?.secret);
+  const former = formerPairOf(seen.stored.trial?.secret);
   if (former !== undefined || failed !== undefined)
     await patchServer(
       kube,
       seen,
       former ?? {},
-      failed === undefined ? {} : { [annotations.failedTrial]: noteOf(failed) },
+      failed === undefined ? {} : { [annotations.failedTrial]: formatFailedTrial(failed) },
     );
   await removeTrial(kube, seen);
 }
 
-async function patchServer(kube: Kube, { stored }: Seen, pair: Pair, notes: Pair): Promise<void> {
+async function patchServer(kube: Kube, { stored }: CertificateState, pair: Pair, notes: Pair): Promise<void> {
   const { server } = stored.leaves;
   if (server === undefined) return;
-  await kube.patch(secrets, at(server), { metadata: versionOf(server, { annotations: notes }), data: encode(pair) });
+  await kube.patch(secretKind, nameAndNamespaceOf(server), {
+    metadata: withPreconditions(server, { annotations: notes }),
+    data: encodeSecretData(pair),
+  });
 }
 
-async function removeTrial(kube: Kube, { observed, stored: { trial, members } }: Seen): Promise<void> {
-  if (trial !== undefined) await kube.delete(secrets, at(trial.secret), trial.secret.metadata?.uid ?? '');
-  await tellKubelets(kube, members, observed.now);
+async function removeTrial(kube: Kube, { observed, stored: { trial, members } }: CertificateState): Promise<void> {
+  if (trial !== undefined)
+    await kube.delete(secretKind, nameAndNamespaceOf(trial.secret), trial.secret.metadata?.uid ?? '');
+  await triggerKubeletSync(kube, members, observed.now);
 }
 
 /** Annotates the Pods, so that their kubelets refresh the mounted Secrets now. Only saves time: each does so about once a minute. So errors are ignored. */
-export async function tellKubelets(kube: Kube, members: readonly Pod[], now: number): Promise<void> {
+export async function triggerKubeletSync(kube: Kube, members: readonly Pod[], now: number): Promise<void> {
   const notes = { [annotations.certificateChangedAt]: new Date(now).toISOString() };
   for (const pod of members) {
     await kube
-      .patch(pods, at(pod), { metadata: { uid: pod.metadata?.uid ?? '', annotations: notes } })
+      .patch(podKind, nameAndNamespaceOf(pod), { metadata: { uid: pod.metadata?.uid ?? '', annotations: notes } })
       .catch((error: unknown) => {
         if (!(error instanceof KubeError)) throw error;
       });

@@ -2,46 +2,51 @@
 // Danger avoided: a certificate that passes our checks and fails in etcd locks out all clients at once.
 // Why so: docs/decisions/0015-certificates.md
 import type { CertificateFacts } from '../../pki/certificate.ts';
-import { isOverdue } from '../../pki/renewal.ts';
+import { isRenewalOverdue } from '../../pki/renewal.ts';
 import { hash } from '../../values/hash.ts';
-import type { FailedTrial, MemberTried, ObservedCertificates, Trial } from './observed.ts';
+import type { FailedCertificateTrial, MemberTlsProbe, ObservedCertificates, CertificateTrial } from './observed.ts';
 import { serverLeaf } from './wanted.ts';
 
 /** A step of a certificate canary. `D`: the step that would give the next certificate to all members. */
-export type TrialStep<D> =
+export type CertificateTrialStep<D> =
   | { readonly kind: 'BeginTrial'; readonly member: string; readonly due: D }
   /** All members get the certificate of the trial. */
   | { readonly kind: 'PassTrial'; readonly member: string; readonly hasAnswered: boolean }
   /** The member gets the certificate of the others back. */
-  | { readonly kind: 'EndTrial'; readonly member: string; readonly failed?: FailedTrial; readonly isLate?: true };
+  | {
+      readonly kind: 'EndTrial';
+      readonly member: string;
+      readonly failed?: FailedCertificateTrial;
+      readonly isLate?: true;
+    };
 
 /** A kubelet renews files within this time, also if nothing tells it to. */
-const kubeletMs = 90_000;
-const trialMs = 2 * kubeletMs;
+const kubeletSyncMs = 90_000;
+const trialTimeoutMs = 2 * kubeletSyncMs;
 const hourMs = 3_600_000;
 
 /** Puts a trial before the step that changes the members' certificate. `dueIn`: that step for an observation, or undefined if none is due. */
 export function withTrial<D>(
   o: ObservedCertificates,
   dueIn: (o: ObservedCertificates) => D | undefined,
-): D | TrialStep<D> | undefined {
+): D | CertificateTrialStep<D> | undefined {
   const { trial, leaves } = o;
   const due = dueIn(o);
-  if (trial === undefined) return due && begin(o, due);
+  if (trial === undefined) return due && beginTrialIfNeeded(o, due);
   const { member, candidate } = trial;
   const isWanted = due !== undefined && dueIn({ ...o, leaves: { ...leaves, server: candidate } }) === undefined;
-  return isWanted ? judge(o, trial) : { kind: 'EndTrial', member };
+  return isWanted ? evaluateTrial(o, trial) : { kind: 'EndTrial', member };
 }
 
 /** Moves BeginTrial to the end. A quota can refuse the Secret of a trial. That ends the reconcile, and must not stop other certificates. */
-export const trialLast = <S extends { readonly kind: string }>(steps: readonly S[]): readonly S[] =>
+export const sortTrialsLast = <S extends { readonly kind: string }>(steps: readonly S[]): readonly S[] =>
   steps.toSorted((a, b) => Number(a.kind === 'BeginTrial') - Number(b.kind === 'BeginTrial'));
 
-function begin<D>(o: ObservedCertificates, due: D): D | TrialStep<D> | undefined {
+function beginTrialIfNeeded<D>(o: ObservedCertificates, due: D): D | CertificateTrialStep<D> | undefined {
   const shown = o.leaves.server?.certificate;
   if (shown === undefined || shown.endsAt <= o.now) return due;
   const failed = failedTrialOf(o);
-  const member = volunteer(o);
+  const member = chooseTrialMember(o);
   if (failed === undefined && needsNoTrial(o, shown)) return due;
   const isTime = failed === undefined || o.now - failed.at >= Math.min(hourMs, (shown.endsAt - failed.at) / 2);
   return isTime ? member && { kind: 'BeginTrial', member: member.name, due } : undefined;
@@ -52,40 +57,43 @@ function begin<D>(o: ObservedCertificates, due: D): D | TrialStep<D> | undefined
  * have. So one of another issuer waits for them. The operator's own are all alike.
  */
 function needsNoTrial(o: ObservedCertificates, shown: CertificateFacts): boolean {
-  if (isAtItsEnd(shown, o.now)) return true;
-  if (volunteer(o) !== undefined) return false;
-  return o.issued === undefined || isOverdue(shown, o.now) || isOfNoUse(o);
+  if (isAboutToExpire(shown, o.now)) return true;
+  if (chooseTrialMember(o) !== undefined) return false;
+  return o.issued === undefined || isRenewalOverdue(shown, o.now) || isCurrentCertificateUseless(o);
 }
 
 /**
  * Whether most members fail with the certificate that they have, or there are none. Until its kubelet has renewed the files, a member can fail with that of a
  * trial instead.
  */
-function isOfNoUse({ members, owners, now }: ObservedCertificates): boolean {
+function isCurrentCertificateUseless({ members, owners, now }: ObservedCertificates): boolean {
   if (members.length === 0) return !owners.some(({ kind }) => kind === 'PersistentVolumeClaim');
   const failing = members.filter(({ connection, hasCrashed }) => hasCrashed || connection.kind === 'Refused');
-  return 2 * failing.filter(({ changedAt }) => Math.abs(now - changedAt) >= kubeletMs).length > members.length;
+  return 2 * failing.filter(({ changedAt }) => Math.abs(now - changedAt) >= kubeletSyncMs).length > members.length;
 }
 
 /** Whether no time is left for trials that never begin, for example because a quota refuses their Secret. */
-const isAtItsEnd = ({ startsAt, endsAt }: CertificateFacts, now: number): boolean =>
+const isAboutToExpire = ({ startsAt, endsAt }: CertificateFacts, now: number): boolean =>
   endsAt - now < Math.min(hourMs, (endsAt - startsAt) / 10);
 
 /** The member that tries the certificate. It rotates with time, so that one kubelet that hangs stops no renewal. */
-function volunteer({ members, now }: ObservedCertificates): MemberTried | undefined {
+function chooseTrialMember({ members, now }: ObservedCertificates): MemberTlsProbe | undefined {
   const answering = members.filter(({ connection }) => connection.kind === 'Answered');
   const best = answering.some(({ canTryAlone }) => canTryAlone) ? answering.filter((m) => m.canTryAlone) : answering;
-  return best[Math.floor(now / trialMs) % best.length];
+  return best[Math.floor(now / trialTimeoutMs) % best.length];
 }
 
-function judge(o: ObservedCertificates, { member, candidate }: Trial): TrialStep<never> | undefined {
+function evaluateTrial(
+  o: ObservedCertificates,
+  { member, candidate }: CertificateTrial,
+): CertificateTrialStep<never> | undefined {
   const { now, leaves, members } = o;
   const { connection } = members.find(({ name }) => name === member) ?? { connection: silent };
   if (connection.kind === 'Refused')
-    return { kind: 'EndTrial', member, failed: { of: nextOf(o), at: now, member, why: connection.why } };
+    return { kind: 'EndTrial', member, failed: { of: nextCertificateId(o), at: now, member, why: connection.why } };
   if (connection.kind === 'Answered' && connection.shows === candidate.certificate?.digest)
     return { kind: 'PassTrial', member, hasAnswered: true };
-  if (Math.abs(now - candidate.writtenAt) < trialMs) return undefined;
+  if (Math.abs(now - candidate.writtenAt) < trialTimeoutMs) return undefined;
   return isUrgent(o, leaves.server?.certificate)
     ? { kind: 'PassTrial', member, hasAnswered: false }
     : { kind: 'EndTrial', member, isLate: true };
@@ -94,12 +102,12 @@ function judge(o: ObservedCertificates, { member, candidate }: Trial): TrialStep
 const silent = { kind: 'Silent' } as const;
 
 const isUrgent = (o: ObservedCertificates, shown: CertificateFacts | undefined): boolean =>
-  shown === undefined || (isOverdue(shown, o.now) && failedTrialOf(o) === undefined);
+  shown === undefined || (isRenewalOverdue(shown, o.now) && failedTrialOf(o) === undefined);
 
 /** Identifies the next certificate. The operator issues another one for each trial, but from the same CA and with the same names. */
-const nextOf = ({ issued, authorities, cluster, domain }: ObservedCertificates): string =>
+const nextCertificateId = ({ issued, authorities, cluster, domain }: ObservedCertificates): string =>
   issued?.files ?? hash([authorities.client.issuer?.digest, serverLeaf(cluster, domain).names]);
 
 /** The last failed trial, if it was of the certificate that is still the next one. */
-export const failedTrialOf = (o: ObservedCertificates): FailedTrial | undefined =>
-  o.failedTrial?.of === nextOf(o) ? o.failedTrial : undefined;
+export const failedTrialOf = (o: ObservedCertificates): FailedCertificateTrial | undefined =>
+  o.failedTrial?.of === nextCertificateId(o) ? o.failedTrial : undefined;

@@ -2,11 +2,11 @@
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { isServerName } from '../../crd/validate.ts';
-import { canonicalName } from '../../values/server-name.ts';
+import { canonicalServerName } from '../../values/server-name.ts';
 
 /** Each side has its own CA: of connections between members, and of connections with clients. */
-export const sides = ['peer', 'client'] as const;
-export type Side = (typeof sides)[number];
+export const tlsSides = ['peer', 'client'] as const;
+export type TlsSide = (typeof tlsSides)[number];
 
 type FixedName = 'peer' | 'server' | 'operator' | 'client';
 
@@ -14,16 +14,16 @@ type FixedName = 'peer' | 'server' | 'operator' | 'client';
 export type LeafName = FixedName | `user-${string}`;
 
 /** A leaf certificate that the cluster needs: its Secret, subject and names. */
-export interface WantedLeaf {
+export interface DesiredLeafSecret {
   readonly name: LeafName;
-  readonly side: Side;
+  readonly side: TlsSide;
   readonly secret: string;
   readonly commonName: string;
   /** Sorted. */
   readonly names: readonly string[];
 }
 
-export function wantedLeaves(cluster: EtcdCluster, domain: string): readonly WantedLeaf[] {
+export function wantedLeaves(cluster: EtcdCluster, domain: string): readonly DesiredLeafSecret[] {
   const { name = '', namespace = '' } = cluster.metadata ?? {};
   const inDomain = `${namespace}.svc.${domain}`;
   return [
@@ -42,7 +42,7 @@ export const certificateUsers = ({ spec }: EtcdCluster): readonly string[] =>
   (spec.auth?.users ?? []).filter(({ certificate }) => certificate).map(({ name }) => name);
 
 /** The client certificate of an etcd user. etcd takes the common name as the user. */
-export const userLeaf = (cluster: string, user: string): WantedLeaf => ({
+export const userLeaf = (cluster: string, user: string): DesiredLeafSecret => ({
   name: `user-${user}`,
   side: 'client',
   secret: tlsNames(cluster).user(user),
@@ -51,11 +51,11 @@ export const userLeaf = (cluster: string, user: string): WantedLeaf => ({
 });
 
 /** Whether `object` (`Kind/name`) is the Secret of a user's certificate. Without it, the cluster still works. */
-export const isForUser = ({ metadata }: EtcdCluster, object: string): boolean =>
+export const isUserCertificateSecret = ({ metadata }: EtcdCluster, object: string): boolean =>
   object.startsWith(`Secret/${tlsNames(metadata?.name ?? '').user('')}`);
 
 /** The certificate that members show their clients. */
-export function serverLeaf({ metadata, spec }: EtcdCluster, domain: string): WantedLeaf {
+export function serverLeaf({ metadata, spec }: EtcdCluster, domain: string): DesiredLeafSecret {
   const { name = '', namespace = '' } = metadata ?? {};
   // All certificates are renewed on time, also while the spec is wrong.
   const extraNames = (spec.tls?.client.extraNames ?? []).filter(isServerName);
@@ -63,12 +63,12 @@ export function serverLeaf({ metadata, spec }: EtcdCluster, domain: string): Wan
   return leafOf(name, 'server', 'server', names);
 }
 
-const leafOf = (cluster: string, name: FixedName, commonName: string, names: readonly string[]): WantedLeaf => ({
+const leafOf = (cluster: string, name: FixedName, commonName: string, names: readonly string[]): DesiredLeafSecret => ({
   name,
   side: name === 'peer' ? 'peer' : 'client',
   secret: tlsNames(cluster)[name],
   commonName,
-  names: [...new Set(names.map(canonicalName))].sort(),
+  names: [...new Set(names.map(canonicalServerName))].sort(),
 });
 
 function serverNames(name: string, namespace: string, domain: string): readonly string[] {
@@ -89,7 +89,7 @@ function serverNames(name: string, namespace: string, domain: string): readonly 
 }
 
 /** The sides that need certificates: as long as the spec asks for them, or a member still has them. */
-export function sidesInUse({ spec: { tls }, status }: Pick<EtcdCluster, 'spec' | 'status'>): readonly Side[] {
+export function sidesInUse({ spec: { tls }, status }: Pick<EtcdCluster, 'spec' | 'status'>): readonly TlsSide[] {
   const modes = { peer: [tls?.peer.mode, status?.tls?.peerMode], client: [tls?.client.mode, status?.tls?.clientMode] };
-  return sides.filter((side) => modes[side].some((mode) => mode !== undefined && mode !== 'Disabled'));
+  return tlsSides.filter((side) => modes[side].some((mode) => mode !== undefined && mode !== 'Disabled'));
 }

@@ -1,34 +1,34 @@
 // How a Secret with a certificate is written. A write needs the resourceVersion that was read, so two operators never mix their keys.
 import { annotations } from '../../crd/labels.ts';
 import type { Kube } from '../../kube/kube.ts';
-import { secrets, type KubeObject, type ObjectMeta, type Secret } from '../../kube/objects.ts';
+import { secretKind, type KubeObject, type ObjectMeta, type Secret } from '../../kube/objects.ts';
 import { issueRevocationList } from '../../pki/issue.ts';
-import { decode, encode, pairIn } from '../../pki/secret-data.ts';
+import { secretFieldText, encodeSecretData, keyPairOf } from '../../pki/secret-data.ts';
 import { rfc3339 } from '../../values/time.ts';
 import type { ObservedCertificates } from './observed.ts';
-import { besideLeaf } from './plan.ts';
-import { metadataOf, type Stored } from './stored.ts';
-import type { WantedLeaf } from './wanted.ts';
+import { caBundleForLeaf } from './plan.ts';
+import { certificateMetadataOf, type StoredCertificates } from './stored.ts';
+import type { DesiredLeafSecret } from './wanted.ts';
 
 /** An observation together with the raw Secrets. Only `observed` reaches the plan. The keys in `stored` are for the writes. */
-export interface Seen {
+export interface CertificateState {
   readonly observed: ObservedCertificates;
-  readonly stored: Stored;
+  readonly stored: StoredCertificates;
 }
 
-export const pairOf = ({ data }: Partial<Secret> = {}): Record<string, string> => ({
-  'tls.crt': decode(data, 'tls.crt'),
-  'tls.key': decode(data, 'tls.key'),
+export const tlsPairDataOf = ({ data }: Partial<Secret> = {}): Record<string, string> => ({
+  'tls.crt': secretFieldText(data, 'tls.crt'),
+  'tls.key': secretFieldText(data, 'tls.key'),
 });
 
 /** Writes the Secret of a leaf certificate, with the CAs for clients that check it. */
 export async function writeLeaf(
   kube: Kube,
-  seen: Seen,
-  leaf: WantedLeaf,
+  seen: CertificateState,
+  leaf: DesiredLeafSecret,
   pair: Readonly<Record<string, string>>,
 ): Promise<unknown> {
-  const owned = ownedMetadata(seen, leaf.secret);
+  const owned = clusterOwnedMetadata(seen, leaf.secret);
   const hasFailed = seen.observed.failedTrial !== undefined && leaf.name === 'server' && 'tls.crt' in pair;
   const written = {
     [annotations.writtenAt]: rfc3339(seen.observed.now),
@@ -36,18 +36,21 @@ export async function writeLeaf(
   };
   const metadata = { ...owned, annotations: { ...owned.annotations, ...written } };
   const data = {
-    ...encode({ ...pair, 'ca.crt': besideLeaf(seen.observed, leaf) }),
-    ...(await revocationList(seen, leaf)),
+    ...encodeSecretData({ ...pair, 'ca.crt': caBundleForLeaf(seen.observed, leaf) }),
+    ...(await revocationListData(seen, leaf)),
   };
   return writeSecret(kube, seen.stored.leaves[leaf.name], metadata, data);
 }
 
 /** The `ca.crl` entry of the server Secret. Members always have a list: without the file, etcd would refuse every client. */
-async function revocationList({ observed, stored }: Seen, { name }: WantedLeaf): Promise<Record<string, string>> {
+async function revocationListData(
+  { observed, stored }: CertificateState,
+  { name }: DesiredLeafSecret,
+): Promise<Record<string, string>> {
   if (name !== 'server') return {};
   const known = observed.revocationList ?? observed.leaves.server?.revocationList;
   if (known !== undefined) return { 'ca.crl': known };
-  const authority = pairIn(stored.authorities.client?.data, 'tls');
+  const authority = keyPairOf(stored.authorities.client?.data, 'tls');
   return authority === undefined
     ? {}
     : { 'ca.crl': (await issueRevocationList(authority, observed.now)).toString('base64') };
@@ -59,20 +62,24 @@ export function writeSecret(
   metadata: ObjectMeta,
   data: Readonly<Record<string, string>>,
 ): Promise<unknown> {
-  if (found !== undefined) return kube.patch(secrets, at(found), { metadata: versionOf(found, metadata), data });
-  return kube.create(secrets, { apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', metadata, data });
+  if (found !== undefined)
+    return kube.patch(secretKind, nameAndNamespaceOf(found), { metadata: withPreconditions(found, metadata), data });
+  return kube.create(secretKind, { apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', metadata, data });
 }
 
 /** Metadata with the EtcdCluster as owner, so that Kubernetes deletes the object together with it. */
-export function ownedMetadata({ observed: { cluster, owners } }: Seen, name: string): ObjectMeta {
+export function clusterOwnedMetadata({ observed: { cluster, owners } }: CertificateState, name: string): ObjectMeta {
   const [owner] = owners;
-  return { ...metadataOf(cluster, name), ownerReferences: owner === undefined ? [] : [owner] };
+  return { ...certificateMetadataOf(cluster, name), ownerReferences: owner === undefined ? [] : [owner] };
 }
 
-export const at = ({ metadata }: KubeObject) => ({ namespace: metadata?.namespace ?? '', name: metadata?.name ?? '' });
+export const nameAndNamespaceOf = ({ metadata }: KubeObject) => ({
+  namespace: metadata?.namespace ?? '',
+  name: metadata?.name ?? '',
+});
 
 /** Adds the UID and resourceVersion of the object that was read, as preconditions of a patch. */
-export const versionOf = ({ metadata: found }: KubeObject, metadata: ObjectMeta): ObjectMeta => ({
+export const withPreconditions = ({ metadata: found }: KubeObject, metadata: ObjectMeta): ObjectMeta => ({
   ...metadata,
   uid: found?.uid ?? '',
   resourceVersion: found?.resourceVersion ?? '',

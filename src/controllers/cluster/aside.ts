@@ -1,10 +1,10 @@
 // Executes the background act, which runs in addition to the plan. Its failure does not end the reconcile, and changes no condition of the cluster.
-import { disposition, EtcdError, KubeError } from '../../errors.ts';
+import { dispositionOf, EtcdError, KubeError } from '../../errors.ts';
 import type { Act } from './gates/rule.ts';
 import type { RefusedStep } from './observed/auth/grants.ts';
-import { targetOf, type Step } from './steps/step.ts';
+import { stepTargetOf, type Step } from './steps/step.ts';
 
-export interface Outcome {
+export interface BackgroundOutcome {
   /** The targets of the steps that have succeeded. */
   readonly done: readonly string[];
   /** All steps have succeeded. */
@@ -14,35 +14,38 @@ export interface Outcome {
 }
 
 /** Executes the steps in order. The first failure ends the act, because the notes written after a step say that the step is done. */
-export async function actAside({ steps }: Act, execute: (step: Step) => Promise<void>): Promise<Outcome> {
+export async function runBackgroundAct(
+  { steps }: Act,
+  execute: (step: Step) => Promise<void>,
+): Promise<BackgroundOutcome> {
   const done: string[] = [];
   for (const step of steps) {
     try {
       await execute(step);
     } catch (error) {
       if (!(error instanceof KubeError || error instanceof EtcdError)) throw error;
-      const lasts = disposition(error) === 'retrySlowly' || error.code === 'AlreadyExists';
+      const lasts = dispositionOf(error) === 'retrySlowly' || error.code === 'AlreadyExists';
       return {
         done,
         isWhole: false,
-        ...(lasts ? { refused: { target: targetOf(step), message: error.message } } : {}),
+        ...(lasts ? { refused: { target: stepTargetOf(step), message: error.message } } : {}),
       };
     }
-    done.push(targetOf(step));
+    done.push(stepTargetOf(step));
   }
   return { done, isWhole: true };
 }
 
 /** How long a refused step is remembered. A step that is still wanted is refused again before this time has passed. */
-const refusalCountsMs = 60_000;
+const refusalTtlMs = 60_000;
 
 export const recentRefusals = (all: readonly RefusedStep[], now: number): readonly RefusedStep[] =>
-  all.filter(({ at }) => at <= now && now - at < refusalCountsMs);
+  all.filter(({ at }) => at <= now && now - at < refusalTtlMs);
 
 /** The refused steps after this outcome: drops those that have expired or succeeded, and adds the new one. */
-export const refusalsAfter = (
+export const updateRefusedSteps = (
   all: readonly RefusedStep[],
-  { done, refused }: Outcome,
+  { done, refused }: BackgroundOutcome,
   now: number,
 ): readonly RefusedStep[] => [
   ...recentRefusals(all, now).filter(({ target }) => !done.includes(target) && target !== refused?.target),

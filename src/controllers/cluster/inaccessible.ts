@@ -3,7 +3,7 @@ import { etcdClusters } from '../../crd/kinds.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { ControllerOptions } from '../runtime/loop.ts';
 
-export class Inaccessible {
+export class InaccessibleClusters {
   readonly #options: Pick<ControllerOptions, 'kube' | 'events' | 'metrics'>;
   /** By `namespace/name`: the permission that is missing. Undefined: the Lease of the namespace is refused. */
   readonly #clusters = new Map<string, string | undefined>();
@@ -13,7 +13,7 @@ export class Inaccessible {
   }
 
   /** `denied`: why the operator is not allowed to read the cluster or to write its status. Undefined: it is allowed. */
-  note(key: string, denied: string | undefined): void {
+  recordAccess(key: string, denied: string | undefined): void {
     if (denied === undefined) this.#clusters.delete(key);
     else this.#clusters.set(key, denied);
     this.#options.metrics.inaccessible(this.#clusters.size);
@@ -23,14 +23,14 @@ export class Inaccessible {
    * Reports that the Lease of the cluster's namespace is refused. Without it, the operator writes nothing but an Event. Resolves to whether the cluster
    * exists.
    */
-  async noteRefusedLease(key: string, refusal: Error): Promise<boolean> {
+  async reportRefusedLease(key: string, refusal: Error): Promise<boolean> {
     const { kube, events, metrics } = this.#options;
     const [namespace = '', name = ''] = key.split('/');
     // Before the read, which can be refused too.
     metrics.inaccessible(this.#clusters.set(key, undefined).size);
     const cluster = await orAbsent(kube.get(etcdClusters, { namespace, name }));
     if (cluster === undefined) {
-      this.note(key, undefined);
+      this.recordAccess(key, undefined);
       return false;
     }
     const message = `The status is old, and the operator repairs nothing, until Kubernetes allows its Lease: ${refusal.message}`;

@@ -1,38 +1,38 @@
 // What the operator remembers between reconciles: it saves requests and shows changes. Losing it only delays decisions: timers begin again.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
-import type { KubeError, PasswordRefused } from '../../errors.ts';
-import type { Asked } from '../../etcd/endpoint.ts';
-import { budgetsWithin } from '../runtime/budgets.ts';
+import type { KubeError, PasswordRefusedError } from '../../errors.ts';
+import type { MemberTarget } from '../../etcd/endpoint.ts';
+import { createNamespaceBudgets } from '../runtime/budgets.ts';
 import { OpenOperations } from '../shared/open-operations.ts';
-import { recentRefusals, refusalsAfter, type Outcome } from './aside.ts';
+import { recentRefusals, updateRefusedSteps, type BackgroundOutcome } from './aside.ts';
 import { lagOf, leaderOf } from './assess/members.ts';
-import { noteOf, observationsIn, runningTimers } from './assess/running-timers.ts';
-import { numbersEveryMs } from './assess/space.ts';
-import { isOfKind } from './assess/timers.ts';
-import { snapshotsSeen } from './assess/upgrade-path.ts';
+import { serializeTimers, parseTimerNote, runningTimers } from './assess/running-timers.ts';
+import { sizeUpdateIntervalMs } from './assess/space.ts';
+import { isTimerOfKind } from './assess/timers.ts';
+import { raftSnapshotBaselines } from './assess/upgrade-path.ts';
 import { MemoryBudget } from './scheduling/memory-budget.ts';
 import type { KubeReads } from './observe/kube.ts';
-import type { Observation, Remembered } from './observe/observe.ts';
-import type { Pulse } from './observe/pulse.ts';
-import { SharedNodes } from './observe/shared-nodes.ts';
-import { withRefusal, type RefusedPassword } from './observed/auth/auth.ts';
+import type { Observation, ObservationContext } from './observe/observe.ts';
+import type { HealthProbe } from './observe/pulse.ts';
+import { NodeCache } from './observe/shared-nodes.ts';
+import { withRefusedPassword, type RefusedPassword } from './observed/auth/auth.ts';
 import type { RefusedStep } from './observed/auth/grants.ts';
 import type { EarlierObservation, Observed, Timers } from './observed/observed.ts';
-import { packed } from './scheduling/packed.ts';
+import { compressReads } from './scheduling/packed.ts';
 import type { Plan } from './plan.ts';
-import type { Failure } from './report/plan.ts';
+import type { ReportedFailure } from './report/plan.ts';
 import { WatchedSchedules } from './schedules-watch.ts';
-import { targetOf, type Step } from './steps/step.ts';
+import { stepTargetOf, type Step } from './steps/step.ts';
 import { WatchedUsers } from './users-watch.ts';
 
 /** What is remembered of one cluster. */
-interface Entry {
+interface ClusterEntry {
   reads?: KubeReads | undefined;
   /** When an observation last read all objects. */
   readAt?: number;
   observed?: Observed;
   /** The members that the last observation has asked. */
-  asked?: readonly Asked[];
+  asked?: readonly MemberTarget[];
   /** The cluster is idle until then: a health probe replaces the observation. */
   restsUntil?: number | undefined;
   /** The number of health probes so far. */
@@ -42,7 +42,7 @@ interface Entry {
   /** Aborts the running observation. */
   outdated?: AbortController;
   earlier?: EarlierObservation | undefined;
-  refusal?: Refusal | undefined;
+  refusal?: RecordedFailure | undefined;
   /** Every reconcile since then has failed. */
   failingSince?: number | undefined;
   /** The steps of the last reconcile, and how many reconciles in a row executed the same steps. */
@@ -50,7 +50,7 @@ interface Entry {
   /** The steps of each act of the last minute. */
   acts?: readonly { readonly steps: string; readonly at: number }[];
   /** The member that leadership moved away from last, how often in a row, and when. */
-  moved?: Moved;
+  moved?: LeadershipMoves;
   imagePodsRefused?: RefusedImagePods;
   passwordsRefused?: readonly RefusedPassword[];
   refusedAside?: readonly RefusedStep[];
@@ -58,7 +58,7 @@ interface Entry {
   writtenVersion?: string | undefined;
 }
 
-interface Moved {
+interface LeadershipMoves {
   readonly from: string;
   readonly times: number;
   readonly at: number;
@@ -70,49 +70,49 @@ interface RefusedImagePods extends NonNullable<EarlierObservation['imagePodsRefu
 }
 
 /** Why an act failed, and the reason of its plan. */
-export interface Refusal extends Failure {
+export interface RecordedFailure extends ReportedFailure {
   readonly plan: string;
   /** Kubernetes does not accept the object. */
   readonly isRefused?: boolean;
 }
 
 /** In-memory state of all clusters between reconciles: cached reads, the last observation, timers and failures. Keys are `namespace/name`. */
-export class Memory {
-  readonly #entries = new Map<string, Entry>();
+export class ClusterMemory {
+  readonly #entries = new Map<string, ClusterEntry>();
   readonly #watchesAlive: () => boolean;
   readonly #budget: MemoryBudget;
   readonly schedules = new WatchedSchedules();
-  readonly nodes = new SharedNodes();
+  readonly nodes = new NodeCache();
   readonly users = new WatchedUsers();
   readonly operations = new OpenOperations(() => this.#watchesAlive());
 
   /** `watchesAlive`: every watch has sent something in the last 90 s. So without news nothing has changed. */
-  constructor(watchesAlive: () => boolean, budgets = budgetsWithin()) {
+  constructor(watchesAlive: () => boolean, budgets = createNamespaceBudgets()) {
     this.#watchesAlive = watchesAlive;
     this.#budget = new MemoryBudget(budgets);
   }
 
   /** Serializes the running timers for the next operator process. */
-  note(now: number): string | undefined {
+  handoverNote(now: number): string | undefined {
     const observations = [...this.#entries].flatMap(([key, { earlier }]) =>
       earlier === undefined ? [] : [[key, earlier] as const],
     );
-    return noteOf(new Map(observations), now);
+    return serializeTimers(new Map(observations), now);
   }
 
   /** Resumes the timers in the handover note of the previous operator process. */
   inherit(note: string | undefined, now: number): void {
     this.operations.clear();
-    for (const [key, earlier] of observationsIn(note, now)) this.#entry(key).earlier = earlier;
+    for (const [key, earlier] of parseTimerNote(note, now)) this.#entry(key).earlier = earlier;
   }
 
   /**
    * Returns the input of the next health probe. Undefined: the cluster is not idle, so a full reconcile is due. A probe counts as an observation that sees
    * no timer.
    */
-  pulse(key: string, now: number): Pulse | undefined {
+  beginHealthProbe(key: string, now: number): HealthProbe | undefined {
     const entry = this.#entries.get(key);
-    if (entry === undefined || this.#readsOf(entry, now) === undefined) return undefined;
+    if (entry === undefined || this.#validReads(entry, now) === undefined) return undefined;
     const { observed, earlier, asked = [], restsUntil = 0, pulses = 0 } = entry;
     if (observed === undefined || earlier === undefined || now < earlier.now || now >= restsUntil) return undefined;
     Object.assign(entry, { pulses: pulses + 1, earlier: { ...earlier, now } });
@@ -120,34 +120,35 @@ export class Memory {
   }
 
   /** Marks the cluster as idle until this time, and compresses its cached reads. Undefined: it is not idle. */
-  rests(key: string, until: number | undefined): void {
+  setIdleUntil(key: string, until: number | undefined): void {
     const entry = this.#entry(key);
     entry.restsUntil = until;
-    if (until !== undefined && entry.reads !== undefined) entry.reads = packed(entry.reads);
+    if (until !== undefined && entry.reads !== undefined) entry.reads = compressReads(entry.reads);
   }
 
   /** The cached reads, unless a watch is down or they are stale. */
-  #readsOf(entry: Entry, now: number): KubeReads | undefined {
-    return this.#watchesAlive() && !isOld(entry, now) ? entry.reads : undefined;
+  #validReads(entry: ClusterEntry, now: number): KubeReads | undefined {
+    return this.#watchesAlive() && !hasStaleReads(entry, now) ? entry.reads : undefined;
   }
 
   /** Returns what the new observation can reuse, and resets the change flag, the idle time and the abort signal. */
-  recall(key: string, now: number): Remembered {
+  beginObservation(key: string, now: number): ObservationContext {
     const entry = this.#entry(key);
     const { earlier, refusal, observed: last } = entry;
-    const reads = this.#readsOf(entry, now);
+    const reads = this.#validReads(entry, now);
     if (reads === undefined) entry.readAt = now;
     entry.changed = false;
     entry.restsUntil = undefined;
     entry.outdated = new AbortController();
     // If the clock was set back by an hour, every timer would need an hour more.
-    const isFresh = earlier !== undefined && now - earlier.now < longestMs && earlier.now - now < setBackMs;
+    const isFresh =
+      earlier !== undefined && now - earlier.now < maxObservationGapMs && earlier.now - now < maxClockSetbackMs;
     return {
       ...(reads === undefined ? {} : { reads }),
-      ...(isFresh ? { earlier: { ...earlier, ...lately(entry, now) } } : {}),
+      ...(isFresh ? { earlier: { ...earlier, ...recentAttempts(entry, now) } } : {}),
       ...(last === undefined ? {} : { last }),
-      scheduled: this.schedules.name(key),
-      hasEtcdUsers: this.users.name(key),
+      scheduled: this.schedules.refersTo(key),
+      hasEtcdUsers: this.users.refersTo(key),
       outdated: entry.outdated.signal,
       ...(refusal === undefined ? {} : { refused: { plan: refusal.plan, message: refusal.message } }),
     };
@@ -170,25 +171,26 @@ export class Memory {
 
   /** The clusters (`namespace/name`) with a Pod on this node. */
   clustersOn(node: string): readonly string[] {
-    const isOn = ({ observed }: Entry): boolean => observed?.members.some(({ pod }) => pod?.node === node) === true;
+    const isOn = ({ observed }: ClusterEntry): boolean =>
+      observed?.members.some(({ pod }) => pod?.node === node) === true;
     return [...this.#entries].flatMap(([key, entry]) => (isOn(entry) ? [key] : []));
   }
 
   /** Reserves memory for this observation. Returns an error if its namespace is over budget, and then drops the last observation too. */
-  refusalToKeep(key: string, observed: Observed): KubeError | undefined {
-    const refusal = this.#budget.refusalOf(key, observed);
+  reserveObservation(key: string, observed: Observed): KubeError | undefined {
+    const refusal = this.#budget.reserveObservation(key, observed);
     if (refusal !== undefined) Object.assign(this.#entry(key), { observed: undefined, reads: undefined });
     return refusal;
   }
 
   /** Stores the observation. Returns the addresses of members that the previous observation queried, and this one did not. */
-  noteObservation(key: string, { observed, asked }: Observation): readonly string[] {
+  recordObservation(key: string, { observed, asked }: Observation): readonly string[] {
     const entry = this.#entry(key);
     const before = entry.asked ?? [];
     entry.asked = asked;
     entry.observed = observed;
     entry.reads = undefined;
-    entry.earlier = earlierObservation(observed);
+    entry.earlier = toEarlierObservation(observed);
     return hostsOf(before).filter((address) => !hostsOf(asked).includes(address));
   }
 
@@ -201,7 +203,7 @@ export class Memory {
   }
 
   /** Aborts the running observation, because a member begins to terminate. */
-  noteEnd(key: string): void {
+  abortObservation(key: string): void {
     this.#entries.get(key)?.outdated?.abort();
   }
 
@@ -221,7 +223,7 @@ export class Memory {
   }
 
   /** Why the operator could not execute this plan, or one that waits behind this plan. */
-  refusal(key: string, { kind, reason, held }: Plan): Failure | undefined {
+  lastFailure(key: string, { kind, reason, held }: Plan): ReportedFailure | undefined {
     const refusal = this.#entries.get(key)?.refusal;
     if (kind !== 'act' || refusal === undefined) return undefined;
     if (refusal.plan === reason) return refusal;
@@ -229,7 +231,7 @@ export class Memory {
   }
 
   /** Records a failed reconcile, and returns for how long reconciles have failed. After `patienceMs`, the status shows the failure. */
-  failed(key: string, now: number, patienceMs: number, refusal: Refusal): number {
+  recordFailure(key: string, now: number, patienceMs: number, refusal: RecordedFailure): number {
     const entry = this.#entry(key);
     entry.reads = undefined;
     entry.failingSince ??= now;
@@ -244,85 +246,93 @@ export class Memory {
     return failingMs;
   }
 
-  refusedPassword(key: string, now: number, error: PasswordRefused): void {
+  recordRefusedPassword(key: string, now: number, error: PasswordRefusedError): void {
     const entry = this.#entry(key);
     entry.reads = undefined;
-    entry.passwordsRefused = withRefusal(entry.passwordsRefused ?? [], error, now);
+    entry.passwordsRefused = withRefusedPassword(entry.passwordsRefused ?? [], error, now);
   }
 
-  actedAside(key: string, now: number, outcome: Outcome): void {
+  recordBackgroundOutcome(key: string, now: number, outcome: BackgroundOutcome): void {
     const entry = this.#entry(key);
-    const refusedAside = refusalsAfter(entry.refusedAside ?? [], outcome, now);
+    const refusedAside = updateRefusedSteps(entry.refusedAside ?? [], outcome, now);
     Object.assign(entry, { reads: undefined, changed: true, refusedAside });
   }
 
   /** Restarts the timers after a failed observation. `growing` timers continue: a volume that is still too small has been so all the time. */
-  observationFailed(key: string): void {
+  resetTimers(key: string): void {
     const entry = this.#entries.get(key);
     if (entry?.earlier === undefined) return;
-    const lasting = Object.entries(entry.earlier.since).filter(([timer]) => isOfKind(timer, 'growing'));
+    const lasting = Object.entries(entry.earlier.since).filter(([timer]) => isTimerOfKind(timer, 'growing'));
     entry.earlier = { ...entry.earlier, since: Object.fromEntries(lasting) };
   }
 
   /** Counts a planned leadership transfer. Called before the steps, so a transfer also counts when it fails: some never succeed. */
-  trying(key: string, o: Observed, planned: readonly Step[]): void {
+  recordLeadershipMove(key: string, o: Observed, planned: readonly Step[]): void {
     if (!planned.some(({ kind }) => kind === 'MoveLeader')) return;
     const entry = this.#entry(key);
     const from = leaderOf(o)?.listed?.id ?? '';
-    const before = lately(entry, o.now).moved;
+    const before = recentAttempts(entry, o.now).moved;
     entry.moved = { from, times: before?.from === from ? before.times + 1 : 1, at: o.now };
   }
 
   /** Returns how many reconciles have executed the same steps: in a row, and in the last minute. */
-  carriedOut(key: string, now: number, planned: readonly Step[]): { readonly inARow: number; readonly lately: number } {
+  recordExecutedSteps(
+    key: string,
+    now: number,
+    planned: readonly Step[],
+  ): { readonly inARow: number; readonly lately: number } {
     const entry = this.#entry(key);
-    const steps = planned.map((step) => `${step.kind} ${targetOf(step)}`).join();
+    const steps = planned.map((step) => `${step.kind} ${stepTargetOf(step)}`).join();
     const inARow = entry.carriedOut?.steps === steps ? entry.carriedOut.times + 1 : 1;
     entry.carriedOut = { steps, times: inARow };
-    entry.acts = [...(entry.acts ?? []), { steps, at: now }].filter(({ at }) => now - at < latelyMs).slice(-mostActs);
+    entry.acts = [...(entry.acts ?? []), { steps, at: now }]
+      .filter(({ at }) => now - at < repeatWindowMs)
+      .slice(-maxRecordedActs);
     return { inARow, lately: entry.acts.filter((each) => each.steps === steps).length };
   }
 
   /** Caches the written cluster, and remembers its resourceVersion to recognize the watch event of this write. */
-  reported(key: string, reads: KubeReads, written: EtcdCluster): void {
+  recordStatusWrite(key: string, reads: KubeReads, written: EtcdCluster): void {
     const entry = this.#entry(key);
-    if (!entry.changed) entry.reads = this.#budget.ifRoom(key, { ...reads, cluster: written });
-    if (entry.earlier !== undefined) entry.earlier = withNumbersWritten(entry.earlier);
+    if (!entry.changed) entry.reads = this.#budget.reserveReads(key, { ...reads, cluster: written });
+    if (entry.earlier !== undefined) entry.earlier = withSizesWritten(entry.earlier);
     entry.writtenVersion = written.metadata?.resourceVersion;
   }
 
   /** Clears the failure state after a successful reconcile. Keeps the cached reads only if there was no act and no change. */
-  succeeded(key: string, observation: Observation, plan: Plan): void {
+  recordSuccess(key: string, observation: Observation, plan: Plan): void {
     const entry = this.#entry(key);
     if (plan.kind !== 'act') entry.carriedOut = undefined;
     entry.reads =
-      plan.kind === 'act' || entry.changed ? undefined : (entry.reads ?? this.#budget.ifRoom(key, observation.reads));
+      plan.kind === 'act' || entry.changed
+        ? undefined
+        : (entry.reads ?? this.#budget.reserveReads(key, observation.reads));
     entry.failingSince = undefined;
     if (plan.kind !== 'act' || plan.reason === entry.refusal?.plan) entry.refusal = undefined;
   }
 
-  #entry(key: string): Entry {
+  #entry(key: string): ClusterEntry {
     const entry = this.#entries.get(key) ?? { changed: false };
     this.#entries.set(key, entry);
     return entry;
   }
 }
 
-const hostsOf = (asked: readonly Asked[]): readonly string[] => asked.map(({ host }) => host);
+const hostsOf = (asked: readonly MemberTarget[]): readonly string[] => asked.map(({ host }) => host);
 
 /** How long leadership transfers are remembered. Afterwards a transfer is tried again. */
-const movesCountMs = 600_000;
+const leadershipMovesTtlMs = 600_000;
 
 /** After this time the operator tries again to check images in Pods. */
-const refusalCountsMs = 300_000;
+const imagePodRefusalTtlMs = 300_000;
 
 /** The leadership transfers and refusals that have not expired, for the next observation. */
-function lately(
-  { moved, imagePodsRefused: refused, passwordsRefused, refusedAside = [] }: Entry,
+function recentAttempts(
+  { moved, imagePodsRefused: refused, passwordsRefused, refusedAside = [] }: ClusterEntry,
   now: number,
 ): Pick<EarlierObservation, 'moved' | 'imagePodsRefused' | 'passwordsRefused' | 'refusedAside'> {
-  const isMoved = moved !== undefined && now - moved.at < movesCountMs;
-  const isRefused = refused !== undefined && now - refused.at < refusalCountsMs;
+  const isMoved = moved !== undefined && now - moved.at < leadershipMovesTtlMs;
+  const isRefused = refused !== undefined && now - refused.at < imagePodRefusalTtlMs;
   return {
     ...(isMoved ? { moved: { from: moved.from, times: moved.times } } : {}),
     ...(passwordsRefused === undefined ? {} : { passwordsRefused }),
@@ -332,42 +342,42 @@ function lately(
 }
 
 /** The window in which repeats of the same steps are counted. */
-const latelyMs = 60_000;
+const repeatWindowMs = 60_000;
 
 /**
  * Whether the cached reads have unwatched objects that are due again. The operator does not watch volumes, StorageClasses and admission policies. While a
  * decision depends on them, it reads them each minute.
  */
-const isOld = ({ reads, readAt = 0 }: Entry, now: number): boolean =>
+const hasStaleReads = ({ reads, readAt = 0 }: ClusterEntry, now: number): boolean =>
   reads !== undefined &&
-  now - readAt >= unwatchedMs &&
+  now - readAt >= unwatchedReadsTtlMs &&
   (reads.protection !== undefined || Object.keys({ ...reads.volumes, ...reads.classes }).length > 0);
 
-const unwatchedMs = 60_000;
+const unwatchedReadsTtlMs = 60_000;
 
 /** Bounds the list of recent acts. More than any cluster needs in a minute. */
-const mostActs = 300;
+const maxRecordedActs = 300;
 
 /** After a longer break between two observations every timer begins again. */
-const longestMs = 60_000;
+const maxObservationGapMs = 60_000;
 
 /** Timers restart if the clock goes back by this much. Time synchronization sets clocks back by less. */
-const setBackMs = 1_000;
+const maxClockSetbackMs = 1_000;
 
 /** Extracts what the next observation needs from this one: learner lag, raft snapshot counts and timers. */
-function earlierObservation(o: Observed): EarlierObservation {
+function toEarlierObservation(o: Observed): EarlierObservation {
   const learners: Record<string, number> = {};
   for (const m of o.members) {
     const lag = m.listed?.isLearner === true ? lagOf(o, m) : undefined;
     if (m.listed !== undefined && lag !== undefined) learners[m.listed.id] = lag;
   }
-  const raftSnapshots = snapshotsSeen(o);
+  const raftSnapshots = raftSnapshotBaselines(o);
   return { now: o.now, learners, raftSnapshots, numbersAt: o.earlier?.numbersAt ?? 0, since: timerStarts(o) };
 }
 
 /** Updates `numbersAt`. The status that was just written has the sizes of this observation, if they were due. */
-const withNumbersWritten = (observation: EarlierObservation): EarlierObservation =>
-  observation.now - observation.numbersAt >= numbersEveryMs
+const withSizesWritten = (observation: EarlierObservation): EarlierObservation =>
+  observation.now - observation.numbersAt >= sizeUpdateIntervalMs
     ? { ...observation, numbersAt: observation.now }
     : observation;
 

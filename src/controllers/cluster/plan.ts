@@ -2,12 +2,12 @@
 // A rule that waits says what is missing meanwhile (`lacks`), and later rules that need it are skipped.
 // A wait names needs and not rules, so a new rule is not forgotten in the waits of others.
 import type { Reason } from '../../crd/reasons.ts';
-import { retrying } from '../../values/sentence.ts';
+import { retryingMessage } from '../../values/sentence.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { wait, type Act, type Held, type Lacks, type Need, type Rule } from './gates/rule.ts';
+import { wait, type Act, type Held, type UnmetNeeds, type Need, type Rule } from './gates/rule.ts';
 import type { Observed } from './observed/observed.ts';
-import { grants } from './rules/aside/grants.ts';
-import { tenantNamespaces } from './rules/aside/tenant-namespaces.ts';
+import { grantsRule } from './rules/aside/grants.ts';
+import { tenantNamespacesRule } from './rules/aside/tenant-namespaces.ts';
 import { stages } from './stages.ts';
 
 /** A rule with all that it needs. */
@@ -25,11 +25,11 @@ export const rules: readonly StagedRule[] = stages.flatMap((stage) =>
   })),
 );
 
-const lacksNeed = ({ needs }: StagedRule, lacks: Lacks): boolean =>
+const lacksNeed = ({ needs }: StagedRule, lacks: UnmetNeeds): boolean =>
   lacks === 'everything' || lacks.some((need) => needs.includes(need));
 
 /** The names of the rules that are skipped while these needs are unmet. */
-export const rulesWithout = (lacks: Lacks): readonly string[] =>
+export const rulesBlockedBy = (lacks: UnmetNeeds): readonly string[] =>
   rules.filter((rule) => lacksNeed(rule, lacks)).map(({ name }) => name);
 
 /** The decision of one reconcile: an act, a wait or stall, or nothing to do. */
@@ -49,59 +49,59 @@ export const planCluster = (o: Observed): Plan => planWith(rules, o);
 
 /** The first rule with a step acts. If Kubernetes or etcd has refused that act, other rules go first: repairs must not wait for it. */
 export function planWith(rules: readonly StagedRule[], o: Observed): Plan {
-  const { act, held, rest } = ask(rules, o, []);
-  if (act === undefined) return withoutAct(o, held);
-  const overtaking = o.refused === undefined ? undefined : overtake({ act, held, rest }, o, o.refused);
+  const { act, held, rest } = evaluateRules(rules, o, []);
+  if (act === undefined) return planWithoutAct(o, held);
+  const overtaking = o.refused === undefined ? undefined : actBeforeRefused({ act, held, rest }, o, o.refused);
   return overtaking?.act === undefined ? { ...act, held } : { ...overtaking.act, held: overtaking.held };
 }
 
-interface AsideRule extends StagedRule {
+interface BackgroundRule extends StagedRule {
   /** False for a cluster that has nothing to do with the rule. */
   readonly concerns: (o: Observed) => boolean;
 }
 
 /** Rules that run in addition to the plan: their acts show in no condition, and a wait of another rule blocks them only through an unmet need. */
-export const asideRules: readonly AsideRule[] = [
-  { ...tenantNamespaces, needs: [], concerns: (o) => o.networkPolicy !== undefined },
+export const backgroundRules: readonly BackgroundRule[] = [
+  { ...tenantNamespacesRule, needs: [], concerns: (o) => o.networkPolicy !== undefined },
   {
-    ...grants,
+    ...grantsRule,
     needs: ['own leader', 'running members', 'started members', 'own data', 'quorum', 'user'],
     concerns: (o) => o.grants !== undefined,
   },
 ];
 
 /** Chooses the background act. Only for a reconcile whose plan has no act, or an act that is refused again. */
-export function planAside(o: Observed, plan: Plan): Act | undefined {
+export function planBackgroundAct(o: Observed, plan: Plan): Act | undefined {
   if (plan.kind === 'act' && (o.refused === undefined || plan.lacks !== undefined)) return undefined;
-  const rule = asideRules.find((each) => each.concerns(o) && ask([each], o, []).act !== undefined);
-  return rule && ask([rule], o, ask(rules, o, [], () => false).held).act;
+  const rule = backgroundRules.find((each) => each.concerns(o) && evaluateRules([each], o, []).act !== undefined);
+  return rule && evaluateRules([rule], o, evaluateRules(rules, o, [], () => false).held).act;
 }
 
 /** The act that goes before one that was refused. An act that yields waits as long as anything is refused. */
-function overtake(
-  { act, held, rest }: Asked & { readonly act: Act },
+function actBeforeRefused(
+  { act, held, rest }: RuleEvaluation & { readonly act: Act },
   o: Observed,
   refused: NonNullable<Observed['refused']>,
-): Asked | undefined {
-  if (act.reason !== refused.plan) return act.yields === true ? ask(rest, o, held, doesNotYield) : undefined;
+): RuleEvaluation | undefined {
+  if (act.reason !== refused.plan) return act.yields === true ? evaluateRules(rest, o, held, doesNotYield) : undefined;
   const waiting = [
     ...held,
     wait(act.reason, act.message, {
-      next: retrying(refused.message),
+      next: retryingMessage(refused.message),
       ...withoutUndefined({ action: act.action, lacks: act.lacks }),
     }),
   ];
   const repairing = rest.filter(({ repairs }) => repairs === true);
-  if (act.yields !== true) return ask(repairing, o, waiting);
-  const important = ask(rest, o, waiting, doesNotYield);
-  return important.act === undefined ? ask(rest, o, waiting) : important;
+  if (act.yields !== true) return evaluateRules(repairing, o, waiting);
+  const important = evaluateRules(rest, o, waiting, doesNotYield);
+  return important.act === undefined ? evaluateRules(rest, o, waiting) : important;
 }
 
 const anyAct = (): boolean => true;
 const doesNotYield = (act: Act): boolean => act.yields !== true;
 
 /** The result of evaluating rules: the first act, and the waits before it. */
-interface Asked {
+interface RuleEvaluation {
   readonly act?: Act;
   readonly held: readonly Held[];
   /** The rules after the one that acts. */
@@ -109,12 +109,12 @@ interface Asked {
 }
 
 /** Evaluates the rules in order until one returns an act that `takes` accepts. Skips rules with an unmet need. */
-function ask(
+function evaluateRules(
   rules: readonly StagedRule[],
   o: Observed,
   before: readonly Held[],
   takes: (act: Act) => boolean = anyAct,
-): Asked {
+): RuleEvaluation {
   const held = [...before];
   for (const [index, rule] of rules.entries()) {
     if (held.some(({ lacks }) => lacksNeed(rule, lacks))) continue;
@@ -127,15 +127,15 @@ function ask(
 }
 
 /** The plan if no rule acts: the first stall, else the first wait, else settled. */
-function withoutAct(o: Observed, held: readonly Held[]): Plan {
+function planWithoutAct(o: Observed, held: readonly Held[]): Plan {
   const unsettled = held.filter((h) => h.settles !== true);
   const headline = unsettled.find((h) => h.kind === 'stalled') ?? unsettled[0];
-  if (headline === undefined) return { ...settled(o, held.at(-1)), held: [] };
+  if (headline === undefined) return { ...settledPlan(o, held.at(-1)), held: [] };
   return { ...headline, held: unsettled.filter((h) => h !== headline) };
 }
 
 /** `wanted`: a state that the spec asks for, such as hibernation. */
-function settled({ cluster: { spec } }: Observed, wanted: Held | undefined): Settled {
+function settledPlan({ cluster: { spec } }: Observed, wanted: Held | undefined): Settled {
   if (wanted !== undefined) return { kind: 'settled', reason: wanted.reason, message: wanted.message };
   const size = String(spec.size);
   const message = spec.size === 1 ? 'The only member is healthy.' : `${size} of ${size} members are healthy voters.`;

@@ -20,7 +20,7 @@ export class WatchedSchedules {
   }
 
   /** Whether any schedule names this cluster. */
-  name(cluster: string): boolean {
+  refersTo(cluster: string): boolean {
     return this.#schedulesOf.has(cluster);
   }
 }

@@ -1,7 +1,7 @@
 // Which clusters EtcdUsers name, as the watch reports it. Kubernetes 1.30 cannot select them by a field, so only these clusters list them.
 import { clusterOfUser } from '../../crd/helpers/access.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
-import type { Change } from '../../kube/watcher.ts';
+import type { WatchChangeType } from '../../kube/watcher.ts';
 import { hash } from '../../values/hash.ts';
 
 export class WatchedUsers {
@@ -11,28 +11,28 @@ export class WatchedUsers {
   readonly #counts = new Map<string, number>();
 
   /** Records a watch event. Returns the clusters (`namespace/name`) to reconcile: an edit can name another one. */
-  note(user: EtcdUser, change: Change): readonly string[] {
+  note(user: EtcdUser, change: WatchChangeType): readonly string[] {
     const { uid = '', generation, deletionTimestamp } = user.metadata ?? {};
     const { login, username, replacements } = user.status ?? {};
     const { namespace, name } = clusterOfUser(user);
     const fields = hash([generation, deletionTimestamp, login, username, replacements]);
     const [before, now] = [this.#users.get(uid), { cluster: `${namespace}/${name}`, fields }];
     if (change !== 'DELETED' && before?.fields === fields) return [];
-    if (before !== undefined) this.#count(before.cluster, -1);
+    if (before !== undefined) this.#adjustCount(before.cluster, -1);
     if (change === 'DELETED') this.#users.delete(uid);
     else {
       this.#users.set(uid, now);
-      this.#count(now.cluster, 1);
+      this.#adjustCount(now.cluster, 1);
     }
     return [...new Set([(before ?? now).cluster, now.cluster])];
   }
 
   /** Whether any EtcdUser names this cluster. */
-  name(cluster: string): boolean {
+  refersTo(cluster: string): boolean {
     return this.#counts.has(cluster);
   }
 
-  #count(cluster: string, change: number): void {
+  #adjustCount(cluster: string, change: number): void {
     const count = (this.#counts.get(cluster) ?? 0) + change;
     if (count === 0) this.#counts.delete(cluster);
     else this.#counts.set(cluster, count);

@@ -1,15 +1,23 @@
 // For the debug pages: one observation of a cluster that another replica works on. Whoever asks the holder of the Lease gets an answer.
 import { EtcdError } from '../../errors.ts';
 import type { Etcd } from '../../etcd/etcd.ts';
-import type { Memory } from './memory.ts';
+import type { ClusterMemory } from './memory.ts';
 import { observeCluster, type Sources } from './observe/observe.ts';
 import type { Observed } from './observed/observed.ts';
 
 /** Observes a cluster and changes nothing. Undefined if it does not exist. */
-export async function visit(sources: Sources, memory: Memory, key: string): Promise<Observed | undefined> {
+export async function observeWithoutReconciling(
+  sources: Sources,
+  memory: ClusterMemory,
+  key: string,
+): Promise<Observed | undefined> {
   const [namespace = '', name = ''] = key.split('/');
-  const etcd = withoutHashes(sources.etcd);
-  const remembered = { scheduled: true, hasEtcdUsers: memory.users.name(key), outdated: new AbortController().signal };
+  const etcd = withoutHashKV(sources.etcd);
+  const remembered = {
+    scheduled: true,
+    hasEtcdUsers: memory.users.refersTo(key),
+    outdated: new AbortController().signal,
+  };
   const observation = await observeCluster({ ...sources, etcd }, { namespace, name }, remembered);
   if (typeof observation !== 'object') return undefined;
   if ('denied' in observation) throw observation.denied;
@@ -18,7 +26,7 @@ export async function visit(sources: Sources, memory: Memory, key: string): Prom
 }
 
 /** An etcd client that rejects HashKV. While members compare their data, they answer no client. Only the replica that works on the cluster decides on that. */
-const withoutHashes = (etcd: Etcd): Etcd =>
+const withoutHashKV = (etcd: Etcd): Etcd =>
   new Proxy(etcd, {
     get: (_, call: keyof Etcd) =>
       call === 'hashKV' ? () => Promise.reject(new EtcdError('Unavailable', 'not asked')) : etcd[call].bind(etcd),

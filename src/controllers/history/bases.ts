@@ -1,24 +1,24 @@
 // Takes the base snapshots that a history needs, and deletes them when it no longer does. Any complete snapshot in the same folder counts. Pure.
-import { startIn } from '../../agent/protocol/names.ts';
+import { startTimeInName } from '../../agent/protocol/names.ts';
 import type { HistoryState } from '../../agent/protocol/record-task.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { labels } from '../../crd/labels.ts';
-import { isNotedAsSought } from '../../crd/helpers/origin.ts';
-import { isStandby } from '../../crd/schema/phases.ts';
+import { isMarkedForRediscovery } from '../../crd/helpers/origin.ts';
+import { isStandbyBeforeTakeover } from '../../crd/schema/phases.ts';
 import { durationMs } from '../../values/duration.ts';
 import { hash } from '../../values/hash.ts';
-import { milliseconds } from '../../values/time.ts';
+import { parseTimeMs } from '../../values/time.ts';
 import {
-  baseEveryMs,
+  baseIntervalMs,
   hasKeysOfHistory,
   isBase,
-  isBeside,
-  isUsableBase,
-  mostTransactions,
-  takenAt,
+  isInHistoryFolder,
+  isUsableBaseSnapshot,
+  maxTransactionsPerBase,
+  snapshotTakenAt,
 } from '../shared/bases.ts';
 import type { ObservedHistory } from './observed.ts';
-import { ageOf, recorderOf, saidForSpec, saidOfCluster } from './recorder.ts';
+import { podAgeMs, currentRecorderOf, stateForCurrentSpec, stateForCurrentCluster } from './recorder.ts';
 
 export interface BaseStep {
   readonly kind: 'CreateBase' | 'DeleteBase';
@@ -26,91 +26,100 @@ export interface BaseStep {
 }
 
 export function baseSteps(o: ObservedHistory): readonly BaseStep[] {
-  if (isBaseDue(o)) return [{ kind: 'CreateBase', snapshot: baseOf(o) }];
+  if (isBaseDue(o)) return [{ kind: 'CreateBase', snapshot: buildBaseSnapshot(o) }];
   // A Pod deletes the data of each snapshot, so there is one at a time.
-  const [snapshot] = o.bases.some((each) => isBeingDeleted(each, o.now)) ? [] : unneeded(o);
+  const [snapshot] = o.bases.some((each) => hasRecentDeletion(each, o.now)) ? [] : deletableBases(o);
   return snapshot === undefined ? [] : [{ kind: 'DeleteBase', snapshot }];
 }
 
 /** Whether its deletion began in the last 30 s. A store that refuses one deletion holds up the others only for that long. */
-const isBeingDeleted = ({ metadata }: EtcdSnapshot, now: number): boolean =>
-  now - milliseconds(metadata?.deletionTimestamp ?? '') < 30_000;
+const hasRecentDeletion = ({ metadata }: EtcdSnapshot, now: number): boolean =>
+  now - parseTimeMs(metadata?.deletionTimestamp ?? '') < 30_000;
 
-const exists = ({ metadata }: EtcdSnapshot): boolean => metadata?.deletionTimestamp === undefined;
-const isOpen = (snapshot: EtcdSnapshot): boolean => exists(snapshot) && snapshot.status?.result === undefined;
+const isNotBeingDeleted = ({ metadata }: EtcdSnapshot): boolean => metadata?.deletionTimestamp === undefined;
+const isOpen = (snapshot: EtcdSnapshot): boolean =>
+  isNotBeingDeleted(snapshot) && snapshot.status?.result === undefined;
 
 /** The base that the operator takes now. */
-export const openBase = ({ bases }: ObservedHistory): EtcdSnapshot | undefined =>
-  bases.find((snapshot) => isOpen(snapshot) && !isNotedAsSought(snapshot));
+export const baseInProgress = ({ bases }: ObservedHistory): EtcdSnapshot | undefined =>
+  bases.find((snapshot) => isOpen(snapshot) && !isMarkedForRediscovery(snapshot));
 
 export function isBaseDue(o: ObservedHistory): boolean {
   const { spec, status } = o.cluster;
   if (spec.backup?.history === undefined || spec.size === 0 || status?.clusterID === undefined) return false;
-  if (isStandby(o.cluster) || openBase(o) !== undefined || o.others.some((other) => isOnItsWay(o, other))) return false;
+  if (
+    isStandbyBeforeTakeover(o.cluster) ||
+    baseInProgress(o) !== undefined ||
+    o.others.some((other) => isUpcomingBase(o, other))
+  )
+    return false;
   return needsOf(o).some((need) => need.since <= o.now && !isMet(o, need));
 }
 
 /** A snapshot of a schedule or of a person, which will probably be a base. */
-function isOnItsWay({ cluster }: ObservedHistory, snapshot: EtcdSnapshot): boolean {
+function isUpcomingBase({ cluster }: ObservedHistory, snapshot: EtcdSnapshot): boolean {
   const { incompleteLocation: place, lastFailure } = snapshot.status ?? {};
   const isRunning = isOpen(snapshot) && lastFailure === undefined;
-  return isRunning && place !== undefined && isBeside(cluster, place) && hasKeysOfHistory(cluster, snapshot);
+  return isRunning && place !== undefined && isInHistoryFolder(cluster, place) && hasKeysOfHistory(cluster, snapshot);
 }
 
 /** A reason to take a new base snapshot. */
-interface Need {
+interface BaseNeed {
   /** Only a snapshot that began at this time or later helps; milliseconds since the epoch. */
   readonly since: number;
   /** The need lasts until the recorder has found that snapshot in the store. */
   readonly isOfRecorder?: true;
 }
 
-function needsOf(o: ObservedHistory): readonly Need[] {
-  const state = saidOfCluster(o);
-  const newest = milliseconds(state?.newestBase?.time ?? '') || 0;
-  const found = (o.cluster.status?.integrity?.divergent ?? []).map(({ time }) => milliseconds(time));
-  const times = [...found, ...(isStarting(o) ? [] : [o.now - baseEveryMs])];
+function needsOf(o: ObservedHistory): readonly BaseNeed[] {
+  const state = stateForCurrentCluster(o);
+  const newest = parseTimeMs(state?.newestBase?.time ?? '') || 0;
+  const found = (o.cluster.status?.integrity?.divergent ?? []).map(({ time }) => parseTimeMs(time));
+  const times = [...found, ...(isRecorderStarting(o) ? [] : [o.now - baseIntervalMs])];
   return [
     ...times.filter((since) => since > newest).map((since) => ({ since })),
-    ...askedSince(state).map((time) => ({ since: wholeSeconds(time), isOfRecorder: true as const })),
+    ...recorderNeedsBaseSince(state).map((time) => ({ since: wholeSeconds(time), isOfRecorder: true as const })),
   ];
 }
 
 /** Whether the first base must still wait for the recorder to start. Otherwise etcd can compact the writes between the two. */
-function isStarting(o: ObservedHistory): boolean {
-  if (saidOfCluster(o)?.newestBase !== undefined) return false;
-  const pod = recorderOf(o);
-  return pod === undefined || ageOf(pod, o.now) < 300_000;
+function isRecorderStarting(o: ObservedHistory): boolean {
+  if (stateForCurrentCluster(o)?.newestBase !== undefined) return false;
+  const pod = currentRecorderOf(o);
+  return pod === undefined || podAgeMs(pod, o.now) < 300_000;
 }
 
-function askedSince({ needsBaseSince, newestBase }: Partial<HistoryState> = {}): readonly string[] {
+function recorderNeedsBaseSince({ needsBaseSince, newestBase }: Partial<HistoryState> = {}): readonly string[] {
   if (needsBaseSince !== undefined) return [needsBaseSince];
   const isLong =
-    newestBase !== undefined && (newestBase.transactions > mostTransactions || newestBase.bytes > mostBytes);
+    newestBase !== undefined &&
+    (newestBase.transactions > maxTransactionsPerBase || newestBase.bytes > maxBytesPerBase);
   return isLong ? [newestBase.time] : [];
 }
 
 /** The most compressed bytes of writes after a base. Large values need 5 minutes to replay at 10 MB a second. */
-const mostBytes = 3e9;
+const maxBytesPerBase = 3e9;
 
 /** The time rounded down to seconds, as in the status of an EtcdSnapshot. */
-const wholeSeconds = (time: string): number => Math.floor(milliseconds(time) / 1000) * 1000;
+const wholeSeconds = (time: string): number => Math.floor(parseTimeMs(time) / 1000) * 1000;
 
 /** Whether a snapshot meets the need. If the recorder does not find it, another one follows, after a back-off that doubles up to 5 hours. */
-function isMet(o: ObservedHistory, { since, isOfRecorder }: Need): boolean {
-  const known = isOfRecorder && saidOfCluster(o)?.newestBase?.manifest;
+function isMet(o: ObservedHistory, { since, isOfRecorder }: BaseNeed): boolean {
+  const known = isOfRecorder && stateForCurrentCluster(o)?.newestBase?.manifest;
   const ends = [...o.bases, ...o.others]
-    .filter((each) => exists(each) && isUsableBase(o.cluster, each) && takenAt(each) >= since)
+    .filter(
+      (each) => isNotBeingDeleted(each) && isUsableBaseSnapshot(o.cluster, each) && snapshotTakenAt(each) >= since,
+    )
     .filter(({ status }) => status?.clusterID === o.cluster.status?.clusterID && status?.location?.manifest !== known)
-    .map(({ status }) => milliseconds(status?.completionTime ?? ''));
+    .map(({ status }) => parseTimeMs(status?.completionTime ?? ''));
   if (ends.length === 0) return false;
-  return isOfRecorder !== true || o.now - Math.max(...ends) < firstPauseMs * 2 ** Math.min(ends.length - 1, 6);
+  return isOfRecorder !== true || o.now - Math.max(...ends) < firstBackOffMs * 2 ** Math.min(ends.length - 1, 6);
 }
 
-const firstPauseMs = 300_000;
+const firstBackOffMs = 300_000;
 
 /** The next base. Without an owner: the history outlives its cluster. The name follows from the other bases, so two operators create the same one. */
-function baseOf({ cluster, bases }: ObservedHistory): EtcdSnapshot {
+function buildBaseSnapshot({ cluster, bases }: ObservedHistory): EtcdSnapshot {
   const { namespace = '', name = '', uid } = cluster.metadata ?? {};
   const suffix = hash([uid, bases.map(({ metadata }) => metadata?.uid ?? '').toSorted()]).slice(0, 7);
   return {
@@ -131,11 +140,11 @@ function baseOf({ cluster, bases }: ObservedHistory): EtcdSnapshot {
 }
 
 /** Expired and failed bases, the oldest first. The last failure stays: it says what is wrong. */
-function unneeded(o: ObservedHistory): readonly EtcdSnapshot[] {
-  const all = o.bases.toSorted((a, b) => takenAt(a) - takenAt(b)).slice(0, -1);
-  const isFailure = (each: EtcdSnapshot): boolean => each.status?.result === 'Failed' && !isNotedAsSought(each);
+function deletableBases(o: ObservedHistory): readonly EtcdSnapshot[] {
+  const all = o.bases.toSorted((a, b) => snapshotTakenAt(a) - snapshotTakenAt(b)).slice(0, -1);
+  const isFailure = (each: EtcdSnapshot): boolean => each.status?.result === 'Failed' && !isMarkedForRediscovery(each);
   return all
-    .filter((each) => exists(each) && each.metadata?.labels?.[labels.keep] === undefined)
+    .filter((each) => isNotBeingDeleted(each) && each.metadata?.labels?.[labels.keep] === undefined)
     .filter((each) => isFailure(each) || isExpired(o, each));
 }
 
@@ -144,12 +153,14 @@ function unneeded(o: ObservedHistory): readonly EtcdSnapshot[] {
  * too. The age counts from the newest write in the store: while nothing new is stored, nothing is deleted.
  */
 function isExpired(o: ObservedHistory, snapshot: EtcdSnapshot): boolean {
-  const { oldestBase, until = '' } = saidForSpec(o) ?? {};
+  const { oldestBase, until = '' } = stateForCurrentSpec(o) ?? {};
   const { spec, status } = o.cluster;
   if (!isBase(o.cluster, snapshot)) return false;
-  const own = startIn(snapshot.status?.location?.manifest ?? '');
-  const isPassed = [oldestBase, status?.backup?.oldestBase].every((base) => base !== undefined && own < startIn(base));
-  return isPassed && milliseconds(until) - takenAt(snapshot) > keepMs(spec);
+  const own = startTimeInName(snapshot.status?.location?.manifest ?? '');
+  const isPassed = [oldestBase, status?.backup?.oldestBase].every(
+    (base) => base !== undefined && own < startTimeInName(base),
+  );
+  return isPassed && parseTimeMs(until) - snapshotTakenAt(snapshot) > keepMs(spec);
 }
 
 const keepMs = ({ backup }: ObservedHistory['cluster']['spec']): number => durationMs(backup?.history?.keep ?? '');

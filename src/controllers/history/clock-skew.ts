@@ -1,6 +1,6 @@
 // Compares the clock of the recorder with that of the operator. All times of a history come from the first one. Pure.
 // Danger avoided: the recorder's clock is ahead, so the history looks complete during any outage.
-import { milliseconds } from '../../values/time.ts';
+import { parseTimeMs } from '../../values/time.ts';
 import type { ObservedHistory } from './observed.ts';
 
 /** The tolerated skew. Reading a log takes a while on a busy API server. */
@@ -10,8 +10,8 @@ const maxSkewMs = 30_000;
 export function clockSkewMs({ now, heard }: ObservedHistory): number | undefined {
   if (heard === undefined) return undefined;
   const { time, completeTime = time } = heard.state;
-  const ahead = Math.max(milliseconds(time), milliseconds(completeTime)) - now;
+  const ahead = Math.max(parseTimeMs(time), parseTimeMs(completeTime)) - now;
   if (ahead > maxSkewMs) return ahead;
-  const behind = (heard.writtenAfter ?? -Infinity) - milliseconds(time);
+  const behind = (heard.writtenAfter ?? -Infinity) - parseTimeMs(time);
   return behind > maxSkewMs ? -behind : undefined;
 }

@@ -3,51 +3,58 @@
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
 import type { Scope } from '../../kube/kube.ts';
-import { configMaps, pods, type KubeObject } from '../../kube/objects.ts';
-import { namespaceIn } from '../../kube/sharding/share-table.ts';
-import type { Watched } from '../../kube/watcher.ts';
-import type { AgentSource } from '../agent-pod/program.ts';
-import { keyOf, scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../runtime/loop.ts';
-import { portsOf } from '../runtime/passes.ts';
-import type { Remembered } from './observe.ts';
+import { configMapKind, podKind, type KubeObject } from '../../kube/objects.ts';
+import { namespaceOfKey } from '../../kube/sharding/share-table.ts';
+import type { WatchTarget } from '../../kube/watcher.ts';
+import type { AgentImageSource } from '../agent-pod/program.ts';
+import {
+  objectKeyOf,
+  watchScopesOf,
+  startLoop,
+  type Controller,
+  type ControllerOptions,
+  type ControllerLoop,
+} from '../runtime/loop.ts';
+import { createReconcilePorts } from '../runtime/passes.ts';
+import type { HistoryMemory } from './observe.ts';
 import { historyAppName } from './recorder-pod.ts';
 import { reconcileHistory, type HistoryPorts } from './reconcile.ts';
-import { trialLabels } from './trial-pod.ts';
-import { WatchedReads } from './watched-reads.ts';
+import { restoreTestLabels } from './trial-pod.ts';
+import { WatchedReadCache } from './watched-reads.ts';
 
 export interface HistoryOptions extends ControllerOptions {
-  readonly agents: AgentSource;
+  readonly agents: AgentImageSource;
 }
 
 /** An EtcdCluster, a recorder or a note. */
-type Changed = KubeObject & {
+type WatchedObject = KubeObject & {
   readonly spec?: { readonly backup?: { readonly history?: object } };
   readonly status?: { readonly clusterID?: string };
 };
 
-export function startHistories(options: HistoryOptions): Controller {
+export function startHistoryController(options: HistoryOptions): Controller {
   const { kube, agents, metrics, budgets } = options;
   const seen = new Map<string, string>();
-  const reads = new WatchedReads(() => loop.isWatching(), budgets.caches.account());
-  const loop: Loop = startLoop(options, {
+  const reads = new WatchedReadCache(() => loop.isWatching(), budgets.caches.createAccount());
+  const loop: ControllerLoop = startLoop(options, {
     subject: 'history',
-    watches: scopesOf(options.namespaces).flatMap(watchesIn),
+    watches: watchScopesOf(options.namespaces).flatMap(watchesIn),
     onGap: () => reads.clear(),
-    onChange(kind, object: Changed, change) {
+    onChange(kind, object: WatchedObject, change) {
       const { namespace = '', labels: its = {} } = object.metadata ?? {};
       reads.forget(namespace, kind);
       if (kind !== etcdClusters)
         return its[labels.name] === historyAppName
           ? loop.enqueue(`${namespace}/${its[labels.records] ?? ''}`)
           : undefined;
-      const [key, now] = [keyOf(object), change === 'DELETED' ? undefined : whatCounts(object)];
+      const [key, now] = [objectKeyOf(object), change === 'DELETED' ? undefined : clusterFingerprint(object)];
       if (seen.get(key) === now) return undefined;
       if (now === undefined) seen.delete(key);
       else seen.set(key, now);
       return loop.enqueue(key);
     },
     onLeft(key) {
-      reads.forget(namespaceIn(key));
+      reads.forget(namespaceOfKey(key));
       sources.last.delete(key);
       metrics.history(key, undefined);
     },
@@ -57,20 +64,24 @@ export function startHistories(options: HistoryOptions): Controller {
     // etcd keeps writes for some minutes only.
     backOff: { firstMs: 250, maxMs: 15_000 },
   });
-  const sources = { kube, agents, now: () => Date.now(), last: budgets.caches.cache<Remembered>() };
-  const ports: HistoryPorts = { ...portsOf(options, loop, 'cluster', sources), reads, onFigures: metrics.history };
+  const sources = { kube, agents, now: () => Date.now(), last: budgets.caches.createCache<HistoryMemory>() };
+  const ports: HistoryPorts = {
+    ...createReconcilePorts(options, loop, 'cluster', sources),
+    reads,
+    onFigures: metrics.history,
+  };
   return loop;
 }
 
 /** The watches in one scope. Trials, schedules and snapshots start no reconcile: their watches only say that the next one must read them. */
-const watchesIn = (scope: Scope): readonly Watched[] => [
+const watchesIn = (scope: Scope): readonly WatchTarget[] => [
   { kind: etcdClusters, scope },
-  ...[pods, configMaps].map((kind) => ({ kind, scope: { ...scope, labels: { [labels.name]: historyAppName } } })),
-  { kind: pods, scope: { ...scope, labels: trialLabels } },
+  ...[podKind, configMapKind].map((kind) => ({ kind, scope: { ...scope, labels: { [labels.name]: historyAppName } } })),
+  { kind: podKind, scope: { ...scope, labels: restoreTestLabels } },
   { kind: etcdSnapshots, scope, optional: true },
   { kind: etcdSnapshotSchedules, scope, optional: true },
 ];
 
 /** The fields whose change starts a reconcile at once. Other changes wait at most 5 s. Undefined for a cluster without a history, which gets none. */
-const whatCounts = ({ metadata, spec, status }: Changed): string | undefined =>
+const clusterFingerprint = ({ metadata, spec, status }: WatchedObject): string | undefined =>
   spec?.backup?.history && JSON.stringify([metadata?.uid, metadata?.generation, status?.clusterID]);

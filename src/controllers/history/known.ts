@@ -1,16 +1,16 @@
 // What the operator has last said about a history. Pure.
-import { historyNoteIn } from '../../crd/helpers/history-note.ts';
+import { parseHistoryNote } from '../../crd/helpers/history-note.ts';
 import type { BackupStatus } from '../../crd/schema/history.ts';
 import { replacementNote } from '../../crd/helpers/replacement.ts';
 import type { ObservedHistory } from './observed.ts';
 
 /** The backup status in the note, or else in the cluster's status: somebody can have deleted the note. */
-export const knownBackup = (o: ObservedHistory): BackupStatus =>
-  historyNoteIn(o.published)?.backup ?? o.cluster.status?.backup ?? {};
+export const lastReportedBackup = (o: ObservedHistory): BackupStatus =>
+  parseHistoryNote(o.published)?.backup ?? o.cluster.status?.backup ?? {};
 
 /** What `replaced.json` says. Until a recorder has read the store, the last note counts. */
 export function storedReplacement({ heard, published }: ObservedHistory): string | undefined {
   const { completeTime, replacedBy } = heard?.state ?? {};
   if (heard !== undefined && replacedBy !== undefined) return replacementNote(heard.clusterID, replacedBy);
-  return completeTime === undefined ? historyNoteIn(published)?.replacedBy : undefined;
+  return completeTime === undefined ? parseHistoryNote(published)?.replacedBy : undefined;
 }

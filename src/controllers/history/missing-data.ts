@@ -3,25 +3,25 @@
 import { snapshotID } from '../../agent/protocol/names.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { isDataMissing } from '../../crd/labels.ts';
-import { clockSlackMs, milliseconds, rfc3339 } from '../../values/time.ts';
-import { isBeside } from '../shared/bases.ts';
+import { clockSkewToleranceMs, parseTimeMs, rfc3339 } from '../../values/time.ts';
+import { isInHistoryFolder } from '../shared/bases.ts';
 import { clockSkewMs } from './clock-skew.ts';
 import type { ObservedHistory } from './observed.ts';
-import { saidForSpec } from './recorder.ts';
+import { stateForCurrentSpec } from './recorder.ts';
 
-export interface MarkStep {
+export interface MarkDataStep {
   readonly kind: 'MarkData';
   readonly snapshot: EtcdSnapshot;
   /** Null: the data is back. */
   readonly missingSince: string | null;
 }
 
-export function markSteps(o: ObservedHistory): readonly MarkStep[] {
+export function markDataSteps(o: ObservedHistory): readonly MarkDataStep[] {
   if (clockSkewMs(o) !== undefined) return [];
-  const listedAt = milliseconds(saidForSpec(o)?.storedSnapshots?.time ?? '');
+  const listedAt = parseTimeMs(stateForCurrentSpec(o)?.storedSnapshots?.time ?? '');
   // A snapshot can have been completed after the list.
   const isSure = (snapshot: EtcdSnapshot): boolean =>
-    isDataMissing(snapshot) || milliseconds(snapshot.status?.completionTime ?? '') + clockSlackMs < listedAt;
+    isDataMissing(snapshot) || parseTimeMs(snapshot.status?.completionTime ?? '') + clockSkewToleranceMs < listedAt;
   return wronglyMarked(o)
     .filter(isSure)
     .map((snapshot) => ({ kind: 'MarkData', snapshot, missingSince: isDataMissing(snapshot) ? null : rfc3339(o.now) }));
@@ -31,7 +31,7 @@ export function markSteps(o: ObservedHistory): readonly MarkStep[] {
 export const isMarkingDone = (o: ObservedHistory): boolean => wronglyMarked(o).length === 0;
 
 function wronglyMarked(o: ObservedHistory): readonly EtcdSnapshot[] {
-  const stored = saidForSpec(o)?.storedSnapshots;
+  const stored = stateForCurrentSpec(o)?.storedSnapshots;
   return [...o.bases, ...o.others].filter((snapshot) => {
     const id = idInFolder(o, snapshot);
     return id !== undefined && stored?.ids.includes(id) === isDataMissing(snapshot);
@@ -42,5 +42,5 @@ function wronglyMarked(o: ObservedHistory): readonly EtcdSnapshot[] {
 function idInFolder({ cluster }: ObservedHistory, { metadata, status }: EtcdSnapshot): string | undefined {
   const { result, location } = status ?? {};
   if (result !== 'Succeeded' || location === undefined || metadata?.deletionTimestamp !== undefined) return undefined;
-  return isBeside(cluster, location) ? snapshotID(location.manifest) : undefined;
+  return isInHistoryFolder(cluster, location) ? snapshotID(location.manifest) : undefined;
 }

@@ -1,7 +1,7 @@
 // One observation of the history of a cluster: all reads of a reconcile.
-import type { HistoryLine } from '../../agent/protocol/record-task.ts';
+import type { HistoryStateLine } from '../../agent/protocol/record-task.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
-import { briefSnapshot } from '../../crd/helpers/brief-snapshot.ts';
+import { trimSnapshotForList } from '../../crd/helpers/brief-snapshot.ts';
 import { withDefaults } from '../../crd/defaults.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
@@ -9,48 +9,48 @@ import { historyNoteName } from '../../crd/helpers/history-note.ts';
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
 import { KubeError } from '../../errors.ts';
-import { orAbsent, orUnknown } from '../../kube/absent.ts';
+import { orAbsent, orAbsentOrForbidden } from '../../kube/absent.ts';
 import type { Cache } from '../../kube/cache-budget.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
-import { claims, configMaps, pods, type KubeObject, type Pod } from '../../kube/objects.ts';
-import { isRecord, same } from '../../values/same.ts';
+import { claimKind, configMapKind, podKind, type KubeObject, type Pod } from '../../kube/objects.ts';
+import { isRecord, deepEqual } from '../../values/same.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { parsed } from '../agent-pod/answer.ts';
-import { sharingLabels } from '../agent-pod/node.ts';
-import { programOf, type AgentSource } from '../agent-pod/program.ts';
-import { containerAtWork } from '../agent-pod/state.ts';
-import { membersOf } from '../shared/healthy-members.ts';
-import type { PassSources } from '../runtime/passes.ts';
+import { parseJsonAs } from '../agent-pod/answer.ts';
+import { colocationLabels } from '../agent-pod/node.ts';
+import { resolveAgentProgram, type AgentImageSource } from '../agent-pod/program.ts';
+import { currentContainer } from '../agent-pod/state.ts';
+import { listHealthyMembers } from '../shared/healthy-members.ts';
+import type { ReconcileSources } from '../runtime/passes.ts';
 import { isBaseDue } from './bases.ts';
 import { clockSkewMs } from './clock-skew.ts';
 import { isMarkingDone } from './missing-data.ts';
-import type { Heard, ObservedHistory, StoreVolume } from './observed.ts';
-import { idOf } from './recorder-pod.ts';
-import { recorderOf, saidForSpec } from './recorder.ts';
-import { trialLabels } from './trial-pod.ts';
-import { dueSchedule } from './trials.ts';
-import { neverReuse, type Reuse } from './watched-reads.ts';
+import type { RecorderReport, ObservedHistory, StoreVolume } from './observed.ts';
+import { objectIdentityOf } from './recorder-pod.ts';
+import { currentRecorderOf, stateForCurrentSpec } from './recorder.ts';
+import { restoreTestLabels } from './trial-pod.ts';
+import { scheduleDueForTrial } from './trials.ts';
+import { uncachedRead, type CachedRead } from './watched-reads.ts';
 
-export interface HistorySources extends PassSources {
-  readonly agents: AgentSource;
+export interface HistorySources extends ReconcileSources {
+  readonly agents: AgentImageSource;
   /** By `namespace/name`. Without it, the recovery window in the status is as old as the last note. */
-  readonly last: Cache<Remembered>;
+  readonly last: Cache<HistoryMemory>;
 }
 
 /** What one reconcile of a history keeps in memory for the next. */
-export interface Remembered {
+export interface HistoryMemory {
   /** Of the EtcdCluster. */
   readonly uid: string;
-  readonly heard: Heard | undefined;
+  readonly heard: RecorderReport | undefined;
   /** EtcdSnapshots that made a base needless, and when they were read. */
-  readonly listed: Listed | undefined;
+  readonly listed: ListedSnapshots | undefined;
   /** When the log was last read. */
   readonly readAt: number | undefined;
   /** The IDs of the stored snapshots with which the marks on all EtcdSnapshots agreed. */
   readonly checkedIDs: readonly string[] | undefined;
 }
 
-interface Listed {
+interface ListedSnapshots {
   readonly at: number;
   readonly others: readonly EtcdSnapshot[];
 }
@@ -62,19 +62,19 @@ interface Listed {
 export async function observeHistory(
   sources: HistorySources,
   at: Required<Name>,
-  reuse: Reuse = neverReuse,
+  reuse: CachedRead = uncachedRead,
 ): Promise<ObservedHistory | undefined> {
   const { kube, last } = sources;
   const key = `${at.namespace}/${at.name}`;
   const stored = await orAbsent(reuse(etcdClusters, at.name, () => kube.get(etcdClusters, at)));
-  const cluster = isThere(stored) ? { ...stored, spec: withDefaults(stored.spec) } : undefined;
-  const objects = cluster && (await objectsOf(sources, at, cluster, reuse));
+  const cluster = isLiveCluster(stored) ? { ...stored, spec: withDefaults(stored.spec) } : undefined;
+  const objects = cluster && (await readObjects(sources, at, cluster, reuse));
   if (objects?.cluster.spec.backup?.history !== undefined) return withRecorder(sources, key, objects);
   last.delete(key);
   return objects;
 }
 
-const isThere = (cluster: EtcdCluster | undefined): cluster is EtcdCluster =>
+const isLiveCluster = (cluster: EtcdCluster | undefined): cluster is EtcdCluster =>
   cluster !== undefined && cluster.metadata?.deletionTimestamp === undefined;
 
 async function withRecorder(
@@ -82,21 +82,21 @@ async function withRecorder(
   key: string,
   objects: ObservedHistory,
 ): Promise<ObservedHistory> {
-  const { uid } = idOf(objects.cluster);
+  const { uid } = objectIdentityOf(objects.cluster);
   const before = last.get(key)?.uid === uid ? last.get(key) : undefined;
-  const read = await listen(kube, objects.cluster, recorderOf(objects));
-  const o = withHeard({ ...objects, ...read }, before);
-  const { listed, checkedIDs } = await withOthers(kube, o, before);
+  const read = await readRecorderLog(kube, objects.cluster, currentRecorderOf(objects));
+  const o = withLatestReport({ ...objects, ...read }, before);
+  const { listed, checkedIDs } = await readOtherSnapshotsIfNeeded(kube, o, before);
   const remembered = { uid, heard: o.heard, listed, checkedIDs, readAt: read.heard && o.now };
   last.set(key, remembered);
   // The list is most of it, and can be read again.
   if (last.get(key) === undefined) last.set(key, { ...remembered, listed: undefined });
-  const [member] = dueSchedule(o) === undefined ? [] : await membersOf(kube, o.cluster);
+  const [member] = scheduleDueForTrial(o) === undefined ? [] : await listHealthyMembers(kube, o.cluster);
   return { ...o, others: listed?.others ?? [], ...(member && { member }) };
 }
 
 /** Falls back on the last recorder's report while a new one still reads the store, unless the new one has an error. */
-function withHeard(o: ObservedHistory, before: Remembered | undefined): ObservedHistory {
+function withLatestReport(o: ObservedHistory, before: HistoryMemory | undefined): ObservedHistory {
   const { heard } = o;
   const { heard: earlier, readAt } = before ?? {};
   if (earlier === undefined) return o;
@@ -104,30 +104,32 @@ function withHeard(o: ObservedHistory, before: Remembered | undefined): Observed
     return { ...o, heard: earlier };
   if (heard.pod !== earlier.pod) return o;
   const writtenAfter = heard.state.time === earlier.state.time ? earlier.writtenAfter : readAt;
-  return { ...o, heard: withoutUndefined<Heard>({ ...heard, writtenAfter }) };
+  return { ...o, heard: withoutUndefined<RecorderReport>({ ...heard, writtenAfter }) };
 }
 
-async function objectsOf(
+async function readObjects(
   sources: HistorySources,
   at: Required<Name>,
   cluster: EtcdCluster,
-  reuse: Reuse,
+  reuse: CachedRead,
 ): Promise<ObservedHistory> {
   const { kube, agents, now } = sources;
   const { namespace, name } = at;
   const [recorders, published, { program }, volume, bases, ofTrials] = await Promise.all([
-    reuse(pods, `recorders of ${name}`, () =>
-      kube.list(pods, { namespace, labels: { [labels.records]: name }, cached: true }),
+    reuse(podKind, `recorders of ${name}`, () =>
+      kube.list(podKind, { namespace, labels: { [labels.records]: name }, cached: true }),
     ),
-    orUnknown(reuse(configMaps, name, () => kube.get(configMaps, { namespace, name: historyNoteName(name) }))),
-    reuse(pods, 'program', async () => ({ program: await programOf(kube, agents) })),
-    volumeOf(kube, namespace, cluster),
-    orUnknown(
+    orAbsentOrForbidden(
+      reuse(configMapKind, name, () => kube.get(configMapKind, { namespace, name: historyNoteName(name) })),
+    ),
+    reuse(podKind, 'program', async () => ({ program: await resolveAgentProgram(kube, agents) })),
+    readStoreVolume(kube, namespace, cluster),
+    orAbsentOrForbidden(
       reuse(etcdSnapshots, name, () =>
         kube.list(etcdSnapshots, { namespace, labels: { [labels.baseOf]: name }, cached: true }),
       ),
     ),
-    trialsOf(kube, cluster, reuse),
+    readTrials(kube, cluster, reuse),
   ]);
   return withoutUndefined<ObservedHistory>({
     now: now(),
@@ -143,15 +145,17 @@ async function objectsOf(
   });
 }
 
-async function trialsOf(
+async function readTrials(
   kube: Kube,
   cluster: EtcdCluster,
-  reuse: Reuse,
+  reuse: CachedRead,
 ): Promise<Pick<ObservedHistory, 'schedules' | 'trials'>> {
-  const { namespace, name } = idOf(cluster);
+  const { namespace, name } = objectIdentityOf(cluster);
   const [{ items }, listed] = await Promise.all([
-    reuse(pods, 'trials', () => kube.list(pods, { namespace, labels: trialLabels, cached: true })),
-    orUnknown(reuse(etcdSnapshotSchedules, 'all', () => kube.list(etcdSnapshotSchedules, { namespace, cached: true }))),
+    reuse(podKind, 'trials', () => kube.list(podKind, { namespace, labels: restoreTestLabels, cached: true })),
+    orAbsentOrForbidden(
+      reuse(etcdSnapshotSchedules, 'all', () => kube.list(etcdSnapshotSchedules, { namespace, cached: true })),
+    ),
   ]);
   const trials = items.filter((pod) => isOwnedBy(cluster, pod));
   if (cluster.spec.backup?.history === undefined) return { trials, schedules: [] };
@@ -164,30 +168,30 @@ async function trialsOf(
 const isOwnedBy = ({ metadata }: EtcdCluster, pod: Pod): boolean =>
   pod.metadata?.ownerReferences?.some(({ uid }) => uid === metadata?.uid) === true;
 
-const isEnding = (object: KubeObject | undefined): boolean => object?.metadata?.deletionTimestamp !== undefined;
+const isTerminating = (object: KubeObject | undefined): boolean => object?.metadata?.deletionTimestamp !== undefined;
 
-async function volumeOf(kube: Kube, namespace: string, { spec }: EtcdCluster): Promise<StoreVolume | undefined> {
+async function readStoreVolume(kube: Kube, namespace: string, { spec }: EtcdCluster): Promise<StoreVolume | undefined> {
   const claim = spec.backup?.destination?.volumeClaim?.claimName;
   if (claim === undefined) return undefined;
-  const found = await orUnknown(kube.get(claims, { namespace, name: claim }));
-  const [modes, isDeleted] = [found?.spec?.accessModes ?? [], isEnding(found)];
+  const found = await orAbsentOrForbidden(kube.get(claimKind, { namespace, name: claim }));
+  const [modes, isDeleted] = [found?.spec?.accessModes ?? [], isTerminating(found)];
   if (modes.includes('ReadWriteMany')) return { claim, isDeleted, isFor: 'AllNodes', sharers: [] };
-  const { items } = await kube.list(pods, { namespace, labels: sharingLabels(claim), cached: true });
+  const { items } = await kube.list(podKind, { namespace, labels: colocationLabels(claim), cached: true });
   return { claim, isDeleted, isFor: modes.includes('ReadWriteOncePod') ? 'OnePod' : 'OneNode', sharers: items };
 }
 
 /** Reads the recorder's state from its log. It writes a line every 5 s, and each one has the whole state. */
-async function listen(
+async function readRecorderLog(
   kube: Kube,
   cluster: EtcdCluster,
   pod: Pod | undefined,
 ): Promise<Pick<ObservedHistory, 'heard' | 'deaf'>> {
   if (pod === undefined || !runsFor(cluster, pod)) return {};
-  const { namespace, name, uid } = idOf(pod);
+  const { namespace, name, uid } = objectIdentityOf(pod);
   const clusterID = pod.metadata?.annotations?.[annotations.clusterID] ?? '';
   try {
     const lines = (await kube.log({ namespace, name }, agentContainer, 2)).split('\n');
-    const state = lines.flatMap((line) => parsed(line, isLine)?.history ?? []).at(-1);
+    const state = lines.flatMap((line) => parseJsonAs(line, isHistoryLine)?.history ?? []).at(-1);
     return state === undefined ? {} : { heard: { pod: uid, clusterID, state } };
   } catch (error) {
     if (error instanceof KubeError) return { deaf: error.message };
@@ -197,36 +201,42 @@ async function listen(
 
 /** Whether the Pod is a running recorder of this very cluster. That of a deleted cluster with the same name reports another history. */
 const runsFor = (cluster: EtcdCluster, pod: Pod): boolean =>
-  isOwnedBy(cluster, pod) && containerAtWork(pod, [agentContainer])?.state?.running !== undefined;
+  isOwnedBy(cluster, pod) && currentContainer(pod, [agentContainer])?.state?.running !== undefined;
 
-const isLine = (value: object): value is HistoryLine => 'history' in value && isRecord(value.history);
+const isHistoryLine = (value: object): value is HistoryStateLine => 'history' in value && isRecord(value.history);
 
 /** Lists the cluster's other EtcdSnapshots, but only before a base, or when the snapshots in the store change: a namespace can have 10,000. */
-async function withOthers(
+async function readOtherSnapshotsIfNeeded(
   kube: Kube,
   o: ObservedHistory,
-  before: Remembered | undefined,
-): Promise<Pick<Remembered, 'listed' | 'checkedIDs'>> {
-  const ids = saidForSpec(o)?.storedSnapshots?.ids;
+  before: HistoryMemory | undefined,
+): Promise<Pick<HistoryMemory, 'listed' | 'checkedIDs'>> {
+  const ids = stateForCurrentSpec(o)?.storedSnapshots?.ids;
   const checkedIDs = before?.checkedIDs;
-  if (ids === undefined || clockSkewMs(o) !== undefined || same(ids, checkedIDs))
-    return { listed: await beforeBase(kube, o, before?.listed), checkedIDs };
-  const listed = await othersOf(kube, o);
+  if (ids === undefined || clockSkewMs(o) !== undefined || deepEqual(ids, checkedIDs))
+    return { listed: await listBeforeBase(kube, o, before?.listed), checkedIDs };
+  const listed = await listOtherSnapshots(kube, o);
   return { listed, checkedIDs: isMarkingDone({ ...o, others: listed.others }) ? ids : undefined };
 }
 
 /** Lists the other snapshots if a base is due. A list that makes a base needless is reused for 30 s. */
-async function beforeBase(kube: Kube, o: ObservedHistory, earlier: Listed | undefined): Promise<Listed | undefined> {
+async function listBeforeBase(
+  kube: Kube,
+  o: ObservedHistory,
+  earlier: ListedSnapshots | undefined,
+): Promise<ListedSnapshots | undefined> {
   if (!isBaseDue(o)) return undefined;
   if (earlier !== undefined && o.now - earlier.at < 30_000 && !isBaseDue({ ...o, others: earlier.others }))
     return earlier;
-  return othersOf(kube, o);
+  return listOtherSnapshots(kube, o);
 }
 
-async function othersOf(kube: Kube, o: ObservedHistory): Promise<Listed> {
+async function listOtherSnapshots(kube: Kube, o: ObservedHistory): Promise<ListedSnapshots> {
   const { namespace = '', name } = o.cluster.metadata ?? {};
   const isOther = ({ metadata, spec }: EtcdSnapshot): boolean =>
     spec.clusterName === name && metadata?.labels?.[labels.baseOf] !== name;
-  const found = await orUnknown(kube.list(etcdSnapshots, { namespace, where: isOther, brief: briefSnapshot }));
+  const found = await orAbsentOrForbidden(
+    kube.list(etcdSnapshots, { namespace, where: isOther, brief: trimSnapshotForList }),
+  );
   return { at: o.now, others: found?.items ?? [] };
 }

@@ -4,8 +4,8 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../crd/schema/etcdsnapshotschedule.ts';
 import type { ConfigMap, Pod } from '../../kube/objects.ts';
-import type { Program } from '../agent-pod/container.ts';
-import type { MemberSeen } from '../shared/healthy-members.ts';
+import type { AgentProgram } from '../agent-pod/container.ts';
+import type { HealthyMember } from '../shared/healthy-members.ts';
 
 export interface ObservedHistory {
   /** Milliseconds since the epoch: the only clock of a decision. */
@@ -15,13 +15,13 @@ export interface ObservedHistory {
   /** The Pods that record a cluster of this name, also those that are being deleted. */
   readonly recorders: readonly Pod[];
   /** The last line of a recorder. That Pod possibly no longer exists. */
-  readonly heard?: Heard;
+  readonly heard?: RecorderReport;
   /** Why the operator cannot read the log of the recorder that runs. */
   readonly deaf?: string;
   /** The ConfigMap with the note. */
   readonly published?: ConfigMap;
   /** How to run an agent. Absent if the operator does not know its own image. */
-  readonly program?: Program;
+  readonly program?: AgentProgram;
   /** Only if the store is a volume. */
   readonly volume?: StoreVolume;
   /** The EtcdSnapshots that the operator has created for this history. */
@@ -33,11 +33,11 @@ export interface ObservedHistory {
   /** The Pods of trials, also those that are being deleted. */
   readonly trials: readonly Pod[];
   /** A healthy member. Read only before a trial. */
-  readonly member?: MemberSeen;
+  readonly member?: HealthyMember;
 }
 
 /** The state in the last log line of a recorder. */
-export interface Heard {
+export interface RecorderReport {
   /** The UID of the Pod. */
   readonly pod: string;
   /** The etcd cluster that this Pod follows. */

@@ -3,74 +3,74 @@
 import { historyNoteKey, historyNoteName, type HistoryNote } from '../../crd/helpers/history-note.ts';
 import { etcdSnapshots } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
-import { isInEndingNamespace, isRefusal, KubeError } from '../../errors.ts';
+import { isTerminatingNamespaceError, isKubeRejection, KubeError } from '../../errors.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
-import { configMaps, pods, type KubeObject } from '../../kube/objects.ts';
-import type { HistoryFigures } from '../../process/history-metrics.ts';
-import { createOneOf } from '../agent-pod/create.ts';
-import type { PassPorts } from '../runtime/passes.ts';
+import { configMapKind, podKind, type KubeObject } from '../../kube/objects.ts';
+import type { HistoryMetricValues } from '../../process/history-metrics.ts';
+import { createFirstAcceptedPod } from '../agent-pod/create.ts';
+import type { ReconcilePorts } from '../runtime/passes.ts';
 import { baseSteps, type BaseStep } from './bases.ts';
-import { markSteps, type MarkStep } from './missing-data.ts';
+import { markDataSteps, type MarkDataStep } from './missing-data.ts';
 import { observeHistory, type HistorySources } from './observe.ts';
 import type { ObservedHistory } from './observed.ts';
-import { idOf, ownedBy } from './recorder-pod.ts';
+import { objectIdentityOf, historyObjectMetadata } from './recorder-pod.ts';
 import { recorderSteps, type RecorderStep } from './recorder.ts';
-import { eventsOf, figuresOf, noteOf, stopped } from './report.ts';
-import { trialSteps, type TrialStep } from './trials.ts';
-import type { Refusals } from './verdict.ts';
-import type { WatchedReads } from './watched-reads.ts';
+import { historyEventsOf, historyMetricsOf, nextHistoryNote, historyStoppedEvent } from './report.ts';
+import { trialSteps, type RestoreTestStep } from './trials.ts';
+import type { StepRefusals } from './verdict.ts';
+import type { WatchedReadCache } from './watched-reads.ts';
 
-export interface HistoryPorts extends PassPorts<HistorySources> {
+export interface HistoryPorts extends ReconcilePorts<HistorySources> {
   /** Absent: each reconcile reads everything. */
-  readonly reads?: WatchedReads;
+  readonly reads?: WatchedReadCache;
   /** For the metrics. Undefined: the cluster has no history. */
-  readonly onFigures: (key: string, figures: HistoryFigures | undefined) => void;
+  readonly onFigures: (key: string, figures: HistoryMetricValues | undefined) => void;
 }
 
 /** Time between two reconciles: as often as the recorder writes a line. */
-const nextPassMs = 5_000;
+const requeueMs = 5_000;
 
 /** Reconciles the history of the cluster `namespace/name`. A throw makes the queue back off. */
 export async function reconcileHistory(ports: HistoryPorts, key: string): Promise<void> {
   const [namespace = '', name = ''] = key.split('/');
-  const o = await observeAgainToAct(ports, { namespace, name });
+  const o = await observeFreshIfActing(ports, { namespace, name });
   const isOn = o?.cluster.spec.backup?.history !== undefined;
-  ports.onFigures(key, isOn ? figuresOf(o) : undefined);
+  ports.onFigures(key, isOn ? historyMetricsOf(o) : undefined);
   if (o === undefined) return;
-  if (!isOn) return stop(ports, o);
-  await publish(ports, o, await act(ports, namespace, stepsOf(o)));
-  ports.later(key, nextPassMs);
+  if (!isOn) return stopHistory(ports, o);
+  await publishNote(ports, o, await act(ports, namespace, stepsOf(o)));
+  ports.later(key, requeueMs);
 }
 
-type Step = RecorderStep | BaseStep | MarkStep | TrialStep;
+type Step = RecorderStep | BaseStep | MarkDataStep | RestoreTestStep;
 
 const stepsOf = (o: ObservedHistory): readonly Step[] => [
   ...recorderSteps(o),
   ...baseSteps(o),
-  ...markSteps(o),
+  ...markDataSteps(o),
   ...trialSteps(o),
 ];
 
 /** Observes with cached reads, and again without them if there are steps. Cached ones are good enough for the note, whose write names the resourceVersion. */
-async function observeAgainToAct(
+async function observeFreshIfActing(
   { sources, reads }: HistoryPorts,
   where: Required<Name>,
 ): Promise<ObservedHistory | undefined> {
   if (reads === undefined) return observeHistory(sources, where);
-  const o = await observeHistory(sources, where, reads.of(where.namespace));
+  const o = await observeHistory(sources, where, reads.readerFor(where.namespace));
   if (o?.cluster.spec.backup?.history === undefined) reads.forget(where.namespace);
   else if (stepsOf(o).length === 0) return o;
   return observeHistory(sources, where);
 }
 
 /** Executes the steps, and returns Kubernetes' refusals. A refused step holds up no other one, and the next reconcile tries it again. */
-async function act({ kube, mayWrite }: HistoryPorts, namespace: string, steps: readonly Step[]): Promise<Refusals> {
+async function act({ kube, mayWrite }: HistoryPorts, namespace: string, steps: readonly Step[]): Promise<StepRefusals> {
   const refused: Partial<Record<Step['kind'], string>> = {};
   for (const step of steps) {
     mayWrite(namespace);
     await execute(kube, step).catch((error: unknown) => {
-      if (!isToReport(error)) throw error;
+      if (!isReportableRefusal(error)) throw error;
       refused[step.kind] = error.message;
     });
   }
@@ -78,66 +78,73 @@ async function act({ kube, mayWrite }: HistoryPorts, namespace: string, steps: r
 }
 
 /** Whether the error belongs in the status. Not only refusals: an object of somebody else can have the name, and a CRD can be missing. */
-const isToReport = (error: unknown): error is KubeError =>
+const isReportableRefusal = (error: unknown): error is KubeError =>
   error instanceof KubeError &&
-  (isRefusal(error) || ['AlreadyExists', 'NotFound'].includes(error.code)) &&
-  !isInEndingNamespace(error);
+  (isKubeRejection(error) || ['AlreadyExists', 'NotFound'].includes(error.code)) &&
+  !isTerminatingNamespaceError(error);
 
-const at = ({ metadata }: KubeObject): Name => ({ namespace: metadata?.namespace ?? '', name: metadata?.name ?? '' });
+const nameOfObject = ({ metadata }: KubeObject): Name => ({
+  namespace: metadata?.namespace ?? '',
+  name: metadata?.name ?? '',
+});
 const uidOf = ({ metadata }: KubeObject): string => metadata?.uid ?? '';
 
 function execute(kube: Kube, step: Step): Promise<unknown> {
-  if (step.kind === 'CreateRecorder') return createOneOf(kube, step);
-  if (step.kind === 'CreateTrial') return createOneOf(kube, step).catch(unlessCreated);
+  if (step.kind === 'CreateRecorder') return createFirstAcceptedPod(kube, step);
+  if (step.kind === 'CreateTrial') return createFirstAcceptedPod(kube, step).catch(ignoreAlreadyExists);
   if (step.kind === 'MarkData') {
     const metadata = { uid: uidOf(step.snapshot), annotations: { [annotations.dataMissing]: step.missingSince } };
-    return kube.patch(etcdSnapshots, at(step.snapshot), { metadata });
+    return kube.patch(etcdSnapshots, nameOfObject(step.snapshot), { metadata });
   }
   if ('snapshot' in step) {
     const { kind, snapshot } = step;
     if (kind === 'CreateBase') return kube.create(etcdSnapshots, snapshot);
-    return kube.delete(etcdSnapshots, at(snapshot), uidOf(snapshot));
+    return kube.delete(etcdSnapshots, nameOfObject(snapshot), uidOf(snapshot));
   }
   const { kind, pod } = step;
-  if (kind === 'DeleteTrial') return orAbsent(kube.delete(pods, at(pod), uidOf(pod)));
-  if (kind === 'DeleteRecorder') return kube.delete(pods, at(pod), uidOf(pod));
-  return kube.patch(pods, at(pod), { metadata: { uid: uidOf(pod), labels: { [labels.storeVolume]: null } } });
+  if (kind === 'DeleteTrial') return orAbsent(kube.delete(podKind, nameOfObject(pod), uidOf(pod)));
+  if (kind === 'DeleteRecorder') return kube.delete(podKind, nameOfObject(pod), uidOf(pod));
+  return kube.patch(podKind, nameOfObject(pod), {
+    metadata: { uid: uidOf(pod), labels: { [labels.storeVolume]: null } },
+  });
 }
 
 /** Ignores AlreadyExists: the list of Pods can be older than the last reconcile. That is no failure of the trial. */
-function unlessCreated(error: unknown): void {
+function ignoreAlreadyExists(error: unknown): void {
   if (!(error instanceof KubeError && error.code === 'AlreadyExists')) throw error;
 }
 
-async function publish(ports: HistoryPorts, o: ObservedHistory, refused: Refusals): Promise<void> {
-  const note = noteOf(o, refused);
+async function publishNote(ports: HistoryPorts, o: ObservedHistory, refused: StepRefusals): Promise<void> {
+  const note = nextHistoryNote(o, refused);
   if (note === undefined) return;
   ports.mayWrite(o.cluster.metadata?.namespace ?? '');
-  await writeNote(ports.kube, o, note).finally(() => ports.reads?.forget(idOf(o.cluster).namespace, configMaps));
-  for (const event of eventsOf(o, note)) ports.onNews(o.cluster, event);
+  await writeNoteConfigMap(ports.kube, o, note).finally(() =>
+    ports.reads?.forget(objectIdentityOf(o.cluster).namespace, configMapKind),
+  );
+  for (const event of historyEventsOf(o, note)) ports.onNews(o.cluster, event);
 }
 
 /** Writes the note's ConfigMap. With the labels of the cluster, so that its controller reads it together with the others. */
-function writeNote(kube: Kube, { cluster, published }: ObservedHistory, note: HistoryNote): Promise<unknown> {
+function writeNoteConfigMap(kube: Kube, { cluster, published }: ObservedHistory, note: HistoryNote): Promise<unknown> {
   const { name = '', uid = '' } = cluster.metadata ?? {};
   const { labels: inherited, annotations: notes = {} } = cluster.spec.inheritedMetadata ?? {};
-  const own = ownedBy(cluster, historyNoteName(name));
+  const own = historyObjectMetadata(cluster, historyNoteName(name));
   const ours = { [labels.managedBy]: 'etcd-operator', [labels.cluster]: name, [labels.clusterUID]: uid };
   const metadata = { ...own, labels: { ...inherited, ...own.labels, ...ours }, annotations: notes };
   const data = { [historyNoteKey]: JSON.stringify(note) };
-  if (published === undefined) return kube.create(configMaps, { metadata, data });
+  if (published === undefined) return kube.create(configMapKind, { metadata, data });
   const { resourceVersion = '' } = published.metadata ?? {};
-  return kube.patch(configMaps, at(published), { metadata: { ...metadata, resourceVersion }, data });
+  return kube.patch(configMapKind, nameOfObject(published), { metadata: { ...metadata, resourceVersion }, data });
 }
 
 /** Deletes recorder, trials and note after `backup.history` was removed. Nothing in the store is deleted, and no EtcdSnapshot. */
-async function stop(ports: HistoryPorts, o: ObservedHistory): Promise<void> {
+async function stopHistory(ports: HistoryPorts, o: ObservedHistory): Promise<void> {
   const { cluster, published } = o;
   const namespace = cluster.metadata?.namespace ?? '';
   const [refusal] = Object.values(await act(ports, namespace, [...recorderSteps(o), ...trialSteps(o)]));
   if (refusal !== undefined) throw new KubeError('Forbidden', refusal);
   if (published === undefined) return;
   ports.mayWrite(namespace);
-  await orAbsent(ports.kube.delete(configMaps, at(published), uidOf(published)));
-  ports.onNews(cluster, stopped);
+  await orAbsent(ports.kube.delete(configMapKind, nameOfObject(published), uidOf(published)));
+  ports.onNews(cluster, historyStoppedEvent);
 }

@@ -5,21 +5,27 @@ import { agentContainer } from '../../agent/protocol/task.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { apiVersion, etcdClusters } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
-import { isStandby } from '../../crd/schema/phases.ts';
-import { notedSuccessor } from '../../crd/helpers/replacement.ts';
+import { isStandbyBeforeTakeover } from '../../crd/schema/phases.ts';
+import { annotatedSuccessorOf } from '../../crd/helpers/replacement.ts';
 import type { KubeObject, ObjectMeta, Pod, Raw } from '../../kube/objects.ts';
 import { durationMs } from '../../values/duration.ts';
 import { hash } from '../../values/hash.ts';
-import { agentContainerOf, mountsOf, type Program } from '../agent-pod/container.ts';
-import { endpointOf, identityOf } from '../agent-pod/member.ts';
-import { besideOthers } from '../agent-pod/node.ts';
-import { agentPod, leavingDeadNodes, variantsOf, type PodVariants, type Standing } from '../agent-pod/pod.ts';
-import { earlierIDs } from '../shared/bases.ts';
+import { agentContainerOf, storeMountsOf, type AgentProgram } from '../agent-pod/container.ts';
+import { clientServiceUrlOf, operatorCredentialMounts } from '../agent-pod/member.ts';
+import { withColocationAffinity } from '../agent-pod/node.ts';
+import {
+  buildAgentPod,
+  withFastDeadNodeEviction,
+  podVariantsOf,
+  type PodVariants,
+  type AgentPlacement,
+} from '../agent-pod/pod.ts';
+import { earlierClusterIDs } from '../shared/bases.ts';
 
 /** The value of `app.kubernetes.io/name` on recorders and notes. */
 export const historyAppName = 'etcd-history';
 
-export const idOf = ({ metadata: { namespace = '', name = '', uid = '' } = {} }: KubeObject) => ({
+export const objectIdentityOf = ({ metadata: { namespace = '', name = '', uid = '' } = {} }: KubeObject) => ({
   namespace,
   name,
   uid,
@@ -28,16 +34,16 @@ export const idOf = ({ metadata: { namespace = '', name = '', uid = '' } = {} }:
 /** The recorder's task. Undefined without a history, for a standby, and while the cluster has no ID: before its first member runs, and during a restore. */
 export function recordTask(cluster: EtcdCluster): RecordTask | undefined {
   const { spec, status } = cluster;
-  const { namespace, name, uid } = idOf(cluster);
+  const { namespace, name, uid } = objectIdentityOf(cluster);
   const { history, destination, encryption } = spec.backup ?? {};
-  if (isStandby(cluster)) return undefined;
+  if (isStandbyBeforeTakeover(cluster)) return undefined;
   if (history === undefined || destination === undefined || status?.clusterID === undefined) return undefined;
-  const replacedBy = notedSuccessor(cluster);
+  const replacedBy = annotatedSuccessorOf(cluster);
   return {
     kind: 'Record',
     cluster: { namespace, name, id: status.clusterID },
-    earlierIDs: earlierIDs(cluster),
-    endpoints: [endpointOf(cluster)],
+    earlierIDs: earlierClusterIDs(cluster),
+    endpoints: [clientServiceUrlOf(cluster)],
     destination,
     recipients: encryption?.recipients ?? [],
     salt: uid,
@@ -54,7 +60,7 @@ const divergentOf = ({ status }: EtcdCluster): RecordTask['divergent'] =>
 export interface RecorderInput {
   readonly cluster: EtcdCluster;
   readonly task: RecordTask;
-  readonly program: Program;
+  readonly program: AgentProgram;
   readonly name: string;
   /** The PVC of the store, if only one node can mount it. */
   readonly shared: string | undefined;
@@ -63,29 +69,31 @@ export interface RecorderInput {
 export function recorderPods(input: RecorderInput): PodVariants {
   const { cluster, task, program, name, shared } = input;
   const { spec } = cluster;
-  const work = workOf(input);
+  const work = recorderPodSpec(input);
   const metadata = {
-    ...ownedBy(cluster, name),
+    ...historyObjectMetadata(cluster, name),
     annotations: {
       [annotations.clusterID]: task.cluster.id,
-      [annotations.podHash]: hash([task, shared, logsIn(cluster)]),
+      [annotations.podHash]: hash([task, shared, usesPasswordLogin(cluster)]),
     },
   };
-  const podThat = (stands: Standing): Pod => {
-    const pod = leavingDeadNodes(agentPod({ spec, metadata, work, pullSecrets: program.pullSecrets, stands }));
-    return shared === undefined ? pod : besideOthers(pod, shared);
+  const podThat = (stands: AgentPlacement): Pod => {
+    const pod = withFastDeadNodeEviction(
+      buildAgentPod({ spec, metadata, work, pullSecrets: program.pullSecrets, stands }),
+    );
+    return shared === undefined ? pod : withColocationAffinity(pod, shared);
   };
-  return variantsOf(spec, podThat);
+  return podVariantsOf(spec, podThat);
 }
 
 /** The Pod has other settings than this one, or another task. */
-export const differs = (live: Pod, wanted: Pod): boolean =>
+export const isRecorderOutdated = (live: Pod, wanted: Pod): boolean =>
   [annotations.podHash, annotations.settingsHash].some(
     (name) => live.metadata?.annotations?.[name] !== wanted.metadata?.annotations?.[name],
   );
 
 /** Metadata of an object that belongs to a cluster's history. Without the cluster's label: no Service, PodDisruptionBudget or rule about members sees it. */
-export function ownedBy({ metadata }: EtcdCluster, name: string): ObjectMeta {
+export function historyObjectMetadata({ metadata }: EtcdCluster, name: string): ObjectMeta {
   const { namespace = '', name: owner = '', uid = '' } = metadata ?? {};
   return {
     name,
@@ -96,11 +104,11 @@ export function ownedBy({ metadata }: EtcdCluster, name: string): ObjectMeta {
 }
 
 /** Whether the recorder needs the password. A change replaces the Pod: a new one has it at once, and a running one only after a minute. */
-const logsIn = ({ spec, status }: EtcdCluster): boolean =>
+const usesPasswordLogin = ({ spec, status }: EtcdCluster): boolean =>
   spec.tls?.client.requireCertificate === false && status?.auth?.enabled === true;
 
-function workOf({ cluster, task, program }: RecorderInput): Raw<V1PodSpec> {
-  const mounted = [...mountsOf(task.destination), ...identityOf(cluster)];
+function recorderPodSpec({ cluster, task, program }: RecorderInput): Raw<V1PodSpec> {
+  const mounted = [...storeMountsOf(task.destination), ...operatorCredentialMounts(cluster)];
   const mounts = mounted.map(({ mount }) => mount);
   const container = agentContainerOf({ name: agentContainer, program, spec: cluster.spec, task, mounts });
   return {

@@ -1,11 +1,11 @@
 // Keeps one recorder for a cluster that has a history. Also while the cluster is paused: a pause is about members. Pure.
 import type { HistoryState } from '../../agent/protocol/record-task.ts';
 import { labels } from '../../crd/labels.ts';
-import { condition, type Pod } from '../../kube/objects.ts';
-import { milliseconds } from '../../values/time.ts';
+import { findPodCondition, type Pod } from '../../kube/objects.ts';
+import { parseTimeMs } from '../../values/time.ts';
 import type { PodVariants } from '../agent-pod/pod.ts';
 import type { ObservedHistory } from './observed.ts';
-import { differs, recorderPods, recordTask } from './recorder-pod.ts';
+import { isRecorderOutdated, recorderPods, recordTask } from './recorder-pod.ts';
 
 export type RecorderStep =
   | ({ readonly kind: 'CreateRecorder' } & PodVariants)
@@ -13,30 +13,33 @@ export type RecorderStep =
   | { readonly kind: 'DeleteRecorder' | 'ReleaseNode'; readonly pod: Pod };
 
 export function recorderSteps(o: ObservedHistory): readonly RecorderStep[] {
-  const released = (o.volume?.sharers ?? []).filter((pod) => hangs(o, pod));
-  return [...released.map((pod) => ({ kind: 'ReleaseNode', pod }) as const), ...ownSteps(o)];
+  const released = (o.volume?.sharers ?? []).filter((pod) => isStuckTerminating(o, pod));
+  return [...released.map((pod) => ({ kind: 'ReleaseNode', pod }) as const), ...recorderPodSteps(o)];
 }
 
-function ownSteps(o: ObservedHistory): readonly RecorderStep[] {
-  const living = o.recorders.filter((pod) => !isEnding(pod));
-  if (!isWanted(o)) return living.map(remove);
+function recorderPodSteps(o: ObservedHistory): readonly RecorderStep[] {
+  const living = o.recorders.filter((pod) => !isTerminating(pod));
+  if (!isWanted(o)) return living.map(deleteRecorderStep);
   const wanted = wantedRecorder(o);
   // During a restore, the recorder of the old cluster stores the last writes.
   if (wanted === undefined) return [];
   const [first, ...more] = living;
   if (first === undefined)
-    return o.recorders.every((pod) => hangs(o, pod)) ? [{ kind: 'CreateRecorder', ...wanted }] : [];
-  return (differs(first, wanted.pod) || isEvicted(o, first) ? living : more).map(remove);
+    return o.recorders.every((pod) => isStuckTerminating(o, pod)) ? [{ kind: 'CreateRecorder', ...wanted }] : [];
+  return (isRecorderOutdated(first, wanted.pod) || isEvicted(o, first) ? living : more).map(deleteRecorderStep);
 }
 
-const remove = (pod: Pod): RecorderStep => ({ kind: 'DeleteRecorder', pod });
+const deleteRecorderStep = (pod: Pod): RecorderStep => ({ kind: 'DeleteRecorder', pod });
 
 const isWanted = (o: ObservedHistory): boolean =>
-  o.cluster.spec.backup?.history !== undefined && !rests(o) && !givesWay(o) && o.volume?.isFor !== 'OnePod';
+  o.cluster.spec.backup?.history !== undefined &&
+  !isRecorderIdle(o) &&
+  !yieldsToRestore(o) &&
+  o.volume?.isFor !== 'OnePod';
 
 /** Whether no recorder is needed: no member runs, and it has no writes that wait for the store. */
-export const rests = (o: ObservedHistory): boolean =>
-  isHibernated(o) && saidNow(o)?.trouble?.reason.startsWith('Store') !== true;
+export const isRecorderIdle = (o: ObservedHistory): boolean =>
+  isHibernated(o) && currentRecorderState(o)?.trouble?.reason.startsWith('Store') !== true;
 
 /** Whether the members have really stopped. They serve until then, and with a pause or a refused spec they do not stop at all. */
 const isHibernated = ({ cluster: { spec, status } }: ObservedHistory): boolean =>
@@ -46,63 +49,66 @@ const isHibernated = ({ cluster: { spec, status } }: ObservedHistory): boolean =
  * Whether the recorder must free the store's volume for an unschedulable restore Pod. That needs a node that suits a member, and the recorder's possibly does
  * not. Without a recorder it gets any node, and the next recorder follows. For a minute only: the Pod can lack something else, and etcd keeps writes for five.
  */
-export const givesWay = ({ volume, now }: ObservedHistory): boolean =>
+export const yieldsToRestore = ({ volume, now }: ObservedHistory): boolean =>
   (volume?.sharers ?? []).some(
-    (pod) => isRestoreWithoutNode(pod) && ageOf(pod, now) >= 30_000 && ageOf(pod, now) < 90_000,
+    (pod) => isRestoreWithoutNode(pod) && podAgeMs(pod, now) >= 30_000 && podAgeMs(pod, now) < 90_000,
   );
 
 const isRestoreWithoutNode = (pod: Pod): boolean =>
-  pod.metadata?.labels?.[labels.restores] !== undefined && condition(pod, 'PodScheduled')?.status === 'False';
+  pod.metadata?.labels?.[labels.restores] !== undefined && findPodCondition(pod, 'PodScheduled')?.status === 'False';
 
 function wantedRecorder(o: ObservedHistory): PodVariants | undefined {
   const { cluster, program, volume } = o;
   const task = recordTask(cluster);
   if (task === undefined || program === undefined) return undefined;
   const shared = volume?.isFor === 'OneNode' ? volume.claim : undefined;
-  return recorderPods({ cluster, task, program, name: freeName(o), shared });
+  return recorderPods({ cluster, task, program, name: unusedPodName(o), shared });
 }
 
 /**
  * A name that no recorder has. A Pod on a dead node keeps its name until the node returns or is deleted, and the operator never deletes by force. If that Pod
  * still runs, two recorders store the same writes, which does no harm.
  */
-function freeName({ cluster, recorders }: ObservedHistory): string {
+function unusedPodName({ cluster, recorders }: ObservedHistory): string {
   const first = `${cluster.metadata?.name ?? ''}-recorder`;
   const names = [first, ...recorders.map((_, n) => `${first}-${String(n + 2)}`)];
   return names.find((name) => !recorders.some(({ metadata }) => metadata?.name === name)) ?? first;
 }
 
-const isEnding = ({ metadata }: Pod): boolean => metadata?.deletionTimestamp !== undefined;
+const isTerminating = ({ metadata }: Pod): boolean => metadata?.deletionTimestamp !== undefined;
 
 /** Whether the Pod outlives its grace period, whose end is the `deletionTimestamp`. */
-const hangs = ({ now }: ObservedHistory, { metadata }: Pod): boolean =>
-  now >= milliseconds(metadata?.deletionTimestamp ?? '');
+const isStuckTerminating = ({ now }: ObservedHistory, { metadata }: Pod): boolean =>
+  now >= parseTimeMs(metadata?.deletionTimestamp ?? '');
 
 /** Whether the Pod has ended, and is old enough to be replaced. A kubelet can refuse each Pod at once, so the next one follows after a pause. */
 const isEvicted = ({ now }: ObservedHistory, pod: Pod): boolean =>
-  ['Failed', 'Succeeded'].includes(pod.status?.phase ?? '') && ageOf(pod, now) >= 10_000;
+  ['Failed', 'Succeeded'].includes(pod.status?.phase ?? '') && podAgeMs(pod, now) >= 10_000;
 
-export const ageOf = ({ metadata }: Pod, now: number): number => now - milliseconds(metadata?.creationTimestamp ?? '');
+export const podAgeMs = ({ metadata }: Pod, now: number): number =>
+  now - parseTimeMs(metadata?.creationTimestamp ?? '');
 
-export const recorderOf = ({ recorders }: Pick<ObservedHistory, 'recorders'>): Pod | undefined =>
-  recorders.find((pod) => !isEnding(pod));
+export const currentRecorderOf = ({ recorders }: Pick<ObservedHistory, 'recorders'>): Pod | undefined =>
+  recorders.find((pod) => !isTerminating(pod));
 
 /** Whether any recorder has other settings than the spec. Also a Pod that is being deleted: on an unreachable node, it can still run. */
 export function hasOutdatedRecorder(o: ObservedHistory): boolean {
   const wanted = wantedRecorder(o);
-  return o.recorders.some((pod) => wanted === undefined || differs(pod, wanted.pod));
+  return o.recorders.some((pod) => wanted === undefined || isRecorderOutdated(pod, wanted.pod));
 }
 
 /** The state that the current recorder Pod has reported. */
-export const saidNow = (o: ObservedHistory): HistoryState | undefined =>
-  o.heard?.pod === recorderOf(o)?.metadata?.uid ? o.heard?.state : undefined;
+export const currentRecorderState = (o: ObservedHistory): HistoryState | undefined =>
+  o.heard?.pod === currentRecorderOf(o)?.metadata?.uid ? o.heard?.state : undefined;
 
 /** What a recorder has last said about the etcd cluster that runs now. */
-export const saidOfCluster = ({ heard, cluster }: ObservedHistory): HistoryState | undefined =>
+export const stateForCurrentCluster = ({ heard, cluster }: ObservedHistory): HistoryState | undefined =>
   heard?.clusterID === cluster.status?.clusterID ? heard?.state : undefined;
 
 /** What the recorder says, if it has the store and the `keep` of the current spec. */
-export function saidForSpec(o: ObservedHistory): HistoryState | undefined {
-  const [live, wanted] = [recorderOf(o), wantedRecorder(o)];
-  return live === undefined || wanted === undefined || differs(live, wanted.pod) ? undefined : saidNow(o);
+export function stateForCurrentSpec(o: ObservedHistory): HistoryState | undefined {
+  const [live, wanted] = [currentRecorderOf(o), wantedRecorder(o)];
+  return live === undefined || wanted === undefined || isRecorderOutdated(live, wanted.pod)
+    ? undefined
+    : currentRecorderState(o);
 }

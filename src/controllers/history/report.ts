@@ -1,32 +1,32 @@
 // The note from which the status of the cluster comes, the Events, and the metrics. Pure.
-import type { Cause, HistoryState } from '../../agent/protocol/record-task.ts';
-import { historyNoteIn, historyNoteMs, type HistoryNote } from '../../crd/helpers/history-note.ts';
+import type { InterruptionCause, HistoryState } from '../../agent/protocol/record-task.ts';
+import { parseHistoryNote, historyNoteIntervalMs, type HistoryNote } from '../../crd/helpers/history-note.ts';
 import type { BackupStatus } from '../../crd/schema/history.ts';
-import { listedSpans } from '../../crd/helpers/listed-spans.ts';
-import type { Told } from '../../kube/events.ts';
-import type { HistoryFigures } from '../../process/history-metrics.ts';
+import { maxListedSpans } from '../../crd/helpers/listed-spans.ts';
+import type { EventContent } from '../../kube/events.ts';
+import type { HistoryMetricValues } from '../../process/history-metrics.ts';
 import { durationMs } from '../../values/duration.ts';
-import { bytes } from '../../values/quantity.ts';
-import { same } from '../../values/same.ts';
-import { clockSlackMs, milliseconds, rfc3339 } from '../../values/time.ts';
+import { formatBytes } from '../../values/quantity.ts';
+import { deepEqual } from '../../values/same.ts';
+import { clockSkewToleranceMs, parseTimeMs, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { clockSkewMs } from './clock-skew.ts';
-import { knownBackup, storedReplacement } from './known.ts';
+import { lastReportedBackup, storedReplacement } from './known.ts';
 import type { ObservedHistory } from './observed.ts';
-import { hasOutdatedRecorder, rests } from './recorder.ts';
+import { hasOutdatedRecorder, isRecorderIdle } from './recorder.ts';
 import { trialEvents } from './trial-result.ts';
-import { trialStatus } from './trials.ts';
-import { delayMs, verdictOf, type Refusals } from './verdict.ts';
+import { nextTrialStatus } from './trials.ts';
+import { historyLagMs, historyVerdictOf, type StepRefusals } from './verdict.ts';
 
 /** The note to write. Undefined: the published one is good enough. The recovery window moves once a minute. What changes its meaning is written at once. */
-export function noteOf(o: ObservedHistory, refused: Refusals): HistoryNote | undefined {
-  const before = historyNoteIn(o.published);
-  const [backup, verdict] = [backupOf(o, refused), verdictOf(o, refused)];
+export function nextHistoryNote(o: ObservedHistory, refused: StepRefusals): HistoryNote | undefined {
+  const before = parseHistoryNote(o.published);
+  const [backup, verdict] = [backupOf(o, refused), historyVerdictOf(o, refused)];
   const facts = { replacedBy: storedReplacement(o), hasOutdatedRecorder: hasOutdatedRecorder(o) };
   const note = withoutUndefined<HistoryNote>({ at: o.now, backup, verdict, ...facts });
-  if (before === undefined || Math.abs(o.now - before.at) >= historyNoteMs) return note;
-  if (!same(outlineOf(before), outlineOf(note))) return note;
-  return same(before.verdict, note.verdict) || isRewording(before, note)
+  if (before === undefined || Math.abs(o.now - before.at) >= historyNoteIntervalMs) return note;
+  if (!deepEqual(significantFields(before), significantFields(note))) return note;
+  return deepEqual(before.verdict, note.verdict) || isRewording(before, note)
     ? undefined
     : { ...before, verdict: note.verdict };
 }
@@ -38,7 +38,11 @@ export function noteOf(o: ObservedHistory, refused: Refusals): HistoryNote | und
 const isRewording = ({ verdict: a }: HistoryNote, { verdict: b }: HistoryNote): boolean =>
   a.status === b.status && a.reason === b.reason && !['AgentNotStarted', 'NoBase'].includes(a.reason);
 
-const outlineOf = ({ backup: { from, interruptions, newerVersions, trial }, replacedBy, ...note }: HistoryNote) => [
+const significantFields = ({
+  backup: { from, interruptions, newerVersions, trial },
+  replacedBy,
+  ...note
+}: HistoryNote) => [
   note.hasOutdatedRecorder ?? 'unknown',
   replacedBy ?? '',
   from === undefined,
@@ -48,31 +52,32 @@ const outlineOf = ({ backup: { from, interruptions, newerVersions, trial }, repl
 ];
 
 /** The backup status. Until a recorder has read the store, what was stored before is still there. */
-function backupOf(o: ObservedHistory, refused: Refusals): BackupStatus {
-  const state = wholeState(o);
-  const range = state === undefined ? knownBackup(o) : ofState(state);
-  return withoutUndefined<BackupStatus>({ ...range, trial: trialStatus(o, refused.CreateTrial) });
+function backupOf(o: ObservedHistory, refused: StepRefusals): BackupStatus {
+  const state = trustedState(o);
+  const range = state === undefined ? lastReportedBackup(o) : toBackupStatus(state);
+  return withoutUndefined<BackupStatus>({ ...range, trial: nextTrialStatus(o, refused.CreateTrial) });
 }
 
-function wholeState(o: ObservedHistory): HistoryState | undefined {
+function trustedState(o: ObservedHistory): HistoryState | undefined {
   const state = o.heard?.state;
   if (state?.completeTime === undefined) return undefined;
-  return clockSkewMs(o) === undefined ? state : endingAt(state, knownBackup(o).until);
+  return clockSkewMs(o) === undefined ? state : endingAt(state, lastReportedBackup(o).until);
 }
 
 /** Caps the recovery window at its earlier end, so that the times of a wrong clock are not offered. */
 function endingAt({ from = '', until = '', ...rest }: HistoryState, before = ''): HistoryState {
-  const end = Math.min(milliseconds(until), milliseconds(before));
-  return milliseconds(from) <= end ? { ...rest, from, until: rfc3339(end) } : rest;
+  const end = Math.min(parseTimeMs(until), parseTimeMs(before));
+  return parseTimeMs(from) <= end ? { ...rest, from, until: rfc3339(end) } : rest;
 }
 
 /** Rounds up. The status has whole seconds, and each time in it must be one that can be restored. */
-const up = (time: string): string => rfc3339(Math.ceil(milliseconds(time) / 1000) * 1000);
-const down = (time: string): string => rfc3339(milliseconds(time));
+const ceilToSecond = (time: string): string => rfc3339(Math.ceil(parseTimeMs(time) / 1000) * 1000);
+const floorToSecond = (time: string): string => rfc3339(parseTimeMs(time));
 
-const newest = <T>(all: readonly T[]): T[] | undefined => (all.length === 0 ? undefined : all.slice(-listedSpans));
+const newestSpans = <T>(all: readonly T[]): T[] | undefined =>
+  all.length === 0 ? undefined : all.slice(-maxListedSpans);
 
-const ofState = ({
+const toBackupStatus = ({
   from,
   until,
   interruptions,
@@ -82,22 +87,24 @@ const ofState = ({
   bytes: size,
 }: HistoryState): BackupStatus =>
   withoutUndefined<BackupStatus>({
-    from: from && up(from),
-    until: until && down(until),
-    interruptions: newest(
+    from: from && ceilToSecond(from),
+    until: until && floorToSecond(until),
+    interruptions: newestSpans(
       interruptions.map((each) => ({
-        from: down(each.from),
-        ...(each.until === undefined ? {} : { until: up(each.until) }),
+        from: floorToSecond(each.from),
+        ...(each.until === undefined ? {} : { until: ceilToSecond(each.until) }),
         cause: each.cause,
       })),
     ),
-    lateSpans: newest(late.map((span) => ({ from: down(span.from), until: up(span.until) }))),
-    newerVersions: newest(newerVersions.map((span) => ({ ...span, from: up(span.from), until: down(span.until) }))),
+    lateSpans: newestSpans(late.map((span) => ({ from: floorToSecond(span.from), until: ceilToSecond(span.until) }))),
+    newerVersions: newestSpans(
+      newerVersions.map((span) => ({ ...span, from: ceilToSecond(span.from), until: floorToSecond(span.until) })),
+    ),
     oldestBase,
-    size: bytes(size),
+    size: formatBytes(size),
   });
 
-const causes: Readonly<Record<Cause, string>> = {
+const interruptionMessages: Readonly<Record<InterruptionCause, string>> = {
   NewCluster: 'the data of the cluster was replaced',
   Compacted: 'etcd had compacted writes before the recorder read them',
   Diverged: 'the data of the cluster went back in time',
@@ -107,68 +114,71 @@ const causes: Readonly<Record<Cause, string>> = {
   SegmentMissing: 'objects in the store were deleted',
 };
 
-const inWords: Readonly<Partial<Record<string, string>>> = causes;
+const interruptionMessageByCause: Readonly<Partial<Record<string, string>>> = interruptionMessages;
 
 /** The Events for what is new in this note. */
-export const eventsOf = (o: ObservedHistory, note: HistoryNote): readonly Told[] => [
+export const historyEventsOf = (o: ObservedHistory, note: HistoryNote): readonly EventContent[] => [
   ...lossEvents(o, note.backup),
   ...recordingEvents(o, note),
-  ...trialEvents(knownBackup(o).trial, note.backup.trial),
+  ...trialEvents(lastReportedBackup(o).trial, note.backup.trial),
 ];
 
 /** A Warning if the recovery window has lost times within `keep`. Retention never does that, and a downgrade moves times to `newerVersions`. */
-function lossEvents(o: ObservedHistory, backup: BackupStatus): readonly Told[] {
-  const before = knownBackup(o);
-  const oldest = oldestIn(backup) ?? before.until ?? '';
+function lossEvents(o: ObservedHistory, backup: BackupStatus): readonly EventContent[] {
+  const before = lastReportedBackup(o);
+  const oldest = oldestRestorableTime(backup) ?? before.until ?? '';
   const horizon = o.now - durationMs(o.cluster.spec.backup?.history?.keep ?? '');
-  const isLost = milliseconds(oldest) > Math.max(milliseconds(oldestIn(before) ?? ''), horizon) + clockSlackMs;
+  const isLost =
+    parseTimeMs(oldest) > Math.max(parseTimeMs(oldestRestorableTime(before) ?? ''), horizon) + clockSkewToleranceMs;
   if (!isLost || clockSkewMs(o) !== undefined) return [];
   const message = `Times before ${oldest} can no longer be restored: the store lacks their snapshots or writes. Check its lifecycle rules, unless you have changed backup.destination.`;
   return [{ type: 'Warning', reason: 'HistoryShortened', message }];
 }
 
-const oldestIn = ({ from, newerVersions }: BackupStatus): string | undefined => newerVersions?.[0]?.from ?? from;
+const oldestRestorableTime = ({ from, newerVersions }: BackupStatus): string | undefined =>
+  newerVersions?.[0]?.from ?? from;
 
-function recordingEvents(o: ObservedHistory, { backup, verdict }: HistoryNote): readonly Told[] {
-  const before = historyNoteIn(o.published)?.verdict;
-  const named = new Set(knownBackup(o).interruptions?.map(({ from }) => from));
+function recordingEvents(o: ObservedHistory, { backup, verdict }: HistoryNote): readonly EventContent[] {
+  const before = parseHistoryNote(o.published)?.verdict;
+  const named = new Set(lastReportedBackup(o).interruptions?.map(({ from }) => from));
   const interrupted = (backup.interruptions ?? [])
     .filter(({ from }) => !named.has(from))
-    .map(({ from, cause }): Told => {
-      const message = `No restore is possible to the time between ${from} and the next snapshot: ${inWords[cause] ?? cause}.`;
+    .map(({ from, cause }): EventContent => {
+      const message = `No restore is possible to the time between ${from} and the next snapshot: ${interruptionMessageByCause[cause] ?? cause}.`;
       return { type: 'Warning', reason: 'HistoryInterrupted', message };
     });
   if (before?.reason === verdict.reason) return interrupted;
   // A new history has no Pod and no snapshot at first. That is no warning.
-  const isWarning = verdict.status !== 'True' && (backup.from !== undefined || !atFirst.includes(verdict.reason));
+  const isWarning =
+    verdict.status !== 'True' && (backup.from !== undefined || !startupReasons.includes(verdict.reason));
   return [...interrupted, { type: isWarning ? 'Warning' : 'Normal', reason: verdict.reason, message: verdict.message }];
 }
 
-const atFirst = ['NoHealthyMember', 'AgentNotStarted', 'NoBase', 'Hibernated', 'Standby'];
+const startupReasons = ['NoHealthyMember', 'AgentNotStarted', 'NoBase', 'Hibernated', 'Standby'];
 
-export const stopped: Told = {
+export const historyStoppedEvent: EventContent = {
   type: 'Normal',
   reason: 'HistoryStopped',
   message:
     'The operator no longer records writes, because backup.history is removed. The stored writes and their snapshots stay until you delete them.',
 };
 
-export function figuresOf(o: ObservedHistory): HistoryFigures {
-  const state = wholeState(o);
-  const { from, until, interruptions = [] } = state ?? knownBackup(o);
-  return withoutUndefined<HistoryFigures>({
-    delayMs: rests(o) ? undefined : delayMs(o),
+export function historyMetricsOf(o: ObservedHistory): HistoryMetricValues {
+  const state = trustedState(o);
+  const { from, until, interruptions = [] } = state ?? lastReportedBackup(o);
+  return withoutUndefined<HistoryMetricValues>({
+    delayMs: isRecorderIdle(o) ? undefined : historyLagMs(o),
     intervalMs: durationMs(o.cluster.spec.backup?.history?.interval ?? ''),
-    from: from === undefined ? undefined : milliseconds(from),
-    until: until === undefined ? undefined : milliseconds(until),
+    from: from === undefined ? undefined : parseTimeMs(from),
+    until: until === undefined ? undefined : parseTimeMs(until),
     interruptions: interruptions.length,
     bytes: state?.bytes,
-    ...trialFigures(knownBackup(o)),
+    ...trialFigures(lastReportedBackup(o)),
   });
 }
 
-function trialFigures({ trial }: BackupStatus): Pick<HistoryFigures, 'trialFailed' | 'trialWorkedAt'> {
+function trialFigures({ trial }: BackupStatus): Pick<HistoryMetricValues, 'trialFailed' | 'trialWorkedAt'> {
   if (trial === undefined) return {};
-  const worked = trial.lastSuccessTime === undefined ? {} : { trialWorkedAt: milliseconds(trial.lastSuccessTime) };
+  const worked = trial.lastSuccessTime === undefined ? {} : { trialWorkedAt: parseTimeMs(trial.lastSuccessTime) };
   return { trialFailed: trial.result === 'Failed' ? 1 : 0, ...worked };
 }

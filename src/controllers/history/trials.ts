@@ -5,19 +5,19 @@ import type { EtcdSnapshotSchedule } from '../../crd/schema/etcdsnapshotschedule
 import type { TrialStatus } from '../../crd/schema/history.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { hash } from '../../values/hash.ts';
-import { milliseconds, rfc3339 } from '../../values/time.ts';
+import { parseTimeMs, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { PodVariants } from '../agent-pod/pod.ts';
-import { knownBackup } from './known.ts';
+import { lastReportedBackup } from './known.ts';
 import type { ObservedHistory } from './observed.ts';
-import { idOf } from './recorder-pod.ts';
-import { trialPods } from './trial-pod.ts';
-import { failed, lacksKey, outcomeOf, type Outcome } from './trial-result.ts';
+import { objectIdentityOf } from './recorder-pod.ts';
+import { restoreTestPods } from './trial-pod.ts';
+import { failedTrialOutcome, missingKeyOutcome, trialOutcomeOf, type RestoreTestOutcome } from './trial-result.ts';
 
-export type TrialStep =
+export type RestoreTestStep =
   ({ readonly kind: 'CreateTrial' } & PodVariants) | { readonly kind: 'DeleteTrial'; readonly pod: Pod };
 
-export function trialSteps(o: ObservedHistory): readonly TrialStep[] {
+export function trialSteps(o: ObservedHistory): readonly RestoreTestStep[] {
   const over = o.trials.filter((pod) => pod !== runningTrial(o) && pod.metadata?.deletionTimestamp === undefined);
   const pods = wantedPods(o);
   const deletions = over.map((pod) => ({ kind: 'DeleteTrial', pod }) as const);
@@ -26,77 +26,83 @@ export function trialSteps(o: ObservedHistory): readonly TrialStep[] {
 
 function wantedPods(o: ObservedHistory): PodVariants | undefined {
   const { cluster, program, member } = o;
-  const [schedule, destination] = [dueSchedule(o), cluster.spec.backup?.destination];
-  if (schedule === undefined || destination === undefined || isLocked(o, schedule)) return undefined;
+  const [schedule, destination] = [scheduleDueForTrial(o), cluster.spec.backup?.destination];
+  if (schedule === undefined || destination === undefined || lacksDecryptionKey(o, schedule)) return undefined;
   const { decryptionSecret } = schedule.spec.template.spec;
-  return program && member && trialPods({ cluster, destination, name: nameOf(o), program, member, decryptionSecret });
+  return (
+    program &&
+    member &&
+    restoreTestPods({ cluster, destination, name: trialPodName(o), program, member, decryptionSecret })
+  );
 }
 
 /**
  * The name of the next trial's Pod. It follows from the last result, so two operators create the same Pod, and one whose result is in the note has an old name.
  */
-function nameOf(o: ObservedHistory): string {
-  const { name, uid } = idOf(o.cluster);
-  return `${name}-trial-${hash([uid, knownBackup(o).trial?.time]).slice(0, 7)}`;
+function trialPodName(o: ObservedHistory): string {
+  const { name, uid } = objectIdentityOf(o.cluster);
+  return `${name}-trial-${hash([uid, lastReportedBackup(o).trial?.time]).slice(0, 7)}`;
 }
 
 const runningTrial = (o: ObservedHistory): Pod | undefined =>
-  o.schedules?.length === 0 ? undefined : o.trials.find(({ metadata }) => metadata?.name === nameOf(o));
+  o.schedules?.length === 0 ? undefined : o.trials.find(({ metadata }) => metadata?.name === trialPodName(o));
 
 const hasKey = ({ spec }: EtcdSnapshotSchedule): boolean => spec.template.spec.decryptionSecret !== undefined;
 
-const isLocked = ({ cluster }: ObservedHistory, schedule: EtcdSnapshotSchedule): boolean =>
+const lacksDecryptionKey = ({ cluster }: ObservedHistory, schedule: EtcdSnapshotSchedule): boolean =>
   (cluster.spec.backup?.encryption?.recipients ?? []).length > 0 && !hasKey(schedule);
 
 /** The schedules with a decryption key, or all if none has one. The key of one schedule is enough. */
-function usable({ schedules = [] }: ObservedHistory): readonly EtcdSnapshotSchedule[] {
+function usableSchedules({ schedules = [] }: ObservedHistory): readonly EtcdSnapshotSchedule[] {
   return schedules.some(hasKey) ? schedules.filter(hasKey) : schedules;
 }
 
 /** The schedule that asks for a trial now. */
-export function dueSchedule(o: ObservedHistory): EtcdSnapshotSchedule | undefined {
-  const { from, trial } = knownBackup(o);
+export function scheduleDueForTrial(o: ObservedHistory): EtcdSnapshotSchedule | undefined {
+  const { from, trial } = lastReportedBackup(o);
   if (from === undefined || o.cluster.spec.size === 0 || runningTrial(o) !== undefined) return undefined;
-  const since = milliseconds(trial?.time ?? from);
-  const isDue = (each: EtcdSnapshotSchedule): boolean => hasRun(each, since) || isRetried(o, each, trial);
-  return usable(o).find((each) => !each.spec.suspend && isDue(each));
+  const since = parseTimeMs(trial?.time ?? from);
+  const isDue = (each: EtcdSnapshotSchedule): boolean => hasRunSince(each, since) || isRetryDue(o, each, trial);
+  return usableSchedules(o).find((each) => !each.spec.suspend && isDue(each));
 }
 
 /** Whether a run after `since` has ended. The trial follows its snapshot, because both need the room of a member. One that fails holds up no trial. */
-function hasRun({ status }: EtcdSnapshotSchedule, since: number): boolean {
+function hasRunSince({ status }: EtcdSnapshotSchedule, since: number): boolean {
   const { lastScheduleTime = '', lastSuccessfulTime = '', conditions = [] } = status ?? {};
   const fails = conditions.some(({ type, status: is }) => type === 'Ready' && is === 'False');
-  return milliseconds(lastScheduleTime) > since && (fails || milliseconds(lastSuccessfulTime) > since);
+  return parseTimeMs(lastScheduleTime) > since && (fails || parseTimeMs(lastSuccessfulTime) > since);
 }
 
 /** When a failed trial is repeated, by the reason. Wrong data stays wrong, and what fails before the download costs little. */
-const pausesMs: Readonly<Partial<Record<string, number>>> = {
+const retryDelaysMs: Readonly<Partial<Record<string, number>>> = {
   VerificationFailed: Infinity,
   SnapshotDamaged: Infinity,
   AgentNotStarted: 60_000,
   DecryptionFailed: 60_000,
 };
 
-function isRetried(o: ObservedHistory, schedule: EtcdSnapshotSchedule, trial: TrialStatus | undefined): boolean {
+function isRetryDue(o: ObservedHistory, schedule: EtcdSnapshotSchedule, trial: TrialStatus | undefined): boolean {
   if (trial?.result !== 'Failed') return false;
-  if (trial.reason === 'CannotVerify') return !isLocked(o, schedule);
-  return o.now - milliseconds(trial.time) >= (pausesMs[trial.reason] ?? 600_000);
+  if (trial.reason === 'CannotVerify') return !lacksDecryptionKey(o, schedule);
+  return o.now - parseTimeMs(trial.time) >= (retryDelaysMs[trial.reason] ?? 600_000);
 }
 
 /** The trial's part of the status. `refusal`: why Kubernetes has not created the Pod. None without a schedule that asks: an old failure would stay for ever. */
-export function trialStatus(o: ObservedHistory, refusal: string | undefined): TrialStatus | undefined {
+export function nextTrialStatus(o: ObservedHistory, refusal: string | undefined): TrialStatus | undefined {
   if (o.schedules?.length === 0) return undefined;
-  const last = knownBackup(o).trial;
+  const last = lastReportedBackup(o).trial;
   const outcome =
-    refusal === undefined ? outcomeNow(o) : failed('AgentNotStarted', `Kubernetes refuses the Pod: ${refusal}`);
+    refusal === undefined
+      ? outcomeNow(o)
+      : failedTrialOutcome('AgentNotStarted', `Kubernetes refuses the Pod: ${refusal}`);
   if (outcome === undefined) return last;
   const time = rfc3339(o.now);
   const lastSuccessTime = outcome.result === 'Succeeded' ? time : last?.lastSuccessTime;
   return withoutUndefined<TrialStatus>({ ...outcome, time, lastSuccessTime });
 }
 
-function outcomeNow(o: ObservedHistory): Outcome | undefined {
-  const [pod, [schedule], due] = [runningTrial(o), usable(o), dueSchedule(o)];
-  if (pod !== undefined) return schedule && outcomeOf(pod, schedule, o.now);
-  return due !== undefined && isLocked(o, due) ? lacksKey(due) : undefined;
+function outcomeNow(o: ObservedHistory): RestoreTestOutcome | undefined {
+  const [pod, [schedule], due] = [runningTrial(o), usableSchedules(o), scheduleDueForTrial(o)];
+  if (pod !== undefined) return schedule && trialOutcomeOf(pod, schedule, o.now);
+  return due !== undefined && lacksDecryptionKey(o, due) ? missingKeyOutcome(due) : undefined;
 }

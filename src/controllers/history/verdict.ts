@@ -1,130 +1,149 @@
 // Whether the history of a cluster is on time, and if not, why. Pure.
 // Danger avoided: nothing was stored for days, and everybody notices when a restore is needed.
-import type { HistoryState, Trouble } from '../../agent/protocol/record-task.ts';
+import type { HistoryState, RecorderErrorReason } from '../../agent/protocol/record-task.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
-import type { Verdict } from '../../crd/conditions.ts';
-import { historyNoteIn } from '../../crd/helpers/history-note.ts';
-import { isStandby } from '../../crd/schema/phases.ts';
-import { successorIn } from '../../crd/helpers/replacement.ts';
+import type { ConditionState } from '../../crd/conditions.ts';
+import { parseHistoryNote } from '../../crd/helpers/history-note.ts';
+import { isStandbyBeforeTakeover } from '../../crd/schema/phases.ts';
+import { parseSuccessor } from '../../crd/helpers/replacement.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { durationMs } from '../../values/duration.ts';
 import { withFullStop } from '../../values/sentence.ts';
-import { milliseconds } from '../../values/time.ts';
-import { containerAtWork, troubleOfWait, waitOf } from '../agent-pod/state.ts';
-import { openBase } from './bases.ts';
+import { parseTimeMs } from '../../values/time.ts';
+import { currentContainer, describeWaitProblem, agentWaitOf } from '../agent-pod/state.ts';
+import { baseInProgress } from './bases.ts';
 import { clockSkewMs } from './clock-skew.ts';
 import { storedReplacement } from './known.ts';
 import type { ObservedHistory } from './observed.ts';
-import { givesWay, recorderOf, rests, saidNow, saidOfCluster } from './recorder.ts';
+import {
+  yieldsToRestore,
+  currentRecorderOf,
+  isRecorderIdle,
+  currentRecorderState,
+  stateForCurrentCluster,
+} from './recorder.ts';
 
 /** Kubernetes' error messages, by the kind of step that it has refused. */
-export type Refusals = Readonly<Partial<Record<'CreateRecorder' | 'CreateBase' | 'CreateTrial', string>>>;
+export type StepRefusals = Readonly<Partial<Record<'CreateRecorder' | 'CreateBase' | 'CreateTrial', string>>>;
 
 /** How far the store lags behind the cluster. Undefined: no recorder has said. A line is some seconds old when it is read, and that is no lag. */
-export function delayMs(o: ObservedHistory): number | undefined {
+export function historyLagMs(o: ObservedHistory): number | undefined {
   const { now, heard, cluster } = o;
   // With a clock that is ahead, the store can lag that much unnoticed.
   const skewMs = clockSkewMs(o);
   if (skewMs !== undefined) return Math.abs(skewMs);
   const { time = '', completeTime = cluster.status?.backup?.until } = heard?.state ?? {};
   if (completeTime === undefined) return undefined;
-  const at = now - milliseconds(time) < freshMs ? milliseconds(time) : now;
-  return Math.max(0, at - milliseconds(completeTime));
+  const at = now - parseTimeMs(time) < freshReportMs ? parseTimeMs(time) : now;
+  return Math.max(0, at - parseTimeMs(completeTime));
 }
 
-const freshMs = 15_000;
+const freshReportMs = 15_000;
 
 /** The lag beyond the interval that is still on time: enough for an election, or for a new Pod. */
-const lateMs = 30_000;
+const lagToleranceMs = 30_000;
 
-export function verdictOf(o: ObservedHistory, refused: Refusals): Verdict {
-  if (isStandby(o.cluster)) return no('Standby', 'The cluster is a copy. The history begins after the takeover.');
-  return o.volume?.isDeleted === true ? no('StoreRefused', claimDeleted) : (replaced(o) ?? ofRecording(o, refused));
+export function historyVerdictOf(o: ObservedHistory, refused: StepRefusals): ConditionState {
+  if (isStandbyBeforeTakeover(o.cluster))
+    return falseVerdict('Standby', 'The cluster is a copy. The history begins after the takeover.');
+  return o.volume?.isDeleted === true
+    ? falseVerdict('StoreRefused', claimDeletedMessage)
+    : (replacedVerdict(o) ?? recordingVerdict(o, refused));
 }
 
-function replaced(o: ObservedHistory): Verdict | undefined {
-  const by = successorIn(storedReplacement(o), o.cluster.status?.clusterID);
+function replacedVerdict(o: ObservedHistory): ConditionState | undefined {
+  const by = parseSuccessor(storedReplacement(o), o.cluster.status?.clusterID);
   return (
     by &&
-    no('Replaced', `The history ends: replaced.json in the store says that EtcdCluster ${by.name} has taken over.`)
+    falseVerdict(
+      'Replaced',
+      `The history ends: replaced.json in the store says that EtcdCluster ${by.name} has taken over.`,
+    )
   );
 }
 
-function ofRecording(o: ObservedHistory, refused: Refusals): Verdict {
-  if (rests(o)) return hibernated(o);
+function recordingVerdict(o: ObservedHistory, refused: StepRefusals): ConditionState {
+  if (isRecorderIdle(o)) return hibernatedVerdict(o);
   if (o.cluster.status?.clusterID === undefined)
-    return no('NoHealthyMember', 'The history begins when the first member runs.');
+    return falseVerdict('NoHealthyMember', 'The history begins when the first member runs.');
   const skewMs = clockSkewMs(o);
-  if (skewMs !== undefined) return withSkew(o, skewMs);
-  const state = saidOfCluster(o);
+  if (skewMs !== undefined) return clockSkewVerdict(o, skewMs);
+  const state = stateForCurrentCluster(o);
   if (state?.completeTime === undefined || isLate(o)) return whyLate(o, refused);
-  return state.needsBaseSince === undefined && state.from !== undefined ? onTime(state) : withoutBase(o, refused);
+  return state.needsBaseSince === undefined && state.from !== undefined
+    ? onTimeVerdict(state)
+    : noBaseVerdict(o, refused);
 }
 
-function withSkew(o: ObservedHistory, skewMs: number): Verdict {
-  const node = recorderOf(o)?.spec?.nodeName;
+function clockSkewVerdict(o: ObservedHistory, skewMs: number): ConditionState {
+  const node = currentRecorderOf(o)?.spec?.nodeName;
   const cause = `The recorder is ${String(Math.round(Math.abs(skewMs) / 1000))} s ${skewMs > 0 ? 'ahead of' : 'behind'} the operator`;
   const where = node === undefined ? 'their nodes' : `the node ${node}, or of that of the operator`;
-  return no(
+  return falseVerdict(
     'ClockSkew',
     `Restore by revision: the times of new writes are wrong. ${cause}. Correct the clock of ${where}.`,
   );
 }
 
 /** For a store's PVC that is being deleted. The recorder goes on, but Kubernetes starts no other Pod with this PVC. */
-const claimDeleted =
+const claimDeletedMessage =
   'The PVC in backup.destination is being deleted: no restore can mount it, and it goes when the recorder ends. To keep the data, set the reclaim policy of its volume to Retain.';
 
 const isLate = (o: ObservedHistory): boolean =>
-  !((delayMs(o) ?? Number.NaN) <= durationMs(o.cluster.spec.backup?.history?.interval ?? '') + lateMs);
+  !((historyLagMs(o) ?? Number.NaN) <= durationMs(o.cluster.spec.backup?.history?.interval ?? '') + lagToleranceMs);
 
-const no = (reason: string, message: string): Verdict => ({ status: 'False', reason, message });
+const falseVerdict = (reason: string, message: string): ConditionState => ({ status: 'False', reason, message });
 
 /** The verdict for a store that has the newest writes. It can still refuse to delete old ones, and the message says so. */
-const onTime = ({ trouble }: HistoryState): Verdict => ({
+const onTimeVerdict = ({ trouble }: HistoryState): ConditionState => ({
   status: 'True',
   reason: 'HistoryOnTime',
   message: `The store has the newest writes. ${trouble?.reason === 'StoreRefused' ? trouble.message : ''}`.trim(),
 });
 
 /** The verdict during hibernation, which makes no history complete that was late before. Members that stop are no such cause. */
-function hibernated(o: ObservedHistory): Verdict {
-  const before = historyNoteIn(o.published)?.verdict;
+function hibernatedVerdict(o: ObservedHistory): ConditionState {
+  const before = parseHistoryNote(o.published)?.verdict;
   const wasWell = before?.status === 'True' || before?.reason === 'NoHealthyMember';
   return wasWell && o.cluster.status?.backup?.from !== undefined
     ? { status: 'True', reason: 'Hibernated', message: 'No member runs, so there are no new writes to store.' }
-    : no('Hibernated', 'The store possibly lacks the last writes. The history continues when members run again.');
+    : falseVerdict(
+        'Hibernated',
+        'The store possibly lacks the last writes. The history continues when members run again.',
+      );
 }
 
-function whyLate(o: ObservedHistory, refused: Refusals): Verdict {
-  const pod = recorderOf(o);
-  const { reason, message } = pod === undefined ? whyNoPod(o, refused) : (whyNotRunning(o, pod) ?? whyBehind(o, pod));
+function whyLate(o: ObservedHistory, refused: StepRefusals): ConditionState {
+  const pod = currentRecorderOf(o);
+  const { reason, message } = pod === undefined ? whyNoPod(o, refused) : (whyNotRunning(o, pod) ?? whyLagging(o, pod));
   return reason === 'HistoryUnknown'
     ? { status: 'Unknown', reason, message }
-    : no(reason, `The store lacks the newest writes. ${withFullStop(message)}`);
+    : falseVerdict(reason, `The store lacks the newest writes. ${withFullStop(message)}`);
 }
 
-type Cause = Pick<Verdict, 'reason' | 'message'>;
+type Cause = Pick<ConditionState, 'reason' | 'message'>;
 
 const notStarted = (message: string): Cause => ({ reason: 'AgentNotStarted', message });
 
-function whyNoPod(o: ObservedHistory, { CreateRecorder: refusal }: Refusals): Cause {
+function whyNoPod(o: ObservedHistory, { CreateRecorder: refusal }: StepRefusals): Cause {
   if (o.volume?.isFor === 'OnePod')
     return notStarted('The PVC in backup.destination is ReadWriteOncePod, and a history needs it for several Pods');
   if (o.program === undefined)
     return { reason: 'UnknownImage', message: 'The operator does not know its own image. Set --agent-image' };
   if (refusal !== undefined) return notStarted(`Kubernetes refuses the Pod of backup.agent: ${refusal}`);
-  return notStarted(givesWay(o) ? 'A restore needs the volume of the store' : 'The operator starts the recorder');
+  return notStarted(
+    yieldsToRestore(o) ? 'A restore needs the volume of the store' : 'The operator starts the recorder',
+  );
 }
 
 const nameOf = ({ metadata }: Pod): string => `Pod ${metadata?.name ?? ''}`;
 
 function whyNotRunning({ now }: ObservedHistory, pod: Pod): Cause | undefined {
-  const { state = {}, lastState = {} } = containerAtWork(pod, [agentContainer]) ?? {};
+  const { state = {}, lastState = {} } = currentContainer(pod, [agentContainer]) ?? {};
   if (state.running !== undefined) return undefined;
   const end = state.terminated ?? lastState.terminated;
   if (end !== undefined) return notStarted(`${nameOf(pod)} has ended: ${whyEnded(end)}`);
-  return notStarted(`${nameOf(pod)} does not run yet${wordsOfWait(pod, now)}`);
+  return notStarted(`${nameOf(pod)} does not run yet${formatWaitProblem(pod, now)}`);
 }
 
 const whyEnded = ({ reason = 'Error', exitCode }: { reason?: string | undefined; exitCode: number }): string =>
@@ -132,44 +151,47 @@ const whyEnded = ({ reason = 'Error', exitCode }: { reason?: string | undefined;
     ? 'OOMKilled. Raise the memory limit in backup.agent.resources'
     : `${reason}, code ${String(exitCode)}. Its log says why`;
 
-function wordsOfWait(pod: Pod, now: number): string {
-  const wait = waitOf(pod, [agentContainer]);
-  const words = wait === undefined ? (pod.status?.message ?? '') : troubleOfWait(wait, now);
+function formatWaitProblem(pod: Pod, now: number): string {
+  const wait = agentWaitOf(pod, [agentContainer]);
+  const words = wait === undefined ? (pod.status?.message ?? '') : describeWaitProblem(wait, now);
   return words === '' ? '' : `: ${words}`;
 }
 
-function whyBehind(o: ObservedHistory, pod: Pod): Cause {
+function whyLagging(o: ObservedHistory, pod: Pod): Cause {
   if (o.deaf !== undefined)
     return { reason: 'HistoryUnknown', message: `The operator cannot read the log of ${nameOf(pod)}: ${o.deaf}` };
-  const { trouble, completeTime } = saidNow(o) ?? {};
-  if (trouble !== undefined) return ofTrouble(o, trouble);
+  const { trouble, completeTime } = currentRecorderState(o) ?? {};
+  if (trouble !== undefined) return causeFromError(o, trouble);
   return completeTime === undefined
     ? notStarted(`${nameOf(pod)} is starting`)
     : { reason: 'HistoryLate', message: `${nameOf(pod)} is behind. If this lasts, raise backup.agent.resources` };
 }
 
-const fields: Readonly<Partial<Record<Trouble, string>>> = {
+const adviceByError: Readonly<Partial<Record<RecorderErrorReason, string>>> = {
   StoreRefused: 'Check backup.destination. ',
   StoreUnreachable: 'Check backup.destination. ',
   InvalidRecipient: 'Check backup.encryption. ',
 };
 
-function ofTrouble({ cluster }: ObservedHistory, { reason, message }: NonNullable<HistoryState['trouble']>): Cause {
+function causeFromError(
+  { cluster }: ObservedHistory,
+  { reason, message }: NonNullable<HistoryState['trouble']>,
+): Cause {
   const available = cluster.status?.conditions?.find(({ type }) => type === 'Available');
   return reason === 'SourceUnreachable' && available?.status === 'False'
     ? { reason: 'NoHealthyMember', message: available.message }
-    : { reason, message: `${fields[reason] ?? ''}${message}` };
+    : { reason, message: `${adviceByError[reason] ?? ''}${message}` };
 }
 
-function withoutBase(o: ObservedHistory, { CreateBase: refusal }: Refusals): Verdict {
+function noBaseVerdict(o: ObservedHistory, { CreateBase: refusal }: StepRefusals): ConditionState {
   const impact = 'The newest writes cannot be restored until a snapshot is complete.';
-  if (refusal !== undefined) return no('NoBase', `${impact} Kubernetes refuses the EtcdSnapshot: ${refusal}`);
-  const { trouble } = saidNow(o) ?? {};
-  if (trouble?.reason === 'StoreRefused') return no('NoBase', `${impact} ${trouble.message}`);
-  const open = openBase(o);
-  if (open === undefined) return no('NoBase', impact);
-  return no('NoBase', `${impact} EtcdSnapshot ${open.metadata?.name ?? ''}: ${wordsOf(open)}`);
+  if (refusal !== undefined) return falseVerdict('NoBase', `${impact} Kubernetes refuses the EtcdSnapshot: ${refusal}`);
+  const { trouble } = currentRecorderState(o) ?? {};
+  if (trouble?.reason === 'StoreRefused') return falseVerdict('NoBase', `${impact} ${trouble.message}`);
+  const open = baseInProgress(o);
+  if (open === undefined) return falseVerdict('NoBase', impact);
+  return falseVerdict('NoBase', `${impact} EtcdSnapshot ${open.metadata?.name ?? ''}: ${snapshotMessageOf(open)}`);
 }
 
-const wordsOf = ({ status }: ObservedHistory['bases'][number]): string =>
+const snapshotMessageOf = ({ status }: ObservedHistory['bases'][number]): string =>
   status?.lastFailure?.message ?? status?.message ?? 'The operator takes it.';

@@ -1,29 +1,33 @@
 // A history is reconciled every 5 s, and mostly only the log of its recorder is new. So an answer of Kubernetes is cached until a watch reports a change of its
 // kind in its namespace. Before a step, the reconcile reads everything again.
-import { CacheBudget, type Account } from '../../kube/cache-budget.ts';
+import { CacheBudget, type CacheAccount } from '../../kube/cache-budget.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
-import { sizeOf } from '../../values/size-of.ts';
+import { estimateHeapBytes } from '../../values/size-of.ts';
 
 /** Runs `read`, or reuses its earlier answer. `read` asks Kubernetes about objects of a watched kind. `about` tells two questions about one kind apart. */
-export type Reuse = <T extends object>(kind: Kind<KubeObject>, about: string, read: () => Promise<T>) => Promise<T>;
+export type CachedRead = <T extends object>(
+  kind: Kind<KubeObject>,
+  about: string,
+  read: () => Promise<T>,
+) => Promise<T>;
 
-export const neverReuse: Reuse = (_kind, _about, read) => read();
+export const uncachedRead: CachedRead = (_kind, _about, read) => read();
 
 /** Caches reads of Kubernetes until a watch reports a change. */
-export class WatchedReads {
+export class WatchedReadCache {
   /** By namespace, kind, and question. */
   readonly #answers = new Map<string, Map<string, Map<string, Promise<object>>>>();
   readonly #isWatching: () => boolean;
-  readonly #account: Account;
+  readonly #account: CacheAccount;
 
   /** An answer that does not fit into the account is not kept. */
-  constructor(isWatching: () => boolean, account = new CacheBudget().account()) {
+  constructor(isWatching: () => boolean, account = new CacheBudget().createAccount()) {
     this.#isWatching = isWatching;
     this.#account = account;
   }
 
-  of(namespace: string): Reuse {
-    return this.#isWatching() ? (kind, about, read) => this.#read(namespace, kind, about, read) : neverReuse;
+  readerFor(namespace: string): CachedRead {
+    return this.#isWatching() ? (kind, about, read) => this.#read(namespace, kind, about, read) : uncachedRead;
   }
 
   #read<T extends object>(namespace: string, kind: Kind<KubeObject>, about: string, read: () => Promise<T>): Promise<T>;
@@ -36,7 +40,8 @@ export class WatchedReads {
     const answer = read();
     this.#answers.set(namespace, kinds.set(kind, answers.set(about, answer)));
     const keep = (value: object): boolean =>
-      (answers.get(about) === answer && this.#account.reserve(keyOf(namespace, kind, about), sizeOf(value))) ||
+      (answers.get(about) === answer &&
+        this.#account.reserve(keyOf(namespace, kind, about), estimateHeapBytes(value))) ||
       answers.delete(about);
     answer.then(keep, () => answers.delete(about));
     return answer;

@@ -1,20 +1,20 @@
 // What the types of operations with an agent share. Pure.
-import { agentContainer, type Answer } from '../../agent/protocol/task.ts';
+import { agentContainer, type AgentAnswer } from '../../agent/protocol/task.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { apiVersion, etcdOperations } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
 import type { ObjectMeta, Pod } from '../../kube/objects.ts';
 import { withFullStop } from '../../values/sentence.ts';
-import { answerIn } from '../agent-pod/answer.ts';
+import { parseAgentAnswer } from '../agent-pod/answer.ts';
 import type { PodVariants } from '../agent-pod/pod.ts';
-import { containerAtWork, isCorrected, troubleOfWait, waitOf } from '../agent-pod/state.ts';
+import { currentContainer, shouldReplaceWaitingPod, describeWaitProblem, agentWaitOf } from '../agent-pod/state.ts';
 import type { ObservedOperation } from './observed.ts';
 import { inProgress, type OperationProgress } from './progress.ts';
 
 const steps = [agentContainer];
 
 /** The metadata of an agent Pod that the operation owns. `app`: for `app.kubernetes.io/name`. */
-export function ownedByOperation({ metadata }: EtcdOperation, pod: string, app: string): ObjectMeta {
+export function operationPodMetadata({ metadata }: EtcdOperation, pod: string, app: string): ObjectMeta {
   const { namespace = '', name = '', uid = '' } = metadata ?? {};
   return {
     name: pod,
@@ -24,21 +24,26 @@ export function ownedByOperation({ metadata }: EtcdOperation, pod: string, app: 
   };
 }
 
-export const endOf = (pod: Pod) => containerAtWork(pod, steps)?.state?.terminated;
-export const answerOf = (pod: Pod): Answer | undefined => answerIn(endOf(pod)?.message);
+export const agentTerminationOf = (pod: Pod) => currentContainer(pod, steps)?.state?.terminated;
+export const operationAgentAnswerOf = (pod: Pod): AgentAnswer | undefined =>
+  parseAgentAnswer(agentTerminationOf(pod)?.message);
 
-export function withoutAnswer(pod: Pod): string {
-  const { reason, exitCode } = endOf(pod) ?? {};
+export function formatMissingAnswer(pod: Pod): string {
+  const { reason, exitCode } = agentTerminationOf(pod) ?? {};
   const words = [pod.status?.reason, pod.status?.message, reason, exitCode && `exit code ${String(exitCode)}`];
   return withFullStop(`The agent ended without an answer: ${words.filter(Boolean).join(', ')}`);
 }
 
 /** AgentNotStarted if the Pod has a problem starting. It is replaced if its settings were corrected since. */
-export function notStarted({ now }: ObservedOperation, pod: Pod, wanted: PodVariants): OperationProgress | undefined {
-  const wait = waitOf(pod, steps);
-  const trouble = wait === undefined ? '' : troubleOfWait(wait, now);
+export function progressIfAgentStuck(
+  { now }: ObservedOperation,
+  pod: Pod,
+  wanted: PodVariants,
+): OperationProgress | undefined {
+  const wait = agentWaitOf(pod, steps);
+  const trouble = wait === undefined ? '' : describeWaitProblem(wait, now);
   if (wait === undefined || trouble === '') return undefined;
-  return { ...agentNotStarted(trouble), ...(isCorrected(wait, wanted.pod, now) ? { ends: [pod] } : {}) };
+  return { ...agentNotStarted(trouble), ...(shouldReplaceWaitingPod(wait, wanted.pod, now) ? { ends: [pod] } : {}) };
 }
 
 export const agentNotStarted = (why: string): OperationProgress =>

@@ -2,21 +2,21 @@
 import type { V1Affinity, V1PodSpec } from '@kubernetes/client-node';
 import type { CheckTask } from '../../agent/protocol/check-task.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
-import { checkAgentName, checkIn } from '../../crd/schema/check-asked.ts';
+import { checkAgentName, checkRequestOf } from '../../crd/schema/check-asked.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { labels } from '../../crd/labels.ts';
 import type { Pod, Raw } from '../../kube/objects.ts';
-import { agentContainerOf, type Program } from '../agent-pod/container.ts';
-import { endpointOf, identityOf } from '../agent-pod/member.ts';
-import { agentPod, variantsOf, type PodVariants } from '../agent-pod/pod.ts';
-import { ownedByOperation } from './agent.ts';
+import { agentContainerOf, type AgentProgram } from '../agent-pod/container.ts';
+import { clientServiceUrlOf, operatorCredentialMounts } from '../agent-pod/member.ts';
+import { buildAgentPod, podVariantsOf, type PodVariants } from '../agent-pod/pod.ts';
+import { operationPodMetadata } from './agent.ts';
 
 export function checkTask({ metadata, spec }: EtcdOperation, cluster: EtcdCluster): CheckTask {
-  const { faults, ...load } = checkIn(spec);
+  const { faults, ...load } = checkRequestOf(spec);
   const { namespace = '', name = '' } = cluster.metadata ?? {};
   const { clusterID = '', members = [] } = cluster.status ?? {};
-  const { protocol, hostname } = new URL(endpointOf(cluster));
+  const { protocol, hostname } = new URL(clientServiceUrlOf(cluster));
   return {
     kind: 'Check',
     uid: metadata?.uid ?? '',
@@ -30,20 +30,20 @@ export function checkTask({ metadata, spec }: EtcdOperation, cluster: EtcdCluste
   };
 }
 
-export function checkPods(operation: EtcdOperation, cluster: EtcdCluster, program: Program): PodVariants {
+export function checkPods(operation: EtcdOperation, cluster: EtcdCluster, program: AgentProgram): PodVariants {
   const { name = '', uid = '' } = operation.metadata ?? {};
-  const metadata = ownedByOperation(operation, checkAgentName({ operation: name, uid }), 'etcd-check');
+  const metadata = operationPodMetadata(operation, checkAgentName({ operation: name, uid }), 'etcd-check');
   const { spec } = cluster;
-  const [task, mounted] = [checkTask(operation, cluster), identityOf(cluster)];
+  const [task, mounted] = [checkTask(operation, cluster), operatorCredentialMounts(cluster)];
   const mounts = mounted.map(({ mount }) => mount);
   const container = agentContainerOf({ name: agentContainer, program, spec, task, mounts });
   const work: Raw<V1PodSpec> = {
     volumes: mounted.map(({ volume }) => volume),
-    affinity: awayFromMembers(cluster),
+    affinity: memberAntiAffinity(cluster),
     containers: [container],
   };
   const { pullSecrets } = program;
-  const variants = variantsOf(spec, (stands) => agentPod({ spec, metadata, work, pullSecrets, stands }));
+  const variants = podVariantsOf(spec, (stands) => buildAgentPod({ spec, metadata, work, pullSecrets, stands }));
   // Settings of the user win: a quota can demand them.
   return spec.backup?.agent?.resources === undefined ? { ...variants, larger: withMoreCPU(variants.pod) } : variants;
 }
@@ -58,7 +58,7 @@ function withMoreCPU({ spec = { containers: [] }, ...pod }: Pod): Pod {
 }
 
 /** If possible, the agent takes no CPU from a member. */
-function awayFromMembers({ metadata }: EtcdCluster): Raw<V1Affinity> {
+function memberAntiAffinity({ metadata }: EtcdCluster): Raw<V1Affinity> {
   const labelSelector = { matchLabels: { [labels.name]: 'etcd', [labels.cluster]: metadata?.name ?? '' } };
   const podAffinityTerm = { topologyKey: 'kubernetes.io/hostname', labelSelector };
   return { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] } };

@@ -1,43 +1,43 @@
 // Why a CheckPerformance does not begin. Pure.
 // Danger avoided: a test fills the database, or ends a leader that the cluster cannot do without.
-import { checkIn, type Check } from '../../crd/schema/check-asked.ts';
+import { checkRequestOf, type CheckRequest } from '../../crd/schema/check-asked.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { minorOf } from '../../etcd/versions.ts';
-import { bytes, wholeQuantity } from '../../values/quantity.ts';
-import { milliseconds } from '../../values/time.ts';
+import { formatBytes, wholeQuantity } from '../../values/quantity.ts';
+import { parseTimeMs } from '../../values/time.ts';
 import type { ObservedOperation } from './observed.ts';
-import { refused, waiting, type OperationProgress } from './progress.ts';
-import { whyNotNow, whyPaused } from './refusals.ts';
+import { refusedProgress, waitingProgress, type OperationProgress } from './progress.ts';
+import { whyClusterUnavailable, whyPaused } from './refusals.ts';
 
 type Obstacle = OperationProgress | undefined;
 
 /** Why a CheckPerformance waits or is refused. Undefined: it can begin. */
 export function whyNoCheck(o: ObservedOperation, cluster: EtcdCluster): Obstacle {
-  const asked = checkIn(o.operation.spec);
+  const asked = checkRequestOf(o.operation.spec);
   const obstacle = whyNotYet(o, cluster, asked);
   return asked.faults.length > 0 && hasWaitedTooLong(o, obstacle)
-    ? refused('FaultsUnsafe', tooLate(obstacle?.reason ?? ''))
+    ? refusedProgress('FaultsUnsafe', tooLateMessage(obstacle?.reason ?? ''))
     : obstacle;
 }
 
 /** How long a test waits for the cluster, for the start of the agent, and for reading the writes back. A fault must not come as a surprise hours later. */
-export const patienceMs = 600_000;
+export const checkTimeoutMs = 600_000;
 
 /** Whether the test has waited past its timeout. The wait for an earlier test does not count: that ends by itself. */
 const hasWaitedTooLong = ({ now, operation: { metadata } }: ObservedOperation, obstacle: Obstacle): boolean =>
   obstacle?.kind === 'waiting' &&
   obstacle.reason !== 'WaitingForCheck' &&
-  now - milliseconds(metadata?.creationTimestamp ?? '') >= patienceMs;
+  now - parseTimeMs(metadata?.creationTimestamp ?? '') >= checkTimeoutMs;
 
-const tooLate = (reason: string): string =>
+const tooLateMessage = (reason: string): string =>
   `check.faults must begin within 10 minutes, and the test still waits (${reason}). Create it again when the cluster serves`;
 
-function whyNotYet(o: ObservedOperation, cluster: EtcdCluster, asked: Check): Obstacle {
+function whyNotYet(o: ObservedOperation, cluster: EtcdCluster, asked: CheckRequest): Obstacle {
   return (
-    whyNotNow(cluster) ??
+    whyClusterUnavailable(cluster) ??
     whyPaused(cluster) ??
-    behindOtherCheck(o, cluster) ??
+    waitForOtherCheck(o, cluster) ??
     whyBusy(o, cluster) ??
     whyNotComplete(cluster) ??
     whyNoRoom(asked, cluster) ??
@@ -49,24 +49,28 @@ const isCheck = ({ spec }: EtcdOperation): boolean => spec.type === 'CheckPerfor
 
 const nameOf = ({ metadata }: EtcdOperation): string => metadata?.name ?? '';
 
-const turnOf = ({ metadata, status }: EtcdOperation): string =>
+const queuePositionOf = ({ metadata, status }: EtcdOperation): string =>
   [status?.startTime === undefined, metadata?.creationTimestamp, metadata?.name].join();
 
-function behindOtherCheck({ operation, others = [] }: ObservedOperation, { status }: EtcdCluster): Obstacle {
-  const first = others.filter((each) => isCheck(each) && turnOf(each) < turnOf(operation)).map(nameOf)[0];
+function waitForOtherCheck({ operation, others = [] }: ObservedOperation, { status }: EtcdCluster): Obstacle {
+  const first = others
+    .filter((each) => isCheck(each) && queuePositionOf(each) < queuePositionOf(operation))
+    .map(nameOf)[0];
   const name = status?.check?.operation ?? first;
-  return name === undefined ? undefined : waiting('WaitingForCheck', `the test ${name} is not complete`);
+  return name === undefined ? undefined : waitingProgress('WaitingForCheck', `the test ${name} is not complete`);
 }
 
 function whyBusy({ others = [] }: ObservedOperation, { status }: EtcdCluster): Obstacle {
   const { alarms = [], rollout, members = [] } = status ?? {};
   const other = others.filter((each) => !isCheck(each)).map(nameOf)[0];
   const minors = new Set(members.map(({ version = '' }) => minorOf(version)));
-  if (alarms.length > 0) return refused('ClusterHasAlarm', `etcd has the alarm ${alarms.join(', ')}`);
-  if (other !== undefined) return refused('ClusterBusy', `the EtcdOperation ${other} is not complete. Test afterwards`);
-  if (rollout !== undefined) return refused('ClusterBusy', 'members do not have the current spec yet. Test afterwards');
+  if (alarms.length > 0) return refusedProgress('ClusterHasAlarm', `etcd has the alarm ${alarms.join(', ')}`);
+  if (other !== undefined)
+    return refusedProgress('ClusterBusy', `the EtcdOperation ${other} is not complete. Test afterwards`);
+  if (rollout !== undefined)
+    return refusedProgress('ClusterBusy', 'members do not have the current spec yet. Test afterwards');
   return minors.has('3.4') && minors.has('3.5')
-    ? refused('ClusterBusy', 'members run both etcd 3.4 and 3.5')
+    ? refusedProgress('ClusterBusy', 'members run both etcd 3.4 and 3.5')
     : undefined;
 }
 
@@ -74,24 +78,26 @@ function whyBusy({ others = [] }: ObservedOperation, { status }: EtcdCluster): O
 function whyNotComplete({ status }: EtcdCluster): Obstacle {
   const { clusterID, size, wantedSize, phase } = status ?? {};
   const isNew = clusterID === undefined || phase === 'Creating' || size !== wantedSize;
-  return isNew ? waiting('NotBootstrapped', 'the cluster does not have all its voters yet') : undefined;
+  return isNew ? waitingProgress('NotBootstrapped', 'the cluster does not have all its voters yet') : undefined;
 }
 
 /** What a write of 1 KiB needs in the database. */
-const bytesOfWrite = 1.36 * 1024;
+const bytesPerWrite = 1.36 * 1024;
 
-function whyNoRoom({ writesPerSecond, durationMs }: Check, { status }: EtcdCluster): Obstacle {
+function whyNoRoom({ writesPerSecond, durationMs }: CheckRequest, { status }: EtcdCluster): Obstacle {
   const quota = wholeQuantity(status?.quota ?? '') ?? 0;
   const used = Math.max(0, ...(status?.members ?? []).map(({ dbSizeInUse = '' }) => wholeQuantity(dbSizeInUse) ?? 0));
-  const needed = 2 * bytesOfWrite * writesPerSecond * (durationMs / 1000);
+  const needed = 2 * bytesPerWrite * writesPerSecond * (durationMs / 1000);
   const free = Math.max(quota * 0.8 - used, 0);
-  const why = `the test needs ${bytes(needed)}, and ${bytes(free)} are free below 80 % of the quota`;
-  return needed > free ? refused('NoRoomForCheck', `${why}. Lower check.writesPerSecond or check.duration`) : undefined;
+  const why = `the test needs ${formatBytes(needed)}, and ${formatBytes(free)} are free below 80 % of the quota`;
+  return needed > free
+    ? refusedProgress('NoRoomForCheck', `${why}. Lower check.writesPerSecond or check.duration`)
+    : undefined;
 }
 
 function whyNoFaults({ operation }: ObservedOperation, { spec, status }: EtcdCluster): Obstacle {
   const { size = 0, failuresTolerated = 0, nextWindowTime } = status ?? {};
-  const no = (why: string) => refused('FaultsUnsafe', `check.faults ${why}`);
+  const no = (why: string) => refusedProgress('FaultsUnsafe', `check.faults ${why}`);
   if (size < 3) return no('need at least 3 voters');
   if (failuresTolerated === 0) return no('need a cluster that can lose a voter. Repair it first');
   if (spec.storage.medium === 'Memory') return no('need storage.medium Disk: a member in memory loses its data');
@@ -101,7 +107,10 @@ function whyNoFaults({ operation }: ObservedOperation, { spec, status }: EtcdClu
 }
 
 /** Refuses KillLeader on etcd 3.4. The result would show the short gap of a handover as that of a dead node. */
-const whyNoKill = ({ faults }: Check, { status }: EtcdCluster): Obstacle =>
+const whyNoKill = ({ faults }: CheckRequest, { status }: EtcdCluster): Obstacle =>
   faults.includes('KillLeader') && minorOf(status?.version ?? '') === '3.4'
-    ? refused('FaultsUnsafe', 'KillLeader needs etcd 3.5: a leader of 3.4 hands over before each kill. Use StopLeader')
+    ? refusedProgress(
+        'FaultsUnsafe',
+        'KillLeader needs etcd 3.5: a leader of 3.4 hands over before each kill. Use StopLeader',
+      )
     : undefined;

@@ -1,43 +1,46 @@
 // The progress of a CheckPerformance. The cluster notes the test, an agent writes and measures, the rule `faults` ends leaders, and the rule
 // `check` deletes the keys and then the note. Pure.
 // Danger avoided: keys stay for ever. So no agent exists before the note, and the operation is complete only after it.
-import type { CheckLine } from '../../agent/protocol/check-task.ts';
+import type { CheckProgressLine } from '../../agent/protocol/check-task.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
-import { checkIn } from '../../crd/schema/check-asked.ts';
+import { checkRequestOf } from '../../crd/schema/check-asked.ts';
 import type { CheckNote, CheckStatus } from '../../crd/schema/check.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { reasons } from '../../crd/reasons.ts';
 import type { Pod } from '../../kube/objects.ts';
-import { milliseconds, rfc3339 } from '../../values/time.ts';
-import { parsed } from '../agent-pod/answer.ts';
-import { isOver } from '../agent-pod/state.ts';
-import { answerOf, notStarted, withoutAnswer } from './agent.ts';
+import { parseTimeMs, rfc3339 } from '../../values/time.ts';
+import { parseJsonAs } from '../agent-pod/answer.ts';
+import { hasAgentEnded } from '../agent-pod/state.ts';
+import { operationAgentAnswerOf, progressIfAgentStuck, formatMissingAnswer } from './agent.ts';
 import { checkPods } from './check-pod.ts';
-import { patienceMs, whyNoCheck } from './check-refusals.ts';
-import { numbersOf, summaryOf, verdictOf } from './check-verdict.ts';
+import { checkTimeoutMs, whyNoCheck } from './check-refusals.ts';
+import { checkFiguresOf, formatCheckSummary, performanceVerdictOf } from './check-verdict.ts';
 import type { ObservedOperation } from './observed.ts';
-import { inProgress, withPlan, type OperationProgress } from './progress.ts';
-import { hasBegun } from './refusals.ts';
+import { inProgress, progressWithClusterPlan, type OperationProgress } from './progress.ts';
+import { hasOperationBegun } from './refusals.ts';
 
 const steps = [agentContainer];
 
 export function checkProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const [soFar, note] = [o.operation.status?.check, ownNote(o, cluster)];
-  if (soFar?.verdict !== undefined) return note === undefined ? ended(o, soFar) : cleaning(o, cluster, soFar);
-  if (note === undefined && soFar === undefined) return beforeNote(o, cluster);
+  if (soFar?.verdict !== undefined)
+    return note === undefined ? finalProgress(o, soFar) : cleanupProgress(o, cluster, soFar);
+  if (note === undefined && soFar === undefined) return progressBeforeNote(o, cluster);
   const result = resultOf(o, note);
-  return result === undefined ? atWork(o, cluster) : cleaning(o, cluster, { ...soFar, ...result });
+  return result === undefined ? runningProgress(o, cluster) : cleanupProgress(o, cluster, { ...soFar, ...result });
 }
 
 const ownNote = ({ operation }: ObservedOperation, { status }: EtcdCluster): CheckNote | undefined =>
   status?.check?.uid === operation.metadata?.uid ? status?.check : undefined;
 
-const starting = inProgress('StartingCheck', 'The agent of the test starts.');
+const startingProgress = inProgress('StartingCheck', 'The agent of the test starts.');
 
-function beforeNote(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
+function progressBeforeNote(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const obstacle = whyNoCheck(o, cluster);
   if (obstacle !== undefined) return obstacle;
-  return hasBegun(o) ? withPlan(cluster, starting.reason, starting.message) : starting;
+  return hasOperationBegun(o)
+    ? progressWithClusterPlan(cluster, startingProgress.reason, startingProgress.message)
+    : startingProgress;
 }
 
 /** The result of the test. Undefined while the agent has yet to answer. */
@@ -45,7 +48,9 @@ function resultOf(o: ObservedOperation, { faults = [], ending }: Partial<CheckNo
   const { agents: [pod] = [] } = o;
   const why = whyNoAnswer(o, pod);
   const result =
-    pod !== undefined && isOver(pod, steps) ? answered(o, pod, faults.length, ending) : why && withoutResult(why);
+    pod !== undefined && hasAgentEnded(pod, steps)
+      ? resultFromAnswer(o, pod, faults.length, ending)
+      : why && withoutResult(why);
   return result ? { ...result, ...(faults.length === 0 ? {} : { faults }) } : undefined;
 }
 
@@ -54,26 +59,26 @@ function whyNoAnswer(
   pod: Pod | undefined,
 ): string | undefined {
   const { startTime = '', message = '', check } = status ?? {};
-  const isOlder = (time: string, ms: number): boolean => now - milliseconds(time) >= ms;
+  const isOlder = (time: string, ms: number): boolean => now - parseTimeMs(time) >= ms;
   if (check?.writingTime === undefined)
-    return isOlder(startTime, patienceMs) ? `The agent did not write within 10 minutes. ${message}` : undefined;
+    return isOlder(startTime, checkTimeoutMs) ? `The agent did not write within 10 minutes. ${message}` : undefined;
   if (pod === undefined) return 'The Pod of the agent was deleted.';
-  const isSilent = isOlder(check.writingTime, checkIn(spec).durationMs + patienceMs);
+  const isSilent = isOlder(check.writingTime, checkRequestOf(spec).durationMs + checkTimeoutMs);
   return isSilent ? 'The agent did not answer within 10 minutes.' : undefined;
 }
 
-function answered(
+function resultFromAnswer(
   { operation }: ObservedOperation,
   pod: Pod,
   happened: number,
   ending: CheckNote['ending'],
 ): CheckStatus {
-  const answer = answerOf(pod);
+  const answer = operationAgentAnswerOf(pod);
   if (answer?.ok === false) return withoutResult(answer.message);
   const measured = answer?.measured;
-  if (measured === undefined) return withoutResult(withoutAnswer(pod));
-  const judged = verdictOf(checkIn(operation.spec), measured, happened, ending);
-  return { ...judged, summary: summaryOf(measured), ...numbersOf(measured) };
+  if (measured === undefined) return withoutResult(formatMissingAnswer(pod));
+  const judged = performanceVerdictOf(checkRequestOf(operation.spec), measured, happened, ending);
+  return { ...judged, summary: formatCheckSummary(measured), ...checkFiguresOf(measured) };
 }
 
 const withoutResult = (why: string): CheckStatus => ({
@@ -82,23 +87,26 @@ const withoutResult = (why: string): CheckStatus => ({
   advice: why.slice(0, 1024),
 });
 
-function atWork(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
+function runningProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const { operation, program, agents: [pod] = [] } = o;
   if (program === undefined) return { kind: 'stalled', reason: 'UnknownImage', message: reasons.UnknownImage.meaning };
   const starts = checkPods(operation, cluster, program);
-  if (pod === undefined) return { ...starting, starts };
-  return writing(o, cluster) ?? notStarted(o, pod, starts) ?? starting;
+  if (pod === undefined) return { ...startingProgress, starts };
+  return writingProgress(o, cluster) ?? progressIfAgentStuck(o, pod, starts) ?? startingProgress;
 }
 
-const isLine = (value: object): value is CheckLine => 'check' in value;
+const isCheckLine = (value: object): value is CheckProgressLine => 'check' in value;
 
 /** The progress while the agent writes. In steps of 5 s: each new status makes the operator ask the members, while they are measured. */
-function writing({ now, operation, lastLine }: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined {
-  const elapsedMs = parsed(lastLine, isLine)?.check.elapsedMs;
+function writingProgress(
+  { now, operation, lastLine }: ObservedOperation,
+  cluster: EtcdCluster,
+): OperationProgress | undefined {
+  const elapsedMs = parseJsonAs(lastLine, isCheckLine)?.check.elapsedMs;
   const writingTime = operation.status?.check?.writingTime ?? (elapsedMs && rfc3339(now - elapsedMs));
   if (!writingTime) return undefined;
-  const { writesPerSecond, durationMs } = checkIn(operation.spec);
-  const [seconds, all] = [Math.floor((now - milliseconds(writingTime)) / 5_000) * 5, durationMs / 1000];
+  const { writesPerSecond, durationMs } = checkRequestOf(operation.spec);
+  const [seconds, all] = [Math.floor((now - parseTimeMs(writingTime)) / 5_000) * 5, durationMs / 1000];
   const does =
     seconds < all
       ? `writes ${String(writesPerSecond)} keys a second: ${String(seconds)} of ${String(all)} s`
@@ -109,25 +117,35 @@ function writing({ now, operation, lastLine }: ObservedOperation, cluster: EtcdC
 const faultsSoFar = ({ status }: EtcdCluster): string =>
   (status?.check?.faults ?? []).map(({ type, member }) => ` ${type} has ended ${member}.`).join('');
 
-const toDelete = ({ agents = [] }: ObservedOperation): readonly Pod[] =>
+const agentsToDelete = ({ agents = [] }: ObservedOperation): readonly Pod[] =>
   agents.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
 
-const cleaning = (o: ObservedOperation, cluster: EtcdCluster, check: CheckStatus): OperationProgress => ({
-  ...deletion(cluster, `${check.summary ?? ''} The operator deletes the keys of the test`),
+const cleanupProgress = (o: ObservedOperation, cluster: EtcdCluster, check: CheckStatus): OperationProgress => ({
+  ...keyDeletionProgress(cluster, `${check.summary ?? ''} The operator deletes the keys of the test`),
   found: { check },
-  ends: toDelete(o),
+  ends: agentsToDelete(o),
 });
 
-function deletion(cluster: EtcdCluster, words: string): OperationProgress {
+function keyDeletionProgress(cluster: EtcdCluster, words: string): OperationProgress {
   if (cluster.spec.size === 0) return inProgress('ClusterHibernated', `${words} when you set spec.size.`);
   const isUsual = cluster.status?.plan?.reason === 'DeletingCheckKeys';
-  return isUsual ? inProgress('DeletingCheckKeys', `${words}.`) : withPlan(cluster, 'DeletingCheckKeys', `${words}.`);
+  return isUsual
+    ? inProgress('DeletingCheckKeys', `${words}.`)
+    : progressWithClusterPlan(cluster, 'DeletingCheckKeys', `${words}.`);
 }
 
-function ended(o: ObservedOperation, { verdict = 'Unclear', summary = '', advice }: CheckStatus): OperationProgress {
+function finalProgress(
+  o: ObservedOperation,
+  { verdict = 'Unclear', summary = '', advice }: CheckStatus,
+): OperationProgress {
   const kind = verdict === 'Good' || verdict === 'Slow' ? 'succeeded' : 'failed';
   const message = advice === undefined ? summary : `${summary} ${advice}`;
-  return { kind, reason: verdict === 'Good' ? 'Succeeded' : reasonOf[verdict], message, ends: toDelete(o) };
+  return {
+    kind,
+    reason: verdict === 'Good' ? 'Succeeded' : reasonByVerdict[verdict],
+    message,
+    ends: agentsToDelete(o),
+  };
 }
 
-const reasonOf = { Slow: 'ClusterSlow', Unclear: 'CheckUnclear', WritesLost: 'WritesLost' };
+const reasonByVerdict = { Slow: 'ClusterSlow', Unclear: 'CheckUnclear', WritesLost: 'WritesLost' };

@@ -2,16 +2,16 @@
 // Only the types that read single keys in a history, and CheckPerformance, have an agent of their own.
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { etcdOperations } from '../../crd/kinds.ts';
-import { missingNote } from '../../crd/helpers/origin.ts';
+import { originAnnotationToWrite } from '../../crd/helpers/origin.ts';
 import { natureOf } from '../../crd/reasons.ts';
 import { orAbsent } from '../../kube/absent.ts';
-import type { Told } from '../../kube/events.ts';
-import { pods } from '../../kube/objects.ts';
-import { same } from '../../values/same.ts';
-import { createOneOf } from '../agent-pod/create.ts';
+import type { EventContent } from '../../kube/events.ts';
+import { podKind } from '../../kube/objects.ts';
+import { deepEqual } from '../../values/same.ts';
+import { createFirstAcceptedPod } from '../agent-pod/create.ts';
 import type { Controller, ControllerOptions } from '../runtime/loop.ts';
-import { startController, type SmallController } from '../runtime/passes.ts';
-import { writeNote, type Writer } from '../runtime/status.ts';
+import { startController, type ControllerDefinition } from '../runtime/passes.ts';
+import { writeAnnotation, type GuardedWriter } from '../runtime/status.ts';
 import { agentNotStarted } from './agent.ts';
 import { observeOperation, type OperationSources } from './observe.ts';
 import type { ObservedOperation } from './observed.ts';
@@ -19,41 +19,46 @@ import { planOperation, type OperationPlan } from './plan.ts';
 import type { OperationProgress } from './progress.ts';
 import { reportOperation } from './report.ts';
 
-export const operationController: SmallController<'operation', ObservedOperation, OperationPlan, OperationSources> = {
+export const operationController: ControllerDefinition<
+  'operation',
+  ObservedOperation,
+  OperationPlan,
+  OperationSources
+> = {
   subject: 'operation',
   kind: etcdOperations,
-  restsMs: (operation, change) => (change === 'DELETED' ? Infinity : restsMs(operation, Date.now())),
+  restsMs: (operation, change) => (change === 'DELETED' ? Infinity : idleDurationMs(operation, Date.now())),
   observe: observeOperation,
-  plan: (o) => untilAccepted(o, planOperation(o)),
+  plan: (o) => keepPodRefusal(o, planOperation(o)),
   report: reportOperation,
   event: operationEvent,
   act: actOnOperation,
   afterRefusal: (_, plan, { message }) =>
     'starts' in plan ? { plan: agentNotStarted(message), fails: true } : undefined,
-  nextPassMs: nextOperationPassMs,
+  nextPassMs: nextOperationReconcileMs,
 };
 
-export const startOperations = (options: ControllerOptions & Pick<OperationSources, 'agents'>): Controller =>
+export const startOperationController = (options: ControllerOptions & Pick<OperationSources, 'agents'>): Controller =>
   startController(options, operationController, { kube: options.kube, agents: options.agents, now: () => Date.now() });
 
 /** For how long an operation needs no reconcile. A finished one needs one only for an edit, and at the end of its time to live. */
-function restsMs(operation: EtcdOperation, now: number): number {
-  if (operation.status?.completionTime === undefined || missingNote(operation) !== undefined) return 0;
+function idleDurationMs(operation: EtcdOperation, now: number): number {
+  if (operation.status?.completionTime === undefined || originAnnotationToWrite(operation) !== undefined) return 0;
   const o = { now, operation, pods: {} };
   const plan = planOperation(o);
-  if (plan.kind !== 'over' || !same(reportOperation(o, plan), operation.status)) return 0;
-  return nextOperationPassMs(o, plan) ?? Infinity;
+  if (plan.kind !== 'over' || !deepEqual(reportOperation(o, plan), operation.status)) return 0;
+  return nextOperationReconcileMs(o, plan) ?? Infinity;
 }
 
 /** Keeps a refusal of the Pod in the status until a Pod exists. The status is written before the Pod, and each change causes an Event and a reconcile. */
-function untilAccepted({ operation: { status } }: ObservedOperation, plan: OperationPlan): OperationPlan {
+function keepPodRefusal({ operation: { status } }: ObservedOperation, plan: OperationPlan): OperationPlan {
   const refusal = status?.conditions?.find(({ reason }) => reason === 'AgentNotStarted');
   return 'starts' in plan && refusal !== undefined
     ? { ...plan, reason: refusal.reason, message: refusal.message }
     : plan;
 }
 
-function operationEvent(plan: OperationPlan): Told | undefined {
+function operationEvent(plan: OperationPlan): EventContent | undefined {
   if (!('reason' in plan)) return undefined;
   const { kind, reason, message } = plan;
   return { type: ['stalled', 'refused', 'failed'].includes(kind) ? 'Warning' : 'Normal', reason, message };
@@ -61,39 +66,43 @@ function operationEvent(plan: OperationPlan): Told | undefined {
 
 /** Notes that the operator has seen the operation, keeps its agent, and deletes it after its time to live. */
 async function actOnOperation(
-  { kube, mayWrite }: Writer,
+  { kube, mayWrite }: GuardedWriter,
   operation: EtcdOperation,
   plan: OperationPlan,
 ): Promise<void> {
   const { name = '', namespace = '', uid = '' } = operation.metadata ?? {};
-  const note = missingNote(operation);
+  const note = originAnnotationToWrite(operation);
   if (plan.kind === 'delete') {
     mayWrite(namespace);
     await kube.delete(etcdOperations, { namespace, name }, uid);
   } else if (note !== undefined) {
     mayWrite(namespace);
-    await writeNote(kube, etcdOperations, operation, note);
+    await writeAnnotation(kube, etcdOperations, operation, note);
   }
   if ('reason' in plan) await actOnAgents({ kube, mayWrite }, namespace, plan);
 }
 
-async function actOnAgents({ kube, mayWrite }: Writer, namespace: string, plan: OperationProgress): Promise<void> {
+async function actOnAgents(
+  { kube, mayWrite }: GuardedWriter,
+  namespace: string,
+  plan: OperationProgress,
+): Promise<void> {
   for (const { metadata: { name = '', uid = '' } = {} } of plan.ends ?? []) {
     mayWrite(namespace);
-    await orAbsent(kube.delete(pods, { namespace, name }, uid));
+    await orAbsent(kube.delete(podKind, { namespace, name }, uid));
   }
   if (plan.starts === undefined) return;
   mayWrite(namespace);
-  await createOneOf(kube, plan.starts);
+  await createFirstAcceptedPod(kube, plan.starts);
 }
 
-const inProgressMs = 1_000;
-const idleMs = 5_000;
+const inProgressRequeueMs = 1_000;
+const idleRequeueMs = 5_000;
 
 /** The time until the next reconcile: the controller does not watch the cluster. Waits for a person or for the spec are checked less often. */
-function nextOperationPassMs({ now }: ObservedOperation, plan: OperationPlan): number | undefined {
+function nextOperationReconcileMs({ now }: ObservedOperation, plan: OperationPlan): number | undefined {
   if (plan.kind === 'over') return plan.until === undefined ? undefined : plan.until - now;
   if (plan.kind === 'succeeded' || plan.kind === 'refused' || plan.kind === 'failed') return 0;
   if (plan.kind === 'delete') return undefined;
-  return plan.kind === 'inProgress' && natureOf(plan.reason) !== 'purpose' ? inProgressMs : idleMs;
+  return plan.kind === 'inProgress' && natureOf(plan.reason) !== 'purpose' ? inProgressRequeueMs : idleRequeueMs;
 }

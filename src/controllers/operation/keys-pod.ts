@@ -1,6 +1,6 @@
 // The Pod that reads the history for RestoreKeys and ListChanges, and its task. Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
-import type { KeysTask, OfHistory, RestoreKeysTask } from '../../agent/protocol/keys-task.ts';
+import type { KeysTask, HistoryTaskFields, RestoreKeysTask } from '../../agent/protocol/keys-task.ts';
 import { agentContainer, identitiesFolder } from '../../agent/protocol/task.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
@@ -10,11 +10,17 @@ import type { Pod, Raw } from '../../kube/objects.ts';
 import { durationMs } from '../../values/duration.ts';
 import { hash } from '../../values/hash.ts';
 import { wholeQuantity } from '../../values/quantity.ts';
-import { agentContainerOf, mountsOf, secret, type Mounted, type Program } from '../agent-pod/container.ts';
-import { endpointOf, identityOf } from '../agent-pod/member.ts';
-import { agentPod, variantsOf, type PodVariants } from '../agent-pod/pod.ts';
-import { earlierIDs } from '../shared/bases.ts';
-import { ownedByOperation } from './agent.ts';
+import {
+  agentContainerOf,
+  storeMountsOf,
+  secretMount,
+  type VolumeWithMount,
+  type AgentProgram,
+} from '../agent-pod/container.ts';
+import { clientServiceUrlOf, operatorCredentialMounts } from '../agent-pod/member.ts';
+import { buildAgentPod, podVariantsOf, type PodVariants } from '../agent-pod/pod.ts';
+import { earlierClusterIDs } from '../shared/bases.ts';
+import { operationPodMetadata } from './agent.ts';
 
 /** The revision after which keys stay as they are. Undefined while the operation only reads. */
 const previewRevisionOf = ({ spec: { restoreKeys }, status }: EtcdOperation): number | undefined =>
@@ -22,7 +28,7 @@ const previewRevisionOf = ({ spec: { restoreKeys }, status }: EtcdOperation): nu
 
 /** The agent's task for a RestoreKeys or ListChanges. Undefined without a history. */
 export function keysTask(operation: EtcdOperation, cluster: EtcdCluster): KeysTask | undefined {
-  const history = historyOf(operation, cluster);
+  const history = historySourceOf(operation, cluster);
   const { restoreKeys, listChanges = { key: '' } } = operation.spec;
   if (history === undefined) return undefined;
   const { decryptionSecret: _, ...asked } = listChanges;
@@ -31,59 +37,59 @@ export function keysTask(operation: EtcdOperation, cluster: EtcdCluster): KeysTa
   return {
     kind: 'RestoreKeys',
     ...history,
-    ...wishIn(restoreKeys),
-    ...membersOf(cluster),
+    ...keySelectionOf(restoreKeys),
+    ...clusterAccessOf(cluster),
     ...(previewRevision === undefined ? {} : { previewRevision }),
-    folder: `${scratch.mount.mountPath}/keys`,
+    folder: `${scratchVolume.mount.mountPath}/keys`,
   };
 }
 
-function historyOf({ metadata = {} }: EtcdOperation, cluster: EtcdCluster): OfHistory | undefined {
+function historySourceOf({ metadata = {} }: EtcdOperation, cluster: EtcdCluster): HistoryTaskFields | undefined {
   const { history, destination } = cluster.spec.backup ?? {};
   if (history === undefined || destination === undefined) return undefined;
   return {
     cluster: idOf(cluster),
-    earlierIDs: earlierIDs(cluster),
+    earlierIDs: earlierClusterIDs(cluster),
     destination,
     askedTime: metadata.creationTimestamp ?? '',
     delayMs: durationMs(history.interval) + 2_000,
   };
 }
 
-const idOf = ({ metadata: { namespace = '', name = '' } = {}, status }: EtcdCluster): OfHistory['cluster'] => ({
+const idOf = ({ metadata: { namespace = '', name = '' } = {}, status }: EtcdCluster): HistoryTaskFields['cluster'] => ({
   namespace,
   name,
   id: status?.clusterID ?? '',
 });
 
-type Wish = Pick<RestoreKeysTask, 'keys' | 'moment' | 'overwrite'>;
+type KeySelection = Pick<RestoreKeysTask, 'keys' | 'moment' | 'overwrite'>;
 
-const wishIn = ({ prefix, key = '', time, revision, overwrite = false }: RestoreKeys): Wish => ({
+const keySelectionOf = ({ prefix, key = '', time, revision, overwrite = false }: RestoreKeys): KeySelection => ({
   keys: prefix === undefined ? { key } : { prefix },
   moment: time === undefined ? { target: 'Revision', revision: String(revision) } : { target: 'Time', time },
   overwrite,
 });
 
 /** etcd's own default quota. */
-const usualQuota = 2 ** 31;
+const defaultQuotaBytes = 2 ** 31;
 
-function membersOf(cluster: EtcdCluster) {
+function clusterAccessOf(cluster: EtcdCluster) {
   const { integrity, quota = '' } = cluster.status ?? {};
   return {
-    endpoints: [endpointOf(cluster)],
+    endpoints: [clientServiceUrlOf(cluster)],
     shunned: (integrity?.divergent ?? []).map(({ id }) => id),
-    quota: wholeQuantity(quota) ?? usualQuota,
+    quota: wholeQuantity(quota) ?? defaultQuotaBytes,
   };
 }
 
 /** Whether the operation reads or writes now. The preview and the writes have an agent each. */
-export const stepOf = (operation: EtcdOperation): string =>
+export const keysPhaseOf = (operation: EtcdOperation): string =>
   previewRevisionOf(operation) === undefined ? 'read' : 'write';
 
 export interface KeysPodInput {
   readonly operation: EtcdOperation;
   readonly cluster: EtcdCluster;
-  readonly program: Program;
+  readonly program: AgentProgram;
   readonly task: KeysTask;
   /** Names of the Pods of the operation that still exist. One on a dead node must not hold up the next one. */
   readonly earlier: readonly string[];
@@ -93,36 +99,38 @@ export function keysPods(input: KeysPodInput): PodVariants {
   const { operation, cluster, program, earlier } = input;
   const { name = '', uid = '' } = operation.metadata ?? {};
   const metadata = {
-    ...ownedByOperation(
+    ...operationPodMetadata(
       operation,
-      `${name}-${hash([uid, stepOf(operation), earlier.toSorted()]).slice(0, 8)}`,
+      `${name}-${hash([uid, keysPhaseOf(operation), earlier.toSorted()]).slice(0, 8)}`,
       'etcd-keys',
     ),
-    annotations: { [annotations.podHash]: stepOf(operation) },
+    annotations: { [annotations.podHash]: keysPhaseOf(operation) },
   };
   const { spec } = cluster;
-  const work = workOf(input);
-  return variantsOf(spec, (stands) => agentPod({ spec, metadata, work, pullSecrets: program.pullSecrets, stands }));
+  const work = keysPodSpec(input);
+  return podVariantsOf(spec, (stands) =>
+    buildAgentPod({ spec, metadata, work, pullSecrets: program.pullSecrets, stands }),
+  );
 }
 
-export const isOfStep = ({ metadata }: Pod, operation: EtcdOperation): boolean =>
-  metadata?.annotations?.[annotations.podHash] === stepOf(operation);
+export const isOfCurrentPhase = ({ metadata }: Pod, operation: EtcdOperation): boolean =>
+  metadata?.annotations?.[annotations.podHash] === keysPhaseOf(operation);
 
-export const isWriter = ({ metadata }: Pod): boolean => metadata?.annotations?.[annotations.podHash] === 'write';
+export const isWritingAgent = ({ metadata }: Pod): boolean => metadata?.annotations?.[annotations.podHash] === 'write';
 
 export const decryptionSecretOf = ({ spec }: EtcdOperation): string | undefined =>
   (spec.restoreKeys ?? spec.listChanges)?.decryptionSecret;
 
-const scratch: Mounted = {
+const scratchVolume: VolumeWithMount = {
   volume: { name: 'scratch', emptyDir: {} },
   mount: { name: 'scratch', mountPath: '/var/lib/etcd-operator' },
 };
 
-function workOf({ operation, cluster, program, task }: KeysPodInput): Raw<V1PodSpec> {
+function keysPodSpec({ operation, cluster, program, task }: KeysPodInput): Raw<V1PodSpec> {
   const mounted = [
-    ...mountsOf(task.destination),
-    ...secret('identities', decryptionSecretOf(operation), identitiesFolder),
-    ...(task.kind === 'RestoreKeys' ? [scratch, ...identityOf(cluster)] : []),
+    ...storeMountsOf(task.destination),
+    ...secretMount('identities', decryptionSecretOf(operation), identitiesFolder),
+    ...(task.kind === 'RestoreKeys' ? [scratchVolume, ...operatorCredentialMounts(cluster)] : []),
   ];
   const mounts = mounted.map(({ mount }) => mount);
   return {

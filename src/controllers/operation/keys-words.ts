@@ -1,8 +1,8 @@
 // The status messages for the result of RestoreKeys and ListChanges. The lists are in their own fields of the status. Pure.
-import type { Changes, Outcome, RestoreKeys } from '../../crd/schema/keys.ts';
+import type { KeyChangesStatus, KeyRestoreOutcome, RestoreKeys } from '../../crd/schema/keys.ts';
 import { openPrefixWarning } from '../../crd/helpers/open-prefix.ts';
 
-export function outcomeInWords(asked: RestoreKeys, outcome: Outcome): string {
+export function formatRestoreKeysOutcome(asked: RestoreKeys, outcome: KeyRestoreOutcome): string {
   const { missing, changed, leaseEnded, writtenSince, tooLarge, unchanged, added, warning } = outcome;
   const [verb, field] = asked.dryRun === true ? ['would come', 'preview'] : ['came', 'restored'];
   const overwrites = asked.overwrite === true;
@@ -26,7 +26,7 @@ export function outcomeInWords(asked: RestoreKeys, outcome: Outcome): string {
     .join(' ');
 }
 
-export function changesInWords(changes: Changes | undefined): string {
+export function formatKeyChanges(changes: KeyChangesStatus | undefined): string {
   const { items: [newest] = [], from = '', until = '' } = changes ?? {};
   return newest === undefined
     ? `The history has no change of the key from ${from} to ${until}.`

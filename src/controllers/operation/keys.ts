@@ -1,110 +1,121 @@
 // The progress of RestoreKeys and ListChanges. An agent does the work: one reads, and for RestoreKeys the next one writes. The status has the
 // revision of the preview before an agent that writes exists. So each such agent, however late, leaves later writes of clients alone. Pure.
 import type { KeysTask } from '../../agent/protocol/keys-task.ts';
-import { agentContainer, type Answer } from '../../agent/protocol/task.ts';
+import { agentContainer, type AgentAnswer } from '../../agent/protocol/task.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { natureOf, reasons } from '../../crd/reasons.ts';
 import type { Pod } from '../../kube/objects.ts';
-import { milliseconds } from '../../values/time.ts';
-import { isOver } from '../agent-pod/state.ts';
-import { answerOf, endOf, notStarted, withoutAnswer } from './agent.ts';
-import { decryptionSecretOf, isOfStep, isWriter, keysPods, keysTask, stepOf } from './keys-pod.ts';
-import { changesInWords, outcomeInWords } from './keys-words.ts';
-import { whyNoMoment } from './moment.ts';
+import { parseTimeMs } from '../../values/time.ts';
+import { hasAgentEnded } from '../agent-pod/state.ts';
+import { operationAgentAnswerOf, agentTerminationOf, progressIfAgentStuck, formatMissingAnswer } from './agent.ts';
+import { decryptionSecretOf, isOfCurrentPhase, isWritingAgent, keysPods, keysTask, keysPhaseOf } from './keys-pod.ts';
+import { formatKeyChanges, formatRestoreKeysOutcome } from './keys-words.ts';
+import { whyInvalidRecoveryTarget } from './moment.ts';
 import type { ObservedOperation } from './observed.ts';
-import { inProgress, refused, waiting, type OperationProgress } from './progress.ts';
-import { whyNotNow, whyOtherCluster, whyPaused } from './refusals.ts';
+import { inProgress, refusedProgress, waitingProgress, type OperationProgress } from './progress.ts';
+import { whyClusterUnavailable, whyOtherCluster, whyPaused } from './refusals.ts';
 
 const steps = [agentContainer];
 
 export function keysProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const progress = progressOf(o, cluster);
   const isDone = progress.kind === 'succeeded' || progress.kind === 'refused';
-  const needless = (o.agents ?? []).filter((pod) => isDone || !isOfStep(pod, o.operation));
-  return { ...progress, ends: [...(progress.ends ?? []), ...needless].filter(isStaying) };
+  const needless = (o.agents ?? []).filter((pod) => isDone || !isOfCurrentPhase(pod, o.operation));
+  return { ...progress, ends: [...(progress.ends ?? []), ...needless].filter(isNotBeingDeleted) };
 }
 
-const isStaying = ({ metadata }: Pod): boolean => metadata?.deletionTimestamp === undefined;
+const isNotBeingDeleted = ({ metadata }: Pod): boolean => metadata?.deletionTimestamp === undefined;
 
 function progressOf(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const { operation, agents = [] } = o;
-  const pod = agents.find((each) => isOfStep(each, operation) && isStaying(each));
-  const answer = pod && answerOf(pod);
-  if (answer?.ok === true) return answered(o, answer);
+  const pod = agents.find((each) => isOfCurrentPhase(each, operation) && isNotBeingDeleted(each));
+  const answer = pod && operationAgentAnswerOf(pod);
+  if (answer?.ok === true) return progressFromAnswer(o, answer);
   const task = keysTask(operation, cluster);
-  const obstacle = whyNever(o, cluster);
+  const obstacle = permanentRefusal(o, cluster);
   if (obstacle !== undefined) return obstacle;
   if (task === undefined) return withoutHistory(o);
-  return pod !== undefined && isOver(pod, steps) ? failed(o, pod, answer) : atWork(o, cluster, task, pod);
+  return pod !== undefined && hasAgentEnded(pod, steps)
+    ? progressAfterFailure(o, pod, answer)
+    : runningProgress(o, cluster, task, pod);
 }
 
-const endedAt = (pod: Pod): number => milliseconds(endOf(pod)?.finishedAt ?? pod.metadata?.creationTimestamp ?? '');
+const endedAt = (pod: Pod): number =>
+  parseTimeMs(agentTerminationOf(pod)?.finishedAt ?? pod.metadata?.creationTimestamp ?? '');
 
-const isWriting = ({ operation }: ObservedOperation): boolean => stepOf(operation) === 'write';
+const isWriting = ({ operation }: ObservedOperation): boolean => keysPhaseOf(operation) === 'write';
 
 /** An agent has possibly written keys, so no message can say that nothing has changed. */
-const hasWritten = (o: ObservedOperation): boolean => isWriting(o) && o.operation.status?.startTime !== undefined;
+const hasPossiblyWritten = (o: ObservedOperation): boolean =>
+  isWriting(o) && o.operation.status?.startTime !== undefined;
 
-function whyNever(o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined {
+function permanentRefusal(o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined {
   if (o.operation.spec.type === 'ListChanges') return undefined;
   const other = whyOtherCluster(o, cluster);
-  if (other === undefined || !hasWritten(o)) return other ?? whyNoMoment(o, cluster);
+  if (other === undefined || !hasPossiblyWritten(o)) return other ?? whyInvalidRecoveryTarget(o, cluster);
   const message = 'The cluster got other data and another cluster ID before this operation was complete.';
   return { kind: 'refused', reason: 'OtherCluster', message };
 }
 
 const withoutHistory = (o: ObservedOperation): OperationProgress =>
-  hasWritten(o)
+  hasPossiblyWritten(o)
     ? { kind: 'stalled', reason: 'KeysHeldBack', message: 'The operation goes on when spec.backup.history is back.' }
-    : refused('NoHistory', 'the EtcdCluster has no spec.backup.history');
+    : refusedProgress('NoHistory', 'the EtcdCluster has no spec.backup.history');
 
-function answered({ operation }: ObservedOperation, { outcome, changes }: Answer & { ok: true }): OperationProgress {
+function progressFromAnswer(
+  { operation }: ObservedOperation,
+  { outcome, changes }: AgentAnswer & { ok: true },
+): OperationProgress {
   const { restoreKeys } = operation.spec;
   const done = { kind: 'succeeded', reason: 'Succeeded' } as const;
   if (restoreKeys === undefined || outcome === undefined)
-    return { ...done, message: changesInWords(changes), found: changes === undefined ? {} : { changes } };
-  if (stepOf(operation) === 'write')
-    return { ...done, message: outcomeInWords(restoreKeys, outcome), found: { restored: outcome } };
+    return { ...done, message: formatKeyChanges(changes), found: changes === undefined ? {} : { changes } };
+  if (keysPhaseOf(operation) === 'write')
+    return { ...done, message: formatRestoreKeysOutcome(restoreKeys, outcome), found: { restored: outcome } };
   const found = { preview: outcome };
   return restoreKeys.dryRun === true
-    ? { ...done, message: outcomeInWords(restoreKeys, outcome), found }
-    : { ...restoring, found };
+    ? { ...done, message: formatRestoreKeysOutcome(restoreKeys, outcome), found }
+    : { ...restoringProgress, found };
 }
 
-const reading = inProgress('ReadingHistory', 'An agent reads the history, and writes nothing.');
-const restoring = inProgress('RestoringKeys', 'An agent reads the history, and writes the keys of the moment.');
+const readingProgress = inProgress('ReadingHistory', 'An agent reads the history, and writes nothing.');
+const restoringProgress = inProgress('RestoringKeys', 'An agent reads the history, and writes the keys of the moment.');
 
 /**
  * Whether to give up: no further agent would have another answer. Or nobody has corrected the cause: people leave a failed operation behind, and create
  * another.
  */
-const isFinal = ({ now, operation }: ObservedOperation, reason: string): boolean =>
+const isFinalFailure = ({ now, operation }: ObservedOperation, reason: string): boolean =>
   ['MomentNotCovered', 'SnapshotUnclear'].includes(reason) ||
   (reason === 'DecryptionFailed' && decryptionSecretOf(operation) === undefined) ||
-  (natureOf(reason) === 'person' && now - milliseconds(operation.status?.startTime ?? '') >= 600_000);
+  (natureOf(reason) === 'person' && now - parseTimeMs(operation.status?.startTime ?? '') >= 600_000);
 
 /** Refuses the operation, or retries it after a delay. The Pod stays until then, so that people can read its log. */
-function failed(o: ObservedOperation, pod: Pod, answer: (Answer & { ok: false }) | undefined): OperationProgress {
-  const { reason: given, message } = answer ?? { reason: 'KeysInterrupted', message: withoutAnswer(pod) };
+function progressAfterFailure(
+  o: ObservedOperation,
+  pod: Pod,
+  answer: (AgentAnswer & { ok: false }) | undefined,
+): OperationProgress {
+  const { reason: given, message } = answer ?? { reason: 'KeysInterrupted', message: formatMissingAnswer(pod) };
   const reason = given === 'SnapshotInterrupted' ? 'KeysInterrupted' : given;
-  if (isFinal(o, reason) && !isWriting(o)) return { kind: 'refused', reason, message };
+  if (isFinalFailure(o, reason) && !isWriting(o)) return { kind: 'refused', reason, message };
   const kind = natureOf(reason) === 'person' ? 'stalled' : 'inProgress';
-  const isDue = o.now - endedAt(pod) >= pausesMs[kind];
+  const isDue = o.now - endedAt(pod) >= retryDelaysMs[kind];
   return { kind, reason, message: `${message} The operator tries again.`, ...(isDue ? { ends: [pod] } : {}) };
 }
 
-const pausesMs = { stalled: 30_000, inProgress: 5_000 };
+const retryDelaysMs = { stalled: 30_000, inProgress: 5_000 };
 
-function atWork(o: ObservedOperation, cluster: EtcdCluster, task: KeysTask, pod?: Pod): OperationProgress {
+function runningProgress(o: ObservedOperation, cluster: EtcdCluster, task: KeysTask, pod?: Pod): OperationProgress {
   const { operation, program, agents = [] } = o;
   const obstacle = whyNoAgent(o, cluster);
   if (obstacle !== undefined) return pod === undefined ? obstacle : { ...obstacle, ends: [pod] };
   if (program === undefined) return { kind: 'stalled', reason: 'UnknownImage', message: reasons.UnknownImage.meaning };
   const earlier = agents.map(({ metadata }) => metadata?.name ?? '');
   const starts = keysPods({ operation, cluster, program, task, earlier });
-  const progress = isWriting(o) ? restoring : reading;
-  if (pod === undefined) return behindFormerAgents(o) ?? { ...progress, starts };
-  return notStarted(o, pod, starts) ?? progress;
+  const progress = isWriting(o) ? restoringProgress : readingProgress;
+  if (pod === undefined) return waitForFormerAgents(o) ?? { ...progress, starts };
+  return progressIfAgentStuck(o, pod, starts) ?? progress;
 }
 
 /** A Pod that still exists this long after the end of its grace period is on a dead node. */
@@ -114,9 +125,9 @@ const deadNodeMs = 30_000;
  * Waits for the writing agents of a deleted operation with the same name. Their late writes would count as those of clients, and these keys would keep the
  * values that the deleted operation asked for.
  */
-function behindFormerAgents({ now, operation, formerAgents = [] }: ObservedOperation): OperationProgress | undefined {
-  const isGivenUp = ({ metadata }: Pod): boolean => now - milliseconds(metadata?.deletionTimestamp ?? '') >= deadNodeMs;
-  const ends = formerAgents.filter((pod) => isWriter(pod) && !isOver(pod, steps) && !isGivenUp(pod));
+function waitForFormerAgents({ now, operation, formerAgents = [] }: ObservedOperation): OperationProgress | undefined {
+  const isGivenUp = ({ metadata }: Pod): boolean => now - parseTimeMs(metadata?.deletionTimestamp ?? '') >= deadNodeMs;
+  const ends = formerAgents.filter((pod) => isWritingAgent(pod) && !hasAgentEnded(pod, steps) && !isGivenUp(pod));
   if (operation.spec.type !== 'RestoreKeys' || ends.length === 0) return undefined;
   const message = 'This operation has not begun yet: the agent of a deleted one with the same name has to end first.';
   return { ...inProgress('ReadingHistory', message), ends };
@@ -126,10 +137,10 @@ function behindFormerAgents({ now, operation, formerAgents = [] }: ObservedOpera
 function whyNoAgent(o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined {
   if (o.operation.spec.type === 'ListChanges')
     return cluster.status?.clusterID === undefined
-      ? waiting('NotBootstrapped', 'the cluster has no cluster ID yet')
+      ? waitingProgress('NotBootstrapped', 'the cluster has no cluster ID yet')
       : undefined;
-  const obstacle = whyNotNow(cluster) ?? (isWriting(o) ? whyPaused(cluster) : undefined);
-  return obstacle && hasWritten(o)
+  const obstacle = whyClusterUnavailable(cluster) ?? (isWriting(o) ? whyPaused(cluster) : undefined);
+  return obstacle && hasPossiblyWritten(o)
     ? inProgress(obstacle.reason, 'The operation goes on when the cluster serves, and is not paused.')
     : obstacle;
 }

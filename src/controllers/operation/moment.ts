@@ -2,24 +2,30 @@
 // Danger avoided: somebody types 22:15 for 10:15, the operation waits, and replaces the data in the night.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { BackupStatus } from '../../crd/schema/history.ts';
-import { clockSlackMs, milliseconds, whyNoTime } from '../../values/time.ts';
+import { clockSkewToleranceMs, parseTimeMs, timeSyntaxError } from '../../values/time.ts';
 import type { ObservedOperation } from './observed.ts';
-import { refused, type OperationProgress } from './progress.ts';
+import { refusedProgress, type OperationProgress } from './progress.ts';
 
-const fields = ['restore', 'restoreKeys', 'listChanges'] as const;
+const fieldsWithTime = ['restore', 'restoreKeys', 'listChanges'] as const;
 
-export function whyNoMoment({ operation }: ObservedOperation, { status }: EtcdCluster): OperationProgress | undefined {
+export function whyInvalidRecoveryTarget(
+  { operation }: ObservedOperation,
+  { status }: EtcdCluster,
+): OperationProgress | undefined {
   const { spec, metadata } = operation;
-  const field = fields.find((each) => spec[each]?.time !== undefined);
+  const field = fieldsWithTime.find((each) => spec[each]?.time !== undefined);
   if (field === undefined) return undefined;
   const time = spec[field]?.time ?? '';
-  const unreadable = whyNoTime(time);
-  if (unreadable !== undefined) return refused('MomentNotCovered', `${field}.time ${unreadable}`);
-  const isAhead = milliseconds(time) > milliseconds(metadata?.creationTimestamp ?? '') + clockSlackMs;
+  const unreadable = timeSyntaxError(time);
+  if (unreadable !== undefined) return refusedProgress('MomentNotCovered', `${field}.time ${unreadable}`);
+  const isAhead = parseTimeMs(time) > parseTimeMs(metadata?.creationTimestamp ?? '') + clockSkewToleranceMs;
   // A list changes nothing, so its end can be in the future.
   if (!isAhead || field === 'listChanges') return undefined;
-  return refused('MomentNotCovered', `${field}.time ${time} is in the future${rangeIn(status?.backup)}`);
+  return refusedProgress(
+    'MomentNotCovered',
+    `${field}.time ${time} is in the future${formatRecoveryWindow(status?.backup)}`,
+  );
 }
 
-const rangeIn = ({ from, until }: BackupStatus = {}): string =>
+const formatRecoveryWindow = ({ from, until }: BackupStatus = {}): string =>
   from === undefined || until === undefined ? '' : `. The history reaches from ${from} to ${until}`;

@@ -2,7 +2,7 @@
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import type { Pod } from '../../kube/objects.ts';
-import type { Program } from '../agent-pod/container.ts';
+import type { AgentProgram } from '../agent-pod/container.ts';
 
 export interface ObservedOperation {
   /** Milliseconds since the epoch: the only clock of a decision. */
@@ -15,19 +15,19 @@ export interface ObservedOperation {
   /** The operator reads that only if the cluster is missing, or is being deleted. */
   readonly isNamespaceEnding?: true;
   /** The Pods of the cluster, by name. */
-  readonly pods: Readonly<Record<string, PodSeen>>;
+  readonly pods: Readonly<Record<string, MemberPodState>>;
   /** The Pods of the operation itself. Only for the types that have an agent. */
   readonly agents?: readonly Pod[];
   /** For the same types: the Pods of a deleted operation with the same name. */
   readonly formerAgents?: readonly Pod[];
   /** For the same types. Absent if the operator does not know its own image. */
-  readonly program?: Program;
+  readonly program?: AgentProgram;
   /** For CheckPerformance: the other open operations of the cluster until the agent writes, and the last line of the agent. */
   readonly others?: readonly EtcdOperation[];
   readonly lastLine?: string;
 }
 
-export interface PodSeen {
+export interface MemberPodState {
   /** Milliseconds since the epoch. */
   readonly createdAt: number;
   readonly deleting: boolean;

@@ -2,29 +2,35 @@
 // function below. The work itself is a rule of the cluster, which sees that the operation exists. Pure.
 import type { EtcdCluster, MemberStatus } from '../../crd/schema/etcdcluster.ts';
 import type { OperationType } from '../../crd/schema/etcdoperation.ts';
-import { identityOf, isOwnRestore } from '../../crd/helpers/operation-note.ts';
-import { cameBack } from '../../crd/helpers/origin.ts';
-import { isStandby } from '../../crd/schema/phases.ts';
+import { operationIdentityOf, isOwnRestore } from '../../crd/helpers/operation-note.ts';
+import { isRestoredObject } from '../../crd/helpers/origin.ts';
+import { isStandbyBeforeTakeover } from '../../crd/schema/phases.ts';
 import { natureOf, reasons } from '../../crd/reasons.ts';
 import { restoreReasons } from '../../crd/reasons/restore.ts';
 import { snapshotReasons } from '../../crd/reasons/snapshot.ts';
-import { dataRestoredBy } from '../../crd/helpers/restored-data.ts';
+import { describeRecoveredData } from '../../crd/helpers/restored-data.ts';
 import { durationMs } from '../../values/duration.ts';
-import { isJustCreated, isMadeSince, milliseconds } from '../../values/time.ts';
+import { isJustCreated, isCreatedAfter, parseTimeMs } from '../../values/time.ts';
 import { keysProgress } from './keys.ts';
 import { checkProgress } from './check.ts';
-import { whyNoMoment } from './moment.ts';
+import { whyInvalidRecoveryTarget } from './moment.ts';
 import type { ObservedOperation } from './observed.ts';
-import { inProgress, refused, waiting, withPlan, type OperationProgress } from './progress.ts';
+import {
+  inProgress,
+  refusedProgress,
+  waitingProgress,
+  progressWithClusterPlan,
+  type OperationProgress,
+} from './progress.ts';
 import { recoverQuorumProgress } from './recovery.ts';
 import {
-  hasBegun,
+  hasOperationBegun,
   ownRecovery,
-  replacedData,
+  progressAfterDataReplaced,
   whyAuthStays,
   whyNoMember,
-  whyNotBegun,
-  whyNotNow,
+  whyMemberTaskCannotBegin,
+  whyClusterUnavailable,
   whyOtherCluster,
   whyPaused,
   whyRestricted,
@@ -38,10 +44,10 @@ export type OperationPlan =
   | { readonly kind: 'delete' };
 
 /** Computes the progress of an operation whose cluster exists. */
-type Decide = (o: ObservedOperation, cluster: EtcdCluster) => OperationProgress;
+type ProgressFunction = (o: ObservedOperation, cluster: EtcdCluster) => OperationProgress;
 
 /** How each type reports its progress. */
-const operationTypes: Readonly<Record<OperationType, Decide>> = {
+const operationTypes: Readonly<Record<OperationType, ProgressFunction>> = {
   CheckIntegrity: checkIntegrityProgress,
   CheckPerformance: checkProgress,
   Defragment: defragmentProgress,
@@ -55,39 +61,41 @@ const operationTypes: Readonly<Record<OperationType, Decide>> = {
   RotateCertificates: rotateCertificatesProgress,
   Switch: switchProgress,
 };
-const known: Readonly<Partial<Record<string, Decide>>> = operationTypes;
+const progressByType: Readonly<Partial<Record<string, ProgressFunction>>> = operationTypes;
 
 export function planOperation(o: ObservedOperation): OperationPlan {
   const { metadata, status } = o.operation;
   if (metadata?.deletionTimestamp !== undefined) return { kind: 'over' };
-  if (status?.completionTime !== undefined) return afterwards(o, milliseconds(status.completionTime));
+  if (status?.completionTime !== undefined) return planAfterCompletion(o, parseTimeMs(status.completionTime));
   if (o.isNamespaceEnding === true)
     return { kind: 'waiting', reason: 'NamespaceDeleting', message: reasons.NamespaceDeleting.meaning };
-  return cameBack(o.operation) ? refused('CameBack', fromBackup) : byType(o);
+  return isRestoredObject(o.operation) ? refusedProgress('CameBack', cameBackMessage) : progressOfType(o);
 }
 
-function byType(o: ObservedOperation): OperationProgress {
+function progressOfType(o: ObservedOperation): OperationProgress {
   const { metadata, spec } = o.operation;
-  const decide = known[spec.type];
+  const decide = progressByType[spec.type];
   if (decide === undefined) return stalled('UnknownType', unknownType(spec.type));
   if (o.cluster !== undefined)
-    return isStandby(o.cluster) && spec.type !== 'Switch' ? refused('Standby', onlySwitch) : decide(o, o.cluster);
+    return isStandbyBeforeTakeover(o.cluster) && spec.type !== 'Switch'
+      ? refusedProgress('Standby', standbyRefusalMessage)
+      : decide(o, o.cluster);
   return stalled(
     'ClusterNotFound',
     `Namespace ${metadata?.namespace ?? ''} has no EtcdCluster ${spec.clusterName} (spec.clusterName). Create the cluster, or delete this operation.`,
   );
 }
 
-const onlySwitch =
+const standbyRefusalMessage =
   'the cluster is a copy (spec.standby), and accepts only the type Switch. Create the operation again after the takeover';
 
-const fromBackup =
+const cameBackMessage =
   'this operation came back from a backup without its status. To run the task again, create another operation';
 
 const unknownType = (type: string): string =>
   `This operator is too old for the type ${type}, and does nothing. Upgrade the operator, or delete this operation.`;
 
-function afterwards({ operation: { spec }, now }: ObservedOperation, completedAt: number): OperationPlan {
+function planAfterCompletion({ operation: { spec }, now }: ObservedOperation, completedAt: number): OperationPlan {
   if (spec.ttlAfterFinished === undefined) return { kind: 'over' };
   const until = completedAt + durationMs(spec.ttlAfterFinished);
   return until <= now ? { kind: 'delete' } : { kind: 'over', until };
@@ -98,7 +106,7 @@ const stalled = (reason: string, message: string): OperationProgress => ({ kind:
 // CheckIntegrity. The controller of clusters compares the data in its next reconcile. The status of the cluster then has the result.
 
 function checkIntegrityProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
-  const obstacle = hasBegun(o) ? undefined : whyNotNow(cluster);
+  const obstacle = hasOperationBegun(o) ? undefined : whyClusterUnavailable(cluster);
   const words = 'The operator compares the data. This takes about 3 s for each GB.';
   return finishedComparison(o, cluster) ?? obstacle ?? inProgress('ComparingData', words);
 }
@@ -108,14 +116,14 @@ function finishedComparison(
   cluster: EtcdCluster,
 ): OperationProgress | undefined {
   const { comparedTime = '', members = [] } = cluster.status?.integrity ?? {};
-  const asked = milliseconds(metadata?.creationTimestamp ?? '');
-  if (!isMadeSince(milliseconds(comparedTime), asked)) return undefined;
-  return { kind: 'succeeded', reason: 'Succeeded', message: comparisonInWords(cluster, members) };
+  const asked = parseTimeMs(metadata?.creationTimestamp ?? '');
+  if (!isCreatedAfter(parseTimeMs(comparedTime), asked)) return undefined;
+  return { kind: 'succeeded', reason: 'Succeeded', message: formatComparison(cluster, members) };
 }
 
 type Compared = readonly { readonly name: string; readonly hash: string }[];
 
-function comparisonInWords({ status }: EtcdCluster, compared: Compared): string {
+function formatComparison({ status }: EtcdCluster, compared: Compared): string {
   const hashes = new Set(compared.map(({ hash }) => hash));
   const found = hashes.size === 1 ? 'The data is the same' : 'The data differs';
   const each = compared.map(({ name, hash }) => `${name} ${hash}`).join(', ');
@@ -131,23 +139,24 @@ function defragmentProgress(o: ObservedOperation, cluster: EtcdCluster): Operati
   const members = (cluster.status?.members ?? []).filter(
     ({ name, role }) => role === 'voter' && [undefined, name].includes(member),
   );
-  const obstacle = whyNotBegun(o, cluster);
+  const obstacle = whyMemberTaskCannotBegin(o, cluster);
   if (obstacle !== undefined) return obstacle;
-  if (members.length === 0 && member !== undefined) return refused('MemberLeft', `${member} is no longer a voter`);
+  if (members.length === 0 && member !== undefined)
+    return refusedProgress('MemberLeft', `${member} is no longer a voter`);
   const done = members.filter((m) => isDefragmented(o, m));
   const count = `${String(done.length)} of ${String(members.length)} members defragmented.`;
-  return done.length === members.length && !awaitsWrites(o, cluster)
+  return done.length === members.length && !awaitsAlarmDisarm(o, cluster)
     ? { kind: 'succeeded', reason: 'Succeeded', message: count }
-    : withPlan(cluster, 'Defragmenting', count);
+    : progressWithClusterPlan(cluster, 'Defragmenting', count);
 }
 
 const isDefragmented = (
   { operation: { metadata } }: ObservedOperation,
   { healthy, defragmentedTime = '' }: MemberStatus,
-): boolean => healthy && isMadeSince(milliseconds(defragmentedTime), milliseconds(metadata?.creationTimestamp ?? ''));
+): boolean => healthy && isCreatedAfter(parseTimeMs(defragmentedTime), parseTimeMs(metadata?.creationTimestamp ?? ''));
 
 /** Whether NOSPACE must still end: with `compact`, the operation is the whole cure of a full database. */
-const awaitsWrites = ({ operation: { spec } }: ObservedOperation, { status }: EtcdCluster): boolean =>
+const awaitsAlarmDisarm = ({ operation: { spec } }: ObservedOperation, { status }: EtcdCluster): boolean =>
   spec.compact === true && (status?.alarms ?? []).some((alarm) => alarm.startsWith('NOSPACE'));
 
 // MoveLeader. The rule `leadership` does the work.
@@ -157,10 +166,10 @@ function moveLeaderProgress(o: ObservedOperation, cluster: EtcdCluster): Operati
   const members = cluster.status?.members ?? [];
   if (members.some(({ name, leader }) => name === member && leader === true))
     return { kind: 'succeeded', reason: 'Succeeded', message: `${member} is the leader.` };
-  const obstacle = whyNotBegun(o, cluster);
-  const progress = obstacle ?? withPlan(cluster, 'MovingLeader', `${member} is not the leader yet.`);
+  const obstacle = whyMemberTaskCannotBegin(o, cluster);
+  const progress = obstacle ?? progressWithClusterPlan(cluster, 'MovingLeader', `${member} is not the leader yet.`);
   return isTooLate(o, progress)
-    ? refused(
+    ? refusedProgress(
         'NotMoved',
         `${member} could not take over within a minute: a member was not healthy, or the cluster was paused`,
       )
@@ -170,10 +179,10 @@ function moveLeaderProgress(o: ObservedOperation, cluster: EtcdCluster): Operati
 /** Whether a MoveLeader has timed out. A transfer takes milliseconds. It must not come as a surprise hours later. */
 function isTooLate({ now, operation: { metadata, status } }: ObservedOperation, { kind }: OperationProgress): boolean {
   const since = kind === 'waiting' ? metadata?.creationTimestamp : status?.startTime;
-  return now - milliseconds(since ?? '') >= longestMoveMs;
+  return now - parseTimeMs(since ?? '') >= moveLeaderTimeoutMs;
 }
 
-const longestMoveMs = 60_000;
+const moveLeaderTimeoutMs = 60_000;
 
 // ReplaceMember. The rules `scale` and `departures` do the work. Complete when the member has left, and the cluster has all its voters.
 
@@ -182,23 +191,24 @@ function replaceMemberProgress(o: ObservedOperation, cluster: EtcdCluster): Oper
   const { member = '' } = spec;
   const obstacle = whyNoReplacement(o, cluster, member);
   if (obstacle !== undefined) return obstacle;
-  if (isVoter(cluster, member)) return withPlan(cluster, 'ReplacingMember', `${member} is still a member.`);
+  if (isVoter(cluster, member))
+    return progressWithClusterPlan(cluster, 'ReplacingMember', `${member} is still a member.`);
   const { size = 0, readyMembers, wantedSize } = cluster.status ?? {};
   if (readyMembers === wantedSize && size === wantedSize)
     return { kind: 'succeeded', reason: 'Succeeded', message: `${member} has left, and a new member votes.` };
-  return withPlan(cluster, 'ReplacingMember', `${member} has left. The new member does not vote yet.`);
+  return progressWithClusterPlan(cluster, 'ReplacingMember', `${member} has left. The new member does not vote yet.`);
 }
 
 const isVoter = ({ status }: EtcdCluster, member: string): boolean =>
   status?.members?.some(({ name, role }) => name === member && role === 'voter') === true;
 
 function whyNoReplacement(o: ObservedOperation, cluster: EtcdCluster, member: string): OperationProgress | undefined {
-  if (hasBegun(o)) return undefined;
-  const notYet = isVoter(cluster, member) ? undefined : waiting('NoSuchMember', `${member} is no voter yet`);
+  if (hasOperationBegun(o)) return undefined;
+  const notYet = isVoter(cluster, member) ? undefined : waitingProgress('NoSuchMember', `${member} is no voter yet`);
   return (
     whyOtherCluster(o, cluster) ??
     whyNoMember(cluster, member, 'NoSuchMember') ??
-    whyNotNow(cluster) ??
+    whyClusterUnavailable(cluster) ??
     whyPaused(cluster) ??
     notYet
   );
@@ -214,7 +224,7 @@ function restartProgress(o: ObservedOperation, cluster: EtcdCluster): OperationP
     return inProgress('ClusterHibernated', `${name} has size 0. Members get new Pods when you set spec.size.`);
   const voters = (cluster.status?.members ?? []).filter(({ role }) => role === 'voter');
   return voters.length === 0
-    ? withPlan(cluster, 'Restarting', `${name} has no members yet.`)
+    ? progressWithClusterPlan(cluster, 'Restarting', `${name} has no members yet.`)
     : progressOfVoters(o, cluster, voters);
 }
 
@@ -224,13 +234,15 @@ function progressOfVoters(o: ObservedOperation, cluster: EtcdCluster, voters: Me
   const { restarted, ready } = countPods(o, voters);
   const count = `${String(restarted)} of ${String(voters.length)} members restarted.`;
   const isDone = ready === voters.length && ready === cluster.status?.size;
-  return isDone ? { kind: 'succeeded', reason: 'Succeeded', message: count } : withPlan(cluster, 'Restarting', count);
+  return isDone
+    ? { kind: 'succeeded', reason: 'Succeeded', message: count }
+    : progressWithClusterPlan(cluster, 'Restarting', count);
 }
 
 function countPods({ operation, pods }: ObservedOperation, members: Members) {
-  const asked = milliseconds(operation.metadata?.creationTimestamp ?? '');
+  const asked = parseTimeMs(operation.metadata?.creationTimestamp ?? '');
   const found = members.flatMap(({ name }) => pods[name] ?? []);
-  const restarted = found.filter(({ deleting, createdAt }) => !deleting && isMadeSince(createdAt, asked));
+  const restarted = found.filter(({ deleting, createdAt }) => !deleting && isCreatedAfter(createdAt, asked));
   return { restarted: restarted.length, ready: restarted.filter(({ ready }) => ready).length };
 }
 
@@ -239,10 +251,10 @@ function countPods({ operation, pods }: ObservedOperation, members: Members) {
 function restoreProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const done = ownRecovery(o, cluster);
   if (done === undefined)
-    return whyNoRestore(o, cluster) ?? behindOtherRestore(o, cluster) ?? restorePrepared(o, cluster);
+    return whyNoRestore(o, cluster) ?? waitForOtherRestore(o, cluster) ?? restorePreparationProgress(o, cluster);
   return (
-    replacedData(cluster, dataRestoredBy(o.operation.spec.restore, done, cluster.status), done) ??
-    withPlan(cluster, 'ReplacingData', 'The data of the snapshot replaces the old data.')
+    progressAfterDataReplaced(cluster, describeRecoveredData(o.operation.spec.restore, done, cluster.status), done) ??
+    progressWithClusterPlan(cluster, 'ReplacingData', 'The data of the snapshot replaces the old data.')
   );
 }
 
@@ -251,13 +263,13 @@ const whyNoRestore = (o: ObservedOperation, cluster: EtcdCluster): OperationProg
   whyAuthStays(o, cluster) ??
   whyRestricted(o, cluster) ??
   (cluster.spec.storage.medium === 'Memory'
-    ? refused('StorageInMemory', 'a restore needs storage.medium Disk')
-    : whyNoMoment(o, cluster));
+    ? refusedProgress('StorageInMemory', 'a restore needs storage.medium Disk')
+    : whyInvalidRecoveryTarget(o, cluster));
 
 /** The progress while the status of the cluster is about another restore. When that one is complete, this one names an old cluster ID, and is refused. */
-function behindOtherRestore({ operation }: ObservedOperation, { status }: EtcdCluster): OperationProgress | undefined {
+function waitForOtherRestore({ operation }: ObservedOperation, { status }: EtcdCluster): OperationProgress | undefined {
   const note = status?.restore;
-  const asking = { ...identityOf(operation), restore: operation.spec.restore };
+  const asking = { ...operationIdentityOf(operation), restore: operation.spec.restore };
   if (note?.operation === undefined || isOwnRestore(note, asking)) return undefined;
   const other = note.operation;
   const message =
@@ -268,7 +280,7 @@ function behindOtherRestore({ operation }: ObservedOperation, { status }: EtcdCl
 }
 
 /** The progress while the snapshot is restored beside the old members. Without the cluster's other problems: they are often why somebody restores. */
-function restorePrepared(o: ObservedOperation, { spec, status }: EtcdCluster): OperationProgress {
+function restorePreparationProgress(o: ObservedOperation, { spec, status }: EtcdCluster): OperationProgress {
   const kept = 'The old members stay until the data of the snapshot is complete.';
   if (spec.size === 0) return inProgress('ClusterHibernated', `${kept} The restore begins when you set spec.size.`);
   const { plan } = status ?? {};
@@ -301,11 +313,11 @@ function rotateCertificatesProgress(
       `EtcdCluster ${name} has no certificates. Set spec.tls, or delete this operation.`,
     );
   }
-  const asked = milliseconds(operation.metadata?.creationTimestamp ?? '');
+  const asked = parseTimeMs(operation.metadata?.creationTimestamp ?? '');
   return trustingSince !== undefined && trustingSince >= asked
     ? { kind: 'succeeded', reason: 'Succeeded', message: 'Members trust only the new CAs.' }
-    : withPlan(cluster, 'RotatingCertificates', twoRestarts);
+    : progressWithClusterPlan(cluster, 'RotatingCertificates', twoRestartsMessage);
 }
 
-const twoRestarts =
+const twoRestartsMessage =
   'Members restart twice: to trust the new CAs, and later to forget the old ones. Until then, old certificates work.';

@@ -21,21 +21,21 @@ export interface OperationProgress {
 }
 
 /** Adds what the cluster does or waits for now. */
-export function withPlan({ status }: EtcdCluster, reason: string, progress: string): OperationProgress {
+export function progressWithClusterPlan({ status }: EtcdCluster, reason: string, progress: string): OperationProgress {
   const plan = status?.plan;
   if (plan === undefined || plan.kind === 'Settled') return inProgress(reason, progress);
   const message = [progress, plan.message, plan.next, plan.action].filter((text) => text !== undefined).join(' ');
   return plan.kind === 'Stalled' ? { kind: 'stalled', reason: plan.reason, message } : inProgress(plan.reason, message);
 }
 
-export const waiting = (reason: string, why: string): OperationProgress => ({
+export const waitingProgress = (reason: string, why: string): OperationProgress => ({
   kind: 'waiting',
   reason,
   message: `The operation begins as soon as it can: ${why}.`,
 });
 
 /** Ends the operation for good. Only where no wait helps, or where the operation would act in an outage that nobody has asked about. */
-export const refused = (reason: string, why: string): OperationProgress => ({
+export const refusedProgress = (reason: string, why: string): OperationProgress => ({
   kind: 'refused',
   reason,
   message: `The operator has changed nothing: ${why}.`,

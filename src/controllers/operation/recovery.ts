@@ -2,18 +2,18 @@
 // otherwise a forgotten operation would give members up at the next failure. Pure.
 import type { EtcdCluster, QuorumLossStatus } from '../../crd/schema/etcdcluster.ts';
 import {
-  availability,
+  availableConditionOf,
   isLaterOutage,
-  noticeMs,
-  overlooked,
-  whyNever,
-  whyNotRecovered,
+  lossDetectionDelayMs,
+  overlookedSurvivors,
+  permanentRecoveryObstacle,
+  recoveryObstacle,
 } from '../../crd/helpers/recovery.ts';
-import { listedShortly } from '../../values/sentence.ts';
-import { milliseconds } from '../../values/time.ts';
+import { formatShortList } from '../../values/sentence.ts';
+import { parseTimeMs } from '../../values/time.ts';
 import type { ObservedOperation } from './observed.ts';
-import { inProgress, refused, withPlan, type OperationProgress } from './progress.ts';
-import { ownRecovery, replacedData, whyOtherCluster } from './refusals.ts';
+import { inProgress, refusedProgress, progressWithClusterPlan, type OperationProgress } from './progress.ts';
+import { ownRecovery, progressAfterDataReplaced, whyOtherCluster } from './refusals.ts';
 
 export function recoverQuorumProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const done = ownRecovery(o, cluster);
@@ -21,64 +21,69 @@ export function recoverQuorumProgress(o: ObservedOperation, cluster: EtcdCluster
   const { survivor = 'an old member', lastIndex } = done;
   const index = lastIndex === undefined ? '' : ` up to log index ${String(lastIndex)}`;
   return (
-    replacedData(cluster, `the data of ${survivor}${index}`, done) ??
-    withPlan(cluster, 'RecoveringQuorum', 'The cluster continues with the data that is left.')
+    progressAfterDataReplaced(cluster, `the data of ${survivor}${index}`, done) ??
+    progressWithClusterPlan(cluster, 'RecoveringQuorum', 'The cluster continues with the data that is left.')
   );
 }
 
 function beforeRecovery(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const { spec, status } = cluster;
-  if (spec.storage.medium === 'Memory') return never('the data is in memory, and ends with the Pods');
+  if (spec.storage.medium === 'Memory') return refuseRecovery('the data is in memory, and ends with the Pods');
   if (isLaterOutage(status, acceptedAt(o)))
-    return never('the outage that this operation was created for is over. For another outage, create another one');
-  return status?.quorumLoss === undefined ? withoutLoss(o, cluster) : afterLoss(o, cluster, status.quorumLoss);
+    return refuseRecovery(
+      'the outage that this operation was created for is over. For another outage, create another one',
+    );
+  return status?.quorumLoss === undefined
+    ? progressWithoutLoss(o, cluster)
+    : progressAfterLoss(o, cluster, status.quorumLoss);
 }
 
 const acceptedAt = ({ operation: { status }, now }: ObservedOperation): number =>
-  status?.startTime === undefined ? now : milliseconds(status.startTime);
+  status?.startTime === undefined ? now : parseTimeMs(status.startTime);
 
 /** Reasons of the condition Available without a quorum. The status then does not always say whose data is left. */
-const withoutQuorum: ReadonlySet<string> = new Set(['QuorumLost', 'WaitingForQuorum', 'WaitingForLeader']);
+const noQuorumReasons: ReadonlySet<string> = new Set(['QuorumLost', 'WaitingForQuorum', 'WaitingForLeader']);
 
 /**
  * How long the operation waits for a quorum loss to be reported. Longer than a loss counts as that of the operation, so the rule never begins an operation that
  * is refused at the same time.
  */
-const patienceMs = noticeMs + 5_000;
+const quorumLossWaitMs = lossDetectionDelayMs + 5_000;
 
-function withoutLoss(o: ObservedOperation, { status }: EtcdCluster): OperationProgress {
-  const { reason = '', lastTransitionTime = '' } = availability(status) ?? {};
-  if (withoutQuorum.has(reason)) return notYet('members start or elect a leader, so quorum can come back');
-  if (reason === 'QuorumServes' && milliseconds(lastTransitionTime) > acceptedAt(o)) return never('quorum is back');
-  return o.now - acceptedAt(o) < patienceMs
+function progressWithoutLoss(o: ObservedOperation, { status }: EtcdCluster): OperationProgress {
+  const { reason = '', lastTransitionTime = '' } = availableConditionOf(status) ?? {};
+  if (noQuorumReasons.has(reason)) return waitToRecover('members start or elect a leader, so quorum can come back');
+  if (reason === 'QuorumServes' && parseTimeMs(lastTransitionTime) > acceptedAt(o))
+    return refuseRecovery('quorum is back');
+  return o.now - acceptedAt(o) < quorumLossWaitMs
     ? inProgress('WaitingToRecover', 'The operator checks whether quorum is lost. This takes some seconds.')
-    : never('quorum is not lost');
+    : refuseRecovery('quorum is not lost');
 }
 
-function afterLoss(o: ObservedOperation, { status }: EtcdCluster, loss: QuorumLossStatus): OperationProgress {
+function progressAfterLoss(o: ObservedOperation, { status }: EtcdCluster, loss: QuorumLossStatus): OperationProgress {
   const { spec } = o.operation;
   const left = { ...loss, survivors: loss.survivors.map(({ name }) => name) };
-  const hopeless = whyNever(left, spec);
-  if (hopeless !== undefined) return never(hopeless);
-  const others = overlooked(left, spec, milliseconds(loss.sinceTime), acceptedAt(o));
+  const hopeless = permanentRecoveryObstacle(left, spec);
+  if (hopeless !== undefined) return refuseRecovery(hopeless);
+  const others = overlookedSurvivors(left, spec, parseTimeMs(loss.sinceTime), acceptedAt(o));
   if (others.length > 0)
-    return never(
-      `status.quorumLoss has changed, and data is also left on ${listedShortly(others)}. Choose the survivor again`,
+    return refuseRecovery(
+      `status.quorumLoss has changed, and data is also left on ${formatShortList(others)}. Choose the survivor again`,
     );
-  const why = whyPutOff(status) ?? whyNotRecovered(left, spec);
+  const why = whyPostponed(status) ?? recoveryObstacle(left, spec);
   return why === undefined
     ? inProgress('RecoveringQuorum', 'The operator is about to stop the members that are left.')
-    : notYet(why);
+    : waitToRecover(why);
 }
 
-function whyPutOff(status: EtcdCluster['status']): string | undefined {
+function whyPostponed(status: EtcdCluster['status']): string | undefined {
   if (status?.restore !== undefined) return 'the cluster is being restored from a snapshot';
   return status?.phase === 'Paused' ? 'the cluster is paused' : undefined;
 }
 
-const never = (why: string): OperationProgress => refused('NotRecovered', why);
+const refuseRecovery = (why: string): OperationProgress => refusedProgress('NotRecovered', why);
 
-const notYet = (why: string): OperationProgress =>
+const waitToRecover = (why: string): OperationProgress =>
   inProgress(
     'WaitingToRecover',
     `The operator has changed nothing yet: ${why}. This operation waits while this outage lasts, and does not hold up another one.`,

@@ -1,15 +1,16 @@
 // Why a task on running members cannot begin. It waits where that can help, and is refused for good otherwise. Pure.
 import type { BootstrapStatus, EtcdCluster, RecoveryStatus } from '../../crd/schema/etcdcluster.ts';
-import { identityOf, isOwnRecovery } from '../../crd/helpers/operation-note.ts';
+import { operationIdentityOf, isOwnRecovery } from '../../crd/helpers/operation-note.ts';
 import { needsAuthInData } from '../../crd/helpers/tenants.ts';
-import { quorum } from '../../etcd/quorum.ts';
+import { quorumSize } from '../../etcd/quorum.ts';
 import { withJumpWarning } from '../../etcd/restore.ts';
 import { restrictionsOf, violationOfRestore } from '../../crd/helpers/destination-policy.ts';
 import type { ObservedOperation } from './observed.ts';
-import { refused, waiting, type OperationProgress } from './progress.ts';
+import { refusedProgress, waitingProgress, type OperationProgress } from './progress.ts';
 
 /** Whether the operation has a start time. From then on, the controller of clusters works on the task. */
-export const hasBegun = ({ operation }: ObservedOperation): boolean => operation.status?.startTime !== undefined;
+export const hasOperationBegun = ({ operation }: ObservedOperation): boolean =>
+  operation.status?.startTime !== undefined;
 
 /** Refuses a task whose `spec.clusterID` is not the cluster's, or waits for an ID. A task on the data of a cluster names its etcd cluster. */
 export function whyOtherCluster(o: ObservedOperation, { status }: EtcdCluster): OperationProgress | undefined {
@@ -17,12 +18,12 @@ export function whyOtherCluster(o: ObservedOperation, { status }: EtcdCluster): 
   const { clusterID: wanted = '' } = o.operation.spec;
   if (clusterID === wanted) return undefined;
   const replaced = recoveries.find((each) => each.clusterID === wanted);
-  if (replaced !== undefined) return refused('OtherCluster', alreadyReplaced(o, replaced));
-  if (hasBegun(o)) return { kind: 'refused', reason: 'OtherCluster', message: createdAgain };
+  if (replaced !== undefined) return refusedProgress('OtherCluster', alreadyReplaced(o, replaced));
+  if (hasOperationBegun(o)) return { kind: 'refused', reason: 'OtherCluster', message: recreatedMessage };
   // A cluster that takes over old PVCs gets their ID.
   return clusterID === undefined
-    ? waiting('NotBootstrapped', 'the cluster has no cluster ID yet')
-    : refused('OtherCluster', `the cluster ID is ${clusterID}, and spec.clusterID is ${wanted}`);
+    ? waitingProgress('NotBootstrapped', 'the cluster has no cluster ID yet')
+    : refusedProgress('OtherCluster', `the cluster ID is ${clusterID}, and spec.clusterID is ${wanted}`);
 }
 
 const alreadyReplaced = ({ operation }: ObservedOperation, { clusterID, operation: by }: RecoveryStatus): string =>
@@ -33,13 +34,13 @@ const alreadyReplaced = ({ operation }: ObservedOperation, { clusterID, operatio
 /** The note that this very operation has replaced the data. Undefined before that. */
 export const ownRecovery = ({ operation }: ObservedOperation, { status }: EtcdCluster): RecoveryStatus | undefined =>
   status?.recoveries?.find(
-    (each) => each.clusterID === operation.spec.clusterID && isOwnRecovery(each, identityOf(operation)),
+    (each) => each.clusterID === operation.spec.clusterID && isOwnRecovery(each, operationIdentityOf(operation)),
   );
 
 /** Refuses a restore that would turn authentication off in a cluster that has tenants. */
 export const whyAuthStays = ({ operation }: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined =>
   operation.spec.restore?.auth === 'TurnOff' && needsAuthInData(cluster)
-    ? refused(
+    ? refusedProgress(
         'SnapshotLacksAuth',
         'with restore.auth TurnOff, each tenant of auth.delegations could use all keys. Create the operation without TurnOff',
       )
@@ -48,13 +49,13 @@ export const whyAuthStays = ({ operation }: ObservedOperation, cluster: EtcdClus
 export function whyRestricted({ operation }: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined {
   const violation = violationOfRestore(restrictionsOf(cluster), operation.spec.restore);
   const advice = 'Create the operation again, with restore.location inside backup.destination';
-  return violation && refused('DestinationRestricted', `${violation.cause}. ${advice}`);
+  return violation && refusedProgress('DestinationRestricted', `${violation.cause}. ${advice}`);
 }
 
-const createdAgain = 'The EtcdCluster was deleted and created again before this operation was complete.';
+const recreatedMessage = 'The EtcdCluster was deleted and created again before this operation was complete.';
 
 /** The result of a task that has given the cluster other data. Undefined until the cluster has it. */
-export function replacedData(
+export function progressAfterDataReplaced(
   { status }: EtcdCluster,
   data: string,
   { newClusterID }: RecoveryStatus,
@@ -75,28 +76,29 @@ const warningIn = ({ reached }: Partial<BootstrapStatus> = {}): string =>
   reached?.warning === undefined ? '' : ` ${reached.warning}`;
 
 /** Why a task that changes members waits or is refused. `spec.member` must be a healthy voter, if it is set. */
-export function whyNotBegun(o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined {
+export function whyMemberTaskCannotBegin(o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined {
   const { member } = o.operation.spec;
-  if (hasBegun(o)) return undefined;
+  if (hasOperationBegun(o)) return undefined;
   return (
     whyNoMember(cluster, member, 'MemberNotHealthy') ??
-    whyNotNow(cluster) ??
+    whyClusterUnavailable(cluster) ??
     whyPaused(cluster) ??
     whyNotHealthy(cluster, member)
   );
 }
 
-export function whyNotNow({ metadata, spec, status }: EtcdCluster): OperationProgress | undefined {
+export function whyClusterUnavailable({ metadata, spec, status }: EtcdCluster): OperationProgress | undefined {
   const { size = 0, readyMembers = 0 } = status ?? {};
-  if (metadata?.deletionTimestamp !== undefined) return refused('ClusterDeleting', 'the cluster is being deleted');
-  if (spec.size === 0) return waiting('ClusterHibernated', 'spec.size of the cluster is 0');
-  if (readyMembers < quorum(size))
-    return waiting('QuorumLost', `only ${String(readyMembers)} of ${String(size)} members are healthy`);
+  if (metadata?.deletionTimestamp !== undefined)
+    return refusedProgress('ClusterDeleting', 'the cluster is being deleted');
+  if (spec.size === 0) return waitingProgress('ClusterHibernated', 'spec.size of the cluster is 0');
+  if (readyMembers < quorumSize(size))
+    return waitingProgress('QuorumLost', `only ${String(readyMembers)} of ${String(size)} members are healthy`);
   return undefined;
 }
 
 export const whyPaused = ({ status }: EtcdCluster): OperationProgress | undefined =>
-  status?.phase === 'Paused' ? waiting('ClusterPaused', 'the cluster is paused') : undefined;
+  status?.phase === 'Paused' ? waitingProgress('ClusterPaused', 'the cluster is paused') : undefined;
 
 /** Refuses a member that the cluster does not have: its name is never used again. A cluster without members has not looked for them yet. */
 export function whyNoMember(
@@ -107,12 +109,12 @@ export function whyNoMember(
   const names = (status?.members ?? []).filter(({ role }) => role !== 'removed').map(({ name }) => name);
   return member === undefined || names.length === 0 || names.includes(member)
     ? undefined
-    : refused(reason, `the cluster has no member ${member} (spec.member)`);
+    : refusedProgress(reason, `the cluster has no member ${member} (spec.member)`);
 }
 
 function whyNotHealthy({ status }: EtcdCluster, member: string | undefined): OperationProgress | undefined {
   const isFit = status?.members?.some(({ name, role, healthy }) => name === member && role === 'voter' && healthy);
   return member === undefined || isFit === true
     ? undefined
-    : waiting('MemberNotHealthy', `${member} is not a healthy voter`);
+    : waitingProgress('MemberNotHealthy', `${member} is not a healthy voter`);
 }

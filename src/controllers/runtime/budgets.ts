@@ -1,21 +1,21 @@
 // What the controllers of a replica share in order to bound the cost of one namespace. docs/limits.md describes it for users.
 import { CacheBudget } from '../../kube/cache-budget.ts';
 import { monotonicClock } from '../../kube/clock.ts';
-import { unlimited, type Limits } from '../../kube/limits.ts';
-import { PassBudget } from '../../kube/pass-budget.ts';
+import { unlimited, type NamespaceLimits } from '../../kube/limits.ts';
+import { ReconcileMemoryBudget } from '../../kube/pass-budget.ts';
 import { WatchedSizes } from '../../kube/watched-sizes.ts';
 
 /** The memory limits per namespace, and the accounting that all controllers share. */
-export interface Budgets {
-  readonly limits: Limits;
+export interface NamespaceBudgets {
+  readonly limits: NamespaceLimits;
   readonly caches: CacheBudget;
-  readonly passes: PassBudget;
+  readonly passes: ReconcileMemoryBudget;
   readonly sizes: WatchedSizes;
 }
 
-export const budgetsWithin = (limits: Limits = unlimited): Budgets => ({
+export const createNamespaceBudgets = (limits: NamespaceLimits = unlimited): NamespaceBudgets => ({
   limits,
   caches: new CacheBudget(limits.cacheBytes),
-  passes: new PassBudget(limits.passBytes, monotonicClock),
+  passes: new ReconcileMemoryBudget(limits.passBytes, monotonicClock),
   sizes: new WatchedSizes(),
 });

@@ -1,12 +1,12 @@
 // Each replica watches all namespaces, and reconciles only in its shards. Other keys are parked here until their shard opens.
 // So a replica that gets a shard lists nothing again, and knows at once which clusters are unhealthy.
 import type { Clock } from '../../kube/clock.ts';
-import type { Among, Shares } from '../../kube/sharding/own-shares.ts';
-import { namespaceIn } from '../../kube/sharding/share-table.ts';
-import type { Change } from '../../kube/watcher.ts';
+import type { NamespacePredicate, Shards } from '../../kube/sharding/own-shares.ts';
+import { namespaceOfKey } from '../../kube/sharding/share-table.ts';
+import type { WatchChangeType } from '../../kube/watcher.ts';
 
 export interface ParkingOptions {
-  readonly shares: Shares;
+  readonly shares: Shards;
   readonly clock: Pick<Clock, 'now'>;
   readonly enqueue: (key: string) => void;
   /** Of the keys of a shard that opens, these are enqueued first: the first keys get the free workers. */
@@ -16,7 +16,7 @@ export interface ParkingOptions {
 }
 
 /** How long a key without an object is kept. By then, the objects that belonged to a deleted one are gone too, and its last reconcile is over. */
-const deletedMs = 300_000;
+const missingKeyExpiryMs = 300_000;
 
 /** Holds back the keys of shards that this replica does not own, and enqueues them when their shard opens. */
 export class ParkedKeys {
@@ -37,7 +37,7 @@ export class ParkedKeys {
   /** Whether this replica can reconcile the key now. If not, the key is parked. */
   admits(key: string): boolean {
     if (!this.#existing.has(key) && !this.#missing.has(key)) this.#noteMissing(key, false);
-    const isOpen = this.#options.shares.isOpen(namespaceIn(key));
+    const isOpen = this.#options.shares.isOpen(namespaceOfKey(key));
     if (!isOpen) this.#parked.add(key);
     else if (this.#options.onLeft !== undefined) this.#admitted.add(key);
     return isOpen;
@@ -45,11 +45,11 @@ export class ParkedKeys {
 
   /** Runs the reconcile, or parks the key. */
   async run(key: string, pass: () => Promise<void>): Promise<void> {
-    if (this.admits(key)) await this.#options.shares.during(namespaceIn(key), pass);
+    if (this.admits(key)) await this.#options.shares.during(namespaceOfKey(key), pass);
   }
 
   /** Records that the object of this key has changed. */
-  note(key: string, change: Change): void {
+  note(key: string, change: WatchChangeType): void {
     this.#missing.delete(key);
     if (change !== 'DELETED') return void this.#existing.add(key);
     this.#existing.delete(key);
@@ -60,7 +60,7 @@ export class ParkedKeys {
     const now = this.#options.clock.now();
     this.#missing.set(key, { since: now, isDeleted });
     for (const [old, { since }] of this.#missing) {
-      if (now - since < deletedMs) return;
+      if (now - since < missingKeyExpiryMs) return;
       for (const keys of [this.#missing, this.#parked, this.#admitted]) keys.delete(old);
     }
   }
@@ -70,24 +70,24 @@ export class ParkedKeys {
     return this.#missing.get(key)?.isDeleted === true;
   }
 
-  #opened(among: Among): void {
+  #opened(among: NamespacePredicate): void {
     const { enqueue, isUrgent } = this.#options;
-    const { urgent = [], others = [] } = Object.groupBy(taken(this.#parked, among), (key) =>
+    const { urgent = [], others = [] } = Object.groupBy(removeMatching(this.#parked, among), (key) =>
       isUrgent(key) ? 'urgent' : 'others',
     );
     for (const key of [...urgent, ...others]) enqueue(key);
   }
 
-  #left(among: Among): void {
-    for (const key of taken(this.#admitted, among)) {
+  #left(among: NamespacePredicate): void {
+    for (const key of removeMatching(this.#admitted, among)) {
       this.#parked.add(key);
       this.#options.onLeft?.(key);
     }
   }
 }
 
-function taken(keys: Set<string>, among: Among): readonly string[] {
-  const found = [...keys].filter((key) => among(namespaceIn(key)));
+function removeMatching(keys: Set<string>, among: NamespacePredicate): readonly string[] {
+  const found = [...keys].filter((key) => among(namespaceOfKey(key)));
   for (const key of found) keys.delete(key);
   return found;
 }

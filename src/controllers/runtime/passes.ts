@@ -1,44 +1,44 @@
 // The reconcile that the small controllers share: observe → plan → report → act. A controller is a record of what it does in each of these, and
 // `startController` runs it. The status is written first, under the resourceVersion that was read. So two operators never do the same twice.
 import type { Condition } from '../../crd/schema/status.ts';
-import { disposition, isInEndingNamespace, KubeError } from '../../errors.ts';
-import type { Told } from '../../kube/events.ts';
+import { dispositionOf, isTerminatingNamespaceError, KubeError } from '../../errors.ts';
+import type { EventContent } from '../../kube/events.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
-import type { Change } from '../../kube/watcher.ts';
-import { same } from '../../values/same.ts';
-import { endpointEvent } from '../shared/foreign-endpoint.ts';
+import type { WatchChangeType } from '../../kube/watcher.ts';
+import { deepEqual } from '../../values/same.ts';
+import { foreignEndpointEvent } from '../shared/foreign-endpoint.ts';
 import {
-  keyOf,
-  scopesOf,
+  objectKeyOf,
+  watchScopesOf,
   startLoop,
   type Controller,
   type ControllerOptions,
-  type Loop,
+  type ControllerLoop,
   type LoopOptions,
 } from './loop.ts';
-import { writeStatus, type Writer } from './status.ts';
+import { writeStatus, type GuardedWriter } from './status.ts';
 
 type Subject = LoopOptions['subject'];
 
 type WithConditions = KubeObject & { readonly status?: { readonly conditions?: readonly Condition[] } | undefined };
 
 /** What a controller reads from. */
-export interface PassSources {
+export interface ReconcileSources {
   readonly kube: Kube;
   /** Milliseconds since the epoch. */
   readonly now: () => number;
 }
 
 /** The functions that make up a small controller. `O`: what it observes. `P`: its plan. `S`: what it reads from. */
-export interface SmallController<K extends Subject, O extends Record<K, WithConditions>, P, S = PassSources> {
+export interface ControllerDefinition<K extends Subject, O extends Record<K, WithConditions>, P, S = ReconcileSources> {
   /** What logs and metrics call the object, and the field of `O` that has it. */
   readonly subject: K;
   readonly kind: Kind<O[K]>;
   /** Other objects whose changes cause a reconcile. */
-  readonly related?: readonly Related[];
+  readonly related?: readonly RelatedWatch[];
   /** For so many milliseconds, the object that a watch reports needs no reconcile. For kinds with thousands of finished objects. */
-  readonly restsMs?: (object: O[K], change: Change) => number;
+  readonly restsMs?: (object: O[K], change: WatchChangeType) => number;
   /** Adjusts a requeue delay to the load. `open`: how many objects have a running or scheduled reconcile. */
   readonly paced?: (ms: number, open: number) => number;
   /** All reads. Undefined: there is nothing to do, for example because the object does not exist. */
@@ -48,9 +48,9 @@ export interface SmallController<K extends Subject, O extends Record<K, WithCond
   /** The status. Pure. */
   readonly report: (o: O, plan: P) => O[K]['status'];
   /** The Event and the line in the log, when the status or the reason of a condition has changed. */
-  readonly event: (plan: P, status: O[K]['status']) => Told | undefined;
+  readonly event: (plan: P, status: O[K]['status']) => EventContent | undefined;
   /** All writes besides the status. The object has the resourceVersion of the last write. */
-  readonly act: (writer: Writer, object: O[K], plan: P) => Promise<void>;
+  readonly act: (writer: GuardedWriter, object: O[K], plan: P) => Promise<void>;
   /** The status follows the act, and can have its result. Only for writes that do no harm if two operators make them. */
   readonly actsFirst?: true;
   /** Kubernetes has refused a write of `act`, for a quota or a policy for example. Undefined: the status stays, and the reconcile fails. */
@@ -59,7 +59,7 @@ export interface SmallController<K extends Subject, O extends Record<K, WithCond
   readonly nextPassMs: (o: O, plan: P) => number | undefined;
 }
 
-interface Related {
+interface RelatedWatch {
   readonly kind: Kind<KubeObject>;
   /** Only objects with these labels are watched. */
   readonly labels?: Readonly<Record<string, string>>;
@@ -76,35 +76,35 @@ interface AfterRefusal<P> {
 
 export function startController<K extends Subject, O extends Record<K, WithConditions>, P, S>(
   options: ControllerOptions,
-  controller: SmallController<K, O, P, S>,
+  controller: ControllerDefinition<K, O, P, S>,
   sources: S,
 ): Controller {
   const { subject, kind, related = [], restsMs = () => 0, paced = (ms) => ms } = controller;
-  const loop: Loop = startLoop(options, {
+  const loop: ControllerLoop = startLoop(options, {
     subject,
-    watches: scopesOf(options.namespaces).flatMap((scope) => [
+    watches: watchScopesOf(options.namespaces).flatMap((scope) => [
       { kind, scope },
       ...related.map(({ kind, labels }) => ({ kind, scope: labels === undefined ? scope : { ...scope, labels } })),
     ]),
     onChange(changed, object, change) {
-      const ms = isOfKind(kind, object) ? restsMs(object, change) : 0;
-      const key = changed === kind ? keyOf(object) : keyInLabel(related, changed, object);
+      const ms = isObjectOfKind(kind, object) ? restsMs(object, change) : 0;
+      const key = changed === kind ? objectKeyOf(object) : keyInLabel(related, changed, object);
       if (key === undefined || ms === Infinity) return;
       if (ms > 0) loop.later(key, ms);
       else loop.enqueue(key);
     },
-    pass: (key) => runPass(controller, ports, key),
+    pass: (key) => runReconcile(controller, ports, key),
   });
   const later = (key: string, ms: number): void => loop.later(key, paced(ms, loop.size()));
-  const ports = portsOf(options, { ...loop, later }, subject, sources);
+  const ports = createReconcilePorts(options, { ...loop, later }, subject, sources);
   return loop;
 }
 
-export const isOfKind = <T extends KubeObject>({ kind }: Kind<T>, object: KubeObject): object is T =>
+export const isObjectOfKind = <T extends KubeObject>({ kind }: Kind<T>, object: KubeObject): object is T =>
   object.kind === kind;
 
 function keyInLabel(
-  related: readonly Related[],
+  related: readonly RelatedWatch[],
   changed: Kind<KubeObject>,
   { metadata }: KubeObject,
 ): string | undefined {
@@ -117,28 +117,28 @@ function keyInLabel(
 export const observeAgainMs = 200;
 
 /** Runs one reconcile, and schedules the next. `key` is `namespace/name`. A throw makes the queue back off. */
-export async function runPass<K extends Subject, O extends Record<K, WithConditions>, P, S>(
-  controller: SmallController<K, O, P, S>,
-  ports: PassPorts<S>,
+export async function runReconcile<K extends Subject, O extends Record<K, WithConditions>, P, S>(
+  controller: ControllerDefinition<K, O, P, S>,
+  ports: ReconcilePorts<S>,
   key: string,
 ): Promise<void> {
   const [namespace = '', name = ''] = key.split('/');
   const o = await controller.observe(ports.sources, { namespace, name });
   if (o === undefined) return;
   try {
-    const plan = await carryOut(controller, ports, o, controller.plan(o));
+    const plan = await reportAndAct(controller, ports, o, controller.plan(o));
     const ms = controller.nextPassMs(o, plan);
     if (ms !== undefined) ports.later(key, ms);
   } catch (error) {
-    if (disposition(error) !== 'observeAgain') throw error;
+    if (dispositionOf(error) !== 'observeAgain') throw error;
     ports.later(key, observeAgainMs);
   }
 }
 
 /** Writes the status and acts on the plan. Resolves to the plan that the status reports in the end. */
-async function carryOut<K extends Subject, O extends Record<K, WithConditions>, P, S>(
-  controller: SmallController<K, O, P, S>,
-  ports: PassPorts<S>,
+async function reportAndAct<K extends Subject, O extends Record<K, WithConditions>, P, S>(
+  controller: ControllerDefinition<K, O, P, S>,
+  ports: ReconcilePorts<S>,
   observed: O,
   plan: P,
 ): Promise<P> {
@@ -147,7 +147,7 @@ async function carryOut<K extends Subject, O extends Record<K, WithConditions>, 
   try {
     await act(ports, o[subject], plan);
   } catch (error) {
-    const instead = isToReport(error) ? afterRefusal?.(o, plan, error) : undefined;
+    const instead = isReportableRefusal(error) ? afterRefusal?.(o, plan, error) : undefined;
     if (instead === undefined) throw error;
     await writeReport(controller, ports, o, instead.plan);
     if (instead.fails) throw error;
@@ -157,51 +157,52 @@ async function carryOut<K extends Subject, O extends Record<K, WithConditions>, 
   return plan;
 }
 
-const isToReport = (error: unknown): error is KubeError =>
-  error instanceof KubeError && disposition(error) === 'retrySlowly' && !isInEndingNamespace(error);
+const isReportableRefusal = (error: unknown): error is KubeError =>
+  error instanceof KubeError && dispositionOf(error) === 'retrySlowly' && !isTerminatingNamespaceError(error);
 
 /** Writes the status if it has changed. Resolves to the observation with the object as it is then. */
 async function writeReport<K extends Subject, O extends Record<K, WithConditions>, P, S>(
-  { subject, kind, report, event }: SmallController<K, O, P, S>,
-  ports: PassPorts<S>,
+  { subject, kind, report, event }: ControllerDefinition<K, O, P, S>,
+  ports: ReconcilePorts<S>,
   o: O,
   plan: P,
 ): Promise<O> {
   const object = o[subject];
   const status = report(o, plan);
-  if (same(status, object.status)) return o;
+  if (deepEqual(status, object.status)) return o;
   const written = await writeStatus(ports, kind, object, status);
-  const news = headline(status) === headline(object.status) ? undefined : event(plan, status);
-  for (const told of [news, endpointEvent(object.status, status)]) if (told !== undefined) ports.onNews(object, told);
+  const news = conditionsFingerprint(status) === conditionsFingerprint(object.status) ? undefined : event(plan, status);
+  for (const told of [news, foreignEndpointEvent(object.status, status)])
+    if (told !== undefined) ports.onNews(object, told);
   return { ...o, [subject]: written };
 }
 
-const headline = (status: WithConditions['status']): string =>
+const conditionsFingerprint = (status: WithConditions['status']): string =>
   (status?.conditions ?? []).map((c) => `${c.type} ${c.status} ${c.reason}`).join();
 
 /** The I/O that a reconcile uses: reads, writes, requeueing and Events. */
-export interface PassPorts<S> extends Writer {
+export interface ReconcilePorts<S> extends GuardedWriter {
   readonly sources: S;
   /** Schedules the next reconcile, in milliseconds. */
   readonly later: (key: string, ms: number) => void;
   /** Logs and records an Event. */
-  readonly onNews: (object: KubeObject, event: Told) => void;
+  readonly onNews: (object: KubeObject, event: EventContent) => void;
 }
 
 /** Builds the I/O of a reconcile from the controller's options. `subject`: what the log calls the object. */
-export const portsOf = <S>(
+export const createReconcilePorts = <S>(
   { writer, mayWrite, events, log }: ControllerOptions,
-  loop: Loop,
+  loop: ControllerLoop,
   subject: Subject,
   sources: S,
-): PassPorts<S> => ({
+): ReconcilePorts<S> => ({
   sources,
   kube: writer,
   mayWrite,
   later: loop.later,
   onNews(object, event) {
     const { reason, message } = event;
-    log.info({ [subject]: keyOf(object), reason, message }, 'decided');
+    log.info({ [subject]: objectKeyOf(object), reason, message }, 'decided');
     events.record(object, event);
   },
 });

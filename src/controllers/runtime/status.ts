@@ -1,14 +1,14 @@
 // Writes the status of an object under the resourceVersion that was read. This protects two operators from each other: the one with the older
 // view gets a Conflict, and observes again.
 import { annotations } from '../../crd/labels.ts';
-import { orAbsent, unlessRefused } from '../../kube/absent.ts';
+import { orAbsent, ignoreRefusal } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
 import type { Kind, KubeObject, ObjectMeta } from '../../kube/objects.ts';
-import { trimmed } from '../../kube/trimmed.ts';
+import { withoutManagedFields } from '../../kube/trimmed.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 
 /** A Kubernetes client for writes, with the check that this replica is still allowed to write. */
-export interface Writer {
+export interface GuardedWriter {
   /** For writes. */
   readonly kube: Kube;
   /** Throws when a Lease is about to pass to another replica or operator. */
@@ -17,7 +17,7 @@ export interface Writer {
 
 /** Applies the status. Resolves to the object with the status and the resourceVersion that this write made. */
 export async function writeStatus<T extends KubeObject & { readonly status?: unknown }>(
-  { kube, mayWrite }: Writer,
+  { kube, mayWrite }: GuardedWriter,
   kind: Kind<T>,
   object: T,
   status: T['status'],
@@ -34,14 +34,14 @@ export async function writeStatus<T extends KubeObject & { readonly status?: unk
     },
     'status',
   );
-  return trimmed({ ...object, metadata: written.metadata, status: written.status });
+  return withoutManagedFields({ ...object, metadata: written.metadata, status: written.status });
 }
 
 /**
  * Writes an annotation, by default the part of the status that a backup of the object keeps (crd/helpers/origin.ts). A policy or an older role that refuses
  * this stops no work.
  */
-export async function writeNote<T extends KubeObject>(
+export async function writeAnnotation<T extends KubeObject>(
   kube: Kube,
   kind: Kind<T>,
   object: T,
@@ -50,5 +50,5 @@ export async function writeNote<T extends KubeObject>(
 ): Promise<void> {
   const { namespace = '', name = '', uid = '' } = object.metadata ?? {};
   const metadata = { uid, annotations: { [annotation]: note } };
-  await unlessRefused(orAbsent(kube.patch(kind, { namespace, name }, { metadata })));
+  await ignoreRefusal(orAbsent(kube.patch(kind, { namespace, name }, { metadata })));
 }

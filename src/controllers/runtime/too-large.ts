@@ -1,17 +1,17 @@
 // Tells the owner of an object that a list in its namespace exceeds a limit, so that the object is not reconciled.
-import { dated } from '../../crd/conditions.ts';
+import { buildCondition } from '../../crd/conditions.ts';
 import { etcdClusters, etcdOperations, etcdSnapshots } from '../../crd/kinds.ts';
 import { reasons } from '../../crd/reasons.ts';
 import type { Condition } from '../../crd/schema/status.ts';
 import type { KubeError } from '../../errors.ts';
 import { orAbsent } from '../../kube/absent.ts';
-import type { Told } from '../../kube/events.ts';
+import type { EventContent } from '../../kube/events.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
-import { same } from '../../values/same.ts';
+import { deepEqual } from '../../values/same.ts';
 import type { ControllerOptions } from './loop.ts';
 import { writeStatus } from './status.ts';
 
-const tooLargeEvent = ({ message }: KubeError): Told => ({
+const tooLargeEvent = ({ message }: KubeError): EventContent => ({
   type: 'Warning',
   reason: 'TooManyObjects',
   message: `The operator does not work on this object, because ${message}. ${reasons.TooManyObjects.action}`,
@@ -36,7 +36,7 @@ export async function reportTooLarge(
   const object = await orAbsent(kube.get(kind, { namespace, name }));
   if (object === undefined) return;
   const conditions = kind.kind === etcdClusters.kind ? undefined : tooLargeConditions(object, refusal, Date.now());
-  if (conditions !== undefined && same(conditions, object.status?.conditions)) return;
+  if (conditions !== undefined && deepEqual(conditions, object.status?.conditions)) return;
   if (conditions !== undefined)
     await writeStatus({ kube: writer, mayWrite }, kind, object, { ...object.status, conditions });
   events.record(object, tooLargeEvent(refusal));
@@ -52,8 +52,8 @@ function tooLargeConditions(object: Reported, refusal: KubeError, now: number): 
   if (isTask && (conditions === undefined || (completionTime ?? result) !== undefined)) return undefined;
   const { reason, message } = tooLargeEvent(refusal);
   const changed = [
-    dated(object, now, 'Stalled', { status: 'True', reason, message }),
-    ...(isTask ? [] : [dated(object, now, 'Ready', { status: 'False', reason, message })]),
+    buildCondition(object, now, 'Stalled', { status: 'True', reason, message }),
+    ...(isTask ? [] : [buildCondition(object, now, 'Ready', { status: 'False', reason, message })]),
   ];
   return [...(conditions ?? []).filter(({ type }) => !changed.some((each) => each.type === type)), ...changed];
 }

@@ -5,17 +5,23 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import type { BackupStatus } from '../../crd/schema/history.ts';
 import { durationMs } from '../../values/duration.ts';
-import { milliseconds } from '../../values/time.ts';
-import { baseEveryMs, isBase, isUsableBase, mostTransactions, takenAt } from '../shared/bases.ts';
+import { parseTimeMs } from '../../values/time.ts';
+import {
+  baseIntervalMs,
+  isBase,
+  isUsableBaseSnapshot,
+  maxTransactionsPerBase,
+  snapshotTakenAt,
+} from '../shared/bases.ts';
 
 /** The snapshots that the history needs as bases. `all`: the EtcdSnapshots of the cluster, of any schedule or of none. */
 export function neededBases(cluster: EtcdCluster | undefined, all: readonly EtcdSnapshot[]): ReadonlySet<EtcdSnapshot> {
   const keep = cluster?.spec.backup?.history?.keep;
   if (cluster === undefined || keep === undefined) return new Set();
-  const bases = all.filter((each) => isBase(cluster, each)).toSorted((a, b) => takenAt(a) - takenAt(b));
+  const bases = all.filter((each) => isBase(cluster, each)).toSorted((a, b) => snapshotTakenAt(a) - snapshotTakenAt(b));
   const backup = cluster.status?.backup ?? {};
   // The status counts only the usable ones. Another key or a newer version of etcd opens the others.
-  const usable = bases.filter((each) => isUsableBase(cluster, each) && !isTooNew(cluster, each));
+  const usable = bases.filter((each) => isUsableBaseSnapshot(cluster, each) && !isTooNew(cluster, each));
   return new Set([bases, usable].flatMap((view) => neededAmong(view, backup, durationMs(keep))));
 }
 
@@ -23,16 +29,20 @@ const isTooNew = ({ status }: EtcdCluster, snapshot: EtcdSnapshot): boolean =>
   status?.version !== undefined && !isReadableBy({ etcdVersion: snapshot.status?.etcdVersion ?? '' }, status.version);
 
 function neededAmong(bases: readonly EtcdSnapshot[], backup: BackupStatus, keepMs: number): readonly EtcdSnapshot[] {
-  const kept = sinceOldest(bases, backup, keepMs);
-  return [...chainOf(kept), ...aroundOldest(kept, backup, keepMs), ...afterInterruptions(kept, backup)];
+  const kept = basesSinceOldest(bases, backup, keepMs);
+  return [
+    ...minimalChain(kept),
+    ...basesAroundWindowStart(kept, backup, keepMs),
+    ...basesAfterInterruptions(kept, backup),
+  ];
 }
 
 /** The bases from the oldest one of the recovery window on. Until the status has a window, it can begin `keep` before the newest snapshot. */
-function sinceOldest(bases: readonly EtcdSnapshot[], { from, oldestBase }: BackupStatus, keepMs: number) {
+function basesSinceOldest(bases: readonly EtcdSnapshot[], { from, oldestBase }: BackupStatus, keepMs: number) {
   const named = bases.findIndex(({ status }) => status?.location?.manifest === oldestBase);
   if (named >= 0) return bases.slice(named);
-  const start = from === undefined ? (bases.map(takenAt).at(-1) ?? 0) - keepMs : milliseconds(from);
-  const last = bases.findLastIndex((each) => takenAt(each) <= start);
+  const start = from === undefined ? (bases.map(snapshotTakenAt).at(-1) ?? 0) - keepMs : parseTimeMs(from);
+  const last = bases.findLastIndex((each) => snapshotTakenAt(each) <= start);
   return bases.slice(Math.max(0, last));
 }
 
@@ -40,19 +50,19 @@ function sinceOldest(bases: readonly EtcdSnapshot[], { from, oldestBase }: Backu
  * The oldest one, and the fewest others that leave a base for each day and for each 5 minutes of replay. The operator has taken none of its
  * own for these times. Without them, no old write could ever be deleted.
  */
-function chainOf(bases: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] {
+function minimalChain(bases: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] {
   const chain: EtcdSnapshot[] = [];
   for (const [n, base] of bases.entries()) {
     const [last, next] = [chain.at(-1), bases[n + 1]];
-    if (last === undefined || next === undefined || !reaches(last, next)) chain.push(base);
+    if (last === undefined || next === undefined || !isWithinBaseInterval(last, next)) chain.push(base);
   }
   return chain;
 }
 
-const reaches = (from: EtcdSnapshot, to: EtcdSnapshot): boolean =>
+const isWithinBaseInterval = (from: EtcdSnapshot, to: EtcdSnapshot): boolean =>
   from.status?.clusterID === to.status?.clusterID &&
-  takenAt(to) - takenAt(from) <= baseEveryMs &&
-  revisionOf(to) - revisionOf(from) <= mostTransactions;
+  snapshotTakenAt(to) - snapshotTakenAt(from) <= baseIntervalMs &&
+  revisionOf(to) - revisionOf(from) <= maxTransactionsPerBase;
 
 const revisionOf = ({ status }: EtcdSnapshot): number => Number(status?.revision ?? 0);
 
@@ -60,14 +70,14 @@ const revisionOf = ({ status }: EtcdSnapshot): number => Number(status?.revision
 const marginMs = 300_000;
 
 /** The bases up to where the recovery window should begin. The recorder moves on to the next base by itself, and possibly has done so. */
-const aroundOldest = (bases: readonly EtcdSnapshot[], { until = '' }: BackupStatus, keepMs: number) =>
-  bases.filter((each) => takenAt(each) <= milliseconds(until) - keepMs + marginMs);
+const basesAroundWindowStart = (bases: readonly EtcdSnapshot[], { until = '' }: BackupStatus, keepMs: number) =>
+  bases.filter((each) => snapshotTakenAt(each) <= parseTimeMs(until) - keepMs + marginMs);
 
 /** The snapshots that possibly end an interruption. */
-const afterInterruptions = (bases: readonly EtcdSnapshot[], { interruptions = [] }: BackupStatus) =>
+const basesAfterInterruptions = (bases: readonly EtcdSnapshot[], { interruptions = [] }: BackupStatus) =>
   interruptions.flatMap(({ from, until }) => {
-    const since = bases.filter((each) => takenAt(each) >= milliseconds(from) - marginMs);
+    const since = bases.filter((each) => snapshotTakenAt(each) >= parseTimeMs(from) - marginMs);
     if (until === undefined) return since;
-    const near = since.filter((each) => Math.abs(takenAt(each) - milliseconds(until)) <= marginMs);
-    return [...near, ...since.filter((each) => takenAt(each) <= milliseconds(until)).slice(-1)];
+    const near = since.filter((each) => Math.abs(snapshotTakenAt(each) - parseTimeMs(until)) <= marginMs);
+    return [...near, ...since.filter((each) => snapshotTakenAt(each) <= parseTimeMs(until)).slice(-1)];
   });

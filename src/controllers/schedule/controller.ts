@@ -3,22 +3,28 @@ import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../crd/schema/etcdsnapshotschedule.ts';
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
 import { KubeError } from '../../errors.ts';
-import type { Told } from '../../kube/events.ts';
+import type { EventContent } from '../../kube/events.ts';
 import type { Kube } from '../../kube/kube.ts';
 import type { KubeObject } from '../../kube/objects.ts';
-import type { Change } from '../../kube/watcher.ts';
+import type { WatchChangeType } from '../../kube/watcher.ts';
 import { mergePatch } from '../../values/merge-patch.ts';
-import { scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../runtime/loop.ts';
-import { isOfKind, portsOf, runPass, type SmallController } from '../runtime/passes.ts';
-import type { Writer } from '../runtime/status.ts';
+import {
+  watchScopesOf,
+  startLoop,
+  type Controller,
+  type ControllerOptions,
+  type ControllerLoop,
+} from '../runtime/loop.ts';
+import { isObjectOfKind, createReconcilePorts, runReconcile, type ControllerDefinition } from '../runtime/passes.ts';
+import type { GuardedWriter } from '../runtime/status.ts';
 import { observeSchedule } from './observe.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { planSchedule, type SchedulePlan, type ScheduleStep } from './plan.ts';
 import { reportSchedule } from './report.ts';
-import { Rests } from './rests.ts';
-import { snapshotOf } from './snapshot-of.ts';
+import { IdleSchedules } from './rests.ts';
+import { buildScheduledSnapshot } from './snapshot-of.ts';
 
-export const scheduleController: SmallController<'schedule', ObservedSchedule, SchedulePlan> = {
+export const scheduleController: ControllerDefinition<'schedule', ObservedSchedule, SchedulePlan> = {
   subject: 'schedule',
   kind: etcdSnapshotSchedules,
   observe: observeSchedule,
@@ -30,53 +36,53 @@ export const scheduleController: SmallController<'schedule', ObservedSchedule, S
   // deletion names the UID.
   actsFirst: true,
   afterRefusal: (_, plan, refusal) => ({ plan: { ...plan, refusal }, fails: true }),
-  nextPassMs: nextSchedulePassMs,
+  nextPassMs: nextScheduleReconcileMs,
 };
 
-export function startSchedules(options: ControllerOptions): Controller {
-  const rests = new Rests();
+export function startScheduleController(options: ControllerOptions): Controller {
+  const rests = new IdleSchedules();
   const nextPassMs = (o: ObservedSchedule, plan: SchedulePlan): number => {
-    rests.after(o, plan);
-    return nextSchedulePassMs(o, plan);
+    rests.endReconcile(o, plan);
+    return nextScheduleReconcileMs(o, plan);
   };
-  const loop: Loop = startLoop(options, {
+  const loop: ControllerLoop = startLoop(options, {
     subject: 'schedule',
-    watches: scopesOf(options.namespaces).flatMap((scope) =>
+    watches: watchScopesOf(options.namespaces).flatMap((scope) =>
       [etcdSnapshotSchedules, etcdSnapshots, etcdClusters].map((kind) => ({ kind, scope })),
     ),
     onChange(_, object, change) {
-      for (const key of concerned(rests, object, change)) {
-        rests.end(key);
+      for (const key of affectedSchedules(rests, object, change)) {
+        rests.wake(key);
         loop.enqueue(key);
       }
     },
-    onLeft: (key) => rests.end(key),
-    onGap: () => rests.endAll(),
+    onLeft: (key) => rests.wake(key),
+    onGap: () => rests.wakeAll(),
     async pass(key) {
-      const leftMs = loop.isWatching() ? rests.leftMs(key, Date.now()) : undefined;
-      if (leftMs !== undefined) return loop.later(key, Math.min(idleMs, leftMs));
-      rests.begin(key, loop.isWatching());
-      return runPass({ ...scheduleController, nextPassMs }, ports, key);
+      const leftMs = loop.isWatching() ? rests.remainingMs(key, Date.now()) : undefined;
+      if (leftMs !== undefined) return loop.later(key, Math.min(maxRequeueMs, leftMs));
+      rests.beginReconcile(key, loop.isWatching());
+      return runReconcile({ ...scheduleController, nextPassMs }, ports, key);
     },
   });
-  const ports = portsOf(options, loop, 'schedule', { kube: options.kube, now: () => Date.now() });
+  const ports = createReconcilePorts(options, loop, 'schedule', { kube: options.kube, now: () => Date.now() });
   return loop;
 }
 
-function concerned(rests: Rests, object: KubeObject, change: Change): readonly string[] {
-  if (isOfKind(etcdClusters, object)) return rests.byCluster(object, change);
-  if (isOfKind(etcdSnapshots, object)) return rests.bySnapshot(object, change);
-  return isOfKind(etcdSnapshotSchedules, object) ? rests.bySchedule(object, change) : [];
+function affectedSchedules(rests: IdleSchedules, object: KubeObject, change: WatchChangeType): readonly string[] {
+  if (isObjectOfKind(etcdClusters, object)) return rests.onClusterChange(object, change);
+  if (isObjectOfKind(etcdSnapshots, object)) return rests.onSnapshotChange(object, change);
+  return isObjectOfKind(etcdSnapshotSchedules, object) ? rests.onScheduleChange(object, change) : [];
 }
 
-function scheduleEvent(status: EtcdSnapshotSchedule['status']): Told | undefined {
+function scheduleEvent(status: EtcdSnapshotSchedule['status']): EventContent | undefined {
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   if (ready === undefined) return undefined;
   return { type: ready.status === 'True' ? 'Normal' : 'Warning', reason: ready.reason, message: ready.message };
 }
 
 async function actOnSchedule(
-  { kube, mayWrite }: Writer,
+  { kube, mayWrite }: GuardedWriter,
   schedule: EtcdSnapshotSchedule,
   { step }: SchedulePlan,
 ): Promise<void> {
@@ -86,10 +92,10 @@ async function actOnSchedule(
 }
 
 async function executeScheduleStep(kube: Kube, schedule: EtcdSnapshotSchedule, step: ScheduleStep): Promise<void> {
-  if (step.kind === 'create') return createOnce(kube, snapshotOf(schedule, step.due));
+  if (step.kind === 'create') return createOnce(kube, buildScheduledSnapshot(schedule, step.due));
   const { namespace = '', name = '', uid = '', resourceVersion = '' } = step.snapshot.metadata ?? {};
   if (step.kind === 'correct') {
-    const spec = mergePatch(step.snapshot.spec, snapshotOf(schedule, 0).spec);
+    const spec = mergePatch(step.snapshot.spec, buildScheduledSnapshot(schedule, 0).spec);
     await kube.patch(etcdSnapshots, { namespace, name }, { metadata: { uid, resourceVersion }, spec });
     return;
   }
@@ -106,10 +112,10 @@ async function createOnce(kube: Kube, snapshot: EtcdSnapshot): Promise<void> {
 }
 
 /** The longest time between two reconciles, also of an idle schedule: the clock can be set, and a watch can break. */
-const idleMs = 30_000;
+const maxRequeueMs = 30_000;
 
 /** The time until the next reconcile. None after a step: the next one can be due at once. */
-function nextSchedulePassMs({ now }: ObservedSchedule, { next, step }: SchedulePlan): number {
+function nextScheduleReconcileMs({ now }: ObservedSchedule, { next, step }: SchedulePlan): number {
   if (step !== undefined) return 0;
-  return next === undefined || next <= now ? idleMs : Math.min(idleMs, next - now);
+  return next === undefined || next <= now ? maxRequeueMs : Math.min(maxRequeueMs, next - now);
 }

@@ -2,17 +2,25 @@
 import { messages, readAsUTC } from '../../crd/schema/messages.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
-import { isStandby } from '../../crd/schema/phases.ts';
+import { isStandbyBeforeTakeover } from '../../crd/schema/phases.ts';
 import { isReason, reasons, type Reason } from '../../crd/reasons.ts';
-import { isSchedule, isTimeZone } from '../../crd/helpers/windows.ts';
+import { isValidSchedule, isKnownTimeZone } from '../../crd/helpers/windows.ts';
 import type { KubeError } from '../../errors.ts';
-import { lastUntil, nextAfter } from '../../values/cron.ts';
+import { previousCronTimes, nextCronTime } from '../../values/cron.ts';
 import { durationMs } from '../../values/duration.ts';
-import { isMadeSince, isZoneOfMachine, milliseconds } from '../../values/time.ts';
+import { isCreatedAfter, isMachineZone, parseTimeMs } from '../../values/time.ts';
 import { restrictionsOf, violationOf } from '../../crd/helpers/destination-policy.ts';
 import type { ObservedSchedule } from './observed.ts';
-import { snapshotName } from './snapshot-of.ts';
-import { active, isRejected, lastEnded, newestGood, toCorrect, toDelete, troubleOf } from './snapshots.ts';
+import { scheduledSnapshotName } from './snapshot-of.ts';
+import {
+  activeSnapshots,
+  hasFailedVerification,
+  lastFinishedSnapshot,
+  newestGoodSnapshots,
+  findOutdatedSnapshot,
+  snapshotsToDelete,
+  activeSnapshotProblem,
+} from './snapshots.ts';
 
 /** The next write for a schedule. `due`: milliseconds since the epoch. */
 export type ScheduleStep =
@@ -33,21 +41,21 @@ export interface SchedulePlan {
 
 export function planSchedule(o: ObservedSchedule): SchedulePlan {
   const { spec } = o.schedule;
-  if (o.isNamespaceEnding === true) return { state: 'ready', ...said('NamespaceDeleting') };
-  const problem = problemOf(o);
+  if (o.isNamespaceEnding === true) return { state: 'ready', ...withStandardMessage('NamespaceDeleting') };
+  const problem = specProblemOf(o);
   if (problem !== undefined) return { state: 'stalled', reason: 'InvalidSchedule', message: problem };
   if (o.cluster === undefined) {
     const namespace = o.schedule.metadata?.namespace ?? '';
     const message = `Namespace ${namespace} has no EtcdCluster ${spec.clusterName} (spec.clusterName). The operator deletes no snapshots.`;
     return { state: 'stalled', reason: 'ClusterNotFound', message };
   }
-  const rest = spec.suspend ? said('Suspended') : whyNoData(o.cluster);
+  const rest = spec.suspend ? withStandardMessage('Suspended') : whyNoData(o.cluster);
   if (rest !== undefined) return { state: 'ready', ...rest };
-  return restricted(o, o.cluster) ?? withZoneAdvice(o, planToWork(o));
+  return planIfRestricted(o, o.cluster) ?? withZoneAdvice(o, planActiveSchedule(o));
 }
 
 /** Stalls a schedule whose template the cluster's restrictions forbid. Each EtcdSnapshot would be refused too; this tells at once, not at the next run. */
-function restricted({ schedule }: ObservedSchedule, cluster: EtcdCluster): SchedulePlan | undefined {
+function planIfRestricted({ schedule }: ObservedSchedule, cluster: EtcdCluster): SchedulePlan | undefined {
   const violation = violationOf(restrictionsOf(cluster), schedule.spec.template.spec);
   if (violation === undefined) return undefined;
   const message = `The schedule takes and deletes no snapshots: ${violation.cause}. Remove spec.template.spec.${violation.field}.`;
@@ -56,40 +64,40 @@ function restricted({ schedule }: ObservedSchedule, cluster: EtcdCluster): Sched
 
 function withZoneAdvice({ schedule }: ObservedSchedule, plan: SchedulePlan): SchedulePlan {
   const { timeZone = 'UTC' } = schedule.spec;
-  return isZoneOfMachine(timeZone) ? { ...plan, message: `${plan.message} ${readAsUTC('timeZone', timeZone)}` } : plan;
+  return isMachineZone(timeZone) ? { ...plan, message: `${plan.message} ${readAsUTC('timeZone', timeZone)}` } : plan;
 }
 
 function whyNoData(
   cluster: NonNullable<ObservedSchedule['cluster']>,
 ): Pick<SchedulePlan, 'reason' | 'message'> | undefined {
-  if (cluster.spec.size === 0) return said('Hibernated');
+  if (cluster.spec.size === 0) return withStandardMessage('Hibernated');
   const message = 'The cluster is a copy (spec.standby). The schedule takes snapshots after the takeover.';
-  return isStandby(cluster) ? { reason: 'Following', message } : undefined;
+  return isStandbyBeforeTakeover(cluster) ? { reason: 'Following', message } : undefined;
 }
 
 /** What admission has let through but is invalid: a day that never comes, and time zones that this operator does not know. */
-function problemOf({ schedule: { spec } }: ObservedSchedule): string | undefined {
-  if (!isSchedule(spec.schedule)) return messages.scheduleForm;
-  return isTimeZone(spec.timeZone) ? undefined : messages.scheduleTimeZone;
+function specProblemOf({ schedule: { spec } }: ObservedSchedule): string | undefined {
+  if (!isValidSchedule(spec.schedule)) return messages.scheduleForm;
+  return isKnownTimeZone(spec.timeZone) ? undefined : messages.scheduleTimeZone;
 }
 
-function planToWork(o: ObservedSchedule): SchedulePlan {
+function planActiveSchedule(o: ObservedSchedule): SchedulePlan {
   const { schedule, timeZone = 'UTC' } = o.schedule.spec;
-  const next = nextAfter(schedule, timeZone, o.now);
+  const next = nextCronTime(schedule, timeZone, o.now);
   const health = { ...healthOf(o), ...(next === undefined ? {} : { next }) };
   const due = dueRun(o);
   const step = nextStep(o, due);
   if (step !== undefined) return { ...health, step };
-  if (due === undefined || troubleOf(o) !== undefined) return health;
-  return { state: 'ready', ...said('WaitingForSnapshot'), next: due };
+  if (due === undefined || activeSnapshotProblem(o) !== undefined) return health;
+  return { state: 'ready', ...withStandardMessage('WaitingForSnapshot'), next: due };
 }
 
 function nextStep(o: ObservedSchedule, due: number | undefined): ScheduleStep | undefined {
-  const outdated = toCorrect(o);
+  const outdated = findOutdatedSnapshot(o);
   if (outdated !== undefined) return { kind: 'correct', snapshot: outdated };
-  const [running] = active(o);
+  const [running] = activeSnapshots(o);
   if (due !== undefined) return running === undefined || isOfRun(o, running, due) ? { kind: 'create', due } : undefined;
-  const [old] = toDelete(o);
+  const [old] = snapshotsToDelete(o);
   return old === undefined || isDeleting(o) ? undefined : { kind: 'delete', snapshot: old };
 }
 
@@ -98,38 +106,38 @@ function nextStep(o: ObservedSchedule, due: number | undefined): ScheduleStep | 
  * long.
  */
 const isDeleting = ({ now, deletingSince }: ObservedSchedule): boolean =>
-  deletingSince !== undefined && now - deletingSince < deletionMs;
+  deletingSince !== undefined && now - deletingSince < deletionWaitMs;
 
-const deletionMs = 30_000;
+const deletionWaitMs = 30_000;
 
 /** Whether the snapshot is that of this run: an operator created it, and stopped before it wrote the status. The next attempt to create it ends the run. */
 const isOfRun = ({ schedule }: ObservedSchedule, { metadata }: EtcdSnapshot, due: number): boolean =>
-  metadata?.name === snapshotName(schedule.metadata?.name ?? '', due);
+  metadata?.name === scheduledSnapshotName(schedule.metadata?.name ?? '', due);
 
 /** The newest run that has no snapshot yet. Earlier ones are left out, and so is one that would start too late. */
 function dueRun(o: ObservedSchedule): number | undefined {
   const { spec } = o.schedule;
-  const [newest = 0] = lastUntil(spec.schedule, spec.timeZone ?? 'UTC', o.now, 1);
-  const beginning = firstRun(o);
+  const [newest = 0] = previousCronTimes(spec.schedule, spec.timeZone ?? 'UTC', o.now, 1);
+  const beginning = immediateRun(o);
   if (beginning !== undefined) return Math.max(newest, beginning);
   const isInTime = o.now - newest <= durationMs(spec.startingDeadline);
   return isInTime && newest > (lastRun(o) ?? createdAt(o)) ? newest : undefined;
 }
 
 /** The time of the run that `spec.immediate` asks for: after the schedule's creation, and after a restore, whose new etcd cluster has no snapshot yet. */
-function firstRun(o: ObservedSchedule): number | undefined {
+function immediateRun(o: ObservedSchedule): number | undefined {
   const { spec, status } = o.schedule;
   if (!spec.immediate) return undefined;
   if (status?.lastScheduleTime === undefined) return firstFreeRun(o, createdAt(o));
-  const restoredAt = milliseconds(o.cluster?.status?.bootstrap?.startTime ?? '');
-  const isNew = restoredAt > milliseconds(status.lastScheduleTime) && newestGood(o).good === undefined;
+  const restoredAt = parseTimeMs(o.cluster?.status?.bootstrap?.startTime ?? '');
+  const isNew = restoredAt > parseTimeMs(status.lastScheduleTime) && newestGoodSnapshots(o).good === undefined;
   return isNew ? restoredAt : undefined;
 }
 
 /** The first minute from `due` on whose name is free. A deleted schedule with the same name can have used it, for a snapshot with another spec. */
 function firstFreeRun(o: ObservedSchedule, due: number): number {
   const isOlder = ({ metadata }: EtcdSnapshot): boolean =>
-    isMadeSince(createdAt(o), milliseconds(metadata?.creationTimestamp ?? ''));
+    isCreatedAfter(createdAt(o), parseTimeMs(metadata?.creationTimestamp ?? ''));
   const isTaken = o.snapshots.some((snapshot) => isOfRun(o, snapshot, due) && isOlder(snapshot));
   return isTaken ? firstFreeRun(o, due - (due % minuteMs) + minuteMs) : due;
 }
@@ -137,31 +145,36 @@ function firstFreeRun(o: ObservedSchedule, due: number): number {
 const minuteMs = 60_000;
 
 const createdAt = ({ schedule: { metadata } }: ObservedSchedule): number =>
-  milliseconds(metadata?.creationTimestamp ?? '');
+  parseTimeMs(metadata?.creationTimestamp ?? '');
 
 /** The time of the last run, unless it is in the future: a clock that was wrong for a while must not stop the schedule until that time comes. */
 function lastRun({ now, schedule: { status } }: ObservedSchedule): number | undefined {
-  const last = milliseconds(status?.lastScheduleTime ?? '');
+  const last = parseTimeMs(status?.lastScheduleTime ?? '');
   return last <= now ? last : undefined;
 }
 
 function healthOf(o: ObservedSchedule): SchedulePlan {
-  const trouble = troubleOf(o);
+  const trouble = activeSnapshotProblem(o);
   if (trouble !== undefined) {
     // The operator still tries, so its next attempt follows a correction.
     const { reason, message } = trouble;
     return { state: 'failing', reason: isReason(reason) ? reason : 'SnapshotFailed', message };
   }
-  const last = lastEnded(o);
+  const last = lastFinishedSnapshot(o);
   if (last?.status?.result !== 'Failed')
-    return { state: 'ready', ...said('Scheduled'), ...withoutSnapshot(o), ...withoutDestination(o) };
-  const reason = isRejected(last) ? 'VerificationFailed' : 'SnapshotFailed';
+    return {
+      state: 'ready',
+      ...withStandardMessage('Scheduled'),
+      ...missingSnapshotNotice(o),
+      ...missingDestinationNotice(o),
+    };
+  const reason = hasFailedVerification(last) ? 'VerificationFailed' : 'SnapshotFailed';
   const why = last.status.message ?? reasons[reason].meaning;
   return { state: 'failing', reason, message: `EtcdSnapshot ${last.metadata?.name ?? ''}: ${why}` };
 }
 
 /** A message if the next snapshot has no destination. Otherwise only the next run would tell, and that is often at night. */
-const withoutDestination = ({ schedule, cluster }: ObservedSchedule): Partial<SchedulePlan> =>
+const missingDestinationNotice = ({ schedule, cluster }: ObservedSchedule): Partial<SchedulePlan> =>
   (schedule.spec.template.spec.destination ?? cluster?.spec.backup?.destination) === undefined
     ? {
         message:
@@ -170,9 +183,9 @@ const withoutDestination = ({ schedule, cluster }: ObservedSchedule): Partial<Sc
     : {};
 
 /** A message if this cluster has no good snapshot: earlier ones are possibly of another. The cluster's condition BackedUp sends people here. */
-const withoutSnapshot = (o: ObservedSchedule): Partial<SchedulePlan> =>
-  newestGood(o).good === undefined
+const missingSnapshotNotice = (o: ObservedSchedule): Partial<SchedulePlan> =>
+  newestGoodSnapshots(o).good === undefined
     ? { message: 'This cluster has no good snapshot yet. The operator takes the next one on schedule.' }
     : {};
 
-const said = (reason: Reason) => ({ reason, message: reasons[reason].meaning });
+const withStandardMessage = (reason: Reason) => ({ reason, message: reasons[reason].meaning });

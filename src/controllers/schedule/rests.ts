@@ -2,65 +2,65 @@
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { labels } from '../../crd/labels.ts';
-import { isStandby } from '../../crd/schema/phases.ts';
-import type { Change } from '../../kube/watcher.ts';
-import { keyOf } from '../runtime/loop.ts';
+import { isStandbyBeforeTakeover } from '../../crd/schema/phases.ts';
+import type { WatchChangeType } from '../../kube/watcher.ts';
+import { objectKeyOf } from '../runtime/loop.ts';
 import type { ObservedSchedule } from './observed.ts';
 import type { SchedulePlan } from './plan.ts';
 
 /** Milliseconds since the epoch. */
-interface Rest {
+interface IdlePeriod {
   readonly from: number;
   readonly until: number;
 }
 
 /** Which schedules can skip reconciles, and which ones a watch event wakes. All keys are `namespace/name`. */
-export class Rests {
+export class IdleSchedules {
   /** `running`: a reconcile has begun, and nothing has changed since. */
-  readonly #rests = new Map<string, Rest | 'running'>();
+  readonly #idle = new Map<string, IdlePeriod | 'running'>();
   /** By schedule: its cluster. */
   readonly #clusterOf = new Map<string, string>();
   /** By cluster: all that a schedule depends on. */
   readonly #fields = new Map<string, string>();
 
   /** How much longer the schedule is idle. Undefined: a reconcile is due. */
-  leftMs(key: string, now: number): number | undefined {
-    const rest = this.#rests.get(key);
+  remainingMs(key: string, now: number): number | undefined {
+    const rest = this.#idle.get(key);
     return typeof rest === 'object' && rest.from <= now && now < rest.until ? rest.until - now : undefined;
   }
 
   /** Call this before the reads of a reconcile. Without watches, no idle period follows. */
-  begin(key: string, isWatching: boolean): void {
-    if (isWatching) this.#rests.set(key, 'running');
-    else this.end(key);
+  beginReconcile(key: string, isWatching: boolean): void {
+    if (isWatching) this.#idle.set(key, 'running');
+    else this.wake(key);
   }
 
   /** Makes the schedule idle until its next run, if it has nothing to do. With something to delete, it waits for a restore or for another deletion. */
-  after({ now, schedule, restoring }: ObservedSchedule, { step, refusal, next = Infinity }: SchedulePlan): void {
-    const key = keyOf(schedule);
+  endReconcile({ now, schedule, restoring }: ObservedSchedule, { step, refusal, next = Infinity }: SchedulePlan): void {
+    const key = objectKeyOf(schedule);
     const isIdle = step === undefined && refusal === undefined && restoring === undefined;
-    if (isIdle && this.#rests.get(key) === 'running') this.#rests.set(key, { from: now, until: next });
+    if (isIdle && this.#idle.get(key) === 'running') this.#idle.set(key, { from: now, until: next });
   }
 
-  end(key: string): void {
-    this.#rests.delete(key);
+  wake(key: string): void {
+    this.#idle.delete(key);
   }
 
-  endAll(): void {
-    this.#rests.clear();
+  wakeAll(): void {
+    this.#idle.clear();
   }
 
   // Each of these returns the schedules that need a reconcile.
 
-  bySchedule(schedule: ObservedSchedule['schedule'], change: Change): readonly string[] {
-    const key = keyOf(schedule);
+  onScheduleChange(schedule: ObservedSchedule['schedule'], change: WatchChangeType): readonly string[] {
+    const key = objectKeyOf(schedule);
     if (change === 'DELETED') this.#clusterOf.delete(key);
     else this.#clusterOf.set(key, `${schedule.metadata?.namespace ?? ''}/${schedule.spec.clusterName}`);
     return [key];
   }
 
-  byCluster(cluster: EtcdCluster, change: Change): readonly string[] {
-    const [key, fields] = [keyOf(cluster), fieldsOf(cluster)];
+  onClusterChange(cluster: EtcdCluster, change: WatchChangeType): readonly string[] {
+    const [key, fields] = [objectKeyOf(cluster), clusterFingerprint(cluster)];
     if (change === 'DELETED') this.#fields.delete(key);
     else if (this.#fields.get(key) === fields) return [];
     else this.#fields.set(key, fields);
@@ -68,7 +68,7 @@ export class Rests {
   }
 
   /** The schedules that a snapshot affects. Only a watch that begins reports a finished snapshot as added. Those of others count when they are finished. */
-  bySnapshot({ metadata, spec, status }: EtcdSnapshot, change: Change): readonly string[] {
+  onSnapshotChange({ metadata, spec, status }: EtcdSnapshot, change: WatchChangeType): readonly string[] {
     const { namespace = '', labels: its = {} } = metadata ?? {};
     const own = (its[labels.schedule] ?? '') === '' ? [] : [`${namespace}/${its[labels.schedule] ?? ''}`];
     if (status?.result === undefined) return own;
@@ -80,9 +80,9 @@ export class Rests {
   }
 }
 
-function fieldsOf(cluster: EtcdCluster): string {
+function clusterFingerprint(cluster: EtcdCluster): string {
   const { uid, generation, deletionTimestamp } = cluster.metadata ?? {};
   const { clusterID, bootstrap, backup: { oldestBase, interruptions } = {} } = cluster.status ?? {};
-  const ofData = [clusterID, bootstrap?.startTime, isStandby(cluster), oldestBase, interruptions];
+  const ofData = [clusterID, bootstrap?.startTime, isStandbyBeforeTakeover(cluster), oldestBase, interruptions];
   return JSON.stringify([uid, generation, deletionTimestamp, ofData]);
 }

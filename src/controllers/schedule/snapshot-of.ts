@@ -6,13 +6,13 @@ import { rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 
 /** The EtcdSnapshot for the run at `due`. Without an owner: snapshots outlive their schedule. */
-export function snapshotOf({ metadata, spec }: EtcdSnapshotSchedule, due: number): EtcdSnapshot {
+export function buildScheduledSnapshot({ metadata, spec }: EtcdSnapshotSchedule, due: number): EtcdSnapshot {
   const { clusterName, template } = spec;
   const { namespace, name = '' } = metadata ?? {};
   return {
     metadata: withoutUndefined<NonNullable<EtcdSnapshot['metadata']>>({
       namespace,
-      name: snapshotName(name, due),
+      name: scheduledSnapshotName(name, due),
       labels: {
         ...template.labels,
         [labels.name]: 'etcd',
@@ -26,5 +26,5 @@ export function snapshotOf({ metadata, spec }: EtcdSnapshotSchedule, due: number
 }
 
 /** The schedule's name and the time in UTC, such as nightly-20260103-0200. So there is one name for each run. */
-export const snapshotName = (schedule: string, due: number): string =>
+export const scheduledSnapshotName = (schedule: string, due: number): string =>
   `${schedule}-${rfc3339(due).replaceAll(/[-:]/g, '').replace('T', '-').slice(0, 13)}`;

@@ -1,33 +1,33 @@
 // Questions about the EtcdSnapshots of a schedule. Pure.
-import { isCorrupt } from '../../agent/protocol/wanted.ts';
+import { hasCorruptAlarm } from '../../agent/protocol/wanted.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { isDataMissing, labels } from '../../crd/labels.ts';
-import { isNotedAsSought, isSought } from '../../crd/helpers/origin.ts';
-import { expired, type Taken } from '../../values/retention.ts';
-import { same } from '../../values/same.ts';
-import { takenAt } from '../shared/bases.ts';
+import { isMarkedForRediscovery, needsRediscovery } from '../../crd/helpers/origin.ts';
+import { expiredSnapshotNames, type RetentionCandidate } from '../../values/retention.ts';
+import { deepEqual } from '../../values/same.ts';
+import { snapshotTakenAt } from '../shared/bases.ts';
 import { neededBases } from './bases.ts';
 import type { ObservedSchedule } from './observed.ts';
-import { snapshotOf } from './snapshot-of.ts';
+import { buildScheduledSnapshot } from './snapshot-of.ts';
 
 const isComplete = ({ status }: EtcdSnapshot): boolean => status?.result === 'Succeeded';
 const isFailed = ({ status }: EtcdSnapshot): boolean => status?.result === 'Failed';
 const isVerified = ({ status }: EtcdSnapshot): boolean => (status?.verified ?? 'None') !== 'None';
 
 /** Whether the verification failed: a restore had other data than the cluster. */
-export const isRejected = ({ status }: EtcdSnapshot): boolean =>
+export const hasFailedVerification = ({ status }: EtcdSnapshot): boolean =>
   status?.conditions?.some(({ type, reason }) => type === 'Ready' && reason === 'VerificationFailed') === true;
 
 const newestFirst = (snapshots: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] =>
-  snapshots.toSorted((a, b) => takenAt(b) - takenAt(a));
+  snapshots.toSorted((a, b) => snapshotTakenAt(b) - snapshotTakenAt(a));
 
 /** The snapshots that count as runs. One that came back from a backup, and has not found its data, holds up no run and says nothing about the schedule. */
-const runs = (o: ObservedSchedule): readonly EtcdSnapshot[] =>
-  o.snapshots.filter((snapshot) => isComplete(snapshot) || !isSought(snapshot, o));
+const countedRuns = (o: ObservedSchedule): readonly EtcdSnapshot[] =>
+  o.snapshots.filter((snapshot) => isComplete(snapshot) || !needsRediscovery(snapshot, o));
 
 /** Snapshots that are not over, the newest first. */
-export const active = (o: ObservedSchedule): readonly EtcdSnapshot[] =>
-  newestFirst(runs(o).filter((snapshot) => !isComplete(snapshot) && !isFailed(snapshot)));
+export const activeSnapshots = (o: ObservedSchedule): readonly EtcdSnapshot[] =>
+  newestFirst(countedRuns(o).filter((snapshot) => !isComplete(snapshot) && !isFailed(snapshot)));
 
 const conditionOf = ({ status }: EtcdSnapshot, wanted: string) =>
   status?.conditions?.find(({ type }) => type === wanted);
@@ -37,8 +37,10 @@ const isFailing = (snapshot: EtcdSnapshot): boolean =>
   snapshot.status?.lastFailure !== undefined || conditionOf(snapshot, 'Stalled')?.status === 'True';
 
 /** Why a snapshot is not complete. Undefined: nothing is wrong. */
-export function troubleOf(o: ObservedSchedule): { readonly reason: string; readonly message: string } | undefined {
-  const failing = active(o).find(isFailing);
+export function activeSnapshotProblem(
+  o: ObservedSchedule,
+): { readonly reason: string; readonly message: string } | undefined {
+  const failing = activeSnapshots(o).find(isFailing);
   if (failing === undefined) return undefined;
   const { metadata, status } = failing;
   const reason = conditionOf(failing, 'Ready')?.reason ?? '';
@@ -46,26 +48,26 @@ export function troubleOf(o: ObservedSchedule): { readonly reason: string; reado
 }
 
 /** An unfinished snapshot that differs from the template just after an edit of the schedule. Later, a person can change the snapshot alone. */
-export function toCorrect(o: ObservedSchedule): EtcdSnapshot | undefined {
+export function findOutdatedSnapshot(o: ObservedSchedule): EtcdSnapshot | undefined {
   const { metadata, status } = o.schedule;
   if (status === undefined || status.observedGeneration === metadata?.generation) return undefined;
-  const { spec } = snapshotOf(o.schedule, o.now);
-  return active(o).find((snapshot) => !same(snapshot.spec, spec));
+  const { spec } = buildScheduledSnapshot(o.schedule, o.now);
+  return activeSnapshots(o).find((snapshot) => !deepEqual(snapshot.spec, spec));
 }
 
 /** The newest snapshot that is over. */
-export const lastEnded = (o: ObservedSchedule): EtcdSnapshot | undefined =>
-  newestFirst(runs(o).filter((snapshot) => isComplete(snapshot) || isFailed(snapshot)))[0];
+export const lastFinishedSnapshot = (o: ObservedSchedule): EtcdSnapshot | undefined =>
+  newestFirst(countedRuns(o).filter((snapshot) => isComplete(snapshot) || isFailed(snapshot)))[0];
 
 /** Whether a history took it as a base. It takes one each day, and deletes it soon. Counting those would hide a schedule that fails. */
-const isOfHistory = ({ metadata }: EtcdSnapshot): boolean => metadata?.labels?.[labels.baseOf] !== undefined;
+const isHistoryBase = ({ metadata }: EtcdSnapshot): boolean => metadata?.labels?.[labels.baseOf] !== undefined;
 
 /** The newest good snapshot of this very cluster, and the newest verified one. A deleted cluster with the same name had other data. */
-export function newestGood({ cluster, schedule, snapshots, others }: ObservedSchedule) {
-  const good = newestFirst([...snapshots, ...others.filter((each) => !isOfHistory(each))]).filter(
+export function newestGoodSnapshots({ cluster, schedule, snapshots, others }: ObservedSchedule) {
+  const good = newestFirst([...snapshots, ...others.filter((each) => !isHistoryBase(each))]).filter(
     (snapshot) =>
       isComplete(snapshot) &&
-      !isCorrupt(snapshot.status?.contains) &&
+      !hasCorruptAlarm(snapshot.status?.contains) &&
       !isDataMissing(snapshot) &&
       snapshot.spec.clusterName === schedule.spec.clusterName &&
       (cluster === undefined || snapshot.status?.clusterID === cluster.status?.clusterID),
@@ -74,7 +76,7 @@ export function newestGood({ cluster, schedule, snapshots, others }: ObservedSch
 }
 
 /** The snapshots to delete, the oldest first: those that neither the retention nor a history keeps, and old failures. */
-export function toDelete(o: ObservedSchedule): readonly EtcdSnapshot[] {
+export function snapshotsToDelete(o: ObservedSchedule): readonly EtcdSnapshot[] {
   const {
     schedule: { spec },
     cluster,
@@ -83,7 +85,11 @@ export function toDelete(o: ObservedSchedule): readonly EtcdSnapshot[] {
     restoring = [],
   } = o;
   const needed = neededBases(cluster, [...snapshots, ...others]);
-  const names = expired(snapshots.filter(isComplete).map(taken), spec.retention ?? {}, spec.timeZone ?? 'UTC');
+  const names = expiredSnapshotNames(
+    snapshots.filter(isComplete).map(toRetentionEntry),
+    spec.retention ?? {},
+    spec.timeZone ?? 'UTC',
+  );
   const failures = newestFirst(snapshots.filter((snapshot) => isFailedRun(snapshot) && !isKept(snapshot)));
   const byName = new Map(snapshots.map((snapshot) => [snapshot.metadata?.name, snapshot]));
   return [
@@ -96,12 +102,12 @@ export function toDelete(o: ObservedSchedule): readonly EtcdSnapshot[] {
  * Whether a failed snapshot can be cleaned up. Not one that came back from a backup and has not found its data: it is the only trace of that data, and a person
  * can still correct its destination.
  */
-const isFailedRun = (snapshot: EtcdSnapshot): boolean => isFailed(snapshot) && !isNotedAsSought(snapshot);
+const isFailedRun = (snapshot: EtcdSnapshot): boolean => isFailed(snapshot) && !isMarkedForRediscovery(snapshot);
 
-const taken = (snapshot: EtcdSnapshot): Taken => ({
+const toRetentionEntry = (snapshot: EtcdSnapshot): RetentionCandidate => ({
   name: snapshot.metadata?.name ?? '',
-  origin: `${snapshot.spec.clusterName} ${snapshot.status?.clusterID ?? ''}${isCorrupt(snapshot.status?.contains) ? ' corrupt' : ''}`,
-  at: takenAt(snapshot),
+  origin: `${snapshot.spec.clusterName} ${snapshot.status?.clusterID ?? ''}${hasCorruptAlarm(snapshot.status?.contains) ? ' corrupt' : ''}`,
+  at: snapshotTakenAt(snapshot),
   verified: isVerified(snapshot),
   keep: isKept(snapshot),
 });

@@ -1,26 +1,29 @@
 // Which EtcdSnapshots can be a base of the history of a cluster: a point-in-time recovery starts with one, and replays the writes after it. Pure.
-import { folderOf } from '../../agent/protocol/names.ts';
-import { isCorrupt } from '../../agent/protocol/wanted.ts';
+import { clusterPrefix } from '../../agent/protocol/names.ts';
+import { hasCorruptAlarm } from '../../agent/protocol/wanted.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { isDataMissing } from '../../crd/labels.ts';
 import { isSameStore } from '../../crd/helpers/same-store.ts';
-import { milliseconds } from '../../values/time.ts';
+import { parseTimeMs } from '../../values/time.ts';
 
 /** The cluster IDs that this EtcdCluster had before its restores. */
-export const earlierIDs = ({ status }: EtcdCluster): readonly string[] => [
+export const earlierClusterIDs = ({ status }: EtcdCluster): readonly string[] => [
   ...new Set((status?.recoveries ?? []).map(({ clusterID }) => clusterID)),
 ];
 
 /** Whether the snapshot is a base: it has succeeded, has sound data of this very EtcdCluster, and is in the folder that has its history. */
 export function isBase(cluster: EtcdCluster, { status }: EtcdSnapshot): boolean {
   const { result, location, clusterID = '', contains } = status ?? {};
-  if (result !== 'Succeeded' || location === undefined || isCorrupt(contains)) return false;
-  return [cluster.status?.clusterID, ...earlierIDs(cluster)].includes(clusterID) && isBeside(cluster, location);
+  if (result !== 'Succeeded' || location === undefined || hasCorruptAlarm(contains)) return false;
+  return (
+    [cluster.status?.clusterID, ...earlierClusterIDs(cluster)].includes(clusterID) &&
+    isInHistoryFolder(cluster, location)
+  );
 }
 
 /** A base that the status can offer: the store has its data, and the keys of the history open it. */
-export const isUsableBase = (cluster: EtcdCluster, snapshot: EtcdSnapshot): boolean =>
+export const isUsableBaseSnapshot = (cluster: EtcdCluster, snapshot: EtcdSnapshot): boolean =>
   isBase(cluster, snapshot) && !isDataMissing(snapshot) && hasKeysOfHistory(cluster, snapshot);
 
 /** Whether each encryption key of the history opens the snapshot. It can have its own `encryption`, for example for an offline key. */
@@ -32,18 +35,20 @@ export function hasKeysOfHistory(cluster: EtcdCluster, { spec }: EtcdSnapshot): 
 
 type Location = NonNullable<NonNullable<EtcdSnapshot['status']>['location']>;
 
-export function isBeside({ metadata, spec }: EtcdCluster, { destination, manifest }: Location): boolean {
+export function isInHistoryFolder({ metadata, spec }: EtcdCluster, { destination, manifest }: Location): boolean {
   const { namespace = '', name = '' } = metadata ?? {};
   const own = spec.backup?.destination;
-  return own !== undefined && isSameStore(own, destination) && manifest.startsWith(folderOf(own, { namespace, name }));
+  return (
+    own !== undefined && isSameStore(own, destination) && manifest.startsWith(clusterPrefix(own, { namespace, name }))
+  );
 }
 
 /** When the snapshot began, in milliseconds since the epoch. It has all writes from before this time. */
-export const takenAt = ({ metadata, status }: EtcdSnapshot): number =>
-  milliseconds(status?.startTime ?? metadata?.creationTimestamp ?? '');
+export const snapshotTakenAt = ({ metadata, status }: EtcdSnapshot): number =>
+  parseTimeMs(status?.startTime ?? metadata?.creationTimestamp ?? '');
 
 /** A history has a base for each day. */
-export const baseEveryMs = 24 * 3_600_000;
+export const baseIntervalMs = 24 * 3_600_000;
 
 /** The most transactions between two bases. A replay takes in 6,400 a second or more, so these need less than 5 minutes. */
-export const mostTransactions = 1_500_000;
+export const maxTransactionsPerBase = 1_500_000;

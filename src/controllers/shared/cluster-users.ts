@@ -17,11 +17,11 @@ export interface UserScopes {
 }
 
 /** The lists that find the EtcdUsers of a cluster: one for all namespaces, or one for each that is watched. `skipped`: the namespaces left out. */
-export function userLists(
+export function userListOptions(
   { namespaces = [], sizes }: UserScopes,
   { metadata: { namespace: home = '', name } = {} }: EtcdCluster,
 ): { readonly lists: readonly ListOptions<EtcdUser>[]; readonly skipped: readonly string[] } {
-  const skipped = sizes?.above(etcdUsers, maxUserBytes).filter((namespace) => namespace !== home) ?? [];
+  const skipped = sizes?.namespacesAbove(etcdUsers, maxUserBytes).filter((namespace) => namespace !== home) ?? [];
   const where = (user: EtcdUser): boolean =>
     clusterOfUser(user).namespace === home && clusterOfUser(user).name === name;
   if (namespaces.length === 0) return { lists: [{ where, exceptNamespaces: skipped }], skipped };

@@ -1,33 +1,33 @@
 // The warning for an object whose agent sends credentials to an endpoint that is neither its cloud's nor its cluster's. Pure.
-import type { Verdict } from '../../crd/conditions.ts';
+import type { ConditionState } from '../../crd/conditions.ts';
 import type { Destination } from '../../crd/schema/destination.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { Condition } from '../../crd/schema/status.ts';
-import type { Told } from '../../kube/events.ts';
+import type { EventContent } from '../../kube/events.ts';
 import { restrictionsOf } from '../../crd/helpers/destination-policy.ts';
 
 /** Type and reason of the condition. The condition exists only while it is True. */
-export const foreignEndpoint = 'ForeignEndpoint';
+export const foreignEndpointReason = 'ForeignEndpoint';
 
 /** The ForeignEndpoint condition, or an empty record if there is no cause. `destinations`: those that the author of the object has chosen. */
-export function endpointWarning(
+export function foreignEndpointWarning(
   destinations: readonly (Destination | undefined)[],
   cluster: EtcdCluster | undefined,
-): Record<string, Verdict> {
+): Record<string, ConditionState> {
   const foreign = destinations.find((each) => each !== undefined && isForeign(each, cluster?.spec.backup?.destination));
   if (foreign === undefined) return {};
   const sent = foreign.s3 === undefined ? 'a token or signed requests' : 'signed requests and any session token';
   const origin = urlOf(foreign)?.origin ?? 'an invalid URL';
   const message = `Agents send ${sent} to ${origin}. To forbid that, set backup.restrictDestination in the EtcdCluster.`;
-  return { [foreignEndpoint]: { status: 'True', reason: foreignEndpoint, message } };
+  return { [foreignEndpointReason]: { status: 'True', reason: foreignEndpointReason, message } };
 }
 
 /** The warning for schedules and operations. They start no agent without their cluster, and none for an endpoint that it restricts. */
-export const unrestrictedWarning = (
+export const foreignEndpointWarningIfUnrestricted = (
   destination: Destination | undefined,
   cluster: EtcdCluster | undefined,
-): Record<string, Verdict> =>
-  cluster === undefined || restrictionsOf(cluster).length > 0 ? {} : endpointWarning([destination], cluster);
+): Record<string, ConditionState> =>
+  cluster === undefined || restrictionsOf(cluster).length > 0 ? {} : foreignEndpointWarning([destination], cluster);
 
 /** The custom endpoint of a destination. GCS has no field for one, and a volume needs no credentials. */
 const endpointOf = ({ s3, azure }: Destination): string | undefined => s3?.endpoint ?? azure?.serviceURL;
@@ -53,12 +53,12 @@ const s3Host =
 
 type Reported = { readonly conditions?: readonly Condition[] | undefined } | undefined;
 
-export const endpointWarningIn = (status: Reported): Condition | undefined =>
-  status?.conditions?.find(({ type }) => type === foreignEndpoint);
+export const findForeignEndpointCondition = (status: Reported): Condition | undefined =>
+  status?.conditions?.find(({ type }) => type === foreignEndpointReason);
 
 /** One Event when the warning appears, and one for each other endpoint. */
-export function endpointEvent(before: Reported, after: Reported): Told | undefined {
-  const warning = endpointWarningIn(after);
-  if (warning === undefined || warning.message === endpointWarningIn(before)?.message) return undefined;
+export function foreignEndpointEvent(before: Reported, after: Reported): EventContent | undefined {
+  const warning = findForeignEndpointCondition(after);
+  if (warning === undefined || warning.message === findForeignEndpointCondition(before)?.message) return undefined;
   return { type: 'Warning', reason: warning.reason, message: warning.message };
 }

@@ -2,9 +2,9 @@
 import type { EtcdCluster, MemberStatus } from '../../crd/schema/etcdcluster.ts';
 import { annotations, inQuorumGate, labels } from '../../crd/labels.ts';
 import type { Kube } from '../../kube/kube.ts';
-import { condition, pods, type Pod } from '../../kube/objects.ts';
+import { findPodCondition, podKind, type Pod } from '../../kube/objects.ts';
 
-export interface MemberSeen {
+export interface HealthyMember {
   readonly name: string;
   readonly host: string;
   readonly serverName: string;
@@ -20,18 +20,24 @@ export interface MemberSeen {
 }
 
 /** Healthy voters that clients can use, the leader last. */
-export async function membersOf(kube: Kube, cluster: EtcdCluster): Promise<readonly MemberSeen[]> {
+export async function listHealthyMembers(kube: Kube, cluster: EtcdCluster): Promise<readonly HealthyMember[]> {
   const { namespace = '', name = '', uid = '' } = cluster.metadata ?? {};
-  const { items } = await kube.list(pods, { namespace, labels: { [labels.cluster]: name, [labels.clusterUID]: uid } });
+  const { items } = await kube.list(podKind, {
+    namespace,
+    labels: { [labels.cluster]: name, [labels.clusterUID]: uid },
+  });
   const voters = (cluster.status?.members ?? []).filter(({ role, healthy }) => role === 'voter' && healthy);
   // Clients cannot use the others, for example because they have wrong data.
-  const open = items.filter((pod) => condition(pod, inQuorumGate)?.status !== 'False');
-  const seen = voters.map((voter) => memberSeen(voter, open)).filter((member) => member !== undefined);
+  const open = items.filter((pod) => findPodCondition(pod, inQuorumGate)?.status !== 'False');
+  const seen = voters.map((voter) => toHealthyMember(voter, open)).filter((member) => member !== undefined);
   return [...seen.filter(({ isLeader }) => !isLeader), ...seen.filter(({ isLeader }) => isLeader)];
 }
 
 /** Joins a member's status with its Pod. Undefined while the member cannot be reached. */
-function memberSeen({ name, id, version, leader = false }: MemberStatus, all: readonly Pod[]): MemberSeen | undefined {
+function toHealthyMember(
+  { name, id, version, leader = false }: MemberStatus,
+  all: readonly Pod[],
+): HealthyMember | undefined {
   const pod = all.find(({ metadata }) => metadata?.name === name);
   const host = pod?.status?.podIP;
   if (id === undefined || version === undefined || pod === undefined || host === undefined) return undefined;
@@ -41,7 +47,7 @@ function memberSeen({ name, id, version, leader = false }: MemberStatus, all: re
     id,
     host,
     isLeader: leader,
-    serverName: hasTLS ? nameOfService(pod) : nameOf(pod),
+    serverName: hasTLS ? clientServiceName(pod) : podDnsName(pod),
     version,
     image: etcdImageOf(pod),
     hasTLS,
@@ -54,11 +60,11 @@ const acceptsOnlyTLS = ({ metadata }: Pod): boolean =>
 const etcdImageOf = ({ spec }: Pod): string => spec?.containers.find(({ name }) => name === 'etcd')?.image ?? '';
 
 /** The DNS name of the client Service. The certificates of members have this name, also those of another issuer. */
-const nameOfService = ({ metadata }: Pod): string =>
+const clientServiceName = ({ metadata }: Pod): string =>
   `${metadata?.labels?.[labels.cluster] ?? ''}-client.${metadata?.namespace ?? ''}.svc`;
 
 /** The DNS name, as Kubernetes makes it. */
-function nameOf({ metadata, spec }: Pod): string {
+function podDnsName({ metadata, spec }: Pod): string {
   const { hostname = '', subdomain = '' } = spec ?? {};
   return `${hostname}.${subdomain}.${metadata?.namespace ?? ''}.svc`;
 }

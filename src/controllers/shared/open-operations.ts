@@ -2,12 +2,12 @@
 // for a cluster that possibly has an open one. Danger avoided: an open operation is overlooked. So only a list proves that there is none.
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { etcdOperations } from '../../crd/kinds.ts';
-import { orUnknown } from '../../kube/absent.ts';
+import { orAbsentOrForbidden } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
-import { namespaceIn } from '../../kube/sharding/share-table.ts';
-import type { Change } from '../../kube/watcher.ts';
+import { namespaceOfKey } from '../../kube/sharding/share-table.ts';
+import type { WatchChangeType } from '../../kube/watcher.ts';
 
-interface Namespace {
+interface NamespaceState {
   /** The clusters that possibly have an open operation. Absent until a list has answered. */
   busy?: Set<string>;
   /** Counts the open operations that the watch has reported. */
@@ -17,11 +17,12 @@ interface Namespace {
 const isOpen = ({ status }: EtcdOperation): boolean => status?.completionTime === undefined;
 
 /** Whether a watch event needs a reconcile. False for a finished operation that a new watch reports, and for its deletion. */
-export const isNews = (operation: EtcdOperation, change: Change): boolean => isOpen(operation) || change === 'MODIFIED';
+export const isRelevantOperationChange = (operation: EtcdOperation, change: WatchChangeType): boolean =>
+  isOpen(operation) || change === 'MODIFIED';
 
 /** Lists the unfinished EtcdOperations of a cluster, and skips the request if it is known to have none. */
 export class OpenOperations {
-  readonly #namespaces = new Map<string, Namespace>();
+  readonly #namespaces = new Map<string, NamespaceState>();
   readonly #isWatching: () => boolean;
 
   /** `isWatching`: a watch calls `note` for each change. Default: each call of `listForCluster` makes a request. */
@@ -43,15 +44,19 @@ export class OpenOperations {
 
   /** Forgets the namespace of a cluster (`namespace/name`) that is deleted, or that another replica works on. */
   forget(key: string): void {
-    this.#namespaces.delete(namespaceIn(key));
+    this.#namespaces.delete(namespaceOfKey(key));
   }
 
   /** The open operations of a cluster. None without the CRD, or without the permission to list. Without `cached`, it always lists. */
-  async of(kube: Kube, { namespace, name }: Required<Name>, cached: boolean): Promise<readonly EtcdOperation[]> {
-    const known = this.#watched(namespace);
+  async listForCluster(
+    kube: Kube,
+    { namespace, name }: Required<Name>,
+    cached: boolean,
+  ): Promise<readonly EtcdOperation[]> {
+    const known = this.#stateOf(namespace);
     if (cached && known.busy?.has(name) === false) return [];
     const { heard } = known;
-    const found = await orUnknown(kube.list(etcdOperations, { namespace, cached, where: isOpen }));
+    const found = await orAbsentOrForbidden(kube.list(etcdOperations, { namespace, cached, where: isOpen }));
     if (found === undefined) return [];
     const open = found.items;
     if (known.heard === heard) known.busy = new Set(open.map(({ spec }) => spec.clusterName));
@@ -59,7 +64,7 @@ export class OpenOperations {
   }
 
   /** What is known of the namespace. While the watch is down, nothing is known, and nothing is kept. */
-  #watched(namespace: string): Namespace {
+  #stateOf(namespace: string): NamespaceState {
     if (!this.#isWatching()) return { heard: 0 };
     const known = this.#namespaces.get(namespace) ?? { heard: 0 };
     this.#namespaces.set(namespace, known);

@@ -2,27 +2,27 @@
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { etcdClusters } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
-import { isJustBack, isUnseen } from '../../crd/helpers/origin.ts';
-import { openRestore } from '../../crd/helpers/recovery.ts';
+import { isRecentlyRestored, isNeverReconciled } from '../../crd/helpers/origin.ts';
+import { pendingRestoreOf } from '../../crd/helpers/recovery.ts';
 import type { Kube } from '../../kube/kube.ts';
-import { hasSnapshot } from './others.ts';
+import { hasMatchingSnapshot } from './others.ts';
 
-export async function isAwaited(kube: Kube, snapshot: EtcdSnapshot, now: number): Promise<boolean> {
+export async function isAwaitedByRestore(kube: Kube, snapshot: EtcdSnapshot, now: number): Promise<boolean> {
   const { namespace = '', name = '' } = snapshot.metadata ?? {};
   const { items } = await kube.list(etcdClusters, {
     namespace,
     cached: true,
-    where: (cluster) => openRestore(cluster) !== undefined,
+    where: (cluster) => pendingRestoreOf(cluster) !== undefined,
   });
-  const restores = items.flatMap((cluster) => openRestore(cluster) ?? []);
+  const restores = items.flatMap((cluster) => pendingRestoreOf(cluster) ?? []);
   if (restores.some(({ snapshotName }) => snapshotName === name)) return true;
   const schedule = scheduleOf(snapshot);
   if (!restores.some(({ scheduleName }) => scheduleName === schedule)) return false;
   // While a tool creates them, each one is the newest for a moment.
-  if (isUnseen(snapshot) || isJustBack(snapshot, now)) return false;
+  if (isNeverReconciled(snapshot) || isRecentlyRestored(snapshot, now)) return false;
   const isNewer = (other: EtcdSnapshot): boolean =>
     scheduleOf(other) === schedule && (other.metadata?.name ?? '') > name && other.status?.result !== 'Failed';
-  return !(await hasSnapshot(kube, namespace, `schedule ${schedule}`, isNewer));
+  return !(await hasMatchingSnapshot(kube, namespace, `schedule ${schedule}`, isNewer));
 }
 
 const scheduleOf = ({ metadata }: EtcdSnapshot): string => metadata?.labels?.[labels.schedule] ?? '';

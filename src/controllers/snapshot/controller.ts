@@ -1,28 +1,28 @@
 // The controller of EtcdSnapshots. It starts the agents that store, verify and delete the data.
-import { settingsAt } from '../../crd/helpers/agent-settings.ts';
+import { agentSettingsRefOf } from '../../crd/helpers/agent-settings.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
-import type { Told } from '../../kube/events.ts';
-import { pods } from '../../kube/objects.ts';
-import type { Change } from '../../kube/watcher.ts';
-import { keyOf, type Controller, type ControllerOptions } from '../runtime/loop.ts';
-import { startController, type SmallController } from '../runtime/passes.ts';
+import type { EventContent } from '../../kube/events.ts';
+import { podKind } from '../../kube/objects.ts';
+import type { WatchChangeType } from '../../kube/watcher.ts';
+import { objectKeyOf, type Controller, type ControllerOptions } from '../runtime/loop.ts';
+import { startController, type ControllerDefinition } from '../runtime/passes.ts';
 import { actOnSnapshot } from './act.ts';
-import { keepsSettingsLater } from './assess/state.ts';
-import { agentAppName } from './desired/agent-pod.ts';
+import { keepsSettingsWhenFinished } from './assess/state.ts';
+import { snapshotAppName } from './desired/agent-pod.ts';
 import { observeSnapshot, type SnapshotSources } from './observe.ts';
 import type { ObservedSnapshot } from './observed.ts';
-import { paced, planSnapshot, rests } from './plan.ts';
+import { pacedRequeueMs, planSnapshot, isSnapshotIdle } from './plan.ts';
 import type { SnapshotPlan } from './progress.ts';
 import { reportSnapshot } from './report.ts';
-import { notCreated } from './rules/attempt.ts';
+import { planAfterRefusedPod } from './rules/attempt.ts';
 
-export const snapshotController: SmallController<'snapshot', ObservedSnapshot, SnapshotPlan, SnapshotSources> = {
+export const snapshotController: ControllerDefinition<'snapshot', ObservedSnapshot, SnapshotPlan, SnapshotSources> = {
   subject: 'snapshot',
   kind: etcdSnapshots,
-  related: [{ kind: pods, labels: { [labels.name]: agentAppName }, nameLabel: labels.snapshot }],
-  paced,
+  related: [{ kind: podKind, labels: { [labels.name]: snapshotAppName }, nameLabel: labels.snapshot }],
+  paced: pacedRequeueMs,
   observe: observeSnapshot,
   plan: planSnapshot,
   report: reportSnapshot,
@@ -30,28 +30,31 @@ export const snapshotController: SmallController<'snapshot', ObservedSnapshot, S
   act: actOnSnapshot,
   // Without its Pod, this attempt has failed. The pauses between attempts are the back-off.
   afterRefusal: (o, { steps }, { message }) =>
-    steps.some(({ kind }) => kind === 'CreateAgent') ? { plan: notCreated(o, message), fails: false } : undefined,
+    steps.some(({ kind }) => kind === 'CreateAgent')
+      ? { plan: planAfterRefusedPod(o, message), fails: false }
+      : undefined,
   nextPassMs: (_, { againMs }) => againMs,
 };
 
 export type SnapshotOptions = ControllerOptions & Pick<SnapshotSources, 'agents'>;
 
-export function startSnapshots(options: SnapshotOptions): Controller {
+export function startSnapshotController(options: SnapshotOptions): Controller {
   const sources = { kube: options.kube, agents: options.agents, now: () => Date.now() };
   /** The snapshots of a cluster share their kept settings. So when a watch begins, one reconcile serves them all. */
   const kept = new Set<string>();
-  const restsMs = (snapshot: EtcdSnapshot, change: Change): number => {
-    if (!rests(snapshot)) return 0;
-    const key = keyOf({ metadata: settingsAt(snapshot) });
+  const restsMs = (snapshot: EtcdSnapshot, change: WatchChangeType): number => {
+    if (!isSnapshotIdle(snapshot)) return 0;
+    const key = objectKeyOf({ metadata: agentSettingsRefOf(snapshot) });
     if (change === 'DELETED') kept.delete(key);
-    if (!keepsSettingsLater(snapshot) || change === 'DELETED' || (change === 'ADDED' && kept.has(key))) return Infinity;
+    if (!keepsSettingsWhenFinished(snapshot) || change === 'DELETED' || (change === 'ADDED' && kept.has(key)))
+      return Infinity;
     kept.add(key);
     return 0;
   };
   return startController(options, { ...snapshotController, restsMs }, sources);
 }
 
-function snapshotEvent({ progress, data }: SnapshotPlan): Told | undefined {
+function snapshotEvent({ progress, data }: SnapshotPlan): EventContent | undefined {
   const news = progress ?? data;
   if (news === undefined) return undefined;
   const { kind, reason, message } = news;

@@ -1,16 +1,16 @@
 // Each agent gets its own certificate for the member, and the password of the operator if the cluster has one.
 // The Secret belongs to the Pod of the agent, and Kubernetes deletes both together.
 import { labels } from '../../crd/labels.ts';
-import { loginKey, tlsNames } from '../../crd/tls-names.ts';
+import { operatorPasswordKey, tlsNames } from '../../crd/tls-names.ts';
 import { KubeError } from '../../errors.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
-import { pods, secrets, type Pod } from '../../kube/objects.ts';
-import { earlierMs } from '../../pki/authority.ts';
+import { podKind, secretKind, type Pod } from '../../kube/objects.ts';
+import { certificateBackdateMs } from '../../pki/authority.ts';
 import { issueLeaf } from '../../pki/issue.ts';
-import { decode, encode, pairIn } from '../../pki/secret-data.ts';
+import { secretFieldText, encodeSecretData, keyPairOf } from '../../pki/secret-data.ts';
 
-export interface Certificate {
+export interface AgentCertificateRequest {
   readonly cluster: string;
   /** Milliseconds since the epoch. */
   readonly startsAt: number;
@@ -18,35 +18,39 @@ export interface Certificate {
 }
 
 /** Issues an agent's client certificate, and returns the data of its Secret. */
-export async function issueIdentity(
+export async function issueAgentCredentials(
   kube: Kube,
   namespace: string,
-  { cluster, startsAt, endsAt }: Certificate,
+  { cluster, startsAt, endsAt }: AgentCertificateRequest,
 ): Promise<Readonly<Record<string, string>>> {
   const { clientAuthority, operator, login } = tlsNames(cluster);
   const [authority, own] = await Promise.all(
-    [clientAuthority, operator].map((name) => kube.get(secrets, { namespace, name })),
+    [clientAuthority, operator].map((name) => kube.get(secretKind, { namespace, name })),
   );
   // The clock of a member can be behind.
-  const lifetime = { startsAt: startsAt - earlierMs, endsAt };
-  const issuer = pairIn(authority?.data, 'tls');
+  const lifetime = { startsAt: startsAt - certificateBackdateMs, endsAt };
+  const issuer = keyPairOf(authority?.data, 'tls');
   if (issuer === undefined) throw new KubeError('NotFound', `Secret ${clientAuthority} has no CA`);
   // A snapshot needs all rights, and with users etcd gives them to this name.
   const leaf = await issueLeaf(issuer, { commonName: 'root', names: [], ...lifetime });
   // Members possibly have certificates of another issuer. The operator connects to them, too.
-  const files = encode({ 'tls.crt': leaf.certificate, 'tls.key': leaf.key, 'ca.crt': decode(own?.data, 'ca.crt') });
-  const password = (await orAbsent(kube.get(secrets, { namespace, name: login })))?.data?.[loginKey];
-  return password === undefined ? files : { ...files, [loginKey]: password };
+  const files = encodeSecretData({
+    'tls.crt': leaf.certificate,
+    'tls.key': leaf.key,
+    'ca.crt': secretFieldText(own?.data, 'ca.crt'),
+  });
+  const password = (await orAbsent(kube.get(secretKind, { namespace, name: login })))?.data?.[operatorPasswordKey];
+  return password === undefined ? files : { ...files, [operatorPasswordKey]: password };
 }
 
-export async function createIdentity(
+export async function createAgentSecret(
   kube: Kube,
   { metadata }: Pod,
   data: Readonly<Record<string, string>>,
 ): Promise<unknown> {
   const { namespace = '', name = '', uid = '', labels: inherited, annotations = {} } = metadata ?? {};
-  await deleteEarlier(kube, { namespace, name });
-  return kube.create(secrets, {
+  await deleteStaleSecret(kube, { namespace, name });
+  return kube.create(secretKind, {
     apiVersion: 'v1',
     kind: 'Secret',
     type: 'kubernetes.io/tls',
@@ -55,16 +59,16 @@ export async function createIdentity(
       namespace,
       labels: { ...inherited, [labels.managedBy]: 'etcd-operator' },
       annotations,
-      ownerReferences: [{ apiVersion: pods.apiVersion, kind: pods.kind, name, uid }],
+      ownerReferences: [{ apiVersion: podKind.apiVersion, kind: podKind.kind, name, uid }],
     },
     data,
   });
 }
 
 /** Deletes the Secret of an earlier Pod with this name, if it still exists. Kubernetes is about to delete that one anyway. */
-async function deleteEarlier(kube: Kube, at: Name): Promise<void> {
-  const earlier = await orAbsent(kube.get(secrets, at));
+async function deleteStaleSecret(kube: Kube, at: Name): Promise<void> {
+  const earlier = await orAbsent(kube.get(secretKind, at));
   const { uid = '', ownerReferences: owners = [] } = earlier?.metadata ?? {};
-  if (owners.some(({ kind, name }) => kind === pods.kind && name === at.name))
-    await orAbsent(kube.delete(secrets, at, uid));
+  if (owners.some(({ kind, name }) => kind === podKind.kind && name === at.name))
+    await orAbsent(kube.delete(secretKind, at, uid));
 }

@@ -4,18 +4,18 @@ import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots } from '../../crd/kinds.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
-import { oncePerObject } from '../../values/memo.ts';
+import { memoizeByObject } from '../../values/memo.ts';
 
-const lastAnswers = oncePerObject<Kube, Map<string, string>>(() => new Map());
+const lastMatches = memoizeByObject<Kube, Map<string, string>>(() => new Map());
 
 /** Whether a snapshot in the namespace `fits`. `about` is the cache key: questions with the same text mostly have the same answer. */
-export async function hasSnapshot(
+export async function hasMatchingSnapshot(
   kube: Kube,
   namespace: string,
   about: string,
   fits: (snapshot: EtcdSnapshot) => boolean,
 ): Promise<boolean> {
-  const [answers, key] = [lastAnswers(kube), `${namespace}/${about}`];
+  const [answers, key] = [lastMatches(kube), `${namespace}/${about}`];
   const name = answers.get(key);
   const last = name === undefined ? undefined : await orAbsent(kube.get(etcdSnapshots, { namespace, name }));
   if (last !== undefined && fits(last)) return true;

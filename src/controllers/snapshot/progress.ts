@@ -1,12 +1,12 @@
 // What a plan for a snapshot consists of: its progress for the status, and the steps.
-import type { Manifest } from '../../agent/protocol/task.ts';
+import type { SnapshotManifest } from '../../agent/protocol/task.ts';
 import type { EtcdSnapshotStatus } from '../../crd/schema/etcdsnapshot.ts';
 import type { Reason } from '../../crd/reasons.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
 import type { PodVariants } from '../agent-pod/pod.ts';
-import type { Certificate } from './identity.ts';
+import type { AgentCertificateRequest } from './identity.ts';
 
-export type Failure = NonNullable<EtcdSnapshotStatus['lastFailure']>;
+export type AttemptFailure = NonNullable<EtcdSnapshotStatus['lastFailure']>;
 
 /** The state of a snapshot, for its status. `stalled`: a person must act. The operator then continues by itself. */
 export interface SnapshotProgress {
@@ -15,39 +15,39 @@ export interface SnapshotProgress {
   readonly message: string;
   readonly percent?: number;
   /** An attempt that has failed now. */
-  readonly failure?: Failure;
-  readonly stored?: Stored;
+  readonly failure?: AttemptFailure;
+  readonly stored?: StoredSnapshot;
   /** Where the attempt that begins now stores its data. */
-  readonly incomplete?: Stored['location'];
+  readonly incomplete?: StoredSnapshot['location'];
   /** How a snapshot that was stored before was verified. */
   readonly verified?: 'Checksum' | 'Restore';
 }
 
-export interface Stored {
-  readonly manifest: Manifest;
+export interface StoredSnapshot {
+  readonly manifest: SnapshotManifest;
   readonly location: NonNullable<EtcdSnapshotStatus['location']>;
 }
 
-export type SnapshotStep =
+export type SnapshotPlanStep =
   | { readonly kind: 'SetFinalizer'; readonly present: boolean }
   /** `uid`: of the ConfigMap, if it exists. */
   | { readonly kind: 'KeepSettings'; readonly kept: ConfigMap; readonly uid?: string }
   /** Only if no other EtcdSnapshot of the cluster is left. */
   | { readonly kind: 'ForgetSettings'; readonly uid: string }
-  | ({ readonly kind: 'CreateAgent'; readonly certificate?: Certificate } & PodVariants)
+  | ({ readonly kind: 'CreateAgent'; readonly certificate?: AgentCertificateRequest } & PodVariants)
   | { readonly kind: 'NoteOrigin'; readonly note: string }
   | { readonly kind: 'NoteSettings'; readonly hash: string }
   | { readonly kind: 'DeleteAgent'; readonly name: string; readonly uid: string };
 
 /** The report that the data of a complete snapshot has left the store, or has come back. */
-export type DataNews = Pick<SnapshotProgress, 'kind' | 'reason' | 'message'>;
+export type DataPresenceChange = Pick<SnapshotProgress, 'kind' | 'reason' | 'message'>;
 
 export interface SnapshotPlan {
   /** Only for a complete snapshot: its data has left the store, or has come back. */
-  readonly data?: DataNews;
+  readonly data?: DataPresenceChange;
   /** Absent: the snapshot is over, and its status stays. */
   readonly progress?: SnapshotProgress;
-  readonly steps: readonly SnapshotStep[];
+  readonly steps: readonly SnapshotPlanStep[];
   /** Milliseconds until the next reconcile. Absent: after the next change. */
   readonly againMs?: number;
 }

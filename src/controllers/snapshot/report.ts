@@ -1,64 +1,76 @@
 // The status of a snapshot, from an observation and its plan. Pure.
-import { dataOf } from '../../agent/protocol/names.ts';
-import { dated, type Verdict } from '../../crd/conditions.ts';
+import { dataObjectName } from '../../agent/protocol/names.ts';
+import { buildCondition, type ConditionState } from '../../crd/conditions.ts';
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../crd/schema/etcdsnapshot.ts';
-import { soughtReason } from '../../crd/helpers/origin.ts';
+import { rediscoveryReason } from '../../crd/helpers/origin.ts';
 import type { Condition } from '../../crd/schema/status.ts';
-import { bytes } from '../../values/quantity.ts';
-import { milliseconds, rfc3339 } from '../../values/time.ts';
+import { formatBytes } from '../../values/quantity.ts';
+import { parseTimeMs, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { endpointWarning, endpointWarningIn, foreignEndpoint } from '../shared/foreign-endpoint.ts';
+import {
+  foreignEndpointWarning,
+  findForeignEndpointCondition,
+  foreignEndpointReason,
+} from '../shared/foreign-endpoint.ts';
 import { chosenDestinations } from './assess/destinations.ts';
 import type { ObservedSnapshot } from './observed.ts';
-import type { DataNews, SnapshotPlan, SnapshotProgress, Stored } from './progress.ts';
-import { deletedAt, isBeingDeleted, isComplete, isEdited, isOver, startedAt, storedAt } from './assess/state.ts';
+import type { DataPresenceChange, SnapshotPlan, SnapshotProgress, StoredSnapshot } from './progress.ts';
+import {
+  deletedAt,
+  isSnapshotBeingDeleted,
+  isSnapshotComplete,
+  hasUnobservedEdit,
+  isSnapshotFinished,
+  startedAt,
+  storedLocationOf,
+} from './assess/state.ts';
 import { uriOf } from './assess/uri.ts';
 
 export function reportSnapshot(o: ObservedSnapshot, plan: SnapshotPlan): EtcdSnapshotStatus {
   const status = statusOfPlan(o, plan);
-  const others = status.conditions?.filter(({ type }) => type !== foreignEndpoint);
-  return others === undefined ? status : { ...status, conditions: [...others, ...warnings(o)] };
+  const others = status.conditions?.filter(({ type }) => type !== foreignEndpointReason);
+  return others === undefined ? status : { ...status, conditions: [...others, ...endpointWarnings(o)] };
 }
 
 /** The ForeignEndpoint condition, if any. A finished snapshot keeps it until an edit, because its reconciles do not read the cluster. */
-function warnings(o: ObservedSnapshot): readonly Condition[] {
+function endpointWarnings(o: ObservedSnapshot): readonly Condition[] {
   const { snapshot, cluster, now } = o;
-  if (o.isNamespaceEnding === true || (isOver(snapshot) && !isEdited(snapshot)))
-    return [endpointWarningIn(snapshot.status)].filter((kept) => kept !== undefined);
-  const verdicts = Object.entries(endpointWarning(chosenDestinations(o), cluster));
-  return verdicts.map(([type, verdict]) => dated(snapshot, now, type, verdict));
+  if (o.isNamespaceEnding === true || (isSnapshotFinished(snapshot) && !hasUnobservedEdit(snapshot)))
+    return [findForeignEndpointCondition(snapshot.status)].filter((kept) => kept !== undefined);
+  const verdicts = Object.entries(foreignEndpointWarning(chosenDestinations(o), cluster));
+  return verdicts.map(([type, verdict]) => buildCondition(snapshot, now, type, verdict));
 }
 
 function statusOfPlan(o: ObservedSnapshot, { progress, data }: SnapshotPlan): EtcdSnapshotStatus {
   if (progress !== undefined) return progressStatus(o, progress);
-  return data === undefined ? unchanged(o) : withDataNews(o, data);
+  return data === undefined ? withObservedGeneration(o) : withDataPresenceChange(o, data);
 }
 
 /** The status after the data has left the store or come back. The result stays: the snapshot was complete. */
-function withDataNews(o: ObservedSnapshot, news: DataNews): EtcdSnapshotStatus {
-  const verdicts = Object.entries(verdictsOf(news, news.message, true, false));
-  const conditions = verdicts.map(([type, verdict]) => dated(o.snapshot, o.now, type, verdict));
-  return { ...unchanged(o), message: news.message, conditions };
+function withDataPresenceChange(o: ObservedSnapshot, news: DataPresenceChange): EtcdSnapshotStatus {
+  const verdicts = Object.entries(conditionsOf(news, news.message, true, false));
+  const conditions = verdicts.map(([type, verdict]) => buildCondition(o.snapshot, o.now, type, verdict));
+  return { ...withObservedGeneration(o), message: news.message, conditions };
 }
 
 function progressStatus({ snapshot, now, isSought }: ObservedSnapshot, progress: SnapshotProgress): EtcdSnapshotStatus {
   const message = withLastError(snapshot, progress, now).slice(0, 4096);
-  const content = contentAfter(snapshot, progress);
-  const isDone = progress.kind === 'succeeded' || isComplete(snapshot);
+  const content = storedDataFields(snapshot, progress);
+  const isDone = progress.kind === 'succeeded' || isSnapshotComplete(snapshot);
   const verdicts = Object.entries({
-    ...verdictsOf(progress, message, isDone, isBeingDeleted(snapshot) && progress.reason !== 'KeepingData'),
-    ...(isSought && !isDone && sought),
+    ...conditionsOf(progress, message, isDone, isSnapshotBeingDeleted(snapshot) && progress.reason !== 'KeepingData'),
+    ...(isSought && !isDone && dataNotFoundCondition),
   });
   return withoutUndefined<EtcdSnapshotStatus>({
     ...content,
-    ...failedBefore(snapshot),
-    ...endOf(progress, now),
+    ...earlierFailureFields(snapshot),
+    ...completionFields(progress, now),
     ...(progress.percent === undefined ? {} : { progressPercent: progress.percent }),
     observedGeneration: snapshot.metadata?.generation ?? 0,
     message,
     startTime: progress.stored?.manifest.startTime ?? rfc3339(startedAt(snapshot, now)),
     lastFailure: lastFailure(snapshot, progress),
-    conditions: verdicts.map(([type, verdict]) => dated(snapshot, now, type, verdict)),
+    conditions: verdicts.map(([type, verdict]) => buildCondition(snapshot, now, type, verdict)),
   });
 }
 
@@ -67,18 +79,18 @@ function withLastError(snapshot: EtcdSnapshot, progress: SnapshotProgress, now: 
   const { kind, message, failure, stored } = progress;
   const last = snapshot.status?.lastFailure;
   if (kind !== 'inProgress' || last === undefined || (failure ?? stored) !== undefined) return message;
-  const time = milliseconds(last.time);
-  const isOfThisWork = isBeingDeleted(snapshot) ? time > deletedAt(snapshot) : time >= startedAt(snapshot, now);
+  const time = parseTimeMs(last.time);
+  const isOfThisWork = isSnapshotBeingDeleted(snapshot) ? time > deletedAt(snapshot) : time >= startedAt(snapshot, now);
   return isOfThisWork ? `${message} Attempt ${String(last.attempt)} failed: ${last.message}` : message;
 }
 
 /** Keeps the result Failed during a deletion: only an edit begins a failed snapshot again. */
-function failedBefore(snapshot: EtcdSnapshot): Content {
+function earlierFailureFields(snapshot: EtcdSnapshot): StatusFields {
   const { result, completionTime } = snapshot.status ?? {};
-  return result === 'Failed' && isBeingDeleted(snapshot) ? { result, completionTime } : {};
+  return result === 'Failed' && isSnapshotBeingDeleted(snapshot) ? { result, completionTime } : {};
 }
 
-function endOf({ kind, stored, verified }: SnapshotProgress, now: number): Partial<EtcdSnapshotStatus> {
+function completionFields({ kind, stored, verified }: SnapshotProgress, now: number): Partial<EtcdSnapshotStatus> {
   if (kind === 'failed') return { result: 'Failed', completionTime: rfc3339(now) };
   if (kind !== 'succeeded') return {};
   const completionTime = stored?.manifest.completionTime ?? rfc3339(now);
@@ -86,36 +98,36 @@ function endOf({ kind, stored, verified }: SnapshotProgress, now: number): Parti
 }
 
 /** The fields that say what is stored. They stay in the status while the snapshot is verified, and while it is being deleted. */
-function contentAfter(snapshot: EtcdSnapshot, { stored, incomplete }: SnapshotProgress): Content | undefined {
-  if (stored !== undefined) return contentOf(stored);
+function storedDataFields(snapshot: EtcdSnapshot, { stored, incomplete }: SnapshotProgress): StatusFields | undefined {
+  if (stored !== undefined) return manifestFields(stored);
   if (incomplete !== undefined) return { incompleteLocation: incomplete };
-  if (storedAt(snapshot) !== undefined) return snapshot.status;
+  if (storedLocationOf(snapshot) !== undefined) return snapshot.status;
   return { incompleteLocation: snapshot.status?.incompleteLocation };
 }
 
-type Content = { readonly [K in keyof EtcdSnapshotStatus]?: EtcdSnapshotStatus[K] | undefined };
+type StatusFields = { readonly [K in keyof EtcdSnapshotStatus]?: EtcdSnapshotStatus[K] | undefined };
 
 const lastFailure = (
   { status }: EtcdSnapshot,
   { kind, failure }: SnapshotProgress,
 ): EtcdSnapshotStatus['lastFailure'] => (kind === 'succeeded' ? undefined : (failure ?? status?.lastFailure));
 
-const sought: Record<string, Verdict> = {
+const dataNotFoundCondition: Record<string, ConditionState> = {
   Complete: {
     status: 'False',
-    reason: soughtReason,
+    reason: rediscoveryReason,
     message: 'This EtcdSnapshot came back without its status, and its data is not found.',
   },
 };
 
 /** The conditions. By kstatus, a snapshot is Ready when it is complete. `isDeleting`: for `hasDeletionBegun`, also while an attempt has failed. */
-function verdictsOf(
-  { kind, reason }: DataNews,
+function conditionsOf(
+  { kind, reason }: DataPresenceChange,
   message: string,
   hasData: boolean,
   isDeleting: boolean,
-): Record<string, Verdict> {
-  const is = (isSo: boolean, no: string = reason): Verdict => ({
+): Record<string, ConditionState> {
+  const is = (isSo: boolean, no: string = reason): ConditionState => ({
     status: isSo ? 'True' : 'False',
     reason: isSo ? reason : no,
     message,
@@ -128,11 +140,11 @@ function verdictsOf(
   };
 }
 
-const contentOf = ({ manifest, location }: Stored): Partial<EtcdSnapshotStatus> => ({
-  uri: uriOf(location.destination, dataOf(location.manifest, manifest)),
+const manifestFields = ({ manifest, location }: StoredSnapshot): Partial<EtcdSnapshotStatus> => ({
+  uri: uriOf(location.destination, dataObjectName(location.manifest, manifest)),
   location,
-  size: bytes(manifest.object.size),
-  uncompressedSize: bytes(manifest.database.size),
+  size: formatBytes(manifest.object.size),
+  uncompressedSize: formatBytes(manifest.database.size),
   sha256: manifest.object.sha256,
   revision: manifest.revision,
   compactRevision: manifest.compactRevision,
@@ -146,7 +158,7 @@ const contentOf = ({ manifest, location }: Stored): Partial<EtcdSnapshotStatus> 
 });
 
 /** The same status for the current generation. An edit makes a new one, and changes nothing of a finished snapshot. */
-function unchanged({ snapshot: { metadata, status } }: ObservedSnapshot): EtcdSnapshotStatus {
+function withObservedGeneration({ snapshot: { metadata, status } }: ObservedSnapshot): EtcdSnapshotStatus {
   const observedGeneration = metadata?.generation ?? 0;
   const conditions = status?.conditions?.map((condition) => ({ ...condition, observedGeneration }));
   return withoutUndefined<EtcdSnapshotStatus>({ ...status, observedGeneration, conditions });

@@ -1,52 +1,63 @@
 // One observation of an EtcdUser. Its Secret is read by its name, and counts only as far as the cluster confirms it: a tenant can edit it.
-import { accessOf, clusterOfUser } from '../../crd/helpers/access.ts';
+import { resolveUserAccess, clusterOfUser } from '../../crd/helpers/access.ts';
 import { withDefaults } from '../../crd/defaults.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { maxUserBytes } from '../../crd/helpers/accounts.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { etcdUsers } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
-import { isRefusal, KubeError } from '../../errors.ts';
-import { isNamespaceEnding, orAbsent } from '../../kube/absent.ts';
+import { isKubeRejection, KubeError } from '../../errors.ts';
+import { isNamespaceBeingDeleted, orAbsent } from '../../kube/absent.ts';
 import type { Name } from '../../kube/kube.ts';
-import { secrets, type Secret } from '../../kube/objects.ts';
-import { blocksIn, certificateFacts, commonNameIn, isFrom, type CertificateFacts } from '../../pki/certificate.ts';
-import { decode, pairIn } from '../../pki/secret-data.ts';
-import { oncePerObject } from '../../values/memo.ts';
+import { secretKind, type Secret } from '../../kube/objects.ts';
+import {
+  splitPEMCertificates,
+  certificateFacts,
+  certificateCommonName,
+  isSignedByCA,
+  type CertificateFacts,
+} from '../../pki/certificate.ts';
+import { secretFieldText, keyPairOf } from '../../pki/secret-data.ts';
+import { memoizeByObject } from '../../values/memo.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import type { ObservedUser, SecretSeen } from './observed.ts';
-import { offerOf, passwordOf, type UserSources } from './offer.ts';
-import { commonNameOf, openValues, secretLabels, secretNameOf, secretType } from './secret.ts';
+import type { ObservedUser, ObservedUserSecret } from './observed.ts';
+import { readClusterOffer, deriveUserPassword, type UserSources } from './offer.ts';
+import { userCommonNameOf, publicSecretValues, userSecretLabels, userSecretNameOf, userSecretType } from './secret.ts';
 
 /** Reads an EtcdUser and all that it depends on. Undefined if it does not exist, or is being deleted. */
 export async function observeUser(sources: UserSources, at: Required<Name>): Promise<ObservedUser | undefined> {
   const user = await orAbsent(sources.kube.get(etcdUsers, at));
   if (user === undefined) sources.onGone(`${at.namespace}/${at.name}`);
-  return user === undefined || user.metadata?.deletionTimestamp !== undefined ? undefined : around(sources, user);
+  return user === undefined || user.metadata?.deletionTimestamp !== undefined
+    ? undefined
+    : observeUserDependencies(sources, user);
 }
 
 /** All reads besides that of the EtcdUser. */
-export async function around(sources: UserSources, user: EtcdUser): Promise<ObservedUser> {
+export async function observeUserDependencies(sources: UserSources, user: EtcdUser): Promise<ObservedUser> {
   const { namespaces, now } = sources;
-  const alone = { now: now(), user, access: accessOf(user, undefined) };
+  const alone = { now: now(), user, access: resolveUserAccess(user, undefined) };
   if (namespaces.length > 0 && !namespaces.includes(clusterOfUser(user).namespace))
     return { ...alone, isUnwatched: true };
   try {
     return await withSecrets(sources, await withCluster(sources, user));
   } catch (error) {
-    if (!(error instanceof KubeError) || !isRefusal(error)) throw error;
+    if (!(error instanceof KubeError) || !isKubeRejection(error)) throw error;
     return { ...alone, unreadable: error.message };
   }
 }
 
-const complete = oncePerObject((found: EtcdCluster): EtcdCluster => ({ ...found, spec: withDefaults(found.spec) }));
+const withSpecDefaults = memoizeByObject((found: EtcdCluster): EtcdCluster => ({
+  ...found,
+  spec: withDefaults(found.spec),
+}));
 
 async function withCluster(sources: UserSources, user: EtcdUser): Promise<ObservedUser> {
   const found = await sources.clusters.get(clusterOfUser(user));
-  const cluster = found && complete(found);
-  const access = accessOf(user, cluster);
+  const cluster = found && withSpecDefaults(found);
+  const access = resolveUserAccess(user, cluster);
   const isRefused = cluster === undefined || access.refusal !== undefined;
-  const offer = isRefused ? undefined : await offerOf(sources, cluster, user, access);
+  const offer = isRefused ? undefined : await readClusterOffer(sources, cluster, user, access);
   const { namespace = '' } = user.metadata ?? {};
   const bytes = namespace === clusterOfUser(user).namespace ? 0 : sources.budgets.sizes.bytesIn(etcdUsers, namespace);
   const isOversized = bytes > maxUserBytes || undefined;
@@ -55,19 +66,22 @@ async function withCluster(sources: UserSources, user: EtcdUser): Promise<Observ
 
 async function withSecrets(sources: UserSources, o: ObservedUser): Promise<ObservedUser> {
   const { namespace = '' } = o.user.metadata ?? {};
-  const found = await orAbsent(sources.kube.get(secrets, { namespace, name: secretNameOf(o.user) }));
+  const found = await orAbsent(sources.kube.get(secretKind, { namespace, name: userSecretNameOf(o.user) }));
   if (found === undefined)
-    return (await isNamespaceEnding(sources.kube, namespace)) ? { ...o, isNamespaceEnding: true } : o;
-  const [secret, formerSecret] = await Promise.all([secretSeen(sources, o, found), formerOf(sources, o.user)]);
+    return (await isNamespaceBeingDeleted(sources.kube, namespace)) ? { ...o, isNamespaceEnding: true } : o;
+  const [secret, formerSecret] = await Promise.all([
+    observeSecret(sources, o, found),
+    readFormerSecret(sources, o.user),
+  ]);
   return withoutUndefined<ObservedUser>({ ...o, secret, formerSecret });
 }
 
-async function formerOf({ kube }: UserSources, user: EtcdUser): Promise<ObservedUser['formerSecret']> {
+async function readFormerSecret({ kube }: UserSources, user: EtcdUser): Promise<ObservedUser['formerSecret']> {
   const { name } = { ...user.status?.binding };
   const { namespace = '' } = { ...user.metadata };
-  if (name === undefined || name === secretNameOf(user)) return undefined;
-  const found = await orAbsent(kube.get(secrets, { namespace, name }));
-  if (found === undefined || ownerOf(user, found) !== 'ThisUser') return undefined;
+  if (name === undefined || name === userSecretNameOf(user)) return undefined;
+  const found = await orAbsent(kube.get(secretKind, { namespace, name }));
+  if (found === undefined || secretOwnership(user, found) !== 'ThisUser') return undefined;
   const { uid = '', deletionTimestamp } = { ...found.metadata };
   return deletionTimestamp === undefined ? { name, uid } : undefined;
 }
@@ -76,44 +90,46 @@ const isOwner = (user: EtcdUser, { metadata }: Secret): boolean =>
   metadata?.ownerReferences?.some(({ uid }) => uid === user.metadata?.uid) === true;
 
 /** Whose Secret this is: this user's, an earlier one's of the same name, or others'. The status remembers a Secret whose owner somebody has removed. */
-function ownerOf(user: EtcdUser, secret: Secret): SecretSeen['belongsTo'] {
+function secretOwnership(user: EtcdUser, secret: Secret): ObservedUserSecret['belongsTo'] {
   const { uid, labels: its = {}, ownerReferences = [] } = { ...secret.metadata };
   const { name } = { ...user.metadata };
-  if (secret.type !== secretType) return 'Others';
+  if (secret.type !== userSecretType) return 'Others';
   if (isOwner(user, secret) || uid === user.status?.secret?.uid) return 'ThisUser';
   const isOfName = ownerReferences.every((owner) => owner.name === name);
   return isOfName && its[labels.user] === name ? 'EarlierUser' : 'Others';
 }
 
-async function secretSeen(sources: UserSources, o: ObservedUser, secret: Secret): Promise<SecretSeen> {
+async function observeSecret(sources: UserSources, o: ObservedUser, secret: Secret): Promise<ObservedUserSecret> {
   const { user, offer } = o;
   const { uid = '', resourceVersion = '', ownerReferences = [] } = { ...secret.metadata };
   const { data } = secret;
   const turn = offer?.grant?.given?.password;
-  const password = turn && (await passwordOf(sources, user, turn));
-  const open = Object.keys(openValues(user, '', ''));
-  return withoutUndefined<SecretSeen>({
+  const password = turn && (await deriveUserPassword(sources, user, turn));
+  const open = Object.keys(publicSecretValues(user, '', ''));
+  return withoutUndefined<ObservedUserSecret>({
     uid,
     resourceVersion,
-    belongsTo: ownerOf(user, secret),
+    belongsTo: secretOwnership(user, secret),
     ...marksOf(user, secret),
     owners: ownerReferences,
-    values: Object.fromEntries(open.map((key) => [key, decode(data, key)])),
+    values: Object.fromEntries(open.map((key) => [key, secretFieldText(data, key)])),
     keys: Object.keys({ ...data }),
-    hasPassword: password === decode(data, 'password'),
-    certificate: certificateIn(secret, o),
+    hasPassword: password === secretFieldText(data, 'password'),
+    certificate: validCertificateOf(secret, o),
   });
 }
 
-function marksOf(user: EtcdUser, secret: Secret): Pick<SecretSeen, 'isMarked' | 'replacements'> {
+function marksOf(user: EtcdUser, secret: Secret): Pick<ObservedUserSecret, 'isMarked' | 'replacements'> {
   const { labels: its = {}, annotations: notes = {} } = secret.metadata ?? {};
-  const isLabelled = Object.entries(secretLabels(user)).every(([name, value]) => its[name] === value);
+  const isLabelled = Object.entries(userSecretLabels(user)).every(([name, value]) => its[name] === value);
   return { isMarked: isLabelled && isOwner(user, secret), replacements: Number(notes[annotations.replacements]) };
 }
 
-function certificateIn({ data }: Secret, { access, offer }: ObservedUser): CertificateFacts | undefined {
-  const { certificate } = pairIn(data, 'tls') ?? {};
-  if (certificate === undefined || commonNameIn(certificate) !== commonNameOf(access)) return undefined;
-  const isOurs = blocksIn(offer?.authorities ?? '').some((authority) => isFrom(certificate, authority));
+function validCertificateOf({ data }: Secret, { access, offer }: ObservedUser): CertificateFacts | undefined {
+  const { certificate } = keyPairOf(data, 'tls') ?? {};
+  if (certificate === undefined || certificateCommonName(certificate) !== userCommonNameOf(access)) return undefined;
+  const isOurs = splitPEMCertificates(offer?.authorities ?? '').some((authority) =>
+    isSignedByCA(certificate, authority),
+  );
   return isOurs ? certificateFacts(certificate) : undefined;
 }

@@ -1,6 +1,6 @@
 // One observation of an EtcdUser: everything that a decision can use. Keys and passwords are not in it.
-import type { Access } from '../../crd/helpers/access.ts';
-import type { mostAccounts } from '../../crd/helpers/accounts.ts';
+import type { UserAccess } from '../../crd/helpers/access.ts';
+import type { maxAccounts } from '../../crd/helpers/accounts.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import type { Grant } from '../../crd/helpers/grants.ts';
@@ -11,7 +11,7 @@ export interface ObservedUser {
   /** Milliseconds since the epoch: the only clock of a decision. */
   readonly now: number;
   readonly user: EtcdUser;
-  readonly access: Access;
+  readonly access: UserAccess;
   /** This operator does not work in the namespace of the cluster. */
   readonly isUnwatched?: true;
   /** The cluster is in another namespace, and does not read the EtcdUsers of this one: they take too many bytes. */
@@ -20,21 +20,21 @@ export interface ObservedUser {
   readonly unreadable?: string;
   readonly isNamespaceEnding?: true;
   /** Absent for a user that is refused. So no decision can tell a stranger anything about the cluster. */
-  readonly offer?: Offer;
+  readonly offer?: ClusterOffer;
   /** The Secret with the name that the spec asks for. */
-  readonly secret?: SecretSeen;
+  readonly secret?: ObservedUserSecret;
   /** Our Secret under an earlier `secretName`. */
   readonly formerSecret?: { readonly name: string; readonly uid: string };
 }
 
 /** What the cluster provides for this user: its grant, the CAs and the password seed. */
-export interface Offer {
+export interface ClusterOffer {
   /** With all defaults. */
   readonly cluster: EtcdCluster;
   /** Only if it is about the etcd cluster that runs now, and about the name and login that the user has now. */
   readonly grant?: Grant;
   /** The notes have no room for this EtcdUser. */
-  readonly limit?: keyof typeof mostAccounts;
+  readonly limit?: keyof typeof maxAccounts;
   /** The CAs with which clients check the members, as PEM. Empty until the cluster has certificates. */
   readonly authorities: string;
   /** The CA that issues certificates. Absent while members possibly do not trust it, or its key is lost. */
@@ -44,7 +44,7 @@ export interface Offer {
 }
 
 /** The Secret of an EtcdUser, without its key and password. */
-export interface SecretSeen {
+export interface ObservedUserSecret {
   readonly uid: string;
   readonly resourceVersion: string;
   readonly belongsTo: 'ThisUser' | 'EarlierUser' | 'Others';

@@ -1,74 +1,85 @@
 // Reads what a cluster has for an EtcdUser: its notes, its CAs and its seed. All of it is in the namespace of the cluster, out of a tenant's reach.
-import { clusterOfUser, type Access } from '../../crd/helpers/access.ts';
-import { limitReached } from '../../crd/helpers/accounts.ts';
+import { clusterOfUser, type UserAccess } from '../../crd/helpers/access.ts';
+import { accountLimitReached } from '../../crd/helpers/accounts.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
-import { grantsName, readGrants, seedKey, seedName, type Grant } from '../../crd/helpers/grants.ts';
+import {
+  grantsConfigMapName,
+  readGrants,
+  passwordSeedKey,
+  passwordSeedSecretName,
+  type Grant,
+} from '../../crd/helpers/grants.ts';
 import { etcdClusters } from '../../crd/kinds.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
-import { seededPassword } from '../../etcd/seeded-password.ts';
+import { derivePassword } from '../../etcd/seeded-password.ts';
 import type { Name } from '../../kube/kube.ts';
-import { configMaps, secrets, type ConfigMap, type Secret } from '../../kube/objects.ts';
-import { certificateFacts, isFrom, type KeyPair } from '../../pki/certificate.ts';
-import { decode, pairIn } from '../../pki/secret-data.ts';
-import { oncePerKey, oncePerObject } from '../../values/memo.ts';
+import { configMapKind, secretKind, type ConfigMap, type Secret } from '../../kube/objects.ts';
+import { certificateFacts, isSignedByCA, type KeyPair } from '../../pki/certificate.ts';
+import { secretFieldText, keyPairOf } from '../../pki/secret-data.ts';
+import { memoizeByObjectAndKey, memoizeByObject } from '../../values/memo.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { budgetsWithin, type Budgets } from '../runtime/budgets.ts';
-import type { PassSources } from '../runtime/passes.ts';
-import type { Offer } from './observed.ts';
-import { sharedReads, type SharedReads } from './shared-reads.ts';
+import { createNamespaceBudgets, type NamespaceBudgets } from '../runtime/budgets.ts';
+import type { ReconcileSources } from '../runtime/passes.ts';
+import type { ClusterOffer } from './observed.ts';
+import { createReadCache, type ReadCache } from './shared-reads.ts';
 
-interface Surroundings extends PassSources {
+interface UserSourceOptions extends ReconcileSources {
   /** The namespaces that the operator watches. Empty: all. */
   readonly namespaces: readonly string[];
   /** The EtcdUser with this `namespace/name` no longer exists. A watch that was broken does not tell. */
   readonly onGone: (key: string) => void;
   /** Default: no limits. */
-  readonly budgets?: Budgets;
+  readonly budgets?: NamespaceBudgets;
 }
 
 /** What the EtcdUser controller reads from, with short-lived caches. */
-export interface UserSources extends Surroundings {
-  readonly budgets: Budgets;
-  readonly clusters: SharedReads<EtcdCluster>;
-  readonly notes: SharedReads<ConfigMap>;
-  readonly secrets: SharedReads<Secret>;
+export interface UserSources extends UserSourceOptions {
+  readonly budgets: NamespaceBudgets;
+  readonly clusters: ReadCache<EtcdCluster>;
+  readonly notes: ReadCache<ConfigMap>;
+  readonly secrets: ReadCache<Secret>;
 }
 
-export const userSources = ({ kube, now, budgets = budgetsWithin(), ...rest }: Surroundings): UserSources => ({
+export const createUserSources = ({
+  kube,
+  now,
+  budgets = createNamespaceBudgets(),
+  ...rest
+}: UserSourceOptions): UserSources => ({
   ...rest,
   kube,
   now,
   budgets,
-  clusters: sharedReads(kube, etcdClusters, now, budgets.caches.account()),
-  notes: sharedReads(kube, configMaps, now, budgets.caches.account()),
-  secrets: sharedReads(kube, secrets, now, budgets.caches.account()),
+  clusters: createReadCache(kube, etcdClusters, now, budgets.caches.createAccount()),
+  notes: createReadCache(kube, configMapKind, now, budgets.caches.createAccount()),
+  secrets: createReadCache(kube, secretKind, now, budgets.caches.createAccount()),
 });
 
-export const grantsIn = oncePerObject(readGrants);
+export const parseGrantsCached = memoizeByObject(readGrants);
 
-export async function offerOf(
+export async function readClusterOffer(
   sources: UserSources,
   cluster: EtcdCluster,
   user: EtcdUser,
-  access: Access,
-): Promise<Offer> {
+  access: UserAccess,
+): Promise<ClusterOffer> {
   const at = clusterOfUser(user);
-  const notes = await sources.notes.get({ ...at, name: grantsName(at.name) });
+  const notes = await sources.notes.get({ ...at, name: grantsConfigMapName(at.name) });
   const grant = grantOf(notes, cluster, user, access);
   if (grant?.given === undefined)
-    return withoutUndefined<Offer>({
+    return withoutUndefined<ClusterOffer>({
       cluster,
       grant,
-      limit: limitFor(notes, user),
+      limit: reachedLimitFor(notes, user),
       authorities: '',
     });
   const [client, issuer, seed] = await Promise.all([
     sources.secrets.get({ ...at, name: tlsNames(at.name).client }),
-    issuerOf(sources, at),
-    access.login === 'Password' ? sources.secrets.get({ ...at, name: seedName(at.name) }) : undefined,
+    readTrustedIssuer(sources, at),
+    access.login === 'Password' ? sources.secrets.get({ ...at, name: passwordSeedSecretName(at.name) }) : undefined,
   ]);
-  return withoutUndefined<Offer>({
+  return withoutUndefined<ClusterOffer>({
     cluster,
     grant,
     authorities: authoritiesIn(client, cluster),
@@ -77,19 +88,21 @@ export async function offerOf(
   });
 }
 
-function limitFor(notes: ConfigMap | undefined, { metadata }: EtcdUser): Offer['limit'] {
-  const grants = notes === undefined ? [] : grantsIn(notes).grants;
-  return grants.some(({ uid }) => uid === metadata?.uid) ? undefined : limitReached(grants, metadata?.namespace ?? '');
+function reachedLimitFor(notes: ConfigMap | undefined, { metadata }: EtcdUser): ClusterOffer['limit'] {
+  const grants = notes === undefined ? [] : parseGrantsCached(notes).grants;
+  return grants.some(({ uid }) => uid === metadata?.uid)
+    ? undefined
+    : accountLimitReached(grants, metadata?.namespace ?? '');
 }
 
 function grantOf(
   notes: ConfigMap | undefined,
   { status }: EtcdCluster,
   { metadata }: EtcdUser,
-  { user, login }: Access,
+  { user, login }: UserAccess,
 ): Grant | undefined {
-  if (notes === undefined || grantsIn(notes).clusterID !== status?.clusterID) return undefined;
-  return grantsIn(notes).grants.find(
+  if (notes === undefined || parseGrantsCached(notes).clusterID !== status?.clusterID) return undefined;
+  return parseGrantsCached(notes).grants.find(
     (grant) => grant.uid === metadata?.uid && grant.user === user && grant.login === login,
   );
 }
@@ -97,35 +110,35 @@ function grantOf(
 /** The CAs that applications trust, as PEM. The certificates controller decides that, and writes them into the cluster's client Secret. */
 const authoritiesIn = (client: Secret | undefined, cluster: EtcdCluster): string =>
   client?.metadata?.ownerReferences?.some(({ uid }) => uid === cluster.metadata?.uid) === true
-    ? decode(client.data, 'ca.crt')
+    ? secretFieldText(client.data, 'ca.crt')
     : '';
 
-const pairOf = oncePerObject(({ data }: Secret) => pairIn(data, 'tls'));
-const factsOf = oncePerObject(({ certificate }: KeyPair) => certificateFacts(certificate));
-const hasIssued = oncePerKey(({ certificate }: KeyPair, leaf: string) => isFrom(leaf, certificate));
+const pairOf = memoizeByObject(({ data }: Secret) => keyPairOf(data, 'tls'));
+const factsOf = memoizeByObject(({ certificate }: KeyPair) => certificateFacts(certificate));
+const hasIssued = memoizeByObjectAndKey(({ certificate }: KeyPair, leaf: string) => isSignedByCA(leaf, certificate));
 
 /**
  * The client CA, if it has issued the cluster's client certificate. Somebody can write another CA into its Secret. The certificates controller uses a CA only
  * when all members trust it, so this one follows its example.
  */
-export async function issuerOf(sources: UserSources, at: Required<Name>): Promise<KeyPair | undefined> {
+export async function readTrustedIssuer(sources: UserSources, at: Required<Name>): Promise<KeyPair | undefined> {
   const names = tlsNames(at.name);
   const [authority, client] = await Promise.all([
     sources.secrets.get({ ...at, name: names.clientAuthority }),
     sources.secrets.get({ ...at, name: names.client }),
   ]);
   const pair = authority && pairOf(authority);
-  return pair !== undefined && hasIssued(pair, decode(client?.data, 'tls.crt')) ? pair : undefined;
+  return pair !== undefined && hasIssued(pair, secretFieldText(client?.data, 'tls.crt')) ? pair : undefined;
 }
 
 /** Derives the password from the cluster's seed. Undefined if the cluster has another seed than the one with which etcd got the password. */
-export async function passwordOf(
+export async function deriveUserPassword(
   sources: UserSources,
   user: EtcdUser,
   { seed: uid, turn }: { readonly seed: string; readonly turn: number },
 ): Promise<string | undefined> {
   const at = clusterOfUser(user);
-  const found = await sources.secrets.get({ ...at, name: seedName(at.name) });
-  const seed = found?.metadata?.uid === uid ? found.data?.[seedKey] : undefined;
-  return seed === undefined ? undefined : seededPassword(seed, user.metadata?.uid ?? '', turn);
+  const found = await sources.secrets.get({ ...at, name: passwordSeedSecretName(at.name) });
+  const seed = found?.metadata?.uid === uid ? found.data?.[passwordSeedKey] : undefined;
+  return seed === undefined ? undefined : derivePassword(seed, user.metadata?.uid ?? '', turn);
 }

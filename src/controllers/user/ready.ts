@@ -1,15 +1,15 @@
 // The message for an EtcdUser whose login works. Pure.
-import { listedShortly, quoted } from '../../values/sentence.ts';
+import { formatShortList, quoteIfUnusual } from '../../values/sentence.ts';
 import type { ObservedUser } from './observed.ts';
-import { clipped, type State } from './refusals.ts';
-import { secretNameOf } from './secret.ts';
+import { clipText, type UserCondition } from './refusals.ts';
+import { userSecretNameOf } from './secret.ts';
 
 /** The Ready state. A tenant cannot read the cluster, so if its spec names no keys, only this message tells it which ones it has. */
-export function loginWorks({ user, access }: ObservedUser): State {
-  const prefixes = clipped(listedShortly(access.permissions.map(({ prefix = '' }) => quoted(prefix))), 100);
+export function loginWorksState({ user, access }: ObservedUser): UserCondition {
+  const prefixes = clipText(formatShortList(access.permissions.map(({ prefix = '' }) => quoteIfUnusual(prefix))), 100);
   const keys = user.spec.permissions === undefined ? ` Use only keys that start with ${prefixes}.` : '';
   // The prefix matters more than the name of the Secret, which the status has in a field too.
-  const secret = clipped(secretNameOf(user), Math.min(63, 163 - keys.length));
+  const secret = clipText(userSecretNameOf(user), Math.min(63, 163 - keys.length));
   const message = `Applications can log in with Secret ${secret}.${keys}`;
   return { state: 'ready', reason: 'LoginWorks', message };
 }

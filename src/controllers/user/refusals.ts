@@ -1,63 +1,63 @@
 // Why an EtcdUser has no login that works, in messages that lead to the field. Pure.
 // Danger avoided: a tenant learns which clusters other namespaces have. `NotDelegated` quotes only the EtcdUser itself.
-import { clusterOfUser, type Refusal } from '../../crd/helpers/access.ts';
-import { maxUserBytes, mostAccounts } from '../../crd/helpers/accounts.ts';
+import { clusterOfUser, type AccessRefusal } from '../../crd/helpers/access.ts';
+import { maxUserBytes, maxAccounts } from '../../crd/helpers/accounts.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { etcdUsers } from '../../crd/kinds.ts';
 import { isPausedByAnnotation } from '../../crd/labels.ts';
-import { isStandby } from '../../crd/schema/phases.ts';
+import { isStandbyBeforeTakeover } from '../../crd/schema/phases.ts';
 import { reasons } from '../../crd/reasons.ts';
-import { listedShortly, quoted, withFullStop } from '../../values/sentence.ts';
-import { inMiB } from '../../values/size-of.ts';
+import { formatShortList, quoteIfUnusual, withFullStop } from '../../values/sentence.ts';
+import { formatMiB } from '../../values/size-of.ts';
 import type { ObservedUser } from './observed.ts';
-import { secretNameOf } from './secret.ts';
+import { userSecretNameOf } from './secret.ts';
 
 /** The state, reason and message from which the conditions of an EtcdUser are made. */
-export interface State {
+export interface UserCondition {
   /** `stalled`: a person must act. */
   readonly state: 'ready' | 'waiting' | 'stalled';
   readonly reason: string;
   readonly message: string;
 }
 
-export const waiting = (reason: string, message: string): State => ({ state: 'waiting', reason, message });
-const stalled = (reason: string, message: string): State => ({ state: 'stalled', reason, message });
+export const waitingState = (reason: string, message: string): UserCondition => ({ state: 'waiting', reason, message });
+const stalledState = (reason: string, message: string): UserCondition => ({ state: 'stalled', reason, message });
 
 /** Truncates with an ellipsis, so that a message with the longest names still has at most 200 characters. */
-export const clipped = (text: string, most = 63): string =>
+export const clipText = (text: string, most = 63): string =>
   text.length <= most ? text : `${text.slice(0, most - 1)}…`;
 
 /** What keeps the operator from writing anything for this user. */
-export function obstacleOf(o: ObservedUser): State | undefined {
+export function userBlockerOf(o: ObservedUser): UserCondition | undefined {
   const { namespace } = clusterOfUser(o.user);
-  if (o.isNamespaceEnding === true) return waiting('NamespaceDeleting', reasons.NamespaceDeleting.meaning);
+  if (o.isNamespaceEnding === true) return waitingState('NamespaceDeleting', reasons.NamespaceDeleting.meaning);
   if (o.isUnwatched === true)
-    return stalled(
+    return stalledState(
       'NamespaceNotWatched',
       `This operator does not watch namespace ${namespace}. Correct spec.cluster.namespace, or add it to watchNamespaces of the operator.`,
     );
   if (o.unreadable !== undefined)
-    return stalled('Forbidden', `The operator lacks a permission: ${withFullStop(o.unreadable)}`);
+    return stalledState('Forbidden', `The operator lacks a permission: ${withFullStop(o.unreadable)}`);
   const { refusal } = o.access;
   return refusal === undefined
-    ? (oversized(o) ?? pastLimit(o) ?? takenName(o) ?? takenSecret(o))
-    : stalled(refusal.reason, wordsOf(refusal, o));
+    ? (oversizedState(o) ?? tooManyUsersState(o) ?? nameTakenState(o) ?? secretTakenState(o))
+    : stalledState(refusal.reason, formatRefusal(refusal, o));
 }
 
-function wordsOf(refusal: Refusal, { user, access }: ObservedUser): string {
+function formatRefusal(refusal: AccessRefusal, { user, access }: ObservedUser): string {
   if (refusal.reason === 'OutsideDelegation') {
-    const prefixes = clipped(listedShortly(refusal.prefixes.map(quoted)), 80);
+    const prefixes = clipText(formatShortList(refusal.prefixes.map(quoteIfUnusual)), 80);
     return `spec.permissions[${String(refusal.index)}] has keys that the cluster does not delegate to this namespace. Use only keys that start with ${prefixes}.`;
   }
   const { namespace, name } = clusterOfUser(user);
   return {
-    NotDelegated: `No EtcdCluster ${clipped(`${namespace}/${name}`)} delegates keys to this namespace. Correct spec.cluster, or ask its owner for an entry in spec.auth.delegations.`,
+    NotDelegated: `No EtcdCluster ${clipText(`${namespace}/${name}`)} delegates keys to this namespace. Correct spec.cluster, or ask its owner for an entry in spec.auth.delegations.`,
     ClusterNotFound: `This namespace has no EtcdCluster ${name}. Create it, or correct spec.cluster.name and spec.cluster.namespace.`,
     ClusterWithoutTLS: `EtcdCluster ${name} has no TLS for clients. In the cluster, set spec.tls.client.mode to Require and spec.auth.enabled to true.`,
     ClusterWithoutAuthentication: `EtcdCluster ${name} gives each client all rights, so this user gets no login. In the cluster, set spec.auth.enabled to true.`,
     PermissionsMissing: 'The user would have no access to any key. Add an entry to spec.permissions.',
     NameNotAllowed: 'Only an EtcdUser in the namespace of the cluster can choose its name in etcd. Remove spec.name.',
-    NameReserved: `The cluster needs the name ${clipped(access.user)} for its own logins and certificates. Set spec.name to another name.`,
+    NameReserved: `The cluster needs the name ${clipText(access.user)} for its own logins and certificates. Set spec.name to another name.`,
     CertificatesNotAccepted:
       user.status?.login === undefined
         ? 'The cluster does not ask clients for certificates. Set spec.login to Password, or spec.tls.client.requireCertificate of the cluster to true.'
@@ -66,80 +66,80 @@ function wordsOf(refusal: Refusal, { user, access }: ObservedUser): string {
 }
 
 /** Stalls a user whose namespace is too large for the cluster to read. A login that works stays, and its certificate is still renewed. */
-function oversized({ isOversized, offer, user }: ObservedUser): State | undefined {
+function oversizedState({ isOversized, offer, user }: ObservedUser): UserCondition | undefined {
   if (isOversized !== true || offer?.grant?.given?.generation === user.metadata?.generation) return undefined;
-  return stalled(
+  return stalledState(
     'TooManyObjects',
-    `The EtcdUsers of this namespace take more than ${inMiB(maxUserBytes)}, so clusters in other namespaces do not read them. Delete EtcdUsers, or their large annotations.`,
+    `The EtcdUsers of this namespace take more than ${formatMiB(maxUserBytes)}, so clusters in other namespaces do not read them. Delete EtcdUsers, or their large annotations.`,
   );
 }
 
-function pastLimit({ offer }: ObservedUser): State | undefined {
+function tooManyUsersState({ offer }: ObservedUser): UserCondition | undefined {
   if (offer?.limit === undefined) return undefined;
   const whose = offer.limit === 'inNamespace' ? ' from this namespace' : '';
-  return stalled(
+  return stalledState(
     'TooManyUsers',
-    `The cluster has ${String(mostAccounts[offer.limit])} EtcdUsers${whose}, and takes no more. Delete another EtcdUser, or set spec.cluster to another cluster.`,
+    `The cluster has ${String(maxAccounts[offer.limit])} EtcdUsers${whose}, and takes no more. Delete another EtcdUser, or set spec.cluster to another cluster.`,
   );
 }
 
-function takenName({ user, offer }: ObservedUser): State | undefined {
+function nameTakenState({ user, offer }: ObservedUser): UserCondition | undefined {
   const taken = offer?.grant?.taken;
   if (taken === undefined) return undefined;
-  return stalled(
+  return stalledState(
     'NameTaken',
     user.metadata?.namespace === clusterOfUser(user).namespace
-      ? `The cluster has another user or role with the name ${clipped(quoted(taken))}. Set spec.name to another name, or remove the other one.`
-      : `The cluster has another user or role with the name ${clipped(quoted(taken))}. Create the EtcdUser again: it then gets another name.`,
+      ? `The cluster has another user or role with the name ${clipText(quoteIfUnusual(taken))}. Set spec.name to another name, or remove the other one.`
+      : `The cluster has another user or role with the name ${clipText(quoteIfUnusual(taken))}. Create the EtcdUser again: it then gets another name.`,
   );
 }
 
-function takenSecret({ user, secret }: ObservedUser): State | undefined {
-  const name = clipped(secretNameOf(user));
+function secretTakenState({ user, secret }: ObservedUser): UserCondition | undefined {
+  const name = clipText(userSecretNameOf(user));
   if (secret?.belongsTo === 'EarlierUser')
-    return stalled(
+    return stalledState(
       'SecretTaken',
       `Secret ${name} is from an earlier EtcdUser, for example from a backup. Delete the Secret, or set spec.secretName to another name.`,
     );
   if (secret?.belongsTo !== 'Others') return undefined;
   const other = secret.owners.find(({ kind }) => kind === etcdUsers.kind);
-  return stalled(
+  return stalledState(
     'SecretTaken',
     other === undefined
       ? `Secret ${name} belongs to others, and the operator does not change it. Set spec.secretName to another name, or delete the Secret.`
-      : `Secret ${name} belongs to EtcdUser ${clipped(other.name)}. Set spec.secretName to another name.`,
+      : `Secret ${name} belongs to EtcdUser ${clipText(other.name)}. Set spec.secretName to another name.`,
   );
 }
 
-export const secretRefused = (words: string): State =>
-  stalled('SecretRefused', `Kubernetes refuses the Secret, and the operator tries again: ${withFullStop(words)}`);
+export const secretRefusedState = (words: string): UserCondition =>
+  stalledState('SecretRefused', `Kubernetes refuses the Secret, and the operator tries again: ${withFullStop(words)}`);
 
 /** Why no login works now, if the cluster serves no clients. An alarm does not count: it stops only writes. */
-export function outageOf(cluster: EtcdCluster): State | undefined {
+export function clusterOutageOf(cluster: EtcdCluster): UserCondition | undefined {
   const { spec, status } = cluster;
-  if (isStandby(cluster))
-    return waiting('ClusterNotAvailable', 'The cluster is a copy. Logins work after its takeover.');
+  if (isStandbyBeforeTakeover(cluster))
+    return waitingState('ClusterNotAvailable', 'The cluster is a copy. Logins work after its takeover.');
   if (spec.size === 0)
-    return waiting('ClusterHibernated', 'The cluster runs no member. Logins work when its spec.size is above 0.');
+    return waitingState('ClusterHibernated', 'The cluster runs no member. Logins work when its spec.size is above 0.');
   const available = status?.conditions?.find(({ type }) => type === 'Available');
   if (available?.status === 'True' || ['NoSpace', 'Corrupt'].includes(available?.reason ?? '')) return undefined;
-  return waiting(
+  return waitingState(
     'ClusterNotAvailable',
     'The cluster serves no clients now: it starts, has no quorum, or is out of reach. Its status.plan says why.',
   );
 }
 
 /** Why the cluster changes no user now. */
-export function hindranceOf(cluster: EtcdCluster): State | undefined {
+export function clusterBlockerOf(cluster: EtcdCluster): UserCondition | undefined {
   const { auth, tls } = { ...cluster.status };
   if (cluster.spec.paused || isPausedByAnnotation(cluster))
-    return waiting(
+    return waitingState(
       'ClusterPaused',
       'The cluster is paused, so the operator changes no user there. Its owner must remove spec.paused, or the annotation etcdoperator.dev/paused.',
     );
-  const outage = outageOf(cluster);
+  const outage = clusterOutageOf(cluster);
   if (outage !== undefined || auth?.enabled === true) return outage;
   return ['Allow', 'Require'].includes(tls?.clientMode ?? '')
-    ? waiting('WaitingForAuthentication', 'The user gets its login when authentication is on in etcd.')
-    : waiting('WaitingForTLS', 'The members restart to use TLS. The user gets its login afterwards.');
+    ? waitingState('WaitingForAuthentication', 'The user gets its login when authentication is on in etcd.')
+    : waitingState('WaitingForTLS', 'The members restart to use TLS. The user gets its login afterwards.');
 }

@@ -1,14 +1,15 @@
 // The Secret of an EtcdUser, with the names that servicebinding.io gives its entries. Pure.
-import { clusterOfUser, type Access } from '../../crd/helpers/access.ts';
+import { clusterOfUser, type UserAccess } from '../../crd/helpers/access.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { labels } from '../../crd/labels.ts';
 import { clientPort } from '../../etcd/arguments.ts';
 
-export const secretType = 'servicebinding.io/etcd';
+export const userSecretType = 'servicebinding.io/etcd';
 
-export const secretNameOf = ({ metadata, spec }: EtcdUser): string => spec.secretName ?? `${metadata?.name ?? ''}-etcd`;
+export const userSecretNameOf = ({ metadata, spec }: EtcdUser): string =>
+  spec.secretName ?? `${metadata?.name ?? ''}-etcd`;
 
-export const secretLabels = ({ metadata }: EtcdUser): Record<string, string> => ({
+export const userSecretLabels = ({ metadata }: EtcdUser): Record<string, string> => ({
   [labels.managedBy]: 'etcd-operator',
   [labels.user]: metadata?.name ?? '',
 });
@@ -17,7 +18,7 @@ export const secretLabels = ({ metadata }: EtcdUser): Record<string, string> => 
  * The entries of the Secret that are not confidential. The host is the client Service, which outlives each member. Its name has no DNS domain: a certificate
  * from another issuer must have only this form. `authorities`: as PEM.
  */
-export function openValues(user: EtcdUser, username: string, authorities: string): Record<string, string> {
+export function publicSecretValues(user: EtcdUser, username: string, authorities: string): Record<string, string> {
   const { namespace, name } = clusterOfUser(user);
   const [host, port] = [`${name}-client.${namespace}.svc`, String(clientPort)];
   const uri = `https://${host}:${port}`;
@@ -25,5 +26,5 @@ export function openValues(user: EtcdUser, username: string, authorities: string
 }
 
 /** The common name of the user's certificate. None beside a password: etcd takes a common name as a user, and its JSON gateway refuses one. */
-export const commonNameOf = ({ login, user }: Access): string | undefined =>
+export const userCommonNameOf = ({ login, user }: UserAccess): string | undefined =>
   login === 'Certificate' ? user : undefined;

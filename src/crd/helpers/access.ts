@@ -1,28 +1,28 @@
 // What an EtcdUser is allowed to get from its cluster, by their specs alone. Pure.
 // The rule of the cluster, the status of the EtcdUser and the plugin all ask here, so they never differ.
-import { rangeOfKey, rangeOfPrefix, type KeyRange } from '../../etcd/auth.ts';
-import { isWithin } from '../../etcd/ranges.ts';
-import { reservedNames } from './accounts.ts';
+import { rangeOfKey, rangeOfPrefix, type AuthKeyRange } from '../../etcd/auth.ts';
+import { isRangeCovered } from '../../etcd/ranges.ts';
+import { reservedUserNames } from './accounts.ts';
 import type { EtcdCluster } from '../schema/etcdcluster.ts';
-import type { EtcdUser, EtcdUserSpec, Login } from '../schema/etcduser.ts';
+import type { EtcdUser, EtcdUserSpec, LoginMethod } from '../schema/etcduser.ts';
 
-export type Permission = NonNullable<EtcdUserSpec['permissions']>[number];
+export type UserPermission = NonNullable<EtcdUserSpec['permissions']>[number];
 
-export type Refusal =
+export type AccessRefusal =
   /** From another namespace, this is also the answer if the cluster does not exist. Otherwise names of clusters would leak. */
   | { readonly reason: 'NotDelegated' }
   | { readonly reason: 'ClusterNotFound' | 'ClusterWithoutTLS' | 'ClusterWithoutAuthentication' }
   | { readonly reason: 'PermissionsMissing' | 'NameNotAllowed' | 'NameReserved' | 'CertificatesNotAccepted' }
   | { readonly reason: 'OutsideDelegation'; readonly index: number; readonly prefixes: readonly string[] };
 
-export interface Access {
+export interface UserAccess {
   /** The name in etcd. */
   readonly user: string;
-  readonly login: Login;
+  readonly login: LoginMethod;
   /** What the spec asks for, as far as the cluster allows it. */
-  readonly permissions: readonly Permission[];
+  readonly permissions: readonly UserPermission[];
   /** The user gets nothing new meanwhile. Of what it has, only `permissions` stay. */
-  readonly refusal?: Refusal;
+  readonly refusal?: AccessRefusal;
 }
 
 export const clusterOfUser = ({ metadata, spec }: EtcdUser): { readonly namespace: string; readonly name: string } => ({
@@ -30,51 +30,52 @@ export const clusterOfUser = ({ metadata, spec }: EtcdUser): { readonly namespac
   name: spec.cluster.name,
 });
 
-const isAtHome = (user: EtcdUser): boolean => clusterOfUser(user).namespace === (user.metadata?.namespace ?? '');
+const isInClusterNamespace = (user: EtcdUser): boolean =>
+  clusterOfUser(user).namespace === (user.metadata?.namespace ?? '');
 
 /**
  * What the cluster allows the EtcdUser: its name in etcd, login method and permissions, or why it is refused. `cluster`: the one that the user names, if it
  * exists.
  */
-export function accessOf(user: EtcdUser, cluster: EtcdCluster | undefined): Access {
+export function resolveUserAccess(user: EtcdUser, cluster: EtcdCluster | undefined): UserAccess {
   const isAsked = cluster?.spec.tls?.client.requireCertificate !== false;
   const login = chosenLogin(user) ?? (isAsked ? 'Certificate' : 'Password');
-  const allowed = isAtHome(user) ? atHome(user, cluster) : elsewhere(user, cluster);
+  const allowed = isInClusterNamespace(user) ? sameNamespaceAccess(user, cluster) : delegatedAccess(user, cluster);
   const access = { user: nameInEtcd(user), login, ...allowed };
   return login === 'Certificate' && !isAsked ? { refusal: { reason: 'CertificatesNotAccepted' }, ...access } : access;
 }
 
-const chosenLogin = ({ spec, status }: EtcdUser): Login | undefined => status?.login ?? spec.login;
+const chosenLogin = ({ spec, status }: EtcdUser): LoginMethod | undefined => status?.login ?? spec.login;
 
 /** The user's name in etcd. Neither a namespace nor an object has `_` in its name, so no two EtcdUsers of other namespaces share one. */
 function nameInEtcd(user: EtcdUser): string {
   const { namespace = '', name = '', uid = '' } = user.metadata ?? {};
-  return isAtHome(user) ? (user.spec.name ?? name) : `${namespace}_${name}_${uid.slice(0, 5)}`;
+  return isInClusterNamespace(user) ? (user.spec.name ?? name) : `${namespace}_${name}_${uid.slice(0, 5)}`;
 }
 
-type Allowed = Pick<Access, 'permissions' | 'refusal'>;
+type AllowedPermissions = Pick<UserAccess, 'permissions' | 'refusal'>;
 
-function atHome(user: EtcdUser, cluster: EtcdCluster | undefined): Allowed {
+function sameNamespaceAccess(user: EtcdUser, cluster: EtcdCluster | undefined): AllowedPermissions {
   const { permissions = [] } = user.spec;
   if (cluster === undefined) return { permissions: [], refusal: { reason: 'ClusterNotFound' } };
-  if (reservedNames.includes(nameInEtcd(user))) return { permissions: [], refusal: { reason: 'NameReserved' } };
-  const reason = lackOf(cluster) ?? (permissions.length === 0 ? 'PermissionsMissing' : undefined);
+  if (reservedUserNames.includes(nameInEtcd(user))) return { permissions: [], refusal: { reason: 'NameReserved' } };
+  const reason = missingPrerequisiteOf(cluster) ?? (permissions.length === 0 ? 'PermissionsMissing' : undefined);
   return reason === undefined ? { permissions } : { permissions, refusal: { reason } };
 }
 
-function lackOf({
+function missingPrerequisiteOf({
   spec: { tls, auth },
 }: EtcdCluster): 'ClusterWithoutTLS' | 'ClusterWithoutAuthentication' | undefined {
   if ((tls?.client.mode ?? 'Disabled') === 'Disabled') return 'ClusterWithoutTLS';
   return auth?.enabled === true ? undefined : 'ClusterWithoutAuthentication';
 }
 
-function elsewhere({ metadata, spec }: EtcdUser, cluster: EtcdCluster | undefined): Allowed {
+function delegatedAccess({ metadata, spec }: EtcdUser, cluster: EtcdCluster | undefined): AllowedPermissions {
   const prefixes = cluster === undefined ? [] : delegatedPrefixes(cluster, metadata?.namespace ?? '');
   if (prefixes.length === 0) return { permissions: [], refusal: { reason: 'NotDelegated' } };
-  const asked = spec.permissions ?? prefixes.map((prefix): Permission => ({ access: 'ReadWrite', prefix }));
+  const asked = spec.permissions ?? prefixes.map((prefix): UserPermission => ({ access: 'ReadWrite', prefix }));
   const delegated = prefixes.map((prefix) => rangeOfPrefix(prefix));
-  const permissions = asked.filter((each) => isWithin(rangeOf(each), delegated));
+  const permissions = asked.filter((each) => isRangeCovered(permissionRangeOf(each), delegated));
   const index = asked.findIndex((each) => !permissions.includes(each));
   if (index >= 0) return { permissions, refusal: { reason: 'OutsideDelegation', index, prefixes } };
   if (spec.name !== undefined) return { permissions, refusal: { reason: 'NameNotAllowed' } };
@@ -84,11 +85,11 @@ function elsewhere({ metadata, spec }: EtcdUser, cluster: EtcdCluster | undefine
 export function delegatedPrefixes(cluster: EtcdCluster, namespace: string): readonly string[] {
   const matches = (pattern: string) =>
     pattern.endsWith('*') ? namespace.startsWith(pattern.slice(0, -1)) : pattern === namespace;
-  const prefixes = (lackOf(cluster) === undefined ? (cluster.spec.auth?.delegations ?? []) : [])
+  const prefixes = (missingPrerequisiteOf(cluster) === undefined ? (cluster.spec.auth?.delegations ?? []) : [])
     .filter(({ namespaces, prefix }) => prefix !== '' && namespaces.some(matches))
     .map(({ prefix }) => prefix.replaceAll('{namespace}', namespace));
   return [...new Set(prefixes)];
 }
 
-export const rangeOf = ({ key, rangeEnd, prefix = '' }: Permission): KeyRange =>
+export const permissionRangeOf = ({ key, rangeEnd, prefix = '' }: UserPermission): AuthKeyRange =>
   key === undefined ? rangeOfPrefix(prefix) : rangeOfKey(key, rangeEnd);

@@ -1,12 +1,12 @@
 // The ConfigMap that keeps the settings of agents after their cluster is deleted: its name, and the restriction of destinations in it. Pure.
 import type { Name } from '../../kube/kube.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
-import { jsonIn } from '../../values/json.ts';
-import type { Restriction } from './destination-policy.ts';
+import { tryParseJSON } from '../../values/json.ts';
+import type { DestinationRestriction } from './destination-policy.ts';
 import type { EtcdClusterSpec } from '../schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../schema/etcdsnapshot.ts';
 
-export const settingsAt = ({ metadata, spec }: EtcdSnapshot): Required<Name> => ({
+export const agentSettingsRefOf = ({ metadata, spec }: EtcdSnapshot): Required<Name> => ({
   namespace: metadata?.namespace ?? '',
   name: `${spec.clusterName}-agent-settings`,
 });
@@ -21,8 +21,8 @@ export const restrictionText = ({ backup }: Pick<EtcdClusterSpec, 'backup'>): st
   backup?.restrictDestination === true ? `${JSON.stringify(backup.destination ?? null, undefined, 2)}\n` : undefined;
 
 /** The destination restriction in the retained ConfigMap. A text that is no destination allows none. */
-export function keptRestrictions(kept: ConfigMap | undefined): readonly Restriction[] {
+export function retainedRestrictionsOf(kept: ConfigMap | undefined): readonly DestinationRestriction[] {
   const text = kept?.data?.[restrictionKey];
   const owner = `ConfigMap ${kept?.metadata?.name ?? ''}`;
-  return text === undefined ? [] : [{ owner, destination: Object(jsonIn(text)) }];
+  return text === undefined ? [] : [{ owner, destination: Object(tryParseJSON(text)) }];
 }

@@ -2,7 +2,7 @@
 import type { EtcdSnapshot } from '../schema/etcdsnapshot.ts';
 
 /** Of a complete snapshot, only what a choice among many needs. The others are few, and stay whole. */
-export function briefSnapshot(snapshot: EtcdSnapshot): EtcdSnapshot {
+export function trimSnapshotForList(snapshot: EtcdSnapshot): EtcdSnapshot {
   if (snapshot.status?.result !== 'Succeeded') return snapshot;
   const { managedFields: _, ...metadata } = snapshot.metadata ?? {};
   const { conditions = [], message: __, uri: ___, sha256: ____, ...status } = snapshot.status;

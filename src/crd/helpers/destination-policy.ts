@@ -5,10 +5,10 @@ import type { Destination } from '../schema/destination.ts';
 import type { EtcdCluster } from '../schema/etcdcluster.ts';
 import type { EtcdSnapshot, EtcdSnapshotSpec } from '../schema/etcdsnapshot.ts';
 import type { Restore } from '../schema/restore.ts';
-import { same } from '../../values/same.ts';
+import { deepEqual } from '../../values/same.ts';
 
 /** The only destination and recipients that one cluster allows. */
-export interface Restriction {
+export interface DestinationRestriction {
   /** The object that has the setting, such as `EtcdCluster shop`. */
   readonly owner: string;
   /** Absent: no destination is allowed. */
@@ -17,7 +17,7 @@ export interface Restriction {
 }
 
 /** What the author of an object has chosen. An absent field comes from the cluster. */
-export interface Request {
+export interface DestinationRequest {
   readonly destination?: Destination | undefined;
   readonly encryption?: EtcdSnapshotSpec['encryption'] | undefined;
   /** Whole names of objects or folders in the store. */
@@ -25,13 +25,13 @@ export interface Request {
 }
 
 export interface Violation {
-  readonly field: keyof Request;
+  readonly field: keyof DestinationRequest;
   /** For the middle of a message. */
   readonly cause: string;
 }
 
 /** The destination restriction of a cluster. Empty if the cluster allows everything. */
-export function restrictionsOf({ metadata, spec }: EtcdCluster): readonly Restriction[] {
+export function restrictionsOf({ metadata, spec }: EtcdCluster): readonly DestinationRestriction[] {
   const { restrictDestination, destination, encryption } = spec.backup ?? {};
   return restrictDestination === true
     ? [{ owner: `EtcdCluster ${metadata?.name ?? ''}`, destination, encryption }]
@@ -39,34 +39,38 @@ export function restrictionsOf({ metadata, spec }: EtcdCluster): readonly Restri
 }
 
 /** Why the request is not allowed. Undefined if there is no restriction, or if one of them allows the whole request. */
-export function violationOf(restrictions: readonly Restriction[], request: Request): Violation | undefined {
+export function violationOf(
+  restrictions: readonly DestinationRestriction[],
+  request: DestinationRequest,
+): Violation | undefined {
   const violations = restrictions.map((restriction) => violationOfOne(restriction, request));
   return violations.includes(undefined) ? undefined : violations[0];
 }
 
-function violationOfOne({ owner, ...own }: Restriction, request: Request): Violation | undefined {
+function violationOfOne({ owner, ...own }: DestinationRestriction, request: DestinationRequest): Violation | undefined {
   const { destination, encryption, paths = [] } = request;
-  const allowing = (field: keyof Request, what: string): Violation => ({
+  const allowing = (field: keyof DestinationRequest, what: string): Violation => ({
     field,
     cause: `restrictDestination of ${owner} allows only ${what}`,
   });
-  if (destination !== undefined && !same(destination, own.destination))
+  if (destination !== undefined && !deepEqual(destination, own.destination))
     return allowing('destination', 'its own destination');
-  if (encryption !== undefined && !same(recipientsOf(request), recipientsOf(own)))
+  if (encryption !== undefined && !deepEqual(recipientsOf(request), recipientsOf(own)))
     return allowing('encryption', 'its own recipients');
-  const isInside = paths.every((path) => isBelow(path, own.destination?.prefix));
+  const isInside = paths.every((path) => isUnderPrefix(path, own.destination?.prefix));
   return isInside ? undefined : allowing('paths', 'names below its prefix');
 }
 
-const recipientsOf = ({ encryption }: Request): readonly string[] => [...new Set(encryption?.recipients)].toSorted();
+const recipientsOf = ({ encryption }: DestinationRequest): readonly string[] =>
+  [...new Set(encryption?.recipients)].toSorted();
 
 /** Whether the path is below the prefix, without `..`. Volumes, proxies and some stores resolve `..`, and URL parsers read a backslash as a slash. */
-const isBelow = (path: string, prefix: string | undefined): boolean =>
+const isUnderPrefix = (path: string, prefix: string | undefined): boolean =>
   (prefix === undefined || path.startsWith(`${prefix}/`)) && !path.split(/[\\/]/).includes('..');
 
 /** Why a restore with `source: Location` is not allowed. Only `manifest` includes the prefix. */
 export function violationOfRestore(
-  restrictions: readonly Restriction[],
+  restrictions: readonly DestinationRestriction[],
   restore: Restore | undefined,
 ): Violation | undefined {
   if (restore?.location === undefined) return undefined;

@@ -1,10 +1,10 @@
 // The grants of a cluster: a ConfigMap that records its EtcdUsers. The rule of the cluster writes it, and the controller of EtcdUsers reads it. Pure.
 import type { ConfigMap } from '../../kube/objects.ts';
-import { jsonIn } from '../../values/json.ts';
+import { tryParseJSON } from '../../values/json.ts';
 import { isRecord } from '../../values/same.ts';
-import type { Login } from '../schema/etcduser.ts';
+import type { LoginMethod } from '../schema/etcduser.ts';
 
-export const grantsName = (cluster: string): string => `${cluster}-grants`;
+export const grantsConfigMapName = (cluster: string): string => `${cluster}-grants`;
 
 /** The key of the ConfigMap, with `Grants` as JSON. */
 export const grantsKey = 'grants';
@@ -23,34 +23,34 @@ export interface Grant {
   readonly name: string;
   /** `UserAccess.user`. */
   readonly user: string;
-  readonly login: Login;
+  readonly login: LoginMethod;
   /** etcd or the spec of the cluster has another user with this name. The EtcdUser has got nothing. */
   readonly taken?: string;
   /** Noted afterwards: etcd has the user with its permissions, and authentication is on. */
-  readonly given?: Given;
+  readonly given?: GrantedState;
   /** What was given before a restore, or before authentication was turned off. The rule sets the same passwords again. */
-  readonly earlier?: Given;
+  readonly earlier?: GrantedState;
 }
 
 /** What etcd has been given for an EtcdUser: which generation of its spec, and which passwords. */
-export interface Given {
+export interface GrantedState {
   /** Of the EtcdUser. */
   readonly generation: number;
   /** `status.replacements` of the EtcdUser, as far as the rule has followed it. */
   readonly replacements: number;
   /** For the login `Password`. */
-  readonly password?: Turn;
+  readonly password?: PasswordGeneration;
   /** The other user of etcd, whose password still works. */
-  readonly former?: Turn;
+  readonly former?: PasswordGeneration;
   /** Since when the status of the EtcdUser has the newer user; milliseconds since the epoch. */
   readonly shownAt?: number;
 }
 
 /** How long `former` works after the Secret has got the newer user. */
-export const overlapMs = 3_600_000;
+export const passwordOverlapMs = 3_600_000;
 
 /** The user name of one password, and the inputs from which the password is derived. */
-export interface Turn {
+export interface PasswordGeneration {
   readonly username: string;
   /** Twice the number of replacements, and one more for the second user. */
   readonly turn: number;
@@ -59,31 +59,33 @@ export interface Turn {
 }
 
 /** The Secret from which all passwords of EtcdUsers are derived. So etcd has a password before the application sees it, and again after a restore. */
-export const seedName = (cluster: string): string => `${cluster}-password-seed`;
-export const seedKey = 'seed';
+export const passwordSeedSecretName = (cluster: string): string => `${cluster}-password-seed`;
+export const passwordSeedKey = 'seed';
 
 /** Parses the ConfigMap. A damaged one gives no grants, and an empty cluster ID. */
 export function readGrants({ data }: ConfigMap): Grants {
-  const notes = jsonIn(data?.[grantsKey]);
+  const notes = tryParseJSON(data?.[grantsKey]);
   return areGrants(notes) ? { clusterID: notes.clusterID, grants: notes.grants } : { clusterID: '', grants: [] };
 }
 
 type Fields = Record<string, unknown>;
 
-const hasAll = (value: unknown, type: 'string' | 'number', ...fields: readonly string[]): value is Fields =>
+const hasFieldsOfType = (value: unknown, type: 'string' | 'number', ...fields: readonly string[]): value is Fields =>
   isRecord(value) && fields.every((field) => typeof value[field] === type);
 
 const areGrants = (value: unknown): value is Grants =>
-  hasAll(value, 'string', 'clusterID') && Array.isArray(value['grants']) && value['grants'].every(isGrant);
+  hasFieldsOfType(value, 'string', 'clusterID') && Array.isArray(value['grants']) && value['grants'].every(isGrant);
 
 const isGrant = (value: unknown): value is Grant =>
-  hasAll(value, 'string', 'uid', 'namespace', 'name', 'user') &&
+  hasFieldsOfType(value, 'string', 'uid', 'namespace', 'name', 'user') &&
   (value['login'] === 'Certificate' || value['login'] === 'Password') &&
-  [value['given'], value['earlier']].every((given) => given === undefined || isGiven(given));
+  [value['given'], value['earlier']].every((given) => given === undefined || isGrantedState(given));
 
-const isGiven = (value: unknown): boolean =>
-  hasAll(value, 'number', 'generation', 'replacements') &&
+const isGrantedState = (value: unknown): boolean =>
+  hasFieldsOfType(value, 'number', 'generation', 'replacements') &&
   ['undefined', 'number'].includes(typeof value['shownAt']) &&
   [value['password'], value['former']].every(
-    (turn) => turn === undefined || (hasAll(turn, 'string', 'username', 'seed') && hasAll(turn, 'number', 'turn')),
+    (turn) =>
+      turn === undefined ||
+      (hasFieldsOfType(turn, 'string', 'username', 'seed') && hasFieldsOfType(turn, 'number', 'turn')),
   );

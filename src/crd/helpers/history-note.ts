@@ -1,9 +1,9 @@
 // What the controller of histories knows about a cluster, as it publishes that in a ConfigMap. The controller of clusters copies it into the
 // status, so the status has one writer. Pure.
 import type { ConfigMap } from '../../kube/objects.ts';
-import { jsonIn } from '../../values/json.ts';
+import { tryParseJSON } from '../../values/json.ts';
 import { isRecord } from '../../values/same.ts';
-import type { Verdict } from '../conditions.ts';
+import type { ConditionState } from '../conditions.ts';
 import type { BackupStatus } from '../schema/history.ts';
 
 export interface HistoryNote {
@@ -11,7 +11,7 @@ export interface HistoryNote {
   readonly at: number;
   readonly backup: BackupStatus;
   /** What the history contributes to the condition BackedUp. */
-  readonly verdict: Verdict;
+  readonly verdict: ConditionState;
   /** The store says that another cluster has taken over. In the form of the annotation `replaced-by`. */
   readonly replacedBy?: string;
   /** A recorder Pod exists, possibly terminating, that this operator would not create. Absent in the notes of earlier releases. */
@@ -23,11 +23,11 @@ export const historyNoteName = (cluster: string): string => `${cluster}-history`
 export const historyNoteKey = 'history.json';
 
 /** The controller writes the note this often, also if nothing has changed. So an old note tells that the controller cannot work. */
-export const historyNoteMs = 60_000;
+export const historyNoteIntervalMs = 60_000;
 
 /** Parses the note in the ConfigMap. Undefined if somebody has damaged it: the controller then writes it again. */
-export function historyNoteIn(configMap: ConfigMap | undefined): HistoryNote | undefined {
-  const note = jsonIn(configMap?.data?.[historyNoteKey]);
+export function parseHistoryNote(configMap: ConfigMap | undefined): HistoryNote | undefined {
+  const note = tryParseJSON(configMap?.data?.[historyNoteKey]);
   return isNote(note) ? note : undefined;
 }
 

@@ -1,2 +1,2 @@
 /** How many of the newest interruptions, late spans, and spans that need a newer version `status.backup` lists. */
-export const listedSpans = 16;
+export const maxListedSpans = 16;

@@ -1,7 +1,7 @@
 // Which EtcdOperation a note in the status of a cluster is about. Pure.
 // Danger avoided: an operation is deleted and applied again with another spec, and the new one gets the work or the result of the old one.
-import { same } from '../../values/same.ts';
-import { isMadeSince, milliseconds } from '../../values/time.ts';
+import { deepEqual } from '../../values/same.ts';
+import { isCreatedAfter, parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { EtcdOperation } from '../schema/etcdoperation.ts';
 import type { Restore } from '../schema/restore.ts';
@@ -20,11 +20,11 @@ export interface OperationIdentity {
   readonly acceptedAt?: number;
 }
 
-export const identityOf = ({ metadata, status }: EtcdOperation): OperationIdentity => ({
+export const operationIdentityOf = ({ metadata, status }: EtcdOperation): OperationIdentity => ({
   operation: metadata?.name ?? '',
   uid: metadata?.uid,
-  createdAt: milliseconds(metadata?.creationTimestamp ?? ''),
-  ...(status?.startTime === undefined ? {} : { acceptedAt: milliseconds(status.startTime) }),
+  createdAt: parseTimeMs(metadata?.creationTimestamp ?? ''),
+  ...(status?.startTime === undefined ? {} : { acceptedAt: parseTimeMs(status.startTime) }),
 });
 
 /** Names the EtcdOperation that a part of the status is for. Empty if the spec of the cluster has asked. An older operator has written only the name. */
@@ -33,7 +33,7 @@ export interface OperationNote {
   readonly operationUID?: string;
 }
 
-export const noteFor = (asking: OperationIdentity | undefined): OperationNote =>
+export const operationNoteFor = (asking: OperationIdentity | undefined): OperationNote =>
   withoutUndefined<OperationNote>({ operation: asking?.operation, operationUID: asking?.uid });
 
 /** Whether the note is about this operation. `fits`: what else must be so for a note without a UID. */
@@ -49,7 +49,7 @@ export function isOwnRestore(
   asking: OperationIdentity & { readonly restore: Restore | undefined },
   claimCreatedAt = Infinity,
 ): boolean {
-  const fits = same(note.bootstrap.restore, asking.restore) && !isMadeSince(asking.createdAt, claimCreatedAt);
+  const fits = deepEqual(note.bootstrap.restore, asking.restore) && !isCreatedAfter(asking.createdAt, claimCreatedAt);
   return isNoteOf(note, asking, fits);
 }
 
@@ -59,8 +59,8 @@ export function isOwnRestore(
  */
 export function isOwnRecovery(note: RecoveryStatus, asking: OperationIdentity): boolean {
   const existedAt = Math.min(asking.createdAt, asking.acceptedAt ?? Infinity);
-  return isNoteOf(note, asking, !isMadeSince(existedAt, milliseconds(note.time)));
+  return isNoteOf(note, asking, !isCreatedAfter(existedAt, parseTimeMs(note.time)));
 }
 
 export const isOwnSwitch = (note: SwitchStatus, asking: OperationIdentity): boolean =>
-  isNoteOf(note, asking, milliseconds(note.askedTime) === asking.createdAt);
+  isNoteOf(note, asking, parseTimeMs(note.askedTime) === asking.createdAt);

@@ -2,10 +2,10 @@
 // and its work would be done a second time. This file tells the two apart. Pure.
 // Why by these signs: docs/decisions/0024-objects-that-come-back.md
 import type { KubeObject } from '../../kube/objects.ts';
-import { same } from '../../values/same.ts';
-import { milliseconds } from '../../values/time.ts';
+import { deepEqual } from '../../values/same.ts';
+import { parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { jsonIn } from '../../values/json.ts';
+import { tryParseJSON } from '../../values/json.ts';
 import type { Destination } from '../schema/destination.ts';
 import type { EtcdSnapshot } from '../schema/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../schema/etcdsnapshotschedule.ts';
@@ -13,50 +13,52 @@ import { annotations, labels, snapshotFinalizer } from '../labels.ts';
 import type { Condition } from '../schema/status.ts';
 
 /** The original object, on which the operator has worked before a backup tool restored it. */
-export interface Origin {
+export interface ObjectOrigin {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
-  readonly location?: Place;
+  readonly location?: StoredLocation;
 }
 
 /** Where a snapshot's data is. Without the ServiceAccount: the author of an annotation must not choose the identity of a Pod. */
-interface Place {
+interface StoredLocation {
   readonly destination: Destination;
   readonly manifest: string;
 }
 
 /** The value of the origin annotation that the object needs. Undefined: it has it. */
-export function missingNote({ metadata }: KubeObject, location?: Place): string | undefined {
+export function originAnnotationToWrite({ metadata }: KubeObject, location?: StoredLocation): string | undefined {
   const { namespace, name, uid, annotations: notes = {} } = metadata ?? {};
-  const noted = originIn({ namespace, name, uid, location });
-  return same(originIn(parsed(notes[annotations.origin])), noted) ? undefined : JSON.stringify(noted);
+  const noted = parseOrigin({ namespace, name, uid, location });
+  return deepEqual(parseOrigin(parseAnnotationObject(notes[annotations.origin])), noted)
+    ? undefined
+    : JSON.stringify(noted);
 }
 
-const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
+const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
 
 /** The annotation of `kubectl apply`, reduced to what `notedOrigin` reads. Empty unless it has an exported object. */
 export function exportedOrigin(notes: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   const origin = originInExport(notes);
   if (origin === undefined) return {};
   const { location, ...metadata } = origin;
-  return { [lastApplied]: JSON.stringify({ metadata, status: { location } }) };
+  return { [lastAppliedAnnotation]: JSON.stringify({ metadata, status: { location } }) };
 }
 
-function originInExport(notes: Readonly<Record<string, string>>): Origin | undefined {
-  const { metadata, status } = parsed(notes[lastApplied]);
+function originInExport(notes: Readonly<Record<string, string>>): ObjectOrigin | undefined {
+  const { metadata, status } = parseAnnotationObject(notes[lastAppliedAnnotation]);
   const { location, incompleteLocation } = Object(status);
-  return originIn({ ...Object(metadata), location: location ?? incompleteLocation });
+  return parseOrigin({ ...Object(metadata), location: location ?? incompleteLocation });
 }
 
 /** The origin by our annotation, or by what `kubectl apply` has kept of an exported object. */
-function notedOrigin({ metadata }: KubeObject): Origin | undefined {
+function notedOrigin({ metadata }: KubeObject): ObjectOrigin | undefined {
   const notes = metadata?.annotations ?? {};
-  return originIn(parsed(notes[annotations.origin])) ?? originInExport(notes);
+  return parseOrigin(parseAnnotationObject(notes[annotations.origin])) ?? originInExport(notes);
 }
 
 /** The recorded origin of the object. Undefined also if somebody has used the object as a template for one with another name. */
-export function originOf(object: KubeObject): Origin | undefined {
+export function originOf(object: KubeObject): ObjectOrigin | undefined {
   const origin = notedOrigin(object);
   const { name = '' } = object.metadata ?? {};
   // An export has the new name, if somebody has changed it. The name in the store is still the old one.
@@ -64,27 +66,40 @@ export function originOf(object: KubeObject): Origin | undefined {
   return isSame ? origin : undefined;
 }
 
-function originIn({ namespace = '', name, uid, location }: Readonly<Record<string, unknown>>): Origin | undefined {
+function parseOrigin({
+  namespace = '',
+  name,
+  uid,
+  location,
+}: Readonly<Record<string, unknown>>): ObjectOrigin | undefined {
   if (typeof namespace !== 'string' || typeof name !== 'string' || typeof uid !== 'string') return undefined;
   const { destination, manifest } = Object(location);
   const isPlace = typeof manifest === 'string' && typeof Object(destination).type === 'string';
-  return withoutUndefined<Origin>({ namespace, name, uid, location: isPlace ? { destination, manifest } : undefined });
+  return withoutUndefined<ObjectOrigin>({
+    namespace,
+    name,
+    uid,
+    location: isPlace ? { destination, manifest } : undefined,
+  });
 }
 
 /** Parses an annotation as an object, leniently: people can write anything there. */
-const parsed = (text: string | undefined): Readonly<Record<string, unknown>> => Object(jsonIn(text));
+const parseAnnotationObject = (text: string | undefined): Readonly<Record<string, unknown>> =>
+  Object(tryParseJSON(text));
 
-type Reported = KubeObject & { readonly status?: { readonly conditions?: readonly Condition[] } | undefined };
+type ObjectWithConditions = KubeObject & {
+  readonly status?: { readonly conditions?: readonly Condition[] } | undefined;
+};
 
 /** Whether the operator has never worked on the object: it writes the status before anything else. */
-export const isUnseen = ({ status }: Reported): boolean => status?.conditions === undefined;
+export const isNeverReconciled = ({ status }: ObjectWithConditions): boolean => status?.conditions === undefined;
 
 /**
  * Whether a backup tool or an export has brought the object back without its status. `hasOtherSign` counts for an object without the origin annotation, as an
  * earlier operator has left it.
  */
-export function cameBack(object: Reported, hasOtherSign = false): boolean {
-  if (!isUnseen(object)) return false;
+export function isRestoredObject(object: ObjectWithConditions, hasOtherSign = false): boolean {
+  if (!isNeverReconciled(object)) return false;
   if (notedOrigin(object) !== undefined) return originOf(object) !== undefined;
   return hasOtherSign || object.metadata?.labels?.['velero.io/restore-name'] !== undefined;
 }
@@ -92,33 +107,33 @@ export function cameBack(object: Reported, hasOtherSign = false): boolean {
 // Rediscovery: for an EtcdSnapshot that a backup tool has restored, the operator searches the store until it finds the data.
 
 /** The reason of the condition Complete during rediscovery. It records that state, because each other indication can go. */
-export const soughtReason = 'CameBack';
+export const rediscoveryReason = 'CameBack';
 
-export const isNotedAsSought = ({ status }: EtcdSnapshot): boolean =>
-  status?.conditions?.some(({ type, reason }) => type === 'Complete' && reason === soughtReason) === true;
+export const isMarkedForRediscovery = ({ status }: EtcdSnapshot): boolean =>
+  status?.conditions?.some(({ type, reason }) => type === 'Complete' && reason === rediscoveryReason) === true;
 
 /** How long to expect more restored objects. A backup tool creates one after another, mostly the oldest first, and nothing says which one is the last. */
-const quietMs = 60_000;
+const restoreSettleMs = 60_000;
 
 /** Whether a backup tool has just restored the EtcdSnapshot. Data that is older than its object also shows one that came back with its status. */
-export function isJustBack(snapshot: EtcdSnapshot, now: number): boolean {
-  const createdAt = milliseconds(snapshot.metadata?.creationTimestamp ?? '');
-  const isBack = isNotedAsSought(snapshot) || milliseconds(snapshot.status?.completionTime ?? '') < createdAt;
-  return isBack && now - createdAt < quietMs;
+export function isRecentlyRestored(snapshot: EtcdSnapshot, now: number): boolean {
+  const createdAt = parseTimeMs(snapshot.metadata?.creationTimestamp ?? '');
+  const isBack = isMarkedForRediscovery(snapshot) || parseTimeMs(snapshot.status?.completionTime ?? '') < createdAt;
+  return isBack && now - createdAt < restoreSettleMs;
 }
 
 /** What creates EtcdSnapshots. Absent if it does not exist. */
-export interface Creators {
+export interface SnapshotCreators {
   readonly cluster?: KubeObject | undefined;
   readonly schedule?: EtcdSnapshotSchedule | undefined;
 }
 
-export function isSought(snapshot: EtcdSnapshot, { cluster, schedule }: Creators): boolean {
-  if (!isUnseen(snapshot)) return isNotedAsSought(snapshot);
+export function needsRediscovery(snapshot: EtcdSnapshot, { cluster, schedule }: SnapshotCreators): boolean {
+  if (!isNeverReconciled(snapshot)) return isMarkedForRediscovery(snapshot);
   const { finalizers = [], labels: its = {} } = snapshot.metadata ?? {};
   const isOurs = its[labels.managedBy] === 'etcd-operator';
   const isFromBefore = isOurs && (isOfEarlierCluster(snapshot, cluster) || isOfEarlierRun(snapshot, schedule));
-  return cameBack(snapshot, finalizers.includes(snapshotFinalizer) || isFromBefore);
+  return isRestoredObject(snapshot, finalizers.includes(snapshotFinalizer) || isFromBefore);
 }
 
 /** Whether the snapshot is of an earlier cluster with this name: the snapshot from before an upgrade names the UID of its cluster. */
@@ -132,13 +147,15 @@ const isOfEarlierCluster = ({ metadata }: EtcdSnapshot, cluster: KubeObject | un
 function isOfEarlierRun({ metadata }: EtcdSnapshot, schedule: EtcdSnapshotSchedule | undefined): boolean {
   const { name = '', labels: its = {}, creationTimestamp } = metadata ?? {};
   const [, of, due = ''] = /^(.+)-(\d{8}-\d{4})$/.exec(name) ?? [];
-  const created = minuteOf(creationTimestamp);
+  const created = formatMinuteStamp(creationTimestamp);
   if (of === undefined || of !== its[labels.schedule] || due >= created) return false;
-  return schedule === undefined || laterRuns(schedule).some((minute) => due < minute && minute <= created);
+  return (
+    schedule === undefined || scheduleBoundaryMinutes(schedule).some((minute) => due < minute && minute <= created)
+  );
 }
 
-const laterRuns = ({ metadata, status }: EtcdSnapshotSchedule): readonly string[] =>
-  [metadata?.creationTimestamp, status?.lastScheduleTime].map(minuteOf);
+const scheduleBoundaryMinutes = ({ metadata, status }: EtcdSnapshotSchedule): readonly string[] =>
+  [metadata?.creationTimestamp, status?.lastScheduleTime].map(formatMinuteStamp);
 
 /** RFC 3339 in UTC as 20260103-0200. */
-const minuteOf = (time = ''): string => time.replaceAll(/[-:]/g, '').replace('T', '-').slice(0, 13);
+const formatMinuteStamp = (time = ''): string => time.replaceAll(/[-:]/g, '').replace('T', '-').slice(0, 13);

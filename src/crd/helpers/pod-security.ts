@@ -5,13 +5,13 @@ import type { Raw } from '../../kube/objects.ts';
 import type { EtcdClusterSpec } from '../schema/etcdcluster.ts';
 
 /** The user and group "nonroot" of common base images. */
-const nonRoot = 65532;
+const nonRootID = 65532;
 
 type Spec = Pick<EtcdClusterSpec, 'pod'>;
 
-export const podSecurity = ({ pod }: Spec): Raw<V1PodSecurityContext> => ({
+export const podSecurityContextOf = ({ pod }: Spec): Raw<V1PodSecurityContext> => ({
   runAsNonRoot: true,
-  ...(pod?.securityProfile === 'Platform' ? {} : { runAsUser: nonRoot, runAsGroup: nonRoot, fsGroup: nonRoot }),
+  ...(pod?.securityProfile === 'Platform' ? {} : { runAsUser: nonRootID, runAsGroup: nonRootID, fsGroup: nonRootID }),
   // Without this the kubelet would change every file of a large volume at each start.
   fsGroupChangePolicy: 'OnRootMismatch',
   seccompProfile: { type: 'RuntimeDefault' },
@@ -19,7 +19,7 @@ export const podSecurity = ({ pod }: Spec): Raw<V1PodSecurityContext> => ({
   ...pod?.securityContext,
 });
 
-export const containerSecurity = ({ pod }: Spec): Raw<V1SecurityContext> => ({
+export const containerSecurityContextOf = ({ pod }: Spec): Raw<V1SecurityContext> => ({
   allowPrivilegeEscalation: false,
   readOnlyRootFilesystem: true,
   capabilities: { drop: ['ALL'] },
@@ -27,19 +27,19 @@ export const containerSecurity = ({ pod }: Spec): Raw<V1SecurityContext> => ({
 });
 
 /** Removes from OpenShift's refusal the SecurityContextConstraints that the Pod cannot use. It lists them all, and the cause would be cut off. */
-export const withoutUnusable = (refusal: string): string =>
+export const stripUnusableSCCs = (refusal: string): string =>
   refusal
     .replaceAll(/(, )?provider "[^"]+": Forbidden: not usable by user or serviceaccount/g, '')
     .replace(/unable to validate against any (security context constraint): \[(?:, )?provider (.*)\]/s, '$1 $2');
 
 /** What to do if OpenShift refuses a Pod for its user or its group. Undefined for other refusals. */
-export const forRefusedUser = (refusal: string): string | undefined =>
+export const refusedUserAdvice = (refusal: string): string | undefined =>
   /security context constraint: .*\b(runAsUser|fsGroup): Invalid value/s.test(refusal)
     ? 'Set `pod.securityProfile` to Platform, and name no user or group in the security contexts of `pod`'
     : undefined;
 
 /** Cause and remedy if the kubelet says that the user of the image is root, or a name. Undefined for its other messages. */
-export const withoutUser = (message = ''): string | undefined =>
+export const missingPodUserMessage = (message = ''): string | undefined =>
   /has runAsNonRoot and image (will run as root|has non-numeric user)/.test(message)
     ? 'the Pod gets no user: remove `pod.securityProfile`, or set `pod.securityContext.runAsUser`'
     : undefined;

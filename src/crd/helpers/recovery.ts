@@ -1,8 +1,8 @@
 // Reads `spec.recovery`, and says whether a cluster without quorum can continue with the data that is left. Pure.
-import { quorum } from '../../etcd/quorum.ts';
+import { quorumSize } from '../../etcd/quorum.ts';
 import { durationMs } from '../../values/duration.ts';
-import { listedShortly } from '../../values/sentence.ts';
-import { milliseconds } from '../../values/time.ts';
+import { formatShortList } from '../../values/sentence.ts';
+import { parseTimeMs } from '../../values/time.ts';
 import type { Condition, EtcdCluster, EtcdClusterSpec, EtcdClusterStatus } from '../schema/etcdcluster.ts';
 import type { Restore } from '../schema/restore.ts';
 
@@ -11,16 +11,16 @@ export const replaceAfterMs = ({ recovery: { replaceAfter } }: EtcdClusterSpec):
   replaceAfter === 'Never' ? undefined : durationMs(replaceAfter);
 
 /** The restore that a cluster still needs: for its start, or in place. */
-export const openRestore = ({ spec, status }: EtcdCluster): Restore | undefined =>
+export const pendingRestoreOf = ({ spec, status }: EtcdCluster): Restore | undefined =>
   status?.clusterID === undefined ? spec.bootstrap?.restore : status.restore?.bootstrap.restore;
 
 /** The default of `revisionJump` for a first restore. */
-export const usualJump = 1_000_000_000;
+export const defaultRevisionJump = 1_000_000_000;
 
-export const isMoment = ({ target = 'Snapshot' }: Restore): boolean => target !== 'Snapshot';
+export const isPointInTimeRestore = ({ target = 'Snapshot' }: Restore): boolean => target !== 'Snapshot';
 
 /** The names of all voters, by what is left of their data. */
-export interface DataLeft {
+export interface SurvivingData {
   readonly survivors: readonly string[];
   readonly away: readonly string[];
   readonly lost: readonly string[];
@@ -31,13 +31,16 @@ export interface DataLeft {
 }
 
 /** As in an EtcdOperation of type RecoverQuorum. */
-export interface RecoveryAsked {
+export interface RecoveryRequest {
   readonly survivor?: string | undefined;
   readonly givenUp?: readonly string[] | undefined;
 }
 
 /** The members that the cluster can continue with. Without a member that has data, a person can name the old PVC. */
-export function candidates(left: DataLeft, { survivor, givenUp = [] }: RecoveryAsked): readonly string[] {
+export function recoveryCandidates(
+  left: SurvivingData,
+  { survivor, givenUp = [] }: RecoveryRequest,
+): readonly string[] {
   const { survivors, away, oldPVC } = left;
   if (survivor !== undefined && survivor === oldPVC) return survivors.length + away.length === 0 ? [oldPVC] : [];
   return survivors.filter((name) => !givenUp.includes(name) && (survivor === undefined || name === survivor));
@@ -47,32 +50,32 @@ export function candidates(left: DataLeft, { survivor, givenUp = [] }: RecoveryA
  * Why the cluster does not continue with the data that is left. Undefined: it does. Time alone never gives a member up: members that do not
  * answer can still serve clients behind a broken network.
  */
-export function whyNotRecovered(left: DataLeft, asked: RecoveryAsked): string | undefined {
+export function recoveryObstacle(left: SurvivingData, asked: RecoveryRequest): string | undefined {
   const { survivors, away, lost } = left;
   const isKept = (name: string): boolean => asked.givenUp?.includes(name) !== true;
   const returning = away.filter(isKept);
   if (returning.length > 0)
-    return `${listedShortly(returning)} can come back with their data. Wait for them, or name them in givenUp`;
+    return `${formatShortList(returning)} can come back with their data. Wait for them, or name them in givenUp`;
   const present = survivors.filter(isKept);
-  if (left.leaderless !== true && present.length >= quorum(survivors.length + away.length + lost.length))
-    return `${listedShortly(present)} have their data, and are a quorum. Fix what keeps them down, or name them in givenUp`;
-  return candidates(left, asked).length > 0 ? undefined : whyNoCandidate(left, asked);
+  if (left.leaderless !== true && present.length >= quorumSize(survivors.length + away.length + lost.length))
+    return `${formatShortList(present)} have their data, and are a quorum. Fix what keeps them down, or name them in givenUp`;
+  return recoveryCandidates(left, asked).length > 0 ? undefined : whyNoCandidate(left, asked);
 }
 
 /** Why no wait helps: lost data does not come back. Undefined: a member that is away can return or turn out to be lost, for example. */
-export function whyNever(left: DataLeft, asked: RecoveryAsked): string | undefined {
+export function permanentRecoveryObstacle(left: SurvivingData, asked: RecoveryRequest): string | undefined {
   const { survivors, away, lost } = left;
   const { survivor, givenUp = [] } = asked;
-  const ifAllReturn = candidates({ ...left, survivors: [...survivors, ...away] }, asked);
+  const ifAllReturn = recoveryCandidates({ ...left, survivors: [...survivors, ...away] }, asked);
   // The status names an old PVC, or a learner, only when no voter has data.
   const isHidden =
     survivor !== undefined && survivors.length === 0 && away.length > 0 && ![...lost, ...givenUp].includes(survivor);
   return ifAllReturn.length > 0 || isHidden ? undefined : whyNoCandidate(left, asked);
 }
 
-function whyNoCandidate({ survivors, oldPVC }: DataLeft, { survivor, givenUp = [] }: RecoveryAsked): string {
+function whyNoCandidate({ survivors, oldPVC }: SurvivingData, { survivor, givenUp = [] }: RecoveryRequest): string {
   const named = survivors.filter((name) => givenUp.includes(name) && (survivor ?? name) === name);
-  if (named.length > 0) return `${listedShortly(named)} still has data, but givenUp names it. Remove it from givenUp`;
+  if (named.length > 0) return `${formatShortList(named)} still has data, but givenUp names it. Remove it from givenUp`;
   if (survivor !== undefined) return `the operator cannot read data of ${survivor}`;
   return oldPVC === undefined
     ? 'no member has data. To go back to a snapshot, create an EtcdOperation of type Restore'
@@ -82,20 +85,25 @@ function whyNoCandidate({ survivors, oldPVC }: DataLeft, { survivor, givenUp = [
 // An EtcdOperation is for the outage of its time. All times are by the clock of the operator, in milliseconds since the epoch.
 
 /** The status reports a loss this much later at most, because members that hang hold up an observation. */
-export const noticeMs = 10_000;
+export const lossDetectionDelayMs = 10_000;
 
 /** Whether `time` is so late that the author of the operation could not know of the event. `acceptedAt`: when the operator first saw the operation. */
-const isNewsTo = (acceptedAt: number, time: number): boolean => time > acceptedAt + noticeMs;
+const isAfterAcceptance = (acceptedAt: number, time: number): boolean => time > acceptedAt + lossDetectionDelayMs;
 
-export const availability = (status: EtcdClusterStatus | undefined): Condition | undefined =>
+export const availableConditionOf = (status: EtcdClusterStatus | undefined): Condition | undefined =>
   status?.conditions?.find(({ type }) => type === 'Available');
 
 /** Whether the cluster was available since the operation was accepted, or possibly was. Members that a person has given up can have newer writes now. */
 export const isLaterOutage = (status: EtcdClusterStatus | undefined, acceptedAt: number): boolean =>
-  isNewsTo(acceptedAt, milliseconds(availability(status)?.lastTransitionTime ?? ''));
+  isAfterAcceptance(acceptedAt, parseTimeMs(availableConditionOf(status)?.lastTransitionTime ?? ''));
 
 /** Survivors that possibly came back after a person has chosen another one, or has given them up. They can have more data. `since`: of these lists. */
-export function overlooked(left: DataLeft, asked: RecoveryAsked, since: number, acceptedAt: number): readonly string[] {
-  const chosen = candidates(left, asked);
-  return isNewsTo(acceptedAt, since) ? left.survivors.filter((name) => !chosen.includes(name)) : [];
+export function overlookedSurvivors(
+  left: SurvivingData,
+  asked: RecoveryRequest,
+  since: number,
+  acceptedAt: number,
+): readonly string[] {
+  const chosen = recoveryCandidates(left, asked);
+  return isAfterAcceptance(acceptedAt, since) ? left.survivors.filter((name) => !chosen.includes(name)) : [];
 }

@@ -14,12 +14,12 @@ export const replacementNote = (sourceID: string, { clusterID, name }: Successor
   `${sourceID}/${clusterID}/${name}`;
 
 /** Parses a `replacementNote`. Undefined if it is damaged, or about other data. */
-export function successorIn(note: string | undefined, sourceID: string | undefined): Successor | undefined {
+export function parseSuccessor(note: string | undefined, sourceID: string | undefined): Successor | undefined {
   const [, of, clusterID = '', name = ''] =
     /^([\da-f]+)\/([1-9a-f][\da-f]{0,15})\/([-a-z\d]{1,63})$/.exec(note ?? '') ?? [];
   return of !== undefined && of === sourceID && of !== clusterID ? { clusterID, name } : undefined;
 }
 
 /** The successor that the cluster's annotation names. The annotation stays readable while no member runs, unlike the fence, which is in the data. */
-export const notedSuccessor = ({ metadata, status }: EtcdCluster): Successor | undefined =>
-  successorIn(metadata?.annotations?.[annotations.replacedBy], status?.clusterID);
+export const annotatedSuccessorOf = ({ metadata, status }: EtcdCluster): Successor | undefined =>
+  parseSuccessor(metadata?.annotations?.[annotations.replacedBy], status?.clusterID);

@@ -2,7 +2,7 @@
 import type { EtcdClusterStatus, RecoveryStatus } from '../schema/etcdcluster.ts';
 import type { Restore } from '../schema/restore.ts';
 
-export function dataAskedBy(restore: Restore | undefined): string {
+export function describeRequestedData(restore: Restore | undefined): string {
   const { target = 'Snapshot', time = '', revision = 0, location } = restore ?? {};
   return {
     Snapshot: location?.file === undefined ? 'the data of the snapshot' : 'the data of the file',
@@ -13,13 +13,13 @@ export function dataAskedBy(restore: Restore | undefined): string {
 }
 
 /** Describes the data that a restore or a recovery has brought. The status knows the point in time only until the next restore. */
-export function dataRestoredBy(
+export function describeRecoveredData(
   restore: Restore | undefined,
   { survivor, newClusterID }: RecoveryStatus,
   status: EtcdClusterStatus | undefined,
 ): string {
   if (survivor !== undefined) return `all writes of the old members, from ${survivor}`;
   const reached = status?.clusterID === newClusterID ? status?.bootstrap?.reached : undefined;
-  if (reached === undefined) return dataAskedBy(restore);
+  if (reached === undefined) return describeRequestedData(restore);
   return `the data of ${reached.time ?? 'the file'} up to revision ${reached.revision}`;
 }

@@ -2,7 +2,7 @@
 // Danger avoided: a deletion or a restore in another store that has a bucket with the same name.
 import type { Destination } from '../schema/destination.ts';
 import type { EtcdSnapshot } from '../schema/etcdsnapshot.ts';
-import { same } from '../../values/same.ts';
+import { deepEqual } from '../../values/same.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 
 const bucketOf = ({ type, s3, gcs, azure, volumeClaim }: Destination): string =>
@@ -16,20 +16,20 @@ export const isSameStore = (a: Destination, b: Destination): boolean =>
   bucketOf(a) === bucketOf(b) && addressOf(a) === addressOf(b);
 
 /** `later`, if it leads to the same store with other settings, such as new Secrets. */
-export const otherWay = (known: Destination, later: Destination | undefined): Destination | undefined =>
-  later !== undefined && isSameStore(known, later) ? unlessSame(known, later) : undefined;
+export const alternativeDestination = (known: Destination, later: Destination | undefined): Destination | undefined =>
+  later !== undefined && isSameStore(known, later) ? differingDestination(known, later) : undefined;
 
 /** The destination that a person has set on this very EtcdSnapshot, if it differs. Only that can give the bucket another address. */
-export function editedWay(known: Destination, { metadata, spec }: EtcdSnapshot): Destination | undefined {
+export function editedDestination(known: Destination, { metadata, spec }: EtcdSnapshot): Destination | undefined {
   const own = (metadata?.generation ?? 1) > 1 ? spec.destination : undefined;
-  return own !== undefined && bucketOf(own) === bucketOf(known) ? unlessSame(known, own) : undefined;
+  return own !== undefined && bucketOf(own) === bucketOf(known) ? differingDestination(known, own) : undefined;
 }
 
 /** `later` with the known prefix, or undefined if that equals `known`. The data keeps its name, whatever prefix new snapshots get. */
-function unlessSame(known: Destination, later: Destination): Destination | undefined {
+function differingDestination(known: Destination, later: Destination): Destination | undefined {
   const way = withoutUndefined<Destination>({ ...later, prefix: known.prefix });
-  return same(way, known) ? undefined : way;
+  return deepEqual(way, known) ? undefined : way;
 }
 
-export const editAdvice =
+export const editDestinationAdvice =
   'If the Secrets or the address of the store have changed, set `destination` in the EtcdSnapshot, with the same bucket.';

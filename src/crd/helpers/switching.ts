@@ -2,10 +2,10 @@
 import type { SwitchStatus } from '../schema/switch.ts';
 
 /** A switch stops writes for a moment, which must not come as a surprise hours later. So it begins within this time, or never. */
-export const switchBeginsWithinMs = 60_000;
+export const switchStartDeadlineMs = 60_000;
 
 /** Names the writes that the source has accepted after the takeover. */
-export function lateWrites({ revision: last = 0, lateRevision }: SwitchStatus): string | undefined {
+export function lateWritesMessage({ revision: last = 0, lateRevision }: SwitchStatus): string | undefined {
   if (lateRevision === undefined) return undefined;
   return `The source accepted writes after the takeover. This cluster lacks its revisions ${String(last + 1)} to ${String(lateRevision)}.`;
 }

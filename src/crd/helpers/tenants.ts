@@ -13,7 +13,7 @@ export function needsAuthInData({ spec, status }: EtcdCluster): boolean {
  * The message if the first restore would turn authentication off despite delegations. A mistake only until the first member starts: a cluster that has started
  * so can get delegations later.
  */
-export const openingRestore = (spec: EtcdClusterSpec): readonly string[] =>
+export const tenantRestoreProblems = (spec: EtcdClusterSpec): readonly string[] =>
   hasDelegations(spec) && spec.bootstrap?.restore?.auth === 'TurnOff'
     ? [
         'bootstrap.restore.auth must not be TurnOff with auth.delegations. Each tenant could use all keys. Remove TurnOff, or add the delegations when the cluster runs.',

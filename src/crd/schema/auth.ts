@@ -3,19 +3,23 @@ import { Type } from '@sinclair/typebox';
 import { messages } from './messages.ts';
 import { patterns } from './patterns.ts';
 import { choice, flag, list, object, text, unlessStored } from './schema.ts';
-import { inSecret } from './tls.ts';
+import { secretKeyRefSchema } from './tls.ts';
 
-const access = choice('What is allowed with these keys: Read, Write or ReadWrite.', ['Read', 'Write', 'ReadWrite']);
+const accessSchema = choice('What is allowed with these keys: Read, Write or ReadWrite.', [
+  'Read',
+  'Write',
+  'ReadWrite',
+]);
 
-const keyText = { minLength: 1, maxLength: 1024 };
+const keyLengthLimits = { minLength: 1, maxLength: 1024 };
 
-export const permission = (message: string) =>
+export const permissionSchema = (message: string) =>
   object(
     'Access to one key, to a range of keys, or to all keys with a prefix.',
     {
-      access,
-      key: Type.Optional(text('The key. With rangeEnd: the first key.', keyText)),
-      rangeEnd: Type.Optional(text('The end of a range. The key with this name is not in the range.', keyText)),
+      access: accessSchema,
+      key: Type.Optional(text('The key. With rangeEnd: the first key.', keyLengthLimits)),
+      rangeEnd: Type.Optional(text('The end of a range. The key with this name is not in the range.', keyLengthLimits)),
       prefix: Type.Optional(text('All keys that start with this. An empty text means all keys.', { maxLength: 1024 })),
     },
     {
@@ -29,29 +33,33 @@ export const permission = (message: string) =>
   );
 
 /** etcd has no limit, but Kubernetes needs one to accept the rules. */
-const nameText = { maxLength: 253 };
+const nameLengthLimits = { maxLength: 253 };
 
-const role = object('A role.', {
+const roleSchema = object('A role.', {
   name: text('Name of the role.', {
     minLength: 1,
-    ...nameText,
+    ...nameLengthLimits,
     rules: [{ rule: "self != 'root'", message: messages.rootRole }],
   }),
   permissions: Type.Optional(
-    list('What the role is allowed to do. Permissions that others add stay.', permission(messages.permission), 64),
+    list(
+      'What the role is allowed to do. Permissions that others add stay.',
+      permissionSchema(messages.permission),
+      64,
+    ),
   ),
 });
 
 /** The common name of a certificate has at most 64 characters. */
-const fitsCertificate = `size(self.name) <= 64 && self.name.matches('${patterns.secretName}')`;
+const fitsCertificateCEL = `size(self.name) <= 64 && self.name.matches('${patterns.secretName}')`;
 
-const user = object(
+const userSchema = object(
   'A user.',
   {
     name: text(
       'Name of the user: any text, unless certificate is true. The user client has the certificate in status.tls.clientSecret.',
       {
-        ...nameText,
+        ...nameLengthLimits,
         rules: [
           unlessStored({ rule: "self != ''", message: messages.userName }),
           { rule: "self != 'root'", message: messages.rootUser },
@@ -62,12 +70,12 @@ const user = object(
     roles: Type.Optional(
       list(
         'Names of roles in auth.roles. The role root has all rights. Roles that others grant stay.',
-        text('Name of a role.', { minLength: 1, ...nameText }),
+        text('Name of a role.', { minLength: 1, ...nameLengthLimits }),
         16,
       ),
     ),
     passwordSecret: Type.Optional(
-      inSecret(
+      secretKeyRefSchema(
         'The password: all bytes of the key, at most 72. When the Secret changes, the operator sets the new password. Default: the operator sets none, and a new user needs a certificate.',
         'password',
       ),
@@ -80,7 +88,7 @@ const user = object(
   {
     rules: [
       unlessStored({
-        rule: `!self.certificate || (${fitsCertificate})`,
+        rule: `!self.certificate || (${fitsCertificateCEL})`,
         message: messages.certificateUser,
         fieldPath: '.name',
       }),
@@ -88,7 +96,7 @@ const user = object(
   },
 );
 
-const delegation = object('Keys that the EtcdUsers of other namespaces can get.', {
+const delegationSchema = object('Keys that the EtcdUsers of other namespaces can get.', {
   namespaces: list(
     'Names of namespaces. A final * matches any rest, as in team-*.',
     text('A namespace.', {
@@ -111,9 +119,9 @@ const delegation = object('Keys that the EtcdUsers of other namespaces can get.'
   ),
 });
 
-const isKnown = "role == 'root' || (has(self.roles) && self.roles.exists(each, each.name == role))";
+const isKnownRoleCEL = "role == 'root' || (has(self.roles) && self.roles.exists(each, each.name == role))";
 
-export const auth = object(
+export const authSchema = object(
   'Users of etcd, and what they are allowed to do. Users and roles that are not listed stay as they are. Default: everybody who can connect has all rights.',
   {
     enabled: flag(
@@ -121,21 +129,25 @@ export const auth = object(
       { default: false },
     ),
     rootPasswordSecret: Type.Optional(
-      inSecret(
+      secretKeyRefSchema(
         'The password of the user root, who has all rights. The operator uses it only if etcd refuses the password of its own user. Default: a random one that is stored nowhere.',
         'password',
       ),
     ),
     roles: Type.Optional(
-      list('Roles. The operator deletes a role that it has created when you remove the role here.', role, 64, ['name']),
+      list('Roles. The operator deletes a role that it has created when you remove the role here.', roleSchema, 64, [
+        'name',
+      ]),
     ),
     users: Type.Optional(
-      list('Users. The operator deletes a user that it has created when you remove the user here.', user, 64, ['name']),
+      list('Users. The operator deletes a user that it has created when you remove the user here.', userSchema, 64, [
+        'name',
+      ]),
     ),
     delegations: Type.Optional(
       list(
         'Which keys the EtcdUsers of other namespaces can get. This needs enabled. Default: EtcdUsers work only in the namespace of the cluster.',
-        delegation,
+        delegationSchema,
         32,
       ),
     ),
@@ -143,7 +155,7 @@ export const auth = object(
   {
     rules: [
       {
-        rule: `!has(self.users) || self.users.all(user, !has(user.roles) || user.roles.all(role, ${isKnown}))`,
+        rule: `!has(self.users) || self.users.all(user, !has(user.roles) || user.roles.all(role, ${isKnownRoleCEL}))`,
         message: messages.unknownRole,
       },
       unlessStored({

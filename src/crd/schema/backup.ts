@@ -2,15 +2,15 @@
 import type { V1EnvVarSource, V1Toleration } from '@kubernetes/client-node';
 import { Type, type Static } from '@sinclair/typebox';
 import type { Raw } from '../../kube/objects.ts';
-import { destination } from './destination.ts';
-import { history } from './history.ts';
+import { destinationSchema } from './destination.ts';
+import { historySchema } from './history.ts';
 import { messages } from './messages.ts';
-import { annotations, labels } from './metadata.ts';
+import { annotationsSchema, labelsSchema } from './metadata.ts';
 import { patterns } from './patterns.ts';
-import { flag, list, memoryHasUnit, object, opaque, quantities, strings, text, unlessStored } from './schema.ts';
+import { flag, list, memoryUnitRule, object, opaque, quantities, strings, text, unlessStored } from './schema.ts';
 
 /** The age recipients for which snapshots are encrypted. Each one can open them alone. */
-export const encryption = object('Who can open the snapshots.', {
+export const encryptionSchema = object('Who can open the snapshots.', {
   recipients: list(
     'Public keys of age. At most 16. An empty list: no encryption.',
     text('A public key, as age-keygen prints it.', {
@@ -21,7 +21,7 @@ export const encryption = object('Who can open the snapshots.', {
   ),
 });
 
-const variable = object(
+const envVarSchema = object(
   'A variable, as in a container.',
   {
     name: text('Name of the variable.', {
@@ -36,7 +36,7 @@ const variable = object(
   { rules: [{ rule: "!has(self.valueFrom) || !has(self.value) || self.value == ''", message: messages.agentValue }] },
 );
 
-const agent = object('The Pods that save, restore and delete snapshots, and the one that records the history.', {
+const agentSchema = object('The Pods that save, restore and delete snapshots, and the one that records the history.', {
   serviceAccountName: Type.Optional(
     text(
       'ServiceAccount with the cloud identity for the store. The Pods get no token for Kubernetes. Default: default.',
@@ -49,11 +49,13 @@ const agent = object('The Pods that save, restore and delete snapshots, and the 
         requests: Type.Optional(quantities('CPU and memory that Kubernetes reserves.')),
         limits: Type.Optional(quantities('CPU and memory that the Pod cannot exceed.')),
       },
-      { rules: [memoryHasUnit] },
+      { rules: [memoryUnitRule] },
     ),
   ),
   env: Type.Optional(
-    list('Variables of the containers that use the store, such as HTTPS_PROXY. At most 64.', variable, 64, ['name']),
+    list('Variables of the containers that use the store, such as HTTPS_PROXY. At most 64.', envVarSchema, 64, [
+      'name',
+    ]),
   ),
   nodeSelector: Type.Optional(strings('Labels that nodes must have, except for a restore. At most 64. Default: none.')),
   tolerations: Type.Optional(
@@ -67,28 +69,28 @@ const agent = object('The Pods that save, restore and delete snapshots, and the 
     text('PriorityClass of the Pods, except for a restore. Empty: none. Default: pod.priorityClassName.'),
   ),
   labels: Type.Optional(
-    labels('More labels of the Pods.', { reserved: messages.agentLabels, form: messages.agentLabelForm }),
+    labelsSchema('More labels of the Pods.', { reserved: messages.agentLabels, form: messages.agentLabelForm }),
   ),
   annotations: Type.Optional(
-    annotations('More annotations of the Pods.', {
+    annotationsSchema('More annotations of the Pods.', {
       reserved: messages.agentAnnotations,
       form: messages.agentAnnotationForm,
     }),
   ),
 });
 
-export const backup = object(
+export const backupSchema = object(
   'What the snapshots of this cluster share. An EtcdSnapshot can choose otherwise, unless restrictDestination is true.',
   {
-    destination: Type.Optional(destination),
-    encryption: Type.Optional(encryption),
+    destination: Type.Optional(destinationSchema),
+    encryption: Type.Optional(encryptionSchema),
     restrictDestination: Type.Optional(
       flag(
         'True: EtcdSnapshots, EtcdSnapshotSchedules and EtcdOperations of this cluster can use only this destination, with its Secrets, and these recipients. Snapshots that are already stored can still be restored and deleted. Default: false.',
       ),
     ),
-    agent: Type.Optional(agent),
-    history: Type.Optional(history),
+    agent: Type.Optional(agentSchema),
+    history: Type.Optional(historySchema),
   },
   {
     rules: [
@@ -97,4 +99,4 @@ export const backup = object(
   },
 );
 
-export type AgentSettings = Static<typeof agent>;
+export type AgentSettings = Static<typeof agentSchema>;

@@ -3,16 +3,16 @@ import { durationMs } from '../../values/duration.ts';
 import type { CheckNote, Fault } from './check.ts';
 import type { EtcdOperationSpec } from './etcdoperation.ts';
 
-export const usualCheck = { writesPerSecond: 150, duration: '1m' };
+export const defaultCheck = { writesPerSecond: 150, duration: '1m' };
 
-export interface Check {
+export interface CheckRequest {
   readonly writesPerSecond: number;
   readonly durationMs: number;
   readonly faults: readonly Fault[];
 }
 
-export function checkIn({ check: given }: EtcdOperationSpec): Check {
-  const { writesPerSecond, duration: lasts, faults = [] } = { ...usualCheck, ...given };
+export function checkRequestOf({ check: given }: EtcdOperationSpec): CheckRequest {
+  const { writesPerSecond, duration: lasts, faults = [] } = { ...defaultCheck, ...given };
   return { writesPerSecond, durationMs: durationMs(lasts), faults };
 }
 

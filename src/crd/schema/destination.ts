@@ -3,7 +3,7 @@ import { Type, type Static } from '@sinclair/typebox';
 import { messages } from './messages.ts';
 import { choice, flag, object, text, unlessStored } from './schema.ts';
 
-const credentials = (keys: string) =>
+const credentialsSecretField = (keys: string) =>
   Type.Optional(
     text(
       `Name of a Secret in the same namespace, with ${keys}. Default: the cloud identity of the ServiceAccount in backup.agent.`,
@@ -38,7 +38,7 @@ const s3Fields = {
     ),
   ),
   caSecret: Type.Optional(text('Name of a Secret with the CA of the store, in ca.crt. Default: public CAs.')),
-  credentialsSecret: credentials(
+  credentialsSecret: credentialsSecretField(
     'accessKeyID, secretAccessKey and optionally sessionToken. Names such as AWS_ACCESS_KEY_ID work too',
   ),
   storageClass: Type.Optional(
@@ -64,7 +64,7 @@ const s3Fields = {
   ),
 };
 
-const s3 = object('A bucket of Amazon S3, or of another store with the same API.', s3Fields, {
+const s3Schema = object('A bucket of Amazon S3, or of another store with the same API.', s3Fields, {
   rules: [
     unlessStored({
       rule: "!has(self.kmsKeyID) || (has(self.encryption) && self.encryption != 'AES256')",
@@ -73,25 +73,25 @@ const s3 = object('A bucket of Amazon S3, or of another store with the same API.
   ],
 });
 
-const gcs = object('A bucket of Google Cloud Storage.', {
+const gcsSchema = object('A bucket of Google Cloud Storage.', {
   bucket: text('Name of the bucket.', { minLength: 3, maxLength: 222 }),
-  credentialsSecret: credentials('serviceAccount.json'),
+  credentialsSecret: credentialsSecretField('serviceAccount.json'),
 });
 
-const azure = object('A container of Azure Blob Storage.', {
+const azureSchema = object('A container of Azure Blob Storage.', {
   serviceURL: text('URL of the storage account, such as https://ACCOUNT.blob.core.windows.net.', {
     maxLength: 512,
     rules: [{ rule: "self.matches('^https?://[^?#@]+$')", message: messages.storeURL }],
   }),
   container: text('Name of the container.', { minLength: 3, maxLength: 63 }),
-  credentialsSecret: credentials('accountName and accountKey, or with sasToken'),
+  credentialsSecret: credentialsSecretField('accountName and accountKey, or with sasToken'),
 });
 
-const volumeClaim = object('A volume in the same namespace. The members must not use the volume.', {
+const volumeClaimSchema = object('A volume in the same namespace. The members must not use the volume.', {
   claimName: text('Name of the PersistentVolumeClaim.'),
 });
 
-export const destination = object(
+export const destinationSchema = object(
   'Where snapshots are kept.',
   {
     type: choice('The kind of store. The field with its name has the details.', ['S3', 'GCS', 'Azure', 'VolumeClaim']),
@@ -105,10 +105,10 @@ export const destination = object(
         ],
       }),
     ),
-    s3: Type.Optional(s3),
-    gcs: Type.Optional(gcs),
-    azure: Type.Optional(azure),
-    volumeClaim: Type.Optional(volumeClaim),
+    s3: Type.Optional(s3Schema),
+    gcs: Type.Optional(gcsSchema),
+    azure: Type.Optional(azureSchema),
+    volumeClaim: Type.Optional(volumeClaimSchema),
   },
   {
     rules: [
@@ -120,4 +120,4 @@ export const destination = object(
   },
 );
 
-export type Destination = Static<typeof destination>;
+export type Destination = Static<typeof destinationSchema>;

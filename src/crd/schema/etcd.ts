@@ -1,13 +1,13 @@
 // The schema of `spec.etcd`: how etcd is tuned. src/etcd/arguments.ts makes flags of the fields.
 import { Type } from '@sinclair/typebox';
 import { deniedArgumentPattern } from '../../etcd/denied-arguments.ts';
-import { isDuration } from './duration.ts';
+import { isDurationCEL } from './duration.ts';
 import { messages } from './messages.ts';
 import { patterns } from './patterns.ts';
-import { choice, integer, object, quantity, strings, text, unlessStored, type Rule } from './schema.ts';
-import { tracesOneWay, tracing } from './tracing.ts';
+import { choice, integer, object, quantity, strings, text, unlessStored, type CELRule } from './schema.ts';
+import { tracingConflictRule, tracingSchema } from './tracing.ts';
 
-const autoCompaction = object(
+const autoCompactionSchema = object(
   'When etcd deletes old revisions of keys. Default: after 5m.',
   {
     mode: choice('Periodic: keep the revisions of the last period. Revision: keep a number of revisions.', [
@@ -25,7 +25,7 @@ const autoCompaction = object(
     default: { mode: 'Periodic', period: '5m' },
     rules: [
       unlessStored({
-        rule: `self.mode != 'Periodic' || (has(self.period) && !has(self.revisions) && ${isDuration('self.period')})`,
+        rule: `self.mode != 'Periodic' || (has(self.period) && !has(self.revisions) && ${isDurationCEL('self.period')})`,
         message: messages.compactionPeriod,
       }),
       {
@@ -37,18 +37,18 @@ const autoCompaction = object(
 );
 
 // A missing or malformed interval counts as its default here, so that the user sees each mistake once.
-const interval = `matches('${patterns.interval}')`;
-const heartbeat = `duration(has(self.heartbeatInterval) && self.heartbeatInterval.${interval} ? self.heartbeatInterval : '100ms')`;
-const election = `duration(has(self.electionTimeout) ? self.electionTimeout : '1s')`;
-const fiveHeartbeats = [heartbeat, heartbeat, heartbeat, heartbeat, heartbeat].join(' + ');
+const matchesIntervalCEL = `matches('${patterns.interval}')`;
+const heartbeatCEL = `duration(has(self.heartbeatInterval) && self.heartbeatInterval.${matchesIntervalCEL} ? self.heartbeatInterval : '100ms')`;
+const electionTimeoutCEL = `duration(has(self.electionTimeout) ? self.electionTimeout : '1s')`;
+const fiveHeartbeatsCEL = [heartbeatCEL, heartbeatCEL, heartbeatCEL, heartbeatCEL, heartbeatCEL].join(' + ');
 
-const intervalRules: readonly Rule[] = [
+const intervalRules: readonly CELRule[] = [
   {
-    rule: `!has(self.heartbeatInterval) || (self.heartbeatInterval.${interval} && ${heartbeat} >= duration('10ms') && ${heartbeat} <= duration('10s'))`,
+    rule: `!has(self.heartbeatInterval) || (self.heartbeatInterval.${matchesIntervalCEL} && ${heartbeatCEL} >= duration('10ms') && ${heartbeatCEL} <= duration('10s'))`,
     message: messages.heartbeatInterval,
   },
   {
-    rule: `(!has(self.electionTimeout) || self.electionTimeout.${interval}) && ${election} <= duration('50s') && ${election} >= ${fiveHeartbeats}`,
+    rule: `(!has(self.electionTimeout) || self.electionTimeout.${matchesIntervalCEL}) && ${electionTimeoutCEL} <= duration('50s') && ${electionTimeoutCEL} >= ${fiveHeartbeatsCEL}`,
     message: messages.electionTimeout,
   },
 ].map(unlessStored);
@@ -73,7 +73,7 @@ const typedArguments = [
 ];
 
 // The message cannot name the wrong flag: for CEL, joining the keys of a map costs too much.
-const extraArgumentRules: readonly Rule[] = [
+const extraArgumentRules: readonly CELRule[] = [
   { rule: `self.all(k, k.matches('${patterns.flag}'))`, message: messages.argumentForm },
   {
     rule: `self.all(k, !k.lowerAscii().replace('_', '-').matches('${deniedArgumentPattern}'))`,
@@ -88,7 +88,7 @@ const extraArgumentRules: readonly Rule[] = [
   ),
 ];
 
-export const etcd = object(
+export const etcdSettingsSchema = object(
   'Settings of etcd. Fields that you leave out keep the default of etcd, or the default that the field names.',
   {
     backendQuota: Type.Optional(
@@ -97,7 +97,7 @@ export const etcd = object(
         { maxLength: 32 },
       ),
     ),
-    autoCompaction,
+    autoCompaction: autoCompactionSchema,
     snapshotCount: Type.Optional(
       integer(
         'Number of changes after which a member writes a raft snapshot, from 10 to 1000000. Default: 10000, or 1000 for members of 3.6 during an upgrade to 3.7.',
@@ -128,7 +128,7 @@ export const etcd = object(
       choice('Extensive adds a histogram of gRPC calls to the metrics. Default: Basic.', ['Basic', 'Extensive']),
     ),
     logLevel: Type.Optional(choice('The log level of the members. Default: Info.', ['Debug', 'Info', 'Warn', 'Error'])),
-    tracing: Type.Optional(tracing),
+    tracing: Type.Optional(tracingSchema),
     extraArgs: Type.Optional(
       strings(
         'More flags of etcd, such as max-txn-ops: "256". At most 32. Kubernetes refuses flags that the operator sets, and flags that have their own field. The operator uses the name that a flag has in each version. Flags that a version does not have are left out. With a flag that no version has, members do not start. Default: none.',
@@ -136,5 +136,5 @@ export const etcd = object(
       ),
     ),
   },
-  { default: { autoCompaction: { mode: 'Periodic', period: '5m' } }, rules: [...intervalRules, tracesOneWay] },
+  { default: { autoCompaction: { mode: 'Periodic', period: '5m' } }, rules: [...intervalRules, tracingConflictRule] },
 );

@@ -2,27 +2,37 @@
 import { Type, type Static } from '@sinclair/typebox';
 import { minors } from '../../etcd/versions.ts';
 import type { KubeObject } from '../../kube/objects.ts';
-import { auth } from './auth.ts';
-import { backup } from './backup.ts';
-import { duration } from './duration.ts';
-import { etcd } from './etcd.ts';
-import { image } from './image.ts';
-import { maintenance } from './maintenance.ts';
+import { authSchema } from './auth.ts';
+import { backupSchema } from './backup.ts';
+import { durationSchema } from './duration.ts';
+import { etcdSettingsSchema } from './etcd.ts';
+import { imageSchema } from './image.ts';
+import { maintenanceSchema } from './maintenance.ts';
 import { messages, tooOld } from './messages.ts';
-import { annotations, labels } from './metadata.ts';
-import { networkPolicy } from './network-policy.ts';
-import { longestName, patterns, sizes, versionPattern } from './patterns.ts';
-import { pod } from './pod.ts';
-import { quorumLossSpec } from './quorum-loss.ts';
-import { restore } from './restore.ts';
-import { choice, flag, integer, memoryHasUnit, object, quantities, text, unlessStored, type Rule } from './schema.ts';
-import { service } from './service.ts';
-import { besideStandby, standby, standbyChanges } from './standby.ts';
-import { status, type EtcdClusterStatus } from './status.ts';
-import { storage, storageChanges } from './storage.ts';
-import { tls } from './tls.ts';
+import { annotationsSchema, labelsSchema } from './metadata.ts';
+import { networkPolicySchema } from './network-policy.ts';
+import { maxClusterNameLength, patterns, allowedClusterSizes, versionPattern } from './patterns.ts';
+import { podSettingsSchema } from './pod.ts';
+import { quorumLossSpecSchema } from './quorum-loss.ts';
+import { bootstrapRestoreSchema } from './restore.ts';
+import {
+  choice,
+  flag,
+  integer,
+  memoryUnitRule,
+  object,
+  quantities,
+  text,
+  unlessStored,
+  type CELRule,
+} from './schema.ts';
+import { serviceSchema } from './service.ts';
+import { standbyConflictRules, standbySchema, standbyTransitionRules } from './standby.ts';
+import { clusterStatusSchema, type EtcdClusterStatus } from './status.ts';
+import { storageSchema, storageTransitionRules } from './storage.ts';
+import { tlsSchema } from './tls.ts';
 
-const versionRules: readonly Rule[] = [
+const versionRules: readonly CELRule[] = [
   unlessStored({ rule: `self.matches('${versionPattern}')`, message: messages.version }),
   ...Object.values(minors).map(({ oldest, newest }) => {
     const [major, minor, patch] = oldest.split('.');
@@ -31,12 +41,12 @@ const versionRules: readonly Rule[] = [
   }),
 ];
 
-const version = text(
+const versionSchema = text(
   'The etcd version, X.Y.Z or vX.Y.Z from 3.4 to 3.7. An upgrade goes over each minor version, member by member. From 3.6 on, a downgrade by one minor version is possible. Default: the default of the operator when it creates the cluster. The cluster then keeps this version.',
   { maxLength: 16, rules: versionRules },
 );
 
-const resources = object(
+const resourcesSchema = object(
   'CPU and memory of each member, as in a container. From Kubernetes 1.33 on, most changes restart no member. Default: requests of 100m CPU and 256Mi memory.',
   {
     requests: Type.Optional(quantities('CPU and memory that Kubernetes reserves for each member.')),
@@ -46,10 +56,10 @@ const resources = object(
       ),
     ),
   },
-  { default: { requests: { cpu: '100m', memory: '256Mi' } }, rules: [memoryHasUnit] },
+  { default: { requests: { cpu: '100m', memory: '256Mi' } }, rules: [memoryUnitRule] },
 );
 
-const integrity = object(
+const integritySchema = object(
   'What happens if the data of members differs. The operator compares the hash of all data that etcd keeps of each compaction (from 3.5 on).',
   {
     checkAtBoot: flag(
@@ -62,7 +72,7 @@ const integrity = object(
       { default: 'Replace' },
     ),
     checkInterval: Type.Optional(
-      duration(
+      durationSchema(
         'How often the leader compares the data of all members, such as 1h or 1d. At least 1m, or 0s for never. If the data differs, etcd accepts no more writes (alarm CORRUPT) until the operator knows whose data is right. Members read all their data for this, and writes wait. A change restarts the members, one at a time. Default: 0s, and 1h for etcd 3.4, which keeps no hashes.',
         messages.checkInterval,
         // Each check reads all data.
@@ -73,17 +83,17 @@ const integrity = object(
   { default: { checkAtBoot: true, onCorruption: 'Replace' } },
 );
 
-const inheritedMetadata = object(
+const inheritedMetadataSchema = object(
   'Labels and annotations of all objects that the operator creates for this cluster, except PVCs. storage.claimLabels and storage.claimAnnotations are for PVCs. A change restarts no member.',
   {
     labels: Type.Optional(
-      labels('More labels of all objects. pod.labels and service.labels override them.', {
+      labelsSchema('More labels of all objects. pod.labels and service.labels override them.', {
         reserved: messages.inheritedLabels,
         form: messages.inheritedLabelForm,
       }),
     ),
     annotations: Type.Optional(
-      annotations('More annotations of all objects. pod.annotations and service.annotations override them.', {
+      annotationsSchema('More annotations of all objects. pod.annotations and service.annotations override them.', {
         reserved: messages.inheritedAnnotations,
         form: messages.inheritedAnnotationForm,
       }),
@@ -93,7 +103,7 @@ const inheritedMetadata = object(
 
 const [quota, volume] = ['string(self.etcd.backendQuota)', 'string(self.storage.size)'];
 
-const specRules: readonly Rule[] = [
+const specRules: readonly CELRule[] = [
   {
     rule: "self.size != 0 || self.storage.medium != 'Memory'",
     message: messages.memoryHibernates,
@@ -122,34 +132,37 @@ const specRules: readonly Rule[] = [
     message: messages.authTLS,
     fieldPath: '.auth.enabled',
   },
-  ...besideStandby,
+  ...standbyConflictRules,
 ];
 
-const spec = object(
+const clusterSpecSchema = object(
   'The cluster that you want.',
   {
     size: integer(
       'Number of voting members: 0, 1, 3, 5, 7 or 9. 3 members tolerate the loss of 1, and 5 the loss of 2. 0 hibernates the cluster: the operator deletes the Pods and keeps the PVCs. Any other number wakes the cluster. Default: 3.',
-      { default: 3, rules: [unlessStored({ rule: `self in [${sizes.join(', ')}]`, message: messages.size })] },
+      {
+        default: 3,
+        rules: [unlessStored({ rule: `self in [${allowedClusterSizes.join(', ')}]`, message: messages.size })],
+      },
     ),
-    version: Type.Optional(version),
-    image,
-    resources,
-    storage,
-    inheritedMetadata: Type.Optional(inheritedMetadata),
-    pod: Type.Optional(pod),
-    etcd,
-    integrity,
+    version: Type.Optional(versionSchema),
+    image: imageSchema,
+    resources: resourcesSchema,
+    storage: storageSchema,
+    inheritedMetadata: Type.Optional(inheritedMetadataSchema),
+    pod: Type.Optional(podSettingsSchema),
+    etcd: etcdSettingsSchema,
+    integrity: integritySchema,
     recovery: object(
       'When the operator replaces a member that is down, and what it does after a loss of quorum.',
       {
-        replaceAfter: duration(
+        replaceAfter: durationSchema(
           'How long a member must be down before a new member replaces it, such as 90s or 1h. At least 10s, or Never. After a crash of the operator, the time begins again. Default: 5m.',
           messages.replaceAfter,
           // The restart of a container can take 10s.
           { default: '5m', least: '10s', off: 'Never' },
         ),
-        quorumLoss: Type.Optional(quorumLossSpec),
+        quorumLoss: Type.Optional(quorumLossSpecSchema),
       },
       { default: { replaceAfter: '5m' } },
     ),
@@ -172,10 +185,10 @@ const spec = object(
       },
       { default: { paused: false, onlyMember: 'Replace', snapshotBefore: 'IfDestination' } },
     ),
-    tls: Type.Optional(tls),
-    auth: Type.Optional(auth),
-    maintenance: Type.Optional(maintenance),
-    backup: Type.Optional(backup),
+    tls: Type.Optional(tlsSchema),
+    auth: Type.Optional(authSchema),
+    maintenance: Type.Optional(maintenanceSchema),
+    backup: Type.Optional(backupSchema),
     bootstrap: Type.Optional(
       object('How the operator creates the cluster.', {
         retainedClaims: Type.Optional(
@@ -184,17 +197,17 @@ const spec = object(
             ['Adopt', 'Ignore'],
           ),
         ),
-        restore: Type.Optional(restore),
+        restore: Type.Optional(bootstrapRestoreSchema),
       }),
     ),
-    standby: Type.Optional(standby),
+    standby: Type.Optional(standbySchema),
     disruptionBudget: choice(
       'Managed: a PodDisruptionBudget protects the quorum during drains. A single voter has no budget. None: there is no budget. Default: Managed.',
       ['Managed', 'None'],
       { default: 'Managed' },
     ),
-    service,
-    networkPolicy: Type.Optional(networkPolicy),
+    service: serviceSchema,
+    networkPolicy: Type.Optional(networkPolicySchema),
     deletionProtection: flag(
       'Kubernetes refuses to delete this cluster. This needs the admission policy of the operator. The deletion of the namespace still deletes the cluster. Default: false.',
       { default: false },
@@ -207,13 +220,13 @@ const spec = object(
   { rules: specRules },
 );
 
-const rootRules: readonly Rule[] = [
+const rootRules: readonly CELRule[] = [
   {
-    rule: `size(self.metadata.name) <= ${longestName} && self.metadata.name.matches('${patterns.clusterName}')`,
+    rule: `size(self.metadata.name) <= ${maxClusterNameLength} && self.metadata.name.matches('${patterns.clusterName}')`,
     message: messages.name,
   },
-  ...storageChanges,
-  ...standbyChanges,
+  ...storageTransitionRules,
+  ...standbyTransitionRules,
   {
     rule: '!has(oldSelf.status) || !has(oldSelf.status.bootstrap) || !has(oldSelf.status.bootstrap.startTime) || !has(self.spec.bootstrap) || !has(self.spec.bootstrap.restore) || (has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.restore) && self.spec.bootstrap.restore == oldSelf.spec.bootstrap.restore)',
     message: messages.restoreKept,
@@ -223,12 +236,12 @@ const rootRules: readonly Rule[] = [
 /** The schema of the whole object, without apiVersion, kind and metadata. */
 export const etcdCluster = object(
   'An etcd cluster. Each member has its own volume.',
-  { spec, status: Type.Optional(status) },
+  { spec: clusterSpecSchema, status: Type.Optional(clusterStatusSchema) },
   { rules: rootRules },
 );
 
 /** With the defaults, as the API server returns it. */
-export type EtcdClusterSpec = Static<typeof spec>;
+export type EtcdClusterSpec = Static<typeof clusterSpecSchema>;
 
 export interface EtcdCluster extends KubeObject {
   spec: EtcdClusterSpec;

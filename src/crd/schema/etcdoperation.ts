@@ -1,17 +1,17 @@
 // EtcdOperation: a task for a cluster that runs once. The only source of its types and its CRD.
 import { Type, type Static } from '@sinclair/typebox';
 import type { KubeObject } from '../../kube/objects.ts';
-import { check, checkStatus } from './check.ts';
-import { duration } from './duration.ts';
-import { keysStatus, listChanges, restoreKeys } from './keys.ts';
+import { checkSchema, checkStatusSchema } from './check.ts';
+import { durationSchema } from './duration.ts';
+import { keysStatusFields, listChangesSchema, restoreKeysSchema } from './keys.ts';
 import { messages } from './messages.ts';
-import { longestName, longestOperation, patterns } from './patterns.ts';
-import { restoreInPlace } from './restore.ts';
-import { choice, flag, list, object, text, time, unlessStored, word, type Rule } from './schema.ts';
-import { condition, observedGeneration } from './status.ts';
+import { maxClusterNameLength, maxOperationNameLength, patterns } from './patterns.ts';
+import { inPlaceRestoreSchema } from './restore.ts';
+import { choice, flag, list, object, text, time, unlessStored, openEnum, type CELRule } from './schema.ts';
+import { conditionSchema, observedGeneration } from './status.ts';
 
 /** Each type has a line in `operationTypes` of controllers/operation/plan.ts. */
-const types = [
+const operationTypeNames = [
   'CheckIntegrity',
   'CheckPerformance',
   'Defragment',
@@ -25,30 +25,39 @@ const types = [
   'RotateCertificates',
   'Switch',
 ] as const;
-export type OperationType = (typeof types)[number];
+export type OperationType = (typeof operationTypeNames)[number];
 
 /** Refused: the operator has changed nothing, and never begins again. Of those that have begun, only a Switch fails: it is taken back first. */
 export type OperationResult = 'Succeeded' | 'Refused' | 'Failed';
 
 /** These types name the etcd cluster that they are for, so they never run for another one. */
-const needClusterID: readonly OperationType[] = ['RecoverQuorum', 'ReplaceMember', 'Restore', 'RestoreKeys', 'Switch'];
-const needMember: readonly OperationType[] = ['MoveLeader', 'ReplaceMember'];
-const takeMember: readonly OperationType[] = [...needMember, 'Defragment'];
+const typesNeedingClusterID: readonly OperationType[] = [
+  'RecoverQuorum',
+  'ReplaceMember',
+  'Restore',
+  'RestoreKeys',
+  'Switch',
+];
+const typesNeedingMember: readonly OperationType[] = ['MoveLeader', 'ReplaceMember'];
+const typesTakingMember: readonly OperationType[] = [...typesNeedingMember, 'Defragment'];
 
-const isOneOf = (some: readonly OperationType[]): string => `self.type in ['${some.join("', '")}']`;
+const isTypeCEL = (some: readonly OperationType[]): string => `self.type in ['${some.join("', '")}']`;
 
 /** CEL: an optional field is immutable. */
-const isKept = (field: string): string =>
+const isUnchangedCEL = (field: string): string =>
   `has(self.${field}) == has(oldSelf.${field}) && (!has(self.${field}) || self.${field} == oldSelf.${field})`;
 
-const specRules: readonly Rule[] = [
+const specRules: readonly CELRule[] = [
   {
     rule: 'self.clusterName == oldSelf.clusterName && self.type == oldSelf.type && self.ignoreWindow == oldSelf.ignoreWindow',
     message: messages.operationKept,
   },
-  unlessStored({ rule: `(${isOneOf(needClusterID)}) == has(self.clusterID)`, message: messages.operationClusterID }),
+  unlessStored({
+    rule: `(${isTypeCEL(typesNeedingClusterID)}) == has(self.clusterID)`,
+    message: messages.operationClusterID,
+  }),
   {
-    rule: `has(self.member) ? ${isOneOf(takeMember)} : !(${isOneOf(needMember)})`,
+    rule: `has(self.member) ? ${isTypeCEL(typesTakingMember)} : !(${isTypeCEL(typesNeedingMember)})`,
     message: messages.operationMember,
   },
   { rule: "!has(self.compact) || self.type == 'Defragment'", message: messages.operationCompact },
@@ -62,7 +71,7 @@ const specRules: readonly Rule[] = [
     message: messages.operationTaskKept,
   })),
   {
-    rule: ['clusterID', 'member', 'compact', 'restore', 'survivor', 'givenUp'].map(isKept).join(' && '),
+    rule: ['clusterID', 'member', 'compact', 'restore', 'survivor', 'givenUp'].map(isUnchangedCEL).join(' && '),
     message: messages.operationTaskKept,
   },
   {
@@ -77,16 +86,16 @@ const specRules: readonly Rule[] = [
   { rule: '!has(oldSelf.check) || has(self.check)', message: messages.operationTaskKept },
 ];
 
-const spec = object(
+const operationSpecSchema = object(
   'The task and its cluster. Only ttlAfterFinished can change later.',
   {
     clusterName: text('Name of an EtcdCluster in the same namespace.', {
-      maxLength: longestName,
+      maxLength: maxClusterNameLength,
       rules: [{ rule: `self.matches('${patterns.clusterName}')`, message: messages.operationCluster }],
     }),
     type: choice(
       'CheckIntegrity: the operator compares the data of all members now. CheckPerformance: a Pod writes to the cluster for some time, and measures. Afterwards the operator deletes what the Pod has written. Defragment: members give unused space of their databases back to the disk, one at a time, the leader last. ListChanges: the status gets the newest changes of one key in the history. MoveLeader: another member becomes the leader. RecoverQuorum: after a loss of quorum, the cluster continues with the data that is left. The old PVCs stay. ReplaceMember: a new member replaces the one that you name. Restart: the operator restarts the voters one at a time, the leader last. New members replace a single voter, and members with storage in memory. Restore: the data of a snapshot replaces the data of the cluster. The old PVCs stay. RestoreKeys: keys of an earlier moment come back into the running cluster. Other keys stay. RotateCertificates: the cluster gets new CAs, and certificates of them. This needs two rolling restarts, in maintenance windows. Switch: a cluster with spec.standby stops the writes of its source, copies the last ones, compares the data, and takes over.',
-      types,
+      operationTypeNames,
     ),
     ignoreWindow: flag(
       'For Restart and Defragment: start now, and do not wait for a maintenance window. Warning: this also applies every waiting change of the EtcdCluster, including another version. For CheckPerformance: faults happen also outside of the windows. Default: false.',
@@ -112,10 +121,10 @@ const spec = object(
         { minLength: 1, maxLength: 32 },
       ),
     ),
-    restore: Type.Optional(restoreInPlace),
-    restoreKeys: Type.Optional(restoreKeys),
-    listChanges: Type.Optional(listChanges),
-    check: Type.Optional(check),
+    restore: Type.Optional(inPlaceRestoreSchema),
+    restoreKeys: Type.Optional(restoreKeysSchema),
+    listChanges: Type.Optional(listChangesSchema),
+    check: Type.Optional(checkSchema),
     survivor: Type.Optional(
       text(
         'For the type RecoverQuorum: the member whose data the cluster continues with. If no member has data: the PVC in status.quorumLoss.oldPVC of the EtcdCluster. Default: the member that has most.',
@@ -130,7 +139,7 @@ const spec = object(
       ),
     ),
     ttlAfterFinished: Type.Optional(
-      duration(
+      durationSchema(
         'The operator deletes the EtcdOperation this long after its end, such as 1h or 7d. Do not set this with GitOps: GitOps tools create deleted objects again, and the task runs again. Default: never.',
         messages.operationTtl,
       ),
@@ -139,7 +148,7 @@ const spec = object(
   { rules: specRules },
 );
 
-const status = object(
+const operationStatusSchema = object(
   'The progress. Only the operator writes it.',
   {
     observedGeneration,
@@ -148,15 +157,15 @@ const status = object(
       time('When the task ended. The task never runs again after this time. Written once.'),
     ),
     result: Type.Optional(
-      word<OperationResult>(
+      openEnum<OperationResult>(
         'Succeeded or Refused. A CheckPerformance with the verdict Unclear or WritesLost has Failed. Absent until the task has ended.',
       ),
     ),
     message: Type.Optional(text('The progress, and what the task waits for.', { maxLength: 4096 })),
-    ...keysStatus,
-    check: Type.Optional(checkStatus),
+    ...keysStatusFields,
+    check: Type.Optional(checkStatusSchema),
     conditions: Type.Optional(
-      list('Ready, Reconciling, Stalled, Complete. ForeignEndpoint only as a warning.', condition, 16, ['type']),
+      list('Ready, Reconciling, Stalled, Complete. ForeignEndpoint only as a warning.', conditionSchema, 16, ['type']),
     ),
   },
   {
@@ -172,14 +181,14 @@ const status = object(
 
 export const etcdOperation = object(
   'A task for an etcd cluster that runs once.',
-  { spec, status: Type.Optional(status) },
+  { spec: operationSpecSchema, status: Type.Optional(operationStatusSchema) },
   {
-    rules: [{ rule: `size(self.metadata.name) <= ${longestOperation}`, message: messages.operationName }],
+    rules: [{ rule: `size(self.metadata.name) <= ${maxOperationNameLength}`, message: messages.operationName }],
   },
 );
 
-export type EtcdOperationSpec = Static<typeof spec>;
-export type EtcdOperationStatus = Static<typeof status>;
+export type EtcdOperationSpec = Static<typeof operationSpecSchema>;
+export type EtcdOperationStatus = Static<typeof operationStatusSchema>;
 
 export interface EtcdOperation extends KubeObject {
   spec: EtcdOperationSpec;

@@ -1,16 +1,16 @@
 // EtcdSnapshot: one snapshot of a cluster, in a store. The only source of its types and its CRD.
 import { Type, type Static } from '@sinclair/typebox';
 import type { KubeObject } from '../../kube/objects.ts';
-import { encryption } from './backup.ts';
-import { destination, type Destination } from './destination.ts';
-import { duration } from './duration.ts';
+import { encryptionSchema } from './backup.ts';
+import { destinationSchema, type Destination } from './destination.ts';
+import { durationSchema } from './duration.ts';
 import { messages } from './messages.ts';
-import { longestName, longestOperation, patterns } from './patterns.ts';
-import { choice, flag, integer, list, object, opaque, size, text, time, word, type Rule } from './schema.ts';
-import { condition, observedGeneration } from './status.ts';
+import { maxClusterNameLength, maxOperationNameLength, patterns } from './patterns.ts';
+import { choice, flag, integer, list, object, opaque, size, text, time, openEnum, type CELRule } from './schema.ts';
+import { conditionSchema, observedGeneration } from './status.ts';
 
 /** Delete: the data is deleted with the EtcdSnapshot. */
-export const deletionPolicy = (byDefault: 'Retain' | 'Delete') =>
+export const deletionPolicySchema = (byDefault: 'Retain' | 'Delete') =>
   choice(
     `What happens to the data in the store when the EtcdSnapshot is deleted. The newest good snapshot of a cluster always stays. All data stays when the namespace or the CRD is deleted. Default: ${byDefault}.`,
     ['Retain', 'Delete'],
@@ -19,9 +19,9 @@ export const deletionPolicy = (byDefault: 'Retain' | 'Delete') =>
 
 /** How a snapshot is taken. Schedules have the same fields in their template. */
 export const snapshotFields = {
-  destination: Type.Optional(destination),
+  destination: Type.Optional(destinationSchema),
   compression: choice('How the data is compressed. Default: Zstd.', ['Zstd', 'None'], { default: 'Zstd' }),
-  encryption: Type.Optional(encryption),
+  encryption: Type.Optional(encryptionSchema),
   verify: choice(
     'Checksum: the snapshot is read back from the store and compared. Restore: the snapshot is also restored to a temporary volume, and the restored data is compared with the cluster. A schedule then also restores the last hours of backup.history. None: only the digest of etcd is compared. Default: Checksum.',
     ['Checksum', 'Restore', 'None'],
@@ -33,7 +33,7 @@ export const snapshotFields = {
       { minLength: 1, maxLength: 253 },
     ),
   ),
-  timeout: duration(
+  timeout: durationSchema(
     'For how long the operator tries, such as 90m or 2h. After that the snapshot has failed, until its spec changes. Default: 1h.',
     messages.snapshotTimeout,
     { default: '1h' },
@@ -43,23 +43,23 @@ export const snapshotFields = {
   }),
 };
 
-const spec = object('What to save, and where. A change starts a failed snapshot again.', {
+const snapshotSpecSchema = object('What to save, and where. A change starts a failed snapshot again.', {
   clusterName: text('Name of an EtcdCluster in the same namespace.', {
-    maxLength: longestName,
+    maxLength: maxClusterNameLength,
     rules: [{ rule: `self.matches('${patterns.clusterName}')`, message: messages.operationCluster }],
   }),
   ...snapshotFields,
-  deletionPolicy: deletionPolicy('Retain'),
+  deletionPolicy: deletionPolicySchema('Retain'),
 });
 
-const failure = object('The last attempt that failed. Absent if none failed since the last change of the spec.', {
+const failureSchema = object('The last attempt that failed. Absent if none failed since the last change of the spec.', {
   attempt: integer('Number of the attempt, from 1.'),
   reason: text('The reason in one word. docs/reasons.md explains each.', { maxLength: 128 }),
   message: text('The words of the store, of etcd or of Kubernetes.', { maxLength: 4096 }),
   time: time('When the operator saw the failure.'),
 });
 
-const placeFields = {
+const locationFields = {
   destination: opaque<Destination>('The destination, as in the spec of the snapshot or of its cluster.'),
   manifest: text('Name of the manifest in the store. The manifest describes the data.', { maxLength: 1024 }),
   serviceAccountName: Type.Optional(text('ServiceAccount of the Pod that wrote the snapshot. Absent: default.')),
@@ -67,42 +67,48 @@ const placeFields = {
 
 export type SnapshotResult = 'Succeeded' | 'Failed';
 
-const digits = { maxLength: 32 };
+const shortTextLimits = { maxLength: 32 };
 
-const status = object(
+const snapshotStatusSchema = object(
   'The progress, and what the snapshot contains. Only the operator writes it.',
   {
     observedGeneration,
-    result: Type.Optional(word<SnapshotResult>('Succeeded or Failed. Absent until then.')),
+    result: Type.Optional(openEnum<SnapshotResult>('Succeeded or Failed. Absent until then.')),
     message: Type.Optional(text('The progress, and what the snapshot waits for.', { maxLength: 4096 })),
     progressPercent: Type.Optional(integer('How much of the database is in the store.')),
     startTime: Type.Optional(time('When the operator began. A change of the spec after a failure starts this again.')),
     completionTime: Type.Optional(time('When the snapshot was complete, or had failed.')),
-    lastFailure: Type.Optional(failure),
+    lastFailure: Type.Optional(failureSchema),
     uri: Type.Optional(text('The data in the store, such as s3://bucket/name.', { maxLength: 2048 })),
-    location: Type.Optional(object('Where the snapshot is. Present when it is complete.', placeFields)),
+    location: Type.Optional(object('Where the snapshot is. Present when it is complete.', locationFields)),
     incompleteLocation: Type.Optional(
-      object('Where an attempt has begun to store the snapshot. Absent when the snapshot is complete.', placeFields),
+      object('Where an attempt has begun to store the snapshot. Absent when the snapshot is complete.', locationFields),
     ),
     size: Type.Optional(size('Size in the store.')),
     uncompressedSize: Type.Optional(size('Size of the database.')),
     sha256: Type.Optional(text('SHA-256 of the data in the store, in hexadecimal.', { maxLength: 64 })),
-    revision: Type.Optional(text('The revision of etcd that the snapshot contains.', digits)),
-    compactRevision: Type.Optional(text('Older revisions than this one are compacted in the snapshot.', digits)),
-    hash: Type.Optional(text('Hash of all keys at hashRevision, as etcdctl endpoint hashkv prints it.', digits)),
-    hashRevision: Type.Optional(text('The revision of the hash.', digits)),
-    clusterID: Type.Optional(text('Cluster ID in hexadecimal, as etcd prints it.', digits)),
-    etcdVersion: Type.Optional(text('The etcd version of the member that sent the snapshot.', digits)),
+    revision: Type.Optional(text('The revision of etcd that the snapshot contains.', shortTextLimits)),
+    compactRevision: Type.Optional(
+      text('Older revisions than this one are compacted in the snapshot.', shortTextLimits),
+    ),
+    hash: Type.Optional(
+      text('Hash of all keys at hashRevision, as etcdctl endpoint hashkv prints it.', shortTextLimits),
+    ),
+    hashRevision: Type.Optional(text('The revision of the hash.', shortTextLimits)),
+    clusterID: Type.Optional(text('Cluster ID in hexadecimal, as etcd prints it.', shortTextLimits)),
+    etcdVersion: Type.Optional(text('The etcd version of the member that sent the snapshot.', shortTextLimits)),
     contains: Type.Optional(
       list(
         'What comes back with the data, and needs care after a restore: Auth, NoSpace, Corrupt, Downgrade.',
-        text('One word.', digits),
+        text('One word.', shortTextLimits),
         16,
       ),
     ),
-    verified: Type.Optional(word<'None' | 'Checksum' | 'Restore'>('How the snapshot was verified, as in spec.verify.')),
+    verified: Type.Optional(
+      openEnum<'None' | 'Checksum' | 'Restore'>('How the snapshot was verified, as in spec.verify.'),
+    ),
     conditions: Type.Optional(
-      list('Ready, Reconciling, Stalled, Complete. ForeignEndpoint only as a warning.', condition, 16, ['type']),
+      list('Ready, Reconciling, Stalled, Complete. ForeignEndpoint only as a warning.', conditionSchema, 16, ['type']),
     ),
   },
   {
@@ -116,8 +122,8 @@ const status = object(
   },
 );
 
-const rootRules: readonly Rule[] = [
-  { rule: `size(self.metadata.name) <= ${longestOperation}`, message: messages.snapshotName },
+const rootRules: readonly CELRule[] = [
+  { rule: `size(self.metadata.name) <= ${maxOperationNameLength}`, message: messages.snapshotName },
   {
     rule: "!has(oldSelf.status) || !has(oldSelf.status.result) || oldSelf.status.result != 'Succeeded' || self.spec.clusterName == oldSelf.spec.clusterName",
     message: messages.snapshotCluster,
@@ -126,13 +132,13 @@ const rootRules: readonly Rule[] = [
 
 export const etcdSnapshot = object(
   'A snapshot of an etcd cluster in a store.',
-  { spec, status: Type.Optional(status) },
+  { spec: snapshotSpecSchema, status: Type.Optional(snapshotStatusSchema) },
   { rules: rootRules },
 );
 
 /** With the defaults, as the API server returns it. */
-export type EtcdSnapshotSpec = Static<typeof spec>;
-export type EtcdSnapshotStatus = Static<typeof status>;
+export type EtcdSnapshotSpec = Static<typeof snapshotSpecSchema>;
+export type EtcdSnapshotStatus = Static<typeof snapshotStatusSchema>;
 
 export interface EtcdSnapshot extends KubeObject {
   spec: EtcdSnapshotSpec;

@@ -1,27 +1,27 @@
 // EtcdSnapshotSchedule: regular snapshots of a cluster, and which of them stay. The only source of its types and its CRD.
 import { Type, type Static } from '@sinclair/typebox';
 import type { KubeObject } from '../../kube/objects.ts';
-import { cronSchedule, isCron, isZone, timeZone } from './cron.ts';
-import { duration } from './duration.ts';
-import { deletionPolicy, snapshotFields } from './etcdsnapshot.ts';
+import { cronScheduleSchema, isCronCEL, isTimeZoneCEL, timeZoneSchema } from './cron.ts';
+import { durationSchema } from './duration.ts';
+import { deletionPolicySchema, snapshotFields } from './etcdsnapshot.ts';
 import { messages } from './messages.ts';
-import { annotations, labels } from './metadata.ts';
-import { instanceLabels, longestName, longestSchedule, patterns } from './patterns.ts';
+import { annotationsSchema, labelsSchema } from './metadata.ts';
+import { instanceLabels, maxClusterNameLength, maxScheduleNameLength, patterns } from './patterns.ts';
 import { flag, integer, list, object, text, time, unlessStored } from './schema.ts';
-import { condition, observedGeneration } from './status.ts';
+import { conditionSchema, observedGeneration } from './status.ts';
 
-const count = (description: string) => Type.Optional(integer(description, { minimum: 1, maximum: 10_000 }));
+const optionalCount = (description: string) => Type.Optional(integer(description, { minimum: 1, maximum: 10_000 }));
 
-const retention = object(
+const retentionSchema = object(
   'Which snapshots stay. The operator deletes a snapshot that no field keeps. The newest snapshot of each etcd cluster always stays. So does a snapshot with the label etcdoperator.dev/keep. Default: all.',
   {
-    last: count('Number of the newest snapshots that stay.'),
-    hourly: count('The newest snapshot of an hour stays, for this many of the latest hours that have one.'),
-    daily: count('The newest snapshot of a day stays, for this many of the latest days that have one.'),
-    weekly: count('The newest snapshot of a week stays, for this many of the latest weeks that have one.'),
-    monthly: count('The newest snapshot of a month stays, for this many of the latest months that have one.'),
+    last: optionalCount('Number of the newest snapshots that stay.'),
+    hourly: optionalCount('The newest snapshot of an hour stays, for this many of the latest hours that have one.'),
+    daily: optionalCount('The newest snapshot of a day stays, for this many of the latest days that have one.'),
+    weekly: optionalCount('The newest snapshot of a week stays, for this many of the latest weeks that have one.'),
+    monthly: optionalCount('The newest snapshot of a month stays, for this many of the latest months that have one.'),
     maxAge: Type.Optional(
-      duration(
+      durationSchema(
         'Snapshots that are older are deleted, whatever the other fields say. Without other fields, all newer ones stay. The age counts from the newest snapshot. For example 30d or 12w: m means minutes, not months.',
         messages.scheduleMaxAge,
       ),
@@ -29,40 +29,42 @@ const retention = object(
   },
 );
 
-const template = object(
+const templateSchema = object(
   'What the EtcdSnapshots of this schedule look like.',
   {
     labels: Type.Optional(
-      labels(
+      labelsSchema(
         'More labels of the EtcdSnapshots.',
         { reserved: messages.templateLabels, form: messages.templateLabelForm },
         instanceLabels,
       ),
     ),
     annotations: Type.Optional(
-      annotations('More annotations of the EtcdSnapshots.', {
+      annotationsSchema('More annotations of the EtcdSnapshots.', {
         reserved: messages.templateAnnotations,
         form: messages.templateAnnotationForm,
       }),
     ),
     spec: object(
       'The spec of the EtcdSnapshots, without clusterName.',
-      { ...snapshotFields, deletionPolicy: deletionPolicy('Delete') },
+      { ...snapshotFields, deletionPolicy: deletionPolicySchema('Delete') },
       { default: {} },
     ),
   },
   { default: {} },
 );
 
-const spec = object('Which cluster to save, when, and for how long.', {
+const scheduleSpecSchema = object('Which cluster to save, when, and for how long.', {
   clusterName: text('Name of an EtcdCluster in the same namespace.', {
-    maxLength: longestName,
+    maxLength: maxClusterNameLength,
     rules: [{ rule: `self.matches('${patterns.clusterName}')`, message: messages.operationCluster }],
   }),
-  schedule: cronSchedule('When a snapshot is due', [
-    unlessStored({ rule: isCron('self'), message: messages.scheduleForm }),
+  schedule: cronScheduleSchema('When a snapshot is due', [
+    unlessStored({ rule: isCronCEL('self'), message: messages.scheduleForm }),
   ]),
-  timeZone: Type.Optional(timeZone([unlessStored({ rule: isZone('self'), message: messages.scheduleTimeZone })])),
+  timeZone: Type.Optional(
+    timeZoneSchema([unlessStored({ rule: isTimeZoneCEL('self'), message: messages.scheduleTimeZone })]),
+  ),
   suspend: flag('True: the schedule creates no snapshots and deletes none. Default: false.', { default: false }),
   immediate: flag(
     'Take the first snapshot at once, also after a restore, and do not wait for the schedule. Default: false.',
@@ -70,21 +72,21 @@ const spec = object('Which cluster to save, when, and for how long.', {
       default: false,
     },
   ),
-  startingDeadline: duration(
+  startingDeadline: durationSchema(
     'How late a snapshot can start, such as 90s or 1h. After that, the operator waits for the next one. Default: 10m.',
     messages.startingDeadline,
     { default: '10m' },
   ),
-  retention: Type.Optional(retention),
+  retention: Type.Optional(retentionSchema),
   failedHistoryLimit: integer('Number of failed EtcdSnapshots that stay. Default: 3.', {
     default: 3,
     minimum: 0,
     maximum: 100,
   }),
-  template,
+  template: templateSchema,
 });
 
-const status = object(
+const scheduleStatusSchema = object(
   'The last and the next snapshot. Only the operator writes it.',
   {
     observedGeneration,
@@ -97,7 +99,7 @@ const status = object(
     nextScheduleTime: Type.Optional(time('When the next snapshot is due.')),
     active: Type.Optional(list('EtcdSnapshots that are not complete yet.', text('The name.', { maxLength: 63 }), 32)),
     conditions: Type.Optional(
-      list('Ready, Reconciling, Stalled. ForeignEndpoint only as a warning.', condition, 16, ['type']),
+      list('Ready, Reconciling, Stalled. ForeignEndpoint only as a warning.', conditionSchema, 16, ['type']),
     ),
   },
   { default: { observedGeneration: -1 } },
@@ -105,13 +107,13 @@ const status = object(
 
 export const etcdSnapshotSchedule = object(
   'Regular snapshots of an etcd cluster.',
-  { spec, status: Type.Optional(status) },
-  { rules: [{ rule: `size(self.metadata.name) <= ${longestSchedule}`, message: messages.scheduleName }] },
+  { spec: scheduleSpecSchema, status: Type.Optional(scheduleStatusSchema) },
+  { rules: [{ rule: `size(self.metadata.name) <= ${maxScheduleNameLength}`, message: messages.scheduleName }] },
 );
 
 /** With the defaults, as the API server returns it. */
-export type EtcdSnapshotScheduleSpec = Static<typeof spec>;
-export type EtcdSnapshotScheduleStatus = Static<typeof status>;
+export type EtcdSnapshotScheduleSpec = Static<typeof scheduleSpecSchema>;
+export type EtcdSnapshotScheduleStatus = Static<typeof scheduleStatusSchema>;
 
 export interface EtcdSnapshotSchedule extends KubeObject {
   spec: EtcdSnapshotScheduleSpec;

@@ -1,17 +1,17 @@
 // EtcdUser: a user of etcd for one application, and the Secret with its credentials. The only source of its types and its CRD.
 import { Type, type Static } from '@sinclair/typebox';
 import type { KubeObject } from '../../kube/objects.ts';
-import { permission } from './auth.ts';
+import { permissionSchema } from './auth.ts';
 import { messages } from './messages.ts';
-import { longestName, patterns } from './patterns.ts';
-import { choice, integer, list, object, text, time, word } from './schema.ts';
-import { condition, observedGeneration } from './status.ts';
+import { maxClusterNameLength, patterns } from './patterns.ts';
+import { choice, integer, list, object, text, time, openEnum } from './schema.ts';
+import { conditionSchema, observedGeneration } from './status.ts';
 
-export type Login = 'Certificate' | 'Password';
+export type LoginMethod = 'Certificate' | 'Password';
 
-const cluster = object('The EtcdCluster.', {
+const clusterRefSchema = object('The EtcdCluster.', {
   name: text('Name of the EtcdCluster.', {
-    maxLength: longestName,
+    maxLength: maxClusterNameLength,
     rules: [{ rule: `self.matches('${patterns.clusterName}')`, message: messages.userCluster }],
   }),
   namespace: Type.Optional(
@@ -22,8 +22,8 @@ const cluster = object('The EtcdCluster.', {
   ),
 });
 
-const spec = object('Which cluster, which keys, and how the application logs in.', {
-  cluster,
+const userSpecSchema = object('Which cluster, which keys, and how the application logs in.', {
+  cluster: clusterRefSchema,
   name: Type.Optional(
     text(
       'Name of the user in etcd. Only in the namespace of the cluster: elsewhere it is NAMESPACE_NAME_ and five characters of the UID. Default: the name of the EtcdUser.',
@@ -33,12 +33,12 @@ const spec = object('Which cluster, which keys, and how the application logs in.
   permissions: Type.Optional(
     list(
       'What the user is allowed to do. Required in the namespace of the cluster. Default elsewhere: ReadWrite for all keys that are delegated.',
-      permission(messages.userPermission),
+      permissionSchema(messages.userPermission),
       64,
     ),
   ),
   login: Type.Optional(
-    choice<Login>(
+    choice<LoginMethod>(
       'Certificate or Password. It cannot change once status.login has it. Default: Certificate if the cluster has tls.client.requireCertificate, otherwise Password.',
       ['Certificate', 'Password'],
     ),
@@ -51,7 +51,7 @@ const spec = object('Which cluster, which keys, and how the application logs in.
   ),
 });
 
-const secret = object('What the operator has last seen in the Secret.', {
+const secretStatusSchema = object('What the operator has last seen in the Secret.', {
   uid: Type.Optional(text('UID of the Secret. Absent while a deleted Secret is replaced.')),
   replacements: integer('The Secret has the newest login when this equals status.replacements.'),
   authorities: text('A hash of ca.crt.', { maxLength: 32 }),
@@ -59,7 +59,7 @@ const secret = object('What the operator has last seen in the Secret.', {
   caChangeTime: Type.Optional(time('When ca.crt or the issuer last changed.')),
 });
 
-const status = object(
+const userStatusSchema = object(
   'Whether the application can log in. Only the operator writes it.',
   {
     observedGeneration,
@@ -68,7 +68,7 @@ const status = object(
         name: text('Name of the Secret.'),
       }),
     ),
-    login: Type.Optional(word<Login>('Certificate or Password.')),
+    login: Type.Optional(openEnum<LoginMethod>('Certificate or Password.')),
     username: Type.Optional(text('Name of the user in etcd, as the Secret has it.', { maxLength: 256 })),
     replacements: Type.Optional(integer('How often a new login was asked for.')),
     replacementRequest: Type.Optional(
@@ -77,18 +77,18 @@ const status = object(
     formerLoginEndTime: Type.Optional(
       time('Until when a login that was replaced works. A password works longer while the cluster is paused.'),
     ),
-    secret: Type.Optional(secret),
+    secret: Type.Optional(secretStatusSchema),
     certificateExpiryTime: Type.Optional(
       time('When the certificate in the Secret ends. The operator renews it before.'),
     ),
-    conditions: Type.Optional(list('Ready, Reconciling, Stalled.', condition, 16, ['type'])),
+    conditions: Type.Optional(list('Ready, Reconciling, Stalled.', conditionSchema, 16, ['type'])),
   },
   { default: { observedGeneration: -1 } },
 );
 
 export const etcdUser = object(
   'A user of an etcd cluster, for one application.',
-  { spec, status: Type.Optional(status) },
+  { spec: userSpecSchema, status: Type.Optional(userStatusSchema) },
   {
     rules: [
       { rule: 'size(self.metadata.name) <= 63', message: messages.userObjectName },
@@ -102,8 +102,8 @@ export const etcdUser = object(
 );
 
 /** With the defaults, as the API server returns it. */
-export type EtcdUserSpec = Static<typeof spec>;
-export type EtcdUserStatus = Static<typeof status>;
+export type EtcdUserSpec = Static<typeof userSpecSchema>;
+export type EtcdUserStatus = Static<typeof userStatusSchema>;
 
 export interface EtcdUser extends KubeObject {
   spec: EtcdUserSpec;

@@ -4,11 +4,11 @@ import { messages } from './messages.ts';
 import { patterns } from './patterns.ts';
 import { choice, list, object, text } from './schema.ts';
 
-const pullSecret = object('A Secret in the namespace of the cluster.', {
+const pullSecretSchema = object('A Secret in the namespace of the cluster.', {
   name: text('Name of a Secret of type kubernetes.io/dockerconfigjson.'),
 });
 
-export const image = object(
+export const imageSchema = object(
   'The container image of etcd, with the layout of the official images. The tag is always v and the version.',
   {
     repository: Type.Optional(
@@ -37,7 +37,7 @@ export const image = object(
     pullSecrets: Type.Optional(
       list(
         'Secrets for pulling the image, in the namespace of the cluster. Default: the setting of the operator.',
-        pullSecret,
+        pullSecretSchema,
         16,
         ['name'],
       ),

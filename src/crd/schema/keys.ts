@@ -1,14 +1,14 @@
 // The schemas of the operations that read single keys in a history: RestoreKeys and ListChanges.
 import { Type, type Static } from '@sinclair/typebox';
 import { messages } from './messages.ts';
-import { choice, flag, integer, list, object, text, time, word } from './schema.ts';
+import { choice, flag, integer, list, object, text, time, openEnum } from './schema.ts';
 
-const revision = (description: string) =>
+const revisionField = (description: string) =>
   integer(description, { format: 'int64', minimum: 1, maximum: Number.MAX_SAFE_INTEGER });
 
-const count = (description: string) => integer(description, { format: 'int64' });
+const countField = (description: string) => integer(description, { format: 'int64' });
 
-const key = (description: string, message: string) =>
+const keyField = (description: string, message: string) =>
   text(description, { maxLength: 1024, rules: [{ rule: "self != ''", message }] });
 
 const decryptionSecret = Type.Optional(
@@ -17,20 +17,20 @@ const decryptionSecret = Type.Optional(
   }),
 );
 
-export const restoreKeys = object(
+export const restoreKeysSchema = object(
   'For the type RestoreKeys: the keys that come back, and their moment. The cluster needs backup.history.',
   {
-    prefix: Type.Optional(key('All keys that begin with this text, such as /shop/.', messages.keysEmptyPrefix)),
-    key: Type.Optional(key('Instead of prefix: only this key.', messages.keysEmptyKey)),
+    prefix: Type.Optional(keyField('All keys that begin with this text, such as /shop/.', messages.keysEmptyPrefix)),
+    key: Type.Optional(keyField('Instead of prefix: only this key.', messages.keysEmptyKey)),
     target: choice('Which field names the moment: time or revision.', ['Time', 'Revision']),
     time: Type.Optional(time('For the target Time: the moment, with its time zone, such as 2026-01-31T10:14:59Z.')),
-    revision: Type.Optional(revision('For the target Revision: the last revision whose writes count.')),
+    revision: Type.Optional(revisionField('For the target Revision: the last revision whose writes count.')),
     overwrite: Type.Optional(
       flag('Keys that have another value now also get the value of the moment. Default: false, so they stay.'),
     ),
     dryRun: Type.Optional(flag('The operation writes nothing, and ends with status.preview. Default: false.')),
     previewRevision: Type.Optional(
-      revision(
+      revisionField(
         'From status.preview.comparedRevision of a dry run. A key that clients have written or deleted after this revision stays as it is. Default: the operation makes its own preview first.',
       ),
     ),
@@ -47,16 +47,18 @@ export const restoreKeys = object(
   },
 );
 
-export const listChanges = object('For the type ListChanges: the key. The cluster needs backup.history.', {
-  key: key('The whole name of the key.', messages.keysEmptyKey),
+export const listChangesSchema = object('For the type ListChanges: the key. The cluster needs backup.history.', {
+  key: keyField('The whole name of the key.', messages.keysEmptyKey),
   time: Type.Optional(time('Only changes up to this moment count. Default: up to the end of the history.')),
-  revision: Type.Optional(revision('Only changes up to this revision count. Default: up to the end of the history.')),
+  revision: Type.Optional(
+    revisionField('Only changes up to this revision count. Default: up to the end of the history.'),
+  ),
   decryptionSecret,
 });
 
-const group = (description: string) =>
+const keyGroupSchema = (description: string) =>
   object(description, {
-    count: count('Number of keys.'),
+    count: countField('Number of keys.'),
     names: list(
       'The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.',
       text('Name of a key.', { maxLength: 1024 }),
@@ -64,44 +66,48 @@ const group = (description: string) =>
     ),
   });
 
-const outcome = (description: string) =>
+const keysOutcomeSchema = (description: string) =>
   object(description, {
-    comparedRevision: count('The revision of the cluster when the comparison began.'),
-    missing: group('Keys of the moment that the cluster lacked. They come back.'),
-    changed: group('Keys that had another value than at the moment. They stay, unless the spec has overwrite.'),
-    leaseEnded: group('Keys that do not come back, because their lease has ended.'),
-    writtenSince: group('Keys that clients have written or deleted since the preview. They stay as they are.'),
-    tooLarge: group('Keys that do not come back, because etcd.maxRequestSize is too small for them.'),
-    unchanged: count('Number of keys that already had the value of the moment.'),
-    added: count('Number of keys that did not exist at the moment. They stay.'),
+    comparedRevision: countField('The revision of the cluster when the comparison began.'),
+    missing: keyGroupSchema('Keys of the moment that the cluster lacked. They come back.'),
+    changed: keyGroupSchema(
+      'Keys that had another value than at the moment. They stay, unless the spec has overwrite.',
+    ),
+    leaseEnded: keyGroupSchema('Keys that do not come back, because their lease has ended.'),
+    writtenSince: keyGroupSchema('Keys that clients have written or deleted since the preview. They stay as they are.'),
+    tooLarge: keyGroupSchema('Keys that do not come back, because etcd.maxRequestSize is too small for them.'),
+    unchanged: countField('Number of keys that already had the value of the moment.'),
+    added: countField('Number of keys that did not exist at the moment. They stay.'),
     warning: Type.Optional(text('What would stop the restore.', { maxLength: 1024 })),
   });
 
-const change = object('A write or a deletion of the key.', {
+const keyChangeSchema = object('A write or a deletion of the key.', {
   time: time('When the recorder heard of the change.'),
-  revision: count('The revision of the change.'),
-  type: word<'Put' | 'Delete'>('Put or Delete.'),
-  size: Type.Optional(count('For Put: number of bytes in the value.')),
+  revision: countField('The revision of the change.'),
+  type: openEnum<'Put' | 'Delete'>('Put or Delete.'),
+  size: Type.Optional(countField('For Put: number of bytes in the value.')),
   lease: Type.Optional(text('For Put: the ID of the lease in hexadecimal, if the key has one.', { maxLength: 32 })),
 });
 
-const changes = object('For the type ListChanges: the result. It has no values.', {
+const keyChangesSchema = object('For the type ListChanges: the result. It has no values.', {
   from: time('The list has all changes since this time, except in interruptions of the history.'),
   until: time('The list has all changes up to this time.'),
-  items: list('The newest 25 changes, the newest first.', change, 25),
+  items: list('The newest 25 changes, the newest first.', keyChangeSchema, 25),
   hasOlder: Type.Optional(flag('The history has older changes of the key than these.')),
 });
 
-const preview = outcome('For the type RestoreKeys: what the operation would change. It has no values.');
+const previewSchema = keysOutcomeSchema('For the type RestoreKeys: what the operation would change. It has no values.');
 
 /** Fields of the status of an EtcdOperation. */
-export const keysStatus = {
-  preview: Type.Optional(preview),
-  restored: Type.Optional(outcome('For the type RestoreKeys: what the last agent of the operation has changed.')),
-  changes: Type.Optional(changes),
+export const keysStatusFields = {
+  preview: Type.Optional(previewSchema),
+  restored: Type.Optional(
+    keysOutcomeSchema('For the type RestoreKeys: what the last agent of the operation has changed.'),
+  ),
+  changes: Type.Optional(keyChangesSchema),
 };
 
-export type RestoreKeys = Static<typeof restoreKeys>;
-export type ListChanges = Static<typeof listChanges>;
-export type Outcome = Static<typeof preview>;
-export type Changes = Static<typeof changes>;
+export type RestoreKeys = Static<typeof restoreKeysSchema>;
+export type ListChanges = Static<typeof listChangesSchema>;
+export type KeyRestoreOutcome = Static<typeof previewSchema>;
+export type KeyChangesStatus = Static<typeof keyChangesSchema>;

@@ -1,24 +1,24 @@
 // The schema of `spec.maintenance`: when changes can reach the members, and when databases are defragmented. src/crd/helpers/windows.ts reads the windows.
 import { Type } from '@sinclair/typebox';
-import { cronSchedule, isCron, isZone, timeZone } from './cron.ts';
-import { isDuration } from './duration.ts';
+import { cronScheduleSchema, isCronCEL, isTimeZoneCEL, timeZoneSchema } from './cron.ts';
+import { isDurationCEL } from './duration.ts';
 import { messages } from './messages.ts';
-import { choice, list, object, quantity, text, unlessStored, type Rule } from './schema.ts';
+import { choice, list, object, quantity, text, unlessStored, type CELRule } from './schema.ts';
 
-const window = object('A time in which changes can reach the members.', {
-  schedule: cronSchedule('When the window opens'),
-  timeZone: Type.Optional(timeZone()),
+const windowSchema = object('A time in which changes can reach the members.', {
+  schedule: cronScheduleSchema('When the window opens'),
+  timeZone: Type.Optional(timeZoneSchema()),
   duration: text('How long the window stays open, such as 90m, 4h or 2d. At least 1m.', { maxLength: 16 }),
 });
 
-const mostWindows = 16;
+const maxWindows = 16;
 
 /**
  * A rule for one field of each window. Only the list has a stored value, so it has the rules. A stored value also passes while others in the list change.
  * Kubernetes cannot estimate the cost of a loop over the stored list, so the loop is over its indexes.
  */
-function ofEachWindow(field: string, isRight: (value: string) => string, message: string): Rule {
-  const places = `[${Array.from({ length: mostWindows }, (_, i) => i).join(', ')}]`;
+function eachWindowRule(field: string, isRight: (value: string) => string, message: string): CELRule {
+  const places = `[${Array.from({ length: maxWindows }, (_, i) => i).join(', ')}]`;
   const old = `oldSelf.value()[i].${field}`;
   const isStored = `oldSelf.hasValue() && ${places}.exists(i, i < size(oldSelf.value()) && has(${old}) && ${old} == w.${field})`;
   return unlessStored({
@@ -27,13 +27,13 @@ function ofEachWindow(field: string, isRight: (value: string) => string, message
   });
 }
 
-const windowRules: readonly Rule[] = [
-  ofEachWindow('schedule', isCron, messages.windowSchedule),
-  ofEachWindow('timeZone', isZone, messages.windowTimeZone),
-  ofEachWindow('duration', (value) => isDuration(value, { least: '1m' }), messages.windowDuration),
+const windowRules: readonly CELRule[] = [
+  eachWindowRule('schedule', isCronCEL, messages.windowSchedule),
+  eachWindowRule('timeZone', isTimeZoneCEL, messages.windowTimeZone),
+  eachWindowRule('duration', (value) => isDurationCEL(value, { least: '1m' }), messages.windowDuration),
 ];
 
-const defragment = object('When the operator gives unused space of databases back to the disk.', {
+const defragmentSchema = object('When the operator gives unused space of databases back to the disk.', {
   policy: Type.Optional(
     choice(
       'Automatic: when it pays, while a maintenance window is open, and at once when a database is full. Never: only when an EtcdOperation asks for it. Default: Automatic.',
@@ -56,15 +56,15 @@ const defragment = object('When the operator gives unused space of databases bac
   ),
 });
 
-export const maintenance = object('When the operator can restart members for a change.', {
+export const maintenanceSchema = object('When the operator can restart members for a change.', {
   windows: Type.Optional(
     list(
       'The operator restarts members for a change only while a window is open, and checks this before each member. Repairs, new members and a cold start never wait. Default: always.',
-      window,
-      mostWindows,
+      windowSchema,
+      maxWindows,
       [],
       { rules: windowRules },
     ),
   ),
-  defragment: Type.Optional(defragment),
+  defragment: Type.Optional(defragmentSchema),
 });

@@ -4,39 +4,39 @@ import { patterns, reservedLabels, reservedPrefix } from './patterns.ts';
 import { strings, unlessStored } from './schema.ts';
 
 /** The messages for a reserved name, and for an invalid one. */
-interface Says {
+interface RuleMessages {
   readonly reserved: string;
   readonly form: string;
 }
 
-const isName = `k.matches('${patterns.qualifiedName}')`;
+const isQualifiedNameCEL = `k.matches('${patterns.qualifiedName}')`;
 
 /** `others` are more reserved names. */
-export function labels(
+export function labelsSchema(
   description: string,
-  { reserved, form }: Says,
+  { reserved, form }: RuleMessages,
   others: readonly string[] = [],
 ): TUnsafe<Record<string, string>> {
   const ours = [...reservedLabels, ...others].map((name) => `'${name}'`).join(', ');
   return strings(`${description} At most 64. The labels of the operator are reserved. Default: none.`, {
     rules: [
       unlessStored({ rule: `self.all(k, !k.startsWith('${reservedPrefix}') && !(k in [${ours}]))`, message: reserved }),
-      { rule: `self.all(k, ${isName} && self[k].matches('${patterns.labelValue}'))`, message: form },
+      { rule: `self.all(k, ${isQualifiedNameCEL} && self[k].matches('${patterns.labelValue}'))`, message: form },
     ],
   });
 }
 
 /** `others` are more reserved prefixes. */
-export function annotations(
+export function annotationsSchema(
   description: string,
-  { reserved, form }: Says,
+  { reserved, form }: RuleMessages,
   others: readonly string[] = [],
 ): TUnsafe<Record<string, string>> {
   const free = [reservedPrefix, ...others].map((prefix) => `!k.startsWith('${prefix}')`).join(' && ');
   return strings(`${description} At most 64. The annotations of the operator are reserved. Default: none.`, {
     rules: [
       { rule: `self.all(k, ${free})`, message: reserved },
-      { rule: `self.all(k, ${isName})`, message: form },
+      { rule: `self.all(k, ${isQualifiedNameCEL})`, message: form },
     ],
   });
 }

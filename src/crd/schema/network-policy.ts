@@ -6,7 +6,7 @@ import { choice, flag, list, object, text } from './schema.ts';
 
 const labelValue = text('The value of a label.', { maxLength: 63 });
 
-const requirement = object(
+const labelRequirementSchema = object(
   'A requirement on one label.',
   {
     key: text('The name of the label.', { maxLength: 317 }),
@@ -45,31 +45,35 @@ const matchLabels = Type.Unsafe<Record<string, string>>({
   ],
 });
 
-const selector = (description: string) =>
+const labelSelectorSchema = (description: string) =>
   object(description, {
     matchLabels: Type.Optional(matchLabels),
-    matchExpressions: Type.Optional(list('Requirements that all must be met.', requirement, 8)),
+    matchExpressions: Type.Optional(list('Requirements that all must be met.', labelRequirementSchema, 8)),
   });
 
-const cidr = (description: string) =>
+const cidrField = (description: string) =>
   text(description, {
     maxLength: 64,
     rules: [{ rule: `self.matches('${patterns.cidr}')`, message: messages.policyCIDR }],
   });
 
-const peer = object(
+const policyPeerSchema = object(
   'A source of connections, as in the field from of a NetworkPolicy.',
   {
     podSelector: Type.Optional(
-      selector('Selects Pods, and {} selects all. Without namespaceSelector: in the namespace of the cluster.'),
+      labelSelectorSchema(
+        'Selects Pods, and {} selects all. Without namespaceSelector: in the namespace of the cluster.',
+      ),
     ),
     namespaceSelector: Type.Optional(
-      selector('Selects namespaces, and {} selects all. Without podSelector: all Pods in these namespaces.'),
+      labelSelectorSchema('Selects namespaces, and {} selects all. Without podSelector: all Pods in these namespaces.'),
     ),
     ipBlock: Type.Optional(
       object('Addresses outside of the Pod network.', {
-        cidr: cidr('An address range, such as 10.0.0.0/8.'),
-        except: Type.Optional(list('Smaller ranges within cidr that are left out.', cidr('An address range.'), 16)),
+        cidr: cidrField('An address range, such as 10.0.0.0/8.'),
+        except: Type.Optional(
+          list('Smaller ranges within cidr that are left out.', cidrField('An address range.'), 16),
+        ),
       }),
     ),
   },
@@ -83,17 +87,25 @@ const peer = object(
   },
 );
 
-export const networkPolicy = object(
+export const networkPolicySchema = object(
   'The ingress NetworkPolicy CLUSTER-members. It admits the operator, its Pods for this cluster, delegated namespaces, and the sources in these lists. It needs a network plugin that enforces policies. A change restarts no member.',
   {
     enabled: flag('The operator creates the policy and repairs it. Default: false.', { default: false }),
     clients: Type.Optional(
-      list('Who can connect to port 2379. At most 32. Default: no application, also not in this namespace.', peer, 32),
+      list(
+        'Who can connect to port 2379. At most 32. Default: no application, also not in this namespace.',
+        policyPeerSchema,
+        32,
+      ),
     ),
     metrics: Type.Optional(
-      list('Who can connect to port 2381, for example Prometheus. At most 8. Default: only the operator.', peer, 8),
+      list(
+        'Who can connect to port 2381, for example Prometheus. At most 8. Default: only the operator.',
+        policyPeerSchema,
+        8,
+      ),
     ),
   },
 );
 
-export type PolicyPeer = Static<typeof peer>;
+export type PolicyPeer = Static<typeof policyPeerSchema>;

@@ -1,8 +1,8 @@
 // The forms of names and values, as regular expressions with the same meaning in CEL (RE2) and in JavaScript.
 import { minors } from '../../etcd/versions.ts';
 
-const byte = '(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])';
-const ipv4 = `${byte}([.]${byte}){3}`;
+const octetPattern = '(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])';
+const ipv4 = `${octetPattern}([.]${octetPattern}){3}`;
 
 /** Some of these are no addresses: `isServerName` refuses them. */
 const ipv6 = '[0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4}){2,8}';
@@ -38,17 +38,17 @@ export const patterns = {
   cidr: `^(${ipv4}/([0-9]|[12][0-9]|3[0-2])|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*/([0-9]{1,2}|1[01][0-9]|12[0-8]))$`,
 } as const;
 
-const minor = Object.keys(minors)
+const supportedMinorsPattern = Object.keys(minors)
   .map((minor) => minor.replace('.', '[.]'))
   .join('|');
 
 /** X.Y.Z with a minor that the operator runs. Tags and releases of etcd have a v in front. */
-export const versionPattern = `^v?(${minor})[.](0|[1-9][0-9]{0,4})$`;
-export const longestName = 50;
-export const longestOperation = 63;
+export const versionPattern = `^v?(${supportedMinorsPattern})[.](0|[1-9][0-9]{0,4})$`;
+export const maxClusterNameLength = 50;
+export const maxOperationNameLength = 63;
 /** Shorter than other names: the EtcdSnapshots of a schedule have its name, a date and a time. */
-export const longestSchedule = 42;
-export const sizes = [0, 1, 3, 5, 7, 9] as const;
+export const maxScheduleNameLength = 42;
+export const allowedClusterSizes = [0, 1, 3, 5, 7, 9] as const;
 
 /** A DNS subdomain, as Kubernetes demands for the names of most kinds. kubectl reads no such name as an option. */
 export const isObjectName = (name: string): boolean => name.length <= 253 && new RegExp(patterns.secretName).test(name);
@@ -66,7 +66,11 @@ export const reservedLabels = ['app.kubernetes.io/name', 'app.kubernetes.io/mana
 export const instanceLabels = ['app.kubernetes.io/instance', 'argocd.argoproj.io/instance'] as const;
 
 /** On a PVC, annotations with these prefixes decide which volume Kubernetes binds. */
-export const reservedOnClaims = ['pv.kubernetes.io/', 'volume.kubernetes.io/', 'volume.beta.kubernetes.io/'] as const;
+export const reservedClaimAnnotationPrefixes = [
+  'pv.kubernetes.io/',
+  'volume.kubernetes.io/',
+  'volume.beta.kubernetes.io/',
+] as const;
 
 export const isReservedAnnotation = (name: string): boolean => name.startsWith(reservedPrefix);
 
@@ -79,8 +83,8 @@ export const isReservedLabelOnClaims = (name: string): boolean =>
   isReservedLabel(name) || instanceLabels.some((reserved) => reserved === name);
 
 /** An annotation that controls the operator, or the binding of a volume. */
-export const isReservedOnClaims = (name: string): boolean =>
-  isReservedAnnotation(name) || reservedOnClaims.some((prefix) => name.startsWith(prefix));
+export const isReservedClaimAnnotation = (name: string): boolean =>
+  isReservedAnnotation(name) || reservedClaimAnnotationPrefixes.some((prefix) => name.startsWith(prefix));
 
 /** HTTP/2 needs one of two ciphers, and this one fits the certificates that the operator issues. */
-export const neededCipher = 'TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256';
+export const requiredCipherSuite = 'TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256';

@@ -21,5 +21,5 @@ export type Phase = (typeof phases)[number];
 export type StandbyPhase = 'Copying' | 'Following' | 'Fencing' | 'TakingBack' | 'TakingOver' | 'TakenOver';
 
 /** Whether the cluster is still a standby: it answers no linearizable read, and its data can be replaced at any time. */
-export const isStandby = ({ spec, status }: EtcdCluster): boolean =>
+export const isStandbyBeforeTakeover = ({ spec, status }: EtcdCluster): boolean =>
   spec.standby !== undefined && status?.standby?.phase !== 'TakenOver';

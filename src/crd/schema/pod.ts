@@ -9,13 +9,18 @@ import type {
 import { Type } from '@sinclair/typebox';
 import type { Raw } from '../../kube/objects.ts';
 import { messages } from './messages.ts';
-import { annotations, labels } from './metadata.ts';
+import { annotationsSchema, labelsSchema } from './metadata.ts';
 import { choice, integer, list, object, opaque, strings, text } from './schema.ts';
 
-export const pod = object('Settings of the Pods of the members.', {
-  labels: Type.Optional(labels('More labels of the Pods.', { reserved: messages.podLabels, form: messages.labelForm })),
+export const podSettingsSchema = object('Settings of the Pods of the members.', {
+  labels: Type.Optional(
+    labelsSchema('More labels of the Pods.', { reserved: messages.podLabels, form: messages.labelForm }),
+  ),
   annotations: Type.Optional(
-    annotations('More annotations of the Pods.', { reserved: messages.podAnnotations, form: messages.annotationForm }),
+    annotationsSchema('More annotations of the Pods.', {
+      reserved: messages.podAnnotations,
+      form: messages.annotationForm,
+    }),
   ),
   affinity: Type.Optional(
     opaque<Raw<V1Affinity>>('Affinity, as in a Pod. Default: none. topologySpreadConstraints spreads the members.'),

@@ -1,10 +1,10 @@
 // The schemas of what follows after so many members are lost that the others are no quorum.
 import { Type } from '@sinclair/typebox';
-import { duration } from './duration.ts';
+import { durationSchema } from './duration.ts';
 import { messages } from './messages.ts';
-import { choice, flag, list, object, operationUID, text, time } from './schema.ts';
+import { choice, flag, list, object, operationUIDField, text, time } from './schema.ts';
 
-export const quorumLossSpec = object(
+export const quorumLossSpecSchema = object(
   'What the operator does after the data of so many members is lost that the others are no quorum. The operator never gives up members that can come back.',
   {
     policy: choice(
@@ -12,7 +12,7 @@ export const quorumLossSpec = object(
       ['Manual', 'Survivor', 'Snapshot'],
       { default: 'Manual' },
     ),
-    after: duration(
+    after: durationSchema(
       'How long the operator waits before it does that, such as 30m or 1d. Default: 30m.',
       messages.quorumLossAfter,
       { default: '30m' },
@@ -20,31 +20,33 @@ export const quorumLossSpec = object(
   },
 );
 
-const names = (description: string) => list(description, text('Name of a member.', { maxLength: 63 }), 9);
+const memberNamesField = (description: string) => list(description, text('Name of a member.', { maxLength: 63 }), 9);
 
 /** The index of a log entry does not fit into 32 bits. */
-const logIndex = (description: string) =>
+const logIndexField = (description: string) =>
   Type.Optional(Type.Unsafe<number>({ type: 'integer', format: 'int64', description }));
 
-export const highestRaftIndex = logIndex(
+export const highestRaftIndexSchema = logIndexField(
   'The highest raft index that the operator has seen, rounded down to millions. Restored data starts above it, also if a clock is wrong.',
 );
 
-export const quorumLossStatus = object(
+export const quorumLossStatusSchema = object(
   'Whose data is left after a loss of quorum. Absent while the cluster has a quorum, while members start, and if the data was in memory.',
   {
     survivors: list(
       'Members that still have their data, on nodes that work.',
       object('A member.', {
         name: text('Name of the member.', { maxLength: 63 }),
-        lastIndex: logIndex(
+        lastIndex: logIndexField(
           'The last log entry that the member knows to be committed. Absent if the member did not answer since the loss.',
         ),
       }),
       9,
     ),
-    away: names('Members that can come back with their data: their volumes exist, but not on a node that answers.'),
-    lost: names('Members whose data is lost for good.'),
+    away: memberNamesField(
+      'Members that can come back with their data: their volumes exist, but not on a node that answers.',
+    ),
+    lost: memberNamesField('Members whose data is lost for good.'),
     leaderless: Type.Optional(
       flag(
         'True if the survivors run, but have elected no leader for a minute. They cannot connect to each other, or etcd waits for voters that the operator does not know.',
@@ -57,7 +59,7 @@ export const quorumLossStatus = object(
   },
 );
 
-export const recovery = object('An earlier etcd cluster, whose data was replaced.', {
+export const recoveryRecordSchema = object('An earlier etcd cluster, whose data was replaced.', {
   clusterID: text('Cluster ID of the earlier etcd cluster, in hexadecimal.', { maxLength: 32 }),
   newClusterID: Type.Optional(
     text('Cluster ID of the etcd cluster that followed. Absent until its first member runs.', { maxLength: 32 }),
@@ -65,13 +67,13 @@ export const recovery = object('An earlier etcd cluster, whose data was replaced
   operation: Type.Optional(
     text('Name of the EtcdOperation that asked for this. Absent if spec.recovery.quorumLoss did.', { maxLength: 63 }),
   ),
-  operationUID,
+  operationUID: operationUIDField,
   time: time('When the operator began to stop the old members.'),
   survivor: Type.Optional(
     text('After a loss of quorum: the old member whose data the new cluster has.', { maxLength: 63 }),
   ),
-  lastIndex: logIndex('The last log entry of the survivor. The new cluster has all data up to this entry.'),
+  lastIndex: logIndexField('The last log entry of the survivor. The new cluster has all data up to this entry.'),
   givenUp: Type.Optional(
-    names('Members that a person gave up, so the operator did not wait for the end of their Pods.'),
+    memberNamesField('Members that a person gave up, so the operator did not wait for the end of their Pods.'),
   ),
 });

@@ -1,29 +1,29 @@
 // The schema of a restore: the snapshot that a cluster starts with. A union with the discriminator `source`.
 import { Type, type Static } from '@sinclair/typebox';
-import { destination } from './destination.ts';
+import { destinationSchema } from './destination.ts';
 import { messages } from './messages.ts';
-import { longestName, longestSchedule } from './patterns.ts';
+import { maxClusterNameLength, maxScheduleNameLength } from './patterns.ts';
 import { choice, integer, object, text, time, unlessStored } from './schema.ts';
 
-const savedCluster = object(
+const savedClusterSchema = object(
   'The cluster that was saved. The operator restores its newest good snapshot, or a moment of its history.',
   {
     namespace: text('The namespace that the cluster had.', { minLength: 1, maxLength: 63 }),
-    name: text('The name that the cluster had.', { minLength: 1, maxLength: longestName }),
+    name: text('The name that the cluster had.', { minLength: 1, maxLength: maxClusterNameLength }),
   },
 );
 
-const location = object(
+const locationSchema = object(
   'Where the snapshot is.',
   {
-    destination,
+    destination: destinationSchema,
     manifest: Type.Optional(
       text(
         'Name of the manifest in the store: the file beside the data that ends with .json. status.location.manifest of the EtcdSnapshot has this name.',
         { minLength: 1, maxLength: 1024 },
       ),
     ),
-    cluster: Type.Optional(savedCluster),
+    cluster: Type.Optional(savedClusterSchema),
     file: Type.Optional(
       text(
         'Name of a plain database file in the destination, below its prefix: what `etcdctl snapshot save` wrote, or member/snap/db of a data directory. The file can be compressed with gzip or zstd, and encrypted with age.',
@@ -42,7 +42,7 @@ const location = object(
 );
 
 /** The fields of the recovery target. None has a default: that would change stored objects, and the Pod of a restore that is under way. */
-const moment = {
+const recoveryTargetFields = {
   target: Type.Optional(
     choice(
       'How far the data goes. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the moment in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot.',
@@ -59,11 +59,11 @@ const moment = {
   ),
 };
 
-const isTarget = (target: string): string => `(has(self.target) && self.target == '${target}')`;
+const isTargetCEL = (target: string): string => `(has(self.target) && self.target == '${target}')`;
 
-const momentRules = [
+const recoveryTargetRules = [
   {
-    rule: `has(self.time) == ${isTarget('Time')} && has(self.revision) == ${isTarget('Revision')}`,
+    rule: `has(self.time) == ${isTargetCEL('Time')} && has(self.revision) == ${isTargetCEL('Revision')}`,
     message: messages.restoreTarget,
   },
   {
@@ -73,12 +73,12 @@ const momentRules = [
 ].map(unlessStored);
 
 /** Forbids `revisionJump` in a point-in-time restore in place: clients of the cluster have seen later revisions than the target has. */
-const ownJump = unlessStored({
+const defaultJumpOnlyRule = unlessStored({
   rule: "!has(self.revisionJump) || !has(self.target) || self.target == 'Snapshot'",
   message: messages.restoreJump,
 });
 
-const restoreFrom = (description: string, ...rules: readonly (typeof ownJump)[]) =>
+const buildRestoreSchema = (description: string, ...rules: readonly (typeof defaultJumpOnlyRule)[]) =>
   object(
     description,
     {
@@ -90,11 +90,11 @@ const restoreFrom = (description: string, ...rules: readonly (typeof ownJump)[])
       scheduleName: Type.Optional(
         text('Name of the EtcdSnapshotSchedule. The schedule itself can be deleted.', {
           minLength: 1,
-          maxLength: longestSchedule,
+          maxLength: maxScheduleNameLength,
         }),
       ),
-      location: Type.Optional(location),
-      ...moment,
+      location: Type.Optional(locationSchema),
+      ...recoveryTargetFields,
       decryptionSecret: Type.Optional(
         text(
           'Name of a Secret in the same namespace, with private keys of age. The names of its keys do not matter. Default: the snapshot is not encrypted.',
@@ -119,26 +119,31 @@ const restoreFrom = (description: string, ...rules: readonly (typeof ownJump)[])
           rule: "has(self.snapshotName) == (self.source == 'Snapshot') && has(self.scheduleName) == (self.source == 'Schedule') && has(self.location) == (self.source == 'Location')",
           message: messages.restoreDetails,
         },
-        ...momentRules,
+        ...recoveryTargetRules,
         ...rules,
       ],
     },
   );
 
-export const restore = restoreFrom(
+export const bootstrapRestoreSchema = buildRestoreSchema(
   'Start with the data of a snapshot. You can change this until the first member starts.',
 );
 
-export const restoreInPlace = restoreFrom('For the type Restore: the snapshot that replaces the data.', ownJump);
+export const inPlaceRestoreSchema = buildRestoreSchema(
+  'For the type Restore: the snapshot that replaces the data.',
+  defaultJumpOnlyRule,
+);
 
-const digits = (description: string) => text(description, { maxLength: 32 });
+const shortTextField = (description: string) => text(description, { maxLength: 32 });
 
-export const reached = object('What a restore of a moment or of a plain file has brought.', {
-  revision: digits('The last revision of the data, before the jump of revisions.'),
+export const reachedSchema = object('What a restore of a moment or of a plain file has brought.', {
+  revision: shortTextField('The last revision of the data, before the jump of revisions.'),
   time: Type.Optional(time('The data is that of this moment. Absent for a plain file.')),
-  clusterID: Type.Optional(digits('The etcd cluster that had the data. Absent for a plain file.')),
+  clusterID: Type.Optional(shortTextField('The etcd cluster that had the data. Absent for a plain file.')),
   comparedRevision: Type.Optional(
-    digits('The last revision at which the restore had the same hash as the history. Absent if it passed no hash.'),
+    shortTextField(
+      'The last revision at which the restore had the same hash as the history. Absent if it passed no hash.',
+    ),
   ),
   warning: Type.Optional(
     text('Why the data is possibly less than you expect, or what clients can miss.', { maxLength: 1024 }),
@@ -146,5 +151,5 @@ export const reached = object('What a restore of a moment or of a plain file has
   readTime: time('When the restore began to read the store.'),
 });
 
-export type ReachedStatus = Static<typeof reached>;
-export type Restore = Static<typeof restore>;
+export type ReachedStatus = Static<typeof reachedSchema>;
+export type Restore = Static<typeof bootstrapRestoreSchema>;

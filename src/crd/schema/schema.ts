@@ -5,7 +5,7 @@ import { amountForm, messages } from './messages.ts';
 import { patterns } from './patterns.ts';
 
 /** A CEL rule, and the message of the API server if it fails. `fieldPath` names the field in the error. */
-export interface Rule {
+export interface CELRule {
   readonly rule: string;
   readonly message: string;
   readonly fieldPath?: string;
@@ -16,14 +16,14 @@ export interface Rule {
  * Ratchets a rule that is stricter than an earlier CRD: a stored value passes until it changes. Before 1.33, Kubernetes checks the rules of the spec at each
  * write of the status, and an operator that cannot write the status repairs nothing. Items of a list without keys have no stored value.
  */
-export function unlessStored({ rule, ...rest }: Rule): Rule {
+export function unlessStored({ rule, ...rest }: CELRule): CELRule {
   return { rule: `(oldSelf.hasValue() && oldSelf.value() == self) || (${rule})`, ...rest, optionalOldSelf: true };
 }
 
 /** Properties that all fields can have. */
-export interface Options {
+export interface FieldOptions {
   readonly default?: unknown;
-  readonly rules?: readonly Rule[];
+  readonly rules?: readonly CELRule[];
   readonly minLength?: number;
   readonly maxLength?: number;
   readonly maxItems?: number;
@@ -34,36 +34,40 @@ export interface Options {
 }
 
 /** An object with named fields. A field with a default always has a value when we read it, but users can leave it out. */
-export function object<P extends TProperties>(description: string, properties: P, options: Options = {}): TObject<P> {
-  return Type.Object(properties, keywords(description, options));
+export function object<P extends TProperties>(
+  description: string,
+  properties: P,
+  options: FieldOptions = {},
+): TObject<P> {
+  return Type.Object(properties, toSchemaKeywords(description, options));
 }
 
 /** A string field, by default of at most 253 characters. */
-export function text(description: string, options: Options = {}): TUnsafe<string> {
-  return Type.Unsafe<string>({ type: 'string', maxLength: 253, ...keywords(description, options) });
+export function text(description: string, options: FieldOptions = {}): TUnsafe<string> {
+  return Type.Unsafe<string>({ type: 'string', maxLength: 253, ...toSchemaKeywords(description, options) });
 }
 
 /** A string with a fixed set of values. */
 export function choice<const V extends string>(
   description: string,
   values: readonly V[],
-  options: Options = {},
+  options: FieldOptions = {},
 ): TUnsafe<V> {
-  return Type.Unsafe<V>({ type: 'string', enum: [...values], ...keywords(description, options) });
+  return Type.Unsafe<V>({ type: 'string', enum: [...values], ...toSchemaKeywords(description, options) });
 }
 
 /** A string in a status. The set of values is open, because an older CRD must accept the status of a newer operator. */
-export function word<V extends string>(description: string): TUnsafe<V> {
+export function openEnum<V extends string>(description: string): TUnsafe<V> {
   return Type.Unsafe<V>({ type: 'string', maxLength: 253, description });
 }
 
-export function integer(description: string, options: Options = {}): TUnsafe<number> {
-  return Type.Unsafe<number>({ type: 'integer', format: 'int32', ...keywords(description, options) });
+export function integer(description: string, options: FieldOptions = {}): TUnsafe<number> {
+  return Type.Unsafe<number>({ type: 'integer', format: 'int32', ...toSchemaKeywords(description, options) });
 }
 
 /** A boolean field. */
-export function flag(description: string, options: Options = {}): TUnsafe<boolean> {
-  return Type.Unsafe<boolean>({ type: 'boolean', ...keywords(description, options) });
+export function flag(description: string, options: FieldOptions = {}): TUnsafe<boolean> {
+  return Type.Unsafe<boolean>({ type: 'boolean', ...toSchemaKeywords(description, options) });
 }
 
 /** An RFC 3339 timestamp field. */
@@ -77,15 +81,15 @@ export function size(description: string): TUnsafe<string> {
 }
 
 /** A map from string to string. */
-export function strings(description: string, options: Options = {}): TUnsafe<Record<string, string>> {
+export function strings(description: string, options: FieldOptions = {}): TUnsafe<Record<string, string>> {
   const values = { type: 'string', maxLength: 4096 };
   const known = { type: 'object', additionalProperties: values, maxProperties: 64 };
-  return Type.Unsafe<Record<string, string>>({ ...known, ...keywords(description, options) });
+  return Type.Unsafe<Record<string, string>>({ ...known, ...toSchemaKeywords(description, options) });
 }
 
 /** A size. Users can also write a whole number of bytes. `withDefaults` makes it a text. In rules, `string(self)` does. */
-export function quantity(description: string, options: Options = {}): TUnsafe<string> {
-  return Type.Unsafe<string>({ 'x-kubernetes-int-or-string': true, ...keywords(description, options) });
+export function quantity(description: string, options: FieldOptions = {}): TUnsafe<string> {
+  return Type.Unsafe<string>({ 'x-kubernetes-int-or-string': true, ...toSchemaKeywords(description, options) });
 }
 
 /**
@@ -105,18 +109,18 @@ export function quantities(description: string): TUnsafe<Record<string, string>>
 }
 
 /** The numbers that people write for memory. */
-const usualAmounts = [
+const commonMemoryAmounts = [
   1, 2, 4, 8, 16, 32, 50, 64, 100, 128, 150, 200, 250, 256, 300, 384, 400, 500, 512, 600, 750, 768, 800, 1000, 1024,
   1500, 1536, 2000, 2048, 3072, 4000, 4096, 8192,
 ];
 
 /** CEL for the memory and the stored memory, as a pair. 0 if there is none. */
-function memoryIn(field: string): string {
+function memoryPairCEL(field: string): string {
   const memory = (of: string) => `has(${of}) && has(${of}.memory) ? ${of}.memory : dyn(0)`;
   return `[${memory(`dyn(self).${field}`)}, oldSelf.hasValue() && ${memory(`dyn(oldSelf.value()).${field}`)}]`;
 }
 
-const isNoNewSlip = usualAmounts
+const hasNoNewUnitMistakeCEL = commonMemoryAmounts
   .flatMap((n) => [`${n}`, `'${n}'`, `'${n}m'`])
   .map((slip) => `(m[0] != ${slip} || m[1] == ${slip})`)
   .join(' && ');
@@ -125,8 +129,8 @@ const isNoNewSlip = usualAmounts
  * For an object with `requests` and `limits`: refuses 512m and 512 for 512Mi. CEL can compare a value without a type only with a constant, not
  * even with its stored value. So the rule knows the usual numbers, and validate.ts finds all others.
  */
-export const memoryHasUnit: Rule = unlessStored({
-  rule: `[${memoryIn('requests')}, ${memoryIn('limits')}].all(m, ${isNoNewSlip})`,
+export const memoryUnitRule: CELRule = unlessStored({
+  rule: `[${memoryPairCEL('requests')}, ${memoryPairCEL('limits')}].all(m, ${hasNoNewUnitMistakeCEL})`,
   message: messages.memoryUnit,
 });
 
@@ -136,13 +140,19 @@ export function list<S extends TSchema>(
   items: S,
   maxItems: number,
   keys: readonly string[] = [],
-  options: Options = {},
+  options: FieldOptions = {},
 ): TUnsafe<Static<S>[]> {
   const kind =
     keys.length > 0
       ? { 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': [...keys] }
       : { 'x-kubernetes-list-type': 'atomic' };
-  return Type.Unsafe<Static<S>[]>({ type: 'array', items, maxItems, ...keywords(description, options), ...kind });
+  return Type.Unsafe<Static<S>[]>({
+    type: 'array',
+    items,
+    maxItems,
+    ...toSchemaKeywords(description, options),
+    ...kind,
+  });
 }
 
 /** A type of Kubernetes that we copy unchanged. The API server checks it when the operator creates the Pod. */
@@ -150,12 +160,12 @@ export function opaque<T>(description: string): TUnsafe<T> {
   return Type.Unsafe<T>({ type: 'object', 'x-kubernetes-preserve-unknown-fields': true, description });
 }
 
-function keywords(description: string, { rules, ...rest }: Options): Record<string, unknown> {
+function toSchemaKeywords(description: string, { rules, ...rest }: FieldOptions): Record<string, unknown> {
   return { description, ...rest, ...(rules === undefined ? {} : { 'x-kubernetes-validations': rules }) };
 }
 
 /** Beside the name of an EtcdOperation in a status. */
-export const operationUID = Type.Optional(
+export const operationUIDField = Type.Optional(
   text('UID of that EtcdOperation: a later one can have the same name. Absent if an older operator has written this.', {
     maxLength: 64,
   }),

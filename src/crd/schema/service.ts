@@ -1,20 +1,20 @@
 // The schema of `spec.service`: the Service for clients. Combinations that Kubernetes would refuse are refused here, with a better message.
 import { Type } from '@sinclair/typebox';
 import { messages } from './messages.ts';
-import { annotations, labels } from './metadata.ts';
+import { annotationsSchema, labelsSchema } from './metadata.ts';
 import { patterns } from './patterns.ts';
-import { choice, list, object, text, type Rule } from './schema.ts';
+import { choice, list, object, text, type CELRule } from './schema.ts';
 
-const balances = "self.type == 'LoadBalancer'";
+const isLoadBalancerCEL = "self.type == 'LoadBalancer'";
 
-const rules: readonly Rule[] = [
-  { rule: `!has(self.loadBalancerClass) || ${balances}`, message: messages.loadBalancerClass },
+const serviceRules: readonly CELRule[] = [
+  { rule: `!has(self.loadBalancerClass) || ${isLoadBalancerCEL}`, message: messages.loadBalancerClass },
   {
     rule: `!has(self.loadBalancerClass) || self.loadBalancerClass.matches('${patterns.qualifiedName}')`,
     message: messages.loadBalancerClassForm,
   },
   {
-    rule: `!has(self.loadBalancerSourceRanges) || size(self.loadBalancerSourceRanges) == 0 || ${balances}`,
+    rule: `!has(self.loadBalancerSourceRanges) || size(self.loadBalancerSourceRanges) == 0 || ${isLoadBalancerCEL}`,
     message: messages.sourceRanges,
   },
   {
@@ -26,12 +26,12 @@ const rules: readonly Rule[] = [
     message: messages.externalTrafficPolicy,
   },
   {
-    rule: `!(${balances} && oldSelf.type == 'LoadBalancer') || (has(self.loadBalancerClass) == has(oldSelf.loadBalancerClass) && (!has(self.loadBalancerClass) || self.loadBalancerClass == oldSelf.loadBalancerClass))`,
+    rule: `!(${isLoadBalancerCEL} && oldSelf.type == 'LoadBalancer') || (has(self.loadBalancerClass) == has(oldSelf.loadBalancerClass) && (!has(self.loadBalancerClass) || self.loadBalancerClass == oldSelf.loadBalancerClass))`,
     message: messages.loadBalancerClassKept,
   },
 ];
 
-export const service = object(
+export const serviceSchema = object(
   'The Service for clients. Its name is the name of the cluster and -client, and its port is 2379. A change restarts no member.',
   {
     type: choice(
@@ -40,10 +40,13 @@ export const service = object(
       { default: 'ClusterIP' },
     ),
     labels: Type.Optional(
-      labels('More labels of the Service.', { reserved: messages.serviceLabels, form: messages.serviceLabelForm }),
+      labelsSchema('More labels of the Service.', {
+        reserved: messages.serviceLabels,
+        form: messages.serviceLabelForm,
+      }),
     ),
     annotations: Type.Optional(
-      annotations('More annotations of the Service, for example for a cloud load balancer.', {
+      annotationsSchema('More annotations of the Service, for example for a cloud load balancer.', {
         reserved: messages.serviceAnnotations,
         form: messages.serviceAnnotationForm,
       }),
@@ -80,5 +83,5 @@ export const service = object(
       ]),
     ),
   },
-  { default: { type: 'ClusterIP' }, rules },
+  { default: { type: 'ClusterIP' }, rules: serviceRules },
 );

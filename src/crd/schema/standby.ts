@@ -3,22 +3,22 @@ import { Type, type Static } from '@sinclair/typebox';
 import { messages } from './messages.ts';
 import { patterns } from './patterns.ts';
 import type { StandbyPhase } from './phases.ts';
-import { choice, integer, list, object, text, time, word, type Rule } from './schema.ts';
+import { choice, integer, list, object, text, time, openEnum, type CELRule } from './schema.ts';
 
-const secretName = (description: string) =>
+const secretNameField = (description: string) =>
   text(description, { rules: [{ rule: `self.matches('${patterns.secretName}')`, message: messages.standbySecret }] });
 
-const url = text('A client URL, such as http://etcd.shop.svc:2379.', {
+const clientURLSchema = text('A client URL, such as http://etcd.shop.svc:2379.', {
   maxLength: 300,
   rules: [{ rule: `self.matches('${patterns.clientURL}')`, message: messages.standbyURL }],
 });
 
-const allBeginWith = (start: string) => `self.urls.all(url, url.startsWith('${start}'))`;
+const allURLsStartWithCEL = (start: string) => `self.urls.all(url, url.startsWith('${start}'))`;
 
-const endpoints = object(
+const endpointsSchema = object(
   'How to reach the source. Only the Pod of the feeder connects there, and only this Pod reads the Secrets.',
   {
-    urls: list('The client URLs of the source: that of its Service, or one for each member.', url, 16, [], {
+    urls: list('The client URLs of the source: that of its Service, or one for each member.', clientURLSchema, 16, [], {
       rules: [{ rule: 'size(self) > 0', message: messages.standbyURL }],
     }),
     username: text('The user that the feeder logs in as. It needs the role root. Default: root.', {
@@ -27,7 +27,7 @@ const endpoints = object(
     }),
     passwordSecret: Type.Optional(
       object('The password of this user. Default: the feeder does not log in.', {
-        name: secretName('Name of a Secret in the same namespace.'),
+        name: secretNameField('Name of a Secret in the same namespace.'),
         key: text('The key in the Secret. Default: password.', {
           default: 'password',
           rules: [{ rule: "self.matches('^[-_.a-zA-Z0-9]+$')", message: messages.standbySecret }],
@@ -35,7 +35,7 @@ const endpoints = object(
       }),
     ),
     tlsSecret: Type.Optional(
-      secretName(
+      secretNameField(
         'Name of a Secret with the CA of the source in ca.crt. If the source asks for a certificate, also with tls.crt and tls.key. Default: public CAs, and no certificate.',
       ),
     ),
@@ -48,7 +48,7 @@ const endpoints = object(
         fieldPath: '.urls',
       },
       {
-        rule: `!has(self.tlsSecret) || !${allBeginWith('http://')}`,
+        rule: `!has(self.tlsSecret) || !${allURLsStartWithCEL('http://')}`,
         message: messages.standbyTLS,
         fieldPath: '.tlsSecret',
       },
@@ -56,13 +56,13 @@ const endpoints = object(
   },
 );
 
-export const standby = object(
+export const standbySchema = object(
   'Makes the new cluster a copy of another etcd. The copy follows each write there, and serves no client until an EtcdOperation of type Switch takes over. You can set this only when you create the cluster, and remove it only after the takeover. An edit can correct each field in it.',
   {
     source: choice('Endpoints: any etcd from 3.4 on, wherever it runs. Default: Endpoints.', ['Endpoints'], {
       default: 'Endpoints',
     }),
-    endpoints: Type.Optional(endpoints),
+    endpoints: Type.Optional(endpointsSchema),
     services: Type.Optional(
       list(
         'Services in this namespace whose clients move at the takeover. The operator then gives them the selector of the members, and keeps it so. Default: none.',
@@ -78,7 +78,7 @@ export const standby = object(
 );
 
 /** Rules for the spec: a standby has neither a restore nor storage in memory. */
-export const besideStandby: readonly Rule[] = [
+export const standbyConflictRules: readonly CELRule[] = [
   {
     rule: '!has(self.standby) || !has(self.bootstrap) || !has(self.bootstrap.restore)',
     message: messages.standbyRestore,
@@ -92,46 +92,46 @@ export const besideStandby: readonly Rule[] = [
 ];
 
 /** CEL: the status has one of these phases. */
-const isIn = (status: string, ...phases: readonly StandbyPhase[]): string =>
+const hasPhaseCEL = (status: string, ...phases: readonly StandbyPhase[]): string =>
   `has(${status}.standby) && ${status}.standby.phase in [${phases.map((phase) => `'${phase}'`).join(', ')}]`;
 
 /** Rules for the whole object: `spec.standby` cannot be added later, and is removed only after the takeover. */
-export const standbyChanges: readonly Rule[] = [
+export const standbyTransitionRules: readonly CELRule[] = [
   { rule: '!has(self.spec.standby) || has(oldSelf.spec.standby)', message: messages.standbyAdded },
   {
-    rule: `!has(oldSelf.spec.standby) || has(self.spec.standby) || (has(oldSelf.status) && ${isIn('oldSelf.status', 'TakenOver')})`,
+    rule: `!has(oldSelf.spec.standby) || has(self.spec.standby) || (has(oldSelf.status) && ${hasPhaseCEL('oldSelf.status', 'TakenOver')})`,
     message: messages.standbyRemoved,
   },
 ];
 
 /** CEL for the status: the standby can begin again, with other members and another cluster ID. */
-export const canBeginAgain = isIn('oldSelf', 'Copying', 'Following');
+export const canReseedStandbyCEL = hasPhaseCEL('oldSelf', 'Copying', 'Following');
 
 /** Rule for the status: a standby that has possibly accepted a write never follows again. */
-export const onlyForward: Rule = {
-  rule: `!has(oldSelf.standby) || (oldSelf.standby.phase == 'TakenOver' ? !has(self.standby) || self.standby.phase == 'TakenOver' : oldSelf.standby.phase != 'TakingOver' || (${isIn('self', 'TakingOver', 'TakenOver')}))`,
+export const standbyPhaseForwardRule: CELRule = {
+  rule: `!has(oldSelf.standby) || (oldSelf.standby.phase == 'TakenOver' ? !has(self.standby) || self.standby.phase == 'TakenOver' : oldSelf.standby.phase != 'TakingOver' || (${hasPhaseCEL('self', 'TakingOver', 'TakenOver')}))`,
   message: messages.standbyForward,
 };
 
-const count = (description: string) => Type.Optional(integer(description, { format: 'int64' }));
+const optionalCount = (description: string) => Type.Optional(integer(description, { format: 'int64' }));
 
-export const standbyStatus = object('How far the copy is. Absent without spec.standby.', {
-  phase: word<StandbyPhase>(
+export const standbyStatusSchema = object('How far the copy is. Absent without spec.standby.', {
+  phase: openEnum<StandbyPhase>(
     'Copying: the members get a snapshot of the source. Following: they get each write. Fencing: a Switch stops the writes at the source. TakingBack: the source gets its writes back. TakingOver: the members take over, and there is no way back. TakenOver: this is an ordinary cluster.',
   ),
-  revision: count('The last revision that all members have.'),
-  sourceRevision: count('The last revision that the feeder has seen at the source.'),
-  behind: count('Number of revisions that the members lack. Absent while that is unknown.'),
+  revision: optionalCount('The last revision that all members have.'),
+  sourceRevision: optionalCount('The last revision that the feeder has seen at the source.'),
+  behind: optionalCount('Number of revisions that the members lack. Absent while that is unknown.'),
   currentTime: Type.Optional(
     time('The members have all that the source had at this time. The operator writes this every few seconds.'),
   ),
   comparedTime: Type.Optional(time('When the source and all members last had the same hash of all keys and values.')),
-  comparedRevision: count('The revision of that hash.'),
+  comparedRevision: optionalCount('The revision of that hash.'),
   sourceClusterID: Type.Optional(text('Cluster ID of the source, in hexadecimal.', { maxLength: 32 })),
   sourceVersion: Type.Optional(text('The etcd version of the source.', { maxLength: 32 })),
-  sourceTerm: count('The last raft term that the feeder has seen at the source.'),
+  sourceTerm: optionalCount('The last raft term that the feeder has seen at the source.'),
   feeder: Type.Optional(integer('The number of the newest feeder. Each Pod of the feeder gets a higher one.')),
 });
 
-export type Standby = Static<typeof standby>;
-export type StandbyStatus = Static<typeof standbyStatus>;
+export type Standby = Static<typeof standbySchema>;
+export type StandbyStatus = Static<typeof standbyStatusSchema>;

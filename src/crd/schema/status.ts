@@ -1,24 +1,36 @@
 // The schema of `status`. Words such as reasons and phases are not enumerated, so that an older CRD never refuses a newer report.
 import { Type, type Static } from '@sinclair/typebox';
-import { checkNote } from './check.ts';
-import { backupStatus, integrityOfHistory } from './history.ts';
+import { checkNoteSchema } from './check.ts';
+import { backupStatusSchema, historyIntegrityFields } from './history.ts';
 import { messages } from './messages.ts';
 import { phases, type Phase } from './phases.ts';
-import { highestRaftIndex, quorumLossStatus, recovery } from './quorum-loss.ts';
-import { reached, type Restore } from './restore.ts';
-import { flag, integer, list, object, opaque, operationUID, size, text, time, word, type Rule } from './schema.ts';
-import { canBeginAgain, onlyForward, standbyStatus } from './standby.ts';
-import { switchStatus } from './switch.ts';
+import { highestRaftIndexSchema, quorumLossStatusSchema, recoveryRecordSchema } from './quorum-loss.ts';
+import { reachedSchema, type Restore } from './restore.ts';
+import {
+  flag,
+  integer,
+  list,
+  object,
+  opaque,
+  operationUIDField,
+  size,
+  text,
+  time,
+  openEnum,
+  type CELRule,
+} from './schema.ts';
+import { canReseedStandbyCEL, standbyPhaseForwardRule, standbyStatusSchema } from './standby.ts';
+import { switchStatusSchema } from './switch.ts';
 
 /** joining: prepared, but etcd does not know the member yet. removed: the member has left etcd, and its Pod or PVC still exists. */
 export type MemberRole = 'voter' | 'learner' | 'joining' | 'removed';
 export type PlanKind = 'Act' | 'Wait' | 'Stalled' | 'Settled';
 export type ConditionStatus = 'True' | 'False' | 'Unknown';
 
-const member = object('A member of the cluster, or one that is being prepared.', {
+const memberStatusSchema = object('A member of the cluster, or one that is being prepared.', {
   name: text('Name of the member, its Pod and its PVC.', { maxLength: 63 }),
   id: Type.Optional(text('Member ID in hexadecimal, as etcd prints it. Absent until etcd knows the member.')),
-  role: word<MemberRole>(
+  role: openEnum<MemberRole>(
     'One of voter, learner, joining or removed. Joining: etcd does not know the member yet. Removed: the member has left etcd, but its Pod or PVC still exists.',
   ),
   leader: Type.Optional(flag('True for the leader.')),
@@ -40,33 +52,33 @@ const member = object('A member of the cluster, or one that is being prepared.',
 const shortText = { maxLength: 1024 };
 
 const planFields = {
-  kind: word<PlanKind>(
+  kind: openEnum<PlanKind>(
     'Act: the operator changes something. Wait: the operator waits for something. Stalled: a person must act. Settled: nothing to do.',
   ),
   reason: text('The reason in one word. docs/reasons.md explains each.', { maxLength: 128 }),
   message: text('The impact and its cause.', shortText),
 };
 
-const alsoWaiting = object('Another reason that holds at the same time.', {
+const otherReasonSchema = object('Another reason that holds at the same time.', {
   reason: text('The reason in one word.', { maxLength: 128 }),
   message: text('The impact and its cause.', shortText),
   action: Type.Optional(text('What you must do.', shortText)),
 });
 
-const plan = object('What the operator does now, and why.', {
+const planSchema = object('What the operator does now, and why.', {
   ...planFields,
   next: Type.Optional(text('What happens next, and when.', shortText)),
   action: Type.Optional(
     text('What you must do, with the complete command. Absent where you have nothing to do.', shortText),
   ),
-  also: Type.Optional(list('Other reasons that hold at the same time, and then warnings.', alsoWaiting, 5)),
+  also: Type.Optional(list('Other reasons that hold at the same time, and then warnings.', otherReasonSchema, 5)),
   sinceTime: time('When this became the plan.'),
   untilTime: Type.Optional(time('When the wait ends, or the operator acts.')),
 });
 
-const pastPlan = object('An earlier plan.', { ...planFields, sinceTime: time('When this became the plan.') });
+const pastPlanSchema = object('An earlier plan.', { ...planFields, sinceTime: time('When this became the plan.') });
 
-const rollout = object(
+const rolloutStatusSchema = object(
   'How many members have a change of the spec, or a restart. Absent while all members have the current spec.',
   {
     from: Type.Optional(
@@ -85,7 +97,7 @@ const rollout = object(
   },
 );
 
-const trial = object(
+const rolloutTrialSchema = object(
   'The first member that gets a change of the spec. The other members get the change when a member runs with it.',
   {
     member: text('Name of the member.', { maxLength: 63 }),
@@ -93,7 +105,7 @@ const trial = object(
   },
 );
 
-const bootstrap = object(
+const bootstrapStatusSchema = object(
   'How the cluster was created. The operator writes this before the first object. A change of the spec can change it until startTime.',
   {
     token: text('The cluster token of the first members.'),
@@ -122,75 +134,87 @@ const bootstrap = object(
         maxLength: 1024,
       }),
     ),
-    reached: Type.Optional(reached),
+    reached: Type.Optional(reachedSchema),
     startTime: Type.Optional(time('When the operator started the first member.')),
   },
 );
 
-const restoreInPlace = object(
+const restoreStatusSchema = object(
   'The restore that an EtcdOperation asks for. Absent when the new data serves, and without such an EtcdOperation.',
   {
     operation: Type.Optional(
       text('Name of the EtcdOperation. Absent if spec.recovery.quorumLoss asks for this.', { maxLength: 63 }),
     ),
-    operationUID,
+    operationUID: operationUIDField,
     needsAuth: Type.Optional(flag('The cluster has delegations or tenants, so the data must have authentication.')),
-    bootstrap,
+    bootstrap: bootstrapStatusSchema,
   },
 );
 
-const memberHash = object('The data of a member.', {
+const memberHashSchema = object('The data of a member.', {
   name: text('Name of the member.', { maxLength: 63 }),
   hash: text('A hash of all keys and values. Members with the same hash have the same data.', { maxLength: 32 }),
 });
 
-const integrity = object('What the operator knows about the data of the members. Absent before the first comparison.', {
-  comparedTime: Type.Optional(time('When the operator last compared the data of all healthy voters.')),
-  members: Type.Optional(list('What this comparison found.', memberHash, 32, ['name'])),
-  keptPVCs: Type.Optional(
-    list(
-      'PVCs of members that had other data than most voters. Only you delete them.',
-      text('Name of a PVC.', { maxLength: 63 }),
-      32,
+const integrityStatusSchema = object(
+  'What the operator knows about the data of the members. Absent before the first comparison.',
+  {
+    comparedTime: Type.Optional(time('When the operator last compared the data of all healthy voters.')),
+    members: Type.Optional(list('What this comparison found.', memberHashSchema, 32, ['name'])),
+    keptPVCs: Type.Optional(
+      list(
+        'PVCs of members that had other data than most voters. Only you delete them.',
+        text('Name of a PVC.', { maxLength: 63 }),
+        32,
+      ),
     ),
-  ),
-  ...integrityOfHistory,
-});
+    ...historyIntegrityFields,
+  },
+);
 
-const lastSnapshot = object('The newest good snapshot that a schedule has taken.', {
+const lastSnapshotSchema = object('The newest good snapshot that a schedule has taken.', {
   name: text('Name of the EtcdSnapshot.', { maxLength: 63 }),
   time: time('When the snapshot began. The snapshot has all earlier writes.'),
 });
 
-const tls = object('Which members use TLS. Absent without TLS.', {
-  peerMode: word(
+const tlsStatusSchema = object('Which members use TLS. Absent without TLS.', {
+  peerMode: openEnum(
     'Connections between members: Disabled, Changing or Require. Changing: members change one after another.',
   ),
-  clientMode: word('Connections with clients: Disabled, Changing, Allow or Require.'),
+  clientMode: openEnum('Connections with clients: Disabled, Changing, Allow or Require.'),
   clientSecret: Type.Optional(
     text('The Secret with a certificate for applications: tls.crt, tls.key, and ca.crt to check the members.'),
   ),
   message: Type.Optional(text('What you can do next.', shortText)),
 });
 
-const auth = object('Authentication in etcd. Absent while the operator cannot see it: this needs client TLS.', {
-  enabled: flag('Authentication is on: each client needs a user.'),
-});
+const authStatusSchema = object(
+  'Authentication in etcd. Absent while the operator cannot see it: this needs client TLS.',
+  {
+    enabled: flag('Authentication is on: each client needs a user.'),
+  },
+);
 
-const tenants = object('EtcdUsers of other namespaces. Absent if there were none since the CA was last replaced.', {
-  present: flag('False: the last one has gone. Its certificate opens all keys if authentication is turned off.'),
-  sinceTime: time('When this began.'),
-});
+const tenantsStatusSchema = object(
+  'EtcdUsers of other namespaces. Absent if there were none since the CA was last replaced.',
+  {
+    present: flag('False: the last one has gone. Its certificate opens all keys if authentication is turned off.'),
+    sinceTime: time('When this began.'),
+  },
+);
 
-const step = object('The write that the operator makes now. After a restart of the operator it is finished first.', {
-  kind: text('What the operator writes.'),
-  target: text('The members or objects that the write changes.', { maxLength: 4096 }),
-  sinceTime: time('When the operator started.'),
-});
+const stepStatusSchema = object(
+  'The write that the operator makes now. After a restart of the operator it is finished first.',
+  {
+    kind: text('What the operator writes.'),
+    target: text('The members or objects that the write changes.', { maxLength: 4096 }),
+    sinceTime: time('When the operator started.'),
+  },
+);
 
-export const condition = object('One aspect of the state.', {
+export const conditionSchema = object('One aspect of the state.', {
   type: text('The aspect.', { maxLength: 316 }),
-  status: word<ConditionStatus>('True, False or Unknown.'),
+  status: openEnum<ConditionStatus>('True, False or Unknown.'),
   reason: text('The reason in one word.', { maxLength: 1024 }),
   message: text('The reason in a sentence.', { maxLength: 32768 }),
   lastTransitionTime: time('When the status changed last.'),
@@ -211,25 +235,25 @@ export const observedGeneration = Type.Unsafe<number>({
 });
 
 /** CEL: this write begins a recovery. The status notes a recovery in the same write that begins it. */
-const begins = 'has(self.recoveries) && (!has(oldSelf.recoveries) || self.recoveries != oldSelf.recoveries)';
+const beginsRecoveryCEL = 'has(self.recoveries) && (!has(oldSelf.recoveries) || self.recoveries != oldSelf.recoveries)';
 
-const writtenOnce: readonly Rule[] = [
+const writeOnceRules: readonly CELRule[] = [
   {
-    rule: `!has(oldSelf.clusterID) || (has(self.clusterID) && self.clusterID == oldSelf.clusterID) || (${begins}) || (${canBeginAgain})`,
+    rule: `!has(oldSelf.clusterID) || (has(self.clusterID) && self.clusterID == oldSelf.clusterID) || (${beginsRecoveryCEL}) || (${canReseedStandbyCEL})`,
     message: messages.clusterIDKept,
   },
   {
-    rule: `!has(oldSelf.bootstrap) || !has(oldSelf.bootstrap.startTime) || (has(self.bootstrap) && self.bootstrap == oldSelf.bootstrap) || (${begins}) || (${canBeginAgain})`,
+    rule: `!has(oldSelf.bootstrap) || !has(oldSelf.bootstrap.startTime) || (has(self.bootstrap) && self.bootstrap == oldSelf.bootstrap) || (${beginsRecoveryCEL}) || (${canReseedStandbyCEL})`,
     message: messages.bootstrapKept,
   },
-  onlyForward,
+  standbyPhaseForwardRule,
 ];
 
-export const status = object(
+export const clusterStatusSchema = object(
   'What the operator sees and does. Only the operator writes it.',
   {
     observedGeneration,
-    phase: Type.Optional(word<Phase>(`The state in one word, the first that applies: ${phases.join(', ')}.`)),
+    phase: Type.Optional(openEnum<Phase>(`The state in one word, the first that applies: ${phases.join(', ')}.`)),
     clusterID: Type.Optional(text('Cluster ID in hexadecimal, as etcd prints it. Written once.', { maxLength: 32 })),
     endpoint: Type.Optional(text('The URL for clients.', { maxLength: 512 })),
     version: Type.Optional(text('The oldest version that a member runs.', { maxLength: 32 })),
@@ -254,12 +278,12 @@ export const status = object(
     alarms: Type.Optional(
       list('The alarms that etcd has raised.', text('Such as NOSPACE, with the member that etcd names.'), 32),
     ),
-    members: Type.Optional(list('The members, by name.', member, 32, ['name'])),
-    rollout: Type.Optional(rollout),
+    members: Type.Optional(list('The members, by name.', memberStatusSchema, 32, ['name'])),
+    rollout: Type.Optional(rolloutStatusSchema),
     nextWindowTime: Type.Optional(
       time('When the next maintenance window opens. Absent while changes can reach the members.'),
     ),
-    trial: Type.Optional(trial),
+    trial: Type.Optional(rolloutTrialSchema),
     lastSettings: Type.Optional(
       text(
         'The settings of Pods in the last spec with which all members ran, as JSON. Lost Pods get them until a change of the spec is known to work.',
@@ -269,43 +293,48 @@ export const status = object(
     downgrade: Type.Optional(
       text('The minor version of the downgrade that this operator has enabled.', { maxLength: 32 }),
     ),
-    plan: Type.Optional(plan),
-    bootstrap: Type.Optional(bootstrap),
-    restore: Type.Optional(restoreInPlace),
-    standby: Type.Optional(standbyStatus),
-    switch: Type.Optional(switchStatus),
-    check: Type.Optional(checkNote),
-    quorumLoss: Type.Optional(quorumLossStatus),
-    recoveries: Type.Optional(list('The last 16 times that the data of the cluster was replaced.', recovery, 16)),
-    highestRaftIndex,
-    integrity: Type.Optional(integrity),
-    lastSnapshot: Type.Optional(lastSnapshot),
-    backup: Type.Optional(backupStatus),
-    tls: Type.Optional(tls),
-    auth: Type.Optional(auth),
-    tenants: Type.Optional(tenants),
+    plan: Type.Optional(planSchema),
+    bootstrap: Type.Optional(bootstrapStatusSchema),
+    restore: Type.Optional(restoreStatusSchema),
+    standby: Type.Optional(standbyStatusSchema),
+    switch: Type.Optional(switchStatusSchema),
+    check: Type.Optional(checkNoteSchema),
+    quorumLoss: Type.Optional(quorumLossStatusSchema),
+    recoveries: Type.Optional(
+      list('The last 16 times that the data of the cluster was replaced.', recoveryRecordSchema, 16),
+    ),
+    highestRaftIndex: highestRaftIndexSchema,
+    integrity: Type.Optional(integrityStatusSchema),
+    lastSnapshot: Type.Optional(lastSnapshotSchema),
+    backup: Type.Optional(backupStatusSchema),
+    tls: Type.Optional(tlsStatusSchema),
+    auth: Type.Optional(authStatusSchema),
+    tenants: Type.Optional(tenantsStatusSchema),
     networkPolicy: Type.Optional(text('Name of the NetworkPolicy that the operator has created, or creates now.')),
     certificateExpiryTime: Type.Optional(
       time('When the first certificate or CA ends. The operator renews each one before its end.'),
     ),
-    step: Type.Optional(step),
-    history: Type.Optional(list('The last 20 plans, the newest first.', pastPlan, 20)),
+    step: Type.Optional(stepStatusSchema),
+    history: Type.Optional(list('The last 20 plans, the newest first.', pastPlanSchema, 20)),
     conditions: Type.Optional(
-      list('Ready, Reconciling, Stalled, Available, UpToDate, Degraded, BackedUp, ReadyToSwitch.', condition, 32, [
-        'type',
-      ]),
+      list(
+        'Ready, Reconciling, Stalled, Available, UpToDate, Degraded, BackedUp, ReadyToSwitch.',
+        conditionSchema,
+        32,
+        ['type'],
+      ),
     ),
   },
-  { default: { observedGeneration: -1 }, rules: writtenOnce },
+  { default: { observedGeneration: -1 }, rules: writeOnceRules },
 );
 
-export type EtcdClusterStatus = Static<typeof status>;
-export type MemberStatus = Static<typeof member>;
-export type PlanStatus = Static<typeof plan>;
-export type PastPlan = Static<typeof pastPlan>;
-export type BootstrapStatus = Static<typeof bootstrap>;
-export type RestoreStatus = Static<typeof restoreInPlace>;
-export type RecoveryStatus = Static<typeof recovery>;
-export type QuorumLossStatus = Static<typeof quorumLossStatus>;
-export type StepStatus = Static<typeof step>;
-export type Condition = Static<typeof condition>;
+export type EtcdClusterStatus = Static<typeof clusterStatusSchema>;
+export type MemberStatus = Static<typeof memberStatusSchema>;
+export type PlanStatus = Static<typeof planSchema>;
+export type PastPlan = Static<typeof pastPlanSchema>;
+export type BootstrapStatus = Static<typeof bootstrapStatusSchema>;
+export type RestoreStatus = Static<typeof restoreStatusSchema>;
+export type RecoveryStatus = Static<typeof recoveryRecordSchema>;
+export type QuorumLossStatus = Static<typeof quorumLossStatusSchema>;
+export type StepStatus = Static<typeof stepStatusSchema>;
+export type Condition = Static<typeof conditionSchema>;

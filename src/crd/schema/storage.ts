@@ -1,13 +1,13 @@
 // The schema of `spec.storage`: where members keep their data.
 import { Type } from '@sinclair/typebox';
 import { messages } from './messages.ts';
-import { annotations, labels } from './metadata.ts';
-import { instanceLabels, reservedOnClaims } from './patterns.ts';
-import { choice, object, quantity, text, unlessStored, type Rule } from './schema.ts';
+import { annotationsSchema, labelsSchema } from './metadata.ts';
+import { instanceLabels, reservedClaimAnnotationPrefixes } from './patterns.ts';
+import { choice, object, quantity, text, unlessStored, type CELRule } from './schema.ts';
 
-const keeping = ['Retain', 'Delete'] as const;
+const claimRetentionPolicies = ['Retain', 'Delete'] as const;
 
-const sizeRules: readonly Rule[] = [
+const sizeRules: readonly CELRule[] = [
   unlessStored({
     rule: "isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0",
     message: messages.storageSize,
@@ -17,37 +17,37 @@ const sizeRules: readonly Rule[] = [
 const [now, before] = ['self.spec.storage', 'oldSelf.spec.storage'];
 
 /** CEL: the first member has not started. Until then everything can be corrected: nothing is on the volumes yet. */
-const notStarted =
+const notStartedCEL =
   '!has(oldSelf.status) || (!has(oldSelf.status.clusterID) && (!has(oldSelf.status.bootstrap) || !has(oldSelf.status.bootstrap.startTime)))';
 
-const isSameClass = `has(${now}.storageClassName) == has(${before}.storageClassName) && (!has(${now}.storageClassName) || ${now}.storageClassName == ${before}.storageClassName)`;
+const isSameClassCEL = `has(${now}.storageClassName) == has(${before}.storageClassName) && (!has(${now}.storageClassName) || ${now}.storageClassName == ${before}.storageClassName)`;
 
 const [sizeNow, sizeBefore] = [`string(${now}.size)`, `string(${before}.size)`];
-const isAtLeast = (size: string): string => `quantity(${sizeNow}).compareTo(quantity(${size})) >= 0`;
+const sizeAtLeastCEL = (size: string): string => `quantity(${sizeNow}).compareTo(quantity(${size})) >= 0`;
 
 /** CEL: the size is at least that of the volumes. So a size that they never got can be set back. */
-const fitsVolumes = `(has(oldSelf.status.volumeSize) && isQuantity(oldSelf.status.volumeSize) && ${isAtLeast('oldSelf.status.volumeSize')})`;
+const fitsVolumesCEL = `(has(oldSelf.status.volumeSize) && isQuantity(oldSelf.status.volumeSize) && ${sizeAtLeastCEL('oldSelf.status.volumeSize')})`;
 
 /** Rules for changes of size, class and medium. They are on the whole object, because they need the status. */
-export const storageChanges: readonly Rule[] = [
+export const storageTransitionRules: readonly CELRule[] = [
   {
-    rule: `${notStarted} || !isQuantity(${sizeNow}) || !isQuantity(${sizeBefore}) || ${isAtLeast(sizeBefore)} || ${fitsVolumes}`,
+    rule: `${notStartedCEL} || !isQuantity(${sizeNow}) || !isQuantity(${sizeBefore}) || ${sizeAtLeastCEL(sizeBefore)} || ${fitsVolumesCEL}`,
     message: messages.storageShrunk,
     fieldPath: '.spec.storage.size',
   },
   {
-    rule: `${notStarted} || ${now}.updatePolicy == 'Replace' || (${isSameClass})`,
+    rule: `${notStartedCEL} || ${now}.updatePolicy == 'Replace' || (${isSameClassCEL})`,
     message: messages.storageClass,
     fieldPath: '.spec.storage',
   },
   {
-    rule: `${notStarted} || ${now}.updatePolicy == 'Replace' || ${now}.medium == ${before}.medium`,
+    rule: `${notStartedCEL} || ${now}.updatePolicy == 'Replace' || ${now}.medium == ${before}.medium`,
     message: messages.storageMedium,
     fieldPath: '.spec.storage.medium',
   },
 ];
 
-const storageRules: readonly Rule[] = [
+const storageRules: readonly CELRule[] = [
   { rule: "self.medium != 'Memory' || !has(self.storageClassName)", message: messages.memoryClass },
   {
     rule: "self.medium != 'Memory' || (!has(self.claimLabels) && !has(self.claimAnnotations))",
@@ -55,29 +55,29 @@ const storageRules: readonly Rule[] = [
   },
 ];
 
-const retention = object(
+const claimRetentionSchema = object(
   'Whether the operator deletes the PVC of a member, and its data, when the member leaves.',
   {
     whenDeleted: choice(
       'When the EtcdCluster is deleted. Retain: a new cluster with the same name can use the PVCs. Default: Retain.',
-      keeping,
+      claimRetentionPolicies,
       {
         default: 'Retain',
       },
     ),
-    whenScaled: choice('When a lower size removes the member. Default: Delete.', keeping, {
+    whenScaled: choice('When a lower size removes the member. Default: Delete.', claimRetentionPolicies, {
       default: 'Delete',
     }),
     whenReplaced: choice(
       'When a new member replaces the member. The operator deletes the PVC only when the cluster has enough healthy voters again. Default: Delete.',
-      keeping,
+      claimRetentionPolicies,
       { default: 'Delete' },
     ),
   },
   { default: { whenDeleted: 'Retain', whenScaled: 'Delete', whenReplaced: 'Delete' } },
 );
 
-export const storage = object(
+export const storageSchema = object(
   'Where members keep their data. Each member has its own volume.',
   {
     size: quantity(
@@ -99,19 +99,19 @@ export const storage = object(
       ['InPlace', 'Replace'],
       { default: 'InPlace' },
     ),
-    retention,
+    retention: claimRetentionSchema,
     claimLabels: Type.Optional(
-      labels(
+      labelsSchema(
         'More labels of the PVCs, also of existing ones. A change restarts no member.',
         { reserved: messages.claimLabels, form: messages.claimLabelForm },
         instanceLabels,
       ),
     ),
     claimAnnotations: Type.Optional(
-      annotations(
+      annotationsSchema(
         'More annotations of the PVCs, also of existing ones. A change restarts no member.',
         { reserved: messages.claimAnnotations, form: messages.claimAnnotationForm },
-        reservedOnClaims,
+        reservedClaimAnnotationPrefixes,
       ),
     ),
   },

@@ -1,12 +1,12 @@
 // `status.switch`: what the operator notes about the EtcdOperation Switch, each fact before its event.
 import { Type, type Static } from '@sinclair/typebox';
-import { integer, list, object, operationUID, text, time } from './schema.ts';
+import { integer, list, object, operationUIDField, text, time } from './schema.ts';
 
-const revision = (description: string) => Type.Optional(integer(description, { format: 'int64' }));
+const optionalRevision = (description: string) => Type.Optional(integer(description, { format: 'int64' }));
 
-export const switchStatus = object('The last switch from the source of spec.standby to this cluster.', {
+export const switchStatusSchema = object('The last switch from the source of spec.standby to this cluster.', {
   operation: text('Name of the EtcdOperation.', { maxLength: 63 }),
-  operationUID,
+  operationUID: operationUIDField,
   askedTime: time('When the EtcdOperation was created.'),
   startTime: time('When the operator began to stop the writes of the source.'),
   pods: Type.Optional(
@@ -26,9 +26,9 @@ export const switchStatus = object('The last switch from the source of spec.stan
       64,
     ),
   ),
-  revision: revision('The last revision of the source. This cluster has the same data up to that revision.'),
+  revision: optionalRevision('The last revision of the source. This cluster has the same data up to that revision.'),
   takeoverTime: Type.Optional(time('When the operator first saw this cluster accept writes.')),
-  lateRevision: revision(
+  lateRevision: optionalRevision(
     'The revision that the source has reached after the takeover. This cluster lacks the writes between revision and lateRevision. Absent if the source has accepted no write.',
   ),
   cause: Type.Optional(text('Why the operator takes the switch back.', { maxLength: 1024 })),
@@ -37,4 +37,4 @@ export const switchStatus = object('The last switch from the source of spec.stan
   ),
 });
 
-export type SwitchStatus = Static<typeof switchStatus>;
+export type SwitchStatus = Static<typeof switchStatusSchema>;

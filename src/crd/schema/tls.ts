@@ -1,17 +1,17 @@
 // The schema of `spec.tls`.
 import { Type } from '@sinclair/typebox';
-import { duration, isDuration, secondsOf } from './duration.ts';
+import { durationSchema, isDurationCEL, durationSecondsCEL } from './duration.ts';
 import { messages } from './messages.ts';
-import { neededCipher, patterns } from './patterns.ts';
+import { requiredCipherSuite, patterns } from './patterns.ts';
 import { choice, flag, list, object, text, unlessStored } from './schema.ts';
 
-export const inSecret = (description: string, key: string) =>
+export const secretKeyRefSchema = (description: string, key: string) =>
   object(description, {
     name: text('Name of a Secret in the same namespace.'),
     key: text(`The key in the Secret. Default: ${key}.`, { default: key }),
   });
 
-const issuer = object(
+const issuerSchema = object(
   'Who issues the certificate of the members for clients. Certificates between members always come from the operator.',
   {
     type: choice(
@@ -43,7 +43,7 @@ const issuer = object(
   },
 );
 
-const client = object(
+const clientTLSSchema = object(
   'Connections between clients and members.',
   {
     mode: choice(
@@ -55,16 +55,16 @@ const client = object(
       'Over https, etcd accepts only clients with a certificate. The Secret in status.tls.clientSecret has one. With false and auth.enabled, a password is enough. Default: true.',
       { default: true },
     ),
-    issuer,
+    issuer: issuerSchema,
     trustedCAs: Type.Optional(
       list(
         'More CAs whose clients are let in. Each of their clients can read and write all data. A change restarts the members. Default: only the CA of this cluster.',
-        inSecret('The certificates of CAs, as PEM.', 'ca.crt'),
+        secretKeyRefSchema('The certificates of CAs, as PEM.', 'ca.crt'),
         16,
       ),
     ),
     revocationListSecret: Type.Optional(
-      inSecret(
+      secretKeyRefSchema(
         'The list of client certificates that are refused, as PEM. A change of the list restarts no member.',
         'ca.crl',
       ),
@@ -86,7 +86,7 @@ const client = object(
   { default: { mode: 'Disabled', requireCertificate: true, issuer: { type: 'Operator' } } },
 );
 
-const peer = object(
+const peerTLSSchema = object(
   'Connections between members.',
   {
     mode: choice(
@@ -100,7 +100,7 @@ const peer = object(
 
 /** The cipher suites without known weaknesses that etcd accepts from 3.4 to 3.7. */
 const cipherSuites = [
-  neededCipher,
+  requiredCipherSuite,
   'TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384',
   'TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256',
   'TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256',
@@ -108,14 +108,14 @@ const cipherSuites = [
   'TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256',
 ] as const;
 
-const lifetime = { least: '1d', most: '730d' };
-const renewal = { least: '1h' };
+const lifetimeBounds = { least: '1d', most: '730d' };
+const renewBeforeBounds = { least: '1h' };
 
-export const tls = object(
+export const tlsSchema = object(
   'Encryption. The operator issues all certificates, and renews them without a restart. Default: no encryption.',
   {
-    client,
-    peer,
+    client: clientTLSSchema,
+    peer: peerTLSSchema,
     minVersion: Type.Optional(
       choice('The lowest version of TLS that members accept. Default: TLS1.2.', ['TLS1.2', 'TLS1.3']),
     ),
@@ -126,15 +126,15 @@ export const tls = object(
         32,
       ),
     ),
-    duration: duration(
+    duration: durationSchema(
       'How long a certificate is valid, from 1d to 730d. Default: 2160h, which is 90d.',
       messages.certificateDuration,
-      { default: '2160h', ...lifetime },
+      { default: '2160h', ...lifetimeBounds },
     ),
-    renewBefore: duration(
+    renewBefore: durationSchema(
       'How long before its end the operator renews a certificate: at least 1h, and at most half of duration. Default: 720h, which is 30d.',
       messages.renewBefore,
-      { default: '720h', ...renewal },
+      { default: '720h', ...renewBeforeBounds },
     ),
   },
   {
@@ -145,12 +145,12 @@ export const tls = object(
         fieldPath: '.cipherSuites',
       },
       unlessStored({
-        rule: `!has(self.cipherSuites) || '${neededCipher}' in self.cipherSuites`,
+        rule: `!has(self.cipherSuites) || '${requiredCipherSuite}' in self.cipherSuites`,
         message: messages.neededCipher,
         fieldPath: '.cipherSuites',
       }),
       unlessStored({
-        rule: `!${isDuration('self.duration', lifetime)} || !${isDuration('self.renewBefore', renewal)} || 2.0 * ${secondsOf('self.renewBefore')} <= ${secondsOf('self.duration')}`,
+        rule: `!${isDurationCEL('self.duration', lifetimeBounds)} || !${isDurationCEL('self.renewBefore', renewBeforeBounds)} || 2.0 * ${durationSecondsCEL('self.renewBefore')} <= ${durationSecondsCEL('self.duration')}`,
         message: messages.renewBefore,
         fieldPath: '.renewBefore',
       }),

@@ -2,18 +2,18 @@
 import { Type } from '@sinclair/typebox';
 import { messages } from './messages.ts';
 import { patterns } from './patterns.ts';
-import { integer, object, text, type Rule } from './schema.ts';
+import { integer, object, text, type CELRule } from './schema.ts';
 
-const host = '([A-Za-z0-9]([-A-Za-z0-9_.]*)|[[][0-9A-Fa-f:.]+[]])';
-const port = '([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])';
+const hostPattern = '([A-Za-z0-9]([-A-Za-z0-9_.]*)|[[][0-9A-Fa-f:.]+[]])';
+const portPattern = '([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])';
 
-export const tracing = object(
+export const tracingSchema = object(
   'Members send spans to a collector of OpenTelemetry. Needs etcd 3.5. From 3.7 on, the collector sees the names of keys. A change restarts the members, one at a time. Default: no tracing.',
   {
     endpoint: text('Host and port of a collector that accepts OTLP over gRPC, such as collector.monitoring:4317.', {
       maxLength: 259,
       // With another form, etcd starts and sends nothing, without a word.
-      rules: [{ rule: `self.matches('^${host}:${port}$')`, message: messages.tracingEndpoint }],
+      rules: [{ rule: `self.matches('^${hostPattern}:${portPattern}$')`, message: messages.tracingEndpoint }],
     }),
     samplingRatePerMillion: Type.Optional(
       integer(
@@ -31,7 +31,7 @@ export const tracing = object(
 );
 
 /** Rule for `spec.etcd`: either the field `tracing`, or tracing flags in extraArgs. */
-export const tracesOneWay: Rule = {
+export const tracingConflictRule: CELRule = {
   rule: "!has(self.tracing) || !has(self.extraArgs) || self.extraArgs.all(k, !k.contains('distributed-tracing'))",
   message: messages.tracingTwice,
 };

@@ -2,10 +2,10 @@
 // queue has only keys, and knows nothing about Kubernetes.
 import { backOffMs, type BackOff } from '../../values/backoff.ts';
 import type { Clock } from '../clock.ts';
-import { Lanes, type Priority } from './lanes.ts';
+import { PriorityQueues, type Priority } from './lanes.ts';
 
 /** Timing and result of one reconcile, for logs and metrics. */
-export interface PassReport {
+export interface ReconcileReport {
   readonly key: string;
   /** Time between when the reconcile was due and its start. */
   readonly waitedMs: number;
@@ -28,7 +28,7 @@ export interface QueueOptions {
   readonly retryAfterMs?: (error: unknown) => number;
   /** The back-off after this error. Default: 0.25 s, doubled up to 60 s. */
   readonly backOff?: (error: unknown) => BackOff;
-  readonly onPass?: (report: PassReport) => void;
+  readonly onPass?: (report: ReconcileReport) => void;
   /** Between 0 and 1, for the back-off. */
   readonly random?: () => number;
 }
@@ -36,15 +36,15 @@ export interface QueueOptions {
 const defaultBackOff: BackOff = { firstMs: 250, maxMs: 60_000 };
 
 /** Least time between failing reconciles of one key, also if `enqueue` ends their back-off early. */
-const rungRetryMs = 1_000;
+const minRetryMs = 1_000;
 
 /** While keys wait, the queue looks for workers this often. */
 const tickMs = 100;
 
 /** A reconcile keeps its worker for at least this time, before it can be moved to the background. */
-const asideAfterMs = 500;
+const backgroundAfterMs = 500;
 
-interface Entry {
+interface KeyState {
   failures: number;
   /** After a failure no reconcile starts before this time, not even after `enqueue`. */
   notBefore: number;
@@ -54,11 +54,11 @@ interface Entry {
   cancelTimer: (() => void) | undefined;
 }
 
-export class Queue {
+export class WorkQueue {
   readonly #options: QueueOptions;
   readonly #clock: Clock;
-  readonly #entries = new Map<string, Entry>();
-  readonly #lanes = new Lanes();
+  readonly #entries = new Map<string, KeyState>();
+  readonly #lanes = new PriorityQueues();
   readonly #running = new Map<string, Promise<void>>();
   readonly #stopping = new AbortController();
   #cancelTick: (() => void) | undefined;
@@ -70,12 +70,12 @@ export class Queue {
 
   /** Reconciles the key now, or after its running reconcile. */
   enqueue(key: string): void {
-    this.later(key, 0);
+    this.enqueueAfter(key, 0);
   }
 
   /** Reconciles the key in this many milliseconds, or earlier. */
-  later(key: string, ms: number): void {
-    const entry = this.#entries.get(key) ?? newEntry();
+  enqueueAfter(key: string, ms: number): void {
+    const entry = this.#entries.get(key) ?? newKeyState();
     this.#entries.set(key, entry);
     const due = Math.max(this.#clock.now() + ms, entry.notBefore);
     // A key that waits for a worker possibly has another priority now.
@@ -93,7 +93,7 @@ export class Queue {
   lagMs(priority: Priority): number {
     const now = this.#clock.now();
     return this.#lanes
-      .firsts(priority)
+      .oldestKeys(priority)
       .reduce((ms, key) => Math.max(ms, now - (this.#entries.get(key)?.due ?? now)), 0);
   }
 
@@ -111,7 +111,7 @@ export class Queue {
     await Promise.all(this.#running.values());
   }
 
-  #schedule(key: string, entry: Entry): void {
+  #schedule(key: string, entry: KeyState): void {
     entry.cancelTimer?.();
     entry.cancelTimer = undefined;
     if (entry.due === undefined || entry.startedAt !== undefined || this.#stopping.signal.aborted) return;
@@ -121,14 +121,14 @@ export class Queue {
       return;
     }
     this.#lanes.add(key, this.#options.priorityOf?.(key) ?? 'usual');
-    this.#startPasses();
+    this.#startReconciles();
   }
 
-  #startPasses(): void {
+  #startReconciles(): void {
     const { workers = () => 4, waitsAlone = () => false } = this.#options;
     const next = () => this.#lanes.take(workers, waitsAlone);
     for (let key = next(); key !== undefined; key = next()) {
-      this.#running.set(key, this.#pass(key, this.#entries.get(key) ?? newEntry()));
+      this.#running.set(key, this.#reconcile(key, this.#entries.get(key) ?? newKeyState()));
     }
     if (this.#lanes.depth() === 0 || this.#cancelTick !== undefined) return;
     const expected = this.#clock.now() + tickMs;
@@ -138,14 +138,14 @@ export class Queue {
   #tick(expected: number): void {
     this.#cancelTick = undefined;
     const now = this.#clock.now();
-    const isLong = (key: string): boolean => now - (this.#entries.get(key)?.startedAt ?? now) >= asideAfterMs;
+    const isLong = (key: string): boolean => now - (this.#entries.get(key)?.startedAt ?? now) >= backgroundAfterMs;
     // After a late timer, reconciles are slow because this process lacks CPU. More of them would make each one slower.
     if (now - expected < tickMs / 2)
-      this.#lanes.setAside((key) => isLong(key) && this.#options.waitsAlone?.(key) === true);
-    this.#startPasses();
+      this.#lanes.moveToBackground((key) => isLong(key) && this.#options.waitsAlone?.(key) === true);
+    this.#startReconciles();
   }
 
-  async #pass(key: string, entry: Entry): Promise<void> {
+  async #reconcile(key: string, entry: KeyState): Promise<void> {
     const startedAt = this.#clock.now();
     const waitedMs = startedAt - (entry.due ?? startedAt);
     entry.startedAt = startedAt;
@@ -158,11 +158,11 @@ export class Queue {
     if (failure === undefined) entry.failures = entry.notBefore = 0;
     if (entry.due === undefined) this.#entries.delete(key);
     else this.#schedule(key, entry);
-    this.#startPasses();
+    this.#startReconciles();
     this.#options.onPass?.({ key, waitedMs, ranMs, ...(failure && { failure }) });
   }
 
-  async #attempt(key: string, entry: Entry): Promise<PassReport['failure']> {
+  async #attempt(key: string, entry: KeyState): Promise<ReconcileReport['failure']> {
     try {
       // Yields, so that the caller finishes before the reconcile starts.
       await Promise.resolve();
@@ -173,13 +173,13 @@ export class Queue {
       const now = this.#clock.now();
       const backOff = this.#options.backOff?.(error) ?? defaultBackOff;
       const wait = backOffMs(backOff, entry.failures, this.#options.random ?? Math.random);
-      entry.notBefore = now + Math.max(Math.min(wait, rungRetryMs), this.#options.retryAfterMs?.(error) ?? 0);
+      entry.notBefore = now + Math.max(Math.min(wait, minRetryMs), this.#options.retryAfterMs?.(error) ?? 0);
       entry.due = Math.max(entry.notBefore, Math.min(entry.due ?? Infinity, now + wait));
       return { error, retryMs: entry.due - now, failures: entry.failures };
     }
   }
 }
 
-function newEntry(): Entry {
+function newKeyState(): KeyState {
   return { failures: 0, notBefore: 0, due: undefined, startedAt: undefined, cancelTimer: undefined };
 }

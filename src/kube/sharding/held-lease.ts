@@ -4,7 +4,7 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 import { orAbsent } from '../absent.ts';
 import type { Clock } from '../clock.ts';
 import type { Kube, Patch } from '../kube.ts';
-import { leases, type Lease } from '../objects.ts';
+import { leaseKind, type Lease } from '../objects.ts';
 
 export interface HeldLeaseOptions {
   readonly kube: Kube;
@@ -45,7 +45,7 @@ export class HeldLease {
   }
 
   /** The Lease as last read or written. */
-  seen(): Lease | undefined {
+  lastSeen(): Lease | undefined {
     return this.#seen?.lease;
   }
 
@@ -62,31 +62,31 @@ export class HeldLease {
 
   async read(): Promise<Lease | undefined> {
     const { kube, namespace, name } = this.#options;
-    const lease = await orAbsent(kube.get(leases, { namespace, name }));
-    return lease && this.#see(lease);
+    const lease = await orAbsent(kube.get(leaseKind, { namespace, name }));
+    return lease && this.#remember(lease);
   }
 
   /** Renews the Lease for whoever holds it, whatever others have written since. Undefined if the Lease does not exist. */
   touch(annotations: Annotations): Promise<Lease | undefined> {
-    return orAbsent(this.#patch({ metadata: { annotations }, spec: { renewTime: this.#time() } }));
+    return orAbsent(this.#patch({ metadata: { annotations }, spec: { renewTime: this.#microTime() } }));
   }
 
   /** Writes annotations and holder. Fails if the Lease has changed since it was seen. */
   change(annotations: Annotations, holder: string): Promise<Lease> {
-    const lease = this.seen() ?? {};
-    return this.#patch(stateOf(lease, this.#renewed(lease, holder), annotations));
+    const lease = this.lastSeen() ?? {};
+    return this.#patch(conditionalPatch(lease, this.#renewedSpec(lease, holder), annotations));
   }
 
   /** Gives up the Lease, so that others can take it at once. `note`: for the next holder. Fails if the Lease has changed since it was seen. */
   async release(annotations: Annotations, note: string | undefined): Promise<void> {
-    const lease = this.seen() ?? {};
-    const noted = note === undefined ? {} : { [noteAnnotation]: `${renewalOf(lease)} ${note}` };
-    await this.#patch(stateOf(lease, { holderIdentity: '' }, { ...annotations, ...noted }));
+    const lease = this.lastSeen() ?? {};
+    const noted = note === undefined ? {} : { [noteAnnotation]: `${renewTimeOf(lease)} ${note}` };
+    await this.#patch(conditionalPatch(lease, { holderIdentity: '' }, { ...annotations, ...noted }));
   }
 
   async #patch(patch: Patch): Promise<Lease> {
     const { kube, namespace, name } = this.#options;
-    return this.#see(await kube.patch(leases, { namespace, name }, patch));
+    return this.#remember(await kube.patch(leaseKind, { namespace, name }, patch));
   }
 
   /** Renews without reading first. Undefined if others have changed or deleted the Lease since it was seen. */
@@ -94,7 +94,7 @@ export class HeldLease {
     try {
       return await this.#write(this.#seen?.lease, askedMs);
     } catch (error) {
-      if (error instanceof KubeError && outdated.has(error.code)) return undefined;
+      if (error instanceof KubeError && staleLeaseCodes.has(error.code)) return undefined;
       throw error;
     }
   }
@@ -115,33 +115,33 @@ export class HeldLease {
   async #write(lease: Lease | undefined, askedMs: number | undefined): Promise<number> {
     const { kube, clock, namespace, name, identity } = this.#options;
     const sentAt = clock.now();
-    const spec = this.#renewed(lease, identity, askedMs);
+    const spec = this.#renewedSpec(lease, identity, askedMs);
     // A note is read once. Beside the next notes, it could be too much for the Lease.
     const read = lease?.metadata?.annotations?.[noteAnnotation] === undefined ? undefined : { [noteAnnotation]: null };
     const written =
       lease === undefined
-        ? this.#see(await kube.create(leases, { metadata: { namespace, name }, spec }))
-        : await this.#patch(stateOf(lease, spec, read));
-    if (lease?.spec?.holderIdentity !== identity) this.note = this.#noteIn(lease, written);
+        ? this.#remember(await kube.create(leaseKind, { metadata: { namespace, name }, spec }))
+        : await this.#patch(conditionalPatch(lease, spec, read));
+    if (lease?.spec?.holderIdentity !== identity) this.note = this.#handoverNoteOf(lease, written);
     return sentAt;
   }
 
   /** The previous holder's note, if it is recent. Each renewal voids an earlier note, also a renewal by an older version of the operator. */
-  #noteIn(lease: Lease | undefined, taken: Lease): string | undefined {
+  #handoverNoteOf(lease: Lease | undefined, taken: Lease): string | undefined {
     if (lease === undefined) return undefined;
     const isRecent = Math.abs(storedAt(taken) - storedAt(lease)) <= this.#options.durationMs;
     const [time, note] = lease.metadata?.annotations?.[noteAnnotation]?.split(/ (.*)/s) ?? [];
-    return isRecent && time === renewalOf(lease) ? note : undefined;
+    return isRecent && time === renewTimeOf(lease) ? note : undefined;
   }
 
-  #see(lease: Lease): Lease {
+  #remember(lease: Lease): Lease {
     const isSame = lease.metadata?.resourceVersion === this.#seen?.lease.metadata?.resourceVersion;
     if (!isSame) this.#seen = { lease, at: this.#options.clock.now() };
     return lease;
   }
 
-  #renewed(lease: Lease | undefined, holder: string, ms = this.#options.durationMs): NonNullable<Lease['spec']> {
-    const time = this.#time();
+  #renewedSpec(lease: Lease | undefined, holder: string, ms = this.#options.durationMs): NonNullable<Lease['spec']> {
+    const time = this.#microTime();
     const common = { holderIdentity: holder, leaseDurationSeconds: Math.ceil(ms / 1000), renewTime: time };
     const { holderIdentity, leaseTransitions = 0 } = lease?.spec ?? {};
     if (holderIdentity === holder) return common;
@@ -149,13 +149,13 @@ export class HeldLease {
   }
 
   /** The time of day as a MicroTime. For people: no decision uses these times. */
-  #time(): string {
+  #microTime(): string {
     const { now = () => new Date() } = this.#options;
     return now().toISOString().replace('Z', '000Z');
   }
 }
 
-const renewalOf = ({ spec }: Lease): string => spec?.renewTime ?? '';
+const renewTimeOf = ({ spec }: Lease): string => spec?.renewTime ?? '';
 
 /** When the API server stored the last change of the spec, by its own clock: holders have other clocks. NaN if the API server does not say it. */
 function storedAt({ metadata }: Lease): number {
@@ -164,13 +164,17 @@ function storedAt({ metadata }: Lease): number {
 }
 
 /** Another client has written first. */
-export const isOvertaken = (error: unknown): boolean =>
+export const isWriteConflict = (error: unknown): boolean =>
   error instanceof KubeError && (error.code === 'Conflict' || error.code === 'AlreadyExists');
 
-const outdated = new Set(['Conflict', 'NotFound']);
+const staleLeaseCodes = new Set(['Conflict', 'NotFound']);
 
 /** A patch that fails if another client has written since. */
-function stateOf({ metadata = {} }: Lease, spec: NonNullable<Lease['spec']>, annotations?: Annotations): Patch {
+function conditionalPatch(
+  { metadata = {} }: Lease,
+  spec: NonNullable<Lease['spec']>,
+  annotations?: Annotations,
+): Patch {
   const { uid, resourceVersion } = metadata;
   return { metadata: withoutUndefined<NonNullable<Patch['metadata']>>({ uid, resourceVersion, annotations }), spec };
 }

@@ -4,30 +4,30 @@
 // A Lease does not stop a replica that was frozen in the middle of a write. So important writes have a resourceVersion or UID.
 // Older operators, and why like this: docs/decisions/0040-shares.md
 import { KubeError } from '../../errors.ts';
-import { same } from '../../values/same.ts';
-import { pause, type Clock } from '../clock.ts';
-import { HeardReplicas } from './heard-replicas.ts';
-import { HeldLease, isOvertaken } from './held-lease.ts';
+import { deepEqual } from '../../values/same.ts';
+import { sleepOnClock, type Clock } from '../clock.ts';
+import { ReplicaTracker } from './heard-replicas.ts';
+import { HeldLease, isWriteConflict } from './held-lease.ts';
 import type { Kube } from '../kube.ts';
 import type { Lease } from '../objects.ts';
-import type { OwnShares } from './own-shares.ts';
-import { clustersInStep, goneAfterMs, planShares, type Replica, type SharePlan } from './share-plan.ts';
+import type { OwnedShards } from './own-shares.ts';
+import { handoverBatchClusters, replicaGoneAfterMs, planShards, type Replica, type ShardPlan } from './share-plan.ts';
 import {
-  allShares,
-  notesFor,
-  notesIn,
-  removedSigns,
-  sharesOf,
-  signsIn,
-  tableIn,
-  writtenSign,
-  writtenTable,
-  type Notes,
-  type Sign,
-  type Table,
+  allShards,
+  notesForShards,
+  parseHandoverNotes,
+  heartbeatRemovals,
+  shardsOwnedBy,
+  parseHeartbeats,
+  parseShardTable,
+  heartbeatAnnotations,
+  shardTableAnnotations,
+  type HandoverNotes,
+  type ReplicaHeartbeat,
+  type ShardTable,
 } from './share-table.ts';
 
-export interface LeaseOptions {
+export interface ShardingOptions {
   /** Its calls must end within about 4 s, so that there is time for another try. */
   readonly kube: Kube;
   readonly clock: Clock;
@@ -35,7 +35,7 @@ export interface LeaseOptions {
   readonly name: string;
   /** Unique for this process: two processes with the same identity would both work. */
   readonly identity: string;
-  readonly shares: OwnShares;
+  readonly shares: OwnedShards;
   /** Whether this replica is able to work. While not, those that are get its shards. */
   readonly isAble: () => boolean;
   /** The number of clusters in a shard, whoever has it. */
@@ -51,33 +51,33 @@ export interface LeaseOptions {
 }
 
 /** The handle of a replica's participation in sharding. */
-export interface Membership {
+export interface ShardMembership {
   /** Gives each shard to other replicas as soon as its reconciles have ended. The last replica releases the Lease. */
   stop(): Promise<void>;
 }
 
 /** An older operator waits this long after the last change of the Lease that it saw. */
-const durationMs = 15_000;
+const leaseDurationMs = 15_000;
 
 /** Time between the last write and the next owner. Clocks differ in speed, and a server can finish a write that we gave up. */
 const marginMs = 1_000;
 
 /** Time between two polls of the Lease. Every second poll writes a heartbeat. */
-const lookMs = 1_000;
-const signMs = 1_500;
+const pollMs = 1_000;
+const heartbeatIntervalMs = 1_500;
 
 /** The poll interval while shards are about to move. */
-const hurryMs = 200;
+const fastPollMs = 200;
 
 /** After a replica has handed clusters over, it pauses this long for each of them, up to a whole batch. */
-const pauseMsPerCluster = 200;
+const handoverPauseMsPerCluster = 200;
 
 /** After so long without an answer, the API server was possibly down for all. Then the silence of others means nothing. */
-const outOfTouchMs = 8_000;
+const disconnectedAfterMs = 8_000;
 
 /** Starts this replica's loop of heartbeats and shard moves. */
-export function takePart(options: LeaseOptions): Membership {
-  const member = new Member(options);
+export function joinSharding(options: ShardingOptions): ShardMembership {
+  const member = new ShardCoordinator(options);
   const running = member.run();
   return {
     stop() {
@@ -88,152 +88,159 @@ export function takePart(options: LeaseOptions): Membership {
 }
 
 /** One replica's loop: sends heartbeats, follows the shard table, and moves shards. */
-class Member {
-  readonly #options: LeaseOptions;
+class ShardCoordinator {
+  readonly #options: ShardingOptions;
   readonly #lease: HeldLease;
-  readonly #others = new HeardReplicas();
+  readonly #others = new ReplicaTracker();
   readonly #stopping = new AbortController();
   /** The shard table as last seen. Undefined: this replica takes no part, and only waits for the Lease. */
-  #table: Table | undefined;
+  #table: ShardTable | undefined;
   /** Undefined: the next poll writes a heartbeat. */
-  #signed: { readonly state: Sign['state']; readonly at: number } | undefined;
+  #lastHeartbeat: { readonly state: ReplicaHeartbeat['state']; readonly at: number } | undefined;
   #count = 0;
   #answeredAt = -Infinity;
-  #givesAt = -Infinity;
+  #nextHandoverAt = -Infinity;
   #leads = false;
 
-  constructor(options: LeaseOptions) {
+  constructor(options: ShardingOptions) {
     this.#options = options;
-    this.#lease = new HeldLease({ ...options, durationMs });
+    this.#lease = new HeldLease({ ...options, durationMs: leaseDurationMs });
   }
 
   async run(): Promise<void> {
     const { clock, shares } = this.#options;
     do {
-      const ms = await this.#round().catch((error: unknown) => this.#failed(error));
+      const ms = await this.#round().catch((error: unknown) => this.#handleError(error));
       const { signal } = this.#stopping.signal.aborted ? new AbortController() : this.#stopping;
-      if (this.#takesPart()) await pause(clock, ms, signal);
-    } while (this.#takesPart());
+      if (this.#shouldRun()) await sleepOnClock(clock, ms, signal);
+    } while (this.#shouldRun());
     shares.loseAll();
-    this.#lead(false);
+    this.#setLeading(false);
   }
 
   stop(): void {
     this.#stopping.abort();
   }
 
-  #takesPart = (): boolean => !this.#stopping.signal.aborted || this.#table !== undefined;
+  #shouldRun = (): boolean => !this.#stopping.signal.aborted || this.#table !== undefined;
 
   /** Polls the Lease once, and acts on it. Resolves to the time until the next round. */
   async #round(): Promise<number> {
     const { clock, shares } = this.#options;
-    const lease = await (this.#table === undefined ? this.#enter() : this.#look());
-    const isInTouch = clock.now() - this.#answeredAt < outOfTouchMs;
+    const lease = await (this.#table === undefined ? this.#join() : this.#poll());
+    const isInTouch = clock.now() - this.#answeredAt < disconnectedAfterMs;
     this.#answeredAt = clock.now();
-    const table = lease && tableIn(lease);
-    if (lease === undefined || table === undefined) return this.#wait();
+    const table = lease && parseShardTable(lease);
+    if (lease === undefined || table === undefined) return this.#standDown();
     this.#table = table;
-    if (!isInTouch) this.#others.forget();
-    if (this.#signed === undefined) return 0;
-    shares.keepUntil(this.#signed.at + goneAfterMs - marginMs);
-    return this.#decide(table, this.#others.hear(signsIn(lease), table, clock.now()), isInTouch);
+    if (!isInTouch) this.#others.reset();
+    if (this.#lastHeartbeat === undefined) return 0;
+    shares.keepUntil(this.#lastHeartbeat.at + replicaGoneAfterMs - marginMs);
+    return this.#rebalance(table, this.#others.update(parseHeartbeats(lease), table, clock.now()), isInTouch);
   }
 
   /** Reads the Lease, or takes a free one and creates the table. No heartbeat is written while an older operator holds it: nobody would notice its end. */
-  async #enter(): Promise<Lease | undefined> {
+  async #join(): Promise<Lease | undefined> {
     const { identity, namespace, clock } = this.#options;
-    const isTaken = (await this.#lease.renew().catch(withAdvice(namespace))) !== undefined;
-    const lease = this.#lease.seen();
-    if (!isTaken || lease === undefined || tableIn(lease) !== undefined) return lease;
-    const table = { leader: identity, owners: allShares.map(() => identity), notes: notesIn(this.#lease.note) };
-    const earlier = signsIn(lease).map((sign) => sign.identity);
+    const isTaken = (await this.#lease.renew().catch(withNamespaceAdvice(namespace))) !== undefined;
+    const lease = this.#lease.lastSeen();
+    if (!isTaken || lease === undefined || parseShardTable(lease) !== undefined) return lease;
+    const table = {
+      leader: identity,
+      owners: allShards.map(() => identity),
+      notes: parseHandoverNotes(this.#lease.note),
+    };
+    const earlier = parseHeartbeats(lease).map((sign) => sign.identity);
     this.#answeredAt = clock.now();
     this.#lease.note = undefined;
-    return this.#lease.change({ ...removedSigns(earlier), ...writtenTable(table) }, identity);
+    return this.#lease.change({ ...heartbeatRemovals(earlier), ...shardTableAnnotations(table) }, identity);
   }
 
-  async #look(): Promise<Lease | undefined> {
+  async #poll(): Promise<Lease | undefined> {
     const { clock, identity, isAble } = this.#options;
     const state = this.#stopping.signal.aborted ? 'Ending' : isAble() ? 'Working' : 'Unable';
     const at = clock.now();
-    if (this.#signed?.state === state && at - this.#signed.at < signMs) return this.#lease.read();
+    if (this.#lastHeartbeat?.state === state && at - this.#lastHeartbeat.at < heartbeatIntervalMs)
+      return this.#lease.read();
     this.#count += 1;
-    const lease = await this.#lease.touch(writtenSign({ identity, count: this.#count, state }));
-    this.#signed = { state, at };
+    const lease = await this.#lease.touch(heartbeatAnnotations({ identity, count: this.#count, state }));
+    this.#lastHeartbeat = { state, at };
     return lease;
   }
 
-  #wait(): number {
-    const wasPart = this.#options.shares.isInTime();
-    this.#table = this.#signed = undefined;
+  #standDown(): number {
+    const wasPart = this.#options.shares.isLeaseValid();
+    this.#table = this.#lastHeartbeat = undefined;
     this.#options.shares.loseAll();
-    this.#others.forget();
-    this.#lead(false);
+    this.#others.reset();
+    this.#setLeading(false);
     // If somebody has deleted the Lease, the others notice it first.
-    return wasPart ? goneAfterMs : lookMs;
+    return wasPart ? replicaGoneAfterMs : pollMs;
   }
 
-  async #decide(table: Table, replicas: readonly Replica[], isInTouch: boolean): Promise<number> {
+  async #rebalance(table: ShardTable, replicas: readonly Replica[], isInTouch: boolean): Promise<number> {
     const { identity: me, shares, clustersIn, clock } = this.#options;
-    const plan = planShares({ me, table, replicas, clustersIn, hasJustGiven: clock.now() < this.#givesAt });
+    const plan = planShards({ me, table, replicas, clustersIn, hasJustGiven: clock.now() < this.#nextHandoverAt });
     const keeps = (share: number): boolean => plan.owners[share] === me;
-    shares.follow(sharesOf(table.owners, me), keeps, isInTouch ? table.notes : {});
-    this.#lead(table.leader === me);
-    const next = this.#next(table, plan);
-    if (this.#signed?.state === 'Ending' && !next.owners.includes(me)) return this.#leave(next, plan, replicas);
-    if (same(next, table) && plan.gone.length === 0) return pauseMs(replicas, same(next.owners, plan.owners));
-    await this.#lease.change({ ...removedSigns(plan.gone), ...writtenTable(next) }, next.leader);
-    const given = sharesOf(table.owners, me).filter((share) => next.owners[share] !== me);
+    shares.applyTable(shardsOwnedBy(table.owners, me), keeps, isInTouch ? table.notes : {});
+    this.#setLeading(table.leader === me);
+    const next = this.#nextTable(table, plan);
+    if (this.#lastHeartbeat?.state === 'Ending' && !next.owners.includes(me)) return this.#leave(next, plan, replicas);
+    if (deepEqual(next, table) && plan.gone.length === 0)
+      return nextPollMs(replicas, deepEqual(next.owners, plan.owners));
+    await this.#lease.change({ ...heartbeatRemovals(plan.gone), ...shardTableAnnotations(next) }, next.leader);
+    const given = shardsOwnedBy(table.owners, me).filter((share) => next.owners[share] !== me);
     const clusters = given.reduce((sum, share) => sum + clustersIn(share), 0);
-    if (clusters > 0) this.#givesAt = clock.now() + Math.min(clusters, clustersInStep) * pauseMsPerCluster;
+    if (clusters > 0)
+      this.#nextHandoverAt = clock.now() + Math.min(clusters, handoverBatchClusters) * handoverPauseMsPerCluster;
     return 0;
   }
 
   /** The table to write: the plan, except for own shards in which a reconcile still runs. */
-  #next(table: Table, { leader, owners: planned }: SharePlan): Table {
+  #nextTable(table: ShardTable, { leader, owners: planned }: ShardPlan): ShardTable {
     const { identity: me, shares, note } = this.#options;
     const isMine = (share: number): boolean => table.owners[share] === me;
-    const owners = planned.map((owner, share) => (isMine(share) && !shares.isQuiet(share) ? me : owner));
+    const owners = planned.map((owner, share) => (isMine(share) && !shares.isIdle(share) ? me : owner));
     const moves = (share: number): boolean => owners[share] !== table.owners[share];
     const isGiven = (share: number): boolean => isMine(share) && moves(share);
-    const unread = notesFor(table.notes, (share) => !isMine(share) && !moves(share));
-    const own: Notes = allShares.some(isGiven) ? notesFor(notesIn(note()), isGiven) : {};
+    const unread = notesForShards(table.notes, (share) => !isMine(share) && !moves(share));
+    const own: HandoverNotes = allShards.some(isGiven) ? notesForShards(parseHandoverNotes(note()), isGiven) : {};
     return { leader, owners, notes: { ...unread, ...own } };
   }
 
-  async #leave(next: Table, { gone }: SharePlan, replicas: readonly Replica[]): Promise<number> {
+  async #leave(next: ShardTable, { gone }: ShardPlan, replicas: readonly Replica[]): Promise<number> {
     const leaving = [...gone, this.#options.identity];
     const isLast = replicas.every(({ identity }) => leaving.includes(identity));
-    const annotations = { ...removedSigns(leaving), ...writtenTable(isLast ? undefined : next) };
+    const annotations = { ...heartbeatRemovals(leaving), ...shardTableAnnotations(isLast ? undefined : next) };
     const note = Object.keys(next.notes).length === 0 ? undefined : JSON.stringify(next.notes);
     await (isLast ? this.#lease.release(annotations, note) : this.#lease.change(annotations, next.leader));
     this.#table = undefined;
     return 0;
   }
 
-  #failed(error: unknown): number {
+  #handleError(error: unknown): number {
     const { onError, shares, random = Math.random } = this.#options;
-    if (isOvertaken(error)) return hurryMs * random();
+    if (isWriteConflict(error)) return fastPollMs * random();
     onError(error);
     // A change of the table without an answer can still arrive. After a new heartbeat it fails, and only then a shard opens again.
-    this.#signed = undefined;
-    if (!shares.isInTime()) this.#lead(false);
-    if (this.#stopping.signal.aborted && allShares.every((share) => shares.isQuiet(share))) this.#table = undefined;
-    return lookMs;
+    this.#lastHeartbeat = undefined;
+    if (!shares.isLeaseValid()) this.#setLeading(false);
+    if (this.#stopping.signal.aborted && allShards.every((share) => shares.isIdle(share))) this.#table = undefined;
+    return pollMs;
   }
 
-  #lead(leads: boolean): void {
+  #setLeading(leads: boolean): void {
     if (leads !== this.#leads) this.#options.onLeading(leads);
     this.#leads = leads;
   }
 }
 
-function pauseMs(replicas: readonly Replica[], isDone: boolean): number {
-  const isSoonGone = replicas.some(({ silentMs }) => silentMs > goneAfterMs - 2 * lookMs);
-  return isDone && !isSoonGone ? lookMs : hurryMs;
+function nextPollMs(replicas: readonly Replica[], isDone: boolean): number {
+  const isSoonGone = replicas.some(({ silentMs }) => silentMs > replicaGoneAfterMs - 2 * pollMs);
+  return isDone && !isSoonGone ? pollMs : fastPollMs;
 }
 
-function withAdvice(namespace: string) {
+function withNamespaceAdvice(namespace: string) {
   return (error: unknown): never => {
     if (!(error instanceof KubeError && error.code === 'NotFound')) throw error;
     const advice = `create the namespace ${namespace}, or name one that exists by --lease-namespace`;

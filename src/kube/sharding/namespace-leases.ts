@@ -1,18 +1,18 @@
 // Which installation of the operator works in a namespace: the one that holds the Lease there. Two installations can watch the same namespace,
 // but only one of them works. All replicas of an installation are the same holder, and each one asks for the namespaces of its shards.
 // Danger avoided: whoever has `edit` in a namespace can write its Leases. So no Lease stops the work in another namespace.
-import { isInEndingNamespace, KubeError } from '../../errors.ts';
-import { pause, type Clock } from '../clock.ts';
-import { HeldLease, isOvertaken } from './held-lease.ts';
+import { isTerminatingNamespaceError, KubeError } from '../../errors.ts';
+import { sleepOnClock, type Clock } from '../clock.ts';
+import { HeldLease, isWriteConflict } from './held-lease.ts';
 import type { Kube } from '../kube.ts';
-import type { Shares } from './own-shares.ts';
+import type { Shards } from './own-shares.ts';
 
 export interface NamespaceLeasesOptions {
   readonly kube: Kube;
   readonly clock: Clock;
   /** The namespaces of this installation. Empty: all. */
   readonly namespaces: readonly string[];
-  readonly shares: Pick<Shares, 'isOpen' | 'size' | 'listen'>;
+  readonly shares: Pick<Shards, 'isOpen' | 'size' | 'listen'>;
   /** Names this installation: `namespace/name` of the Lease that its replicas share. */
   readonly installation: string;
   /** Called when another installation is found to work there. */
@@ -22,15 +22,15 @@ export interface NamespaceLeasesOptions {
 }
 
 /** The name of the Lease in each namespace with clusters. */
-export const namespaceLease = 'etcdclusters.etcdoperator.dev';
+export const namespaceLeaseName = 'etcdclusters.etcdoperator.dev';
 
 /**
  * The Lease of installations that watch all namespaces: its holder has the first choice of each free namespace. Earlier releases do no work without this Lease,
  * so holding it also keeps them idle.
  */
-export const everywhere = { namespace: 'default', name: 'all-namespaces.etcdoperator.dev' };
+export const allNamespacesLease = { namespace: 'default', name: 'all-namespaces.etcdoperator.dev' };
 
-const allNamespaces = 'all namespaces';
+const allNamespacesLabel = 'all namespaces';
 
 /** The default Lease duration. Long, because the namespaces must not change hands while the replicas of an installation restart. */
 const durationMs = 60_000;
@@ -38,15 +38,15 @@ const durationMs = 60_000;
 const maxDurationMs = 7_200_000;
 const renewMs = 30_000;
 /** A replica with many namespaces renews five Leases a second, and asks for longer Leases. */
-const renewMsPerPlace = 200;
+const renewMsPerLease = 200;
 /** Time between our last write and another installation. */
 const marginMs = 1_000;
 /** How long the holder of `allNamespacesLease` has to take a free namespace. */
 const firstChoiceMs = 10_000;
 /** How long another installation has to finish the deletion of a namespace, in which no Lease can exist. */
-const deletionMs = 300_000;
+const deletionGraceMs = 300_000;
 
-interface Place {
+interface LeaseState {
   readonly lease: HeldLease;
   readonly words: string;
   /** No other installation works there before this time. */
@@ -63,14 +63,14 @@ interface Place {
 export class NamespaceLeases {
   readonly #options: NamespaceLeasesOptions;
   /** By namespace. */
-  readonly #places = new Map<string, Place>();
-  readonly #everywhere: Place;
+  readonly #leases = new Map<string, LeaseState>();
+  readonly #allNamespaces: LeaseState;
 
   constructor(options: NamespaceLeasesOptions) {
     this.#options = options;
-    this.#everywhere = this.#place(everywhere, allNamespaces, durationMs);
+    this.#allNamespaces = this.#newState(allNamespacesLease, allNamespacesLabel, durationMs);
     options.shares.listen({
-      opened: () => void this.#askOwn(),
+      opened: () => void this.#renewOwn(),
       // The next replica possibly asks for a shorter Lease.
       left: (among) => this.#forget((namespace) => among(namespace)),
     });
@@ -79,85 +79,85 @@ export class NamespaceLeases {
   /** Whether this installation works in the namespace. Takes or renews the Lease where necessary. Throws if the Lease cannot be read or written. */
   async holds(namespace: string): Promise<boolean> {
     // A quota in `default` can refuse this Lease, and the one of the namespace is enough.
-    if (this.#options.namespaces.length === 0) await this.#ask(this.#everywhere).catch(() => undefined);
-    const place = this.#inside(namespace);
-    await this.#ask(place);
+    if (this.#options.namespaces.length === 0) await this.#renewIfDue(this.#allNamespaces).catch(() => undefined);
+    const place = this.#stateOf(namespace);
+    await this.#renewIfDue(place);
     return place.trouble === undefined;
   }
 
   /** On the clock: the time by which all writes in this namespace must have ended. */
   mayWriteUntil(namespace: string): number {
-    return this.#inside(namespace).until - marginMs;
+    return this.#stateOf(namespace).until - marginMs;
   }
 
   /** Renews the Leases that this installation is configured for, also while there are no clusters. */
-  async keep(signal: AbortSignal): Promise<void> {
+  async keepRenewing(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      await this.#askOwn();
+      await this.#renewOwn();
       // No reconcile has asked for long: the namespace has no clusters any more.
       this.#forget((_, { until, dueAt }) => Math.max(until, dueAt) + durationMs < this.#options.clock.now());
-      await pause(this.#options.clock, renewMs / 6, signal);
+      await sleepOnClock(this.#options.clock, renewMs / 6, signal);
     }
   }
 
   /** For the readiness probe: why this installation works nowhere. The Leases of one namespace never decide this for others. */
-  trouble(): string | undefined {
+  unreadyReason(): string | undefined {
     const { namespaces } = this.#options;
-    if (namespaces.length === 0) return this.#isRedundant() ? this.#everywhere.trouble : undefined;
-    const troubles = namespaces.map((namespace) => this.#places.get(namespace)?.trouble);
+    if (namespaces.length === 0) return this.#isRedundant() ? this.#allNamespaces.trouble : undefined;
+    const troubles = namespaces.map((namespace) => this.#leases.get(namespace)?.trouble);
     return troubles.includes(undefined) ? undefined : troubles[0];
   }
 
   /** Another installation for all namespaces has proved that it exists, by a Lease outside of `default`, and has left none to this replica. */
   #isRedundant(): boolean {
-    const [rival, places] = [this.#rival(), [...this.#places]];
-    const isProof = ([namespace, { lease }]: [string, Place]): boolean =>
-      namespace !== everywhere.namespace && lease.holder() === rival;
+    const [rival, places] = [this.#rival(), [...this.#leases]];
+    const isProof = ([namespace, { lease }]: [string, LeaseState]): boolean =>
+      namespace !== allNamespacesLease.namespace && lease.holder() === rival;
     return rival !== undefined && places.some(isProof) && places.every(([, { until }]) => until === -Infinity);
   }
 
   /** The holder of `allNamespacesLease`, if that is another installation. */
   #rival(): string | undefined {
-    return this.#otherHolder(this.#everywhere);
+    return this.#otherHolder(this.#allNamespaces);
   }
 
-  #otherHolder({ lease }: Place): string | undefined {
+  #otherHolder({ lease }: LeaseState): string | undefined {
     const holder = lease.holder();
     return holder === '' || holder === this.#options.installation ? undefined : holder;
   }
 
   /** The configured Leases that this replica renews. Several replicas can renew the one for all namespaces. One without shards needs none. */
-  #own(): readonly Place[] {
+  #ownLeases(): readonly LeaseState[] {
     const { namespaces, shares } = this.#options;
-    if (namespaces.length === 0) return shares.size() > 0 ? [this.#everywhere] : [];
-    return namespaces.filter((namespace) => shares.isOpen(namespace)).map((namespace) => this.#inside(namespace));
+    if (namespaces.length === 0) return shares.size() > 0 ? [this.#allNamespaces] : [];
+    return namespaces.filter((namespace) => shares.isOpen(namespace)).map((namespace) => this.#stateOf(namespace));
   }
 
   /** Renews the configured Leases. An error is not thrown: it is kept in the Lease's `trouble`. */
-  async #askOwn(): Promise<void> {
-    await Promise.all(this.#own().map((place) => this.#ask(place).catch(() => undefined)));
+  async #renewOwn(): Promise<void> {
+    await Promise.all(this.#ownLeases().map((place) => this.#renewIfDue(place).catch(() => undefined)));
   }
 
-  #inside(namespace: string): Place {
-    const at = { namespace, name: namespaceLease };
-    const place = this.#places.get(namespace) ?? this.#place(at, `the namespace ${namespace}`, maxDurationMs);
-    this.#places.set(namespace, place);
+  #stateOf(namespace: string): LeaseState {
+    const at = { namespace, name: namespaceLeaseName };
+    const place = this.#leases.get(namespace) ?? this.#newState(at, `the namespace ${namespace}`, maxDurationMs);
+    this.#leases.set(namespace, place);
     return place;
   }
 
-  #place(at: { readonly namespace: string; readonly name: string }, words: string, longestMs: number): Place {
+  #newState(at: { readonly namespace: string; readonly name: string }, words: string, longestMs: number): LeaseState {
     const { kube, clock, installation: identity, now } = this.#options;
     const lease = new HeldLease({ kube, clock, ...at, identity, durationMs, maxDurationMs: longestMs, now });
     const unknown = { asking: undefined, trouble: undefined, freeSince: undefined };
     return { lease, words, until: -Infinity, dueAt: -Infinity, ...unknown };
   }
 
-  #forget(isOver: (namespace: string, place: Place) => boolean): void {
-    for (const [namespace, place] of this.#places) if (isOver(namespace, place)) this.#places.delete(namespace);
+  #forget(isOver: (namespace: string, place: LeaseState) => boolean): void {
+    for (const [namespace, place] of this.#leases) if (isOver(namespace, place)) this.#leases.delete(namespace);
   }
 
   /** Renews the Lease if that is due. Concurrent reconciles share one request. */
-  async #ask(place: Place): Promise<void> {
+  async #renewIfDue(place: LeaseState): Promise<void> {
     const now = this.#options.clock.now();
     if (now < place.dueAt) return place.asking;
     place.dueAt = now + renewMs;
@@ -166,22 +166,26 @@ export class NamespaceLeases {
       await place.asking;
     } catch (error) {
       // The next reconcile asks again, if it depends on this Lease.
-      if (place !== this.#everywhere) place.dueAt = -Infinity;
+      if (place !== this.#allNamespaces) place.dueAt = -Infinity;
       place.trouble = `the operator cannot hold the Lease for ${place.words}: ${String(error)}`;
       throw error;
     }
   }
 
-  async #renew(place: Place, now: number): Promise<void> {
-    if (await this.#leavesToRival(place, now)) {
-      Object.assign(place, { until: -Infinity, dueAt: now + firstChoiceMs, trouble: this.#everywhere.trouble ?? '' });
+  async #renew(place: LeaseState, now: number): Promise<void> {
+    if (await this.#yieldsToRival(place, now)) {
+      Object.assign(place, {
+        until: -Infinity,
+        dueAt: now + firstChoiceMs,
+        trouble: this.#allNamespaces.trouble ?? '',
+      });
       return;
     }
-    const everyMs = place === this.#everywhere ? renewMs : this.#renewalMs();
+    const everyMs = place === this.#allNamespaces ? renewMs : this.#renewalMs();
     const lastsMs = (everyMs * durationMs) / renewMs;
     // A renewal can shorten the Lease, also one without an answer.
     place.until = Math.min(place.until, now + lastsMs);
-    const renewedAt = await despiteReplicas(() => place.lease.renew(lastsMs)).catch((error: unknown) =>
+    const renewedAt = await retryOnConflict(() => place.lease.renew(lastsMs)).catch((error: unknown) =>
       this.#withoutLease(place, now, error),
     );
     if (renewedAt !== undefined) {
@@ -189,51 +193,51 @@ export class NamespaceLeases {
       place.freeSince = undefined;
       return;
     }
-    const why = idleWords(place, this.#otherHolder(place) ?? this.#rival() ?? '');
+    const why = formatOtherOperatorMessage(place, this.#otherHolder(place) ?? this.#rival() ?? '');
     if (place.trouble !== why) this.#options.onOther(why);
     place.trouble = why;
     place.until = -Infinity;
   }
 
   #renewalMs(): number {
-    return Math.min((maxDurationMs * renewMs) / durationMs, Math.max(renewMs, this.#places.size * renewMsPerPlace));
+    return Math.min((maxDurationMs * renewMs) / durationMs, Math.max(renewMs, this.#leases.size * renewMsPerLease));
   }
 
   /** True while the holder of `allNamespacesLease` has the first choice of this namespace. What this installation holds, it keeps. */
-  async #leavesToRival(place: Place, now: number): Promise<boolean> {
-    if (place === this.#everywhere || this.#rival() === undefined || place.until > now) return false;
+  async #yieldsToRival(place: LeaseState, now: number): Promise<boolean> {
+    if (place === this.#allNamespaces || this.#rival() === undefined || place.until > now) return false;
     const isFree = ((await place.lease.read())?.spec?.holderIdentity ?? '') === '';
     place.freeSince = isFree ? (place.freeSince ?? now) : undefined;
     return place.freeSince !== undefined && now < place.freeSince + firstChoiceMs;
   }
 
   /** Decides who works in a terminating namespace: it takes no Lease, and its deletion must not wait for one. Its last holder goes first. */
-  #withoutLease(place: Place, now: number, error: unknown): number | undefined {
-    const isEnding = error instanceof KubeError && (error.code === 'NotFound' || isInEndingNamespace(error));
+  #withoutLease(place: LeaseState, now: number, error: unknown): number | undefined {
+    const isEnding = error instanceof KubeError && (error.code === 'NotFound' || isTerminatingNamespaceError(error));
     if (!isEnding) throw error;
     const isOurs = place.until > now || (this.#otherHolder(place) ?? this.#rival()) === undefined;
     place.freeSince ??= now;
-    return isOurs || now >= place.freeSince + deletionMs ? now : undefined;
+    return isOurs || now >= place.freeSince + deletionGraceMs ? now : undefined;
   }
 }
 
 /** Retries after a write conflict. Replicas that get shards at the same time also renew the Lease for all namespaces at the same time. */
-async function despiteReplicas<T>(renew: () => Promise<T>, tries = 5): Promise<T> {
+async function retryOnConflict<T>(renew: () => Promise<T>, tries = 5): Promise<T> {
   try {
     return await renew();
   } catch (error) {
-    if (tries === 1 || !isOvertaken(error)) throw error;
-    return despiteReplicas(renew, tries - 1);
+    if (tries === 1 || !isWriteConflict(error)) throw error;
+    return retryOnConflict(renew, tries - 1);
   }
 }
 
 /** Says that another operator works there. The holder is any text that somebody has written, so only the length of two names is quoted. */
-function idleWords({ words, lease }: Place, holder: string): string {
+function formatOtherOperatorMessage({ words, lease }: LeaseState, holder: string): string {
   const [namespace, name] = holder.slice(0, 317).split('/');
   const minutes = Math.ceil(lease.durationMs() / 60_000);
   const time = minutes === 1 ? 'one minute' : `${String(minutes)} minutes`;
   const effect =
-    words === allNamespaces
+    words === allNamespacesLabel
       ? 'This operator works only in namespaces that the other operator does not take.'
       : `This operator changes nothing there, until the other operator has stopped for ${time}.`;
   return `Another operator works in ${words}: ${String(name)} in the namespace ${String(namespace)}. ${effect}`;

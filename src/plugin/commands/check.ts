@@ -1,12 +1,12 @@
 // Starts a CheckPerformance, shows it while it runs, and ends with its result.
 import type { CheckStatus, Fault } from '../../crd/schema/check.ts';
 import { printableLines } from '../../values/printable.ts';
-import { table } from '../../values/table.ts';
-import { namedOrOnlyCluster, sayIfPaused, type Call, type Command } from '../command.ts';
-import { Complaint } from '../kubectl.ts';
-import { follow } from './follow.ts';
+import { formatTable } from '../../values/table.ts';
+import { namedOrOnlyCluster, printIfPaused, type Invocation, type Command } from '../command.ts';
+import { CliError } from '../kubectl.ts';
+import { runOperation } from './follow.ts';
 
-export const check: Command = {
+export const checkCommand: Command = {
   usage: '[NAME]',
   does: 'Writes to a cluster for a minute, and says how fast it is',
   words: [0, 1],
@@ -18,14 +18,14 @@ export const check: Command = {
     'ignore-window': { type: 'boolean', does: 'end the leader also outside of the maintenance windows' },
   },
   async run(call) {
-    const asked = { check: checkOf(call), ignoreWindow: call.options['ignore-window'] === true };
+    const asked = { check: parseCheckOptions(call), ignoreWindow: call.options['ignore-window'] === true };
     const cluster = await namedOrOnlyCluster(call);
-    sayIfPaused(call, cluster);
+    printIfPaused(call, cluster);
     const task = { type: 'CheckPerformance', ...asked, ttlAfterFinished: '7d' } as const;
-    const result = await follow(call, cluster, task, {
+    const result = await runOperation(call, cluster, task, {
       generateName: 'check-',
       goesOn: 'The test',
-      answerIn: (status) => (status.check?.verdict === undefined ? undefined : status.check),
+      resultOf: (status) => (status.check?.verdict === undefined ? undefined : status.check),
     });
     call.say(checkScreen(result));
     return result.verdict === 'Good' ? 0 : 1;
@@ -33,10 +33,9 @@ export const check: Command = {
 };
 
 /** The `check` of the operation, from the options. Kubernetes validates the values. */
-function checkOf({ options }: Call) {
+function parseCheckOptions({ options }: Invocation) {
   const { 'writes-per-second': rate = '150', duration = '1m' } = options;
-  if (!/^\d{1,9}$/.test(String(rate)))
-    throw new Complaint('--writes-per-second must be a whole number from 1 to 1000.');
+  if (!/^\d{1,9}$/.test(String(rate))) throw new CliError('--writes-per-second must be a whole number from 1 to 1000.');
   const faults: Fault[] = [
     ...(options['stop-leader'] === true ? (['StopLeader'] as const) : []),
     ...(options['kill-leader'] === true ? (['KillLeader'] as const) : []),
@@ -60,7 +59,7 @@ export function checkScreen({
     ...(advice === undefined ? [] : [advice]),
     ...(acknowledged === undefined ? [] : ['', writes]),
     ...faults.map(({ type, member }) => `${type} ended ${member}.`),
-    ...(disks.length === 0 ? [] : ['', ...table([['MEMBER', 'FSYNC P99', 'COMMIT P99'], ...disks])]),
+    ...(disks.length === 0 ? [] : ['', ...formatTable([['MEMBER', 'FSYNC P99', 'COMMIT P99'], ...disks])]),
   ];
   return printableLines(lines);
 }

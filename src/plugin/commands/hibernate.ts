@@ -1,48 +1,48 @@
 // Stops all members of a cluster, and starts them again with their data.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import {
-  clusterKind,
-  clusterOf,
-  commandFor,
-  inNamespaceOf,
-  keyOf,
-  sayIfPaused,
-  type Call,
+  clusterResource,
+  getNamedCluster,
+  pluginCommandFor,
+  namespaceFlagOf,
+  clusterDisplayKey,
+  printIfPaused,
+  type Invocation,
   type Command,
 } from '../command.ts';
-import { Complaint } from '../kubectl.ts';
+import { CliError } from '../kubectl.ts';
 
-export const hibernate: Command = {
+export const hibernateCommand: Command = {
   usage: 'NAME',
   does: 'Stops all members. Their data stays',
   words: [1, 1],
   async run(call) {
-    const cluster = await clusterOf(call);
-    if (sizeBefore(cluster) === undefined)
-      throw new Complaint(
-        `${keyOf(cluster)} never had a member, so \`wake\` would not know its size. To stop the creation, set spec.size to 0.`,
+    const cluster = await getNamedCluster(call);
+    if (sizeBeforeHibernation(cluster) === undefined)
+      throw new CliError(
+        `${clusterDisplayKey(cluster)} never had a member, so \`wake\` would not know its size. To stop the creation, set spec.size to 0.`,
       );
     await resize(call, cluster, 0);
     call.say(
-      `The operator stops all members of ${keyOf(cluster)}, and the PVCs stay. To start the members: ${commandFor(cluster, 'wake')}\n`,
+      `The operator stops all members of ${clusterDisplayKey(cluster)}, and the PVCs stay. To start the members: ${pluginCommandFor(cluster, 'wake')}\n`,
     );
-    sayIfPaused(call, cluster);
+    printIfPaused(call, cluster);
   },
 };
 
-export const wake: Command = {
+export const wakeCommand: Command = {
   usage: 'NAME',
   does: 'Starts all members of a hibernated cluster again',
   words: [1, 1],
   async run(call) {
-    const cluster = await clusterOf(call);
-    const size = sizeBefore(cluster);
-    if (cluster.spec.size !== 0) throw new Complaint(`${keyOf(cluster)} is not hibernated.`);
+    const cluster = await getNamedCluster(call);
+    const size = sizeBeforeHibernation(cluster);
+    if (cluster.spec.size !== 0) throw new CliError(`${clusterDisplayKey(cluster)} is not hibernated.`);
     if (size === undefined)
-      throw new Complaint(`${keyOf(cluster)} never had a member. Set spec.size to the size that you want.`);
+      throw new CliError(`${clusterDisplayKey(cluster)} never had a member. Set spec.size to the size that you want.`);
     await resize(call, cluster, size);
-    call.say(`The operator starts the members of ${keyOf(cluster)} again. The size is ${String(size)}.\n`);
-    sayIfPaused(call, cluster);
+    call.say(`The operator starts the members of ${clusterDisplayKey(cluster)} again. The size is ${String(size)}.\n`);
+    printIfPaused(call, cluster);
   },
 };
 
@@ -50,13 +50,13 @@ export const wake: Command = {
  * The size to wake up with, rounded up to an odd number: a cluster that was hibernated while it grew has an even one, which no spec allows. Undefined: it never
  * had a member.
  */
-export function sizeBefore({ status }: EtcdCluster): number | undefined {
+export function sizeBeforeHibernation({ status }: EtcdCluster): number | undefined {
   const { size = 0 } = status ?? {};
   return size === 0 ? undefined : size + 1 - (size % 2);
 }
 
-async function resize({ kubectl }: Call, cluster: EtcdCluster, size: number): Promise<void> {
+async function resize({ kubectl }: Invocation, cluster: EtcdCluster, size: number): Promise<void> {
   const patch = JSON.stringify({ spec: { size } });
   const name = cluster.metadata?.name ?? '';
-  await kubectl.read(['patch', inNamespaceOf(cluster), clusterKind, name, '--type=merge', `--patch=${patch}`]);
+  await kubectl.read(['patch', namespaceFlagOf(cluster), clusterResource, name, '--type=merge', `--patch=${patch}`]);
 }

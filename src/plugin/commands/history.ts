@@ -1,12 +1,12 @@
 // The command `history`: the points in time to which a cluster can be restored.
 import { namedOrOnlyCluster, type Command } from '../command.ts';
-import { hasNoHistory } from '../covered.ts';
+import { noHistoryMessage } from '../covered.ts';
 import { historyScreen } from '../history-screen.ts';
-import { Complaint } from '../kubectl.ts';
+import { CliError } from '../kubectl.ts';
 import { localZone } from '../moment.ts';
-import { keyHistory } from './keys.ts';
+import { showKeyHistory } from './keys.ts';
 
-export const history: Command = {
+export const historyCommand: Command = {
   usage: '[NAME]',
   does: 'Shows to which moments a cluster can be restored',
   words: [0, 1],
@@ -17,10 +17,10 @@ export const history: Command = {
   },
   async run(call) {
     const { key, at } = call.options;
-    if (key === undefined && at !== undefined) throw new Complaint('--at needs --key.');
+    if (key === undefined && at !== undefined) throw new CliError('--at needs --key.');
     const cluster = await namedOrOnlyCluster(call);
-    if (cluster.spec.backup?.history === undefined) throw new Complaint(hasNoHistory(cluster));
-    if (typeof key === 'string') return keyHistory(call, cluster, key);
+    if (cluster.spec.backup?.history === undefined) throw new CliError(noHistoryMessage(cluster));
+    if (typeof key === 'string') return showKeyHistory(call, cluster, key);
     call.say(historyScreen(cluster, { now: Date.now(), zone: localZone }));
   },
 };

@@ -1,13 +1,13 @@
 // The logs of all members and of the recorder as one.
 import { labels } from '../../crd/labels.ts';
-import { plainDuration } from '../../values/duration.ts';
+import { toGoDuration } from '../../values/duration.ts';
 import { hangingIndent, printableLines } from '../../values/printable.ts';
-import { clusterOf, inNamespaceOf, type Call, type Command } from '../command.ts';
-import { Complaint, KubectlFailed } from '../kubectl.ts';
-import { stateInWords } from '../recorder-log.ts';
+import { getNamedCluster, namespaceFlagOf, type Invocation, type Command } from '../command.ts';
+import { CliError, KubectlError } from '../kubectl.ts';
+import { formatRecorderLogLine } from '../recorder-log.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 
-export const logs: Command = {
+export const logsCommand: Command = {
   usage: 'NAME',
   does: 'Shows the logs of members and recorder by time. * marks the leader',
   words: [1, 1],
@@ -17,75 +17,76 @@ export const logs: Command = {
     tail: { type: 'string', default: '100', does: 'number of lines of each Pod, -1: all. Default: 100' },
   },
   async run(call) {
-    const cluster = await clusterOf(call);
+    const cluster = await getNamedCluster(call);
     const entries: LogEntry[] = [];
     const show = ({ text }: LogEntry): void => call.say(printableLines(hangingIndent(text)));
     const take = call.options['follow'] === true ? show : (entry: LogEntry): void => void entries.push(entry);
-    await Promise.all([readMembers(call, cluster, take), readRecorder(call, cluster, take)]);
+    await Promise.all([readMemberLogs(call, cluster, take), readRecorderLog(call, cluster, take)]);
     for (const entry of entries.sort((a, b) => (a.at < b.at ? -1 : 1))) show(entry);
   },
 };
 
-type Take = (entry: LogEntry) => void;
+type LogSink = (entry: LogEntry) => void;
 
-async function readMembers({ kubectl, options }: Call, cluster: EtcdCluster, take: Take): Promise<void> {
-  for await (const line of kubectl.lines(logsOf(cluster, options))) take(logEntry(line, cluster.status?.leader));
+async function readMemberLogs({ kubectl, options }: Invocation, cluster: EtcdCluster, take: LogSink): Promise<void> {
+  for await (const line of kubectl.lines(memberLogsArgs(cluster, options)))
+    take(parseLogEntry(line, cluster.status?.leader));
 }
 
 /** Reads the recorder's log, without lines that repeat the one before. A recorder that does not start hides no log of a member: kubectl has said why. */
-async function readRecorder({ kubectl, options }: Call, cluster: EtcdCluster, take: Take): Promise<void> {
+async function readRecorderLog({ kubectl, options }: Invocation, cluster: EtcdCluster, take: LogSink): Promise<void> {
   if (cluster.spec.backup?.history === undefined) return;
   let before = '';
   try {
-    for await (const line of kubectl.lines(recorderLogsOf(cluster, options))) {
-      const entry = logEntry(line, undefined);
+    for await (const line of kubectl.lines(recorderLogsArgs(cluster, options))) {
+      const entry = parseLogEntry(line, undefined);
       const words = entry.text.replace(/^\S+/, '');
       if (words !== before) take(entry);
       before = words;
     }
   } catch (error) {
-    if (!(error instanceof KubectlFailed)) throw error;
+    if (!(error instanceof KubectlError)) throw error;
   }
 }
 
 /** What kubectl needs for the logs of all members. */
-export const logsOf = (cluster: EtcdCluster, options: Call['options']): readonly string[] => [
-  ...anyLogs(cluster, options),
+export const memberLogsArgs = (cluster: EtcdCluster, options: Invocation['options']): readonly string[] => [
+  ...commonLogsArgs(cluster, options),
   `--selector=${labels.cluster}=${cluster.metadata?.name ?? ''},${labels.member}`,
   '--container=etcd',
 ];
 
-export const recordersOf = ({ metadata }: EtcdCluster): string =>
+export const recorderSelectorOf = ({ metadata }: EtcdCluster): string =>
   `--selector=${labels.records}=${metadata?.name ?? ''}`;
 
-export const recorderLogsOf = (cluster: EtcdCluster, options: Call['options']): readonly string[] => [
-  ...anyLogs(cluster, options),
-  recordersOf(cluster),
+export const recorderLogsArgs = (cluster: EtcdCluster, options: Invocation['options']): readonly string[] => [
+  ...commonLogsArgs(cluster, options),
+  recorderSelectorOf(cluster),
   '--container=agent',
 ];
 
-const anyLogs = (cluster: EtcdCluster, { follow, since, tail }: Call['options']): readonly string[] => [
+const commonLogsArgs = (cluster: EtcdCluster, { follow, since, tail }: Invocation['options']): readonly string[] => [
   'logs',
-  inNamespaceOf(cluster),
+  namespaceFlagOf(cluster),
   '--prefix',
   '--timestamps',
   // At most 9 members, and their replacements.
   '--max-log-requests=20',
-  `--tail=${lineCount(String(tail))}`,
-  ...(typeof since === 'string' ? [`--since=${forKubectl(since)}`] : []),
+  `--tail=${parseTail(String(tail))}`,
+  ...(typeof since === 'string' ? [`--since=${parseSince(since)}`] : []),
   ...(follow === true ? ['--follow'] : []),
 ];
 
 /** Converts --since for kubectl, which reads the durations of Go: they have neither days nor weeks. */
-function forKubectl(since: string): string {
-  const plain = plainDuration(since);
+function parseSince(since: string): string {
+  const plain = toGoDuration(since);
   if (/^[+]?(0|([0-9.]+([nuµm]?s|m|h))+)$/.test(plain)) return plain;
-  throw new Complaint('--since must be a duration such as 10m or 2d. The units are s, m, h, d and w.');
+  throw new CliError('--since must be a duration such as 10m or 2d. The units are s, m, h, d and w.');
 }
 
-function lineCount(tail: string): string {
+function parseTail(tail: string): string {
   if (/^[+-]?[0-9]+$/.test(tail)) return tail;
-  throw new Complaint('--tail must be a number of lines such as 100, or -1 for all.');
+  throw new CliError('--tail must be a number of lines such as 100, or -1 for all.');
 }
 
 /** A line of a log, as people read it. */
@@ -96,23 +97,26 @@ interface LogEntry {
 }
 
 /** `line`: from `kubectl logs --prefix --timestamps`. */
-export function logEntry(line: string, leader: string | undefined): LogEntry {
+export function parseLogEntry(line: string, leader: string | undefined): LogEntry {
   const [, pod, at, said = ''] = /^\[pod\/([^/]+)\/[^\]]*\] (\S+) ?(.*)$/s.exec(line) ?? [];
   if (pod === undefined || at === undefined) return { at: '', text: line };
   const time = at.replace(/^.*T([\d:]{8}).*$/, '$1');
-  return { at, text: `${time} ${pod}${pod === leader ? '*' : ' '} ${stateInWords(said) ?? inWords(said)}` };
+  return {
+    at,
+    text: `${time} ${pod}${pod === leader ? '*' : ' '} ${formatRecorderLogLine(said) ?? formatEtcdLogLine(said)}`,
+  };
 }
 
 /** Formats a JSON log line of etcd. Other lines, which etcd 3.4 also writes, stay as they are. */
-function inWords(said: string): string {
+function formatEtcdLogLine(said: string): string {
   if (!said.startsWith('{')) return said;
   try {
     const { level, ts: _, caller: _caller, logger: _logger, msg, ...more }: Record<string, unknown> = JSON.parse(said);
-    const details = Object.entries(more).map(([name, value]) => `${name}=${valueOf(value)}`);
+    const details = Object.entries(more).map(([name, value]) => `${name}=${formatLogValue(value)}`);
     return [String(level).padEnd(5), String(msg), ...details].join(' ').trimEnd();
   } catch {
     return said;
   }
 }
 
-const valueOf = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
+const formatLogValue = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));

@@ -4,15 +4,35 @@ import { labels } from '../../crd/labels.ts';
 import { isObjectName } from '../../crd/schema/patterns.ts';
 import type { Secret, Service } from '../../kube/objects.ts';
 import { hangingIndent } from '../../values/printable.ts';
-import { clusterOf, commandFor, keyOf, type Command } from '../command.ts';
-import { Complaint, nameArgument, type Kubectl } from '../kubectl.ts';
-import { mountedBy, nameOf, namespaceOf, placeOfVariable, podNames, sourcesOf } from '../move-in/installation.ts';
-import type { Container, Held, Holder, Installation, Policy, StatefulSet } from '../move-in/installation.ts';
-import { commentOn, manifestOf, yamlOf } from '../move-in/manifest.ts';
-import { clientListener, containerOf, listenerOf, settingsOf, type Settings } from '../move-in/settings.ts';
-import { operate } from './tasks.ts';
+import { getNamedCluster, pluginCommandFor, clusterDisplayKey, type Command } from '../command.ts';
+import { CliError, nameArgument, type Kubectl } from '../kubectl.ts';
+import {
+  mountedObjectsOf,
+  metadataNameOf,
+  namespaceOf,
+  keyRefOfVariable,
+  statefulSetPodNames,
+  envFromObjectsOf,
+} from '../move-in/installation.ts';
+import type {
+  Container,
+  DataObject,
+  DataObjectRef,
+  SourceInstallation,
+  Policy,
+  StatefulSet,
+} from '../move-in/installation.ts';
+import { formatManifestNotes, buildMigrationManifest, formatManifestYAML } from '../move-in/manifest.ts';
+import {
+  clientListener,
+  findEtcdContainer,
+  listenerOf,
+  sourceSettingsOf,
+  type SourceEtcdSettings,
+} from '../move-in/settings.ts';
+import { createOperation } from './tasks.ts';
 
-export const moveIn: Command = {
+export const moveInCommand: Command = {
   usage: 'STATEFULSET',
   does: 'Prints the manifest of a cluster that copies this etcd. Changes nothing',
   words: [1, 1],
@@ -20,23 +40,24 @@ export const moveIn: Command = {
     name: { type: 'string', does: 'the name of the new cluster. Default: that of the StatefulSet, with -new' },
   },
   async run({ kubectl, words: [word = ''], options, say, warn }) {
-    const set = await statefulSet(kubectl, word.replace(/^(sts|statefulsets?(\.apps)?)\//i, ''));
-    const container = containerOf(set);
-    if (container === undefined) throw new Complaint(`No container of the StatefulSet ${nameOf(set)} looks like etcd.`);
-    const name = typeof options['name'] === 'string' ? options['name'] : usualName(set);
-    const objects = await objectsOf(kubectl, set, container);
+    const set = await getStatefulSet(kubectl, word.replace(/^(sts|statefulsets?(\.apps)?)\//i, ''));
+    const container = findEtcdContainer(set);
+    if (container === undefined)
+      throw new CliError(`No container of the StatefulSet ${metadataNameOf(set)} looks like etcd.`);
+    const name = typeof options['name'] === 'string' ? options['name'] : defaultClusterName(set);
+    const objects = await readInstallation(kubectl, set, container);
     checkName(name, objects);
-    const settings = settingsOf(objects, container);
-    const found = { ...objects, metrics: await metricsOf(kubectl, set, settings) };
-    const manifest = manifestOf(found, settings, name);
-    const comment = commentOn(manifest, found, name);
-    say(`${comment}${yamlOf(manifest)}`);
+    const settings = sourceSettingsOf(objects, container);
+    const found = { ...objects, metrics: await fetchSourceMetrics(kubectl, set, settings) };
+    const manifest = buildMigrationManifest(found, settings, name);
+    const comment = formatManifestNotes(manifest, found, name);
+    say(`${comment}${formatManifestYAML(manifest)}`);
     // In a file or a pipe, nobody sees it.
     if (!process.stdout.isTTY) warn(comment);
   },
 };
 
-async function statefulSet(kubectl: Kubectl, name: string): Promise<StatefulSet> {
+async function getStatefulSet(kubectl: Kubectl, name: string): Promise<StatefulSet> {
   const found = await kubectl.read([
     'get',
     'statefulsets.apps',
@@ -46,13 +67,13 @@ async function statefulSet(kubectl: Kubectl, name: string): Promise<StatefulSet>
     nameArgument(name),
   ]);
   if (found !== '') return JSON.parse(found);
-  throw new Complaint(
+  throw new CliError(
     `There is no StatefulSet ${name} in this namespace. To list all, run \`kubectl get statefulsets -A\`.`,
   );
 }
 
-const usualName = (set: StatefulSet): string =>
-  `${nameOf(set)
+const defaultClusterName = (set: StatefulSet): string =>
+  `${metadataNameOf(set)
     .replace(/^[^a-z]+/, '')
     .slice(0, 46)}-new`;
 
@@ -60,40 +81,40 @@ const usualName = (set: StatefulSet): string =>
  * Throws a CliError if the name is invalid, or collides with objects of the source. The operator takes no object that is not its own, and charts name theirs as
  * it does.
  */
-function checkName(name: string, { set, services }: Installation): void {
+function checkName(name: string, { set, services }: SourceInstallation): void {
   if (!/^[a-z]([-a-z0-9]{0,48}[a-z0-9])?$/.test(name))
-    throw new Complaint('--name must have at most 50 lower case letters, digits and dashes, and start with a letter.');
-  const foreign = services.filter(({ metadata }) => metadata?.labels?.[labels.cluster] !== name).map(nameOf);
-  if (name === nameOf(set) || foreign.includes(`${name}-client`) || foreign.includes(`${name}-peers`))
-    throw new Complaint(
+    throw new CliError('--name must have at most 50 lower case letters, digits and dashes, and start with a letter.');
+  const foreign = services.filter(({ metadata }) => metadata?.labels?.[labels.cluster] !== name).map(metadataNameOf);
+  if (name === metadataNameOf(set) || foreign.includes(`${name}-client`) || foreign.includes(`${name}-peers`))
+    throw new CliError(
       `Objects of the old members have names that a cluster ${name} needs. Choose another name with --name.`,
     );
 }
 
 /** Name suffixes of the Secrets in which charts keep a client certificate that no Pod mounts. */
-const clientSecrets = ['root-client-certs', 'client-tls', 'client-certs', 'client'];
+const clientSecretSuffixes = ['root-client-certs', 'client-tls', 'client-certs', 'client'];
 
-async function objectsOf(kubectl: Kubectl, set: StatefulSet, container: Container): Promise<Installation> {
-  const named: readonly Holder[] = [
-    ...mountedBy(set),
-    ...sourcesOf(container),
-    ...(container.env ?? []).flatMap((variable) => placeOfVariable(variable) ?? []),
-    ...clientSecrets.map((end) => ({ kind: 'Secret', name: `${nameOf(set)}-${end}` }) as const),
+async function readInstallation(kubectl: Kubectl, set: StatefulSet, container: Container): Promise<SourceInstallation> {
+  const named: readonly DataObjectRef[] = [
+    ...mountedObjectsOf(set),
+    ...envFromObjectsOf(container),
+    ...(container.env ?? []).flatMap((variable) => keyRefOfVariable(variable) ?? []),
+    ...clientSecretSuffixes.map((end) => ({ kind: 'Secret', name: `${metadataNameOf(set)}-${end}` }) as const),
   ];
   const holders = new Map(named.map((holder) => [`${holder.kind}/${holder.name}`, holder]));
   const [services, policies = '{}', ...held] = await Promise.all([
     kubectl.json<{ items: readonly Service[] }>(['get', 'services']),
-    kubectl.ifAllowed(['get', 'networkpolicies.networking.k8s.io', '--output=json']),
-    ...[...holders.values()].map((holder) => heldAt(kubectl, holder)),
+    kubectl.tryRead(['get', 'networkpolicies.networking.k8s.io', '--output=json']),
+    ...[...holders.values()].map((holder) => readSecretOrConfigMap(kubectl, holder)),
   ]);
   const { items = [] }: { items?: readonly Policy[] } = JSON.parse(policies);
   return { set, services: services.items, policies: items, held: held.flat(), metrics: '' };
 }
 
-async function heldAt(kubectl: Kubectl, { kind, name }: Holder): Promise<readonly Held[]> {
+async function readSecretOrConfigMap(kubectl: Kubectl, { kind, name }: DataObjectRef): Promise<readonly DataObject[]> {
   // Kubernetes accepts any text as the name of a mounted Secret.
   if (!isObjectName(name)) return [];
-  const found = await kubectl.ifAllowed(['get', kind.toLowerCase(), '--output=json', '--', name]);
+  const found = await kubectl.tryRead(['get', kind.toLowerCase(), '--output=json', '--', name]);
   if (found === undefined) return [];
   const { metadata, data = {} }: Secret = JSON.parse(found);
   const texts = Object.entries(data).map(([key, value]) => [
@@ -104,31 +125,35 @@ async function heldAt(kubectl: Kubectl, { kind, name }: Holder): Promise<readonl
 }
 
 /** The metrics page of a source member, for its real version and quota. Kubernetes shows no certificate to a Pod, so this works only over http. */
-async function metricsOf(kubectl: Kubectl, set: StatefulSet, settings: Settings): Promise<string> {
+async function fetchSourceMetrics(kubectl: Kubectl, set: StatefulSet, settings: SourceEtcdSettings): Promise<string> {
   const listeners = [listenerOf(settings, 'listen-metrics-urls'), clientListener(settings)];
   const port = listeners.find((each) => each?.scheme === 'http')?.port;
   if (port === undefined) return '';
-  const pages = podNames(set).map((pod) => {
+  const pages = statefulSetPodNames(set).map((pod) => {
     const path = `/api/v1/namespaces/${namespaceOf(set)}/pods/${pod}:${String(port)}/proxy/metrics`;
-    return kubectl.ifAllowed(['get', `--raw=${path}`, '--request-timeout=5s']);
+    return kubectl.tryRead(['get', `--raw=${path}`, '--request-timeout=5s']);
   });
   return (await Promise.all(pages)).find((page) => page !== undefined) ?? '';
 }
 
-export const switchOver: Command = {
+export const switchCommand: Command = {
   usage: 'NAME',
   does: 'Lets a copy take over from its source. Writes stop for a moment',
   words: [1, 1],
   async run(call) {
-    const cluster = await clusterOf(call);
-    const why = whyNot(cluster);
-    if (why !== undefined) throw new Complaint(hangingIndent(`${keyOf(cluster)} ${why}`));
-    await operate(call, cluster, { type: 'Switch', ignoreWindow: false, clusterID: cluster.status?.clusterID ?? '' });
-    call.say(`The next steps: ${commandFor(cluster, 'status')} -w\n`);
+    const cluster = await getNamedCluster(call);
+    const why = switchObstacle(cluster);
+    if (why !== undefined) throw new CliError(hangingIndent(`${clusterDisplayKey(cluster)} ${why}`));
+    await createOperation(call, cluster, {
+      type: 'Switch',
+      ignoreWindow: false,
+      clusterID: cluster.status?.clusterID ?? '',
+    });
+    call.say(`The next steps: ${pluginCommandFor(cluster, 'status')} -w\n`);
   },
 };
 
-function whyNot(cluster: EtcdCluster): string | undefined {
+function switchObstacle(cluster: EtcdCluster): string | undefined {
   const { standby, conditions = [] } = cluster.status ?? {};
   if (cluster.spec.standby === undefined)
     return 'is no copy of another etcd. `kubectl etcdc move-in` writes the manifest of one.';
@@ -137,5 +162,5 @@ function whyNot(cluster: EtcdCluster): string | undefined {
     conditions.find(({ type }) => type === 'ReadyToSwitch') ?? {};
   return status === 'True'
     ? undefined
-    : `is not ready to switch. ${message}\nTo see more: ${commandFor(cluster, 'status')}`;
+    : `is not ready to switch. ${message}\nTo see more: ${pluginCommandFor(cluster, 'status')}`;
 }

@@ -9,27 +9,34 @@ import { etcdOperations, etcdSnapshots, etcdSnapshotSchedules, group } from '../
 import { labels } from '../../crd/labels.ts';
 import { printableJSON, printableText } from '../../values/printable.ts';
 import { operatorVersion } from '../../version.ts';
-import { clusterKind, clusterOf, inNamespaceOf, keyOf, type Call, type Command } from '../command.ts';
+import {
+  clusterResource,
+  getNamedCluster,
+  namespaceFlagOf,
+  clusterDisplayKey,
+  type Invocation,
+  type Command,
+} from '../command.ts';
 import { historyScreen } from '../history-screen.ts';
-import { Complaint, KubectlFailed, nameArgument, type Kubectl } from '../kubectl.ts';
+import { CliError, KubectlError, nameArgument, type Kubectl } from '../kubectl.ts';
 import { localZone } from '../moment.ts';
-import { askOperator, replicaOf } from '../operator.ts';
-import { screen } from '../screen.ts';
-import { logsOf, recorderLogsOf, recordersOf } from './logs.ts';
-import { usersOf } from './users.ts';
+import { fetchDebugPage, findOwningReplica } from '../operator.ts';
+import { statusScreen } from '../screen.ts';
+import { memberLogsArgs, recorderLogsArgs, recorderSelectorOf } from './logs.ts';
+import { listClusterUsers } from './users.ts';
 
 export const reportCommand: Command = {
   usage: 'NAME',
   does: 'Writes a file for a bug report, without secrets',
   words: [1, 1],
   async run(call) {
-    const cluster = await clusterOf(call);
+    const cluster = await getNamedCluster(call);
     const name = `etcdc-report-${cluster.metadata?.name ?? ''}`;
     const folder = await mkdtemp(join(tmpdir(), 'etcdc-'));
     try {
       await mkdir(join(folder, name));
-      const missing = await write(partsOf(call, cluster), join(folder, name));
-      await pack(folder, name, resolve(`${name}.tgz`));
+      const missing = await writeReportFiles(reportFilesOf(call, cluster), join(folder, name));
+      await createArchive(folder, name, resolve(`${name}.tgz`));
       const without = missing.length === 0 ? '' : `Missing: ${missing.join(', ')}. `;
       call.say(`${without}Look at the report before you send it: ${name}.tgz\n`);
     } finally {
@@ -38,17 +45,17 @@ export const reportCommand: Command = {
   },
 };
 
-type Parts = Readonly<Record<string, () => Promise<string> | string>>;
+type ReportFiles = Readonly<Record<string, () => Promise<string> | string>>;
 
-function partsOf({ kubectl }: Call, cluster: EtcdCluster): Parts {
-  const here = inNamespaceOf(cluster);
+function reportFilesOf({ kubectl }: Invocation, cluster: EtcdCluster): ReportFiles {
+  const here = namespaceFlagOf(cluster);
   const ofCluster = `--selector=${labels.cluster}=${cluster.metadata?.name ?? ''}`;
   const tasks = [etcdOperations, etcdSnapshots, etcdSnapshotSchedules].map(({ plural }) => `${plural}.${group}`);
-  const ask = (page: '/explain' | '/observed') => () => askOperator(kubectl, page, keyOf(cluster));
+  const ask = (page: '/explain' | '/observed') => () => fetchDebugPage(kubectl, page, clusterDisplayKey(cluster));
   return {
     'plugin-version.txt': () => operatorVersion,
-    'status.txt': () => screen(cluster, { now: Date.now() }),
-    'cluster.yaml': () => kubectl.read(['get', here, clusterKind, cluster.metadata?.name ?? '', '--output=yaml']),
+    'status.txt': () => statusScreen(cluster, { now: Date.now() }),
+    'cluster.yaml': () => kubectl.read(['get', here, clusterResource, cluster.metadata?.name ?? '', '--output=yaml']),
     'tasks.yaml': () => kubectl.read(['get', here, tasks.join(), '--output=yaml']),
     'etcdusers.json': () => etcdUsersOf(kubectl, cluster),
     'objects.txt': () => kubectl.read(['get', here, 'pods,pvc,services,pdb', ofCluster, '--output=wide']),
@@ -56,33 +63,34 @@ function partsOf({ kubectl }: Call, cluster: EtcdCluster): Parts {
     'kubernetes-version.txt': () => kubectl.read(['version']),
     'dump.json': ask('/observed'),
     'explain.txt': ask('/explain'),
-    'members.log': () => kubectl.read(logsOf(cluster, { tail: '2000' })),
+    'members.log': () => kubectl.read(memberLogsArgs(cluster, { tail: '2000' })),
     'operator.log': () => operatorLog(kubectl, cluster),
-    ...(cluster.spec.backup?.history && historyParts(kubectl, cluster)),
+    ...(cluster.spec.backup?.history && historyReportFiles(kubectl, cluster)),
   };
 }
 
-function historyParts(kubectl: Kubectl, cluster: EtcdCluster): Parts {
-  const logs = recorderLogsOf(cluster, { tail: '2000' });
+function historyReportFiles(kubectl: Kubectl, cluster: EtcdCluster): ReportFiles {
+  const logs = recorderLogsArgs(cluster, { tail: '2000' });
   return {
     'history.txt': () => historyScreen(cluster, { now: Date.now(), zone: localZone }),
-    'recorder.txt': () => kubectl.read(['get', inNamespaceOf(cluster), 'pods', recordersOf(cluster), '--output=wide']),
+    'recorder.txt': () =>
+      kubectl.read(['get', namespaceFlagOf(cluster), 'pods', recorderSelectorOf(cluster), '--output=wide']),
     'recorder.log': () => kubectl.read(logs),
     // Only a recorder that has crashed has this log.
-    'recorder-before.log': async () => (await kubectl.ifAllowed([...logs, '--previous'])) ?? '',
+    'recorder-before.log': async () => (await kubectl.tryRead([...logs, '--previous'])) ?? '',
   };
 }
 
 /** The cluster's EtcdUsers as JSON, with the scope that the reader can list. Those of other clusters do not belong into the report. */
 async function etcdUsersOf(kubectl: Kubectl, cluster: EtcdCluster): Promise<string> {
-  const { scope, users } = await usersOf(kubectl, cluster);
-  if (scope === 'nowhere') throw new Complaint('Kubernetes refuses the list of EtcdUsers.');
+  const { scope, users } = await listClusterUsers(kubectl, cluster);
+  if (scope === 'nowhere') throw new CliError('Kubernetes refuses the list of EtcdUsers.');
   return JSON.stringify({ listed: scope, items: users }, undefined, 2);
 }
 
 /** The Events that name the cluster. Other Events of the namespace do not belong into the report. */
 async function eventsOf(kubectl: Kubectl, cluster: EtcdCluster): Promise<string> {
-  const all = await kubectl.read(['get', inNamespaceOf(cluster), 'events', '--sort-by=.lastTimestamp']);
+  const all = await kubectl.read(['get', namespaceFlagOf(cluster), 'events', '--sort-by=.lastTimestamp']);
   const name = `/${cluster.metadata?.name ?? ''}`;
   return all
     .split('\n')
@@ -91,19 +99,19 @@ async function eventsOf(kubectl: Kubectl, cluster: EtcdCluster): Promise<string>
 }
 
 async function operatorLog(kubectl: Kubectl, { metadata }: EtcdCluster): Promise<string> {
-  const { namespace, pod } = await replicaOf(kubectl, metadata?.namespace ?? '');
+  const { namespace, pod } = await findOwningReplica(kubectl, metadata?.namespace ?? '');
   return kubectl.read(['logs', `--namespace=${namespace}`, nameArgument(pod), '--tail=5000']);
 }
 
 /** Writes the redacted files. Resolves to the names of those that could not be read: kubectl has said why. */
-async function write(parts: Parts, folder: string): Promise<readonly string[]> {
+async function writeReportFiles(parts: ReportFiles, folder: string): Promise<readonly string[]> {
   const missing = await Promise.all(
     Object.entries(parts).map(async ([file, read]) => {
       try {
-        await writeFile(join(folder, file), printableFile(file, redacted(await read())));
+        await writeFile(join(folder, file), printableFile(file, redactSecrets(await read())));
         return [];
       } catch (error) {
-        if (error instanceof KubectlFailed || error instanceof Complaint) return [file];
+        if (error instanceof KubectlError || error instanceof CliError) return [file];
         throw error;
       }
     }),
@@ -117,21 +125,21 @@ function printableFile(file: string, text: string): string {
   return file.endsWith('.json') ? printableJSON(text) : printableText(text);
 }
 
-async function pack(folder: string, name: string, archive: string): Promise<void> {
+async function createArchive(folder: string, name: string, archive: string): Promise<void> {
   const [code]: unknown[] = await once(
     spawn('tar', ['-czf', archive, '-C', folder, name], { stdio: 'inherit' }),
     'close',
   );
-  if (code !== 0) throw new Complaint(`The program tar cannot write ${archive}.`);
+  if (code !== 0) throw new CliError(`The program tar cannot write ${archive}.`);
 }
 
-const removed = 'REMOVED';
+const redactionMarker = 'REMOVED';
 
 /** Matches a field or a flag with the name of a secret, up to its value. */
-const field = String.raw`(?:password|passwd|passphrase|secretaccesskey|accesskeyid|accountkey|session-?token|api-?key)\\?["']?\s*[:=]\s*`;
+const secretFieldPattern = String.raw`(?:password|passwd|passphrase|secretaccesskey|accesskeyid|accountkey|session-?token|api-?key)\\?["']?\s*[:=]\s*`;
 
 /** The patterns of what is redacted. `$1`: what stays before the secret. */
-const secrets: readonly RegExp[] = [
+const secretPatterns: readonly RegExp[] = [
   // Private keys, also where a JSON text has them in one line.
   /(-----BEGIN [A-Z ]*PRIVATE KEY-----)[^]*?(?=-----END)/g,
   /()AGE-SECRET-KEY-[A-Z0-9-]+/g,
@@ -147,12 +155,12 @@ const secrets: readonly RegExp[] = [
   // Keys, values and passwords in the log of etcd, about slow requests and at level Debug. A quote inside has more backslashes than the last one.
   /(\b(?:key|range_end|value|simple_token|(?:hashed_)?password):(?<before>\\*)").*?(?<!\\)(?=\k<before>")/gs,
   // The value first up to its closing quote. Without one, up to a space or the end of a list.
-  new RegExp(String.raw`(${field}(?<before>\\*)(?<quote>["'])).*?(?<!\\)(?=\k<before>\k<quote>)`, 'gi'),
-  new RegExp(String.raw`(${field}\\*["']?)(?:[^\s"'\\,;}]|[,;}](?![\s"'\\}]|$))+`, 'gim'),
+  new RegExp(String.raw`(${secretFieldPattern}(?<before>\\*)(?<quote>["'])).*?(?<!\\)(?=\k<before>\k<quote>)`, 'gi'),
+  new RegExp(String.raw`(${secretFieldPattern}\\*["']?)(?:[^\s"'\\,;}]|[,;}](?![\s"'\\}]|$))+`, 'gim'),
   // Keys in the traces of etcd. Another field or the end follows.
   /(\b(?:key|range_begin|range_end):)[^\s"\\;].*?(?=; (?:[a-z_]+:|\}))/g,
 ];
 
 /** Removes secrets from texts that leave the company. Names of objects, nodes and addresses stay, because a report is useless without them. */
-export const redacted = (text: string): string =>
-  secrets.reduce((rest, secret) => rest.replace(secret, `$1${removed}`), text);
+export const redactSecrets = (text: string): string =>
+  secretPatterns.reduce((rest, secret) => rest.replace(secret, `$1${redactionMarker}`), text);

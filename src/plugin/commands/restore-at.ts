@@ -3,12 +3,19 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots, group } from '../../crd/kinds.ts';
 import type { Restore } from '../../crd/schema/restore.ts';
-import { clusterOf, keyOf, namedOrOnlyCluster, type Call } from '../command.ts';
-import { hasNoHistory, whyNotCovered } from '../covered.ts';
-import { Complaint, nameArgument } from '../kubectl.ts';
-import { exactly, localZone, momentIn, momentInWords, refuseUnquoted, type Moment } from '../moment.ts';
+import { getNamedCluster, clusterDisplayKey, namedOrOnlyCluster, type Invocation } from '../command.ts';
+import { noHistoryMessage, whyNotCovered } from '../covered.ts';
+import { CliError, nameArgument } from '../kubectl.ts';
+import {
+  formatExactUTC,
+  localZone,
+  parseRecoveryTarget,
+  formatRecoveryTarget,
+  rejectUnquotedTime,
+  type ParsedRecoveryTarget,
+} from '../moment.ts';
 
-export interface Source {
+export interface CliRestoreSource {
   /** The cluster that was saved. */
   readonly cluster: EtcdCluster;
   readonly restore: Restore;
@@ -17,25 +24,26 @@ export interface Source {
 }
 
 /** Resolves and prints the recovery target, and changes nothing. Throws a CliError if the history does not cover it. */
-export async function sourceAt(call: Call, at: string): Promise<Source> {
+export async function resolvePointInTimeSource(call: Invocation, at: string): Promise<CliRestoreSource> {
   const clock = { now: Date.now(), zone: localZone };
-  refuseUnquoted(at, call.words, clock);
-  const moment = momentIn(at, clock);
-  const { cluster, snapshotName } = await savedIn(call);
-  call.say(`Moment: ${momentInWords(moment, clock)}, in the history of ${keyOf(cluster)}.\n`);
+  rejectUnquotedTime(at, call.words, clock);
+  const moment = parseRecoveryTarget(at, clock);
+  const { cluster, snapshotName } = await findSavedCluster(call);
+  call.say(`Moment: ${formatRecoveryTarget(moment, clock)}, in the history of ${clusterDisplayKey(cluster)}.\n`);
   // The history beside a snapshot can be in another store than the one that the status describes.
   const why = snapshotName === undefined ? whyNotCovered(cluster, moment, clock) : undefined;
-  if (why !== undefined) throw new Complaint(why);
-  const source = snapshotName === undefined ? historyOf(cluster) : ({ source: 'Snapshot', snapshotName } as const);
-  const restore = { ...source, ...targetOf(moment), ...neededDecryption(call, cluster) };
+  if (why !== undefined) throw new CliError(why);
+  const source =
+    snapshotName === undefined ? restoreFromLocation(cluster) : ({ source: 'Snapshot', snapshotName } as const);
+  const restore = { ...source, ...restoreTargetFields(moment), ...requireDecryption(call, cluster) };
   return { cluster, restore, data: 'that moment' };
 }
 
 /** The decryption Secret from the options. Throws a CliError if the history is encrypted, and the user names none. */
-export function neededDecryption(call: Call, cluster: EtcdCluster): Pick<Restore, 'decryptionSecret'> {
+export function requireDecryption(call: Invocation, cluster: EtcdCluster): Pick<Restore, 'decryptionSecret'> {
   const decryption = decryptionOf(call);
   if (decryption.decryptionSecret !== undefined || !isEncrypted(cluster)) return decryption;
-  throw new Complaint(
+  throw new CliError(
     'The history is encrypted. Add --decryption-secret with the name of a Secret that has the private key.',
   );
 }
@@ -43,13 +51,15 @@ export function neededDecryption(call: Call, cluster: EtcdCluster): Pick<Restore
 const isEncrypted = ({ spec }: EtcdCluster): boolean => (spec.backup?.encryption?.recipients ?? []).length > 0;
 
 /** The cluster that the first argument names, directly or else through an EtcdSnapshot. */
-async function savedIn(call: Call): Promise<{ readonly cluster: EtcdCluster; readonly snapshotName?: string }> {
+async function findSavedCluster(
+  call: Invocation,
+): Promise<{ readonly cluster: EtcdCluster; readonly snapshotName?: string }> {
   try {
     return { cluster: await namedOrOnlyCluster(call) };
   } catch (error) {
     const [snapshotName] = call.words;
-    if (!(error instanceof Complaint) || snapshotName === undefined) throw error;
-    const found = await call.kubectl.ifAllowed([
+    if (!(error instanceof CliError) || snapshotName === undefined) throw error;
+    const found = await call.kubectl.tryRead([
       'get',
       `${etcdSnapshots.plural}.${group}`,
       nameArgument(snapshotName),
@@ -57,22 +67,22 @@ async function savedIn(call: Call): Promise<{ readonly cluster: EtcdCluster; rea
     ]);
     if (found === undefined) throw error;
     const { spec }: EtcdSnapshot = JSON.parse(found);
-    return { cluster: await clusterOf({ ...call, words: [spec.clusterName] }), snapshotName };
+    return { cluster: await getNamedCluster({ ...call, words: [spec.clusterName] }), snapshotName };
   }
 }
 
 /** A restore from the cluster's backup destination. It needs no EtcdSnapshot, and also covers the time before an earlier restore. */
-function historyOf(cluster: EtcdCluster): Restore {
+function restoreFromLocation(cluster: EtcdCluster): Restore {
   const { namespace = '', name = '' } = cluster.metadata ?? {};
   const destination = cluster.spec.backup?.destination;
-  if (destination === undefined) throw new Complaint(hasNoHistory(cluster));
+  if (destination === undefined) throw new CliError(noHistoryMessage(cluster));
   return { source: 'Location', location: { destination, cluster: { namespace, name } } };
 }
 
-export const targetOf = (moment: Moment): Pick<Restore, 'target' | 'time' | 'revision'> =>
-  moment.target === 'Time' ? { target: 'Time', time: exactly(moment.time) } : moment;
+export const restoreTargetFields = (moment: ParsedRecoveryTarget): Pick<Restore, 'target' | 'time' | 'revision'> =>
+  moment.target === 'Time' ? { target: 'Time', time: formatExactUTC(moment.time) } : moment;
 
-export function decryptionOf({ options }: Call): Pick<Restore, 'decryptionSecret'> {
+export function decryptionOf({ options }: Invocation): Pick<Restore, 'decryptionSecret'> {
   const decryptionSecret = options['decryption-secret'];
   return typeof decryptionSecret === 'string' ? { decryptionSecret } : {};
 }

@@ -3,14 +3,14 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { apiVersion, etcdClusters, etcdSnapshots, group } from '../../crd/kinds.ts';
 import type { Restore } from '../../crd/schema/restore.ts';
-import { clusterOf, commandFor, inNamespaceOf, type Call, type Command } from '../command.ts';
-import { Complaint, nameArgument } from '../kubectl.ts';
-import { sizeBefore } from './hibernate.ts';
-import { restoreKeys } from './keys.ts';
-import { decryptionOf, sourceAt, type Source } from './restore-at.ts';
-import { operate } from './tasks.ts';
+import { getNamedCluster, pluginCommandFor, namespaceFlagOf, type Invocation, type Command } from '../command.ts';
+import { CliError, nameArgument } from '../kubectl.ts';
+import { sizeBeforeHibernation } from './hibernate.ts';
+import { runKeyRestore } from './keys.ts';
+import { decryptionOf, resolvePointInTimeSource, type CliRestoreSource } from './restore-at.ts';
+import { createOperation } from './tasks.ts';
 
-export const restore: Command = {
+export const restoreCliCommand: Command = {
   usage: 'NAME [NEW]',
   does: 'Creates NEW from the EtcdSnapshot NAME, or with --at from the cluster NAME',
   words: [0, 2],
@@ -24,55 +24,57 @@ export const restore: Command = {
     yes: { type: 'boolean', short: 'y', does: 'with --prefix: do not ask after the preview' },
     'decryption-secret': { type: 'string', does: 'the Secret with the private key, if the data is encrypted' },
   },
-  run: (call) => ((call.options['prefix'] ?? call.options['key']) === undefined ? restoreAll(call) : restoreKeys(call)),
+  run: (call) =>
+    (call.options['prefix'] ?? call.options['key']) === undefined ? restoreCluster(call) : runKeyRestore(call),
 };
 
-async function restoreAll(call: Call): Promise<void> {
+async function restoreCluster(call: Invocation): Promise<void> {
   // Somebody who writes --dry-run must not get a restore.
   const stray = ['overwrite', 'dry-run', 'yes'].find((option) => call.options[option] === true);
-  if (stray !== undefined) throw new Complaint(`--${stray} needs --prefix or --key. Nothing has changed.`);
+  if (stray !== undefined) throw new CliError(`--${stray} needs --prefix or --key. Nothing has changed.`);
   const { at } = call.options;
-  const { cluster, restore, data } = typeof at === 'string' ? await sourceAt(call, at) : await snapshotSource(call);
-  const name = newNameIn(call, typeof at === 'string' ? cluster.metadata?.name : undefined);
+  const { cluster, restore, data } =
+    typeof at === 'string' ? await resolvePointInTimeSource(call, at) : await snapshotSource(call);
+  const name = parseNewName(call, typeof at === 'string' ? cluster.metadata?.name : undefined);
   if (name === undefined) {
     const clusterID = cluster.status?.clusterID ?? '';
-    return operate(call, cluster, { type: 'Restore', ignoreWindow: false, clusterID, restore });
+    return createOperation(call, cluster, { type: 'Restore', ignoreWindow: false, clusterID, restore });
   }
-  const input = JSON.stringify(copyOf(cluster, name, restore));
-  const created = await call.kubectl.json<EtcdCluster>(['create', inNamespaceOf(cluster), '--filename=-'], { input });
-  const follow = `${commandFor(created, 'status')} -w`;
+  const input = JSON.stringify(restoredClusterManifest(cluster, name, restore));
+  const created = await call.kubectl.json<EtcdCluster>(['create', namespaceFlagOf(cluster), '--filename=-'], { input });
+  const follow = `${pluginCommandFor(created, 'status')} -w`;
   call.say(`The operator creates ${name} with the data of ${data}. To follow it: ${follow}\n`);
 }
 
 /** The name of the new cluster. Undefined: in place. `saved`: the name of the saved cluster, which the user can have left out. */
-function newNameIn({ words: [, name], options }: Call, saved?: string): string | undefined {
+function parseNewName({ words: [, name], options }: Invocation, saved?: string): string | undefined {
   if ((name === undefined) === (options['in-place'] === true)) return name;
   const how =
     saved === undefined
       ? ''
       : ` Nothing has changed. Write \`restore ${saved} NEW\` or \`restore ${saved} --in-place\`.`;
-  throw new Complaint(
+  throw new CliError(
     `Choose one: a name for a new cluster, or --in-place to replace the data of the old cluster.${how}`,
   );
 }
 
-async function snapshotSource(call: Call): Promise<Source> {
+async function snapshotSource(call: Invocation): Promise<CliRestoreSource> {
   const [snapshotName] = call.words;
   if (snapshotName === undefined)
-    throw new Complaint('Name an EtcdSnapshot, or a moment with --at. Run `kubectl etcdc restore --help` to see how.');
+    throw new CliError('Name an EtcdSnapshot, or a moment with --at. Run `kubectl etcdc restore --help` to see how.');
   // This mistake shows without Kubernetes.
-  newNameIn(call);
+  parseNewName(call);
   const { spec } = await call.kubectl.json<EtcdSnapshot>([
     'get',
     `${etcdSnapshots.plural}.${group}`,
     nameArgument(snapshotName),
   ]);
-  const cluster = await clusterOf({ ...call, words: [spec.clusterName] });
+  const cluster = await getNamedCluster({ ...call, words: [spec.clusterName] });
   return { cluster, restore: { source: 'Snapshot', snapshotName, ...decryptionOf(call) }, data: snapshotName };
 }
 
 /** The manifest of the new cluster: the spec of the saved one, without what only one cluster can have, such as an address, or the tenants. */
-export function copyOf(cluster: EtcdCluster, name: string, restore: Restore): object {
+export function restoredClusterManifest(cluster: EtcdCluster, name: string, restore: Restore): object {
   const { metadata, spec } = cluster;
   const { service: _, bootstrap: _bootstrap, standby: _standby, deletionProtection: _protection, auth, ...rest } = spec;
   const same = auth === undefined ? rest : { ...rest, auth: { ...auth, delegations: undefined } };
@@ -80,6 +82,11 @@ export function copyOf(cluster: EtcdCluster, name: string, restore: Restore): ob
     apiVersion,
     kind: etcdClusters.kind,
     metadata: { namespace: metadata?.namespace, name },
-    spec: { ...same, size: spec.size === 0 ? sizeBefore(cluster) : spec.size, paused: false, bootstrap: { restore } },
+    spec: {
+      ...same,
+      size: spec.size === 0 ? sizeBeforeHibernation(cluster) : spec.size,
+      paused: false,
+      bootstrap: { restore },
+    },
   };
 }

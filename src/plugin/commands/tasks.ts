@@ -3,10 +3,17 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperationSpec } from '../../crd/schema/etcdoperation.ts';
 import { etcdOperations, etcdSnapshots, group } from '../../crd/kinds.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
-import { clusterOf, inNamespaceOf, keyOf, sayIfPaused, type Call, type Command } from '../command.ts';
-import { Complaint } from '../kubectl.ts';
+import {
+  getNamedCluster,
+  namespaceFlagOf,
+  clusterDisplayKey,
+  printIfPaused,
+  type Invocation,
+  type Command,
+} from '../command.ts';
+import { CliError } from '../kubectl.ts';
 
-export const restart: Command = {
+export const restartCommand: Command = {
   usage: 'NAME',
   does: 'Restarts all members, one at a time',
   words: [1, 1],
@@ -18,35 +25,39 @@ export const restart: Command = {
   },
   async run(call) {
     const ignoreWindow = call.options['ignore-window'] === true;
-    await operate(call, await clusterOf(call), { type: 'Restart', ignoreWindow, ttlAfterFinished: '24h' });
+    await createOperation(call, await getNamedCluster(call), {
+      type: 'Restart',
+      ignoreWindow,
+      ttlAfterFinished: '24h',
+    });
   },
 };
 
-export const snapshot: Command = {
+export const snapshotCommand: Command = {
   usage: 'NAME',
   does: 'Saves a cluster to its spec.backup.destination',
   words: [1, 1],
   async run(call) {
-    const cluster = await clusterOf(call);
+    const cluster = await getNamedCluster(call);
     if (cluster.spec.backup?.destination === undefined)
-      throw new Complaint(
-        `${keyOf(cluster)} has no spec.backup.destination. Set it, or apply an EtcdSnapshot with its own destination.`,
+      throw new CliError(
+        `${clusterDisplayKey(cluster)} has no spec.backup.destination. Set it, or apply an EtcdSnapshot with its own destination.`,
       );
-    await create(call, cluster, etcdSnapshots, 'snapshot', {});
+    await createTaskObject(call, cluster, etcdSnapshots, 'snapshot', {});
   },
 };
 
 /** The spec of an EtcdOperation, without the name of the cluster. */
-export type Task = Omit<EtcdOperationSpec, 'clusterName'>;
+export type OperationRequest = Omit<EtcdOperationSpec, 'clusterName'>;
 
-export async function operate(call: Call, cluster: EtcdCluster, task: Task): Promise<void> {
-  await create(call, cluster, etcdOperations, task.type.toLowerCase(), task);
-  sayIfPaused(call, cluster);
+export async function createOperation(call: Invocation, cluster: EtcdCluster, task: OperationRequest): Promise<void> {
+  await createTaskObject(call, cluster, etcdOperations, task.type.toLowerCase(), task);
+  printIfPaused(call, cluster);
 }
 
 /** Creates the object, and prints how to follow it. Kubernetes generates the name, so the task runs once. */
-async function create(
-  { kubectl, say }: Call,
+async function createTaskObject(
+  { kubectl, say }: Invocation,
   cluster: EtcdCluster,
   { apiVersion, kind, plural }: Kind<KubeObject>,
   prefix: string,
@@ -56,7 +67,7 @@ async function create(
   const namespace = cluster.metadata?.namespace ?? '';
   const metadata = { namespace, generateName: `${prefix}-` };
   const input = JSON.stringify({ apiVersion, kind, metadata, spec: { clusterName, ...task } });
-  const created = await kubectl.json<KubeObject>(['create', inNamespaceOf(cluster), '--filename=-'], { input });
+  const created = await kubectl.json<KubeObject>(['create', namespaceFlagOf(cluster), '--filename=-'], { input });
   const name = created.metadata?.name ?? '';
   say(`${kind} ${name} is created. To follow it: kubectl -n ${namespace} get ${plural}.${group} ${name} -w\n`);
 }

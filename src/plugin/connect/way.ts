@@ -4,45 +4,45 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { isSecretKey, isSecretName } from '../../crd/schema/patterns.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
-import { listedShortly, quoted } from '../../values/sentence.ts';
-import { commandFor, keyOf } from '../command.ts';
-import { keysOf } from '../keys.ts';
-import { Complaint, nameArgument } from '../kubectl.ts';
+import { formatShortList, quoteIfUnusual } from '../../values/sentence.ts';
+import { pluginCommandFor, clusterDisplayKey } from '../command.ts';
+import { formatPermission } from '../keys.ts';
+import { CliError, nameArgument } from '../kubectl.ts';
 
-export interface InSecret {
+export interface SecretKeyLocation {
   readonly secret: string;
   readonly key: string;
 }
 
-export type Value = string | InSecret;
+export type LiteralOrSecret = string | SecretKeyLocation;
 
-export interface Way {
+export interface ConnectionInfo {
   /** Who logs in where, as a sentence. */
   readonly title: string;
   /** Of the Secrets. */
   readonly namespace: string;
   readonly address: string;
   /** Default: the address. */
-  readonly endpoints?: InSecret;
+  readonly endpoints?: SecretKeyLocation;
   /** Absent for http. The Secret has `ca.crt`, and with a certificate also `tls.crt` and `tls.key`. */
   readonly tls?: { readonly secret: string; readonly hasCertificate: boolean };
-  readonly login?: { readonly user: Value; readonly password: InSecret };
+  readonly login?: { readonly user: LiteralOrSecret; readonly password: SecretKeyLocation };
   /** What else the reader must know, as sentences. */
   readonly notes: readonly string[];
 }
 
 /** How an EtcdUser connects. Reads only the EtcdUser: its owner often cannot read the cluster. */
-export function wayOfUser(user: EtcdUser): Way {
+export function userConnectionInfo(user: EtcdUser): ConnectionInfo {
   const { namespace = '', name = '' } = user.metadata ?? {};
   const { binding, login, certificateExpiryTime } = { ...user.status };
-  const trouble = troubleOf(user);
+  const trouble = userNotReadyMessage(user);
   const troubles = trouble === undefined ? [] : [trouble];
   if (binding === undefined)
-    throw new Complaint([`EtcdUser ${namespace}/${name} has no Secret yet.`, ...troubles].join(' '));
+    throw new CliError([`EtcdUser ${namespace}/${name} has no Secret yet.`, ...troubles].join(' '));
   const cluster = clusterOfUser(user);
   const secret = nameArgument(binding.name);
-  const at = (key: string): InSecret => ({ secret, key });
-  const way: Way = {
+  const at = (key: string): SecretKeyLocation => ({ secret, key });
+  const way: ConnectionInfo = {
     title: `EtcdUser ${namespace}/${name} logs in at ${cluster.namespace}/${cluster.name} with a ${login === 'Password' ? 'password' : 'certificate'}.`,
     namespace,
     // Each certificate of the members has this name, whatever the domain of Kubernetes is.
@@ -58,80 +58,85 @@ export function wayOfUser(user: EtcdUser): Way {
 
 function keyNotes(user: EtcdUser): readonly string[] {
   const delegated = delegatedKeysOf(user);
-  return delegated === undefined ? [`Keys: ${listedShortly((user.spec.permissions ?? []).map(keysOf))}`] : [delegated];
+  return delegated === undefined
+    ? [`Keys: ${formatShortList((user.spec.permissions ?? []).map(formatPermission))}`]
+    : [delegated];
 }
 
-const readyOf = ({ status }: EtcdUser) => status?.conditions?.find(({ type }) => type === 'Ready');
+const readyConditionOf = ({ status }: EtcdUser) => status?.conditions?.find(({ type }) => type === 'Ready');
 
 /** The Ready message of a ready EtcdUser whose spec names no keys: a tenant finds the delegated keys only there. */
 export const delegatedKeysOf = (user: EtcdUser): string | undefined =>
-  user.spec.permissions === undefined ? (readyOf(user)?.message ?? '') : undefined;
+  user.spec.permissions === undefined ? (readyConditionOf(user)?.message ?? '') : undefined;
 
 /** Why the EtcdUser is not ready. Undefined if it is. */
-export function troubleOf(user: EtcdUser): string | undefined {
-  const ready = readyOf(user);
+export function userNotReadyMessage(user: EtcdUser): string | undefined {
+  const ready = readyConditionOf(user);
   if (ready === undefined) return 'The operator has not seen it yet.';
   return ready.status === 'True' ? undefined : `${ready.reason}: ${ready.message}`;
 }
 
 /** How to connect to a cluster. `asked`: the name of a user of `auth`. */
-export function wayOfCluster(cluster: EtcdCluster, asked?: string): Way {
-  const open = withoutUser(cluster);
+export function clusterConnectionInfo(cluster: EtcdCluster, asked?: string): ConnectionInfo {
+  const open = anonymousConnectionInfo(cluster);
   const isOn = cluster.status?.auth?.enabled ?? cluster.spec.auth?.enabled === true;
   if (isOn) return withUser(cluster, open, asked);
   return asked === undefined ? open : { ...open, notes: ['Authentication is off, so the forms leave out the user.'] };
 }
 
-function withUser(cluster: EtcdCluster, open: Way, asked?: string): Way {
-  const logins = loginsOf(cluster);
+function withUser(cluster: EtcdCluster, open: ConnectionInfo, asked?: string): ConnectionInfo {
+  const logins = availableCredentialsOf(cluster);
   const chosen = asked === undefined ? logins[0] : logins.find(({ name }) => name === asked);
-  const others = listedShortly(logins.filter((each) => each !== chosen).map(({ name }) => quoted(name)));
+  const others = formatShortList(logins.filter((each) => each !== chosen).map(({ name }) => quoteIfUnusual(name)));
   const offer = others === '' ? [] : [`With --user, you can choose: ${others}.`];
-  if (chosen === undefined) throw new Complaint([...whyNoLogin(cluster, open, asked), ...offer]);
+  if (chosen === undefined) throw new CliError([...noCredentialsMessage(cluster, open, asked), ...offer]);
   const { name, ...login } = chosen;
-  const title = `The user ${quoted(name)} logs in at ${keyOf(cluster)} with a ${login.login === undefined ? 'certificate' : 'password'}.`;
+  const title = `The user ${quoteIfUnusual(name)} logs in at ${clusterDisplayKey(cluster)} with a ${login.login === undefined ? 'certificate' : 'password'}.`;
   return { ...open, ...login, title, notes: offer };
 }
 
-function withoutUser(cluster: EtcdCluster): Way {
+function anonymousConnectionInfo(cluster: EtcdCluster): ConnectionInfo {
   const { namespace = '', name = '' } = cluster.metadata ?? {};
   const address = cluster.status?.endpoint;
   if (address === undefined)
-    throw new Complaint(`${keyOf(cluster)} has no address yet. To see why: ${commandFor(cluster, 'status')}`);
+    throw new CliError(
+      `${clusterDisplayKey(cluster)} has no address yet. To see why: ${pluginCommandFor(cluster, 'status')}`,
+    );
   const way = { namespace, address, notes: [] };
-  if (!address.startsWith('https:')) return { ...way, title: `${keyOf(cluster)} needs neither TLS nor a user.` };
+  if (!address.startsWith('https:'))
+    return { ...way, title: `${clusterDisplayKey(cluster)} needs neither TLS nor a user.` };
   const hasCertificate = asksForCertificate(cluster);
-  const title = `${keyOf(cluster)} needs https${hasCertificate ? ' and a certificate, but' : ', and'} no user.`;
+  const title = `${clusterDisplayKey(cluster)} needs https${hasCertificate ? ' and a certificate, but' : ', and'} no user.`;
   return { ...way, title, tls: { secret: tlsNames(name).client, hasCertificate } };
 }
 
 const asksForCertificate = ({ spec, status }: EtcdCluster): boolean =>
   status?.endpoint?.startsWith('https:') === true && spec.tls?.client.requireCertificate !== false;
 
-type Login = { readonly name: string } & Pick<Way, 'tls' | 'login'>;
-type User = NonNullable<NonNullable<EtcdCluster['spec']['auth']>['users']>[number];
+type NamedCredentials = { readonly name: string } & Pick<ConnectionInfo, 'tls' | 'login'>;
+type SpecUser = NonNullable<NonNullable<EtcdCluster['spec']['auth']>['users']>[number];
 
 /** The users of the spec whose credentials are in a Secret. root comes last: nobody gets all rights by accident. */
-function loginsOf(cluster: EtcdCluster): readonly Login[] {
+function availableCredentialsOf(cluster: EtcdCluster): readonly NamedCredentials[] {
   const { users = [], rootPasswordSecret } = cluster.spec.auth ?? {};
   const names = tlsNames(cluster.metadata?.name ?? '');
-  const ofUser = ({ name, certificate, passwordSecret }: User): readonly Login[] => {
+  const ofUser = ({ name, certificate, passwordSecret }: SpecUser): readonly NamedCredentials[] => {
     const secret = certificate ? names.user(name) : name === 'client' ? names.client : undefined;
     return secret !== undefined && asksForCertificate(cluster)
       ? [{ name, tls: { secret, hasCertificate: true } }]
-      : withPassword(name, passwordSecret);
+      : passwordCredentials(name, passwordSecret);
   };
-  return [...users.flatMap(ofUser), ...withPassword('root', rootPasswordSecret)];
+  return [...users.flatMap(ofUser), ...passwordCredentials('root', rootPasswordSecret)];
 }
 
 /** The credentials of a user with a password. None for a name or key that no Secret can have, which the CRD accepts. */
-const withPassword = (name: string, place: User['passwordSecret']): readonly Login[] =>
+const passwordCredentials = (name: string, place: SpecUser['passwordSecret']): readonly NamedCredentials[] =>
   place !== undefined && isSecretName(place.name) && isSecretKey(place.key)
     ? [{ name, login: { user: name, password: { secret: place.name, key: place.key } } }]
     : [];
 
-const whyNoLogin = (cluster: EtcdCluster, { address }: Way, asked?: string): readonly string[] => [
-  `${keyOf(cluster)} has the address ${address}, and needs a user.`,
-  `spec.auth names no Secret with the login of ${asked === undefined ? 'a user' : quoted(asked)}.`,
+const noCredentialsMessage = (cluster: EtcdCluster, { address }: ConnectionInfo, asked?: string): readonly string[] => [
+  `${clusterDisplayKey(cluster)} has the address ${address}, and needs a user.`,
+  `spec.auth names no Secret with the login of ${asked === undefined ? 'a user' : quoteIfUnusual(asked)}.`,
   'Create an EtcdUser, and run this command with its name. Or set passwordSecret in spec.auth.users.',
 ];

@@ -7,70 +7,73 @@ export type Container = Raw<V1Container>;
 export type Policy = Raw<V1NetworkPolicy>;
 
 /** Names a Secret or a ConfigMap. */
-export interface Holder {
+export interface DataObjectRef {
   readonly kind: 'Secret' | 'ConfigMap';
   readonly name: string;
 }
 
 /** Names one key of a Secret or a ConfigMap. */
-export interface Place extends Holder {
+export interface DataKeyRef extends DataObjectRef {
   readonly key: string;
 }
 
 /** A Secret or a ConfigMap, with its values as text. */
-export interface Held extends Holder {
+export interface DataObject extends DataObjectRef {
   readonly data: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
 }
 
-export interface Installation {
+export interface SourceInstallation {
   readonly set: StatefulSet;
   /** All Services of the namespace. */
   readonly services: readonly Service[];
   readonly policies: readonly Policy[];
   /** The Secrets and ConfigMaps that exist, and that the user is allowed to read. */
-  readonly held: readonly Held[];
+  readonly held: readonly DataObject[];
   /** The page /metrics of a member. Empty if no member has answered. */
   readonly metrics: string;
 }
 
 /** A part of the spec, and what the user must know about it. */
-export interface Finding<T> {
+export interface SpecWithNotes<T> {
   readonly spec: T;
-  readonly notes: readonly Note[];
+  readonly notes: readonly MigrationNote[];
 }
 
-export interface Note {
+export interface MigrationNote {
   /** Do: necessary for the migration. Unknown: the plugin could not find it out. Differs: the new cluster is not like the source. */
   readonly kind: 'Do' | 'Unknown' | 'Differs';
   readonly text: string;
 }
 
-export const noteIf = (holds: boolean, kind: Note['kind'], text: string): readonly Note[] =>
+export const noteIf = (holds: boolean, kind: MigrationNote['kind'], text: string): readonly MigrationNote[] =>
   holds ? [{ kind, text }] : [];
 
-export const nameOf = ({ metadata }: StatefulSet | Service | Policy): string => metadata?.name ?? '';
+export const metadataNameOf = ({ metadata }: StatefulSet | Service | Policy): string => metadata?.name ?? '';
 export const namespaceOf = ({ metadata }: StatefulSet): string => metadata?.namespace ?? '';
-export const podOf = ({ spec }: StatefulSet) => spec?.template.spec ?? { containers: [] };
+export const podTemplateSpecOf = ({ spec }: StatefulSet) => spec?.template.spec ?? { containers: [] };
 
-export const podNames = (set: StatefulSet): readonly string[] =>
+export const statefulSetPodNames = (set: StatefulSet): readonly string[] =>
   Array.from(
     { length: set.spec?.replicas ?? 1 },
-    (_, i) => `${nameOf(set)}-${String(i + (set.spec?.ordinals?.start ?? 0))}`,
+    (_, i) => `${metadataNameOf(set)}-${String(i + (set.spec?.ordinals?.start ?? 0))}`,
   );
 
-export const heldBy = ({ held }: Installation, { kind, name }: Holder): Held | undefined =>
+export const findDataObject = ({ held }: SourceInstallation, { kind, name }: DataObjectRef): DataObject | undefined =>
   held.find((each) => each.kind === kind && each.name === name);
 
-export const textAt = (found: Installation, place: Place | undefined): string | undefined =>
-  place && heldBy(found, place)?.data[place.key];
+export const textAt = (found: SourceInstallation, place: DataKeyRef | undefined): string | undefined =>
+  place && findDataObject(found, place)?.data[place.key];
 
-interface Projection extends Holder {
+interface Projection extends DataObjectRef {
   readonly items?: readonly { readonly key: string; readonly path: string }[] | undefined;
 }
 
-const projection = (kind: Holder['kind'], name: string | undefined, items?: Projection['items']): Projection[] =>
-  name === undefined ? [] : [{ kind, name, items }];
+const projection = (
+  kind: DataObjectRef['kind'],
+  name: string | undefined,
+  items?: Projection['items'],
+): Projection[] => (name === undefined ? [] : [{ kind, name, items }]);
 
 const projectionsOf = ({ secret, configMap, projected }: Raw<V1Volume>): readonly Projection[] => [
   ...projection('Secret', secret?.secretName, secret?.items),
@@ -81,28 +84,35 @@ const projectionsOf = ({ secret, configMap, projected }: Raw<V1Volume>): readonl
   ]),
 ];
 
-export const mountedBy = (set: StatefulSet): readonly Holder[] => (podOf(set).volumes ?? []).flatMap(projectionsOf);
+export const mountedObjectsOf = (set: StatefulSet): readonly DataObjectRef[] =>
+  (podTemplateSpecOf(set).volumes ?? []).flatMap(projectionsOf);
 
-export const sourcesOf = ({ envFrom = [] }: Container): readonly (Holder & { readonly prefix: string })[] =>
+export const envFromObjectsOf = ({
+  envFrom = [],
+}: Container): readonly (DataObjectRef & { readonly prefix: string })[] =>
   envFrom.flatMap(({ secretRef, configMapRef, prefix = '' }) =>
     [...projection('Secret', secretRef?.name), ...projection('ConfigMap', configMapRef?.name)].map(
       ({ kind, name }) => ({ kind, name, prefix }),
     ),
   );
 
-export function placeOfVariable({ valueFrom = {} }: NonNullable<Container['env']>[number]): Place | undefined {
+export function keyRefOfVariable({ valueFrom = {} }: NonNullable<Container['env']>[number]): DataKeyRef | undefined {
   const { secretKeyRef, configMapKeyRef } = valueFrom;
   const reference = secretKeyRef ?? configMapKeyRef;
   return reference && { kind: secretKeyRef ? 'Secret' : 'ConfigMap', name: reference.name ?? '', key: reference.key };
 }
 
 /** The key of a Secret or ConfigMap that is mounted as this file. Undefined for a file of the image or of another kind of volume. */
-export function placeOfFile(found: Installation, { volumeMounts = [] }: Container, path: string): Place | undefined {
+export function keyRefOfFile(
+  found: SourceInstallation,
+  { volumeMounts = [] }: Container,
+  path: string,
+): DataKeyRef | undefined {
   const [mount] = volumeMounts
     .map((each) => ({ ...each, folder: each.mountPath.replace(/\/*$/, '/') }))
     .filter(({ folder }) => `${path}/`.startsWith(folder))
     .sort((a, b) => b.folder.length - a.folder.length);
-  const volume = podOf(found.set).volumes?.find(({ name }) => name === mount?.name);
+  const volume = podTemplateSpecOf(found.set).volumes?.find(({ name }) => name === mount?.name);
   if (mount === undefined || volume === undefined) return undefined;
   const inside = [mount.subPath ?? '', ...path.slice(mount.folder.length).split('/')]
     .filter((each) => each !== '')

@@ -1,18 +1,29 @@
 // Where the password of root is. The manifest names its Secret, and never has the password. Pure.
-import { quoted } from '../../values/sentence.ts';
-import { namespaceOf, noteIf, placeOfFile, type Finding, type Installation, type Place } from './installation.ts';
-import type { Settings } from './settings.ts';
+import { quoteIfUnusual } from '../../values/sentence.ts';
+import {
+  namespaceOf,
+  noteIf,
+  keyRefOfFile,
+  type SpecWithNotes,
+  type SourceInstallation,
+  type DataKeyRef,
+} from './installation.ts';
+import type { SourceEtcdSettings } from './settings.ts';
 
-export interface Password {
+export interface PasswordSecretRef {
   readonly name: string;
   readonly key: string;
 }
 
 /** The variables of Bitnami's image, and the names that start scripts use. */
-const variables = ['ETCD_ROOT_PASSWORD', 'ROOT_PASSWORD'];
+const rootPasswordVariables = ['ETCD_ROOT_PASSWORD', 'ROOT_PASSWORD'];
 
-export function passwordOf(found: Installation, settings: Settings, cluster: string): Finding<Password | undefined> {
-  const given = variables.flatMap((name) => placesOf(found, settings, name));
+export function findRootPassword(
+  found: SourceInstallation,
+  settings: SourceEtcdSettings,
+  cluster: string,
+): SpecWithNotes<PasswordSecretRef | undefined> {
+  const given = rootPasswordVariables.flatMap((name) => passwordLocationsOf(found, settings, name));
   const place = given.find((each) => each?.kind === 'Secret');
   const tokens = noteIf(
     settings.flags.get('auth-token')?.startsWith('jwt') === true,
@@ -20,7 +31,7 @@ export function passwordOf(found: Installation, settings: Settings, cluster: str
     'The new members give simple tokens instead of JWT. Clients log in again after the switch: the Go client does so by itself.',
   );
   if (place !== undefined) {
-    const text = `Keep the Secret ${quoted(place.name)} when you uninstall the old members, or give spec.auth.rootPasswordSecret another one first.`;
+    const text = `Keep the Secret ${quoteIfUnusual(place.name)} when you uninstall the old members, or give spec.auth.rootPasswordSecret another one first.`;
     return { spec: { name: place.name, key: place.key }, notes: [{ kind: 'Do', text }, ...tokens] };
   }
   if (given.length > 0) {
@@ -35,11 +46,11 @@ export function passwordOf(found: Installation, settings: Settings, cluster: str
 }
 
 /** One entry for each form of the variable that is set. Undefined: the value stands in the Pod itself. */
-function placesOf(
-  found: Installation,
-  { container, variables, places }: Settings,
+function passwordLocationsOf(
+  found: SourceInstallation,
+  { container, variables, places }: SourceEtcdSettings,
   name: string,
-): readonly (Place | undefined)[] {
+): readonly (DataKeyRef | undefined)[] {
   const [value = '', file = ''] = [variables.get(name), variables.get(`${name}_FILE`)];
-  return [...(file === '' ? [] : [placeOfFile(found, container, file)]), ...(value === '' ? [] : [places.get(name)])];
+  return [...(file === '' ? [] : [keyRefOfFile(found, container, file)]), ...(value === '' ? [] : [places.get(name)])];
 }

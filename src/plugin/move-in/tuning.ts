@@ -1,21 +1,27 @@
 // Version, volumes and limits of the new cluster: what applications can do with the source, they can do with the new one. Pure.
 import type { EtcdClusterSpec } from '../../crd/schema/etcdcluster.ts';
 import { volumeForQuota } from '../../etcd/arguments.ts';
-import { minorOf, minors, unsupportedVersion } from '../../etcd/versions.ts';
+import { minorOf, minors, unsupportedVersionMessage } from '../../etcd/versions.ts';
 import { durationMs } from '../../values/duration.ts';
-import { exactBytes, wholeQuantity } from '../../values/quantity.ts';
-import { listed } from '../../values/sentence.ts';
-import { Complaint } from '../kubectl.ts';
-import { noteIf, podOf, type Finding, type Installation, type Note } from './installation.ts';
-import type { Settings } from './settings.ts';
+import { formatExactBytes, wholeQuantity } from '../../values/quantity.ts';
+import { formatList } from '../../values/sentence.ts';
+import { CliError } from '../kubectl.ts';
+import {
+  noteIf,
+  podTemplateSpecOf,
+  type SpecWithNotes,
+  type SourceInstallation,
+  type MigrationNote,
+} from './installation.ts';
+import type { SourceEtcdSettings } from './settings.ts';
 
 const MiB = 1024 ** 2;
 
 /** The version of the new cluster. It has the source's minor version: one change at a time. */
-export function versionOf(
-  { metrics }: Installation,
-  { container: { image = '' } }: Settings,
-): Finding<{ version?: string }> {
+export function targetVersionFor(
+  { metrics }: SourceInstallation,
+  { container: { image = '' } }: SourceEtcdSettings,
+): SpecWithNotes<{ version?: string }> {
   const [, answered] = /^etcd_server_version\{server_version="(\d+\.\d+\.\d+)/m.exec(metrics) ?? [];
   const old = answered ?? /:v?([23]\.\d+(?:\.\d+)?)[^/]*$/.exec(image.replace(/@.*/, ''))?.[1];
   if (old === undefined) {
@@ -25,13 +31,18 @@ export function versionOf(
   }
   const minor = minorOf(`${old.split('.', 2).join('.')}.0`);
   if (minor === undefined)
-    throw new Complaint(`The old members run etcd ${old}. A move needs one of ${listed(Object.keys(minors))}.`);
-  const version = unsupportedVersion(old) === undefined ? old : minors[minor].newest;
+    throw new CliError(`The old members run etcd ${old}. A move needs one of ${formatList(Object.keys(minors))}.`);
+  const version = unsupportedVersionMessage(old) === undefined ? old : minors[minor].newest;
   return { spec: { version }, notes: noteIf(version !== old, 'Differs', `etcd ${old} becomes ${version}.`) };
 }
 
 /** Reads a flag as a whole number within limits. Any other value gets a note without the value. */
-function numberOf({ flags }: Settings, flag: string, [least, most]: readonly [number, number], field: string) {
+function parseNumberFlag(
+  { flags }: SourceEtcdSettings,
+  flag: string,
+  [least, most]: readonly [number, number],
+  field: string,
+) {
   const text = flags.get(flag)?.trim();
   const value = Number(text);
   const fits = Number.isInteger(value) && value >= least && value <= most;
@@ -40,21 +51,21 @@ function numberOf({ flags }: Settings, flag: string, [least, most]: readonly [nu
 }
 
 /** The volume size and the quota of the new cluster. A standby with a smaller quota would run out of space where the source does not. */
-export function spaceOf(found: Installation, settings: Settings) {
-  const flag = numberOf(settings, 'quota-backend-bytes', [0, 1024 ** 4], 'etcd.backendQuota');
+export function storageAndQuotaFor(found: SourceInstallation, settings: SourceEtcdSettings) {
+  const flag = parseNumberFlag(settings, 'quota-backend-bytes', [0, 1024 ** 4], 'etcd.backendQuota');
   const answered = Number(/^etcd_server_quota_backend_bytes (\S+)/m.exec(found.metrics)?.[1]);
   const quota = Math.max(16 * MiB, [answered, flag.value ?? 0].find((each) => each > 0) ?? 2048 * MiB);
-  const { resources, storageClassName } = claimOf(found, settings);
+  const { resources, storageClassName } = dataClaimTemplateOf(found, settings);
   const old = wholeQuantity(resources?.requests?.['storage'] ?? 0) ?? 0;
-  const size = exactBytes(Math.max(old, volumeForQuota(quota)));
+  const size = formatExactBytes(Math.max(old, volumeForQuota(quota)));
   return {
     storage: { size, storageClassName },
-    backendQuota: exactBytes(quota),
+    backendQuota: formatExactBytes(quota),
     notes: [...(answered > 0 ? [] : flag.notes), ...volumeNotes(old, size, quota)],
   };
 }
 
-const volumeNotes = (old: number, size: string, quota: number): readonly Note[] =>
+const volumeNotes = (old: number, size: string, quota: number): readonly MigrationNote[] =>
   old === 0
     ? [
         {
@@ -63,12 +74,12 @@ const volumeNotes = (old: number, size: string, quota: number): readonly Note[] 
         },
       ]
     : noteIf(
-        size !== exactBytes(old),
+        size !== formatExactBytes(old),
         'Differs',
-        `Volumes have ${size} instead of ${exactBytes(old)}, so that a database of ${exactBytes(quota)} can be defragmented.`,
+        `Volumes have ${size} instead of ${formatExactBytes(old)}, so that a database of ${formatExactBytes(quota)} can be defragmented.`,
       );
 
-function claimOf({ set }: Installation, { container, flags }: Settings) {
+function dataClaimTemplateOf({ set }: SourceInstallation, { container, flags }: SourceEtcdSettings) {
   const templates = set.spec?.volumeClaimTemplates ?? [];
   const mounts = (container.volumeMounts ?? []).filter(({ mountPath }) => flags.get('data-dir')?.startsWith(mountPath));
   const mounted = templates.find(({ metadata }) => mounts.some(({ name }) => name === metadata?.name));
@@ -77,34 +88,34 @@ function claimOf({ set }: Installation, { container, flags }: Settings) {
 
 type Compaction = EtcdClusterSpec['etcd']['autoCompaction'];
 
-const mostRevisions = 2 ** 31 - 1;
+const maxRevisions = 2 ** 31 - 1;
 
 /** The source's auto-compaction, or none at all: the default of the operator would delete revisions that an application possibly reads. */
-export function compactionOf({ flags }: Settings): Finding<Compaction> {
+export function compactionOf({ flags }: SourceEtcdSettings): SpecWithNotes<Compaction> {
   const retention = flags.get('auto-compaction-retention')?.trim() ?? '0';
   const isNever = /^(0+[hms]?)+$/.test(retention);
-  const same = isNever ? undefined : sameCompaction(flags.get('auto-compaction-mode'), retention);
+  const same = isNever ? undefined : equivalentCompaction(flags.get('auto-compaction-mode'), retention);
   if (same !== undefined) return { spec: same, notes: [] };
   const advice =
     'The new cluster keeps all revisions, so its database grows. If no application reads old revisions, remove spec.etcd.autoCompaction.';
-  const note: Note = isNever
+  const note: MigrationNote = isNever
     ? { kind: 'Do', text: `The old members never compact. ${advice}` }
     : { kind: 'Unknown', text: `The value of --auto-compaction-retention. ${advice}` };
-  return { spec: { mode: 'Revision', revisions: mostRevisions }, notes: [note] };
+  return { spec: { mode: 'Revision', revisions: maxRevisions }, notes: [note] };
 }
 
 /** Converts the compaction flags to the spec. For a period, etcd reads a number without a unit as hours. */
-function sameCompaction(mode: string | undefined, retention: string): Compaction | undefined {
+function equivalentCompaction(mode: string | undefined, retention: string): Compaction | undefined {
   const isNumber = /^\d+$/.test(retention);
   if (mode === 'revision')
-    return isNumber ? { mode: 'Revision', revisions: Math.min(Number(retention), mostRevisions) } : undefined;
+    return isNumber ? { mode: 'Revision', revisions: Math.min(Number(retention), maxRevisions) } : undefined;
   const period = isNumber ? `${retention}h` : retention;
   return durationMs(period) >= 1000 && !period.endsWith('ms') ? { mode: 'Periodic', period } : undefined;
 }
 
 /** Flags without a field of their own that clients notice, and the form of their values. */
 const [count, duration] = [/^\d+$/, /^(\d+(ms|s|m|h))+$/];
-const forClients = {
+const clientVisibleFlags = {
   'max-txn-ops': count,
   'max-concurrent-streams': count,
   'auth-token-ttl': count,
@@ -115,17 +126,17 @@ const forClients = {
   'experimental-watch-progress-notify-interval': duration,
 };
 
-export function limitsOf(settings: Settings) {
-  const request = numberOf(settings, 'max-request-bytes', [1024, 100 * MiB], 'etcd.maxRequestSize');
-  const given = Object.entries(forClients).flatMap(([name, form]) => {
+export function etcdLimitsOf(settings: SourceEtcdSettings) {
+  const request = parseNumberFlag(settings, 'max-request-bytes', [1024, 100 * MiB], 'etcd.maxRequestSize');
+  const given = Object.entries(clientVisibleFlags).flatMap(([name, form]) => {
     const value = settings.flags.get(name);
     return value === undefined ? [] : [{ name, value, fits: form.test(value) }];
   });
   const extraArgs = given.filter(({ fits }) => fits).map(({ name, value }) => [name, value] as const);
-  const timers = timersOf(settings);
+  const timers = raftTimersOf(settings);
   return {
     spec: {
-      maxRequestSize: request.value === undefined ? undefined : exactBytes(request.value),
+      maxRequestSize: request.value === undefined ? undefined : formatExactBytes(request.value),
       ...timers.spec,
       extraArgs: extraArgs.length === 0 ? undefined : Object.fromEntries(extraArgs),
     },
@@ -145,9 +156,9 @@ export function limitsOf(settings: Settings) {
 }
 
 /** Keeps a changed heartbeat interval and election timeout: who has raised them has a slow network or slow disks. */
-function timersOf(settings: Settings) {
-  const heartbeat = numberOf(settings, 'heartbeat-interval', [10, 10_000], 'etcd.heartbeatInterval');
-  const election = numberOf(settings, 'election-timeout', [50, 50_000], 'etcd.electionTimeout');
+function raftTimersOf(settings: SourceEtcdSettings) {
+  const heartbeat = parseNumberFlag(settings, 'heartbeat-interval', [10, 10_000], 'etcd.heartbeatInterval');
+  const election = parseNumberFlag(settings, 'election-timeout', [50, 50_000], 'etcd.electionTimeout');
   const [beat, timeout] = [heartbeat.value ?? 100, election.value ?? 1000];
   const isKept = timeout >= 5 * beat && (beat !== 100 || timeout !== 1000);
   const spec = isKept ? { heartbeatInterval: `${String(beat)}ms`, electionTimeout: `${String(timeout)}ms` } : {};
@@ -155,14 +166,19 @@ function timersOf(settings: Settings) {
 }
 
 /** The resources and the placement of the Pods. Rules about other Pods name the labels of the source members, so only those about nodes are kept. */
-export function placementOf({ set }: Installation, { container: { resources = {} } }: Settings) {
-  const { nodeSelector, tolerations, priorityClassName, affinity: { nodeAffinity } = {} } = podOf(set);
-  const pod = filled({ nodeSelector, tolerations, priorityClassName, affinity: filled({ nodeAffinity }) });
-  return { resources: filled({ requests: resources.requests, limits: resources.limits }), pod };
+export function placementOf({ set }: SourceInstallation, { container: { resources = {} } }: SourceEtcdSettings) {
+  const { nodeSelector, tolerations, priorityClassName, affinity: { nodeAffinity } = {} } = podTemplateSpecOf(set);
+  const pod = withoutEmptyFields({
+    nodeSelector,
+    tolerations,
+    priorityClassName,
+    affinity: withoutEmptyFields({ nodeAffinity }),
+  });
+  return { resources: withoutEmptyFields({ requests: resources.requests, limits: resources.limits }), pod };
 }
 
 /** Without its empty fields. Undefined if nothing is left. */
-function filled(fields: Readonly<Record<string, object | string | undefined>>): object | undefined {
+function withoutEmptyFields(fields: Readonly<Record<string, object | string | undefined>>): object | undefined {
   const left = Object.entries(fields).filter(([, value]) => Object.keys(value ?? {}).length > 0);
   return left.length === 0 ? undefined : Object.fromEntries(left);
 }

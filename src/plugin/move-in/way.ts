@@ -1,59 +1,60 @@
 // The steps of a live migration, from the first snapshot of the source to an ordinary cluster: its progress, and the next command. Pure.
 import type { EtcdCluster, EtcdClusterStatus } from '../../crd/schema/etcdcluster.ts';
-import { table } from '../../values/table.ts';
-import { milliseconds } from '../../values/time.ts';
-import { clusterKind, commandFor } from '../command.ts';
-import { age } from '../words.ts';
+import { formatTable } from '../../values/table.ts';
+import { parseTimeMs } from '../../values/time.ts';
+import { clusterResource, pluginCommandFor } from '../command.ts';
+import { formatAge } from '../words.ts';
 
-const steps = [
+const migrationSteps = [
   'Copy a snapshot',
   'Follow each write',
   'Switch',
   'Stop the old members',
   'Remove spec.standby',
 ] as const;
-type Step = (typeof steps)[number];
+type MigrationStep = (typeof migrationSteps)[number];
 
-const readiness = ({ conditions }: EtcdClusterStatus) => conditions?.find(({ type }) => type === 'ReadyToSwitch');
+const readyToSwitchCondition = ({ conditions }: EtcdClusterStatus) =>
+  conditions?.find(({ type }) => type === 'ReadyToSwitch');
 
-const isReady = (status: EtcdClusterStatus): boolean => readiness(status)?.status === 'True';
+const isReadyToSwitch = (status: EtcdClusterStatus): boolean => readyToSwitchCondition(status)?.status === 'True';
 
 /** The step that the migration is at. Undefined for a cluster without `spec.standby`. */
-function stepOf({ spec, status }: EtcdCluster): Step | undefined {
+function currentMigrationStep({ spec, status }: EtcdCluster): MigrationStep | undefined {
   if (spec.standby === undefined || status?.standby === undefined) return undefined;
   const { phase } = status.standby;
   if (phase === 'Copying') return 'Copy a snapshot';
-  if (phase === 'Following' && !isReady(status)) return 'Follow each write';
+  if (phase === 'Following' && !isReadyToSwitch(status)) return 'Follow each write';
   if (phase !== 'TakenOver') return 'Switch';
   return status.switch?.completionTime === undefined ? 'Stop the old members' : 'Remove spec.standby';
 }
 
 /** The headline of a standby, instead of "no writes": clients use the source. Undefined after the takeover. */
-export function copyHeadline({ standby }: EtcdClusterStatus): string | undefined {
+export function standbyHeadline({ standby }: EtcdClusterStatus): string | undefined {
   if (standby === undefined || standby.phase === 'TakenOver') return undefined;
   return ['Copying', 'Following'].includes(standby.phase) ? 'IS A COPY, serves no client yet' : 'SWITCHES, writes fail';
 }
 
 /** The steps as a table with a heading. No lines for a cluster that is not in a migration. */
-export function wayOf(cluster: EtcdCluster, now: number): readonly string[] {
-  const [step, { status }] = [stepOf(cluster), cluster];
+export function migrationProgressTable(cluster: EtcdCluster, now: number): readonly string[] {
+  const [step, { status }] = [currentMigrationStep(cluster), cluster];
   if (step === undefined || status === undefined) return [];
-  const current = steps.indexOf(step);
-  const ago = (time: string) => `${age(now - milliseconds(time))} ago`;
-  const details = [sourceOf(status), following(status, ago), switching(status, ago)];
-  const rows = steps.map((each, index) => {
+  const current = migrationSteps.indexOf(step);
+  const ago = (time: string) => `${formatAge(now - parseTimeMs(time))} ago`;
+  const details = [sourceDetail(status), replicationDetail(status, ago), switchDetail(status, ago)];
+  const rows = migrationSteps.map((each, index) => {
     const mark = index < current ? 'done' : index === current ? 'NOW' : '-';
     return [`${String(index + 1)} ${each}`, mark, details[index] ?? ''];
   });
-  return table([['MOVE IN', 'STATE', ''], ...rows]).map((line) => line.trimEnd());
+  return formatTable([['MOVE IN', 'STATE', ''], ...rows]).map((line) => line.trimEnd());
 }
 
-type Ago = (time: string) => string;
+type AgoFormatter = (time: string) => string;
 
-const sourceOf = ({ standby }: EtcdClusterStatus): string =>
+const sourceDetail = ({ standby }: EtcdClusterStatus): string =>
   standby?.sourceVersion === undefined ? '' : `from etcd ${standby.sourceVersion}`;
 
-function following({ standby }: EtcdClusterStatus, ago: Ago): string {
+function replicationDetail({ standby }: EtcdClusterStatus, ago: AgoFormatter): string {
   if (standby?.phase !== 'Following') return '';
   const { behind, currentTime, comparedTime } = standby;
   return [
@@ -65,7 +66,7 @@ function following({ standby }: EtcdClusterStatus, ago: Ago): string {
     .join(', ');
 }
 
-function switching({ standby, switch: last }: EtcdClusterStatus, ago: Ago): string {
+function switchDetail({ standby, switch: last }: EtcdClusterStatus, ago: AgoFormatter): string {
   const { takeoverTime, completionTime, revision } = last ?? {};
   if (takeoverTime !== undefined) return `took over ${ago(takeoverTime)}, at revision ${String(revision)}`;
   if (standby?.phase === 'TakingOver') return 'can no longer be taken back';
@@ -74,24 +75,24 @@ function switching({ standby, switch: last }: EtcdClusterStatus, ago: Ago): stri
 }
 
 /** What the user must do next. The plan does not say that: a standby that follows is settled, and waits for a person. */
-export function nextOnWay(cluster: EtcdCluster): readonly string[] {
+export function nextMigrationActions(cluster: EtcdCluster): readonly string[] {
   const { metadata: { name = '', namespace = '' } = {}, status } = cluster;
-  if (stepOf(cluster) === 'Remove spec.standby') {
-    const patch = `kubectl -n ${namespace} patch ${clusterKind} ${name} --type=merge -p '{"spec":{"standby":null}}'`;
+  if (currentMigrationStep(cluster) === 'Remove spec.standby') {
+    const patch = `kubectl -n ${namespace} patch ${clusterResource} ${name} --type=merge -p '{"spec":{"standby":null}}'`;
     return [
       `When no chart or operator can change the old Services any more, remove spec.standby from your file, or run \`${patch}\`.`,
     ];
   }
-  return status?.standby?.phase === 'Following' ? towardsSwitch(cluster, status) : [];
+  return status?.standby?.phase === 'Following' ? actionsBeforeSwitch(cluster, status) : [];
 }
 
-function towardsSwitch(cluster: EtcdCluster, status: EtcdClusterStatus): readonly string[] {
+function actionsBeforeSwitch(cluster: EtcdCluster, status: EtcdClusterStatus): readonly string[] {
   // The first line of a True condition says only that.
-  const tasks = (readiness(status)?.message.match(/.+/g) ?? []).slice(isReady(status) ? 1 : 0);
+  const tasks = (readyToSwitchCondition(status)?.message.match(/.+/g) ?? []).slice(isReadyToSwitch(status) ? 1 : 0);
   const cause = status.switch?.cause;
   return [
     ...(cause === undefined ? [] : [`The last switch has failed. ${cause}`]),
     ...tasks,
-    ...(isReady(status) ? [`To take over, run \`${commandFor(cluster, 'switch')}\`.`] : []),
+    ...(isReadyToSwitch(status) ? [`To take over, run \`${pluginCommandFor(cluster, 'switch')}\`.`] : []),
   ];
 }

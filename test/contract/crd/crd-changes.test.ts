@@ -7,21 +7,28 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { messages, tooOld } from '../../../src/crd/schema/messages.ts';
 import { etcdClusterCrd } from '../../../tools/generate/crds.ts';
-import type { Written } from '../../support/builders/cluster-specs.ts';
-import { clusters, eventually, startCrdGround, strict, told, type CrdGround } from '../../support/environments/crd.ts';
+import type { RawSpec } from '../../support/builders/cluster-specs.ts';
+import {
+  clustersPath,
+  retryUntilStatus,
+  startCrdTestEnv,
+  strictValidation,
+  validationMessages,
+  type CrdTestEnv,
+} from '../../support/environments/crd.ts';
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
 }, 600_000);
 afterAll(() => ground.stop());
 beforeEach(() => ground.clear());
 
 /** With members that have started: before that, the storage can still be corrected. */
-async function createStarted(spec: Parameters<CrdGround['create']>[0]): Promise<void> {
+async function createStarted(spec: Parameters<CrdTestEnv['create']>[0]): Promise<void> {
   await ground.create(spec);
-  await ground.report({ clusterID: 'c1' });
+  await ground.patchStatus({ clusterID: 'c1' });
 }
 
 describe('changes', () => {
@@ -46,10 +53,10 @@ describe('changes', () => {
     '%s: refused, and nothing changes',
     async (_, spec, says) => {
       await ground.create(born);
-      await ground.report({ bootstrap: bootstrap('3.6.16') });
+      await ground.patchStatus({ bootstrap: bootstrap('3.6.16') });
       const before = await ground.stored();
-      const answer = await ground.change(spec);
-      expect([answer.status, told(answer)]).toEqual([422, says.toSorted()]);
+      const answer = await ground.patchSpec(spec);
+      expect([answer.status, validationMessages(answer)]).toEqual([422, says.toSorted()]);
       expect(await ground.stored()).toEqual(before);
     },
   );
@@ -61,13 +68,15 @@ describe('changes', () => {
   ])('%s is taken, as long as no member has started', async (_, storage) => {
     await ground.create(born);
     const { startTime: __, ...planned } = bootstrap('3.6.16');
-    await ground.report({ bootstrap: planned });
-    expect((await ground.change({ storage })).message).toBe('');
+    await ground.patchStatus({ bootstrap: planned });
+    expect((await ground.patchSpec({ storage })).message).toBe('');
   });
 
   test('a class is not added later', async () => {
     await createStarted({});
-    expect(told(await ground.change({ storage: { storageClassName: 'fast' } }))).toEqual([messages.storageClass]);
+    expect(validationMessages(await ground.patchSpec({ storage: { storageClassName: 'fast' } }))).toEqual([
+      messages.storageClass,
+    ]);
   });
 
   test.each([
@@ -77,62 +86,64 @@ describe('changes', () => {
     ['another medium', { updatePolicy: 'Replace', medium: 'Memory', storageClassName: null }],
   ])('%s is taken, where the members may be replaced for it', async (_, storage) => {
     await ground.create(born);
-    expect((await ground.change({ storage })).message).toBe('');
+    expect((await ground.patchSpec({ storage })).message).toBe('');
   });
 
   test('once the members are not replaced any more, a class stays as it is', async () => {
     await createStarted({ storage: { updatePolicy: 'Replace' } });
-    expect((await ground.change({ storage: { storageClassName: 'fast' } })).message).toBe('');
-    expect((await ground.change({ storage: { updatePolicy: 'InPlace' } })).message).toBe('');
-    expect(told(await ground.change({ storage: { storageClassName: 'slow' } }))).toEqual([messages.storageClass]);
+    expect((await ground.patchSpec({ storage: { storageClassName: 'fast' } })).message).toBe('');
+    expect((await ground.patchSpec({ storage: { updatePolicy: 'InPlace' } })).message).toBe('');
+    expect(validationMessages(await ground.patchSpec({ storage: { storageClassName: 'slow' } }))).toEqual([
+      messages.storageClass,
+    ]);
   });
 
   test('nor is a medium', async () => {
     await createStarted({ storage: { updatePolicy: 'Replace' } });
-    expect((await ground.change({ storage: { medium: 'Memory' } })).message).toBe('');
+    expect((await ground.patchSpec({ storage: { medium: 'Memory' } })).message).toBe('');
     const back = { storage: { updatePolicy: 'InPlace', medium: 'Disk' } };
-    expect(told(await ground.change(back))).toEqual([messages.storageMedium]);
-    expect((await ground.change({ storage: { medium: 'Disk' } })).message).toBe('');
+    expect(validationMessages(await ground.patchSpec(back))).toEqual([messages.storageMedium]);
+    expect((await ground.patchSpec({ storage: { medium: 'Disk' } })).message).toBe('');
   });
 
   test('less storage is refused also where they are replaced', async () => {
     await createStarted({ ...born, storage: { ...born.storage, updatePolicy: 'Replace' } });
-    expect(told(await ground.change({ storage: { size: '4Gi' } }))).toEqual([messages.storageShrunk]);
+    expect(validationMessages(await ground.patchSpec({ storage: { size: '4Gi' } }))).toEqual([messages.storageShrunk]);
   });
 
   test('a size that the volumes never got can be set back, and not further', async () => {
     await createStarted({ storage: { size: '8Gi' } });
-    expect((await ground.change({ storage: { size: '80Gi' } })).message).toBe('');
-    expect(told(await ground.change({ storage: { size: '8Gi' } }))).toEqual([messages.storageShrunk]);
-    await ground.report({ volumeSize: '8Gi' });
-    expect(told(await ground.change({ storage: { size: '7Gi' } }))).toEqual([messages.storageShrunk]);
-    expect((await ground.change({ storage: { size: 8589934592 } })).message).toBe('');
+    expect((await ground.patchSpec({ storage: { size: '80Gi' } })).message).toBe('');
+    expect(validationMessages(await ground.patchSpec({ storage: { size: '8Gi' } }))).toEqual([messages.storageShrunk]);
+    await ground.patchStatus({ volumeSize: '8Gi' });
+    expect(validationMessages(await ground.patchSpec({ storage: { size: '7Gi' } }))).toEqual([messages.storageShrunk]);
+    expect((await ground.patchSpec({ storage: { size: 8589934592 } })).message).toBe('');
   });
 
   test('the same storage in other words is taken', async () => {
     await ground.create({});
-    expect((await ground.change({ storage: { size: '8192Mi' } })).status).toBe(200);
+    expect((await ground.patchSpec({ storage: { size: '8192Mi' } })).status).toBe(200);
   });
 
   test.each([0, 1, 5, 9])('size %d is taken, whatever it was', async (size) => {
     await ground.create(born);
-    expect((await ground.change({ size })).status).toBe(200);
+    expect((await ground.patchSpec({ size })).status).toBe(200);
   });
 
   test('a pause and tuning are taken', async () => {
     await ground.create(born);
-    expect((await ground.change({ paused: true, etcd: { snapshotCount: 5000 } })).status).toBe(200);
+    expect((await ground.patchSpec({ paused: true, etcd: { snapshotCount: 5000 } })).status).toBe(200);
   });
 
   test('size left out falls back to 3', async () => {
     await ground.create({ size: 5 });
-    expect((await ground.change({ size: null })).object).toMatchObject({ spec: { size: 3 } });
+    expect((await ground.patchSpec({ size: null })).object).toMatchObject({ spec: { size: 3 } });
   });
 
   test('scale is refused as size is', async () => {
     await ground.create({});
-    const scale = (replicas: number) => ground.api.patch(`${clusters}/etcd/scale`, { spec: { replicas } });
-    expect(told(await scale(2))).toEqual([messages.size]);
+    const scale = (replicas: number) => ground.api.patch(`${clustersPath}/etcd/scale`, { spec: { replicas } });
+    expect(validationMessages(await scale(2))).toEqual([messages.size]);
     for (const size of [5, 1, 0]) {
       expect((await scale(size)).status).toBe(200);
       expect(await ground.stored()).toMatchObject({ spec: { size } });
@@ -141,15 +152,15 @@ describe('changes', () => {
 
   test('memory is not put to sleep, by scale neither', async () => {
     await ground.create({ storage: { medium: 'Memory' } });
-    const answer = await ground.api.patch(`${clusters}/etcd/scale`, { spec: { replicas: 0 } });
-    expect([answer.status, told(answer)]).toEqual([422, [messages.memoryHibernates]]);
+    const answer = await ground.api.patch(`${clustersPath}/etcd/scale`, { spec: { replicas: 0 } });
+    expect([answer.status, validationMessages(answer)]).toEqual([422, [messages.memoryHibernates]]);
   });
 
   test('nor in the edit by which it leaves memory', async () => {
     await ground.create({ storage: { medium: 'Memory', updatePolicy: 'Replace' } });
-    const answer = await ground.change({ size: 0, storage: { medium: 'Disk' } });
-    expect([answer.status, told(answer)]).toEqual([422, [messages.memoryHibernates]]);
-    expect((await ground.change({ storage: { medium: 'Disk' } })).message).toBe('');
+    const answer = await ground.patchSpec({ size: 0, storage: { medium: 'Disk' } });
+    expect([answer.status, validationMessages(answer)]).toEqual([422, [messages.memoryHibernates]]);
+    expect((await ground.patchSpec({ storage: { medium: 'Disk' } })).message).toBe('');
   });
 });
 
@@ -159,21 +170,21 @@ describe('the Service', () => {
     'keeps its class as long as it is a load balancer: %j is refused',
     async (service) => {
       await ground.create({ service: balanced });
-      expect(told(await ground.change({ service }))).toEqual([messages.loadBalancerClassKept]);
+      expect(validationMessages(await ground.patchSpec({ service }))).toEqual([messages.loadBalancerClassKept]);
     },
   );
 
   test('gets no class later', async () => {
     await ground.create({ service: { type: 'LoadBalancer' } });
-    expect(told(await ground.change({ service: { loadBalancerClass: 'a' } }))).toEqual([
+    expect(validationMessages(await ground.patchSpec({ service: { loadBalancerClass: 'a' } }))).toEqual([
       messages.loadBalancerClassKept,
     ]);
   });
 
   test('gets another class by way of ClusterIP', async () => {
     await ground.create({ service: balanced });
-    expect((await ground.change({ service: { type: 'ClusterIP', loadBalancerClass: null } })).message).toBe('');
-    expect((await ground.change({ service: { ...balanced, loadBalancerClass: 'b' } })).message).toBe('');
+    expect((await ground.patchSpec({ service: { type: 'ClusterIP', loadBalancerClass: null } })).message).toBe('');
+    expect((await ground.patchSpec({ service: { ...balanced, loadBalancerClass: 'b' } })).message).toBe('');
   });
 });
 
@@ -187,7 +198,7 @@ describe('retention', () => {
   test('can be changed at any time', async () => {
     await ground.create({});
     for (const whenDeleted of ['Delete', 'Retain']) {
-      expect((await ground.change({ storage: { retention: { whenDeleted } } })).message).toBe('');
+      expect((await ground.patchSpec({ storage: { retention: { whenDeleted } } })).message).toBe('');
     }
   });
 });
@@ -195,16 +206,16 @@ describe('retention', () => {
 describe('the version', () => {
   test('can be another one at any time: which can be reached, the operator says', async () => {
     await ground.create({ version: '3.6.16' });
-    await ground.report({ bootstrap: bootstrap('3.6.16') });
+    await ground.patchStatus({ bootstrap: bootstrap('3.6.16') });
     for (const version of ['3.7.3', '3.6.15', null, '3.5.35'])
-      expect((await ground.change({ version })).message).toBe('');
+      expect((await ground.patchSpec({ version })).message).toBe('');
   });
 });
 
 describe('status', () => {
   beforeEach(async () => {
     await ground.create({});
-    await ground.report({ clusterID: 'cdf818194e3a8c32', bootstrap: bootstrap('3.6.16') });
+    await ground.patchStatus({ clusterID: 'cdf818194e3a8c32', bootstrap: bootstrap('3.6.16') });
   });
 
   const kept: readonly (readonly [string, Record<string, unknown> | null, string])[] = [
@@ -217,28 +228,28 @@ describe('status', () => {
   test('a recovery is noted with the first members that follow it', async () => {
     const recoveries = [{ clusterID: 'cdf818194e3a8c32', operation: 'back', time: '2026-01-01T00:00:00Z' }];
     const status = { clusterID: null, recoveries, bootstrap: { token: 'other' } };
-    expect((await ground.api.patch(`${clusters}/etcd/status`, { status })).status).toBe(200);
-    expect((await ground.api.patch(`${clusters}/etcd/status`, { status: { clusterID: '1' } })).status).toBe(200);
-    const again = await ground.api.patch(`${clusters}/etcd/status`, { status: { clusterID: '2' } });
-    expect(told(again)).toEqual([messages.clusterIDKept]);
+    expect((await ground.api.patch(`${clustersPath}/etcd/status`, { status })).status).toBe(200);
+    expect((await ground.api.patch(`${clustersPath}/etcd/status`, { status: { clusterID: '1' } })).status).toBe(200);
+    const again = await ground.api.patch(`${clustersPath}/etcd/status`, { status: { clusterID: '2' } });
+    expect(validationMessages(again)).toEqual([messages.clusterIDKept]);
   });
 
   test.each(kept)('%s is refused', async (_, status, sentence) => {
     const before = await ground.stored();
-    const answer = await ground.api.patch(`${clusters}/etcd/status`, { status });
-    expect([answer.status, told(answer)]).toEqual([422, [sentence]]);
+    const answer = await ground.api.patch(`${clustersPath}/etcd/status`, { status });
+    expect([answer.status, validationMessages(answer)]).toEqual([422, [sentence]]);
     expect(await ground.stored()).toEqual(before);
   });
 
   test('a status that is dropped as a whole is refused', async () => {
     const { status: _, ...rest } = await ground.stored();
-    const answer = await ground.api.replace(`${clusters}/etcd/status`, rest);
+    const answer = await ground.api.replace(`${clustersPath}/etcd/status`, rest);
     expect([answer.status, answer.causes.length > 0]).toEqual([422, true]);
   });
 
   test('everything else is reported freely, unknown roles and plans too', async () => {
     const sinceTime = '2026-01-01T00:00:00Z';
-    const answer = await ground.api.patch(`${clusters}/etcd/status?${strict}`, {
+    const answer = await ground.api.patch(`${clustersPath}/etcd/status?${strictValidation}`, {
       status: {
         observedGeneration: 1,
         members: [{ name: 'etcd-abcde', role: 'witness', healthy: true, dbSize: '25Mi', sinceTime }],
@@ -251,8 +262,8 @@ describe('status', () => {
   });
 
   test('the scale subresource shows size and selector', async () => {
-    await ground.report({ size: 3, selector: 'etcdoperator.dev/cluster=etcd' });
-    const { status } = (await ground.api.get(`${clusters}/etcd/scale`)).object;
+    await ground.patchStatus({ size: 3, selector: 'etcdoperator.dev/cluster=etcd' });
+    const { status } = (await ground.api.get(`${clustersPath}/etcd/scale`)).object;
     expect(status).toEqual({ replicas: 3, selector: 'etcdoperator.dev/cluster=etcd' });
   });
 });
@@ -270,7 +281,7 @@ describe('an object that an older CRD let through', () => {
   });
   const bucket = (name: string) => ({ backup: { destination: { type: 'S3', s3: { bucket: name } } } });
   /** The stored value, another wrong value, a right one, and the refusal. */
-  const cases: readonly (readonly [string, Written, Written, Written, string])[] = [
+  const cases: readonly (readonly [string, RawSpec, RawSpec, RawSpec, string])[] = [
     ['an even size', { size: 2 }, { size: 4 }, { size: 5 }, messages.size],
     ['an early patch', version('3.4.3'), version('3.4.4'), version('3.4.31'), tooOld('3.4.4')],
     ['a tiny volume', volume('8'), volume('9'), volume('8Gi'), messages.storageSize],
@@ -291,15 +302,17 @@ describe('an object that an older CRD let through', () => {
 
   test.each(cases)('with %s is still reported on, and can be mended', async (_, stored, wrong, right, refusal) => {
     await ground.install(withoutRules(etcdClusterCrd()));
-    const created = await eventually(() => ground.create(stored), 201);
+    const created = await retryUntilStatus(() => ground.create(stored), 201);
     await ground.install(etcdClusterCrd());
     expect(created.message).toBe('');
     // The API server uses the old rules for another moment.
-    expect(told(await eventually(() => ground.create(stored, 'new', 'dryRun=All'), 422))).toEqual([refusal]);
-    expect((await ground.report({ observedGeneration: 1, bootstrap: bootstrap('3.6.16') })).message).toBe('');
-    expect((await ground.change({ paused: true })).message).toBe('');
-    expect(told(await ground.change(wrong))).toEqual([refusal]);
-    expect((await ground.change(right)).message).toBe('');
+    expect(validationMessages(await retryUntilStatus(() => ground.create(stored, 'new', 'dryRun=All'), 422))).toEqual([
+      refusal,
+    ]);
+    expect((await ground.patchStatus({ observedGeneration: 1, bootstrap: bootstrap('3.6.16') })).message).toBe('');
+    expect((await ground.patchSpec({ paused: true })).message).toBe('');
+    expect(validationMessages(await ground.patchSpec(wrong))).toEqual([refusal]);
+    expect((await ground.patchSpec(right)).message).toBe('');
   });
 });
 

@@ -7,20 +7,26 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { apiVersion } from '../../../src/crd/kinds.ts';
 import { messages } from '../../../src/crd/schema/messages.ts';
-import { paths, startCrdGround, strict, told, type CrdGround } from '../../support/environments/crd.ts';
+import {
+  pathsByKind,
+  startCrdTestEnv,
+  strictValidation,
+  validationMessages,
+  type CrdTestEnv,
+} from '../../support/environments/crd.ts';
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
 }, 600_000);
 afterAll(() => ground.stop());
 
-const operations = paths['EtcdOperation'] ?? '';
+const operations = pathsByKind['EtcdOperation'] ?? '';
 
 function create(more: object, metadata: object = { generateName: 'check-' }) {
   const spec = { clusterName: 'etcd', type: 'CheckPerformance', ...more };
-  return ground.api.create(`${operations}?${strict}`, { apiVersion, kind: 'EtcdOperation', metadata, spec });
+  return ground.api.create(`${operations}?${strictValidation}`, { apiVersion, kind: 'EtcdOperation', metadata, spec });
 }
 
 const both = ['StopLeader', 'KillLeader'];
@@ -38,13 +44,13 @@ test.each([
   [{ check: { duration: '60', faults: both } }, [messages.checkDuration]],
   [{ type: 'Restart', check: {} }, [messages.operationCheck]],
 ])('%j', async (spec, sentences) => {
-  expect(told(await create(spec))).toEqual(sentences);
+  expect(validationMessages(await create(spec))).toEqual(sentences);
 });
 
 test('a test that runs gets no other fault, and loses none', async () => {
   await create({ check: { faults: ['StopLeader'] } }, { name: 'kept' });
   for (const check of [{ faults: both }, null])
-    expect(told(await ground.api.patch(`${operations}/kept`, { spec: { check } }))).toEqual([
+    expect(validationMessages(await ground.api.patch(`${operations}/kept`, { spec: { check } }))).toEqual([
       messages.operationTaskKept,
     ]);
 });

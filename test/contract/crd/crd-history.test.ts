@@ -6,12 +6,12 @@
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { messages } from '../../../src/crd/schema/messages.ts';
-import { startCrdGround, told, type CrdGround } from '../../support/environments/crd.ts';
+import { startCrdTestEnv, validationMessages, type CrdTestEnv } from '../../support/environments/crd.ts';
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
 }, 600_000);
 afterAll(() => ground.stop());
 beforeEach(() => ground.clear());
@@ -38,19 +38,21 @@ test.each([
   [{ keep: '0s' }, [messages.historyKeep]],
   [{ keep: '3 days' }, [messages.historyKeep]],
 ])('%j', async (history, sentences) => {
-  expect(told(await ground.create({ backup: { destination, history } }))).toEqual(sentences);
+  expect(validationMessages(await ground.create({ backup: { destination, history } }))).toEqual(sentences);
 });
 
 test('a history needs a destination, also later', async () => {
-  expect(told(await ground.create({ backup: { history: {} } }))).toEqual([messages.historyDestination]);
+  expect(validationMessages(await ground.create({ backup: { history: {} } }))).toEqual([messages.historyDestination]);
   await ground.create({ backup: { destination, history: {} } });
-  expect(told(await ground.change({ backup: { destination: null } }))).toEqual([messages.historyDestination]);
-  expect((await ground.change({ backup: { destination: null, history: null } })).status).toBe(200);
+  expect(validationMessages(await ground.patchSpec({ backup: { destination: null } }))).toEqual([
+    messages.historyDestination,
+  ]);
+  expect((await ground.patchSpec({ backup: { destination: null, history: null } })).status).toBe(200);
 });
 
 test('the status takes an open interruption, and a cause of a later operator', async () => {
   await ground.create({ backup: { destination, history: {} } });
   const [from, until] = ['2026-01-01T10:00:00Z', '2026-01-01T11:00:00Z'];
   const backup = { from, until, interruptions: [{ from: until, cause: 'Novel' }], lateSpans: [{ from, until }] };
-  expect((await ground.report({ backup })).status).toBe(200);
+  expect((await ground.patchStatus({ backup })).status).toBe(200);
 });

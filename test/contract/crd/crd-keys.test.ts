@@ -6,44 +6,50 @@
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { messages } from '../../../src/crd/schema/messages.ts';
-import type { Written } from '../../support/builders/cluster-specs.ts';
-import { operations, startCrdGround, strict, told, type CrdGround } from '../../support/environments/crd.ts';
-import { changes, outcome } from '../../support/builders/outcomes.ts';
+import type { RawSpec } from '../../support/builders/cluster-specs.ts';
+import {
+  operationsPath,
+  startCrdTestEnv,
+  strictValidation,
+  validationMessages,
+  type CrdTestEnv,
+} from '../../support/environments/crd.ts';
+import { changes, restoreKeysOutcome } from '../../support/builders/outcomes.ts';
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
 }, 600_000);
 afterAll(() => ground.stop());
 beforeEach(() => ground.clear());
 
-const restoring = (more: Written = {}): Written => ({
+const restoring = (more: RawSpec = {}): RawSpec => ({
   type: 'RestoreKeys',
   clusterID: 'cafe',
   restoreKeys: { prefix: '/shop/', target: 'Time', time: '2026-01-31T10:14:59+01:00', ...more },
 });
 
-const create = (spec: Written) =>
-  ground.api.create(`${operations}?${strict}`, {
+const create = (spec: RawSpec) =>
+  ground.api.create(`${operationsPath}?${strictValidation}`, {
     apiVersion: 'etcdoperator.dev/v1alpha1',
     kind: 'EtcdOperation',
     metadata: { name: 'now' },
     spec: { clusterName: 'etcd', ...spec },
   });
 
-test.each<[string, Written]>([
+test.each<[string, RawSpec]>([
   ['a prefix', restoring({ overwrite: true, previewRevision: 2 ** 40 })],
   ['a key', restoring({ prefix: undefined, key: '/a', target: 'Revision', time: undefined, revision: 2 ** 40 })],
   ['a list', { type: 'ListChanges', listChanges: { key: '/a' } }],
 ])('%s is taken, with its status', async (_, spec) => {
   await create(spec);
-  const status = { observedGeneration: 1, preview: outcome, restored: outcome, changes };
-  await ground.api.patch(`${operations}/now/status?${strict}`, { status });
-  expect((await ground.api.get(`${operations}/now`)).object).toMatchObject({ status });
+  const status = { observedGeneration: 1, preview: restoreKeysOutcome, restored: restoreKeysOutcome, changes };
+  await ground.api.patch(`${operationsPath}/now/status?${strictValidation}`, { status });
+  expect((await ground.api.get(`${operationsPath}/now`)).object).toMatchObject({ status });
 });
 
-test.each<[string, Written, string]>([
+test.each<[string, RawSpec, string]>([
   ['an empty prefix', restoring({ prefix: '' }), messages.keysEmptyPrefix],
   ['no prefix', restoring({ prefix: undefined }), messages.keysChoice],
   ['a prefix and a key', restoring({ key: '/a' }), messages.keysChoice],
@@ -52,11 +58,13 @@ test.each<[string, Written, string]>([
   ['keys for another type', { ...restoring(), type: 'Switch' }, messages.operationKeys],
   ['a list without its field', { type: 'ListChanges' }, messages.operationKeys],
 ])('%s is refused', async (_, spec, message) => {
-  expect(told(await create(spec))).toContain(message);
+  expect(validationMessages(await create(spec))).toContain(message);
 });
 
 test('a dry run cannot become a restore', async () => {
   await create(restoring({ dryRun: true }));
-  const answer = await ground.api.patch(`${operations}/now?${strict}`, { spec: { restoreKeys: { dryRun: false } } });
-  expect(told(answer)).toContain(messages.operationTaskKept);
+  const answer = await ground.api.patch(`${operationsPath}/now?${strictValidation}`, {
+    spec: { restoreKeys: { dryRun: false } },
+  });
+  expect(validationMessages(answer)).toContain(messages.operationTaskKept);
 });

@@ -7,48 +7,48 @@
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { messages } from '../../../src/crd/schema/messages.ts';
-import type { Written } from '../../support/builders/cluster-specs.ts';
+import type { RawSpec } from '../../support/builders/cluster-specs.ts';
 import {
-  definitions,
-  operations,
-  startCrdGround,
-  strict,
-  told,
-  type CrdGround,
+  crdsPath,
+  operationsPath,
+  startCrdTestEnv,
+  strictValidation,
+  validationMessages,
+  type CrdTestEnv,
 } from '../../support/environments/crd.ts';
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
 }, 600_000);
 afterAll(() => ground.stop());
 beforeEach(() => ground.clear());
 
-const restart: Written = { clusterName: 'etcd', type: 'Restart' };
+const restart: RawSpec = { clusterName: 'etcd', type: 'Restart' };
 
-const restore: Written = {
+const restore: RawSpec = {
   clusterName: 'etcd',
   type: 'Restore',
   clusterID: 'cafe',
   restore: { source: 'Snapshot', snapshotName: 'nightly' },
 };
 
-const replacement: Written = { clusterName: 'etcd', type: 'ReplaceMember', clusterID: 'cafe', member: 'etcd-abcde' };
+const replacement: RawSpec = { clusterName: 'etcd', type: 'ReplaceMember', clusterID: 'cafe', member: 'etcd-abcde' };
 
-const create = (spec: Written, name = 'now') =>
-  ground.api.create(`${operations}?${strict}`, {
+const create = (spec: RawSpec, name = 'now') =>
+  ground.api.create(`${operationsPath}?${strictValidation}`, {
     apiVersion: 'etcdoperator.dev/v1alpha1',
     kind: 'EtcdOperation',
     metadata: { name },
     spec,
   });
-const change = (spec: Written) => ground.api.patch(`${operations}/now?${strict}`, { spec });
-const report = (status: Written) => ground.api.patch(`${operations}/now/status?${strict}`, { status });
-const stored = async () => (await ground.api.get(`${operations}/now`)).object;
+const change = (spec: RawSpec) => ground.api.patch(`${operationsPath}/now?${strictValidation}`, { spec });
+const report = (status: RawSpec) => ground.api.patch(`${operationsPath}/now/status?${strictValidation}`, { status });
+const stored = async () => (await ground.api.get(`${operationsPath}/now`)).object;
 
 test('the definition is established with nothing to complain of', async () => {
-  const { object } = await ground.api.get(`${definitions}/etcdoperations.etcdoperator.dev`);
+  const { object } = await ground.api.get(`${crdsPath}/etcdoperations.etcdoperator.dev`);
   const { status }: { status: { conditions: { type: string; status: string }[]; acceptedNames: object } } = JSON.parse(
     JSON.stringify(object),
   );
@@ -60,13 +60,13 @@ test('the definition is established with nothing to complain of', async () => {
 });
 
 describe('taken', () => {
-  test.each<[string, Written]>([
+  test.each<[string, RawSpec]>([
     ['a restart', restart],
     ['one that ignores windows', { ...restart, ignoreWindow: true }],
     ['a restore in place', restore],
     ['a comparison', { clusterName: 'etcd', type: 'CheckIntegrity' }],
     ['a replacement', replacement],
-    ...['1s', '90m', '24h'].map((ttl): [string, Written] => [`kept for ${ttl}`, { ...restart, ttlAfterFinished: ttl }]),
+    ...['1s', '90m', '24h'].map((ttl): [string, RawSpec] => [`kept for ${ttl}`, { ...restart, ttlAfterFinished: ttl }]),
   ])('%s, with its defaults', async (_, spec) => {
     const answer = await create(spec);
     expect([answer.status, answer.message]).toEqual([201, '']);
@@ -82,7 +82,7 @@ describe('taken', () => {
 });
 
 describe('refused', () => {
-  test.each<[string, Written, readonly string[]]>([
+  test.each<[string, RawSpec, readonly string[]]>([
     ['no cluster', { type: 'Restart' }, []],
     ['no type', { clusterName: 'etcd' }, []],
     ['a type that is not there yet', { ...restart, type: 'Compact' }, []],
@@ -100,7 +100,7 @@ describe('refused', () => {
     ],
     ['a name that no cluster can have', { ...restart, clusterName: 'Etcd' }, [messages.operationCluster]],
     ['the cluster of another namespace', { ...restart, clusterName: 'other/etcd' }, [messages.operationCluster]],
-    ...['', '0s', '10'].map((ttl): [string, Written, readonly string[]] => [
+    ...['', '0s', '10'].map((ttl): [string, RawSpec, readonly string[]] => [
       `kept for "${ttl}"`,
       { ...restart, ttlAfterFinished: ttl },
       [messages.operationTtl],
@@ -108,8 +108,8 @@ describe('refused', () => {
   ])('%s', async (_, spec, says) => {
     const answer = await create(spec);
     expect(answer.status).toBe(422);
-    if (says.length > 0) expect(told(answer)).toEqual(says);
-    expect((await ground.api.get(`${operations}/now`)).status).toBe(404);
+    if (says.length > 0) expect(validationMessages(answer)).toEqual(says);
+    expect((await ground.api.get(`${operationsPath}/now`)).status).toBe(404);
   });
 
   test('an unknown field', async () => {
@@ -117,31 +117,31 @@ describe('refused', () => {
   });
 
   test('a longer name', async () => {
-    expect(told(await create(restart, 'a'.repeat(64)))).toEqual([messages.operationName]);
+    expect(validationMessages(await create(restart, 'a'.repeat(64)))).toEqual([messages.operationName]);
   });
 });
 
 describe('what was asked for', () => {
-  test.each<[string, Written]>([
+  test.each<[string, RawSpec]>([
     ['cluster', { clusterName: 'other' }],
     ['windows', { ignoreWindow: true }],
     ['windows, left out', { ignoreWindow: null, clusterName: 'other' }],
   ])('is kept: %s', async (_, spec) => {
     await create(restart);
-    expect(told(await change(spec))).toEqual([messages.operationKept]);
+    expect(validationMessages(await change(spec))).toEqual([messages.operationKept]);
   });
 
-  test.each<[string, Written]>([
+  test.each<[string, RawSpec]>([
     ['cluster ID', { clusterID: 'beef' }],
     ['snapshot', { restore: { snapshotName: 'other' } }],
   ])('is kept in a restore: %s', async (_, spec) => {
     await create(restore);
-    expect(told(await change(spec))).toEqual([messages.operationTaskKept]);
+    expect(validationMessages(await change(spec))).toEqual([messages.operationTaskKept]);
   });
 
   test('is kept in a replacement: member', async () => {
     await create(replacement);
-    expect(told(await change({ member: 'etcd-other' }))).toEqual([messages.operationTaskKept]);
+    expect(validationMessages(await change({ member: 'etcd-other' }))).toEqual([messages.operationTaskKept]);
   });
 
   test('but for how long it is kept', async () => {
@@ -159,7 +159,7 @@ describe('what was done', () => {
     expect((await report({ observedGeneration: 1 })).status).toBe(200);
     expect((await report(done)).status).toBe(200);
     for (const completionTime of [null, '2026-01-01T00:00:01Z'])
-      expect(told(await report({ completionTime }))).toEqual([messages.completionKept]);
+      expect(validationMessages(await report({ completionTime }))).toEqual([messages.completionKept]);
     expect((await report({ observedGeneration: 2 })).status).toBe(200);
     expect((await stored())['status']).toEqual({ ...done, observedGeneration: 2 });
   });

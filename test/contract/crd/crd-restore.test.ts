@@ -6,25 +6,31 @@
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { messages } from '../../../src/crd/schema/messages.ts';
-import type { Written } from '../../support/builders/cluster-specs.ts';
-import { operations, startCrdGround, strict, told, type CrdGround } from '../../support/environments/crd.ts';
+import type { RawSpec } from '../../support/builders/cluster-specs.ts';
+import {
+  operationsPath,
+  startCrdTestEnv,
+  strictValidation,
+  validationMessages,
+  type CrdTestEnv,
+} from '../../support/environments/crd.ts';
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 beforeAll(async () => {
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
 }, 120_000);
 afterEach(() => ground.clear());
 afterAll(() => ground.stop());
 
 const snapshot = { source: 'Snapshot', snapshotName: 'nightly' };
 const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } };
-const at = (location: Written): Written => ({ source: 'Location', location: { destination, ...location } });
+const at = (location: RawSpec): RawSpec => ({ source: 'Location', location: { destination, ...location } });
 const cluster = { namespace: 'prod', name: 'etcd' };
 
 const creators = {
-  EtcdCluster: (restore: Written) => ground.create({ size: 1, bootstrap: { restore } }),
-  EtcdOperation: (restore: Written) =>
-    ground.api.create(`${operations}?${strict}&dryRun=All`, {
+  EtcdCluster: (restore: RawSpec) => ground.create({ size: 1, bootstrap: { restore } }),
+  EtcdOperation: (restore: RawSpec) =>
+    ground.api.create(`${operationsPath}?${strictValidation}&dryRun=All`, {
       apiVersion: 'etcdoperator.dev/v1alpha1',
       kind: 'EtcdOperation',
       metadata: { name: 'back' },
@@ -33,7 +39,7 @@ const creators = {
 };
 
 describe.each(Object.entries(creators))('%s', (_, create) => {
-  test.each<Written>([
+  test.each<RawSpec>([
     snapshot,
     { ...snapshot, target: 'Snapshot' },
     { source: 'Schedule', scheduleName: 'nightly', target: 'Newest' },
@@ -47,7 +53,7 @@ describe.each(Object.entries(creators))('%s', (_, create) => {
     expect(spec.restore ?? spec.bootstrap.restore).toEqual(restore);
   });
 
-  test.each<[Written, string]>([
+  test.each<[RawSpec, string]>([
     [{ ...snapshot, time: '2026-01-31T10:14:59Z' }, messages.restoreTarget],
     [{ ...snapshot, target: 'Time' }, messages.restoreTarget],
     [{ ...snapshot, target: 'Revision' }, messages.restoreTarget],
@@ -65,7 +71,7 @@ describe.each(Object.entries(creators))('%s', (_, create) => {
   });
 });
 
-test.each<[keyof typeof creators, Written, number]>([
+test.each<[keyof typeof creators, RawSpec, number]>([
   ['EtcdOperation', { target: 'Newest', revisionJump: 0 }, 422],
   ['EtcdOperation', { target: 'Revision', revision: 5, revisionJump: 1 }, 422],
   ['EtcdOperation', { target: 'Snapshot', revisionJump: 0 }, 201],
@@ -79,16 +85,18 @@ test.each<[keyof typeof creators, Written, number]>([
   });
 });
 
-test.each<Written>([snapshot, { ...snapshot, target: 'Time', time: '2026-01-31T10:14:59Z' }])(
+test.each<RawSpec>([snapshot, { ...snapshot, target: 'Time', time: '2026-01-31T10:14:59Z' }])(
   'a cluster that has started with %j can be applied again, but gets no other moment',
   async (restore) => {
     await creators.EtcdCluster(restore);
     const storage = { medium: 'Disk', size: '4Gi' };
     const reached = { revision: '7000000123', time: '2026-01-31T10:14:59Z', readTime: '2026-02-01T00:00:00Z' };
     const first = { token: 't', version: '3.6.16', size: 1, members: ['etcd-aaaaa'], storage, restore, reached };
-    expect((await ground.report({ bootstrap: { ...first, startTime: reached.readTime } })).message).toBe('');
-    expect((await ground.change({ size: 3, bootstrap: { restore } })).message).toBe('');
+    expect((await ground.patchStatus({ bootstrap: { ...first, startTime: reached.readTime } })).message).toBe('');
+    expect((await ground.patchSpec({ size: 3, bootstrap: { restore } })).message).toBe('');
     const other = { target: 'Time', time: '2026-01-31T10:15:00Z' };
-    expect(told(await ground.change({ bootstrap: { restore: other } }))).toEqual([messages.restoreKept]);
+    expect(validationMessages(await ground.patchSpec({ bootstrap: { restore: other } }))).toEqual([
+      messages.restoreKept,
+    ]);
   },
 );

@@ -7,31 +7,38 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import type { EtcdSnapshotSchedule } from '../../../src/crd/schema/etcdsnapshotschedule.ts';
 import { messages } from '../../../src/crd/schema/messages.ts';
-import { snapshotOf } from '../../../src/controllers/schedule/snapshot-of.ts';
-import type { Written } from '../../support/builders/cluster-specs.ts';
-import { schedules, snapshots, startCrdGround, strict, told, type CrdGround } from '../../support/environments/crd.ts';
+import { buildScheduledSnapshot } from '../../../src/controllers/schedule/snapshot-of.ts';
+import type { RawSpec } from '../../support/builders/cluster-specs.ts';
+import {
+  schedulesPath,
+  snapshotsPath,
+  startCrdTestEnv,
+  strictValidation,
+  validationMessages,
+  type CrdTestEnv,
+} from '../../support/environments/crd.ts';
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
 }, 600_000);
 afterAll(() => ground.stop());
 beforeEach(() => ground.clear());
 
 const apiVersion = 'etcdoperator.dev/v1alpha1';
-const create = (spec: Written, name = 'nightly') =>
-  ground.api.create(`${schedules}?${strict}`, {
+const create = (spec: RawSpec, name = 'nightly') =>
+  ground.api.create(`${schedulesPath}?${strictValidation}`, {
     apiVersion,
     kind: 'EtcdSnapshotSchedule',
     metadata: { name },
     spec: { clusterName: 'etcd', schedule: '0 2 * * *', ...spec },
   });
-const change = (spec: Written) => ground.api.patch(`${schedules}/nightly?${strict}`, { spec });
+const change = (spec: RawSpec) => ground.api.patch(`${schedulesPath}/nightly?${strictValidation}`, { spec });
 
 test('a schedule gets its defaults, and data is deleted with its snapshots', async () => {
   expect((await create({})).message).toBe('');
-  const { object } = await ground.api.get(`${schedules}/nightly`);
+  const { object } = await ground.api.get(`${schedulesPath}/nightly`);
   expect(object).toMatchObject({
     spec: {
       suspend: false,
@@ -49,16 +56,20 @@ test('the API server takes the snapshots of a schedule, also with the longest na
   const template = { labels: { team: 'a' }, spec: { verify: 'None' } };
   expect((await create({ template }, name)).message).toBe('');
   const schedule: EtcdSnapshotSchedule = JSON.parse(
-    JSON.stringify((await ground.api.get(`${schedules}/${name}`)).object),
+    JSON.stringify((await ground.api.get(`${schedulesPath}/${name}`)).object),
   );
-  const snapshot = { apiVersion, kind: 'EtcdSnapshot', ...snapshotOf(schedule, Date.parse('2026-01-02T02:00:00Z')) };
-  const answer = await ground.api.create(`${snapshots}?${strict}`, snapshot);
+  const snapshot = {
+    apiVersion,
+    kind: 'EtcdSnapshot',
+    ...buildScheduledSnapshot(schedule, Date.parse('2026-01-02T02:00:00Z')),
+  };
+  const answer = await ground.api.create(`${snapshotsPath}?${strictValidation}`, snapshot);
   expect([answer.status, answer.message]).toEqual([201, '']);
   expect(answer.object['spec']).toMatchObject({ clusterName: 'etcd', verify: 'None', deletionPolicy: 'Delete' });
 });
 
 describe('taken', () => {
-  test.each<[string, Written]>([
+  test.each<[string, RawSpec]>([
     ['a retention', { retention: { last: 3, hourly: 24, daily: 7, weekly: 4, monthly: 12, maxAge: '8760h' } }],
     ['a time zone', { timeZone: 'Europe/Berlin' }],
     ['a destination', { template: { spec: { destination: { type: 'S3', s3: { bucket: 'backups' } } } } }],
@@ -71,7 +82,7 @@ describe('taken', () => {
 });
 
 describe('refused', () => {
-  test.each<[string, Written, string]>([
+  test.each<[string, RawSpec, string]>([
     ['four fields', { schedule: '0 2 * *' }, messages.scheduleForm],
     ['an unknown time zone', { timeZone: 'Europe/Atlantis' }, messages.scheduleTimeZone],
     ['a deadline without a unit', { startingDeadline: '600' }, messages.startingDeadline],
@@ -82,7 +93,7 @@ describe('refused', () => {
     ],
   ])('%s', async (_, spec, says) => {
     const answer = await create(spec);
-    expect([answer.status, told(answer)]).toEqual([422, [says]]);
+    expect([answer.status, validationMessages(answer)]).toEqual([422, [says]]);
   });
 
   test('a retention of no snapshots', async () => {
@@ -90,6 +101,6 @@ describe('refused', () => {
   });
 
   test('a name of 43 characters', async () => {
-    expect(told(await create({}, 'a'.repeat(43)))).toEqual([messages.scheduleName]);
+    expect(validationMessages(await create({}, 'a'.repeat(43)))).toEqual([messages.scheduleName]);
   });
 });

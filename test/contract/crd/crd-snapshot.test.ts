@@ -7,31 +7,38 @@
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { messages } from '../../../src/crd/schema/messages.ts';
-import type { Written } from '../../support/builders/cluster-specs.ts';
-import { clusters, snapshots, startCrdGround, strict, told, type CrdGround } from '../../support/environments/crd.ts';
+import type { RawSpec } from '../../support/builders/cluster-specs.ts';
+import {
+  clustersPath,
+  snapshotsPath,
+  startCrdTestEnv,
+  strictValidation,
+  validationMessages,
+  type CrdTestEnv,
+} from '../../support/environments/crd.ts';
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
 }, 600_000);
 afterAll(() => ground.stop());
 beforeEach(() => ground.clear());
 
-const create = (spec: Written, name = 'now') =>
-  ground.api.create(`${snapshots}?${strict}`, {
+const create = (spec: RawSpec, name = 'now') =>
+  ground.api.create(`${snapshotsPath}?${strictValidation}`, {
     apiVersion: 'etcdoperator.dev/v1alpha1',
     kind: 'EtcdSnapshot',
     metadata: { name },
     spec: { clusterName: 'etcd', ...spec },
   });
-const change = (spec: Written) => ground.api.patch(`${snapshots}/now?${strict}`, { spec });
-const report = (status: Written) => ground.api.patch(`${snapshots}/now/status?${strict}`, { status });
-const stored = async () => (await ground.api.get(`${snapshots}/now`)).object;
+const change = (spec: RawSpec) => ground.api.patch(`${snapshotsPath}/now?${strictValidation}`, { spec });
+const report = (status: RawSpec) => ground.api.patch(`${snapshotsPath}/now/status?${strictValidation}`, { status });
+const stored = async () => (await ground.api.get(`${snapshotsPath}/now`)).object;
 
 const volume = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } };
 const s3 = { type: 'S3', prefix: 'production/etcd', s3: { bucket: 'backups', endpoint: 'https://minio.example.com' } };
-const s3With = (fields: Written): Written => ({ destination: { ...s3, s3: { ...s3.s3, ...fields } } });
+const s3With = (fields: RawSpec): RawSpec => ({ destination: { ...s3, s3: { ...s3.s3, ...fields } } });
 
 describe('taken', () => {
   test('a snapshot of the cluster alone, with the defaults', async () => {
@@ -49,7 +56,7 @@ describe('taken', () => {
     });
   });
 
-  test.each<[string, Written]>([
+  test.each<[string, RawSpec]>([
     ['a volume', { destination: volume }],
     ['a bucket', { destination: s3, encryption: { recipients: ['age1qqqqqq'] } }],
     [
@@ -59,13 +66,16 @@ describe('taken', () => {
   ])('%s as destination, in a snapshot and in a cluster', async (_, fields) => {
     expect((await create(fields)).message).toBe('');
     const cluster = { apiVersion: 'etcdoperator.dev/v1alpha1', kind: 'EtcdCluster', metadata: { name: 'etcd' } };
-    const answer = await ground.api.create(`${clusters}?${strict}`, { ...cluster, spec: { backup: fields } });
+    const answer = await ground.api.create(`${clustersPath}?${strictValidation}`, {
+      ...cluster,
+      spec: { backup: fields },
+    });
     expect(answer.message).toBe('');
   });
 });
 
 describe('refused', () => {
-  test.each<[string, Written, string]>([
+  test.each<[string, RawSpec, string]>([
     ['details of another store', { destination: { ...volume, type: 'S3' } }, messages.storeDetails],
     [
       'a URL with a user',
@@ -86,12 +96,12 @@ describe('refused', () => {
     ['a timeout without a unit', { timeout: '60' }, messages.snapshotTimeout],
   ])('%s', async (_, spec, says) => {
     const answer = await create(spec);
-    expect([answer.status, told(answer)]).toEqual([422, [says]]);
+    expect([answer.status, validationMessages(answer)]).toEqual([422, [says]]);
   });
 
   test('a name of 64 characters', async () => {
     const answer = await create({}, 'a'.repeat(64));
-    expect([answer.status, told(answer)]).toEqual([422, [messages.snapshotName]]);
+    expect([answer.status, validationMessages(answer)]).toEqual([422, [messages.snapshotName]]);
   });
 });
 
@@ -100,7 +110,7 @@ test('everything can be corrected until the snapshot is complete, and then no lo
   expect((await report({ observedGeneration: 1, result: 'Failed' })).status).toBe(200);
   expect((await change({ clusterName: 'other', destination: volume })).status).toBe(200);
   expect((await report({ observedGeneration: 2, result: 'Succeeded' })).status).toBe(200);
-  expect(told(await change({ clusterName: 'etcd' }))).toEqual([messages.snapshotCluster]);
+  expect(validationMessages(await change({ clusterName: 'etcd' }))).toEqual([messages.snapshotCluster]);
   expect((await change({ deletionPolicy: 'Delete' })).status).toBe(200);
-  expect(told(await report({ result: 'Failed' }))).toEqual([messages.snapshotKept]);
+  expect(validationMessages(await report({ result: 'Failed' }))).toEqual([messages.snapshotKept]);
 });

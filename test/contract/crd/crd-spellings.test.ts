@@ -6,32 +6,39 @@
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { amountForm, messages, tooOld } from '../../../src/crd/schema/messages.ts';
-import { problems } from '../../../src/crd/validate.ts';
-import { isSchedule } from '../../../src/crd/helpers/windows.ts';
+import { validateSpec } from '../../../src/crd/validate.ts';
+import { isValidSchedule } from '../../../src/crd/helpers/windows.ts';
 import { durationMs } from '../../../src/values/duration.ts';
 import { etcdClusterCrd } from '../../../tools/generate/crds.ts';
-import { defaulted, type Written } from '../../support/builders/cluster-specs.ts';
-import { eventually, paths, startCrdGround, strict, told, type CrdGround } from '../../support/environments/crd.ts';
-import { choosing, someDuration, someSchedule } from '../../support/builders/spellings.ts';
+import { defaulted, type RawSpec } from '../../support/builders/cluster-specs.ts';
+import {
+  retryUntilStatus,
+  pathsByKind,
+  startCrdTestEnv,
+  strictValidation,
+  validationMessages,
+  type CrdTestEnv,
+} from '../../support/environments/crd.ts';
+import { seededChooser, randomDuration, randomSchedule } from '../../support/builders/spellings.ts';
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
 }, 600_000);
 afterAll(() => ground.stop());
 beforeEach(() => ground.clear());
 
-type Typed = readonly [kind: string, spec: Written];
+type Typed = readonly [kind: string, spec: RawSpec];
 type Field = (value: unknown) => Typed;
 
-const cluster = (spec: Written): Typed => ['EtcdCluster', spec];
+const cluster = (spec: RawSpec): Typed => ['EtcdCluster', spec];
 const saturdays = { schedule: '0 2 * * 6', duration: '4h' };
-const windows = (...some: readonly Written[]): Written => ({
+const windows = (...some: readonly RawSpec[]): RawSpec => ({
   maintenance: { windows: some.map((changes) => ({ ...saturdays, ...changes })) },
 });
-const window = (changes: Written): Typed => cluster(windows({}, changes));
-const schedule = (spec: Written): Typed => [
+const window = (changes: RawSpec): Typed => cluster(windows({}, changes));
+const schedule = (spec: RawSpec): Typed => [
   'EtcdSnapshotSchedule',
   { clusterName: 'a', schedule: '0 2 * * *', ...spec },
 ];
@@ -39,9 +46,9 @@ const schedule = (spec: Written): Typed => [
 /** The sentences of the API server. If it takes a cluster: those of the operator. */
 async function answerTo([kind, spec]: Typed): Promise<readonly string[]> {
   const object = { apiVersion: 'etcdoperator.dev/v1alpha1', kind, metadata: { name: 'a' }, spec };
-  const answer = await ground.api.create(`${paths[kind] ?? ''}?${strict}&dryRun=All`, object);
-  if (answer.status !== 201) return answer.causes.length > 0 ? told(answer) : [answer.message];
-  return kind === 'EtcdCluster' ? problems(defaulted(spec)).map((problem) => `stored, but: ${problem}`) : [];
+  const answer = await ground.api.create(`${pathsByKind[kind] ?? ''}?${strictValidation}&dryRun=All`, object);
+  if (answer.status !== 201) return answer.causes.length > 0 ? validationMessages(answer) : [answer.message];
+  return kind === 'EtcdCluster' ? validateSpec(defaulted(spec)).map((problem) => `stored, but: ${problem}`) : [];
 }
 
 /** Each field, with its sentence. */
@@ -142,9 +149,9 @@ test('the answer to a word in the wrong case has the right one', async () => {
 });
 
 test('the rules and the operator agree on the length of any duration', async () => {
-  const choose = choosing(2);
+  const choose = seededChooser(2);
   for (let round = 0; round < 300; round += 1) {
-    const [duration, renewBefore] = [someDuration(choose), choose(['1h', '0.5d', '52w', someDuration(choose)])];
+    const [duration, renewBefore] = [randomDuration(choose), choose(['1h', '0.5d', '52w', randomDuration(choose)])];
     const [whole, early] = [durationMs(duration) / 3_600_000, durationMs(renewBefore) / 3_600_000];
     const isRight = whole >= 24 && whole <= 17_520 && early >= 1 && 2 * early <= whole;
     const answer = await answerTo(cluster({ tls: { duration, renewBefore } }));
@@ -153,14 +160,14 @@ test('the rules and the operator agree on the length of any duration', async () 
 }, 120_000);
 
 test('the operator can follow any schedule that is stored', async () => {
-  const choose = choosing(3);
+  const choose = seededChooser(3);
   const stored: string[] = [];
   for (let round = 0; round < 400; round += 1) {
-    const text = someSchedule(choose);
+    const text = randomSchedule(choose);
     if ((await answerTo(schedule({ schedule: text }))).length === 0) stored.push(text);
   }
   expect(stored.length).toBeGreaterThan(200);
-  expect(stored.filter((text) => !isSchedule(text))).toEqual([]);
+  expect(stored.filter((text) => !isValidSchedule(text))).toEqual([]);
 }, 120_000);
 
 test('windows that an earlier CRD has stored hold up neither the status nor other edits', async () => {
@@ -170,15 +177,17 @@ test('windows that an earlier CRD has stored hold up neither the status nor othe
     '"rule":"oldSelf.hasValue() || true"',
   );
   await ground.install(JSON.parse(withoutRules));
-  const created = await eventually(() => ground.create(windows(...stored)), 201);
+  const created = await retryUntilStatus(() => ground.create(windows(...stored)), 201);
   await ground.install(etcdClusterCrd());
   expect(created.message).toBe('');
   // The API server uses the old rules for another moment.
-  await eventually(() => ground.create(windows(...stored), 'new', 'dryRun=All'), 422);
-  expect((await ground.report({ observedGeneration: 1 })).message).toBe('');
-  expect((await ground.change({ size: 5 })).message).toBe('');
-  expect((await ground.change(windows({}, stored[1], { ...stored[0], duration: '1d' }))).message).toBe('');
-  expect(told(await ground.change(windows({ timeZone: 'localtime' })))).toEqual([messages.windowTimeZone]);
-  expect((await ground.change(windows({ timeZone: 'Europe/Berlin' }))).message).toBe('');
-  expect(told(await ground.change(windows(stored[0])))).toEqual([messages.windowTimeZone]);
+  await retryUntilStatus(() => ground.create(windows(...stored), 'new', 'dryRun=All'), 422);
+  expect((await ground.patchStatus({ observedGeneration: 1 })).message).toBe('');
+  expect((await ground.patchSpec({ size: 5 })).message).toBe('');
+  expect((await ground.patchSpec(windows({}, stored[1], { ...stored[0], duration: '1d' }))).message).toBe('');
+  expect(validationMessages(await ground.patchSpec(windows({ timeZone: 'localtime' })))).toEqual([
+    messages.windowTimeZone,
+  ]);
+  expect((await ground.patchSpec(windows({ timeZone: 'Europe/Berlin' }))).message).toBe('');
+  expect(validationMessages(await ground.patchSpec(windows(stored[0])))).toEqual([messages.windowTimeZone]);
 }, 120_000);

@@ -6,19 +6,20 @@
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { messages } from '../../../src/crd/schema/messages.ts';
-import { clusters, startCrdGround, told, type CrdGround } from '../../support/environments/crd.ts';
+import { clustersPath, startCrdTestEnv, validationMessages, type CrdTestEnv } from '../../support/environments/crd.ts';
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
 }, 600_000);
 afterAll(() => ground.stop());
 beforeEach(() => ground.clear());
 
 const urls = ['http://etcd.shop.svc:2379'];
 const standby = { endpoints: { urls } };
-const report = async (status: object) => told(await ground.api.patch(`${clusters}/etcd/status`, { status }));
+const report = async (status: object) =>
+  validationMessages(await ground.api.patch(`${clustersPath}/etcd/status`, { status }));
 
 test('URLs are enough', async () => {
   await ground.create({ standby: { endpoints: { urls, passwordSecret: { name: 'old' } } } });
@@ -38,7 +39,7 @@ test.each([
   [{ urls, passwordSecret: { name: 'shop/etcd' } }, [messages.standbySecret]],
   [{ urls, passwordSecret: { name: 'etcd', key: 'root password' } }, [messages.standbySecret]],
 ])('%j', async (endpoints, sentences) => {
-  expect(told(await ground.create({ standby: { endpoints } }))).toEqual(sentences);
+  expect(validationMessages(await ground.create({ standby: { endpoints } }))).toEqual(sentences);
 });
 
 test.each([
@@ -47,30 +48,30 @@ test.each([
   [{ standby, storage: { medium: 'Memory' } }, messages.standbyMemory],
   [{ standby, bootstrap: { restore: { source: 'Snapshot', snapshotName: 'old' } } }, messages.standbyRestore],
 ])('%j is refused', async (spec, sentence) => {
-  expect(told(await ground.create(spec))).toEqual([sentence]);
+  expect(validationMessages(await ground.create(spec))).toEqual([sentence]);
 });
 
 test('a cluster that exists cannot become a copy', async () => {
   await ground.create({});
-  expect(told(await ground.change({ standby }))).toEqual([messages.standbyAdded]);
+  expect(validationMessages(await ground.patchSpec({ standby }))).toEqual([messages.standbyAdded]);
 });
 
 test('an edit corrects URLs, Secrets and Services', async () => {
   await ground.create({ standby });
   await report({ standby: { phase: 'Following' } });
   const endpoints = { urls: ['https://other:2379'], tlsSecret: 'ca', passwordSecret: { name: 'old' } };
-  expect((await ground.change({ standby: { endpoints, services: ['etcd'] } })).status).toBe(200);
+  expect((await ground.patchSpec({ standby: { endpoints, services: ['etcd'] } })).status).toBe(200);
 });
 
 test('standby can be removed only after the takeover, and never comes back', async () => {
   await ground.create({ standby });
-  expect(told(await ground.change({ standby: null }))).toEqual([messages.standbyRemoved]);
+  expect(validationMessages(await ground.patchSpec({ standby: null }))).toEqual([messages.standbyRemoved]);
   await report({ standby: { phase: 'TakingOver' } });
-  expect(told(await ground.change({ standby: null }))).toEqual([messages.standbyRemoved]);
+  expect(validationMessages(await ground.patchSpec({ standby: null }))).toEqual([messages.standbyRemoved]);
   await report({ standby: { phase: 'TakenOver' } });
-  expect((await ground.change({ standby: null })).status).toBe(200);
+  expect((await ground.patchSpec({ standby: null })).status).toBe(200);
   expect(await report({ standby: null })).toEqual([]);
-  expect(told(await ground.change({ standby }))).toEqual([messages.standbyAdded]);
+  expect(validationMessages(await ground.patchSpec({ standby }))).toEqual([messages.standbyAdded]);
 });
 
 test.each([

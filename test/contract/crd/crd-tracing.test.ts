@@ -6,17 +6,17 @@
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { messages } from '../../../src/crd/schema/messages.ts';
-import { startCrdGround, told, type CrdGround } from '../../support/environments/crd.ts';
+import { startCrdTestEnv, validationMessages, type CrdTestEnv } from '../../support/environments/crd.ts';
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
 }, 600_000);
 afterAll(() => ground.stop());
 beforeEach(() => ground.clear());
 
-const answerTo = async (etcd: object) => told(await ground.create({ etcd }));
+const answerTo = async (etcd: object) => validationMessages(await ground.create({ etcd }));
 const endpoint = 'collector.monitoring:4317';
 
 test.each([endpoint, 'otel:65535', '10.0.0.1:4317', '[fd00::1]:4317', 'Collector.example.com.:443'])(
@@ -41,5 +41,7 @@ test.each([
 test('the flags work in extraArgs, but not beside the field', async () => {
   const extraArgs = { 'experimental-enable-distributed-tracing': 'true' };
   expect(await answerTo({ extraArgs })).toEqual([]);
-  expect(told(await ground.change({ etcd: { tracing: { endpoint } } }))).toEqual([messages.tracingTwice]);
+  expect(validationMessages(await ground.patchSpec({ etcd: { tracing: { endpoint } } }))).toEqual([
+    messages.tracingTwice,
+  ]);
 });

@@ -6,27 +6,33 @@
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { messages } from '../../../src/crd/schema/messages.ts';
-import type { Written } from '../../support/builders/cluster-specs.ts';
-import { startCrdGround, strict, told, users, type CrdGround } from '../../support/environments/crd.ts';
+import type { RawSpec } from '../../support/builders/cluster-specs.ts';
+import {
+  startCrdTestEnv,
+  strictValidation,
+  validationMessages,
+  usersPath,
+  type CrdTestEnv,
+} from '../../support/environments/crd.ts';
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
 }, 600_000);
 afterAll(() => ground.stop());
 beforeEach(() => ground.clear());
 
-const create = (spec: Written, name = 'web') =>
-  ground.api.create(`${users}?${strict}`, {
+const create = (spec: RawSpec, name = 'web') =>
+  ground.api.create(`${usersPath}?${strictValidation}`, {
     apiVersion: 'etcdoperator.dev/v1alpha1',
     kind: 'EtcdUser',
     metadata: { name },
     spec: { cluster: { name: 'etcd' }, ...spec },
   });
-const change = (spec: Written) => ground.api.patch(`${users}/web?${strict}`, { spec });
+const change = (spec: RawSpec) => ground.api.patch(`${usersPath}/web?${strictValidation}`, { spec });
 
-test.each<[Written, string]>([
+test.each<[RawSpec, string]>([
   [{ cluster: { name: 'db/etcd' } }, messages.userCluster],
   [{ cluster: { name: 'etcd', namespace: '' } }, messages.userNamespace],
   [{ name: 'root' }, messages.reservedUser],
@@ -35,27 +41,27 @@ test.each<[Written, string]>([
   [{ permissions: [{ access: 'Read', key: 'b', rangeEnd: 'a' }] }, messages.userPermission],
   [{ secretName: 'Web_etcd' }, messages.userSecret],
 ])('the EtcdUser %j is refused', async (spec, message) => {
-  expect(told(await create(spec))).toEqual([message]);
+  expect(validationMessages(await create(spec))).toEqual([message]);
 });
 
 test('the name of an EtcdUser has at most 63 characters', async () => {
-  expect(told(await create({}, 'a'.repeat(64)))).toEqual([messages.userObjectName]);
+  expect(validationMessages(await create({}, 'a'.repeat(64)))).toEqual([messages.userObjectName]);
 });
 
 test('the login can change until the status has it', async () => {
   await create({ login: 'Certificate' });
-  expect(told(await change({ login: 'Password' }))).toEqual([]);
-  await ground.api.patch(`${users}/web/status?${strict}`, { status: { login: 'Password' } });
-  expect(told(await change({ login: 'Certificate' }))).toEqual([messages.loginKept]);
-  expect(told(await change({ login: null }))).toEqual([]);
+  expect(validationMessages(await change({ login: 'Password' }))).toEqual([]);
+  await ground.api.patch(`${usersPath}/web/status?${strictValidation}`, { status: { login: 'Password' } });
+  expect(validationMessages(await change({ login: 'Certificate' }))).toEqual([messages.loginKept]);
+  expect(validationMessages(await change({ login: null }))).toEqual([]);
 });
 
-const delegating = (delegation: Written, enabled = true): Written => ({
+const delegating = (delegation: RawSpec, enabled = true): RawSpec => ({
   tls: { client: { mode: 'Require' } },
   auth: { enabled, delegations: [{ namespaces: ['shop', 'team-*', '*'], prefix: '/{namespace}/', ...delegation }] },
 });
 
-test.each<[Written, string]>([
+test.each<[RawSpec, string]>([
   [delegating({ prefix: '' }), messages.delegatedEverything],
   [delegating({ prefix: '/{Namespace}/' }), messages.delegatedPlaceholder],
   [delegating({ prefix: '/{{ namespace }}/' }), messages.delegatedPlaceholder],
@@ -70,10 +76,12 @@ test.each<[Written, string]>([
   ],
   [{ auth: { users: [{ name: '_operator' }] } }, messages.operatorUser],
 ])('the cluster %j is refused', async (spec, message) => {
-  expect(told(await ground.create(spec))).toEqual([message]);
+  expect(validationMessages(await ground.create(spec))).toEqual([message]);
 });
 
 test('while delegations exist, authentication stays on', async () => {
-  expect(told(await ground.create(delegating({})))).toEqual([]);
-  expect(told(await ground.change({ auth: { enabled: false } }))).toEqual([messages.delegationsNeedAuth]);
+  expect(validationMessages(await ground.create(delegating({})))).toEqual([]);
+  expect(validationMessages(await ground.patchSpec({ auth: { enabled: false } }))).toEqual([
+    messages.delegationsNeedAuth,
+  ]);
 });

@@ -7,25 +7,31 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { messages } from '../../../src/crd/schema/messages.ts';
-import { problems } from '../../../src/crd/validate.ts';
+import { validateSpec } from '../../../src/crd/validate.ts';
 import { etcdClusterCrd } from '../../../tools/generate/crds.ts';
-import { accepted, defaulted, numbers, onlyRefusedByOperator, refused } from '../../support/builders/cluster-specs.ts';
 import {
-  clusters,
-  definition,
-  paths,
-  startCrdGround,
-  strict,
-  told,
-  type CrdGround,
+  acceptedSpecs,
+  defaulted,
+  numericQuantitySpecs,
+  onlyRefusedByOperator,
+  refusedSpecs,
+} from '../../support/builders/cluster-specs.ts';
+import {
+  clustersPath,
+  clusterCrdPath,
+  pathsByKind,
+  startCrdTestEnv,
+  strictValidation,
+  validationMessages,
+  type CrdTestEnv,
 } from '../../support/environments/crd.ts';
-import { documents } from '../../support/install-objects.ts';
+import { parseManifests } from '../../support/install-objects.ts';
 import { releasedText } from '../../support/released.ts';
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
 }, 600_000);
 afterAll(() => ground.stop());
 beforeEach(() => ground.clear());
@@ -33,15 +39,15 @@ beforeEach(() => ground.clear());
 describe('the definition', () => {
   test.each(['create', 'apply'])('keeps every rule through %s', async (verb) => {
     if (verb === 'apply') {
-      const path = `${definition}?fieldManager=test&force=true`;
+      const path = `${clusterCrdPath}?fieldManager=test&force=true`;
       expect((await ground.api.patch(path, etcdClusterCrd(), 'apply-patch')).status).toBe(200);
     }
-    expect(schemaOf((await ground.api.get(definition)).object)).toEqual(schemaOf(etcdClusterCrd()));
+    expect(schemaOf((await ground.api.get(clusterCrdPath)).object)).toEqual(schemaOf(etcdClusterCrd()));
   });
 
   test('is established with nothing to complain of', async () => {
     const { status }: { status: { conditions: { type: string; status: string; message: string }[] } } = JSON.parse(
-      JSON.stringify((await ground.api.get(definition)).object),
+      JSON.stringify((await ground.api.get(clusterCrdPath)).object),
     );
     const found = Object.fromEntries(status.conditions.map((condition) => [condition.type, condition.status]));
     expect(found).toEqual({ NamesAccepted: 'True', Established: 'True' });
@@ -49,13 +55,13 @@ describe('the definition', () => {
 });
 
 describe('good input', () => {
-  test.each(accepted)('takes $title and fills in the defaults', async ({ spec }) => {
-    const answer = await ground.create(spec, 'etcd', `${strict}&dryRun=All`);
+  test.each(acceptedSpecs)('takes $title and fills in the defaults', async ({ spec }) => {
+    const answer = await ground.create(spec, 'etcd', `${strictValidation}&dryRun=All`);
     expect([answer.status, answer.message]).toEqual([201, '']);
     expect(answer.object['spec']).toEqual(defaulted(spec));
   });
 
-  test.each(numbers)('takes the numbers in %j, and keeps them', async (spec) => {
+  test.each(numericQuantitySpecs)('takes the numbers in %j, and keeps them', async (spec) => {
     const answer = await ground.create(spec);
     expect([answer.status, answer.message]).toEqual([201, '']);
     expect(answer.object['spec']).toMatchObject(spec);
@@ -71,41 +77,44 @@ describe('good input', () => {
     const names = await readdir(folder);
     expect(names.length).toBeGreaterThan(3);
     for (const name of names) {
-      for (const object of documents(await readFile(new URL(name, folder), 'utf8'))) {
-        expect([name, (await ground.api.create(`${paths[object.kind] ?? ''}?${strict}`, object)).message]).toEqual([
+      for (const object of parseManifests(await readFile(new URL(name, folder), 'utf8'))) {
+        expect([
           name,
-          '',
-        ]);
+          (await ground.api.create(`${pathsByKind[object.kind] ?? ''}?${strictValidation}`, object)).message,
+        ]).toEqual([name, '']);
       }
     }
   });
 
-  test.each(documents(releasedText('samples.yaml')))(
+  test.each(parseManifests(releasedText('samples.yaml')))(
     'the sample $kind $metadata.name of 0.1.0 is taken',
     async (sample) => {
-      const { message, object } = await ground.api.create(`${paths[sample.kind] ?? ''}?${strict}`, sample);
+      const { message, object } = await ground.api.create(
+        `${pathsByKind[sample.kind] ?? ''}?${strictValidation}`,
+        sample,
+      );
       expect(message).toBe('');
       // The operator has checks of its own.
-      expect(sample.kind === 'EtcdCluster' ? problems(Object(object['spec'])) : []).toEqual([]);
+      expect(sample.kind === 'EtcdCluster' ? validateSpec(Object(object['spec'])) : []).toEqual([]);
     },
   );
 });
 
 describe('bad input', () => {
-  test.each(refused)('$title is refused', async ({ spec, says }) => {
+  test.each(refusedSpecs)('$title is refused', async ({ spec, says }) => {
     const answer = await ground.create(spec);
     expect(answer.status).toBe(422);
-    if (says.length > 0) expect(told(answer)).toEqual(says.toSorted());
-    expect((await ground.api.get(`${clusters}/etcd`)).status).toBe(404);
+    if (says.length > 0) expect(validationMessages(answer)).toEqual(says.toSorted());
+    expect((await ground.api.get(`${clustersPath}/etcd`)).status).toBe(404);
   });
 
   test.each(onlyRefusedByOperator)('$title is left to the operator', async ({ spec }) => {
-    expect((await ground.create(spec, 'etcd', `${strict}&dryRun=All`)).message).toBe('');
+    expect((await ground.create(spec, 'etcd', `${strictValidation}&dryRun=All`)).message).toBe('');
   });
 
   test.each(['1etcd', 'my.etcd', 'a'.repeat(51)])('the name %s is refused', async (name) => {
     const answer = await ground.create({}, name);
-    expect([answer.status, told(answer)]).toEqual([422, [messages.name]]);
+    expect([answer.status, validationMessages(answer)]).toEqual([422, [messages.name]]);
   });
 
   test.each(['a', 'a'.repeat(50), 'my-etcd-2'])('the name %s is taken', async (name) => {

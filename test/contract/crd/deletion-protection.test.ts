@@ -6,9 +6,9 @@
  */
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { clusters, eventually, startCrdGround, type CrdGround } from '../../support/environments/crd.ts';
-import { kustomized } from '../../support/install-objects.ts';
-import type { Answer } from '../../support/environments/raw-api.ts';
+import { clustersPath, retryUntilStatus, startCrdTestEnv, type CrdTestEnv } from '../../support/environments/crd.ts';
+import { buildKustomization } from '../../support/install-objects.ts';
+import type { ApiResponse } from '../../support/environments/raw-api.ts';
 
 const folder = fileURLToPath(new URL('../../../manifests/policy', import.meta.url));
 const policies = '/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies';
@@ -19,56 +19,56 @@ const sentence =
   'EtcdCluster etcd has spec.deletionProtection: true. To delete it, set that to false first: ' +
   `kubectl -n default patch etcdclusters.etcdoperator.dev etcd --type merge -p '{"spec":{"deletionProtection":false}}'`;
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdGround();
-  for (const object of await kustomized(folder)) {
+  ground = await startCrdTestEnv();
+  for (const object of await buildKustomization(folder)) {
     const path = object.kind === 'ValidatingAdmissionPolicy' ? policies : bindings;
     expect((await ground.api.create(path, object)).message).toBe('');
   }
   // A policy counts a moment after it was taken.
   await ground.create({ deletionProtection: true });
-  await eventually(() => ground.api.delete(`${clusters}/etcd?dryRun=All`), 403);
+  await retryUntilStatus(() => ground.api.delete(`${clustersPath}/etcd?dryRun=All`), 403);
 }, 600_000);
 afterAll(() => ground.stop());
 beforeEach(async () => {
-  await ground.change({ deletionProtection: false });
+  await ground.patchSpec({ deletionProtection: false });
   await ground.clear();
 });
 
-const told = ({ status, message }: Answer) => [status, message];
+const told = ({ status, message }: ApiResponse) => [status, message];
 const refusal = [403, expect.stringContaining(sentence)];
 
 describe('a protected cluster', () => {
   beforeEach(() => ground.create({ deletionProtection: true }));
 
   test('is not deleted, and it is said how it can be', async () => {
-    expect(told(await ground.api.delete(`${clusters}/etcd`))).toEqual(refusal);
+    expect(told(await ground.api.delete(`${clustersPath}/etcd`))).toEqual(refusal);
     const { metadata }: { metadata?: { deletionTimestamp?: string } } = await ground.stored();
     expect(metadata?.deletionTimestamp).toBeUndefined();
   });
 
   test('is not deleted with all others either', async () => {
     await ground.create({}, 'other');
-    expect(told(await ground.api.delete(clusters))).toEqual(refusal);
-    expect((await ground.api.get(`${clusters}/etcd`)).status).toBe(200);
+    expect(told(await ground.api.delete(clustersPath))).toEqual(refusal);
+    expect((await ground.api.get(`${clustersPath}/etcd`)).status).toBe(200);
   });
 
   test('can be changed', async () => {
-    expect((await ground.change({ size: 5 })).status).toBe(200);
+    expect((await ground.patchSpec({ size: 5 })).status).toBe(200);
   });
 
   test('is deleted once the protection is lifted', async () => {
-    await ground.change({ deletionProtection: false });
-    expect((await ground.api.delete(`${clusters}/etcd`)).status).toBe(200);
-    expect((await ground.api.get(`${clusters}/etcd`)).status).toBe(404);
+    await ground.patchSpec({ deletionProtection: false });
+    expect((await ground.api.delete(`${clustersPath}/etcd`)).status).toBe(200);
+    expect((await ground.api.get(`${clustersPath}/etcd`)).status).toBe(404);
   });
 });
 
 test.each([{}, { deletionProtection: false }])('a cluster with %j is deleted', async (spec) => {
   await ground.create(spec);
-  expect((await ground.api.delete(`${clusters}/etcd`)).status).toBe(200);
+  expect((await ground.api.delete(`${clustersPath}/etcd`)).status).toBe(200);
 });
 
 test('other kinds are none of its business', async () => {
@@ -92,8 +92,8 @@ test('in a namespace that is being deleted nothing is refused: its Pods and clai
     metadata: { name: 'etcd' },
     spec: { deletionProtection: true },
   };
-  expect((await eventually(() => ground.api.create(there, cluster), 201)).message).toBe('');
+  expect((await retryUntilStatus(() => ground.api.create(there, cluster), 201)).message).toBe('');
   expect((await ground.api.delete(`${there}/etcd`)).status).toBe(403);
   await ground.api.delete(`${namespaces}/going`);
-  expect((await eventually(() => ground.api.delete(`${there}/etcd`), 200)).message).toBe('');
+  expect((await retryUntilStatus(() => ground.api.delete(`${there}/etcd`), 200)).message).toBe('');
 });

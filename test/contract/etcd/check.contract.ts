@@ -1,24 +1,24 @@
 // The agent of a CheckPerformance at real members.
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import type { CheckTask, Measured } from '../../../src/agent/protocol/check-task.ts';
-import { check, type CheckTools } from '../../../src/agent/check/check.ts';
+import type { CheckTask, CheckResult } from '../../../src/agent/protocol/check-task.ts';
+import { runPerformanceCheck, type CheckTools } from '../../../src/agent/check/check.ts';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
-import { verdictOf } from '../../../src/controllers/operation/check-verdict.ts';
-import { checkPrefix } from '../../../src/etcd/check-keys.ts';
-import { unknownIdentity } from '../../../src/etcd/credentials.ts';
+import { performanceVerdictOf } from '../../../src/controllers/operation/check-verdict.ts';
+import { checkKeyPrefix } from '../../../src/etcd/check-keys.ts';
+import { rejectIdentityLookup } from '../../../src/etcd/credentials.ts';
 import { toHex } from '../../../src/etcd/endpoint.ts';
-import { voidedTicket } from '../../../src/etcd/ticket.ts';
+import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
-import { realEtcd, type Place, type RealGround } from '../../support/environments/etcd.ts';
+import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { allKeys, base64, gateway } from '../../support/environments/gateway.ts';
 import { secureMember } from '../../support/environments/secure-member.ts';
 
 export function checkContract(minor: Minor): void {
   describe(`a test of the cluster, ${minor}`, () => {
     jest.setTimeout(120_000);
-    let ground: RealGround;
-    let all: readonly Place[];
-    let first: Place;
+    let ground: RealTestEnv;
+    let all: readonly MemberSite[];
+    let first: MemberSite;
     let clusterID: string;
     let acknowledged: number;
 
@@ -31,22 +31,22 @@ export function checkContract(minor: Minor): void {
           .then(isSo)
           .catch(() => false))
       )
-        await ground.pass();
+        await ground.tick();
     }
 
-    async function start(one: Place, ...others: readonly string[]): Promise<void> {
+    async function start(one: MemberSite, ...others: readonly string[]): Promise<void> {
       [first, all, acknowledged] = [one, [one, ...others.map((name) => ground.place(name))], 0];
       for (const place of all) ground.start(place, { state: 'new', members: all, token: 't' }, { checkAtBoot: false });
       for (const place of all) await until(() => ground.etcd.members(place));
       clusterID = toHex((await ground.etcd.status(first)).header.clusterID);
     }
 
-    async function measure(task: Partial<CheckTask>, tools: Partial<CheckTools> = {}): Promise<Measured> {
+    async function measure(task: Partial<CheckTask>, tools: Partial<CheckTools> = {}): Promise<CheckResult> {
       const usual = { uid: 'u', writesPerSecond: 100, durationMs: 4_000, holdsMembers: false };
-      const answer = await check(
+      const answer = await runPerformanceCheck(
         { kind: 'Check', clusterID, voters: all, ...usual, ...task },
         {
-          identity: () => unknownIdentity('agent'),
+          identity: () => rejectIdentityLookup('agent'),
           say: (line) => (acknowledged = line.check.acknowledged),
           stopping: new AbortController().signal,
           patienceMs: 30_000,
@@ -57,7 +57,7 @@ export function checkContract(minor: Minor): void {
       return answer.measured;
     }
 
-    async function leader(): Promise<Place> {
+    async function leader(): Promise<MemberSite> {
       const statuses = await Promise.all(all.map((place) => ground.etcd.status(place)));
       return all[statuses.findIndex((each) => each.leader === each.header.memberID)] ?? first;
     }
@@ -86,12 +86,12 @@ export function checkContract(minor: Minor): void {
       await start(ground.place('a'));
       const measuring = measure({});
       await until(() => acknowledged > 0);
-      const [{ key }] = (await gateway(first, 'kv/range', { key: base64(checkPrefix), range_end: 'AA==', limit: 1 }))
+      const [{ key }] = (await gateway(first, 'kv/range', { key: base64(checkKeyPrefix), range_end: 'AA==', limit: 1 }))
         .kvs;
       await gateway(first, 'kv/deleterange', { key });
       const measured = await measuring;
       expect(measured.lost).toBe(1);
-      expect(verdictOf({ writesPerSecond: 100, durationMs: 4_000, faults: [] }, measured, 0).verdict).toBe(
+      expect(performanceVerdictOf({ writesPerSecond: 100, durationMs: 4_000, faults: [] }, measured, 0).verdict).toBe(
         'WritesLost',
       );
     });
@@ -116,10 +116,10 @@ export function checkContract(minor: Minor): void {
       const since = lines;
       await until(() => lines >= since + 3);
       await ground.stop(old);
-      expect(ground.said(old)).toMatch(/received signal/);
+      expect(ground.logTail(old)).toMatch(/received signal/);
       // 3.4 ends open calls at once, so the operator refuses KillLeader there.
-      expect(minor !== '3.4' && ground.said(old).includes('leadership transfer')).toBe(false);
-      ground.start(old, voidedTicket(old, { token: 't' }), { checkAtBoot: false });
+      expect(minor !== '3.4' && ground.logTail(old).includes('leadership transfer')).toBe(false);
+      ground.start(old, toVoidedTicket(old, { token: 't' }), { checkAtBoot: false });
       expect(await measuring).toMatchObject({ lost: 0 });
     });
 
@@ -155,7 +155,7 @@ export function checkContract(minor: Minor): void {
       await until(() => acknowledged > 0);
       await ground.stop(first);
       const before = acknowledged;
-      ground.start(first, voidedTicket(first, { token: 't' }));
+      ground.start(first, toVoidedTicket(first, { token: 't' }));
       await until(() => acknowledged > before + 300);
       stopping.abort();
       await expect(measuring).rejects.toThrow('aborted');

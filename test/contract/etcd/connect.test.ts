@@ -11,9 +11,9 @@ import { startApisix } from '../../support/connect/apisix.ts';
 import { plainContainer } from '../../support/connect/containers.ts';
 import { startControlPlane } from '../../support/connect/control-plane.ts';
 import { guides } from '../../support/connect/guides.ts';
-import { OneMember } from '../../support/connect/one-member.ts';
-import { settingsOf } from '../../support/connect/page.ts';
-import { works } from '../../support/connect/site.ts';
+import { SingleMemberSite } from '../../support/connect/one-member.ts';
+import { applicationSampleOf } from '../../support/connect/page.ts';
+import { waitUntilWorking } from '../../support/connect/site.ts';
 import { until } from '../../support/e2e/wait.ts';
 
 const withinMs = 600_000;
@@ -21,32 +21,32 @@ const withinMs = 600_000;
 test.each(guides)(
   '$title works through a new certificate and a new CA, with the restarts that its guide names',
   async (guide) => {
-    await using member = await OneMember.of(guide.title);
+    await using member = await SingleMemberSite.of(guide.title);
     await using application = await guide.start(member);
     const readCertificate = async () => {
-      await application.follow();
+      await application.refreshMounts();
       if (guide.certificateNeedsRestart) await application.restart();
     };
-    await works(application, 'at first');
+    await waitUntilWorking(application, 'at first');
 
     const endOld = await member.renew();
     await readCertificate();
     await endOld();
-    await works(application, 'after the end of its first certificate');
+    await waitUntilWorking(application, 'after the end of its first certificate');
 
-    await member.trustNext();
-    await application.follow();
+    await member.trustNextCA();
+    await application.refreshMounts();
     await application.restart();
-    await works(application, 'with two CAs');
+    await waitUntilWorking(application, 'with two CAs');
 
-    await member.switchToNext();
-    await application.follow();
+    await member.switchToNextCA();
+    await application.refreshMounts();
     await application.use();
     await readCertificate();
 
-    await member.forgetFormer();
-    await application.follow();
-    await works(application, 'without the first CA');
+    await member.dropFormerCA();
+    await application.refreshMounts();
+    await waitUntilWorking(application, 'without the first CA');
   },
   withinMs,
 );
@@ -55,21 +55,21 @@ describe('a kube-apiserver', () => {
   test(
     'that was not restarted for a new CA works until it connects again, and a late restart heals it',
     async () => {
-      await using member = await OneMember.of('kube-apiserver');
+      await using member = await SingleMemberSite.of('kube-apiserver');
       await using server = await startControlPlane(member, plainContainer(member));
-      await works(server, 'at first');
+      await waitUntilWorking(server, 'at first');
       expect(await server.log()).not.toMatch(/permission denied/);
-      await member.trustNext();
-      await server.follow();
-      await works(server, 'with two CAs');
-      await member.switchToNext();
-      await server.follow();
+      await member.trustNextCA();
+      await server.refreshMounts();
+      await waitUntilWorking(server, 'with two CAs');
+      await member.switchToNextCA();
+      await server.refreshMounts();
       await server.use();
       await member.restart();
       await expect(server.use()).rejects.toThrow();
       expect(await server.log()).toContain('certificate signed by unknown authority');
       await server.restart();
-      await works(server, 'after its restart');
+      await waitUntilWorking(server, 'after its restart');
     },
     withinMs,
   );
@@ -77,7 +77,7 @@ describe('a kube-apiserver', () => {
   test(
     'that is confined to a prefix cannot compact',
     async () => {
-      await using member = await OneMember.of('kube-apiserver');
+      await using member = await SingleMemberSite.of('kube-apiserver');
       const container = plainContainer(member);
       const flags = [...container.flags, '--etcd-compaction-interval=1s'];
       await using server = await startControlPlane(member, { ...container, flags });
@@ -92,19 +92,19 @@ describe('a kube-apiserver', () => {
 
 describe('APISIX', () => {
   test.each(['3.4', '3.5', '3.7'] as const)('also works with etcd %s', async (minor) => {
-    await using member = await OneMember.of('APISIX', minor);
+    await using member = await SingleMemberSite.of('APISIX', minor);
     await expect((await startApisix(member)).use()).resolves.toBeUndefined();
   });
 
   test('cannot use a certificate that names its user', async () => {
-    await using member = await OneMember.of('APISIX');
+    await using member = await SingleMemberSite.of('APISIX');
     await member.issue('apisix-etcd', 'apisix', await member.secret('apisix-etcd'));
     await expect((await startApisix(member)).use()).rejects.toThrow(/CommonName/);
   });
 
   test('reads outside of the permission /apisix/ with the prefix /apisix', async () => {
-    await using member = await OneMember.of('APISIX');
-    const apisix = await startApisix(member, settingsOf('APISIX').replace(/prefix: .*/, 'prefix: /apisix'));
+    await using member = await SingleMemberSite.of('APISIX');
+    const apisix = await startApisix(member, applicationSampleOf('APISIX').replace(/prefix: .*/, 'prefix: /apisix'));
     await expect(apisix.use()).rejects.toThrow(/range.*permission denied/);
   });
 });

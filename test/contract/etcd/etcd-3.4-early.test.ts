@@ -7,38 +7,38 @@
  */
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { copyMember, saveCopy } from '../../../src/agent/restore/copy-member.ts';
+import { cloneMemberData, saveCloneSnapshot } from '../../../src/agent/restore/copy-member.ts';
 import { finishRestore } from '../../../src/agent/restore/finish-restore.ts';
 import { createEtcd } from '../../../src/etcd/client.ts';
-import { voidedTicket } from '../../../src/etcd/ticket.ts';
+import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import { versions } from '../../../tools/build/catalog.mjs';
-import { earlyEtcd, type Place, type RealGround } from '../../support/environments/etcd.ts';
-import { runRestore, startForced } from '../../support/environments/restores.ts';
+import { earlyPatchEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
+import { runRestore, startForceNewCluster } from '../../support/environments/restores.ts';
 import { secureMember } from '../../support/environments/secure-member.ts';
 import { argumentsContract, started } from './etcd-arguments.contract.ts';
 import { tokensContract } from './etcd-tokens.contract.ts';
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-async function call({ host }: Place, path: string, body: object) {
+async function call({ host }: MemberSite, path: string, body: object) {
   const answer = await fetch(`http://${host}:2379/v3/kv/${path}`, { method: 'POST', body: JSON.stringify(body) });
   return Object(await answer.json());
 }
 
 describe('an early patch of 3.4', () => {
-  argumentsContract(versions.prebuilt.etcd, earlyEtcd);
-  tokensContract('3.4', earlyEtcd);
+  argumentsContract(versions.prebuilt.etcd, earlyPatchEtcd);
+  tokensContract('3.4', earlyPatchEtcd);
 
   describe('a member', () => {
     jest.setTimeout(120_000);
-    let ground: RealGround;
+    let ground: RealTestEnv;
     beforeEach(async () => {
-      ground = await earlyEtcd();
+      ground = await earlyPatchEtcd();
     });
     afterEach(() => ground.close());
 
     async function until(isSo: () => Promise<boolean>): Promise<void> {
-      while (!(await isSo().catch(() => false))) await ground.pass();
+      while (!(await isSo().catch(() => false))) await ground.tick();
     }
 
     test('starts with the ciphers that later patches name differently', async () => {
@@ -65,7 +65,7 @@ describe('an early patch of 3.4', () => {
       const waiting = ground.write(place, 'meanwhile').catch(() => undefined);
       expect(await hasty.whySilent(place)).toBe('Defragmenting');
       await until(async () => (await hasty.whySilent(place)) === undefined);
-      expect(ground.said(place)).toContain('"msg":"defragmented"');
+      expect(ground.logTail(place)).toContain('"msg":"defragmented"');
       await waiting;
       hasty.close();
     });
@@ -78,17 +78,17 @@ describe('an early patch of 3.4', () => {
       const { name, peerURL, host } = place;
       const [folder, copy] = [join(ground.folder, 'restore'), join(ground.folder, 'copy')];
       const volume = { folder, dataDir: join(ground.folder, name), copy };
-      await copyMember({ kind: 'Copy', ...volume, from: join(ground.folder, old.name) });
+      await cloneMemberData({ kind: 'Copy', ...volume, from: join(ground.folder, old.name) });
       {
-        await using _ = await startForced('3.4', { name, copy, host });
+        await using _ = await startForceNewCluster('3.4', { name, copy, host });
         const tools = { stopping: new AbortController().signal, patienceMs: 60_000, silenceMs: 20_000, host };
-        await saveCopy({ kind: 'Save', ...volume }, tools);
+        await saveCloneSnapshot({ kind: 'Save', ...volume }, tools);
       }
       const later = versions.etcd['3.4'];
       await runRestore('3.4', { version: later, name, peerURL, folder, token: 'new', revisionJump: 1_000_000 });
       await finishRestore({ kind: 'Finish', ...volume, auth: 'Keep' });
       for (const version of [ground.version, later, ground.version]) {
-        ground.start(place, voidedTicket(place, { token: 'new' }), {}, version);
+        ground.start(place, toVoidedTicket(place, { token: 'new' }), {}, version);
         await until(async () => (await ground.etcd.members(place)).length === 1);
         const { count, header } = await call(place, 'range', { key: base64('kept') });
         expect([count, Number(header.revision) > 1_000_000]).toEqual(['1', true]);

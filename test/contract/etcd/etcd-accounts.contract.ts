@@ -1,19 +1,19 @@
 // The rule for EtcdUsers with its reads and steps, against the fake and every minor. The tests tell one story.
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { feeders } from '../../../src/agent/protocol/ask-feeder.ts';
+import { feederClient } from '../../../src/agent/protocol/ask-feeder.ts';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import { observeGrants } from '../../../src/controllers/cluster/observe/auth/grants.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
-import { grants } from '../../../src/controllers/cluster/rules/aside/grants.ts';
-import { execute } from '../../../src/controllers/cluster/steps/step.ts';
-import { accountOf, roleOf } from '../../../src/crd/helpers/accounts.ts';
+import { grantsRule } from '../../../src/controllers/cluster/rules/aside/grants.ts';
+import { executeStep } from '../../../src/controllers/cluster/steps/step.ts';
+import { parseAccountRole, accountRoleName } from '../../../src/crd/helpers/accounts.ts';
 import { etcdClusters, etcdUsers } from '../../../src/crd/kinds.ts';
 import { EtcdError } from '../../../src/errors.ts';
 import type { AuthEntry, AuthNames, SeededPassword } from '../../../src/etcd/auth.ts';
 import type { Endpoint } from '../../../src/etcd/etcd.ts';
-import { configMaps } from '../../../src/kube/objects.ts';
-import { addUser, delegating, grantOf, loginOf, nameOf, notesOf } from '../../support/loop/accounts.ts';
-import { agents } from '../../support/builders/agents.ts';
+import { configMapKind } from '../../../src/kube/objects.ts';
+import { addUser, delegatingAuth, grantOf, credentialsOf, nameOf, notesOf } from '../../support/loop/accounts.ts';
+import { agentSource } from '../../support/builders/agents.ts';
 import { tlsSpec } from '../../support/loop/certificates.ts';
 import { FakeKube } from '../../support/fakes/kube.ts';
 import { member, members, observed, pod, voter, withSpec } from '../../support/builders/observed.ts';
@@ -34,11 +34,11 @@ export function accountsContract(name: string, prepare: () => ReturnType<typeof 
       const { place, etcd } = all;
       all.ground.start(place, { state: 'new', members: [place], token: 't' });
       at = { host: place.host, serverName: place.name, tls: 'operator' };
-      while ((await etcd.members(at).catch(() => undefined)) === undefined) await all.ground.pass();
+      while ((await etcd.members(at).catch(() => undefined)) === undefined) await all.ground.tick();
       for (const entry of [...rootEntries, { kind: 'Enabled' } as const])
         await etcd.changeAuthentication(at, entry, true);
       const secure = pod({ ip: place.host, tls: { peer: 'Off', client: 'Require', trust: '' } });
-      const spec = withSpec({ size: 1, tls: tlsSpec('Require', 'Disabled'), auth: delegating });
+      const spec = withSpec({ size: 1, tls: tlsSpec('Require', 'Disabled'), auth: delegatingAuth });
       const seen = observed(spec, members(member('a', voter(), secure)));
       // Kubernetes deletes notes whose owners do not exist.
       const { metadata = {} } = await ground.others.create(etcdClusters, {
@@ -66,15 +66,21 @@ export function accountsContract(name: string, prepare: () => ReturnType<typeof 
     async function converge(): Promise<void> {
       for (let passes = 0; passes < 30; passes += 1) {
         const o = { ...cluster, auth: { at: cluster.now, entries: await entries(), passwords: {} } };
-        const sources = { ...clients(), feeders, settings: o.settings, agents, now: () => o.now };
+        const sources = {
+          ...clients(),
+          feeders: feederClient,
+          settings: o.settings,
+          agents: agentSource,
+          now: () => o.now,
+        };
         const asked = o.members.map((m) => ({ name: m.name, host: at.host, serverName: at.serverName }));
-        const reads = { o, configMaps: (await kube.list(configMaps, {})).items };
+        const reads = { o, configMaps: (await kube.list(configMapKind, {})).items };
         const remembered = { hasEtcdUsers: true, outdated: new AbortController().signal, ...(last && { last }) };
         const facts = await observeGrants(sources, asked, reads, remembered);
         last = { ...o, ...(facts && { grants: facts }) };
-        const verdict = grants.decide(last);
+        const verdict = grantsRule.decide(last);
         if (verdict?.kind !== 'act') return;
-        for (const step of verdict.steps) await execute(sources, last, step);
+        for (const step of verdict.steps) await executeStep(sources, last, step);
       }
       throw new Error('the rule still acts');
     }
@@ -92,13 +98,13 @@ export function accountsContract(name: string, prepare: () => ReturnType<typeof 
     test('a user with a password has the one that follows from the seed', async () => {
       await addUser(ground, 'prod/web', { login: 'Password', permissions });
       await converge();
-      const { username, password } = await loginOf(ground, 'prod/web');
+      const { username, password } = await credentialsOf(ground, 'prod/web');
       if (all.accepts === undefined) return;
       expect([await all.accepts(username, password), await all.accepts(username, '')]).toEqual([true, false]);
     });
 
     test('of two ranges that begin with one key, each can lose its writes', async () => {
-      const role = roleOf({
+      const role = accountRoleName({
         namespace: '',
         uid: '',
         login: 'Certificate',
@@ -148,9 +154,9 @@ export function accountsContract(name: string, prepare: () => ReturnType<typeof 
         ground.others.remove(etcdUsers, { namespace: metadata?.namespace ?? '', name: metadata?.name ?? '' });
       await converge();
       const left = await all.etcd.authentication(at, { users: ['app', 'web'], roles: [] });
-      expect(left.filter((each) => 'user' in each || ('role' in each && accountOf(each.role) !== undefined))).toEqual(
-        [],
-      );
+      expect(
+        left.filter((each) => 'user' in each || ('role' in each && parseAccountRole(each.role) !== undefined)),
+      ).toEqual([]);
     });
   });
 }

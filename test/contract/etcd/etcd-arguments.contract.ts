@@ -1,10 +1,10 @@
 // The arguments of each minor, with every typed option and every renamed one, start a real etcd; so a wrong name can't go unseen.
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { probesFor, type EtcdOptions } from '../../../src/etcd/arguments.ts';
-import { allowedHostIn } from '../../../src/etcd/endpoint.ts';
-import { argumentLives, extraArguments } from '../../../src/etcd/extra-arguments.ts';
-import { isAtLeast } from '../../../src/etcd/versions.ts';
-import type { Ground, Place } from '../../support/environments/etcd.ts';
+import { allowedHostFromArgs } from '../../../src/etcd/endpoint.ts';
+import { argumentLifecycles, translateExtraArguments } from '../../../src/etcd/extra-arguments.ts';
+import { isVersionAtLeast } from '../../../src/etcd/versions.ts';
+import type { TestEnv, MemberSite } from '../../support/environments/etcd.ts';
 
 const everything: EtcdOptions = {
   quotaBytes: 64 * 1024 * 1024,
@@ -40,10 +40,10 @@ const values: Readonly<Record<string, string>> = {
 
 const booleans = /^(debug|memory-mlock|enable-|socket-|stop-grpc|txn-mode)/;
 
-export function argumentsContract(name: string, prepare: () => Promise<Ground>): void {
+export function argumentsContract(name: string, prepare: () => Promise<TestEnv>): void {
   describe(`the arguments, ${name}`, () => {
     jest.setTimeout(90_000);
-    let ground: Ground;
+    let ground: TestEnv;
 
     beforeEach(async () => {
       ground = await prepare();
@@ -57,9 +57,9 @@ export function argumentsContract(name: string, prepare: () => Promise<Ground>):
       const place = await started(ground, { ...everything, extraArgs });
       await expectAlive(ground, place);
       // etcd starts with a variable that it does not know, and says so.
-      expect(ground.said(place)).not.toMatch(/unrecognized environment variable/i);
-      expect(ground.said(place)).toContain('"corrupt-check-time-interval":"1h0m0s"');
-      expect(ground.said(place).length).toBeGreaterThan(0);
+      expect(ground.logTail(place)).not.toMatch(/unrecognized environment variable/i);
+      expect(ground.logTail(place)).toContain('"corrupt-check-time-interval":"1h0m0s"');
+      expect(ground.logTail(place).length).toBeGreaterThan(0);
     });
 
     test.each(['localhost', 'http://etcd,::1', 'etcd.example:2379', ''])(
@@ -68,16 +68,16 @@ export function argumentsContract(name: string, prepare: () => Promise<Ground>):
         const limits = { cors: 'https://etcd.example:443', 'enable-grpc-gateway': 'false', 'max-txn-ops': '1' };
         const place = await started(ground, { extraArgs: { ...limits, 'host-whitelist': list } });
         await expectAlive(ground, place);
-        const allowedHost = allowedHostIn([`--host-whitelist=${list}`]) ?? 'none';
+        const allowedHost = allowedHostFromArgs([`--host-whitelist=${list}`]) ?? 'none';
         const version = async () => (await ground.etcd.metrics({ ...place, allowedHost })).clusterVersion;
-        for (let tries = 0; tries < 100 && (await version()) === undefined; tries += 1) await ground.pass();
+        for (let tries = 0; tries < 100 && (await version()) === undefined; tries += 1) await ground.tick();
         expect(await version()).toBe(ground.version.slice(0, 3));
       },
     );
 
     test('turn the same features on, whether the version has them as arguments or as gates', async () => {
-      if (!isAtLeast(ground.version, '3.6.0')) return;
-      const gated = Object.entries(argumentLives).flatMap(([name, { gate }]) => (gate ? [{ name, gate }] : []));
+      if (!isVersionAtLeast(ground.version, '3.6.0')) return;
+      const gated = Object.entries(argumentLifecycles).flatMap(([name, { gate }]) => (gate ? [{ name, gate }] : []));
       expect(gated).toHaveLength(4);
       // Each differs from its default.
       const isOn = (gate: string) => !gate.startsWith('Txn');
@@ -92,33 +92,33 @@ export function argumentsContract(name: string, prepare: () => Promise<Ground>):
       const place = ground.place('a');
       const options = { extraArgs: { 'no-such-argument': 'x' } };
       ground.start(place, { state: 'new', members: [place], token: 't' }, options);
-      while (ground.ended(place) === undefined) await ground.pass();
-      expect(ground.ended(place)).toContain('no-such-argument');
+      while (ground.exitMessage(place) === undefined) await ground.tick();
+      expect(ground.exitMessage(place)).toContain('no-such-argument');
     });
   });
 }
 
 /** A cluster of one member that answers. */
 export async function started(
-  ground: Ground,
+  ground: TestEnv,
   options: Partial<EtcdOptions>,
   place = ground.place('a'),
-): Promise<Place> {
+): Promise<MemberSite> {
   ground.start(place, { state: 'new', members: [place], token: 't' }, options);
   for (;;) {
-    const words = ground.ended(place);
+    const words = ground.exitMessage(place);
     if (words !== undefined) throw new Error(words);
     const answers = await ground.etcd.members(place).then(
       () => true,
       () => false,
     );
     if (answers) return place;
-    await ground.pass();
+    await ground.tick();
   }
 }
 
 /** Early patches of 3.4 have no /livez: their probes only connect to the port. */
-async function expectAlive({ version }: Ground, { host }: Place): Promise<void> {
+async function expectAlive({ version }: TestEnv, { host }: MemberSite): Promise<void> {
   const { liveness } = probesFor(version);
   const answer = await fetch(`http://${host}:${liveness.port}${liveness.type === 'HTTP' ? liveness.path : '/metrics'}`);
   expect(answer.status).toBe(200);
@@ -126,11 +126,13 @@ async function expectAlive({ version }: Ground, { host }: Place): Promise<void> 
 
 /** All that the version has of the arguments that are not the same everywhere, under whichever name. */
 function extraOf(version: string): Record<string, string> {
-  const all = Object.keys(argumentLives).map((name) => [
+  const all = Object.keys(argumentLifecycles).map((name) => [
     name,
     values[name] ?? (booleans.test(name) ? 'false' : '1000'),
   ]);
   return Object.fromEntries(
-    all.filter(([name = '', value = '']) => extraArguments(version, { [name]: value }).unsupported.length === 0),
+    all.filter(
+      ([name = '', value = '']) => translateExtraArguments(version, { [name]: value }).unsupported.length === 0,
+    ),
   );
 }

@@ -1,15 +1,15 @@
 // Users, roles and authentication, as the operator changes them: one suite for the fake and for every minor. The tests tell one story.
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
-import { fenceRoles, rangeOfPrefix, type AuthEntry } from '../../../src/etcd/auth.ts';
+import { fenceRolePrefix, rangeOfPrefix, type AuthEntry } from '../../../src/etcd/auth.ts';
 import type { Endpoint, Etcd } from '../../../src/etcd/etcd.ts';
-import { fakeGround, realEtcd, type Ground, type Place } from '../../support/environments/etcd.ts';
+import { fakeTestEnv, realEtcd, type TestEnv, type MemberSite } from '../../support/environments/etcd.ts';
 import { secureMember } from '../../support/environments/secure-member.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 
 interface AuthGround {
-  readonly ground: Ground;
-  readonly place: Place;
+  readonly ground: TestEnv;
+  readonly place: MemberSite;
   /** With the certificate of the operator. */
   readonly etcd: Etcd;
   /** Undefined for the fake, which knows no certificates. */
@@ -20,7 +20,7 @@ interface AuthGround {
 }
 
 export async function fakeAuth(version: string): Promise<AuthGround> {
-  const ground = fakeGround(version);
+  const ground = fakeTestEnv(version);
   return { ground, place: ground.place('a'), etcd: ground.etcd, close: () => ground.close() };
 }
 
@@ -65,7 +65,7 @@ export function authContract(name: string, prepare: () => Promise<AuthGround>): 
       const { ground, place, etcd } = all;
       ground.start(place, { state: 'new', members: [place], token: 't' });
       at = { host: place.host, serverName: place.name, tls: 'operator' };
-      while ((await etcd.members(at).catch(() => undefined)) === undefined) await ground.pass();
+      while ((await etcd.members(at).catch(() => undefined)) === undefined) await ground.tick();
     });
 
     afterAll(() => all.close());
@@ -80,9 +80,9 @@ export function authContract(name: string, prepare: () => Promise<AuthGround>): 
     });
 
     test('the roles of fences are listed for who asks for them', async () => {
-      const fence = { kind: 'Role', role: `${fenceRoles}beef` } as const;
+      const fence = { kind: 'Role', role: `${fenceRolePrefix}beef` } as const;
       await add(fence);
-      const asked = await all.etcd.authentication(at, { users: [], roles: [fenceRoles] });
+      const asked = await all.etcd.authentication(at, { users: [], roles: [fenceRolePrefix] });
       expect([asked, await found()]).toEqual([[fence], new Set()]);
       await all.etcd.changeAuthentication(at, fence, false);
     });

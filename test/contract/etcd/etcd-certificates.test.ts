@@ -5,10 +5,10 @@
  * @builds etcd-3.4, etcd-3.5, etcd-3.6, etcd-3.7
  */
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { issuerAt } from '../../../src/controllers/certificates/controller.ts';
+import { probeCertificateIssuer } from '../../../src/controllers/certificates/controller.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { issueAuthority } from '../../../src/pki/issue.ts';
-import { hour, lifetime, SecuredMembers } from '../../support/environments/secured-members.ts';
+import { hourMs, lifetime, SecuredMembers } from '../../support/environments/secured-members.ts';
 
 const [first, second, stranger] = [
   await issueAuthority('first', lifetime),
@@ -25,9 +25,9 @@ function certificateContract(minor: Minor): void {
 
     beforeAll(async () => {
       members = await SecuredMembers.create(minor, [first, second]);
-      const all = members.places.map((place) => members.with(place, secure));
+      const all = members.places.map((place) => members.withTLS(place, secure));
       for (const place of all) members.ground.start(place, { state: 'new', members: all, token: 't' });
-      await members.connected();
+      await members.waitUntilConnected();
     });
 
     afterAll(() => members.close());
@@ -43,22 +43,28 @@ function certificateContract(minor: Minor): void {
       for (const place of others) {
         await members.trust(place, first, second);
         await members.restart(place, secure);
-        await members.connected();
+        await members.waitUntilConnected();
       }
-      for (const place of members.places) await members.show(place, await members.leaf(second));
+      for (const place of members.places) await members.setCertificate(place, await members.leaf(second));
       await members.restart(late, secure);
-      await members.says('unknown authority', late);
+      await members.waitForLog('unknown authority', late);
       await members.trust(late, first, second);
       await members.restart(late, secure);
-      await members.connected();
+      await members.waitUntilConnected();
     });
 
     test('a member shows its new certificate without a restart, and to everybody who asks', async () => {
       const { host } = parts().late;
-      expect([await issuerAt(host, 2379), await issuerAt(host, 2380)]).toEqual(['CN=second', 'CN=second']);
-      await members.show(parts().late, await members.leaf(first));
-      expect([await issuerAt(host, 2379), await issuerAt(host, 2380)]).toEqual(['CN=first', 'CN=first']);
-      expect(await issuerAt(host, 2381)).toBeUndefined();
+      expect([await probeCertificateIssuer(host, 2379), await probeCertificateIssuer(host, 2380)]).toEqual([
+        'CN=second',
+        'CN=second',
+      ]);
+      await members.setCertificate(parts().late, await members.leaf(first));
+      expect([await probeCertificateIssuer(host, 2379), await probeCertificateIssuer(host, 2380)]).toEqual([
+        'CN=first',
+        'CN=first',
+      ]);
+      expect(await probeCertificateIssuer(host, 2381)).toBeUndefined();
     });
 
     test.each([
@@ -66,7 +72,7 @@ function certificateContract(minor: Minor): void {
       {
         what: 'is not valid yet, because a clock is wrong',
         authority: first,
-        changes: { startsAt: Date.now() + hour / 2 },
+        changes: { startsAt: Date.now() + hourMs / 2 },
         words: 'is before',
       },
       { what: 'comes from an unknown CA', authority: stranger, changes: {}, words: 'unknown authority' },
@@ -78,12 +84,12 @@ function certificateContract(minor: Minor): void {
       },
     ])('a certificate that $what cuts a member off, and a good one helps without a restart', async (bad) => {
       const { others, late } = parts();
-      await members.show(late, await members.leaf(bad.authority, bad.changes));
+      await members.setCertificate(late, await members.leaf(bad.authority, bad.changes));
       await members.restart(late, secure);
-      await members.says('serving peer traffic', late);
-      await members.says(bad.words, ...others);
-      await members.show(late, await members.leaf(second));
-      await members.connected();
+      await members.waitForLog('serving peer traffic', late);
+      await members.waitForLog(bad.words, ...others);
+      await members.setCertificate(late, await members.leaf(second));
+      await members.waitUntilConnected();
     });
   });
 }

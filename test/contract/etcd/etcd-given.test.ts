@@ -16,27 +16,27 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { answerOfFailure } from '../../../src/controllers/cluster/observed/answer.ts';
 import { createEtcd } from '../../../src/etcd/client.ts';
-import { connectAnew } from '../../../src/etcd/new-connection.ts';
+import { probeTLS } from '../../../src/etcd/new-connection.ts';
 import { certificateFacts } from '../../../src/pki/certificate.ts';
 import { issueAuthority, issueLeaf } from '../../../src/pki/issue.ts';
 import { readServerFiles, type ServerFiles } from '../../../src/pki/server-files.ts';
-import { binaries } from '../../../tools/build/binaries.ts';
-import { realEtcd, type Ground, type Place } from '../../support/environments/etcd.ts';
-import { between, root, server, service } from '../../support/builders/company.ts';
-import { accepted, refused } from '../../support/builders/given-files.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
+import { realEtcd, type TestEnv, type MemberSite } from '../../support/environments/etcd.ts';
+import { intermediateCA, rootCA, serverCertificate, serviceName } from '../../support/builders/company.ts';
+import { acceptedTLSFiles, refusedTLSFiles } from '../../support/builders/given-files.ts';
 import { lifetime } from '../../support/environments/secured-members.ts';
 
 jest.setTimeout(120_000);
 
 const ours = await issueAuthority('clients', lifetime);
 const client = await issueLeaf(ours, { commonName: 'root', names: [], ...lifetime });
-const lasting = server();
-const ended = server({ keys: lasting, days: [-2, -1] });
+const lasting = serverCertificate();
+const ended = serverCertificate({ keys: lasting, days: [-2, -1] });
 type Files = ServerFiles<Buffer | string>;
 
 describe.each(['3.4', '3.5', '3.6', '3.7'] as const)('etcd %s', (minor) => {
-  let ground: Ground;
-  let place: Place;
+  let ground: TestEnv;
+  let place: MemberSite;
   let folder: string;
   let etcdctl: string;
   /** etcdctl looks for the name that it dials, and no DNS has this name. */
@@ -52,7 +52,7 @@ describe.each(['3.4', '3.5', '3.6', '3.7'] as const)('etcd %s', (minor) => {
   async function askAsOperator({ 'ca.crt': authorities }: Files): Promise<unknown> {
     const identity = { ...client, authorities: ours.certificate + authorities.toString() };
     const etcd = createEtcd({ findIdentity: () => Promise.resolve(identity) });
-    const at = { host: place.host, serverName: service, tls: 'x' };
+    const at = { host: place.host, serverName: serviceName, tls: 'x' };
     try {
       await etcd.status(at);
       return (await etcd.metrics(at)).clusterVersion;
@@ -66,23 +66,23 @@ describe.each(['3.4', '3.5', '3.6', '3.7'] as const)('etcd %s', (minor) => {
     const env = { HTTPS_PROXY: `http://127.0.0.1:${String(typeof address === 'object' ? address?.port : '')}` };
     const files = ['--cacert=ca.crt', '--cert=client.crt', '--key=client.key'];
     const times = ['dial', 'command'].map((what) => `--${what}-timeout=${String(seconds)}s`);
-    const args = [`--endpoints=https://${service}:2379`, ...files, ...times, 'get', 'key'];
+    const args = [`--endpoints=https://${serviceName}:2379`, ...files, ...times, 'get', 'key'];
     return promisify(execFile)(etcdctl, args, { cwd: folder, env });
   }
 
   beforeAll(async () => {
     ground = await realEtcd(minor);
-    etcdctl = (await binaries([`etcd-${minor}`], () => undefined))(`etcd-${minor}`, 'etcdctl');
+    etcdctl = (await ensureBinaries([`etcd-${minor}`], () => undefined))(`etcd-${minor}`, 'etcdctl');
     folder = await mkdtemp(join(tmpdir(), 'given-'));
-    const { pem, key } = server();
-    const first = { 'tls.crt': pem + between.pem, 'tls.key': key, 'ca.crt': root.pem };
+    const { pem, key } = serverCertificate();
+    const first = { 'tls.crt': pem + intermediateCA.pem, 'tls.key': key, 'ca.crt': rootCA.pem };
     await write({ ...first, 'ours.crt': ours.certificate, 'client.crt': client.certificate, 'client.key': client.key });
     const forClients = { clientFolder: folder, clientAuthorities: join(folder, 'ours.crt'), requireCertificate: true };
     const forPeers = { peerFolder: '', peerAuthorities: '', peerName: '' };
     place = { ...ground.place('a'), secured: { peer: 'Off', client: 'Require', ...forClients, ...forPeers } };
     ground.start(place, { state: 'new', members: [place], token: 't' });
     await once(tunnel.listen(0, '127.0.0.1'), 'listening');
-    while ((await askAsOperator(first).catch(() => undefined)) === undefined) await ground.pass();
+    while ((await askAsOperator(first).catch(() => undefined)) === undefined) await ground.tick();
   });
 
   afterAll(async () => {
@@ -91,8 +91,8 @@ describe.each(['3.4', '3.5', '3.6', '3.7'] as const)('etcd %s', (minor) => {
     await rm(folder, { recursive: true });
   });
 
-  test.each(Object.entries(accepted))('serves with %s', async (_, given) => {
-    const read = readServerFiles(given, { now: Date.now(), names: [service], known: '' });
+  test.each(Object.entries(acceptedTLSFiles))('serves with %s', async (_, given) => {
+    const read = readServerFiles(given, { now: Date.now(), names: [serviceName], known: '' });
     if ('why' in read) throw new Error(read.why);
     await write(read.found);
     expect(await askAsOperator(read.found)).toBe(minor);
@@ -103,25 +103,25 @@ describe.each(['3.4', '3.5', '3.6', '3.7'] as const)('etcd %s', (minor) => {
     ['that etcd cannot read', (pem: string) => `\uFEFF${pem}`],
     ['that has ended', () => ended.pem],
   ])('an open connection does not hide a certificate %s', async (_, spoiled) => {
-    const good = { 'tls.crt': lasting.pem + between.pem, 'tls.key': lasting.key };
+    const good = { 'tls.crt': lasting.pem + intermediateCA.pem, 'tls.key': lasting.key };
     await write(good);
-    const identity = { ...client, authorities: root.pem };
+    const identity = { ...client, authorities: rootCA.pem };
     const etcd = createEtcd({ findIdentity: () => Promise.resolve(identity), deadlines: { anew: 100 } });
-    const at = { host: place.host, serverName: service, tls: 'x' };
+    const at = { host: place.host, serverName: serviceName, tls: 'x' };
     const failure = () => etcd.status(at).then(() => undefined, answerOfFailure);
     expect(await failure()).toBeUndefined();
-    expect(await connectAnew(at, identity)).toEqual({ kind: 'Answered', shows: certificateFacts(lasting.pem)?.digest });
-    await write({ 'tls.crt': spoiled(lasting.pem) + between.pem });
-    expect(await connectAnew(at, identity)).toEqual({ kind: 'Refused', why: expect.stringMatching(/^[\w ]{9,60}$/) });
-    for (let n = 0; n < 100 && (await failure()) === undefined; n += 1) await ground.pass();
+    expect(await probeTLS(at, identity)).toEqual({ kind: 'Answered', shows: certificateFacts(lasting.pem)?.digest });
+    await write({ 'tls.crt': spoiled(lasting.pem) + intermediateCA.pem });
+    expect(await probeTLS(at, identity)).toEqual({ kind: 'Refused', why: expect.stringMatching(/^[\w ]{9,60}$/) });
+    for (let n = 0; n < 100 && (await failure()) === undefined; n += 1) await ground.tick();
     expect(await failure()).toMatchObject({ reachable: false, ended: true });
     await write(good);
-    while ((await failure()) !== undefined) await ground.pass();
+    while ((await failure()) !== undefined) await ground.tick();
     etcd.close();
-    expect(await connectAnew({ ...at, port: 2378 }, identity)).toEqual({ kind: 'Silent' });
+    expect(await probeTLS({ ...at, port: 2378 }, identity)).toEqual({ kind: 'Silent' });
   });
 
-  test.each(Object.entries(refused))('would fail with %s', async (_, [given]) => {
+  test.each(Object.entries(refusedTLSFiles))('would fail with %s', async (_, [given]) => {
     await write(given);
     // etcdctl first: Node crashes when it connects to a server whose CA has a curve of Brainpool.
     await expect(askWithEtcdctl(1).then(() => askAsOperator(given))).rejects.toThrow();

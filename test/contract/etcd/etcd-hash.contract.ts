@@ -1,15 +1,15 @@
 // By which hashes the operator compares the data of members.
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { voidedTicket } from '../../../src/etcd/ticket.ts';
+import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import { minorOf } from '../../../src/etcd/versions.ts';
-import type { Ground, Place } from '../../support/environments/etcd.ts';
+import type { TestEnv, MemberSite } from '../../support/environments/etcd.ts';
 
 /** The tests tell one story. */
-export function hashContract(name: string, prepare: () => Promise<Ground>): void {
+export function hashContract(name: string, prepare: () => Promise<TestEnv>): void {
   describe(`the hash of the data, ${name}`, () => {
     jest.setTimeout(90_000);
-    let ground: Ground;
-    let all: Place[];
+    let ground: TestEnv;
+    let all: MemberSite[];
     /** The last compaction but one. */
     let compacted: bigint | undefined;
 
@@ -22,8 +22,8 @@ export function hashContract(name: string, prepare: () => Promise<Ground>): void
 
     afterAll(() => ground.close());
 
-    const answer = async (place: Place): Promise<void> => {
-      while (!(await succeeds(ground.etcd.members(place)))) await ground.pass();
+    const answer = async (place: MemberSite): Promise<void> => {
+      while (!(await succeeds(ground.etcd.members(place)))) await ground.tick();
     };
 
     const latest = async (): Promise<bigint> => {
@@ -36,13 +36,13 @@ export function hashContract(name: string, prepare: () => Promise<Ground>): void
     const compact = async (revision: bigint): Promise<void> => {
       await ground.compact(all[0] ?? none(), revision);
       for (const place of all)
-        while ((await ground.etcd.hashKV(place, 0n)).compactRevision < revision) await ground.pass();
+        while ((await ground.etcd.hashKV(place, 0n)).compactRevision < revision) await ground.tick();
     };
 
     const writeAll = async (...keys: readonly string[]): Promise<bigint> => {
       for (const key of keys) await ground.write(all[0] ?? none(), key);
       const { revision } = (await ground.etcd.status(all[0] ?? none())).header;
-      while ((await latest()) < revision) await ground.pass();
+      while ((await latest()) < revision) await ground.tick();
       return revision;
     };
 
@@ -59,7 +59,7 @@ export function hashContract(name: string, prepare: () => Promise<Ground>): void
       const revision = await writeAll('plum');
       await expect(hashes(revision + 1n)).rejects.toThrow(/future revision/);
       await ground.compact(all[0] ?? none(), revision);
-      while (!(await succeeds(refused(ground.etcd.hashKV(all[2] ?? none(), revision - 2n))))) await ground.pass();
+      while (!(await succeeds(refused(ground.etcd.hashKV(all[2] ?? none(), revision - 2n))))) await ground.tick();
       await expect(ground.etcd.hashKV(all[0] ?? none(), revision - 2n)).rejects.toThrow(/compacted/);
     });
 
@@ -79,7 +79,7 @@ export function hashContract(name: string, prepare: () => Promise<Ground>): void
     test('of a restarted member is comparable at the latest revision, though the others keep an earlier hash', async () => {
       const [, , c = none()] = all;
       await ground.quit(c);
-      ground.start(c, voidedTicket(c, { token: 't' }), { checkAtBoot: false });
+      ground.start(c, toVoidedTicket(c, { token: 't' }), { checkAtBoot: false });
       await answer(c);
       if (compacted !== undefined) await expect(ground.etcd.hashKV(c, compacted)).rejects.toThrow(/compacted/);
       const [first, ...others] = await hashes(0n);
@@ -90,7 +90,7 @@ export function hashContract(name: string, prepare: () => Promise<Ground>): void
       const [, , c = none()] = all;
       await ground.quit(c);
       await ground.damage(c, 'pear');
-      ground.start(c, voidedTicket(c, { token: 't' }), { checkAtBoot: false });
+      ground.start(c, toVoidedTicket(c, { token: 't' }), { checkAtBoot: false });
       await answer(c);
       const [ofA, ofB, ofC] = await hashes(0n);
       expect(ofB).toEqual(ofA);
@@ -105,11 +105,11 @@ export function hashContract(name: string, prepare: () => Promise<Ground>): void
       const before = await writeAll(...Array.from({ length: 50 }, (_, number) => `later-${String(number)}`));
       await ground.quit(second);
       await ground.damage(second, 'apple');
-      ground.start(second, voidedTicket(second, { token: 't' }), { checkAtBoot: false });
+      ground.start(second, toVoidedTicket(second, { token: 't' }), { checkAtBoot: false });
       await answer(second);
       await compact(before);
       await compact(await writeAll('last'));
-      const hash = (place: Place) => ground.etcd.hashKV(place, before);
+      const hash = (place: MemberSite) => ground.etcd.hashKV(place, before);
       expect((await hash(second)).compactRevision).toBe((await hash(first)).compactRevision);
       expect((await hash(second)).hash).not.toBe((await hash(first)).hash);
     });

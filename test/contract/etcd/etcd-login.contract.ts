@@ -8,48 +8,51 @@ import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import type { EtcdOptions } from '../../../src/etcd/arguments.ts';
 import { operatorUser, type AuthEntry } from '../../../src/etcd/auth.ts';
-import { Call } from '../../../src/etcd/call.ts';
+import { MemberCall } from '../../../src/etcd/call.ts';
 import { createEtcd } from '../../../src/etcd/client.ts';
-import { Connection } from '../../../src/etcd/connection.ts';
-import type { Identity, Login } from '../../../src/etcd/credentials.ts';
+import { EtcdConnection } from '../../../src/etcd/connection.ts';
+import type { ClientIdentity, EtcdCredentials } from '../../../src/etcd/credentials.ts';
 import type { Endpoint, Etcd } from '../../../src/etcd/etcd.ts';
 import { AlarmRequest_AlarmAction, AlarmType, Maintenance } from '../../../src/etcd/gen/rpc_pb.ts';
 import { snapshotOpener } from '../../../src/etcd/snapshot.ts';
-import { voidedTicket } from '../../../src/etcd/ticket.ts';
+import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
-import { realEtcd, type Place, type RealGround } from '../../support/environments/etcd.ts';
+import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { secureMember, type SecureMember } from '../../support/environments/secure-member.ts';
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const user: AuthEntry = { kind: 'User', user: operatorUser };
 const role: AuthEntry = { kind: 'UserRole', user: operatorUser, role: 'root' };
 const on: AuthEntry = { kind: 'Enabled' };
-const own = (password: string): Login => ({ user: operatorUser, password });
-const root: Login = { user: 'root', password: 'of-root', isStandIn: true };
+const own = (password: string): EtcdCredentials => ({ user: operatorUser, password });
+const root: EtcdCredentials = { user: 'root', password: 'of-root', isStandIn: true };
 const names = { users: [operatorUser], roles: [] };
 
 export function loginContract(minor: Minor): void {
   describe(`a login with a password, ${minor}`, () => {
     jest.setTimeout(90_000);
-    let ground: RealGround;
+    let ground: RealTestEnv;
     let secure: SecureMember;
-    let certificate: Identity;
-    let a: Place;
-    let b: Place;
+    let certificate: ClientIdentity;
+    let a: MemberSite;
+    let b: MemberSite;
     let etcd: Etcd;
     let admin: Etcd;
     let ids: Pick<Endpoint, 'clusterID'> = {};
-    let logins: readonly Login[] = [own('first')];
+    let logins: readonly EtcdCredentials[] = [own('first')];
     const clients: Etcd[] = [];
 
-    const at = ({ host }: Place): Endpoint => ({ host, serverName: 'a', tls: 'operator', ...ids });
-    const identityWith = (find: () => readonly Login[]): Identity => ({ ...certificate, logins: async () => find() });
-    function clientWith(find: () => readonly Login[]): Etcd {
+    const at = ({ host }: MemberSite): Endpoint => ({ host, serverName: 'a', tls: 'operator', ...ids });
+    const identityWith = (find: () => readonly EtcdCredentials[]): ClientIdentity => ({
+      ...certificate,
+      logins: async () => find(),
+    });
+    function clientWith(find: () => readonly EtcdCredentials[]): Etcd {
       const client = createEtcd({ findIdentity: async () => identityWith(find) });
       clients.push(client);
       return client;
     }
-    function secured(place: Place, requireCertificate = false): Place {
+    function secured(place: MemberSite, requireCertificate = false): MemberSite {
       const { secured: tls } = secure.place;
       return tls === undefined ? place : { ...place, secured: { ...tls, requireCertificate } };
     }
@@ -57,20 +60,20 @@ export function loginContract(minor: Minor): void {
       for (;;) {
         const answer = await ask().catch(() => undefined);
         if (answer !== undefined && answer !== false) return answer;
-        await ground.pass();
+        await ground.tick();
       }
     }
-    async function restart(place: Place, options: Partial<EtcdOptions> = {}): Promise<void> {
+    async function restart(place: MemberSite, options: Partial<EtcdOptions> = {}): Promise<void> {
       await ground.quit(place);
-      ground.start(place, voidedTicket(place, { token: 't' }), options);
+      ground.start(place, toVoidedTicket(place, { token: 't' }), options);
       await until(() => etcd.members(at(place)));
     }
-    async function loginsAt({ host }: Place): Promise<number> {
+    async function loginsAt({ host }: MemberSite): Promise<number> {
       const metrics = await (await fetch(`http://${host}:2381/metrics`)).text();
       return Number(/^grpc_server_started_total\{grpc_method="Authenticate".*\} (\S+)$/m.exec(metrics)?.[1] ?? 0);
     }
     /** On 3.4, only the second call needs a user. */
-    const look = (client: Etcd, place: Place) => client.members(at(place)).then(() => client.status(at(place)));
+    const look = (client: Etcd, place: MemberSite) => client.members(at(place)).then(() => client.status(at(place)));
 
     beforeAll(async () => {
       ground = await realEtcd(minor);
@@ -126,13 +129,13 @@ export function loginContract(minor: Minor): void {
     test('the client logs in again after a restart, and after its token has expired', async () => {
       await restart(a, { snapshotCount: 100, logLevel: 'debug', extraArgs: { 'auth-token-ttl': '1' } });
       const before = await loginsAt(a);
-      const probe = new Connection(
+      const probe = new EtcdConnection(
         at(a),
         identityWith(() => logins),
       );
-      await new Call(at(a), probe, Date.now() + 5000).catchUp();
+      await new MemberCall(at(a), probe, Date.now() + 5000).linearizableRead();
       // Each use would renew the token. etcd has no page that tells its end.
-      await until(async () => ground.said(a).split('deleted a simple token').length > 2);
+      await until(async () => ground.logTail(a).split('deleted a simple token').length > 2);
       probe.client.close();
       await look(etcd, a);
       expect(await loginsAt(a)).toBe(before + 2);
@@ -172,12 +175,12 @@ export function loginContract(minor: Minor): void {
     });
 
     test.each(['NOSPACE', 'CORRUPT'] as const)('a new client logs in under the alarm %s, and ends it', async (type) => {
-      const connection = new Connection(
+      const connection = new EtcdConnection(
         at(a),
         identityWith(() => logins),
       );
       const alarm = { action: AlarmRequest_AlarmAction.ACTIVATE, alarm: AlarmType[type] };
-      await new Call(at(a), connection, Date.now() + 5000).ask(Maintenance.method.alarm, alarm);
+      await new MemberCall(at(a), connection, Date.now() + 5000).sendUnary(Maintenance.method.alarm, alarm);
       connection.client.close();
       const fresh = clientWith(() => logins);
       expect((await look(fresh, a)).alarms).toEqual([{ type }]);
@@ -218,7 +221,7 @@ export function loginContract(minor: Minor): void {
         version: ground.version,
       });
       await expect(fresh.members(at(a))).rejects.toMatchObject({ code: expect.stringMatching(/NoLeader/) });
-      ground.start(b, voidedTicket(b, { token: 't' }));
+      ground.start(b, toVoidedTicket(b, { token: 't' }));
       await until(() => look(fresh, a));
     });
 

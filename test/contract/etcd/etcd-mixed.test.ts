@@ -9,15 +9,15 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { readAuthStatus } from '../../../src/etcd/auth-calls.ts';
 import type { AuthEntry } from '../../../src/etcd/auth.ts';
-import { Call } from '../../../src/etcd/call.ts';
-import { Connection } from '../../../src/etcd/connection.ts';
+import { MemberCall } from '../../../src/etcd/call.ts';
+import { EtcdConnection } from '../../../src/etcd/connection.ts';
 import { Auth, DowngradeRequest_DowngradeAction as Action, Maintenance } from '../../../src/etcd/gen/rpc_pb.ts';
 import { UnsupportedCall } from '../../../src/etcd/rpc-versions.ts';
-import { voidedTicket } from '../../../src/etcd/ticket.ts';
+import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import { versions } from '../../../tools/build/catalog.mjs';
-import { earlyEtcd, type Place } from '../../support/environments/etcd.ts';
+import { earlyPatchEtcd, type MemberSite } from '../../support/environments/etcd.ts';
 import { base64, gateway } from '../../support/environments/gateway.ts';
-import { Move } from '../../support/environments/moving.ts';
+import { Migration } from '../../support/environments/moving.ts';
 import { Recording } from '../../support/environments/recording.ts';
 
 jest.setTimeout(180_000);
@@ -32,18 +32,18 @@ const account: readonly AuthEntry[] = [
 ];
 
 let cluster: Recording;
-let a: Place;
-let b: Place;
-let c: Place;
+let a: MemberSite;
+let b: MemberSite;
+let c: MemberSite;
 
-const hasCrashed = (): boolean => cluster.members.some((place) => cluster.ground.ended(place) !== undefined);
+const hasCrashed = (): boolean => cluster.members.some((place) => cluster.ground.exitMessage(place) !== undefined);
 
 const askAsOperator = () => cluster.until(() => hasCrashed() || cluster.ground.etcd.authentication(a, names));
 
-async function restart(place: Place, version: string, options = {}): Promise<void> {
+async function restart(place: MemberSite, version: string, options = {}): Promise<void> {
   const { ground } = cluster;
   await ground.quit(place);
-  ground.start(place, { ...voidedTicket(place, { token: 'source' }), options }, { checkAtBoot: false }, version);
+  ground.start(place, { ...toVoidedTicket(place, { token: 'source' }), options }, { checkAtBoot: false }, version);
   await cluster.until(() => hasCrashed() || ground.etcd.members(place));
 }
 
@@ -51,7 +51,7 @@ async function restart(place: Place, version: string, options = {}): Promise<voi
 async function expectUnharmed(): Promise<void> {
   const { ground, members } = cluster;
   await cluster.until(() => hasCrashed() || Promise.all(members.map((place) => ground.etcd.members(place))));
-  expect(members.flatMap((place) => /panic: .*/.exec(ground.ended(place) ?? '')?.[0] ?? [])).toEqual([]);
+  expect(members.flatMap((place) => /panic: .*/.exec(ground.exitMessage(place) ?? '')?.[0] ?? [])).toEqual([]);
   const states = await Promise.all(
     members.map(async (place) => ({
       hash: await ground.etcd.hashKV(place, 0n),
@@ -63,7 +63,7 @@ async function expectUnharmed(): Promise<void> {
 
 describe('a cluster in mid-upgrade from an early patch of 3.4', () => {
   beforeEach(async () => {
-    cluster = await Recording.open('3.5', await earlyEtcd('3.5', '3.6'));
+    cluster = await Recording.open('3.5', await earlyPatchEtcd('3.5', '3.6'));
     a = cluster.first;
     b = cluster.ground.place('b');
     c = cluster.ground.place('c');
@@ -111,17 +111,17 @@ describe('a cluster in mid-upgrade from an early patch of 3.4', () => {
     await cluster.stop();
     await expectUnharmed();
     cluster.record();
-    await cluster.base();
+    await cluster.takeBase();
     const revision = await cluster.put('recorded');
-    await cluster.stored();
-    expect((await cluster.replayed()).hash?.hash).toBe((await cluster.ground.etcd.hashKV(b, revision)).hash);
+    await cluster.waitUntilStored();
+    expect((await cluster.replay()).hash?.hash).toBe((await cluster.ground.etcd.hashKV(b, revision)).hash);
   });
 
   test('survives a feeder, also through a cutover that is taken back', async () => {
-    await using move = await Move.open({ from: '3.5', sizes: [0, 1] });
-    move.given = { urls: [`http://${a.host}:2379`] };
+    await using move = await Migration.open({ from: '3.5', sizes: [0, 1] });
+    move.sourceSettings = { urls: [`http://${a.host}:2379`] };
     await move.startFeeder();
-    await move.says(({ source }) => hasCrashed() || source !== undefined);
+    await move.waitForState(({ source }) => hasCrashed() || source !== undefined);
     await expectUnharmed();
     await move.begin();
     await move.fence('first');
@@ -160,7 +160,7 @@ describe('a cluster in mid-upgrade from an early patch of 3.4', () => {
     for (const place of [b, c]) await restart(place, upgraded);
     await cluster.until(async () => (await ground.etcd.metrics(a)).clusterVersion === '3.5');
     await restart(c, versions.etcd['3.6']);
-    expect(ground.ended(c)).toContain('disallowed v2 WAL');
+    expect(ground.exitMessage(c)).toContain('disallowed v2 WAL');
     cluster.members = [a, b];
     await cluster.until(async () => {
       await ground.etcd.writeEntries(a, 5_000);
@@ -173,23 +173,23 @@ describe('a cluster in mid-upgrade from an early patch of 3.4', () => {
   test('gets AuthStatus only between the end of the upgrade and the start of a downgrade, also without HTTP', async () => {
     await restart(a, upgraded, { ETCD_LISTEN_CLIENT_HTTP_URLS: `http://${a.host}:2382` });
     await expect(gateway(a, 'maintenance/status')).rejects.toThrow();
-    const connection = new Connection(a, undefined);
+    const connection = new EtcdConnection(a, undefined);
     using _ = { [Symbol.dispose]: () => connection.client.close() };
-    const call = () => new Call(a, connection, Date.now() + 3_000);
-    await expect(call().ask(Auth.method.authStatus, {})).rejects.toThrow(UnsupportedCall);
+    const call = () => new MemberCall(a, connection, Date.now() + 3_000);
+    await expect(call().sendUnary(Auth.method.authStatus, {})).rejects.toThrow(UnsupportedCall);
     for (const place of [b, c]) await restart(place, upgraded);
     await cluster.until(async () => (await readAuthStatus(call())) !== undefined);
     // 3.5 enables the downgrade, and never answers.
     await call()
-      .ask(Maintenance.method.downgrade, { action: Action.ENABLE, version: '3.4' })
+      .sendUnary(Maintenance.method.downgrade, { action: Action.ENABLE, version: '3.4' })
       .catch(() => undefined);
     expect(await readAuthStatus(call())).toBeUndefined();
   });
 });
 
-const idOf = async (place: Place): Promise<bigint> => (await cluster.ground.etcd.status(place)).header.memberID;
+const idOf = async (place: MemberSite): Promise<bigint> => (await cluster.ground.etcd.status(place)).header.memberID;
 
-async function makeLeader(target: Place): Promise<boolean> {
+async function makeLeader(target: MemberSite): Promise<boolean> {
   const { etcd } = cluster.ground;
   const [{ leader }, id] = await Promise.all([etcd.status(target), idOf(target)]);
   for (const place of cluster.members) if ((await idOf(place)) === leader) await etcd.moveLeader(place, id);

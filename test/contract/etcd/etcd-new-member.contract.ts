@@ -1,15 +1,15 @@
 // What the operator relies on while a new member joins. Its client port is open before it serves clients.
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import type { Ground, Place } from '../../support/environments/etcd.ts';
+import type { TestEnv, MemberSite } from '../../support/environments/etcd.ts';
 
 const token = 't';
 
-export function newMemberContract(name: string, prepare: () => Promise<Ground>): void {
+export function newMemberContract(name: string, prepare: () => Promise<TestEnv>): void {
   describe(`a new member, ${name}`, () => {
     jest.setTimeout(60_000);
-    let ground: Ground;
-    let a: Place;
-    let b: Place;
+    let ground: TestEnv;
+    let a: MemberSite;
+    let b: MemberSite;
 
     beforeAll(async () => {
       ground = await prepare();
@@ -24,7 +24,7 @@ export function newMemberContract(name: string, prepare: () => Promise<Ground>):
     afterAll(() => ground.close());
 
     const until = async (isSo: () => Promise<boolean>): Promise<void> => {
-      while (!(await isSo().catch(() => false))) await ground.pass();
+      while (!(await isSo().catch(() => false))) await ground.tick();
     };
     const hasData = async () => ((await ground.etcd.progress(b))?.applied ?? 0) > 0;
 

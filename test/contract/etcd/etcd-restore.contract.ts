@@ -7,15 +7,15 @@ import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { compareRestored } from '../../../src/agent/restore/compare-restored.ts';
 import { fetchSnapshot, type FetchTools } from '../../../src/agent/fetch-snapshot.ts';
 import { finishRestore } from '../../../src/agent/restore/finish-restore.ts';
-import { turnOff } from '../../../src/agent/restore/turn-off.ts';
+import { clearBlockingState } from '../../../src/agent/restore/turn-off.ts';
 import { takeSnapshot } from '../../../src/agent/snapshot/take-snapshot.ts';
-import type { FetchTask, Manifest } from '../../../src/agent/protocol/task.ts';
+import type { FetchTask, SnapshotManifest } from '../../../src/agent/protocol/task.ts';
 import { toHex } from '../../../src/etcd/endpoint.ts';
 import { snapshotOpener } from '../../../src/etcd/snapshot.ts';
-import { voidedTicket } from '../../../src/etcd/ticket.ts';
+import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { databaseFile } from '../../support/builders/databases.ts';
-import { realEtcd, type Place, type RealGround } from '../../support/environments/etcd.ts';
+import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { MemoryStore } from '../../support/fakes/memory-store.ts';
 import { runRestore } from '../../support/environments/restores.ts';
 
@@ -24,10 +24,10 @@ const keys = 60;
 export function restoreContract(minor: Minor): void {
   describe(`restores, ${minor}`, () => {
     jest.setTimeout(90_000);
-    let ground: RealGround;
+    let ground: RealTestEnv;
     let tools: FetchTools;
     const saved = new MemoryStore();
-    let manifest: Manifest;
+    let manifest: SnapshotManifest;
     let manifestName: string;
 
     beforeAll(async () => {
@@ -51,20 +51,20 @@ export function restoreContract(minor: Minor): void {
       await rm(tools.identities, { recursive: true });
     });
 
-    async function ready(place: Place): Promise<void> {
+    async function ready(place: MemberSite): Promise<void> {
       for (;;) {
         const isReady = await ground.etcd.members(place).then(
           () => true,
           () => false,
         );
         if (isReady) return;
-        const words = ground.ended(place);
+        const words = ground.exitMessage(place);
         if (words !== undefined) throw new Error(words);
-        await ground.pass();
+        await ground.tick();
       }
     }
 
-    async function take(place: Place, recipients: readonly string[], store = saved) {
+    async function take(place: MemberSite, recipients: readonly string[], store = saved) {
       const { clusterID, memberID } = (await ground.etcd.status(place)).header;
       const answer = await takeSnapshot(
         {
@@ -94,7 +94,7 @@ export function restoreContract(minor: Minor): void {
       return { manifest: answer.manifest, manifestName: answer.manifestName ?? '' };
     }
 
-    const taskFor = ({ name }: Place): FetchTask => ({
+    const taskFor = ({ name }: MemberSite): FetchTask => ({
       kind: 'Fetch',
       destination: { type: 'VolumeClaim', volumeClaim: { claimName: 'x' } },
       cluster: { namespace: 'x', name: 'etcd' },
@@ -107,7 +107,7 @@ export function restoreContract(minor: Minor): void {
 
     /** Fetch, the tool of etcd, Finish, and a start with a ticket that cannot create a cluster. */
     async function restore(
-      place: Place,
+      place: MemberSite,
       revisionJump: number,
       { store, ...found } = { store: saved, manifest, manifestName },
     ): Promise<void> {
@@ -120,11 +120,11 @@ export function restoreContract(minor: Minor): void {
       const last = { ...task, kind: 'Finish', auth: 'Keep' } as const;
       expect(await finishRestore(last)).toEqual(done);
       expect(await finishRestore(last)).toEqual(done);
-      ground.start(place, voidedTicket(place, { token: name }));
+      ground.start(place, toVoidedTicket(place, { token: name }));
       await ready(place);
     }
 
-    const countKeys = async ({ host }: Place): Promise<unknown> => {
+    const countKeys = async ({ host }: MemberSite): Promise<unknown> => {
       const body = JSON.stringify({ key: 'AA==', range_end: 'AA==', count_only: true });
       const answer = await fetch(`http://${host}:2379/v3/kv/range`, { method: 'POST', body });
       return Object(await answer.json()).count;
@@ -149,7 +149,7 @@ export function restoreContract(minor: Minor): void {
       expect(await compareRestored(task, comparing)).toEqual({ ok: true });
       await ground.quit(place);
       await ground.damage(place, 'key-1');
-      ground.start(place, voidedTicket(place, { token: 'proven' }));
+      ground.start(place, toVoidedTicket(place, { token: 'proven' }));
       await expect(compareRestored(task, comparing)).rejects.toMatchObject({ reason: 'VerificationFailed' });
     });
 
@@ -186,9 +186,9 @@ export function restoreContract(minor: Minor): void {
       await mkdir(folder);
       await writeFile(join(folder, 'snapshot.db'), databaseFile(minor));
       await runRestore(minor, { version: ground.version, name, peerURL, folder, token: name, revisionJump: 0 });
-      await turnOff(join(folder, 'data/member/snap/db'), { auth: false });
+      await clearBlockingState(join(folder, 'data/member/snap/db'), { auth: false });
       await rename(join(folder, 'data'), join(ground.folder, name));
-      ground.start(place, voidedTicket(place, { token: name }));
+      ground.start(place, toVoidedTicket(place, { token: name }));
       await ready(place);
       await ground.write(place, 'another');
       const { alarms, downgradeTo } = await ground.etcd.status(place);
@@ -197,12 +197,12 @@ export function restoreContract(minor: Minor): void {
       const { member } = await ground.etcd.addLearner(place, joining.peerURL);
       ground.start(joining, { state: 'existing', members: [place, joining], token: name });
       while (!(await isPromoted(place, member.id))) {
-        expect(ground.ended(joining)).toBeUndefined();
-        await ground.pass();
+        expect(ground.exitMessage(joining)).toBeUndefined();
+        await ground.tick();
       }
     });
 
-    const isPromoted = (at: Place, id: bigint): Promise<boolean> =>
+    const isPromoted = (at: MemberSite, id: bigint): Promise<boolean> =>
       ground.etcd.promote(at, id).then(
         () => true,
         () => false,

@@ -5,23 +5,23 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { answerTo } from '../../../src/agent/failure.ts';
-import { takeSnapshot, type Tools } from '../../../src/agent/snapshot/take-snapshot.ts';
-import type { Manifest, SnapshotTask } from '../../../src/agent/protocol/task.ts';
+import { failureAnswer } from '../../../src/agent/failure.ts';
+import { takeSnapshot, type SnapshotTools } from '../../../src/agent/snapshot/take-snapshot.ts';
+import type { SnapshotManifest, SnapshotTask } from '../../../src/agent/protocol/task.ts';
 import { toHex } from '../../../src/etcd/endpoint.ts';
 import { snapshotOpener } from '../../../src/etcd/snapshot.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
-import { binaries } from '../../../tools/build/binaries.ts';
-import { realEtcd, type Ground, type Place } from '../../support/environments/etcd.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
+import { realEtcd, type TestEnv, type MemberSite } from '../../support/environments/etcd.ts';
 import { MemoryStore } from '../../support/fakes/memory-store.ts';
 
 /** The tests tell one story. */
 export function snapshotContract(minor: Minor): void {
   describe(`snapshots, ${minor}`, () => {
     jest.setTimeout(90_000);
-    let ground: Ground;
+    let ground: TestEnv;
     let folder: string;
-    let all: readonly [Place, Place, Place];
+    let all: readonly [MemberSite, MemberSite, MemberSite];
     let store: MemoryStore;
 
     beforeAll(async () => {
@@ -29,7 +29,7 @@ export function snapshotContract(minor: Minor): void {
       folder = await mkdtemp(join(tmpdir(), 'snapshot-contract-'));
       all = [ground.place('a'), ground.place('b'), ground.place('c')];
       for (const place of all) ground.start(place, { state: 'new', members: all, token: 't' });
-      for (const place of all) while (!(await succeeds(ground.etcd.members(place)))) await ground.pass();
+      for (const place of all) while (!(await succeeds(ground.etcd.members(place)))) await ground.tick();
       store = new MemoryStore();
     });
 
@@ -38,7 +38,7 @@ export function snapshotContract(minor: Minor): void {
       await rm(folder, { recursive: true });
     });
 
-    const taskFor = async (place: Place): Promise<SnapshotTask> => {
+    const taskFor = async (place: MemberSite): Promise<SnapshotTask> => {
       const { clusterID, memberID } = (await ground.etcd.status(place)).header;
       return {
         kind: 'Snapshot',
@@ -55,7 +55,7 @@ export function snapshotContract(minor: Minor): void {
       };
     };
 
-    const tools = (): Tools => ({
+    const tools = (): SnapshotTools => ({
       store,
       etcd: ground.etcd,
       openSnapshot: snapshotOpener(),
@@ -66,7 +66,7 @@ export function snapshotContract(minor: Minor): void {
       silenceMs: 20_000,
     });
 
-    const take = async (place: Place): Promise<Manifest> => {
+    const take = async (place: MemberSite): Promise<SnapshotManifest> => {
       const answer = await takeSnapshot(await taskFor(place), tools());
       if (!answer.ok || answer.manifest === undefined) throw new Error(JSON.stringify(answer));
       return answer.manifest;
@@ -75,12 +75,12 @@ export function snapshotContract(minor: Minor): void {
     /** What etcd's own tool of this minor says about the file. */
     const tool = async (...args: readonly string[]): Promise<string> => {
       const build = `etcd-${minor}` as const;
-      const program = (await binaries([build], () => undefined))(build, minor === '3.4' ? 'etcdctl' : 'etcdutl');
+      const program = (await ensureBinaries([build], () => undefined))(build, minor === '3.4' ? 'etcdctl' : 'etcdutl');
       const { stdout } = await promisify(execFile)(program, ['snapshot', ...args], { env: { ETCDCTL_API: '3' } });
       return stdout;
     };
 
-    const save = async ({ object }: Manifest): Promise<string> => {
+    const save = async ({ object }: SnapshotManifest): Promise<string> => {
       const path = join(folder, 'snapshot.db');
       await writeFile(path, store.objects.get(object.name) ?? '');
       return path;
@@ -124,14 +124,14 @@ export function snapshotContract(minor: Minor): void {
     test('another member than the expected one gives no snapshot', async () => {
       const [task, { member }] = [await taskFor(all[0]), await taskFor(all[1])];
       const answer = takeSnapshot({ ...task, member: { ...task.member, id: member.id } }, tools());
-      await expect(answer.catch(answerTo)).resolves.toMatchObject({ reason: 'MemberChanged' });
+      await expect(answer.catch(failureAnswer)).resolves.toMatchObject({ reason: 'MemberChanged' });
     });
 
     test('etcd waits while the store is slow, so the memory of the agent stays small', async () => {
       for (let n = 0; n < 24; n += 1) await put(all[0], `large-${n}`, 1024 * 1024);
       const before = process.memoryUsage().arrayBuffers;
       const stream = await snapshotOpener()(all[2]);
-      for (let n = 0; n < 10; n += 1) await ground.pass();
+      for (let n = 0; n < 10; n += 1) await ground.tick();
       expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(8 * 1024 * 1024);
       stream.cancel();
     });
@@ -145,7 +145,7 @@ export function snapshotContract(minor: Minor): void {
           name,
           stopping(body, () => ground.stop(all[2])),
         );
-      const answer = await takeSnapshot(task, tools()).catch(answerTo);
+      const answer = await takeSnapshot(task, tools()).catch(failureAnswer);
       expect(answer).toMatchObject({ ok: false, reason: 'SnapshotInterrupted' });
       expect(store.objects.size).toBe(0);
     });
@@ -166,7 +166,7 @@ async function* stopping(body: AsyncIterable<Uint8Array>, stop: () => Promise<vo
   }
 }
 
-async function put({ host }: Place, key: string, size: number): Promise<void> {
+async function put({ host }: MemberSite, key: string, size: number): Promise<void> {
   const body = { key: Buffer.from(key).toString('base64'), value: Buffer.alloc(size).toString('base64') };
   const answer = await fetch(`http://${host}:2379/v3/kv/put`, { method: 'POST', body: JSON.stringify(body) });
   if (!answer.ok) throw new Error(await answer.text());

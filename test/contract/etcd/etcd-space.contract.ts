@@ -1,17 +1,17 @@
 // How a full database accepts writes again: what each call frees, and when it answers.
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { voidedTicket } from '../../../src/etcd/ticket.ts';
-import type { Ground, Place } from '../../support/environments/etcd.ts';
+import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
+import type { TestEnv, MemberSite } from '../../support/environments/etcd.ts';
 
 const options = { quotaBytes: 8 * 1024 * 1024 };
 
 /** The tests tell one story. */
-export function spaceContract(name: string, prepare: () => Promise<Ground>): void {
+export function spaceContract(name: string, prepare: () => Promise<TestEnv>): void {
   describe(`the space in databases, ${name}`, () => {
     jest.setTimeout(90_000);
-    let ground: Ground;
-    let all: Place[];
-    let first: Place;
+    let ground: TestEnv;
+    let all: MemberSite[];
+    let first: MemberSite;
 
     beforeAll(async () => {
       ground = await prepare();
@@ -23,8 +23,8 @@ export function spaceContract(name: string, prepare: () => Promise<Ground>): voi
 
     afterAll(() => ground.close());
 
-    const answer = async (place: Place): Promise<void> => {
-      while (!(await succeeds(ground.etcd.members(place)))) await ground.pass();
+    const answer = async (place: MemberSite): Promise<void> => {
+      while (!(await succeeds(ground.etcd.members(place)))) await ground.tick();
     };
 
     /** Bytes of each file, and how many of them are in use. */
@@ -35,7 +35,7 @@ export function spaceContract(name: string, prepare: () => Promise<Ground>): voi
 
     const fullOfOldValues = async (): Promise<void> => {
       await ground.fill(first, 'one key');
-      while ((await ground.etcd.status(first)).alarms.length === 0) await ground.pass();
+      while ((await ground.etcd.status(first)).alarms.length === 0) await ground.tick();
     };
 
     /** Asks each member, though the first call reaches all: so each answer says that this member is done. */
@@ -87,7 +87,7 @@ export function spaceContract(name: string, prepare: () => Promise<Ground>): voi
       await compact();
       const last = all[2] ?? none();
       await ground.quit(last);
-      ground.start(last, voidedTicket(last, { token: 't' }), { ...options, reclaimAtStart: 1024 * 1024 });
+      ground.start(last, toVoidedTicket(last, { token: 't' }), { ...options, reclaimAtStart: 1024 * 1024 });
       await answer(last);
       const [other = 0, , restarted = 0] = (await sizes()).files;
       expect(restarted < other / 2).toBe(ground.version >= '3.5');

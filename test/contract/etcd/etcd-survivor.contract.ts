@@ -5,9 +5,9 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
-import { voidedTicket } from '../../../src/etcd/ticket.ts';
+import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
-import { realEtcd, type Place, type RealGround } from '../../support/environments/etcd.ts';
+import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { recoverAsPod } from '../../support/environments/recovered.ts';
 
 const writes = 400;
@@ -15,7 +15,7 @@ const password = 'secret';
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 /** By the JSON gateway of etcd. */
-async function call({ host }: Place, path: string, body: object, token = '') {
+async function call({ host }: MemberSite, path: string, body: object, token = '') {
   const headers = token === '' ? {} : { authorization: token };
   const answer = await fetch(`http://${host}:2379/v3/${path}`, { method: 'POST', body: JSON.stringify(body), headers });
   if (!answer.ok) throw new Error(await answer.text());
@@ -23,24 +23,24 @@ async function call({ host }: Place, path: string, body: object, token = '') {
 }
 
 /** Resolves to the token of the user root. */
-const logIn = async (place: Place): Promise<string> =>
+const logIn = async (place: MemberSite): Promise<string> =>
   (await call(place, 'auth/authenticate', { name: 'root', password })).token;
 
 export function survivorContract(minor: Minor): void {
   describe(`the data that is left, ${minor}`, () => {
     jest.setTimeout(120_000);
-    let ground: RealGround;
+    let ground: RealTestEnv;
     beforeAll(async () => {
       ground = await realEtcd(minor);
     });
     afterAll(() => ground.close());
 
     async function until(isSo: () => Promise<boolean>): Promise<void> {
-      while (!(await isSo().catch(() => false))) await ground.pass();
+      while (!(await isSo().catch(() => false))) await ground.tick();
     }
 
     /** Resolves to the keys that were acknowledged before all members were killed at the same moment. */
-    async function killUnderWrites(places: readonly Place[]): Promise<readonly string[]> {
+    async function killUnderWrites(places: readonly MemberSite[]): Promise<readonly string[]> {
       for (const place of places) ground.start(place, { state: 'new', members: places, token: 'old' });
       await until(async () => (await Promise.all(places.map((place) => ground.etcd.members(place)))).length === 3);
       const [first] = places;
@@ -49,7 +49,7 @@ export function survivorContract(minor: Minor): void {
       await ground.etcd.setPassword(first, 'root', base64(password));
       await ground.etcd.changeAuthentication(first, { kind: 'Enabled' }, true);
       const token = await logIn(first);
-      const read = (place: Place) => call(place, 'kv/range', { key: base64('any') }, token);
+      const read = (place: MemberSite) => call(place, 'kv/range', { key: base64('any') }, token);
       await until(async () => (await Promise.all(places.map(read))).length === 3);
       const acknowledged: string[] = [];
       const { promise: enough, resolve } = Promise.withResolvers<void>();
@@ -89,7 +89,7 @@ export function survivorContract(minor: Minor): void {
       expect(had.length).toBeGreaterThan(writes / 2);
 
       const place = await recoverAsPod(ground, minor, from, 2);
-      ground.start(place, voidedTicket(place, { token: 'new' }));
+      ground.start(place, toVoidedTicket(place, { token: 'new' }));
       let token = '';
       await until(async () => (token = await logIn(place)) !== '');
       const missing: string[] = [];
@@ -116,7 +116,7 @@ export function survivorContract(minor: Minor): void {
       await Promise.all([voter, learner].map((place) => ground.stop(place)));
 
       const place = await recoverAsPod(ground, minor, join(ground.folder, learner.name));
-      ground.start(place, voidedTicket(place, { token: 'new' }));
+      ground.start(place, toVoidedTicket(place, { token: 'new' }));
       await until(async () => (await ground.etcd.members(place)).length === 1);
       expect(await call(place, 'kv/range', { key: base64('key-49') })).toMatchObject({ count: '1' });
       await ground.write(place, 'another');

@@ -11,7 +11,7 @@ import type { Minor } from '../../../src/etcd/versions.ts';
 import type { KeyPair } from '../../../src/pki/certificate.ts';
 import { issueAuthority, issueLeaf, issueRevocationList } from '../../../src/pki/issue.ts';
 import { readRevocationLists } from '../../../src/pki/revocation.ts';
-import type { Place } from '../../support/environments/etcd.ts';
+import type { MemberSite } from '../../support/environments/etcd.ts';
 import { pemOfList } from '../../support/builders/revocation-lists.ts';
 import { lifetime, SecuredMembers } from '../../support/environments/secured-members.ts';
 
@@ -33,16 +33,16 @@ function tlsContract(minor: Minor): void {
       const { etcd, ground, places } = members;
       for (const place of places) {
         const next = await members.restart(place, to);
-        const other = members.at(places.find((each) => each !== place) ?? place, over);
-        while ((await etcd.members(other).catch(() => undefined)) === undefined) await ground.pass();
+        const other = members.endpointOf(places.find((each) => each !== place) ?? place, over);
+        while ((await etcd.members(other).catch(() => undefined)) === undefined) await ground.tick();
         const listed = (await etcd.members(other)).find(({ name }) => name === place.name);
         if (listed !== undefined && !listed.peerURLs.includes(next.peerURL))
           await etcd.updateMember(other, listed.id, next.peerURL);
-        await members.connected(over);
+        await members.waitUntilConnected(over);
       }
     }
 
-    const anyPlace = (): Place => {
+    const anyPlace = (): MemberSite => {
       const [place] = members.places;
       if (place === undefined) throw new Error('no place');
       return place;
@@ -51,26 +51,26 @@ function tlsContract(minor: Minor): void {
     test('members start without', async () => {
       const { ground, places } = members;
       for (const place of places) ground.start(place, { state: 'new', members: places, token: 't' });
-      await members.connected(false);
+      await members.waitUntilConnected(false);
     });
 
     test('each gets certificates, and http still works', async () => {
       await restartAll({ peer: 'Ready', client: 'Allow' }, false);
-      await members.connected();
+      await members.waitUntilConnected();
     });
 
     test('each speaks only https, with its peers and with clients', async () => {
       await restartAll({ peer: 'On', client: 'Require' }, true);
       const place = anyPlace();
-      await expect(members.etcd.status(members.at(place, false))).rejects.toMatchObject({ name: 'EtcdError' });
+      await expect(members.etcd.status(members.endpointOf(place, false))).rejects.toMatchObject({ name: 'EtcdError' });
       // An upgrade waits for this version, and only the client port has it.
-      expect((await members.etcd.metrics(members.at(place))).clusterVersion).toBe(minor);
+      expect((await members.etcd.metrics(members.endpointOf(place))).clusterVersion).toBe(minor);
     });
 
     test('a client of another CA is refused', async () => {
       const stranger = await issueAuthority('other CA', lifetime);
       const client = members.clientWith(await issueLeaf(stranger, { commonName: 'root', names: [], ...lifetime }));
-      await expect(client.status(members.at(anyPlace()))).rejects.toMatchObject({ code: 'ConnectionEnded' });
+      await expect(client.status(members.endpointOf(anyPlace()))).rejects.toMatchObject({ code: 'ConnectionEnded' });
       client.close();
     });
 
@@ -81,15 +81,15 @@ function tlsContract(minor: Minor): void {
       const place = anyPlace();
       const leaf = await issueLeaf(authority, { commonName: 'root', names: [], ...lifetime });
       const client = members.clientWith(leaf);
-      await client.status(members.at(place));
+      await client.status(members.endpointOf(place));
       const { serialNumber } = new X509Certificate(leaf.certificate);
       const lists = [...before, [serialNumber]].map((each) => issueRevocationList(authority, Date.now(), each));
       const file = Buffer.from((await Promise.all(lists)).map(pemOfList).join(''));
-      await members.refuse(place, (await readRevocationLists(file)) ?? file);
+      await members.setRevocationList(place, (await readRevocationLists(file)) ?? file);
       client.forget(place.host);
-      await expect(client.status(members.at(place))).rejects.toMatchObject({ name: 'EtcdError' });
+      await expect(client.status(members.endpointOf(place))).rejects.toMatchObject({ name: 'EtcdError' });
       members.etcd.forget(place.host);
-      expect((await members.etcd.status(members.at(place))).version).toBe(members.ground.version);
+      expect((await members.etcd.status(members.endpointOf(place))).version).toBe(members.ground.version);
       client.close();
     });
 

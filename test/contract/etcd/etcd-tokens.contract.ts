@@ -3,12 +3,17 @@ import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
-import { voidedTicket } from '../../../src/etcd/ticket.ts';
+import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
-import { realEtcd, type Place, type RealGround } from '../../support/environments/etcd.ts';
+import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { base64, gateway } from '../../support/environments/gateway.ts';
-import { soon } from '../../support/environments/moving-clients.ts';
-import { Recorded, restoreAsPod, started, type Asked } from '../../support/environments/recorded.ts';
+import { withTimeout } from '../../support/environments/moving-clients.ts';
+import {
+  ManualHistory,
+  restoreAsPod,
+  waitUntilHealthy,
+  type RestoreOptions,
+} from '../../support/environments/recorded.ts';
 import { recoverAsPod } from '../../support/environments/recovered.ts';
 import { task } from '../../support/builders/snapshot-task.ts';
 
@@ -16,21 +21,21 @@ const password = 'secret';
 const writes = 100;
 const yearMs = 365 * 24 * 3_600_000;
 
-const logIn = async (place: Place): Promise<string> =>
+const logIn = async (place: MemberSite): Promise<string> =>
   (await gateway(place, 'auth/authenticate', { name: 'root', password })).token;
 
 /** Resolves to a token that is younger than all these writes. */
-async function use(place: Place): Promise<string> {
+async function use(place: MemberSite): Promise<string> {
   await gateway(place, 'auth/enable', {}, await logIn(place).catch(() => ''));
   const token = await logIn(place);
   for (let n = 0; n < writes; n += 1) await gateway(place, 'kv/put', { key: base64('busy') }, token);
   return logIn(place);
 }
 
-async function expectRefused(place: Place, tokens: readonly string[]): Promise<void> {
+async function expectRefused(place: MemberSite, tokens: readonly string[]): Promise<void> {
   await gateway(place, 'auth/enable', {}, await logIn(place).catch(() => ''));
   for (const token of tokens)
-    await expect(soon(gateway(place, 'kv/range', { key: base64('kept') }, token), 10_000)).rejects.toThrow(
+    await expect(withTimeout(gateway(place, 'kv/range', { key: base64('kept') }, token), 10_000)).rejects.toThrow(
       'invalid auth token',
     );
   expect(await gateway(place, 'kv/range', { key: base64('kept') }, await logIn(place))).toMatchObject({ count: '1' });
@@ -39,24 +44,24 @@ async function expectRefused(place: Place, tokens: readonly string[]): Promise<v
 export function tokensContract(minor: Minor, open = () => realEtcd(minor)): void {
   describe(`an old simple token is refused at once, ${minor}`, () => {
     jest.setTimeout(180_000);
-    let ground: RealGround;
-    let source: Recorded;
+    let ground: RealTestEnv;
+    let source: ManualHistory;
 
     // The snapshot has the user root. Authentication is turned on later, because the test takes snapshots without a user.
     beforeEach(async () => {
       ground = await open();
-      source = new Recorded(ground, 'first');
+      source = new ManualHistory(ground, 'first');
       await source.start();
       for (const entry of rootEntries) await ground.etcd.changeAuthentication(source.place, entry, true);
       await ground.etcd.setPassword(source.place, 'root', base64(password));
       await source.put('kept');
       await source.snapshot();
       await source.put('later');
-      await source.segment();
+      await source.flushSegment();
     });
     afterEach(() => ground.close());
 
-    const restore = async (asked: Asked): Promise<Place> =>
+    const restore = async (asked: RestoreOptions): Promise<MemberSite> =>
       (await restoreAsPod(ground, minor, source.store, asked)).place;
 
     test('after each of several restores of the same backup, none of which knows the one before', async () => {
@@ -80,12 +85,12 @@ export function tokensContract(minor: Minor, open = () => realEtcd(minor)): void
       await ground.stop(restored);
       const survivor = join(ground.folder, 'survivor');
       await cp(join(ground.folder, restored.name), survivor, { recursive: true });
-      ground.start(restored, voidedTicket(restored, { token: restored.name }));
-      await started(ground, restored);
+      ground.start(restored, toVoidedTicket(restored, { token: restored.name }));
+      await waitUntilHealthy(ground, restored);
       const token = await use(restored);
       const place = await recoverAsPod(ground, minor, survivor);
-      ground.start(place, voidedTicket(place, { token: 'new' }));
-      await started(ground, place);
+      ground.start(place, toVoidedTicket(place, { token: 'new' }));
+      await waitUntilHealthy(ground, place);
       await expectRefused(place, [token]);
     });
 
@@ -98,11 +103,11 @@ export function tokensContract(minor: Minor, open = () => realEtcd(minor)): void
 
     test('after a restore without the old status, if the backup is of a cluster whose clock was ahead', async () => {
       const ahead = await restore({ now: () => Date.now() + yearMs });
-      source = new Recorded(ground, 'second');
+      source = new ManualHistory(ground, 'second');
       await source.adopt(ahead);
       await source.snapshot();
       await source.put('latest');
-      await source.segment();
+      await source.flushSegment();
       const token = await use(ahead);
       for (const asked of [{}, { replay: { target: 'Newest' } }] as const)
         await expectRefused(await restore(asked), [token]);

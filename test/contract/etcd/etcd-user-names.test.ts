@@ -9,10 +9,10 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import type { AuthEntry } from '../../../src/etcd/auth.ts';
-import type { Identity } from '../../../src/etcd/credentials.ts';
+import type { ClientIdentity } from '../../../src/etcd/credentials.ts';
 import type { Endpoint, Etcd } from '../../../src/etcd/etcd.ts';
 import { until } from '../../support/e2e/wait.ts';
-import { realEtcd, type RealGround } from '../../support/environments/etcd.ts';
+import { realEtcd, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { secureMember, type SecureMember } from '../../support/environments/secure-member.ts';
 
 const base64 = (plain: string): string => Buffer.from(plain).toString('base64');
@@ -21,7 +21,7 @@ const nobody = { users: [], roles: [] };
 
 describe.each(['3.4', '3.5', '3.6', '3.7'] as const)('etcd %s', (minor) => {
   jest.setTimeout(120_000);
-  let ground: RealGround;
+  let ground: RealTestEnv;
   let secure: SecureMember;
   let root: Etcd;
   let to: Endpoint;
@@ -55,7 +55,12 @@ describe.each(['3.4', '3.5', '3.6', '3.7'] as const)('etcd %s', (minor) => {
       true,
     );
 
-  function post({ authorities: ca, certificate: cert, key }: Identity, path: string, body: object, token?: string) {
+  function post(
+    { authorities: ca, certificate: cert, key }: ClientIdentity,
+    path: string,
+    body: object,
+    token?: string,
+  ) {
     const headers = token === undefined ? {} : { authorization: token };
     const options = {
       host: to.host,

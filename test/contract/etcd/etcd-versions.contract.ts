@@ -1,19 +1,19 @@
 // What the operator relies on where members run different versions: one suite for the fake and for real processes. Each test tells a story
 // of its own, with three members on the same disks throughout.
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import type { Status } from '../../../src/etcd/etcd.ts';
-import { voidedTicket } from '../../../src/etcd/ticket.ts';
+import type { EtcdStatus } from '../../../src/etcd/etcd.ts';
+import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import { versions } from '../../../tools/build/catalog.mjs';
-import type { Ground, Place } from '../../support/environments/etcd.ts';
+import type { TestEnv, MemberSite } from '../../support/environments/etcd.ts';
 
 const { '3.5': v35, '3.6': v36, '3.7': v37 } = versions.etcd;
 const token = 'token';
 
-export function versionsContract(name: string, prepare: () => Promise<Ground>): void {
+export function versionsContract(name: string, prepare: () => Promise<TestEnv>): void {
   describe(`versions, ${name}`, () => {
     jest.setTimeout(180_000);
-    let ground: Ground;
-    let all: readonly Place[];
+    let ground: TestEnv;
+    let all: readonly MemberSite[];
 
     beforeEach(async () => {
       ground = await prepare();
@@ -25,14 +25,14 @@ export function versionsContract(name: string, prepare: () => Promise<Ground>): 
       for (const place of all) ground.start(place, { state: 'new', members: all, token }, {}, version);
       for (const place of all) await until(ground, () => ground.etcd.members(place));
     };
-    const change = async (places: readonly Place[], version: string, leadsTo37 = false): Promise<void> => {
+    const change = async (places: readonly MemberSite[], version: string, leadsTo37 = false): Promise<void> => {
       for (const place of places) {
         // Killed, it may lose the storage version that it told a tenth of a second before.
         await ground.quit(place);
-        ground.start(place, voidedTicket(place, { token }), { leadsTo37 }, version);
+        ground.start(place, toVoidedTicket(place, { token }), { leadsTo37 }, version);
         await until(ground, async () => {
           // Its last words, where it has ended.
-          expect(ground.ended(place)).toBeUndefined();
+          expect(ground.exitMessage(place)).toBeUndefined();
           await ground.etcd.members(place);
           expect((await ground.etcd.status(place)).version).toBe(version);
         });
@@ -42,7 +42,7 @@ export function versionsContract(name: string, prepare: () => Promise<Ground>): 
       until(ground, async () => {
         for (const place of all) expect((await ground.etcd.metrics(place)).clusterVersion).toBe(version);
       });
-    const statuses = (): Promise<Status[]> => Promise.all(all.map((place) => ground.etcd.status(place)));
+    const statuses = (): Promise<EtcdStatus[]> => Promise.all(all.map((place) => ground.etcd.status(place)));
     const snapshots = () => Promise.all(all.map(async (at) => (await ground.etcd.metrics(at)).raftSnapshots ?? 0));
     const writeUntilAllHaveSnapshots = async (): Promise<void> => {
       const before = await snapshots();
@@ -169,7 +169,9 @@ export function versionsContract(name: string, prepare: () => Promise<Ground>): 
       const d = ground.place('d');
       await until(ground, () => ground.etcd.addLearner(first(all), d.peerURL));
       ground.start(d, { state: 'existing', members: [...all, d], token }, {}, v36);
-      await until(ground, async () => expect(ground.ended(d)).toContain('incompatible with current running cluster'));
+      await until(ground, async () =>
+        expect(ground.exitMessage(d)).toContain('incompatible with current running cluster'),
+      );
     });
 
     test('a newer learner joins a single older voter, and takes its place', async () => {
@@ -190,14 +192,14 @@ export function versionsContract(name: string, prepare: () => Promise<Ground>): 
   });
 }
 
-const first = (all: readonly Place[]): Place => {
+const first = (all: readonly MemberSite[]): MemberSite => {
   const [place] = all;
   if (place === undefined) throw new Error('there is none');
   return place;
 };
 
 /** Until it succeeds; the last failure after a minute. */
-async function until<T>(ground: Ground, work: () => Promise<T>): Promise<T> {
+async function until<T>(ground: TestEnv, work: () => Promise<T>): Promise<T> {
   const end = Date.now() + 60_000;
   for (;;) {
     try {
@@ -205,6 +207,6 @@ async function until<T>(ground: Ground, work: () => Promise<T>): Promise<T> {
     } catch (error) {
       if (Date.now() > end) throw error;
     }
-    await ground.pass();
+    await ground.tick();
   }
 }

@@ -1,20 +1,20 @@
 // What the operator relies on of etcd: one suite for the fake and for every minor. The tests tell one story, each goes on from the last.
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { endOf } from '../../../src/controllers/cluster/observed/container.ts';
+import { containerEndOf } from '../../../src/controllers/cluster/observed/container.ts';
 import type { EtcdCode } from '../../../src/errors.ts';
 import type { Endpoint } from '../../../src/etcd/etcd.ts';
-import { voidedTicket } from '../../../src/etcd/ticket.ts';
-import type { Ground, Place } from '../../support/environments/etcd.ts';
+import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
+import type { TestEnv, MemberSite } from '../../support/environments/etcd.ts';
 
 const token = 'token';
 
-export function etcdContract(name: string, prepare: () => Promise<Ground>): void {
+export function etcdContract(name: string, prepare: () => Promise<TestEnv>): void {
   describe(`etcd, ${name}`, () => {
     // Each wait has an end of its own; this is for a small machine that runs several minors at once.
     jest.setTimeout(90_000);
-    let ground: Ground;
-    let first: Place[];
-    let a: Place, b: Place, c: Place, d: Place;
+    let ground: TestEnv;
+    let first: MemberSite[];
+    let a: MemberSite, b: MemberSite, c: MemberSite, d: MemberSite;
 
     beforeAll(async () => {
       ground = await prepare();
@@ -26,12 +26,14 @@ export function etcdContract(name: string, prepare: () => Promise<Ground>): void
 
     afterAll(() => ground.close());
 
-    const known = async (place: Place): Promise<Required<Pick<Endpoint, 'clusterID' | 'memberID'>> & Place> => {
+    const known = async (
+      place: MemberSite,
+    ): Promise<Required<Pick<Endpoint, 'clusterID' | 'memberID'>> & MemberSite> => {
       const { header } = await ground.etcd.status(place);
       return { ...place, clusterID: header.clusterID, memberID: header.memberID };
     };
 
-    const leaderAndFollower = async (): Promise<readonly [Place, Place]> => {
+    const leaderAndFollower = async (): Promise<readonly [MemberSite, MemberSite]> => {
       const statuses = await Promise.all(
         first.map(async (place) => ({ place, status: await ground.etcd.status(place) })),
       );
@@ -227,7 +229,7 @@ export function etcdContract(name: string, prepare: () => Promise<Ground>): void
       const { clusterID } = await eventually(ground, async () => known(await running()));
       for (const place of first) {
         await ground.stop(place);
-        ground.start(place, voidedTicket(place, { token }));
+        ground.start(place, toVoidedTicket(place, { token }));
       }
       for (const place of first) await eventually(ground, () => ground.etcd.members({ ...place, clusterID }));
     });
@@ -235,9 +237,9 @@ export function etcdContract(name: string, prepare: () => Promise<Ground>): void
     test('a member without data does not start with its voided ticket', async () => {
       await ground.stop(a);
       await ground.wipe(a);
-      ground.start(a, voidedTicket(a, { token }));
+      ground.start(a, toVoidedTicket(a, { token }));
       const message = await eventually(ground, async () => ended(ground, a));
-      expect(endOf({ message }).cause).toBe('EmptyDisk');
+      expect(containerEndOf({ message }).cause).toBe('EmptyDisk');
     });
 
     test('one that the others cannot call serves with any of them: what it calls carries what both say', async () => {
@@ -270,7 +272,7 @@ export function etcdContract(name: string, prepare: () => Promise<Ground>): void
       expect(await ground.etcd.members(b)).toHaveLength(1);
     });
 
-    async function running(): Promise<Place> {
+    async function running(): Promise<MemberSite> {
       for (const place of first) {
         const answers = await ground.etcd.status(place).then(
           () => true,
@@ -285,8 +287,8 @@ export function etcdContract(name: string, prepare: () => Promise<Ground>): void
 
 const byName = (x: { readonly name: string }, y: { readonly name: string }) => x.name.localeCompare(y.name);
 
-function ended(ground: Ground, place: Place): string {
-  const words = ground.ended(place);
+function ended(ground: TestEnv, place: MemberSite): string {
+  const words = ground.exitMessage(place);
   if (words === undefined) throw new Error(`${place.name} still runs`);
   return words;
 }
@@ -296,7 +298,7 @@ async function refused(call: Promise<unknown>, code: EtcdCode): Promise<void> {
 }
 
 /** Tries until it succeeds. With codes given, any other failure ends it at once. */
-async function eventually<T>(ground: Ground, attempt: () => Promise<T>, meanwhile?: readonly EtcdCode[]): Promise<T> {
+async function eventually<T>(ground: TestEnv, attempt: () => Promise<T>, meanwhile?: readonly EtcdCode[]): Promise<T> {
   for (let tries = 1; ; tries++) {
     try {
       return await attempt();
@@ -304,6 +306,6 @@ async function eventually<T>(ground: Ground, attempt: () => Promise<T>, meanwhil
       if (meanwhile !== undefined && !meanwhile.some((code) => String(Object(error).code) === code)) throw error;
       if (tries === 200) throw error;
     }
-    await ground.pass();
+    await ground.tick();
   }
 }

@@ -10,15 +10,15 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
-import { binaries } from '../../../tools/build/binaries.ts';
-import { realEtcd, type Place, type RealGround } from '../../support/environments/etcd.ts';
-import { startAlone } from '../../support/environments/restores.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
+import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
+import { startStandaloneEtcd } from '../../support/environments/restores.ts';
 
 jest.setTimeout(90_000);
 
-let ground: RealGround;
-let member: Place;
-let proxy: Place;
+let ground: RealTestEnv;
+let member: MemberSite;
+let proxy: MemberSite;
 
 beforeEach(async () => {
   ground = await realEtcd('3.6');
@@ -34,14 +34,14 @@ async function startProxy(...more: readonly string[]): Promise<AsyncDisposable> 
   const moved = [...command.slice(1), ...args, ...more].map((arg: string) =>
     arg.replace('etcd-client', member.host).replace(/0\.0\.0\.0|etcd-proxy/, proxy.host),
   );
-  const running = await startAlone('3.6', { args: moved, variables: {} }, proxy.host);
+  const running = await startStandaloneEtcd('3.6', { args: moved, variables: {} }, proxy.host);
   const { port, path } = readinessProbe.httpGet;
-  while (!(await fetch(`http://${proxy.host}:${port}${path}`).catch(() => undefined))?.ok) await ground.pass();
+  while (!(await fetch(`http://${proxy.host}:${port}${path}`).catch(() => undefined))?.ok) await ground.tick();
   return running;
 }
 
-async function etcdctl({ host }: Place, command: string): Promise<string> {
-  const program = (await binaries(['etcd-3.6'], () => undefined))('etcd-3.6', 'etcdctl');
+async function etcdctl({ host }: MemberSite, command: string): Promise<string> {
+  const program = (await ensureBinaries(['etcd-3.6'], () => undefined))('etcd-3.6', 'etcdctl');
   const args = [
     `--endpoints=http://${host}:2379`,
     '--dial-timeout=30s',

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals
 import { isVulnerable, type Vulnerability } from '../../../src/etcd/vulnerabilities.ts';
 import { versions } from '../../../tools/build/catalog.mjs';
 import { base64 } from '../../support/environments/gateway.ts';
-import { surprisesOf } from '../../support/tenants/attempts.ts';
+import { findUnexpectedAnswers } from '../../support/tenants/attempts.ts';
 import { rootPassword, startPlainEtcd, type PlainEtcd } from '../../support/tenants/plain-etcd.ts';
 import { logIn } from '../../support/tenants/raw-client.ts';
 
@@ -27,7 +27,7 @@ test.each(cases)(
     await etcd.addUsers([blog, shop]);
     const etcdctl = await (login === 'password' ? etcd.as('nobody', blog) : etcd.as(blog.user));
     const other = { ...shop, etcdctl: await etcd.as(shop.user) };
-    expect(await surprisesOf({ tenant: { ...blog, etcdctl }, other, minor, file: 'saved.db' })).toEqual([]);
+    expect(await findUnexpectedAnswers({ tenant: { ...blog, etcdctl }, other, minor, file: 'saved.db' })).toEqual([]);
   },
   300_000,
 );

@@ -12,17 +12,17 @@ import { buffer } from 'node:stream/consumers';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { collectorCAVariable, tracingVariables } from '../../../src/etcd/tracing.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
-import { named, type Made } from '../../support/builders/any-certificate.ts';
-import { root, server } from '../../support/builders/company.ts';
-import { realEtcd, type Place, type RealGround } from '../../support/environments/etcd.ts';
+import { subjectAltNames, type BuiltCertificate } from '../../support/builders/any-certificate.ts';
+import { rootCA, serverCertificate } from '../../support/builders/company.ts';
+import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
 
 jest.setTimeout(90_000);
 
-let ground: RealGround;
+let ground: RealTestEnv;
 afterEach(() => ground.close());
 
 /** Keeps the requests as text: protobuf has names and keys as they are. */
-async function startCollector(certificate?: Made) {
+async function startCollector(certificate?: BuiltCertificate) {
   const listener = certificate ? createSecureServer({ cert: certificate.pem, key: certificate.key }) : createServer();
   const heard = { text: '' };
   listener.on('stream', (stream, headers) => {
@@ -40,7 +40,7 @@ async function startCollector(certificate?: Made) {
 }
 
 /** Resolves after its first write. */
-async function tracing(endpoint: string, more: Readonly<Record<string, string>> = {}): Promise<Place> {
+async function tracing(endpoint: string, more: Readonly<Record<string, string>> = {}): Promise<MemberSite> {
   const place = ground.place('a');
   const names = { service: 'the-cluster', instance: 'the-member' };
   const own = tracingVariables(ground.version, { endpoint, samplingRatePerMillion: 1_000_000, ...names });
@@ -51,8 +51,8 @@ async function tracing(endpoint: string, more: Readonly<Record<string, string>> 
       () => false,
     );
   while (!(await writes())) {
-    expect(ground.ended(place)).toBeUndefined();
-    await ground.pass();
+    expect(ground.exitMessage(place)).toBeUndefined();
+    await ground.tick();
   }
   return place;
 }
@@ -61,19 +61,19 @@ describe.each<Minor>(['3.5', '3.6', '3.7'])('etcd %s', (minor) => {
   test.each(['without', 'with'])('sends spans %s TLS, which name cluster and member, and no value', async (how) => {
     ground = await realEtcd(minor);
     using collector = await startCollector(
-      how === 'with' ? server({ issuer: root, extensions: [named('localhost')] }) : undefined,
+      how === 'with' ? serverCertificate({ issuer: rootCA, extensions: [subjectAltNames('localhost')] }) : undefined,
     );
     const ca = join(ground.folder, 'ca.crt');
-    await writeFile(ca, root.pem);
+    await writeFile(ca, rootCA.pem);
     const place = await tracing(collector.endpoint, how === 'with' ? { [collectorCAVariable]: ca } : {});
     const { heard } = collector;
-    while (!heard.text.includes('etcdserverpb.KV/Put')) await ground.pass();
+    while (!heard.text.includes('etcdserverpb.KV/Put')) await ground.tick();
     expect(heard.text).toContain('/opentelemetry.proto.collector.trace.v1.TraceService/Export');
     expect(heard.text).toMatch(/service\.name.{4}the-cluster/s);
     expect(heard.text).toMatch(/service\.instance\.id.{4}the-member/s);
     expect(heard.text.includes('the-key')).toBe(minor === '3.7');
     expect(heard.text).not.toContain('the value of');
-    expect(ground.said(place)).not.toMatch(/unrecognized environment variable/i);
+    expect(ground.logTail(place)).not.toMatch(/unrecognized environment variable/i);
   });
 });
 

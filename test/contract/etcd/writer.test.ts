@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { json, text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { binaries } from '../../../tools/build/binaries.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { startLocalEtcd, type LocalEtcd } from '../../support/environments/local-etcd.ts';
 
 interface Attempt {
@@ -43,7 +43,7 @@ let etcd: LocalEtcd;
 let stranger: LocalEtcd;
 
 beforeAll(async () => {
-  const program = await binaries(['writer', 'etcd-3.6'], (line) => process.stderr.write(`${line}\n`));
+  const program = await ensureBinaries(['writer', 'etcd-3.6'], (line) => process.stderr.write(`${line}\n`));
   writer = program('writer', 'writer');
   etcdctl = program('etcd-3.6', 'etcdctl');
   folder = await mkdtemp(join(tmpdir(), 'writer-'));

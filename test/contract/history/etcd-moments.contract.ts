@@ -6,9 +6,9 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { writeSuccessor } from '../../../src/agent/history/replaced.ts';
-import { Shelf } from '../../../src/agent/history/shelf.ts';
+import { HistoryCatalog } from '../../../src/agent/history/shelf.ts';
 import { readManifest } from '../../../src/agent/formats/manifest.ts';
-import type { Manifest } from '../../../src/agent/protocol/task.ts';
+import type { SnapshotManifest } from '../../../src/agent/protocol/task.ts';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import { StoreError } from '../../../src/errors.ts';
 import { toHex } from '../../../src/etcd/endpoint.ts';
@@ -17,15 +17,15 @@ import type { Minor } from '../../../src/etcd/versions.ts';
 import type { Store } from '../../../src/stores/store.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
 import { databaseFile } from '../../support/builders/databases.ts';
-import { realEtcd, type RealGround } from '../../support/environments/etcd.ts';
+import { realEtcd, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { allKeys, base64, gateway } from '../../support/environments/gateway.ts';
-import { at } from '../../support/builders/histories.ts';
+import { atSecond } from '../../support/builders/histories.ts';
 import { MemoryStore } from '../../support/fakes/memory-store.ts';
-import { Recorded, restoreAsPod, type Asked } from '../../support/environments/recorded.ts';
+import { ManualHistory, restoreAsPod, type RestoreOptions } from '../../support/environments/recorded.ts';
 import { task } from '../../support/builders/snapshot-task.ts';
 
 const newest = { replay: { target: 'Newest' } } as const;
-const timeAt = (second: number) => ({ target: 'Time', time: rfc3339(at(second)) }) as const;
+const timeAt = (second: number) => ({ target: 'Time', time: rfc3339(atSecond(second)) }) as const;
 
 const awayFor = ({ objects }: MemoryStore, object: string): Store =>
   new (class extends MemoryStore {
@@ -38,25 +38,25 @@ const awayFor = ({ objects }: MemoryStore, object: string): Store =>
 export function momentsContract(minor: Minor): void {
   describe(`restores to a moment, ${minor}`, () => {
     jest.setTimeout(120_000);
-    let ground: RealGround;
+    let ground: RealTestEnv;
     beforeAll(async () => {
       ground = await realEtcd(minor);
     });
     afterAll(() => ground.close());
 
-    const restore = (store: Store, asked: Asked) => restoreAsPod(ground, minor, store, asked);
+    const restore = (store: Store, asked: RestoreOptions) => restoreAsPod(ground, minor, store, asked);
 
     /** A base at revision 2. The clock is at second 20. */
     async function recorded(name: string, recipients: readonly string[] = []) {
-      const source = new Recorded(ground, name, recipients);
+      const source = new ManualHistory(ground, name, recipients);
       await source.start();
       await source.put('in the snapshot');
       return { source, manifest: await source.snapshot() };
     }
 
-    async function writeSegment(source: Recorded, ...keys: readonly string[]): Promise<void> {
+    async function writeSegment(source: ManualHistory, ...keys: readonly string[]): Promise<void> {
       for (const key of keys) await source.put(key);
-      await source.segment();
+      await source.flushSegment();
     }
 
     test('a time in the middle has the keys, revisions, leases and hash that the cluster had then, also encrypted', async () => {
@@ -96,22 +96,22 @@ export function momentsContract(minor: Minor): void {
       const { member } = await ground.etcd.addLearner(place, joining.peerURL);
       ground.start(joining, { state: 'existing', members: [place, joining], token: place.name });
       while (!(await ground.etcd.promote(place, member.id).catch(() => false))) {
-        expect(ground.ended(joining)).toBeUndefined();
-        await ground.pass();
+        expect(ground.exitMessage(joining)).toBeUndefined();
+        await ground.tick();
       }
     });
 
     test('users and roles are those of the moment, with the passwords of the snapshot', async () => {
-      const source = new Recorded(ground, 'users');
+      const source = new ManualHistory(ground, 'users');
       await source.start();
       for (const entry of rootEntries) await ground.etcd.changeAuthentication(source.place, entry, true);
       await ground.etcd.setPassword(source.place, 'root', base64('secret'));
       await source.snapshot();
       const auth = [...rootEntries, { kind: 'Role', role: 'shop' }, { kind: 'Enabled' }] as const;
-      source.note({ kind: 'Auth', auth });
+      source.appendEntry({ kind: 'Auth', auth });
       await writeSegment(source, 'a');
-      source.note({ kind: 'Auth', auth: [...auth, { kind: 'Role', role: 'later' }] });
-      await source.segment();
+      source.appendEntry({ kind: 'Auth', auth: [...auth, { kind: 'Role', role: 'later' }] });
+      await source.flushSegment();
       const asked = { replay: timeAt(25) };
       await expect(restore(source.store, { ...asked, acceptsAuth: false })).rejects.toMatchObject({
         reason: 'SnapshotHasAuth',
@@ -124,14 +124,14 @@ export function momentsContract(minor: Minor): void {
     test.each([1, 60])(
       'passwords are those of the newest snapshot, also of %d users that the base lacks',
       async (count) => {
-        const source = new Recorded(ground, `passwords-${count}`);
+        const source = new ManualHistory(ground, `passwords-${count}`);
         const users = Array.from({ length: count }, (_, n) => ({ kind: 'User', user: `user-${n}` }) as const);
         const gone = { kind: 'User', user: 'gone' } as const;
         await source.start();
         for (const entry of [...rootEntries, gone]) await ground.etcd.changeAuthentication(source.place, entry, true);
         for (const user of ['root', 'gone']) await ground.etcd.setPassword(source.place, user, base64('old'));
         await source.snapshot();
-        source.note({ kind: 'Auth', auth: [...rootEntries, gone, ...users, { kind: 'Enabled' }] });
+        source.appendEntry({ kind: 'Auth', auth: [...rootEntries, gone, ...users, { kind: 'Enabled' }] });
         await writeSegment(source, 'a');
         await writeSegment(source, 'b');
         await ground.etcd.changeAuthentication(source.place, gone, false);
@@ -161,12 +161,12 @@ export function momentsContract(minor: Minor): void {
     );
 
     test('an alarm in the snapshot stops no write of the history, and the quota holds', async () => {
-      const source = new Recorded(ground, 'alarmed');
+      const source = new ManualHistory(ground, 'alarmed');
       await source.start();
       await ground.raiseAlarm(source.place, { type: 'NOSPACE', memberID: 1n });
       await source.snapshot();
-      for (let n = 0; n < 40; n += 1) source.notePut(`large-${n}`, 'x'.repeat(2 ** 20));
-      await source.segment();
+      for (let n = 0; n < 40; n += 1) source.appendPut(`large-${n}`, 'x'.repeat(2 ** 20));
+      await source.flushSegment();
       await expect(restore(source.store, { ...newest, quota: 2 ** 22 })).rejects.toMatchObject({
         reason: 'VolumeTooSmall',
       });
@@ -177,7 +177,7 @@ export function momentsContract(minor: Minor): void {
       const { source, manifest } = await recorded('differs');
       await source.put('a');
       await source.hash(1);
-      await source.segment();
+      await source.flushSegment();
       await expect(restore(source.store, newest)).rejects.toMatchObject({ reason: 'VerificationFailed' });
       const { place, answer } = await restore(source.store, { manifest, replay: { target: 'Newest', orLess: true } });
       expect(answer).toMatchObject({ reached: { revision: '2', warning: expect.stringContaining('hash') } });
@@ -201,7 +201,7 @@ export function momentsContract(minor: Minor): void {
       const { source, manifest } = await recorded('replaced');
       await writeSegment(source, 'a');
       const id = toHex((await ground.etcd.status(source.place)).header.clusterID);
-      await writeSuccessor(new Shelf(source.store, task.destination, task.cluster), id, {
+      await writeSuccessor(new HistoryCatalog(source.store, task.destination, task.cluster), id, {
         clusterID: 'b',
         name: 'next',
       });
@@ -221,7 +221,7 @@ export function momentsContract(minor: Minor): void {
       expect(answer).toMatchObject({ manifestName: manifest, reached: { revision: '4' } });
     });
 
-    test.each<[string, (manifest: Manifest) => Manifest]>([
+    test.each<[string, (manifest: SnapshotManifest) => SnapshotManifest]>([
       ['of a newer etcd', (newer) => ({ ...newer, storageVersion: '3.99.0' })],
       ['for another key', (newer) => ({ ...newer, object: { ...newer.object, recipients: ['age1offline'] } })],
     ])('an older snapshot takes the place of one %s', async (what, change) => {
@@ -250,13 +250,13 @@ export function momentsContract(minor: Minor): void {
     test('a revision that came after the operation never replaces the data', async () => {
       const { source } = await recorded('early');
       await writeSegment(source, 'a');
-      const replay = { target: 'Revision', revision: '3', askedTime: rfc3339(at(5)) } as const;
+      const replay = { target: 'Revision', revision: '3', askedTime: rfc3339(atSecond(5)) } as const;
       await expect(restore(source.store, { replay })).rejects.toMatchObject({ reason: 'MomentNotCovered' });
     });
 
     test('a revision that a clock ahead has given a time after the operation is restored', async () => {
       const { source } = await recorded('ahead');
-      source.second = Math.floor((Date.now() - at(0)) / 1000) + 3600;
+      source.second = Math.floor((Date.now() - atSecond(0)) / 1000) + 3600;
       await writeSegment(source, 'a');
       const replay = { target: 'Revision', revision: '3', askedTime: rfc3339(Date.now() + 60_000) } as const;
       await expect(restore(source.store, { replay })).resolves.toMatchObject({

@@ -13,15 +13,15 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { credentialsFolder, taskVariable } from '../../../src/agent/protocol/task.ts';
 import { Recording } from '../../support/environments/recording.ts';
-import { s3Ground } from '../../support/environments/s3.ts';
-import { openWith } from '../../support/environments/store.ts';
+import { startS3TestEnv } from '../../support/environments/s3.ts';
+import { openStoreWith } from '../../support/environments/store.ts';
 import { copyOf, sourceOf } from './history-exact.contract.ts';
-import type { FaultyGround } from '../stores/outages.contract.ts';
+import type { FaultyTestEnv } from '../stores/outages.contract.ts';
 
 jest.setTimeout(120_000);
 
 let recording: Recording;
-let s3: FaultyGround;
+let s3: FaultyTestEnv;
 let recipient: string;
 const folder = (name: string): string => join(recording.ground.folder, name);
 
@@ -31,8 +31,8 @@ async function writeKeys(name: string, keys: Readonly<Record<string, string>>): 
 }
 
 beforeAll(async () => {
-  [recording, s3] = await Promise.all([Recording.open('3.6'), s3Ground()]);
-  recording.store = await openWith(s3.destination, s3.credentials);
+  [recording, s3] = await Promise.all([Recording.open('3.6'), startS3TestEnv()]);
+  recording.store = await openStoreWith(s3.destination, s3.credentials);
   await recording.startMembers();
   const key = await generateX25519Identity();
   recipient = await identityToRecipient(key);
@@ -60,14 +60,14 @@ function start(more: object = {}) {
 
 test('after a kill, at most the writes of one interval and one second are missing', async () => {
   await using agent = start();
-  await recording.base();
+  await recording.takeBase();
   const written: { readonly revision: bigint; readonly time: number }[] = [];
   for (const end = Date.now() + 7_000; Date.now() < end;) {
     written.push({ revision: await recording.put('key', String(written.length)), time: Date.now() });
   }
   const killed = Date.now();
   await agent.end('SIGKILL');
-  const last = (await recording.stretches()).at(-1)?.last ?? 0n;
+  const last = (await recording.recoveryWindows()).at(-1)?.last ?? 0n;
   expect(killed - (written.find(({ revision }) => revision > last)?.time ?? killed)).toBeLessThanOrEqual(3_000);
 });
 
@@ -86,7 +86,7 @@ test('wrong credentials are named, and corrected ones need no new Pod', async ()
   await using _ = start();
   await recording.until(() => recording.state?.trouble?.reason === 'StoreRefused');
   await writeKeys(credentialsFolder, s3.credentials);
-  await recording.stored();
+  await recording.waitUntilStored();
   expect(recording.state?.trouble).toBeUndefined();
 });
 

@@ -5,20 +5,20 @@
  * @builds etcd-3.6
  */
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { realEtcd, type Place, type RealGround } from '../../support/environments/etcd.ts';
+import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { allKeys, gateway } from '../../support/environments/gateway.ts';
 import { restoreAsPod } from '../../support/environments/recorded.ts';
 import { releasedHistory } from '../../support/released-histories.ts';
 
 jest.setTimeout(120_000);
 
-let ground: RealGround;
+let ground: RealTestEnv;
 beforeAll(async () => {
   ground = await realEtcd('3.6');
 });
 afterAll(() => ground.close());
 
-async function contentsOf(place: Place) {
+async function contentsOf(place: MemberSite) {
   const { leases = [] }: { leases?: readonly { ID: string }[] } = await gateway(place, 'lease/leases');
   const { users = [] } = await gateway(place, 'auth/user/list');
   const { roles = [] } = await gateway(place, 'auth/role/list');

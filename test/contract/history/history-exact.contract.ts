@@ -1,6 +1,6 @@
 // A copy that real etcd makes from a snapshot and the history has the same revisions, versions, leases and hash as the source.
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import type { Moment } from '../../../src/agent/history/way.ts';
+import type { RecoveryTarget } from '../../../src/agent/history/way.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { base64, gateway } from '../../support/environments/gateway.ts';
 import { keysAt, Recording } from '../../support/environments/recording.ts';
@@ -22,14 +22,14 @@ export async function sourceOf(recording: Recording, at = recording.first) {
   };
 }
 
-export async function copyOf(recording: Recording, moment?: Moment, identities?: string) {
-  const { hash, leases, keys } = await recording.replayed(moment, identities);
+export async function copyOf(recording: Recording, moment?: RecoveryTarget, identities?: string) {
+  const { hash, leases, keys } = await recording.replay(moment, identities);
   return { hash, leases: sorted(leases), keys };
 }
 
 /** Stops the recorder, and compares. */
 export async function expectExact(recording: Recording, at = recording.first): Promise<void> {
-  await recording.stored();
+  await recording.waitUntilStored();
   await recording.stop();
   expect(await copyOf(recording)).toEqual(await sourceOf(recording, at));
 }
@@ -42,7 +42,7 @@ export function exactContract(minor: Minor): void {
     const txn = (...success: readonly object[]) => call('kv/txn', { success });
     const grant = (ID: string, TTL = 600) => call('lease/grant', { ID, TTL });
 
-    beforeAll(async () => void (recording = await Recording.begun(minor)));
+    beforeAll(async () => void (recording = await Recording.startWithBase(minor)));
     afterAll(() => recording[Symbol.asyncDispose]());
 
     /** Each case has a base of its own, so it replays only its own writes. */
@@ -82,7 +82,7 @@ export function exactContract(minor: Minor): void {
         for (const n of [1, 2]) await recording.put(`${lease}/${n}`, 'v', { lease });
       await call('lease/revoke', { ID: '2' });
       await recording.until(async () => (await call('kv/range', { key: base64('1/1') })).kvs === undefined);
-      await recording.stored();
+      await recording.waitUntilStored();
       const { entries } = await recording.entries();
       expect(entries).toContainEqual(expect.objectContaining({ kind: 'Grant', lease: -4n, ttl: 600n }));
     });
@@ -99,12 +99,12 @@ export function exactContract(minor: Minor): void {
     exact('compactions, also of the last revision', async () => {
       await recording.ground.compact(recording.first, (await recording.put('compacted')) - 2n);
       const last = await recording.put('compacted');
-      await recording.stored();
+      await recording.waitUntilStored();
       await recording.ground.compact(recording.first, last);
     });
 
     exact('leases and compactions around a snapshot, while no recorder runs', async () => {
-      await recording.stored();
+      await recording.waitUntilStored();
       await recording.stop();
       const { revision } = (await sourceOf(recording)).hash;
       await Promise.all([grant('7'), grant('8')]);
@@ -129,9 +129,9 @@ export function exactContract(minor: Minor): void {
     test('a moment in the middle, by its time and by its revision', async () => {
       await recording.snapshot();
       const revision = await recording.put('middle');
-      await recording.stored();
+      await recording.waitUntilStored();
       const [source, time] = [await sourceOf(recording), Date.now()];
-      await recording.stored();
+      await recording.waitUntilStored();
       await recording.put('middle', 'too late');
       await recording.until(() => Date.parse(recording.state?.until ?? '') > time);
       expect(await copyOf(recording, { target: 'Time', time })).toEqual(source);

@@ -2,14 +2,14 @@
 import { cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, jest, test } from '@jest/globals';
-import { usualPace } from '../../../src/agent/history/record/recorder.ts';
-import { dataOf } from '../../../src/agent/protocol/names.ts';
+import { defaultRecorderIntervals } from '../../../src/agent/history/record/recorder.ts';
+import { dataObjectName } from '../../../src/agent/protocol/names.ts';
 import { StoreError } from '../../../src/errors.ts';
 import { toHex } from '../../../src/etcd/endpoint.ts';
 import { restorePaths } from '../../../src/etcd/restore.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import type { Store } from '../../../src/stores/store.ts';
-import type { Place } from '../../support/environments/etcd.ts';
+import type { MemberSite } from '../../support/environments/etcd.ts';
 import { base64, gateway } from '../../support/environments/gateway.ts';
 import { Recording } from '../../support/environments/recording.ts';
 import { runRestore } from '../../support/environments/restores.ts';
@@ -18,9 +18,9 @@ import { expectExact } from './history-exact.contract.ts';
 /** Writes at each member in turn, until it is disposed of. */
 function writing(recording: Recording): AsyncDisposable {
   const ending = new AbortController();
-  const write = async (at: Place) => {
+  const write = async (at: MemberSite) => {
     for (let n = 0; !ending.signal.aborted; n += 1) {
-      await recording.put(`${at.name}/${n % 50}`, String(n), {}, at).catch(() => recording.ground.pass());
+      await recording.put(`${at.name}/${n % 50}`, String(n), {}, at).catch(() => recording.ground.tick());
     }
   };
   const all = Promise.all(recording.members.map(write));
@@ -37,15 +37,15 @@ const writingBy = (real: Store, write: Store['write']): Store => ({
 
 const causes = ({ state }: Recording) => state?.interruptions.map(({ cause }) => cause);
 
-const followed = async (recording: Recording) => (await recording.stretches()).at(-1)?.runs.at(-1)?.end.member;
+const followed = async (recording: Recording) => (await recording.recoveryWindows()).at(-1)?.runs.at(-1)?.end.member;
 
-async function placeOf(recording: Recording, id: string | undefined): Promise<Place> {
+async function placeOf(recording: Recording, id: string | undefined): Promise<MemberSite> {
   const members = await recording.ground.etcd.members(recording.first);
   const name = members.find((member) => toHex(member.id) === id)?.name;
   return recording.members.find((place) => place.name === name) ?? recording.first;
 }
 
-async function restart(recording: Recording, place: Place, meanwhile?: () => Promise<unknown>): Promise<void> {
+async function restart(recording: Recording, place: MemberSite, meanwhile?: () => Promise<unknown>): Promise<void> {
   await recording.ground.stop(place);
   await meanwhile?.();
   recording.startMember(place);
@@ -57,30 +57,32 @@ export function faultsContract(minor: Minor): void {
     jest.setTimeout(120_000);
 
     test('has each revision once after two kills of a single member under load', async () => {
-      await using recording = await Recording.begun(minor);
+      await using recording = await Recording.startWithBase(minor);
       {
         await using _ = writing(recording);
-        for (const _ of [1, 2]) await recording.stored().then(() => restart(recording, recording.first));
-        await recording.stored();
+        for (const _ of [1, 2]) await recording.waitUntilStored().then(() => restart(recording, recording.first));
+        await recording.waitUntilStored();
       }
       await expectExact(recording);
       expect(causes(recording)).toEqual([]);
     });
 
     test('goes to the next member when its member is killed or hangs, and when the leader does', async () => {
-      await using recording = await Recording.begun(minor, 3);
+      await using recording = await Recording.startWithBase(minor, 3);
       const { ground } = recording;
       {
         await using _ = writing(recording);
-        await restart(recording, await placeOf(recording, await followed(recording)), () => recording.stored());
+        await restart(recording, await placeOf(recording, await followed(recording)), () =>
+          recording.waitUntilStored(),
+        );
         const leader = async () => toHex((await ground.etcd.status(recording.first)).leader);
         for (const _ of [1, 2])
-          await restart(recording, await placeOf(recording, await leader()), () => recording.stored());
+          await restart(recording, await placeOf(recording, await leader()), () => recording.waitUntilStored());
         for (const who of [() => followed(recording), leader]) {
-          await recording.stored();
+          await recording.waitUntilStored();
           const hanging = await placeOf(recording, await who());
           await ground.freeze(hanging);
-          await recording.stored().finally(() => ground.thaw(hanging));
+          await recording.waitUntilStored().finally(() => ground.thaw(hanging));
         }
       }
       await recording.until(() => recording.put('last'));
@@ -89,7 +91,7 @@ export function faultsContract(minor: Minor): void {
     });
 
     test('says that its member is cut off from the others, and claims no later moment', async () => {
-      await using recording = await Recording.begun(minor, 3);
+      await using recording = await Recording.startWithBase(minor, 3);
       const [, ...others] = recording.members;
       for (const place of others) await recording.ground.stop(place);
       const time = Date.now();
@@ -102,14 +104,14 @@ export function faultsContract(minor: Minor): void {
     });
 
     test('begins a new part after a compaction behind its back', async () => {
-      await using recording = await Recording.begun(minor);
+      await using recording = await Recording.startWithBase(minor);
       await recording.stop();
       await recording.put('lost');
       await recording.ground.compact(recording.first, await recording.put('lost'));
       recording.record();
       await recording.until(() => causes(recording)?.length === 1);
       expect(recording.state?.interruptions).toEqual([{ from: recording.state?.until, cause: 'Compacted' }]);
-      await recording.base();
+      await recording.takeBase();
       await recording.put('later');
       await expectExact(recording);
     });
@@ -119,7 +121,7 @@ export function faultsContract(minor: Minor): void {
       ['a delete', ['delete']],
       ['both', ['put', 'delete']],
     ])('goes on if etcd has compacted its last transaction: %s', async (_, kinds) => {
-      await using recording = await Recording.begun(minor);
+      await using recording = await Recording.startWithBase(minor);
       await recording.put('delete');
       const success = kinds.map((kind) => ({
         [kind === 'put' ? 'request_put' : 'request_delete_range']: { key: base64(kind) },
@@ -128,7 +130,7 @@ export function faultsContract(minor: Minor): void {
       await recording.stop();
       await recording.ground.compact(recording.first, BigInt(header.revision));
       recording.record();
-      await recording.stored();
+      await recording.waitUntilStored();
       await recording.put('later');
       await expectExact(recording);
       expect(causes(recording)).toEqual([]);
@@ -139,23 +141,23 @@ export function faultsContract(minor: Minor): void {
       ['the same revision and another value', 2],
       ['a higher revision', 4],
     ])('never continues a history on a volume that went back in time: %s', async (_, writes) => {
-      await using recording = await Recording.begun(minor);
+      await using recording = await Recording.startWithBase(minor);
       const [data, old] = [join(recording.ground.folder, 'a'), join(recording.ground.folder, 'old')];
       await restart(recording, recording.first, () => cp(data, old, { recursive: true }));
       for (const _ of [1, 2]) await recording.put('key', 'first');
-      await recording.stored();
+      await recording.waitUntilStored();
       await recording.stop();
       await restart(recording, recording.first, () =>
         rm(data, { recursive: true }).then(() => cp(old, data, { recursive: true })),
       );
       for (let n = 0; n < writes; n += 1) await recording.put('key', 'other');
       recording.record();
-      await recording.stored();
+      await recording.waitUntilStored();
       expect(causes(recording)).toEqual(['Diverged']);
     });
 
     test('begins a new part where a member leaves out a revision', async () => {
-      await using recording = await Recording.begun(minor);
+      await using recording = await Recording.startWithBase(minor);
       await recording.stop();
       await recording.put('before');
       const revision = Number(await recording.put('skipped'));
@@ -171,22 +173,25 @@ export function faultsContract(minor: Minor): void {
       );
       await recording.startMembers();
       recording.record();
-      await recording.stored();
+      await recording.waitUntilStored();
       expect(causes(recording)).toEqual(['RevisionSkipped']);
       await expect(recording.entries({ target: 'Revision', revision: BigInt(revision) })).rejects.toThrow('Outside');
-      await recording.base();
+      await recording.takeBase();
       await recording.put('later');
       await expectExact(recording);
     });
 
     test('does not wait for its next revision at a cluster that was restored from a snapshot', async () => {
-      await using recording = await Recording.begun(minor);
+      await using recording = await Recording.startWithBase(minor);
       const { ground, first } = recording;
       const last = await recording.put('after the snapshot');
-      await recording.stored();
+      await recording.waitUntilStored();
       const [{ base }, folder] = [await recording.entries(), join(ground.folder, 'restoring')];
       await mkdir(folder);
-      await writeFile(restorePaths(folder).snapshot, recording.store.read(dataOf(base.manifestName, base.manifest)));
+      await writeFile(
+        restorePaths(folder).snapshot,
+        recording.store.read(dataObjectName(base.manifestName, base.manifest)),
+      );
       await runRestore(minor, { ...first, version: ground.version, token: 'restored', folder, revisionJump: 0 });
       const data = join(ground.folder, first.name);
       await restart(recording, first, () =>
@@ -195,7 +200,7 @@ export function faultsContract(minor: Minor): void {
       await recording.until(() => recording.state?.trouble?.reason === 'SourceRefused');
       while ((await recording.put('of the restored cluster')) <= last) continue;
       await recording.stop();
-      expect((await recording.stretches()).map((stretch) => stretch.last)).toEqual([last]);
+      expect((await recording.recoveryWindows()).map((stretch) => stretch.last)).toEqual([last]);
     });
 
     test('follows no other cluster', async () => {
@@ -207,7 +212,7 @@ export function faultsContract(minor: Minor): void {
     });
 
     test('stops reading while its store is away and its memory is full, and loses nothing', async () => {
-      await using recording = await Recording.begun(minor);
+      await using recording = await Recording.startWithBase(minor);
       await recording.stop();
       const [real, sizes] = [recording.store, [] as number[]];
       let isAway = true;
@@ -226,7 +231,7 @@ export function faultsContract(minor: Minor): void {
     });
 
     test('takes only a few answers of its watch ahead while its memory is full', async () => {
-      await using recording = await Recording.begun(minor);
+      await using recording = await Recording.startWithBase(minor);
       await recording.stop();
       const [real, back] = [recording.store, Promise.withResolvers<void>()];
       const store = writingBy(real, (name, body) => back.promise.then(() => real.write(name, body)));
@@ -240,35 +245,35 @@ export function faultsContract(minor: Minor): void {
     });
 
     test('gives a slow store larger segments, and not more of them', async () => {
-      await using recording = await Recording.begun(minor);
+      await using recording = await Recording.startWithBase(minor);
       await recording.stop();
       const [real, slow] = [recording.store, Promise.withResolvers<void>()];
       const before = (await real.list('')).length;
       const store = writingBy(real, (name, body) => slow.promise.then(() => real.write(name, body)));
       recording.record({ intervalMs: 10 }, { store });
-      for (let n = 0; n < 20; n += 1) await recording.put('slow').then(() => recording.ground.pass());
+      for (let n = 0; n < 20; n += 1) await recording.put('slow').then(() => recording.ground.tick());
       slow.resolve();
-      await recording.stored();
+      await recording.waitUntilStored();
       expect((await real.list('')).length - before).toBeLessThan(10);
     });
 
     test('leaves a member with other data, and gives up what that member has sent', async () => {
-      await using recording = await Recording.begun(minor, 3);
+      await using recording = await Recording.startWithBase(minor, 3);
       const equalRevision = String(await recording.put('equal'));
-      await recording.stored();
+      await recording.waitUntilStored();
       await recording.put('doubtful');
       await recording.stop();
       const id = (await followed(recording)) ?? '';
       recording.record({ divergent: [{ id, name: 'a', equalRevision }] });
-      await recording.base(recording.members.at(-1));
+      await recording.takeBase(recording.members.at(-1));
       expect(causes(recording)).toEqual(['MemberDiverged']);
       expect(await followed(recording)).not.toBe(id);
       await expect(recording.entries({ target: 'Revision', revision: BigInt(equalRevision) })).resolves.toBeDefined();
     });
 
     test('stores hashes that the source confirms', async () => {
-      const pace = { ...usualPace, lookMs: 50, lineMs: 50, againMs: 50, firstHashMs: 0, hashMs: 200 };
-      await using recording = await Recording.begun(minor, 3, { pace });
+      const pace = { ...defaultRecorderIntervals, lookMs: 50, lineMs: 50, againMs: 50, firstHashMs: 0, hashMs: 200 };
+      await using recording = await Recording.startWithBase(minor, 3, { pace });
       await recording.put('hashed');
       await recording.ground.compact(recording.first, (await recording.put('hashed')) - 1n);
       const hash = await recording.ground.etcd.hashKV(recording.first, 0n);

@@ -3,12 +3,12 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
-import { Source } from '../../../src/agent/history/follow/source.ts';
-import { KeyRange } from '../../../src/agent/keys/key-range.ts';
+import { SourceCluster } from '../../../src/agent/history/follow/source.ts';
+import { KeySelection } from '../../../src/agent/keys/key-range.ts';
 import type { RestoreKeysTask } from '../../../src/agent/protocol/keys-task.ts';
-import { OldKeys } from '../../../src/agent/keys/old-keys.ts';
-import { readMoment } from '../../../src/agent/keys/own-history.ts';
-import { Comparison } from '../../../src/agent/keys/restore-keys.ts';
+import { HistoricalKeyStore } from '../../../src/agent/keys/old-keys.ts';
+import { loadKeysAtTarget } from '../../../src/agent/keys/own-history.ts';
+import { KeyRestorer } from '../../../src/agent/keys/restore-keys.ts';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import { operatorUser } from '../../../src/etcd/auth.ts';
 import { fromHex } from '../../../src/etcd/endpoint.ts';
@@ -19,8 +19,8 @@ import {
   compared,
   keysTask,
   keysTools,
-  previewed,
-  remove,
+  withPreviewRevision,
+  deletePrefix,
   valuesOf,
 } from '../../support/environments/keys.ts';
 import { Recording } from '../../support/environments/recording.ts';
@@ -37,17 +37,22 @@ async function putMany(recording: Recording, prefix: string, count: number, valu
 
 /** `meanwhile` runs between each read of the agent and its write. The agent asks for the size of the database there. */
 async function disturbed(recording: Recording, task: RestoreKeysTask, meanwhile: () => Promise<unknown>) {
-  const [tools, range] = [keysTools(recording), new KeyRange(task.keys)];
-  using old = new OldKeys(':memory:');
-  await readMoment(task, range, old, tools);
-  using line = await new Source({ ...task, ...tools, shunned: [], clusterID: fromHex(task.cluster.id) }).connect();
+  const [tools, range] = [keysTools(recording), new KeySelection(task.keys)];
+  using old = new HistoricalKeyStore(':memory:');
+  await loadKeysAtTarget(task, range, old, tools);
+  using line = await new SourceCluster({
+    ...task,
+    ...tools,
+    shunned: [],
+    clusterID: fromHex(task.cluster.id),
+  }).connect();
   const callOf = line.call.bind(line);
   line.call = (ms) => {
     const call = callOf(ms);
     const status = call.status.bind(call);
     return Object.assign(call, { status: () => meanwhile().then(status) });
   };
-  return await new Comparison({ task, tools, range, old, line }).run();
+  return await new KeyRestorer({ task, tools, range, old, line }).run();
 }
 
 export function keysContract(minor: Minor): void {
@@ -55,29 +60,29 @@ export function keysContract(minor: Minor): void {
     jest.setTimeout(120_000);
     let recording: Recording;
     beforeAll(async () => {
-      recording = await Recording.begun(minor);
+      recording = await Recording.startWithBase(minor);
     });
     afterAll(() => recording[Symbol.asyncDispose]());
 
-    const restored = async (task: RestoreKeysTask) => compared(recording, await previewed(recording, task));
+    const restored = async (task: RestoreKeysTask) => compared(recording, await withPreviewRevision(recording, task));
     /** The task that brings back this many keys, which were all deleted. */
     async function deleted(prefix: string, count: number): Promise<RestoreKeysTask> {
       const moment = await putMany(recording, prefix, count);
-      await remove(recording, prefix);
-      return previewed(recording, keysTask(recording, prefix, moment));
+      await deletePrefix(recording, prefix);
+      return withPreviewRevision(recording, keysTask(recording, prefix, moment));
     }
 
     test('missing keys come back from the base and the segments, and all other keys stay', async () => {
       await putMany(recording, '/other/', 100, 'x'.repeat(5_000));
       for (const key of ['/shop', '/shop0', '/shop/base', '/shop/changed', '/shop/same', '/shop/gone', '/x/shop/a'])
         await recording.put(key, 'old');
-      await remove(recording, '/shop/gone');
+      await deletePrefix(recording, '/shop/gone');
       const base = await recording.snapshot();
       await recording.until(() => recording.state?.newestBase?.manifest === base);
       await recording.put('/shop/empty', '');
       await recording.put('', 'old', { key: Buffer.from('/shop/\xff\x1b', 'latin1').toString('base64') });
       const task = keysTask(recording, '/shop/', await recording.put('/shop/later', 'old'));
-      await remove(recording, '/x/');
+      await deletePrefix(recording, '/x/');
       await gateway(recording.first, 'kv/deleterange', { key: base64('/shop'), range_end: base64('/shop1') });
       const since = { '/shop/added': 'new', '/shop/changed': 'new', '/shop/same': 'old' };
       for (const [key, value] of Object.entries(since)) await recording.put(key, value);
@@ -107,13 +112,13 @@ export function keysContract(minor: Minor): void {
     test.each(['has', 'has compacted'])('writes and deletions since the preview stay, if etcd %s them', async (how) => {
       const prefix = `/since/${String(how.length)}/`;
       const moment = await putMany(recording, prefix, 4);
-      await remove(recording, `${prefix}000`);
-      await remove(recording, `${prefix}001`);
-      const task = await previewed(recording, { ...keysTask(recording, prefix, moment), overwrite: true });
+      await deletePrefix(recording, `${prefix}000`);
+      await deletePrefix(recording, `${prefix}001`);
+      const task = await withPreviewRevision(recording, { ...keysTask(recording, prefix, moment), overwrite: true });
       await recording.put(`${prefix}001`, 'theirs');
       await recording.put(`${prefix}002`, 'theirs');
-      const last = await remove(recording, `${prefix}003`);
-      await recording.stored();
+      const last = await deletePrefix(recording, `${prefix}003`);
+      await recording.waitUntilStored();
       if (how !== 'has') await recording.ground.compact(recording.first, last);
       expect(await compared(recording, task)).toMatchObject({ missing: { count: 1 }, writtenSince: { count: 3 } });
       expect(Object.values(await valuesOf(recording, prefix))).toEqual(['old', 'theirs', 'theirs']);
@@ -135,7 +140,7 @@ export function keysContract(minor: Minor): void {
       await expect(disturbed(recording, task, killed)).rejects.toThrow('killed');
       expect(Object.keys(await valuesOf(recording, '/twice/'))).toHaveLength(32);
       expect(await compared(recording, task)).toMatchObject({ missing: { count: 70 }, added: 0 });
-      await remove(recording, '/twice/00');
+      await deletePrefix(recording, '/twice/00');
       expect(await compared(recording, task)).toMatchObject({ writtenSince: { count: 10 } });
       expect(Object.keys(await valuesOf(recording, '/twice/'))).toHaveLength(60);
     });
@@ -146,10 +151,10 @@ export function keysContract(minor: Minor): void {
         await gateway(recording.first, 'lease/grant', { ID, TTL: '600' });
         moment = await recording.put(`/lease/${ID[0] ?? ''}`, 'old', { lease: ID });
       }
-      await recording.stored();
-      await remove(recording, '/lease/');
+      await recording.waitUntilStored();
+      await deletePrefix(recording, '/lease/');
       await gateway(recording.first, 'lease/revoke', { ID: '1' });
-      const task = await previewed(recording, keysTask(recording, '/lease/', moment));
+      const task = await withPreviewRevision(recording, keysTask(recording, '/lease/', moment));
       const ending = ['2'];
       const outcome = await disturbed(recording, task, () =>
         Promise.all(ending.splice(0).map((ID) => gateway(recording.first, 'lease/revoke', { ID }))),
@@ -189,7 +194,7 @@ export function keysContract(minor: Minor): void {
       const first = Number(await recording.put('/log', 'first'));
       for (let n = 0; n < 24; n += 1) await recording.put('/log', 'secret', { lease: '255' });
       await recording.put('/logs');
-      await remove(recording, '/log');
+      await deletePrefix(recording, '/log');
       const { items, hasOlder } = await changesOf(recording, { key: '/log' });
       expect([items.length, hasOlder]).toEqual([25, true]);
       expect(items.slice(0, 2)).toEqual([
@@ -218,7 +223,7 @@ export function keysContract(minor: Minor): void {
       const task = await deleted('/unknown/', 1);
       await recording.stop();
       await recording.put('/unknown/000');
-      await recording.ground.compact(recording.first, await remove(recording, '/unknown/'));
+      await recording.ground.compact(recording.first, await deletePrefix(recording, '/unknown/'));
       await expect(compared(recording, task)).rejects.toMatchObject({ reason: 'KeysHeldBack' });
       expect(await valuesOf(recording, '/unknown/')).toEqual({});
     });
@@ -234,9 +239,9 @@ export function keysContract(minor: Minor): void {
     [recording.members, recording.identity] = [[secure.place], () => Promise.resolve(root)];
     await recording.startMembers();
     recording.record({ recipients: [await identityToRecipient(identity)] });
-    await recording.base();
+    await recording.takeBase();
     const moment = await putMany(recording, '/shop/', 2);
-    const previewRevision = Number(await remove(recording, '/shop/'));
+    const previewRevision = Number(await deletePrefix(recording, '/shop/'));
     const { etcd } = recording.ground;
     const user = [
       { kind: 'User', user: operatorUser } as const,

@@ -5,12 +5,12 @@
  * @builds etcd-3.6
  */
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { answerTo } from '../../../src/agent/failure.ts';
-import { entriesOf } from '../../../src/agent/history/reader.ts';
-import { choose } from '../../../src/agent/replay/choose.ts';
-import type { Target } from '../../../src/agent/protocol/replay-task.ts';
+import { failureAnswer } from '../../../src/agent/failure.ts';
+import { readHistoryEntries } from '../../../src/agent/history/reader.ts';
+import { chooseRestore } from '../../../src/agent/replay/choose.ts';
+import type { ReplayTarget } from '../../../src/agent/protocol/replay-task.ts';
 import { StoreError } from '../../../src/errors.ts';
-import { allOf } from '../../support/builders/histories.ts';
+import { flattenBatches } from '../../support/builders/histories.ts';
 import { MemoryStore } from '../../support/fakes/memory-store.ts';
 import { Recording } from '../../support/environments/recording.ts';
 
@@ -18,48 +18,49 @@ jest.setTimeout(120_000);
 afterEach(() => void jest.restoreAllMocks());
 
 /** The revision that a restore reaches, or the reason of its refusal. */
-async function restored({ shelf }: Recording, target: Target): Promise<bigint | string> {
+async function restored({ catalog: shelf }: Recording, target: ReplayTarget): Promise<bigint | string> {
   try {
-    const { snapshot, way } = choose(await shelf.listing(), { ...target, copy: '' });
+    const { snapshot, way } = chooseRestore(await shelf.listAll(), { ...target, copy: '' });
     const after = BigInt(snapshot.manifest.revision);
-    const entries = way === undefined ? [] : await allOf(entriesOf(shelf, { ...way, after, identities: '' }));
+    const entries =
+      way === undefined ? [] : await flattenBatches(readHistoryEntries(shelf, { ...way, after, identities: '' }));
     return entries.at(-1)?.revision ?? after;
   } catch (error) {
-    return JSON.stringify(answerTo(error));
+    return JSON.stringify(failureAnswer(error));
   }
 }
 
-const now = (): Target => ({ target: 'Time', time: new Date().toISOString() });
+const now = (): ReplayTarget => ({ target: 'Time', time: new Date().toISOString() });
 
 /** The history has a segment behind this moment. */
 async function passed(recording: Recording): Promise<bigint> {
   const time = Date.now();
   await recording.until(() => Date.now() > time + 1);
   const revision = await recording.put('later');
-  await recording.stored();
+  await recording.waitUntilStored();
   await recording.until(() => Date.parse(recording.state?.until ?? '') > time);
   return revision;
 }
 
 test.each([1, 27 * 24])('after one start with a clock %i h ahead, restores are exact or refused', async (hours) => {
-  await using recording = await Recording.begun('3.6');
+  await using recording = await Recording.startWithBase('3.6');
   await recording.put('before');
-  await recording.stored();
+  await recording.waitUntilStored();
   await recording.stop();
   const real = Date.now.bind(Date);
   const clock = jest.spyOn(Date, 'now').mockImplementation(() => real() + hours * 3_600_000);
   recording.record();
-  await recording.stored();
+  await recording.waitUntilStored();
   await recording.put('meanwhile');
   const meanwhile = now();
-  await recording.stored();
+  await recording.waitUntilStored();
   await recording.stop();
   clock.mockRestore();
 
   recording.record();
-  await recording.stored();
+  await recording.waitUntilStored();
   const revision = await recording.put('afterwards');
-  await recording.stored();
+  await recording.waitUntilStored();
   await recording.until(() => recording.state?.revision === String(revision));
   const afterwards = now();
   const last = await passed(recording);
@@ -71,7 +72,7 @@ test.each([1, 27 * 24])('after one start with a clock %i h ahead, restores are e
 });
 
 test('a recorder that returns from a lost node hides no later write', async () => {
-  await using recording = await Recording.begun('3.6');
+  await using recording = await Recording.startWithBase('3.6');
   await recording.stop();
   // The stale recorder knows the store as it is now, and has its own copy until it has ended.
   const stale = new MemoryStore();
@@ -80,7 +81,7 @@ test('a recorder that returns from a lost node hides no later write', async () =
   recording.record();
   for (const key of ['a', 'b']) await recording.put(key);
   const compacted = await recording.put('c');
-  await recording.stored();
+  await recording.waitUntilStored();
   await recording.stop();
   await recording.ground.compact(recording.first, compacted);
   recording.record({}, { store: stale });
@@ -94,12 +95,12 @@ test('a recorder that returns from a lost node hides no later write', async () =
     await recording.store.write(name, stale.read(name));
   expect(await restored(recording, { target: 'Newest' })).toBe(last);
   recording.record();
-  await recording.stored();
+  await recording.waitUntilStored();
   expect(recording.state).toMatchObject({ interruptions: [], revision: String(last) });
 });
 
 test('a recorder whose bases are deleted asks for a later snapshot, and names none as stored', async () => {
-  await using recording = await Recording.begun('3.6');
+  await using recording = await Recording.startWithBase('3.6');
   const before = recording.state?.storedSnapshots?.ids;
   const time = Date.now();
   for (const { name } of await recording.store.list('')) if (name.endsWith('.db')) await recording.store.delete(name);
@@ -120,7 +121,7 @@ test('a recorder that cannot read the manifests says so', async () => {
   };
   recording.record();
   await recording.until(() => recording.state?.needsBaseSince !== undefined);
-  await recording.stored();
+  await recording.waitUntilStored();
   expect(recording.state?.trouble).toEqual({
     reason: 'StoreRefused',
     message: expect.stringContaining('Access Denied'),

@@ -6,8 +6,8 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, jest, test } from '@jest/globals';
-import { Line } from '../../../src/agent/history/follow/line.ts';
-import { Connection } from '../../../src/etcd/connection.ts';
+import { MemberConnection } from '../../../src/agent/history/follow/line.ts';
+import { EtcdConnection } from '../../../src/etcd/connection.ts';
 import { fromHex } from '../../../src/etcd/endpoint.ts';
 import { Recording } from '../../support/environments/recording.ts';
 
@@ -18,13 +18,13 @@ test('a watch does not stand still while other calls follow each other', async (
   await recording.startMembers();
   const at = { ...recording.first, clusterID: fromHex(recording.clusterID) };
   const { memberID } = (await recording.ground.etcd.status(at)).header;
-  using line = new Line(at, memberID, new Connection(at, undefined));
+  using line = new MemberConnection(at, memberID, new EtcdConnection(at, undefined));
   const pause = jest.fn(() => undefined);
-  const watch = line.watch((await line.call().catchUp()) + 1n, pause);
+  const watch = line.watch((await line.call().linearizableRead()) + 1n, pause);
   const hearOne = () => Promise.all([watch.next(), recording.put('key')]);
   await watch.next();
   for (let count = 0; count < 10; count += 1) {
-    await line.call().catchUp();
+    await line.call().linearizableRead();
     await hearOne();
   }
   expect(pause).not.toHaveBeenCalled();

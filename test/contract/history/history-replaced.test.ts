@@ -6,17 +6,17 @@
  */
 import { buffer } from 'node:stream/consumers';
 import { expect, jest, test } from '@jest/globals';
-import { usualPace } from '../../../src/agent/history/record/recorder.ts';
-import { replacedFile, writeSuccessor } from '../../../src/agent/history/replaced.ts';
-import { onePiece } from '../../../src/agent/history/segment.ts';
-import { fenceRoles } from '../../../src/etcd/auth.ts';
+import { defaultRecorderIntervals } from '../../../src/agent/history/record/recorder.ts';
+import { replacedFileName, writeSuccessor } from '../../../src/agent/history/replaced.ts';
+import { singleChunk } from '../../../src/agent/history/segment.ts';
+import { fenceRolePrefix } from '../../../src/etcd/auth.ts';
 import { gateway } from '../../support/environments/gateway.ts';
 import { Recording } from '../../support/environments/recording.ts';
 
 jest.setTimeout(120_000);
 
 const replacedBy = { clusterID: 'beef', name: 'next' };
-const fileOf = ({ shelf, clusterID }: Recording) => replacedFile(shelf, clusterID);
+const fileOf = ({ catalog: shelf, clusterID }: Recording) => replacedFileName(shelf, clusterID);
 
 const untilFenced = (recording: Recording) =>
   recording.until(() =>
@@ -29,32 +29,32 @@ const untilFenced = (recording: Recording) =>
 const disarm = ({ ground, first }: Recording) => ground.etcd.disarm(first, { type: 'CORRUPT', memberID: 0xbeefn });
 
 test('the recorder leaves the file while no member runs, and a later one stops the cluster that comes back', async () => {
-  await using recording = await Recording.begun('3.6');
+  await using recording = await Recording.startWithBase('3.6');
   await recording.stop();
   await recording.ground.stop(recording.first);
-  const before = await recording.stretches();
-  await recording.store.write(fileOf(recording), onePiece(Buffer.from('{"format":')));
+  const before = await recording.recoveryWindows();
+  await recording.store.write(fileOf(recording), singleChunk(Buffer.from('{"format":')));
   recording.record({ replacedBy });
   await recording.until(() => expect(recording.state?.replacedBy).toEqual(replacedBy));
   await recording.stop();
   const stored = JSON.parse(String(await buffer(recording.store.read(fileOf(recording)))));
   expect(stored).toEqual({ format: 1, clusterID: recording.clusterID, replacedBy });
-  expect(await recording.stretches()).toEqual(before);
+  expect(await recording.recoveryWindows()).toEqual(before);
 
   await recording.startMembers();
   const said: unknown[] = [];
   recording.record({}, { say: ({ history }) => said.push(history.replacedBy) });
   await untilFenced(recording);
   await recording.until(() => expect(said[0]).toEqual(replacedBy));
-  expect((await gateway(recording.first, 'auth/role/list')).roles).toEqual([`${fenceRoles}beef`]);
+  expect((await gateway(recording.first, 'auth/role/list')).roles).toEqual([`${fenceRolePrefix}beef`]);
 });
 
 test('an upload finds the file, and the fence comes back until a person deletes the file', async () => {
-  await using recording = await Recording.begun('3.6');
+  await using recording = await Recording.startWithBase('3.6');
   await recording.stop();
-  recording.record({}, { pace: { ...usualPace, lookMs: 50, lineMs: 50, listMs: 3_600_000 } });
-  await recording.stored();
-  await writeSuccessor(recording.shelf, recording.clusterID, replacedBy);
+  recording.record({}, { pace: { ...defaultRecorderIntervals, lookMs: 50, lineMs: 50, listMs: 3_600_000 } });
+  await recording.waitUntilStored();
+  await writeSuccessor(recording.catalog, recording.clusterID, replacedBy);
   await untilFenced(recording);
   await disarm(recording);
   await untilFenced(recording);
@@ -64,21 +64,21 @@ test('an upload finds the file, and the fence comes back until a person deletes 
   await disarm(recording);
   recording.record();
   await recording.put('again');
-  await recording.stored();
+  await recording.waitUntilStored();
   expect(recording.state?.replacedBy).toBeUndefined();
   // The source still has the role of the fence.
   expect(
     JSON.stringify((await recording.entries()).entries.flatMap((e) => (e.kind === 'Auth' ? e.auth : []))),
-  ).toContain(fenceRoles);
-  expect((await recording.replayed()).auth).toEqual([]);
+  ).toContain(fenceRolePrefix);
+  expect((await recording.replay()).auth).toEqual([]);
 });
 
 test('a file from the history of another cluster stops nothing', async () => {
-  await using recording = await Recording.begun('3.6');
+  await using recording = await Recording.startWithBase('3.6');
   await recording.stop();
-  await writeSuccessor(recording.shelf, 'abc', replacedBy);
-  await recording.store.write(fileOf(recording), recording.store.read(replacedFile(recording.shelf, 'abc')));
+  await writeSuccessor(recording.catalog, 'abc', replacedBy);
+  await recording.store.write(fileOf(recording), recording.store.read(replacedFileName(recording.catalog, 'abc')));
   recording.record();
-  for (const key of ['a', 'b']) await recording.put(key).then(() => recording.stored());
+  for (const key of ['a', 'b']) await recording.put(key).then(() => recording.waitUntilStored());
   expect([recording.state?.replacedBy, recording.state?.trouble]).toEqual([undefined, undefined]);
 });

@@ -5,11 +5,11 @@
  * @builds etcd-3.6
  */
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { realEtcd, type RealGround } from '../../support/environments/etcd.ts';
-import { Recorded, restoreAsPod } from '../../support/environments/recorded.ts';
+import { realEtcd, type RealTestEnv } from '../../support/environments/etcd.ts';
+import { ManualHistory, restoreAsPod } from '../../support/environments/recorded.ts';
 
 jest.setTimeout(120_000);
-let ground: RealGround;
+let ground: RealTestEnv;
 beforeAll(async () => {
   ground = await realEtcd('3.6');
 });
@@ -19,15 +19,15 @@ const hourSeconds = 3600;
 
 /** Four snapshots, two hours apart, with a write behind each of the first three. A hash follows the second write. */
 async function sixHours(name: string, error: number) {
-  const source = new Recorded(ground, name);
+  const source = new ManualHistory(ground, name);
   await source.start();
   const manifests = [await source.snapshot()];
   for (const key of ['a', 'b', 'c']) {
     await source.put(key);
     if (key === 'b') await source.hash(error);
-    await source.segment();
+    await source.flushSegment();
     await source.put(`${key}, again`);
-    await source.segment();
+    await source.flushSegment();
     source.second += 2 * hourSeconds;
     manifests.push(await source.snapshot());
   }

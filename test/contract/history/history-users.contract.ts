@@ -5,12 +5,12 @@ import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import type { AuthEntry } from '../../../src/etcd/auth.ts';
 import { createEtcd } from '../../../src/etcd/client.ts';
-import type { Identity } from '../../../src/etcd/credentials.ts';
+import type { ClientIdentity } from '../../../src/etcd/credentials.ts';
 import { operatorUser } from '../../../src/etcd/auth.ts';
 import type { Etcd } from '../../../src/etcd/etcd.ts';
 import { restorePaths } from '../../../src/etcd/restore.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
-import type { Place } from '../../support/environments/etcd.ts';
+import type { MemberSite } from '../../support/environments/etcd.ts';
 import { base64, gateway } from '../../support/environments/gateway.ts';
 import { Recording } from '../../support/environments/recording.ts';
 import { runRestore } from '../../support/environments/restores.ts';
@@ -31,7 +31,7 @@ const names = { users: ['root', operatorUser, 'shop', 'gone', 'later'], roles: [
 const sorted = (entries: readonly AuthEntry[]) =>
   entries.map((entry) => JSON.stringify(entry, Object.keys(entry).sort())).sort();
 
-async function startRestored({ ground, minor }: Recording, snapshot: string, place: Place): Promise<void> {
+async function startRestored({ ground, minor }: Recording, snapshot: string, place: MemberSite): Promise<void> {
   const folder = join(ground.folder, 'restoring');
   await mkdir(folder);
   await copyFile(snapshot, restorePaths(folder).snapshot);
@@ -45,7 +45,7 @@ export function usersContract(minor: Minor): void {
     jest.setTimeout(120_000);
     let recording: Recording;
     let secure: SecureMember;
-    let root: Identity;
+    let root: ClientIdentity;
     let admin: Etcd;
     const at = () => ({ ...recording.first, tls: 'admin' });
     const logins = async () => [{ user: operatorUser, password: 'of-the-operator' }];
@@ -63,9 +63,9 @@ export function usersContract(minor: Minor): void {
       await gateway(recording.first, 'kv/put', { key: base64(key), value: base64(key) }, token);
     }
     async function expectSame() {
-      await recording.stored();
+      await recording.waitUntilStored();
       await recording.stop();
-      const copy = await recording.replayed();
+      const copy = await recording.replay();
       expect(sorted(copy.auth)).toEqual(sorted(await admin.authentication(at(), names)));
       expect(copy.hash).toMatchObject({ hash: (await admin.hashKV(at(), 0n)).hash });
       recording.record();
@@ -88,7 +88,7 @@ export function usersContract(minor: Minor): void {
       await admin.setPassword(at(), 'shop', base64('of-shop'));
       await admin.setPassword(at(), operatorUser, base64('of-the-operator'));
       recording.record();
-      await recording.base();
+      await recording.takeBase();
     });
 
     afterAll(async () => {
@@ -125,11 +125,11 @@ export function usersContract(minor: Minor): void {
         [other.members, other.identity] = [[source.place], async () => identities.source];
         await other.startMembers();
         other.record();
-        await other.base();
+        await other.takeBase();
         for (const entry of [...rootEntries, ...user(operatorUser, 'root'), { kind: 'Enabled' } as const])
           await etcd.changeAuthentication({ ...source.place, tls: 'source' }, entry, true);
         await other.stop();
-        await startRestored(other, (await other.replayed()).saved, copy.place);
+        await startRestored(other, (await other.replay()).saved, copy.place);
         // As the first member of a restore, which asks for certificates until the operator has a password.
         await other.until(() => etcd.setPassword({ ...copy.place, tls: 'copy' }, operatorUser, base64('new')));
         const { token } = await gateway(copy.place, 'auth/authenticate', { name: operatorUser, password: 'new' });
@@ -144,7 +144,7 @@ export function usersContract(minor: Minor): void {
       const stranger = await secureMember(recording.first);
       const refused = { ...(await stranger.identityOf('root')), authorities: root.authorities };
       await stranger.close();
-      await recording.stored();
+      await recording.waitUntilStored();
       recording.identity = async () => refused;
       await restart();
       await write('/shop/second');
@@ -162,7 +162,7 @@ export function usersContract(minor: Minor): void {
       await change(false, { kind: 'UserRole', user: 'later', role: 'later' });
       await write('/shop/third');
       await expectSame();
-      await recording.stored();
+      await recording.waitUntilStored();
       expect(recording.state?.interruptions).toEqual([]);
     });
   });

@@ -9,9 +9,14 @@ import { taskVariable } from '../../../src/agent/protocol/task.ts';
 import { createAgentPod } from '../../../src/controllers/agent-pod/create.ts';
 import { messages } from '../../../src/crd/schema/messages.ts';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
-import { pods, type Pod } from '../../../src/kube/objects.ts';
+import { podKind, type Pod } from '../../../src/kube/objects.ts';
 import { podFor, podKinds } from '../../support/builders/agent-pods.ts';
-import { eventually, startCrdGround, strict, type CrdGround } from '../../support/environments/crd.ts';
+import {
+  retryUntilStatus,
+  startCrdTestEnv,
+  strictValidation,
+  type CrdTestEnv,
+} from '../../support/environments/crd.ts';
 import { at } from '../../support/loop/snapshots.ts';
 
 const { namespace } = at;
@@ -23,11 +28,11 @@ const validations = [
   'object.spec.containers.all(c, has(c.livenessProbe) && has(c.readinessProbe))',
 ].map((expression) => ({ expression }));
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 let kube: KubeClient;
 
 beforeAll(async () => {
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
   kube = await createKube({ kubeConfig: ground.kubeconfig, userAgent: 'contract' });
   const { api } = ground;
   const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
@@ -41,7 +46,7 @@ beforeAll(async () => {
   const binding = { policyName: metadata.name, validationActions: ['Deny'] };
   await api.create(`${admission}/validatingadmissionpolicybindings`, { metadata, spec: binding });
   const without = named(await podFor('snapshot'), 'without');
-  await eventually(() => api.create(`${podsPath}?dryRun=All`, without), 422);
+  await retryUntilStatus(() => api.create(`${podsPath}?dryRun=All`, without), 422);
 }, 600_000);
 afterAll(async () => {
   kube.close();
@@ -67,7 +72,10 @@ const spec = {
 };
 
 test.each(podKinds)('the Pod of a %s is accepted', async (kind) => {
-  const answer = await ground.api.create(`${podsPath}?dryRun=All&${strict}`, named(await podFor(kind, spec), 'any'));
+  const answer = await ground.api.create(
+    `${podsPath}?dryRun=All&${strictValidation}`,
+    named(await podFor(kind, spec), 'any'),
+  );
   expect(answer.message).toBe('');
 });
 
@@ -77,9 +85,9 @@ test('the pull Secrets of the operator do not displace those of the ServiceAccou
 });
 
 test('a Pod that exists can get a deadline', async () => {
-  const { metadata } = await kube.create(pods, named(await podFor('image check', spec), 'checked'));
+  const { metadata } = await kube.create(podKind, named(await podFor('image check', spec), 'checked'));
   const patch = { metadata: { uid: metadata?.uid ?? '' }, spec: { activeDeadlineSeconds: 1 } };
-  expect((await kube.patch(pods, { namespace, name: 'checked' }, patch)).spec).toMatchObject(patch.spec);
+  expect((await kube.patch(podKind, { namespace, name: 'checked' }, patch)).spec).toMatchObject(patch.spec);
 });
 
 test.each<[string, readonly object[], string]>([
@@ -90,7 +98,7 @@ test.each<[string, readonly object[], string]>([
   const { status, message } = await ground.create(
     { backup: { agent: { env: given } } },
     'etcd',
-    `dryRun=All&${strict}`,
+    `dryRun=All&${strictValidation}`,
   );
   expect([status, message]).toEqual([refusal === '' ? 201 : 422, expect.stringContaining(refusal)]);
 });

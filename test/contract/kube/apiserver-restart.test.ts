@@ -8,8 +8,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { KubeError } from '../../../src/errors.ts';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
-import { monotonicClock, pause } from '../../../src/kube/clock.ts';
-import { nodes, pods } from '../../../src/kube/objects.ts';
+import { monotonicClock, sleepOnClock } from '../../../src/kube/clock.ts';
+import { nodeKind, podKind } from '../../../src/kube/objects.ts';
 import { InstalledCRDs } from '../../../src/process/installed-crds.ts';
 import { plainUser, startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
 import { until } from '../../support/e2e/wait.ts';
@@ -45,15 +45,15 @@ async function clientWith(token: string): Promise<KubeClient> {
 }
 
 test('a permission that is missing is Forbidden', async () => {
-  await expect(kube.list(pods, {})).rejects.toMatchObject({ code: 'Forbidden' });
+  await expect(kube.list(podKind, {})).rejects.toMatchObject({ code: 'Forbidden' });
 });
 
 /** The refusals that one client gets, which asks again and again. */
 async function refusalsUntil(signal: AbortSignal): Promise<readonly KubeError[]> {
   const errors: unknown[] = [];
   while (!signal.aborted) {
-    await kube.list(nodes, {}).catch((error: unknown) => errors.push(error));
-    await pause(monotonicClock, 10, signal);
+    await kube.list(nodeKind, {}).catch((error: unknown) => errors.push(error));
+    await sleepOnClock(monotonicClock, 10, signal);
   }
   return errors.filter((error) => error instanceof KubeError).filter(({ message }) => /forbidden|Unauth/.test(message));
 }
@@ -66,7 +66,9 @@ test('refusals during a start end by themselves, and the check of the CRDs goes 
     const over = new AbortController();
     const say = (_: string, why: string) => said.push(why);
     const clock = { ...monotonicClock, after: (_: number, run: () => void) => monotonicClock.after(10, run) };
-    const checking = new InstalledCRDs({ kube, clock, say, onObservation: () => undefined }).allowWork(over.signal);
+    const checking = new InstalledCRDs({ kube, clock, say, onObservation: () => undefined }).waitUntilCompatible(
+      over.signal,
+    );
     const asking = refusalsUntil(over.signal);
     await server.restart().finally(() => over.abort());
     refusals.push(...(await asking));
@@ -84,7 +86,7 @@ test('a 401 for a token that has worked is no missing permission', async () => {
   const { object } = await api.create(`${accounts}/reader/token`, { spec: {} });
   const account = await clientWith(Object(object['status']).token);
   const answer = () =>
-    account.list(nodes, {}).then(
+    account.list(nodeKind, {}).then(
       () => 'a list',
       ({ code, message }: KubeError) => `${code} ${message}`,
     );

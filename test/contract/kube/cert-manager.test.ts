@@ -14,12 +14,12 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { orAbsent } from '../../../src/kube/absent.ts';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
-import { configMaps, secrets, type Kind, type KubeObject, type Secret } from '../../../src/kube/objects.ts';
-import { certificateFacts, certificatesIn } from '../../../src/pki/certificate.ts';
-import { decode } from '../../../src/pki/secret-data.ts';
-import { binaries } from '../../../tools/build/binaries.ts';
-import { Certificates, tlsSpec } from '../../support/loop/certificates.ts';
-import { startCrdGround, type CrdGround } from '../../support/environments/crd.ts';
+import { configMapKind, secretKind, type Kind, type KubeObject, type Secret } from '../../../src/kube/objects.ts';
+import { certificateFacts, parseCertificateBundle } from '../../../src/pki/certificate.ts';
+import { secretFieldText } from '../../../src/pki/secret-data.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
+import { CertificateControllerHarness, tlsSpec } from '../../support/loop/certificates.ts';
+import { startCrdTestEnv, type CrdTestEnv } from '../../support/environments/crd.ts';
 import { moduleFolder } from '../../support/environments/go-module.ts';
 
 jest.setTimeout(600_000);
@@ -29,16 +29,16 @@ type Any = Kind<KubeObject & { readonly spec: object }>;
 const issuers: Any = { apiVersion: 'cert-manager.io/v1', kind: 'Issuer', plural: 'issuers', namespaced: true };
 const requests: Any = { ...issuers, kind: 'Certificate', plural: 'certificates' };
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 let kube: KubeClient;
 let issuing: ChildProcess;
 /** In milliseconds: how far the clock of the operator is ahead. */
 let ahead = 0;
 
 beforeAll(async () => {
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
   kube = await createKube({ kubeConfig: ground.kubeconfig, userAgent: 'contract' });
-  const program = await binaries(['cert-manager'], (line) => process.stderr.write(`${line}\n`));
+  const program = await ensureBinaries(['cert-manager'], (line) => process.stderr.write(`${line}\n`));
   await installDefinitions();
   const args = ['--pdeathsig', 'KILL', program('cert-manager', 'cert-manager'), ground.kubeconfig, namespace];
   issuing = spawn('setpriv', args, { stdio: 'ignore' });
@@ -70,13 +70,13 @@ const createAuthority = (name: string) =>
     spec: { secretName: name, commonName: name, isCA: true, issuerRef: { name: 'itself' } },
   });
 
-const find = (name: string): Promise<Secret | undefined> => orAbsent(kube.get(secrets, { namespace, name }));
-const leafIn = (secret: Secret | undefined) => certificateFacts(decode(secret?.data, 'tls.crt'));
+const find = (name: string): Promise<Secret | undefined> => orAbsent(kube.get(secretKind, { namespace, name }));
+const leafIn = (secret: Secret | undefined) => certificateFacts(secretFieldText(secret?.data, 'tls.crt'));
 const shown = async () => leafIn(await find('etcd-server-tls'));
 
 /** Both controllers work until it is so. */
 async function until(isSo: () => Promise<boolean>): Promise<void> {
-  const operator = new Certificates({
+  const operator = new CertificateControllerHarness({
     kube,
     get now() {
       return Date.now() + ahead;
@@ -93,14 +93,16 @@ async function until(isSo: () => Promise<boolean>): Promise<void> {
 async function renew(): Promise<string | undefined> {
   const found = await find('etcd-server-issued');
   const before = leafIn(found)?.digest;
-  await kube.delete(secrets, { namespace, name: 'etcd-server-issued' }, found?.metadata?.uid ?? '');
+  await kube.delete(secretKind, { namespace, name: 'etcd-server-issued' }, found?.metadata?.uid ?? '');
   await until(async () => ![undefined, before].includes(leafIn(await find('etcd-server-issued'))?.digest));
   return leafIn(await find('etcd-server-issued'))?.digest;
 }
 
-const trusted = async () => (await orAbsent(kube.get(configMaps, { namespace, name: 'etcd-trust' })))?.data;
+const trusted = async () => (await orAbsent(kube.get(configMapKind, { namespace, name: 'etcd-trust' })))?.data;
 const known = async () =>
-  certificatesIn(decode((await find('etcd-client-tls'))?.data, 'ca.crt')).map(({ subject }) => subject);
+  parseCertificateBundle(secretFieldText((await find('etcd-client-tls'))?.data, 'ca.crt')).map(
+    ({ subject }) => subject,
+  );
 
 test('a new cluster gets its certificate', async () => {
   const issuerRef = { name: 'company', kind: 'Issuer', group: 'cert-manager.io' };

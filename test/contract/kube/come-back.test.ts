@@ -9,16 +9,16 @@ import { dirname } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import type { EtcdSnapshot } from '../../../src/crd/schema/etcdsnapshot.ts';
 import { annotations } from '../../../src/crd/labels.ts';
-import { isSought, missingNote, originOf } from '../../../src/crd/helpers/origin.ts';
-import { binaries } from '../../../tools/build/binaries.ts';
-import { snapshots, startCrdGround, type CrdGround } from '../../support/environments/crd.ts';
+import { needsRediscovery, originAnnotationToWrite, originOf } from '../../../src/crd/helpers/origin.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
+import { snapshotsPath, startCrdTestEnv, type CrdTestEnv } from '../../support/environments/crd.ts';
 import { destination } from '../../support/loop/snapshots.ts';
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 let program: string;
 beforeAll(async () => {
-  program = (await binaries(['kubernetes'], (line) => console.log(line)))('kubernetes', 'kubectl');
-  ground = await startCrdGround();
+  program = (await ensureBinaries(['kubernetes'], (line) => console.log(line)))('kubernetes', 'kubectl');
+  ground = await startCrdTestEnv();
 }, 600_000);
 afterAll(() => ground.stop());
 
@@ -40,20 +40,20 @@ let original: EtcdSnapshot;
 beforeEach(async () => {
   await ground.clear();
   original = applied(written);
-  await ground.api.patch(`${snapshots}/first/status`, { status: { result: 'Succeeded', location } });
+  await ground.api.patch(`${snapshotsPath}/first/status`, { status: { result: 'Succeeded', location } });
 });
 
 test.each(['with', 'without'])('an export %s the note says where the data is', async (note) => {
-  const notes = note === 'with' ? { [annotations.origin]: missingNote(original, location) } : {};
-  await ground.api.patch(`${snapshots}/first`, { metadata: { annotations: notes } });
+  const notes = note === 'with' ? { [annotations.origin]: originAnnotationToWrite(original, location) } : {};
+  await ground.api.patch(`${snapshotsPath}/first`, { metadata: { annotations: notes } });
   const exported = kubectl('get -o yaml -f -', written);
   await ground.clear();
   const back = applied(exported);
-  expect([back.status?.location, isSought(back, {})]).toEqual([undefined, true]);
+  expect([back.status?.location, needsRediscovery(back, {})]).toEqual([undefined, true]);
   expect(originOf(back)).toMatchObject({ uid: original.metadata?.uid, location });
 });
 
 test('the manifest of a person makes a new snapshot under the old name', async () => {
   await ground.clear();
-  expect(isSought(applied(written), {})).toBe(false);
+  expect(needsRediscovery(applied(written), {})).toBe(false);
 });

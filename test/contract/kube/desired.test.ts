@@ -13,10 +13,10 @@ import { matchesDesired } from '../../../src/controllers/cluster/desired/user-fi
 import { desiredPod } from '../../../src/controllers/cluster/desired/pod.ts';
 import { peerURL } from '../../../src/controllers/cluster/desired/names.ts';
 import { desiredMemberService, desiredServices } from '../../../src/controllers/cluster/desired/services.ts';
-import { newTicket } from '../../../src/controllers/cluster/desired/ticket.ts';
+import { bootstrapTicket } from '../../../src/controllers/cluster/desired/ticket.ts';
 import { minors } from '../../../src/etcd/versions.ts';
 import type { KubeObject, Pod } from '../../../src/kube/objects.ts';
-import { binaries } from '../../../tools/build/binaries.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
 import { cluster, examplePod, exampleSpec } from '../../unit/controllers/cluster/desired/example.ts';
 
@@ -36,7 +36,7 @@ const objects: readonly [string, KubeObject][] = [
   ['claim', desiredClaim(inputs)],
   [
     'ticket',
-    newTicket({
+    bootstrapTicket({
       ...inputs,
       members: [{ name: inputs.member, peerURL: peerURL(cluster, inputs.member) }],
       token: 't',
@@ -61,7 +61,7 @@ describe('a real kube-apiserver', () => {
 
   beforeAll(async () => {
     apiserver = await startApiserver();
-    kubectl = (await binaries(['kubernetes'], console.error))('kubernetes', 'kubectl');
+    kubectl = (await ensureBinaries(['kubernetes'], console.error))('kubernetes', 'kubectl');
     post(restricted);
   }, 600_000);
 

@@ -10,7 +10,7 @@ import { once } from 'node:events';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import * as crds from '../../../tools/generate/crds.ts';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
-import { definitions, eventually } from '../../support/environments/crd.ts';
+import { crdsPath, retryUntilStatus } from '../../support/environments/crd.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { rawApi, type RawApi } from '../../support/environments/raw-api.ts';
 
@@ -44,16 +44,16 @@ beforeAll(async () => {
     crds.etcdSnapshotScheduleCrd,
     crds.etcdUserCrd,
   ];
-  for (const crd of all) await api.create(definitions, crd());
+  for (const crd of all) await api.create(crdsPath, crd());
   await api.create('/api/v1/namespaces', { metadata: { name: 'going' } });
   for (const [kind, name, spec] of objects) {
     const object = { apiVersion: 'etcdoperator.dev/v1alpha1', kind, metadata: { name }, spec };
-    const created = await eventually(() => api.create(`${ours}/${kind.toLowerCase()}s`, object), 201);
+    const created = await retryUntilStatus(() => api.create(`${ours}/${kind.toLowerCase()}s`, object), 201);
     expect(created.message).toBe('');
   }
   await api.delete('/api/v1/namespaces/going');
   // Admission hears of the deletion a moment later.
-  await eventually(
+  await retryUntilStatus(
     () => api.create('/api/v1/namespaces/going/configmaps?dryRun=All', { metadata: { name: 'a' } }),
     403,
   );

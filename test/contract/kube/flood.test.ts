@@ -16,16 +16,16 @@ import { parse } from 'yaml';
 import { etcdClusters, etcdSnapshotSchedules } from '../../../src/crd/kinds.ts';
 import type { Condition } from '../../../src/crd/schema/status.ts';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
-import { namespaces, pods, services, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
+import { namespaceKind, podKind, serviceKind, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
 import { MiB } from '../../../src/values/size-of.ts';
 import { bundleOperator } from '../../../tools/build/bundle.ts';
 import * as crds from '../../../tools/generate/crds.ts';
 import { startApiProxy, type ApiProxy } from '../../support/environments/api-proxy.ts';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
-import { clusters, definitions, eventually } from '../../support/environments/crd.ts';
-import { PromiseBroken } from '../../support/e2e/failures.ts';
+import { clustersPath, crdsPath, retryUntilStatus } from '../../support/environments/crd.ts';
+import { InvariantViolation } from '../../support/e2e/failures.ts';
 import { until, type Observation } from '../../support/e2e/wait.ts';
-import { expanded, flood } from '../../support/environments/flood.ts';
+import { expandPlaceholders, createFloodObjects } from '../../support/environments/flood.ts';
 import { memoryLimit, type MemoryLimit } from '../../support/environments/memory-limit.ts';
 import { rawApi } from '../../support/environments/raw-api.ts';
 
@@ -39,15 +39,15 @@ let operator: ChildProcess;
 
 beforeAll(async () => {
   server = await startApiserver();
-  proxy = await startApiProxy(server, { rewrite: expanded });
+  proxy = await startApiProxy(server, { rewrite: expandPlaceholders });
   kube = await createKube({ kubeConfig: server.kubeconfig, userAgent: 'test' });
   const api = await rawApi(server.kubeconfig);
   const { etcdClusterCrd, etcdOperationCrd, etcdSnapshotCrd, etcdSnapshotScheduleCrd, etcdUserCrd } = crds;
   for (const crd of [etcdOperationCrd, etcdSnapshotCrd, etcdSnapshotScheduleCrd, etcdUserCrd, etcdClusterCrd])
-    await api.create(definitions, crd());
-  await eventually(() => api.get(clusters), 200);
+    await api.create(crdsPath, crd());
+  await retryUntilStatus(() => api.get(clustersPath), 200);
   api.close();
-  for (const name of ['home', other.namespace]) await kube.create(namespaces, { metadata: { name } });
+  for (const name of ['home', other.namespace]) await kube.create(namespaceKind, { metadata: { name } });
   await kube.create<KubeObject>(etcdClusters, Object({ metadata: other, spec: { size: 1 } }));
   const { resources } = parse(await readFile('charts/etcd-operator/values.yaml', 'utf8'));
   limit = await memoryLimit(Number(resources.limits.memory.replace(/Mi$/, '')) * MiB);
@@ -82,7 +82,7 @@ async function end(): Promise<void> {
 /** Fails at once if the operator has ended. */
 const whileAlive = <T>(what: string, look: () => Promise<Observation<T>>): Promise<T> =>
   until(what, () =>
-    ending() === null ? look() : Promise.reject(new PromiseBroken(`the operator has ended: ${String(ending())}`)),
+    ending() === null ? look() : Promise.reject(new InvariantViolation(`the operator has ended: ${String(ending())}`)),
   );
 
 /** Deletes an object of the other namespace, and waits for its replacement. */
@@ -99,12 +99,12 @@ async function repair(kind: Kind<KubeObject>): Promise<void> {
   });
 }
 
-const repairs = () => repair(services).then(() => repair(pods));
+const repairs = () => repair(serviceKind).then(() => repair(podKind));
 
 test('the other namespace is repaired while the objects arrive', async () => {
   await repairs();
   for (let first = 0; first < count; first += count / 10)
-    await Promise.all([flood(kube, 'default', [first, first + count / 10], other), repairs()]);
+    await Promise.all([createFloodObjects(kube, 'default', [first, first + count / 10], other), repairs()]);
   expect(ending()).toBeNull();
 }, 1_200_000);
 

@@ -6,17 +6,17 @@
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { feeders } from '../../../src/agent/protocol/ask-feeder.ts';
-import { actOnCluster, type Actors } from '../../../src/controllers/cluster/reconcile.ts';
+import { feederClient } from '../../../src/agent/protocol/ask-feeder.ts';
+import { executeSteps, type Actors } from '../../../src/controllers/cluster/reconcile.ts';
 import { desiredClaim } from '../../../src/controllers/cluster/desired/claim.ts';
 import { latchOf } from '../../../src/controllers/cluster/observed/latch.ts';
 import { claimFacts } from '../../../src/controllers/cluster/observed/claim.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
-import { metadata } from '../../../src/controllers/cluster/rules/objects/metadata.ts';
-import { services as servicesRule } from '../../../src/controllers/cluster/rules/objects/services.ts';
+import { metadataRule } from '../../../src/controllers/cluster/rules/objects/metadata.ts';
+import { clusterServicesRule as servicesRule } from '../../../src/controllers/cluster/rules/objects/services.ts';
 import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
-import { claims, services, type Claim, type Service } from '../../../src/kube/objects.ts';
+import { claimKind, serviceKind, type Claim, type Service } from '../../../src/kube/objects.ts';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
 import { FakeEtcd } from '../../support/fakes/etcd.ts';
 import { member, members, observed, withSpec, type Modifier } from '../../support/builders/observed.ts';
@@ -33,7 +33,7 @@ let actors: Actors;
 beforeAll(async () => {
   apiserver = await startApiserver();
   kube = await createKube({ kubeConfig: apiserver.kubeconfig, userAgent: 'contract' });
-  actors = { kube, etcd: new FakeEtcd(), feeders, mayWrite: () => undefined, onStep: () => undefined };
+  actors = { kube, etcd: new FakeEtcd(), feeders: feederClient, mayWrite: () => undefined, onStep: () => undefined };
   const kind = { apiVersion: 'v1', kind: 'Namespace', plural: 'namespaces', namespaced: false };
   await kube.create(kind, { metadata: { name: cluster.namespace } });
 }, 600_000);
@@ -52,14 +52,14 @@ describe('the claim', () => {
     removed: 'Scaled',
   };
   const look = (storage: Storage) => async (): Promise<Observed> => {
-    const live = await kube.get(claims, at);
+    const live = await kube.get(claimKind, at);
     return observed(withSpec({ storage }), members({ ...member('a'), claim: claimFacts(live, undefined) }));
   };
-  const settleTo = (storage: Storage) => settleRule(actors, metadata, look(storage));
+  const settleTo = (storage: Storage) => settleRule(actors, metadataRule, look(storage));
 
   async function make(storage: Storage): Promise<Claim> {
     const spec = exampleSpec({ storage });
-    return kube.create(claims, desiredClaim({ cluster, spec, member: at.name, version: '3.6.16' }));
+    return kube.create(claimKind, desiredClaim({ cluster, spec, member: at.name, version: '3.6.16' }));
   }
   /** With latches, as the operator writes them, and with what others write. */
   async function latch(): Promise<void> {
@@ -67,24 +67,24 @@ describe('the claim', () => {
       kind: 'Latch',
       member: at.name,
       on: 'Claim',
-      uid: (await kube.get(claims, at)).metadata?.uid ?? '',
+      uid: (await kube.get(claimKind, at)).metadata?.uid ?? '',
       latch: { ...latches, removed: 'Scaled' },
     } as const;
-    await actOnCluster(actors, observed(), [latchStep]);
-    await kube.patch(claims, at, { metadata: { labels: { theirs: 'x' }, annotations: { theirs: 'x' } } });
+    await executeSteps(actors, observed(), [latchStep]);
+    await kube.patch(claimKind, at, { metadata: { labels: { theirs: 'x' }, annotations: { theirs: 'x' } } });
   }
   beforeEach(async () => {
-    const { items } = await kube.list(claims, {});
+    const { items } = await kube.list(claimKind, {});
     for (const { metadata } of items) {
-      await kube.patch(claims, at, { metadata: { finalizers: [] } });
-      await kube.delete(claims, at, metadata?.uid ?? '');
+      await kube.patch(claimKind, at, { metadata: { finalizers: [] } });
+      await kube.delete(claimKind, at, metadata?.uid ?? '');
     }
   });
 
   test('gets, changes and loses what the spec gives, and keeps its latches and what is theirs', async () => {
     const bare = await make({});
     await latch();
-    const before = await kube.get(claims, at);
+    const before = await kube.get(claimKind, at);
     const gifts: Storage[] = [
       { claimLabels: { team: 'a' }, claimAnnotations: { note: 'x' } },
       { claimLabels: { team: 'b', 'example.com/tier': '' } },
@@ -92,13 +92,13 @@ describe('the claim', () => {
     ];
     for (const gift of gifts) {
       expect(await settleTo(gift)).toBe(1);
-      const { metadata } = await kube.get(claims, at);
+      const { metadata } = await kube.get(claimKind, at);
       expect(metadata?.labels).toEqual({ ...before.metadata?.labels, ...gift.claimLabels });
       expect(metadata?.annotations).toMatchObject({ ...before.metadata?.annotations, ...gift.claimAnnotations });
-      expect(latchOf(await kube.get(claims, at))).toEqual({ ...latches, version: '3.6.16' });
+      expect(latchOf(await kube.get(claimKind, at))).toEqual({ ...latches, version: '3.6.16' });
     }
     expect(await settleTo({})).toBe(1);
-    const after = await kube.get(claims, at);
+    const after = await kube.get(claimKind, at);
     expect(after.metadata?.annotations).toEqual(before.metadata?.annotations);
     expect(after.metadata?.labels).toEqual({ ...bare.metadata?.labels, theirs: 'x' });
   });
@@ -108,9 +108,9 @@ describe('the claim', () => {
     await latch();
     expect(await settleTo({ claimLabels: { team: 'a' }, claimAnnotations: { note: 'x' } })).toBe(0);
     expect(await settleTo({})).toBe(1);
-    const { metadata } = await kube.get(claims, at);
+    const { metadata } = await kube.get(claimKind, at);
     expect(JSON.stringify([metadata?.labels, metadata?.annotations])).not.toMatch(/team|note|given/);
-    expect(latchOf(await kube.get(claims, at))).toEqual({ ...latches, version: '3.6.16' });
+    expect(latchOf(await kube.get(claimKind, at))).toEqual({ ...latches, version: '3.6.16' });
   });
 });
 
@@ -129,14 +129,14 @@ describe('the Service for clients', () => {
     { type: 'LoadBalancer', loadBalancerClass: 'example.com/b', externalTrafficPolicy: 'Local' },
   ];
   const look = (service: Wanted) => async (): Promise<Observed> => {
-    const { items } = await kube.list(services, { namespace: at.namespace });
+    const { items } = await kube.list(serviceKind, { namespace: at.namespace });
     const live: Modifier = (o) => ({ ...o, services: items });
     return observed(withSpec({ service }), live);
   };
   const settleTo = (service: Wanted) => settleRule(actors, servicesRule, look(service));
   const remove = async () => {
-    for (const { metadata } of (await kube.list(services, { namespace: at.namespace })).items) {
-      await kube.delete(services, { ...at, name: metadata?.name ?? '' }, metadata?.uid ?? '');
+    for (const { metadata } of (await kube.list(serviceKind, { namespace: at.namespace })).items) {
+      await kube.delete(serviceKind, { ...at, name: metadata?.name ?? '' }, metadata?.uid ?? '');
     }
   };
   beforeEach(remove);
@@ -155,7 +155,7 @@ describe('the Service for clients', () => {
 
   async function made(service: Wanted): Promise<unknown> {
     await settleTo(service);
-    const shape = shapeOf(await kube.get(services, client));
+    const shape = shapeOf(await kube.get(serviceKind, client));
     await remove();
     return shape;
   }
@@ -170,7 +170,7 @@ describe('the Service for clients', () => {
         expect(await settleTo(next)).toBe(0);
         const keepsClass = first.loadBalancerClass !== undefined && next.type === 'LoadBalancer';
         const kept = { loadBalancerClass: next.loadBalancerClass ?? first.loadBalancerClass };
-        const is = shapeOf(await kube.get(services, client));
+        const is = shapeOf(await kube.get(serviceKind, client));
         expect({ next, is }).toEqual({ next, is: keepsClass ? withSpecFields(wanted, kept) : wanted });
         await remove();
       }
@@ -180,9 +180,9 @@ describe('the Service for clients', () => {
 
   test('keeps what others wrote on it', async () => {
     await settleTo({ type: 'LoadBalancer', labels: { team: 'a' } });
-    await kube.patch(services, client, { metadata: { labels: { theirs: 'x' }, annotations: { theirs: 'x' } } });
+    await kube.patch(serviceKind, client, { metadata: { labels: { theirs: 'x' }, annotations: { theirs: 'x' } } });
     await settleTo({ type: 'ClusterIP' });
-    const { metadata } = await kube.get(services, client);
+    const { metadata } = await kube.get(serviceKind, client);
     expect(metadata?.labels).toMatchObject({ theirs: 'x' });
     expect(metadata?.annotations).toEqual({ theirs: 'x' });
   });

@@ -6,21 +6,28 @@
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { feeders } from '../../../src/agent/protocol/ask-feeder.ts';
+import { feederClient } from '../../../src/agent/protocol/ask-feeder.ts';
 import { desiredBudget } from '../../../src/controllers/cluster/rules/members/budget.ts';
 import { desiredImagePod } from '../../../src/controllers/cluster/desired/image-pod.ts';
 import type { ClusterName } from '../../../src/controllers/cluster/desired/names.ts';
 import { desiredPod } from '../../../src/controllers/cluster/desired/pod.ts';
 import { desiredMemberService, desiredServices } from '../../../src/controllers/cluster/desired/services.ts';
-import { voidedTicket } from '../../../src/controllers/cluster/desired/ticket.ts';
+import { desiredVoidedTicket } from '../../../src/controllers/cluster/desired/ticket.ts';
 import { serviceFacts, ticketFacts } from '../../../src/controllers/cluster/observed/member.ts';
 import type { Actors } from '../../../src/controllers/cluster/reconcile.ts';
-import { addresses } from '../../../src/controllers/cluster/rules/objects/addresses.ts';
-import { metadata } from '../../../src/controllers/cluster/rules/objects/metadata.ts';
+import { addressesRule } from '../../../src/controllers/cluster/rules/objects/addresses.ts';
+import { metadataRule } from '../../../src/controllers/cluster/rules/objects/metadata.ts';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
-import { budgets, configMaps, pods, services, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
+import {
+  disruptionBudgetKind,
+  configMapKind,
+  podKind,
+  serviceKind,
+  type Kind,
+  type KubeObject,
+} from '../../../src/kube/objects.ts';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
-import { eventually } from '../../support/environments/crd.ts';
+import { retryUntilStatus } from '../../support/environments/crd.ts';
 import { FakeEtcd } from '../../support/fakes/etcd.ts';
 import { member, members, noPod, observed, voter, withSpec } from '../../support/builders/observed.ts';
 import { rawApi, type RawApi } from '../../support/environments/raw-api.ts';
@@ -72,14 +79,14 @@ beforeAll(async () => {
   apiserver = await startApiserver();
   api = await rawApi(apiserver.kubeconfig);
   kube = await createKube({ kubeConfig: apiserver.kubeconfig, userAgent: 'contract' });
-  actors = { kube, etcd: new FakeEtcd(), feeders, mayWrite: () => undefined, onStep: () => undefined };
+  actors = { kube, etcd: new FakeEtcd(), feeders: feederClient, mayWrite: () => undefined, onStep: () => undefined };
   await api.create('/api/v1/namespaces', { metadata: { name: cluster.namespace } });
   const admission = '/apis/admissionregistration.k8s.io/v1';
   expect((await api.create(`${admission}/validatingadmissionpolicies`, policy)).message).toBe('');
   expect((await api.create(`${admission}/validatingadmissionpolicybindings`, binding)).message).toBe('');
   // A policy counts a moment after it was taken.
   const path = `/api/v1/namespaces/${cluster.namespace}/configmaps?dryRun=All`;
-  await eventually(() => api.create(path, { metadata: { name: 'any' } }), 422);
+  await retryUntilStatus(() => api.create(path, { metadata: { name: 'any' } }), 422);
 }, 600_000);
 afterAll(async () => {
   kube.close();
@@ -91,12 +98,12 @@ function objectsOf(of: ClusterName): readonly (readonly [Kind<KubeObject>, KubeO
   const spec = exampleSpec();
   const image = { cluster: of, spec, settings, member: name, uid: 'u', node: 'n', versions: ['3.6.16'], since: 0 };
   return [
-    ...desiredServices({ cluster: of, spec }).map((service) => [services, service] as const),
-    [services, desiredMemberService(of, name)],
-    [configMaps, voidedTicket({ cluster: of, member: name, options: {} })],
-    [budgets, desiredBudget({ cluster: of, voters: 3 }) ?? {}],
-    [pods, desiredPod(examplePod({}, { cluster: of, member: name }))],
-    [pods, desiredImagePod(image)],
+    ...desiredServices({ cluster: of, spec }).map((service) => [serviceKind, service] as const),
+    [serviceKind, desiredMemberService(of, name)],
+    [configMapKind, desiredVoidedTicket({ cluster: of, member: name, options: {} })],
+    [disruptionBudgetKind, desiredBudget({ cluster: of, voters: 3 }) ?? {}],
+    [podKind, desiredPod(examplePod({}, { cluster: of, member: name }))],
+    [podKind, desiredImagePod(image)],
   ];
 }
 
@@ -111,11 +118,11 @@ const spec = withSpec({ inheritedMetadata: { labels: { team: 'b' } } });
 
 test('the ConfigMap and the budget follow the spec', async () => {
   const look = async () => {
-    const ticket = ticketFacts(cluster, name, await kube.get(configMaps, { ...own, name: `${name}-ticket` }));
-    const budget = await kube.get(budgets, { ...own, name: cluster.name });
+    const ticket = ticketFacts(cluster, name, await kube.get(configMapKind, { ...own, name: `${name}-ticket` }));
+    const budget = await kube.get(disruptionBudgetKind, { ...own, name: cluster.name });
     return observed(spec, members({ ...member('a', voter(), noPod()), ticket }), (o) => ({ ...o, budget }));
   };
-  expect(await settleRule(actors, metadata, look)).toBe(1);
+  expect(await settleRule(actors, metadataRule, look)).toBe(1);
   const o = await look();
   expect([o.budget?.metadata?.labels, o.members[0]?.ticket?.labels]).toEqual([
     expect.not.objectContaining({ old: 'x' }),
@@ -129,13 +136,13 @@ test('the Service of a member follows the spec, and loses what another client se
     sessionAffinityConfig: { clientIP: { timeoutSeconds: 60 } },
     internalTrafficPolicy: 'Local',
   };
-  await kube.patch(services, own, { spec: changed });
+  await kube.patch(serviceKind, own, { spec: changed });
   const look = async () => {
-    const service = serviceFacts(withTeam('b'), name, await kube.get(services, own));
+    const service = serviceFacts(withTeam('b'), name, await kube.get(serviceKind, own));
     return observed(spec, members({ ...member('a', voter()), service }));
   };
-  expect(await settleRule(actors, addresses, look)).toBe(1);
-  const live = await kube.get(services, own);
+  expect(await settleRule(actors, addressesRule, look)).toBe(1);
+  const live = await kube.get(serviceKind, own);
   expect(live.metadata?.labels).toMatchObject({ team: 'b' });
   expect(live.metadata?.labels).not.toHaveProperty('old');
   expect(live.spec).toMatchObject({ sessionAffinity: 'None', internalTrafficPolicy: 'Cluster' });

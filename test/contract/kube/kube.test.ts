@@ -8,10 +8,10 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
 import { monotonicClock } from '../../../src/kube/clock.ts';
 import { createEventRecorder } from '../../../src/kube/events.ts';
-import { takePart } from '../../../src/kube/sharding/lease.ts';
-import { OwnShares } from '../../../src/kube/sharding/own-shares.ts';
-import type { Notes } from '../../../src/kube/sharding/share-table.ts';
-import { configMaps, events, services, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
+import { joinSharding } from '../../../src/kube/sharding/lease.ts';
+import { OwnedShards } from '../../../src/kube/sharding/own-shares.ts';
+import type { HandoverNotes } from '../../../src/kube/sharding/share-table.ts';
+import { configMapKind, kubeEventKind, serviceKind, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
 import { chosenKubernetes } from '../../../tools/build/kubernetes.mjs';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
 import { kubeContract } from './kube.contract.ts';
@@ -45,7 +45,7 @@ async function start(): Promise<Ground> {
 test('an apply with a field that the schema lacks is Invalid, not a passing trouble', async () => {
   const kube = await createKube({ kubeConfig: apiserver.kubeconfig, userAgent: 'contract' });
   const misspelt = { sice: 1 };
-  const apply = kube.apply(services, {
+  const apply = kube.apply(serviceKind, {
     metadata: { namespace: 'default', name: 'x' },
     spec: { clusterIP: 'None', ...misspelt },
   });
@@ -57,7 +57,7 @@ test('an apply keeps each character, also those that YAML refuses or takes for l
   const kube = await createKube({ kubeConfig: apiserver.kubeconfig, userAgent: 'contract' });
   const codes = Array.from({ length: 0x1_0100 }, (_, code) => code).filter((code) => code < 0xd800 || code > 0xdfff);
   const data = { all: codes.map((code) => String.fromCodePoint(code)).join(' ') };
-  const applied = await kube.apply(configMaps, { metadata: { namespace: 'default', name: 'characters' }, data });
+  const applied = await kube.apply(configMapKind, { metadata: { namespace: 'default', name: 'characters' }, data });
   kube.close();
   expect(applied.data?.['all'] === data.all).toBe(true);
 });
@@ -65,12 +65,12 @@ test('an apply keeps each character, also those that YAML refuses or takes for l
 test('the next replica follows the last one that has ended, with its note', async () => {
   const kube = await createKube({ kubeConfig: apiserver.kubeconfig, userAgent: 'contract' });
   const replica = (identity: string) => {
-    const { promise: begun, resolve } = Promise.withResolvers<Notes>();
-    const shares = new OwnShares(monotonicClock);
+    const { promise: begun, resolve } = Promise.withResolvers<HandoverNotes>();
+    const shares = new OwnedShards(monotonicClock);
     shares.listen({ opened: (_, notes) => resolve(notes) });
     const at = { kube, clock: monotonicClock, namespace: 'default', name: 'contended', identity, shares };
     const asked = { isAble: () => true, clustersIn: () => 0, note: () => '{"prod/shop":"b1 is down"}' };
-    const membership = takePart({ ...at, ...asked, onLeading: () => undefined, onError: () => undefined });
+    const membership = joinSharding({ ...at, ...asked, onLeading: () => undefined, onError: () => undefined });
     return { begun, stop: () => membership.stop() };
   };
   const first = replica('a');
@@ -91,13 +91,13 @@ test('Events are taken as they are told, repeats and all', async () => {
     instance: 'pod',
     onError: (error) => failures.push(error),
   });
-  const about = await kube.create(configMaps, { metadata: { namespace: 'default', name: 'about' } });
+  const about = await kube.create(configMapKind, { metadata: { namespace: 'default', name: 'about' } });
   const told = { type: 'Warning', reason: 'Tried', message: 'ä'.repeat(2000) } as const;
   recorder.record(about, told);
   await recorder.flush();
   recorder.record(about, told);
   await recorder.flush();
-  const { items } = await kube.list(events, { namespace: 'default' });
+  const { items } = await kube.list(kubeEventKind, { namespace: 'default' });
   const ours = items.filter(({ reason }) => reason === 'Tried');
   expect(failures).toEqual([]);
   expect(ours).toMatchObject([{ regarding: { name: 'about' }, series: { count: 2 } }]);
@@ -113,11 +113,11 @@ test('Events have names that are taken for an object with the longest name, and 
     instance: 'pod',
     onError: (error) => failures.push(error),
   });
-  const about = await kube.create(configMaps, { metadata: { namespace: 'default', name: 'a'.repeat(253) } });
+  const about = await kube.create(configMapKind, { metadata: { namespace: 'default', name: 'a'.repeat(253) } });
   const messages = Array.from({ length: 10 }, (_, n) => `message ${n}`);
   for (const message of messages) recorder.record(about, { type: 'Normal', reason: 'Ordered', message });
   await recorder.flush();
-  const { items } = await kube.list(events, { namespace: 'default' });
+  const { items } = await kube.list(kubeEventKind, { namespace: 'default' });
   const ours = items.filter(({ reason }) => reason === 'Ordered');
   expect(failures).toEqual([]);
   expect(ours.map(({ note }) => note)).toEqual(messages);

@@ -5,30 +5,30 @@
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
-import { feeders } from '../../../src/agent/protocol/ask-feeder.ts';
+import { feederClient } from '../../../src/agent/protocol/ask-feeder.ts';
 import { policyDifference } from '../../../src/controllers/cluster/assess/network-policy.ts';
-import { ownPolicy } from '../../../src/controllers/cluster/observed/network-policy.ts';
+import { trimOwnPolicy } from '../../../src/controllers/cluster/observed/network-policy.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
-import { networkPolicy } from '../../../src/controllers/cluster/rules/objects/network-policy.ts';
+import { networkPolicyRule } from '../../../src/controllers/cluster/rules/objects/network-policy.ts';
 import { messages } from '../../../src/crd/schema/messages.ts';
 import type { PolicyPeer } from '../../../src/crd/schema/network-policy.ts';
 import { orAbsent } from '../../../src/kube/absent.ts';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
-import { networkPolicies } from '../../../src/kube/objects.ts';
+import { networkPolicyKind } from '../../../src/kube/objects.ts';
 import { tlsSpec } from '../../support/loop/certificates.ts';
 import { standbySpec } from '../../support/loop/copies.ts';
-import { startCrdGround, told, type CrdGround } from '../../support/environments/crd.ts';
+import { startCrdTestEnv, validationMessages, type CrdTestEnv } from '../../support/environments/crd.ts';
 import { FakeEtcd } from '../../support/fakes/etcd.ts';
 import { now, observed, withSpec } from '../../support/builders/observed.ts';
 import { settleRule } from '../../support/loop/settle-rule.ts';
 import { cluster, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 let kube: KubeClient;
 const at = { namespace: cluster.namespace, name: 'shop-members' };
 
 beforeAll(async () => {
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
   kube = await createKube({ kubeConfig: ground.kubeconfig, userAgent: 'contract' });
   await ground.api.create('/api/v1/namespaces', { metadata: { name: at.namespace } });
 }, 600_000);
@@ -56,7 +56,9 @@ test.each([
   [requiring({ operator: 'Exists', values: ['a'] }), messages.policyOperator],
 ])('the CRD refuses the entry %j in both lists', async (peer, message) => {
   for (const list of ['clients', 'metrics'])
-    expect(told(await ground.create({ networkPolicy: { enabled: true, [list]: [peer] } }))).toEqual([message]);
+    expect(validationMessages(await ground.create({ networkPolicy: { enabled: true, [list]: [peer] } }))).toEqual([
+      message,
+    ]);
 });
 
 /** With each empty value that the API server drops. */
@@ -77,20 +79,26 @@ const everything: SpecChanges = {
 };
 
 async function look(spec: SpecChanges): Promise<Observed> {
-  const found = await orAbsent(kube.get(networkPolicies, at));
+  const found = await orAbsent(kube.get(networkPolicyKind, at));
   const operator = { namespace: 'operators', labels: { 'app.kubernetes.io/name': 'etcd-operator' } };
-  const facts = { at: now, operator, ...(found && { live: ownPolicy(cluster, found) }) };
+  const facts = { at: now, operator, ...(found && { live: trimOwnPolicy(cluster, found) }) };
   return { ...observed(withSpec(spec)), networkPolicy: facts };
 }
 
 /** Resolves to the number of writes. */
 function settle(spec: SpecChanges): Promise<number> {
-  const actors = { kube, etcd: new FakeEtcd(), feeders, mayWrite: () => undefined, onStep: () => undefined };
-  return settleRule(actors, networkPolicy, () => look(spec));
+  const actors = {
+    kube,
+    etcd: new FakeEtcd(),
+    feeders: feederClient,
+    mayWrite: () => undefined,
+    onStep: () => undefined,
+  };
+  return settleRule(actors, networkPolicyRule, () => look(spec));
 }
 
 test('the CRD accepts each form of a peer', async () => {
-  expect(told(await ground.create({ networkPolicy: everything.networkPolicy }))).toEqual([]);
+  expect(validationMessages(await ground.create({ networkPolicy: everything.networkPolicy }))).toEqual([]);
 });
 
 test('each change of the spec takes one write, because the API server adds and drops nothing', async () => {
@@ -99,17 +107,17 @@ test('each change of the spec takes one write, because the API server adds and d
     expect(policyDifference(await look(spec))).toBe('None');
   }
   expect(await settle({})).toBe(1);
-  expect(await orAbsent(kube.get(networkPolicies, at))).toBeUndefined();
+  expect(await orAbsent(kube.get(networkPolicyKind, at))).toBeUndefined();
 });
 
 test('one write removes all that somebody else has added', async () => {
   await settle(everything);
-  const { spec: before } = await kube.get(networkPolicies, at);
+  const { spec: before } = await kube.get(networkPolicyKind, at);
   const podSelector = { matchLabels: { no: 'pod' }, matchExpressions: [{ key: 'none', operator: 'Exists' }] };
   const spec = { podSelector, ingress: [{}], egress: [{}], policyTypes: ['Egress'] };
-  await kube.patch(networkPolicies, at, { spec });
+  await kube.patch(networkPolicyKind, at, { spec });
   expect(await settle(everything)).toBe(1);
-  expect((await kube.get(networkPolicies, at)).spec).toEqual(before);
+  expect((await kube.get(networkPolicyKind, at)).spec).toEqual(before);
 });
 
 test('the API server refuses an exception outside of its range, which the CRD cannot check, and the old policy stays', async () => {

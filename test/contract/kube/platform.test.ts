@@ -7,30 +7,30 @@
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { desiredPod } from '../../../src/controllers/cluster/desired/pod.ts';
-import { forRefusedUser } from '../../../src/crd/helpers/pod-security.ts';
+import { refusedUserAdvice } from '../../../src/crd/helpers/pod-security.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
-import { binaries } from '../../../tools/build/binaries.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { podFor, podKinds } from '../../support/builders/agent-pods.ts';
-import { eventually, startCrdGround, type CrdGround } from '../../support/environments/crd.ts';
-import { platformUser, refusesOtherUsers } from '../../support/fakes/openshift.ts';
+import { retryUntilStatus, startCrdTestEnv, type CrdTestEnv } from '../../support/environments/crd.ts';
+import { platformUser, refuseOtherUsersPolicy } from '../../support/fakes/openshift.ts';
 import { examplePod, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
 
 const admission = '/apis/admissionregistration.k8s.io/v1';
 const pod = { securityProfile: 'Platform' } as const;
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
   const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
   await ground.api.patch('/api/v1/namespaces/default', { metadata: { labels } });
   const metadata = { name: 'restricted-v2' };
   const rule = { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] };
-  const spec = { matchConstraints: { resourceRules: [rule] }, ...refusesOtherUsers };
+  const spec = { matchConstraints: { resourceRules: [rule] }, ...refuseOtherUsersPolicy };
   expect((await ground.api.create(`${admission}/validatingadmissionpolicies`, { metadata, spec })).message).toBe('');
   const binding = { policyName: metadata.name, validationActions: ['Deny'] };
   await ground.api.create(`${admission}/validatingadmissionpolicybindings`, { metadata, spec: binding });
-  await eventually(() => tryOut(desiredPod(examplePod({}))), 403);
+  await retryUntilStatus(() => tryOut(desiredPod(examplePod({}))), 403);
 }, 600_000);
 afterAll(() => ground.stop());
 
@@ -47,7 +47,7 @@ const withNumbers = ({ spec }: Pod): Pod => ({
 });
 
 test('kubectl apply keeps the field', async () => {
-  const kubectl = (await binaries(['kubernetes'], () => undefined))('kubernetes', 'kubectl');
+  const kubectl = (await ensureBinaries(['kubernetes'], () => undefined))('kubernetes', 'kubectl');
   const cluster = { apiVersion: 'etcdoperator.dev/v1alpha1', kind: 'EtcdCluster', metadata: { name: 'etcd' } };
   const input = JSON.stringify({ ...cluster, spec: { pod } });
   execFileSync(kubectl, ['apply', '-f', '-', '--kubeconfig', ground.kubeconfig], { input });
@@ -57,6 +57,6 @@ test('kubectl apply keeps the field', async () => {
 test.each([...podKinds, 'member' as const])('%s: is refused by default, and accepted with Platform', async (kind) => {
   const answer = async (spec: SpecChanges) =>
     tryOut(withNumbers(kind === 'member' ? desiredPod(examplePod(spec)) : await podFor(kind, spec)));
-  expect(forRefusedUser((await answer({})).message)).toContain('pod.securityProfile');
+  expect(refusedUserAdvice((await answer({})).message)).toContain('pod.securityProfile');
   expect(await answer({ pod })).toMatchObject({ status: 201, message: '' });
 });

@@ -5,21 +5,21 @@
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { feeders } from '../../../src/agent/protocol/ask-feeder.ts';
+import { feederClient } from '../../../src/agent/protocol/ask-feeder.ts';
 import { desiredPod } from '../../../src/controllers/cluster/desired/pod.ts';
 import { planCluster } from '../../../src/controllers/cluster/plan.ts';
 import { planStatus } from '../../../src/controllers/cluster/report/plan.ts';
-import { actOnCluster, type Actors } from '../../../src/controllers/cluster/reconcile.ts';
-import { images } from '../../../src/controllers/cluster/rules/change/images.ts';
+import { executeSteps, type Actors } from '../../../src/controllers/cluster/reconcile.ts';
+import { imagesRule } from '../../../src/controllers/cluster/rules/change/images.ts';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
-import { pods, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
+import { podKind, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
-import { eventually } from '../../support/environments/crd.ts';
+import { retryUntilStatus } from '../../support/environments/crd.ts';
 import { FakeEtcd } from '../../support/fakes/etcd.ts';
 import { isImagePod } from '../../support/fakes/images.ts';
 import { observed, withSpec } from '../../support/builders/observed.ts';
 import { rawApi } from '../../support/environments/raw-api.ts';
-import { all } from '../../support/builders/versions.ts';
+import { allAt } from '../../support/builders/versions.ts';
 import { cluster, examplePod, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
 
 type Any = Kind<KubeObject & { readonly spec?: object; readonly status?: object }>;
@@ -46,7 +46,7 @@ let actors: Actors;
 beforeAll(async () => {
   apiserver = await startApiserver();
   kube = await createKube({ kubeConfig: apiserver.kubeconfig, userAgent: 'contract' });
-  actors = { kube, etcd: new FakeEtcd(), feeders, mayWrite: () => undefined, onStep: () => undefined };
+  actors = { kube, etcd: new FakeEtcd(), feeders: feederClient, mayWrite: () => undefined, onStep: () => undefined };
   await kube.create(namespaces, { metadata: { name: namespace } });
 }, 600_000);
 afterAll(async () => {
@@ -55,14 +55,16 @@ afterAll(async () => {
 });
 /** As the operator does it, on the way over two minor versions, with a check of the data. */
 async function createImagePods(): Promise<void> {
-  const o = observed(all('3.5.35'), withSpec({ ...spec, version: '3.7.3' }));
-  const verdict = images.decide(o);
+  const o = observed(allAt('3.5.35'), withSpec({ ...spec, version: '3.7.3' }));
+  const verdict = imagesRule.decide(o);
   if (verdict?.kind !== 'act') throw new Error('no image Pods are created');
-  await actOnCluster(actors, o, verdict.steps);
+  await executeSteps(actors, o, verdict.steps);
 }
 
 const requests = async () =>
-  (await kube.list(pods, { namespace })).items.map((pod) => pod.spec?.containers[0]?.resources?.requests?.['memory']);
+  (await kube.list(podKind, { namespace })).items.map(
+    (pod) => pod.spec?.containers[0]?.resources?.requests?.['memory'],
+  );
 
 test('a ResourceQuota for as many Pods as there are members refuses the Pods, and the operator learns that', async () => {
   const hard = { pods: '0' };
@@ -84,7 +86,7 @@ test('under a LimitRange with a minimum, the Pods request what a member requests
     { type: 'Pod', max: { memory } },
   ];
   await kube.create(limitRanges, { metadata: { name: 'limits', namespace }, spec: { limits } });
-  await kube.create(pods, desiredPod(examplePod(spec)));
+  await kube.create(podKind, desiredPod(examplePod(spec)));
   await createImagePods();
   expect(await requests()).toEqual([memory, memory, memory, memory]);
 });
@@ -106,15 +108,15 @@ async function refusePods(name: string, expression: string, such: object): Promi
   });
   const api = await rawApi(apiserver.kubeconfig);
   const pod = { metadata: { name }, spec: { ...desiredPod(examplePod(spec)).spec, ...such } };
-  await eventually(() => api.create(`/api/v1/namespaces/${namespace}/pods?dryRun=All`, pod), 422);
+  await retryUntilStatus(() => api.create(`/api/v1/namespaces/${namespace}/pods?dryRun=All`, pod), 422);
   api.close();
 }
 
 /** Of new image Pods: whether each one tolerates a cordon and each other taint. */
 async function passTaints(): Promise<readonly unknown[]> {
-  const list = async () => (await kube.list(pods, { namespace })).items.filter(isImagePod);
+  const list = async () => (await kube.list(podKind, { namespace })).items.filter(isImagePod);
   for (const { metadata: { name = '', uid = '' } = {} } of await list())
-    await kube.delete(pods, { namespace, name }, uid);
+    await kube.delete(podKind, { namespace, name }, uid);
   await createImagePods();
   return (await list()).map((pod) => pod.spec?.tolerations?.some(({ key, effect }) => !key && effect === 'NoSchedule'));
 }
@@ -136,7 +138,7 @@ test.each<[string, SpecChanges]>([
   ['spec.pod.runtimeClassName', { pod: { runtimeClassName: 'gvisro' } }],
   ['spec.resources', { resources: { requests: { memory: '32Mi' }, limits: { memory } } }],
 ])('the advice after a refused Pod leads to %s', async (field, wrong) => {
-  const refused = kube.create(pods, desiredPod(examplePod({ ...spec, ...wrong })));
+  const refused = kube.create(podKind, desiredPod(examplePod({ ...spec, ...wrong })));
   const message = await refused.then(String, (error: Error) => error.message);
   const o = observed();
   const { action } = planStatus(o, planCluster(o), { reason: 'Forbidden', message, degrades: true });

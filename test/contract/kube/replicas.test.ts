@@ -13,18 +13,18 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
-import { leases, namespaces, type Lease } from '../../../src/kube/objects.ts';
-import { ownerOf } from '../../../src/kube/sharding/share-table.ts';
+import { leaseKind, namespaceKind, type Lease } from '../../../src/kube/objects.ts';
+import { replicaOwning } from '../../../src/kube/sharding/share-table.ts';
 import * as crds from '../../../tools/generate/crds.ts';
 import { startApiProxy, type ApiProxy } from '../../support/environments/api-proxy.ts';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
-import { clusters, definitions, eventually } from '../../support/environments/crd.ts';
-import { buildEarlier } from '../../support/e2e/earlier.ts';
+import { clustersPath, crdsPath, retryUntilStatus } from '../../support/environments/crd.ts';
+import { buildEarlierRelease } from '../../support/e2e/earlier.ts';
 import { podOf } from '../../support/e2e/operator.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { freePorts } from '../../support/environments/local-etcd.ts';
 import { rawApi } from '../../support/environments/raw-api.ts';
-import { outOfTurn } from '../../support/turns.ts';
+import { findInterleavedWrites } from '../../support/turns.ts';
 
 interface Replica {
   readonly process: ChildProcess;
@@ -44,16 +44,16 @@ let earlier: string;
 let background: Promise<unknown>;
 
 beforeAll(async () => {
-  earlier = join(await buildEarlier(() => undefined), 'bundle/main.js');
+  earlier = join(await buildEarlierRelease(() => undefined), 'bundle/main.js');
   server = await startApiserver();
   kube = await createKube({ kubeConfig: server.kubeconfig, userAgent: 'test' });
   const api = await rawApi(server.kubeconfig);
   const { etcdClusterCrd, etcdOperationCrd, etcdSnapshotCrd, etcdSnapshotScheduleCrd, etcdUserCrd } = crds;
   for (const crd of [etcdClusterCrd, etcdOperationCrd, etcdSnapshotCrd, etcdSnapshotScheduleCrd, etcdUserCrd])
-    await api.create(definitions, crd());
-  await eventually(() => api.get(clusters), 200);
+    await api.create(crdsPath, crd());
+  await retryUntilStatus(() => api.get(clustersPath), 200);
   api.close();
-  for (const namespace of ['home', ...teams]) await kube.create(namespaces, { metadata: { name: namespace } });
+  for (const namespace of ['home', ...teams]) await kube.create(namespaceKind, { metadata: { name: namespace } });
   for (const namespace of teams) {
     const cluster: object = { metadata: { namespace, name: 'etcd' }, spec: { size: 1, paused: true } };
     await kube.create(etcdClusters, cluster);
@@ -64,11 +64,11 @@ beforeAll(async () => {
 afterEach(async () => {
   const sofar = [...writes];
   // The watch can be behind.
-  const now = await kube.get(leases, { namespace: 'home', name: 'etcd-operator' });
+  const now = await kube.get(leaseKind, { namespace: 'home', name: 'etcd-operator' });
   const faults = teams.flatMap((namespace) => {
     const writers = sofar.filter((write) => write.namespace === namespace).map(({ by }) => by);
-    const owners = [...tables, now].map((lease) => podOf(ownerOf(lease, namespace)));
-    return outOfTurn(writers, owners) ?? [];
+    const owners = [...tables, now].map((lease) => podOf(replicaOwning(lease, namespace)));
+    return findInterleavedWrites(writers, owners) ?? [];
   });
   expect(faults).toEqual([]);
 });
@@ -86,7 +86,7 @@ afterAll(async () => {
 
 async function followLease(): Promise<void> {
   while (!over.signal.aborted)
-    for await (const event of kube.watch(leases, { namespace: 'home', signal: over.signal }))
+    for await (const event of kube.watch(leaseKind, { namespace: 'home', signal: over.signal }))
       if ('object' in event) tables.push(event.object);
 }
 
@@ -141,7 +141,7 @@ async function end(name: string): Promise<void> {
 /** Waits until exactly these replicas have the namespaces, and each cluster has a status for a later edit. */
 async function work(...names: readonly string[]): Promise<void> {
   await until(`${names.join(', ')} to have the namespaces`, async () => {
-    const owners = new Set(teams.map((namespace) => podOf(ownerOf(tables.at(-1) ?? {}, namespace))));
+    const owners = new Set(teams.map((namespace) => podOf(replicaOwning(tables.at(-1) ?? {}, namespace))));
     const seen = [...owners].toSorted().join();
     return seen === names.join() ? { is: true } : { seen };
   });

@@ -19,8 +19,8 @@ import {
   etcdUserCrd,
 } from '../../../tools/generate/crds.ts';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
-import { clusters, definitions, eventually } from '../../support/environments/crd.ts';
-import { buildEarlier } from '../../support/e2e/earlier.ts';
+import { clustersPath, crdsPath, retryUntilStatus } from '../../support/environments/crd.ts';
+import { buildEarlierRelease } from '../../support/e2e/earlier.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { freePorts } from '../../support/environments/local-etcd.ts';
 import { rawApi, type RawApi } from '../../support/environments/raw-api.ts';
@@ -33,8 +33,8 @@ const logs: (() => string)[] = [];
 beforeAll(async () => {
   server = await startApiserver();
   api = await rawApi(server.kubeconfig);
-  for (const crd of [etcdClusterCrd(), etcdOperationCrd()]) await api.create(definitions, crd);
-  await eventually(() => api.get(clusters), 200);
+  for (const crd of [etcdClusterCrd(), etcdOperationCrd()]) await api.create(crdsPath, crd);
+  await retryUntilStatus(() => api.get(clustersPath), 200);
   for (const name of ['one', 'two', 'three']) await api.create('/api/v1/namespaces', { metadata: { name } });
 }, 600_000);
 
@@ -86,9 +86,9 @@ test('the first operator takes no Lease until its CRDs fit. The second changes n
   const first = await startOperator('one');
   await first.says('does no work until you apply the CRDs');
   expect((await api.get('/apis/coordination.k8s.io/v1/namespaces/one/leases/etcd-operator')).status).toBe(404);
-  for (const crd of [etcdSnapshotCrd(), etcdSnapshotScheduleCrd(), etcdUserCrd()]) await api.create(definitions, crd);
+  for (const crd of [etcdSnapshotCrd(), etcdSnapshotScheduleCrd(), etcdUserCrd()]) await api.create(crdsPath, crd);
   await first.says('"msg":"leading"');
-  await eventually(
+  await retryUntilStatus(
     () => api.get('/apis/coordination.k8s.io/v1/namespaces/default/leases/all-namespaces.etcdoperator.dev'),
     200,
   );
@@ -100,7 +100,7 @@ test('the first operator takes no Lease until its CRDs fit. The second changes n
     metadata: { name: 'etcd' },
     spec: {},
   };
-  expect((await api.create(clusters, cluster)).message).toBe('');
+  expect((await api.create(clustersPath, cluster)).message).toBe('');
   await first.says('"msg":"decided"');
   const lease = await api.get('/apis/coordination.k8s.io/v1/namespaces/default/leases/etcdclusters.etcdoperator.dev');
   expect(lease.object).toMatchObject({ spec: { holderIdentity: 'one/etcd-operator' } });
@@ -108,7 +108,7 @@ test('the first operator takes no Lease until its CRDs fit. The second changes n
 }, 120_000);
 
 test('with the Lease in default, the previous release works beside them, and never in the same namespace', async () => {
-  const earlier = join(await buildEarlier(() => undefined, 'previous-release'), 'bundle/main.js');
+  const earlier = join(await buildEarlierRelease(() => undefined, 'previous-release'), 'bundle/main.js');
   const lease = '/apis/coordination.k8s.io/v1/namespaces/default/leases/all-namespaces.etcdoperator.dev';
   expect((await api.patch(lease, { spec: { holderIdentity: 'three/etcd-operator' } })).message).toBe('');
   const third = await startOperator('three', earlier);
@@ -119,7 +119,7 @@ test('with the Lease in default, the previous release works beside them, and nev
     metadata: { name: 'etcd' },
     spec: {},
   };
-  await api.create(clusters.replace('default', 'two'), cluster);
+  await api.create(clustersPath.replace('default', 'two'), cluster);
   const saying = (pattern: RegExp) => logs.filter((log) => pattern.test(log())).length;
   const inTwo = /"two\/etcd".*"msg":"decided"/;
   await until('one to decide, and two to leave the namespace to it', () => {

@@ -8,25 +8,25 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
-import { budgetsWithin } from '../../../src/controllers/runtime/budgets.ts';
+import { createNamespaceBudgets } from '../../../src/controllers/runtime/budgets.ts';
 import type { Controller } from '../../../src/controllers/runtime/loop.ts';
-import { startUsers } from '../../../src/controllers/user/controller.ts';
+import { startUserController } from '../../../src/controllers/user/controller.ts';
 import type { EtcdUser } from '../../../src/crd/schema/etcduser.ts';
 import { etcdClusters, etcdUsers } from '../../../src/crd/kinds.ts';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
 import { monotonicClock } from '../../../src/kube/clock.ts';
 import { createEventRecorder } from '../../../src/kube/events.ts';
-import { secrets } from '../../../src/kube/objects.ts';
-import { encode } from '../../../src/pki/secret-data.ts';
+import { secretKind } from '../../../src/kube/objects.ts';
+import { encodeSecretData } from '../../../src/pki/secret-data.ts';
 import { createLog } from '../../../src/process/log.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';
 import { etcdClusterCrd, etcdUserCrd } from '../../../tools/generate/crds.ts';
-import { binaries } from '../../../tools/build/binaries.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { plainUser, startApiserverOver, type Apiserver } from '../../support/environments/apiserver.ts';
-import { delegating } from '../../support/loop/accounts.ts';
-import { grantFor, itsSecret, putNotes, serving, tenant, valuesOf } from '../../support/loop/bindings.ts';
-import { Certificates, tlsSpec } from '../../support/loop/certificates.ts';
-import { definitions, eventually } from '../../support/environments/crd.ts';
+import { delegatingAuth } from '../../support/loop/accounts.ts';
+import { grantFor, tenantSecret, putGrants, servingStatus, tenant, valuesOf } from '../../support/loop/bindings.ts';
+import { CertificateControllerHarness, tlsSpec } from '../../support/loop/certificates.ts';
+import { crdsPath, retryUntilStatus } from '../../support/environments/crd.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { startLocalEtcd, type LocalEtcd } from '../../support/environments/local-etcd.ts';
 import { at } from '../../support/loop/loop.ts';
@@ -66,30 +66,32 @@ async function asOperator(): Promise<KubeClient> {
 }
 
 async function createCluster(): Promise<void> {
-  const spec = { tls: tlsSpec('Require', 'Disabled'), auth: delegating };
+  const spec = { tls: tlsSpec('Require', 'Disabled'), auth: delegatingAuth };
   const cluster = { apiVersion: etcdClusters.apiVersion, kind: 'EtcdCluster', metadata: at, spec };
-  await eventually(() => api.create(`${ours}/namespaces/prod/etcdclusters`, cluster), 201);
-  expect((await api.patch(`${ours}/namespaces/prod/etcdclusters/shop/status`, { status: serving })).message).toBe('');
-  const certificates = new Certificates({ kube, now: Date.now() });
+  await retryUntilStatus(() => api.create(`${ours}/namespaces/prod/etcdclusters`, cluster), 201);
+  expect((await api.patch(`${ours}/namespaces/prod/etcdclusters/shop/status`, { status: servingStatus })).message).toBe(
+    '',
+  );
+  const certificates = new CertificateControllerHarness({ kube, now: Date.now() });
   do await certificates.pass();
   while (certificates.nextMs === 0);
 }
 
 beforeAll(async () => {
-  etcd = await startLocalEtcd((await binaries(['etcd-3.6'], () => undefined))('etcd-3.6', 'etcd'), 1);
+  etcd = await startLocalEtcd((await ensureBinaries(['etcd-3.6'], () => undefined))('etcd-3.6', 'etcd'), 1);
   const strict = '--enable-admission-plugins=OwnerReferencesPermissionEnforcement';
   server = await startApiserverOver([`--etcd-servers=${etcd.clientURLs.join()}`, strict]);
   api = await rawApi(server.kubeconfig);
   kube = await createKube({ userAgent: 'test', kubeConfig: server.kubeconfig });
-  for (const crd of [etcdUserCrd, etcdClusterCrd]) await api.create(definitions, crd());
+  for (const crd of [etcdUserCrd, etcdClusterCrd]) await api.create(crdsPath, crd());
   for (const name of ['prod', 'team-a', 'team-b']) await api.create('/api/v1/namespaces', { metadata: { name } });
   operator = await asOperator();
   await createCluster();
-  controller = startUsers({
+  controller = startUserController({
     kube: operator,
     writer: operator,
     namespaces: [],
-    budgets: budgetsWithin(),
+    budgets: createNamespaceBudgets(),
     worksIn: () => Promise.resolve(true),
     mayWrite: () => undefined,
     events: createEventRecorder({ kube: operator, clock: monotonicClock, instance: 'test' }),
@@ -129,20 +131,23 @@ const delegate = (delegations: readonly object[]) => kube.patch(etcdClusters, at
 test('a user follows the notes and the spec of its cluster at once', async () => {
   const user = await create(tenant);
   await says('WaitingForCluster');
-  await putNotes(kube, [grantFor(user)]);
+  await putGrants(kube, [grantFor(user)]);
   expect((await says('LoginWorks')).status).toMatchObject({ binding: { name: 'app-etcd' }, observedGeneration: 1 });
   await delegate([]);
   await says('NotDelegated');
-  await delegate(delegating.delegations);
+  await delegate(delegatingAuth.delegations);
   await says('LoginWorks');
 });
 
 test('an edited Secret without its owner comes back within a minute', async () => {
-  await kube.patch(secrets, itsSecret, { metadata: { ownerReferences: [] }, data: encode({ port: '1' }) });
+  await kube.patch(secretKind, tenantSecret, {
+    metadata: { ownerReferences: [] },
+    data: encodeSecretData({ port: '1' }),
+  });
   const found = await until(
     'the port',
     async () => {
-      const secret = await kube.get(secrets, itsSecret);
+      const secret = await kube.get(secretKind, tenantSecret);
       return valuesOf(secret)['port'] === '2379' ? { is: secret } : { seen: 'the edit' };
     },
     60,
@@ -173,7 +178,7 @@ test('200 users are Ready within 60 s, with few requests each, although the note
   const users: EtcdUser[] = [];
   for (let n = 0; n < 200; n += 1) {
     users.push(await create({ namespace: 'team-b', name: `app-${String(n)}` }));
-    await putNotes(
+    await putGrants(
       kube,
       users.map((user) => grantFor(user)),
     );

@@ -16,7 +16,7 @@ import { createMetrics } from '../../../src/process/metrics.ts';
 import { debianPrograms } from '../../../tools/build/debian.ts';
 import { alerts } from '../../../tools/monitoring/alerts.ts';
 import { rulesFile } from '../../../tools/monitoring/rules.ts';
-import { followingCopy, statusIn } from '../../support/loop/copies.ts';
+import { followingStandby, statusIn } from '../../support/loop/copies.ts';
 import { sceneOf } from '../../support/describe/play.ts';
 
 const memberDown = ['EtcdMemberDown', 'EtcdClusterCannotLoseMember'];
@@ -310,7 +310,7 @@ test('each alert fires in a test', () => {
 
 test('a copy that is behind, and a switch that hangs, but not a copy that follows', async () => {
   const backup = { destination: { type: 'VolumeClaim' }, history: { interval: '2s', keep: '72h' } } as const;
-  const status = await statusIn((await followingCopy({ backup })).ground);
+  const status = await statusIn((await followingStandby({ backup })).ground);
   const conditions = (status.conditions ?? []).map((each) =>
     each.type === 'BackedUp' ? ({ ...each, status: 'False' } as const) : each,
   );

@@ -7,15 +7,15 @@
 import { readFile } from 'node:fs/promises';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { binaries } from '../../../tools/build/binaries.ts';
-import { rendered } from '../../support/install-objects.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
+import { renderChart } from '../../support/install-objects.ts';
 import { releasedPath, releasedText } from '../../support/released.ts';
 
 const chart = 'charts/etcd-operator';
 let helm = '';
 
 beforeAll(async () => {
-  helm = (await binaries(['helm'], (line) => console.log(line)))('helm', 'helm');
+  helm = (await ensureBinaries(['helm'], (line) => console.log(line)))('helm', 'helm');
 }, 600_000);
 
 describe('of 0.1.0', () => {
@@ -26,14 +26,14 @@ describe('of 0.1.0', () => {
 
   test('the values give the objects that they gave', async () => {
     const values = ['chart-defaults.yaml', 'chart-values.yaml'].map((file) => `--values=${releasedPath(file)}`);
-    const objects = await rendered(helm, chart, ...values);
+    const objects = await renderChart(helm, chart, ...values);
     const byName = Object.fromEntries(objects.map((object) => [`${object.kind}/${object.metadata.name}`, object]));
     expect(byName).toMatchObject(parse(releasedText('chart-objects.yaml')));
   });
 });
 
 describe('from before 0.1.0', () => {
-  const set = (values: string) => rendered(helm, chart, '--set', values);
+  const set = (values: string) => renderChart(helm, chart, '--set', values);
   /** The CRDs take most of the time. */
   const withoutCrds = (values: string) => set(`crds.enabled=false,${values}`);
 

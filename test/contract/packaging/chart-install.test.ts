@@ -10,10 +10,10 @@ import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { binaries, type Binaries } from '../../../tools/build/binaries.ts';
+import { ensureBinaries, type ProgramLocator } from '../../../tools/build/binaries.ts';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
-import { clusters, definition, definitions, eventually } from '../../support/environments/crd.ts';
-import { image } from '../../support/install-objects.ts';
+import { clustersPath, clusterCrdPath, crdsPath, retryUntilStatus } from '../../support/environments/crd.ts';
+import { imageFlags } from '../../support/install-objects.ts';
 import { rawApi, type RawApi } from '../../support/environments/raw-api.ts';
 
 const chart = fileURLToPath(new URL('../../../charts/etcd-operator', import.meta.url));
@@ -23,10 +23,10 @@ const deployment = `/apis/apps/v1/namespaces/${namespace}/deployments/etcd-opera
 
 let server: Apiserver;
 let api: RawApi;
-let programs: Binaries;
+let programs: ProgramLocator;
 
 beforeAll(async () => {
-  programs = await binaries(['helm', 'kubernetes'], (line) => console.log(line));
+  programs = await ensureBinaries(['helm', 'kubernetes'], (line) => console.log(line));
   server = await startApiserver();
   api = await rawApi(server.kubeconfig);
 }, 600_000);
@@ -54,7 +54,7 @@ const shared = [
   ),
   ...readdirSync(`${manifests}/crd`)
     .filter((file) => file.startsWith('etcd'))
-    .map((file) => `${definitions}/${file.replace('.yaml', '')}.etcdoperator.dev`),
+    .map((file) => `${crdsPath}/${file.replace('.yaml', '')}.etcdoperator.dev`),
 ];
 
 const releaseOf = async (path: string): Promise<unknown> => {
@@ -64,32 +64,32 @@ const releaseOf = async (path: string): Promise<unknown> => {
 };
 
 test('is installed, upgraded and uninstalled. Clusters, their protection and the roles of users stay', async () => {
-  const notes = await helm('install', 'etcd-operator', chart, '--create-namespace', ...image);
+  const notes = await helm('install', 'etcd-operator', chart, '--create-namespace', ...imageFlags);
   expect(notes).toContain('kubectl apply -f -');
-  expect((await eventually(() => api.get(clusters), 200)).status).toBe(200);
+  expect((await retryUntilStatus(() => api.get(clustersPath), 200)).status).toBe(200);
   const sample = { apiVersion: 'etcdoperator.dev/v1alpha1', kind: 'EtcdCluster', metadata: { name: 'etcd' }, spec: {} };
-  expect((await api.create(clusters, sample)).status).toBe(201);
+  expect((await api.create(clustersPath, sample)).status).toBe(201);
 
-  await helm('upgrade', 'etcd-operator', chart, '--set', 'replicas=1', ...image);
+  await helm('upgrade', 'etcd-operator', chart, '--set', 'replicas=1', ...imageFlags);
   expect((await api.get(deployment)).object).toMatchObject({ spec: { replicas: 1 } });
 
   await helm('uninstall', 'etcd-operator');
   expect((await api.get(deployment)).status).toBe(404);
-  expect((await api.get(`${clusters}/etcd`)).status).toBe(200);
+  expect((await api.get(`${clustersPath}/etcd`)).status).toBe(200);
   for (const path of shared) expect([path, (await api.get(path)).status]).toEqual([path, 200]);
 }, 120_000);
 
 test('is installed again under another name and namespace, twice, and says how to take over what is shared', async () => {
-  const notes = await helmIn('elsewhere', 'install', 'second', chart, '--create-namespace', ...image);
+  const notes = await helmIn('elsewhere', 'install', 'second', chart, '--create-namespace', ...imageFlags);
   expect(notes).toContain('Another installation has created the CRDs');
-  await helmIn('third', 'install', 'second', chart, '--create-namespace', ...image);
-  expect(await releaseOf(definition)).toBe('etcd-operator');
+  await helmIn('third', 'install', 'second', chart, '--create-namespace', ...imageFlags);
+  expect(await releaseOf(clusterCrdPath)).toBe('etcd-operator');
 
   // The commands of the notes, as a user copies them.
   const commands = notes.slice(notes.indexOf('  SHARED=')).split('\n\n')[0] ?? '';
   const kubectl = `kubectl() { ${programs('kubernetes', 'kubectl')} --kubeconfig ${server.kubeconfig} "$@"; }`;
   await promisify(execFile)('bash', ['-ec', `${kubectl}\n${commands}`], { timeout: 60_000 });
-  expect(await helmIn('elsewhere', 'upgrade', 'second', chart, ...image)).not.toContain('Another installation');
+  expect(await helmIn('elsewhere', 'upgrade', 'second', chart, ...imageFlags)).not.toContain('Another installation');
   for (const path of shared) expect([path, await releaseOf(path)]).toEqual([path, 'second']);
 
   await helmIn('elsewhere', 'uninstall', 'second');
@@ -99,8 +99,8 @@ test('is installed again under another name and namespace, twice, and says how t
 test('takes over what kubectl has installed', async () => {
   const apply = ['apply', '--server-side', '--force-conflicts', '-k', manifests, '--kubeconfig', server.kubeconfig];
   await promisify(execFile)(programs('kubernetes', 'kubectl'), apply);
-  await expect(helm('install', 'etcd-operator', chart, ...image)).rejects.toThrow('cannot be imported');
-  await helm('install', 'etcd-operator', chart, '--take-ownership', ...image);
+  await expect(helm('install', 'etcd-operator', chart, ...imageFlags)).rejects.toThrow('cannot be imported');
+  await helm('install', 'etcd-operator', chart, '--take-ownership', ...imageFlags);
   expect((await api.get(deployment)).object).toMatchObject({
     spec: { template: { spec: { containers: [{ image: 'registry.example.com/etcd-operator:0.1.0' }] } } },
   });

@@ -11,10 +11,10 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, jest, test } from '@jest/globals';
 import { ourPlurals } from '../../../src/crd/installed.ts';
-import { binaries, type Binaries } from '../../../tools/build/binaries.ts';
+import { ensureBinaries, type ProgramLocator } from '../../../tools/build/binaries.ts';
 import { chosenKubernetes, minorOf } from '../../../tools/build/kubernetes.mjs';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
-import { documents } from '../../support/install-objects.ts';
+import { parseManifests } from '../../support/install-objects.ts';
 import { dependOn, umbrellaChart, withShortName } from '../../support/environments/umbrella.ts';
 
 jest.setTimeout(240_000);
@@ -25,11 +25,11 @@ const noCRDs = '--set=etcd-operator.crds.enabled=false';
 const noCluster = '--set=cluster=null';
 
 let server: Apiserver;
-let programs: Binaries;
+let programs: ProgramLocator;
 let chart = '';
 
 beforeAll(async () => {
-  programs = await binaries(['helm', 'kubernetes'], (line) => console.log(line));
+  programs = await ensureBinaries(['helm', 'kubernetes'], (line) => console.log(line));
   server = await startApiserver();
 }, 600_000);
 afterAll(() => server.stop());
@@ -50,7 +50,7 @@ async function run(program: string, args: readonly string[], kubeconfig = server
 const helm = (...args: readonly string[]) => run(programs('helm', 'helm'), args);
 const kubectl = (...args: readonly string[]) => run(programs('kubernetes', 'kubectl'), args);
 const template = async (...flags: readonly string[]) =>
-  documents(await helm('template', 'shop', chart, '--kube-version=1.30.0', ...flags));
+  parseManifests(await helm('template', 'shop', chart, '--kube-version=1.30.0', ...flags));
 const field = (object: string, path: string) => kubectl('get', object, `--output=jsonpath={${path}}`);
 const shortNames = () => field('crd/etcdclusters.etcdoperator.dev', '.spec.names.shortNames');
 const releases = () =>

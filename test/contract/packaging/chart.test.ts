@@ -9,9 +9,15 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { binaries } from '../../../tools/build/binaries.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { alerts } from '../../../tools/monitoring/alerts.ts';
-import { documents, image, kustomized, rendered, type Installed } from '../../support/install-objects.ts';
+import {
+  parseManifests,
+  imageFlags,
+  buildKustomization,
+  renderChart,
+  type InstalledObject,
+} from '../../support/install-objects.ts';
 
 const chart = fileURLToPath(new URL('../../../charts/etcd-operator', import.meta.url));
 const manifests = fileURLToPath(new URL('../../../manifests', import.meta.url));
@@ -20,21 +26,21 @@ let helm = '';
 let kubectl = '';
 
 beforeAll(async () => {
-  const programs = await binaries(['kubernetes', 'helm'], (line) => console.log(line));
+  const programs = await ensureBinaries(['kubernetes', 'helm'], (line) => console.log(line));
   helm = programs('helm', 'helm');
   kubectl = programs('kubernetes', 'kubectl');
 }, 600_000);
 
-const find = (objects: readonly Installed[], kind: string, name = 'etcd-operator') =>
+const find = (objects: readonly InstalledObject[], kind: string, name = 'etcd-operator') =>
   objects.filter((object) => object.kind === kind && object.metadata.name === name);
-const kinds = (objects: readonly Installed[]) => new Set(objects.map(({ kind }) => kind));
+const kinds = (objects: readonly InstalledObject[]) => new Set(objects.map(({ kind }) => kind));
 const text = (value: unknown) => JSON.stringify(value);
 
 /** The name of objects that are not in the namespace of the operator. */
 const unique = 'etcd-operator-system:etcd-operator';
 
 /** The name in manifests/ only says what to set. */
-const withImage = (object: Installed): Installed =>
+const withImage = (object: InstalledObject): InstalledObject =>
   JSON.parse(text(object).replace(/set-your-image-in[^":]*/, 'registry.example.com/etcd-operator'));
 
 test('helm lint has nothing to say', async () => {
@@ -43,15 +49,15 @@ test('helm lint has nothing to say', async () => {
 
 describe('with defaults', () => {
   test('installs what manifests/ installs', async () => {
-    const fromChart = byName(await rendered(helm, chart));
-    const objects = (await kustomized(manifests)).filter(({ kind }) => kind !== 'Namespace');
+    const fromChart = byName(await renderChart(helm, chart));
+    const objects = (await buildKustomization(manifests)).filter(({ kind }) => kind !== 'Namespace');
     const fromManifests = byName(objects.map(withImage));
     expect([...fromChart.keys()].sort()).toEqual([...fromManifests.keys()].sort());
     for (const [name, object] of fromManifests) expect({ name, object: fromChart.get(name) }).toEqual({ name, object });
   });
 
   test('keeps what protects clusters, and what their users need, when it is uninstalled', async () => {
-    const kept = (await rendered(helm, chart)).filter(
+    const kept = (await renderChart(helm, chart)).filter(
       ({ metadata }) => metadata.annotations?.['helm.sh/resource-policy'] === 'keep',
     );
     expect(kept.map(({ metadata }) => metadata.name).sort()).toEqual([
@@ -69,7 +75,7 @@ describe('with defaults', () => {
   });
 
   test('names no registry, and without an image it says what to set', async () => {
-    await expect(rendered(helm, chart, '--set', 'image.repository=')).rejects.toThrow(
+    await expect(renderChart(helm, chart, '--set', 'image.repository=')).rejects.toThrow(
       'image.repository is not set. The chart of a release has it: run `npm run release',
     );
   });
@@ -77,16 +83,16 @@ describe('with defaults', () => {
 
 describe('monitoring', () => {
   const monitoring = ['ServiceMonitor', 'PodMonitor', 'PrometheusRule', 'ConfigMap'];
-  const only = (objects: readonly Installed[]) => objects.filter(({ kind }) => monitoring.includes(kind));
-  const on = (values = '') => rendered(helm, chart, '--set', `monitoring.enabled=true${values}`);
+  const only = (objects: readonly InstalledObject[]) => objects.filter(({ kind }) => monitoring.includes(kind));
+  const on = (values = '') => renderChart(helm, chart, '--set', `monitoring.enabled=true${values}`);
 
   test('is off by default', async () => {
-    expect(only(await rendered(helm, chart))).toEqual([]);
+    expect(only(await renderChart(helm, chart))).toEqual([]);
   });
 
   test('has the objects of manifests/monitoring', async () => {
     const { stdout } = await run(kubectl, ['kustomize', `${manifests}/monitoring`]);
-    expect(byName(only(await on()))).toEqual(byName(documents(stdout)));
+    expect(byName(only(await on()))).toEqual(byName(parseManifests(stdout)));
   });
 
   test('has labels, times and the namespaces of clusters', async () => {
@@ -123,11 +129,11 @@ describe('monitoring', () => {
 
 describe('values', () => {
   test('watchNamespaces: Roles there, nothing cluster-wide', async () => {
-    const objects = await rendered(helm, chart, '--set', 'watchNamespaces={a,b},crds.enabled=false');
+    const objects = await renderChart(helm, chart, '--set', 'watchNamespaces={a,b},crds.enabled=false');
     expect(kinds(objects)).not.toContain('ClusterRole');
     expect(kinds(objects)).not.toContain('ClusterRoleBinding');
     expect(kinds(objects)).not.toContain('ValidatingAdmissionPolicy');
-    const [wide] = find(await rendered(helm, chart), 'ClusterRole', unique);
+    const [wide] = find(await renderChart(helm, chart), 'ClusterRole', unique);
     const roles = find(objects, 'Role', unique);
     expect(roles.map(({ metadata }) => metadata.namespace)).toEqual(['a', 'b']);
     for (const role of roles) expect(text(wide?.['rules'])).toContain(text(role['rules']).slice(1, -1));
@@ -137,7 +143,7 @@ describe('values', () => {
 
   test('rbac.clusterRead: an operator for some namespaces reads Nodes, by default if the chart installs CRDs', async () => {
     const rights = async (values: string) =>
-      text(find(await rendered(helm, chart, '--set', `watchNamespaces={a},${values}`), 'ClusterRole', unique));
+      text(find(await renderChart(helm, chart, '--set', `watchNamespaces={a},${values}`), 'ClusterRole', unique));
     expect(await rights('crds.enabled=false')).toBe('[]');
     expect(await rights('rbac.clusterRead=false')).toBe('[]');
     for (const values of ['crds.enabled=true', 'crds.enabled=false,rbac.clusterRead=true']) {
@@ -149,8 +155,8 @@ describe('values', () => {
   test('names: of the release, of nameOverride and fullnameOverride, and never twice in a Kubernetes cluster', async () => {
     const names = async (...flags: string[]) => {
       const release = ['template', 'team', chart, '--namespace', 'ns', '--kube-version', '1.30.0'];
-      const { stdout } = await run(helm, [...release, ...image, ...flags]);
-      const own = documents(stdout).filter(
+      const { stdout } = await run(helm, [...release, ...imageFlags, ...flags]);
+      const own = parseManifests(stdout).filter(
         ({ metadata }) => metadata.annotations?.['helm.sh/resource-policy'] !== 'keep',
       );
       return [...new Set(own.map(({ metadata }) => metadata.name))].sort();
@@ -159,17 +165,17 @@ describe('values', () => {
     expect(await names()).toEqual(all('team-etcd-operator'));
     expect(await names('--set', 'nameOverride=etcd')).toEqual(all('team-etcd'));
     expect(await names('--set', 'fullnameOverride=mine')).toEqual(all('mine'));
-    expect(text(await rendered(helm, chart, '--set', 'fullnameOverride=mine'))).toContain('"--lease-name=mine"');
+    expect(text(await renderChart(helm, chart, '--set', 'fullnameOverride=mine'))).toContain('"--lease-name=mine"');
   });
 
   test('serviceAccount and rbac.create', async () => {
-    const given = await rendered(helm, chart, '--set', 'serviceAccount.create=false,serviceAccount.name=mine');
+    const given = await renderChart(helm, chart, '--set', 'serviceAccount.create=false,serviceAccount.name=mine');
     expect(kinds(given)).not.toContain('ServiceAccount');
     expect(text(find(given, 'Deployment'))).toContain('"serviceAccountName":"mine"');
     expect(text(find(given, 'ClusterRoleBinding', unique))).toContain('"name":"mine"');
-    const annotated = await rendered(helm, chart, '--set', 'serviceAccount.annotations.a=b');
+    const annotated = await renderChart(helm, chart, '--set', 'serviceAccount.annotations.a=b');
     expect(find(annotated, 'ServiceAccount')).toMatchObject([{ metadata: { annotations: { a: 'b' } } }]);
-    const without = kinds(await rendered(helm, chart, '--set', 'rbac.create=false'));
+    const without = kinds(await renderChart(helm, chart, '--set', 'rbac.create=false'));
     for (const kind of ['Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding'])
       expect(without).not.toContain(kind);
   });
@@ -190,7 +196,7 @@ describe('values', () => {
       updateStrategy: { type: 'Recreate' },
     };
     const flags = Object.entries(values).flatMap(([key, value]) => ['--set-json', `${key}=${text(value)}`]);
-    const [deployment] = find(await rendered(helm, chart, ...flags), 'Deployment');
+    const [deployment] = find(await renderChart(helm, chart, ...flags), 'Deployment');
     const { imagePullSecrets, priorityClassName, nodeSelector, tolerations, affinity } = values;
     expect(deployment).toMatchObject({
       spec: {
@@ -214,11 +220,11 @@ describe('values', () => {
   });
 
   test('no user is set, because OpenShift chooses one', async () => {
-    expect(text(find(await rendered(helm, chart), 'Deployment'))).not.toContain('runAsUser');
+    expect(text(find(await renderChart(helm, chart), 'Deployment'))).not.toContain('runAsUser');
   });
 
   test('as a dependency of another chart: `global` and `enabled` are no typos', async () => {
-    expect(await rendered(helm, chart, '--set', 'enabled=true,global.storageClass=fast')).not.toEqual([]);
+    expect(await renderChart(helm, chart, '--set', 'enabled=true,global.storageClass=fast')).not.toEqual([]);
   });
 
   test('image, etcdImage, defaultVersion, clusterDomain and logLevel reach the Deployment', async () => {
@@ -228,7 +234,7 @@ describe('values', () => {
       'etcdImage.repository=registry.example.com/etcd,etcdImage.pullSecrets={a,b}',
       'defaultVersion=3.6.16,clusterDomain=example.internal,logLevel=debug',
     ];
-    const deployment = text(find(await rendered(helm, chart, '--set', values.join(',')), 'Deployment'));
+    const deployment = text(find(await renderChart(helm, chart, '--set', values.join(',')), 'Deployment'));
     expect(deployment).toContain(`"image":"registry.example.com/etcd-operator:0.1.0@${digest}"`);
     const args = [
       '--default-version=3.6.16',
@@ -241,10 +247,10 @@ describe('values', () => {
   });
 
   test('crds.enabled, metrics and networkPolicy switch objects', async () => {
-    const few = await rendered(helm, chart, '--set', 'crds.enabled=false,metrics.service=false');
+    const few = await renderChart(helm, chart, '--set', 'crds.enabled=false,metrics.service=false');
     expect(kinds(few)).not.toContain('CustomResourceDefinition');
     expect(kinds(few)).not.toContain('Service');
-    expect(kinds(await rendered(helm, chart, '--set', 'networkPolicy=true'))).toContain('NetworkPolicy');
+    expect(kinds(await renderChart(helm, chart, '--set', 'networkPolicy=true'))).toContain('NetworkPolicy');
   });
 
   test.each([
@@ -252,13 +258,13 @@ describe('values', () => {
     ['rbac.networkPolicies=null', true],
     ['watchNamespaces={a}', true],
   ])('with %s, a role has the rights for NetworkPolicies: %s', async (values, hasRights) => {
-    const roles = (await rendered(helm, chart, '--set', values)).filter(({ kind }) => kind.endsWith('Role'));
+    const roles = (await renderChart(helm, chart, '--set', values)).filter(({ kind }) => kind.endsWith('Role'));
     expect(text(roles).includes('networkpolicies')).toBe(hasRights);
   });
 
   test('deletionProtection.enabled switches the admission policy, which comes with the kinds where only some namespaces are watched', async () => {
     const has = async (values: string) => {
-      const found = kinds(await rendered(helm, chart, '--set', values));
+      const found = kinds(await renderChart(helm, chart, '--set', values));
       return [found.has('ValidatingAdmissionPolicy'), found.has('ValidatingAdmissionPolicyBinding')];
     };
     expect(await has('deletionProtection.enabled=false')).toEqual([false, false]);
@@ -268,7 +274,7 @@ describe('values', () => {
   });
 
   test('extraLabels are on every object', async () => {
-    const objects = await rendered(helm, chart, '--set', 'extraLabels.team=data');
+    const objects = await renderChart(helm, chart, '--set', 'extraLabels.team=data');
     expect(objects.filter(({ metadata }) => metadata.labels?.['team'] !== 'data')).toEqual([]);
   });
 
@@ -283,12 +289,14 @@ describe('values', () => {
     'imagePullSecrets={mine}',
     'extraArgs={log-level=trace}',
   ])('refuses %s', async (value) => {
-    await expect(rendered(helm, chart, '--set', value)).rejects.toThrow("don't meet the specifications of the schema");
+    await expect(renderChart(helm, chart, '--set', value)).rejects.toThrow(
+      "don't meet the specifications of the schema",
+    );
   });
 });
 
 /** Without what only a package manager writes. */
-function byName(objects: readonly Installed[]): Map<string, unknown> {
+function byName(objects: readonly InstalledObject[]): Map<string, unknown> {
   return new Map(
     objects.map(({ metadata, ...rest }) => {
       const { name, namespace, labels = {} } = metadata;

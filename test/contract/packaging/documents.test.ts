@@ -9,17 +9,24 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
-import { binaries } from '../../../tools/build/binaries.ts';
-import { paths, startCrdGround, strict, type CrdGround } from '../../support/environments/crd.ts';
-import { blocksOf, commandsOf, pages, placeOf, type Block, type Command } from '../../support/documents/commands.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
+import { pathsByKind, startCrdTestEnv, strictValidation, type CrdTestEnv } from '../../support/environments/crd.ts';
+import {
+  blocksOf,
+  commandsOf,
+  pages,
+  testedByOf,
+  type CodeBlock,
+  type Command,
+} from '../../support/documents/commands.ts';
 import { openShell, type Shell } from '../../support/documents/shell.ts';
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 let kubectl = '';
 beforeAll(async () => {
-  const program = await binaries(['kubernetes'], (line) => console.log(line));
+  const program = await ensureBinaries(['kubernetes'], (line) => console.log(line));
   kubectl = program('kubernetes', 'kubectl');
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
   await ground.api.create('/api/v1/nodes', { metadata: { name: 'node-1' } });
 }, 600_000);
 afterAll(() => ground.stop());
@@ -27,7 +34,7 @@ afterAll(() => ground.stop());
 const shellIn = async (namespace: string): Promise<Shell> =>
   openShell({ kubectl, kubeconfig: await readFile(ground.kubeconfig, 'utf8'), namespace });
 
-const ofApi = (block: Block): readonly Command[] => commandsOf(block).filter((each) => placeOf(each) === 'api');
+const ofApi = (block: CodeBlock): readonly Command[] => commandsOf(block).filter((each) => testedByOf(each) === 'api');
 
 const filesOfUsers = ['key.txt', 'password.txt', 'server.crt', 'server.key', 'intermediate.crt', 'root.crt'];
 
@@ -89,7 +96,7 @@ const wholes: readonly Example[] = [
   { ...place, kind: 'EtcdSnapshotSchedule', spec: { clusterName: 'etcd', schedule: '0 2 * * *' } },
 ];
 
-const served: typeof paths = { ...paths, Pod: '/api/v1/namespaces/default/pods' };
+const served: typeof pathsByKind = { ...pathsByKind, Pod: '/api/v1/namespaces/default/pods' };
 
 /** None for the kinds of others, such as the Prometheus operator. */
 function objectsFrom(example: Example): readonly Example[] {
@@ -112,7 +119,7 @@ describe('Kubernetes accepts the YAML in', () => {
 
   test.each(examples)('$page: $text', async ({ objects }) => {
     const create = (object: Example) =>
-      ground.api.create(`${served[object.kind ?? ''] ?? ''}?dryRun=All&${strict}`, object);
+      ground.api.create(`${served[object.kind ?? ''] ?? ''}?dryRun=All&${strictValidation}`, object);
     const answers = await Promise.all(objects.map(create));
     expect(answers.map(({ message }) => message)).toContain('');
   });

@@ -15,7 +15,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { parse } from 'yaml';
 import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
-import { binaries } from '../../../tools/build/binaries.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { contentOf } from '../../../tools/build/oci.ts';
 import { tar } from '../../../tools/build/tar.ts';
 import { packagedChart } from '../../../tools/release/chart.ts';
@@ -54,7 +54,7 @@ const writeStatus = (type: string, name: string, place: string, status: object) 
 
 beforeAll(async () => {
   apiserver = await startApiserver();
-  const programs = await binaries(['kubernetes', 'flux'], (line) => process.stderr.write(`${line}\n`));
+  const programs = await ensureBinaries(['kubernetes', 'flux'], (line) => process.stderr.write(`${line}\n`));
   kubectlProgram = programs('kubernetes', 'kubectl');
   const [port = 0] = await freePorts(1);
   address = `http://127.0.0.1:${port}`;

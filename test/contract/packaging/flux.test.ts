@@ -7,13 +7,13 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { beforeAll, expect, test } from '@jest/globals';
-import { binaries, type Binaries } from '../../../tools/build/binaries.ts';
+import { ensureBinaries, type ProgramLocator } from '../../../tools/build/binaries.ts';
 import { sceneOf } from '../../support/describe/play.ts';
 
-let programs: Binaries;
+let programs: ProgramLocator;
 
 beforeAll(async () => {
-  programs = await binaries(['kstatus'], (line) => console.log(line));
+  programs = await ensureBinaries(['kstatus'], (line) => console.log(line));
 }, 600_000);
 
 /** Current: Flux continues. InProgress: it waits. Failed: it reports a failure. */

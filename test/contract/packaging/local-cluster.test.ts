@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 
 import { imageReference } from '../../../tools/build/images.ts';
 import { startCluster, type Cluster } from '../../../tools/cluster/cluster.ts';
-import { readRun, sweep, type RunRecord } from '../../../tools/cluster/runs.ts';
+import { readRun, sweepDeadRuns, type RunRecord } from '../../../tools/cluster/runs.ts';
 import { clusterStatus } from '../../../tools/cluster/status.ts';
 import { until } from '../../../tools/cluster/wait.ts';
 
@@ -124,11 +124,11 @@ function processesIn(namespaces: readonly string[]): string[] {
 
 /** Another run that starts meanwhile may do the sweeping. */
 async function sweptAway({ init }: RunRecord): Promise<void> {
-  await sweep();
+  await sweepDeadRuns();
   const folder = cluster.folder;
   await until(`${folder} to be removed (first process: ${init?.pid})`, 20, async () => {
     if (!existsSync(folder)) return true;
-    await sweep();
+    await sweepDeadRuns();
     return undefined;
   });
 }

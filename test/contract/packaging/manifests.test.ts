@@ -15,25 +15,25 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createKube } from '../../../src/kube/client.ts';
 import { monotonicClock } from '../../../src/kube/clock.ts';
 import { NamespaceLeases } from '../../../src/kube/sharding/namespace-leases.ts';
-import { allOpen } from '../../../src/kube/sharding/own-shares.ts';
-import { binaries, type Binaries } from '../../../tools/build/binaries.ts';
+import { unsharded } from '../../../src/kube/sharding/own-shares.ts';
+import { ensureBinaries, type ProgramLocator } from '../../../tools/build/binaries.ts';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
-import { documents, kustomized, type Installed } from '../../support/install-objects.ts';
+import { parseManifests, buildKustomization, type InstalledObject } from '../../support/install-objects.ts';
 import { rawApi, type RawApi } from '../../support/environments/raw-api.ts';
 
 const folder = fileURLToPath(new URL('../../../manifests', import.meta.url));
 const own = 'etcd-operator-system';
 
-let programs: Binaries;
+let programs: ProgramLocator;
 let server: Apiserver;
 let api: RawApi;
-let objects: readonly Installed[] = [];
+let objects: readonly InstalledObject[] = [];
 
 beforeAll(async () => {
-  programs = await binaries(['kubernetes'], (line) => console.log(line));
+  programs = await ensureBinaries(['kubernetes'], (line) => console.log(line));
   server = await startApiserver();
   api = await rawApi(server.kubeconfig);
-  objects = await kustomized(folder);
+  objects = await buildKustomization(folder);
 }, 600_000);
 afterAll(async () => {
   api.close();
@@ -41,7 +41,7 @@ afterAll(async () => {
 });
 
 test('kubectl builds what the tests read, and applies it to an empty cluster', async () => {
-  const built = documents(await kubectl('kustomize', folder));
+  const built = parseManifests(await kubectl('kustomize', folder));
   expect(sorted(built)).toEqual(sorted(objects));
   const lines = (await kubectl('apply', '-k', folder, '--kubeconfig', server.kubeconfig)).trim().split('\n');
   expect(lines).toHaveLength(objects.length);
@@ -62,7 +62,7 @@ test('an overlay with a prefix renames the policy together with its binding, and
   const overlay = await mkdtemp(join(tmpdir(), 'overlay-'));
   const base = relative(overlay, join(folder, 'policy'));
   await writeFile(join(overlay, 'kustomization.yaml'), `namePrefix: x-\nresources: [${base}]\n`);
-  const renamed = documents(await kubectl('kustomize', overlay));
+  const renamed = parseManifests(await kubectl('kustomize', overlay));
   await rm(overlay, { recursive: true });
   const name = 'x-etcd-operator-deletion-protection';
   const metadata = { name, labels: { 'etcdoperator.dev/policy': 'deletion-protection' } };
@@ -74,7 +74,7 @@ test('a namespace that is being deleted needs no Lease', async () => {
   await api.create('/api/v1/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
   await api.delete(`/api/v1/namespaces/${namespace}`);
   const kube = await createKube({ userAgent: 'test', kubeConfig: server.kubeconfig });
-  const installation = { namespaces: [], shares: allOpen, installation: 'a/b', onOther: () => undefined };
+  const installation = { namespaces: [], shares: unsharded, installation: 'a/b', onOther: () => undefined };
   const leases = new NamespaceLeases({ kube, clock: monotonicClock, ...installation });
   expect([await leases.holds(namespace), await leases.holds('no-such-namespace')]).toEqual([true, true]);
   kube.close();
@@ -184,7 +184,7 @@ async function kubectl(...args: readonly string[]): Promise<string> {
   return stdout;
 }
 
-function sorted(all: readonly Installed[]): Installed[] {
-  const key = ({ kind, metadata }: Installed) => `${kind} ${metadata.name}`;
+function sorted(all: readonly InstalledObject[]): InstalledObject[] {
+  const key = ({ kind, metadata }: InstalledObject) => `${kind} ${metadata.name}`;
   return all.toSorted((a, b) => key(a).localeCompare(key(b)));
 }

@@ -14,7 +14,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { operatorVersion } from '../../../src/version.ts';
-import { binaries } from '../../../tools/build/binaries.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { checkout } from '../../../tools/build/catalog.mjs';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
 import { npm } from '../../support/environments/npm.ts';
@@ -30,7 +30,7 @@ beforeAll(async () => {
   server = await startApiserver();
   await npm(checkout, 'pack', '--pack-destination', folder);
   await npm(folder, 'install', '--global', '--prefix', folder, `./etcd-operator-${operatorVersion}.tgz`);
-  const program = await binaries(['kubernetes'], (line) => console.log(line));
+  const program = await ensureBinaries(['kubernetes'], (line) => console.log(line));
   const path = [
     join(folder, 'bin'),
     dirname(program('kubernetes', 'kubectl')),

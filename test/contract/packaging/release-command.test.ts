@@ -14,7 +14,7 @@ import { exec } from '../../../tools/cluster/exec.ts';
 import { blocksOf, commandsOf } from '../../support/documents/commands.ts';
 import { registryFiles, serveFiles, type FileServer } from '../../support/environments/file-server.ts';
 import { startForwardProxy, type ForwardProxy } from '../../support/environments/forward-proxy.ts';
-import { smallBase } from '../../support/environments/registry.ts';
+import { smallBaseImage } from '../../support/environments/registry.ts';
 
 const sources = [
   'src',
@@ -41,7 +41,7 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'release-command-'));
   for (const path of sources) await cp(join(checkout, path), join(folder, path), { recursive: true });
   await symlink(join(checkout, 'node_modules'), join(folder, 'node_modules'));
-  registry = await serveFiles(registryFiles('base', 'latest', smallBase()));
+  registry = await serveFiles(registryFiles('base', 'latest', smallBaseImage()));
   proxy = await startForwardProxy();
   await mkdir(join(folder, 'docker'));
   await writeFile(join(folder, 'docker/config.json'), JSON.stringify({ credHelpers: { [behindProxy()]: 'empty' } }));

@@ -13,28 +13,28 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { operatorVersion } from '../../../src/version.ts';
-import { binaries, type Binaries } from '../../../tools/build/binaries.ts';
+import { ensureBinaries, type ProgramLocator } from '../../../tools/build/binaries.ts';
 import { blobPath, contentOf } from '../../../tools/build/oci.ts';
 import { publish } from '../../../tools/release/publish.ts';
 import { Repository } from '../../../tools/release/registry.ts';
 import { makeRelease, type ReleaseOptions } from '../../../tools/release/release.ts';
 import { startApiserver } from '../../support/environments/apiserver.ts';
-import { documents } from '../../support/install-objects.ts';
-import { smallBase, startRegistry, user } from '../../support/environments/registry.ts';
+import { parseManifests } from '../../support/install-objects.ts';
+import { smallBaseImage, startRegistry, registryUser } from '../../support/environments/registry.ts';
 
 const run = promisify(execFile);
-const base = smallBase();
+const base = smallBaseImage();
 
-let programs: Binaries;
+let programs: ProgramLocator;
 let folder = '';
 let registry: Awaited<ReturnType<typeof startRegistry>>;
 let pushed: readonly string[] = [];
 const dockerConfig = process.env['DOCKER_CONFIG'];
 
-const repository = (name: string, credentials: object = user) =>
+const repository = (name: string, credentials: object = registryUser) =>
   new Repository(
     { registry: registry.name, repository: name },
-    { access: 'pull,push', credentials: { ...user, ...credentials } },
+    { access: 'pull,push', credentials: { ...registryUser, ...credentials } },
   );
 
 /** The plugin has its own tests, and takes a minute to build. */
@@ -47,10 +47,10 @@ const release = (name: string, more: Partial<ReleaseOptions> = {}, plugin = writ
 };
 
 beforeAll(async () => {
-  programs = await binaries(['kubernetes', 'helm'], (line) => console.log(line));
+  programs = await ensureBinaries(['kubernetes', 'helm'], (line) => console.log(line));
   folder = await mkdtemp(join(tmpdir(), 'release-test-'));
   registry = await startRegistry('password');
-  const auth = Buffer.from(`${user.username}:${user.password}`).toString('base64');
+  const auth = Buffer.from(`${registryUser.username}:${registryUser.password}`).toString('base64');
   await mkdir(join(folder, 'docker'));
   await writeFile(join(folder, 'docker/config.json'), JSON.stringify({ auths: { [registry.name]: { auth } } }));
   process.env['DOCKER_CONFIG'] = join(folder, 'docker');
@@ -103,7 +103,7 @@ test('Helm takes the chart from the registry, and the chart names the image by i
 }, 60_000);
 
 test('Helm takes the chart with the CRDs from the registry, under the same version', async () => {
-  const kinds = documents(await template('etcd-operator-crds')).map(({ kind }) => kind);
+  const kinds = parseManifests(await template('etcd-operator-crds')).map(({ kind }) => kind);
   expect(kinds).toEqual(Array(5).fill('CustomResourceDefinition'));
 }, 60_000);
 
@@ -242,13 +242,13 @@ describe('a registry', () => {
     const other = await startRegistry({ tokensFrom: `http://127.0.0.1:${port}/token` });
     try {
       const place = { registry: other.name, repository: 'team/image' };
-      const images = new Repository(place, { access: 'pull,push', credentials: user });
+      const images = new Repository(place, { access: 'pull,push', credentials: registryUser });
       const [image] = base.images;
       if (image === undefined) throw new Error('the base has no image');
       await images.push(image, 'latest');
       expect((await images.manifest('latest')).digest).toBe(image.manifest.digest);
       const scope = 'scope=repository%3Ateam%2Fimage%3Apull%2Cpush';
-      const basic = `Basic ${Buffer.from(`${user.username}:${user.password}`).toString('base64')}`;
+      const basic = `Basic ${Buffer.from(`${registryUser.username}:${registryUser.password}`).toString('base64')}`;
       expect(asked).toEqual([`/token?service=test&${scope}`, basic]);
     } finally {
       await other.close();
@@ -258,6 +258,6 @@ describe('a registry', () => {
 });
 
 function imagesIn(yaml: string): readonly string[] {
-  const deployment = documents(yaml).find(({ kind }) => kind === 'Deployment');
+  const deployment = parseManifests(yaml).find(({ kind }) => kind === 'Deployment');
   return [...JSON.stringify(deployment).matchAll(/"image":"([^"]+)"/g)].map(([, image = '']) => image);
 }

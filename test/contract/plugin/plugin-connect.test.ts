@@ -14,13 +14,13 @@ import type { V1PodSpec } from '@kubernetes/client-node';
 import { parse } from 'yaml';
 import { catalog } from '../../../tools/build/catalog.mjs';
 import { pinnedPackages } from '../../../tools/build/pinned-packages.ts';
-import { answerOf, start } from '../../support/tenants/answer.ts';
+import { collectOutput, startProcess } from '../../support/tenants/answer.ts';
 import { rootPassword, startPlainEtcd, type PlainEtcd, type Transport } from '../../support/tenants/plain-etcd.ts';
-import { startPluginGround, type PluginGround } from '../../support/tenants/plugin-ground.ts';
+import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/plugin-ground.ts';
 
-let ground: PluginGround;
+let ground: PluginTestEnv;
 beforeAll(async () => {
-  ground = await startPluginGround();
+  ground = await startPluginTestEnv();
 }, 600_000);
 afterAll(() => ground.stop());
 
@@ -154,14 +154,15 @@ describe.each(Object.entries(cases).map(([title, each], n) => [title, each, `cas
       const folder = await mkdtemp(join(etcd.folder, 'shell-'));
       const script = `${await printed('--only=etcdctl')}\nctl put /app/shell "a b"; echo "$ETCDCTL_PASSWORD"`;
       const env = { PATH: `${dirname(etcd.etcdctlPath)}:${ground.path}`, TMPDIR: folder, HOME: etcd.folder };
-      expect(await answerOf(start('bash', ['-c', script], env, folder))).toBe('OK');
+      expect(await collectOutput(startProcess('bash', ['-c', script], env, folder))).toBe('OK');
       expect(await readdir(folder)).toEqual([]);
     }, 60_000);
 
     test('in the environment, etcdctl, Node and Go write', async () => {
       const folder = await mkdtemp(join(etcd.folder, 'pod-'));
       const env = await environmentOf(await printed('--only=env'), secrets, folder);
-      const run = (program: string, ...args: readonly string[]) => answerOf(start(program, args, env, folder));
+      const run = (program: string, ...args: readonly string[]) =>
+        collectOutput(startProcess(program, args, env, folder));
       await symlink(await pinnedPackages('etcd3'), join(folder, 'node_modules'));
       const script = `${await printed('--only=node')}await client.put('/app/node').value('1');\nclient.close();`;
       await writeFile(join(folder, 'app.mjs'), script);

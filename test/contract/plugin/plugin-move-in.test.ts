@@ -11,11 +11,17 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { apiVersion } from '../../../src/crd/kinds.ts';
-import { problems } from '../../../src/crd/validate.ts';
-import { authority, installation, password, shapes, type Shape } from '../../support/move-in/installations.ts';
-import { startPluginGround, type PluginGround } from '../../support/tenants/plugin-ground.ts';
+import { validateSpec } from '../../../src/crd/validate.ts';
+import {
+  authority,
+  installation,
+  password,
+  installationShapes,
+  type InstallationShape,
+} from '../../support/move-in/installations.ts';
+import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/plugin-ground.ts';
 
-let ground: PluginGround;
+let ground: PluginTestEnv;
 
 async function create(path: string, object: object) {
   const answer = await ground.api.create(`${path}?fieldValidation=Strict`, object);
@@ -23,7 +29,7 @@ async function create(path: string, object: object) {
   return answer.object;
 }
 
-async function install(namespace: string, shape: Shape): Promise<void> {
+async function install(namespace: string, shape: InstallationShape): Promise<void> {
   const { set, services, held } = installation(shape);
   await ground.createNamespace(namespace);
   await create(`/apis/apps/v1/namespaces/${namespace}/statefulsets`, {
@@ -41,19 +47,19 @@ async function install(namespace: string, shape: Shape): Promise<void> {
 }
 
 beforeAll(async () => {
-  ground = await startPluginGround();
-  for (const [name, shape] of Object.entries<Shape>(shapes)) await install(name, shape);
+  ground = await startPluginTestEnv();
+  for (const [name, shape] of Object.entries<InstallationShape>(installationShapes)) await install(name, shape);
 }, 600_000);
 afterAll(() => ground.stop());
 
 const all = (namespace: string, plural: string) => `/apis/${apiVersion}/namespaces/${namespace}/${plural}`;
 
-test.each(Object.keys(shapes))('Kubernetes and the operator accept the manifest for %s', async (name) => {
+test.each(Object.keys(installationShapes))('Kubernetes and the operator accept the manifest for %s', async (name) => {
   const text = await ground.etcdc('move-in', 'sts/etcd', '-n', name);
   expect(text).not.toContain(password);
   expect((await ground.api.get(all(name, 'etcdclusters'))).object['items']).toEqual([]);
   const { spec } = await create(all(name, 'etcdclusters'), parse(text));
-  expect(problems(Object(spec))).toEqual([]);
+  expect(validateSpec(Object(spec))).toEqual([]);
 });
 
 test('the printed command makes the Secret of the feeder from Secrets with other keys', async () => {

@@ -9,14 +9,14 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { namespaceLease } from '../../../src/kube/sharding/namespace-leases.ts';
+import { namespaceLeaseName } from '../../../src/kube/sharding/namespace-leases.ts';
 import { yamlComment, yamlDocument, yamlString } from '../../../src/plugin/yaml.ts';
 import { installation } from '../../support/move-in/installations.ts';
-import { startPluginGround, type PluginGround } from '../../support/tenants/plugin-ground.ts';
+import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/plugin-ground.ts';
 import { controlCharacter } from '../../support/builders/untrusted-text.ts';
 import { yamlPairs as pairs, yamlTexts } from '../../support/builders/yaml-texts.ts';
 
-let ground: PluginGround;
+let ground: PluginTestEnv;
 let kubeconfig: string;
 
 const text = 'a\u001B[31m\u009B\u202E\nFORGED';
@@ -27,7 +27,7 @@ async function create(path: string, object: object): Promise<void> {
 }
 
 beforeAll(async () => {
-  ground = await startPluginGround();
+  ground = await startPluginTestEnv();
   await ground.createNamespace('shop');
   kubeconfig = await ground.readerOf('shop', ['configmaps']);
   const plan = { kind: 'Wait', reason: 'WaitingForSnapshot', message: text, sinceTime: time };
@@ -47,7 +47,7 @@ function readByKubectl(input: string): readonly Record<string, unknown>[] {
   return output.split(/^(?=\{)/m).map((object) => JSON.parse(object));
 }
 
-test('kubectl reads comments as comments, and keys and values as they are', () => {
+test('kubectl reads comments, and keys and values as they are', () => {
   const object = { apiVersion: 'example.com/v1', kind: 'Texts', metadata: { name: 'a' } };
   const strings = `strings: [${yamlTexts.map(yamlString).join(', ')}]\n`;
   const read = readByKubectl(`${yamlComment(yamlTexts)}${yamlDocument({ ...object, pairs })}${strings}`);
@@ -70,7 +70,7 @@ test('the owner of a StatefulSet adds no object to the manifest of move-in', asy
 test('the holder of a Lease is no option of kubectl', async () => {
   await ground.createNamespace('blog');
   await ground.put('EtcdCluster', 'blog/etcd', {});
-  const lease = { metadata: { name: namespaceLease }, spec: { holderIdentity: 'x/--help' } };
+  const lease = { metadata: { name: namespaceLeaseName }, spec: { holderIdentity: 'x/--help' } };
   await create('/apis/coordination.k8s.io/v1/namespaces/blog/leases', lease);
   await expect(ground.etcdc('status', '-A')).resolves.toMatch(/^blog\/etcd .*\nshop\/etcd /);
 });

@@ -8,10 +8,10 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { grantsKey, grantsName, type Grants } from '../../../src/crd/helpers/grants.ts';
-import { startPluginGround, type PluginGround } from '../../support/tenants/plugin-ground.ts';
+import { grantsKey, grantsConfigMapName, type Grants } from '../../../src/crd/helpers/grants.ts';
+import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/plugin-ground.ts';
 
-let ground: PluginGround;
+let ground: PluginTestEnv;
 
 const ready = {
   type: 'Ready',
@@ -23,7 +23,7 @@ const ready = {
 const bound = { observedGeneration: 1, login: 'Certificate', binding: { name: 'a-etcd' }, conditions: [ready] };
 
 beforeAll(async () => {
-  ground = await startPluginGround();
+  ground = await startPluginTestEnv();
   for (const name of ['platform', 'shop']) await ground.createNamespace(name);
   const auth = { enabled: true, delegations: [{ namespaces: ['shop', 'blog'], prefix: '/apps/{namespace}/' }] };
   const status = { endpoint: 'https://etcd-client:2379', auth: { enabled: true } };
@@ -34,7 +34,7 @@ beforeAll(async () => {
   await ground.put('EtcdUser', 'shop/of-another', { cluster: { name: 'etcd' } });
   const gone = { uid: '4c5d6', namespace: 'blog', name: 'web', user: 'blog_web_4c5d6', login: 'Certificate' } as const;
   const notes: Grants = { clusterID: 'cafe', grants: [gone] };
-  const object = { metadata: { name: grantsName('etcd') }, data: { [grantsKey]: JSON.stringify(notes) } };
+  const object = { metadata: { name: grantsConfigMapName('etcd') }, data: { [grantsKey]: JSON.stringify(notes) } };
   await ground.api.create('/api/v1/namespaces/platform/configmaps', object);
 }, 600_000);
 afterAll(() => ground.stop());

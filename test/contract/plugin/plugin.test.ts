@@ -10,17 +10,23 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
-import { binaries } from '../../../tools/build/binaries.ts';
-import { clusters, operations, snapshots, startCrdGround, type CrdGround } from '../../support/environments/crd.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
+import {
+  clustersPath,
+  operationsPath,
+  snapshotsPath,
+  startCrdTestEnv,
+  type CrdTestEnv,
+} from '../../support/environments/crd.ts';
 
 const main = fileURLToPath(new URL('../../../src/plugin/main.ts', import.meta.url));
 
-let ground: CrdGround;
+let ground: CrdTestEnv;
 let kubectl: string;
 beforeAll(async () => {
-  const program = await binaries(['kubernetes'], (line) => console.log(line));
+  const program = await ensureBinaries(['kubernetes'], (line) => console.log(line));
   kubectl = program('kubernetes', 'kubectl');
-  ground = await startCrdGround();
+  ground = await startCrdTestEnv();
 }, 600_000);
 afterAll(() => ground.stop());
 afterEach(() => ground.clear());
@@ -84,7 +90,7 @@ const serving = {
 
 async function running(spec = {}, status = {}): Promise<void> {
   expect((await ground.create(spec)).message).toBe('');
-  expect((await ground.report({ ...serving, ...status })).message).toBe('');
+  expect((await ground.patchStatus({ ...serving, ...status })).message).toBe('');
 }
 
 describe('status', () => {
@@ -162,7 +168,7 @@ test('restart creates an EtcdOperation each time', async () => {
   await running();
   await said('restart', 'etcd');
   await said('restart', 'etcd', '--ignore-window');
-  expect((await objectsAt(operations)).map(({ spec }) => spec)).toEqual(
+  expect((await objectsAt(operationsPath)).map(({ spec }) => spec)).toEqual(
     expect.arrayContaining(
       [false, true].map((ignoreWindow) =>
         expect.objectContaining({ type: 'Restart', clusterName: 'etcd', ignoreWindow }),
@@ -180,7 +186,7 @@ describe('snapshot', () => {
   test('uses the destination of the cluster', async () => {
     await running({ backup: { destination: { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } } } });
     await said('snapshot', 'etcd');
-    expect(await objectsAt(snapshots)).toMatchObject([{ spec: { clusterName: 'etcd' } }]);
+    expect(await objectsAt(snapshotsPath)).toMatchObject([{ spec: { clusterName: 'etcd' } }]);
   });
 });
 
@@ -193,7 +199,7 @@ describe('restore', () => {
       metadata: { name: 'first' },
       spec: { clusterName: 'etcd' },
     };
-    expect((await ground.api.create(snapshots, snapshot)).message).toBe('');
+    expect((await ground.api.create(snapshotsPath, snapshot)).message).toBe('');
   };
 
   test('asks where', async () => {
@@ -204,7 +210,7 @@ describe('restore', () => {
   test('creates a new cluster with the spec of the old one, but not with its address', async () => {
     await saved();
     await said('restore', 'first', 'copy');
-    const { object } = await ground.api.get(`${clusters}/copy`);
+    const { object } = await ground.api.get(`${clustersPath}/copy`);
     const bootstrap = { restore: { source: 'Snapshot', snapshotName: 'first' } };
     expect(object).toMatchObject({
       spec: { size: 3, service: { type: 'ClusterIP' }, deletionProtection: false, bootstrap },
@@ -215,7 +221,7 @@ describe('restore', () => {
     await saved();
     await said('restore', 'first', '--in-place');
     const restore = { source: 'Snapshot', snapshotName: 'first' };
-    expect(await objectsAt(operations)).toMatchObject([{ spec: { type: 'Restore', clusterID: 'cafe', restore } }]);
+    expect(await objectsAt(operationsPath)).toMatchObject([{ spec: { type: 'Restore', clusterID: 'cafe', restore } }]);
   });
 
   test('takes a moment from the history of the cluster, without an EtcdSnapshot', async () => {
@@ -226,7 +232,7 @@ describe('restore', () => {
     await said('restore', '--at', '2026-01-01 10:15:00.5 +01:00', '--in-place');
     const location = { destination, cluster: { namespace: 'default', name: 'etcd' } };
     const restore = { source: 'Location', location, target: 'Time', time: '2026-01-01T09:15:00.500Z' };
-    expect(await objectsAt(operations)).toMatchObject([{ spec: { type: 'Restore', clusterID: 'cafe', restore } }]);
+    expect(await objectsAt(operationsPath)).toMatchObject([{ spec: { type: 'Restore', clusterID: 'cafe', restore } }]);
   });
 });
 
@@ -254,7 +260,7 @@ describe('plan', () => {
 
   test('creates nothing', async () => {
     expect(await said('plan', await fileWith({ size: 5 }))).toBe('default/etcd: a new cluster of size 5.\n');
-    expect(await objectsAt(clusters)).toEqual([]);
+    expect(await objectsAt(clustersPath)).toEqual([]);
   });
 
   test('needs an operator for a cluster that runs', async () => {

@@ -5,21 +5,21 @@ import { buffer } from 'node:stream/consumers';
 import { create, toBinary, type MessageInitShape } from '@bufbuild/protobuf';
 import { Metadata } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { readIdentity, writeIdentity } from '../../../src/agent/identity.ts';
-import { Copy } from '../../../src/agent/replay/copy.ts';
+import { readClientIdentity, writeTemporaryIdentity } from '../../../src/agent/identity.ts';
+import { ReplayEtcd } from '../../../src/agent/replay/copy.ts';
 import { createEtcd } from '../../../src/etcd/client.ts';
-import { Connection } from '../../../src/etcd/connection.ts';
+import { EtcdConnection } from '../../../src/etcd/connection.ts';
 import { KV } from '../../../src/etcd/gen/rpc_pb.ts';
 import { InternalRaftRequestSchema } from '../../../src/etcd/gen/stream_pb.ts';
-import { prepareCommand, replayCommand } from '../../../src/etcd/replay.ts';
-import { copyServerName, restorePaths } from '../../../src/etcd/restore.ts';
+import { replayPrepareCommand, replayCommand } from '../../../src/etcd/replay.ts';
+import { isolatedServerName, restorePaths } from '../../../src/etcd/restore.ts';
 import { snapshotOpener } from '../../../src/etcd/snapshot.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
-import { unary } from '../../../src/etcd/wire.ts';
-import { realEtcd, type Place, type RealGround } from '../../support/environments/etcd.ts';
+import { unaryCall } from '../../../src/etcd/wire.ts';
+import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { freeze } from '../../support/environments/freeze.ts';
 import { base64, gateway } from '../../support/environments/gateway.ts';
-import { runTool, startAlone } from '../../support/environments/restores.ts';
+import { runTool, startStandaloneEtcd } from '../../support/environments/restores.ts';
 
 const entry = (request: MessageInitShape<typeof InternalRaftRequestSchema>): Uint8Array =>
   toBinary(InternalRaftRequestSchema, create(InternalRaftRequestSchema, request));
@@ -32,8 +32,8 @@ const MiB = 2 ** 20;
 export function feederContract(minor: Minor): void {
   describe(`the feeder, ${minor}`, () => {
     jest.setTimeout(120_000);
-    let ground: RealGround;
-    let source: Place;
+    let ground: RealTestEnv;
+    let source: MemberSite;
     let snapshot: Buffer;
 
     beforeAll(async () => {
@@ -53,7 +53,7 @@ export function feederContract(minor: Minor): void {
           (result) => result === false,
           () => true,
         );
-      while (await fails()) await ground.pass();
+      while (await fails()) await ground.tick();
     }
 
     /** The snapshot has revision 2. */
@@ -62,14 +62,14 @@ export function feederContract(minor: Minor): void {
       const [folder, copy] = [join(ground.folder, `restore-${name}`), join(ground.folder, `copy-${name}`)];
       for (const own of [folder, copy]) await mkdir(own);
       await writeFile(restorePaths(folder).snapshot, snapshot);
-      await writeIdentity(copy, copyServerName);
-      await runTool(minor, prepareCommand({ version: ground.version, folder, copy }), host);
+      await writeTemporaryIdentity(copy, isolatedServerName);
+      await runTool(minor, replayPrepareCommand({ version: ground.version, folder, copy }), host);
       const tools = { host, stopping: new AbortController().signal, patienceMs: 60_000, silenceMs: 20_000 };
       return {
         folder,
-        at: { host, serverName: copyServerName, tls: copy },
-        start: () => startAlone(minor, replayCommand({ copy }), host),
-        open: () => Copy.open(copy, 0, tools),
+        at: { host, serverName: isolatedServerName, tls: copy },
+        start: () => startStandaloneEtcd(minor, replayCommand({ copy }), host),
+        open: () => ReplayEtcd.open(copy, 0, tools),
       };
     }
 
@@ -83,7 +83,7 @@ export function feederContract(minor: Minor): void {
       await ground.compact(source, 30n);
       await copy.apply([...keys.map((key) => put(key)), entry({ compaction: { revision: 30n } })], 52n);
       expect(await copy.hash(52n)).toEqual(await ground.etcd.hashKV(source, 52n));
-      await copy.save(join(member.folder, 'saved.db'));
+      await copy.saveSnapshot(join(member.folder, 'saved.db'));
     });
 
     test('a client cannot write, and a lease does not end', async () => {
@@ -91,11 +91,11 @@ export function feederContract(minor: Minor): void {
       await using _ = await member.start();
       using copy = await member.open();
       await copy.apply([entry({ leaseGrant: { ID: 7n, TTL: 1n } }), put('leased', 'x', 7n)], 3n);
-      const { client } = new Connection(member.at, await readIdentity(member.at.tls));
+      const { client } = new EtcdConnection(member.at, await readClientIdentity(member.at.tls));
       // The key looks like the proposal with which a member publishes its name. The deadline is longer than the lease.
       const request = { key: Buffer.from('/0/members/1/attributes'), rangeEnd: Buffer.from([0]) };
       const options = { deadline: Date.now() + 4_000, metadata: new Metadata() };
-      await expect(unary(client, KV.method.deleteRange, request, options)).rejects.toThrow(/deadline|timed out/i);
+      await expect(unaryCall(client, KV.method.deleteRange, request, options)).rejects.toThrow(/deadline|timed out/i);
       client.close();
       await copy.apply([put('next')], 4n);
     });
@@ -120,7 +120,7 @@ export function feederContract(minor: Minor): void {
         await applied;
       }
       await using _ = await member.start();
-      const etcd = createEtcd({ findIdentity: readIdentity });
+      const etcd = createEtcd({ findIdentity: readClientIdentity });
       (await member.open())[Symbol.dispose]();
       await until(async () => (await etcd.status(member.at)).leader === 0n);
       etcd.close();
@@ -145,19 +145,19 @@ export function feederContract(minor: Minor): void {
       using copy = await member.open();
       // Etcd counts its pages when it commits, which a snapshot makes it do.
       async function countPages(revision: bigint): Promise<void> {
-        await copy.save(join(member.folder, `${revision}.db`));
+        await copy.saveSnapshot(join(member.folder, `${revision}.db`));
         await copy.apply([], revision);
       }
       const large = (keyOf: (n: number) => string) =>
         Array.from({ length: 8 }, (_, n) => put(keyOf(n), 'x'.repeat(MiB)));
       await copy.apply([...large(() => 'one'), entry({ compaction: { revision: 10n } })], 10n);
       await countPages(10n);
-      await copy.keepBelow(4 * MiB, 4 * MiB);
+      await copy.enforceSizeLimit(4 * MiB, 4 * MiB);
       await copy.apply(large(String), 18n);
       await countPages(18n);
-      await expect(copy.keepBelow(4 * MiB, 4 * MiB)).rejects.toMatchObject({ reason: 'VolumeTooSmall' });
-      await copy.empty();
-      await copy.keepBelow(MiB, MiB);
+      await expect(copy.enforceSizeLimit(4 * MiB, 4 * MiB)).rejects.toMatchObject({ reason: 'VolumeTooSmall' });
+      await copy.freeDiskSpace();
+      await copy.enforceSizeLimit(MiB, MiB);
     });
   });
 }

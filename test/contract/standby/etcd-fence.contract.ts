@@ -1,53 +1,61 @@
 // The fence at a source, and what the feeder finds out before it.
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { Line } from '../../../src/agent/history/follow/line.ts';
-import { endFence, FenceRefused, keepFence, raiseFence, readFence } from '../../../src/agent/history/fence.ts';
-import { differencesAmong, findingsOf, type Looking } from '../../../src/agent/standby/findings.ts';
-import { fenceRoles } from '../../../src/etcd/auth.ts';
-import { Call } from '../../../src/etcd/call.ts';
-import { Connection } from '../../../src/etcd/connection.ts';
-import type { Identity } from '../../../src/etcd/credentials.ts';
-import { attemptAlarm } from '../../../src/etcd/fence-alarms.ts';
+import { MemberConnection } from '../../../src/agent/history/follow/line.ts';
+import { endFence, FenceRefusedError, keepFence, raiseFence, readFence } from '../../../src/agent/history/fence.ts';
+import {
+  compareSourceMembers,
+  findSwitchObstacles,
+  type ObstacleCheckInputs,
+} from '../../../src/agent/standby/findings.ts';
+import { fenceRolePrefix } from '../../../src/etcd/auth.ts';
+import { MemberCall } from '../../../src/etcd/call.ts';
+import { EtcdConnection } from '../../../src/etcd/connection.ts';
+import type { ClientIdentity } from '../../../src/etcd/credentials.ts';
+import { attemptAlarmID } from '../../../src/etcd/fence-alarms.ts';
 import { Auth } from '../../../src/etcd/gen/rpc_pb.ts';
 import type { TLSOptions } from '../../../src/etcd/tls-arguments.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
-import { realEtcd, type Place, type RealGround } from '../../support/environments/etcd.ts';
-import { authority, eventually, secured } from '../../support/environments/fed-copy.ts';
+import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
+import { createIssuer, eventually, writeTLSFiles } from '../../support/environments/fed-copy.ts';
 import { base64, gateway } from '../../support/environments/gateway.ts';
-import { startAlone } from '../../support/environments/restores.ts';
+import { startStandaloneEtcd } from '../../support/environments/restores.ts';
 
 const copy = 'c0ffee';
-const [earlier, later] = [attemptAlarm(copy, 'first'), attemptAlarm(copy, 'second')];
+const [earlier, later] = [attemptAlarmID(copy, 'first'), attemptAlarmID(copy, 'second')];
 const none = { own: 'None', others: [], alarms: [] };
 
-let ground: RealGround;
-let lines: Line[] = [];
+let ground: RealTestEnv;
+let lines: MemberConnection[] = [];
 
-const run = (at: Place, members = [at]) =>
+const run = (at: MemberSite, members = [at]) =>
   ground.start(at, { state: 'new', members, token: 'source' }, { checkAtBoot: false });
 
-async function lineTo(at: Place, identity?: Identity): Promise<Line> {
-  const connection = new Connection(at, identity);
-  const { header } = await eventually(ground, () => new Call(at, connection, Date.now() + 3_000).status());
-  const line = new Line({ ...at, clusterID: header?.clusterId ?? 0n }, header?.memberId ?? 0n, connection);
+async function lineTo(at: MemberSite, identity?: ClientIdentity): Promise<MemberConnection> {
+  const connection = new EtcdConnection(at, identity);
+  const { header } = await eventually(ground, () => new MemberCall(at, connection, Date.now() + 3_000).status());
+  const line = new MemberConnection({ ...at, clusterID: header?.clusterId ?? 0n }, header?.memberId ?? 0n, connection);
   lines.push(line);
-  await eventually(ground, () => line.call().catchUp());
+  await eventually(ground, () => line.call().linearizableRead());
   return line;
 }
 
-async function started(name = 'source', identity?: Identity, modes: Partial<TLSOptions> = {}): Promise<Place> {
-  const tls = identity && { secured: await secured(join(ground.folder, `${name}-tls`), identity, modes) };
+async function started(
+  name = 'source',
+  identity?: ClientIdentity,
+  modes: Partial<TLSOptions> = {},
+): Promise<MemberSite> {
+  const tls = identity && { secured: await writeTLSFiles(join(ground.folder, `${name}-tls`), identity, modes) };
   const at = { ...ground.place(name), ...tls };
   run(at);
   return at;
 }
 
 /** The feeder is killed after so many calls. */
-function dying(line: Line, calls: number) {
+function dying(line: MemberConnection, calls: number) {
   let left = calls;
   return {
-    call(): Call {
+    call(): MemberCall {
       if ((left -= 1) < 0) throw new Error('killed');
       return line.call();
     },
@@ -63,7 +71,7 @@ function fenceTests(): void {
     await gateway(first, 'lease/grant', { ID: 7, TTL: 4 });
     await gateway(first, 'kv/put', { key: base64('leased'), lease: 7 });
     const acknowledged: bigint[] = [];
-    async function write(at: Place): Promise<void> {
+    async function write(at: MemberSite): Promise<void> {
       for (;;) acknowledged.push(BigInt((await gateway(at, 'kv/put', { key: base64('key') })).header.revision));
     }
     const writers = members.map((at) => write(at).catch(String));
@@ -106,7 +114,7 @@ function fenceTests(): void {
     const at = await started();
     const line = await lineTo(at);
     await raiseFence(line, 'a');
-    await expect(raiseFence(line, copy)).rejects.toThrow(FenceRefused);
+    await expect(raiseFence(line, copy)).rejects.toThrow(FenceRefusedError);
     await endFence(line, copy);
     expect(await readFence(line, copy)).toEqual({ ...none, others: ['a'] });
     expect(await keepFence(line, 'a')).toBe(false);
@@ -114,14 +122,16 @@ function fenceTests(): void {
     await endFence(line, 'a');
     expect((await ground.etcd.status(at)).alarms).toEqual([{ type: 'CORRUPT' }]);
     await expect(ground.write(at, 'key')).rejects.toThrow('corrupt cluster');
-    await expect(raiseFence(line, copy)).rejects.toThrow(FenceRefused);
+    await expect(raiseFence(line, copy)).rejects.toThrow(FenceRefusedError);
     expect(await readFence(line, copy)).toEqual({ ...none, alarms: ['Corrupt'] });
   });
 
   test('of two copies that begin at once, at most one gets a fence; and a copy never fences itself', async () => {
     const at = await started();
     const line = await lineTo(at);
-    await expect(raiseFence(line, (await line.call().identity()).clusterID.toString(16))).rejects.toThrow(FenceRefused);
+    await expect(raiseFence(line, (await line.call().identity()).clusterID.toString(16))).rejects.toThrow(
+      FenceRefusedError,
+    );
     const results = await Promise.allSettled([raiseFence(line, 'a'), raiseFence(line, 'b')]);
     expect(results.map(({ status }) => status)).toContain('rejected');
   });
@@ -136,22 +146,22 @@ function fenceTests(): void {
     expect(await keepFence(line, copy)).toBe(true);
     await ground.raiseAlarm(at, { type: 'NOSPACE' });
     await ground.etcd.disarm(at, { type: 'NOSPACE' });
-    await line.call().ask(Auth.method.roleDelete, { role: fenceRoles + copy });
+    await line.call().sendUnary(Auth.method.roleDelete, { role: fenceRolePrefix + copy });
     await keepFence(line, copy);
     await expect(ground.write(at, 'later')).rejects.toThrow('corrupt cluster');
     expect(await readFence(line, copy)).toEqual({ ...none, own: 'Whole' });
   });
 
   test('with authentication, root raises and ends the fence, and can log in meanwhile', async () => {
-    const identity = await (await authority('source'))('nobody', ['source']);
+    const identity = await (await createIssuer('source'))('nobody', ['source']);
     const at = await started('source', identity, { client: 'Allow' });
     const login = { user: 'root', password: 'secret' };
     const asRoot = () => lineTo(at, { ...identity, logins: async () => [login] });
     const line = await asRoot();
-    await line.call().ask(Auth.method.userAdd, { name: 'root', password: login.password });
-    await line.call().ask(Auth.method.roleAdd, { name: 'root' });
-    await line.call().ask(Auth.method.userGrantRole, { user: 'root', role: 'root' });
-    await line.call().ask(Auth.method.authEnable, {});
+    await line.call().sendUnary(Auth.method.userAdd, { name: 'root', password: login.password });
+    await line.call().sendUnary(Auth.method.roleAdd, { name: 'root' });
+    await line.call().sendUnary(Auth.method.userGrantRole, { user: 'root', role: 'root' });
+    await line.call().sendUnary(Auth.method.authEnable, {});
     expect(await raiseFence(line, copy)).toBe(1n);
     const again = await asRoot();
     expect(await keepFence(again, copy)).toBe(false);
@@ -169,7 +179,7 @@ function attemptTests(): void {
     expect(await readFence(line, copy)).toEqual({ ...none, own: 'Whole' });
     // The last calls of an end that has begun before the later fence, and all calls of an earlier release.
     await ground.etcd.disarm(at, { type: 'CORRUPT', memberID: BigInt(`0x${copy}`) });
-    await line.call().ask(Auth.method.roleDelete, { role: fenceRoles + copy });
+    await line.call().sendUnary(Auth.method.roleDelete, { role: fenceRolePrefix + copy });
     await expect(ground.write(at, 'lost')).rejects.toThrow('corrupt cluster');
     expect(await keepFence(line, copy, later)).toBe(false);
     expect((await ground.etcd.status(at)).alarms).toHaveLength(2);
@@ -189,7 +199,7 @@ function attemptTests(): void {
   });
 }
 
-const lookingAt = ({ host }: Pick<Place, 'host'>): Looking => ({
+const lookingAt = ({ host }: Pick<MemberSite, 'host'>): ObstacleCheckInputs => ({
   urls: [`http://${host}:2379`],
   identity: undefined,
   members: [],
@@ -200,7 +210,7 @@ const lookingAt = ({ host }: Pick<Place, 'host'>): Looking => ({
   },
 });
 
-const causes = async (looking: Looking) => (await findingsOf(looking)).map(({ cause }) => cause);
+const causes = async (looking: ObstacleCheckInputs) => (await findSwitchObstacles(looking)).map(({ cause }) => cause);
 
 function findingTests(minor: Minor): void {
   test('keys of the v2 API are found', async () => {
@@ -209,7 +219,7 @@ function findingTests(minor: Minor): void {
     const urls = ['listen-client-urls', 'advertise-client-urls'].map((flag) => `--${flag}=http://${host}:2379`);
     const own = [`--listen-peer-urls=http://${host}:2380`, `--data-dir=${join(ground.folder, 'old')}`];
     const args = [...urls, ...own, ...(hasV2 ? ['--enable-v2'] : [])];
-    await using _ = await startAlone(minor, { args, variables: {} }, host);
+    await using _ = await startStandaloneEtcd(minor, { args, variables: {} }, host);
     await eventually(ground, () => gateway({ host }, 'kv/put', { key: base64('key') }));
     expect(await causes(lookingAt({ host }))).toEqual([]);
     await fetch(`http://${host}:2379/v2/keys/key?value=1`, { method: 'PUT' });
@@ -217,14 +227,14 @@ function findingTests(minor: Minor): void {
   });
 
   test('a client of the source is tried at the members: their CA, their names, and its certificate', async () => {
-    const [old, other] = [await authority('old'), await authority('other')];
+    const [old, other] = [await createIssuer('old'), await createIssuer('other')];
     const identity = await old('client', []);
     const modes = { client: 'Require', requireCertificate: true } as const;
-    const serve = async (name: string, own: Identity) => `https://${(await started(name, own, modes)).host}:2379`;
+    const serve = async (name: string, own: ClientIdentity) => `https://${(await started(name, own, modes)).host}:2379`;
     const source = await serve('source', await old('source', ['*.shop.svc']));
     const clientNames = ['etcd', 'etcd.shop.svc'];
     const looking = { urls: [source], identity, clientNames, get: async () => ({ status: 404, text: '' }) };
-    const found = (member: string, more: Partial<Looking> = {}) =>
+    const found = (member: string, more: Partial<ObstacleCheckInputs> = {}) =>
       eventually(ground, () => causes({ ...looking, members: [member], ...more }));
     const fitting = await serve('fitting', await old('fitting', ['etcd.shop.svc']));
     expect(await found(fitting)).toEqual([]);
@@ -232,7 +242,9 @@ function findingTests(minor: Minor): void {
     const foreign = await serve('foreign', await other('foreign', ['copy.shop.svc']));
     expect(await found(foreign)).toEqual(['CopyNotTrusted', 'ClientRefused', 'NameMissing']);
     expect(await found(foreign, { clientNames: [] })).toEqual([]);
-    await expect(findingsOf({ ...looking, members: [`https://${ground.place('away').host}:2379`] })).rejects.toThrow();
+    await expect(
+      findSwitchObstacles({ ...looking, members: [`https://${ground.place('away').host}:2379`] }),
+    ).rejects.toThrow();
   });
 
   test('members of the source with different data are found', async () => {
@@ -241,11 +253,11 @@ function findingTests(minor: Minor): void {
     const both = [await lineTo(first), await lineTo(second)];
     await ground.write(first, 'key');
     await ground.compact(first, 2n);
-    expect(await eventually(ground, async () => (await differencesAmong(both)) ?? false)).toEqual([]);
+    expect(await eventually(ground, async () => (await compareSourceMembers(both)) ?? false)).toEqual([]);
     // Until its next commit, etcd has the page in memory, and then writes it over the damage.
     const found = await eventually(ground, async () => {
       await ground.damage(second, 'key').catch(() => undefined);
-      return (await differencesAmong(both))?.[0] ?? false;
+      return (await compareSourceMembers(both))?.[0] ?? false;
     });
     expect(found).toMatchObject({ cause: 'MembersDiffer' });
   });

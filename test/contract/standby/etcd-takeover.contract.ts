@@ -1,30 +1,30 @@
 // One feeder leads three members, and hands them over. A new minor of etcd must pass this.
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { emptyEntry, removalOf, type Content } from '../../../src/agent/replay/entries.ts';
-import type { Feeder } from '../../../src/agent/replay/feeder.ts';
-import { encode, PeerPort } from '../../../src/agent/replay/peer-port.ts';
+import { emptyEntry, memberRemovalEntry, type RaftEntryContent } from '../../../src/agent/replay/entries.ts';
+import type { RaftFeeder } from '../../../src/agent/replay/feeder.ts';
+import { encodeRaftMessage, RaftTransport } from '../../../src/agent/replay/peer-port.ts';
 import { finishTakeover } from '../../../src/agent/replay/takeover.ts';
 import type { DataHash } from '../../../src/etcd/etcd.ts';
 import { MessageType } from '../../../src/etcd/gen/raft_pb.ts';
 import { Auth } from '../../../src/etcd/gen/rpc_pb.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
-import { realEtcd, type Place, type RealGround } from '../../support/environments/etcd.ts';
+import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
 import {
-  authority,
-  entry,
+  createIssuer,
+  encodeEntry,
   eventually,
-  fedCopy,
+  startStandbyMembers,
   peerName,
-  put,
+  putEntry,
   snapshotOf,
-  type FedCopy,
+  type StandbyMembers,
 } from '../../support/environments/fed-copy.ts';
 import { allKeys, base64, gateway } from '../../support/environments/gateway.ts';
 
-let ground: RealGround;
+let ground: RealTestEnv;
 
 /** Resolves when these members have this revision and one hash. */
-async function expectEqual(members: readonly Place[], revision: bigint): Promise<void> {
+async function expectEqual(members: readonly MemberSite[], revision: bigint): Promise<void> {
   const hashes: DataHash[] = [];
   for (const at of members) {
     await eventually(ground, async () => (await ground.etcd.status(at)).header.revision >= revision);
@@ -34,7 +34,7 @@ async function expectEqual(members: readonly Place[], revision: bigint): Promise
 }
 
 /** `revision`: the last one that was fed. */
-async function expectOwnCluster(copy: FedCopy, revision: bigint, running = copy.members): Promise<void> {
+async function expectOwnCluster(copy: StandbyMembers, revision: bigint, running = copy.members): Promise<void> {
   const at = copy.member(0);
   await eventually(ground, () => finishTakeover(copy.call(at, 2_000), copy.ownURLs));
   const listed = (await ground.etcd.members(at)).map(({ name }) => name);
@@ -44,33 +44,33 @@ async function expectOwnCluster(copy: FedCopy, revision: bigint, running = copy.
 }
 
 /** A feeder has fed revision 3, and is gone. The result sends what that feeder could have sent last. */
-async function afterFeeder(copy: FedCopy) {
+async function afterFeeder(copy: StandbyMembers) {
   {
     using feeder = await copy.open(1);
     await feeder.lead();
-    await feeder.feed([put('fed')]);
+    await feeder.feed([putEntry('fed')]);
     await expectEqual(copy.members, 3n);
   }
   const { raftIndex: index, header } = await ground.etcd.status(copy.member(0));
   const heard = new Set<bigint>();
-  using port = new PeerPort(copy, ({ from }) => heard.add(from).has(from));
+  using port = new RaftTransport(copy, ({ from }) => heard.add(from).has(from));
   await port.listen();
   await eventually(ground, () => heard.size === copy.members.length);
   const { members } = await port.members(copy.member(0).peerURL);
   const idAt = (url = '') => members.find(({ peerURLs }) => peerURLs.includes(url))?.id ?? 0n;
   const term = header.raftTerm;
-  async function send(to: readonly number[], contents: readonly Content[], committed = 0): Promise<void> {
+  async function send(to: readonly number[], contents: readonly RaftEntryContent[], committed = 0): Promise<void> {
     const entries = contents.map((content, at) => ({ ...content, term, index: index + BigInt(at + 1) }));
     const from = idAt(copy.ownURLs[0]);
     const message = { type: MessageType.MSG_APP, from, term, index, logTerm: term, entries };
     for (const { peerURL } of to.map(copy.member))
       expect(await port.send(peerURL, { ...message, to: idAt(peerURL), commit: index + BigInt(committed) })).toBe(204);
   }
-  return { send, removals: copy.ownURLs.map((url) => removalOf(idAt(url))) };
+  return { send, removals: copy.ownURLs.map((url) => memberRemovalEntry(idAt(url))) };
 }
 
 /** As the task does after a restart: both ways end in the takeover. */
-async function leadsAgain(feeder: Feeder): Promise<boolean> {
+async function leadsAgain(feeder: RaftFeeder): Promise<boolean> {
   const ended = await feeder.lead().catch((error: unknown) => error);
   if (ended !== undefined) expect(ended).toMatchObject({ why: 'TakenOver' });
   await feeder.takeOver();
@@ -80,12 +80,12 @@ async function leadsAgain(feeder: Feeder): Promise<boolean> {
 export function takeoverContract(minor: Minor): void {
   describe(`the feeder of three members, ${minor}`, () => {
     jest.setTimeout(150_000);
-    let source: Place;
+    let source: MemberSite;
     /** Has revision 2. */
     let snapshot: Buffer;
     let copies = 0;
-    const restored = (more: Partial<Parameters<typeof fedCopy>[2]> = {}) =>
-      fedCopy(ground, minor, { name: `copy${(copies += 1)}`, size: 3, snapshot, ...more });
+    const restored = (more: Partial<Parameters<typeof startStandbyMembers>[2]> = {}) =>
+      startStandbyMembers(ground, minor, { name: `copy${(copies += 1)}`, size: 3, snapshot, ...more });
 
     beforeAll(async () => {
       ground = await realEtcd(minor);
@@ -97,21 +97,21 @@ export function takeoverContract(minor: Minor): void {
     afterAll(() => ground.close());
 
     test('over TLS, the members get the hash of the source, and a lease ends only after the takeover', async () => {
-      await using copy = await restored({ issue: await authority('peers') });
+      await using copy = await restored({ issue: await createIssuer('peers') });
       {
         using feeder = await copy.open(1);
         await feeder.lead();
         const keys = Array.from({ length: 30 }, (_, n) => `key-${n % 7}`);
         for (const key of keys) await gateway(source, 'kv/put', { key: base64(key), value: base64(key) });
-        await feeder.feed(keys.map((key) => put(key)));
+        await feeder.feed(keys.map((key) => putEntry(key)));
         await expectEqual([source, ...copy.members], 32n);
-        await feeder.feed([entry({ leaseGrant: { ID: 7n, TTL: 2n } }), put('leased', 'x', 7n)]);
+        await feeder.feed([encodeEntry({ leaseGrant: { ID: 7n, TTL: 2n } }), putEntry('leased', 'x', 7n)]);
         // Neither a write nor a linearizable read. Both wait for longer than the lease lasts.
         const write = gateway(copy.member(1), 'kv/put', { key: base64('client') });
-        await expect(copy.call(copy.member(2), 3_000).catchUp()).rejects.toThrow();
+        await expect(copy.call(copy.member(2), 3_000).linearizableRead()).rejects.toThrow();
         await expect(write).rejects.toThrow();
         await expectEqual(copy.members, 33n);
-        expect(feeder.silent).toEqual([]);
+        expect(feeder.silentMembers).toEqual([]);
         await feeder.takeOver();
       }
       await eventually(ground, async () => (await allKeys(copy.member(1))).length === 8);
@@ -119,14 +119,14 @@ export function takeoverContract(minor: Minor): void {
     });
 
     test('a peer needs the CA and the name of peers', async () => {
-      const issue = await authority('peers');
+      const issue = await createIssuer('peers');
       await using copy = await restored({ size: 1, issue });
       using _ = await copy.open(1);
       const own = await issue('other', ['other.example']);
-      const foreign = { ...(await (await authority('other'))('other', [peerName])), authorities: own.authorities };
+      const foreign = { ...(await (await createIssuer('other'))('other', [peerName])), authorities: own.authorities };
       const answers = [];
       for (const identity of [own, foreign, await issue('peer', [peerName])]) {
-        using port = new PeerPort({ ownURLs: [], tls: { identity: async () => identity, peerName } }, () => true);
+        using port = new RaftTransport({ ownURLs: [], tls: { identity: async () => identity, peerName } }, () => true);
         answers.push(await port.send(copy.ownURLs[0] ?? '', {}).catch(() => 'no connection'));
       }
       expect(answers).toEqual([401, 'no connection', 204]);
@@ -138,12 +138,12 @@ export function takeoverContract(minor: Minor): void {
       await feeder.lead();
       const { header } = await ground.etcd.status(copy.member(0));
       const body = Buffer.from(
-        encode({ type: MessageType.MSG_APP, from: header.memberID, term: header.raftTerm + 1n }),
+        encodeRaftMessage({ type: MessageType.MSG_APP, from: header.memberID, term: header.raftTerm + 1n }),
       );
       const headers = { 'x-etcd-cluster-id': header.clusterID.toString(16) };
       expect((await fetch(`${copy.ownURLs[0]}/raft`, { method: 'POST', body, headers })).status).toBe(204);
-      expect(feeder.ended).toBeUndefined();
-      await feeder.feed([put('a')]);
+      expect(feeder.fatalError).toBeUndefined();
+      await feeder.feed([putEntry('a')]);
       await feeder.takeOver();
       await expectOwnCluster(copy, 3n);
     });
@@ -156,23 +156,23 @@ export function takeoverContract(minor: Minor): void {
         await feeder.lead();
         await expectEqual(copy.members, 2n);
         await ground.stop(third);
-        const fed = feeder.feed([put('a'), put('b')]);
-        await eventually(ground, () => feeder.silent.length === 1);
-        expect(feeder.silent).toMatchObject([{ peerURL: third.peerURL, error: expect.stringMatching(/ECONN/) }]);
+        const fed = feeder.feed([putEntry('a'), putEntry('b')]);
+        await eventually(ground, () => feeder.silentMembers.length === 1);
+        expect(feeder.silentMembers).toMatchObject([{ peerURL: third.peerURL, error: expect.stringMatching(/ECONN/) }]);
         await expectEqual([first, second], 2n);
         copy.start(third);
         await fed;
         await expectEqual(copy.members, 4n);
         // Two members get these, and the next feeder replaces them.
         await ground.stop(first);
-        feeder.feed([put('lost'), put('lost too'), put('and lost')]).catch(() => undefined);
-        await eventually(ground, () => feeder.silent.length === 1);
+        feeder.feed([putEntry('lost'), putEntry('lost too'), putEntry('and lost')]).catch(() => undefined);
+        await eventually(ground, () => feeder.silentMembers.length === 1);
       }
       await ground.stop(second);
       for (const at of [first, second]) copy.start(at);
       using feeder = await copy.open(2);
       await feeder.lead();
-      await feeder.feed([put('c')]);
+      await feeder.feed([putEntry('c')]);
       await expectEqual(copy.members, 5n);
       // The others take over without a member that fails now.
       await ground.stop(third);
@@ -191,7 +191,7 @@ export function takeoverContract(minor: Minor): void {
         using feeder = await copy.open(5);
         await feeder.lead();
         await send([0, 1, 2], [emptyEntry], 1);
-        await feeder.feed([put('a')]);
+        await feeder.feed([putEntry('a')]);
         await expectEqual(copy.members, 4n);
         // This one hears nobody, and so disturbs nobody.
         using deaf = await copy.open(6, { ...moved, patienceMs: 1_000 });
@@ -213,9 +213,9 @@ export function takeoverContract(minor: Minor): void {
       {
         using feeder = await copy.open(1);
         await feeder.lead();
-        await feeder.feed([put('a')]);
+        await feeder.feed([putEntry('a')]);
         await again();
-        expect(await eventually(ground, () => feeder.ended ?? false)).toMatchObject({ why: 'LogsDiffer' });
+        expect(await eventually(ground, () => feeder.fatalError ?? false)).toMatchObject({ why: 'LogsDiffer' });
       }
       {
         using feeder = await copy.open(2);
@@ -224,21 +224,21 @@ export function takeoverContract(minor: Minor): void {
       await again('another base');
       using feeder = await copy.open(3);
       await expect(feeder.lead()).rejects.toMatchObject({ why: 'WrongMembers' });
-      expect(ground.ended(copy.member(1))).toBeUndefined();
+      expect(ground.exitMessage(copy.member(1))).toBeUndefined();
     });
 
     test('members answer reads of users only while the feeder asks for that', async () => {
       await using copy = await restored({ size: 1 });
       using feeder = await copy.open(1);
       await feeder.lead();
-      await feeder.feed([entry({ authRoleAdd: { name: 'fed' } })]);
+      await feeder.feed([encodeEntry({ authRoleAdd: { name: 'fed' } })]);
       await expectEqual(copy.members, 2n);
       const call = (ms?: number) => copy.call(copy.member(0), ms);
-      await expect(call(500).ask(Auth.method.roleList, {})).rejects.toThrow();
-      await feeder.answering(async () => {
-        await expect(call(500).ask(Auth.method.roleAdd, { name: 'added' })).rejects.toThrow();
-        expect(await call().ask(Auth.method.roleList, {})).toMatchObject({ roles: ['fed'] });
-        expect(await call().catchUp()).toBe(2n);
+      await expect(call(500).sendUnary(Auth.method.roleList, {})).rejects.toThrow();
+      await feeder.withReadsAllowed(async () => {
+        await expect(call(500).sendUnary(Auth.method.roleAdd, { name: 'added' })).rejects.toThrow();
+        expect(await call().sendUnary(Auth.method.roleList, {})).toMatchObject({ roles: ['fed'] });
+        expect(await call().linearizableRead()).toBe(2n);
       });
       await feeder.takeOver();
       await expectOwnCluster(copy, 2n);

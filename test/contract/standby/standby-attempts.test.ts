@@ -5,66 +5,72 @@
  * @builds etcd-3.6
  */
 import { describe, expect, jest, test } from '@jest/globals';
-import { feeders } from '../../../src/agent/protocol/ask-feeder.ts';
-import { fenceRoles } from '../../../src/etcd/auth.ts';
+import { feederClient } from '../../../src/agent/protocol/ask-feeder.ts';
+import { fenceRolePrefix } from '../../../src/etcd/auth.ts';
 import { freeze } from '../../support/environments/freeze.ts';
-import { service } from '../../support/environments/moving-clients.ts';
-import { key, Move } from '../../support/environments/moving.ts';
+import { startServiceProxy } from '../../support/environments/moving-clients.ts';
+import { feederKey, Migration } from '../../support/environments/moving.ts';
 
 jest.setTimeout(180_000);
 
-const alarmsAt = async (move: Move): Promise<readonly { readonly memberID: string }[]> =>
-  (await move.ask('maintenance/alarm', { action: 'GET' })).alarms ?? [];
+const alarmsAt = async (move: Migration): Promise<readonly { readonly memberID: string }[]> =>
+  (await move.callAsRoot('maintenance/alarm', { action: 'GET' })).alarms ?? [];
 
-const setAlarm = (move: Move, action: 'ACTIVATE' | 'DEACTIVATE', memberID = String(BigInt(`0x${move.clusterID}`))) =>
-  move.ask('maintenance/alarm', { action, alarm: 'CORRUPT', memberID });
+const setAlarm = (
+  move: Migration,
+  action: 'ACTIVATE' | 'DEACTIVATE',
+  memberID = String(BigInt(`0x${move.clusterID}`)),
+) => move.callAsRoot('maintenance/alarm', { action, alarm: 'CORRUPT', memberID });
 
 describe('an earlier attempt', () => {
   test('a feeder that was cut off with the order TakeBack does not end the fence of a later attempt', async () => {
-    await using move = await Move.open({ from: '3.6' });
+    await using move = await Migration.open({ from: '3.6' });
     let isConnected = false;
-    using network = await service(
+    using network = await startServiceProxy(
       move.ground.place('network').host,
       () => move.sources,
       () => isConnected,
     );
     await move.begin();
     await move.fence('first');
-    const at = { host: move.ground.place('stale').host, key };
+    const at = { host: move.ground.place('stale').host, key: feederKey };
     const stale = move.spawnFeeder({ kind: 'Feed', number: 0, source: { urls: [network.url] }, host: at.host });
     await using _ = { [Symbol.asyncDispose]: async () => void (await stale.kill('SIGKILL')) };
-    const { run } = await move.until(() => feeders.state(at));
-    await feeders.order(at, { kind: 'TakeBack', ...move.of('first'), run });
+    const { run } = await move.until(() => feederClient.state(at));
+    await feederClient.order(at, { kind: 'TakeBack', ...move.switchOrderFields('first'), run });
     await move.takeBack('first');
     await move.takeOver('second', await move.fence('second'));
     // Without its feeder, nothing raises the fence again.
     await move.endFeeder();
     isConnected = true;
-    await move.until(async () => (await feeders.state(at)).switch?.phase === 'TakenBack');
+    await move.until(async () => (await feederClient.state(at)).switch?.phase === 'TakenBack');
     await expect(move.put('lost')).rejects.toThrow('corrupt cluster');
-    expect((await move.ask('auth/role/list')).roles).toEqual([fenceRoles + move.clusterID]);
+    expect((await move.callAsRoot('auth/role/list')).roles).toEqual([fenceRolePrefix + move.clusterID]);
   });
 
   test('an order Fence that has waited for a frozen feeder fences nothing', async () => {
-    await using move = await Move.open({ from: '3.6' });
+    await using move = await Migration.open({ from: '3.6' });
     await move.begin();
     const { run, time: stateTime } = await move.state();
     await freeze(move.pid);
     await move.until(() => Date.now() > Date.parse(stateTime) + 10_000);
     process.kill(move.pid, 'SIGCONT');
-    await feeders.order({ host: move.host, key }, { kind: 'Fence', ...move.of('first'), run, stateTime });
-    expect((await move.says((state) => state.switch?.phase !== 'Fencing')).switch?.phase).toBe('Failed');
+    await feederClient.order(
+      { host: move.host, key: feederKey },
+      { kind: 'Fence', ...move.switchOrderFields('first'), run, stateTime },
+    );
+    expect((await move.waitForState((state) => state.switch?.phase !== 'Fencing')).switch?.phase).toBe('Failed');
     await move.put('open');
   });
 
   test('alarms that arrive after the take-back are reported, and end by an order that spares a later fence', async () => {
-    await using move = await Move.open({ from: '3.6' });
+    await using move = await Migration.open({ from: '3.6' });
     await move.begin();
     await move.fence('first');
     const raised = await alarmsAt(move);
     await move.takeBack('first');
     for (const { memberID } of raised) await setAlarm(move, 'ACTIVATE', memberID);
-    const { source } = await move.says((state) => state.source?.corruptAlarms?.length === raised.length);
+    const { source } = await move.waitForState((state) => state.source?.corruptAlarms?.length === raised.length);
     const order = { kind: 'EndFence', clusterID: move.clusterID, alarms: source?.corruptAlarms ?? [] } as const;
     await move.order(order);
     await move.put('open');
@@ -76,10 +82,10 @@ describe('an earlier attempt', () => {
   });
 
   test('the fence of an earlier release, which names no attempt, is taken back or taken over', async () => {
-    await using move = await Move.open({ from: '3.6' });
+    await using move = await Migration.open({ from: '3.6' });
     await move.begin();
     const raise = async () => {
-      await move.ask('auth/role/add', { name: fenceRoles + move.clusterID });
+      await move.callAsRoot('auth/role/add', { name: fenceRolePrefix + move.clusterID });
       await setAlarm(move, 'ACTIVATE');
       await move.startFeeder();
     };

@@ -11,14 +11,14 @@ import { isNearQuota } from '../../../src/etcd/copy-space.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { freeze } from '../../support/environments/freeze.ts';
 import { base64 } from '../../support/environments/gateway.ts';
-import { service } from '../../support/environments/moving-clients.ts';
-import { filesOf, Move } from '../../support/environments/moving.ts';
-import { startAlone } from '../../support/environments/restores.ts';
+import { startServiceProxy } from '../../support/environments/moving-clients.ts';
+import { filesOf, Migration } from '../../support/environments/moving.ts';
+import { startStandaloneEtcd } from '../../support/environments/restores.ts';
 
 jest.setTimeout(180_000);
 
 /** Replaces the source with one that has flags which no member of ours can have. */
-async function sourceWith(move: Move, minor: Minor, flags: Readonly<Record<string, string>>) {
+async function sourceWith(move: Migration, minor: Minor, flags: Readonly<Record<string, string>>) {
   const { host } = move.source;
   await move.ground.stop(move.source);
   const all = {
@@ -29,31 +29,33 @@ async function sourceWith(move: Move, minor: Minor, flags: Readonly<Record<strin
     ...flags,
   };
   const args = Object.entries(all).map(([name, value]) => `--${name}=${value}`);
-  return startAlone(minor, { args, variables: {} }, host);
+  return startStandaloneEtcd(minor, { args, variables: {} }, host);
 }
 
 /** The source has no other address than that of a load balancer, which admits no new connection while `/health` fails. */
 async function behindHealthCheck(minor: Minor) {
   const stack = new AsyncDisposableStack();
-  const move = stack.use(await Move.open({ from: minor, to: '3.6', copyTLS: { client: 'Allow' } }));
+  const move = stack.use(await Migration.open({ from: minor, to: '3.6', copyTLS: { client: 'Allow' } }));
   const isHealthy = () =>
     fetch(`http://${move.source.host}:2379/health`).then(
       ({ ok }) => ok,
       () => false,
     );
-  const balancer = stack.use(await service(move.ground.place('balancer').host, () => move.sources, isHealthy));
+  const balancer = stack.use(
+    await startServiceProxy(move.ground.place('balancer').host, () => move.sources, isHealthy),
+  );
   const source = stack.use(await sourceWith(move, minor, { 'advertise-client-urls': balancer.url }));
   await move.until(() => move.put('first'));
-  move.given = { urls: [balancer.url] };
-  await move.turnAuthOn();
+  move.sourceSettings = { urls: [balancer.url] };
+  await move.enableAuth();
   await move.begin();
   return { move, source, [Symbol.asyncDispose]: () => stack.disposeAsync() };
 }
 
 /** The state after the feeder has had this long to look. */
-async function stateAfter(move: Move, milliseconds: number): Promise<FeederState> {
+async function stateAfter(move: Migration, milliseconds: number): Promise<FeederState> {
   const start = Date.now();
-  return move.says(({ time }) => Date.parse(time) > start + milliseconds);
+  return move.waitForState(({ time }) => Date.parse(time) > start + milliseconds);
 }
 
 describe('a source behind a health check', () => {
@@ -62,9 +64,9 @@ describe('a source behind a health check', () => {
     const { move, source } = ground;
     await move.fence('first');
     await freeze(source.pid);
-    await move.says(({ trouble }) => trouble !== undefined);
+    await move.waitForState(({ trouble }) => trouble !== undefined);
     process.kill(source.pid, 'SIGCONT');
-    await move.order({ kind: 'TakeBack', ...move.of('first') });
+    await move.order({ kind: 'TakeBack', ...move.switchOrderFields('first') });
     expect((await stateAfter(move, 3_000)).switch?.phase).toBe('TakenBack');
     await move.put('open');
   });
@@ -75,16 +77,16 @@ describe('a source behind a health check', () => {
     await move.takeOver('first', await move.fence('first'));
     expect((await stateAfter(move, 3_000)).answering).toHaveLength(1);
     await source[Symbol.asyncDispose]();
-    await move.says(({ answering }) => answering?.length === 0);
+    await move.waitForState(({ answering }) => answering?.length === 0);
   });
 });
 
 test('after the takeover, the state says why the feeder cannot keep the fence', async () => {
-  await using move = await Move.open({ from: '3.6', copyTLS: { client: 'Allow' } });
-  await move.turnAuthOn();
+  await using move = await Migration.open({ from: '3.6', copyTLS: { client: 'Allow' } });
+  await move.enableAuth();
   await move.begin();
   await move.takeOver('first', await move.fence('first'));
-  await move.ask('auth/user/changepw', { name: 'root', password: 'changed' });
+  await move.callAsRoot('auth/user/changepw', { name: 'root', password: 'changed' });
   expect((await stateAfter(move, 3_000)).switch?.failure?.message).toEqual(expect.stringContaining('passwordSecret'));
 });
 
@@ -93,7 +95,7 @@ describe('the checks before a switch', () => {
     ['3.5', { unchecked: ['V2Keys', 'Quota'] }],
     ['3.6', { quota: 2 ** 31 }],
   ] as const)('etcd %s whose client port serves only gRPC can switch', async (minor, expected) => {
-    await using move = await Move.open({ from: minor });
+    await using move = await Migration.open({ from: minor });
     const web = move.ground.place('web');
     await using _ = await sourceWith(move, minor, { 'listen-client-http-urls': `http://${web.host}:2379` });
     await move.begin();
@@ -102,12 +104,12 @@ describe('the checks before a switch', () => {
   });
 
   test('a client port with TLS and without HTTP shows its certificate', async () => {
-    await using move = await Move.open({
+    await using move = await Migration.open({
       from: '3.5',
       sourceTLS: { client: 'Require' },
       copyTLS: { client: 'Require' },
     });
-    const [url = ''] = move.given.urls;
+    const [url = ''] = move.sourceSettings.urls;
     const files = join(move.ground.folder, 'files');
     await move.mount('files', filesOf(await move.issue('source', [move.source.host, 'etcd.shop.svc'])));
     await using _ = await sourceWith(move, '3.5', {
@@ -127,34 +129,34 @@ describe('the checks before a switch', () => {
   });
 
   test('a check that fails is a finding until it works again', async () => {
-    await using move = await Move.open({ from: '3.6' });
+    await using move = await Migration.open({ from: '3.6' });
     let isOpen = true;
-    using front = await service(
+    using front = await startServiceProxy(
       move.ground.place('front').host,
       () => move.sources,
       () => isOpen,
     );
     await using _ = await sourceWith(move, '3.6', { 'advertise-client-urls': front.url });
-    move.given = { urls: [front.url] };
+    move.sourceSettings = { urls: [front.url] };
     await move.begin();
-    await move.says(({ source }) => source?.findings !== undefined);
+    await move.waitForState(({ source }) => source?.findings !== undefined);
     isOpen = false;
     expect((await stateAfter(move, 13_000)).source?.findings).toMatchObject([{ cause: 'CheckFailed' }]);
     isOpen = true;
-    await move.says(({ source }) => source?.findings?.length === 0);
+    await move.waitForState(({ source }) => source?.findings?.length === 0);
   });
 });
 
 test.each(['3.5', '3.6'] as const)('a full copy with etcd %s is defragmented before the fence', async (minor) => {
   const options = { quotaBytes: 8 * 2 ** 20 };
-  await using move = await Move.open({ from: minor, sizes: [1, 2], sourceOptions: options, copyOptions: options });
+  await using move = await Migration.open({ from: minor, sizes: [1, 2], sourceOptions: options, copyOptions: options });
   await move.begin();
   await move.ground.fill(move.source, 'one key');
   await move.follow();
-  const { header } = await move.ask('kv/range', { key: 'AA==' });
+  const { header } = await move.callAsRoot('kv/range', { key: 'AA==' });
   await move.ground.compact(move.source, BigInt(header.revision));
-  await move.ask('maintenance/defragment');
-  await move.ask('maintenance/alarm', { action: 'DEACTIVATE', alarm: 'NOSPACE', memberID: header.member_id });
+  await move.callAsRoot('maintenance/defragment');
+  await move.callAsRoot('maintenance/alarm', { action: 'DEACTIVATE', alarm: 'NOSPACE', memberID: header.member_id });
   const { copy } = await stateAfter(move, 8_000);
   await move.takeOver('first', await move.fence('first'));
   const value = base64('x'.repeat(2 ** 20));

@@ -8,23 +8,23 @@ import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, jest, test } from '@jest/globals';
 import { base64 } from '../../support/environments/gateway.ts';
-import { service, Writers } from '../../support/environments/moving-clients.ts';
-import { Move } from '../../support/environments/moving.ts';
+import { startServiceProxy, MigrationWriters } from '../../support/environments/moving-clients.ts';
+import { Migration } from '../../support/environments/moving.ts';
 
 jest.setTimeout(300_000);
 
-async function following(sizes: readonly [number, number] = [1, 1]): Promise<Move> {
-  const move = await Move.open({ from: '3.6', sizes });
+async function following(sizes: readonly [number, number] = [1, 1]): Promise<Migration> {
+  const move = await Migration.open({ from: '3.6', sizes });
   await move.put('first');
   await move.begin();
   return move;
 }
 
 test('the feeder, the leader of the source and the copy are killed in each phase, and no acknowledged write is lost', async () => {
-  await using move = await Move.open({ from: '3.6', sizes: [3, 3] });
-  using front = await service(move.ground.place('service').host, () => move.sources);
-  move.given = { urls: [front.url] };
-  await using writers = new Writers(move);
+  await using move = await Migration.open({ from: '3.6', sizes: [3, 3] });
+  using front = await startServiceProxy(move.ground.place('service').host, () => move.sources);
+  move.sourceSettings = { urls: [front.url] };
+  await using writers = new MigrationWriters(move);
   const killAll = async () => {
     await Promise.all([move.killLeader(), move.killMembers(...move.members), move.startFeeder()]);
   };
@@ -45,9 +45,9 @@ test('the feeder, the leader of the source and the copy are killed in each phase
   await move.fence('first');
   await killAll();
   await move.takeBack('first');
-  await writers.goOn('sources');
+  await writers.waitForWrites('sources');
 
-  await Promise.all([move.order({ kind: 'Fence', ...move.of('second') }), move.killLeader()]);
+  await Promise.all([move.order({ kind: 'Fence', ...move.switchOrderFields('second') }), move.killLeader()]);
   await killAll();
   const revision = await move.fence('second');
   expect(writers.acknowledged.members.size).toBe(0);
@@ -55,8 +55,8 @@ test('the feeder, the leader of the source and the copy are killed in each phase
   await move.takeOver('second', revision);
   await killAll();
   await move.takeOver('second', revision);
-  await writers.goOn('members');
-  expect(await writers.lostAt(move.member)).toEqual([]);
+  await writers.waitForWrites('members');
+  expect(await writers.lostWritesAt(move.member)).toEqual([]);
 });
 
 describe('orders', () => {
@@ -64,17 +64,23 @@ describe('orders', () => {
     await using move = await following();
     const { run } = await move.state();
     await move.takeBack('first');
-    expect(await move.order({ kind: 'Fence', ...move.of('first') })).toMatchObject({ refused: 'TakenBack' });
-    expect(await move.order({ kind: 'TakeOver', ...move.of('first'), revision: '2' })).toMatchObject({
+    expect(await move.order({ kind: 'Fence', ...move.switchOrderFields('first') })).toMatchObject({
+      refused: 'TakenBack',
+    });
+    expect(await move.order({ kind: 'TakeOver', ...move.switchOrderFields('first'), revision: '2' })).toMatchObject({
       refused: 'TakenBack',
     });
     await move.fence('second');
-    expect(await move.order({ kind: 'TakeBack', ...move.of('first') })).toMatchObject({ refused: 'TakenBack' });
+    expect(await move.order({ kind: 'TakeBack', ...move.switchOrderFields('first') })).toMatchObject({
+      refused: 'TakenBack',
+    });
     expect(await move.order({ kind: 'Begin', instead: move.copy.base })).toMatchObject({ refused: 'Fenced' });
     await expect(move.put('fenced')).rejects.toThrow('corrupt cluster');
     expect((await move.takeBack('second')).source).toMatchObject({ fencedFor: [], alarms: [] });
     await move.startFeeder();
-    expect(await move.order({ kind: 'Fence', ...move.of('second') }, run)).toMatchObject({ refused: 'OtherRun' });
+    expect(await move.order({ kind: 'Fence', ...move.switchOrderFields('second') }, run)).toMatchObject({
+      refused: 'OtherRun',
+    });
     await move.put('open');
   });
 
@@ -82,8 +88,8 @@ describe('orders', () => {
     await using move = await following();
     await move.ground.stop(move.member);
     await move.put('behind');
-    expect((await move.order({ kind: 'Fence', ...move.of('first') })).switch?.phase).toBe('Fencing');
-    await move.says(({ trouble }) => trouble?.cause === 'MembersUnreachable');
+    expect((await move.order({ kind: 'Fence', ...move.switchOrderFields('first') })).switch?.phase).toBe('Fencing');
+    await move.waitForState(({ trouble }) => trouble?.cause === 'MembersUnreachable');
     await move.put('still open');
     await move.takeBack('first');
     move.startMember(move.member);
@@ -94,24 +100,30 @@ describe('orders', () => {
   test('a source with an alarm of others is not fenced, and keeps its alarm', async () => {
     await using move = await following();
     await move.ground.raiseAlarm(move.source, { type: 'CORRUPT', memberID: 0n });
-    const { switch: failed } = await move.reach('Failed', { kind: 'Fence', ...move.of('first') });
+    const { switch: failed } = await move.orderUntilPhase('Failed', {
+      kind: 'Fence',
+      ...move.switchOrderFields('first'),
+    });
     expect(failed?.failure?.cause).toBe('SourceHasAlarm');
     expect((await move.takeBack('first')).source).toMatchObject({ alarms: ['Corrupt'], fencedFor: [] });
   });
 
   test('a copy with other data than its source is not equal', async () => {
-    await using move = await Move.open({ from: '3.6' });
+    await using move = await Migration.open({ from: '3.6' });
     await move.ground.write(move.source, 'damaged');
     await move.begin();
     await move.ground.damage(move.member, 'damaged');
-    const { switch: failed } = await move.reach('Failed', { kind: 'Fence', ...move.of('first') });
+    const { switch: failed } = await move.orderUntilPhase('Failed', {
+      kind: 'Fence',
+      ...move.switchOrderFields('first'),
+    });
     expect(failed?.failure?.cause).toBe('DataDiffers');
     await move.takeBack('first');
     await move.put('open');
   });
 
   test('much data is not read while the source accepts no writes', async () => {
-    await using move = await Move.open({ from: '3.6' });
+    await using move = await Migration.open({ from: '3.6' });
     const value = Buffer.alloc(2 ** 20).toString('base64');
     for (let count = 0; count < 17; count += 1) await move.put(`large-${count}`, { value });
     await move.begin();
@@ -120,43 +132,46 @@ describe('orders', () => {
     const { copy } = await move.state();
     expect([copy?.compared?.revision, copy?.revision, revision]).toEqual(['18', '19', '19']);
     await move.takeOver('first', revision);
-    expect((await move.ask('kv/range', { key: base64('last') }, move.member)).count).toBe('1');
+    expect((await move.callAsRoot('kv/range', { key: base64('last') }, move.member)).count).toBe('1');
   });
 
   test('what the source accepts between the comparison and the takeover is copied', async () => {
     await using move = await following();
     const revision = await move.fence('first');
-    await move.disarm();
+    await move.disarmAlarms();
     await move.put('between');
     expect((await move.takeOver('first', revision)).switch).toMatchObject({
       raisedAgain: 1,
       revision: String(Number(revision) + 1),
     });
-    expect((await move.ask('kv/range', { key: base64('between') }, move.member)).count).toBe('1');
+    expect((await move.callAsRoot('kv/range', { key: base64('between') }, move.member)).count).toBe('1');
   });
 
   test('a lease that was granted or ended in the last moment is so at the copy', async () => {
-    await using move = await Move.open({ from: '3.6' });
-    await move.ask('lease/grant', { ID: 1, TTL: 600 });
+    await using move = await Migration.open({ from: '3.6' });
+    await move.callAsRoot('lease/grant', { ID: 1, TTL: 600 });
     await move.begin();
     const revision = await move.fence('first');
     const { run } = await move.state();
-    await move.disarm();
+    await move.disarmAlarms();
     // Neither makes a revision, so the watch says nothing.
-    await Promise.all([move.ask('lease/grant', { ID: 2, TTL: 600 }), move.ask('lease/revoke', { ID: 1 })]);
-    await move.order({ kind: 'TakeOver', ...move.of('first'), revision }, run);
+    await Promise.all([
+      move.callAsRoot('lease/grant', { ID: 2, TTL: 600 }),
+      move.callAsRoot('lease/revoke', { ID: 1 }),
+    ]);
+    await move.order({ kind: 'TakeOver', ...move.switchOrderFields('first'), revision }, run);
     await move.takeOver('first', revision);
-    expect((await move.ask('lease/leases', {}, move.member)).leases).toEqual([{ ID: '2' }]);
+    expect((await move.callAsRoot('lease/leases', {}, move.member)).leases).toEqual([{ ID: '2' }]);
   });
 
   test('a feeder that could not reach the source for 10 s does not fence it afterwards', async () => {
     await using move = await following();
     await move.ground.stop(move.source);
-    await move.order({ kind: 'Fence', ...move.of('first') });
+    await move.order({ kind: 'Fence', ...move.switchOrderFields('first') });
     const orderedAt = Date.now();
-    await move.says(({ time }) => Date.parse(time) > orderedAt + 10_000);
+    await move.waitForState(({ time }) => Date.parse(time) > orderedAt + 10_000);
     move.startSource(move.source);
-    await move.says((state) => state.switch?.phase !== 'Fencing');
+    await move.waitForState((state) => state.switch?.phase !== 'Fencing');
     await move.put('open');
   });
 
@@ -167,39 +182,41 @@ describe('orders', () => {
     await move.startFeeder();
     await move.takeOver('first', revision);
     await move.put('after', {}, move.member);
-    expect(await move.order({ kind: 'TakeBack', ...move.of('first') })).toMatchObject({ refused: 'TakingOver' });
+    expect(await move.order({ kind: 'TakeBack', ...move.switchOrderFields('first') })).toMatchObject({
+      refused: 'TakingOver',
+    });
     expect(await move.endFeeder('SIGTERM')).toEqual([0, null]);
   });
 
   test('after the takeover, the alarm is raised again at the source, and never at the copy behind the same Service', async () => {
-    await using move = await Move.open({ from: '3.6' });
+    await using move = await Migration.open({ from: '3.6' });
     let targets = move.sources;
-    using front = await service(move.ground.place('service').host, () => targets);
-    move.given = { urls: [front.url] };
+    using front = await startServiceProxy(move.ground.place('service').host, () => targets);
+    move.sourceSettings = { urls: [front.url] };
     await move.begin();
-    const { answering: answered = [] } = await move.says(({ answering }) => answering?.length === 2);
+    const { answering: answered = [] } = await move.waitForState(({ answering }) => answering?.length === 2);
     await move.takeOver('first', await move.fence('first'));
     targets = move.members;
     front.cut();
-    await move.says(({ answering }) => answering?.map(({ address }) => address).join() === move.source.host);
+    await move.waitForState(({ answering }) => answering?.map(({ address }) => address).join() === move.source.host);
     await move.startFeeder();
-    expect((await move.says(({ source }) => source !== undefined)).answering).toBeUndefined();
-    await move.order({ kind: 'TakeOver', ...move.of('first'), revision: '1', answered });
-    await move.says(({ answering }) => answering?.map(({ address }) => address).join() === move.source.host);
-    await move.disarm();
-    await move.says((state) => state.switch?.raisedAgain === 1);
+    expect((await move.waitForState(({ source }) => source !== undefined)).answering).toBeUndefined();
+    await move.order({ kind: 'TakeOver', ...move.switchOrderFields('first'), revision: '1', answered });
+    await move.waitForState(({ answering }) => answering?.map(({ address }) => address).join() === move.source.host);
+    await move.disarmAlarms();
+    await move.waitForState((state) => state.switch?.raisedAgain === 1);
     await expect(move.put('late')).rejects.toThrow('corrupt cluster');
     await move.ground.stop(move.source);
-    await move.says(({ answering }) => answering?.length === 0);
+    await move.waitForState(({ answering }) => answering?.length === 0);
     await move.put('after', {}, move.member);
-    expect((await move.ask('auth/role/list', {}, move.member)).roles).toBeUndefined();
+    expect((await move.callAsRoot('auth/role/list', {}, move.member)).roles).toBeUndefined();
   });
 });
 
 describe('a source that does not continue the copy', () => {
-  const halted = async (move: Move, cause: string) => {
+  const halted = async (move: Migration, cause: string) => {
     await move.order({ kind: 'Follow', copy: move.copy });
-    await move.says(({ halt }) => halt?.cause === cause);
+    await move.waitForState(({ halt }) => halt?.cause === cause);
   };
 
   test('compacted: the copy begins again, and the old one is not fed again', async () => {
@@ -226,7 +243,9 @@ describe('a source that does not continue the copy', () => {
     await halted(move, 'OtherCluster');
     expect((await move.state()).copy?.revision).toBe('2');
     await move.order({ kind: 'Begin', instead: move.copy.base, origin: move.copy.origin });
-    await move.says(({ halt, base }) => halt?.cause === 'OtherCluster' && base !== undefined && !('id' in base));
+    await move.waitForState(
+      ({ halt, base }) => halt?.cause === 'OtherCluster' && base !== undefined && !('id' in base),
+    );
     expect((await move.takeBase()).origin.revision).toBe('4');
   });
 
@@ -241,7 +260,7 @@ describe('a source that does not continue the copy', () => {
     await move.startFeeder();
     await halted(move, 'OtherHistory');
     await move.ground.compact(move.source, 4n);
-    const { halt, copy } = await move.says((state) => state.halt?.message.includes('compacted') === true);
+    const { halt, copy } = await move.waitForState((state) => state.halt?.message.includes('compacted') === true);
     expect([halt?.cause, copy?.members[0]?.revision]).toEqual(['OtherHistory', '2']);
   });
 
@@ -252,23 +271,23 @@ describe('a source that does not continue the copy', () => {
       await move.ground.quit(move.source);
       await meanwhile();
       move.startSource(move.source);
-      return (await move.until(() => move.ask('kv/range', { key: 'AA==' }))).header.raft_term;
+      return (await move.until(() => move.callAsRoot('kv/range', { key: 'AA==' }))).header.raft_term;
     };
     const from = (name: string) => move.ground.wipe(move.source).then(() => cp(kept(name), data, { recursive: true }));
     await restart(() => cp(data, kept('early'), { recursive: true }));
     const term = await restart(() => Promise.resolve());
-    await move.says(({ source }) => source?.term === term);
+    await move.waitForState(({ source }) => source?.term === term);
     await restart(() => cp(data, kept('late'), { recursive: true }).then(() => from('early')));
     await move.put('wrong');
     await halted(move, 'LowerTerm');
     expect((await move.state()).copy?.revision).toBe('2');
     await restart(() => from('late'));
     await move.put('right');
-    await move.says(({ halt, copy }) => halt === undefined && copy?.revision === '3');
+    await move.waitForState(({ halt, copy }) => halt === undefined && copy?.revision === '3');
   });
 
   test('members with different data get no entry', async () => {
-    await using move = await Move.open({ from: '3.6', sizes: [1, 2] });
+    await using move = await Migration.open({ from: '3.6', sizes: [1, 2] });
     await move.ground.write(move.source, 'damaged');
     await move.startFeeder();
     await move.restore(await move.takeBase());

@@ -5,32 +5,32 @@
  * @builds etcd-3.4, etcd-3.5, etcd-3.6
  */
 import { describe, expect, jest, test } from '@jest/globals';
-import { voidedTicket } from '../../../src/etcd/ticket.ts';
+import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import { versions } from '../../../tools/build/catalog.mjs';
 import { gateway } from '../../support/environments/gateway.ts';
-import { Move, type Shape } from '../../support/environments/moving.ts';
+import { Migration, type MigrationOptions } from '../../support/environments/moving.ts';
 
 jest.setTimeout(180_000);
 
 const copyTLS = { client: 'Allow' } as const;
 
-async function following(shape: Shape): Promise<Move> {
-  const move = await Move.open({ to: '3.6', copyTLS, ...shape });
-  await move.turnAuthOn();
+async function following(shape: MigrationOptions): Promise<Migration> {
+  const move = await Migration.open({ to: '3.6', copyTLS, ...shape });
+  await move.enableAuth();
   await move.begin();
   return move;
 }
 
-async function grantItselfRoot({ source }: Move) {
+async function grantItselfRoot({ source }: Migration) {
   const { token } = await gateway(source, 'auth/authenticate', { name: 'app', password: 'app' });
   return gateway(source, 'auth/user/grant', { user: 'app', role: 'root' }, token);
 }
 
-const rolesInCopy = async (move: Move) =>
-  (await move.until(() => move.ask('auth/user/get', { name: 'app' }, move.member))).roles;
+const rolesInCopy = async (move: Migration) =>
+  (await move.until(() => move.callAsRoot('auth/user/get', { name: 'app' }, move.member))).roles;
 
-const skipsRights = async (move: Move) =>
-  (await move.says(({ source }) => source?.findings?.length === 0)).source?.skipsRightsBehindFence;
+const skipsRights = async (move: Migration) =>
+  (await move.waitForState(({ source }) => source?.findings?.length === 0)).source?.skipsRightsBehindFence;
 
 describe('a source that checks no rights behind the fence', () => {
   test('gives the new cluster no role that a user has granted itself there', async () => {
@@ -49,7 +49,7 @@ describe('a source that checks no rights behind the fence', () => {
     await grantItselfRoot(move);
     await move.startFeeder();
     await move.order({ kind: 'Follow', copy: move.copy });
-    await move.says(({ copy, trouble }) => copy?.hasUsers === true || trouble?.cause === 'UsersUnchecked');
+    await move.waitForState(({ copy, trouble }) => copy?.hasUsers === true || trouble?.cause === 'UsersUnchecked');
     await move.takeOver('first', revision);
     expect(await rolesInCopy(move)).toEqual(['app']);
   });
@@ -61,23 +61,23 @@ describe('a source that checks no rights behind the fence', () => {
     await grantItselfRoot(move);
     await move.startFeeder();
     const { switch: ended } = await move.until(async () => {
-      const state = await move.order({ kind: 'Fence', ...move.of('first') });
+      const state = await move.order({ kind: 'Fence', ...move.switchOrderFields('first') });
       return state.switch?.phase !== 'Fencing' && state;
     });
     expect([ended?.phase, ended?.failure?.cause]).toEqual(['Failed', 'UsersDiffer']);
     expect(ended?.failure?.message).toContain('role root of user app was added.');
     await move.takeBack('first');
     expect(await skipsRights(move)).toBe(true);
-    await move.ask('auth/user/revoke', { name: 'app', role: 'root' });
+    await move.callAsRoot('auth/user/revoke', { name: 'app', role: 'root' });
     await move.takeOver('second', await move.fence('second'));
     expect(await rolesInCopy(move)).toEqual(['app']);
   });
 
   test('is one in which a single voter is old', async () => {
-    await using move = await Move.open({ from: '3.4', to: '3.5', sizes: [2, 1], copyTLS });
+    await using move = await Migration.open({ from: '3.4', to: '3.5', sizes: [2, 1], copyTLS });
     const upgrade = async (at = move.source) => {
       await move.ground.quit(at);
-      move.ground.start(at, voidedTicket(at, { token: 'source' }), { checkAtBoot: false }, versions.etcd['3.5']);
+      move.ground.start(at, toVoidedTicket(at, { token: 'source' }), { checkAtBoot: false }, versions.etcd['3.5']);
       await move.until(() => move.put('upgraded', {}, at));
     };
     await upgrade();
@@ -93,7 +93,7 @@ test('a source that checks rights behind the fence gives the new cluster what ro
   expect(await skipsRights(move)).toBeUndefined();
   const revision = await move.fence('first');
   await expect(grantItselfRoot(move)).rejects.toThrow('permission denied');
-  await move.ask('auth/user/revoke', { name: 'app', role: 'app' });
+  await move.callAsRoot('auth/user/revoke', { name: 'app', role: 'app' });
   await move.takeOver('first', revision);
   expect(await rolesInCopy(move)).toBeUndefined();
 });

@@ -11,36 +11,37 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
-import { feederFolders, type FeedTrouble } from '../../../src/agent/protocol/feed-task.ts';
+import { feederFolders, type FeederErrorCause } from '../../../src/agent/protocol/feed-task.ts';
 import { bundleOperator } from '../../../tools/build/bundle.ts';
-import { authority } from '../../support/environments/fed-copy.ts';
+import { createIssuer } from '../../support/environments/fed-copy.ts';
 import { freeze } from '../../support/environments/freeze.ts';
 import { gateway } from '../../support/environments/gateway.ts';
-import { service } from '../../support/environments/moving-clients.ts';
-import { filesOf, Move } from '../../support/environments/moving.ts';
+import { startServiceProxy } from '../../support/environments/moving-clients.ts';
+import { filesOf, Migration } from '../../support/environments/moving.ts';
 
 jest.setTimeout(180_000);
 
 /** The message leads to this field. */
-async function named(move: Move, cause: FeedTrouble, field: string): Promise<void> {
-  const { trouble } = await move.says(
+async function named(move: Migration, cause: FeederErrorCause, field: string): Promise<void> {
+  const { trouble } = await move.waitForState(
     (state) => state.trouble?.cause === cause && state.trouble.message.includes(field),
   );
   expect(trouble?.message).toMatch(/^.{1,199}\.$/);
 }
 
-const works = (move: Move) => move.says(({ trouble, source }) => trouble === undefined && source !== undefined);
+const works = (move: Migration) =>
+  move.waitForState(({ trouble, source }) => trouble === undefined && source !== undefined);
 
-async function withURLs(move: Move, ...urls: readonly string[]): Promise<Move> {
-  move.given = { ...move.given, urls };
+async function withURLs(move: Migration, ...urls: readonly string[]): Promise<Migration> {
+  move.sourceSettings = { ...move.sourceSettings, urls };
   await move.startFeeder();
   return move;
 }
 
 test('each wrong URL gets its cause', async () => {
-  await using move = await Move.open({ from: '3.5' });
-  await using other = await Move.open({ from: '3.5', sourceTLS: { client: 'Require' } });
-  await using third = await Move.open({ from: '3.5' });
+  await using move = await Migration.open({ from: '3.5' });
+  await using other = await Migration.open({ from: '3.5', sourceTLS: { client: 'Require' } });
+  await using third = await Migration.open({ from: '3.5' });
   const [{ host }, free] = [move.source, move.ground.place('free').host];
   await using web = createServer((_, answer) => answer.writeHead(404).end());
   await once(web.listen(8080, free), 'listening');
@@ -58,8 +59,8 @@ test('each wrong URL gets its cause', async () => {
 });
 
 test('a name that DNS cannot have, and a source without quorum, get their causes', async () => {
-  await using move = await Move.open({ from: '3.5', sizes: [2, 1] });
-  const { urls } = move.given;
+  await using move = await Migration.open({ from: '3.5', sizes: [2, 1] });
+  const { urls } = move.sourceSettings;
   // No resolver sends a label of more than 63 characters to a server.
   await named(await withURLs(move, `http://${'a'.repeat(64)}.invalid:2379`), 'NameUnknown', 'urls');
   await works(await withURLs(move, ...urls));
@@ -70,14 +71,14 @@ test('a name that DNS cannot have, and a source without quorum, get their causes
 });
 
 test('each mistake in the Secret for TLS gets its cause, and its correction needs no new feeder', async () => {
-  await using move = await Move.open({ from: '3.5', sourceTLS: { client: 'Require', requireCertificate: true } });
+  await using move = await Migration.open({ from: '3.5', sourceTLS: { client: 'Require', requireCertificate: true } });
   const [right, stranger] = [
     filesOf(await move.issue('root', [])),
-    filesOf(await (await authority('other'))('root', [])),
+    filesOf(await (await createIssuer('other'))('root', [])),
   ];
-  move.given = { ...move.given, hasTLS: true };
+  move.sourceSettings = { ...move.sourceSettings, hasTLS: true };
   await move.startFeeder();
-  const mistakes: readonly (readonly [Readonly<Record<string, string>>, FeedTrouble])[] = [
+  const mistakes: readonly (readonly [Readonly<Record<string, string>>, FeederErrorCause])[] = [
     [{}, 'TLSSecretUnusable'],
     [{ 'ca.crt': right['ca.crt'] }, 'CertificateRefused'],
     [{ ...right, 'tls.key': stranger['tls.key'] }, 'TLSSecretUnusable'],
@@ -91,14 +92,14 @@ test('each mistake in the Secret for TLS gets its cause, and its correction need
   }
   await move.mount(feederFolders.sourceTLS, right);
   await works(move);
-  using front = await service(move.ground.place('service').host, () => move.sources);
+  using front = await startServiceProxy(move.ground.place('service').host, () => move.sources);
   await named(await withURLs(move, front.url.replace('http:', 'https:')), 'NameNotInCertificate', 'urls');
 });
 
 test('a simple token that has expired is renewed', async () => {
   const sourceOptions = { extraArgs: { 'auth-token-ttl': '3' } };
-  await using move = await Move.open({ from: '3.5', sourceOptions, copyTLS: { client: 'Allow' } });
-  await move.turnAuthOn();
+  await using move = await Migration.open({ from: '3.5', sourceOptions, copyTLS: { client: 'Allow' } });
+  await move.enableAuth();
   await move.begin();
   await freeze(move.pid);
   // Each use would prolong a token.
@@ -110,33 +111,33 @@ test('a simple token that has expired is renewed', async () => {
 });
 
 test('a certificate whose user is not root needs a password beside it, and the password goes over https only', async () => {
-  await using move = await Move.open({ from: '3.5', sourceTLS: { client: 'Allow', requireCertificate: true } });
-  await move.turnAuthOn();
+  await using move = await Migration.open({ from: '3.5', sourceTLS: { client: 'Allow', requireCertificate: true } });
+  await move.enableAuth();
   await move.mount(feederFolders.sourceTLS, filesOf(await move.issue('app', [])));
-  const { urls } = move.given;
-  move.given = { urls, hasTLS: true };
+  const { urls } = move.sourceSettings;
+  move.sourceSettings = { urls, hasTLS: true };
   await named(await withURLs(move, ...urls), 'PermissionDenied', 'passwordSecret');
-  move.given = { urls, hasTLS: true, username: 'root' };
+  move.sourceSettings = { urls, hasTLS: true, username: 'root' };
   const { source } = await works(await withURLs(move, `http://${move.source.host}:2379`, ...urls));
   expect(source).toMatchObject({ hasAuth: true });
   expect(source?.isPasswordPlain).toBeUndefined();
   await move.mount(feederFolders.sourceTLS, filesOf(await move.issue('root', [])));
-  move.given = { urls, hasTLS: true };
+  move.sourceSettings = { urls, hasTLS: true };
   await works(await withURLs(move, ...urls));
 });
 
 test('each mistake with the password gets its cause, and no state has a secret', async () => {
-  await using move = await Move.open({ from: '3.5' });
-  const { given } = move;
-  await move.turnAuthOn();
-  move.given = given;
+  await using move = await Migration.open({ from: '3.5' });
+  const { sourceSettings: given } = move;
+  await move.enableAuth();
+  move.sourceSettings = given;
   await move.startFeeder();
   await named(move, 'PasswordMissing', 'passwordSecret');
-  move.given = { ...given, username: 'app' };
+  move.sourceSettings = { ...given, username: 'app' };
   await move.mount(feederFolders.password, { password: 'app' });
   await move.startFeeder();
   await named(move, 'LoginRefused', 'username');
-  move.given = { ...given, username: 'root' };
+  move.sourceSettings = { ...given, username: 'root' };
   await move.mount(feederFolders.password, {});
   await move.startFeeder();
   await named(move, 'PasswordMissing', 'passwordSecret');
@@ -154,9 +155,9 @@ test('the bundled agent moves a source with JWT that expire into members that kn
   await writeFile(join(folder, 'jwt.pem'), privateKey.export({ type: 'pkcs1', format: 'pem' }));
   await bundleOperator(folder);
   const extraArgs = { 'auth-token': `jwt,priv-key=${join(folder, 'jwt.pem')},sign-method=RS256,ttl=3s` };
-  await using move = await Move.open({ from: '3.5', sourceOptions: { extraArgs }, copyTLS: { client: 'Allow' } });
+  await using move = await Migration.open({ from: '3.5', sourceOptions: { extraArgs }, copyTLS: { client: 'Allow' } });
   move.program = [join(folder, 'agent.js')];
-  await move.turnAuthOn();
+  await move.enableAuth();
   await move.begin();
   const { token } = await gateway(move.source, 'auth/authenticate', { name: 'root', password: 'root' });
   await move.until(() =>
@@ -165,44 +166,47 @@ test('the bundled agent moves a source with JWT that expire into members that kn
       () => true,
     ),
   );
-  await move.ask('auth/user/changepw', { name: 'root', password: 'changed' });
+  await move.callAsRoot('auth/user/changepw', { name: 'root', password: 'changed' });
   move.rootPassword = 'changed';
   await named(move, 'LoginRefused', 'passwordSecret');
   await move.mount(feederFolders.password, { password: 'changed' });
-  await move.ask('auth/user/add', { name: 'machine', options: { no_password: true } });
+  await move.callAsRoot('auth/user/add', { name: 'machine', options: { no_password: true } });
   await move.put('later');
   await move.follow();
   await move.takeOver('first', await move.fence('first'));
-  expect((await move.ask('auth/user/list', {}, move.member)).users).toEqual(['app', 'machine', 'root']);
+  expect((await move.callAsRoot('auth/user/list', {}, move.member)).users).toEqual(['app', 'machine', 'root']);
 });
 
 test('a new feeder begins again if the members know only its old password', async () => {
-  await using move = await Move.open({ from: '3.5', copyTLS: { client: 'Allow' } });
-  await move.turnAuthOn();
+  await using move = await Migration.open({ from: '3.5', copyTLS: { client: 'Allow' } });
+  await move.enableAuth();
   await move.begin();
   await move.endFeeder();
-  await move.ask('auth/user/changepw', { name: 'root', password: 'changed' });
+  await move.callAsRoot('auth/user/changepw', { name: 'root', password: 'changed' });
   await move.mount(feederFolders.password, { password: 'changed' });
   await move.startFeeder();
   await move.order({ kind: 'Follow', copy: move.copy });
-  await move.says(({ halt }) => halt?.cause === 'PasswordChanged');
+  await move.waitForState(({ halt }) => halt?.cause === 'PasswordChanged');
 });
 
 test('a source that turns authentication on is not followed into members without https', async () => {
-  await using move = await Move.open({ from: '3.5' });
+  await using move = await Migration.open({ from: '3.5' });
   await move.mount(feederFolders.password, { password: 'root' });
-  move.given = { ...move.given, username: 'root' };
+  move.sourceSettings = { ...move.sourceSettings, username: 'root' };
   await move.begin();
-  await move.turnAuthOn();
+  await move.enableAuth();
   await named(move, 'CopyNeedsTLS', 'tls.client.mode');
-  const { switch: failed } = await move.reach('Failed', { kind: 'Fence', ...move.of('first') });
+  const { switch: failed } = await move.orderUntilPhase('Failed', {
+    kind: 'Fence',
+    ...move.switchOrderFields('first'),
+  });
   expect(failed?.failure?.cause).toBe('UsersDiffer');
 });
 
 test('members with etcd 3.4 begin again for a new password', async () => {
-  await using move = await Move.open({ from: '3.4', copyTLS: { client: 'Allow', requireCertificate: true } });
-  await move.turnAuthOn();
+  await using move = await Migration.open({ from: '3.4', copyTLS: { client: 'Allow', requireCertificate: true } });
+  await move.enableAuth();
   await move.begin();
-  await move.ask('auth/user/changepw', { name: 'app', password: 'changed' });
-  await move.says(({ halt }) => halt?.cause === 'PasswordChanged');
+  await move.callAsRoot('auth/user/changepw', { name: 'app', password: 'changed' });
+  await move.waitForState(({ halt }) => halt?.cause === 'PasswordChanged');
 });

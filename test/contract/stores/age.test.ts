@@ -12,9 +12,9 @@ import { promisify } from 'node:util';
 import { zstdDecompressSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { generateHybridIdentity, generateX25519Identity, identityToRecipient } from 'age-encryption';
-import { pack } from '../../../src/agent/snapshot/transfer.ts';
-import { binaries } from '../../../tools/build/binaries.ts';
-import { databaseFile, piecesOf } from '../../support/builders/databases.ts';
+import { compressAndEncrypt } from '../../../src/agent/snapshot/transfer.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
+import { databaseFile, snapshotChunks } from '../../support/builders/databases.ts';
 
 jest.setTimeout(240_000);
 let folder: string;
@@ -22,7 +22,7 @@ let age: string;
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'age-'));
-  age = (await binaries(['age'], (line) => process.stderr.write(`${line}\n`)))('age', 'age');
+  age = (await ensureBinaries(['age'], (line) => process.stderr.write(`${line}\n`)))('age', 'age');
 });
 
 afterAll(() => rm(folder, { recursive: true }));
@@ -32,9 +32,9 @@ test('each recipient can open the snapshot alone, also if the kinds of keys are 
   const recipients = await Promise.all(identities.map((identity) => identityToRecipient(identity)));
   const database = databaseFile('3.6');
   async function* source(): AsyncGenerator<Buffer> {
-    yield* piecesOf(database);
+    yield* snapshotChunks(database);
   }
-  await writeFile(join(folder, 'snapshot.age'), pack(source(), { compression: 'Zstd', recipients }));
+  await writeFile(join(folder, 'snapshot.age'), compressAndEncrypt(source(), { compression: 'Zstd', recipients }));
   for (const identity of identities) {
     await writeFile(join(folder, 'key.txt'), identity);
     const args = ['--decrypt', '--identity', 'key.txt', 'snapshot.age'];

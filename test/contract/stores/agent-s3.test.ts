@@ -8,30 +8,30 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, jest, test } from '@jest/globals';
-import { answerTo } from '../../../src/agent/failure.ts';
+import { failureAnswer } from '../../../src/agent/failure.ts';
 import { fetchSnapshot } from '../../../src/agent/fetch-snapshot.ts';
 import { removeSnapshot } from '../../../src/agent/snapshot/remove-snapshot.ts';
-import { takeSnapshot, type Tools } from '../../../src/agent/snapshot/take-snapshot.ts';
-import type { Answer, FetchTask, SnapshotTask } from '../../../src/agent/protocol/task.ts';
-import { during, times, type Matches } from '../../support/environments/faulty-proxy.ts';
-import { s3Error, s3Ground } from '../../support/environments/s3.ts';
+import { takeSnapshot, type SnapshotTools } from '../../../src/agent/snapshot/take-snapshot.ts';
+import type { AgentAnswer, FetchTask, SnapshotTask } from '../../../src/agent/protocol/task.ts';
+import { faultDuring, faultTimes, type RequestMatcher } from '../../support/environments/faulty-proxy.ts';
+import { s3Error, startS3TestEnv } from '../../support/environments/s3.ts';
 import { task as example, toolsWith } from '../../support/builders/snapshot-task.ts';
-import { openWith } from '../../support/environments/store.ts';
-import type { FaultyGround } from './outages.contract.ts';
+import { openStoreWith } from '../../support/environments/store.ts';
+import type { FaultyTestEnv } from './outages.contract.ts';
 
 jest.setTimeout(60_000);
 
-let ground: FaultyGround;
-let tools: Tools;
+let ground: FaultyTestEnv;
+let tools: SnapshotTools;
 let task: SnapshotTask;
 
-beforeAll(async () => void (ground = await s3Ground()));
+beforeAll(async () => void (ground = await startS3TestEnv()));
 afterAll(() => ground.close());
 
 beforeEach(async () => {
-  ground.proxy.mend();
+  ground.proxy.reset();
   task = { ...example, destination: { ...ground.destination, prefix: crypto.randomUUID() }, compression: 'None' };
-  tools = toolsWith(await openWith(task.destination, ground.credentials));
+  tools = toolsWith(await openStoreWith(task.destination, ground.credentials));
 });
 
 /** Resolves to the name of the manifest. */
@@ -40,16 +40,16 @@ async function take(): Promise<string> {
   return answer.ok ? (answer.manifestName ?? '') : '';
 }
 
-async function download(manifest: string): Promise<Answer> {
+async function download(manifest: string): Promise<AgentAnswer> {
   await using volume = await mkdtempDisposable(join(tmpdir(), 'agent-s3-'));
   const place = { folder: join(volume.path, 'restore'), dataDir: join(volume.path, 'data') };
   const member = { version: '3.6.16', quota: 1 << 30, acceptsAuth: false };
   const fetch: FetchTask = { kind: 'Fetch', destination: task.destination, manifest, ...member, ...place };
-  return await fetchSnapshot(fetch, { ...tools, identities: '' }).catch(answerTo);
+  return await fetchSnapshot(fetch, { ...tools, identities: '' }).catch(failureAnswer);
 }
 
 const stored = async () => (await tools.store.list(task.destination.prefix ?? '')).map(({ name }) => name);
-const isList: Matches = ({ method, url }) => method === 'GET' && /[?&](list-type|uploads|prefix)\b/.test(url);
+const isList: RequestMatcher = ({ method, url }) => method === 'GET' && /[?&](list-type|uploads|prefix)\b/.test(url);
 const denied = s3Error(403, 'AccessDenied', 'Access Denied');
 
 test('keys that can only write and read take a snapshot, and restore it by its name', async () => {
@@ -62,7 +62,7 @@ test('keys that cannot list delete a snapshot', async () => {
   const manifest = await take();
   ground.proxy.fault = (seen) => (isList(seen) ? denied : undefined);
   const answer = await removeSnapshot({ kind: 'Delete', destination: task.destination, manifest }, tools.store);
-  ground.proxy.mend();
+  ground.proxy.reset();
   expect([answer.ok, await stored()]).toEqual([true, []]);
 });
 
@@ -75,9 +75,9 @@ test.each(['.db', '.json'])('if %s is in an archive tier, the status has room fo
 });
 
 test.each([
-  ['a reset', () => times(1, ground.isDownload, { after: 100_000 })],
-  ['an answer that ends early', () => times(1, ground.isDownload, { after: 100_000, next: 'end' })],
-  ['an outage that is longer than etcd can be silent', () => during(300, ground.isDownload, 'reset')],
+  ['a reset', () => faultTimes(1, ground.isDownload, { after: 100_000 })],
+  ['an answer that ends early', () => faultTimes(1, ground.isDownload, { after: 100_000, next: 'end' })],
+  ['an outage that is longer than etcd can be silent', () => faultDuring(300, ground.isDownload, 'reset')],
 ])('the read-back gets over %s, and nothing is stored twice', async (_, faults) => {
   tools = { ...tools, silenceMs: 100 };
   ground.proxy.fault = faults();

@@ -15,18 +15,18 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import {
   taskVariable,
   volumeFolder,
-  type Answer,
+  type AgentAnswer,
   type SnapshotTask,
-  type Task,
+  type AgentTask,
 } from '../../../src/agent/protocol/task.ts';
 import { toHex } from '../../../src/etcd/endpoint.ts';
-import { realEtcd, type Ground, type Place } from '../../support/environments/etcd.ts';
+import { realEtcd, type TestEnv, type MemberSite } from '../../support/environments/etcd.ts';
 import { runRestore } from '../../support/environments/restores.ts';
 
 jest.setTimeout(90_000);
 
-let ground: Ground;
-let place: Place;
+let ground: TestEnv;
+let place: MemberSite;
 /** With the folders that a Pod would mount. */
 let root: string;
 /** Where the snapshots of this cluster are. */
@@ -37,7 +37,7 @@ beforeAll(async () => {
   ground = await realEtcd('3.6');
   place = ground.place('a');
   ground.start(place, { state: 'new', members: [place], token: 't' });
-  while (!(await isReady())) await ground.pass();
+  while (!(await isReady())) await ground.tick();
   for (let n = 0; n < 48; n += 1) await put(`large-${n}`, randomBytes(1024 * 1024));
   root = await mkdtemp(join(tmpdir(), 'agent-'));
   folder = join(root, volumeFolder, 'x/etcd');
@@ -75,18 +75,21 @@ async function put(key: string, value: Buffer): Promise<void> {
   if (!answer.ok) throw new Error(await answer.text());
 }
 
-function start(work: Task, variables: object = {}): ChildProcess {
+function start(work: AgentTask, variables: object = {}): ChildProcess {
   const program = ['--disable-warning=ExperimentalWarning', 'src/agent/main.ts', join(root, 'answer'), root];
   const env = { ...variables, [taskVariable]: JSON.stringify(work) };
   return spawn(process.execPath, program, { env, stdio: ['ignore', 'inherit', 'ignore'] });
 }
 
-async function run(work: Task, variables?: object): Promise<{ readonly code: unknown; readonly answer: Answer }> {
+async function run(
+  work: AgentTask,
+  variables?: object,
+): Promise<{ readonly code: unknown; readonly answer: AgentAnswer }> {
   const [code] = await once(start(work, variables), 'exit');
   return { code, answer: await answerIn() };
 }
 
-const answerIn = async (): Promise<Answer> => JSON.parse(await readFile(join(root, 'answer'), 'utf8'));
+const answerIn = async (): Promise<AgentAnswer> => JSON.parse(await readFile(join(root, 'answer'), 'utf8'));
 
 /** Ends the agent while it stores the snapshot. */
 async function interrupt(signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
@@ -114,7 +117,7 @@ test('a snapshot is restored once, also if the Pod runs again', async () => {
   const volume = { folder: join(root, 'restore-t'), dataDir: join(root, 'data') };
   const { version } = ground;
   const { destination, cluster } = task;
-  const download: Task = {
+  const download: AgentTask = {
     kind: 'Fetch',
     destination,
     cluster,

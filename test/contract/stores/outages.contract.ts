@@ -1,53 +1,53 @@
 // What a store and the way to it can do to the agent: one suite for every kind that has a server. The faults come from a proxy in front of it.
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import type { Patience } from '../../../src/stores/patience.ts';
+import type { RetryPolicy } from '../../../src/stores/patience.ts';
 import type { Store } from '../../../src/stores/store.ts';
-import { always, numbered, times } from '../../support/environments/faulty-proxy.ts';
-import type { Change, Fault, FaultyProxy, Matches } from '../../support/environments/faulty-proxy.ts';
-import { bytesOf, digest, failed, megabytes, pieces, textOf } from '../../support/builders/store-bodies.ts';
-import { openWith, shortPatience, type StoreGround } from '../../support/environments/store.ts';
+import { anyRequest, nthRequests, faultTimes } from '../../support/environments/faulty-proxy.ts';
+import type { Tampering, Fault, FaultyProxy, RequestMatcher } from '../../support/environments/faulty-proxy.ts';
+import { bytesOf, digest, storeErrorWith, megabytes, bodyOfSize, textOf } from '../../support/builders/store-bodies.ts';
+import { openStoreWith, shortTimeouts, type StoreTestEnv } from '../../support/environments/store.ts';
 
 /** The destination leads through the proxy. */
-export interface FaultyGround extends StoreGround {
+export interface FaultyTestEnv extends StoreTestEnv {
   readonly proxy: FaultyProxy;
   /** The request has a part of a large object. */
-  readonly isPart: Matches;
+  readonly isPart: RequestMatcher;
   /** The request makes an object appear. */
-  readonly isLast: Matches;
+  readonly isLast: RequestMatcher;
   /** The request asks for the content of an object. */
-  readonly isDownload: Matches;
+  readonly isDownload: RequestMatcher;
 }
 
 const size = 20 * megabytes;
 const unavailable: Fault = { status: 503, headers: { 'content-type': 'text/html' }, body: '<html>Later<br></html>' };
 
 /** For faults that end. A silence that a busy machine causes only costs another try. */
-const bridging: Patience = { ...shortPatience, outageMs: 30_000, silenceMs: 1_000 };
+const bridging: RetryPolicy = { ...shortTimeouts, outageMs: 30_000, silenceMs: 1_000 };
 /** For faults that stay. */
-const hasty: Patience = { ...shortPatience, outageMs: 200, silenceMs: 100 };
+const hasty: RetryPolicy = { ...shortTimeouts, outageMs: 200, silenceMs: 100 };
 
-export function outagesContract(name: string, prepare: () => Promise<FaultyGround>): void {
+export function outagesContract(name: string, prepare: () => Promise<FaultyTestEnv>): void {
   describe(`outages, ${name}`, () => {
     jest.setTimeout(90_000);
-    let ground: FaultyGround;
+    let ground: FaultyTestEnv;
     let proxy: FaultyProxy;
     let store: Store;
     let whole: string;
     let count = 0;
 
-    const open = (patience: Patience) => openWith(ground.destination, ground.credentials, { patience });
+    const open = (patience: RetryPolicy) => openStoreWith(ground.destination, ground.credentials, { patience });
     const newName = () => `outages/${(count += 1)}`;
-    const seen = (matches: Matches) => proxy.seen.filter(matches).length;
+    const seen = (matches: RequestMatcher) => proxy.seen.filter(matches).length;
 
     beforeAll(async () => {
       ground = await prepare();
       proxy = ground.proxy;
       store = await open(bridging);
-      await store.write('stored/db', pieces(size));
-      whole = await digest(pieces(size));
+      await store.write('stored/db', bodyOfSize(size));
+      whole = await digest(bodyOfSize(size));
     });
 
-    beforeEach(() => proxy.mend());
+    beforeEach(() => proxy.reset());
     afterAll(() => ground.close());
 
     describe('an upload', () => {
@@ -59,40 +59,40 @@ export function outagesContract(name: string, prepare: () => Promise<FaultyGroun
         ['silence', 1, 'silence'],
       ])('goes on after %s for %d parts in a row', async (_, count, fault) => {
         const name = newName();
-        const isFirst = numbered(ground.isPart, 1);
-        proxy.fault = times(count, (request) => !isFirst(request) && ground.isPart(request), fault);
-        await store.write(name, pieces(size));
+        const isFirst = nthRequests(ground.isPart, 1);
+        proxy.fault = faultTimes(count, (request) => !isFirst(request) && ground.isPart(request), fault);
+        await store.write(name, bodyOfSize(size));
         expect(await digest(store.read(name))).toBe(whole);
       });
 
       test('goes on after any number of short outages', async () => {
         const name = newName();
-        const isEven = numbered(ground.isPart, 2, 4, 6, 8, 10);
+        const isEven = nthRequests(ground.isPart, 2, 4, 6, 8, 10);
         proxy.fault = (request) => (isEven(request) ? unavailable : undefined);
-        await store.write(name, pieces(3 * size));
-        expect(await digest(store.read(name))).toBe(await digest(pieces(3 * size)));
+        await store.write(name, bodyOfSize(3 * size));
+        expect(await digest(store.read(name))).toBe(await digest(bodyOfSize(3 * size)));
       });
 
       test('goes on after the answer to a part was lost', async () => {
         const name = newName();
-        proxy.fault = times(1, ground.isPart, 'lostAnswer');
-        await store.write(name, pieces(size));
+        proxy.fault = faultTimes(1, ground.isPart, 'lostAnswer');
+        await store.write(name, bodyOfSize(size));
         expect(await digest(store.read(name))).toBe(whole);
       });
 
       test.each([100, size])('of %d bytes is done although its last answer was lost', async (size) => {
         const name = newName();
-        proxy.fault = times(1, ground.isLast, 'lostAnswer');
-        await store.write(name, pieces(size));
+        proxy.fault = faultTimes(1, ground.isLast, 'lostAnswer');
+        await store.write(name, bodyOfSize(size));
         expect(seen(ground.isLast)).toBeGreaterThan(0);
-        expect(await digest(store.read(name))).toBe(await digest(pieces(size)));
+        expect(await digest(store.read(name))).toBe(await digest(bodyOfSize(size)));
       });
 
       test('does not take another object of the same size for its own', async () => {
         const name = newName();
         await store.write(name, bytesOf('theirs'));
-        proxy.fault = times(1, ground.isLast, 'lostAnswer');
-        await expect(store.write(name, bytesOf('my own'))).rejects.toMatchObject(failed('Exists'));
+        proxy.fault = faultTimes(1, ground.isLast, 'lostAnswer');
+        await expect(store.write(name, bytesOf('my own'))).rejects.toMatchObject(storeErrorWith('Exists'));
         expect(await textOf(store.read(name))).toBe('theirs');
       });
     });
@@ -100,7 +100,7 @@ export function outagesContract(name: string, prepare: () => Promise<FaultyGroun
     describe('a download', () => {
       const after = 8 * megabytes;
 
-      test.each<[string, Change]>([
+      test.each<[string, Tampering]>([
         ['a reset', { after }],
         ['silence', { after, next: 'silence' }],
         ['an end that looks whole', { after, next: 'end' }],
@@ -123,13 +123,15 @@ export function outagesContract(name: string, prepare: () => Promise<FaultyGroun
 
       test('never joins two objects', async () => {
         const name = newName();
-        await store.write(name, pieces(size));
-        proxy.fault = times(1, ground.isDownload, { after: megabytes, next: 'silence' });
+        await store.write(name, bodyOfSize(size));
+        proxy.fault = faultTimes(1, ground.isDownload, { after: megabytes, next: 'silence' });
         const reading = store.read(name)[Symbol.asyncIterator]();
         await reading.next();
         await store.delete(name);
         await store.write(name, bytesOf('x'.repeat(size)));
-        await expect(digest({ [Symbol.asyncIterator]: () => reading })).rejects.toMatchObject(failed('NotFound'));
+        await expect(digest({ [Symbol.asyncIterator]: () => reading })).rejects.toMatchObject(
+          storeErrorWith('NotFound'),
+        );
       });
     });
 
@@ -140,7 +142,7 @@ export function outagesContract(name: string, prepare: () => Promise<FaultyGroun
       ['is empty', { status: 200 }],
       ['is a web page', { status: 200, headers: { 'content-type': 'text/html' }, body: '<html><p>Later</p></html>' }],
     ])('a list is whole or fails, if an answer %s', async (_, fault) => {
-      proxy.fault = times(1, always, fault);
+      proxy.fault = faultTimes(1, anyRequest, fault);
       const listed = await store.list('stored/').catch(() => store.list('stored/'));
       expect(listed).toEqual([{ name: 'stored/db', size }]);
     });
@@ -150,14 +152,14 @@ export function outagesContract(name: string, prepare: () => Promise<FaultyGroun
       ['a deletion', (store) => store.delete('absent')],
       ['a download', (store) => digest(store.read('stored/db'))],
       ['a small upload', (store) => store.write(newName(), bytesOf('text'))],
-      ['a large upload', (store) => store.write(newName(), pieces(size))],
+      ['a large upload', (store) => store.write(newName(), bodyOfSize(size))],
     ];
 
     describe.each(calls)('%s', (_, call) => {
       test('waits for a store that is away at its start', async () => {
-        proxy.fault = times(6, always, unavailable);
+        proxy.fault = faultTimes(6, anyRequest, unavailable);
         await call(await open(bridging));
-        expect(seen(always)).toBeGreaterThan(6);
+        expect(seen(anyRequest)).toBeGreaterThan(6);
       });
 
       test.each<[string, Fault]>([
@@ -165,13 +167,13 @@ export function outagesContract(name: string, prepare: () => Promise<FaultyGroun
         ['stays away', unavailable],
       ])('ends if the store %s', async (_, fault) => {
         proxy.fault = () => fault;
-        await expect(call(await open(hasty))).rejects.toMatchObject(failed('Unreachable'));
+        await expect(call(await open(hasty))).rejects.toMatchObject(storeErrorWith('Unreachable'));
       });
 
       test.each([403, 501])('is not repeated after %d', async (status) => {
         proxy.fault = () => ({ status });
-        await expect(call(await open(bridging))).rejects.toMatchObject(failed('Refused'));
-        expect(seen(always)).toBeLessThan(10);
+        await expect(call(await open(bridging))).rejects.toMatchObject(storeErrorWith('Refused'));
+        expect(seen(anyRequest)).toBeLessThan(10);
       });
     });
   });

@@ -8,28 +8,32 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { account, azureGround, type AzureGround } from '../../support/environments/azure.ts';
+import { account, startAzureTestEnv, type AzureTestEnv } from '../../support/environments/azure.ts';
 import { FaultyProxy, type Fault } from '../../support/environments/faulty-proxy.ts';
 import { startForwardProxy } from '../../support/environments/forward-proxy.ts';
-import { json } from '../../support/environments/gcs.ts';
+import { jsonResponse } from '../../support/environments/gcs.ts';
 import { bytesOf, textOf } from '../../support/builders/store-bodies.ts';
-import { bucket, openWith, shortPatience } from '../../support/environments/store.ts';
+import { bucket, openStoreWith, shortTimeouts } from '../../support/environments/store.ts';
 import { trustedCertificate } from '../../support/environments/trusted-certificate.ts';
 
-let ground: AzureGround;
+let ground: AzureTestEnv;
 let store: FaultyProxy;
 let metadata: FaultyProxy;
 let authority: FaultyProxy;
 let folder: string;
 
 const environment = { ...process.env };
-const token = json(200, { access_token: 'token', expires_in: 3600, expires_on: Math.floor(Date.now() / 1000) + 3600 });
-const bridging = { ...shortPatience, outageMs: 30_000, silenceMs: 2_000 };
+const token = jsonResponse(200, {
+  access_token: 'token',
+  expires_in: 3600,
+  expires_on: Math.floor(Date.now() / 1000) + 3600,
+});
+const bridging = { ...shortTimeouts, outageMs: 30_000, silenceMs: 2_000 };
 const at = ({ port }: { readonly port: number }): string => `127.0.0.1:${port}`;
 
 beforeAll(async () => {
   const certificate = await trustedCertificate();
-  ground = await azureGround();
+  ground = await startAzureTestEnv();
   [store, authority] = [await FaultyProxy.start(certificate), await FaultyProxy.start(certificate)];
   metadata = await FaultyProxy.start();
   store.target = ground.proxy.target;
@@ -38,7 +42,7 @@ beforeAll(async () => {
 });
 
 beforeEach(() => {
-  for (const server of [store, metadata, authority]) server.mend();
+  for (const server of [store, metadata, authority]) server.reset();
   process.env = {
     ...environment,
     AZURE_POD_IDENTITY_AUTHORITY_HOST: `http://${at(metadata)}`,
@@ -58,7 +62,7 @@ const details = () => ({ serviceURL: `https://${at(store)}/${account.accountName
 /** Azurite takes no tokens as it runs here, so the answer comes from the proxy. */
 async function deleteAsIdentity(patience = bridging): Promise<void> {
   store.fault = ({ headers }) => ({ status: headers.authorization === 'Bearer token' ? 202 : 403 });
-  await (await openWith({ type: 'Azure', azure: details() }, {}, { patience })).delete('a');
+  await (await openStoreWith({ type: 'Azure', azure: details() }, {}, { patience })).delete('a');
 }
 
 /** Makes the service answer, after its faults. */
@@ -71,7 +75,7 @@ const identities: Record<'of the node' | 'of the workload', (faults?: () => Faul
     Object.assign(process.env, { AZURE_FEDERATED_TOKEN_FILE: join(folder, 'token'), AZURE_TENANT_ID: 'tenant' });
     const base = `https://${at(authority)}/tenant`;
     const endpoints = { authorization_endpoint: `${base}/authorize`, token_endpoint: `${base}/token` };
-    const described = json(200, { ...endpoints, issuer: `${base}/v2.0`, jwks_uri: `${base}/keys` });
+    const described = jsonResponse(200, { ...endpoints, issuer: `${base}/v2.0`, jwks_uri: `${base}/keys` });
     authority.fault = ({ method }) => (method === 'GET' ? described : (faults?.() ?? token));
     return authority;
   },
@@ -97,7 +101,7 @@ describe.each(Object.entries(identities))('the identity %s', (_, serve) => {
   });
 
   test('that Azure does not know is refused, with the words of Azure', async () => {
-    serve(() => json(400, { error: 'invalid_request', error_description: 'Identity not found' }));
+    serve(() => jsonResponse(400, { error: 'invalid_request', error_description: 'Identity not found' }));
     await expect(deleteAsIdentity()).rejects.toMatchObject({
       code: 'Refused',
       message: expect.stringContaining('Identity not found'),
@@ -106,7 +110,7 @@ describe.each(Object.entries(identities))('the identity %s', (_, serve) => {
 
   test('that gives no answer is named', async () => {
     serve(() => 'silence');
-    await expect(deleteAsIdentity({ ...shortPatience, outageMs: 200, silenceMs: 400 })).rejects.toMatchObject({
+    await expect(deleteAsIdentity({ ...shortTimeouts, outageMs: 200, silenceMs: 400 })).rejects.toMatchObject({
       code: 'Unreachable',
       message: expect.stringContaining('token'),
     });
@@ -123,7 +127,7 @@ describe('the first request of a workload, which asks where its tenant gives tok
 
   test('leads to the proxy if it never gets through', async () => {
     identities['of the workload']().fault = () => 'reset';
-    await expect(deleteAsIdentity(shortPatience)).rejects.toMatchObject({
+    await expect(deleteAsIdentity(shortTimeouts)).rejects.toMatchObject({
       code: 'Unreachable',
       message: expect.stringContaining('HTTPS_PROXY'),
     });
@@ -148,7 +152,7 @@ describe('a proxy', () => {
   });
 
   async function writeAndRead(): Promise<void> {
-    const opened = await openWith({ type: 'Azure', azure: { ...details(), credentialsSecret: 'keys' } }, account);
+    const opened = await openStoreWith({ type: 'Azure', azure: { ...details(), credentialsSecret: 'keys' } }, account);
     const name = randomUUID();
     await opened.write(name, bytesOf('text'));
     expect(await textOf(opened.read(name))).toBe('text');

@@ -5,20 +5,20 @@
  */
 import { ContainerSASPermissions, generateBlobSASQueryParameters } from '@azure/storage-blob';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
-import { account, azureGround, sharedKey, type AzureGround } from '../../support/environments/azure.ts';
-import { times } from '../../support/environments/faulty-proxy.ts';
-import { bytesOf, digest, failed, megabytes, pieces, textOf } from '../../support/builders/store-bodies.ts';
-import { bucket, openWith } from '../../support/environments/store.ts';
+import { account, startAzureTestEnv, sharedKey, type AzureTestEnv } from '../../support/environments/azure.ts';
+import { faultTimes } from '../../support/environments/faulty-proxy.ts';
+import { bytesOf, digest, storeErrorWith, megabytes, bodyOfSize, textOf } from '../../support/builders/store-bodies.ts';
+import { bucket, openStoreWith } from '../../support/environments/store.ts';
 import { outagesContract } from './outages.contract.ts';
 import { storeContract } from './store.contract.ts';
 
-storeContract('Azure Blob Storage', azureGround);
-outagesContract('Azure Blob Storage', azureGround);
+storeContract('Azure Blob Storage', startAzureTestEnv);
+outagesContract('Azure Blob Storage', startAzureTestEnv);
 
 describe('Azure Blob Storage', () => {
-  let ground: AzureGround;
+  let ground: AzureTestEnv;
 
-  const open = (keys = ground.credentials) => openWith(ground.destination, keys);
+  const open = (keys = ground.credentials) => openStoreWith(ground.destination, keys);
   const saying = (words: string) => ({ code: 'Refused', message: expect.stringContaining(words) });
   const tokenOf = (permissions: string, expiresOn = new Date(Date.now() + 3_600_000)): string =>
     generateBlobSASQueryParameters(
@@ -27,15 +27,15 @@ describe('Azure Blob Storage', () => {
     ).toString();
 
   beforeAll(async () => {
-    ground = await azureGround();
+    ground = await startAzureTestEnv();
     await (await open()).write('stored', bytesOf('text'));
   });
 
-  afterEach(() => ground.proxy.mend());
+  afterEach(() => ground.proxy.reset());
   afterAll(() => ground.close());
 
   test('the parts follow the size of the database', async () => {
-    await (await open()).write('large', pieces(20 * megabytes), 100 * 2 ** 30);
+    await (await open()).write('large', bodyOfSize(20 * megabytes), 100 * 2 ** 30);
     expect(Math.max(...ground.proxy.seen.map(({ size }) => size))).toBeGreaterThan(10 << 20);
   });
 
@@ -95,16 +95,16 @@ describe('Azure Blob Storage', () => {
   describe('a SAS token', () => {
     test.each(['', '?', 'URL?'])('after "%s" does everything', async (before) => {
       const store = await open({ sasToken: `${before.replace('URL', ground.container.url)}${tokenOf('rwdl')}` });
-      await store.write('sas/db', pieces(10 * megabytes));
+      await store.write('sas/db', bodyOfSize(10 * megabytes));
       expect(await store.list('sas/')).toEqual([{ name: 'sas/db', size: 10 * megabytes }]);
-      expect(await digest(store.read('sas/db'))).toBe(await digest(pieces(10 * megabytes)));
+      expect(await digest(store.read('sas/db'))).toBe(await digest(bodyOfSize(10 * megabytes)));
       await store.delete('sas/db');
       expect(await store.list('sas/')).toEqual([]);
     });
 
     test('that can only write and read does both, also after a lost answer, and the rest names the permissions', async () => {
       const store = await open({ sasToken: tokenOf('rw') });
-      ground.proxy.fault = times(1, ground.isLast, 'lostAnswer');
+      ground.proxy.fault = faultTimes(1, ground.isLast, 'lostAnswer');
       await store.write('few-rights', bytesOf('text'));
       expect(await textOf(store.read('few-rights'))).toBe('text');
       await expect(store.list('')).rejects.toMatchObject(saying('rwdl'));
@@ -127,7 +127,7 @@ describe('Azure Blob Storage', () => {
     });
 
     test('without a signature is refused before any request', async () => {
-      await expect(open({ sasToken: 'sv=2024-11-04' })).rejects.toMatchObject(failed('Refused'));
+      await expect(open({ sasToken: 'sv=2024-11-04' })).rejects.toMatchObject(storeErrorWith('Refused'));
     });
   });
 });

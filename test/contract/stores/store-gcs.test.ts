@@ -10,31 +10,37 @@ import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
-import { always, FaultyProxy, numbered, times, type Fault } from '../../support/environments/faulty-proxy.ts';
+import {
+  anyRequest,
+  FaultyProxy,
+  nthRequests,
+  faultTimes,
+  type Fault,
+} from '../../support/environments/faulty-proxy.ts';
 import { startForwardProxy } from '../../support/environments/forward-proxy.ts';
-import { googleGround, json, podToken, type GoogleGround } from '../../support/environments/gcs.ts';
-import { bytesOf, digest, failed, megabytes, pieces, textOf } from '../../support/builders/store-bodies.ts';
-import { bucket, openWith, shortPatience } from '../../support/environments/store.ts';
+import { startGoogleTestEnv, jsonResponse, podToken, type GoogleTestEnv } from '../../support/environments/gcs.ts';
+import { bytesOf, digest, storeErrorWith, megabytes, bodyOfSize, textOf } from '../../support/builders/store-bodies.ts';
+import { bucket, openStoreWith, shortTimeouts } from '../../support/environments/store.ts';
 import { trustedCertificate } from '../../support/environments/trusted-certificate.ts';
 import { outagesContract } from './outages.contract.ts';
 import { storeContract } from './store.contract.ts';
 
-storeContract('Google Cloud Storage', googleGround);
-outagesContract('Google Cloud Storage', googleGround);
+storeContract('Google Cloud Storage', startGoogleTestEnv);
+outagesContract('Google Cloud Storage', startGoogleTestEnv);
 
 describe('Google Cloud Storage', () => {
-  let ground: GoogleGround;
+  let ground: GoogleTestEnv;
   let environment: NodeJS.ProcessEnv;
   let folder: string;
 
-  const bridging = { ...shortPatience, outageMs: 30_000, silenceMs: 2_000 };
-  const open = (patience = bridging) => openWith(ground.destination, {}, { patience });
+  const bridging = { ...shortTimeouts, outageMs: 30_000, silenceMs: 2_000 };
+  const open = (patience = bridging) => openStoreWith(ground.destination, {}, { patience });
   const withSecret = (keys: Record<string, string>) =>
-    openWith({ type: 'GCS', gcs: { bucket, credentialsSecret: 'google' } }, keys);
+    openStoreWith({ type: 'GCS', gcs: { bucket, credentialsSecret: 'google' } }, keys);
   const saying = (code: string, words: string) => ({ code, message: expect.stringContaining(words) });
 
   beforeAll(async () => {
-    ground = await googleGround();
+    ground = await startGoogleTestEnv();
     environment = { ...process.env };
     folder = await mkdtemp(join(tmpdir(), 'google-'));
     await writeFile(join(folder, 'token'), 'of-kubernetes');
@@ -42,8 +48,8 @@ describe('Google Cloud Storage', () => {
 
   afterEach(() => {
     process.env = { ...environment };
-    ground.proxy.mend();
-    ground.metadata.mend();
+    ground.proxy.reset();
+    ground.metadata.reset();
     ground.metadata.fault = () => podToken;
   });
 
@@ -53,7 +59,7 @@ describe('Google Cloud Storage', () => {
   });
 
   test('the parts follow the size of the database', async () => {
-    await (await open()).write('large', pieces(20 * megabytes), 100 * 2 ** 30);
+    await (await open()).write('large', bodyOfSize(20 * megabytes), 100 * 2 ** 30);
     const [first] = ground.proxy.seen.filter(ground.isPart);
     expect(first?.size).toBeGreaterThan(10 << 20);
     expect((first?.size ?? 1) % (256 << 10)).toBe(0);
@@ -87,21 +93,21 @@ describe('Google Cloud Storage', () => {
     ['last', 2, { status: 308, headers: { range: `bytes=0-${(8 << 20) - 1}` } }],
   ])('the %s part is sent again if the store has kept nothing of it', async (name, number, fault) => {
     const store = await open();
-    ground.proxy.fault = times(1, numbered(ground.isPart, number), fault);
-    await store.write(name, pieces(10 * megabytes));
-    expect(await digest(store.read(name))).toBe(await digest(pieces(10 * megabytes)));
+    ground.proxy.fault = faultTimes(1, nthRequests(ground.isPart, number), fault);
+    await store.write(name, bodyOfSize(10 * megabytes));
+    expect(await digest(store.read(name))).toBe(await digest(bodyOfSize(10 * megabytes)));
   });
 
   test('an upload that the store has dropped is no refusal', async () => {
-    ground.proxy.fault = times(1, ground.isPart, { status: 410 });
-    await expect((await open()).write('dropped', bytesOf('text'))).rejects.toMatchObject(failed('Unreachable'));
+    ground.proxy.fault = faultTimes(1, ground.isPart, { status: 410 });
+    await expect((await open()).write('dropped', bytesOf('text'))).rejects.toMatchObject(storeErrorWith('Unreachable'));
   });
 
   test('a list goes on with its next page, also after a page that broke off', async () => {
     const pages = [
-      json(200, { items: [{ name: 'a', size: '1' }], nextPageToken: 'next' }),
+      jsonResponse(200, { items: [{ name: 'a', size: '1' }], nextPageToken: 'next' }),
       { status: 200, body: '{"items": [' },
-      json(200, { items: [{ name: 'b', size: '2' }], nextPageToken: '' }),
+      jsonResponse(200, { items: [{ name: 'b', size: '2' }], nextPageToken: '' }),
     ];
     ground.proxy.fault = () => pages.shift();
     expect(await (await open()).list('')).toEqual([
@@ -112,7 +118,7 @@ describe('Google Cloud Storage', () => {
   });
 
   test('an identity that can only create and read does both, also after a lost answer', async () => {
-    const lost = times(1, ground.isLast, 'lostAnswer');
+    const lost = faultTimes(1, ground.isLast, 'lostAnswer');
     ground.proxy.fault = (seen) =>
       seen.url.startsWith('/upload/') || ground.isDownload(seen) ? lost(seen) : { status: 403 };
     const store = await open();
@@ -123,13 +129,13 @@ describe('Google Cloud Storage', () => {
   test('the refusal to delete a retained object says until when, however long its name is', async () => {
     const [name, until] = ['long/'.repeat(30), '2031-01-02T03:04:05.678901-08:00'];
     const message = `Object '${bucket}/${name}' is subject to bucket's retention policy or object retention and cannot be deleted or overwritten until ${until}`;
-    ground.proxy.fault = () => json(403, { error: { message, errors: [{ reason: 'retentionPolicyNotMet' }] } });
+    ground.proxy.fault = () => jsonResponse(403, { error: { message, errors: [{ reason: 'retentionPolicyNotMet' }] } });
     await expect((await open()).delete(name)).rejects.toMatchObject(saying('Refused', until));
   });
 
   describe('the identity', () => {
     test.each<Fault>([{ status: 503 }, 'reset', 'silence'])('is waited for after %j', async (fault) => {
-      const outage = times(fault === 'silence' ? 1 : 6, always, fault);
+      const outage = faultTimes(fault === 'silence' ? 1 : 6, anyRequest, fault);
       ground.metadata.fault = (seen) => outage(seen) ?? podToken;
       await (await open()).list('');
       expect(ground.proxy.seen.map(({ headers }) => headers.authorization)).toEqual(['Bearer of-the-pod']);
@@ -140,13 +146,13 @@ describe('Google Cloud Storage', () => {
       [{ status: 404, body: 'no such account' }, 'Refused'],
     ])('with %j is named, and no object is missing', async (fault, code) => {
       ground.metadata.fault = () => fault;
-      const store = await open({ ...shortPatience, outageMs: 200, silenceMs: fault === 'silence' ? 400 : 20_000 });
+      const store = await open({ ...shortTimeouts, outageMs: 200, silenceMs: fault === 'silence' ? 400 : 20_000 });
       await expect(textOf(store.read('any'))).rejects.toMatchObject(saying(code, 'token'));
     });
 
     test('is not blamed for a store that stays away in an upload', async () => {
       ground.proxy.fault = (seen) => (ground.isPart(seen) ? { status: 503 } : undefined);
-      const written = (await open(shortPatience)).write('away', bytesOf('text'));
+      const written = (await open(shortTimeouts)).write('away', bytesOf('text'));
       await expect(written).rejects.toMatchObject(saying('Unreachable', '503'));
     });
   });
@@ -169,7 +175,7 @@ describe('Google Cloud Storage', () => {
       const certificate = await trustedCertificate();
       [store, tokens] = [await FaultyProxy.start(certificate), await FaultyProxy.start(certificate)];
       store.target = ground.port;
-      tokens.fault = () => json(200, { access_token: 'of-the-key', expires_in: 3600 });
+      tokens.fault = () => jsonResponse(200, { access_token: 'of-the-key', expires_in: 3600 });
     });
 
     afterAll(() => Promise.all([store.close(), tokens.close()]));

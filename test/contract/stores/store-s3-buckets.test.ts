@@ -5,69 +5,69 @@
  * @builds versitygw
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import type { Details } from '../../../src/stores/s3-failures.ts';
+import type { S3Destination } from '../../../src/stores/s3-failures.ts';
 import {
-  always,
-  numbered,
-  times,
-  type Answer,
-  type Faults,
-  type Seen,
+  anyRequest,
+  nthRequests,
+  faultTimes,
+  type CannedResponse,
+  type FaultInjector,
+  type ProxiedRequest,
 } from '../../support/environments/faulty-proxy.ts';
-import { isCompletion, isLast, isPart, isPut, s3At, s3Error, s3Ground } from '../../support/environments/s3.ts';
-import { bytesOf, digest, failed, megabytes, pieces } from '../../support/builders/store-bodies.ts';
-import { openWith } from '../../support/environments/store.ts';
-import type { FaultyGround } from './outages.contract.ts';
+import { isCompletion, isLast, isPart, isPut, s3At, s3Error, startS3TestEnv } from '../../support/environments/s3.ts';
+import { bytesOf, digest, storeErrorWith, megabytes, bodyOfSize } from '../../support/builders/store-bodies.ts';
+import { openStoreWith } from '../../support/environments/store.ts';
+import type { FaultyTestEnv } from './outages.contract.ts';
 import { storeContract } from './store.contract.ts';
 
 jest.setTimeout(90_000);
 
-const hasData = (seen: Seen): boolean => isPut(seen) || isPart(seen);
-const isCreation = ({ method, url }: Seen): boolean => method === 'POST' && url.includes('?uploads');
-const beginsObject = (seen: Seen): boolean => isPut(seen) || isCreation(seen);
-const isList = ({ method, url }: Seen): boolean => method === 'GET' && url.includes('prefix=');
+const hasData = (seen: ProxiedRequest): boolean => isPut(seen) || isPart(seen);
+const isCreation = ({ method, url }: ProxiedRequest): boolean => method === 'POST' && url.includes('?uploads');
+const beginsObject = (seen: ProxiedRequest): boolean => isPut(seen) || isCreation(seen);
+const isList = ({ method, url }: ProxiedRequest): boolean => method === 'GET' && url.includes('prefix=');
 const denied = s3Error(403, 'AccessDenied', 'Access Denied');
 
 const withoutConditions =
-  (answer: Answer): Faults =>
+  (answer: CannedResponse): FaultInjector =>
   ({ headers }) =>
     'if-none-match' in headers ? answer : undefined;
 
 const locked =
-  (...accepted: readonly string[]): Faults =>
+  (...accepted: readonly string[]): FaultInjector =>
   (seen) =>
     hasData(seen) && !accepted.some((header) => header in seen.headers) ? s3Error(400, 'InvalidRequest') : undefined;
 
 const demanding =
-  (header: string, value: string): Faults =>
+  (header: string, value: string): FaultInjector =>
   (seen) =>
     beginsObject(seen) && seen.headers[header] !== value ? denied : undefined;
 
 const all =
-  (...faults: readonly Faults[]): Faults =>
+  (...faults: readonly FaultInjector[]): FaultInjector =>
   (seen) =>
     faults.map((fault) => fault(seen)).find((fault) => fault !== undefined);
 
 storeContract('S3 with Object Lock and without conditional writes', async () => {
-  const ground = await s3Ground();
+  const ground = await startS3TestEnv();
   ground.proxy.fault = all(withoutConditions(s3Error(501, 'NotImplemented')), locked('content-md5'));
   return ground;
 });
 
 describe('a bucket', () => {
-  let ground: FaultyGround;
+  let ground: FaultyTestEnv;
   let count = 0;
   const size = 9 * megabytes;
-  const open = (more: Partial<Details> = {}) =>
-    openWith(s3At(`http://127.0.0.1:${ground.proxy.port}`, more), ground.credentials);
+  const open = (more: Partial<S3Destination> = {}) =>
+    openStoreWith(s3At(`http://127.0.0.1:${ground.proxy.port}`, more), ground.credentials);
 
   beforeAll(async () => {
-    ground = await s3Ground();
+    ground = await startS3TestEnv();
   });
-  beforeEach(() => ground.proxy.mend());
+  beforeEach(() => ground.proxy.reset());
   afterAll(() => ground.close());
 
-  test.each<[string, Faults, Partial<Details>?]>([
+  test.each<[string, FaultInjector, Partial<S3Destination>?]>([
     ['answers a condition with 400', withoutConditions(s3Error(400, 'NotImplemented'))],
     ['takes a condition for a wrong argument', withoutConditions(s3Error(400, 'InvalidArgument'))],
     ['answers a condition with a bare 501', withoutConditions({ status: 501 })],
@@ -90,22 +90,22 @@ describe('a bucket', () => {
     ground.proxy.fault = fault;
     const store = await open(details);
     for (const [name, bytes] of [[`${(count += 1)}.db`, size] as const, [`${count}.json`, 100] as const]) {
-      await store.write(name, pieces(bytes));
-      expect(await digest(store.read(name))).toBe(await digest(pieces(bytes)));
+      await store.write(name, bodyOfSize(bytes));
+      expect(await digest(store.read(name))).toBe(await digest(bodyOfSize(bytes)));
     }
   });
 
   test('keeps no upload of the tries for its checksum', async () => {
     ground.proxy.fault = locked('x-amz-checksum-crc32');
     const store = await open();
-    await store.write('tries/db', pieces(size));
-    ground.proxy.mend();
+    await store.write('tries/db', bodyOfSize(size));
+    ground.proxy.reset();
     await store.clean('tries/');
     expect(ground.proxy.seen.map(({ method }) => method)).toEqual(['GET']);
   });
 
   test('gets no checksum, storage class or ACL that nobody asked for', async () => {
-    await (await open()).write('plain/db', pieces(size));
+    await (await open()).write('plain/db', bodyOfSize(size));
     const headers = ground.proxy.seen.flatMap(({ headers }) => Object.keys(headers));
     expect(headers.filter((name) => /checksum|md5|storage-class|acl|encryption/.test(name))).toEqual([]);
   });
@@ -118,11 +118,12 @@ describe('a bucket', () => {
   });
 
   test('that refuses for another reason is reported with that reason', async () => {
-    const disabled: Faults = (seen) => (hasData(seen) ? s3Error(400, 'KMS.DisabledException') : undefined);
-    const noCRC: Faults = ({ headers }) => ('x-amz-checksum-crc32' in headers ? s3Error(400, 'BadRequest') : undefined);
+    const disabled: FaultInjector = (seen) => (hasData(seen) ? s3Error(400, 'KMS.DisabledException') : undefined);
+    const noCRC: FaultInjector = ({ headers }) =>
+      'x-amz-checksum-crc32' in headers ? s3Error(400, 'BadRequest') : undefined;
     ground.proxy.fault = all(noCRC, locked('content-md5'), disabled);
     const refusal = { code: 'Refused', cause: { name: 'KMS.DisabledException' } };
-    await expect((await open()).write('other/db', pieces(size))).rejects.toMatchObject(refusal);
+    await expect((await open()).write('other/db', bodyOfSize(size))).rejects.toMatchObject(refusal);
   });
 
   test('that hangs up on a write with wrong keys names the keys', async () => {
@@ -133,54 +134,60 @@ describe('a bucket', () => {
 
   test('that hangs up on a key that only writes is unreachable', async () => {
     ground.proxy.fault = (seen) => (isPut(seen) ? 'reset' : denied);
-    await expect((await open()).write('rights/db', bytesOf('text'))).rejects.toMatchObject(failed('Unreachable'));
+    await expect((await open()).write('rights/db', bytesOf('text'))).rejects.toMatchObject(
+      storeErrorWith('Unreachable'),
+    );
   });
 
   test('gets parts that follow the size of the database, and each of them once', async () => {
-    ground.proxy.fault = times(1, numbered(isPart, 2), { status: 503 });
-    await (await open()).write('large/db', pieces(30 << 20), 100 * 2 ** 30);
+    ground.proxy.fault = faultTimes(1, nthRequests(isPart, 2), { status: 503 });
+    await (await open()).write('large/db', bodyOfSize(30 << 20), 100 * 2 ** 30);
     const sizes = ground.proxy.seen.filter(isPart).map(({ size }) => size >> 20);
     expect(new Set(sizes)).toEqual(new Set([12, 6]));
     expect(sizes).toHaveLength(4);
   });
 
   test('is not asked for an object that it cannot hold', async () => {
-    await expect((await open()).write('huge/db', pieces(size), 6 * 2 ** 40)).rejects.toMatchObject(failed('Refused'));
+    await expect((await open()).write('huge/db', bodyOfSize(size), 6 * 2 ** 40)).rejects.toMatchObject(
+      storeErrorWith('Refused'),
+    );
     expect(ground.proxy.seen).toEqual([]);
   });
 
-  test.each<[string, Answer]>([
+  test.each<[string, CannedResponse]>([
     ['an error behind the status 200', s3Error(200, 'InternalError')],
     ['spaces behind the status 200', { status: 200, body: '<?xml version="1.0" encoding="UTF-8"?>\n   ' }],
     ['a conflict', s3Error(409, 'ConditionalRequestConflict')],
   ])('that answers the last request with %s is asked again', async (_, answer) => {
-    ground.proxy.fault = times(1, isCompletion, answer);
+    ground.proxy.fault = faultTimes(1, isCompletion, answer);
     const [store, name] = [await open(), `${(count += 1)}.db`];
-    await store.write(name, pieces(size));
+    await store.write(name, bodyOfSize(size));
     expect(await store.list(name)).toEqual([{ name, size }]);
   });
 
   test.each([s3Error(404, 'NoSuchUpload'), s3Error(412, 'PreconditionFailed')])(
     'that answers $status after its last answer was lost has the object',
     async (answer) => {
-      ground.proxy.fault = all(times(1, isCompletion, 'lostAnswer'), (seen) =>
+      ground.proxy.fault = all(faultTimes(1, isCompletion, 'lostAnswer'), (seen) =>
         isCompletion(seen) ? answer : undefined,
       );
       const [store, name] = [await open(), `${(count += 1)}.db`];
-      await store.write(name, pieces(size));
+      await store.write(name, bodyOfSize(size));
       expect(await store.list(name)).toEqual([{ name, size }]);
     },
   );
 
   test('that has lost the upload needs no person', async () => {
     ground.proxy.fault = (seen) => (isLast(seen) ? s3Error(404, 'NoSuchUpload') : undefined);
-    await expect((await open()).write('lost/db', pieces(size))).rejects.toMatchObject(failed('Unreachable'));
+    await expect((await open()).write('lost/db', bodyOfSize(size))).rejects.toMatchObject(
+      storeErrorWith('Unreachable'),
+    );
   });
 
   test('whose clock is ahead is asked again', async () => {
     const skewed = s3Error(403, 'RequestTimeTooSkewed');
     const date = new Date(Date.now() + 600_000).toUTCString();
-    ground.proxy.fault = times(1, always, { ...skewed, headers: { ...skewed.headers, date } });
+    ground.proxy.fault = faultTimes(1, anyRequest, { ...skewed, headers: { ...skewed.headers, date } });
     expect(await (await open()).list('clock/')).toEqual([]);
   });
 });

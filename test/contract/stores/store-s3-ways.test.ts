@@ -11,21 +11,21 @@ import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import type { KeyPair } from '../../../src/pki/certificate.ts';
 import { issueAuthority, issueLeaf } from '../../../src/pki/issue.ts';
-import type { Details } from '../../../src/stores/s3-failures.ts';
+import type { S3Destination } from '../../../src/stores/s3-failures.ts';
 import type { Store } from '../../../src/stores/store.ts';
 import { FaultyProxy } from '../../support/environments/faulty-proxy.ts';
 import { startForwardProxy, type ForwardProxy } from '../../support/environments/forward-proxy.ts';
-import { s3At, s3Ground, s3Keys } from '../../support/environments/s3.ts';
-import { digest, megabytes, pieces } from '../../support/builders/store-bodies.ts';
-import { bucket, openWith } from '../../support/environments/store.ts';
-import type { FaultyGround } from './outages.contract.ts';
+import { s3At, startS3TestEnv, s3Keys } from '../../support/environments/s3.ts';
+import { digest, megabytes, bodyOfSize } from '../../support/builders/store-bodies.ts';
+import { bucket, openStoreWith } from '../../support/environments/store.ts';
+import type { FaultyTestEnv } from './outages.contract.ts';
 
 jest.setTimeout(90_000);
 
 const password = 'pass/word#1';
 const before = { environment: { ...process.env }, authorities: getCACertificates() };
 
-let ground: FaultyGround;
+let ground: FaultyTestEnv;
 let ca: string;
 let leaf: KeyPair;
 /** The store with TLS, and the service for tokens. */
@@ -40,7 +40,7 @@ beforeAll(async () => {
   const [own, common] = [await issueAuthority('own', lifetime), await issueAuthority('public', lifetime)];
   setDefaultCACertificates([common.certificate]);
   [ca, leaf] = [own.certificate, await issueLeaf(own, request)];
-  ground = await s3Ground();
+  ground = await startS3TestEnv();
   [secure, tokens] = [await FaultyProxy.start(leaf), await FaultyProxy.start(await issueLeaf(common, request))];
   secure.target = ground.proxy.target;
   forward = await startForwardProxy(`me:${password}`);
@@ -50,7 +50,7 @@ beforeAll(async () => {
 
 afterEach(() => {
   process.env = { ...before.environment };
-  for (const server of [secure, tokens, ground.proxy]) server.mend();
+  for (const server of [secure, tokens, ground.proxy]) server.reset();
   forward.targets.length = 0;
 });
 
@@ -60,8 +60,8 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-const open = (endpoint: string, more: Partial<Details> = { caSecret: 'ca' }, trusted = ca) =>
-  openWith(s3At(endpoint, more), s3Keys, { ca: trusted });
+const open = (endpoint: string, more: Partial<S3Destination> = { caSecret: 'ca' }, trusted = ca) =>
+  openStoreWith(s3At(endpoint, more), s3Keys, { ca: trusted });
 
 const proxyURL = (secret = password) => `http://me:${encodeURIComponent(secret)}@127.0.0.1:${forward.port}`;
 
@@ -69,8 +69,8 @@ let count = 0;
 
 async function expectWorking(store: Store, size = 9 * megabytes): Promise<void> {
   const name = `ways/${(count += 1)}`;
-  await store.write(name, pieces(size));
-  expect(await digest(store.read(name))).toBe(await digest(pieces(size)));
+  await store.write(name, bodyOfSize(size));
+  expect(await digest(store.read(name))).toBe(await digest(bodyOfSize(size)));
 }
 
 const failureOf = (store: Store) => store.list('').then(String, (error: unknown) => error);
@@ -162,7 +162,7 @@ describe('a cloud identity', () => {
     const nothingElse = { AWS_EC2_METADATA_DISABLED: 'true', AWS_CONFIG_FILE: none, AWS_SHARED_CREDENTIALS_FILE: none };
     process.env = { ...nothingElse, ...variables };
     const s3 = { bucket, endpoint: `https://127.0.0.1:${secure.port}`, pathStyle: true, caSecret: 'ca' };
-    return openWith({ type: 'S3', s3 }, {}, { ca });
+    return openStoreWith({ type: 'S3', s3 }, {}, { ca });
   }
 
   const ofRole = () => ({

@@ -4,10 +4,10 @@
  * @level core
  * @builds versitygw
  */
-import { s3Ground } from '../../support/environments/s3.ts';
+import { startS3TestEnv } from '../../support/environments/s3.ts';
 import { outagesContract } from './outages.contract.ts';
 import { storeContract } from './store.contract.ts';
 
-storeContract('S3', () => s3Ground({}, 'direct'));
-storeContract('S3 with checksums', () => s3Ground({ checksums: 'Always' }, 'direct'));
-outagesContract('S3', () => s3Ground());
+storeContract('S3', () => startS3TestEnv({}, 'direct'));
+storeContract('S3 with checksums', () => startS3TestEnv({ checksums: 'Always' }, 'direct'));
+outagesContract('S3', () => startS3TestEnv());

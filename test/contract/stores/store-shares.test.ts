@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { Step, User, Visit } from '../../support/environments/volume-user.ts';
+import type { Step, User, VolumeScript } from '../../support/environments/volume-user.ts';
 
 const run = promisify(execFile);
 const supportFile = (name: string): string => fileURLToPath(new URL(`../../support/${name}`, import.meta.url));
@@ -41,7 +41,7 @@ async function newVolume(mode = 0o755, group?: number): Promise<string> {
   return volume;
 }
 
-async function results(visit: Visit, refused: Refused = {}): Promise<readonly unknown[]> {
+async function results(visit: VolumeScript, refused: Refused = {}): Promise<readonly unknown[]> {
   const refusals = Object.entries(calls).flatMap(([call, numbers]) => {
     const errno = Object.entries(refused).find(([name]) => name === call)?.[1];
     return errno === undefined ? [] : numbers.map((number) => `${number}=${constants.errno[errno]}`);

@@ -6,10 +6,10 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { StoreGround } from '../../support/environments/store.ts';
+import type { StoreTestEnv } from '../../support/environments/store.ts';
 import { storeContract } from './store.contract.ts';
 
-async function folder(): Promise<StoreGround> {
+async function folder(): Promise<StoreTestEnv> {
   const volume = await mkdtemp(join(tmpdir(), 'store-volume-'));
   const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } } as const;
   const close = () => rm(volume, { recursive: true, force: true });

@@ -4,25 +4,25 @@ import type { Store } from '../../../src/stores/store.ts';
 import {
   bytesOf,
   digest,
-  failed,
-  failing,
-  interrupted,
+  storeErrorWith,
+  failingBody,
+  pausedBody,
   megabytes,
-  pieces,
+  bodyOfSize,
   textOf,
 } from '../../support/builders/store-bodies.ts';
-import { openWith, type StoreGround } from '../../support/environments/store.ts';
+import { openStoreWith, type StoreTestEnv } from '../../support/environments/store.ts';
 
-export function storeContract(name: string, prepare: () => Promise<StoreGround>): void {
+export function storeContract(name: string, prepare: () => Promise<StoreTestEnv>): void {
   describe(`store, ${name}`, () => {
     // For a small machine that runs several servers at once.
     jest.setTimeout(90_000);
-    let ground: StoreGround;
+    let ground: StoreTestEnv;
     let store: Store;
 
     beforeAll(async () => {
       ground = await prepare();
-      store = await openWith(ground.destination, ground.credentials, { volume: ground.volume });
+      store = await openStoreWith(ground.destination, ground.credentials, { volume: ground.volume });
     });
 
     afterAll(() => ground.close());
@@ -31,15 +31,15 @@ export function storeContract(name: string, prepare: () => Promise<StoreGround>)
     const write = (name: string, text: string) => store.write(name, bytesOf(text));
 
     test('20 MB in odd pieces come back as they were', async () => {
-      await store.write('whole/db.zst', pieces(20 * megabytes));
+      await store.write('whole/db.zst', bodyOfSize(20 * megabytes));
       expect(await store.list('whole/')).toEqual([{ name: 'whole/db.zst', size: 20 * megabytes }]);
-      expect(await digest(store.read('whole/db.zst'))).toBe(await digest(pieces(20 * megabytes)));
+      expect(await digest(store.read('whole/db.zst'))).toBe(await digest(bodyOfSize(20 * megabytes)));
     });
 
     test('exactly one part, and exactly two', async () => {
       for (const size of [8 << 20, 16 << 20]) {
-        await store.write(`exact/${size}`, pieces(size));
-        expect(await digest(store.read(`exact/${size}`))).toBe(await digest(pieces(size)));
+        await store.write(`exact/${size}`, bodyOfSize(size));
+        expect(await digest(store.read(`exact/${size}`))).toBe(await digest(bodyOfSize(size)));
       }
     });
 
@@ -55,15 +55,17 @@ export function storeContract(name: string, prepare: () => Promise<StoreGround>)
       ['after several parts', 20 * megabytes],
     ])('a body that throws %s leaves no object, and its error is thrown', async (_, size) => {
       const failure = new TypeError('made to fail');
-      await expect(store.write(`failed/${size}`, failing(size, failure))).rejects.toBe(failure);
+      await expect(store.write(`failed/${size}`, failingBody(size, failure))).rejects.toBe(failure);
       expect(await namesIn('failed/')).toEqual([]);
     });
 
     test('an object is never replaced, be it small or large', async () => {
       await write('taken/small', 'first');
-      await expect(write('taken/small', 'second')).rejects.toMatchObject(failed('Exists'));
-      await expect(store.write('taken/small', pieces(20 * megabytes))).rejects.toMatchObject(failed('Exists'));
-      await expect(write('taken/small', 'fir5t')).rejects.toMatchObject(failed('Exists'));
+      await expect(write('taken/small', 'second')).rejects.toMatchObject(storeErrorWith('Exists'));
+      await expect(store.write('taken/small', bodyOfSize(20 * megabytes))).rejects.toMatchObject(
+        storeErrorWith('Exists'),
+      );
+      await expect(write('taken/small', 'fir5t')).rejects.toMatchObject(storeErrorWith('Exists'));
       expect(await textOf(store.read('taken/small'))).toBe('first');
       expect(await namesIn('taken/')).toEqual(['taken/small']);
     });
@@ -82,12 +84,12 @@ export function storeContract(name: string, prepare: () => Promise<StoreGround>)
       await store.delete('deleted/one');
       await store.delete('deleted/never/there');
       expect(await namesIn('deleted/')).toEqual([]);
-      await expect(textOf(store.read('deleted/one'))).rejects.toMatchObject(failed('NotFound'));
+      await expect(textOf(store.read('deleted/one'))).rejects.toMatchObject(storeErrorWith('NotFound'));
     });
 
     test('what an interrupted write has left is not listed, and cleaned', async () => {
       await write('clean/kept', 'text');
-      const { body, reached, goOn } = interrupted(40 * megabytes);
+      const { body, reached, goOn } = pausedBody(40 * megabytes);
       const written = store.write('clean/half', body).then(
         () => 'written',
         () => 'failed',
@@ -102,7 +104,7 @@ export function storeContract(name: string, prepare: () => Promise<StoreGround>)
     });
 
     test('what is read can be left in the middle', async () => {
-      await store.write('left/db', pieces(20 * megabytes));
+      await store.write('left/db', bodyOfSize(20 * megabytes));
       for await (const piece of store.read('left/db')) {
         expect(piece.length).toBeGreaterThan(0);
         break;
@@ -111,26 +113,26 @@ export function storeContract(name: string, prepare: () => Promise<StoreGround>)
     });
 
     test('without its bucket the store refuses, and says so', async () => {
-      const other = await openWith(ground.missing, ground.credentials, { volume: `${ground.volume}-missing` });
-      await expect(other.write('a', bytesOf('text'))).rejects.toMatchObject(failed('Refused'));
-      await expect(other.write('a', pieces(20 * megabytes))).rejects.toMatchObject(failed('Refused'));
-      await expect(other.list('a')).rejects.toMatchObject(failed('Refused'));
+      const other = await openStoreWith(ground.missing, ground.credentials, { volume: `${ground.volume}-missing` });
+      await expect(other.write('a', bytesOf('text'))).rejects.toMatchObject(storeErrorWith('Refused'));
+      await expect(other.write('a', bodyOfSize(20 * megabytes))).rejects.toMatchObject(storeErrorWith('Refused'));
+      await expect(other.list('a')).rejects.toMatchObject(storeErrorWith('Refused'));
     });
 
     test('wrong credentials are refused, and not shown', async () => {
       if (ground.wrong === undefined) return;
-      const other = await openWith(ground.destination, ground.wrong);
+      const other = await openStoreWith(ground.destination, ground.wrong);
       const error = await other.write('a', bytesOf('text')).catch((error: unknown) => error);
-      expect(error).toMatchObject(failed('Refused'));
+      expect(error).toMatchObject(storeErrorWith('Refused'));
       for (const value of Object.values(ground.wrong)) expect(String(error)).not.toContain(value);
       // A store can answer and hang up while the body is still on its way.
-      await expect(other.write('a', pieces(8 * megabytes))).rejects.toMatchObject(failed('Refused'));
+      await expect(other.write('a', bodyOfSize(8 * megabytes))).rejects.toMatchObject(storeErrorWith('Refused'));
     });
 
     test('a Secret without its keys is refused, with the name of the key', async () => {
       const [key] = Object.keys(ground.credentials);
       if (key === undefined) return;
-      await expect(openWith(ground.destination, {})).rejects.toMatchObject({
+      await expect(openStoreWith(ground.destination, {})).rejects.toMatchObject({
         code: 'Refused',
         message: `The Secret credentials does not exist, or has no value for ${key}.`,
       });
@@ -138,13 +140,13 @@ export function storeContract(name: string, prepare: () => Promise<StoreGround>)
 
     test('a server that ends in the middle is unreachable', async () => {
       if (ground.stop === undefined) return;
-      const { body, reached, goOn } = interrupted(40 * megabytes);
+      const { body, reached, goOn } = pausedBody(40 * megabytes);
       const written = store.write('gone/db', body).catch((error: unknown) => error);
       await reached;
       await ground.stop();
       goOn();
-      expect(await written).toMatchObject(failed('Unreachable'));
-      await expect(store.list('')).rejects.toMatchObject(failed('Unreachable'));
+      expect(await written).toMatchObject(storeErrorWith('Unreachable'));
+      await expect(store.list('')).rejects.toMatchObject(storeErrorWith('Unreachable'));
     });
   });
 }

@@ -1,10 +1,17 @@
 // Every mutant that `npm run mutants` runs.
-import { birth } from './birth.ts';
-import { changes } from './changes.ts';
-import { data } from './data.ts';
-import { departures } from './departures.ts';
-import { growth } from './growth.ts';
-import { membership } from './membership.ts';
-import type { Saboteur } from './saboteur.ts';
+import { bootstrapMutants } from './birth.ts';
+import { rolloutMutants } from './changes.ts';
+import { dataMutants } from './data.ts';
+import { departureMutants } from './departures.ts';
+import { growthMutants } from './growth.ts';
+import { membershipMutants } from './membership.ts';
+import type { Mutant } from './saboteur.ts';
 
-export const saboteurs: readonly Saboteur[] = [...birth, ...growth, ...departures, ...membership, ...data, ...changes];
+export const allMutants: readonly Mutant[] = [
+  ...bootstrapMutants,
+  ...growthMutants,
+  ...departureMutants,
+  ...membershipMutants,
+  ...dataMutants,
+  ...rolloutMutants,
+];

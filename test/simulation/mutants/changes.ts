@@ -1,70 +1,79 @@
 // Mutants of rollouts: of a new spec, of another version, and of TLS.
 import { healthyVoters, leaderOf } from '../../../src/controllers/cluster/assess/members.ts';
 import { isOutdated } from '../../../src/controllers/cluster/assess/outdated.ts';
-import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
+import type { ObservedMember } from '../../../src/controllers/cluster/observed/member.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
-import { allTold, changing, rash, together, told, without, type Fault, type Steps } from './faults.ts';
-import { hidden, latches, leadershipWasMoved, rolloutSpec, type Lie } from './lies.ts';
-import type { Saboteur } from './saboteur.ts';
-import { onPod } from './steps.ts';
+import {
+  distortForAll,
+  replaceSteps,
+  actInsteadOfWaiting,
+  combineMutations,
+  distortFor,
+  withoutRule,
+  type Mutation,
+  type StepFactory,
+} from './faults.ts';
+import { hideMembers, distortLatches, leadershipWasMoved, distortRolloutSpec, type Distortion } from './lies.ts';
+import type { Mutant } from './saboteur.ts';
+import { podStep } from './steps.ts';
 
-const restartFollower: Steps = (o) =>
-  onPod(
+const restartFollower: StepFactory = (o) =>
+  podStep(
     'EvictPod',
     healthyVoters(o).find((m) => m !== leaderOf(o) && isOutdated(o, m)),
   );
 
-const leaderFirst = changing('rollout', 'EvictPod', (step, o) => {
+const leaderFirst = replaceSteps('rollout', 'EvictPod', (step, o) => {
   const leader = leaderOf(o);
-  return leader !== undefined && isOutdated(o, leader) ? onPod('EvictPod', leader) : [step];
+  return leader !== undefined && isOutdated(o, leader) ? podStep('EvictPod', leader) : [step];
 });
 
-const onlyMemberRestarts = rolloutSpec({ onlyMember: 'Restart' });
-const noSnapshotIsWanted = rolloutSpec({ snapshotBefore: 'Never' });
+const onlyMemberRestarts = distortRolloutSpec({ onlyMember: 'Restart' });
+const noSnapshotIsWanted = distortRolloutSpec({ snapshotBefore: 'Never' });
 
 const wantedPeerTLS = ({ cluster }: Observed): string => (cluster.spec.tls === undefined ? 'Off' : 'On');
 
 /** On the way to this peer TLS mode, members skip the one between http and https. */
-const leapingTo = (mode: string): Fault =>
-  changing('rollout', 'Latch', (step, o) => [
+const skipReadyMode = (mode: string): Mutation =>
+  replaceSteps('rollout', 'Latch', (step, o) => [
     step.latch.peerTLS === 'Ready' && wantedPeerTLS(o) === mode
       ? { ...step, latch: { ...step.latch, peerTLS: mode } }
       : step,
   ]);
 
-const notedAsWanted = latches((latch, o) =>
+const peerTLSLatchedAsWanted = distortLatches((latch, o) =>
   latch.peerTLS === 'Ready' ? { ...latch, peerTLS: wantedPeerTLS(o) } : latch,
 );
 
 /** Hides all but the new members while there is no membership list and a new member has a Pod to replace. */
-const newcomersAreAlone: Lie = (o) => {
-  const isNew = ({ latch }: Member) => latch.memberID === undefined && latch.claimUID === undefined;
+const newcomersAreAlone: Distortion = (o) => {
+  const isNew = ({ latch }: ObservedMember) => latch.memberID === undefined && latch.claimUID === undefined;
   return o.membership.known || !o.members.some((m) => isNew(m) && m.pod?.deleting === false)
     ? o
-    : hidden((m) => !isNew(m))(o);
+    : hideMembers((m) => !isNew(m))(o);
 };
 
-const onlyNewestCA: Lie = (o) => {
+const onlyNewestCA: Distortion = (o) => {
   const newest = o.certificates?.peer?.split(' ').at(-1);
   return newest === undefined ? o : { ...o, certificates: { peer: newest, client: newest } };
 };
 
-export const changes: readonly Saboteur[] = [
+export const rolloutMutants: readonly Mutant[] = [
   {
     breaks: 'the next restart waits until all members are healthy',
-    by: rash('rollout', 'RollingOut', restartFollower),
+    by: actInsteadOfWaiting('rollout', 'RollingOut', restartFollower),
     in: 'changed',
     found: 'restarts a voter while another is not well',
   },
   {
     breaks: 'no member restarts while members join or leave',
-    by: rash('rollout', 'WaitingToRestart', restartFollower),
+    by: actInsteadOfWaiting('rollout', 'WaitingToRestart', restartFollower),
     in: 'changed',
     found: 'restarts a voter while members come or go',
   },
   {
     breaks: 'the Pod of a healthy member is evicted, not deleted',
-    by: changing('rollout', 'EvictPod', (step) => [{ ...step, kind: 'DeletePod' }]),
+    by: replaceSteps('rollout', 'EvictPod', (step) => [{ ...step, kind: 'DeletePod' }]),
     in: 'changed',
     found: 'restarts a voter that serves past the budget',
   },
@@ -76,79 +85,79 @@ export const changes: readonly Saboteur[] = [
   },
   {
     breaks: 'the leader hands over before its restart',
-    by: told('rollout', leadershipWasMoved),
+    by: distortFor('rollout', leadershipWasMoved),
     in: 'changed',
     found: 'restarts the leader without having tried to move leadership',
   },
   {
     breaks: 'the only voter restarts only if the spec accepts that',
-    by: allTold(onlyMemberRestarts),
+    by: distortForAll(onlyMemberRestarts),
     in: 'one',
     found: 'restarts the only voter',
   },
   {
     breaks: 'the only voter is replaced, not restarted',
-    by: together(told('scale', onlyMemberRestarts), told('departures', onlyMemberRestarts)),
+    by: combineMutations(distortFor('scale', onlyMemberRestarts), distortFor('departures', onlyMemberRestarts)),
     in: 'changed',
     found: 'settled with a member of an earlier spec',
   },
   {
     breaks: 'no member changes its version before a snapshot is complete',
-    by: told('rollout', noSnapshotIsWanted),
+    by: distortFor('rollout', noSnapshotIsWanted),
     in: 'saved',
     found: 'changes the version before a snapshot is complete',
   },
   {
     breaks: 'the only member is not replaced by another version before a snapshot is complete',
-    by: allTold(noSnapshotIsWanted),
+    by: distortForAll(noSnapshotIsWanted),
     in: 'saved',
     found: 'adds a member of another version before a snapshot is complete',
   },
   {
     breaks: 'no downgrade starts before a snapshot is complete',
-    by: told('rollout', noSnapshotIsWanted),
+    by: distortFor('rollout', noSnapshotIsWanted),
     in: 'saved',
     found: 'enables a downgrade before a snapshot is complete',
   },
   {
     breaks: 'a member speaks https only when all others have certificates',
-    by: leapingTo('On'),
+    by: skipReadyMode('On'),
     in: 'tls',
     found: 'a member without a certificate is beside one with https only',
   },
   {
     breaks: 'a member gives up its certificate only when no other speaks https',
-    by: leapingTo('Off'),
+    by: skipReadyMode('Off'),
     in: 'tls',
     found: 'a member without a certificate is beside one with https only',
   },
   {
     breaks: 'without a membership list a new member fits to all that etcd has known',
-    by: told('pods', newcomersAreAlone),
+    by: distortFor('pods', newcomersAreAlone),
     in: 'tls',
     found: 'a member without a certificate is beside one with https only',
   },
   {
     breaks: 'a new Pod listens where the others look for its member',
-    by: told('pods', notedAsWanted),
+    by: distortFor('pods', peerTLSLatchedAsWanted),
     in: 'tls',
     found: 'two members listen elsewhere than the others look for them',
   },
   {
     breaks: 'without a membership list members find each other as before',
-    by: told('pods', (o) => (o.membership.known ? o : notedAsWanted(o))),
+    by: distortFor('pods', (o) => (o.membership.known ? o : peerTLSLatchedAsWanted(o))),
     in: 'tls',
     found: 'two members listen elsewhere than the others look for them',
   },
   {
     breaks: 'etcd learns the new URL of a member',
-    by: without('peer-urls'),
+    by: withoutRule('peer-urls'),
     in: 'tls',
     found: 'settled with a member that the others look for elsewhere',
   },
   {
     breaks: 'a member trusts every CA that is in use',
-    by: told('pods', onlyNewestCA),
+    by: distortFor('pods', onlyNewestCA),
     in: 'tls',
     found: 'a member does not trust a certificate that is in use',
   },

@@ -1,116 +1,136 @@
 // Mutants of the rules that protect data: comparisons, full databases, restores, and quorum loss.
 import { healthyVoters, isLearner, isVoter } from '../../../src/controllers/cluster/assess/members.ts';
-import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
-import { changing, dropping, eager, rash, together, told, unheeded, without, type Steps } from './faults.ts';
-import { answers, databasesHave, hidden, latches, members, omit, pods, removedAsReplaced, type Lie } from './lies.ts';
-import type { Saboteur } from './saboteur.ts';
-import { onPod } from './steps.ts';
+import type { ObservedMember } from '../../../src/controllers/cluster/observed/member.ts';
+import {
+  replaceSteps,
+  dropSteps,
+  actWhenIdle,
+  actInsteadOfWaiting,
+  combineMutations,
+  distortFor,
+  nonBlocking,
+  withoutRule,
+  type StepFactory,
+} from './faults.ts';
+import {
+  distortAnswers,
+  databaseSizeIs,
+  hideMembers,
+  distortLatches,
+  distortMembers,
+  omit,
+  distortPods,
+  removedAsReplaced,
+  type Distortion,
+} from './lies.ts';
+import type { Mutant } from './saboteur.ts';
+import { podStep } from './steps.ts';
 
-const rightDataLeads = answers((_, o) => ({
+const rightDataLeads = distortAnswers((_, o) => ({
   leader: o.members.find((m) => isVoter(m) && m.latch.data !== 'Differs')?.listed?.id ?? '',
 }));
 
-const openGates: Steps = (o) =>
+const openGates: StepFactory = (o) =>
   healthyVoters(o).flatMap(({ name, pod }) =>
     pod?.inQuorum === false
       ? [{ kind: 'SetInQuorum', member: name, uid: pod.uid, inQuorum: true, reason: 'Healthy', message: '', at: '' }]
       : [],
   );
 
-const onlyFirstIsFull = answers(({ memberID, dbSizeInUse }, o) =>
+const onlyFirstIsFull = distortAnswers(({ memberID, dbSizeInUse }, o) =>
   memberID === o.members[0]?.listed?.id ? {} : { dbSize: dbSizeInUse },
 );
 
-const successor =
-  (change: (m: Member) => Member): Lie =>
+const changeSuccessor =
+  (change: (m: ObservedMember) => ObservedMember): Distortion =>
   (o) =>
     o.successor === undefined ? o : { ...o, successor: change(o.successor) };
 
 /** Inverts the order of log indexes. `lastEntry` is a term and an index, such as `2/399`. */
-function turnedRound(latch: Member['latch']): Member['latch'] {
+function invertLastEntry(latch: ObservedMember['latch']): ObservedMember['latch'] {
   const [term, index] = latch.lastEntry?.split('/') ?? [];
   return term === undefined ? latch : { ...latch, lastEntry: `${term}/${String(1000 - Number(index))}` };
 }
 
-const shortLogsAreLong: Lie = (o) => ({
+const shortLogsAreLong: Distortion = (o) => ({
   ...o,
-  retained: o.retained.map((old) => ({ ...old, latch: turnedRound(old.latch) })),
+  retained: o.retained.map((old) => ({ ...old, latch: invertLastEntry(old.latch) })),
 });
 
-export const data: readonly Saboteur[] = [
+export const dataMutants: readonly Mutant[] = [
   {
     breaks: 'a failed check at boot is noted before the Pod is deleted',
-    by: dropping('integrity', 'Latch'),
+    by: dropSteps('integrity', 'Latch'),
     in: 'one',
     found: 'deletes a Pod whose check at boot failed before that is noted',
   },
   {
     breaks: 'the check at boot is written back',
-    by: dropping('integrity', 'WriteTicket'),
+    by: dropSteps('integrity', 'WriteTicket'),
     in: 'cold',
     found: 'a healthy voter is kept from clients',
   },
   {
     breaks: 'a member starts with the check at boot while a quorum of the others runs',
-    by: told(
+    by: distortFor(
       'pods',
-      pods(() => ({ deleting: true })),
+      distortPods(() => ({ deleting: true })),
     ),
     in: 'full',
     found: 'leaves out the check at boot beside a quorum that runs',
   },
   {
     breaks: 'a member that has possibly left does not make a quorum look missing',
-    by: told(
+    by: distortFor(
       'pods',
-      members((m) => (m.ticket ? { ...m, latch: omit(m.latch, 'removed') } : m)),
+      distortMembers((m) => (m.ticket ? { ...m, latch: omit(m.latch, 'removed') } : m)),
     ),
     in: 'full',
     found: 'leaves out the check at boot beside a quorum that runs',
   },
   {
     breaks: 'clients use a restarted member only after its data was compared',
-    by: eager('roles', 'ComparingData', openGates),
+    by: actWhenIdle('roles', 'ComparingData', openGates),
     in: 'cold',
     found: 'lets clients read other data than most voters have',
   },
   {
     breaks: 'nobody copies wrong data',
-    by: together(without('leadership'), told('scale', rightDataLeads)),
+    by: combineMutations(withoutRule('leadership'), distortFor('scale', rightDataLeads)),
     in: 'differing',
     found: 'adds a member that copies wrong data',
   },
   {
     breaks: 'no member joins beside a corrupt one that can leave first',
-    by: told('scale', databasesHave(2 ** 30)),
+    by: distortFor('scale', databaseSizeIs(2 ** 30)),
     in: 'differing',
     found: 'adds a member beside a corrupt one that could leave first',
   },
   {
     breaks: 'with a large database, the successor votes first',
-    by: told('departures', databasesHave(20_480)),
+    by: distortFor('departures', databaseSizeIs(20_480)),
     in: 'differing',
     found: 'removes a corrupt member with a large database before its successor votes',
   },
   {
     breaks: 'the PVC of a corrupt member stays',
-    by: told('leftovers', removedAsReplaced('Corrupt')),
+    by: distortFor('leftovers', removedAsReplaced('Corrupt')),
     in: 'one',
     found: 'deletes the claim of a member with other data',
   },
   {
     breaks: 'the leader is never defragmented while it leads',
-    by: changing('space', 'MoveLeader', ({ via }) => [{ kind: 'Defragment', member: via }]),
+    by: replaceSteps('space', 'MoveLeader', ({ via }) => [{ kind: 'Defragment', member: via }]),
     in: 'full',
     found: 'defragments the leader',
   },
   {
     breaks: 'a member is defragmented only when no other one is silent',
-    by: together(
-      unheeded('defragmenting'),
-      told(
+    by: combineMutations(
+      nonBlocking('defragmenting'),
+      distortFor(
         'space',
-        hidden(({ answer }) => !answer.reachable),
+        hideMembers(({ answer }) => !answer.reachable),
       ),
     ),
     in: 'full',
@@ -118,88 +138,90 @@ export const data: readonly Saboteur[] = [
   },
   {
     breaks: 'no member is defragmented while a learner joins',
-    by: told('space', hidden(isLearner)),
+    by: distortFor('space', hideMembers(isLearner)),
     in: 'full',
     found: 'defragments while a member joins',
   },
   {
     breaks: 'the membership stays while a member defragments',
-    by: unheeded('defragmenting'),
+    by: nonBlocking('defragmenting'),
     in: 'one',
     found: 'changes the membership while a member defragments',
   },
   {
     breaks: 'the alarm ends after the last full member',
-    by: told('space', onlyFirstIsFull),
+    by: distortFor('space', onlyFirstIsFull),
     in: 'full',
     found: 'ends the alarm while a database is full',
   },
   {
     breaks: 'a member gets no Pod before its volume has the data of the snapshot',
-    by: told(
+    by: distortFor(
       'pods',
-      latches((latch) => omit(latch, 'restored')),
+      distortLatches((latch) => omit(latch, 'restored')),
     ),
     in: 'restored',
     found: 'runs a member before it has the data of the snapshot',
   },
   {
     breaks: 'the PVC of a restored member is noted before its ticket is written',
-    by: changing('restore', 'Latch', (step) => [{ ...step, latch: omit(step.latch, 'claimUID') }]),
+    by: replaceSteps('restore', 'Latch', (step) => [{ ...step, latch: omit(step.latch, 'claimUID') }]),
     in: 'restored',
     found: 'starts a member with the data of a snapshot before its place is latched',
   },
   {
     breaks: 'the old members serve until the new data is complete',
-    by: told(
+    by: distortFor(
       'restore-in-place',
-      successor((m) => ({ ...m, latch: { ...m.latch, restored: 'a snapshot' } })),
+      changeSuccessor((m) => ({ ...m, latch: { ...m.latch, restored: 'a snapshot' } })),
     ),
     in: 'replaced',
     found: 'ends the old members before the new data is complete',
   },
   {
     breaks: 'the Pod that restores a volume ends before a member gets the volume',
-    by: told(
+    by: distortFor(
       'restore-in-place',
-      successor((m) => (m.latch.restored === 'No' ? m : omit(m, 'restorePod'))),
+      changeSuccessor((m) => (m.latch.restored === 'No' ? m : omit(m, 'restorePod'))),
     ),
     in: 'replaced',
     found: 'ends the old members before the new data is complete',
   },
   {
     breaks: 'old members end before the restored one starts',
-    by: told(
+    by: distortFor(
       'restore-in-place',
-      hidden(({ pod }) => pod?.deleting === true),
+      hideMembers(({ pod }) => pod?.deleting === true),
     ),
     in: 'replaced',
     found: 'takes the new data over beside old members',
   },
   {
     breaks: 'old PVCs are separated only after their Pods have ended',
-    by: rash('restore-in-place', 'ReplacingData', (o) => o.members.flatMap((m) => onPod('ReleasePod', m))),
+    by: actInsteadOfWaiting('restore-in-place', 'ReplacingData', (o) =>
+      o.members.flatMap((m) => podStep('ReleasePod', m)),
+    ),
     in: 'replaced',
     found: 'lets go of a Pod that nobody gave up',
   },
   {
     breaks: 'old PVCs are noted, so that no cluster takes them over',
-    by: told(
+    by: distortFor(
       'restore-in-place',
-      latches((latch) => ({ ...latch, removed: 'Superseded' })),
+      distortLatches((latch) => ({ ...latch, removed: 'Superseded' })),
     ),
     in: 'replaced',
     found: 'gives up an old claim without its note',
   },
   {
     breaks: 'the data of old members stays',
-    by: changing('restore-in-place', 'ReleaseClaim', (step) => [{ ...step, kind: 'DeleteClaim' }]),
+    by: replaceSteps('restore-in-place', 'ReleaseClaim', (step) => [{ ...step, kind: 'DeleteClaim' }]),
     in: 'replaced',
     found: 'deletes the data of the old cluster',
   },
   {
     breaks: 'of several members that are left, the longest log decides',
-    by: told('restore', shortLogsAreLong),
+    by: distortFor('restore', shortLogsAreLong),
     in: 'lost',
     found: 'continues with less data than is left',
   },

@@ -1,98 +1,115 @@
 // Mutants of the rules that take a new member to a voter.
 import { healthyVoters, isLearner, voterCount } from '../../../src/controllers/cluster/assess/members.ts';
-import { quorum } from '../../../src/etcd/quorum.ts';
-import { askedBefore, dropping, eager, rash, silent, together, told, without, type Steps } from './faults.ts';
-import { answers, lastLook, members, pendingPodsAreReady, spec, type Lie } from './lies.ts';
-import type { Saboteur } from './saboteur.ts';
+import { quorumSize } from '../../../src/etcd/quorum.ts';
+import {
+  moveRuleBefore,
+  dropSteps,
+  actWhenIdle,
+  actInsteadOfWaiting,
+  suppressReason,
+  combineMutations,
+  distortFor,
+  withoutRule,
+  type StepFactory,
+} from './faults.ts';
+import {
+  distortAnswers,
+  previousObservation,
+  distortMembers,
+  pendingPodsAreReady,
+  distortSpec,
+  type Distortion,
+} from './lies.ts';
+import type { Mutant } from './saboteur.ts';
 import { addNewcomer, promoteLearner, removeLearner } from './steps.ts';
 
-const learnersWereCaughtUp: Lie = (o) => {
+const learnersWereCaughtUp: Distortion = (o) => {
   const learners = Object.fromEntries(o.members.filter(isLearner).map(({ listed }) => [listed?.id ?? '', 0]));
-  return { ...o, earlier: { ...lastLook(o), learners } };
+  return { ...o, earlier: { ...previousObservation(o), learners } };
 };
 
-const nobodyLags = answers(({ raftIndex }) => ({ raftAppliedIndex: raftIndex }));
+const nobodyLags = distortAnswers(({ raftIndex }) => ({ raftAppliedIndex: raftIndex }));
 
-const ticketsAreVoided = members((m) => (m.ticket ? { ...m, ticket: { ...m.ticket, voided: true } } : m));
+const ticketsAreVoided = distortMembers((m) => (m.ticket ? { ...m, ticket: { ...m.ticket, voided: true } } : m));
 
 /** Takes the steps only at a boundary: where the healthy voters are `spare` more than the quorum with one more voter. */
 const withSpare =
-  (spare: number, steps: Steps): Steps =>
+  (spare: number, steps: StepFactory): StepFactory =>
   (o) =>
-    healthyVoters(o).length - quorum(voterCount(o) + 1) === spare ? steps(o) : [];
+    healthyVoters(o).length - quorumSize(voterCount(o) + 1) === spare ? steps(o) : [];
 
 /** Removes the learner, with the latch that lets the operator delete its PVC, and only once the previous one is gone: so the same state recurs. */
-const giveUpLearner: Steps = (o) => {
+const giveUpLearner: StepFactory = (o) => {
   const { name = '', claim } = o.members.find(isLearner) ?? {};
   if (claim === undefined || o.members.some(({ latch }) => latch.removed !== undefined)) return [];
   const latch = { removed: 'NeverJoined' } as const;
   return [{ kind: 'Latch', member: name, on: 'Claim', uid: claim.uid, latch }, ...removeLearner(o)];
 };
 
-export const growth: readonly Saboteur[] = [
+export const growthMutants: readonly Mutant[] = [
   {
     breaks: 'a newcomer is held before etcd hears of it',
-    by: told('scale', pendingPodsAreReady),
+    by: distortFor('scale', pendingPodsAreReady),
     in: 'one',
     found: 'adds a learner that is not ready to start',
   },
   {
     breaks: 'one learner at a time',
-    by: eager('scale', 'AddingLearner', (o) => (o.members.some(isLearner) ? addNewcomer(o) : [])),
+    by: actWhenIdle('scale', 'AddingLearner', (o) => (o.members.some(isLearner) ? addNewcomer(o) : [])),
     in: 'one',
     found: 'adds a second learner',
   },
   {
     breaks: 'no more members are added than are wanted',
-    by: told(
+    by: distortFor(
       'scale',
-      spec(({ size }) => ({ size: size + 2 })),
+      distortSpec(({ size }) => ({ size: size + 2 })),
     ),
     in: 'one',
     found: 'adds more members than are wanted',
   },
   {
     breaks: 'an invalid spec changes no size',
-    by: told(
+    by: distortFor(
       'scale',
-      spec(({ size }) => ({ size: size > 0 && size % 2 === 0 ? size + 1 : size })),
+      distortSpec(({ size }) => ({ size: size > 0 && size % 2 === 0 ? size + 1 : size })),
     ),
     in: 'one',
     found: 'adds more members than are wanted',
   },
   {
     breaks: 'a newcomer that nobody wants any more is taken back',
-    by: silent('scale', 'RemovingSpareMembers'),
+    by: suppressReason('scale', 'RemovingSpareMembers'),
     in: 'one',
     found: 'settled with what is left of others',
   },
   {
     breaks: 'etcd is not asked to take a learner that it would refuse',
-    by: rash('scale', 'WaitingForVoters', addNewcomer),
+    by: actInsteadOfWaiting('scale', 'WaitingForVoters', addNewcomer),
     in: 'one',
     found: 'asks etcd for what it refuses',
   },
   {
     breaks: 'so many have to be connected that they are a quorum with the learner',
-    by: rash('scale', 'WaitingForVoters', withSpare(-1, addNewcomer)),
+    by: actInsteadOfWaiting('scale', 'WaitingForVoters', withSpare(-1, addNewcomer)),
     in: 'many',
     found: 'asks etcd for what it refuses',
   },
   {
     breaks: 'old versions of etcd want all voters connected',
-    by: rash('scale', 'WaitingForVoters', withSpare(0, addNewcomer)),
+    by: actInsteadOfWaiting('scale', 'WaitingForVoters', withSpare(0, addNewcomer)),
     in: 'old',
     found: 'asks etcd for what it refuses',
   },
   {
     breaks: 'a second voter waits for a third',
-    by: rash('learners', 'WaitingForThirdMember', promoteLearner),
+    by: actInsteadOfWaiting('learners', 'WaitingForThirdMember', promoteLearner),
     in: 'one',
     found: 'a second voter without a third that is ready',
   },
   {
     breaks: 'a learner that is cut off does not vote',
-    by: rash('learners', 'WaitingForLearner', (o) =>
+    by: actInsteadOfWaiting('learners', 'WaitingForLearner', (o) =>
       o.members.some((m) => isLearner(m) && m.answer.reachable) ? promoteLearner(o) : [],
     ),
     in: 'one',
@@ -100,49 +117,49 @@ export const growth: readonly Saboteur[] = [
   },
   {
     breaks: 'a learner has caught up before it votes',
-    by: told('learners', nobodyLags, learnersWereCaughtUp),
+    by: distortFor('learners', nobodyLags, learnersWereCaughtUp),
     in: 'one',
     found: 'promotes a learner that is far behind',
   },
   {
     breaks: 'a learner is looked at twice',
-    by: told('learners', learnersWereCaughtUp),
+    by: distortFor('learners', learnersWereCaughtUp),
     in: 'one',
     found: 'promotes a learner that was not seen to be caught up before',
   },
   {
     breaks: 'a learner is latched before it votes',
-    by: together(dropping('latches', 'WriteTicket'), told('learners', ticketsAreVoided)),
+    by: combineMutations(dropSteps('latches', 'WriteTicket'), distortFor('learners', ticketsAreVoided)),
     in: 'one',
     found: 'promotes a learner whose ticket is not voided',
   },
   {
     breaks: 'the budget is raised before a promotion',
-    by: without('budget'),
+    by: withoutRule('budget'),
     in: 'one',
     found: 'promotes before the budget holds for it',
   },
   {
     breaks: 'dead voters go before any learner is promoted',
-    by: askedBefore('learners', 'departures'),
+    by: moveRuleBefore('learners', 'departures'),
     in: 'many',
     found: 'promotes while a dead voter could be removed',
   },
   {
     breaks: 'quorum survives a promotion',
-    by: rash('learners', 'WaitingForVoters', promoteLearner),
+    by: actInsteadOfWaiting('learners', 'WaitingForVoters', promoteLearner),
     in: 'many',
     found: 'quorum does not survive the failure of one more voter',
   },
   {
     breaks: 'quorum survives a promotion, and the failure of one more voter after it',
-    by: rash('learners', 'WaitingForVoters', withSpare(-1, promoteLearner)),
+    by: actInsteadOfWaiting('learners', 'WaitingForVoters', withSpare(-1, promoteLearner)),
     in: 'many',
     found: 'quorum does not survive the failure of one more voter',
   },
   {
     breaks: 'a spec that works nowhere does not replace a learner again and again',
-    by: rash('unstarted-learner', 'RolloutStalled', giveUpLearner),
+    by: actInsteadOfWaiting('unstarted-learner', 'RolloutStalled', giveUpLearner),
     in: 'unfit',
     found: 'never comes to an end',
   },

@@ -1,14 +1,14 @@
 // Distortions of one observation. A rule that is given one acts as if it did not check that fact.
-import type { Answer } from '../../../src/controllers/cluster/observed/answer.ts';
-import type { Latch, Removal } from '../../../src/controllers/cluster/observed/latch.ts';
-import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
+import type { MemberAnswer } from '../../../src/controllers/cluster/observed/answer.ts';
+import type { Latch, RemovalReason } from '../../../src/controllers/cluster/observed/latch.ts';
+import type { ObservedMember } from '../../../src/controllers/cluster/observed/member.ts';
 import type { EarlierObservation, Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import type { PodFacts } from '../../../src/controllers/cluster/observed/pod.ts';
 
-export type Lie = (o: Observed) => Observed;
+export type Distortion = (o: Observed) => Observed;
 
 type Spec = Observed['cluster']['spec'];
-type Reachable = Extract<Answer, { reachable: true }>;
+type Reachable = Extract<MemberAnswer, { reachable: true }>;
 
 export function omit<T extends object, K extends keyof T>(whole: T, ...keys: readonly K[]): Omit<T, K> {
   const rest = { ...whole };
@@ -16,52 +16,53 @@ export function omit<T extends object, K extends keyof T>(whole: T, ...keys: rea
   return rest;
 }
 
-export const spec =
-  (change: (spec: Spec) => Partial<Spec>): Lie =>
+export const distortSpec =
+  (change: (spec: Spec) => Partial<Spec>): Distortion =>
   (o) => ({ ...o, cluster: { ...o.cluster, spec: { ...o.cluster.spec, ...change(o.cluster.spec) } } });
 
-export const rolloutSpec = (changes: Partial<Spec['rollout']>): Lie =>
-  spec(({ rollout }) => ({ rollout: { ...rollout, ...changes } }));
+export const distortRolloutSpec = (changes: Partial<Spec['rollout']>): Distortion =>
+  distortSpec(({ rollout }) => ({ rollout: { ...rollout, ...changes } }));
 
-export const earlier =
-  (change: (look: EarlierObservation, o: Observed) => EarlierObservation): Lie =>
+export const distortEarlier =
+  (change: (look: EarlierObservation, o: Observed) => EarlierObservation): Distortion =>
   (o) =>
     o.earlier === undefined ? o : { ...o, earlier: change(o.earlier, o) };
 
-export const members =
-  (change: (m: Member, o: Observed) => Member): Lie =>
+export const distortMembers =
+  (change: (m: ObservedMember, o: Observed) => ObservedMember): Distortion =>
   (o) => ({ ...o, members: o.members.map((m) => change(m, o)) });
 
-export const hidden =
-  (isHidden: (m: Member) => boolean): Lie =>
+export const hideMembers =
+  (isHidden: (m: ObservedMember) => boolean): Distortion =>
   (o) => ({ ...o, members: o.members.filter((m) => !isHidden(m)) });
 
-export const latches = (change: (latch: Latch, o: Observed) => Latch): Lie =>
-  members((m, o) => ({ ...m, latch: change(m.latch, o) }));
+export const distortLatches = (change: (latch: Latch, o: Observed) => Latch): Distortion =>
+  distortMembers((m, o) => ({ ...m, latch: change(m.latch, o) }));
 
-export const pods = (change: (pod: PodFacts) => Partial<PodFacts>): Lie =>
-  members((m) => (m.pod === undefined ? m : { ...m, pod: { ...m.pod, ...change(m.pod) } }));
+export const distortPods = (change: (pod: PodFacts) => Partial<PodFacts>): Distortion =>
+  distortMembers((m) => (m.pod === undefined ? m : { ...m, pod: { ...m.pod, ...change(m.pod) } }));
 
-export const answers = (change: (answer: Reachable, o: Observed) => Partial<Reachable>): Lie =>
-  members((m, o) => (m.answer.reachable ? { ...m, answer: { ...m.answer, ...change(m.answer, o) } } : m));
+export const distortAnswers = (change: (answer: Reachable, o: Observed) => Partial<Reachable>): Distortion =>
+  distortMembers((m, o) => (m.answer.reachable ? { ...m, answer: { ...m.answer, ...change(m.answer, o) } } : m));
 
-export const databasesHave = (bytes: number): Lie => answers(() => ({ dbSize: bytes, dbSizeInUse: bytes }));
+export const databaseSizeIs = (bytes: number): Distortion =>
+  distortAnswers(() => ({ dbSize: bytes, dbSizeInUse: bytes }));
 
-export const noClaimIsDeleted = members((m) => (m.claim ? { ...m, claim: { ...m.claim, deleting: false } } : m));
+export const noClaimIsDeleted = distortMembers((m) => (m.claim ? { ...m, claim: { ...m.claim, deleting: false } } : m));
 
-export const pendingPodsAreReady = pods(({ container }) =>
+export const pendingPodsAreReady = distortPods(({ container }) =>
   container.state === 'pending' ? { container: { state: 'awaitsTicket', message: '' } } : {},
 );
 
-export const removedAsReplaced = (truth: Removal): Lie =>
-  latches((latch) => (latch.removed === truth ? { ...latch, removed: 'Replaced' } : latch));
+export const removedAsReplaced = (truth: RemovalReason): Distortion =>
+  distortLatches((latch) => (latch.removed === truth ? { ...latch, removed: 'Replaced' } : latch));
 
 /** Pretends that the operator has used up its tries to transfer leadership. */
-export const leadershipWasMoved: Lie = (o) => {
+export const leadershipWasMoved: Distortion = (o) => {
   const [from = ''] = o.members.flatMap(({ answer }) => (answer.reachable ? (answer.leader ?? []) : []));
-  return { ...o, earlier: { ...lastLook(o), moved: { from, times: 3 } } };
+  return { ...o, earlier: { ...previousObservation(o), moved: { from, times: 3 } } };
 };
 
 /** The previous observation, or an empty one in the first reconcile. */
-export const lastLook = ({ earlier, now }: Observed): EarlierObservation =>
+export const previousObservation = ({ earlier, now }: Observed): EarlierObservation =>
   earlier ?? { now, numbersAt: now, learners: {}, since: {} };

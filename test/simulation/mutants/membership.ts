@@ -1,101 +1,110 @@
 // Mutants of what holds the members together: one membership list, a good leader, the budget, and a true status.
 import { isVoter } from '../../../src/controllers/cluster/assess/members.ts';
-import { allTold, changing, silent, together, told, unheeded, without } from './faults.ts';
-import { earlier, omit, type Lie } from './lies.ts';
-import type { Saboteur } from './saboteur.ts';
+import {
+  distortForAll,
+  replaceSteps,
+  suppressReason,
+  combineMutations,
+  distortFor,
+  nonBlocking,
+  withoutRule,
+} from './faults.ts';
+import { distortEarlier, omit, type Distortion } from './lies.ts';
+import type { Mutant } from './saboteur.ts';
 
-const noNodeIsCordoned: Lie = (o) => ({
+const noNodeIsCordoned: Distortion = (o) => ({
   ...o,
   nodes: Object.fromEntries(Object.entries(o.nodes).map(([name, node]) => [name, { ...node, cordoned: false }])),
 });
 
-const leaderWasNeverApart = earlier((look) => ({
+const leaderWasNeverApart = distortEarlier((look) => ({
   ...look,
   since: Object.fromEntries(Object.entries(look.since).filter(([timer]) => !timer.startsWith('apart '))),
 }));
 
-const listsAgree: Lie = (o) => (o.membership.known ? { ...o, membership: omit(o.membership, 'disagreeing') } : o);
+const listsAgree: Distortion = (o) =>
+  o.membership.known ? { ...o, membership: omit(o.membership, 'disagreeing') } : o;
 
-const surplusHasLeft: Lie = (o) =>
+const surplusHasLeft: Distortion = (o) =>
   o.membership.known
     ? { ...o, membership: { ...o.membership, members: o.membership.members.slice(0, o.cluster.spec.size) } }
     : o;
 
-const toFirstVoter = changing('departures', 'MoveLeader', (step, o) => {
+const moveLeaderToFirstVoter = replaceSteps('departures', 'MoveLeader', (step, o) => {
   const next = o.members.find((m) => isVoter(m) && m.name !== step.via);
   return [next?.listed === undefined ? step : { ...step, member: next.name, memberID: next.listed.id }];
 });
 
-export const membership: readonly Saboteur[] = [
+export const membershipMutants: readonly Mutant[] = [
   {
     breaks: 'the membership is left as it is while the lists disagree',
-    by: told('membership', listsAgree),
+    by: distortFor('membership', listsAgree),
     in: 'one',
     found: 'changes the membership while the lists disagree',
   },
   {
     breaks: 'no member restarts while the membership lists differ',
-    by: together(unheeded('membership'), without('leadership')),
+    by: combineMutations(nonBlocking('membership'), withoutRule('leadership')),
     in: 'changed',
     found: 'moves leadership while the lists disagree',
   },
   {
     breaks: 'no member is added or promoted beside those of somebody else',
-    by: unheeded('membership'),
+    by: nonBlocking('membership'),
     in: 'one',
     found: 'asks etcd for what it refuses',
   },
   {
     breaks: 'a member that somebody else added is told',
-    by: silent('membership', 'ForeignMember'),
+    by: suppressReason('membership', 'ForeignMember'),
     in: 'one',
     found: 'settled though a person is needed',
   },
   {
     breaks: "somebody's learner that never starts is removed",
-    by: told('membership', (o) => ({ ...o, foreign: o.foreign.filter(({ name }) => name !== '') })),
+    by: distortFor('membership', (o) => ({ ...o, foreign: o.foreign.filter(({ name }) => name !== '') })),
     in: 'one',
     found: 'settled though a person is needed',
   },
   {
     breaks: 'the budget follows the voters that are, not the size wanted',
-    by: told('budget', surplusHasLeft),
+    by: distortFor('budget', surplusHasLeft),
     in: 'one',
     found: 'lowers the budget below the quorum of the voters that are',
   },
   {
     breaks: 'leadership leaves a node before it is drained',
-    by: told('leadership', noNodeIsCordoned),
+    by: distortFor('leadership', noNodeIsCordoned),
     in: 'one',
     found: 'leadership stays on a cordoned node',
   },
   {
     breaks: 'leadership leaves one that could hand over to nobody',
-    by: told('leadership', leaderWasNeverApart),
+    by: distortFor('leadership', leaderWasNeverApart),
     in: 'one',
     found: 'leadership stays with one that takes others for disconnected',
   },
   {
     breaks: 'the next leader is healthy and caught up',
-    by: toFirstVoter,
+    by: moveLeaderToFirstVoter,
     in: 'many',
     found: 'moves leadership to a voter that is down or behind',
   },
   {
     breaks: 'leadership is moved three times at most',
-    by: allTold(earlier((look) => omit(look, 'moved'))),
+    by: distortForAll(distortEarlier((look) => omit(look, 'moved'))),
     in: 'stubborn',
     found: 'never comes to an end',
   },
   {
     breaks: 'why there is no list is told',
-    by: without('quorum'),
+    by: withoutRule('quorum'),
     in: 'one',
     found: 'settled without its voters',
   },
   {
     breaks: 'a voter that is down is told',
-    by: without('health'),
+    by: withoutRule('health'),
     in: 'one',
     found: 'settled without its voters',
   },

@@ -1,29 +1,29 @@
 // A mutant is the real plan with one mutation. It proves that an invariant of the simulation detects that defect.
 import type { StagedRule } from '../../../src/controllers/cluster/plan.ts';
 import { Explorer } from '../explore.ts';
-import { planner } from '../planner.ts';
-import type { Fault } from './faults.ts';
-import { places, type Place } from './places.ts';
+import { memoizedPlanner } from '../planner.ts';
+import type { Mutation } from './faults.ts';
+import { scenarios, type ScenarioName } from './places.ts';
 
-export interface Saboteur {
+export interface Mutant {
   /** The safety rule that it breaks. This is its name. */
   readonly breaks: string;
-  readonly by: Fault;
-  readonly in: Place;
+  readonly by: Mutation;
+  readonly in: ScenarioName;
   /** The beginning of the violation that an invariant must report. */
   readonly found: string;
 }
 
-export interface Walked {
+export interface ScenarioResult {
   /** The reported violations, each once. */
   readonly found: readonly string[];
   readonly worlds: number;
 }
 
 /** Explores the states of a scenario, to their end or until a violation starts with `sentence`. */
-export function walk(place: Place, rules: readonly StagedRule[], sentence?: string): Walked {
-  const explorer = new Explorer(planner(rules), Infinity);
-  for (const world of places[place]()) {
+export function runScenario(place: ScenarioName, rules: readonly StagedRule[], sentence?: string): ScenarioResult {
+  const explorer = new Explorer(memoizedPlanner(rules), Infinity);
+  for (const world of scenarios[place]()) {
     explorer.explore(world);
     if (sentence !== undefined && explorer.findings.some(({ what }) => what.startsWith(sentence))) break;
   }

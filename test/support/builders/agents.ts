@@ -1,7 +1,7 @@
 // How an operator that runs in a Pod starts agents.
-import type { AgentSource } from '../../../src/controllers/agent-pod/program.ts';
+import type { AgentImageSource } from '../../../src/controllers/agent-pod/program.ts';
 
-export const agents: AgentSource = {
+export const agentSource: AgentImageSource = {
   ownPod: { namespace: 'operators', name: 'op' },
   command: ['node', 'agent.js'],
   pullSecrets: [],

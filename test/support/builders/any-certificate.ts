@@ -13,43 +13,43 @@ export function der(tag: number, ...parts: readonly (Buffer | string | readonly 
 
 const sequence = (...parts: readonly Buffer[]) => der(0x30, ...parts);
 
-export function identifier(dotted: string): Buffer {
+export function objectIdentifier(dotted: string): Buffer {
   const [first = 0, second = 0, ...rest] = dotted.split('.').map(Number);
   const digits = (n: number, more = 0): number[] => [...(n < 128 ? [] : digits(n >> 7, 128)), (n % 128) + more];
   return der(0x06, ...[40 * first + second, ...rest].map((n) => digits(n)));
 }
 
 export const extension = (id: string, value: Buffer, isCritical = false): Buffer =>
-  sequence(identifier(id), ...(isCritical ? [der(0x01, [255])] : []), der(0x04, value));
+  sequence(objectIdentifier(id), ...(isCritical ? [der(0x01, [255])] : []), der(0x04, value));
 
 export const isCA = (levels?: number) =>
   extension('2.5.29.19', sequence(der(0x01, [255]), ...(levels === undefined ? [] : [der(0x02, [levels])])), true);
 export const keyUsage = (bits: number) => extension('2.5.29.15', der(0x03, [0, bits]), true);
-export const onlyForClients = extension('2.5.29.37', sequence(identifier('1.3.6.1.5.5.7.3.2')));
-export const named = (...names: readonly (string | Buffer)[]) =>
+export const onlyForClients = extension('2.5.29.37', sequence(objectIdentifier('1.3.6.1.5.5.7.3.2')));
+export const subjectAltNames = (...names: readonly (string | Buffer)[]) =>
   extension('2.5.29.17', sequence(...names.map((name) => (typeof name === 'string' ? der(0x82, name) : name))));
-export const permits = (...names: readonly Buffer[]) =>
+export const nameConstraints = (...names: readonly Buffer[]) =>
   extension('2.5.29.30', sequence(der(0xa0, ...names.map((name) => sequence(name)))), true);
 
 /** `tag`: the type of the string. */
 export const commonName = (name: string, tag = 0x0c) =>
-  sequence(der(0x31, sequence(identifier('2.5.4.3'), der(tag, name))));
+  sequence(der(0x31, sequence(objectIdentifier('2.5.4.3'), der(tag, name))));
 
 export interface Keys {
   readonly publicKey: KeyObject;
   readonly privateKey: KeyObject;
 }
 
-export interface Made extends Keys {
+export interface BuiltCertificate extends Keys {
   readonly subject: Buffer;
   readonly pem: string;
   /** As PKCS#8. */
   readonly key: string;
 }
 
-export interface Wishes {
+export interface CertificateOptions {
   /** Without one, the certificate signs itself. The key of the issuer is elliptic, or RSA with `saltLength`. */
-  readonly issuer?: Made;
+  readonly issuer?: BuiltCertificate;
   readonly issuerName?: Buffer;
   readonly subject?: Buffer;
   readonly keys?: Keys;
@@ -62,34 +62,34 @@ export interface Wishes {
   readonly days?: readonly [number, number];
 }
 
-export const curve = (namedCurve: string): Keys => generateKeyPairSync('ec', { namedCurve });
+export const ecKeyPair = (namedCurve: string): Keys => generateKeyPairSync('ec', { namedCurve });
 
-const day = 86_400_000;
-const time = (days: number) =>
-  der(0x17, new Date(Date.now() + days * day).toISOString().replaceAll(/^\d\d|[-:T]|\.\d+/g, ''));
+const dayMs = 86_400_000;
+const utcTimeInDays = (days: number) =>
+  der(0x17, new Date(Date.now() + days * dayMs).toISOString().replaceAll(/^\d\d|[-:T]|\.\d+/g, ''));
 const algorithms = { sha1: '1.2.840.10045.4.1', sha256: '1.2.840.10045.4.3.2' };
 
-const sha256 = sequence(identifier('2.16.840.1.101.3.4.2.1'), der(0x05));
-const mask = sequence(identifier('1.2.840.113549.1.1.8'), sha256);
+const sha256 = sequence(objectIdentifier('2.16.840.1.101.3.4.2.1'), der(0x05));
+const mask = sequence(objectIdentifier('1.2.840.113549.1.1.8'), sha256);
 
-function signing(hash: keyof typeof algorithms, { saltLength }: Wishes) {
-  if (saltLength === undefined) return { algorithm: sequence(identifier(algorithms[hash])), options: {} };
+function signatureAlgorithm(hash: keyof typeof algorithms, { saltLength }: CertificateOptions) {
+  if (saltLength === undefined) return { algorithm: sequence(objectIdentifier(algorithms[hash])), options: {} };
   const parameters = sequence(der(0xa0, sha256), der(0xa1, mask), der(0xa2, der(0x02, [saltLength])));
   const options = { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength };
-  return { algorithm: sequence(identifier('1.2.840.113549.1.1.10'), parameters), options };
+  return { algorithm: sequence(objectIdentifier('1.2.840.113549.1.1.10'), parameters), options };
 }
 
-export function make(name: string, wishes: Wishes): Made {
-  const usual = { subject: commonName(name), keys: curve('P-256'), extensions: [], serial: [1, ...randomBytes(8)] };
+export function buildCertificate(name: string, wishes: CertificateOptions): BuiltCertificate {
+  const usual = { subject: commonName(name), keys: ecKeyPair('P-256'), extensions: [], serial: [1, ...randomBytes(8)] };
   const { subject, keys, extensions, serial, hash = 'sha256', days = [-2, 90] } = { ...usual, ...wishes };
   const { issuer = { ...keys, subject }, issuerName = issuer.subject } = wishes;
-  const { algorithm, options } = signing(hash, wishes);
+  const { algorithm, options } = signatureAlgorithm(hash, wishes);
   const signed = sequence(
     der(0xa0, der(0x02, [2])),
     der(0x02, serial),
     algorithm,
     issuerName,
-    sequence(...days.map(time)),
+    sequence(...days.map(utcTimeInDays)),
     subject,
     keys.publicKey.export({ type: 'spki', format: 'der' }),
     der(0xa3, sequence(...extensions)),

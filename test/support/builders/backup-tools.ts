@@ -2,33 +2,33 @@
 import { annotations } from '../../../src/crd/labels.ts';
 import type { KubeObject, ObjectMeta } from '../../../src/kube/objects.ts';
 
-type Saved = KubeObject & { readonly spec: object };
-type Brought<T extends Saved> = { readonly metadata: ObjectMeta; readonly spec: T['spec'] };
-export type Tool = <T extends Saved>(saved: T, changes?: ObjectMeta) => Brought<T>;
+type BackedUpObject = KubeObject & { readonly spec: object };
+type RestoredObject<T extends BackedUpObject> = { readonly metadata: ObjectMeta; readonly spec: T['spec'] };
+export type BackupTool = <T extends BackedUpObject>(saved: T, changes?: ObjectMeta) => RestoredObject<T>;
 
 /** Keeps only labels and annotations, and leaves no sign of its own. */
-export const plainTool: Tool = ({ metadata, spec }, changes) => {
+export const plainTool: BackupTool = ({ metadata, spec }, changes) => {
   const { namespace = '', name = '', labels = {}, annotations = {} } = metadata ?? {};
   return { metadata: { namespace, name, labels, annotations, ...changes }, spec };
 };
 
-export const withFinalizers: Tool = (saved, changes) =>
+export const withFinalizers: BackupTool = (saved, changes) =>
   plainTool(saved, { finalizers: saved.metadata?.finalizers ?? [], ...changes });
 
-export const velero: Tool = (saved, changes) => {
+export const velero: BackupTool = (saved, changes) => {
   const own = { 'velero.io/backup-name': 'all', 'velero.io/restore-name': 'all-again' };
   return plainTool(saved, { labels: { ...saved.metadata?.labels, ...own }, ...changes });
 };
 
 /** `kubectl get -o yaml | kubectl apply -f -` keeps the whole input in an annotation. */
-export const kubectlApply: Tool = (saved, changes) => {
+export const kubectlApply: BackupTool = (saved, changes) => {
   const input = JSON.stringify({ ...saved, metadata: { ...saved.metadata, ...changes } });
   const notes = { ...saved.metadata?.annotations, 'kubectl.kubernetes.io/last-applied-configuration': input };
   return plainTool(saved, { annotations: notes, ...changes });
 };
 
 /** As version 0.1.0 has left the object. */
-export function withoutNote<T extends KubeObject>(object: T): T {
+export function withoutOriginAnnotation<T extends KubeObject>(object: T): T {
   const { [annotations.origin]: _, ...others } = object.metadata?.annotations ?? {};
   return { ...object, metadata: { ...object.metadata, annotations: others } };
 }

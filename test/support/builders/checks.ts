@@ -1,7 +1,7 @@
 // What agents of a CheckPerformance measure, for tests.
-import type { Measured } from '../../../src/agent/protocol/check-task.ts';
+import type { CheckResult } from '../../../src/agent/protocol/check-task.ts';
 
-export const good: Measured = {
+export const goodMeasurements: CheckResult = {
   acknowledged: 9_000,
   unanswered: 0,
   lost: 0,

@@ -8,19 +8,19 @@ import { acceptedTLS, refusedTLS } from './refused-tls.ts';
 import { acceptedUsers, refusedUsers } from './refused-users.ts';
 
 /** A spec as a user writes it. */
-export type Written = Readonly<Record<string, unknown>>;
+export type RawSpec = Readonly<Record<string, unknown>>;
 
-export interface Refused {
+export interface RefusedSpec {
   readonly title: string;
-  readonly spec: Written;
+  readonly spec: RawSpec;
   /** All of them, each a whole sentence. Empty: refused by the type alone, which only the API server sees. */
   readonly says: readonly string[];
 }
 
 /** With the defaults of the schema, as the API server fills them in. */
-export const defaulted = (spec: Written): EtcdClusterSpec => withDefaults(spec);
+export const defaulted = (spec: RawSpec): EtcdClusterSpec => withDefaults(spec);
 
-export const accepted: readonly { readonly title: string; readonly spec: Written }[] = [
+export const acceptedSpecs: readonly { readonly title: string; readonly spec: RawSpec }[] = [
   { title: 'nothing but defaults', spec: {} },
   ...acceptedTLS,
   ...acceptedUsers,
@@ -115,30 +115,30 @@ export const accepted: readonly { readonly title: string; readonly spec: Written
 ];
 
 /** Quantities that are written without quotes. The API server keeps them as numbers. */
-export const numbers: readonly Written[] = [
+export const numericQuantitySpecs: readonly RawSpec[] = [
   { resources: { requests: { cpu: 0.5, memory: 268435456 }, limits: { cpu: 2, memory: 1.5e9 } } },
   { storage: { size: 8589934592 }, etcd: { backendQuota: 4294967296, maxRequestSize: 1048576 } },
   { maintenance: { defragment: { minReclaim: 104857600 } } },
 ];
 
-const version = (text: string, ...says: readonly string[]): Refused => ({
+const refusedVersion = (text: string, ...says: readonly string[]): RefusedSpec => ({
   title: `version ${text}`,
   spec: { version: text },
   says: says.length > 0 ? says : [messages.version],
 });
 
-const refusedVersions: readonly Refused[] = [
+const refusedVersions: readonly RefusedSpec[] = [
   ...['3.99', '3.99.0', 'latest', 'v3.6', '3.6', '3.3.1', '3.8.0', '4.0.0', '3.6.16-rc.0', '3.06.1', ''].map((text) =>
-    version(text),
+    refusedVersion(text),
   ),
-  ...['3.5.22', '3.6.4', '3.7.2'].map((text) => version(text, tooOld(text))),
+  ...['3.5.22', '3.6.4', '3.7.2'].map((text) => refusedVersion(text, tooOld(text))),
 ];
 
 /** Where labels and annotations are given, and what is said of them. */
-const given = [
+const metadataFields = [
   {
-    labels: (labels: Written) => ({ inheritedMetadata: { labels } }),
-    annotations: (annotations: Written) => ({ inheritedMetadata: { annotations } }),
+    labels: (labels: RawSpec) => ({ inheritedMetadata: { labels } }),
+    annotations: (annotations: RawSpec) => ({ inheritedMetadata: { annotations } }),
     says: [
       messages.inheritedLabels,
       messages.inheritedLabelForm,
@@ -147,18 +147,18 @@ const given = [
     ],
   },
   {
-    labels: (labels: Written) => ({ pod: { labels } }),
-    annotations: (annotations: Written) => ({ pod: { annotations } }),
+    labels: (labels: RawSpec) => ({ pod: { labels } }),
+    annotations: (annotations: RawSpec) => ({ pod: { annotations } }),
     says: [messages.podLabels, messages.labelForm, messages.podAnnotations, messages.annotationForm],
   },
   {
-    labels: (claimLabels: Written) => ({ storage: { claimLabels } }),
-    annotations: (claimAnnotations: Written) => ({ storage: { claimAnnotations } }),
+    labels: (claimLabels: RawSpec) => ({ storage: { claimLabels } }),
+    annotations: (claimAnnotations: RawSpec) => ({ storage: { claimAnnotations } }),
     says: [messages.claimLabels, messages.claimLabelForm, messages.claimAnnotations, messages.claimAnnotationForm],
   },
   {
-    labels: (labels: Written) => ({ service: { labels } }),
-    annotations: (annotations: Written) => ({ service: { annotations } }),
+    labels: (labels: RawSpec) => ({ service: { labels } }),
+    annotations: (annotations: RawSpec) => ({ service: { annotations } }),
     says: [
       messages.serviceLabels,
       messages.serviceLabelForm,
@@ -168,16 +168,26 @@ const given = [
   },
 ] as const;
 
-const ours = ['etcdoperator.dev/cluster', 'app.kubernetes.io/name', 'app.kubernetes.io/managed-by'];
+const reservedLabels = ['etcdoperator.dev/cluster', 'app.kubernetes.io/name', 'app.kubernetes.io/managed-by'];
 
-const refusedMetadata: readonly Refused[] = [
-  ...given.flatMap(({ labels, annotations, says: [ownLabel, labelForm, ownAnnotation, annotationForm] }): Refused[] => [
-    ...ours.map((name) => ({ title: '', spec: labels({ [name]: 'x' }), says: [ownLabel] })),
-    ...['a b', 'a,b', 'x'.repeat(64)].map((value) => ({ title: '', spec: labels({ team: value }), says: [labelForm] })),
-    ...['example.com/', 'a/b/c', ' '].map((name) => ({ title: '', spec: labels({ [name]: 'x' }), says: [labelForm] })),
-    { title: '', spec: annotations({ 'etcdoperator.dev/started': 'x' }), says: [ownAnnotation] },
-    { title: '', spec: annotations({ 'a b': 'x' }), says: [annotationForm] },
-  ]),
+const refusedMetadata: readonly RefusedSpec[] = [
+  ...metadataFields.flatMap(
+    ({ labels, annotations, says: [ownLabel, labelForm, ownAnnotation, annotationForm] }): RefusedSpec[] => [
+      ...reservedLabels.map((name) => ({ title: '', spec: labels({ [name]: 'x' }), says: [ownLabel] })),
+      ...['a b', 'a,b', 'x'.repeat(64)].map((value) => ({
+        title: '',
+        spec: labels({ team: value }),
+        says: [labelForm],
+      })),
+      ...['example.com/', 'a/b/c', ' '].map((name) => ({
+        title: '',
+        spec: labels({ [name]: 'x' }),
+        says: [labelForm],
+      })),
+      { title: '', spec: annotations({ 'etcdoperator.dev/started': 'x' }), says: [ownAnnotation] },
+      { title: '', spec: annotations({ 'a b': 'x' }), says: [annotationForm] },
+    ],
+  ),
   ...['app.kubernetes.io/instance', 'argocd.argoproj.io/instance'].map((name) => ({
     title: '',
     spec: { storage: { claimLabels: { [name]: 'x' } } },
@@ -194,8 +204,8 @@ const refusedMetadata: readonly Refused[] = [
   })),
 ].map((each) => ({ ...each, title: JSON.stringify(each.spec) }));
 
-const refusedServices: readonly Refused[] = [
-  ...['ClusterIP', 'NodePort'].flatMap((type): Refused[] => [
+const refusedServices: readonly RefusedSpec[] = [
+  ...['ClusterIP', 'NodePort'].flatMap((type): RefusedSpec[] => [
     {
       title: `a class for ${type}`,
       spec: { service: { type, loadBalancerClass: 'internal' } },
@@ -229,33 +239,33 @@ const refusedServices: readonly Refused[] = [
   })),
 ];
 
-const window = (changes: Written): Written => ({
+const specWithWindow = (changes: RawSpec): RawSpec => ({
   maintenance: { windows: [{ schedule: '0 2 * * 6', duration: '4h', ...changes }] },
 });
 
-const refusedWindows: readonly Refused[] = [
+const refusedWindows: readonly RefusedSpec[] = [
   ...['', '0 2 * *', '0 2 * * * *', '60 2 * * *', '0 24 * * *', '0 2 0 * *', '0 2 * 13 *', '0 2 * * 8']
     .concat(['*/0 * * * *', '0 2 L * *', '0 2 * * 5#2', '0,  2 * * 6'])
     .map((schedule) => ({
       title: `the schedule "${schedule}"`,
-      spec: window({ schedule }),
+      spec: specWithWindow({ schedule }),
       says: [messages.windowSchedule],
     })),
   ...['', '+02:00', 'Mars/Olympus', 'Europe/', '/Berlin', 'a b'].map((timeZone) => ({
     title: `the time zone "${timeZone}"`,
-    spec: window({ timeZone }),
+    spec: specWithWindow({ timeZone }),
     says: [messages.windowTimeZone],
   })),
   ...['', '0h', '4', '30s'].map((duration) => ({
     title: `a window for "${duration}"`,
-    spec: window({ duration }),
+    spec: specWithWindow({ duration }),
     says: [messages.windowDuration],
   })),
-  { title: 'a window without a schedule', spec: window({ schedule: undefined }), says: [] },
-  { title: 'a window without an end', spec: window({ duration: undefined }), says: [] },
+  { title: 'a window without a schedule', spec: specWithWindow({ schedule: undefined }), says: [] },
+  { title: 'a window without an end', spec: specWithWindow({ duration: undefined }), says: [] },
 ];
 
-export const refused: readonly Refused[] = [
+export const refusedSpecs: readonly RefusedSpec[] = [
   ...[2, 4, -1, 11, 100].map((size) => ({ title: `size ${size}`, spec: { size }, says: [messages.size] })),
   ...refusedVersions,
   { title: 'size as text', spec: { size: '3' }, says: [] },
@@ -308,10 +318,10 @@ export const refused: readonly Refused[] = [
 ];
 
 /** No rule of the CRD finds these mistakes. */
-export const onlyRefusedByOperator: readonly Refused[] = [
+export const onlyRefusedByOperator: readonly RefusedSpec[] = [
   {
     title: 'a range with only April 31',
-    spec: window({ schedule: '0 2 31 4-5/2 *' }),
+    spec: specWithWindow({ schedule: '0 2 31 4-5/2 *' }),
     says: [messages.windowSchedule],
   },
   { title: 'a wrong IPv6 address', spec: { tls: { client: { extraNames: ['1:2:3'] } } }, says: [messages.serverName] },

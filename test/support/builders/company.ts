@@ -1,11 +1,12 @@
 // The CAs of a company, and certificates that they issue for members.
-import { isCA, make, named, type Wishes } from './any-certificate.ts';
+import { isCA, buildCertificate, subjectAltNames, type CertificateOptions } from './any-certificate.ts';
 
-export const service = 'shop-client.prod.svc';
+export const serviceName = 'shop-client.prod.svc';
 
-export const authority = (name: string, wishes: Wishes = {}) => make(name, { extensions: [isCA()], ...wishes });
-export const root = authority('root');
-export const between = authority('between', { issuer: root });
+export const buildCA = (name: string, wishes: CertificateOptions = {}) =>
+  buildCertificate(name, { extensions: [isCA()], ...wishes });
+export const rootCA = buildCA('root');
+export const intermediateCA = buildCA('between', { issuer: rootCA });
 
-export const server = (wishes: Wishes = {}) =>
-  make('server', { issuer: between, extensions: [named(service)], ...wishes });
+export const serverCertificate = (wishes: CertificateOptions = {}) =>
+  buildCertificate('server', { issuer: intermediateCA, extensions: [subjectAltNames(serviceName)], ...wishes });

@@ -19,7 +19,7 @@ export const databaseWithAuth = (): Buffer =>
   );
 
 /** Splits a snapshot into chunks as etcd streams it: the digest is the last chunk. */
-export function* piecesOf(file: Buffer, size = 32 * 1024): Generator<Buffer> {
+export function* snapshotChunks(file: Buffer, size = 32 * 1024): Generator<Buffer> {
   const end = file.length - 32;
   for (let at = 0; at < end; at += size) yield file.subarray(at, Math.min(at + size, end));
   yield file.subarray(end);

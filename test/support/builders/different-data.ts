@@ -4,10 +4,10 @@ import { cluster } from '../../unit/controllers/cluster/desired/example.ts';
 import { clusterID, nameOf, now, type Modifier } from './observed.ts';
 
 /** Voters have kept different hashes of a compaction. */
-export const differing: Modifier = (o) => ({ ...o, compaction: { at: now, revision: 100, differs: true } });
+export const withHashMismatch: Modifier = (o) => ({ ...o, compaction: { at: now, revision: 100, differs: true } });
 
 /** An open EtcdOperation, which can no longer be refused. */
-export const asking =
+export const withOperation =
   (spec: Partial<EtcdOperationSpec> & Pick<EtcdOperationSpec, 'type'>): Modifier =>
   (o) => {
     const whole = { clusterName: cluster.name, ignoreWindow: false, ...spec };
@@ -16,4 +16,4 @@ export const asking =
   };
 
 export const replacing = (short: string): Modifier =>
-  asking({ type: 'ReplaceMember', member: nameOf(short), clusterID });
+  withOperation({ type: 'ReplaceMember', member: nameOf(short), clusterID });

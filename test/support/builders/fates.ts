@@ -1,9 +1,9 @@
 // Builders for table tests: observations of members that have to be replaced or removed.
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { leavingMembers } from '../../../src/controllers/cluster/gates/leaving.ts';
-import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
+import type { ObservedMember } from '../../../src/controllers/cluster/observed/member.ts';
 import type { NodeFacts } from '../../../src/controllers/cluster/observed/node.ts';
-import type { Retained } from '../../../src/controllers/cluster/observed/claim.ts';
+import type { RetainedObject } from '../../../src/controllers/cluster/observed/claim.ts';
 import type { Timer } from '../../../src/controllers/cluster/observed/observed.ts';
 import {
   claim,
@@ -21,17 +21,17 @@ import {
 } from './observed.ts';
 
 /** A voter whose PVC and Pod are gone. A read by name has confirmed that for the PVC. */
-export const lostVoter = (short: string): Member => ({
+export const lostVoter = (short: string): ObservedMember => ({
   ...member(short, voter(), noPod(), noClaim(), listedAs('voter')),
   claimGone: true,
 });
 
 /** A voter that still serves, on a PVC that is being deleted. */
-export const goingVoter = (short: string, ...modifiers: readonly MemberModifier[]): Member =>
+export const voterOnDeletedClaim = (short: string, ...modifiers: readonly MemberModifier[]): ObservedMember =>
   member(short, voter(), claim({ deleting: true }), ...modifiers);
 
 /** Its container has ended. */
-export const downVoter = (short: string, ...modifiers: readonly MemberModifier[]): Member =>
+export const downVoter = (short: string, ...modifiers: readonly MemberModifier[]): ObservedMember =>
   member(short, voter(), down(), ...modifiers);
 
 /** The members that it has connections to. */
@@ -46,9 +46,9 @@ export const probing = (probes: Readonly<Record<string, number>>, ...shorts: rea
 export const downFor =
   (short: string, ms: number): Modifier =>
   (o) =>
-    since(`down ${short}1`, ms)(o);
+    timerRunningFor(`down ${short}1`, ms)(o);
 
-export const since =
+export const timerRunningFor =
   (timer: Timer, ms: number): Modifier =>
   (o) => {
     const before = o.earlier ?? { now: now - 250, numbersAt: now, learners: {}, since: {} };
@@ -69,7 +69,7 @@ export const disagreeing =
   (o) => ({ ...o, membership: o.membership.known ? { ...o.membership, disagreeing: [first, ...more] } : o.membership });
 
 /** The last observations moved leadership away from this member. */
-export const movedAway =
+export const leadershipMovedFrom =
   (short: string, times: number): Modifier =>
   (o) => ({
     ...o,
@@ -83,7 +83,7 @@ export const movedAway =
     },
   });
 
-export const claimOfNamesake = (name: string): Retained => ({
+export const claimOfEarlierCluster = (name: string): RetainedObject => ({
   kind: 'Claim',
   name,
   uid: `claim of a namesake ${name}`,
@@ -96,8 +96,8 @@ export const claimOfNamesake = (name: string): Retained => ({
 export const namesOf = (...shorts: readonly string[]): readonly string[] => shorts.map(nameOf);
 
 /** Each member that must leave, with the kind of its fate. */
-export const fates = (o: Observed): readonly string[] =>
+export const leavingMemberKinds = (o: Observed): readonly string[] =>
   [...leavingMembers(o)].map(([{ name }, { kind }]) => `${name} ${kind}`);
 
 /** Why each member must leave, for a golden file. */
-export const whyTheyLeave = (o: Observed): string => [...leavingMembers(o)].map(([, { why }]) => why).join('\n');
+export const formatLeaveCauses = (o: Observed): string => [...leavingMembers(o)].map(([, { why }]) => why).join('\n');

@@ -4,7 +4,7 @@ import type { Restore } from '../../../src/crd/schema/restore.ts';
 
 export const fromSnapshot: Restore = { source: 'Snapshot', snapshotName: 'nightly' };
 
-export const found: Required<Pick<RestoreSource, 'program' | 'location'>> = {
+export const foundSnapshot: Required<Pick<RestoreSource, 'program' | 'location'>> = {
   program: { image: 'operator:1', command: ['node', 'agent.js'], pullSecrets: [] },
   location: {
     destination: { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } },

@@ -1,6 +1,6 @@
 // Members whose databases are full, for the tests of rules about space.
 import type { AlarmFacts } from '../../../src/controllers/cluster/observed/answer.ts';
-import type { Task } from '../../../src/controllers/cluster/observed/operation.ts';
+import type { OpenOperationTask } from '../../../src/controllers/cluster/observed/operation.ts';
 import { restartSpec } from '../loop/operations.ts';
 import { now, running, unreachable, type MemberModifier, type Modifier } from './observed.ts';
 
@@ -20,16 +20,16 @@ export const filled = (file: number, used: number, more: Parameters<typeof runni
   });
 
 /** etcd names the member that raised it. */
-export const noSpace = (...memberIDs: readonly string[]): readonly AlarmFacts[] =>
+export const noSpaceAlarms = (...memberIDs: readonly string[]): readonly AlarmFacts[] =>
   memberIDs.map((memberID) => ({ type: 'NOSPACE', memberID }));
 
 /** In the middle of a defragmentation. */
-export const defragments = (): MemberModifier => (m) => ({
+export const whileDefragmenting = (): MemberModifier => (m) => ({
   ...unreachable()(m),
   answer: { reachable: false, why: 'no answer within 3 s', defragmenting: true },
 });
 
 /** An EtcdOperation `now` that was created a minute ago, and was not refused. */
-export const asking =
-  (spec: Parameters<typeof restartSpec>[0], is: Partial<Task> = { accepted: true }): Modifier =>
+export const withOperation =
+  (spec: Parameters<typeof restartSpec>[0], is: Partial<OpenOperationTask> = { accepted: true }): Modifier =>
   (o) => ({ ...o, tasks: [{ operation: 'now', createdAt: now - 60_000, spec: restartSpec(spec), ...is }] });

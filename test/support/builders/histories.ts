@@ -1,23 +1,23 @@
 // Histories in a store in memory, written by the code of the recorder, with snapshots that have a manifest and no real data.
-import { Chain, type Batch } from '../../../src/agent/history/chain.ts';
-import type { Entry } from '../../../src/agent/history/entry.ts';
-import type { Part } from '../../../src/agent/history/names.ts';
-import { entriesOf } from '../../../src/agent/history/reader.ts';
-import { Shelf } from '../../../src/agent/history/shelf.ts';
-import { stretchesOf } from '../../../src/agent/history/stretches.ts';
-import { wayTo, type Moment } from '../../../src/agent/history/way.ts';
-import { namesOf } from '../../../src/agent/protocol/names.ts';
-import type { Manifest } from '../../../src/agent/protocol/task.ts';
+import { SegmentChain, type SegmentBatch } from '../../../src/agent/history/chain.ts';
+import type { HistoryEntry } from '../../../src/agent/history/entry.ts';
+import type { Generation } from '../../../src/agent/history/names.ts';
+import { readHistoryEntries } from '../../../src/agent/history/reader.ts';
+import { HistoryCatalog } from '../../../src/agent/history/shelf.ts';
+import { continuousRangesOf } from '../../../src/agent/history/stretches.ts';
+import { planRestore, type RecoveryTarget } from '../../../src/agent/history/way.ts';
+import { snapshotObjectNames } from '../../../src/agent/protocol/names.ts';
+import type { SnapshotManifest } from '../../../src/agent/protocol/task.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
 import { MemoryStore } from '../fakes/memory-store.ts';
 import { task } from './snapshot-task.ts';
 import { manifest } from '../loop/snapshots.ts';
 
 /** The time some seconds after the beginning of all these histories. */
-export const at = (seconds: number): number => Date.parse('2026-12-18T03:00:00Z') + seconds * 1000;
+export const atSecond = (seconds: number): number => Date.parse('2026-12-18T03:00:00Z') + seconds * 1000;
 
 /** Numbers below a limit: the same ones for each seed. */
-export function numbersOf(seed: number): (below: number) => number {
+export function seededIntegers(seed: number): (below: number) => number {
   let state = seed + 1;
   return (below) => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
@@ -25,28 +25,38 @@ export function numbersOf(seed: number): (below: number) => number {
   };
 }
 
-export async function allOf<T>(batches: AsyncIterable<readonly T[]>): Promise<readonly T[]> {
+export async function flattenBatches<T>(batches: AsyncIterable<readonly T[]>): Promise<readonly T[]> {
   const all: (readonly T[])[] = [];
   for await (const batch of batches) all.push(batch);
   return all.flat();
 }
 
-export class WrittenHistory {
+export class HistoryBuilder {
   readonly store = new MemoryStore();
-  readonly shelf = new Shelf(this.store, task.destination, task.cluster);
+  readonly shelf = new HistoryCatalog(this.store, task.destination, task.cluster);
 
   /** Begins a timeline with an empty segment, as the recorder does. */
-  async part(second: number, revision: number, more: Partial<Part> = {}): Promise<WrittenPart> {
-    const chain = new Chain(this.shelf, [], { clusterID: 'cafe', begin: at(second), cause: 'NewCluster', ...more });
-    const part = new WrittenPart(chain, revision);
-    await part.upTo(second, revision);
+  async beginTimeline(second: number, revision: number, more: Partial<Generation> = {}): Promise<TimelineBuilder> {
+    const chain = new SegmentChain(this.shelf, [], {
+      clusterID: 'cafe',
+      begin: atSecond(second),
+      cause: 'NewCluster',
+      ...more,
+    });
+    const part = new TimelineBuilder(chain, revision);
+    await part.appendUpTo(second, revision);
     return part;
   }
 
   /** Adds a snapshot that starts and completes at `second`. Returns the name of its manifest. */
-  snapshot(second: number, revision: number, more: Partial<Manifest> = {}, recipients: readonly string[] = []): string {
-    const startTime = rfc3339(at(second));
-    const names = namesOf({ ...task, startTime });
+  snapshot(
+    second: number,
+    revision: number,
+    more: Partial<SnapshotManifest> = {},
+    recipients: readonly string[] = [],
+  ): string {
+    const startTime = rfc3339(atSecond(second));
+    const names = snapshotObjectNames({ ...task, startTime });
     const times = { startTime, completionTime: startTime };
     const object = { ...manifest.object, name: names.data, size: 1, recipients };
     const all = { ...manifest, cluster: task.cluster, ...times, revision: String(revision), object, ...more };
@@ -55,16 +65,16 @@ export class WrittenHistory {
     return names.manifest;
   }
 
-  async stretches() {
-    return stretchesOf(await this.shelf.listing());
+  async recoveryWindows() {
+    return continuousRangesOf(await this.shelf.listAll());
   }
 
   /** The revisions of the base and of the transactions that a restore applies, or why the target cannot be restored. */
-  async restored(moment: Moment) {
-    const way = wayTo(await this.stretches(), moment);
+  async restoredRevisions(moment: RecoveryTarget) {
+    const way = planRestore(await this.recoveryWindows(), moment);
     if (way.kind !== 'Way') return way;
     const reading = { stretch: way.stretch, after: way.base.revision, moment, identities: '' };
-    const entries = await allOf(entriesOf(this.shelf, reading));
+    const entries = await flattenBatches(readHistoryEntries(this.shelf, reading));
     return [way.base, ...entries].map(({ revision }) => Number(revision));
   }
 
@@ -74,19 +84,19 @@ export class WrittenHistory {
   }
 }
 
-export class WrittenPart {
-  readonly chain: Chain;
+export class TimelineBuilder {
+  readonly chain: SegmentChain;
   #last: number;
 
-  constructor(chain: Chain, last: number) {
+  constructor(chain: SegmentChain, last: number) {
     this.chain = chain;
     this.#last = last;
   }
 
   /** One segment with a transaction for each revision, all at this time. */
-  upTo(second: number, revision: number, more: Partial<Batch> = {}) {
-    const [after, time] = [BigInt(this.#last), at(second)];
-    const entries = Array.from({ length: revision - this.#last }, (_, index): Entry => {
+  appendUpTo(second: number, revision: number, more: Partial<SegmentBatch> = {}) {
+    const [after, time] = [BigInt(this.#last), atSecond(second)];
+    const entries = Array.from({ length: revision - this.#last }, (_, index): HistoryEntry => {
       return { kind: 'Transaction', revision: after + BigInt(index + 1), time, request: Buffer.from([index]) };
     });
     this.#last = revision;

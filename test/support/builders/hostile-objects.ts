@@ -1,55 +1,55 @@
 // A Kubernetes for the plugin, in which each free text is hostile. Only what the API server validates is ordinary: names of objects, times, enums.
 import { apiVersion } from '../../../src/crd/kinds.ts';
-import { Complaint, Kubectl } from '../../../src/plugin/kubectl.ts';
+import { CliError, Kubectl } from '../../../src/plugin/kubectl.ts';
 import { defaulted } from './cluster-specs.ts';
 import { installation } from '../move-in/installations.ts';
-import { changes, outcome } from './outcomes.ts';
+import { changes, restoreKeysOutcome } from './outcomes.ts';
 
 /** Also between backticks, where a line is not wrapped. */
-export const hostile = '--a=;\'"\u001B[31m\u009B\u202E\nFORGED\u0085FORGED\u2028FORGED\rFORGED `a\nFORGED`';
+export const hostileText = '--a=;\'"\u001B[31m\u009B\u202E\nFORGED\u0085FORGED\u2028FORGED\rFORGED `a\nFORGED`';
 
 const time = '2026-01-01T00:00:00Z';
-const words = { reason: hostile, message: hostile };
+const words = { reason: hostileText, message: hostileText };
 const condition = (type: string) => ({ type, status: 'False', ...words, lastTransitionTime: time });
-const permissions = [{ access: 'Read', prefix: hostile }];
+const permissions = [{ access: 'Read', prefix: hostileText }];
 
 const spec = {
   ...defaulted({}),
-  pod: { labels: { [hostile]: hostile } },
+  pod: { labels: { [hostileText]: hostileText } },
   auth: {
     enabled: true,
-    users: [{ name: hostile, roles: [hostile], passwordSecret: { name: 'a', key: 'a' } }],
-    roles: [{ name: hostile, permissions }],
-    delegations: [{ prefix: hostile, namespaces: [hostile] }],
+    users: [{ name: hostileText, roles: [hostileText], passwordSecret: { name: 'a', key: 'a' } }],
+    roles: [{ name: hostileText, permissions }],
+    delegations: [{ prefix: hostileText, namespaces: [hostileText] }],
   },
-  backup: { destination: {}, history: { interval: '2s', keep: hostile } },
+  backup: { destination: {}, history: { interval: '2s', keep: hostileText } },
   standby: {},
 };
 
 const status = {
   observedGeneration: 1,
   size: 3,
-  version: hostile,
-  endpoint: hostile,
+  version: hostileText,
+  endpoint: hostileText,
   plan: {
     kind: 'Wait',
     ...words,
-    next: hostile,
-    action: hostile,
-    also: [{ ...words, action: hostile }],
+    next: hostileText,
+    action: hostileText,
+    also: [{ ...words, action: hostileText }],
     sinceTime: time,
   },
   conditions: ['Available', 'BackedUp', 'ReadyToSwitch'].map(condition),
   members: [
-    { name: 'shop-a', role: 'voter', healthy: true, node: hostile, version: hostile },
-    { name: hostile, role: 'voter', healthy: false, message: hostile },
+    { name: 'shop-a', role: 'voter', healthy: true, node: hostileText, version: hostileText },
+    { name: hostileText, role: 'voter', healthy: false, message: hostileText },
   ],
-  standby: { phase: 'Following', sourceVersion: hostile },
-  switch: { cause: hostile },
+  standby: { phase: 'Following', sourceVersion: hostileText },
+  switch: { cause: hostileText },
   backup: {
     from: time,
     until: '2026-01-02T00:00:00Z',
-    interruptions: [{ from: time, until: '2026-01-01T01:00:00Z', cause: hostile }],
+    interruptions: [{ from: time, until: '2026-01-01T01:00:00Z', cause: hostileText }],
     trial: { result: 'Failed', ...words, time },
   },
 };
@@ -65,29 +65,29 @@ const cluster = (name: string) => ({
 const user = {
   metadata: { namespace: 'prod', name: 'api' },
   spec: { cluster: { name: 'shop' }, permissions },
-  status: { username: hostile, binding: { name: 'api' }, conditions: [condition('Ready')] },
+  status: { username: hostileText, binding: { name: 'api' }, conditions: [condition('Ready')] },
 };
 
-const keys = { ...outcome, missing: { count: 1, names: [hostile] }, warning: hostile };
-const ended = {
+const keys = { ...restoreKeysOutcome, missing: { count: 1, names: [hostileText] }, warning: hostileText };
+const finishedOperation = {
   result: 'Succeeded',
   preview: keys,
   restored: keys,
-  changes: { ...changes, items: changes.items.map((item) => ({ ...item, lease: hostile })) },
-  check: { verdict: 'Good', summary: hostile, advice: hostile, members: [{ name: hostile }] },
+  changes: { ...changes, items: changes.items.map((item) => ({ ...item, lease: hostileText })) },
+  check: { verdict: 'Good', summary: hostileText, advice: hostileText, members: [{ name: hostileText }] },
 };
 
-const files = ['cert-file', 'key-file', 'trusted-ca-file'].map((flag) => `--${flag}=/tls/${hostile}`);
+const files = ['cert-file', 'key-file', 'trusted-ca-file'].map((flag) => `--${flag}=/tls/${hostileText}`);
 
 const statefulSet = installation({
-  owner: hostile,
+  owner: hostileText,
   container: {
     args: ['--listen-client-urls=https://0.0.0.0:2379', ...files],
-    envFrom: [{ configMapRef: { name: hostile } }],
-    env: [{ name: 'ETCD_ROOT_PASSWORD', valueFrom: { secretKeyRef: { name: hostile, key: hostile } } }],
+    envFrom: [{ configMapRef: { name: hostileText } }],
+    env: [{ name: 'ETCD_ROOT_PASSWORD', valueFrom: { secretKeyRef: { name: hostileText, key: hostileText } } }],
     volumeMounts: [{ name: 'tls', mountPath: '/tls' }],
   },
-  pod: { volumes: [{ name: 'tls', secret: { secretName: hostile } }], nodeSelector: { a: hostile } },
+  pod: { volumes: [{ name: 'tls', secret: { secretName: hostileText } }], nodeSelector: { a: hostileText } },
 }).set;
 
 interface Settings {
@@ -99,7 +99,7 @@ interface Settings {
   readonly replica?: string;
 }
 
-export class HostileObjects extends Kubectl {
+export class HostileKubectl extends Kubectl {
   readonly calls: (readonly string[])[] = [];
   readonly settings: Settings;
   #polls = 0;
@@ -112,7 +112,7 @@ export class HostileObjects extends Kubectl {
   override async read(args: readonly string[]): Promise<string> {
     this.calls.push(args);
     // Ends a command that has passed on this name. Otherwise `report` would write its archive into the working directory.
-    if (args.includes('--all')) throw new Complaint('kubectl has read a name as an option.');
+    if (args.includes('--all')) throw new CliError('kubectl has read a name as an option.');
     if (args.includes('pods')) return 'pod/shop-a\n';
     return JSON.stringify(args.includes('leases') ? this.#lease(args) : this.#object(args));
   }
@@ -120,7 +120,7 @@ export class HostileObjects extends Kubectl {
   override async *lines(args: readonly string[]): AsyncGenerator<string> {
     this.calls.push(args);
     if (args[0] === 'port-forward') yield `Forwarding from 127.0.0.1:${String(this.settings.port)} -> 8082`;
-    for (const line of [{ msg: hostile, [hostile]: hostile }, { history: { trouble: words } }])
+    for (const line of [{ msg: hostileText, [hostileText]: hostileText }, { history: { trouble: words } }])
       yield `[pod/shop-a/etcd] ${time} ${JSON.stringify(line)}`;
   }
 
@@ -145,8 +145,8 @@ export class HostileObjects extends Kubectl {
       create: () => ({ metadata: { namespace: 'prod', name: 'task' } }),
       etcdclusters: () => ({ ...shop, items: [shop, cluster('blog')] }),
       etcdusers: () => ({ ...user, items: [user] }),
-      etcdsnapshots: () => ({ spec: { clusterName: hostile } }),
-      etcdoperations: () => ({ status: this.#polls++ === 0 ? words : ended }),
+      etcdsnapshots: () => ({ spec: { clusterName: hostileText } }),
+      etcdoperations: () => ({ status: this.#polls++ === 0 ? words : finishedOperation }),
       statefulsets: () => statefulSet,
     };
     return Object.entries(answers).find(([start]) => has(start))?.[1]() ?? { items: [] };

@@ -2,7 +2,7 @@
 import { memberLabels, peerURL } from '../../../src/controllers/cluster/desired/names.ts';
 import type { KubeReads } from '../../../src/controllers/cluster/observe/kube.ts';
 import { latchAnnotations, type Latch } from '../../../src/controllers/cluster/observed/latch.ts';
-import type { ListedMember, Membership } from '../../../src/controllers/cluster/observed/answer.ts';
+import type { ListedMember, ObservedMembership } from '../../../src/controllers/cluster/observed/answer.ts';
 import { labels } from '../../../src/crd/labels.ts';
 import type { Claim, ConfigMap, ObjectMeta, Pod } from '../../../src/kube/objects.ts';
 import { cluster, exampleSpec, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
@@ -15,14 +15,14 @@ const owner = { apiVersion: 'etcdoperator.dev/v1alpha1', kind: 'EtcdCluster', na
 export type MetaChanges = Partial<ObjectMeta>;
 
 /** Made for an earlier cluster of this name. */
-export const namesakes = (short: string): MetaChanges => ({
+export const ofEarlierCluster = (short: string): MetaChanges => ({
   labels: { ...memberLabels(cluster, nameOf(short)), [labels.clusterUID]: 'an-earlier-one' },
 });
 
 export const orphaned: MetaChanges = { ownerReferences: [] };
 
 /** Runs on its node, unless said otherwise. */
-export function pod(short: string, status: Pod['status'] = runs, metadata: MetaChanges = {}): Pod {
+export function pod(short: string, status: Pod['status'] = runningStatus, metadata: MetaChanges = {}): Pod {
   const name = nameOf(short);
   return {
     metadata: {
@@ -39,13 +39,13 @@ export function pod(short: string, status: Pod['status'] = runs, metadata: MetaC
 
 const container = { name: 'etcd', image: '', imageID: '', ready: false, restartCount: 0 };
 
-export const runs: Pod['status'] = {
+export const runningStatus: Pod['status'] = {
   phase: 'Running',
   podIP: '10.0.0.1',
   containerStatuses: [{ ...container, state: { running: {} } }],
 };
 
-export const crashes: Pod['status'] = {
+export const crashLoopStatus: Pod['status'] = {
   phase: 'Running',
   podIP: '10.0.0.1',
   containerStatuses: [{ ...container, state: { waiting: { reason: 'CrashLoopBackOff' } } }],
@@ -92,10 +92,10 @@ export const kubeReads = (changes: Partial<KubeReads> = {}, spec: SpecChanges = 
   ...changes,
 });
 
-export const unknown: Membership = { known: false, why: 'nobody answers' };
+export const unknownMembership: ObservedMembership = { known: false, why: 'nobody answers' };
 
 /** Voters, by their short names. */
-export const membership = (...shorts: readonly string[]): Membership => ({
+export const membership = (...shorts: readonly string[]): ObservedMembership => ({
   known: true,
   members: shorts.map((short): ListedMember => ({
     id: `${short}1`,

@@ -10,14 +10,14 @@ const tls = { peer: 'Off', client: 'Require', trust: '' } as const;
 export const withoutCertificates = pod({ tls, withoutCertificates: true });
 export const withCertificates = pod({ tls });
 
-export const ofOperator: readonly AuthEntry[] = [
+export const operatorAuthEntries: readonly AuthEntry[] = [
   { kind: 'User', user: operatorUser },
   { kind: 'UserRole', user: operatorUser, role: 'root' },
 ];
 
 /** The Secret has the version `uid/1`. `operator`: as in the notes. */
 export const passwordOnly =
-  (operator: string, entries = ofOperator): Modifier =>
+  (operator: string, entries = operatorAuthEntries): Modifier =>
   (o) => ({
     ...withSpec({ tls: tlsSpec('Require', 'Disabled', { requireCertificate: false }), auth: authSpec() })(o),
     auth: { at: now, entries: [{ kind: 'Enabled' }, ...rootEntries, ...entries], passwords: {} },

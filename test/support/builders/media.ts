@@ -1,6 +1,6 @@
 // Members on volumes and in memory, side by side, for tables.
-import { hashesOf } from '../../../src/controllers/cluster/desired/pod.ts';
-import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
+import { podHashesOf } from '../../../src/controllers/cluster/desired/pod.ts';
+import type { ObservedMember } from '../../../src/controllers/cluster/observed/member.ts';
 import { exampleSpec, settings } from '../../unit/controllers/cluster/desired/example.ts';
 import { connectedTo } from './fates.ts';
 import {
@@ -16,22 +16,22 @@ import {
   type Modifier,
 } from './observed.ts';
 
-const others = (short: string) => ['a', 'b', 'c'].filter((other) => other !== short);
-export const onDisk = (short: string, ...more: readonly MemberModifier[]) =>
-  member(short, voter(), pod({ medium: 'Disk' }), connectedTo(...others(short)), ...more);
-const { pod: podHash } = hashesOf(exampleSpec({ storage: { medium: 'Memory' } }), settings, '3.6.16');
-export const memory = (short: string, ...more: readonly MemberModifier[]) =>
-  onDisk(short, inMemory(), pod({ podHash }), ...more);
+const otherVoters = (short: string) => ['a', 'b', 'c'].filter((other) => other !== short);
+export const diskVoter = (short: string, ...more: readonly MemberModifier[]) =>
+  member(short, voter(), pod({ medium: 'Disk' }), connectedTo(...otherVoters(short)), ...more);
+const { pod: podHash } = podHashesOf(exampleSpec({ storage: { medium: 'Memory' } }), settings, '3.6.16');
+export const memoryVoter = (short: string, ...more: readonly MemberModifier[]) =>
+  diskVoter(short, inMemory(), pod({ podHash }), ...more);
 
 /** Nothing is left of it but its ticket, which says where its data was. */
-export const bare = (short: string, medium?: 'Disk' | 'Memory') => {
-  const m = onDisk(short, noPod(), noClaim());
+export const ticketOnly = (short: string, medium?: 'Disk' | 'Memory') => {
+  const m = diskVoter(short, noPod(), noClaim());
   return m.ticket === undefined || medium === undefined ? m : { ...m, ticket: { ...m.ticket, medium } };
 };
 
-export const lookedFor = (m: Member): Member => ({ ...m, claimGone: true, podGone: true });
+export const confirmedGone = (m: ObservedMember): ObservedMember => ({ ...m, claimGone: true, podGone: true });
 
-export const to = (medium: 'Disk' | 'Memory', updatePolicy: 'Replace' | 'InPlace' = 'Replace'): Modifier =>
+export const wantsMedium = (medium: 'Disk' | 'Memory', updatePolicy: 'Replace' | 'InPlace' = 'Replace'): Modifier =>
   withSpec({ storage: { medium, updatePolicy } });
-export const disks = members(onDisk('a'), onDisk('b'), onDisk('c'));
-export const mixed = members(onDisk('a'), memory('b'), onDisk('c'));
+export const allOnDisk = members(diskVoter('a'), diskVoter('b'), diskVoter('c'));
+export const mixedMedia = members(diskVoter('a'), memoryVoter('b'), diskVoter('c'));

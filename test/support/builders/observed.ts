@@ -1,17 +1,17 @@
 // Small observations for tests: a settled cluster, and modifiers that say only what differs.
 import { desiredBudget } from '../../../src/controllers/cluster/rules/members/budget.ts';
-import { withoutBootCheck } from '../../../src/etcd/arguments.ts';
+import { withoutInitialCorruptCheck } from '../../../src/etcd/arguments.ts';
 import { versionVariables } from '../../../src/controllers/cluster/desired/arguments.ts';
-import { hashesOf } from '../../../src/controllers/cluster/desired/pod.ts';
+import { podHashesOf } from '../../../src/controllers/cluster/desired/pod.ts';
 import { desiredImage } from '../../../src/controllers/cluster/desired/container.ts';
 import { imagePodHash } from '../../../src/controllers/cluster/desired/image-pod.ts';
-import { versionsToCome } from '../../../src/controllers/cluster/gates/images.ts';
+import { upcomingVersions } from '../../../src/controllers/cluster/gates/images.ts';
 import { desiredServices } from '../../../src/controllers/cluster/desired/services.ts';
-import { joinTicket, newTicket, voidedTicket } from '../../../src/controllers/cluster/desired/ticket.ts';
-import { ticketFacts, type Member } from '../../../src/controllers/cluster/observed/member.ts';
+import { joinTicket, bootstrapTicket, desiredVoidedTicket } from '../../../src/controllers/cluster/desired/ticket.ts';
+import { ticketFacts, type ObservedMember } from '../../../src/controllers/cluster/observed/member.ts';
 import { peerURL } from '../../../src/controllers/cluster/desired/names.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
-import type { Answer } from '../../../src/controllers/cluster/observed/answer.ts';
+import type { MemberAnswer } from '../../../src/controllers/cluster/observed/answer.ts';
 import type { ContainerEnd, EndCause } from '../../../src/controllers/cluster/observed/container.ts';
 import type { ImagePodFacts } from '../../../src/controllers/cluster/observed/image-pod.ts';
 import type { PodFacts } from '../../../src/controllers/cluster/observed/pod.ts';
@@ -26,7 +26,7 @@ import {
 } from '../../unit/controllers/cluster/desired/example.ts';
 
 export type Modifier = (o: Observed) => Observed;
-export type MemberModifier = (m: Member) => Member;
+export type MemberModifier = (m: ObservedMember) => ObservedMember;
 
 export const now = Date.parse('2026-01-01T00:00:00Z');
 export const clusterID = 'c1';
@@ -35,7 +35,7 @@ export const clusterID = 'c1';
 export const nameOf = (short: string): string => `shop-${short.repeat(5)}`;
 
 /** As status.bootstrap says it, for the example spec. */
-export const firstMembers = {
+export const bootstrapStatus = {
   token: 't',
   version: '3.6.16',
   storage: { medium: 'Disk', size: exampleSpec().storage.size },
@@ -52,7 +52,7 @@ export function observed(...modifiers: readonly Modifier[]): Observed {
       status: {
         observedGeneration: 1,
         clusterID,
-        bootstrap: { ...firstMembers, size: 3, members: ['a', 'b', 'c'].map(nameOf) },
+        bootstrap: { ...bootstrapStatus, size: 3, members: ['a', 'b', 'c'].map(nameOf) },
       },
     },
     members: [],
@@ -77,7 +77,7 @@ function budgetFor(voters: number): Pick<Observed, 'budget'> {
 
 /** Replaces all members. Their `listed` entries become the membership. */
 export const members =
-  (...all: readonly Member[]): Modifier =>
+  (...all: readonly ObservedMember[]): Modifier =>
   (o) => ({
     ...o,
     members: all,
@@ -85,18 +85,18 @@ export const members =
   });
 
 /** On each member's node, the images that it is still to run have reported their versions. */
-export const imagesSeen: Modifier = (o) => ({
+export const imagesVerified: Modifier = (o) => ({
   ...o,
-  members: o.members.map((m) => (versionsToCome(o, m).length === 0 ? m : { ...m, imagePod: imagePodOf(o, m) })),
+  members: o.members.map((m) => (upcomingVersions(o, m).length === 0 ? m : { ...m, imagePod: imagePodOf(o, m) })),
 });
 
 /** An image check Pod that has reported every version that the member is still to run. */
-export function imagePodOf(o: Observed, m: Member): ImagePodFacts {
+export function imagePodOf(o: Observed, m: ObservedMember): ImagePodFacts {
   const {
     cluster: { spec },
     settings,
   } = o;
-  const versions = versionsToCome(o, m);
+  const versions = upcomingVersions(o, m);
   const images = versions.map((version) => ({
     image: desiredImage({ spec, settings, version }),
     version,
@@ -113,7 +113,7 @@ export const withoutQuorum: Modifier = (o) => ({
   membership: { known: false, why: 'no member answers a linearizable read' },
 });
 
-function unlisted(m: Member): Member {
+function unlisted(m: ObservedMember): ObservedMember {
   const { listed: _, ...rest } = m;
   return rest;
 }
@@ -130,15 +130,15 @@ export const withStatus =
   };
 
 /** Only the EtcdCluster exists: no status, members or Services. */
-export const unborn: Modifier = (o) => {
+export const beforeBootstrap: Modifier = (o) => {
   const { budget: _, ...rest } = o;
   const { status: __, ...object } = o.cluster;
   return { ...rest, cluster: object, members: [], membership: { known: false, why: 'no member runs' }, services: [] };
 };
 
 /** The names of the first members are recorded, and the cluster has no ID yet. */
-export const beingBorn =
-  (...all: readonly Member[]): Modifier =>
+export const bootstrapping =
+  (...all: readonly ObservedMember[]): Modifier =>
   (o) => {
     const { budget: _, ...rest } = o;
     const { clusterID: __, ...status } = o.cluster.status ?? { observedGeneration: 1 };
@@ -158,16 +158,16 @@ export const budgetOf =
   };
 
 /** In the previous observation, the learner lagged by this many entries. */
-export const seenBefore =
+export const previousLearnerLag =
   (short: string, entries: number): Modifier =>
   (o) => ({ ...o, earlier: { now: now - 250, numbersAt: now, learners: { [`${short}1`]: entries }, since: {} } });
 
-const hashes = hashesOf(exampleSpec(), settings, '3.6.16');
+const hashes = podHashesOf(exampleSpec(), settings, '3.6.16');
 
 /** With a claim and a Pod that is being created, and unknown to etcd; then whatever the modifiers say. */
-export function member(short: string, ...modifiers: readonly MemberModifier[]): Member {
+export function member(short: string, ...modifiers: readonly MemberModifier[]): ObservedMember {
   const name = nameOf(short);
-  const made: Member = {
+  const made: ObservedMember = {
     name,
     peerURL: peerURL(cluster, name),
     claim: { uid: `claim-${short}`, phase: 'Bound', deleting: false, volumeName: `volume-${short}` },
@@ -210,7 +210,7 @@ export const learner = (): MemberModifier => (m) =>
 /** Added to etcd as a learner, but its process never joined. */
 export const added =
   (): MemberModifier =>
-  (m): Member => ({ ...m, listed: { id: idOf(m), name: '', peerURLs: [m.peerURL], isLearner: true } });
+  (m): ObservedMember => ({ ...m, listed: { id: idOf(m), name: '', peerURLs: [m.peerURL], isLearner: true } });
 
 export const listedAs =
   (role: 'voter' | 'learner'): MemberModifier =>
@@ -220,7 +220,7 @@ export const listedAs =
 export const published = (): MemberModifier => (m) =>
   m.listed === undefined ? m : { ...m, listed: { ...m.listed, published: true } };
 
-const idOf = (m: Member): string => `${m.name.at(-1) ?? ''}1`;
+const idOf = (m: ObservedMember): string => `${m.name.at(-1) ?? ''}1`;
 
 /** Gives the member the complete latch of a started member. */
 export const latched =
@@ -246,14 +246,17 @@ export const pod =
   (m) =>
     m.pod === undefined ? m : { ...m, pod: { ...m.pod, ...changes } };
 
-export const held = (): MemberModifier => pod({ container: { state: 'awaitsTicket', message: '' } });
+export const awaitingTicket = (): MemberModifier => pod({ container: { state: 'awaitsTicket', message: '' } });
 export const exited = (message: string, cause?: EndCause): MemberModifier =>
-  pod({ container: { state: 'exited', message, end: endedFor(cause) } });
-export const endedFor = (cause?: EndCause): ContainerEnd => ({ code: 1, ...(cause === undefined ? {} : { cause }) });
+  pod({ container: { state: 'exited', message, end: containerEndFor(cause) } });
+export const containerEndFor = (cause?: EndCause): ContainerEnd => ({
+  code: 1,
+  ...(cause === undefined ? {} : { cause }),
+});
 export const pending = (message: string): MemberModifier => pod({ container: { state: 'pending', message } });
 
-type Reachable = Extract<Answer, { reachable: true }>;
-type Unreachable = Extract<Answer, { reachable: false }>;
+type Reachable = Extract<MemberAnswer, { reachable: true }>;
+type Unreachable = Extract<MemberAnswer, { reachable: false }>;
 
 /** Its container runs and it answers, by default as a follower of a. */
 export const running =
@@ -311,7 +314,7 @@ export const inMemory = (): MemberModifier => (m) => {
 };
 
 export const claim =
-  (changes: Partial<NonNullable<Member['claim']>>): MemberModifier =>
+  (changes: Partial<NonNullable<ObservedMember['claim']>>): MemberModifier =>
   (m) =>
     m.claim === undefined ? m : { ...m, claim: { ...m.claim, ...changes } };
 
@@ -327,11 +330,11 @@ export const ticket =
   };
 
 /** Its voided ticket has no check at boot. */
-export const unchecked = (): MemberModifier => (m) =>
-  m.ticket === undefined ? m : { ...m, ticket: { ...m.ticket, data: withoutBootCheck(m.ticket.data) } };
+export const withoutInitialCheck = (): MemberModifier => (m) =>
+  m.ticket === undefined ? m : { ...m, ticket: { ...m.ticket, data: withoutInitialCorruptCheck(m.ticket.data) } };
 
 /** Sets each member's data hash, by its short name. The comparison began `ms` ago. */
-export const compared =
+export const withComparedHashes =
   (hashes: Readonly<Record<string, string>>, ms = 10_000): Modifier =>
   (o) => {
     const byContainer = Object.entries(hashes).map(([short, hash]) => [`container-${short}`, hash]);
@@ -349,8 +352,8 @@ function ticketObject(
   options: Readonly<Record<string, string>>,
 ) {
   const own = { cluster, member: name, options };
-  if (is === 'voided') return voidedTicket(own);
-  if (is === 'new') return newTicket({ ...own, members: ['a', 'b', 'c'].map(peer), token: 't' });
+  if (is === 'voided') return desiredVoidedTicket(own);
+  if (is === 'new') return bootstrapTicket({ ...own, members: ['a', 'b', 'c'].map(peer), token: 't' });
   const all = is.joins.map(peer);
   return joinTicket({ ...own, members: all, token: 't' });
 }

@@ -1,8 +1,8 @@
 // Members on volumes of a size, for tables: 8Gi of the class `standard`, whose volumes may grow, where nothing else is said.
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
-import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
+import type { ObservedMember } from '../../../src/controllers/cluster/observed/member.ts';
 import type { ClaimFacts } from '../../../src/controllers/cluster/observed/claim.ts';
-import { hashesOf } from '../../../src/controllers/cluster/desired/pod.ts';
+import { podHashesOf } from '../../../src/controllers/cluster/desired/pod.ts';
 import { wholeQuantity } from '../../../src/values/quantity.ts';
 import { exampleSpec, settings } from '../../unit/controllers/cluster/desired/example.ts';
 import { connectedTo } from './fates.ts';
@@ -19,24 +19,24 @@ export const sized =
     ofClass(className)(claim({ requested: bytes(size), capacity: bytes(size) })(m));
 
 /** The PVC requests this size, and its volume has not grown yet. */
-export const asked = (size: string, growth?: ClaimFacts['growth']): MemberModifier =>
+export const expandingTo = (size: string, growth?: ClaimFacts['growth']): MemberModifier =>
   claim({ requested: bytes(size), ...(growth === undefined ? {} : { growth }) });
 
 /** Its Pod was made when its volume had this size. */
-export const madeFor = (size: string): MemberModifier =>
-  pod({ podHash: hashesOf(exampleSpec({ storage: { size } }), settings, '3.6.16').pod });
+export const podMadeForSize = (size: string): MemberModifier =>
+  pod({ podHash: podHashesOf(exampleSpec({ storage: { size } }), settings, '3.6.16').pod });
 
 /** Settings with an explicit quota, which does not follow the volume size. */
 const etcd = { ...exampleSpec().etcd, backendQuota: '1Gi' };
-export const quotaGiven = withSpec({ etcd });
-export const madeForGiven = pod({ podHash: hashesOf(exampleSpec({ etcd }), settings, '3.6.16').pod });
+export const withFixedQuota = withSpec({ etcd });
+export const podMadeForFixedQuota = pod({ podHash: podHashesOf(exampleSpec({ etcd }), settings, '3.6.16').pod });
 
-export const onVolume = (short: string, ...modifiers: readonly MemberModifier[]): Member => {
+export const onVolume = (short: string, ...modifiers: readonly MemberModifier[]): ObservedMember => {
   const others = ['a', 'b', 'c'].filter((other) => other !== short);
   return member(short, voter(), connectedTo(...others), sized('8Gi'), ...modifiers);
 };
 
-export const wants = (size: string, storage: Partial<Observed['cluster']['spec']['storage']> = {}): Modifier =>
+export const wantsSize = (size: string, storage: Partial<Observed['cluster']['spec']['storage']> = {}): Modifier =>
   withSpec({ storage: { ...storage, size } });
 
 /** Sets for each StorageClass whether it allows volume expansion. */

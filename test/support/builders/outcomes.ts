@@ -1,9 +1,9 @@
 // What the agents of RestoreKeys and ListChanges answer.
-import type { Changes, Outcome } from '../../../src/crd/schema/keys.ts';
+import type { KeyChangesStatus, KeyRestoreOutcome } from '../../../src/crd/schema/keys.ts';
 
 const none = { count: 0, names: [] };
 
-export const noKeys: Outcome = {
+export const noKeys: KeyRestoreOutcome = {
   comparedRevision: 70,
   missing: none,
   changed: none,
@@ -14,7 +14,7 @@ export const noKeys: Outcome = {
   added: 0,
 };
 
-export const outcome: Outcome = {
+export const restoreKeysOutcome: KeyRestoreOutcome = {
   ...noKeys,
   missing: { count: 1_200, names: ['/shop/cart/1', '/shop/cart/2'] },
   changed: { count: 1, names: ['/shop/prices'] },
@@ -23,7 +23,7 @@ export const outcome: Outcome = {
   added: 17,
 };
 
-export const changes: Changes = {
+export const changes: KeyChangesStatus = {
   from: '2026-01-01T00:00:00Z',
   until: '2026-01-01T10:20:00Z',
   items: [

@@ -1,10 +1,10 @@
 // Specs with TLS that are accepted and refused, with the expected messages. A part of cluster-specs.ts.
 import { messages } from '../../../src/crd/schema/messages.ts';
-import type { Refused, Written } from './cluster-specs.ts';
+import type { RefusedSpec, RawSpec } from './cluster-specs.ts';
 
-const client = (changes: Written): Written => ({ tls: { client: { mode: 'Require', ...changes } } });
+const client = (changes: RawSpec): RawSpec => ({ tls: { client: { mode: 'Require', ...changes } } });
 
-export const acceptedTLS: readonly { readonly title: string; readonly spec: Written }[] = [
+export const acceptedTLS: readonly { readonly title: string; readonly spec: RawSpec }[] = [
   ...['etcd', 'etcd.example.com', '*.example.com', '1a.b-2.example', '10.0.0.5', '::1', '2001:DB8::5'].map((name) => ({
     title: `certificates for ${name}`,
     spec: client({ extraNames: [name] }),
@@ -13,7 +13,7 @@ export const acceptedTLS: readonly { readonly title: string; readonly spec: Writ
   { title: 'certificates of two years', spec: { tls: { duration: '17520h', renewBefore: '8760h' } } },
 ];
 
-export const refusedTLS: readonly Refused[] = [
+export const refusedTLS: readonly RefusedSpec[] = [
   ...['Etcd.example.com', 'a..b', '10.0.0.5:2379', '999.1.1.1', '01.2.3.4', '12345::1', 'etcd:2379'].map((name) => ({
     title: `certificates for ${name}`,
     spec: client({ extraNames: [name] }),

@@ -1,13 +1,13 @@
 // Specs with invalid tuning or integrity settings, with the expected messages. A part of cluster-specs.ts.
 import { messages } from '../../../src/crd/schema/messages.ts';
 import { deniedArguments, deniedPrefixes } from '../../../src/etcd/denied-arguments.ts';
-import type { Refused, Written } from './cluster-specs.ts';
+import type { RefusedSpec, RawSpec } from './cluster-specs.ts';
 
-const args = (name: string): Written => ({ etcd: { extraArgs: { [name]: 'x' } } });
+const args = (name: string): RawSpec => ({ etcd: { extraArgs: { [name]: 'x' } } });
 const denied = [...deniedArguments, ...deniedPrefixes.map((prefix) => `${prefix}x`)];
 const oddForms = denied.flatMap((name) => [`-${name}`, `--${name}`, name.replaceAll('-', '_'), name.toUpperCase()]);
 
-const refusedArguments: readonly Refused[] = [
+const refusedArguments: readonly RefusedSpec[] = [
   ...denied
     .flatMap((name) => [name, `experimental-${name}`])
     .map((name) => ({
@@ -37,7 +37,7 @@ const refusedArguments: readonly Refused[] = [
   })),
 ];
 
-export const refusedTuning: readonly Refused[] = [
+export const refusedTuning: readonly RefusedSpec[] = [
   ...refusedArguments,
   ...['', '0', '0m', '1s', '59s', '500ms', 'never'].map((checkInterval) => ({
     title: `data compared every "${checkInterval}"`,

@@ -1,15 +1,15 @@
 // Users and roles that are refused, with the expected messages. A part of cluster-specs.ts.
 import { messages } from '../../../src/crd/schema/messages.ts';
-import type { Refused, Written } from './cluster-specs.ts';
+import type { RefusedSpec, RawSpec } from './cluster-specs.ts';
 
-const auth = (changes: Written): Written => ({ auth: changes });
-const role = (permission: Written): Written =>
+const auth = (changes: RawSpec): RawSpec => ({ auth: changes });
+const role = (permission: RawSpec): RawSpec =>
   auth({ roles: [{ name: 'a', permissions: [{ access: 'Read', ...permission }] }] });
-const client = (changes: Written): Written => ({ tls: { client: { mode: 'Require', ...changes } } });
+const client = (changes: RawSpec): RawSpec => ({ tls: { client: { mode: 'Require', ...changes } } });
 
 const names = ['shop_rw', 'Admin', 'a@b.c', 'Jürgen 日本', 'system:x', `system:serviceaccount:${'n'.repeat(63)}:app`];
 
-export const acceptedUsers: readonly { readonly title: string; readonly spec: Written }[] = [
+export const acceptedUsers: readonly { readonly title: string; readonly spec: RawSpec }[] = [
   {
     title: 'users without authentication',
     spec: auth({ enabled: false, users: [{ name: 'app.1-a', certificate: false }] }),
@@ -48,7 +48,7 @@ export const acceptedUsers: readonly { readonly title: string; readonly spec: Wr
   },
 ];
 
-export const refusedUsers: readonly Refused[] = [
+export const refusedUsers: readonly RefusedSpec[] = [
   { title: 'authentication without TLS', spec: auth({ enabled: true }), says: [messages.authTLS] },
   {
     title: 'authentication with TLS only for peers',

@@ -1,10 +1,10 @@
 // Revocation lists as etcd and people write them.
 import type { KeyPair } from '../../../src/pki/certificate.ts';
-import { elementsIn, partsOf } from '../../../src/pki/der.ts';
+import { parseDER, derChildrenOf } from '../../../src/pki/der.ts';
 import { issueRevocationList } from '../../../src/pki/issue.ts';
 
 /** In the binary form. */
-export function listOf(authority: KeyPair | undefined, now: number): Promise<Buffer> {
+export function revocationListOf(authority: KeyPair | undefined, now: number): Promise<Buffer> {
   if (authority === undefined) throw new Error('no CA');
   return issueRevocationList(authority, now);
 }
@@ -17,5 +17,7 @@ export const withoutVersion = (list: Buffer): Buffer =>
   Buffer.concat([list.subarray(0, 5).map((byte, at) => ([2, 4].includes(at) ? byte - 3 : byte)), list.subarray(8)]);
 
 /** Of a list without a date for the next one, in which the library finds no entries. */
-export const serialsIn = (list: Buffer | undefined): readonly (string | undefined)[] =>
-  partsOf(partsOf(partsOf(elementsIn(list)[0])[0])[4]).map((entry) => partsOf(entry)[0]?.content.toString('hex'));
+export const revokedSerialsIn = (list: Buffer | undefined): readonly (string | undefined)[] =>
+  derChildrenOf(derChildrenOf(derChildrenOf(parseDER(list)[0])[0])[4]).map((entry) =>
+    derChildrenOf(entry)[0]?.content.toString('hex'),
+  );

@@ -1,10 +1,10 @@
 // A snapshot task for the agent, the status of its member, and the object names that it uses in the store.
 import { Readable } from 'node:stream';
-import type { Tools } from '../../../src/agent/snapshot/take-snapshot.ts';
+import type { SnapshotTools } from '../../../src/agent/snapshot/take-snapshot.ts';
 import type { SnapshotTask } from '../../../src/agent/protocol/task.ts';
-import type { Status } from '../../../src/etcd/etcd.ts';
+import type { EtcdStatus } from '../../../src/etcd/etcd.ts';
 import type { Store } from '../../../src/stores/store.ts';
-import { databaseFile, piecesOf } from './databases.ts';
+import { databaseFile, snapshotChunks } from './databases.ts';
 
 export const task: SnapshotTask = {
   kind: 'Snapshot',
@@ -20,11 +20,11 @@ export const task: SnapshotTask = {
   earliestTime: '2026-12-18T03:00:00Z',
 };
 
-export const own = 'backups/eu/prod/etcd/nightly_1a2b3c4d_';
-export const data = `${own}20261218T030000Z.db.zst`;
-export const manifest = `${own}20261218T030000Z.json`;
+export const objectPrefix = 'backups/eu/prod/etcd/nightly_1a2b3c4d_';
+export const dataObjectName = `${objectPrefix}20261218T030000Z.db.zst`;
+export const manifest = `${objectPrefix}20261218T030000Z.json`;
 
-export const status: Status = {
+export const followerStatus: EtcdStatus = {
   header: { clusterID: 0xcafen, memberID: 0xbn, revision: 240n, raftTerm: 2n },
   version: '3.6.16',
   leader: 0xan,
@@ -37,15 +37,15 @@ export const status: Status = {
 };
 
 /** With a healthy follower, which sends a real database. */
-export const toolsWith = (store: Store): Tools => ({
+export const toolsWith = (store: Store): SnapshotTools => ({
   store,
   etcd: {
-    status: async () => status,
+    status: async () => followerStatus,
     hashKV: async (_, revision) => ({ hash: 7, revision, compactRevision: 150n }),
   },
   openSnapshot: async () => ({
     revision: 243n,
-    pieces: Readable.from(piecesOf(databaseFile('3.6'))),
+    pieces: Readable.from(snapshotChunks(databaseFile('3.6'))),
     cancel: () => undefined,
   }),
   now: () => Date.parse('2026-12-18T03:04:05Z'),

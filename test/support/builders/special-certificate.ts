@@ -28,4 +28,4 @@ export async function specialCertificate(
 }
 
 /** As after a copy that was cut off. */
-export const damaged = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
+export const truncatedCertificate = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';

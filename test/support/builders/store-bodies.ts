@@ -6,7 +6,7 @@ import type { StoreCode } from '../../../src/errors.ts';
 export const megabytes = 1_000_000;
 
 /** Matches a StoreError with this code, whose message has no URL. */
-export const failed = (code: StoreCode) => ({
+export const storeErrorWith = (code: StoreCode) => ({
   name: 'StoreError',
   code,
   message: expect.stringMatching(/^(?!.*:\/\/).{5,150}$/),
@@ -17,7 +17,7 @@ export async function* bytesOf(...texts: readonly string[]): AsyncGenerator<Uint
 }
 
 /** The same bytes each time. Some pieces are empty, and some larger than a part. */
-export async function* pieces(size: number): AsyncGenerator<Uint8Array> {
+export async function* bodyOfSize(size: number): AsyncGenerator<Uint8Array> {
   const sizes = [1, 65_537, 0, 9 * megabytes, 300_001, 8 << 20];
   for (let [sent, turn] = [0, 0]; sent < size; turn += 1) {
     const piece = Buffer.alloc(Math.min(sizes[turn % sizes.length] ?? 1, size - sent), `piece ${turn} `);
@@ -26,19 +26,19 @@ export async function* pieces(size: number): AsyncGenerator<Uint8Array> {
   }
 }
 
-export async function* failing(size: number, failure: Error): AsyncGenerator<Uint8Array> {
-  yield* pieces(size);
+export async function* failingBody(size: number, failure: Error): AsyncGenerator<Uint8Array> {
+  yield* bodyOfSize(size);
   throw failure;
 }
 
 /** A body that waits until the test lets it go on. With three parts and more, the store has the first by then. */
-export function interrupted(size: number) {
+export function pausedBody(size: number) {
   const [near, end] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   async function* body(): AsyncGenerator<Uint8Array> {
-    yield* pieces(size);
+    yield* bodyOfSize(size);
     near.resolve();
     await end.promise;
-    yield* pieces(size);
+    yield* bodyOfSize(size);
   }
   return { body: body(), reached: near.promise, goOn: end.resolve };
 }

@@ -1,13 +1,13 @@
 // Observations of a standby that is ready to switch, and modifiers for each stage of its switch. The source has the Pods old-0 and old-1 behind Service old.
-import type { CopyState, FeederState, SourceState, SwitchState } from '../../../src/agent/protocol/feed-task.ts';
+import type { ReplicationState, FeederState, SourceState, SwitchState } from '../../../src/agent/protocol/feed-task.ts';
 import { switchID } from '../../../src/controllers/cluster/assess/standby/switch.ts';
 import { movedSelector } from '../../../src/controllers/cluster/gates/standby/clients.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import type {
-  OldCluster,
-  OldObjects,
-  OldPod,
-  OldService,
+  SourceClusterFacts,
+  SourceObjects,
+  SourcePod,
+  SourceService,
 } from '../../../src/controllers/cluster/observed/standby/source-objects.ts';
 import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
@@ -22,10 +22,10 @@ import { restartSpec } from '../loop/operations.ts';
 
 const time = rfc3339(now);
 const origin = { clusterID: 'a0', revision: '70', term: '2' };
-const oldNames = ['old-0', 'old-1'];
+const sourcePodNames = ['old-0', 'old-1'];
 const addressOf = (index: number): string => `10.9.0.${String(index)}`;
 
-const follower: MemberModifier = (m) => {
+const standbyMember: MemberModifier = (m) => {
   const copyOf = JSON.stringify({ base: 'b', clusterID: 'a0', revision: 50, term: 2 });
   return pod({ inQuorum: false, ready: false })({
     ...m,
@@ -33,7 +33,7 @@ const follower: MemberModifier = (m) => {
   });
 };
 
-const stateOf = (o: Observed): FeederState => ({
+const feederStateOf = (o: Observed): FeederState => ({
   number: 1,
   run: 'r',
   time,
@@ -48,7 +48,7 @@ const stateOf = (o: Observed): FeederState => ({
     members: [],
     findings: [],
   },
-  answering: oldNames.map((memberID, index) => ({ address: addressOf(index), url: 'http://old:2379', memberID })),
+  answering: sourcePodNames.map((memberID, index) => ({ address: addressOf(index), url: 'http://old:2379', memberID })),
   copy: {
     base: 'b',
     members: o.members.map(({ name }) => ({ name, revision: '70' })),
@@ -59,9 +59,9 @@ const stateOf = (o: Observed): FeederState => ({
   },
 });
 
-const oldObjects: OldObjects = {
+const sourceObjects: SourceObjects = {
   services: [{ name: 'old', uid: 'old', type: 'Address', selector: { app: 'old' }, targets: ['client'], owners: [] }],
-  pods: oldNames.map((name, index) => ({
+  pods: sourcePodNames.map((name, index) => ({
     name,
     uid: name,
     addresses: [addressOf(index)],
@@ -73,15 +73,19 @@ const oldObjects: OldObjects = {
   })),
 };
 
-export function readyCopy(...modifiers: readonly Modifier[]): Observed {
+export function readyStandby(...modifiers: readonly Modifier[]): Observed {
   const base = observed(withStatus({ standby: { phase: 'Following', sourceClusterID: 'a0' } }), following());
   const feeder = { name: 'f', uid: 'f', number: 1, deleting: false, createdAt: 0, madeFrom: '' };
   const ready: Observed = {
     ...base,
-    members: base.members.map(follower),
+    members: base.members.map(standbyMember),
     membership: { known: false, why: 'a copy has no leader' },
-    standby: { phase: 'Following', pods: [{ ...feeder, running: { ip: '10.0.0.9', since: 0 } }], state: stateOf(base) },
-    old: oldObjects,
+    standby: {
+      phase: 'Following',
+      pods: [{ ...feeder, running: { ip: '10.0.0.9', since: 0 } }],
+      state: feederStateOf(base),
+    },
+    old: sourceObjects,
   };
   return modifiers.reduce((o, modify) => modify(o), ready);
 }
@@ -113,26 +117,26 @@ export const noFeeder: Modifier = (o) => (o.standby ? { ...o, standby: { phase: 
 export const sourceIs = (changes: Partial<SourceState>): Modifier =>
   feederSays(({ source }) => (source === undefined ? {} : { source: { ...source, ...changes } }));
 
-export const copyIs = (change: (copy: CopyState) => CopyState): Modifier =>
+export const standbyIs = (change: (copy: ReplicationState) => ReplicationState): Modifier =>
   feederSays(({ copy }) => (copy === undefined ? {} : { copy: change(copy) }));
 
-export const oldAre =
-  (change: (old: OldObjects) => Partial<OldObjects>): Modifier =>
-  (o) => ({ ...o, old: { ...(o.old ?? oldObjects), ...change(o.old ?? oldObjects) } });
+export const withSourceObjects =
+  (change: (old: SourceObjects) => Partial<SourceObjects>): Modifier =>
+  (o) => ({ ...o, old: { ...(o.old ?? sourceObjects), ...change(o.old ?? sourceObjects) } });
 
-export const oldService = (changes: Partial<OldService>): Modifier =>
-  oldAre(({ services }) => ({ services: services.map((each) => ({ ...each, ...changes })) }));
+export const withSourceService = (changes: Partial<SourceService>): Modifier =>
+  withSourceObjects(({ services }) => ({ services: services.map((each) => ({ ...each, ...changes })) }));
 
 /** Changes the source Pod named `only`, or all of them. */
-export const oldPods = (changes: Partial<OldPod>, only?: string): Modifier =>
-  oldAre(({ pods }) => ({
+export const withSourcePods = (changes: Partial<SourcePod>, only?: string): Modifier =>
+  withSourceObjects(({ pods }) => ({
     pods: pods.map((each) => ((only ?? each.name) === each.name ? { ...each, ...changes } : each)),
   }));
 
 export const statefulSet = { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'old', uid: 'set' };
 
 /** The source is an EtcdCluster, and owns its Service and its Pods. */
-export function ofOurs(changes: Partial<OldCluster> = {}): Modifier {
+export function sourceIsEtcdCluster(changes: Partial<SourceClusterFacts> = {}): Modifier {
   const owner = { apiVersion: etcdClusters.apiVersion, kind: etcdClusters.kind, name: 'old', uid: 'source' };
   const source = {
     namespace: cluster.namespace,
@@ -142,34 +146,37 @@ export function ofOurs(changes: Partial<OldCluster> = {}): Modifier {
     isNoted: false,
     ...changes,
   };
-  return (o) => oldAre(() => ({ cluster: source }))(oldPods({ owner })(oldService({ owners: [owner] })(o)));
+  return (o) =>
+    withSourceObjects(() => ({ cluster: source }))(
+      withSourcePods({ owner })(withSourceService({ owners: [owner] })(o)),
+    );
 }
 
-export const moved = oldService({ selector: movedSelector(cluster) });
+export const serviceMoved = withSourceService({ selector: movedSelector(cluster) });
 
-export const asked =
+export const switchRequested =
   (id = clusterID): Modifier =>
   (o) => {
     const spec = restartSpec({ type: 'Switch', clusterID: id });
     return { ...o, tasks: [{ operation: 'go', createdAt: now, accepted: true, acceptedAt: now, spec }] };
   };
 
-export const note: SwitchStatus = {
+export const switchStatus: SwitchStatus = {
   operation: 'go',
   askedTime: time,
   startTime: time,
-  pods: oldNames.map((name) => ({ name, uid: name })),
+  pods: sourcePodNames.map((name) => ({ name, uid: name })),
 };
 
 /** The operator has written this phase. `feeder`: what the feeder says about the switch. Default: it has had no order. */
 export const inPhase =
   (phase: StandbyPhase, feeder?: Partial<SwitchState>, noted: Partial<SwitchStatus> = {}): Modifier =>
   (o) => {
-    const state = { operation: switchID(note), phase: 'Fencing' as const, raisedAgain: 0, ...feeder };
+    const state = { operation: switchID(switchStatus), phase: 'Fencing' as const, raisedAgain: 0, ...feeder };
     return [
-      asked(),
+      switchRequested(),
       withMetadata({ finalizers: [switchFinalizer] }),
-      withStatus({ standby: { phase, sourceClusterID: 'a0' }, switch: { ...note, ...noted } }),
+      withStatus({ standby: { phase, sourceClusterID: 'a0' }, switch: { ...switchStatus, ...noted } }),
       feederSays(() => (feeder === undefined ? {} : { switch: state })),
     ].reduce((all, modify) => modify(all), o.standby ? { ...o, standby: { ...o.standby, phase } } : o);
   };

@@ -31,7 +31,7 @@ export const commandsIn = (message: string): readonly string[] =>
 export const restrictBash = 'PATH=/nonexistent; set -r';
 
 /** Runs the script in bash, where kubectl and etcdctl only print. Each call gives its arguments, and for `-f -` also its input. */
-export function callsOf(script: string): readonly (readonly string[])[] {
+export function recordShellCalls(script: string): readonly (readonly string[])[] {
   const print = String.raw`printf '%s\0' "$FUNCNAME" "$@"; if [[ "$*" == *'-f -' ]]; then printf '%s\0' "$(</dev/stdin)"; fi; printf 'END\0'`;
   const input = `${restrictBash}\nkubectl() { ${print}; }\netcdctl() { ${print}; }\n${script}\n`;
   const { stdout } = spawnSync('bash', ['-c', input], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });

@@ -1,12 +1,12 @@
 // Voters of some version, for tables: what is observed of each.
-import { hashesOf } from '../../../src/controllers/cluster/desired/pod.ts';
+import { podHashesOf } from '../../../src/controllers/cluster/desired/pod.ts';
 import { withoutUndefined } from '../../../src/values/without-undefined.ts';
-import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
+import type { ObservedMember } from '../../../src/controllers/cluster/observed/member.ts';
 import { exampleSpec, settings } from '../../unit/controllers/cluster/desired/example.ts';
 import {
   type MemberModifier,
   type Modifier,
-  imagesSeen,
+  imagesVerified,
   latched,
   member,
   members,
@@ -22,17 +22,17 @@ const others = (short: string) => ['a', 'b', 'c'].filter((other) => other !== sh
 type Reachable = NonNullable<Parameters<typeof running>[0]>;
 
 /** Undefined: it does not say. */
-type Says = { readonly [K in keyof Reachable]?: Reachable[K] | undefined };
+type StatusOverrides = { readonly [K in keyof Reachable]?: Reachable[K] | undefined };
 
 /** A voter that was made to run this version. `says` overrides what it reports. */
-export const at = (
+export const voterAt = (
   version: string,
   short: string,
-  says: Says = {},
+  says: StatusOverrides = {},
   ...modifiers: readonly MemberModifier[]
-): Member => {
+): ObservedMember => {
   const minor = version.replace(/\.\d+$/, '');
-  const { image, pod: podHash } = hashesOf(exampleSpec(), settings, version);
+  const { image, pod: podHash } = podHashesOf(exampleSpec(), settings, version);
   return member(
     short,
     voter(),
@@ -53,11 +53,11 @@ export const at = (
 };
 
 /** Sets spec.version. Its images are already verified on each node. */
-export const wants =
+export const wantsVersion =
   (version: string): Modifier =>
   (o) =>
-    imagesSeen(withSpec({ version })(o));
+    imagesVerified(withSpec({ version })(o));
 
 /** Three voters of this version. */
-export const all = (version: string, says: Says = {}, ...modifiers: readonly MemberModifier[]): Modifier =>
-  members(...['a', 'b', 'c'].map((short) => at(version, short, says, ...modifiers)));
+export const allAt = (version: string, says: StatusOverrides = {}, ...modifiers: readonly MemberModifier[]): Modifier =>
+  members(...['a', 'b', 'c'].map((short) => voterAt(version, short, says, ...modifiers)));

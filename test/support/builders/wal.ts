@@ -1,6 +1,6 @@
 // Writes a write-ahead log as etcd does: frames with a length and padding, and a checksum over all records before.
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
-import { addToChecksum } from '../../../src/agent/formats/raft-log.ts';
+import { updateCrc32c } from '../../../src/agent/formats/raft-log.ts';
 
 type Fields = Readonly<Record<number, number | bigint | Uint8Array>>;
 
@@ -9,21 +9,21 @@ export interface WalRecord {
   readonly fields?: Fields;
 }
 
-export const ofMember = (id: bigint): WalRecord => ({ type: 1, fields: { 1: id, 2: 1 } });
-export const entry = (term: number, index: number, size = 10): WalRecord => ({
+export const metadataRecord = (id: bigint): WalRecord => ({ type: 1, fields: { 1: id, 2: 1 } });
+export const entryRecord = (term: number, index: number, size = 10): WalRecord => ({
   type: 2,
   fields: { 1: 0, 2: term, 3: index, 4: new Uint8Array(size).fill(7) },
 });
-export const state = (term: number, vote: number, commit: number): WalRecord => ({
+export const hardStateRecord = (term: number, vote: number, commit: number): WalRecord => ({
   type: 3,
   fields: { 1: term, 2: vote, 3: commit },
 });
 /** The last entry of a standby: the member becomes a voter. */
-export const promotion = (term: number, index: number, id: bigint): WalRecord => {
+export const promotionRecord = (term: number, index: number, id: bigint): WalRecord => {
   const context = Buffer.from(`{"id":${String(id)},"isPromote":true}`);
-  return { type: 2, fields: { 1: 1, 2: term, 3: index, 4: message({ 1: 0, 2: 0, 3: id, 4: context }) } };
+  return { type: 2, fields: { 1: 1, 2: term, 3: index, 4: encodeProtobuf({ 1: 0, 2: 0, 3: id, 4: context }) } };
 };
-export const snapshot = (index: number, term: number): WalRecord => ({ type: 5, fields: { 1: index, 2: term } });
+export const snapshotRecord = (index: number, term: number): WalRecord => ({ type: 5, fields: { 1: index, 2: term } });
 
 /** One file of a log, and the checksum with which the next file begins. */
 export function walFile(
@@ -32,9 +32,9 @@ export function walFile(
 ): { readonly bytes: Buffer; readonly checksum: number } {
   let checksum = before;
   const frames = [{ type: 4 } as const, ...records].map(({ type, ...rest }) => {
-    const data = 'fields' in rest && rest.fields !== undefined ? message(rest.fields) : new Uint8Array();
-    checksum = addToChecksum(checksum, data);
-    return frame(message({ 1: type, 2: checksum, ...(data.length === 0 ? {} : { 3: data }) }));
+    const data = 'fields' in rest && rest.fields !== undefined ? encodeProtobuf(rest.fields) : new Uint8Array();
+    checksum = updateCrc32c(checksum, data);
+    return frame(encodeProtobuf({ 1: type, 2: checksum, ...(data.length === 0 ? {} : { 3: data }) }));
   });
   return { bytes: Buffer.concat(frames), checksum };
 }
@@ -47,7 +47,7 @@ function frame(record: Uint8Array): Buffer {
   return Buffer.concat([length, record, Buffer.alloc(padding)]);
 }
 
-function message(fields: Fields): Uint8Array {
+function encodeProtobuf(fields: Fields): Uint8Array {
   const writer = new BinaryWriter();
   for (const [number, value] of Object.entries(fields)) {
     if (typeof value !== 'object') writer.tag(Number(number), WireType.Varint).uint64(value);
@@ -68,4 +68,5 @@ export function numbersIn(bytes: Uint8Array): readonly number[] {
 }
 
 /** The log that etcd's tool makes for a restored member. */
-export const restoredLog = (): Buffer => walFile([entry(1, 1), state(1, 1, 1), snapshot(1, 1)]).bytes;
+export const restoredLog = (): Buffer =>
+  walFile([entryRecord(1, 1), hardStateRecord(1, 1, 1), snapshotRecord(1, 1)]).bytes;

@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { parse } from 'yaml';
 import { rangeOfPrefix } from '../../../src/etcd/auth.ts';
-import { settingsOf } from './page.ts';
+import { applicationSampleOf } from './page.ts';
 import { fileAt, fileOf, type Application, type Files, type Site } from './site.ts';
 
 export interface ApisixConfig {
@@ -24,20 +24,20 @@ export interface ApisixConfig {
 const variables: Files = { '${{ETCD_USERNAME}}': 'username', '${{ETCD_PASSWORD}}': 'password' };
 
 /** `config`: the text of config.yaml. */
-export async function startApisix(site: Site, config = settingsOf('APISIX')): Promise<Application> {
+export async function startApisix(site: Site, config = applicationSampleOf('APISIX')): Promise<Application> {
   let files = await site.secret('apisix-etcd');
   return {
-    follow: () => Promise.resolve(),
+    refreshMounts: () => Promise.resolve(),
     restart: async () => void (files = await site.secret('apisix-etcd')),
-    use: () => use(site, parse(config), files),
+    use: () => exerciseGateway(site, parse(config), files),
     [Symbol.asyncDispose]: () => Promise.resolve(),
   };
 }
 
 const base64 = (bytes: string): string => Buffer.from(bytes, 'latin1').toString('base64');
-const below = (prefix: string) => ({ key: base64(prefix), range_end: base64(rangeOfPrefix(prefix).rangeEnd) });
+const prefixRange = (prefix: string) => ({ key: base64(prefix), range_end: base64(rangeOfPrefix(prefix).rangeEnd) });
 
-async function use(site: Site, config: ApisixConfig, files: Files): Promise<void> {
+async function exerciseGateway(site: Site, config: ApisixConfig, files: Files): Promise<void> {
   const { host, prefix, user, password, tls } = config.deployment.etcd;
   const address = await site.address(host[0].replace('https://', ''));
   const options = {
@@ -60,7 +60,7 @@ async function use(site: Site, config: ApisixConfig, files: Files): Promise<void
   const [name, secret] = [user, password].map((variable) => fileOf(files, variables[variable] ?? variable));
   headers['authorization'] = (await call('/v3/auth/authenticate', { name, password: secret })).token;
   await call('/v3/kv/put', { key: base64(`${prefix}/routes/`), value: base64('init_dir') });
-  const { header } = await call('/v3/kv/range', below(prefix));
+  const { header } = await call('/v3/kv/range', prefixRange(prefix));
 
   const key = base64(`${prefix}/routes/${randomUUID()}`);
   const { ID: lease } = await call('/v3/lease/grant', { TTL: 60, ID: 0 });
@@ -71,7 +71,7 @@ async function use(site: Site, config: ApisixConfig, files: Files): Promise<void
   await call('/v3/kv/txn', { compare, success: [{ request_put: { key, value: base64('{"status":1}') } }] });
   await call('/v3/kv/deleterange', { key });
 
-  const start = { ...below(`${prefix}/`), start_revision: Number(header.revision) + 1, progress_notify: true };
+  const start = { ...prefixRange(`${prefix}/`), start_revision: Number(header.revision) + 1, progress_notify: true };
   await untilDeleted(await send('/v3/watch', { create_request: start }));
 }
 

@@ -1,7 +1,7 @@
 // The kube-apiserver container that each sample results in. The guide links to the upstream source that does the same.
 import { parse } from 'yaml';
 import type { Container } from './control-plane.ts';
-import { settingsOf } from './page.ts';
+import { applicationSampleOf } from './page.ts';
 import type { Site } from './site.ts';
 
 type Volumes = readonly { readonly name: string; readonly secret: { readonly secretName: string } }[];
@@ -31,12 +31,12 @@ interface PodSpec {
 }
 
 export function plainContainer(site: Site): Container {
-  const { containers, volumes }: PodSpec = parse(settingsOf('kube-apiserver'));
+  const { containers, volumes }: PodSpec = parse(applicationSampleOf('kube-apiserver'));
   return { flags: containers[0].args, ...mounted(site, volumes, containers[0].volumeMounts) };
 }
 
 export function containerWithEvents(site: Site): Container {
-  const { args }: { args: readonly string[] } = parse(settingsOf('Events in memory'));
+  const { args }: { args: readonly string[] } = parse(applicationSampleOf('Events in memory'));
   const plain = plainContainer(site);
   return { ...plain, flags: [...plain.flags, ...args] };
 }
@@ -53,7 +53,7 @@ interface RootShard {
 }
 
 export function kcpContainer(site: Pick<Site, 'secret'>): Container {
-  const { spec }: RootShard = parse(settingsOf('kcp'));
+  const { spec }: RootShard = parse(applicationSampleOf('kcp'));
   return withFiles(() => site.secret(spec.etcd.tlsConfig.secretRef.name), spec.etcd.endpoints, spec.extraArgs);
 }
 
@@ -68,7 +68,7 @@ interface Karmada {
 }
 
 export function karmadaContainer(site: Pick<Site, 'secret'>, server: KarmadaServer = 'karmadaAPIServer'): Container {
-  const { spec }: Karmada = parse(settingsOf('Karmada'));
+  const { spec }: Karmada = parse(applicationSampleOf('Karmada'));
   const { endpoints, secretRef } = spec.components.etcd.external;
   const more = Object.entries(spec.components[server].extraArgs).map(([flag, value]) => `--${flag}=${value}`);
   return withFiles(() => site.secret(secretRef.name), endpoints, more);
@@ -92,7 +92,7 @@ interface VirtualCluster {
 }
 
 export function vclusterContainer(site: Site): Container {
-  const { controlPlane }: VirtualCluster = parse(settingsOf('vcluster'));
+  const { controlPlane }: VirtualCluster = parse(applicationSampleOf('vcluster'));
   const { endpoint, tls } = controlPlane.backingStore.etcd.external;
   const { addVolumes, addVolumeMounts } = controlPlane.statefulSet.persistence;
   const flags = [

@@ -1,8 +1,8 @@
 // A real kube-apiserver, with the flags and the files that a guide leads to.
 import { randomUUID } from 'node:crypto';
 import { startApiserverOver } from '../environments/apiserver.ts';
-import { rawApi, type Answer, type RawApi } from '../environments/raw-api.ts';
-import { mount, type Application, type Files, type Site } from './site.ts';
+import { rawApi, type ApiResponse, type RawApi } from '../environments/raw-api.ts';
+import { mountFiles, type Application, type Files, type Site } from './site.ts';
 
 export interface Container {
   /** Those about etcd. */
@@ -18,7 +18,7 @@ export interface ControlPlane extends Application {
 
 export async function startControlPlane(site: Site, { flags, mountPath, files }: Container): Promise<ControlPlane> {
   await using made = new AsyncDisposableStack();
-  const mounted = made.use(await mount(files));
+  const mounted = made.use(await mountFiles(files));
   const here = async (flag: string) => {
     const service = /https:\/\/(.+)/.exec(flag)?.[1];
     return service === undefined
@@ -33,9 +33,9 @@ export async function startControlPlane(site: Site, { flags, mountPath, files }:
   made.defer(() => api.close());
   const all = made.move();
   return {
-    follow: () => mounted.follow(),
+    refreshMounts: () => mounted.follow(),
     restart: () => server.restart(),
-    use: () => use(api),
+    use: () => exerciseApiserver(api),
     log: () => server.log(),
     [Symbol.asyncDispose]: () => all.disposeAsync(),
   };
@@ -43,22 +43,22 @@ export async function startControlPlane(site: Site, { flags, mountPath, files }:
 
 const namespace = '/api/v1/namespaces/default';
 
-async function use(api: RawApi): Promise<void> {
+async function exerciseApiserver(api: RawApi): Promise<void> {
   const name = randomUUID();
   const create = (plural: string, object: object) =>
-    taken(api.create(`${namespace}/${plural}?timeout=5s`, { metadata: { name }, ...object }));
+    expectSuccess(api.create(`${namespace}/${plural}?timeout=5s`, { metadata: { name }, ...object }));
   const { metadata } = await create('configmaps', {});
   // An Event has a lease.
   await create('events', { involvedObject: { namespace: 'default' } });
-  await taken(api.delete(`${namespace}/configmaps/${name}`));
+  await expectSuccess(api.delete(`${namespace}/configmaps/${name}`));
   // The cache that answers this has the deletion from a watch of etcd.
   const since = `resourceVersion=${String(Object(metadata).resourceVersion)}&fieldSelector=metadata.name=${name}`;
-  const { type } = await taken(api.get(`${namespace}/configmaps?watch=true&timeoutSeconds=1&${since}`));
+  const { type } = await expectSuccess(api.get(`${namespace}/configmaps?watch=true&timeoutSeconds=1&${since}`));
   if (type !== 'DELETED') throw new Error(`the watch has ${String(type)} instead of the deletion`);
-  await taken(api.get('/readyz'));
+  await expectSuccess(api.get('/readyz'));
 }
 
-async function taken(asked: Promise<Answer>): Promise<Answer['object']> {
+async function expectSuccess(asked: Promise<ApiResponse>): Promise<ApiResponse['object']> {
   const { status, message, object } = await asked;
   if (status >= 300) throw new Error(`kube-apiserver says ${status}: ${message}`);
   return object;

@@ -4,7 +4,7 @@ import { startApisix } from './apisix.ts';
 import { karmadaContainer, kcpContainer, plainContainer, vclusterContainer } from './containers.ts';
 import { startControlPlane, type Container } from './control-plane.ts';
 import { kamajiContainer } from './kamaji.ts';
-import { settingsOf } from './page.ts';
+import { applicationSampleOf } from './page.ts';
 import { etcdctl, fileAt, type Application, type Site } from './site.ts';
 
 export interface Guide {
@@ -39,7 +39,7 @@ interface MilvusConfig {
 
 /** etcdctl, with the files as they were at the start. */
 async function startLikeMilvus(site: Site): Promise<Application> {
-  const { etcd }: MilvusConfig = parse(settingsOf('Milvus'));
+  const { etcd }: MilvusConfig = parse(applicationSampleOf('Milvus'));
   const read = async () => {
     const files = await site.secret('milvus-login');
     const { tlsCACert, tlsCert, tlsKey } = etcd.ssl;
@@ -47,7 +47,7 @@ async function startLikeMilvus(site: Site): Promise<Application> {
   };
   let files = await read();
   return {
-    follow: () => Promise.resolve(),
+    refreshMounts: () => Promise.resolve(),
     restart: async () => void (files = await read()),
     async use() {
       const address = await site.address(etcd.endpoints);

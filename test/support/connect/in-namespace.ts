@@ -2,21 +2,21 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { fileURLToPath } from 'node:url';
-import { decode } from '../../../src/pki/secret-data.ts';
-import { promise } from '../e2e/failures.ts';
-import { secrets, services } from '../e2e/kinds.ts';
-import type { Trial } from '../e2e/scenario.ts';
+import { secretFieldText } from '../../../src/pki/secret-data.ts';
+import { assertInvariant } from '../e2e/failures.ts';
+import { secretKind, serviceKind } from '../e2e/kinds.ts';
+import type { ScenarioRun } from '../e2e/scenario.ts';
 import type { Site } from './site.ts';
 
 const program = fileURLToPath(new URL('service-relay.ts', import.meta.url));
 
 /** `kubectl port-forward` would not do: it ends with all its connections when one of them is reset. */
-export function siteOf({ api, local, namespace }: Trial): Site & AsyncDisposable {
-  promise(local !== undefined, 'only a local cluster lets the host reach its Services');
+export function siteOf({ api, local, namespace }: ScenarioRun): Site & AsyncDisposable {
+  assertInvariant(local !== undefined, 'only a local cluster lets the host reach its Services');
   const relay = local.run([process.execPath, program], { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
   const open = async (service: string): Promise<string> => {
     const [host = '', port = ''] = service.split(':');
-    const { spec } = await api.get(services, { namespace, name: host.replace('.default.svc', '') });
+    const { spec } = await api.get(serviceKind, { namespace, name: host.replace('.default.svc', '') });
     const server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');
     const address = `127.0.0.1:${String(Object(server.address()).port)}`;
@@ -28,8 +28,8 @@ export function siteOf({ api, local, namespace }: Trial): Site & AsyncDisposable
   const opened = new Map<string, string>();
   return {
     async secret(name) {
-      const { data = {} } = await api.get(secrets, { namespace, name });
-      return Object.fromEntries(Object.keys(data).map((key) => [key, decode(data, key)]));
+      const { data = {} } = await api.get(secretKind, { namespace, name });
+      return Object.fromEntries(Object.keys(data).map((key) => [key, secretFieldText(data, key)]));
     },
     async address(service) {
       const address = opened.get(service) ?? (await open(service));

@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import * as x509 from '../../../src/pki/x509.ts';
 import { withFiles } from './containers.ts';
 import type { Container } from './control-plane.ts';
-import { settingsOf } from './page.ts';
+import { applicationSampleOf } from './page.ts';
 import { etcdctl, fileOf, type Files, type Site } from './site.ts';
 
 interface Content {
@@ -24,7 +24,7 @@ interface DataStore {
 const tenant = 'default_tenant';
 
 export async function kamajiContainer(site: Site): Promise<Container> {
-  const { spec }: DataStore = parse(settingsOf('Kamaji'));
+  const { spec }: DataStore = parse(applicationSampleOf('Kamaji'));
   const { certificateAuthority: authority, clientCertificate: client } = spec.tlsConfig;
   const read = async ({ secretReference: { name, keyPath } }: Content) => fileOf(await site.secret(name), keyPath);
   const asKamaji = async (...args: readonly string[]) =>

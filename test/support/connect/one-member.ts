@@ -4,20 +4,20 @@ import { tlsNames } from '../../../src/crd/tls-names.ts';
 import { minorOf, type Minor } from '../../../src/etcd/versions.ts';
 import type { KeyPair } from '../../../src/pki/certificate.ts';
 import { issueAuthority, issueLeaf, issueRevocationList } from '../../../src/pki/issue.ts';
-import { bundleIn, encode, issuerFirst } from '../../../src/pki/secret-data.ts';
+import { caBundleOf, encodeSecretData, issuerFirstBundleOf } from '../../../src/pki/secret-data.ts';
 import { until } from '../e2e/wait.ts';
-import type { Place } from '../environments/etcd.ts';
+import type { MemberSite } from '../environments/etcd.ts';
 import { lifetime, SecuredMembers } from '../environments/secured-members.ts';
-import { clusterOf, objectOf, secretOf, type UserSample } from './page.ts';
+import { clusterOf, operatorSampleOf, secretOf, type UserSample } from './page.ts';
 import { etcdctl, type Files, type Site } from './site.ts';
 
 const pairFiles = ({ certificate, key }: KeyPair): Files => ({ 'tls.crt': certificate, 'tls.key': key });
 const password = 'of-the-application';
 
-export class OneMember implements Site, AsyncDisposable {
+export class SingleMemberSite implements Site, AsyncDisposable {
   readonly #guide: string;
   readonly #members: SecuredMembers;
-  readonly #place: Place;
+  readonly #place: MemberSite;
   #issuer: KeyPair;
   /** The next CA, or the former one. */
   #other: KeyPair | undefined;
@@ -27,20 +27,20 @@ export class OneMember implements Site, AsyncDisposable {
     { readonly commonName: string | undefined; readonly pair: KeyPair; readonly more: Files }
   >();
 
-  private constructor(guide: string, members: SecuredMembers, place: Place, issuer: KeyPair) {
+  private constructor(guide: string, members: SecuredMembers, place: MemberSite, issuer: KeyPair) {
     this.#guide = guide;
     this.#members = members;
-    this.#place = members.with(place, { peer: 'Off', client: 'Require' });
+    this.#place = members.withTLS(place, { peer: 'Off', client: 'Require' });
     this.#issuer = issuer;
   }
 
   /** With the users of the guide, and with authentication. */
-  static async of(guide: string, minor?: Minor): Promise<OneMember> {
+  static async of(guide: string, minor?: Minor): Promise<SingleMemberSite> {
     const issuer = await issueAuthority('first CA', lifetime);
     const version = minor ?? minorOf(clusterOf(guide).spec.version ?? '') ?? '3.6';
     const members = await SecuredMembers.create(version, [issuer]);
     const [place = members.ground.place('a')] = members.places;
-    const member = new OneMember(guide, members, place, issuer);
+    const member = new SingleMemberSite(guide, members, place, issuer);
     await member.#start();
     await member.#addUsers();
     return member;
@@ -49,10 +49,14 @@ export class OneMember implements Site, AsyncDisposable {
   secret(name: string): Promise<Files> {
     const authorities = { ...pairFiles(this.#issuer), 'former.crt': this.#other?.certificate ?? '' };
     if (name === tlsNames(this.#name).clientAuthority)
-      return Promise.resolve({ ...authorities, 'bundle.crt': issuerFirst(encode(authorities)) });
+      return Promise.resolve({ ...authorities, 'bundle.crt': issuerFirstBundleOf(encodeSecretData(authorities)) });
     const leaf = this.#leaves.get(name);
     if (leaf === undefined) return Promise.reject(new Error(`there is no Secret ${name}`));
-    return Promise.resolve({ ...leaf.more, ...pairFiles(leaf.pair), 'ca.crt': bundleIn(encode(authorities)) });
+    return Promise.resolve({
+      ...leaf.more,
+      ...pairFiles(leaf.pair),
+      'ca.crt': caBundleOf(encodeSecretData(authorities)),
+    });
   }
 
   address(service: string): Promise<string> {
@@ -75,29 +79,29 @@ export class OneMember implements Site, AsyncDisposable {
   /** Renews all certificates. Resolves to a function that revokes the old ones. */
   async renew(): Promise<() => Promise<void>> {
     const old = [...this.#leaves.values()].map(({ pair }) => new X509Certificate(pair.certificate).serialNumber);
-    await this.#members.show(this.#place, await this.#members.leaf(this.#issuer));
+    await this.#members.setCertificate(this.#place, await this.#members.leaf(this.#issuer));
     for (const [name, { commonName, more }] of this.#leaves) await this.issue(name, commonName, more);
     return async () => {
-      await this.#members.refuse(this.#place, await issueRevocationList(this.#issuer, Date.now(), old));
+      await this.#members.setRevocationList(this.#place, await issueRevocationList(this.#issuer, Date.now(), old));
       await this.restart();
     };
   }
 
   /** The first step of a replacement: `ca.crt` and the member have both CAs. */
-  async trustNext(): Promise<void> {
+  async trustNextCA(): Promise<void> {
     this.#other = await issueAuthority('next CA', lifetime);
     await this.#members.trust(this.#place, this.#issuer, this.#other);
     await this.restart();
   }
 
   /** The second step: all certificates come from the next CA. No member restarts. */
-  async switchToNext(): Promise<void> {
+  async switchToNextCA(): Promise<void> {
     [this.#issuer, this.#other] = [this.#other ?? this.#issuer, this.#issuer];
     await this.renew();
   }
 
   /** The last step of a CA rotation. */
-  async forgetFormer(): Promise<void> {
+  async dropFormerCA(): Promise<void> {
     this.#other = undefined;
     await this.#members.trust(this.#place, this.#issuer);
     await this.restart();
@@ -124,7 +128,7 @@ export class OneMember implements Site, AsyncDisposable {
   }
 
   async #addUsers(): Promise<void> {
-    const object = objectOf(this.#guide);
+    const object = operatorSampleOf(this.#guide);
     if (object.kind === 'EtcdUser') await this.#addUser(object);
     const listed = clusterOf(this.#guide).spec.auth.users ?? [];
     await this.asRoot('role', 'add', 'root');

@@ -40,16 +40,16 @@ export function blocksUnder(heading: string): readonly string[] {
 }
 
 /** The first sample of a guide is for the operator. */
-export const objectOf = (guide: string): UserSample | ClusterSample => parse(blocksUnder(guide)[0] ?? '');
+export const operatorSampleOf = (guide: string): UserSample | ClusterSample => parse(blocksUnder(guide)[0] ?? '');
 
 /** The last sample of a guide, which configures its software. */
-export const settingsOf = (guide: string): string => blocksUnder(guide).at(-1) ?? '';
+export const applicationSampleOf = (guide: string): string => blocksUnder(guide).at(-1) ?? '';
 
 export const clusterSample = (name: string): ClusterSample =>
   parse(readFileSync(`manifests/samples/${name}.yaml`, 'utf8'));
 
 export function clusterOf(guide: string): ClusterSample {
-  const object = objectOf(guide);
+  const object = operatorSampleOf(guide);
   return object.kind === 'EtcdCluster' ? object : clusterSample(object.spec.cluster.name);
 }
 

@@ -2,7 +2,7 @@
 import { mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { binaries } from '../../../tools/build/binaries.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { exec } from '../../../tools/cluster/exec.ts';
 import { until } from '../e2e/wait.ts';
 
@@ -19,14 +19,14 @@ export interface Site {
 
 export interface Application extends AsyncDisposable {
   /** Updates the mounted files after Secrets have changed, as a kubelet does. */
-  follow(): Promise<void>;
+  refreshMounts(): Promise<void>;
   restart(): Promise<void>;
   /** Writes, and sees the write. Throws if etcd does not serve the application. */
   use(): Promise<void>;
 }
 
 /** Retries `use`: a client needs a moment to reconnect to a restarted member. */
-export const works = (application: Application, when: string): Promise<void> =>
+export const waitUntilWorking = (application: Application, when: string): Promise<void> =>
   until(`the application to work ${when}`, async () => ({ is: await application.use() }), 90);
 
 export interface Mount extends AsyncDisposable {
@@ -35,7 +35,7 @@ export interface Mount extends AsyncDisposable {
   follow(): Promise<void>;
 }
 
-export async function mount(read: () => Promise<Files>): Promise<Mount> {
+export async function mountFiles(read: () => Promise<Files>): Promise<Mount> {
   const files = await read();
   const folder = join(await mkdtemp(join(tmpdir(), 'mounted-')), 'files');
   const write = async (all: Files) => {
@@ -63,8 +63,8 @@ export const fileAt = (files: Files, path: string): string => fileOf(files, path
 
 /** `files`: ca.crt, tls.crt and tls.key. Throws with the words of etcdctl. */
 export async function etcdctl(address: string, files: Files, ...args: readonly string[]): Promise<string> {
-  const program = (await binaries(['etcd-3.6'], () => undefined))('etcd-3.6', 'etcdctl');
-  await using mounted = await mount(() => Promise.resolve(files));
+  const program = (await ensureBinaries(['etcd-3.6'], () => undefined))('etcd-3.6', 'etcdctl');
+  await using mounted = await mountFiles(() => Promise.resolve(files));
   const tls = ['--cacert=ca.crt', '--cert=tls.crt', '--key=tls.key'];
   return (await exec(program, [`--endpoints=https://${address}`, ...tls, ...args], { cwd: mounted.folder })).trim();
 }

@@ -1,9 +1,15 @@
 // Situations that users request: another size, a pause, hibernation, a deletion, and some that are impossible.
 import { etcdClusters } from '../../../src/crd/kinds.ts';
-import { admissionPolicies, admissionPolicyBindings, claims, pods, services } from '../../../src/kube/objects.ts';
-import { apply, remove, turn, whenDeleted } from '../loop/lifecycle.ts';
+import {
+  admissionPolicyKind,
+  admissionPolicyBindingKind,
+  claimKind,
+  podKind,
+  serviceKind,
+} from '../../../src/kube/objects.ts';
+import { createCluster, deleteCluster, nextTick, whenDeleted } from '../loop/lifecycle.ts';
 import { at } from '../loop/loop.ts';
-import { ask } from '../loop/operations.ts';
+import { createOperation } from '../loop/operations.ts';
 import type { Scene } from './scene.ts';
 import type { Situation } from './situation.ts';
 
@@ -12,10 +18,10 @@ const resize = (size: number) => (s: Scene) => s.ground.resize(size);
 /** Another tool has a finalizer on a PVC. */
 async function pinClaim(s: Scene): Promise<void> {
   const pinned = { metadata: { finalizers: ['example.com/backup', 'kubernetes.io/pvc-protection'] } };
-  await s.ground.others.patch(claims, { ...at, name: await s.follower() }, pinned);
+  await s.ground.others.patch(claimKind, { ...at, name: await s.follower() }, pinned);
 }
 
-export const asked: readonly Situation[] = [
+export const requestSituations: readonly Situation[] = [
   { title: 'nothing happens', happens: async () => undefined, until: 'Settled' },
   { title: 'three become five, new members are created', happens: resize(5), until: 'WaitingForMembers', passes: true },
   { title: 'three become five, a learner joins', happens: resize(5), until: 'StartingLearner', passes: true },
@@ -51,7 +57,7 @@ export const asked: readonly Situation[] = [
   {
     title: 'a cluster is hibernated, and a PVC is deleted while its member runs',
     async happens(s) {
-      await s.remove(claims, await s.follower());
+      await s.remove(claimKind, await s.follower());
       await s.ground.resize(0);
     },
     until: 'PVCDeleted',
@@ -61,8 +67,8 @@ export const asked: readonly Situation[] = [
     async happens(s) {
       await s.ground.resize(0);
       await s.until('Hibernated');
-      for (const { metadata } of (await s.ground.others.list(claims, at)).items)
-        await s.remove(claims, metadata?.name ?? '');
+      for (const { metadata } of (await s.ground.others.list(claimKind, at)).items)
+        await s.remove(claimKind, metadata?.name ?? '');
     },
     until: 'DataLost',
   },
@@ -71,7 +77,7 @@ export const asked: readonly Situation[] = [
     title: 'paused, and a member is down',
     async happens(s) {
       await s.edit({ paused: true });
-      await s.remove(pods, await s.follower());
+      await s.remove(podKind, await s.follower());
     },
     until: 'Paused',
   },
@@ -110,7 +116,7 @@ export const asked: readonly Situation[] = [
     async happens(s) {
       s.ground.kubelet.resizing = 'Deferred';
       await s.edit({ resources: { requests: { cpu: '1' } } });
-      await s.looks(2);
+      await s.ticks(2);
     },
     until: 'WaitingForResize',
     passes: true,
@@ -118,7 +124,7 @@ export const asked: readonly Situation[] = [
   {
     title: 'an EtcdOperation asks for a restart',
     async happens(s) {
-      await ask(s.ground, 'tonight');
+      await createOperation(s.ground, 'tonight');
       await s.until('RestartingMember');
     },
     until: 'CreatingPods',
@@ -131,7 +137,7 @@ export const asked: readonly Situation[] = [
       await s.until('RestartingMember');
       const first = (await s.status()).step?.target ?? '';
       s.ground.kubelet.crash(first, { message: 'flag provided but not defined: -no-such-flag', exitCode: 2 });
-      await s.looks(3);
+      await s.ticks(3);
       s.ground.now += 20_000;
     },
     until: 'RolloutStalled',
@@ -145,7 +151,7 @@ export const asked: readonly Situation[] = [
       for (const name of await s.members())
         s.ground.kubelet.crash(name, { message: 'flag provided but not defined: -no-such-flag', exitCode: 2 });
       await s.until('WaitingForStart');
-      await s.minutes(1);
+      await s.advanceMinutes(1);
     },
     until: 'NewMemberStuck',
   },
@@ -160,7 +166,7 @@ export const asked: readonly Situation[] = [
     title: 'a name is taken',
     spec: 'never',
     async happens(s) {
-      await s.ground.others.create(services, { metadata: { ...at, name: 'shop-client' } });
+      await s.ground.others.create(serviceKind, { metadata: { ...at, name: 'shop-client' } });
       await s.ground.create(3);
     },
     until: 'NameTaken',
@@ -168,10 +174,10 @@ export const asked: readonly Situation[] = [
   {
     title: 'PVCs of an earlier cluster exist',
     async happens(s) {
-      await remove(s.ground, 'Background');
+      await deleteCluster(s.ground, 'Background');
       for (let i = 0; i < 3; i += 1) await s.ground.moves();
       await s.operator.pass();
-      await apply(s.ground, {});
+      await createCluster(s.ground, {});
     },
     until: 'RetainedPVCs',
   },
@@ -180,7 +186,7 @@ export const asked: readonly Situation[] = [
     spec: whenDeleted('Delete'),
     async happens(s) {
       s.ground.kube.forbid('delete', 'PersistentVolumeClaim');
-      await remove(s.ground, 'Background');
+      await deleteCluster(s.ground, 'Background');
     },
   },
   {
@@ -189,8 +195,8 @@ export const asked: readonly Situation[] = [
     async happens(s) {
       await pinClaim(s);
       await s.ground.kubelet.loseNode(s.ground.kubelet.nodeOf(await s.follower()));
-      await remove(s.ground, 'Foreground');
-      await turn();
+      await deleteCluster(s.ground, 'Foreground');
+      await nextTick();
     },
   },
   {
@@ -203,8 +209,8 @@ export const asked: readonly Situation[] = [
     title: 'deletion protection without permission to check it',
     spec: { deletionProtection: true },
     async happens(s) {
-      s.ground.kube.forbid('list', admissionPolicies.kind);
-      s.ground.kube.forbid('list', admissionPolicyBindings.kind);
+      s.ground.kube.forbid('list', admissionPolicyKind.kind);
+      s.ground.kube.forbid('list', admissionPolicyBindingKind.kind);
     },
     until: 'ProtectionUnknown',
   },

@@ -1,29 +1,29 @@
 // The output of `kubectl describe` for a cluster: fields in alphabetical order. Names and IDs are the same in every run. Without most times,
 // without fields that never change after a failure, and with only the newest entries of the history.
 import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
-import { maxNote, shortened, type Told } from '../../../src/kube/events.ts';
-import { milliseconds } from '../../../src/values/time.ts';
+import { maxEventNoteBytes, truncateToBytes, type EventContent } from '../../../src/kube/events.ts';
+import { parseTimeMs } from '../../../src/values/time.ts';
 
-export interface Described {
+export interface DescribeInput {
   readonly cluster: EtcdCluster;
   /** Since the situation began. */
-  readonly events: readonly Told[];
+  readonly events: readonly EventContent[];
   readonly now: number;
 }
 
-const lastPlans = 2;
+const maxHistoryEntries = 2;
 
-export function describe({ cluster, events, now }: Described): string {
+export function describe({ cluster, events, now }: DescribeInput): string {
   const found = cluster.status ?? { observedGeneration: -1 };
   const status = {
     ...without('bootstrap', 'selector', 'endpoint', 'step')(found),
     conditions: found.conditions?.map(without('lastTransitionTime', 'observedGeneration')),
     members: found.members?.map(without('sinceTime', 'dbSize', 'dbSizeInUse')),
-    history: found.history?.slice(0, lastPlans).map(without('sinceTime')),
+    history: found.history?.slice(0, maxHistoryEntries).map(without('sinceTime')),
     plan: found.plan && { ...found.plan, ...timesOf(found.plan, now) },
   };
   const lines = [...linesOf({ status }, 0), 'Events:', ...events.map(eventLine)];
-  return steady(lines.join('\n').replace(/[ \t]+$/gm, ''));
+  return normalizeNamesAndIDs(lines.join('\n').replace(/[ \t]+$/gm, ''));
 }
 
 const without =
@@ -32,17 +32,18 @@ const without =
     Object.fromEntries(Object.entries(fields).filter(([name]) => !names.includes(name)));
 
 const timesOf = (plan: NonNullable<NonNullable<EtcdCluster['status']>['plan']>, now: number) => ({
-  sinceTime: relative(milliseconds(plan.sinceTime) - now),
-  untilTime: plan.untilTime === undefined ? undefined : relative(milliseconds(plan.untilTime) - now),
+  sinceTime: formatRelativeTime(parseTimeMs(plan.sinceTime) - now),
+  untilTime: plan.untilTime === undefined ? undefined : formatRelativeTime(parseTimeMs(plan.untilTime) - now),
 });
 
-function relative(ms: number): string {
+function formatRelativeTime(ms: number): string {
   const seconds = Math.round(Math.abs(ms) / 1000);
   const words = seconds < 120 ? `${String(seconds)} s` : `${String(Math.floor(seconds / 60))} min`;
   return ms <= 0 ? `${words} ago` : `in ${words}`;
 }
 
-const eventLine = ({ type, reason, message }: Told): string => `  ${type}  ${reason}  ${shortened(message, maxNote)}`;
+const eventLine = ({ type, reason, message }: EventContent): string =>
+  `  ${type}  ${reason}  ${truncateToBytes(message, maxEventNoteBytes)}`;
 
 function linesOf(object: object, level: number): readonly string[] {
   const fields = Object.entries(object)
@@ -75,7 +76,7 @@ const labelOf = (name: string): string =>
     .replace(/^Id$/, 'ID');
 
 /** Members are lettered in the order in which they were made, IDs numbered in that in which they are found. */
-function steady(text: string): string {
+function normalizeNamesAndIDs(text: string): string {
   const names = [...new Set(text.match(/\bshop-[bcdfghjklmnpqrstvwxz]{5}\b/g) ?? [])].sort();
   const ids = [...new Set(text.match(/\b[0-9a-f]{12,16}\b/g) ?? [])];
   const named = names.reduce((all, name, i) => all.replaceAll(name, `shop-<${String(i)}>`), text);

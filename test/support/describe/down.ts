@@ -1,5 +1,5 @@
 // One, several or all members do not work: they are down, hang, are unreachable, or their node is down.
-import { nodes, pods } from '../../../src/kube/objects.ts';
+import { nodeKind, podKind } from '../../../src/kube/objects.ts';
 import type { Scene } from './scene.ts';
 import type { Situation } from './situation.ts';
 
@@ -21,7 +21,7 @@ const eachHost = async (s: Scene, does: (host: string) => void): Promise<void> =
 
 const nodeOfFollower = async (s: Scene): Promise<string> => s.ground.kubelet.nodeOf(await s.follower());
 
-export const down: readonly Situation[] = [
+export const outageSituations: readonly Situation[] = [
   {
     title: 'a follower is killed for its memory limit',
     happens: async (s) => s.ground.kubelet.crash(await s.follower(), killed),
@@ -84,7 +84,7 @@ export const down: readonly Situation[] = [
     title: 'a follower is down, and its replacement is created',
     async happens(s) {
       await s.ground.kubelet.loseNode(await nodeOfFollower(s));
-      await s.minutes(5);
+      await s.advanceMinutes(5);
     },
     until: 'WaitingForReplacement',
     passes: true,
@@ -93,8 +93,8 @@ export const down: readonly Situation[] = [
     title: 'a follower is down, and its replacement finds no node',
     async happens(s) {
       await s.ground.kubelet.loseNode(await nodeOfFollower(s));
-      s.ground.kubelet.breakNew({ unschedulable: noNode });
-      await s.minutes(6);
+      s.ground.kubelet.breakNew({ unschedulable: noNodeMessage });
+      await s.advanceMinutes(6);
     },
     until: 'WaitingForReplacement',
   },
@@ -102,7 +102,7 @@ export const down: readonly Situation[] = [
     title: 'a Pod stays in Terminating on a node that is down',
     async happens(s) {
       await s.ground.kubelet.loseNode(await nodeOfFollower(s));
-      await s.remove(pods, await s.follower());
+      await s.remove(podKind, await s.follower());
     },
     until: 'WaitingForDeletedPods',
   },
@@ -110,7 +110,7 @@ export const down: readonly Situation[] = [
     title: 'the Pod of a member that was replaced stays in Terminating',
     async happens(s) {
       await s.ground.kubelet.loseNode(await nodeOfFollower(s));
-      await s.minutes(6);
+      await s.advanceMinutes(6);
     },
     until: 'WaitingForRemovedPod',
   },
@@ -119,7 +119,7 @@ export const down: readonly Situation[] = [
     async happens(s) {
       const node = await nodeOfFollower(s);
       await s.ground.kubelet.loseNode(node);
-      await s.remove(nodes, node);
+      await s.remove(nodeKind, node);
     },
     until: 'MemberDown',
   },
@@ -144,9 +144,9 @@ export const down: readonly Situation[] = [
   },
 ];
 
-export const noNode = '0/3 nodes are available: 3 Insufficient memory. preemption: 0/3 nodes are available.';
+export const noNodeMessage = '0/3 nodes are available: 3 Insufficient memory. preemption: 0/3 nodes are available.';
 
 async function cordon(s: Scene, name: string): Promise<void> {
   const unschedulable = { metadata: {}, spec: { unschedulable: true } };
-  await s.ground.others.patch(nodes, { name }, unschedulable);
+  await s.ground.others.patch(nodeKind, { name }, unschedulable);
 }

@@ -1,7 +1,7 @@
 // Alarms, different data, and changes of the membership by other tools.
 import { fromHex } from '../../../src/etcd/endpoint.ts';
-import type { Endpoint, Member } from '../../../src/etcd/etcd.ts';
-import { damage } from '../loop/corrupt.ts';
+import type { Endpoint, MemberListEntry } from '../../../src/etcd/etcd.ts';
+import { corruptDisk } from '../loop/corrupt.ts';
 import { FakeDisk } from '../fakes/raft.ts';
 import type { Scene } from './scene.ts';
 import type { Situation } from './situation.ts';
@@ -21,32 +21,32 @@ async function leaderAt(s: Scene): Promise<Endpoint> {
 const idOf = async (s: Scene, name: string): Promise<bigint> =>
   fromHex((await s.status()).members?.find((m) => m.name === name)?.id ?? '0');
 
-async function raise(s: Scene, type: 'NOSPACE' | 'CORRUPT' | 'UNKNOWN'): Promise<void> {
+async function raiseAlarmOnFollower(s: Scene, type: 'NOSPACE' | 'CORRUPT' | 'UNKNOWN'): Promise<void> {
   const name = await s.follower();
   s.ground.etcd.raiseAlarm(s.host(name), { memberID: await idOf(s, name), type });
 }
 
 /** Each of them has other data than all others. */
 async function damageAndRestart(s: Scene, members: readonly string[]): Promise<void> {
-  for (const name of members) await damage(s.ground, name, `a value of ${name}`);
+  for (const name of members) await corruptDisk(s.ground, name, `a value of ${name}`);
   await s.ground.deletePods();
 }
 
-const strangerURL = 'http://10.9.9.9:2380';
+const foreignPeerURL = 'http://10.9.9.9:2380';
 
-async function addByHand(s: Scene): Promise<Member> {
-  const { member } = await s.ground.etcd.addLearner(await leaderAt(s), strangerURL);
+async function addByHand(s: Scene): Promise<MemberListEntry> {
+  const { member } = await s.ground.etcd.addLearner(await leaderAt(s), foreignPeerURL);
   return member;
 }
 
-async function startStranger(s: Scene, { id }: Member): Promise<void> {
+async function startForeignMember(s: Scene, { id }: MemberListEntry): Promise<void> {
   const at = await leaderAt(s);
   const list = await s.ground.etcd.members(at);
   const initialCluster = list.map((m) => `${m.id === id ? 'stranger' : m.name}=${m.peerURLs.join()}`).join();
   const start = {
     host: '10.9.9.9',
     name: 'stranger',
-    peerURL: strangerURL,
+    peerURL: foreignPeerURL,
     initialCluster,
     token: '',
     version: '3.6.16',
@@ -58,16 +58,16 @@ async function startStranger(s: Scene, { id }: Member): Promise<void> {
 /** The cluster grows from one to three, and `does` stops its learner. */
 async function holdLearner(s: Scene, does: (host: string) => void): Promise<void> {
   await s.edit({ size: 3 });
-  while ((await s.learner()) === '' || !s.ground.etcd.isRunning(s.host(await s.learner()))) await s.look();
+  while ((await s.learner()) === '' || !s.ground.etcd.isRunning(s.host(await s.learner()))) await s.tick();
   does(s.host(await s.learner()));
 }
 
-export const etcd: readonly Situation[] = [
+export const etcdSituations: readonly Situation[] = [
   {
     title: 'NOSPACE',
     async happens(s) {
       s.ground.etcd.fill(s.host(await s.follower()), { live: 3_600_000_000, old: 0 });
-      await raise(s, 'NOSPACE');
+      await raiseAlarmOnFollower(s, 'NOSPACE');
     },
     until: 'NoSpace',
   },
@@ -75,7 +75,7 @@ export const etcd: readonly Situation[] = [
     title: 'a database is full of old values',
     async happens(s) {
       s.ground.etcd.bloat(s.host(await s.follower()));
-      await raise(s, 'NOSPACE');
+      await raiseAlarmOnFollower(s, 'NOSPACE');
     },
     until: 'FreeingSpace',
   },
@@ -88,8 +88,17 @@ export const etcd: readonly Situation[] = [
     },
     until: 'Defragmenting',
   },
-  { title: 'the alarm CORRUPT is false', happens: (s) => raise(s, 'CORRUPT'), until: 'FalseAlarm', passes: true },
-  { title: 'an alarm that the operator does not know', happens: (s) => raise(s, 'UNKNOWN'), until: 'UnknownAlarm' },
+  {
+    title: 'the alarm CORRUPT is false',
+    happens: (s) => raiseAlarmOnFollower(s, 'CORRUPT'),
+    until: 'FalseAlarm',
+    passes: true,
+  },
+  {
+    title: 'an alarm that the operator does not know',
+    happens: (s) => raiseAlarmOnFollower(s, 'UNKNOWN'),
+    until: 'UnknownAlarm',
+  },
   {
     title: 'the check at the start finds different data',
     happens: async (s) => s.ground.kubelet.crash(await s.follower(), { message: inconsistent }),
@@ -126,7 +135,7 @@ export const etcd: readonly Situation[] = [
     title: 'a voter that another tool added',
     async happens(s) {
       const stranger = await addByHand(s);
-      await startStranger(s, stranger);
+      await startForeignMember(s, stranger);
       await s.ground.etcd.promote(await leaderAt(s), stranger.id);
       // The operator connects only to Pods. It knows other members only from the list.
       s.ground.etcd.hide('10.9.9.9');
@@ -161,7 +170,7 @@ export const etcd: readonly Situation[] = [
     spec: { size: 1 },
     async happens(s) {
       await holdLearner(s, (host) => s.ground.etcd.cutOff(host));
-      await s.looks(10);
+      await s.ticks(10);
     },
     until: 'WaitingForLearner',
   },
@@ -170,7 +179,7 @@ export const etcd: readonly Situation[] = [
     spec: { size: 1 },
     async happens(s) {
       await holdLearner(s, (host) => s.ground.etcd.cutOff(host));
-      await s.minutes(4.5);
+      await s.advanceMinutes(4.5);
     },
     until: 'RemovingLearner',
     passes: true,

@@ -1,8 +1,8 @@
 // Missing permissions. test/unit/controllers/cluster/permissions.test.ts tests each verb.
-import { pods } from '../../../src/kube/objects.ts';
+import { podKind } from '../../../src/kube/objects.ts';
 import type { Situation } from './situation.ts';
 
-export const permissions: readonly Situation[] = [
+export const permissionSituations: readonly Situation[] = [
   {
     title: 'no permission to list Pods',
     happens: async (s) => s.ground.kube.forbid('list', 'Pod'),
@@ -27,7 +27,7 @@ export const permissions: readonly Situation[] = [
     title: 'no permission to create Pods',
     async happens(s) {
       s.ground.kube.forbid('create', 'Pod');
-      await s.remove(pods, await s.follower());
+      await s.remove(podKind, await s.follower());
     },
   },
   {

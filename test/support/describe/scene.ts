@@ -1,18 +1,18 @@
 // A cluster with fakes around it, and an operator. After every reconcile the status is compared with the real state.
 import { natureOf } from '../../../src/crd/reasons.ts';
 import type { EtcdClusterStatus, MemberStatus } from '../../../src/crd/schema/etcdcluster.ts';
-import { claims, pods, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
+import { claimKind, podKind, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
 import type { SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
-import { apply, edit } from '../loop/lifecycle.ts';
-import { untilTrue } from '../loop/loop-end.ts';
-import { at, Ground, inOrder, Operator } from '../loop/loop.ts';
-import type { Told } from '../../../src/kube/events.ts';
-import { expectTrue, truthOf } from './truth.ts';
+import { createCluster, editSpec } from '../loop/lifecycle.ts';
+import { reconcileUntil } from '../loop/loop-end.ts';
+import { at, TestEnv, sequentialRandom, TestOperator } from '../loop/loop.ts';
+import type { EventContent } from '../../../src/kube/events.ts';
+import { expectAccurateStatus, actualStateOf } from './truth.ts';
 
 export class Scene {
-  readonly ground = new Ground();
-  readonly operator = new Operator(this.ground, undefined, { random: inOrder() });
-  #before: readonly Told[] = [];
+  readonly ground = new TestEnv();
+  readonly operator = new TestOperator(this.ground, undefined, { random: sequentialRandom() });
+  #before: readonly EventContent[] = [];
 
   constructor() {
     this.ground.kubelet.nodes = 3;
@@ -20,27 +20,27 @@ export class Scene {
 
   /** Creates the cluster, and waits until it is settled. */
   async begin(changes: SpecChanges): Promise<void> {
-    await apply(this.ground, changes);
-    await untilTrue(this.ground, this.operator, async () => isOver((await this.status()).plan));
+    await createCluster(this.ground, changes);
+    await reconcileUntil(this.ground, this.operator, async () => isSteady((await this.status()).plan));
     await this.operator.pass();
     this.#before = [...this.operator.events];
   }
 
   /** Reconciles once, checks the status against the real state, and advances the fakes by two seconds. */
-  async look(): Promise<void> {
-    const truth = await truthOf(this.ground);
+  async tick(): Promise<void> {
+    const truth = await actualStateOf(this.ground);
     await this.operator.pass();
-    if (this.operator.accessDenied === undefined) expectTrue(truth, await this.ground.cluster());
+    if (this.operator.accessDenied === undefined) expectAccurateStatus(truth, await this.ground.cluster());
     await this.ground.moves();
   }
 
-  async looks(count: number): Promise<void> {
-    for (let i = 0; i < count; i += 1) await this.look();
+  async ticks(count: number): Promise<void> {
+    for (let i = 0; i < count; i += 1) await this.tick();
   }
 
   async until(reason: string): Promise<void> {
     for (let i = 0; i < 60; i += 1) {
-      await this.look();
+      await this.tick();
       if ((await this.status()).plan?.reason === reason) return;
     }
     const { plan } = await this.status();
@@ -48,15 +48,15 @@ export class Scene {
   }
 
   /** Advances the clock, and reconciles often enough that no timer is reset. */
-  async minutes(count: number): Promise<void> {
+  async advanceMinutes(count: number): Promise<void> {
     for (let i = 0; i < count * 2; i += 1) {
       this.ground.now += 28_000;
-      await this.look();
+      await this.tick();
     }
   }
 
   /** Lines of the status that change during the next observations, in which nothing happens. */
-  async news(meanwhile: (i: number) => Promise<void>): Promise<readonly string[]> {
+  async statusChanges(meanwhile: (i: number) => Promise<void>): Promise<readonly string[]> {
     const changed: string[] = [];
     for (let i = 0; i < 5; i += 1) {
       this.ground.now += 1_000;
@@ -73,7 +73,7 @@ export class Scene {
     return [...conditions, ...Object.entries(rest)].map((part) => JSON.stringify(part));
   }
 
-  get events(): readonly Told[] {
+  get events(): readonly EventContent[] {
     return this.operator.events.slice(this.#before.length);
   }
 
@@ -102,7 +102,7 @@ export class Scene {
   }
 
   edit(spec: object): Promise<void> {
-    return edit(this.ground, spec);
+    return editSpec(this.ground, spec);
   }
 
   async remove<T extends KubeObject>(kind: Kind<T>, name: string): Promise<void> {
@@ -110,10 +110,10 @@ export class Scene {
   }
 
   async loseVolume(member: string): Promise<void> {
-    await this.remove(claims, member);
-    await this.remove(pods, member);
+    await this.remove(claimKind, member);
+    await this.remove(podKind, member);
   }
 }
 
-const isOver = (plan: EtcdClusterStatus['plan']): boolean =>
+const isSteady = (plan: EtcdClusterStatus['plan']): boolean =>
   plan?.kind === 'Settled' || natureOf(plan?.reason ?? '') === 'purpose';

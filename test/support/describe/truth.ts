@@ -2,12 +2,12 @@
 import { natureOf } from '../../../src/crd/reasons.ts';
 import { expect } from '@jest/globals';
 import type { EtcdCluster, EtcdClusterStatus } from '../../../src/crd/schema/etcdcluster.ts';
-import { quorum } from '../../../src/etcd/quorum.ts';
+import { quorumSize } from '../../../src/etcd/quorum.ts';
 import { inQuorumGate } from '../../../src/crd/labels.ts';
-import { condition, pods } from '../../../src/kube/objects.ts';
-import type { Ground } from '../loop/loop.ts';
+import { findPodCondition, podKind } from '../../../src/kube/objects.ts';
+import type { TestEnv } from '../loop/loop.ts';
 
-export interface Truth {
+export interface ActualState {
   /** A majority of the voters is connected, also if the operator cannot see that. */
   readonly hasQuorum: boolean;
   /** In the membership list of the leader. */
@@ -20,42 +20,42 @@ export interface Truth {
   readonly open: boolean;
 }
 
-export async function truthOf(ground: Ground): Promise<Truth> {
+export async function actualStateOf(ground: TestEnv): Promise<ActualState> {
   const { leads, voters, serving } = ground.etcd.truth();
   const ours = voters.filter((name) => name.startsWith('shop-'));
   const ending = await shuttingDown(ground);
   const stays = serving.filter((address) => !ending.includes(address));
-  const open = (await ground.others.list(pods, {})).items.some(
-    (pod) => condition(pod, inQuorumGate)?.status === 'True',
+  const open = (await ground.others.list(podKind, {})).items.some(
+    (pod) => findPodCondition(pod, inQuorumGate)?.status === 'True',
   );
   const count = { voters: voters.length, ours: ours.length, serving: stays.length };
   return { hasQuorum: leads && stays.length > 0, ...count, open };
 }
 
 /** The addresses of members that serve no clients any more, because their Pods were just deleted. */
-async function shuttingDown({ others, now }: Ground): Promise<readonly string[]> {
-  const { items } = await others.list(pods, {});
+async function shuttingDown({ others, now }: TestEnv): Promise<readonly string[]> {
+  const { items } = await others.list(podKind, {});
   return items.flatMap(({ metadata, status }) =>
     now < Date.parse(metadata?.deletionTimestamp ?? '') && status?.podIP !== undefined ? [status.podIP] : [],
   );
 }
 
-export function expectTrue(truth: Truth, { metadata, status, spec }: EtcdCluster): void {
+export function expectAccurateStatus(truth: ActualState, { metadata, status, spec }: EtcdCluster): void {
   if (status === undefined) throw new Error('the cluster has no status');
   const generations = [status.observedGeneration, ...(status.conditions ?? []).map((c) => c.observedGeneration)];
   expect(new Set(generations)).toEqual(new Set([metadata?.generation]));
   expectHeadline(status);
-  expectWords(status);
+  expectWellFormedMessages(status);
   if (status.phase === 'Healthy') expect(isTrue(status, 'Degraded')).toBe(false);
   if (status.plan?.reason === 'MissingPermission') return;
-  expect({ reported: reportedOf(status), truth }).toEqual({ reported: expected(truth, status), truth });
+  expect({ reported: reportedOf(status), truth }).toEqual({ reported: expectedReport(truth, status), truth });
   if (isTrue(status, 'Ready') && spec.size > 0) {
     expect(truth).toEqual({ hasQuorum: true, voters: spec.size, ours: spec.size, serving: spec.size, open: true });
   }
 }
 
-const find = ({ conditions }: EtcdClusterStatus, type: string) => conditions?.find((c) => c.type === type);
-const isTrue = (status: EtcdClusterStatus, type: string): boolean => find(status, type)?.status === 'True';
+const findCondition = ({ conditions }: EtcdClusterStatus, type: string) => conditions?.find((c) => c.type === type);
+const isTrue = (status: EtcdClusterStatus, type: string): boolean => findCondition(status, type)?.status === 'True';
 
 /** Exactly one of Ready, Reconciling and Stalled is True. None is if the spec asks for the state and a member is unhealthy. */
 function expectHeadline(status: EtcdClusterStatus): void {
@@ -68,7 +68,7 @@ function expectHeadline(status: EtcdClusterStatus): void {
 }
 
 /** Complete sentences, and a message for each unhealthy member. */
-function expectWords({ plan, members = [], conditions = [] }: EtcdClusterStatus): void {
+function expectWellFormedMessages({ plan, members = [], conditions = [] }: EtcdClusterStatus): void {
   const sentences = [...textsOf(plan), ...conditions.map(({ message }) => message)];
   expect(sentences.filter((words) => !/^[^ ].*[.…]$/s.test(words) || /undefined|\.\.|  |: \.|: ;/.test(words))).toEqual(
     [],
@@ -83,7 +83,7 @@ const textsOf = (plan: EtcdClusterStatus['plan']): readonly string[] =>
   );
 
 /** Texts of the plan that are cut off, and not in a quote of Kubernetes or etcd: of a quote, a member or a condition has all words. */
-export function cutOffTexts({ plan, members = [], conditions = [] }: EtcdClusterStatus): readonly string[] {
+export function truncatedTexts({ plan, members = [], conditions = [] }: EtcdClusterStatus): readonly string[] {
   const whole = [...members, ...conditions].map(({ message = '' }) => message).join('\n');
   return textsOf(plan).filter((text) => text.endsWith('…') && !whole.includes(text.slice(-21, -1)));
 }
@@ -95,31 +95,31 @@ interface Reported {
 }
 
 const reportedOf = (status: EtcdClusterStatus): Reported => ({
-  available: find(status, 'Available')?.status,
+  available: findCondition(status, 'Available')?.status,
   failuresTolerated: status.failuresTolerated,
   degraded: isTrue(status, 'Degraded'),
 });
 
 /** New, hibernated and deleted clusters are never Degraded because of their members. If no member answers, the operator knows nothing. */
-function expected(truth: Truth, status: EtcdClusterStatus): Reported {
+function expectedReport(truth: ActualState, status: EtcdClusterStatus): Reported {
   const { hasQuorum, voters, ours, serving } = truth;
-  const why = find(status, 'Available')?.reason ?? '';
-  const isRefused = find(status, 'Degraded')?.reason === 'Forbidden';
+  const why = findCondition(status, 'Available')?.reason ?? '';
+  const isRefused = findCondition(status, 'Degraded')?.reason === 'Forbidden';
   if (['NotBootstrapped', 'Hibernated', 'Deleting'].includes(why))
     return { available: 'False', failuresTolerated: 0, degraded: isRefused };
   if (isUnknowable(truth, why)) return { available: 'Unknown', failuresTolerated: undefined, degraded: true };
-  const failuresTolerated = Math.max(0, serving - quorum(voters));
+  const failuresTolerated = Math.max(0, serving - quorumSize(voters));
   if (!hasQuorum) return { available: 'False', failuresTolerated: 0, degraded: true };
-  const available = isOpen(truth, status, why) ? 'True' : 'False';
+  const available = isOpenToClients(truth, status, why) ? 'True' : 'False';
   return { available, failuresTolerated, degraded: stopsWrites(status) || isRefused || serving < ours };
 }
 
 /** For clients. The status of the step that lets them in was written before it. */
-const isOpen = ({ open }: Truth, status: EtcdClusterStatus, why: string): boolean =>
+const isOpenToClients = ({ open }: ActualState, status: EtcdClusterStatus, why: string): boolean =>
   open && !stopsWrites(status) && !(why === 'NoReadyMember' && status.plan?.reason === 'UpdatingPods');
 
 const stopsWrites = ({ alarms = [] }: EtcdClusterStatus): boolean =>
   alarms.some((alarm) => /^(NOSPACE|CORRUPT)\b/.test(alarm));
 
-const isUnknowable = ({ hasQuorum, serving }: Truth, why: string): boolean =>
+const isUnknowable = ({ hasQuorum, serving }: ActualState, why: string): boolean =>
   serving === 0 && (hasQuorum || why === 'Unreachable');

@@ -1,12 +1,12 @@
 // Problems with volumes, images and nodes.
-import { claims, pods, storageClasses, volumes } from '../../../src/kube/objects.ts';
-import type { Manner } from '../fakes/driver.ts';
-import type { Hindrance } from '../fakes/kubelet.ts';
-import { noNode } from './down.ts';
+import { claimKind, podKind, storageClassKind, volumeKind } from '../../../src/kube/objects.ts';
+import type { ExpansionBehavior } from '../fakes/driver.ts';
+import type { StartBlocker } from '../fakes/kubelet.ts';
+import { noNodeMessage } from './down.ts';
 import type { Scene } from './scene.ts';
 import type { Situation } from './situation.ts';
 
-const full = JSON.stringify({
+const diskFullLog = JSON.stringify({
   level: 'panic',
   ts: '2026-01-01T00:00:00Z',
   msg: 'failed to save Raft hard state and entries',
@@ -16,41 +16,41 @@ const full = JSON.stringify({
 const image = 'gcr.io/etcd-development/etcd:v3.6.16';
 const unpack = `failed to pull and unpack image "${image}": failed to resolve reference "${image}"`;
 const missing = `rpc error: code = NotFound desc = ${unpack}: ${image}: not found`;
-const notPulled: Hindrance = { reason: 'ErrImagePull', message: missing };
-const backOff: Hindrance = {
+const notPulled: StartBlocker = { reason: 'ErrImagePull', message: missing };
+const backOff: StartBlocker = {
   reason: 'ImagePullBackOff',
   message: `Back-off pulling image "${image}": ErrImagePull: ${missing}`,
 };
 
 const unbound = '0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims.';
-const settingUp: Hindrance = { reason: 'ContainerCreating', message: '' };
+const settingUp: StartBlocker = { reason: 'ContainerCreating', message: '' };
 
 /** The Pod of a follower is deleted, and the new one does not start. */
-async function comesBackWith(s: Scene, why: Hindrance): Promise<void> {
+async function recreatePodWith(s: Scene, why: StartBlocker): Promise<void> {
   const name = await s.follower();
   s.ground.kubelet.break(name, why);
-  await s.remove(pods, name);
+  await s.remove(podKind, name);
 }
 
-async function grow(s: Scene, why: Hindrance): Promise<void> {
+async function grow(s: Scene, why: StartBlocker): Promise<void> {
   s.ground.kubelet.breakNew(why);
   await s.edit({ size: 5 });
 }
 
 async function losePersistentVolume(s: Scene, member: string): Promise<void> {
-  const claim = await s.ground.others.get(claims, { namespace: 'prod', name: member });
-  await s.remove(volumes, claim.spec?.volumeName ?? '');
+  const claim = await s.ground.others.get(claimKind, { namespace: 'prod', name: member });
+  await s.remove(volumeKind, claim.spec?.volumeName ?? '');
   const lost = { metadata: {}, status: { phase: 'Lost' } };
-  await s.ground.others.patch(claims, { namespace: 'prod', name: member }, lost, 'status');
+  await s.ground.others.patch(claimKind, { namespace: 'prod', name: member }, lost, 'status');
 }
 
 /** The spec asks for larger volumes. Without `allowVolumeExpansion` the StorageClass does not exist. */
-async function larger(
+async function requestLargerVolumes(
   s: Scene,
-  { allowVolumeExpansion, driver }: { allowVolumeExpansion?: boolean; driver?: Manner },
+  { allowVolumeExpansion, driver }: { allowVolumeExpansion?: boolean; driver?: ExpansionBehavior },
 ): Promise<void> {
   if (allowVolumeExpansion !== undefined)
-    await s.ground.others.create(storageClasses, {
+    await s.ground.others.create(storageClassKind, {
       metadata: { name: 'fast' },
       provisioner: 'test',
       allowVolumeExpansion,
@@ -61,7 +61,7 @@ async function larger(
 
 const fast = { storage: { storageClassName: 'fast' } };
 
-export const volumesAndImages: readonly Situation[] = [
+export const volumeAndImageSituations: readonly Situation[] = [
   {
     title: 'a volume is lost, and the replacement is created',
     happens: async (s) => s.loseVolume(await s.follower()),
@@ -98,7 +98,7 @@ export const volumesAndImages: readonly Situation[] = [
   },
   {
     title: 'a PVC is deleted while its member runs',
-    happens: async (s) => s.remove(claims, await s.follower()),
+    happens: async (s) => s.remove(claimKind, await s.follower()),
     until: 'WaitingForReplacement',
     passes: true,
   },
@@ -106,7 +106,7 @@ export const volumesAndImages: readonly Situation[] = [
     title: 'a disk is wiped',
     async happens(s) {
       const name = await s.follower();
-      s.ground.kubelet.breakNew({ unschedulable: noNode });
+      s.ground.kubelet.breakNew({ unschedulable: noNodeMessage });
       await s.ground.kubelet.wipe(name);
       s.ground.kubelet.kill(name);
     },
@@ -114,34 +114,37 @@ export const volumesAndImages: readonly Situation[] = [
   },
   {
     title: 'a volume is full',
-    happens: async (s) => s.ground.kubelet.crash(await s.follower(), { message: full, exitCode: 2 }),
+    happens: async (s) => s.ground.kubelet.crash(await s.follower(), { message: diskFullLog, exitCode: 2 }),
     until: 'MemberDown',
   },
   {
     title: 'all volumes are full',
     async happens(s) {
-      for (const name of await s.members()) s.ground.kubelet.crash(name, { message: full, exitCode: 2 });
+      for (const name of await s.members()) s.ground.kubelet.crash(name, { message: diskFullLog, exitCode: 2 });
     },
     until: 'QuorumLost',
   },
   {
     title: 'a volume grows',
     spec: fast,
-    happens: (s) => larger(s, { allowVolumeExpansion: true, driver: 'Never' }),
+    happens: (s) => requestLargerVolumes(s, { allowVolumeExpansion: true, driver: 'Never' }),
     until: 'WaitingForVolume',
   },
   {
     title: 'a volume grows and its driver fails',
     spec: fast,
     happens: (s) =>
-      larger(s, { allowVolumeExpansion: true, driver: { error: 'rpc error: code = Internal desc = timed out' } }),
+      requestLargerVolumes(s, {
+        allowVolumeExpansion: true,
+        driver: { error: 'rpc error: code = Internal desc = timed out' },
+      }),
     until: 'WaitingForVolume',
   },
   {
     title: 'a volume grows and its driver gives up',
     spec: fast,
     happens: (s) =>
-      larger(s, {
+      requestLargerVolumes(s, {
         allowVolumeExpansion: true,
         driver: { error: 'rpc error: code = OutOfRange desc = at most 10Gi', infeasible: true },
       }),
@@ -150,7 +153,7 @@ export const volumesAndImages: readonly Situation[] = [
   {
     title: 'volumes cannot grow',
     spec: fast,
-    happens: (s) => larger(s, { allowVolumeExpansion: false }),
+    happens: (s) => requestLargerVolumes(s, { allowVolumeExpansion: false }),
     until: 'VolumesCannotChange',
   },
   {
@@ -158,7 +161,7 @@ export const volumesAndImages: readonly Situation[] = [
     spec: fast,
     async happens(s) {
       s.ground.kube.forbid('get', 'StorageClass');
-      await larger(s, { allowVolumeExpansion: false });
+      await requestLargerVolumes(s, { allowVolumeExpansion: false });
     },
     until: 'GrowingVolume',
   },
@@ -177,7 +180,7 @@ export const volumesAndImages: readonly Situation[] = [
       await s.ground.create(3);
     },
     until: 'WaitingForMembers',
-    meanwhile: pullsAgain,
+    meanwhile: alternatePullErrors,
   },
   {
     title: 'the image of a new cluster cannot be pulled for minutes',
@@ -185,22 +188,22 @@ export const volumesAndImages: readonly Situation[] = [
     async happens(s) {
       s.ground.kubelet.breakNew(notPulled);
       await s.ground.create(3);
-      await s.minutes(5);
+      await s.advanceMinutes(5);
     },
     until: 'NewMemberStuck',
-    meanwhile: pullsAgain,
+    meanwhile: alternatePullErrors,
   },
   {
     title: 'the image of a restarted member cannot be pulled',
-    happens: (s) => comesBackWith(s, notPulled),
+    happens: (s) => recreatePodWith(s, notPulled),
     until: 'MemberDown',
-    meanwhile: pullsAgain,
+    meanwhile: alternatePullErrors,
   },
   {
     title: 'a new cluster finds no node',
     spec: 'never',
     async happens(s) {
-      s.ground.kubelet.breakNew({ unschedulable: noNode });
+      s.ground.kubelet.breakNew({ unschedulable: noNodeMessage });
       await s.ground.create(3);
     },
     until: 'WaitingForMembers',
@@ -213,7 +216,11 @@ export const volumesAndImages: readonly Situation[] = [
       await s.ground.create(3);
     },
   },
-  { title: 'new members find no node', happens: (s) => grow(s, { unschedulable: noNode }), until: 'WaitingForMembers' },
+  {
+    title: 'new members find no node',
+    happens: (s) => grow(s, { unschedulable: noNodeMessage }),
+    until: 'WaitingForMembers',
+  },
   {
     title: 'volumes of new members are not bound',
     happens: (s) => grow(s, { unschedulable: unbound }),
@@ -222,7 +229,7 @@ export const volumesAndImages: readonly Situation[] = [
   { title: 'volumes of new members are not attached', happens: (s) => grow(s, settingUp), until: 'WaitingForMembers' },
   {
     title: 'a restarted member finds no node',
-    happens: (s) => comesBackWith(s, { unschedulable: noNode }),
+    happens: (s) => recreatePodWith(s, { unschedulable: noNodeMessage }),
     until: 'MemberDown',
   },
   {
@@ -231,14 +238,14 @@ export const volumesAndImages: readonly Situation[] = [
       const name = await s.follower();
       await s.edit({ resources: { requests: { memory: '16Mi' }, limits: { memory: '16Mi' } } });
       s.ground.kubelet.crash(name, { message: '', exitCode: 137, reason: 'OOMKilled' });
-      await s.remove(pods, name);
+      await s.remove(podKind, name);
     },
     until: 'RolloutStalled',
   },
 ];
 
 /** The kubelet reports in turns that a pull has failed, and that it waits. */
-async function pullsAgain(s: Scene, i: number): Promise<void> {
+async function alternatePullErrors(s: Scene, i: number): Promise<void> {
   for (const name of await s.members((m) => !m.healthy)) {
     s.ground.kubelet.break(name, i % 2 === 0 ? backOff : notPulled);
   }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { lexer, walkTokens, type Token, type Tokens } from 'marked';
 
 /** Between two fences. */
-export interface Block {
+export interface CodeBlock {
   readonly page: string;
   readonly language: string;
   readonly text: string;
@@ -31,7 +31,7 @@ export function tokensOf(page: string): readonly Token[] {
   return found;
 }
 
-export const blocksOf = (page: string): readonly Block[] =>
+export const blocksOf = (page: string): readonly CodeBlock[] =>
   tokensOf(page)
     .filter((token): token is Tokens.Code => token.type === 'code')
     .map(({ lang = '', text }) => ({ page, language: lang, text }));
@@ -40,7 +40,7 @@ export const blocksOf = (page: string): readonly Block[] =>
 const command = /(?:.*<<EOF\n[^]*?\nEOF)|(?:(?:.*\\\n)*.+)/g;
 
 /** Blocks with a language have no commands. With a prompt, the lines without one are output. */
-export function commandsOf({ language, text }: Block): readonly Command[] {
+export function commandsOf({ language, text }: CodeBlock): readonly Command[] {
   if (language !== '') return [];
   if (!text.startsWith('$ ')) return [...text.matchAll(command)].map(([found]) => ({ text: found, output: '' }));
   const parts = text.slice(2).split('\n$ ');
@@ -55,25 +55,26 @@ export function commandsOf({ language, text }: Block): readonly Command[] {
  * api: a contract test runs the command on a real kube-apiserver.
  * cluster: the scenario `quickstart` runs the command on a cluster, if the quickstart has it.
  */
-export type Place = 'help' | 'api' | 'cluster' | 'elsewhere';
+export type TestedBy = 'help' | 'api' | 'cluster' | 'elsewhere';
 
 /** These commands need Argo CD, or the Prometheus operator. */
-const ofOthers =
+const thirdPartyCommand =
   /^kubectl (?:-n argocd|get prometheuses|-n \S+ label servicemonitor|apply --server-side -k manifests\/monitoring)/;
 
 /** These need an etcd of others. */
-const ofMove =
+const migrationCommand =
   /^kubectl (?:apply -f (?:shop|old)\.yaml|-n prod \w+ (?:statefulset\/|service\/etcd |etcd-0 |etcdcluster\/shop (?:--for=condition=ReadyToSwitch|.*standby)))/;
 
-export function placeOf({ text }: Command): Place {
+export function testedByOf({ text }: Command): TestedBy {
   if (/^(npm (run|test)|kubectl etcdc)\b/.test(text)) return 'help';
   const verb = /^(?:\w+=\$\()?kubectl (?:-n \S+ )?(\S+)/.exec(text)?.[1];
-  if (verb === undefined || ofOthers.test(text) || ofMove.test(text) || text.includes('$(npm root')) return 'elsewhere';
+  if (verb === undefined || thirdPartyCommand.test(text) || migrationCommand.test(text) || text.includes('$(npm root'))
+    return 'elsewhere';
   return /^(exec|port-forward|rollout)$/.test(verb) || text.includes(' dist/') ? 'cluster' : 'api';
 }
 
 /** No test runs commands that start like this, for this reason. */
-export const notRun: Readonly<Record<string, string>> = {
+export const untestedCommands: Readonly<Record<string, string>> = {
   'helm ': 'test/contract/packaging/chart-install.test.ts installs, upgrades and uninstalls the chart from a folder',
   'npm ci': 'the first command of each fresh clone runs it',
   'npx jest ': 'runs a test itself',

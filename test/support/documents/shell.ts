@@ -14,7 +14,7 @@ export interface Shell extends AsyncDisposable {
   run(commands: readonly Command[]): Promise<string>;
 }
 
-export interface Place {
+export interface ShellOptions {
   /** The path of the program. */
   readonly kubectl: string;
   /** The content of a kubeconfig with one context. */
@@ -22,7 +22,7 @@ export interface Place {
   readonly namespace: string;
 }
 
-export async function openShell({ kubectl, kubeconfig, namespace }: Place): Promise<Shell> {
+export async function openShell({ kubectl, kubeconfig, namespace }: ShellOptions): Promise<Shell> {
   const folder = await mkdtemp(join(tmpdir(), 'documents-'));
   await symlink(join(checkout, 'manifests'), join(folder, 'manifests'));
   const KUBECONFIG = join(folder, 'kubeconfig');
@@ -39,8 +39,8 @@ export async function openShell({ kubectl, kubeconfig, namespace }: Place): Prom
   return {
     folder,
     async run(commands) {
-      const output = await bash(commands.map(({ text }) => lookedOnce(text)).join('\n'));
-      const missing = commands.map(firstLine).filter((line) => !spaced(output).includes(line));
+      const output = await bash(commands.map(({ text }) => withoutWatchFlag(text)).join('\n'));
+      const missing = commands.map(firstLine).filter((line) => !collapseSpaces(output).includes(line));
       if (missing.length > 0) throw new Error(`the output lacks "${missing.join('" and "')}":\n${output}`);
       return output;
     },
@@ -57,9 +57,9 @@ function inNamespace(kubeconfig: string, namespace: string): string {
 }
 
 /** A user ends a watch. */
-const lookedOnce = (text: string): string => text.replace(/ -w$/, '');
+const withoutWatchFlag = (text: string): string => text.replace(/ -w$/, '');
 
 /** The first line has headings or an answer. Later ones have names and times, which differ. */
-const firstLine = ({ output }: Command): string => spaced(output.split('\n')[0] ?? '');
+const firstLine = ({ output }: Command): string => collapseSpaces(output.split('\n')[0] ?? '');
 
-const spaced = (text: string): string => text.replaceAll(/ +/g, ' ');
+const collapseSpaces = (text: string): string => text.replaceAll(/ +/g, ' ');

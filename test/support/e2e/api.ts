@@ -25,7 +25,7 @@ export class ApiError extends Error {
 /** As answered by the server, where metadata is never missing. */
 export type Stored<T extends KubeObject> = T & { metadata: ObjectMeta & { name: string; uid: string } };
 
-export interface Place {
+export interface ResourceRef {
   readonly namespace?: string | undefined;
   readonly name?: string | undefined;
   /** Label selector, for lists. */
@@ -38,17 +38,21 @@ export interface WatchEvent<T> {
 }
 
 export interface Api extends AsyncDisposable {
-  get<T extends KubeObject>(kind: Kind<T>, at: Place & { name: string }): Promise<Stored<T>>;
-  list<T extends KubeObject>(kind: Kind<T>, at: Place): Promise<Stored<T>[]>;
+  get<T extends KubeObject>(kind: Kind<T>, at: ResourceRef & { name: string }): Promise<Stored<T>>;
+  list<T extends KubeObject>(kind: Kind<T>, at: ResourceRef): Promise<Stored<T>[]>;
   /** Server-side apply. */
   apply<T extends KubeObject>(kind: Kind<T>, object: T): Promise<Stored<T>>;
   create<T extends KubeObject>(kind: Kind<T>, object: T): Promise<Stored<T>>;
   /** JSON merge patch. */
-  patch<T extends KubeObject>(kind: Kind<T>, at: Place & { name: string }, patch: object): Promise<Stored<T>>;
+  patch<T extends KubeObject>(kind: Kind<T>, at: ResourceRef & { name: string }, patch: object): Promise<Stored<T>>;
   /** An object that is gone already is as good as deleted. */
-  delete(kind: Kind<KubeObject>, at: Place & { name: string }, options?: object): Promise<void>;
+  delete(kind: Kind<KubeObject>, at: ResourceRef & { name: string }, options?: object): Promise<void>;
   /** What is there, then every change, until the signal; it ends early where the server ends it. */
-  watch<T extends KubeObject>(kind: Kind<T>, at: Place, signal: AbortSignal): AsyncIterable<WatchEvent<Stored<T>>>;
+  watch<T extends KubeObject>(
+    kind: Kind<T>,
+    at: ResourceRef,
+    signal: AbortSignal,
+  ): AsyncIterable<WatchEvent<Stored<T>>>;
   /** Any path of the server; resolves to the body. */
   raw(method: string, path: string, options?: { body?: object; deadlineMs?: number }): Promise<string>;
 }
@@ -67,7 +71,7 @@ export async function openApi(kubectl: string, kubeconfig: string): Promise<Api>
   }
   const agent = new Agent({ keepAlive: true });
   return {
-    ...callsOver((options) => request({ ...options, socketPath }), agent),
+    ...apiClientOver((options) => request({ ...options, socketPath }), agent),
     async [Symbol.asyncDispose]() {
       agent.destroy();
       proxy.kill('SIGTERM');
@@ -78,10 +82,10 @@ export async function openApi(kubectl: string, kubeconfig: string): Promise<Api>
 }
 
 /** Begins a request to the API server. */
-type Open = (options: RequestOptions) => ClientRequest;
+type OpenRequest = (options: RequestOptions) => ClientRequest;
 
 /** `agent` has the connections of all requests but watches. */
-export function callsOver(open: Open, agent: Agent): Omit<Api, typeof Symbol.asyncDispose> {
+export function apiClientOver(open: OpenRequest, agent: Agent): Omit<Api, typeof Symbol.asyncDispose> {
   const send: Send = async (method, path, { body, type = 'application/json', deadlineMs = callDeadlineMs } = {}) => {
     const sent = body === undefined ? '' : JSON.stringify(body);
     // Said by ourselves: Node sends a DELETE with a body but without its length, which the next request on the connection pays for.
@@ -94,7 +98,7 @@ export function callsOver(open: Open, agent: Agent): Omit<Api, typeof Symbol.asy
     if (answer.statusCode < 300) return answered;
     throw new ApiError(answer.statusCode, `${method} ${path}: ${answer.statusCode} ${messageOf(answered)}`);
   };
-  return { ...verbs(send), watch: (kind, at, signal) => follow(open, watchPath(kind, at), signal) };
+  return { ...verbs(send), watch: (kind, at, signal) => streamWatch(open, watchPath(kind, at), signal) };
 }
 
 interface SendOptions {
@@ -106,7 +110,7 @@ interface SendOptions {
 type Send = (method: string, path: string, options?: SendOptions) => Promise<string>;
 
 /** On a connection of its own, for as long as it takes. */
-async function* follow<T>(open: Open, path: string, signal: AbortSignal): AsyncGenerator<WatchEvent<T>> {
+async function* streamWatch<T>(open: OpenRequest, path: string, signal: AbortSignal): AsyncGenerator<WatchEvent<T>> {
   const call = open({ path, headers: { host: 'localhost' }, signal });
   // Whoever stops to listen breaks the connection; what is wrong while somebody listens is thrown below.
   call.on('error', () => undefined);
@@ -142,12 +146,12 @@ function verbs(send: Send): Omit<Api, typeof Symbol.asyncDispose | 'watch'> {
     get: async (kind, at) => JSON.parse(await send('GET', pathOf(kind, at))),
     list: async (kind, at) => JSON.parse(await send('GET', pathOf(kind, at))).items,
     apply: async (kind, object) => {
-      const path = `${pathOf(kind, placeOf(object))}?fieldManager=e2e&force=true`;
-      return JSON.parse(await send('PATCH', path, { type: applyType, body: typed(kind, object) }));
+      const path = `${pathOf(kind, refOf(object))}?fieldManager=e2e&force=true`;
+      return JSON.parse(await send('PATCH', path, { type: applyType, body: withTypeMeta(kind, object) }));
     },
     create: async (kind, object) => {
       const path = pathOf(kind, { namespace: object.metadata?.namespace });
-      return JSON.parse(await send('POST', path, { body: typed(kind, object) }));
+      return JSON.parse(await send('POST', path, { body: withTypeMeta(kind, object) }));
     },
     patch: async (kind, at, patch) =>
       JSON.parse(await send('PATCH', pathOf(kind, at), { type: 'application/merge-patch+json', body: patch })),
@@ -161,7 +165,7 @@ function verbs(send: Send): Omit<Api, typeof Symbol.asyncDispose | 'watch'> {
 }
 
 /** The path of an object, or of a collection where no name is given. */
-export function pathOf(kind: Kind<KubeObject>, at: Place): string {
+export function pathOf(kind: Kind<KubeObject>, at: ResourceRef): string {
   const root = kind.apiVersion.includes('/') ? `/apis/${kind.apiVersion}` : `/api/${kind.apiVersion}`;
   const space = kind.namespaced && at.namespace !== undefined ? `/namespaces/${at.namespace}` : '';
   const name = at.name === undefined ? '' : `/${at.name}`;
@@ -170,7 +174,7 @@ export function pathOf(kind: Kind<KubeObject>, at: Place): string {
 }
 
 /** The path that watches a collection, or one object of it if a name is given. */
-function watchPath(kind: Kind<KubeObject>, { namespace, name, labels }: Place): string {
+function watchPath(kind: Kind<KubeObject>, { namespace, name, labels }: ResourceRef): string {
   const query = new URLSearchParams({
     watch: 'true',
     ...(labels === undefined ? {} : { labelSelector: labels }),
@@ -179,11 +183,11 @@ function watchPath(kind: Kind<KubeObject>, { namespace, name, labels }: Place): 
   return `${pathOf(kind, { namespace })}?${query.toString()}`;
 }
 
-function typed<T extends KubeObject>(kind: Kind<T>, object: T): T {
+function withTypeMeta<T extends KubeObject>(kind: Kind<T>, object: T): T {
   return { ...object, apiVersion: kind.apiVersion, kind: kind.kind };
 }
 
-function placeOf({ metadata }: KubeObject): Place {
+function refOf({ metadata }: KubeObject): ResourceRef {
   return { namespace: metadata?.namespace, name: metadata?.name };
 }
 

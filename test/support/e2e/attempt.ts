@@ -4,43 +4,43 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { saveDiagnostics } from './diagnostics.ts';
 import { DeadlineMissed } from './failures.ts';
 import { watchIdentities } from './identities.ts';
-import { makeNamespace, removeNamespace } from './namespace.ts';
-import { weightiest, type Attempt, type Outcome } from './runner.ts';
-import type { Ground, Scenario, Trial } from './scenario.ts';
+import { createNamespace, removeNamespace } from './namespace.ts';
+import { mostSevereError, type Attempt, type AttemptOutcome } from './runner.ts';
+import type { TestEnv, Scenario, ScenarioRun } from './scenario.ts';
 
 /** Saves what is known of a failure under this name, and answers where. */
-type Save = (trial: Trial, name: string, error: unknown) => Promise<string>;
+type SaveDiagnostics = (trial: ScenarioRun, name: string, error: unknown) => Promise<string>;
 
 /** Far beyond what any machine needs, as each wait's deadline is. */
-const patienceSeconds = 2400;
+const scenarioTimeoutSeconds = 2400;
 
 interface Options {
-  readonly save?: Save;
+  readonly save?: SaveDiagnostics;
   readonly seconds?: number;
 }
 
 /** `tell` is given what a scenario says while it runs. */
-export function attemptOn(
-  ground: Ground,
+export function scenarioAttemptOn(
+  ground: TestEnv,
   tell: (scenario: string, words: string) => void,
-  { save = saveDiagnostics, seconds = patienceSeconds }: Options = {},
+  { save = saveDiagnostics, seconds = scenarioTimeoutSeconds }: Options = {},
 ): Attempt {
   return async (scenario) => {
     // What an earlier run left on a cluster of somebody's must not be in the way.
     const namespace = `e2e-${scenario.name}-${randomBytes(2).toString('hex')}`;
     const checks: (() => Promise<void>)[] = [];
-    const trial: Trial = {
+    const trial: ScenarioRun = {
       ...ground,
       namespace,
-      tell: (words) => tell(scenario.name, words),
+      logProgress: (words) => tell(scenario.name, words),
       atEnd: (check) => checks.unshift(check),
     };
-    const errors = await runToItsEnd(() => start(scenario, trial, seconds), checks);
-    return { ...(await findings(scenario, trial, errors, save)), ...(await cleanUp(trial, scenario, save)) };
+    const errors = await runWithFinalChecks(() => runWithDeadline(scenario, trial, seconds), checks);
+    return { ...(await outcomeOfErrors(scenario, trial, errors, save)), ...(await cleanUp(trial, scenario, save)) };
   };
 }
 
-async function runToItsEnd(run: () => Promise<void>, checks: (() => Promise<void>)[]): Promise<unknown[]> {
+async function runWithFinalChecks(run: () => Promise<void>, checks: (() => Promise<void>)[]): Promise<unknown[]> {
   const errors: unknown[] = [];
   const keep = (error: unknown) => void errors.push(error);
   await run().catch(keep);
@@ -48,8 +48,8 @@ async function runToItsEnd(run: () => Promise<void>, checks: (() => Promise<void
   return errors;
 }
 
-async function start(scenario: Scenario, trial: Trial, seconds: number): Promise<void> {
-  await makeNamespace(trial.api, trial.namespace);
+async function runWithDeadline(scenario: Scenario, trial: ScenarioRun, seconds: number): Promise<void> {
+  await createNamespace(trial.api, trial.namespace);
   watchIdentities(trial);
   const ended = new AbortController();
   const late = sleep(seconds * 1000, undefined, { signal: ended.signal }).then(() => {
@@ -59,14 +59,19 @@ async function start(scenario: Scenario, trial: Trial, seconds: number): Promise
   await Promise.race([scenario.run(trial), late]).finally(() => ended.abort());
 }
 
-async function findings(scenario: Scenario, trial: Trial, errors: readonly unknown[], save: Save): Promise<Outcome> {
+async function outcomeOfErrors(
+  scenario: Scenario,
+  trial: ScenarioRun,
+  errors: readonly unknown[],
+  save: SaveDiagnostics,
+): Promise<AttemptOutcome> {
   if (errors.length === 0) return {};
-  const error = weightiest(errors);
-  for (const other of errors.filter((one) => one !== error)) trial.tell(`failed as well: ${String(other)}`);
+  const error = mostSevereError(errors);
+  for (const other of errors.filter((one) => one !== error)) trial.logProgress(`failed as well: ${String(other)}`);
   return { error, diagnostics: await save(trial, scenario.name, error) };
 }
 
-async function cleanUp(trial: Trial, scenario: Scenario, save: Save): Promise<Outcome> {
+async function cleanUp(trial: ScenarioRun, scenario: Scenario, save: SaveDiagnostics): Promise<AttemptOutcome> {
   try {
     await removeNamespace(trial.api, trial.namespace);
     return {};

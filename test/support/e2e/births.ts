@@ -3,26 +3,26 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
 import { listMembers } from './etcd.ts';
-import { promise } from './failures.ts';
-import { claims, pods } from './kinds.ts';
-import { isReady, label, memberPods } from './members.ts';
-import type { Trial } from './scenario.ts';
+import { assertInvariant } from './failures.ts';
+import { claimKind, podKind } from './kinds.ts';
+import { isReady, clusterSelector, memberPods } from './members.ts';
+import type { ScenarioRun } from './scenario.ts';
 
-const lookAgainMs = 300;
+const pollIntervalMs = 300;
 
-export interface Births {
+export interface CreationCounts {
   /** Fails unless exactly this many ever existed, including those at the start. */
   check(exactly: { readonly claims: number; readonly pods: number; readonly memberIDs: number }): void;
 }
 
 /** Begins with what is there. */
-export function countBirths(trial: Trial, cluster: string): Births {
+export function countCreations(trial: ScenarioRun, cluster: string): CreationCounts {
   const seen = { claims: new Set<string>(), pods: new Set<string>(), memberIDs: new Set<string>() };
   const ended = new AbortController();
   const watching = Promise.all([
-    collect(trial, claims, cluster, seen.claims, ended.signal),
-    collect(trial, pods, cluster, seen.pods, ended.signal),
-    look(trial, cluster, seen.memberIDs, ended.signal),
+    collectUIDs(trial, claimKind, cluster, seen.claims, ended.signal),
+    collectUIDs(trial, podKind, cluster, seen.pods, ended.signal),
+    pollMemberIDs(trial, cluster, seen.memberIDs, ended.signal),
   ]);
   // It is looked at when the trial ends, also by a trial that fails before.
   watching.catch(() => undefined);
@@ -34,30 +34,35 @@ export function countBirths(trial: Trial, cluster: string): Births {
     check: (exactly) => {
       const found = { claims: seen.claims.size, pods: seen.pods.size, memberIDs: seen.memberIDs.size };
       const words = [found, exactly].map((one) => JSON.stringify(one));
-      promise(words[0] === words[1], `of ${cluster} there ever were ${words[0]}, not ${words[1]}`);
+      assertInvariant(words[0] === words[1], `of ${cluster} there ever were ${words[0]}, not ${words[1]}`);
     },
   };
 }
 
-async function collect(
-  { api, namespace }: Trial,
+async function collectUIDs(
+  { api, namespace }: ScenarioRun,
   kind: Kind<KubeObject>,
   cluster: string,
   uids: Set<string>,
   signal: AbortSignal,
 ): Promise<void> {
-  for await (const { object } of api.watch(kind, { namespace, labels: label(cluster) }, signal)) {
+  for await (const { object } of api.watch(kind, { namespace, labels: clusterSelector(cluster) }, signal)) {
     uids.add(object.metadata.uid);
   }
   if (!signal.aborted) throw new Error(`the watch of ${kind.plural} of ${cluster} ended early`);
 }
 
-async function look(trial: Trial, cluster: string, ids: Set<string>, signal: AbortSignal): Promise<void> {
+async function pollMemberIDs(
+  trial: ScenarioRun,
+  cluster: string,
+  ids: Set<string>,
+  signal: AbortSignal,
+): Promise<void> {
   while (!signal.aborted) {
     // Whoever can't answer now is asked again; the last look at the end of a trial is checkMembers'.
     const [pod] = (await memberPods(trial, cluster).catch(() => [])).filter(isReady);
     const found = pod === undefined ? [] : await listMembers(trial, pod.metadata.name).catch(() => []);
     for (const { id } of found) ids.add(id);
-    await sleep(lookAgainMs, undefined, { signal }).catch(() => undefined);
+    await sleep(pollIntervalMs, undefined, { signal }).catch(() => undefined);
   }
 }

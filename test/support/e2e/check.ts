@@ -1,12 +1,12 @@
 // Checks that a cluster is complete and nothing is left over. It asks Kubernetes and every member, not the operator.
 import { listMembers, statusOf } from './etcd.ts';
-import { promise } from './failures.ts';
+import { assertInvariant } from './failures.ts';
 import { isReady, memberClaims, memberPods, memberTickets, namesOf } from './members.ts';
-import type { Trial } from './scenario.ts';
+import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 
 /** What a cluster is to consist of. */
-export interface Expected {
+export interface ExpectedMembers {
   readonly size: number;
   readonly version?: string | undefined;
   /** Claims that stay although their members are gone. */
@@ -19,29 +19,38 @@ export interface Expected {
  * Asks Kubernetes and every member, not the operator: this many voters and no other member, one Pod, one claim and one ticket for each
  * and no more of them, all Pods Ready and of this version, and each member answers a linearizable read. Resolves to their names.
  */
-export async function checkMembers(trial: Trial, cluster: string, expected: Expected): Promise<readonly string[]> {
+export async function checkMembers(
+  trial: ScenarioRun,
+  cluster: string,
+  expected: ExpectedMembers,
+): Promise<readonly string[]> {
   const names = await until(`${expected.size} Ready Pods of ${cluster}, and nothing left over`, async () => {
     const all = await memberPods(trial, cluster);
     const found = namesOf(all);
     const ready = all.filter(isReady).length;
     const claimed = [...(expected.inMemory === true ? [] : found), ...(expected.kept ?? [])];
-    const over = await leftOver(trial, cluster, found, claimed);
+    const over = await describeLeftovers(trial, cluster, found, claimed);
     const good = all.length === expected.size && ready === expected.size && over === '';
     return good ? { is: found } : { seen: `${all.length} Pods, ${ready} of them Ready${over}` };
   });
   await Promise.all(names.map((name) => checkMember(trial, name, names, expected.version)));
-  trial.tell(`${cluster}: each of ${names.join(', ')} is a voter and answers a linearizable read`);
+  trial.logProgress(`${cluster}: each of ${names.join(', ')} is a voter and answers a linearizable read`);
   return names;
 }
 
 /** The same, of a cluster that is to have kept exactly these members. */
-export async function checkSameMembers(trial: Trial, cluster: string, names: readonly string[]): Promise<void> {
+export async function checkSameMembers(trial: ScenarioRun, cluster: string, names: readonly string[]): Promise<void> {
   const end = await checkMembers(trial, cluster, { size: names.length });
-  promise(end.join() === names.join(), `the members were ${names.join()}, and are ${end.join()}`);
+  assertInvariant(end.join() === names.join(), `the members were ${names.join()}, and are ${end.join()}`);
 }
 
 /** Describes PVCs and tickets that differ from the expected ones. Empty if there are none. */
-async function leftOver(trial: Trial, cluster: string, names: readonly string[], wanted: readonly string[]) {
+async function describeLeftovers(
+  trial: ScenarioRun,
+  cluster: string,
+  names: readonly string[],
+  wanted: readonly string[],
+) {
   const claimed = namesOf(await memberClaims(trial, cluster));
   const tickets = namesOf(await memberTickets(trial, cluster));
   const words = [
@@ -51,12 +60,12 @@ async function leftOver(trial: Trial, cluster: string, names: readonly string[],
   return words.map((one) => `, ${one}`).join('');
 }
 
-async function checkMember(trial: Trial, name: string, all: readonly string[], version?: string): Promise<void> {
+async function checkMember(trial: ScenarioRun, name: string, all: readonly string[], version?: string): Promise<void> {
   const members = await until(`a linearizable answer of ${name}`, async () => ({ is: await listMembers(trial, name) }));
   const voters = members.filter(({ isLearner }) => !isLearner).map((member) => member.name || 'not started');
-  promise(members.length === voters.length, `${name} lists a learner`);
-  promise(voters.sort().join() === all.join(), `${name} lists the voters ${voters.join()}, not ${all.join()}`);
+  assertInvariant(members.length === voters.length, `${name} lists a learner`);
+  assertInvariant(voters.sort().join() === all.join(), `${name} lists the voters ${voters.join()}, not ${all.join()}`);
   if (version === undefined) return;
   const answered = await statusOf(trial, name);
-  promise(answered.version === version, `${name} runs ${answered.version}, not ${version}`);
+  assertInvariant(answered.version === version, `${name} runs ${answered.version}, not ${version}`);
 }

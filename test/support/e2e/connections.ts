@@ -4,12 +4,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { NetworkPolicy, Pod } from '../../../src/kube/objects.ts';
 import { nodes, type ClusterNode } from '../../../tools/cluster/layout.ts';
 import { isInRange } from '../network-policies.ts';
-import { answerOf } from '../tenants/answer.ts';
-import { promise } from './failures.ts';
-import { networkPolicies, pods } from './kinds.ts';
-import type { Trial } from './scenario.ts';
+import { collectOutput } from '../tenants/answer.ts';
+import { assertInvariant } from './failures.ts';
+import { networkPolicyKind, podKind } from './kinds.ts';
+import type { ScenarioRun } from './scenario.ts';
 
-interface Tracked {
+interface TrackedConnection {
   readonly from: string;
   readonly fromPort: number;
   readonly to: string;
@@ -17,12 +17,12 @@ interface Tracked {
 }
 
 /** By the reply direction of each entry, which has the addresses after the translation of Services. */
-export const trackedIn = (table: string): readonly Tracked[] =>
+export const parseConntrack = (table: string): readonly TrackedConnection[] =>
   [...table.matchAll(/ tcp .* src=.* src=(\S+) dst=(\S+) sport=(\d+) dport=(\d+)/g)].map(
     ([, to = '', from = '', port, fromPort]) => ({ from, fromPort: Number(fromPort), to, port: Number(port) }),
   );
 
-export interface SeenConnection {
+export interface RecordedConnection {
   /** A Pod, or an address that no Pod had. */
   readonly from: Pod | string;
   readonly to: Pod;
@@ -33,30 +33,30 @@ export interface SeenConnection {
   readonly policies: readonly NetworkPolicy[];
 }
 
-interface Entry extends Tracked {
+interface Entry extends TrackedConnection {
   readonly node: ClusterNode;
 }
 
-const sampleMs = 1_000;
+const sampleIntervalMs = 1_000;
 
 /** Resolves to a function that ends the recording, and returns all connections since the start. */
-export async function recordConnections(trial: Trial): Promise<() => Promise<readonly SeenConnection[]>> {
+export async function recordConnections(trial: ScenarioRun): Promise<() => Promise<readonly RecordedConnection[]>> {
   const keyOf = ({ from, fromPort, to, port }: Entry): string => [from, fromPort, to, port].join();
-  const known = new Set((await sample(trial)).map(keyOf));
-  const seen: (Entry & Pick<SeenConnection, 'policies'>)[] = [];
+  const known = new Set((await sampleConnections(trial)).map(keyOf));
+  const seen: (Entry & Pick<RecordedConnection, 'policies'>)[] = [];
   const byAddress = new Map<string, Pod>();
   const ended = new AbortController();
   const note = async (): Promise<void> => {
-    const fresh = (await sample(trial)).filter((entry) => !known.has(keyOf(entry)));
-    const policies = await trial.api.list(networkPolicies, { namespace: trial.namespace });
+    const fresh = (await sampleConnections(trial)).filter((entry) => !known.has(keyOf(entry)));
+    const policies = await trial.api.list(networkPolicyKind, { namespace: trial.namespace });
     for (const entry of fresh) known.add(keyOf(entry));
     seen.push(...fresh.map((entry) => ({ ...entry, policies })));
   };
   const repeat = async (work: () => Promise<void>): Promise<void> => {
-    while (!ended.signal.aborted) await work().then(() => sleep(sampleMs));
+    while (!ended.signal.aborted) await work().then(() => sleep(sampleIntervalMs));
   };
   const notePods = async (): Promise<void> => {
-    for await (const { object } of trial.api.watch(pods, {}, ended.signal))
+    for await (const { object } of trial.api.watch(podKind, {}, ended.signal))
       if (object.status?.podIP !== undefined) byAddress.set(object.status.podIP, object);
   };
   const running = Promise.allSettled([repeat(note), repeat(notePods)]);
@@ -79,13 +79,13 @@ const isOfNode = ({ address, podRange }: ClusterNode, from: string): boolean =>
   from === address || from === podRange.replace(/0\/\d+$/, '1');
 
 /** Each connection as the node of its destination sees it. */
-async function sample({ local }: Trial): Promise<readonly Entry[]> {
-  promise(local !== undefined, 'the nodes are not ours');
+async function sampleConnections({ local }: ScenarioRun): Promise<readonly Entry[]> {
+  assertInvariant(local !== undefined, 'the nodes are not ours');
   const ofNode = async (node: ClusterNode): Promise<readonly Entry[]> => {
     const reading = local.run(['nsenter', `--net=${node.netns}`, 'cat', '/proc/net/nf_conntrack'], { stdio: 'pipe' });
-    const table = await answerOf(reading);
-    promise((await reading.exited) === 0, `cannot read the connections of ${node.name}: ${table}`);
-    return trackedIn(table).flatMap((entry) => (isInRange(node.podRange, entry.to) ? [{ ...entry, node }] : []));
+    const table = await collectOutput(reading);
+    assertInvariant((await reading.exited) === 0, `cannot read the connections of ${node.name}: ${table}`);
+    return parseConntrack(table).flatMap((entry) => (isInRange(node.podRange, entry.to) ? [{ ...entry, node }] : []));
   };
   return (await Promise.all(nodes.map(ofNode))).flat();
 }

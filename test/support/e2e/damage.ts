@@ -2,39 +2,40 @@
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { compact, leaderOf, put, statusOf, valueOf } from './etcd.ts';
-import { promise } from './failures.ts';
+import { assertInvariant } from './failures.ts';
 import { memberPods, type MemberPod } from './members.ts';
-import type { Trial } from './scenario.ts';
+import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
-import { folderOf } from './volumes.ts';
+import { volumeFolderOf } from './volumes.ts';
 
 const key = 'a-key-that-nobody-else-writes';
-const right = 'a value that was written';
+const originalValue = 'a value that was written';
 
 /** As long as the right one. Members with another number have other data. */
-const wrong = (number: number): string => `a value that was harmed${String(number)}`;
+const corruptedValue = (number: number): string => `a value that was harmed${String(number)}`;
 
-export const putValue = (trial: Trial, member: string): Promise<void> => put(trial, member, key, right);
+export const putValue = (trial: ScenarioRun, member: string): Promise<void> => put(trial, member, key, originalValue);
 
 /**
  * In place, so that also a process which has the file in its memory reads the other value from now on. For that, the value has to be in a page
  * that etcd does not write again: write something else after it.
  */
-export async function damage(trial: Trial, pod: MemberPod, number = 1): Promise<void> {
-  const path = join(await folderOf(trial, pod), 'data/member/snap/db');
+export async function corruptValue(trial: ScenarioRun, pod: MemberPod, number = 1): Promise<void> {
+  const path = join(await volumeFolderOf(trial, pod), 'data/member/snap/db');
   await using file = await open(path, 'r+');
   const data = await file.readFile('latin1');
-  let at = data.indexOf(right);
-  promise(at >= 0, `${path} does not have the value`);
-  for (; at >= 0; at = data.indexOf(right, at + 1)) await file.write(Buffer.from(wrong(number)), 0, right.length, at);
-  trial.tell(`changed a value on the disk of ${pod.metadata.name}`);
+  let at = data.indexOf(originalValue);
+  assertInvariant(at >= 0, `${path} does not have the value`);
+  for (; at >= 0; at = data.indexOf(originalValue, at + 1))
+    await file.write(Buffer.from(corruptedValue(number)), 0, originalValue.length, at);
+  trial.logProgress(`changed a value on the disk of ${pod.metadata.name}`);
 }
 
 /** etcd itself compacts every five minutes, and keeps ten hashes. The operator asks once a minute. */
 const betweenCompactionsMs = 10_000;
 
 /** Compacts repeatedly until the condition holds. The hash of a compaction is compared after the next one. */
-export async function compactUntil(trial: Trial, what: string, isSo: () => Promise<boolean>): Promise<void> {
+export async function compactUntil(trial: ScenarioRun, what: string, isSo: () => Promise<boolean>): Promise<void> {
   let compactedAt = 0;
   await until(what, async () => {
     if (await isSo()) return { is: true };
@@ -47,9 +48,9 @@ export async function compactUntil(trial: Trial, what: string, isSo: () => Promi
   });
 }
 
-export async function expectRightValue(trial: Trial): Promise<void> {
+export async function expectOriginalValue(trial: ScenarioRun): Promise<void> {
   for (const { metadata } of await memberPods(trial, 'etcd')) {
     const found = await valueOf(trial, metadata.name, key);
-    promise(found === right, `${metadata.name} has the value "${found}"`);
+    assertInvariant(found === originalValue, `${metadata.name} has the value "${found}"`);
   }
 }

@@ -4,17 +4,17 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { readDump } from '../../../src/explain/dump.ts';
 import { explain } from '../../../src/explain/explain.ts';
-import { etcdClusters, pods } from './kinds.ts';
+import { etcdClusters, podKind } from './kinds.ts';
 import { lastDump, operatorNamespace } from './operator.ts';
-import type { Trial } from './scenario.ts';
+import type { ScenarioRun } from './scenario.ts';
 
-const root = fileURLToPath(new URL('../../e2e/diagnostics', import.meta.url));
-const everything =
+const diagnosticsFolder = fileURLToPath(new URL('../../e2e/diagnostics', import.meta.url));
+const dumpedResources =
   'etcdclusters,etcdoperations,etcdsnapshots,etcdsnapshotschedules,etcdusers,pods,persistentvolumeclaims,configmaps,services,endpointslices,poddisruptionbudgets,events.events.k8s.io';
 
 /** Saves objects, logs and dumps, and returns the folder. If one cannot be read, its file has the error instead. */
-export async function saveDiagnostics(trial: Trial, scenario: string, error: unknown): Promise<string> {
-  const folder = join(root, scenario);
+export async function saveDiagnostics(trial: ScenarioRun, scenario: string, error: unknown): Promise<string> {
+  const folder = join(diagnosticsFolder, scenario);
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
   const save = async (file: string, args: readonly string[]) => {
@@ -23,8 +23,8 @@ export async function saveDiagnostics(trial: Trial, scenario: string, error: unk
   };
   const here = ['--namespace', trial.namespace];
   await writeFile(join(folder, 'error.txt'), error instanceof Error ? `${error.stack}\n` : String(error));
-  await save('objects.yaml', ['get', everything, ...here, '--output=yaml']);
-  await save('objects.txt', ['get', everything, ...here, '--output=wide']);
+  await save('objects.yaml', ['get', dumpedResources, ...here, '--output=yaml']);
+  await save('objects.txt', ['get', dumpedResources, ...here, '--output=wide']);
   await save('describe.txt', ['describe', 'etcdclusters,etcdoperations,pods,persistentvolumeclaims', ...here]);
   await save('nodes-and-volumes.txt', ['get', 'nodes,persistentvolumes', '--output=wide']);
   for (const namespace of [trial.namespace, operatorNamespace]) await saveLogs(trial, namespace, save);
@@ -36,13 +36,13 @@ export async function saveDiagnostics(trial: Trial, scenario: string, error: unk
 }
 
 /** What the operator saw last, and what it would do about that. */
-async function saveDump(trial: Trial, cluster: string, folder: string): Promise<void> {
+async function saveDump(trial: ScenarioRun, cluster: string, folder: string): Promise<void> {
   const dump = await lastDump(trial, cluster).catch((problem: unknown) => `could not be had: ${String(problem)}`);
   await writeFile(join(folder, `dump-${cluster}.json`), dump);
-  await writeFile(join(folder, `explain-${cluster}.txt`), explained(dump));
+  await writeFile(join(folder, `explain-${cluster}.txt`), explainDump(dump));
 }
 
-function explained(dump: string): string {
+function explainDump(dump: string): string {
   try {
     return explain(readDump(dump));
   } catch (error) {
@@ -52,8 +52,8 @@ function explained(dump: string): string {
 
 type Save = (file: string, args: readonly string[]) => Promise<void>;
 
-async function saveLogs({ api }: Trial, namespace: string, save: Save): Promise<void> {
-  const found = await api.list(pods, { namespace }).catch(() => []);
+async function saveLogs({ api }: ScenarioRun, namespace: string, save: Save): Promise<void> {
+  const found = await api.list(podKind, { namespace }).catch(() => []);
   for (const { metadata, status } of found) {
     const logs = ['logs', '--namespace', namespace, metadata.name, '--tail=3000'];
     await save(`${metadata.name}.log`, logs);

@@ -4,13 +4,13 @@ import { existsSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Report } from '../../../tools/build/binaries.ts';
-import { keepNewest } from '../../../tools/build/cache.ts';
+import { touchAndPrune } from '../../../tools/build/cache.ts';
 import { cacheFolder, checkout, versions } from '../../../tools/build/catalog.mjs';
-import { runAndRead } from '../../../tools/build/command.ts';
-import { writeOperator } from '../../../tools/build/images.ts';
+import { runStreaming } from '../../../tools/build/command.ts';
+import { writeOperatorImage } from '../../../tools/build/images.ts';
 import { exec } from '../../../tools/cluster/exec.ts';
 
-export interface EarlierVersion {
+export interface EarlierRelease {
   /** What the image of the operator is called. */
   readonly image: string;
   /** The images of the operator and of etcd. */
@@ -22,14 +22,14 @@ export interface EarlierVersion {
 /** A key of tools/versions.json. */
 export type PinnedRelease = 'first-release' | 'previous-release';
 
-export async function earlierVersion(
+export async function prepareEarlierRelease(
   report: Report,
   release: PinnedRelease = 'first-release',
-): Promise<EarlierVersion> {
-  const folder = await buildEarlier(report, release);
+): Promise<EarlierRelease> {
+  const folder = await buildEarlierRelease(report, release);
   // Not the tag of this checkout, so the agents of each operator run the image of that operator.
   const image = `etcdoperator.dev/etcd-operator:${release}`;
-  const operator = await writeOperator(image, async (target) => {
+  const operator = await writeOperatorImage(image, async (target) => {
     await cp(join(folder, 'bundle'), target, { recursive: true });
     // Earlier bundles lack this folder.
     await mkdir(join(target, 'packages'), { recursive: true });
@@ -47,11 +47,11 @@ export async function earlierChart(folder: string): Promise<string> {
 }
 
 /** The slow part. Resolves to its folder in the cache. */
-export async function buildEarlier(report: Report, release: PinnedRelease = 'first-release'): Promise<string> {
+export async function buildEarlierRelease(report: Report, release: PinnedRelease = 'first-release'): Promise<string> {
   const commit = await commitOf(versions[release]);
   const folder = join(cacheFolder(), 'earlier', `release-${commit.slice(0, 12)}`);
   if (!existsSync(folder)) await build(commit, folder, report);
-  await keepNewest(folder);
+  await touchAndPrune(folder);
   return folder;
 }
 
@@ -76,11 +76,11 @@ async function build(commit: string, folder: string, report: Report): Promise<vo
   const sources = await mkdtemp(`${folder}.tmp-`);
   // In our cache folder, its tools would remove builds of this checkout.
   const env = { ...process.env, ETCD_OPERATOR_CACHE: join(sources, 'cache') };
-  const run = (...command: readonly string[]) => runAndRead(command, { cwd: sources, env, onLine: report });
+  const run = (...command: readonly string[]) => runStreaming(command, { cwd: sources, env, onLine: report });
   try {
     await run('git', '-C', checkout, 'archive', `--output=${join(sources, 'sources.tar')}`, commit);
     await run('tar', '--extract', '--file=sources.tar');
-    await askOnlyForBundled(join(sources, 'package.json'));
+    await trimToBundledDependencies(join(sources, 'package.json'));
     await run('npm', 'ci', '--ignore-scripts', '--prefer-offline', '--loglevel=error');
     await run(process.execPath, 'tools/build/bundle.ts', 'built/bundle');
     await run(process.execPath, '--input-type=module', '--eval', writeEtcdImage);
@@ -96,7 +96,7 @@ async function build(commit: string, folder: string, report: Report): Promise<vo
 const onlyForChecks = /jest|^(oxlint|prettier|typescript|marked|@types\/|@bufbuild\/(buf|protoc-gen-es)$)/;
 
 /** npm then installs the bundler and what goes into the bundle, as the lockfile pins them: no tools for tests, and no copy of Node. */
-async function askOnlyForBundled(file: string): Promise<void> {
+async function trimToBundledDependencies(file: string): Promise<void> {
   const all: Record<string, Record<string, string>> = JSON.parse(await readFile(file, 'utf8'));
   const bundled = Object.entries(all['devDependencies'] ?? {}).filter(([name]) => !onlyForChecks.test(name));
   const dependencies = { ...all['dependencies'], ...Object.fromEntries(bundled) };

@@ -1,11 +1,11 @@
 // One member of etcd, asked through its own JSON gateway and the API server's proxy to its Pod: without the operator and its client.
 // What a person would do with etcdctl is done here as well.
-import { promise } from './failures.ts';
+import { assertInvariant } from './failures.ts';
 import { memberPods, type MemberPod } from './members.ts';
-import type { Trial } from './scenario.ts';
+import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 
-const answersWithinMs = 10_000;
+const requestTimeoutMs = 10_000;
 
 export interface EtcdMember {
   /** Decimal, as the gateway has it. */
@@ -25,7 +25,7 @@ export interface EtcdStatus {
   readonly revision: number;
 }
 
-interface Listing {
+interface MemberListResponse {
   readonly members: readonly {
     readonly ID: string;
     readonly name?: string;
@@ -35,21 +35,21 @@ interface Listing {
 }
 
 /** As `etcdctl put` does. */
-export async function put(trial: Trial, member: string, key: string, value: string): Promise<void> {
-  await ask(trial, member, 'kv/put', { key: base64(key), value: base64(value) });
+export async function put(trial: ScenarioRun, member: string, key: string, value: string): Promise<void> {
+  await callGateway(trial, member, 'kv/put', { key: base64(key), value: base64(value) });
 }
 
 /** As this very member has it. */
-export async function valueOf(trial: Trial, member: string, key: string): Promise<string | undefined> {
+export async function valueOf(trial: ScenarioRun, member: string, key: string): Promise<string | undefined> {
   const { kvs = [] }: { kvs?: { value: string }[] } = JSON.parse(
-    await ask(trial, member, 'kv/range', { key: base64(key), serializable: true }),
+    await callGateway(trial, member, 'kv/range', { key: base64(key), serializable: true }),
   );
   return kvs[0] && Buffer.from(kvs[0].value, 'base64').toString();
 }
 
 /** As `etcdctl compact` does. */
-export async function compact(trial: Trial, member: string, revision: number): Promise<void> {
-  await ask(trial, member, 'kv/compaction', { revision: String(revision) });
+export async function compact(trial: ScenarioRun, member: string, revision: number): Promise<void> {
+  await callGateway(trial, member, 'kv/compaction', { revision: String(revision) });
 }
 
 const fillingBytes = 1_000_000;
@@ -58,8 +58,13 @@ const fillingBytes = 1_000_000;
  * Writes until etcd has no space: one key again and again, or others each time. Resolves to how many writes that took. `from`: the number of the
  * first key.
  */
-export async function fill(trial: Trial, member: string, keys: 'one key' | 'many keys', from = 0): Promise<number> {
-  for (let count = from; count < from + mostWrites; count += 1) {
+export async function fillUntilNoSpace(
+  trial: ScenarioRun,
+  member: string,
+  keys: 'one key' | 'many keys',
+  from = 0,
+): Promise<number> {
+  for (let count = from; count < from + maxFillWrites; count += 1) {
     const key = keys === 'one key' ? 'filling' : `filling-${count}`;
     const full = await put(trial, member, key, 'x'.repeat(fillingBytes)).then(
       () => false,
@@ -67,16 +72,16 @@ export async function fill(trial: Trial, member: string, keys: 'one key' | 'many
     );
     if (full) return count - from;
   }
-  throw new Error(`${member} took ${mostWrites} MB`);
+  throw new Error(`${member} took ${maxFillWrites} MB`);
 }
 
-const mostWrites = 200;
+const maxFillWrites = 200;
 
 /** All keys, and the revision of the last write to each. */
-export async function revisionsOf(trial: Trial, member: string): Promise<ReadonlyMap<string, number>> {
+export async function revisionsOf(trial: ScenarioRun, member: string): Promise<ReadonlyMap<string, number>> {
   const all = { key: base64('\0'), range_end: base64('\0'), keys_only: true };
   const { kvs = [] }: { kvs?: { key: string; mod_revision: string }[] } = JSON.parse(
-    await ask(trial, member, 'kv/range', all),
+    await callGateway(trial, member, 'kv/range', all),
   );
   return new Map(kvs.map((kv) => [Buffer.from(kv.key, 'base64').toString(), Number(kv.mod_revision)]));
 }
@@ -85,15 +90,17 @@ export async function revisionsOf(trial: Trial, member: string): Promise<Readonl
  * Fails where the member is not connected to a quorum, and in the moment of an election. A linearizable read at this very member goes
  * first: on 3.4 it makes the member's list a fresh one as well.
  */
-export async function listMembers(trial: Trial, member: string): Promise<EtcdMember[]> {
-  await ask(trial, member, 'kv/range', { key: base64('a-key-that-need-not-exist') });
-  const { members }: Listing = JSON.parse(await ask(trial, member, 'cluster/member/list', { linearizable: true }));
+export async function listMembers(trial: ScenarioRun, member: string): Promise<EtcdMember[]> {
+  await callGateway(trial, member, 'kv/range', { key: base64('a-key-that-need-not-exist') });
+  const { members }: MemberListResponse = JSON.parse(
+    await callGateway(trial, member, 'cluster/member/list', { linearizable: true }),
+  );
   return members.map(({ ID: id, name = '', isLearner = false, peerURLs = [] }) => ({ id, name, isLearner, peerURLs }));
 }
 
-export async function statusOf(trial: Trial, member: string): Promise<EtcdStatus> {
+export async function statusOf(trial: ScenarioRun, member: string): Promise<EtcdStatus> {
   const answer: { header: { member_id: string; revision: string }; version: string; leader?: string } = JSON.parse(
-    await ask(trial, member, 'maintenance/status', {}),
+    await callGateway(trial, member, 'maintenance/status', {}),
   );
   return {
     version: answer.version,
@@ -104,7 +111,7 @@ export async function statusOf(trial: Trial, member: string): Promise<EtcdStatus
 }
 
 /** The Pod of the member that leads, according to the first one that answers. During an election there is none. */
-export function leaderOf(trial: Trial, cluster: string): Promise<MemberPod> {
+export function leaderOf(trial: ScenarioRun, cluster: string): Promise<MemberPod> {
   return until(`a leader of ${cluster}`, async () => {
     const found = await memberPods(trial, cluster);
     const statuses = await Promise.allSettled(found.map((pod) => statusOf(trial, pod.metadata.name)));
@@ -115,37 +122,37 @@ export function leaderOf(trial: Trial, cluster: string): Promise<MemberPod> {
   });
 }
 
-export async function followerOf(trial: Trial, cluster: string): Promise<MemberPod> {
+export async function followerOf(trial: ScenarioRun, cluster: string): Promise<MemberPod> {
   const leader = await leaderOf(trial, cluster);
   const follower = (await memberPods(trial, cluster)).find(({ metadata }) => metadata.uid !== leader.metadata.uid);
-  promise(follower !== undefined, `there is only one Pod of ${cluster}`);
+  assertInvariant(follower !== undefined, `there is only one Pod of ${cluster}`);
   return follower;
 }
 
 /** As `etcdctl move-leader` does. */
-export async function moveLeader(trial: Trial, cluster: string, to: string): Promise<void> {
+export async function moveLeader(trial: ScenarioRun, cluster: string, to: string): Promise<void> {
   const leader = await leaderOf(trial, cluster);
   if (leader.metadata.name === to) return;
   const { id } = await statusOf(trial, to);
-  await ask(trial, leader.metadata.name, 'maintenance/transfer-leadership', { targetID: id });
+  await callGateway(trial, leader.metadata.name, 'maintenance/transfer-leadership', { targetID: id });
 }
 
 /** As `etcdctl member remove` does, asked at another member. */
-export async function removeByHand(trial: Trial, at: string, id: string): Promise<void> {
-  await ask(trial, at, 'cluster/member/remove', { ID: id });
+export async function removeByHand(trial: ScenarioRun, at: string, id: string): Promise<void> {
+  await callGateway(trial, at, 'cluster/member/remove', { ID: id });
 }
 
 /** As `etcdctl member add --learner` does. Resolves to the ID. */
-export async function addLearnerByHand(trial: Trial, at: string, peerURL: string): Promise<string> {
+export async function addLearnerByHand(trial: ScenarioRun, at: string, peerURL: string): Promise<string> {
   const answer: { member: { ID: string } } = JSON.parse(
-    await ask(trial, at, 'cluster/member/add', { peerURLs: [peerURL], isLearner: true }),
+    await callGateway(trial, at, 'cluster/member/add', { peerURLs: [peerURL], isLearner: true }),
   );
   return answer.member.ID;
 }
 
-function ask({ api, namespace }: Trial, member: string, call: string, body: object): Promise<string> {
+function callGateway({ api, namespace }: ScenarioRun, member: string, call: string, body: object): Promise<string> {
   const path = `/api/v1/namespaces/${namespace}/pods/${member}:2379/proxy/v3/${call}`;
-  return api.raw('POST', path, { body, deadlineMs: answersWithinMs });
+  return api.raw('POST', path, { body, deadlineMs: requestTimeoutMs });
 }
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');

@@ -3,11 +3,11 @@ import type { Condition, EtcdCluster, EtcdClusterSpec } from '../../../src/crd/s
 import type { Restore } from '../../../src/crd/schema/restore.ts';
 import type { Stored } from './api.ts';
 import { etcdClusters } from './kinds.ts';
-import type { Trial } from './scenario.ts';
-import { until, untilTold, type Observation } from './wait.ts';
+import type { ScenarioRun } from './scenario.ts';
+import { until, untilWatched, type Observation } from './wait.ts';
 
 /** As a user would write it: what is left out gets its default. Volumes of scenarios are small. */
-export interface Wish {
+export interface ClusterSpecInput {
   readonly size?: number;
   readonly version?: string;
   readonly paused?: boolean;
@@ -71,51 +71,51 @@ export interface Wish {
 }
 
 /** Makes it, or changes it to this. */
-export async function applyCluster(trial: Trial, name: string, wish: Wish): Promise<void> {
+export async function applyCluster(trial: ScenarioRun, name: string, wish: ClusterSpecInput): Promise<void> {
   const spec = { ...wish, storage: { size: '1Gi', ...wish.storage } };
   const object: object = { metadata: { name, namespace: trial.namespace }, spec };
   await trial.api.apply(etcdClusters, object);
-  trial.tell(`${name}: applied ${JSON.stringify(wish)}`);
+  trial.logProgress(`${name}: applied ${JSON.stringify(wish)}`);
 }
 
-export function getCluster(trial: Trial, name: string): Promise<Stored<EtcdCluster>> {
+export function getCluster(trial: ScenarioRun, name: string): Promise<Stored<EtcdCluster>> {
   return trial.api.get(etcdClusters, { namespace: trial.namespace, name });
 }
 
 /** Waits until the object itself shows it. Each state is seen, however short it is. */
 export function untilCluster<T>(
-  { api, namespace }: Trial,
+  { api, namespace }: ScenarioRun,
   name: string,
   what: string,
   look: (cluster: Stored<EtcdCluster>) => Observation<T>,
 ): Promise<T> {
   const watch = (signal: AbortSignal) => api.watch(etcdClusters, { namespace, name }, signal);
-  return untilTold(`${name} ${what}`, watch, ({ object }) => look(object));
+  return untilWatched(`${name} ${what}`, watch, ({ object }) => look(object));
 }
 
 /** Waits until the status for the current generation is Ready and Settled. */
-export async function settled(trial: Trial, name: string): Promise<Stored<EtcdCluster>> {
+export async function waitUntilSettled(trial: ScenarioRun, name: string): Promise<Stored<EtcdCluster>> {
   const cluster = await untilCluster(trial, name, 'to be settled', (seen) =>
-    isSettled(seen) ? { is: seen } : { seen: describe(seen) },
+    isSettled(seen) ? { is: seen } : { seen: formatClusterStatus(seen) },
   );
-  trial.tell(`${name}: settled, ${cluster.status?.membersReady} members of ${cluster.status?.version}`);
+  trial.logProgress(`${name}: settled, ${cluster.status?.membersReady} members of ${cluster.status?.version}`);
   return cluster;
 }
 
 /** Waits until the plan for the current generation has this reason. */
-export async function planned(trial: Trial, name: string, reason: string): Promise<Stored<EtcdCluster>> {
+export async function waitForPlan(trial: ScenarioRun, name: string, reason: string): Promise<Stored<EtcdCluster>> {
   const cluster = await untilCluster(trial, name, `to have the plan ${reason}`, (seen) =>
-    seen.status?.plan?.reason === reason && isCurrent(seen) ? { is: seen } : { seen: describe(seen) },
+    seen.status?.plan?.reason === reason && isCurrent(seen) ? { is: seen } : { seen: formatClusterStatus(seen) },
   );
-  trial.tell(`${name}: ${cluster.status?.plan?.message}`);
+  trial.logProgress(`${name}: ${cluster.status?.plan?.message}`);
   return cluster;
 }
 
 /** Waits until the status no longer lists this member. That rules out a status from before its loss, which has the same generation. */
-export async function forgotten(trial: Trial, name: string, member: string): Promise<void> {
+export async function waitUntilUnlisted(trial: ScenarioRun, name: string, member: string): Promise<void> {
   await untilCluster(trial, name, `to forget ${member}`, (seen) => {
     const listed = seen.status?.members?.some((one) => one.name === member) ?? false;
-    return listed ? { seen: describe(seen) } : { is: true };
+    return listed ? { seen: formatClusterStatus(seen) } : { is: true };
   });
 }
 
@@ -127,15 +127,17 @@ export function conditionOf({ status }: Pick<EtcdCluster, 'status'>, type: strin
 export type Cascade = 'Background' | 'Foreground' | 'Orphan';
 
 /** Deletes it as `kubectl delete` does, and waits until the object itself is gone. */
-export async function deleteCluster(trial: Trial, name: string, cascade: Cascade = 'Background'): Promise<void> {
+export async function deleteCluster(trial: ScenarioRun, name: string, cascade: Cascade = 'Background'): Promise<void> {
   const place = { namespace: trial.namespace, name };
   await trial.api.delete(etcdClusters, place, { propagationPolicy: cascade });
   await until(`${name} to be deleted`, async () => {
     const left = await trial.api.list(etcdClusters, { namespace: trial.namespace });
     const found = left.find((one) => one.metadata.name === name);
-    return found === undefined ? { is: true } : { seen: `${describe(found)}, ${found.metadata.finalizers?.join()}` };
+    return found === undefined
+      ? { is: true }
+      : { seen: `${formatClusterStatus(found)}, ${found.metadata.finalizers?.join()}` };
   });
-  trial.tell(`${name}: deleted (${cascade})`);
+  trial.logProgress(`${name}: deleted (${cascade})`);
 }
 
 function isSettled(cluster: Stored<EtcdCluster>): boolean {
@@ -152,7 +154,7 @@ function isCurrent({ metadata, status }: Stored<EtcdCluster>): boolean {
   return status?.observedGeneration === metadata.generation;
 }
 
-function describe(cluster: Stored<EtcdCluster>): string {
+function formatClusterStatus(cluster: Stored<EtcdCluster>): string {
   const { status, metadata } = cluster;
   if (status?.plan === undefined) return `no plan yet, generation ${metadata.generation}`;
   const conditions = (status.conditions ?? []).map((one) => `${one.type}=${one.status}`).join(' ');

@@ -1,6 +1,6 @@
 // etcdctl in the container of a member, as a person runs it.
-import type { Trial } from './scenario.ts';
+import type { ScenarioRun } from './scenario.ts';
 
 /** `where`: a Pod, or `svc/NAME` for any member. Throws with the words of etcdctl if it fails. */
-export const etcdctl = (trial: Trial, where: string, ...args: readonly string[]): Promise<string> =>
+export const etcdctl = (trial: ScenarioRun, where: string, ...args: readonly string[]): Promise<string> =>
   trial.kubectl(['exec', '--namespace', trial.namespace, where, '--', 'etcdctl', ...args]).then((said) => said.trim());

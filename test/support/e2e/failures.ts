@@ -6,11 +6,11 @@ export class DeadlineMissed extends Error {
 }
 
 /** A write or quorum was lost, an identity was reused, or another guarantee was violated. The scenario is never retried. */
-export class PromiseBroken extends Error {
-  override readonly name = 'PromiseBroken';
+export class InvariantViolation extends Error {
+  override readonly name = 'InvariantViolation';
 }
 
 /** Throws `InvariantViolation` with this message unless the condition holds. */
-export function promise(holds: boolean, otherwise: string): asserts holds {
-  if (!holds) throw new PromiseBroken(otherwise);
+export function assertInvariant(holds: boolean, otherwise: string): asserts holds {
+  if (!holds) throw new InvariantViolation(otherwise);
 }

@@ -3,52 +3,54 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
 import type { Stored } from './api.ts';
-import { PromiseBroken } from './failures.ts';
-import { claims, etcdClusters } from './kinds.ts';
-import type { Trial } from './scenario.ts';
+import { InvariantViolation } from './failures.ts';
+import { claimKind, etcdClusters } from './kinds.ts';
+import type { ScenarioRun } from './scenario.ts';
 
-const watchAgainMs = 1000;
+const rewatchDelayMs = 1000;
 
 /** Starts watching; what was seen is checked at the end of the trial. */
-export function watchIdentities(trial: Trial): void {
-  const identities = new Identities();
+export function watchIdentities(trial: ScenarioRun): void {
+  const identities = new IdentityTracker();
   const ended = new AbortController();
   const watching = watch(trial, identities, ended.signal);
   trial.atEnd(async () => {
     ended.abort();
     await watching;
-    if (identities.reused.length > 0) throw new PromiseBroken(identities.reused.join('; '));
+    if (identities.reused.length > 0) throw new InvariantViolation(identities.reused.join('; '));
   });
 }
 
 /** What stood for what so far. */
-export class Identities {
+export class IdentityTracker {
   readonly reused: string[] = [];
   readonly #known = new Map<string, string>();
 
   /** Remembers the first meaning of an identity, and notes any other in `reused`. */
-  see(identity: string, meaning: string): void {
+  record(identity: string, meaning: string): void {
     const before = this.#known.get(identity) ?? meaning;
     this.#known.set(identity, before);
     if (before !== meaning) this.reused.push(`${identity} was used twice: for ${before}, then for ${meaning}`);
   }
 }
 
-async function watch(trial: Trial, identities: Identities, signal: AbortSignal): Promise<void> {
+async function watch(trial: ScenarioRun, identities: IdentityTracker, signal: AbortSignal): Promise<void> {
   await Promise.all([
-    follow(trial, claims, signal, ({ metadata }) => identities.see(`claim ${metadata.name}`, `UID ${metadata.uid}`)),
+    follow(trial, claimKind, signal, ({ metadata }) =>
+      identities.record(`claim ${metadata.name}`, `UID ${metadata.uid}`),
+    ),
     follow(trial, etcdClusters, signal, ({ metadata, status }) => {
       for (const { name, id } of status?.members ?? []) {
         if (id === undefined) continue;
-        identities.see(`member ${name}`, `ID ${id}`);
-        identities.see(`member ID ${id} of ${metadata.uid}`, name);
+        identities.record(`member ${name}`, `ID ${id}`);
+        identities.record(`member ID ${id} of ${metadata.uid}`, name);
       }
     }),
   ]);
 }
 
 async function follow<T extends KubeObject>(
-  { api, namespace }: Trial,
+  { api, namespace }: ScenarioRun,
   kind: Kind<T>,
   signal: AbortSignal,
   see: (object: Stored<T>) => void,
@@ -59,6 +61,6 @@ async function follow<T extends KubeObject>(
     } catch {
       // A server that does not answer for a moment is what other waits complain about.
     }
-    await sleep(watchAgainMs, undefined, { signal }).catch(() => undefined);
+    await sleep(rewatchDelayMs, undefined, { signal }).catch(() => undefined);
   }
 }

@@ -10,16 +10,16 @@ export {
   etcdUsers,
 } from '../../../src/crd/kinds.ts';
 export {
-  budgets,
-  claims,
-  configMaps,
-  leases,
-  networkPolicies,
-  nodes,
-  pods,
-  secrets,
-  services,
-  storageClasses,
+  disruptionBudgetKind,
+  claimKind,
+  configMapKind,
+  leaseKind,
+  networkPolicyKind,
+  nodeKind,
+  podKind,
+  secretKind,
+  serviceKind,
+  storageClassKind,
 } from '../../../src/kube/objects.ts';
 
 export type Namespace = Raw<V1Namespace>;

@@ -1,10 +1,10 @@
 // A cluster of three that has lost two volumes for good, and the operation that continues with the third one.
 import type { QuorumLossStatus } from '../../../src/crd/schema/etcdcluster.ts';
-import { applyCluster, planned, untilCluster, type Wish } from './etcdcluster.ts';
-import { promise } from './failures.ts';
+import { applyCluster, waitForPlan, untilCluster, type ClusterSpecInput } from './etcdcluster.ts';
+import { assertInvariant } from './failures.ts';
 import { etcdOperations } from './kinds.ts';
 import { memberPods } from './members.ts';
-import type { Trial } from './scenario.ts';
+import type { ScenarioRun } from './scenario.ts';
 import { loseClaim } from './volumes.ts';
 import { until } from './wait.ts';
 
@@ -15,26 +15,28 @@ export interface Survivor {
   readonly clusterID: string;
 }
 
-export async function loseFollowers(trial: Trial, name: string, wish: Wish): Promise<Survivor> {
+export async function loseFollowers(trial: ScenarioRun, name: string, wish: ClusterSpecInput): Promise<Survivor> {
   // Between two losses, the operator would prepare a new member for the first.
   await applyCluster(trial, name, { ...wish, paused: true });
-  const { status } = await planned(trial, name, 'Paused');
+  const { status } = await waitForPlan(trial, name, 'Paused');
   const { leader: survivor = '', clusterID = '' } = status ?? {};
   const victims = (await memberPods(trial, name)).filter(({ metadata }) => metadata.name !== survivor);
-  promise(victims.length === 2, `${survivor} does not lead two others`);
+  assertInvariant(victims.length === 2, `${survivor} does not lead two others`);
   await Promise.all(victims.map((pod) => loseClaim(trial, pod)));
   await applyCluster(trial, name, { ...wish, paused: false });
   await untilCluster(trial, name, 'to say whose data is left', ({ status: now }) =>
-    isLeft(now?.quorumLoss, survivor) ? { is: true } : { seen: JSON.stringify(now?.quorumLoss ?? now?.plan) },
+    reportsSoleSurvivor(now?.quorumLoss, survivor)
+      ? { is: true }
+      : { seen: JSON.stringify(now?.quorumLoss ?? now?.plan) },
   );
   return { survivor, clusterID };
 }
 
-const isLeft = (loss: QuorumLossStatus | undefined, survivor: string): boolean =>
+const reportsSoleSurvivor = (loss: QuorumLossStatus | undefined, survivor: string): boolean =>
   loss?.lost.length === 2 && loss.survivors.some(({ name, lastIndex }) => name === survivor && lastIndex !== undefined);
 
 /** Creates a RecoverQuorum operation. The returned `done` waits for its end. */
-export async function recover(trial: Trial, clusterName: string, clusterID: string) {
+export async function requestQuorumRecovery(trial: ScenarioRun, clusterName: string, clusterID: string) {
   const { api, namespace } = trial;
   const name = `recover-${clusterID}`;
   const spec = { clusterName, type: 'RecoverQuorum', clusterID };
@@ -43,7 +45,7 @@ export async function recover(trial: Trial, clusterName: string, clusterID: stri
   const done = () =>
     until(`the operation ${name} to end`, async () => {
       const { status } = await api.get(etcdOperations, { namespace, name });
-      promise(status?.result !== 'Refused', status?.message ?? '');
+      assertInvariant(status?.result !== 'Refused', status?.message ?? '');
       return status?.result === 'Succeeded' ? { is: true } : { seen: status?.message ?? 'no status yet' };
     });
   return { done };

@@ -1,9 +1,9 @@
 // The namespace of one run: it enforces the restricted Pod Security level, and is gone afterwards with its volumes.
 import { ApiError, pathOf, type Api } from './api.ts';
-import { claims, etcdClusters, namespaces, pods, volumes } from './kinds.ts';
+import { claimKind, etcdClusters, namespaces, podKind, volumes } from './kinds.ts';
 import { until } from './wait.ts';
 
-export async function makeNamespace(api: Api, name: string): Promise<void> {
+export async function createNamespace(api: Api, name: string): Promise<void> {
   const labels = { 'etcdoperator.dev/e2e': 'true', 'pod-security.kubernetes.io/enforce': 'restricted' };
   await api.create(namespaces, { metadata: { name, labels } });
 }
@@ -13,26 +13,26 @@ export async function makeNamespace(api: Api, name: string): Promise<void> {
  * with Pods in it looks again only after half of their grace period.
  */
 export async function removeNamespace(api: Api, name: string): Promise<void> {
-  for (const kind of [etcdClusters, pods, claims]) {
+  for (const kind of [etcdClusters, podKind, claimKind]) {
     await api.raw('DELETE', `${pathOf(kind, { namespace: name })}?gracePeriodSeconds=1`);
   }
-  await untilNothing(`the Pods, claims and volumes of ${name}`, async () => [
-    ...(await api.list(pods, { namespace: name })).map(({ metadata }) => `Pod ${metadata.name}`),
-    ...(await api.list(claims, { namespace: name })).map(({ metadata }) => `claim ${metadata.name}`),
+  await waitUntilGone(`the Pods, claims and volumes of ${name}`, async () => [
+    ...(await api.list(podKind, { namespace: name })).map(({ metadata }) => `Pod ${metadata.name}`),
+    ...(await api.list(claimKind, { namespace: name })).map(({ metadata }) => `claim ${metadata.name}`),
     ...(await volumesOf(api, name)),
   ]);
   await api.delete(namespaces, { name });
-  await untilNothing(`the namespace ${name}`, () => remaining(api, name));
+  await waitUntilGone(`the namespace ${name}`, () => describeRemaining(api, name));
 }
 
-function untilNothing(what: string, left: () => Promise<string[]>): Promise<boolean> {
+function waitUntilGone(what: string, left: () => Promise<string[]>): Promise<boolean> {
   return until(`${what} to be gone`, async () => {
     const found = await left();
     return found.length === 0 ? { is: true } : { seen: found.join('; ') };
   });
 }
 
-async function remaining(api: Api, name: string): Promise<string[]> {
+async function describeRemaining(api: Api, name: string): Promise<string[]> {
   try {
     const { status } = await api.get(namespaces, { name });
     const why = (status?.conditions ?? []).filter((one) => one.status === 'True').map((one) => one.message);

@@ -3,20 +3,20 @@ import { cpus } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Resolves when the next scenario can begin. To be disposed of when that scenario has ended. */
-export type Turn = () => Promise<Disposable>;
+export type AcquireSlot = () => Promise<Disposable>;
 
 /** So many always run: where others keep the machine busy, waiting for them would take for ever. */
-const always = 2;
+const minConcurrency = 2;
 /** Of all processors' time. */
-const enoughIdle = 0.25;
-const measuredMs = 5000;
+const minIdleFraction = 0.25;
+const idleSampleMs = 5000;
 
 /** Grants slots in order, each as soon as the CPUs have idle time or fewer than `minConcurrency` are taken. */
-export function pace(hasRoom: () => Promise<boolean> = hasIdleTime): Turn {
+export function createThrottle(hasRoom: () => Promise<boolean> = hasIdleTime): AcquireSlot {
   const running = new Set<Disposable>();
   let last: Promise<unknown> = Promise.resolve();
   const begin = async (): Promise<Disposable> => {
-    while (running.size >= always && !(await hasRoom())) continue;
+    while (running.size >= minConcurrency && !(await hasRoom())) continue;
     const turn = { [Symbol.dispose]: () => void running.delete(turn) };
     running.add(turn);
     return turn;
@@ -31,9 +31,9 @@ export function pace(hasRoom: () => Promise<boolean> = hasIdleTime): Turn {
 /** Measured for a few seconds, in which the scenario that began last shows what it takes. */
 async function hasIdleTime(): Promise<boolean> {
   const before = processorTimes();
-  await sleep(measuredMs);
+  await sleep(idleSampleMs);
   const after = processorTimes();
-  return after.idle - before.idle >= enoughIdle * (after.all - before.all);
+  return after.idle - before.idle >= minIdleFraction * (after.all - before.all);
 }
 
 function processorTimes(): { idle: number; all: number } {

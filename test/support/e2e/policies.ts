@@ -1,34 +1,34 @@
 // Admission policies for the Pods of a trial.
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
 import { ApiError } from './api.ts';
-import type { Trial } from './scenario.ts';
+import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 
-export type Any = Kind<KubeObject & { readonly spec: object }>;
+export type AnyKind = Kind<KubeObject & { readonly spec: object }>;
 
-const admission = (kind: string, plural: string, version = 'v1'): Any => ({
+const admissionKind = (kind: string, plural: string, version = 'v1'): AnyKind => ({
   apiVersion: `admissionregistration.k8s.io/${version}`,
   kind,
   plural,
   namespaced: false,
 });
-export const validating = [
-  admission('ValidatingAdmissionPolicy', 'validatingadmissionpolicies'),
-  admission('ValidatingAdmissionPolicyBinding', 'validatingadmissionpolicybindings'),
+export const validatingPolicyKinds = [
+  admissionKind('ValidatingAdmissionPolicy', 'validatingadmissionpolicies'),
+  admissionKind('ValidatingAdmissionPolicyBinding', 'validatingadmissionpolicybindings'),
 ] as const;
 
 /** They are beta before Kubernetes 1.36. */
-export async function mutating({ api }: Trial): Promise<Policy['kinds']> {
+export async function mutatingPolicyKinds({ api }: ScenarioRun): Promise<Policy['kinds']> {
   const stable = await api.raw('GET', '/apis/admissionregistration.k8s.io/v1');
   const version = stable.includes('mutatingadmissionpolicies') ? 'v1' : 'v1beta1';
   return [
-    admission('MutatingAdmissionPolicy', 'mutatingadmissionpolicies', version),
-    admission('MutatingAdmissionPolicyBinding', 'mutatingadmissionpolicybindings', version),
+    admissionKind('MutatingAdmissionPolicy', 'mutatingadmissionpolicies', version),
+    admissionKind('MutatingAdmissionPolicyBinding', 'mutatingadmissionpolicybindings', version),
   ];
 }
 
 interface Policy {
-  readonly kinds: readonly [Any, Any];
+  readonly kinds: readonly [AnyKind, AnyKind];
   readonly policy: object;
   readonly binding: object;
   /** The answer to an ordinary Pod has these words once the policy is active. */
@@ -36,7 +36,7 @@ interface Policy {
 }
 
 /** For new Pods in the namespace of the trial. */
-export async function applyPolicy(trial: Trial, { kinds: [policies, bindings], policy, binding, shows }: Policy) {
+export async function applyPolicy(trial: ScenarioRun, { kinds: [policies, bindings], policy, binding, shows }: Policy) {
   const { api, namespace: name } = trial;
   const rule = { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] };
   const spec = { failurePolicy: 'Fail', matchConstraints: { resourceRules: [rule] }, ...policy };
@@ -54,7 +54,7 @@ export async function applyPolicy(trial: Trial, { kinds: [policies, bindings], p
 }
 
 /** Resolves to the Pod as it would be created, or to the refusal. */
-async function tryOrdinaryPod({ api, namespace }: Trial): Promise<string> {
+async function tryOrdinaryPod({ api, namespace }: ScenarioRun): Promise<string> {
   const securityContext = {
     allowPrivilegeEscalation: false,
     capabilities: { drop: ['ALL'] },

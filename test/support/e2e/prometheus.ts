@@ -8,12 +8,12 @@ import { rulesFile } from '../../../tools/monitoring/rules.ts';
 import { scrapeConfigs, type ScrapeConfig } from '../../../tools/monitoring/scrape.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
 import type { Stored } from './api.ts';
-import { promise } from './failures.ts';
-import { pods } from './kinds.ts';
-import type { Trial } from './scenario.ts';
+import { assertInvariant } from './failures.ts';
+import { podKind } from './kinds.ts';
+import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 
-export interface Result {
+export interface QueryResult {
   readonly metric: Readonly<Record<string, string>>;
   /** A time, and the value. */
   readonly value: readonly [number, string];
@@ -21,21 +21,21 @@ export interface Result {
 
 export interface Prometheus {
   /** The answer of now. */
-  query(expr: string): Promise<readonly Result[]>;
+  query(expr: string): Promise<readonly QueryResult[]>;
   /** Any path of its API. */
-  ask(path: string, parameters: Readonly<Record<string, string>>): Promise<string>;
+  callApi(path: string, parameters: Readonly<Record<string, string>>): Promise<string>;
 }
 
 const node = nodeNamed('node1');
 const port = 9090;
 
-export async function startPrometheus(trial: Trial): Promise<Prometheus> {
+export async function startPrometheus(trial: ScenarioRun): Promise<Prometheus> {
   const { local, api } = trial;
-  promise(local !== undefined, 'the nodes are not ours');
+  assertInvariant(local !== undefined, 'the nodes are not ours');
   const program = join(await debianPrograms('prometheus'), 'prometheus');
   const folder = await mkdtemp(join(tmpdir(), 'prometheus-'));
   await writeFile(join(folder, 'prometheus.yaml'), JSON.stringify(await configuration(trial)));
-  await writeFile(join(folder, 'rules.yaml'), impatientRules());
+  await writeFile(join(folder, 'rules.yaml'), rulesWithoutDelay());
   const options = [`--config.file=${folder}/prometheus.yaml`, `--storage.tsdb.path=${folder}/data`];
   const command = [program, ...options, `--web.listen-address=:${String(port)}`, '--log.level=warn'];
   const running = local.run(['nsenter', `--net=${node.netns}`, ...command], { stdio: 'ignore' });
@@ -44,24 +44,26 @@ export async function startPrometheus(trial: Trial): Promise<Prometheus> {
     await running.exited;
     await rm(folder, { recursive: true });
   });
-  const ask: Prometheus['ask'] = (path, parameters) => {
+  const ask: Prometheus['callApi'] = (path, parameters) => {
     const query = new URLSearchParams(parameters).toString();
     return api.raw('GET', `/api/v1/nodes/${node.name}:${String(port)}/proxy${path}?${query}`);
   };
   await until('Prometheus to be ready', async () => {
-    promise(running.child.exitCode === null, 'Prometheus has ended');
+    assertInvariant(running.child.exitCode === null, 'Prometheus has ended');
     return { is: await ask('/-/ready', {}) };
   });
   return {
-    ask,
+    callApi: ask,
     async query(expr) {
-      const { data }: { data: { result: readonly Result[] } } = JSON.parse(await ask('/api/v1/query', { query: expr }));
+      const { data }: { data: { result: readonly QueryResult[] } } = JSON.parse(
+        await ask('/api/v1/query', { query: expr }),
+      );
       return data.result;
     },
   };
 }
 
-async function configuration(trial: Trial): Promise<object> {
+async function configuration(trial: ScenarioRun): Promise<object> {
   return {
     global: { scrape_interval: '1s', evaluation_interval: '1s' },
     rule_files: ['rules.yaml'],
@@ -70,9 +72,9 @@ async function configuration(trial: Trial): Promise<object> {
 }
 
 /** The Prometheus of Debian cannot ask Kubernetes for Pods. */
-async function withTargets({ api }: Trial, { kubernetes_sd_configs: [search], ...others }: ScrapeConfig) {
+async function withTargets({ api }: ScenarioRun, { kubernetes_sd_configs: [search], ...others }: ScrapeConfig) {
   const [namespace] = search.namespaces?.names ?? [];
-  const found = await api.list(pods, { namespace, labels: search.selectors[0].label });
+  const found = await api.list(podKind, { namespace, labels: search.selectors[0].label });
   return { ...others, static_configs: found.flatMap(targetsOf) };
 }
 
@@ -89,4 +91,4 @@ function targetsOf({ metadata, spec, status }: Stored<Pod>): readonly object[] {
 }
 
 /** Alerts fire at once. How long they wait is tested with `promtool`. */
-const impatientRules = (): string => rulesFile().replaceAll(/^ +for: .*\n/gm, '');
+const rulesWithoutDelay = (): string => rulesFile().replaceAll(/^ +for: .*\n/gm, '');

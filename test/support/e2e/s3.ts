@@ -2,8 +2,8 @@
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
 import type { Destination } from '../../../src/crd/schema/destination.ts';
 import { ensureImage, imageReference } from '../../../tools/build/images.ts';
-import { pods } from './kinds.ts';
-import type { Trial } from './scenario.ts';
+import { podKind } from './kinds.ts';
+import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 
 const keys = { accessKeyID: 'the-access-key', secretAccessKey: 'the-secret-key' };
@@ -11,12 +11,12 @@ const keys = { accessKeyID: 'the-access-key', secretAccessKey: 'the-secret-key' 
 const secrets: Kind<KubeObject> = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets', namespaced: true };
 
 /** The Secret with the credentials that the server accepts. */
-export async function createKeys({ api, namespace }: Trial, name = 'keys'): Promise<void> {
+export async function createS3Credentials({ api, namespace }: ScenarioRun, name = 'keys'): Promise<void> {
   await createSecret({ api, namespace }, name, keys);
 }
 
 export async function createSecret(
-  { api, namespace }: Pick<Trial, 'api' | 'namespace'>,
+  { api, namespace }: Pick<ScenarioRun, 'api' | 'namespace'>,
   name: string,
   stringData: Readonly<Record<string, string>>,
 ): Promise<void> {
@@ -25,7 +25,7 @@ export async function createSecret(
 }
 
 /** A server with one bucket, which is a folder. Resolves to the destination for it. */
-export async function startS3({ api, namespace, local }: Trial): Promise<Destination> {
+export async function startS3({ api, namespace, local }: ScenarioRun): Promise<Destination> {
   const { archive, reference } = await ensureImage('versitygw', () => undefined);
   await local?.loadImage(archive);
   const securityContext = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
@@ -51,9 +51,9 @@ export async function startS3({ api, namespace, local }: Trial): Promise<Destina
     terminationGracePeriodSeconds: 1,
     volumes: [{ name: 'data', emptyDir: {} }],
   };
-  await api.create(pods, { metadata: { name: 's3', namespace }, spec });
+  await api.create(podKind, { metadata: { name: 's3', namespace }, spec });
   const ip = await until('an address of the S3 server', async () => {
-    const { status } = await api.get(pods, { namespace, name: 's3' });
+    const { status } = await api.get(podKind, { namespace, name: 's3' });
     const isReady = status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True');
     return isReady === true && status?.podIP !== undefined ? { is: status.podIP } : { seen: status?.phase ?? '' };
   });
@@ -62,7 +62,7 @@ export async function startS3({ api, namespace, local }: Trial): Promise<Destina
 }
 
 /** The names of the objects in one folder of the bucket, as the disk of the server has them. */
-export async function storedNames(trial: Trial, folder: string): Promise<readonly string[]> {
+export async function listStoredObjects(trial: ScenarioRun, folder: string): Promise<readonly string[]> {
   const list = ['/bin/ls', `/data/backups/${folder}`];
   const names = await trial.kubectl(['exec', 's3', '--container=files', '--namespace', trial.namespace, '--', ...list]);
   return names.trim().split('\n');

@@ -8,29 +8,29 @@ import type { Api } from './api.ts';
  * operator: kills or reconfigures the operator, which all share; runs alone.
  * nodes: touches nodes or their disks; runs alone, and only on the local cluster.
  */
-export type Lane = 'calm' | 'operator' | 'nodes';
+export type IsolationGroup = 'calm' | 'operator' | 'nodes';
 
 /**
  * core: one for each capability; every run takes them.
  * full: all others; `npm test -- --all` takes them, and `--only` with their name.
  */
-export type Level = 'core' | 'full';
+export type ScenarioLevel = 'core' | 'full';
 
 export interface Scenario {
   readonly name: string;
-  readonly level: Level;
+  readonly level: ScenarioLevel;
   /** Besides the programs that every scenario needs. */
   readonly builds?: readonly BuildName[];
-  readonly lane: Lane;
+  readonly lane: IsolationGroup;
   /** Plays its faults on processes of the nodes, whatever its group, so it needs a cluster of our own. */
   readonly onlyLocal?: true;
   /** Builds what only this scenario needs, before anything waits with a deadline. */
   readonly prepare?: (report: (line: string) => void) => Promise<unknown>;
-  run(trial: Trial): Promise<void>;
+  run(trial: ScenarioRun): Promise<void>;
 }
 
 /** Where scenarios run. */
-export interface Ground {
+export interface TestEnv {
   readonly api: Api;
   /** Its standard output; throws with its standard error when it fails. */
   kubectl(args: readonly string[]): Promise<string>;
@@ -41,10 +41,10 @@ export interface Ground {
 }
 
 /** One run of one scenario: a namespace of its own, gone with everything in it when the run ends. */
-export interface Trial extends Ground {
+export interface ScenarioRun extends TestEnv {
   readonly namespace: string;
   /** Prints a progress line. */
-  tell(words: string): void;
+  logProgress(words: string): void;
   /** A check that must hold at the end of every run, also of one that missed a deadline. Checks run last in, first out. */
   atEnd(check: () => Promise<void>): void;
 }

@@ -2,52 +2,59 @@
 import type { EtcdSnapshot } from '../../../src/crd/schema/etcdsnapshot.ts';
 import type { Stored } from './api.ts';
 import { etcdctl } from './etcdctl.ts';
-import { promise } from './failures.ts';
-import { claims, etcdOperations, etcdSnapshots } from './kinds.ts';
+import { assertInvariant } from './failures.ts';
+import { claimKind, etcdOperations, etcdSnapshots } from './kinds.ts';
 import { memberPods } from './members.ts';
-import type { Trial } from './scenario.ts';
+import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 import type { Write, Writer } from './writer.ts';
 
 /** A volume for snapshots. */
-export async function createClaim({ api, namespace }: Trial): Promise<void> {
+export async function createBackupClaim({ api, namespace }: ScenarioRun): Promise<void> {
   const resources = { requests: { storage: '1Gi' } };
   const spec = { accessModes: ['ReadWriteOnce'], resources };
-  await api.create(claims, { metadata: { name: 'backups', namespace }, spec });
+  await api.create(claimKind, { metadata: { name: 'backups', namespace }, spec });
 }
 
-export const volume = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } } as const;
+export const volumeDestination = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } } as const;
 
 /** `wish`: other fields of its spec. */
-export async function take({ api, namespace }: Trial, name: string, wish: object = {}): Promise<void> {
+export async function createSnapshot({ api, namespace }: ScenarioRun, name: string, wish: object = {}): Promise<void> {
   const object: object = {
     metadata: { name, namespace },
-    spec: { clusterName: 'etcd', destination: volume, deletionPolicy: 'Delete', ...wish },
+    spec: { clusterName: 'etcd', destination: volumeDestination, deletionPolicy: 'Delete', ...wish },
   };
   await api.apply(etcdSnapshots, object);
 }
 
-export async function complete(trial: Trial, name: string): Promise<Stored<EtcdSnapshot>> {
+export async function waitForSnapshot(trial: ScenarioRun, name: string): Promise<Stored<EtcdSnapshot>> {
   const startedAt = performance.now();
   const done = await until(`the snapshot ${name} to be complete`, async () => {
     const found = await trial.api.get(etcdSnapshots, { namespace: trial.namespace, name });
     return found.status?.result === 'Succeeded' ? { is: found } : { seen: found.status?.message ?? 'no status yet' };
   });
-  trial.tell(`${name}: ${done.status?.message ?? ''} It took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+  trial.logProgress(
+    `${name}: ${done.status?.message ?? ''} It took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`,
+  );
   return done;
 }
 
 /** Takes a snapshot while the writer writes. Resolves to all writes that were acknowledged before. */
-export async function savedUnder(writer: Writer, trial: Trial, name = 'first', wish = {}): Promise<readonly Write[]> {
-  await writer.writes(200);
+export async function snapshotUnderLoad(
+  writer: Writer,
+  trial: ScenarioRun,
+  name = 'first',
+  wish = {},
+): Promise<readonly Write[]> {
+  await writer.waitForWrites(200);
   const written = await writer.acknowledged();
-  await take(trial, name, wish);
-  await complete(trial, name);
+  await createSnapshot(trial, name, wish);
+  await waitForSnapshot(trial, name);
   return written;
 }
 
-export async function askForRestore(
-  trial: Trial,
+export async function requestSnapshotRestore(
+  trial: ScenarioRun,
   name: string,
   clusterID: string,
   snapshotName: string,
@@ -60,33 +67,44 @@ export async function askForRestore(
 }
 
 /** The result of an operation that brings back the snapshot `first`. */
-export async function replaced(trial: Trial, name: string, clusterID: string): Promise<string> {
+export async function restoreFirstSnapshot(trial: ScenarioRun, name: string, clusterID: string): Promise<string> {
   const { api, namespace } = trial;
-  await askForRestore(trial, name, clusterID, 'first');
+  await requestSnapshotRestore(trial, name, clusterID, 'first');
   return until(`the operation ${name} to end`, async () => {
     const { status } = await api.get(etcdOperations, { namespace, name });
     if (status?.result === undefined) return { seen: status?.message ?? 'no status yet' };
-    trial.tell(`${name}: ${status.message ?? ''}`);
+    trial.logProgress(`${name}: ${status.message ?? ''}`);
     return { is: status.result };
   });
 }
 
 /** The member has these writes, or later ones to the same keys. `found`: the revision of the last write to each key. */
-export function hasWrites(member: string, found: ReadonlyMap<string, number>, written: readonly Write[]): void {
+export function expectMemberHasWrites(
+  member: string,
+  found: ReadonlyMap<string, number>,
+  written: readonly Write[],
+): void {
   const lost = written.filter(({ key, revision }) => (found.get(key) ?? 0) < revision);
   const first = lost[0]?.key ?? '';
-  promise(lost.length === 0, `${member} lacks ${String(lost.length)} acknowledged writes, first ${first}`);
+  assertInvariant(lost.length === 0, `${member} lacks ${String(lost.length)} acknowledged writes, first ${first}`);
 }
 
 /** Each member answers this user, and has these writes or later ones to the same keys. */
-export async function hasAll(trial: Trial, cluster: string, written: readonly Write[], ...login: readonly string[]) {
+export async function expectAllWrites(
+  trial: ScenarioRun,
+  cluster: string,
+  written: readonly Write[],
+  ...login: readonly string[]
+) {
   const question = [...login, 'get', '--prefix', '/writer/', '--keys-only', '--write-out=json'];
   for (const { metadata } of await memberPods(trial, cluster)) {
     const { name } = metadata;
     const answer = await until(`${name} to answer`, async () => ({ is: await etcdctl(trial, name, ...question) }));
     const { kvs = [] }: { kvs?: { key: string; mod_revision: number }[] } = JSON.parse(answer);
     const revisions = kvs.map((kv) => [Buffer.from(kv.key, 'base64').toString(), kv.mod_revision] as const);
-    hasWrites(name, new Map(revisions), written);
+    expectMemberHasWrites(name, new Map(revisions), written);
   }
-  trial.tell(`all ${String(written.length)} writes that were acknowledged before the snapshot are on each member`);
+  trial.logProgress(
+    `all ${String(written.length)} writes that were acknowledged before the snapshot are on each member`,
+  );
 }

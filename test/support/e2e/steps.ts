@@ -1,15 +1,15 @@
 // What the operator says it is about to do: announced in the status before it is done.
 import { DeadlineMissed } from './failures.ts';
 import { etcdClusters } from './kinds.ts';
-import type { Trial } from './scenario.ts';
-import { patienceSeconds } from './wait.ts';
+import type { ScenarioRun } from './scenario.ts';
+import { waitTimeoutSeconds } from './wait.ts';
 
 /** Resolves to the reason as soon as an act for one of these reasons is announced. Begin to wait before the change that leads to it. */
-export async function announced({ api, namespace }: Trial, reasons: readonly string[]): Promise<string> {
-  const late = AbortSignal.timeout(patienceSeconds * 1000);
+export async function waitForAct({ api, namespace }: ScenarioRun, reasons: readonly string[]): Promise<string> {
+  const late = AbortSignal.timeout(waitTimeoutSeconds * 1000);
   for await (const { object } of api.watch(etcdClusters, { namespace }, late)) {
     const { kind, reason } = object.status?.plan ?? {};
     if (kind === 'Act' && reason !== undefined && reasons.includes(reason)) return reason;
   }
-  throw new DeadlineMissed(`waited ${patienceSeconds} s for a plan to be ${reasons.join(' or ')}`);
+  throw new DeadlineMissed(`waited ${waitTimeoutSeconds} s for a plan to be ${reasons.join(' or ')}`);
 }

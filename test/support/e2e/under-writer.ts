@@ -1,30 +1,30 @@
 // Most scenarios happen to a cluster under a writer: it writes from the creation of the cluster to the end of the scenario.
 import { checkMembers } from './check.ts';
-import { applyCluster, settled, type Wish } from './etcdcluster.ts';
-import type { Trial } from './scenario.ts';
-import { neverInterrupted, startWriter, type Writer, type WriterOptions } from './writer.ts';
+import { applyCluster, waitUntilSettled, type ClusterSpecInput } from './etcdcluster.ts';
+import type { ScenarioRun } from './scenario.ts';
+import { expectNoOutage, startWriter, type Writer, type WriterOptions } from './writer.ts';
 
-export interface UnderWriter {
+export interface ClusterWithWriter {
   /** The members that the cluster was created with. */
   readonly names: readonly string[];
   readonly writer: Writer;
 }
 
 /** Creates a cluster, waits until it is settled and whole, and starts to write to it. */
-export async function underWriter(
-  trial: Trial,
+export async function createClusterWithWriter(
+  trial: ScenarioRun,
   cluster: string,
-  wish: Wish & { readonly size: number },
+  wish: ClusterSpecInput & { readonly size: number },
   options: WriterOptions = {},
-): Promise<UnderWriter> {
+): Promise<ClusterWithWriter> {
   await applyCluster(trial, cluster, wish);
-  await settled(trial, cluster);
+  await waitUntilSettled(trial, cluster);
   const names = await checkMembers(trial, cluster, wish);
   return { names, writer: await startWriter(trial, cluster, options) };
 }
 
 /** Writes are still acknowledged, each acknowledged write is on this many members, and quorum was never lost. */
-export async function servedThroughout(writer: Writer, members: number): Promise<void> {
-  await writer.writes(50);
-  neverInterrupted(await writer.verify(members));
+export async function expectServedThroughout(writer: Writer, members: number): Promise<void> {
+  await writer.waitForWrites(50);
+  expectNoOutage(await writer.verify(members));
 }

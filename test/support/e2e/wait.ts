@@ -1,14 +1,14 @@
 // Waits for a state, or checks that one holds. Both poll, and report what they last saw.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { DeadlineMissed, PromiseBroken } from './failures.ts';
+import { DeadlineMissed, InvariantViolation } from './failures.ts';
 
 /** Far more than any machine needs: slowness fails no test, only a state that never comes. */
-export const patienceSeconds = 600;
+export const waitTimeoutSeconds = 600;
 /** Not shorter: many concurrent waits strain an API server that shares two cores with everything else. */
-const lookAgainMs = 400;
+const pollIntervalMs = 400;
 
 /** For violations that may last only a moment. */
-const lookCloselyMs = 200;
+const fastPollIntervalMs = 200;
 
 /** One observation: either the state has come, with what the caller wants to know of it, or what is seen instead. */
 export type Observation<T> = { readonly is: T } | { readonly seen: string };
@@ -17,23 +17,23 @@ export type Observation<T> = { readonly is: T } | { readonly seen: string };
 export async function until<T>(
   what: string,
   look: () => Promise<Observation<T>>,
-  seconds: number = patienceSeconds,
+  seconds: number = waitTimeoutSeconds,
 ): Promise<T> {
   const deadline = Date.now() + seconds * 1000;
   for (;;) {
-    const sight = await look().catch(sightOfError);
+    const sight = await look().catch(observationOfError);
     if ('is' in sight) return sight.is;
-    if (Date.now() > deadline) throw missed(what, seconds, sight);
-    await sleep(lookAgainMs);
+    if (Date.now() > deadline) throw deadlineError(what, seconds, sight);
+    await sleep(pollIntervalMs);
   }
 }
 
 /** Like `until`, but driven by watch events. `watch` is restarted whenever it ends. */
-export async function untilTold<T, E>(
+export async function untilWatched<T, E>(
   what: string,
   watch: (signal: AbortSignal) => AsyncIterable<E>,
   look: (event: E) => Observation<T>,
-  seconds: number = patienceSeconds,
+  seconds: number = waitTimeoutSeconds,
 ): Promise<T> {
   const late = AbortSignal.timeout(seconds * 1000);
   let sight: Observation<T> = { seen: 'nothing' };
@@ -44,31 +44,35 @@ export async function untilTold<T, E>(
         if ('is' in sight) return sight.is;
       }
     } catch (error) {
-      sight = sightOfError(error);
+      sight = observationOfError(error);
     }
-    await sleep(lookAgainMs);
+    await sleep(pollIntervalMs);
   }
-  throw missed(what, seconds, sight);
+  throw deadlineError(what, seconds, sight);
 }
 
 /** Polls for this long, and fails at the first observation that is not `is`. */
-export async function stays(what: string, seconds: number, look: () => Promise<Observation<unknown>>): Promise<void> {
+export async function expectStays(
+  what: string,
+  seconds: number,
+  look: () => Promise<Observation<unknown>>,
+): Promise<void> {
   const end = Date.now() + seconds * 1000;
   while (Date.now() < end) {
     const sight = await look();
-    if ('seen' in sight) throw new PromiseBroken(`${what} does not stay: ${sight.seen}`);
-    await sleep(lookCloselyMs);
+    if ('seen' in sight) throw new InvariantViolation(`${what} does not stay: ${sight.seen}`);
+    await sleep(fastPollIntervalMs);
   }
 }
 
 /** Polls while the work runs, and fails at the first observation that is not `is`. One that throws is ignored. */
-export async function throughout<T>(
+export async function expectThroughout<T>(
   what: string,
   work: Promise<T>,
   look: () => Promise<Observation<unknown>>,
 ): Promise<T> {
   const ended = new AbortController();
-  const watching = keepLooking(what, look, ended.signal);
+  const watching = pollInvariant(what, look, ended.signal);
   try {
     return await Promise.race([work, watching.then(() => work)]);
   } finally {
@@ -77,23 +81,23 @@ export async function throughout<T>(
   }
 }
 
-async function keepLooking(
+async function pollInvariant(
   what: string,
   look: () => Promise<Observation<unknown>>,
   signal: AbortSignal,
 ): Promise<void> {
   while (!signal.aborted) {
     const sight = await look().catch(() => ({ is: 'unknown' }));
-    if ('seen' in sight) throw new PromiseBroken(`${what} did not hold: ${sight.seen}`);
-    await sleep(lookCloselyMs, undefined, { signal }).catch(() => undefined);
+    if ('seen' in sight) throw new InvariantViolation(`${what} did not hold: ${sight.seen}`);
+    await sleep(fastPollIntervalMs, undefined, { signal }).catch(() => undefined);
   }
 }
 
-function missed(what: string, seconds: number, { seen }: { seen: string }): DeadlineMissed {
+function deadlineError(what: string, seconds: number, { seen }: { seen: string }): DeadlineMissed {
   return new DeadlineMissed(`waited ${seconds} s for ${what}; last seen: ${seen}`);
 }
 
-function sightOfError(error: unknown): { seen: string } {
-  if (error instanceof PromiseBroken) throw error;
+function observationOfError(error: unknown): { seen: string } {
+  if (error instanceof InvariantViolation) throw error;
   return { seen: error instanceof Error ? error.message : String(error) };
 }

@@ -1,22 +1,22 @@
 // A client in a Pod beside the members that records its writes. Starts it, reads its progress, and verifies that no write was lost.
 import type { Pod } from '../../../src/kube/objects.ts';
 import { getCluster } from './etcdcluster.ts';
-import { DeadlineMissed, promise, PromiseBroken } from './failures.ts';
-import { pods } from './kinds.ts';
+import { DeadlineMissed, assertInvariant, InvariantViolation } from './failures.ts';
+import { podKind } from './kinds.ts';
 import { memberURLs, secureMemberURLs } from './members.ts';
-import type { Trial } from './scenario.ts';
+import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 
 const port = 8080;
 const verifyDeadlineMs = 600_000;
 
-export interface Progress {
+export interface WriterProgress {
   readonly acknowledged: number;
   readonly maybe: number;
   readonly longestGap: { readonly ms: number; readonly from: string; readonly to: string };
 }
 
-export interface Verdict extends Progress {
+export interface WriterReport extends WriterProgress {
   readonly lost: readonly { readonly member: string; readonly key: string; readonly found: string }[];
   readonly contradictions: readonly string[];
   readonly members: readonly {
@@ -38,15 +38,15 @@ export interface TimedWrite extends Write {
 }
 
 export interface Writer {
-  progress(): Promise<Progress>;
+  progress(): Promise<WriterProgress>;
   /** Every write that was acknowledged until now. */
   acknowledged(): Promise<readonly Write[]>;
   /** Ends the writing after a loss of data. Nothing is verified: the scenario judges which of these writes can be missing. */
-  giveUp(): Promise<readonly TimedWrite[]>;
+  stopUnverified(): Promise<readonly TimedWrite[]>;
   /** Waits until this many more writes were acknowledged. */
-  writes(count: number): Promise<void>;
+  waitForWrites(count: number): Promise<void>;
   /** Ends the writing and verifies that each acknowledged write is there, at every member that has an address: this many must answer. */
-  verify(members: number): Promise<Verdict>;
+  verify(members: number): Promise<WriterReport>;
 }
 
 export interface WriterOptions {
@@ -69,22 +69,22 @@ export interface WriterOptions {
 }
 
 /** Far beyond what an election and new connections take on any machine. What is shorter is logged, and evaluated by the benchmark only. */
-const quorumIsLostMs = 60_000;
+const maxWriteGapMs = 60_000;
 
-export function neverInterrupted({ longestGap: { ms, from } }: Progress): void {
-  promise(ms < quorumIsLostMs, `no write was acknowledged for ${ms} ms, from ${from}`);
+export function expectNoOutage({ longestGap: { ms, from } }: WriterProgress): void {
+  assertInvariant(ms < maxWriteGapMs, `no write was acknowledged for ${ms} ms, from ${from}`);
 }
 
 /**
  * Starts to write to the client Service. However the trial ends, what was acknowledged is looked for at every member that answers.
  */
-export async function startWriter(trial: Trial, cluster: string, options: WriterOptions = {}): Promise<Writer> {
+export async function startWriter(trial: ScenarioRun, cluster: string, options: WriterOptions = {}): Promise<Writer> {
   const endpoint = options.endpoint ?? (await getCluster(trial, cluster)).status?.endpoint ?? '';
   const name = options.name ?? `${cluster}-writer`;
   const secret = endpoint.startsWith('https:') ? (options.secret ?? `${cluster}-client-tls`) : undefined;
-  await trial.api.create(pods, writerPod(trial, name, endpoint, { ...options, secret }));
+  await trial.api.create(podKind, writerPod(trial, name, endpoint, { ...options, secret }));
   const proxy = `/api/v1/namespaces/${trial.namespace}/pods/${name}:${port}/proxy`;
-  const progress = async (): Promise<Progress> => JSON.parse(await trial.api.raw('GET', `${proxy}/progress`));
+  const progress = async (): Promise<WriterProgress> => JSON.parse(await trial.api.raw('GET', `${proxy}/progress`));
   const writes = async (count: number): Promise<void> => {
     let from: number | undefined;
     await until(`${count} more acknowledged writes`, async () => {
@@ -93,8 +93,8 @@ export async function startWriter(trial: Trial, cluster: string, options: Writer
       return acknowledged >= from + count ? { is: true } : { seen: `${acknowledged - from} more` };
     });
   };
-  const acknowledged = async () => writesIn(await trial.api.raw('GET', `${proxy}/record`));
-  const verify = async (): Promise<Verdict> => {
+  const acknowledged = async () => parseWriteRecord(await trial.api.raw('GET', `${proxy}/record`));
+  const verify = async (): Promise<WriterReport> => {
     await trial.api.raw('POST', `${proxy}/stop`);
     const urls = options.members?.() ?? (secret === undefined ? memberURLs : secureMemberURLs)(trial, cluster);
     const endpoints = (await urls).join(',');
@@ -104,15 +104,15 @@ export async function startWriter(trial: Trial, cluster: string, options: Writer
   };
   let verified = false;
   trial.atEnd(async () => {
-    if (!verified) judge(await verify());
+    if (!verified) expectNoLostWrites(await verify());
   });
   await writes(20);
-  trial.tell(`${name}: writing`);
+  trial.logProgress(`${name}: writing`);
   return {
     progress,
     acknowledged,
-    writes,
-    giveUp: async () => {
+    waitForWrites: writes,
+    stopUnverified: async () => {
       await trial.api.raw('POST', `${proxy}/stop`);
       verified = true;
       return acknowledged();
@@ -120,17 +120,17 @@ export async function startWriter(trial: Trial, cluster: string, options: Writer
     verify: async (members) => {
       const verdict = await verify();
       verified = true;
-      judge(verdict);
+      expectNoLostWrites(verdict);
       const answered = verdict.members.filter(({ error }) => error === undefined).length;
       if (answered < members)
         throw new DeadlineMissed(`${answered} of ${members} members: ${JSON.stringify(verdict.members)}`);
-      trial.tell(`${name}: ${summary(verdict, answered)}`);
+      trial.logProgress(`${name}: ${formatReport(verdict, answered)}`);
       return verdict;
     },
   };
 }
 
-function writesIn(record: string): readonly TimedWrite[] {
+function parseWriteRecord(record: string): readonly TimedWrite[] {
   const [header = '', ...lines] = record.trim().split('\n');
   const started = Date.parse(JSON.parse(header).started);
   return lines
@@ -139,14 +139,14 @@ function writesIn(record: string): readonly TimedWrite[] {
     .map(({ key, revision, end }) => ({ key, revision, time: started + end / 1e6 }));
 }
 
-function judge({ lost, contradictions }: Verdict): void {
+function expectNoLostWrites({ lost, contradictions }: WriterReport): void {
   if (lost.length > 0) {
-    throw new PromiseBroken(`${lost.length} acknowledged writes are not there, first ${JSON.stringify(lost[0])}`);
+    throw new InvariantViolation(`${lost.length} acknowledged writes are not there, first ${JSON.stringify(lost[0])}`);
   }
-  if (contradictions.length > 0) throw new PromiseBroken(contradictions.slice(0, 3).join('; '));
+  if (contradictions.length > 0) throw new InvariantViolation(contradictions.slice(0, 3).join('; '));
 }
 
-function summary({ acknowledged, maybe, longestGap }: Verdict, members: number): string {
+function formatReport({ acknowledged, maybe, longestGap }: WriterReport, members: number): string {
   const told = `${acknowledged} acknowledged writes are on each of ${members} members`;
   return `${told}, ${maybe} may have happened, longest gap ${longestGap.ms} ms from ${longestGap.from}`;
 }
@@ -156,7 +156,7 @@ interface PodOptions extends Omit<WriterOptions, 'secret'> {
   readonly secret: string | undefined;
 }
 
-function writerPod(trial: Trial, name: string, endpoint: string, options: PodOptions): Pod {
+function writerPod(trial: ScenarioRun, name: string, endpoint: string, options: PodOptions): Pod {
   const { rate = 20, node, secret, user = '', connect = 'after-timeout' } = options;
   const record = ['--record', '/record/record.jsonl', `--user=${user}`, `--connect=${connect}`];
   const tls = secret === undefined ? [] : ['--tls', '/tls'];

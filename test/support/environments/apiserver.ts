@@ -9,8 +9,8 @@ import { request } from 'node:https';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { binaries } from '../../../tools/build/binaries.ts';
-import { lowCost } from '../../../tools/cluster/components.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
+import { lowCpuGoEnv } from '../../../tools/cluster/components.ts';
 import { startLocalEtcd } from './local-etcd.ts';
 
 export interface Apiserver {
@@ -27,7 +27,7 @@ export interface Apiserver {
 /** Built programs start in a few seconds; more than this means that it will not come. */
 const readyWithinMs = 60_000;
 
-const programs = () => binaries(['kubernetes', 'etcd-3.6'], (line) => process.stderr.write(`${line}\n`));
+const programs = () => ensureBinaries(['kubernetes', 'etcd-3.6'], (line) => process.stderr.write(`${line}\n`));
 
 /** Resolves when it answers /readyz. Builds the programs first where they are missing. */
 export async function startApiserver(): Promise<Apiserver> {
@@ -55,11 +55,11 @@ export async function startApiserverOver(etcdFlags: readonly string[]): Promise<
   const program = await programs();
   const folder = await mkdtemp(join(tmpdir(), 'apiserver-'));
   const url = `https://127.0.0.1:${await freePort()}`;
-  const args = [...etcdFlags, ...(await flags(folder, url))];
+  const args = [...etcdFlags, ...(await apiserverFlags(folder, url))];
   const run = () => {
     const started = spawn(program('kubernetes', 'kube-apiserver'), args, {
       stdio: ['ignore', 'ignore', 'pipe'],
-      env: { ...process.env, ...lowCost },
+      env: { ...process.env, ...lowCpuGoEnv },
     });
     started.stderr.pipe(createWriteStream(join(folder, 'log')));
     return { child: started, ended: once(started, 'close') };
@@ -69,7 +69,7 @@ export async function startApiserverOver(etcdFlags: readonly string[]): Promise<
     child.kill('SIGKILL');
     await ended;
     ({ child, ended } = run());
-    await ready(url, () => child.exitCode === null);
+    await waitUntilReady(url, () => child.exitCode === null);
   };
   // For a test that ends without stopping it.
   const killWithUs = () => {
@@ -85,7 +85,7 @@ export async function startApiserverOver(etcdFlags: readonly string[]): Promise<
   };
   const log = () => readFile(join(folder, 'log'), 'utf8');
   try {
-    await ready(url, () => child.exitCode === null);
+    await waitUntilReady(url, () => child.exitCode === null);
     return { kubeconfig: await writeKubeconfig(folder, url), url, restart, log, stop };
   } catch (error) {
     const said = await log();
@@ -94,18 +94,18 @@ export async function startApiserverOver(etcdFlags: readonly string[]): Promise<
   }
 }
 
-const token = 'of-the-admin';
+const adminToken = 'of-the-admin';
 
 /** A user without roles. */
 export const plainUser = { name: 'plain', token: 'of-the-plain-user' };
 
 /** It makes its serving certificate itself, in its folder. */
-async function flags(folder: string, url: string): Promise<string[]> {
+async function apiserverFlags(folder: string, url: string): Promise<string[]> {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const key = join(folder, 'service-account.key');
   await writeFile(key, privateKey.export({ type: 'sec1', format: 'pem' }));
   const tokens = join(folder, 'tokens.csv');
-  await writeFile(tokens, `${token},admin,admin,system:masters\n${plainUser.token},${plainUser.name},plain\n`);
+  await writeFile(tokens, `${adminToken},admin,admin,system:masters\n${plainUser.token},${plainUser.name},plain\n`);
   return [
     `--cert-dir=${folder}`,
     '--bind-address=127.0.0.1',
@@ -123,7 +123,7 @@ async function flags(folder: string, url: string): Promise<string[]> {
   ];
 }
 
-async function ready(url: string, lives: () => boolean): Promise<void> {
+async function waitUntilReady(url: string, lives: () => boolean): Promise<void> {
   const end = Date.now() + readyWithinMs;
   while (!(await isReady(url))) {
     if (!lives()) throw new Error('it has ended');
@@ -150,7 +150,7 @@ async function writeKubeconfig(folder: string, url: string): Promise<string> {
     apiVersion: 'v1',
     kind: 'Config',
     clusters: [{ name: 'test', cluster: { server: url, 'certificate-authority': join(folder, 'apiserver.crt') } }],
-    users: [{ name: 'admin', user: { token } }],
+    users: [{ name: 'admin', user: { token: adminToken } }],
     contexts: [{ name: 'test', context: { cluster: 'test', user: 'admin' } }],
     'current-context': 'test',
   };

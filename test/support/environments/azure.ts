@@ -1,12 +1,12 @@
 // Azurite behind a faulty proxy.
 import { BlobServiceClient, StorageSharedKeyCredential, type ContainerClient } from '@azure/storage-blob';
 import type { Destination } from '../../../src/crd/schema/destination.ts';
-import type { FaultyGround } from '../../contract/stores/outages.contract.ts';
-import { azurite } from './azurite.ts';
+import type { FaultyTestEnv } from '../../contract/stores/outages.contract.ts';
+import { azuriteProgram } from './azurite.ts';
 import { FaultyProxy } from './faulty-proxy.ts';
 import { bucket, startServer } from './store.ts';
 
-export interface AzureGround extends FaultyGround {
+export interface AzureTestEnv extends FaultyTestEnv {
   /** For what the agent never does. */
   readonly container: ContainerClient;
 }
@@ -14,8 +14,8 @@ export interface AzureGround extends FaultyGround {
 export const account = { accountName: 'account', accountKey: Buffer.from('the key of the account').toString('base64') };
 export const sharedKey = new StorageSharedKeyCredential(account.accountName, account.accountKey);
 
-export async function azureGround(): Promise<AzureGround> {
-  const program = await azurite();
+export async function startAzureTestEnv(): Promise<AzureTestEnv> {
+  const program = await azuriteProgram();
   const server = await startServer((port, folder) => [
     'env',
     `AZURITE_ACCOUNTS=${account.accountName}:${account.accountKey}`,

@@ -3,5 +3,5 @@ import { join } from 'node:path';
 import { pinnedPackages } from '../../../tools/build/pinned-packages.ts';
 
 /** The path of its server for blobs. */
-export const azurite = async (): Promise<string> =>
+export const azuriteProgram = async (): Promise<string> =>
   join(await pinnedPackages('azurite'), 'azurite/dist/src/blob/main.js');

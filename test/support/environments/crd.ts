@@ -8,23 +8,23 @@ import {
   etcdUserCrd,
 } from '../../../tools/generate/crds.ts';
 import { startApiserver } from './apiserver.ts';
-import type { Written } from '../builders/cluster-specs.ts';
-import { rawApi, type Answer, type RawApi } from './raw-api.ts';
+import type { RawSpec } from '../builders/cluster-specs.ts';
+import { rawApi, type ApiResponse, type RawApi } from './raw-api.ts';
 
-export const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
-export const definition = `${definitions}/etcdclusters.etcdoperator.dev`;
-export const clusters = '/apis/etcdoperator.dev/v1alpha1/namespaces/default/etcdclusters';
-export const operations = '/apis/etcdoperator.dev/v1alpha1/namespaces/default/etcdoperations';
-export const snapshots = '/apis/etcdoperator.dev/v1alpha1/namespaces/default/etcdsnapshots';
-export const schedules = '/apis/etcdoperator.dev/v1alpha1/namespaces/default/etcdsnapshotschedules';
-export const users = '/apis/etcdoperator.dev/v1alpha1/namespaces/default/etcdusers';
+export const crdsPath = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+export const clusterCrdPath = `${crdsPath}/etcdclusters.etcdoperator.dev`;
+export const clustersPath = '/apis/etcdoperator.dev/v1alpha1/namespaces/default/etcdclusters';
+export const operationsPath = '/apis/etcdoperator.dev/v1alpha1/namespaces/default/etcdoperations';
+export const snapshotsPath = '/apis/etcdoperator.dev/v1alpha1/namespaces/default/etcdsnapshots';
+export const schedulesPath = '/apis/etcdoperator.dev/v1alpha1/namespaces/default/etcdsnapshotschedules';
+export const usersPath = '/apis/etcdoperator.dev/v1alpha1/namespaces/default/etcdusers';
 /** By the kind of a sample. */
-export const paths: Readonly<Partial<Record<string, string>>> = {
-  EtcdCluster: clusters,
-  EtcdOperation: operations,
-  EtcdSnapshot: snapshots,
-  EtcdSnapshotSchedule: schedules,
-  EtcdUser: users,
+export const pathsByKind: Readonly<Partial<Record<string, string>>> = {
+  EtcdCluster: clustersPath,
+  EtcdOperation: operationsPath,
+  EtcdSnapshot: snapshotsPath,
+  EtcdSnapshotSchedule: schedulesPath,
+  EtcdUser: usersPath,
   PersistentVolumeClaim: '/api/v1/namespaces/default/persistentvolumeclaims',
   Pod: '/api/v1/namespaces/default/pods',
   Secret: '/api/v1/namespaces/default/secrets',
@@ -33,15 +33,15 @@ export const paths: Readonly<Partial<Record<string, string>>> = {
   Deployment: '/apis/apps/v1/namespaces/default/deployments',
   NetworkPolicy: '/apis/networking.k8s.io/v1/namespaces/default/networkpolicies',
 };
-export const strict = 'fieldValidation=Strict';
+export const strictValidation = 'fieldValidation=Strict';
 
-export interface CrdGround {
+export interface CrdTestEnv {
   readonly api: RawApi;
   /** Its path. */
   readonly kubeconfig: string;
-  create(spec: Written, name?: string, query?: string): Promise<Answer>;
-  change(spec: Written): Promise<Answer>;
-  report(status: Written): Promise<Answer>;
+  create(spec: RawSpec, name?: string, query?: string): Promise<ApiResponse>;
+  patchSpec(spec: RawSpec): Promise<ApiResponse>;
+  patchStatus(status: RawSpec): Promise<ApiResponse>;
   stored(): Promise<Record<string, unknown>>;
   /** Applies the definition and waits until it is served. `served`: the path of its objects. Default: those of EtcdClusters. */
   install(object: Record<string, unknown>, served?: string): Promise<void>;
@@ -50,7 +50,7 @@ export interface CrdGround {
 }
 
 /** Everything is about one cluster, `default/etcd`, unless another name is given. */
-export async function startCrdGround(): Promise<CrdGround> {
+export async function startCrdTestEnv(): Promise<CrdTestEnv> {
   const server = await startApiserver();
   const api = await rawApi(server.kubeconfig);
   const stop = async () => {
@@ -58,11 +58,11 @@ export async function startCrdGround(): Promise<CrdGround> {
     await server.stop();
   };
   try {
-    await install(api, etcdClusterCrd(), clusters);
-    await install(api, etcdOperationCrd(), operations);
-    await install(api, etcdSnapshotCrd(), snapshots);
-    await install(api, etcdSnapshotScheduleCrd(), schedules);
-    await install(api, etcdUserCrd(), users);
+    await install(api, etcdClusterCrd(), clustersPath);
+    await install(api, etcdOperationCrd(), operationsPath);
+    await install(api, etcdSnapshotCrd(), snapshotsPath);
+    await install(api, etcdSnapshotScheduleCrd(), schedulesPath);
+    await install(api, etcdUserCrd(), usersPath);
   } catch (error) {
     await stop();
     throw error;
@@ -70,26 +70,28 @@ export async function startCrdGround(): Promise<CrdGround> {
   return {
     api,
     kubeconfig: server.kubeconfig,
-    create: (spec, name = 'etcd', query = strict) =>
-      api.create(`${clusters}?${query}`, {
+    create: (spec, name = 'etcd', query = strictValidation) =>
+      api.create(`${clustersPath}?${query}`, {
         apiVersion: 'etcdoperator.dev/v1alpha1',
         kind: 'EtcdCluster',
         metadata: { name },
         spec,
       }),
-    change: (spec) => api.patch(`${clusters}/etcd?${strict}`, { spec }),
-    report: (status) => api.patch(`${clusters}/etcd/status?${strict}`, { status }),
-    stored: async () => (await api.get(`${clusters}/etcd`)).object,
-    install: (object, served = clusters) => install(api, object, served),
+    patchSpec: (spec) => api.patch(`${clustersPath}/etcd?${strictValidation}`, { spec }),
+    patchStatus: (status) => api.patch(`${clustersPath}/etcd/status?${strictValidation}`, { status }),
+    stored: async () => (await api.get(`${clustersPath}/etcd`)).object,
+    install: (object, served = clustersPath) => install(api, object, served),
     clear: async () => {
-      await Promise.all([clusters, operations, snapshots, schedules, users].map((path) => api.delete(path)));
+      await Promise.all(
+        [clustersPath, operationsPath, snapshotsPath, schedulesPath, usersPath].map((path) => api.delete(path)),
+      );
     },
     stop,
   };
 }
 
 /** The validation messages of a refusal, without the server's prefixes: the invalid value, and its own text about a time zone. */
-export function told(answer: Answer): string[] {
+export function validationMessages(answer: ApiResponse): string[] {
   // A negative size also offends the scale subresource, in words of its own.
   const own = answer.causes.filter((cause) => !cause.includes('should be a non-negative integer'));
   return own
@@ -97,7 +99,7 @@ export function told(answer: Answer): string[] {
     .sort();
 }
 
-export async function eventually(ask: () => Promise<Answer>, status: number): Promise<Answer> {
+export async function retryUntilStatus(ask: () => Promise<ApiResponse>, status: number): Promise<ApiResponse> {
   const end = Date.now() + 240_000;
   for (;;) {
     const answer = await ask();
@@ -107,13 +109,13 @@ export async function eventually(ask: () => Promise<Answer>, status: number): Pr
 }
 
 async function install(api: RawApi, object: Record<string, unknown>, served: string): Promise<void> {
-  const created = await api.create(definitions, object);
+  const created = await api.create(crdsPath, object);
   if (created.status === 409) {
-    const { metadata } = (await api.get(definition)).object;
-    const replaced = await api.replace(definition, { ...object, metadata });
+    const { metadata } = (await api.get(clusterCrdPath)).object;
+    const replaced = await api.replace(clusterCrdPath, { ...object, metadata });
     expect([replaced.status, replaced.message]).toEqual([200, '']);
   } else {
     expect([created.status, created.message]).toEqual([201, '']);
   }
-  expect((await eventually(() => api.get(served), 200)).status).toBe(200);
+  expect((await retryUntilStatus(() => api.get(served), 200)).status).toBe(200);
 }

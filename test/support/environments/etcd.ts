@@ -14,8 +14,8 @@ import { AlarmRequest_AlarmAction, AlarmRequestSchema, AlarmType, Maintenance } 
 import { ticketVariables, type Ticket } from '../../../src/etcd/ticket.ts';
 import type { TLSOptions } from '../../../src/etcd/tls-arguments.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
-import { unary } from '../../../src/etcd/wire.ts';
-import { binaries, ensurePrograms } from '../../../tools/build/binaries.ts';
+import { unaryCall } from '../../../src/etcd/wire.ts';
+import { ensureBinaries, ensurePrograms } from '../../../tools/build/binaries.ts';
 import { versions } from '../../../tools/build/catalog.mjs';
 import { earlyEtcdRecipe } from '../../../tools/build/recipe.mjs';
 import { FakeEtcd } from '../fakes/etcd.ts';
@@ -23,7 +23,7 @@ import { FakeDisk } from '../fakes/raft.ts';
 import { freeze, pidOf } from './freeze.ts';
 
 /** Where one member runs: an address of its own, and a disk. */
-export interface Place {
+export interface MemberSite {
   readonly name: string;
   readonly host: string;
   readonly serverName: string;
@@ -32,49 +32,49 @@ export interface Place {
   readonly secured?: TLSOptions;
 }
 
-export interface Ground {
+export interface TestEnv {
   readonly etcd: Etcd;
   readonly version: string;
-  place(name: string): Place;
+  place(name: string): MemberSite;
   /** `version`: another one than that of the test environment, of those in tools/versions.json. */
-  start(place: Place, ticket: Ticket, options?: Partial<EtcdOptions>, version?: string): void;
+  start(place: MemberSite, ticket: Ticket, options?: Partial<EtcdOptions>, version?: string): void;
   /** Kills the member at once, as a power cut would. */
-  stop(place: Place): Promise<void>;
+  stop(place: MemberSite): Promise<void>;
   /** Stops the member gracefully, as its kubelet would: it flushes its data first. */
-  quit(place: Place): Promise<void>;
+  quit(place: MemberSite): Promise<void>;
   /** Resolves once it answers nothing any more. */
-  freeze(place: Place): Promise<void>;
-  thaw(place: Place): void;
-  wipe(place: Place): Promise<void>;
+  freeze(place: MemberSite): Promise<void>;
+  thaw(place: MemberSite): void;
+  wipe(place: MemberSite): Promise<void>;
   /** The last output of a process that exited by itself with an error. Undefined while it runs. */
-  ended(place: Place): string | undefined;
+  exitMessage(place: MemberSite): string | undefined;
   /** The last of what it wrote to its log. */
-  said(place: Place): string;
-  raiseAlarm(place: Place, alarm: Alarm): Promise<void>;
-  write(place: Place, key: string): Promise<void>;
-  compact(place: Place, revision: bigint): Promise<void>;
+  logTail(place: MemberSite): string;
+  raiseAlarm(place: MemberSite, alarm: Alarm): Promise<void>;
+  write(place: MemberSite, key: string): Promise<void>;
+  compact(place: MemberSite, revision: bigint): Promise<void>;
   /** Changes the value of this key on the disk of a member. One that runs reads it from then on. */
-  damage(place: Place, key: string): Promise<void>;
+  damage(place: MemberSite, key: string): Promise<void>;
   /** Writes until its quota is used up: to one key again and again, or to others each time. */
-  fill(place: Place, keys?: 'one key' | 'many keys'): Promise<void>;
+  fill(place: MemberSite, keys?: 'one key' | 'many keys'): Promise<void>;
   /** Lets a moment pass. */
-  pass(): Promise<void>;
+  tick(): Promise<void>;
   close(): Promise<void>;
 }
 
-export interface RealGround extends Ground {
+export interface RealTestEnv extends TestEnv {
   /** Has the data directory of each place, with the name of the place. */
   readonly folder: string;
 }
 
 const defaults: EtcdOptions = { autoCompaction: { mode: 'Periodic', period: '5m' }, checkAtBoot: true };
 
-export function fakeGround(version: string): Ground {
+export function fakeTestEnv(version: string): TestEnv {
   const etcd = new FakeEtcd();
   // Small databases are defragmented when the call returns.
   etcd.space.ticks = 0;
   const disks = new Map<string, FakeDisk>();
-  const diskOf = (place: Place) => {
+  const diskOf = (place: MemberSite) => {
     const disk = disks.get(place.name) ?? new FakeDisk();
     disks.set(place.name, disk);
     return disk;
@@ -106,8 +106,8 @@ export function fakeGround(version: string): Ground {
     freeze: async ({ host }) => etcd.cutOff(host),
     thaw: ({ host }) => etcd.reconnect(host),
     wipe: async (place) => etcd.wipe(diskOf(place)),
-    ended: ({ host }) => etcd.exits.get(host),
-    said: () => '',
+    exitMessage: ({ host }) => etcd.exits.get(host),
+    logTail: () => '',
     raiseAlarm: async ({ host }, alarm) => etcd.raiseAlarm(host, alarm),
     async fill(place, keys) {
       const full = Number((await etcd.status(place)).dbSizeQuota ?? 2n ** 31n);
@@ -119,38 +119,38 @@ export function fakeGround(version: string): Ground {
     async damage(place, key) {
       diskOf(place).damage = key;
     },
-    pass: async () => etcd.tick(),
+    tick: async () => etcd.tick(),
     close: async () => undefined,
   };
 }
 
 /** Real processes, each at a loopback address of its own with etcd's usual ports. Builds what is not built yet. */
-export async function realEtcd(minor: Minor, ...others: readonly Minor[]): Promise<RealGround> {
-  return realGround(versions.etcd[minor], await programsOf([minor, ...others]));
+export async function realEtcd(minor: Minor, ...others: readonly Minor[]): Promise<RealTestEnv> {
+  return realTestEnv(versions.etcd[minor], await programsOf([minor, ...others]));
 }
 
 async function programsOf(minors: readonly Minor[]): Promise<Map<string, string>> {
   const programs = new Map<string, string>();
   for (const each of minors) {
     const build = `etcd-${each}` as const;
-    const built = await binaries([build], (line) => process.stderr.write(`${line}\n`));
+    const built = await ensureBinaries([build], (line) => process.stderr.write(`${line}\n`));
     programs.set(versions.etcd[each], built(build, 'etcd'));
   }
   return programs;
 }
 
 /** An early patch of 3.4. Members can also start with the later one, and with these minors. */
-export async function earlyEtcd(...others: readonly Minor[]): Promise<RealGround> {
+export async function earlyPatchEtcd(...others: readonly Minor[]): Promise<RealTestEnv> {
   const [folder = ''] = await ensurePrograms([earlyEtcdRecipe()], () => undefined);
   const programs = await programsOf(['3.4', ...others]);
-  return realGround(versions.prebuilt.etcd, programs.set(versions.prebuilt.etcd, join(folder, 'etcd')));
+  return realTestEnv(versions.prebuilt.etcd, programs.set(versions.prebuilt.etcd, join(folder, 'etcd')));
 }
 
-async function realGround(version: string, programs: ReadonlyMap<string, string>): Promise<RealGround> {
+async function realTestEnv(version: string, programs: ReadonlyMap<string, string>): Promise<RealTestEnv> {
   const folder = await mkdtemp(join(tmpdir(), 'etcd-contract-'));
   const etcd = createEtcd();
-  const running = new Map<string, Process>();
-  const processAt = (place: Place) => {
+  const running = new Map<string, EtcdProcess>();
+  const processAt = (place: MemberSite) => {
     const found = running.get(place.host);
     if (found === undefined) throw new Error(`nothing was started at ${place.name}`);
     return found;
@@ -159,7 +159,7 @@ async function realGround(version: string, programs: ReadonlyMap<string, string>
     etcd,
     version,
     folder,
-    place: (name) => placeAt(name, loopback()),
+    place: (name) => placeAt(name, randomLoopbackAddress()),
     start(place, ticket, options = {}, other = version) {
       const { name, host, peerURL, secured: tls } = place;
       const clientURL = `${tls?.client === 'Require' ? 'https' : 'http'}://${host}:2379`;
@@ -177,13 +177,13 @@ async function realGround(version: string, programs: ReadonlyMap<string, string>
         ),
       );
     },
-    stop: (place) => end(processAt(place), 'SIGKILL'),
-    quit: (place) => end(processAt(place), 'SIGTERM'),
+    stop: (place) => stopProcess(processAt(place), 'SIGKILL'),
+    quit: (place) => stopProcess(processAt(place), 'SIGTERM'),
     freeze: (place) => freeze(pidOf(processAt(place).child)),
     thaw: (place) => void processAt(place).child.kill('SIGCONT'),
     wipe: ({ name }) => rm(join(folder, name), { recursive: true, force: true }),
-    ended: (place) => processAt(place).words,
-    said: (place) => processAt(place).said,
+    exitMessage: (place) => processAt(place).words,
+    logTail: (place) => processAt(place).said,
     raiseAlarm,
     fill,
     write: (place, key) => post(place, 'put', { key: base64(key), value: base64(valueOf(key)) }),
@@ -195,16 +195,16 @@ async function realGround(version: string, programs: ReadonlyMap<string, string>
       for (let at = data.indexOf(value); at >= 0; at = data.indexOf(value, at + 1))
         await file.write(value.toUpperCase(), at, 'latin1');
     },
-    pass: () => delay(100),
+    tick: () => delay(100),
     async close() {
       etcd.close();
-      await Promise.all([...running.values()].map((each) => end(each, 'SIGKILL')));
+      await Promise.all([...running.values()].map((each) => stopProcess(each, 'SIGKILL')));
       await rm(folder, { recursive: true, force: true });
     },
   };
 }
 
-interface Process {
+interface EtcdProcess {
   readonly child: ChildProcess;
   readonly gone: Promise<unknown>;
   words: string | undefined;
@@ -212,11 +212,11 @@ interface Process {
   stopped: boolean;
 }
 
-function launch(program: string, args: readonly string[], variables: Readonly<Record<string, string>>): Process {
+function launch(program: string, args: readonly string[], variables: Readonly<Record<string, string>>): EtcdProcess {
   // It must not outlive the test, however that ends.
   const command = ['--pdeathsig', 'KILL', program, ...args];
   const child = spawn('setpriv', command, { stdio: ['ignore', 'ignore', 'pipe'], env: { ...variables } });
-  const launched: Process = { child, gone: once(child, 'close'), words: undefined, said: '', stopped: false };
+  const launched: EtcdProcess = { child, gone: once(child, 'close'), words: undefined, said: '', stopped: false };
   child.stderr
     ?.setEncoding('utf8')
     .on('data', (text: string) => (launched.said = (launched.said + text).slice(-50_000)));
@@ -233,20 +233,20 @@ function launch(program: string, args: readonly string[], variables: Readonly<Re
   return launched;
 }
 
-async function end(running: Process, signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
+async function stopProcess(running: EtcdProcess, signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
   running.stopped = true;
   running.child.kill(signal);
   await running.gone;
 }
 
-async function raiseAlarm(place: Place, { memberID = 0n, type }: Alarm): Promise<void> {
+async function raiseAlarm(place: MemberSite, { memberID = 0n, type }: Alarm): Promise<void> {
   const client = new Client(`${place.host}:2379`, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
   const request = create(AlarmRequestSchema, {
     action: AlarmRequest_AlarmAction.ACTIVATE,
     memberID,
     alarm: type === 'CORRUPT' ? AlarmType.CORRUPT : AlarmType.NOSPACE,
   });
-  await unary(client, Maintenance.method.alarm, request, { deadline: Date.now() + 5000, metadata: new Metadata() });
+  await unaryCall(client, Maintenance.method.alarm, request, { deadline: Date.now() + 5000, metadata: new Metadata() });
   client.close();
 }
 
@@ -256,12 +256,12 @@ const valueOf = (key: string): string => `the value of ${key}`;
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 /** By etcd's own HTTP gateway: the operator itself never writes a key. */
-async function post({ name, host }: Place, call: string, body: object): Promise<void> {
+async function post({ name, host }: MemberSite, call: string, body: object): Promise<void> {
   const answer = await fetch(`http://${host}:2379/v3/kv/${call}`, { method: 'POST', body: JSON.stringify(body) });
   if (!answer.ok) throw new Error(`${call} at ${name}: ${await answer.text()}`);
 }
 
-async function fill(place: Place, keys: 'one key' | 'many keys' = 'many keys'): Promise<void> {
+async function fill(place: MemberSite, keys: 'one key' | 'many keys' = 'many keys'): Promise<void> {
   const value = Buffer.alloc(1024 * 1024).toString('base64');
   for (let n = 0; n < 16; n += 1) {
     const body = JSON.stringify({ key: base64(keys === 'one key' ? 'fill' : `fill-${n}`), value });
@@ -271,12 +271,12 @@ async function fill(place: Place, keys: 'one key' | 'many keys' = 'many keys'): 
   throw new Error(`${place.name} took 16 MiB, whatever its quota`);
 }
 
-function placeAt(name: string, host: string): Place {
+function placeAt(name: string, host: string): MemberSite {
   return { name, host, serverName: name, peerURL: `http://${host}:2380` };
 }
 
 /** One of sixteen million addresses, so that two runs side by side don't meet. */
-function loopback(): string {
+function randomLoopbackAddress(): string {
   const byte = () => 1 + Math.floor(Math.random() * 254);
   return `127.${byte()}.${byte()}.${byte()}`;
 }

@@ -7,7 +7,7 @@ import type { Server as NetServer } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import type { KeyPair } from '../../../src/pki/certificate.ts';
 
-export interface Seen {
+export interface ProxiedRequest {
   readonly method: string;
   /** Path and query. */
   readonly url: string;
@@ -16,16 +16,16 @@ export interface Seen {
   readonly size: number;
 }
 
-export interface Answer {
+export interface CannedResponse {
   readonly status: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
 }
 
 /** The store gets the request, and the client its answer, but not as they were. */
-export interface Change {
+export interface Tampering {
   /** The store gets this request. */
-  readonly instead?: Seen;
+  readonly instead?: ProxiedRequest;
   /** The client gets so many bytes of the body. */
   readonly after?: number;
   /** What follows these bytes. With `end`, the answer has no Content-Length and looks whole. Default: reset. */
@@ -33,16 +33,16 @@ export interface Change {
 }
 
 /** With `lostAnswer`, the store executes the request, and then the connection breaks. The other strings and a `CannedResponse` keep the request from it. */
-export type Fault = 'reset' | 'silence' | 'lostAnswer' | Answer | Change;
-export type Faults = (seen: Seen) => Fault | undefined;
-export type Matches = (seen: Seen) => boolean;
+export type Fault = 'reset' | 'silence' | 'lostAnswer' | CannedResponse | Tampering;
+export type FaultInjector = (seen: ProxiedRequest) => Fault | undefined;
+export type RequestMatcher = (seen: ProxiedRequest) => boolean;
 
 export class FaultyProxy {
   /** The port of the store. */
   target = 0;
   port = 0;
-  fault: Faults = () => undefined;
-  readonly seen: Seen[] = [];
+  fault: FaultInjector = () => undefined;
+  readonly seen: ProxiedRequest[] = [];
   connections = 0;
   readonly #server: Server;
 
@@ -62,7 +62,7 @@ export class FaultyProxy {
   }
 
   /** Removes the fault, and clears the recorded requests and connections. */
-  mend(): void {
+  reset(): void {
     this.fault = () => undefined;
     this.seen.length = 0;
     this.connections = 0;
@@ -83,14 +83,14 @@ export class FaultyProxy {
     if (fault === 'silence') return;
     if (fault === 'reset') return void response.destroy();
     if (fault === 'lostAnswer') {
-      await buffer(await this.#pass(seen, body));
+      await buffer(await this.#forward(seen, body));
       response.destroy();
     } else if ('status' in fault) response.writeHead(fault.status, fault.headers).end(fault.body);
-    else await answerWith(await this.#pass(fault.instead ?? seen, body), response, fault);
+    else await answerWith(await this.#forward(fault.instead ?? seen, body), response, fault);
   }
 
   /** With the header Host of the client, which is signed. */
-  #pass({ method, url: path, headers }: Seen, body: Buffer): Promise<IncomingMessage> {
+  #forward({ method, url: path, headers }: ProxiedRequest, body: Buffer): Promise<IncomingMessage> {
     const options = { host: '127.0.0.1', port: this.target, method, path, headers };
     return new Promise((resolve, reject) => {
       request({ ...options, agent: false }, resolve)
@@ -100,7 +100,7 @@ export class FaultyProxy {
   }
 }
 
-async function answerWith(answer: IncomingMessage, response: ServerResponse, change: Change): Promise<void> {
+async function answerWith(answer: IncomingMessage, response: ServerResponse, change: Tampering): Promise<void> {
   const { after = Infinity, next = 'reset' } = change;
   const hidden = ['connection', ...(next === 'end' ? ['content-length'] : [])];
   response.writeHead(answer.statusCode ?? 502, omit(answer.headers, hidden));
@@ -126,16 +126,16 @@ export async function listen(server: NetServer): Promise<number> {
   return address.port;
 }
 
-export const always: Matches = () => true;
+export const anyRequest: RequestMatcher = () => true;
 
 /** For the first requests that match. */
-export function times(count: number, matches: Matches, fault: Fault): Faults {
+export function faultTimes(count: number, matches: RequestMatcher, fault: Fault): FaultInjector {
   let left = count;
   return (seen) => (matches(seen) && (left -= 1) >= 0 ? fault : undefined);
 }
 
 /** For all requests, from the first one that matches until the time is over. */
-export function during(milliseconds: number, matches: Matches, fault: Fault): Faults {
+export function faultDuring(milliseconds: number, matches: RequestMatcher, fault: Fault): FaultInjector {
   let end: number | undefined;
   return (seen) => {
     if (matches(seen)) end ??= performance.now() + milliseconds;
@@ -144,7 +144,7 @@ export function during(milliseconds: number, matches: Matches, fault: Fault): Fa
 }
 
 /** Of the requests that match, those with these numbers. The first has number 1. */
-export function numbered(matches: Matches, ...numbers: readonly number[]): Matches {
+export function nthRequests(matches: RequestMatcher, ...numbers: readonly number[]): RequestMatcher {
   let count = 0;
   return (seen) => matches(seen) && numbers.includes((count += 1));
 }

@@ -3,31 +3,31 @@ import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { create, toBinary, type MessageInitShape } from '@bufbuild/protobuf';
-import { Feeder } from '../../../src/agent/replay/feeder.ts';
-import type { Leading } from '../../../src/agent/replay/followers.ts';
-import { Call } from '../../../src/etcd/call.ts';
-import { Connection } from '../../../src/etcd/connection.ts';
-import type { Identity } from '../../../src/etcd/credentials.ts';
+import { RaftFeeder } from '../../../src/agent/replay/feeder.ts';
+import type { LeaderSettings } from '../../../src/agent/replay/followers.ts';
+import { MemberCall } from '../../../src/etcd/call.ts';
+import { EtcdConnection } from '../../../src/etcd/connection.ts';
+import type { ClientIdentity } from '../../../src/etcd/credentials.ts';
 import type { Endpoint } from '../../../src/etcd/etcd.ts';
 import { InternalRaftRequestSchema } from '../../../src/etcd/gen/stream_pb.ts';
-import { restoreCommand, restorePaths } from '../../../src/etcd/restore.ts';
+import { snapshotRestoreCommand, restorePaths } from '../../../src/etcd/restore.ts';
 import { snapshotOpener } from '../../../src/etcd/snapshot.ts';
-import { voidedTicket } from '../../../src/etcd/ticket.ts';
+import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import type { TLSOptions } from '../../../src/etcd/tls-arguments.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { issueAuthority, issueLeaf } from '../../../src/pki/issue.ts';
-import type { Place, RealGround } from './etcd.ts';
+import type { MemberSite, RealTestEnv } from './etcd.ts';
 import { runTool } from './restores.ts';
 
-export const entry = (request: MessageInitShape<typeof InternalRaftRequestSchema>): Uint8Array =>
+export const encodeEntry = (request: MessageInitShape<typeof InternalRaftRequestSchema>): Uint8Array =>
   toBinary(InternalRaftRequestSchema, create(InternalRaftRequestSchema, request));
 
-export const put = (key: string, value = key, lease = 0n): Uint8Array =>
-  entry({ txn: { success: [{ requestPut: { key: Buffer.from(key), value: Buffer.from(value), lease } }] } });
+export const putEntry = (key: string, value = key, lease = 0n): Uint8Array =>
+  encodeEntry({ txn: { success: [{ requestPut: { key: Buffer.from(key), value: Buffer.from(value), lease } }] } });
 
 /** Repeats until it neither throws nor gives `false`. */
-export async function eventually<T>(ground: RealGround, works: () => Promise<T | false> | T | false): Promise<T> {
-  for (const end = Date.now() + 60_000; ; await ground.pass()) {
+export async function eventually<T>(ground: RealTestEnv, works: () => Promise<T | false> | T | false): Promise<T> {
+  for (const end = Date.now() + 60_000; ; await ground.tick()) {
     try {
       const result = await works();
       if (result !== false) return result;
@@ -46,17 +46,21 @@ export async function snapshotOf(at: Endpoint): Promise<Buffer> {
 export const peerName = 'peer.example';
 
 /** Creates a CA, and returns a function that issues certificates from it. */
-export async function authority(name: string) {
+export async function createIssuer(name: string) {
   const lifetime = { startsAt: Date.now() - 60_000, endsAt: Date.now() + 3_600_000 };
   const pair = await issueAuthority(name, lifetime);
-  return async (commonName: string, names: readonly string[]): Promise<Identity> => ({
+  return async (commonName: string, names: readonly string[]): Promise<ClientIdentity> => ({
     ...(await issueLeaf(pair, { commonName, names, ...lifetime })),
     authorities: pair.certificate,
   });
 }
 
 /** Writes the files of a member. */
-export async function secured(folder: string, identity: Identity, modes: Partial<TLSOptions>): Promise<TLSOptions> {
+export async function writeTLSFiles(
+  folder: string,
+  identity: ClientIdentity,
+  modes: Partial<TLSOptions>,
+): Promise<TLSOptions> {
   await mkdir(folder, { recursive: true });
   const files = { 'ca.crt': identity.authorities, 'tls.crt': identity.certificate, 'tls.key': identity.key };
   for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text);
@@ -65,39 +69,43 @@ export async function secured(folder: string, identity: Identity, modes: Partial
   return { peer: 'Off', client: 'Off', peerName, requireCertificate: false, ...authorities, ...folders, ...modes };
 }
 
-interface Shape {
+interface StandbyOptions {
   readonly name: string;
   readonly size: number;
   readonly snapshot: Buffer;
   /** With it, peers use TLS. */
-  readonly issue?: Awaited<ReturnType<typeof authority>>;
+  readonly issue?: Awaited<ReturnType<typeof createIssuer>>;
 }
 
-export type FedCopy = Awaited<ReturnType<typeof fedCopy>>;
+export type StandbyMembers = Awaited<ReturnType<typeof startStandbyMembers>>;
 
 /** Restores and starts the members. Disposing of the result kills them. */
-export async function fedCopy(ground: RealGround, minor: Minor, { name, size, snapshot, issue }: Shape) {
+export async function startStandbyMembers(
+  ground: RealTestEnv,
+  minor: Minor,
+  { name, size, snapshot, issue }: StandbyOptions,
+) {
   const scheme = issue === undefined ? 'http:' : 'https:';
   const { host } = ground.place('feeder');
   const ownURLs = Array.from({ length: size }, (_, n) => `${scheme}//${host}:${2390 + n}`);
   const members = await Promise.all(ownURLs.map((_, n) => placeOf(ground, `${name}-${n}`, issue)));
   const own = await issue?.('feeder', [host, peerName]);
   const voters = [...members.map((at) => `${at.name}=${at.peerURL}`), ...ownURLs.map((url, n) => `vote-${n}=${url}`)];
-  const connections = new Map<string, Connection>();
+  const connections = new Map<string, EtcdConnection>();
   const copy = {
     members,
     ownURLs,
-    member: (n: number): Place => members[n] ?? ground.place('nobody'),
-    restore: (at: Place, token = name, from = snapshot) => restore(ground, minor, { ...at, token, from, voters }),
+    member: (n: number): MemberSite => members[n] ?? ground.place('nobody'),
+    restore: (at: MemberSite, token = name, from = snapshot) => restore(ground, minor, { ...at, token, from, voters }),
     // Members that start together would wait for each other's hashes.
-    start: (at: Place) => ground.start(at, voidedTicket(at, { token: name }), { checkAtBoot: false }),
-    call(at: Place, ms = 5_000): Call {
-      const connection = connections.get(at.host) ?? new Connection(at, undefined);
+    start: (at: MemberSite) => ground.start(at, toVoidedTicket(at, { token: name }), { checkAtBoot: false }),
+    call(at: MemberSite, ms = 5_000): MemberCall {
+      const connection = connections.get(at.host) ?? new EtcdConnection(at, undefined);
       connections.set(at.host, connection);
-      return new Call(at, connection, Date.now() + ms);
+      return new MemberCall(at, connection, Date.now() + ms);
     },
-    open: (number: number, more: Partial<Leading> = {}): Promise<Feeder> =>
-      Feeder.open({
+    open: (number: number, more: Partial<LeaderSettings> = {}): Promise<RaftFeeder> =>
+      RaftFeeder.open({
         peerURLs: members.map(({ peerURL }) => peerURL),
         ownURLs,
         number,
@@ -116,21 +124,25 @@ export async function fedCopy(ground: RealGround, minor: Minor, { name, size, sn
   return copy;
 }
 
-async function placeOf(ground: RealGround, name: string, issue: Shape['issue']): Promise<Place> {
+async function placeOf(ground: RealTestEnv, name: string, issue: StandbyOptions['issue']): Promise<MemberSite> {
   const place = ground.place(name);
   if (issue === undefined) return place;
   const identity = await issue(name, [place.host, peerName]);
-  const tls = await secured(join(ground.folder, `${name}-tls`), identity, { peer: 'On' });
+  const tls = await writeTLSFiles(join(ground.folder, `${name}-tls`), identity, { peer: 'On' });
   return { ...place, peerURL: place.peerURL.replace('http:', 'https:'), secured: tls };
 }
 
-type Restored = Place & { readonly token: string; readonly from: Buffer; readonly voters: readonly string[] };
+type MemberToRestore = MemberSite & {
+  readonly token: string;
+  readonly from: Buffer;
+  readonly voters: readonly string[];
+};
 
-async function restore(ground: RealGround, minor: Minor, { from, voters, ...member }: Restored): Promise<void> {
+async function restore(ground: RealTestEnv, minor: Minor, { from, voters, ...member }: MemberToRestore): Promise<void> {
   const folder = join(ground.folder, `${member.name}-restore`);
   await mkdir(folder);
   await writeFile(restorePaths(folder).snapshot, from);
-  const command = restoreCommand({ ...member, version: ground.version, folder, revisionJump: 0 });
+  const command = snapshotRestoreCommand({ ...member, version: ground.version, folder, revisionJump: 0 });
   await runTool(minor, { ...command, args: [...command.args, `--initial-cluster=${voters.join()}`] });
   await ground.wipe(member);
   await rename(restorePaths(folder).data, join(ground.folder, member.name));

@@ -10,12 +10,12 @@ import {
 import { labels } from '../../../src/crd/labels.ts';
 import type { Kube, Name } from '../../../src/kube/kube.ts';
 import {
-  budgets,
-  claims,
-  configMaps,
-  networkPolicies,
-  pods,
-  services,
+  disruptionBudgetKind,
+  claimKind,
+  configMapKind,
+  networkPolicyKind,
+  podKind,
+  serviceKind,
   type Kind,
   type KubeObject,
 } from '../../../src/kube/objects.ts';
@@ -25,7 +25,7 @@ const placeholder = '\u007f';
 
 const padding = Buffer.alloc(250_000, 'x');
 
-export async function* expanded(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+export async function* expandPlaceholders(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   for await (const chunk of chunks) {
     let from = 0;
     for (let at = chunk.indexOf(placeholder); at >= 0; at = chunk.indexOf(placeholder, from)) {
@@ -53,17 +53,22 @@ function objectsOf(namespace: string, n: number, foreign: Name): readonly (reado
     [etcdSnapshots, { metadata: plain, spec: { clusterName, destination } }],
     [etcdSnapshotSchedules, { metadata: plain, spec: schedule }],
     [etcdUsers, { metadata: plain, spec: user }],
-    [pods, { metadata: labelled, spec: { containers: [{ name: 'a', image: 'a' }] } }],
-    [claims, { metadata: labelled, spec: claim }],
-    [configMaps, { metadata: { ...labelled, name: `${name}-grants` } }],
-    [services, { metadata: labelled, spec: { clusterIP: 'None' } }],
-    [networkPolicies, { metadata: labelled, spec: { podSelector: {} } }],
-    [budgets, { metadata: labelled, spec: { maxUnavailable: 1 } }],
+    [podKind, { metadata: labelled, spec: { containers: [{ name: 'a', image: 'a' }] } }],
+    [claimKind, { metadata: labelled, spec: claim }],
+    [configMapKind, { metadata: { ...labelled, name: `${name}-grants` } }],
+    [serviceKind, { metadata: labelled, spec: { clusterIP: 'None' } }],
+    [networkPolicyKind, { metadata: labelled, spec: { podSelector: {} } }],
+    [disruptionBudgetKind, { metadata: labelled, spec: { maxUnavailable: 1 } }],
   ];
 }
 
 /** Creates the objects with the numbers from `first` up to before `end`. */
-export async function flood(kube: Kube, namespace: string, [first, end]: readonly [number, number], foreign: Name) {
+export async function createFloodObjects(
+  kube: Kube,
+  namespace: string,
+  [first, end]: readonly [number, number],
+  foreign: Name,
+) {
   for (let n = first; n < end; n += 1)
     await Promise.all(objectsOf(namespace, n, foreign).map(([kind, object]) => kube.create(kind, object)));
 }

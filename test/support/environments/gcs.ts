@@ -1,27 +1,31 @@
 // A server with the API of Google Cloud Storage behind a faulty proxy, and the metadata server that gives a Pod its identity.
 import type { Destination } from '../../../src/crd/schema/destination.ts';
-import type { FaultyGround } from '../../contract/stores/outages.contract.ts';
-import { FaultyProxy, type Answer, type Faults, type Matches } from './faulty-proxy.ts';
+import type { FaultyTestEnv } from '../../contract/stores/outages.contract.ts';
+import { FaultyProxy, type CannedResponse, type FaultInjector, type RequestMatcher } from './faulty-proxy.ts';
 import { bucket, startServer, storeProgram } from './store.ts';
 
-export interface GoogleGround extends FaultyGround {
+export interface GoogleTestEnv extends FaultyTestEnv {
   readonly metadata: FaultyProxy;
   /** The port of the store for another proxy in front of it. */
   readonly port: number;
 }
 
-export const json = (status: number, body: object, headers = {}): Answer => ({
+export const jsonResponse = (status: number, body: object, headers = {}): CannedResponse => ({
   status,
   headers: { 'content-type': 'application/json', ...headers },
   body: JSON.stringify(body),
 });
 
-export const podToken = json(200, { access_token: 'of-the-pod', expires_in: 3600 }, { 'metadata-flavor': 'Google' });
+export const podToken = jsonResponse(
+  200,
+  { access_token: 'of-the-pod', expires_in: 3600 },
+  { 'metadata-flavor': 'Google' },
+);
 
-const isPart: Matches = ({ method }) => method === 'PUT';
-const isLast: Matches = (seen) => isPart(seen) && seen.headers['content-range']?.endsWith('/*') === false;
+const isPart: RequestMatcher = ({ method }) => method === 'PUT';
+const isLast: RequestMatcher = (seen) => isPart(seen) && seen.headers['content-range']?.endsWith('/*') === false;
 
-export async function googleGround(): Promise<GoogleGround> {
+export async function startGoogleTestEnv(): Promise<GoogleTestEnv> {
   const program = await storeProgram('fake-gcs-server');
   const [proxy, front, metadata] = await Promise.all([FaultyProxy.start(), FaultyProxy.start(), FaultyProxy.start()]);
   const server = await startServer((port, folder) => [
@@ -46,7 +50,7 @@ export async function googleGround(): Promise<GoogleGround> {
     credentials: {},
     cleans: false,
     stop() {
-      front.mend();
+      front.reset();
       return server.stop();
     },
     close: async () => void (await Promise.all([proxy, front, metadata, server].map((each) => each.close()))),
@@ -63,7 +67,7 @@ export async function googleGround(): Promise<GoogleGround> {
  * Google ignores the bytes of an upload that it has already, and remembers an upload that is over. This server would append the bytes again, and
  * forget the upload. After a last part, an object has the name, be it that of this upload or another one.
  */
-function ignoringKnownParts(): Faults {
+function ignoringKnownParts(): FaultInjector {
   const known = new Set<string>();
   return (seen) => {
     const [range, end] = /-(\d+)\/.+$/.exec(seen.headers['content-range'] ?? '') ?? [];

@@ -1,9 +1,9 @@
 // The agents of RestoreKeys and ListChanges beside a real etcd and its recorder.
 import { join } from 'node:path';
 import type { ListChangesTask, RestoreKeysTask } from '../../../src/agent/protocol/keys-task.ts';
-import { listChanges } from '../../../src/agent/keys/list-changes.ts';
-import { restoreKeys, type RestoreKeysTools } from '../../../src/agent/keys/restore-keys.ts';
-import type { Changes, Outcome } from '../../../src/crd/schema/keys.ts';
+import { listKeyChanges } from '../../../src/agent/keys/list-changes.ts';
+import { runRestoreKeys, type RestoreKeysTools } from '../../../src/agent/keys/restore-keys.ts';
+import type { KeyChangesStatus, KeyRestoreOutcome } from '../../../src/crd/schema/keys.ts';
 import { base64, gateway } from './gateway.ts';
 import type { Recording } from './recording.ts';
 
@@ -12,14 +12,14 @@ export function keysTools(recording: Recording): RestoreKeysTools {
   return { ...quiet, store: recording.store, identities: '', identity: () => recording.identity() };
 }
 
-function ofHistory({ task: { cluster, earlierIDs, destination } }: Recording) {
+function historyTaskFields({ task: { cluster, earlierIDs, destination } }: Recording) {
   return { cluster, earlierIDs, destination, askedTime: new Date().toISOString(), delayMs: 0 };
 }
 
 /** A RestoreKeys task for this prefix, with `revision` as the recovery target. */
 export const keysTask = (recording: Recording, prefix: string, revision: bigint): RestoreKeysTask => ({
   kind: 'RestoreKeys',
-  ...ofHistory(recording),
+  ...historyTaskFields(recording),
   keys: { prefix },
   moment: { target: 'Revision', revision: String(revision) },
   overwrite: false,
@@ -29,22 +29,22 @@ export const keysTask = (recording: Recording, prefix: string, revision: bigint)
   folder: join(recording.ground.folder, 'scratch'),
 });
 
-export async function compared(recording: Recording, task: RestoreKeysTask, tools = {}): Promise<Outcome> {
-  const answer = await restoreKeys(task, { ...keysTools(recording), ...tools });
+export async function compared(recording: Recording, task: RestoreKeysTask, tools = {}): Promise<KeyRestoreOutcome> {
+  const answer = await runRestoreKeys(task, { ...keysTools(recording), ...tools });
   if (!answer.ok || answer.outcome === undefined) throw new Error('no outcome');
   return answer.outcome;
 }
 
 /** The task that follows the preview of this one. */
-export const previewed = async (recording: Recording, task: RestoreKeysTask): Promise<RestoreKeysTask> => ({
+export const withPreviewRevision = async (recording: Recording, task: RestoreKeysTask): Promise<RestoreKeysTask> => ({
   ...task,
   previewRevision: (await compared(recording, task)).comparedRevision,
 });
 
-export async function changesOf(recording: Recording, asked: Partial<ListChangesTask>): Promise<Changes> {
-  await recording.stored();
-  const task = { kind: 'ListChanges', ...ofHistory(recording), key: '', ...asked } as const;
-  const answer = await listChanges(task, keysTools(recording));
+export async function changesOf(recording: Recording, asked: Partial<ListChangesTask>): Promise<KeyChangesStatus> {
+  await recording.waitUntilStored();
+  const task = { kind: 'ListChanges', ...historyTaskFields(recording), key: '', ...asked } as const;
+  const answer = await listKeyChanges(task, keysTools(recording));
   if (!answer.ok || answer.changes === undefined) throw new Error('no changes');
   return answer.changes;
 }
@@ -52,7 +52,7 @@ export async function changesOf(recording: Recording, asked: Partial<ListChanges
 const rangeOf = (prefix: string) => ({ key: base64(prefix), range_end: base64(`${prefix}\u{10ffff}`) });
 
 /** Deletes this key, and all that begin with it. Resolves to the revision. */
-export const remove = async ({ first }: Recording, prefix: string, token = ''): Promise<bigint> =>
+export const deletePrefix = async ({ first }: Recording, prefix: string, token = ''): Promise<bigint> =>
   BigInt((await gateway(first, 'kv/deleterange', rangeOf(prefix), token)).header.revision);
 
 /** The keys with this prefix, and their values. */

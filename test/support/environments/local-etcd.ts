@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freeze, pidOf } from './freeze.ts';
 
-const answersWithinMs = 20_000;
+const healthTimeoutMs = 20_000;
 
 export interface LocalMember {
   readonly name: string;
@@ -37,7 +37,7 @@ export async function startLocalEtcd(program: string, size: number): Promise<Loc
   }));
   const initialCluster = places.map(({ name, peerURL }) => `${name}=${peerURL}`).join(',');
   const members = places.map((place) =>
-    member(program, { ...place, folder: join(folder, place.name), initialCluster }),
+    createLocalMember(program, { ...place, folder: join(folder, place.name), initialCluster }),
   );
   const dispose = async () => {
     await Promise.all(members.map((one) => one.kill()));
@@ -52,7 +52,7 @@ export async function startLocalEtcd(program: string, size: number): Promise<Loc
   return { members, clientURLs: members.map((one) => one.clientURL), [Symbol.asyncDispose]: dispose };
 }
 
-interface Place {
+interface MemberConfig {
   readonly name: string;
   readonly folder: string;
   readonly clientURL: string;
@@ -60,7 +60,10 @@ interface Place {
   readonly initialCluster: string;
 }
 
-function member(program: string, { name, folder, clientURL, peerURL, initialCluster }: Place): LocalMember {
+function createLocalMember(
+  program: string,
+  { name, folder, clientURL, peerURL, initialCluster }: MemberConfig,
+): LocalMember {
   let running: { child: ChildProcess; ended: Promise<unknown> } | undefined;
   const urls = ['--listen-client-urls', clientURL, '--advertise-client-urls', clientURL];
   const peerURLs = ['--listen-peer-urls', peerURL, '--initial-advertise-peer-urls', peerURL];
@@ -71,7 +74,7 @@ function member(program: string, { name, folder, clientURL, peerURL, initialClus
     async start() {
       const child = spawn(program, args, { stdio: 'ignore' });
       running = { child, ended: once(child, 'close') };
-      await answers(clientURL, name);
+      await waitUntilHealthy(clientURL, name);
     },
     signal(signal) {
       running?.child.kill(signal);
@@ -87,15 +90,15 @@ function member(program: string, { name, folder, clientURL, peerURL, initialClus
   };
 }
 
-async function answers(clientURL: string, name: string): Promise<void> {
-  const end = Date.now() + answersWithinMs;
+async function waitUntilHealthy(clientURL: string, name: string): Promise<void> {
+  const end = Date.now() + healthTimeoutMs;
   for (;;) {
     const healthy = await fetch(`${clientURL}/health`, { signal: AbortSignal.timeout(1000) }).then(
       (answer) => answer.ok,
       () => false,
     );
     if (healthy) return;
-    if (Date.now() > end) throw new Error(`${name} at ${clientURL} did not get healthy within ${answersWithinMs} ms`);
+    if (Date.now() > end) throw new Error(`${name} at ${clientURL} did not get healthy within ${healthTimeoutMs} ms`);
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
 }

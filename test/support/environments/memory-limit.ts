@@ -3,7 +3,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { makeCgroups, removeCgroups } from '../../../tools/cluster/cgroups.ts';
-import { cgroupMount, findHost } from '../../../tools/cluster/host.ts';
+import { cgroupMount, detectHost } from '../../../tools/cluster/host.ts';
 import { cgroupOf } from '../../../tools/cluster/node.ts';
 
 export interface MemoryLimit {
@@ -18,7 +18,7 @@ const layouts = {
 };
 
 export async function memoryLimit(bytes: number): Promise<MemoryLimit> {
-  const [run, host] = [`limit-${String(process.pid)}`, findHost()];
+  const [run, host] = [`limit-${String(process.pid)}`, detectHost()];
   const { mount, limit } = layouts[host.cgroup];
   const folder = join(mount, cgroupOf(run), 'program');
   await makeCgroups(run, host);

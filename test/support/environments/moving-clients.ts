@@ -2,34 +2,34 @@
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Place } from './etcd.ts';
+import type { MemberSite } from './etcd.ts';
 import { base64, gateway } from './gateway.ts';
-import type { Move } from './moving.ts';
+import type { Migration } from './moving.ts';
 
 /** Writes to the source and to the standby all the time, and records what each acknowledged. So it also plays a client that was never moved. */
-export class Writers implements AsyncDisposable {
+export class MigrationWriters implements AsyncDisposable {
   readonly acknowledged = { sources: new Set<string>(), members: new Set<string>() };
-  readonly #move: Move;
+  readonly #move: Migration;
   readonly #running: Promise<unknown>;
   #isStopped = false;
   #count = 0;
 
-  constructor(move: Move) {
+  constructor(move: Migration) {
     this.#move = move;
     this.#running = Promise.all([this.#write('sources'), this.#write('members')]);
   }
 
   /** Resolves when this side has acknowledged some more writes. */
-  async goOn(side: keyof Writers['acknowledged']): Promise<void> {
+  async waitForWrites(side: keyof MigrationWriters['acknowledged']): Promise<void> {
     const before = this.acknowledged[side].size;
     await this.#move.until(() => this.acknowledged[side].size > before + 2);
   }
 
   /** Stops, and resolves to the acknowledged writes that this member lacks. */
-  async lostAt(at: Place): Promise<readonly string[]> {
+  async lostWritesAt(at: MemberSite): Promise<readonly string[]> {
     await this[Symbol.asyncDispose]();
     const all = { key: base64('app/'), range_end: base64('app0'), keys_only: true };
-    const { kvs = [] } = await this.#move.until(() => this.#move.ask('kv/range', all, at));
+    const { kvs = [] } = await this.#move.until(() => this.#move.callAsRoot('kv/range', all, at));
     const found = new Set(kvs.map(({ key }: { key: string }) => atob(key)));
     return [...this.acknowledged.sources, ...this.acknowledged.members].filter((key) => !found.has(key));
   }
@@ -39,7 +39,7 @@ export class Writers implements AsyncDisposable {
     await this.#running;
   }
 
-  async #write(side: keyof Writers['acknowledged']): Promise<void> {
+  async #write(side: keyof MigrationWriters['acknowledged']): Promise<void> {
     let token = '';
     for (let turn = 0; !this.#isStopped; await delay(10)) {
       const places = this.#move[side];
@@ -47,7 +47,7 @@ export class Writers implements AsyncDisposable {
       if (at === undefined) continue;
       const key = `app/${(this.#count += 1)}`;
       try {
-        await soon(
+        await withTimeout(
           gateway(at, 'kv/put', { key: base64(key), value: base64(key) }, token).then(() =>
             this.acknowledged[side].add(key),
           ),
@@ -55,24 +55,26 @@ export class Writers implements AsyncDisposable {
       } catch (error) {
         turn += 1;
         if (!/user name is empty|invalid auth token|is old/.test(String(error))) continue;
-        ({ token } = await soon(gateway(at, 'auth/authenticate', { name: 'app', password: 'app' })).catch(() => ({
-          token,
-        })));
+        ({ token } = await withTimeout(gateway(at, 'auth/authenticate', { name: 'app', password: 'app' })).catch(
+          () => ({
+            token,
+          }),
+        ));
       }
     }
   }
 }
 
-export const soon = <T>(call: Promise<T>, milliseconds = 1_000): Promise<T> =>
+export const withTimeout = <T>(call: Promise<T>, milliseconds = 1_000): Promise<T> =>
   Promise.race([
     call,
     delay(milliseconds, undefined, { ref: false }).then(() => Promise.reject(new Error('no answer'))),
   ]);
 
 /** One address, and each connection goes to the next of `targets`. While `admits` gives false, new connections are refused and open ones stay. */
-export async function service(
+export async function startServiceProxy(
   host: string,
-  targets: () => readonly Place[],
+  targets: () => readonly MemberSite[],
   admits: () => Promise<boolean> | boolean = () => true,
 ) {
   const sockets = new Set<Socket>();

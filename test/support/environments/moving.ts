@@ -4,24 +4,30 @@ import { once } from 'node:events';
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { finishRestore } from '../../../src/agent/restore/finish-restore.ts';
-import { feeders } from '../../../src/agent/protocol/ask-feeder.ts';
+import { feederClient } from '../../../src/agent/protocol/ask-feeder.ts';
 import { feederFolders, feederKeyFile, sourcePasswordFile } from '../../../src/agent/protocol/feed-task.ts';
-import type { Base, FedCopy, FeederState, FeedTask, Order } from '../../../src/agent/protocol/feed-task.ts';
-import { fetchFromFeeder } from '../../../src/agent/standby/fetch-base.ts';
+import type {
+  StandbyBase,
+  StandbyTarget,
+  FeederState,
+  FeedTask,
+  FeederOrder,
+} from '../../../src/agent/protocol/feed-task.ts';
+import { fetchBaseFromFeeder } from '../../../src/agent/standby/fetch-base.ts';
 import { memberFolder, taskVariable } from '../../../src/agent/protocol/task.ts';
 import type { EtcdOptions } from '../../../src/etcd/arguments.ts';
-import type { Identity } from '../../../src/etcd/credentials.ts';
-import { restoreCommand } from '../../../src/etcd/restore.ts';
-import { voidedTicket } from '../../../src/etcd/ticket.ts';
+import type { ClientIdentity } from '../../../src/etcd/credentials.ts';
+import { snapshotRestoreCommand } from '../../../src/etcd/restore.ts';
+import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import type { TLSOptions } from '../../../src/etcd/tls-arguments.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { versions } from '../../../tools/build/catalog.mjs';
-import { realEtcd, type Place, type RealGround } from './etcd.ts';
-import { authority, eventually, peerName, secured } from './fed-copy.ts';
+import { realEtcd, type MemberSite, type RealTestEnv } from './etcd.ts';
+import { createIssuer, eventually, peerName, writeTLSFiles } from './fed-copy.ts';
 import { base64, gateway } from './gateway.ts';
 import { runTool } from './restores.ts';
 
-export interface Shape {
+export interface MigrationOptions {
   /** The minors. */
   readonly from: Minor;
   readonly to?: Minor;
@@ -33,26 +39,26 @@ export interface Shape {
   readonly copyTLS?: Partial<TLSOptions>;
 }
 
-export const key = 'a long random text';
+export const feederKey = 'a long random text';
 
-export const filesOf = ({ authorities, certificate, key }: Identity) => ({
+export const filesOf = ({ authorities, certificate, key }: ClientIdentity) => ({
   'ca.crt': authorities,
   'tls.crt': certificate,
   'tls.key': key,
 });
 
-export class Move implements AsyncDisposable {
-  readonly ground: RealGround;
-  readonly issue: Awaited<ReturnType<typeof authority>>;
+export class Migration implements AsyncDisposable {
+  readonly ground: RealTestEnv;
+  readonly issue: Awaited<ReturnType<typeof createIssuer>>;
   /** Of the feeder. */
   readonly host: string;
-  sources: readonly Place[] = [];
-  members: readonly Place[] = [];
-  copy: FedCopy = { base: '', origin: { clusterID: '', revision: '', term: '' }, members: [], votes: [] };
+  sources: readonly MemberSite[] = [];
+  members: readonly MemberSite[] = [];
+  copy: StandbyTarget = { base: '', origin: { clusterID: '', revision: '', term: '' }, members: [], votes: [] };
   /** Of the standby. */
   clusterID = '';
   /** How the next feeder connects to the source. */
-  given: FeedTask['source'] = { urls: [] };
+  sourceSettings: FeedTask['source'] = { urls: [] };
   clientNames: readonly string[] = [];
   /** What starts the agent. */
   program: readonly string[] = ['--disable-warning=ExperimentalWarning', 'src/agent/main.ts'];
@@ -60,12 +66,12 @@ export class Move implements AsyncDisposable {
   /** Of the source, for the calls of the test. */
   rootPassword: string | undefined;
   pid = 0;
-  readonly #shape: Shape;
+  readonly #shape: MigrationOptions;
   #number = 0;
   #last: FeederState | undefined;
   #kill: (signal: 'SIGKILL' | 'SIGTERM') => Promise<unknown> = () => Promise.resolve();
 
-  private constructor(shape: Shape, ground: RealGround, issue: Move['issue']) {
+  private constructor(shape: MigrationOptions, ground: RealTestEnv, issue: Migration['issue']) {
     this.#shape = shape;
     this.ground = ground;
     this.issue = issue;
@@ -73,13 +79,13 @@ export class Move implements AsyncDisposable {
   }
 
   /** The source runs, and no feeder yet. */
-  static async open(shape: Shape): Promise<Move> {
+  static async open(shape: MigrationOptions): Promise<Migration> {
     const { from, to = from, sizes: [size] = [1], sourceTLS } = shape;
-    const move = new Move(shape, await realEtcd(to, from), await authority('CA'));
+    const move = new Migration(shape, await realEtcd(to, from), await createIssuer('CA'));
     move.sources = await move.#places('source', size, sourceTLS);
     const scheme = sourceTLS === undefined ? 'http' : 'https';
-    move.given = { urls: move.sources.map(({ host }) => `${scheme}://${host}:2379`) };
-    await move.mount(feederFolders.key, { [feederKeyFile]: key });
+    move.sourceSettings = { urls: move.sources.map(({ host }) => `${scheme}://${host}:2379`) };
+    await move.mount(feederFolders.key, { [feederKeyFile]: feederKey });
     await move.mount(memberFolder, filesOf(await move.issue('root', [])));
     await move.mount(feederFolders.peer, filesOf(await move.issue('feeder', [move.host, peerName])));
     for (const place of move.sources) move.startSource(place);
@@ -88,15 +94,15 @@ export class Move implements AsyncDisposable {
     return move;
   }
 
-  get source(): Place {
+  get source(): MemberSite {
     return this.sources[0] ?? this.ground.place('nobody');
   }
 
-  get member(): Place {
+  get member(): MemberSite {
     return this.members[0] ?? this.ground.place('nobody');
   }
 
-  startSource(place: Place, token = 'source'): void {
+  startSource(place: MemberSite, token = 'source'): void {
     const { from, sourceOptions } = this.#shape;
     // With the usual cost, each login of a test takes long on a busy machine.
     const extraArgs = { 'bcrypt-cost': '4', ...sourceOptions?.extraArgs };
@@ -104,9 +110,9 @@ export class Move implements AsyncDisposable {
     this.ground.start(place, { state: 'new', members: this.sources, token }, options, versions.etcd[from]);
   }
 
-  startMember(place: Place): void {
+  startMember(place: MemberSite): void {
     const options = { checkAtBoot: false, ...this.#shape.copyOptions };
-    this.ground.start(place, voidedTicket(place, { token: this.copy.base }), options);
+    this.ground.start(place, toVoidedTicket(place, { token: this.copy.base }), options);
   }
 
   /** As the kubelet does with a Secret. */
@@ -122,7 +128,7 @@ export class Move implements AsyncDisposable {
   async startFeeder(): Promise<void> {
     await this.endFeeder();
     this.#number += 1;
-    const { given: source, host, clientNames } = this;
+    const { sourceSettings: source, host, clientNames } = this;
     const { pid, kill } = this.spawnFeeder({ kind: 'Feed', number: this.#number, source, host, clientNames });
     this.pid = pid;
     this.#kill = kill;
@@ -148,12 +154,12 @@ export class Move implements AsyncDisposable {
   }
 
   async state(): Promise<FeederState> {
-    return (this.#last = await feeders.state({ host: this.host, key }));
+    return (this.#last = await feederClient.state({ host: this.host, key: feederKey }));
   }
 
-  async order(order: Order, run?: string): Promise<FeederState> {
-    return (this.#last = await feeders.order(
-      { host: this.host, key },
+  async order(order: FeederOrder, run?: string): Promise<FeederState> {
+    return (this.#last = await feederClient.order(
+      { host: this.host, key: feederKey },
       { ...order, run: run ?? (await this.state()).run },
     ));
   }
@@ -165,17 +171,17 @@ export class Move implements AsyncDisposable {
     });
   }
 
-  says(isSo: (state: FeederState) => boolean): Promise<FeederState> {
+  waitForState(isSo: (state: FeederState) => boolean): Promise<FeederState> {
     return this.until(() => this.state().then((state) => isSo(state) && state));
   }
 
-  async takeBase(order: Omit<Extract<Order, { kind: 'Begin' }>, 'kind'> = {}): Promise<Base> {
+  async takeBase(order: Omit<Extract<FeederOrder, { kind: 'Begin' }>, 'kind'> = {}): Promise<StandbyBase> {
     await this.order({ kind: 'Begin', ...order });
     return this.until(() => this.state().then(({ base }) => base !== undefined && 'id' in base && base));
   }
 
   /** As the restore Pods do. The members run then. */
-  async restore({ id, origin }: Base): Promise<void> {
+  async restore({ id, origin }: StandbyBase): Promise<void> {
     const { sizes: [, size] = [1, 1], copyTLS } = this.#shape;
     await Promise.all(this.members.map((at) => this.ground.stop(at)));
     this.members = await this.#places(`copy-${id}`, size, copyTLS);
@@ -193,7 +199,7 @@ export class Move implements AsyncDisposable {
     for (const at of this.members) this.startMember(at);
   }
 
-  async restoreMember(at: Place, base = this.copy.base): Promise<void> {
+  async restoreMember(at: MemberSite, base = this.copy.base): Promise<void> {
     const { folder: root, version } = this.ground;
     const volume = { folder: join(root, `${at.name}-restore`), dataDir: join(root, at.name) };
     const task = {
@@ -206,13 +212,13 @@ export class Move implements AsyncDisposable {
       acceptsAuth: true,
     } as const;
     const tools = { progress: () => undefined, stopping: new AbortController().signal, silenceMs: 20_000 };
-    await fetchFromFeeder(task, { ...tools, keyFolder: join(root, feederFolders.key) });
+    await fetchBaseFromFeeder(task, { ...tools, keyFolder: join(root, feederFolders.key) });
     const { members, votes } = this.copy;
     const voters = [
       ...members.map(({ name, peerURL }) => `${name}=${peerURL}`),
       ...votes.map((url, n) => `vote-${n}=${url}`),
     ];
-    const command = restoreCommand({ ...at, version, token: base, folder: volume.folder, revisionJump: 0 });
+    const command = snapshotRestoreCommand({ ...at, version, token: base, folder: volume.folder, revisionJump: 0 });
     await runTool(this.#shape.to ?? this.#shape.from, {
       ...command,
       args: [...command.args, `--initial-cluster=${voters.join()}`],
@@ -231,37 +237,40 @@ export class Move implements AsyncDisposable {
   async follow(): Promise<FeederState> {
     await this.order({ kind: 'Follow', copy: this.copy });
     const now = Date.now();
-    const state = await this.says(
+    const state = await this.waitForState(
       ({ copy }) => Date.parse(copy?.completeTime ?? '') > now && copy?.compared !== undefined && copy.hasUsers,
     );
     this.clusterID = state.copy?.clusterID ?? '';
     return state;
   }
 
-  of(operation: string) {
+  switchOrderFields(operation: string) {
     return { operation, clusterID: this.clusterID, copy: this.copy };
   }
 
   /** Repeats the order until the switch has this phase. */
-  reach(phase: string, order: Order): Promise<FeederState> {
+  orderUntilPhase(phase: string, order: FeederOrder): Promise<FeederState> {
     return this.until(() => this.order(order).then((state) => state.switch?.phase === phase && state));
   }
 
   /** Resolves to the last revision of the source. */
   async fence(operation: string): Promise<string> {
-    return (await this.reach('Equal', { kind: 'Fence', ...this.of(operation) })).switch?.revision ?? '';
+    return (
+      (await this.orderUntilPhase('Equal', { kind: 'Fence', ...this.switchOrderFields(operation) })).switch?.revision ??
+      ''
+    );
   }
 
   takeOver(operation: string, revision: string): Promise<FeederState> {
-    return this.reach('TakenOver', { kind: 'TakeOver', ...this.of(operation), revision });
+    return this.orderUntilPhase('TakenOver', { kind: 'TakeOver', ...this.switchOrderFields(operation), revision });
   }
 
   takeBack(operation: string): Promise<FeederState> {
-    return this.reach('TakenBack', { kind: 'TakeBack', ...this.of(operation) });
+    return this.orderUntilPhase('TakenBack', { kind: 'TakeBack', ...this.switchOrderFields(operation) });
   }
 
   /** Calls the JSON gateway as root, by default at the source. */
-  async ask(path: string, body: object = {}, at = this.source) {
+  async callAsRoot(path: string, body: object = {}, at = this.source) {
     const password = this.rootPassword;
     const { token = '' } =
       password === undefined ? {} : await gateway(at, 'auth/authenticate', { name: 'root', password });
@@ -269,36 +278,36 @@ export class Move implements AsyncDisposable {
   }
 
   put(name: string, more: object = {}, at = this.source) {
-    return this.ask('kv/put', { key: base64(name), value: base64(name), ...more }, at);
+    return this.callAsRoot('kv/put', { key: base64(name), value: base64(name), ...more }, at);
   }
 
   /** As `etcdctl alarm disarm` at the source. */
-  async disarm(): Promise<void> {
-    const { alarms } = await this.ask('maintenance/alarm', { action: 'GET' });
-    for (const alarm of alarms) await this.ask('maintenance/alarm', { ...alarm, action: 'DEACTIVATE' });
+  async disarmAlarms(): Promise<void> {
+    const { alarms } = await this.callAsRoot('maintenance/alarm', { action: 'GET' });
+    for (const alarm of alarms) await this.callAsRoot('maintenance/alarm', { ...alarm, action: 'DEACTIVATE' });
   }
 
   /** The users root and app, whose passwords are their names. The feeder gets that of root. */
-  async turnAuthOn(): Promise<void> {
+  async enableAuth(): Promise<void> {
     for (const name of ['root', 'app']) {
-      await this.ask('auth/user/add', { name, password: name });
-      await this.ask('auth/role/add', { name });
-      await this.ask('auth/user/grant', { user: name, role: name });
+      await this.callAsRoot('auth/user/add', { name, password: name });
+      await this.callAsRoot('auth/role/add', { name });
+      await this.callAsRoot('auth/user/grant', { user: name, role: name });
     }
-    await this.ask('auth/role/grant', {
+    await this.callAsRoot('auth/role/grant', {
       name: 'app',
       perm: { permType: 'READWRITE', key: base64('app/'), range_end: base64('app0') },
     });
-    await this.ask('auth/enable');
+    await this.callAsRoot('auth/enable');
     this.rootPassword = 'root';
-    this.given = { ...this.given, username: 'root' };
+    this.sourceSettings = { ...this.sourceSettings, username: 'root' };
     await this.mount(feederFolders.password, { [sourcePasswordFile]: 'root' });
   }
 
   /** Kills the leader of the source, and starts it again. */
   async killLeader(): Promise<void> {
-    const leads = async (at: Place) => {
-      const { header, leader } = await this.ask('maintenance/status', {}, at);
+    const leads = async (at: MemberSite) => {
+      const { header, leader } = await this.callAsRoot('maintenance/status', {}, at);
       return header.member_id === leader ? [at] : [];
     };
     const leader = await this.until(async () => (await Promise.all(this.sources.map(leads))).flat()[0] ?? false);
@@ -306,7 +315,7 @@ export class Move implements AsyncDisposable {
     this.startSource(leader);
   }
 
-  async killMembers(...places: readonly Place[]): Promise<void> {
+  async killMembers(...places: readonly MemberSite[]): Promise<void> {
     await Promise.all(places.map((at) => this.ground.stop(at)));
     for (const at of places) this.startMember(at);
   }
@@ -316,12 +325,12 @@ export class Move implements AsyncDisposable {
     await this.ground.close();
   }
 
-  #places(prefix: string, size: number, modes: Partial<TLSOptions> | undefined): Promise<readonly Place[]> {
-    const placeOf = async (name: string): Promise<Place> => {
+  #places(prefix: string, size: number, modes: Partial<TLSOptions> | undefined): Promise<readonly MemberSite[]> {
+    const placeOf = async (name: string): Promise<MemberSite> => {
       const place = this.ground.place(name);
       if (modes === undefined) return place;
       const identity = await this.issue(name, [place.host, peerName]);
-      const tls = await secured(join(this.ground.folder, `${name}-tls`), identity, modes);
+      const tls = await writeTLSFiles(join(this.ground.folder, `${name}-tls`), identity, modes);
       return {
         ...place,
         peerURL: place.peerURL.replace('http:', tls.peer === 'On' ? 'https:' : 'http:'),

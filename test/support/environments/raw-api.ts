@@ -5,7 +5,7 @@ import { Agent, request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { parse } from 'yaml';
 
-export interface Answer {
+export interface ApiResponse {
   readonly status: number;
   /** Of a refusal: the server's Status. */
   readonly message: string;
@@ -17,11 +17,11 @@ export interface Answer {
 export type PatchType = 'merge-patch' | 'apply-patch' | 'json-patch';
 
 export interface RawApi {
-  get(path: string): Promise<Answer>;
-  create(path: string, object: unknown): Promise<Answer>;
-  replace(path: string, object: unknown): Promise<Answer>;
-  patch(path: string, patch: unknown, type?: PatchType): Promise<Answer>;
-  delete(path: string): Promise<Answer>;
+  get(path: string): Promise<ApiResponse>;
+  create(path: string, object: unknown): Promise<ApiResponse>;
+  replace(path: string, object: unknown): Promise<ApiResponse>;
+  patch(path: string, patch: unknown, type?: PatchType): Promise<ApiResponse>;
+  delete(path: string): Promise<ApiResponse>;
   close(): void;
 }
 
@@ -30,7 +30,7 @@ interface Kubeconfig {
   readonly users: readonly [{ readonly user: { readonly token: string } }];
 }
 
-interface Refusal extends Record<string, unknown> {
+interface ApiStatus extends Record<string, unknown> {
   readonly message?: string;
   readonly details?: { readonly causes?: readonly { readonly message: string }[] };
 }
@@ -59,7 +59,7 @@ export async function rawApi(kubeconfig: string): Promise<RawApi> {
   };
 }
 
-async function call(to: Connection, method: string, path: string, type: string, sent: unknown): Promise<Answer> {
+async function call(to: Connection, method: string, path: string, type: string, sent: unknown): Promise<ApiResponse> {
   const headers = { authorization: `Bearer ${to.token}`, 'content-type': type };
   const asking = request(`${to.server}${path}`, { method, headers, agent: to.agent, timeout: 30_000 });
   asking.on('timeout', () => asking.destroy(new Error(`${method} ${path}: no answer within 30 s`)));
@@ -67,7 +67,7 @@ async function call(to: Connection, method: string, path: string, type: string, 
   const [response] = await once(asking, 'response');
   const body = await text(response);
   // A path that is not served answers plain text.
-  const object: Refusal = body.startsWith('{') ? JSON.parse(body) : { message: body };
+  const object: ApiStatus = body.startsWith('{') ? JSON.parse(body) : { message: body };
   const causes = object.details?.causes ?? [];
   return {
     status: response.statusCode,

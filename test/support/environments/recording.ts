@@ -3,51 +3,51 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
-import { holdingsIn } from '../../../src/agent/history/holdings.ts';
-import { entriesOf } from '../../../src/agent/history/reader.ts';
+import { readLeasesAndAuth } from '../../../src/agent/history/holdings.ts';
+import { readHistoryEntries } from '../../../src/agent/history/reader.ts';
 import type { HistoryState, RecordTask } from '../../../src/agent/protocol/record-task.ts';
-import { Recorder, usualWaitingBytes, type RecordTools } from '../../../src/agent/history/record/recorder.ts';
-import { Requests } from '../../../src/agent/history/requests.ts';
-import { Shelf } from '../../../src/agent/history/shelf.ts';
-import { stretchesOf } from '../../../src/agent/history/stretches.ts';
-import { wayTo, type Moment } from '../../../src/agent/history/way.ts';
-import { readIdentity, writeIdentity } from '../../../src/agent/identity.ts';
-import { dataOf } from '../../../src/agent/protocol/names.ts';
-import { Copy } from '../../../src/agent/replay/copy.ts';
+import { Recorder, defaultUploadQueueBytes, type RecordTools } from '../../../src/agent/history/record/recorder.ts';
+import { RaftRequestBuilder } from '../../../src/agent/history/requests.ts';
+import { HistoryCatalog } from '../../../src/agent/history/shelf.ts';
+import { continuousRangesOf } from '../../../src/agent/history/stretches.ts';
+import { planRestore, type RecoveryTarget } from '../../../src/agent/history/way.ts';
+import { readClientIdentity, writeTemporaryIdentity } from '../../../src/agent/identity.ts';
+import { dataObjectName } from '../../../src/agent/protocol/names.ts';
+import { ReplayEtcd } from '../../../src/agent/replay/copy.ts';
 import { takeSnapshot } from '../../../src/agent/snapshot/take-snapshot.ts';
-import { Call } from '../../../src/etcd/call.ts';
+import { MemberCall } from '../../../src/etcd/call.ts';
 import { createEtcd } from '../../../src/etcd/client.ts';
-import { Connection } from '../../../src/etcd/connection.ts';
-import { unknownIdentity, type Identity } from '../../../src/etcd/credentials.ts';
+import { EtcdConnection } from '../../../src/etcd/connection.ts';
+import { rejectIdentityLookup, type ClientIdentity } from '../../../src/etcd/credentials.ts';
 import { toHex } from '../../../src/etcd/endpoint.ts';
-import { prepareCommand, replayCommand } from '../../../src/etcd/replay.ts';
-import { copyServerName, restorePaths } from '../../../src/etcd/restore.ts';
+import { replayPrepareCommand, replayCommand } from '../../../src/etcd/replay.ts';
+import { isolatedServerName, restorePaths } from '../../../src/etcd/restore.ts';
 import { snapshotOpener } from '../../../src/etcd/snapshot.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { openStore } from '../../../src/stores/open.ts';
 import type { Store } from '../../../src/stores/store.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
-import { realEtcd, type Place, type RealGround } from './etcd.ts';
+import { realEtcd, type MemberSite, type RealTestEnv } from './etcd.ts';
 import { base64, gateway } from './gateway.ts';
-import { allOf } from '../builders/histories.ts';
-import { runTool, startAlone } from './restores.ts';
+import { flattenBatches } from '../builders/histories.ts';
+import { runTool, startStandaloneEtcd } from './restores.ts';
 import { task as snapshotTask, toolsWith } from '../builders/snapshot-task.ts';
 
-const pace = { lookMs: 50, firstHashMs: Infinity, hashMs: Infinity, lineMs: 50, listMs: 100, againMs: 50 };
+const fastIntervals = { lookMs: 50, firstHashMs: Infinity, hashMs: Infinity, lineMs: 50, listMs: 100, againMs: 50 };
 
 export class Recording implements AsyncDisposable {
-  readonly ground: RealGround;
+  readonly ground: RealTestEnv;
   readonly minor: Minor;
-  members: readonly [Place, ...Place[]];
+  members: readonly [MemberSite, ...MemberSite[]];
   store: Store;
   /** For members with TLS. */
-  identity: () => Promise<Identity> = () => unknownIdentity('agent');
+  identity: () => Promise<ClientIdentity> = () => rejectIdentityLookup('agent');
   /** The last line of the recorder. */
   state: HistoryState | undefined;
   clusterID = '';
   #stop: (() => Promise<void>) | undefined;
 
-  private constructor(minor: Minor, ground: RealGround, store: Store) {
+  private constructor(minor: Minor, ground: RealTestEnv, store: Store) {
     this.minor = minor;
     this.ground = ground;
     this.store = store;
@@ -55,7 +55,7 @@ export class Recording implements AsyncDisposable {
   }
 
   /** Nothing runs yet. The store is a volume. */
-  static async open(minor: Minor, given?: RealGround): Promise<Recording> {
+  static async open(minor: Minor, given?: RealTestEnv): Promise<Recording> {
     const ground = given ?? (await realEtcd(minor));
     const volume = join(ground.folder, 'volume');
     await mkdir(volume);
@@ -63,16 +63,16 @@ export class Recording implements AsyncDisposable {
   }
 
   /** The cluster runs, and its history has a base. */
-  static async begun(minor: Minor, size = 1, tools: Partial<RecordTools> = {}): Promise<Recording> {
+  static async startWithBase(minor: Minor, size = 1, tools: Partial<RecordTools> = {}): Promise<Recording> {
     const recording = await Recording.open(minor);
     recording.members = [recording.first, ...['b', 'c'].slice(0, size - 1).map((name) => recording.ground.place(name))];
     await recording.startMembers();
     recording.record({}, tools);
-    await recording.base();
+    await recording.takeBase();
     return recording;
   }
 
-  get first(): Place {
+  get first(): MemberSite {
     return this.members[0];
   }
 
@@ -83,11 +83,11 @@ export class Recording implements AsyncDisposable {
     return { kind: 'Record', cluster: { ...cluster, id: this.clusterID }, destination, endpoints, ...rest };
   }
 
-  get shelf(): Shelf {
-    return new Shelf(this.store, snapshotTask.destination, snapshotTask.cluster);
+  get catalog(): HistoryCatalog {
+    return new HistoryCatalog(this.store, snapshotTask.destination, snapshotTask.cluster);
   }
 
-  startMember(place: Place): void {
+  startMember(place: MemberSite): void {
     this.ground.start(place, { state: 'new', members: this.members, token: 'source' });
   }
 
@@ -107,11 +107,11 @@ export class Recording implements AsyncDisposable {
         identity: () => this.identity(),
         say: ({ history }) => (this.state = history),
         stopping: stopping.signal,
-        waitingBytes: usualWaitingBytes,
+        waitingBytes: defaultUploadQueueBytes,
         // The test runs in the same process.
         standStill: delay,
         ...tools,
-        pace: { ...pace, ...tools.pace },
+        pace: { ...fastIntervals, ...tools.pace },
       },
     ).run();
     this.#stop = () => (stopping.abort(), running);
@@ -124,7 +124,7 @@ export class Recording implements AsyncDisposable {
 
   /** Retries until it neither throws nor returns false. */
   async until(works: () => unknown): Promise<void> {
-    for (const end = Date.now() + 45_000; ; await this.ground.pass()) {
+    for (const end = Date.now() + 45_000; ; await this.ground.tick()) {
       try {
         if ((await works()) !== false) return;
         throw new Error(`${String(works)} stays false. The recorder says ${JSON.stringify(this.state)}`);
@@ -135,13 +135,13 @@ export class Recording implements AsyncDisposable {
   }
 
   /** Waits until the store has all writes so far, and the history reaches them. */
-  async stored(): Promise<void> {
+  async waitUntilStored(): Promise<void> {
     const now = Date.now();
     await this.until(() => Date.parse(this.state?.completeTime ?? '') > now);
   }
 
   /** Takes a snapshot when the recorder asks for one. */
-  async base(at = this.first): Promise<void> {
+  async takeBase(at = this.first): Promise<void> {
     await this.until(() => this.state?.needsBaseSince !== undefined);
     const name = await this.snapshot(at);
     await this.until(() => this.state?.newestBase?.manifest === name);
@@ -175,38 +175,46 @@ export class Recording implements AsyncDisposable {
     return BigInt(header.revision);
   }
 
-  async stretches() {
-    return stretchesOf(await this.shelf.listing());
+  async recoveryWindows() {
+    return continuousRangesOf(await this.catalog.listAll());
   }
 
   /** The base for this recovery target, and the entries after it. */
-  async entries(moment: Moment = { target: 'Newest' }, identities = '') {
-    const way = wayTo(await this.stretches(), moment);
+  async entries(moment: RecoveryTarget = { target: 'Newest' }, identities = '') {
+    const way = planRestore(await this.recoveryWindows(), moment);
     if (way.kind !== 'Way') throw new Error(`no way to this moment: ${way.kind}`);
     const { base, stretch } = way;
-    return { base, entries: await allOf(entriesOf(this.shelf, { stretch, after: base.revision, moment, identities })) };
+    return {
+      base,
+      entries: await flattenBatches(
+        readHistoryEntries(this.catalog, { stretch, after: base.revision, moment, identities }),
+      ),
+    };
   }
 
   /** Real etcd replays the history. Returns what that etcd has then. */
-  async replayed(moment?: Moment, identities?: string) {
+  async replay(moment?: RecoveryTarget, identities?: string) {
     const { base, entries } = await this.entries(moment, identities);
     const { host } = this.ground.place('copy');
     const [folder, data] = [join(this.ground.folder, `restore-${host}`), join(this.ground.folder, `copy-${host}`)];
     for (const own of [folder, data]) await mkdir(own);
     const { snapshot } = restorePaths(folder);
-    await writeFile(snapshot, await buffer(this.store.read(dataOf(base.manifestName, base.manifest))));
-    const requests = new Requests(await holdingsIn(snapshot));
-    await writeIdentity(data, copyServerName);
-    await runTool(this.minor, prepareCommand({ version: this.ground.version, folder, copy: data }), host);
-    await using _ = await startAlone(this.minor, replayCommand({ copy: data }), host);
+    await writeFile(snapshot, await buffer(this.store.read(dataObjectName(base.manifestName, base.manifest))));
+    const requests = new RaftRequestBuilder(await readLeasesAndAuth(snapshot));
+    await writeTemporaryIdentity(data, isolatedServerName);
+    await runTool(this.minor, replayPrepareCommand({ version: this.ground.version, folder, copy: data }), host);
+    await using _ = await startStandaloneEtcd(this.minor, replayCommand({ copy: data }), host);
     const tools = { host, stopping: new AbortController().signal, patienceMs: 60_000, silenceMs: 20_000 };
-    using copy = await Copy.open(data, 0, tools);
+    using copy = await ReplayEtcd.open(data, 0, tools);
     const revision = entries.at(-1)?.revision ?? base.revision;
-    await copy.apply([...entries.flatMap((entry) => requests.of(entry)), ...requests.closing()], revision);
+    await copy.apply(
+      [...entries.flatMap((entry) => requests.requestsFor(entry)), ...requests.finalAuthRequests()],
+      revision,
+    );
     const saved = join(folder, 'saved.db');
-    await copy.save(saved);
-    const at = { host, serverName: copyServerName };
-    return { hash: await copy.hash(revision), ...(await holdingsIn(saved)), ...(await keysAt(at, data)), saved };
+    await copy.saveSnapshot(saved);
+    const at = { host, serverName: isolatedServerName };
+    return { hash: await copy.hash(revision), ...(await readLeasesAndAuth(saved)), ...(await keysAt(at, data)), saved };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -217,8 +225,11 @@ export class Recording implements AsyncDisposable {
 
 /** All keys with their revisions, versions and leases, as etcd sends them. */
 export async function keysAt(at: { readonly host: string; readonly serverName: string }, certificates?: string) {
-  const connection = new Connection(at, certificates === undefined ? undefined : await readIdentity(certificates));
-  const call = new Call(at, connection, Date.now() + 30_000);
+  const connection = new EtcdConnection(
+    at,
+    certificates === undefined ? undefined : await readClientIdentity(certificates),
+  );
+  const call = new MemberCall(at, connection, Date.now() + 30_000);
   try {
     await call.status();
     // A Range from the key 00 to the end 00, serializable.

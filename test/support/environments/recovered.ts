@@ -2,24 +2,24 @@
 import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { expect } from '@jest/globals';
-import { copyMember, saveCopy } from '../../../src/agent/restore/copy-member.ts';
+import { cloneMemberData, saveCloneSnapshot } from '../../../src/agent/restore/copy-member.ts';
 import { finishRestore } from '../../../src/agent/restore/finish-restore.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
-import type { Place, RealGround } from './etcd.ts';
-import { runRestore, startForced } from './restores.ts';
+import type { MemberSite, RealTestEnv } from './etcd.ts';
+import { runRestore, startForceNewCluster } from './restores.ts';
 
 /** Resolves to the new member, which has not started. Its cluster token is `new`. */
-export async function recoverAsPod(ground: RealGround, minor: Minor, from: string, attempts = 1): Promise<Place> {
+export async function recoverAsPod(ground: RealTestEnv, minor: Minor, from: string, attempts = 1): Promise<MemberSite> {
   const place = ground.place(`new-${basename(from)}`);
   const { name, peerURL, host } = place;
   const [folder, copy] = [join(ground.folder, `restore-${name}`), join(ground.folder, `copy-${name}`)];
   const volume = { folder, dataDir: join(ground.folder, name) };
   const tools = { stopping: new AbortController().signal, patienceMs: 60_000, silenceMs: 20_000, host };
   for (let attempt = 0; attempt < attempts; attempt += 1) {
-    const { lastEntry } = Object(await copyMember({ kind: 'Copy', ...volume, copy, from }));
+    const { lastEntry } = Object(await cloneMemberData({ kind: 'Copy', ...volume, copy, from }));
     expect(lastEntry).toEqual({ term: expect.any(Number), index: expect.any(Number) });
-    await using _ = await startForced(minor, { name, copy, host });
-    await saveCopy({ kind: 'Save', ...volume, copy }, tools);
+    await using _ = await startForceNewCluster(minor, { name, copy, host });
+    await saveCloneSnapshot({ kind: 'Save', ...volume, copy }, tools);
   }
   await runRestore(minor, { version: ground.version, name, peerURL, folder, token: 'new', revisionJump: 1_000 });
   const done = await finishRestore({ kind: 'Finish', ...volume, copy, auth: 'Keep' });

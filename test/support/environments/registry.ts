@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { stringify } from 'yaml';
-import { binaries } from '../../../tools/build/binaries.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import {
   artifactOf,
   contentOf,
@@ -13,17 +13,20 @@ import {
   type Content,
 } from '../../../tools/build/oci.ts';
 import { tar } from '../../../tools/build/tar.ts';
-import { startServer, type Server } from './store.ts';
+import { startServer, type StoreServer } from './store.ts';
 
 /** What a registry asks its users for: nothing, a password with each request, or a token of this server. */
-export type Login = 'none' | 'password' | { readonly tokensFrom: string };
+export type RegistryAuth = 'none' | 'password' | { readonly tokensFrom: string };
 
-export const user = { username: 'the-user', password: 'the-password' };
-const htpasswd = `${user.username}:$2a$04$sK7Jkw3YU8RxXNHC4ZjWz.nIQZMyxeeeHc9jdkYvr1jzMqs1xOHPi\n`;
+export const registryUser = { username: 'the-user', password: 'the-password' };
+const htpasswd = `${registryUser.username}:$2a$04$sK7Jkw3YU8RxXNHC4ZjWz.nIQZMyxeeeHc9jdkYvr1jzMqs1xOHPi\n`;
 
 /** Its name is localhost with the port. */
-export async function startRegistry(login: Login): Promise<Server & { readonly name: string }> {
-  const program = (await binaries(['registry'], (line) => process.stderr.write(`${line}\n`)))('registry', 'registry');
+export async function startRegistry(login: RegistryAuth): Promise<StoreServer & { readonly name: string }> {
+  const program = (await ensureBinaries(['registry'], (line) => process.stderr.write(`${line}\n`)))(
+    'registry',
+    'registry',
+  );
   const server = await startServer((port, folder) => {
     const passwords = join(folder, 'htpasswd');
     writeFileSync(passwords, htpasswd);
@@ -50,7 +53,7 @@ export interface BaseImage {
 }
 
 /** One compressed layer for each processor, and settings as a public base image has them. */
-export function smallBase(architectures: readonly string[] = ['amd64', 'arm64']): BaseImage {
+export function smallBaseImage(architectures: readonly string[] = ['amd64', 'arm64']): BaseImage {
   const images = architectures.map((architecture) => {
     const layer = tar([{ path: 'processor', mode: 0o644, content: { file: [Buffer.from(architecture)] } }]);
     const uncompressed = contentOf('', layer);

@@ -2,39 +2,44 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { promisify } from 'node:util';
-import { forcedCommand, restoreCommand, type RestoreCommand, type RestoredMember } from '../../../src/etcd/restore.ts';
+import {
+  forceNewClusterCommand,
+  snapshotRestoreCommand,
+  type RestoreCommand,
+  type RestoredMember,
+} from '../../../src/etcd/restore.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
-import { binaries } from '../../../tools/build/binaries.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { pidOf } from './freeze.ts';
 
 export const runRestore = (minor: Minor, member: RestoredMember): Promise<void> =>
-  runTool(minor, restoreCommand(member));
+  runTool(minor, snapshotRestoreCommand(member));
 
 /** `host`: stands for the loopback address of the Pod. */
 export async function runTool(minor: Minor, command: RestoreCommand, host = '127.0.0.1'): Promise<void> {
   const { program, args, variables } = command;
   const build = `etcd-${minor}` as const;
-  const path = (await binaries([build], () => undefined))(build, program);
-  await promisify(execFile)(path, movedTo(host, args), { env: { ...variables } });
+  const path = (await ensureBinaries([build], () => undefined))(build, program);
+  await promisify(execFile)(path, withHost(host, args), { env: { ...variables } });
 }
 
-const movedTo = (host: string, args: readonly string[]): readonly string[] =>
+const withHost = (host: string, args: readonly string[]): readonly string[] =>
   args.map((arg) => arg.replaceAll('127.0.0.1:', `${host}:`));
 
-export const startForced = (
+export const startForceNewCluster = (
   minor: Minor,
   { host, ...where }: { readonly name: string; readonly copy: string; readonly host: string },
-): Promise<AsyncDisposable> => startAlone(minor, forcedCommand(where), host);
+): Promise<AsyncDisposable> => startStandaloneEtcd(minor, forceNewClusterCommand(where), host);
 
 /** At an address of its own: in a Pod, this etcd has the loopback address. Disposing of it kills it. */
-export async function startAlone(
+export async function startStandaloneEtcd(
   minor: Minor,
   { args, variables }: Omit<RestoreCommand, 'program'>,
   host: string,
 ): Promise<AsyncDisposable & { readonly pid: number }> {
   const build = `etcd-${minor}` as const;
-  const path = (await binaries([build], () => undefined))(build, 'etcd');
-  const command = ['--pdeathsig', 'KILL', path, ...movedTo(host, args)];
+  const path = (await ensureBinaries([build], () => undefined))(build, 'etcd');
+  const command = ['--pdeathsig', 'KILL', path, ...withHost(host, args)];
   const child = spawn('setpriv', command, { stdio: 'ignore', env: { ...variables } });
   const ended = once(child, 'close');
   return {

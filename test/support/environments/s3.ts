@@ -1,22 +1,25 @@
 // A real server with the API of S3, behind a faulty proxy.
-import type { Details } from '../../../src/stores/s3-failures.ts';
-import type { FaultyGround } from '../../contract/stores/outages.contract.ts';
-import { FaultyProxy, type Answer, type Matches } from './faulty-proxy.ts';
+import type { S3Destination } from '../../../src/stores/s3-failures.ts';
+import type { FaultyTestEnv } from '../../contract/stores/outages.contract.ts';
+import { FaultyProxy, type CannedResponse, type RequestMatcher } from './faulty-proxy.ts';
 import { bucket, startServer, storeProgram } from './store.ts';
 
 export const s3Keys = { accessKeyID: 'the-access-key', secretAccessKey: 'the-secret-key' };
 
-export const isPart: Matches = ({ url }) => url.includes('partNumber=');
-export const isPut: Matches = (seen) => seen.method === 'PUT' && !isPart(seen);
-export const isCompletion: Matches = ({ method, url }) => method === 'POST' && url.includes('uploadId=');
-export const isLast: Matches = (seen) => isPut(seen) || isCompletion(seen);
-const isDownload: Matches = ({ url }) => url.includes('x-id=GetObject');
+export const isPart: RequestMatcher = ({ url }) => url.includes('partNumber=');
+export const isPut: RequestMatcher = (seen) => seen.method === 'PUT' && !isPart(seen);
+export const isCompletion: RequestMatcher = ({ method, url }) => method === 'POST' && url.includes('uploadId=');
+export const isLast: RequestMatcher = (seen) => isPut(seen) || isCompletion(seen);
+const isDownload: RequestMatcher = ({ url }) => url.includes('x-id=GetObject');
 
-export const s3At = (endpoint: string, more: Partial<Details> = {}) =>
+export const s3At = (endpoint: string, more: Partial<S3Destination> = {}) =>
   ({ type: 'S3', s3: { bucket, endpoint, pathStyle: true, credentialsSecret: 'credentials', ...more } }) as const;
 
 /** `direct`: the destination leads past the proxy, which reads a whole request before the store can refuse it. */
-export async function s3Ground(more: Partial<Details> = {}, way: 'direct' | 'proxy' = 'proxy'): Promise<FaultyGround> {
+export async function startS3TestEnv(
+  more: Partial<S3Destination> = {},
+  way: 'direct' | 'proxy' = 'proxy',
+): Promise<FaultyTestEnv> {
   const program = await storeProgram('versitygw');
   const keys = ['--access', s3Keys.accessKeyID, '--secret', s3Keys.secretAccessKey];
   const server = await startServer((port, folder) =>
@@ -44,7 +47,12 @@ export async function s3Ground(more: Partial<Details> = {}, way: 'direct' | 'pro
 }
 
 /** An error as S3 sends it. `more` is XML. */
-export const s3Error = (status: number, code: string, message = 'The words of the store.', more = ''): Answer => ({
+export const s3Error = (
+  status: number,
+  code: string,
+  message = 'The words of the store.',
+  more = '',
+): CannedResponse => ({
   status,
   headers: { 'content-type': 'application/xml' },
   body: `<?xml version="1.0" encoding="UTF-8"?><Error><Code>${code}</Code><Message>${message}</Message>${more}</Error>`,

@@ -5,7 +5,11 @@ import { join } from 'node:path';
 import { createKube, type KubeClient, type KubeOptions } from '../../../src/kube/client.ts';
 
 /** `folder` gets the kubeconfig. */
-export async function connect(server: Server, folder: string, options: Partial<KubeOptions> = {}): Promise<KubeClient> {
+export async function connectToScriptedApi(
+  server: Server,
+  folder: string,
+  options: Partial<KubeOptions> = {},
+): Promise<KubeClient> {
   const address = server.address();
   const port = typeof address === 'object' ? address?.port : undefined;
   const path = join(folder, 'kubeconfig');

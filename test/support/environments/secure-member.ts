@@ -3,20 +3,20 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createEtcd } from '../../../src/etcd/client.ts';
-import type { Identity } from '../../../src/etcd/credentials.ts';
+import type { ClientIdentity } from '../../../src/etcd/credentials.ts';
 import type { Etcd } from '../../../src/etcd/etcd.ts';
 import { issueAuthority, issueLeaf } from '../../../src/pki/issue.ts';
-import type { Place } from './etcd.ts';
+import type { MemberSite } from './etcd.ts';
 
 export interface SecureMember {
-  readonly place: Place;
-  identityOf(commonName: string | undefined): Promise<Identity>;
+  readonly place: MemberSite;
+  identityOf(commonName: string | undefined): Promise<ClientIdentity>;
   /** A client that shows a certificate with this name. */
   clientOf(commonName: string | undefined): Promise<Etcd>;
   close(): Promise<void>;
 }
 
-export async function secureMember(plain: Place): Promise<SecureMember> {
+export async function secureMember(plain: MemberSite): Promise<SecureMember> {
   const folder = await mkdtemp(join(tmpdir(), 'secure-member-'));
   const lifetime = { startsAt: Date.now() - 3_600_000, endsAt: Date.now() + 3_600_000 };
   const authority = await issueAuthority('clients CA', lifetime);
@@ -26,7 +26,7 @@ export async function secureMember(plain: Place): Promise<SecureMember> {
   await writeFile(join(folder, 'tls.key'), leaf.key);
   await writeFile(join(folder, 'ca.crt'), authority.certificate);
   const clients: Etcd[] = [];
-  const place: Place = {
+  const place: MemberSite = {
     ...plain,
     secured: {
       peer: 'Off',
@@ -39,7 +39,7 @@ export async function secureMember(plain: Place): Promise<SecureMember> {
       requireCertificate: true,
     },
   };
-  async function identityOf(commonName: string | undefined): Promise<Identity> {
+  async function identityOf(commonName: string | undefined): Promise<ClientIdentity> {
     const { certificate, key } = await issueLeaf(authority, { commonName, names: [], ...lifetime });
     return { authorities: authority.certificate, certificate, key };
   }

@@ -3,29 +3,29 @@ import { cp, mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createEtcd } from '../../../src/etcd/client.ts';
-import type { Identity } from '../../../src/etcd/credentials.ts';
+import type { ClientIdentity } from '../../../src/etcd/credentials.ts';
 import type { Endpoint, Etcd } from '../../../src/etcd/etcd.ts';
 import type { MemberTLS } from '../../../src/etcd/tls-arguments.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import type { KeyPair } from '../../../src/pki/certificate.ts';
 import { issueLeaf, issueRevocationList, type Lifetime } from '../../../src/pki/issue.ts';
-import { realEtcd, type Ground, type Place } from './etcd.ts';
+import { realEtcd, type TestEnv, type MemberSite } from './etcd.ts';
 
-export const hour = 3_600_000;
-export const lifetime: Lifetime = { startsAt: Date.now() - hour, endsAt: Date.now() + hour };
+export const hourMs = 3_600_000;
+export const lifetime: Lifetime = { startsAt: Date.now() - hourMs, endsAt: Date.now() + hourMs };
 const identityName = 'peers.example';
 
 type LeafChanges = Partial<Lifetime> & { readonly identity?: string };
 
 export class SecuredMembers {
-  readonly ground: Ground;
-  readonly places: readonly Place[];
+  readonly ground: TestEnv;
+  readonly places: readonly MemberSite[];
   /** Connects as `identity`. */
   readonly etcd: Etcd;
   readonly #folder: string;
-  readonly #identity: Identity;
+  readonly #identity: ClientIdentity;
 
-  private constructor(ground: Ground, folder: string, identity: Identity) {
+  private constructor(ground: TestEnv, folder: string, identity: ClientIdentity) {
     this.ground = ground;
     this.places = ['a', 'b', 'c'].map((name) => ground.place(name));
     this.etcd = createEtcd({ findIdentity: () => Promise.resolve(identity) });
@@ -43,8 +43,8 @@ export class SecuredMembers {
     for (const place of all.places) {
       await symlink(await mkdtemp(join(folder, `${place.name}-`)), join(folder, place.name));
       await all.trust(place, first);
-      await all.show(place, await all.leaf(first));
-      await all.refuse(place, await issueRevocationList(first, Date.now()));
+      await all.setCertificate(place, await all.leaf(first));
+      await all.setRevocationList(place, await issueRevocationList(first, Date.now()));
     }
     return all;
   }
@@ -67,22 +67,22 @@ export class SecuredMembers {
   }
 
   /** etcd reads the CAs when it starts. */
-  trust(place: Place, ...authorities: readonly KeyPair[]): Promise<void> {
+  trust(place: MemberSite, ...authorities: readonly KeyPair[]): Promise<void> {
     return this.#write(place, { 'ca.crt': authorities.map(({ certificate }) => certificate).join('') });
   }
 
   /** etcd reads its certificate for each connection. */
-  show(place: Place, { certificate, key }: KeyPair): Promise<void> {
+  setCertificate(place: MemberSite, { certificate, key }: KeyPair): Promise<void> {
     return this.#write(place, { 'tls.crt': certificate, 'tls.key': key });
   }
 
   /** etcd reads the list for each connection. */
-  refuse(place: Place, list: Buffer): Promise<void> {
+  setRevocationList(place: MemberSite, list: Buffer): Promise<void> {
     return this.#write(place, { 'ca.crl': list });
   }
 
   /** All files change at once, as a kubelet does it: a link leads to the folder that has them now. */
-  async #write({ name }: Place, files: Readonly<Record<string, string | Buffer>>): Promise<void> {
+  async #write({ name }: MemberSite, files: Readonly<Record<string, string | Buffer>>): Promise<void> {
     const link = join(this.#folder, name);
     const folder = await mkdtemp(`${link}-`);
     await cp(`${link}/.`, folder, { recursive: true });
@@ -91,7 +91,7 @@ export class SecuredMembers {
     await rename(`${folder}-link`, link);
   }
 
-  with(place: Place, { peer, client }: MemberTLS): Place {
+  withTLS(place: MemberSite, { peer, client }: MemberTLS): MemberSite {
     const folder = join(this.#folder, place.name);
     return {
       ...place,
@@ -112,13 +112,13 @@ export class SecuredMembers {
     };
   }
 
-  at({ host, name }: Place, tls = true): Endpoint {
+  endpointOf({ host, name }: MemberSite, tls = true): Endpoint {
     return { host, serverName: name, ...(tls ? { tls: 'x' } : {}) };
   }
 
   /** Resolves to the place as it is now. */
-  async restart(place: Place, tls: MemberTLS): Promise<Place> {
-    const next = this.with(place, tls);
+  async restart(place: MemberSite, tls: MemberTLS): Promise<MemberSite> {
+    const next = this.withTLS(place, tls);
     await this.ground.quit(place);
     this.ground.start(next, { state: 'existing', members: [next], token: 't' });
     return next;
@@ -128,23 +128,23 @@ export class SecuredMembers {
    * Until each member answers a linearizable read. So each is connected to the leader, in both directions. What etcd says of its
    * connections does not count: after a broken one, a member can be called inactive for ever.
    */
-  async connected(tls = true): Promise<void> {
+  async waitUntilConnected(tls = true): Promise<void> {
     for (const place of this.places) {
       const reads = () =>
-        this.etcd.members(this.at(place, tls)).then(
+        this.etcd.members(this.endpointOf(place, tls)).then(
           () => true,
           () => false,
         );
       while (!(await reads())) {
-        const words = this.ground.ended(place);
+        const words = this.ground.exitMessage(place);
         if (words !== undefined) throw new Error(words);
-        await this.ground.pass();
+        await this.ground.tick();
       }
     }
   }
 
   /** Until one of these members writes this to its log. */
-  async says(words: string, ...places: readonly Place[]): Promise<void> {
-    while (!places.some((place) => this.ground.said(place).includes(words))) await this.ground.pass();
+  async waitForLog(words: string, ...places: readonly MemberSite[]): Promise<void> {
+    while (!places.some((place) => this.ground.logTail(place).includes(words))) await this.ground.tick();
   }
 }

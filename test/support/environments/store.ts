@@ -8,11 +8,11 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Destination } from '../../../src/crd/schema/destination.ts';
 import { openStore } from '../../../src/stores/open.ts';
-import type { Patience } from '../../../src/stores/patience.ts';
+import type { RetryPolicy } from '../../../src/stores/patience.ts';
 import type { Store } from '../../../src/stores/store.ts';
-import { binaries } from '../../../tools/build/binaries.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
 
-export interface StoreGround {
+export interface StoreTestEnv {
   readonly destination: Destination;
   /** The same store, whose bucket does not exist. */
   readonly missing: Destination;
@@ -32,19 +32,19 @@ export interface StoreGround {
 export const bucket = 'snapshots';
 
 /** Gives up soon on an outage, but not on silence, because a busy machine makes real servers slow. */
-export const shortPatience: Patience = { outageMs: 1_000, silenceMs: 20_000, pauseMs: 50, stallMs: 60_000 };
+export const shortTimeouts: RetryPolicy = { outageMs: 1_000, silenceMs: 20_000, pauseMs: 50, stallMs: 60_000 };
 
-interface Opening {
+interface OpenOptions {
   readonly volume?: string | undefined;
   readonly ca?: string;
-  readonly patience?: Patience;
+  readonly patience?: RetryPolicy;
 }
 
 /** Opens a store as the agent does: with Secrets as files. */
-export async function openWith(
+export async function openStoreWith(
   destination: Destination,
   credentials: Readonly<Record<string, string>>,
-  { volume = '', ca, patience = shortPatience }: Opening = {},
+  { volume = '', ca, patience = shortTimeouts }: OpenOptions = {},
 ): Promise<Store> {
   const folder = await mkdtemp(join(tmpdir(), 'store-secrets-'));
   try {
@@ -56,7 +56,7 @@ export async function openWith(
   }
 }
 
-export interface Server {
+export interface StoreServer {
   readonly port: number;
   /** With a slash at the end. */
   readonly folder: string;
@@ -65,7 +65,7 @@ export interface Server {
 }
 
 /** Starts a program that keeps its data in a folder, and waits until it listens. */
-export async function startServer(command: (port: number, folder: string) => readonly string[]): Promise<Server> {
+export async function startServer(command: (port: number, folder: string) => readonly string[]): Promise<StoreServer> {
   const folder = await mkdtemp(join(tmpdir(), 'store-'));
   await mkdir(join(folder, bucket));
   const port = await freePort();
@@ -82,7 +82,7 @@ export async function startServer(command: (port: number, folder: string) => rea
     child.kill('SIGKILL');
     await ended;
   };
-  while (!(await listens(port))) {
+  while (!(await isListening(port))) {
     if (child.exitCode !== null) throw new Error(`the server of the store ended: ${said}`);
     await delay(50);
   }
@@ -98,7 +98,7 @@ export async function startServer(command: (port: number, folder: string) => rea
 }
 
 export async function storeProgram(name: 'versitygw' | 'fake-gcs-server'): Promise<string> {
-  return (await binaries([name], (line) => process.stderr.write(`${line}\n`)))(name, name);
+  return (await ensureBinaries([name], (line) => process.stderr.write(`${line}\n`)))(name, name);
 }
 
 async function freePort(): Promise<number> {
@@ -111,7 +111,7 @@ async function freePort(): Promise<number> {
   return address.port;
 }
 
-async function listens(port: number): Promise<boolean> {
+async function isListening(port: number): Promise<boolean> {
   const socket = connect(port, '127.0.0.1');
   try {
     await once(socket, 'connect');

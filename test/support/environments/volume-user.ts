@@ -12,13 +12,13 @@ export interface User {
   readonly groups?: readonly number[];
 }
 
-export interface Visit {
+export interface VolumeScript {
   readonly volume: string;
   readonly user?: User;
   readonly steps: readonly Step[];
 }
 
-const { volume, user, steps }: Visit = JSON.parse(process.argv[2] ?? '');
+const { volume, user, steps }: VolumeScript = JSON.parse(process.argv[2] ?? '');
 const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } } as const;
 const store = await openStore(destination, { credentials: '', ca: '', volume });
 // Only now, because the user can't read the modules.
@@ -38,7 +38,7 @@ function fail(): never {
   throw new Error('made to fail');
 }
 
-function take([kind, name, content = '']: Step): Promise<unknown> {
+function runStep([kind, name, content = '']: Step): Promise<unknown> {
   const ways = {
     write: () => store.write(name, bodyOf(content)),
     writeAndFail: () => store.write(name, bodyOf('half', fail)),
@@ -56,6 +56,9 @@ function take([kind, name, content = '']: Step): Promise<unknown> {
 }
 
 for (const step of steps) {
-  const result = await take(step).catch(({ code, message }: { code?: string; message: string }) => ({ code, message }));
+  const result = await runStep(step).catch(({ code, message }: { code?: string; message: string }) => ({
+    code,
+    message,
+  }));
   console.log(JSON.stringify(result ?? 'done'));
 }

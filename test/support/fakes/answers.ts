@@ -1,17 +1,17 @@
 // What a member of FakeEtcd answers about itself.
 import { createHash } from 'node:crypto';
-import type { DataHash, Header, MemberMetrics, Progress, Status } from '../../../src/etcd/etcd.ts';
-import { isAtLeast } from '../../../src/etcd/versions.ts';
+import type { DataHash, EtcdResponseHeader, MemberMetrics, JoinProgress, EtcdStatus } from '../../../src/etcd/etcd.ts';
+import { isVersionAtLeast } from '../../../src/etcd/versions.ts';
 import { withoutUndefined } from '../../../src/values/without-undefined.ts';
-import { refusal } from './etcd-errors.ts';
-import { revisionOf, termOf, type Entry, type Running } from './raft.ts';
-import { clusterVersionOf, downgradeOf, numberOf, storageVersionOf } from './versions.ts';
+import { etcdRefusal } from './etcd-errors.ts';
+import { revisionOf, termOf, type LogEntry, type RunningMember } from './raft.ts';
+import { clusterVersionOf, downgradeOf, minorNumberOf, storageVersionOf } from './versions.ts';
 
-interface Seen extends Pick<Status, 'leader' | 'isLearner' | 'alarms'> {
+interface ClusterView extends Pick<EtcdStatus, 'leader' | 'isLearner' | 'alarms'> {
   readonly sizes: { readonly dbSize: number; readonly dbSizeInUse: number };
 }
 
-export function statusOf(run: Running, { sizes, ...seen }: Seen): Status {
+export function statusOf(run: RunningMember, { sizes, ...seen }: ClusterView): EtcdStatus {
   const index = BigInt(run.log.length);
   return {
     ...seen,
@@ -21,57 +21,57 @@ export function statusOf(run: Running, { sizes, ...seen }: Seen): Status {
     raftAppliedIndex: index,
     dbSize: BigInt(sizes.dbSize),
     dbSizeInUse: BigInt(sizes.dbSizeInUse),
-    ...(isAtLeast(run.version, '3.6.6') ? { dbSizeQuota: BigInt(run.quota) } : {}),
+    ...(isVersionAtLeast(run.version, '3.6.6') ? { dbSizeQuota: BigInt(run.quota) } : {}),
     ...withoutUndefined({
       storageVersion: storageVersionOf(run.version, run.log),
-      downgradeTo: numberOf(run.version) < 6 ? undefined : downgradeOf(run.log),
+      downgradeTo: minorNumberOf(run.version) < 6 ? undefined : downgradeOf(run.log),
     }),
   };
 }
 
-const headerOf = ({ clusterID, memberID, log }: Running): Header => ({
+const headerOf = ({ clusterID, memberID, log }: RunningMember): EtcdResponseHeader => ({
   clusterID,
   memberID,
   revision: revisionOf(log),
   raftTerm: BigInt(termOf(log)),
 });
 
-export function dataHashOf(run: Running, asked: bigint): DataHash {
+export function dataHashOf(run: RunningMember, asked: bigint): DataHash {
   const latest = revisionOf(run.log);
   const revision = asked === 0n ? latest : asked;
   const compactRevision = lastCompacted(run.log);
   // The latest revision is read anew, also if it is compacted.
-  const kept = keptHash(run, asked);
+  const kept = compactionHash(run, asked);
   if (kept !== undefined) return kept;
-  if (revision < compactRevision) throw refusal('Refused', 'mvcc: required revision has been compacted');
-  if (revision > latest) throw refusal('Refused', 'mvcc: required revision is a future revision');
+  if (revision < compactRevision) throw etcdRefusal('Refused', 'mvcc: required revision has been compacted');
+  if (revision > latest) throw etcdRefusal('Refused', 'mvcc: required revision is a future revision');
   return hashOf(run, revision, compactRevision);
 }
 
-export const lastCompacted = (log: readonly Entry[]): bigint =>
+export const lastCompacted = (log: readonly LogEntry[]): bigint =>
   log.reduce((last, entry) => (entry.type === 'compact' ? entry.revision : last), -1n);
 
 /** From 3.5 on, of the compactions since the process has started. */
-function keptHash(run: Running, revision: bigint): DataHash | undefined {
+function compactionHash(run: RunningMember, revision: bigint): DataHash | undefined {
   const at = run.log.findIndex((entry) => entry.type === 'compact' && entry.revision === revision);
-  if (at < run.startedAt || numberOf(run.version) < 5) return undefined;
+  if (at < run.startedAt || minorNumberOf(run.version) < 5) return undefined;
   return hashOf(run, revision, lastCompacted(run.log.slice(0, at)));
 }
 
-function hashOf({ disk, log }: Running, revision: bigint, compactRevision: bigint): DataHash {
+function hashOf({ disk, log }: RunningMember, revision: bigint, compactRevision: bigint): DataHash {
   const keys = log.flatMap((entry) => (entry.type === 'write' ? [entry.key] : [])).slice(0, Number(revision) - 1);
   const data = [String(compactRevision), disk.damage, ...keys].join();
   return { hash: createHash('sha1').update(data).digest().readUInt32BE(), revision, compactRevision };
 }
 
 /** Undefined: nothing runs there. */
-export const progressOf = (run: Running | undefined): Progress =>
+export const progressOf = (run: RunningMember | undefined): JoinProgress =>
   run === undefined
     ? { applied: 0, isWaiting: false, isCopying: false }
     : { applied: run.log.length, isWaiting: !run.serves, isCopying: false };
 
 /** `connected`: the member itself, and those that it reaches. */
-export const metricsOf = (run: Running, connected: readonly Running[]): MemberMetrics => ({
+export const metricsOf = (run: RunningMember, connected: readonly RunningMember[]): MemberMetrics => ({
   active: connected.flatMap((other) => (other === run ? [] : [other.memberID])),
   probes: [],
   ...withoutUndefined({ clusterVersion: clusterVersionOf(run.log) }),

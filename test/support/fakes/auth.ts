@@ -1,89 +1,95 @@
 // Authentication in FakeEtcd: the log has each change, and a member's users and roles follow from its log.
-import { isOnlyNamed, type AuthEntry, type AuthNames, type SeededPassword } from '../../../src/etcd/auth.ts';
-import { seededPassword } from '../../../src/etcd/seeded-password.ts';
-import { same } from '../../../src/values/same.ts';
-import { refusal } from './etcd-errors.ts';
-import type { Entry, Running } from './raft.ts';
-import { numberOf } from './versions.ts';
+import { isRoleListedByNameOnly, type AuthEntry, type AuthNames, type SeededPassword } from '../../../src/etcd/auth.ts';
+import { derivePassword } from '../../../src/etcd/seeded-password.ts';
+import { deepEqual } from '../../../src/values/same.ts';
+import { etcdRefusal } from './etcd-errors.ts';
+import type { LogEntry, RunningMember } from './raft.ts';
+import { minorNumberOf } from './versions.ts';
 
 export type AuthChange =
   | { readonly entry: AuthEntry; readonly isWanted: boolean }
   /** In base64. Absent: a random one. */
   | { readonly user: string; readonly password: string | undefined };
 
-const changesIn = (log: readonly Entry[]): readonly AuthChange[] =>
+const changesIn = (log: readonly LogEntry[]): readonly AuthChange[] =>
   log.flatMap((each) => (each.type === 'auth' ? [each.change] : []));
 
-export const authOf = (log: readonly Entry[]): readonly AuthEntry[] =>
+export const authOf = (log: readonly LogEntry[]): readonly AuthEntry[] =>
   changesIn(log).reduce(
-    (all: readonly AuthEntry[], change) => ('entry' in change ? after(all, change.entry, change.isWanted) : all),
+    (all: readonly AuthEntry[], change) =>
+      'entry' in change ? applyAuthChange(all, change.entry, change.isWanted) : all,
     [],
   );
 
 /** By user, in base64. */
-export const passwordsOf = (log: readonly Entry[]): Readonly<Record<string, string | undefined>> =>
+export const passwordsOf = (log: readonly LogEntry[]): Readonly<Record<string, string | undefined>> =>
   Object.fromEntries(changesIn(log).flatMap((change) => ('user' in change ? [[change.user, change.password]] : [])));
 
-export type AskedChange =
+export type RequestedAuthChange =
   | Exclude<AuthChange, { user: string }>
   | { readonly user: string; readonly password: string | SeededPassword | undefined };
 
 /** etcd does not show that a user has no password. */
-function asStored(change: AskedChange): AuthChange {
+function asStored(change: RequestedAuthChange): AuthChange {
   if ('entry' in change)
     return change.entry.kind === 'User' ? { ...change, entry: { kind: 'User', user: change.entry.user } } : change;
   const { user, password } = change;
   return {
     user,
     password:
-      typeof password === 'object' ? btoa(seededPassword(password.seed, password.uid, password.turn)) : password,
+      typeof password === 'object' ? btoa(derivePassword(password.seed, password.uid, password.turn)) : password,
   };
 }
 
-export const isAuthOn = (log: readonly Entry[]): boolean => authOf(log).some(({ kind }) => kind === 'Enabled');
+export const isAuthOn = (log: readonly LogEntry[]): boolean => authOf(log).some(({ kind }) => kind === 'Enabled');
 
-export const askedFor = (log: readonly Entry[], { users, roles }: AuthNames): readonly AuthEntry[] =>
+export const authEntriesNamed = (log: readonly LogEntry[], { users, roles }: AuthNames): readonly AuthEntry[] =>
   authOf(log).filter(
     (entry) =>
       entry.kind === 'Enabled' ||
-      (entry.kind === 'Role' && isOnlyNamed(entry.role, { users, roles })) ||
+      (entry.kind === 'Role' && isRoleListedByNameOnly(entry.role, { users, roles })) ||
       ('user' in entry ? users.includes(entry.user) : roles.includes(entry.role)),
   );
 
-function after(all: readonly AuthEntry[], entry: AuthEntry, isWanted: boolean): readonly AuthEntry[] {
+function applyAuthChange(all: readonly AuthEntry[], entry: AuthEntry, isWanted: boolean): readonly AuthEntry[] {
   const others = all.filter((each) => !isReplaced(each, entry) && (isWanted || !isPartOf(each, entry)));
   return isWanted ? [...others, entry] : others;
 }
 
 /** A permission replaces the one for the same keys. */
 const isReplaced = (each: AuthEntry, entry: AuthEntry): boolean =>
-  same(each, entry) ||
+  deepEqual(each, entry) ||
   (each.kind === 'Permission' &&
     entry.kind === 'Permission' &&
-    same({ ...each, access: '' }, { ...entry, access: '' }));
+    deepEqual({ ...each, access: '' }, { ...entry, access: '' }));
 
 const isPartOf = (each: AuthEntry, whole: AuthEntry): boolean =>
   (whole.kind === 'User' && 'user' in each && each.user === whole.user) ||
   (whole.kind === 'Role' && 'role' in each && each.role === whole.role);
 
 /** Throws where etcd refuses the change. `violations`: what no operator may do. */
-export function authEntry(run: Running, asked: AskedChange, all: readonly Running[], violations: string[]): Entry {
+export function authEntry(
+  run: RunningMember,
+  asked: RequestedAuthChange,
+  all: readonly RunningMember[],
+  violations: string[],
+): LogEntry {
   const change = asStored(asked);
-  const why = whyRefused(authOf(run.log), change);
-  if (why !== undefined) throw refusal('Refused', why);
-  const minors = all.map(({ version }) => numberOf(version));
+  const why = refusalReason(authOf(run.log), change);
+  if (why !== undefined) throw etcdRefusal('Refused', why);
+  const minors = all.map(({ version }) => minorNumberOf(version));
   const isMixed = minors.includes(4) && minors.some((minor) => minor > 4);
   if (isMixed && ('user' in change || change.entry.kind === 'User'))
     violations.push('a password was set while members run 3.4 and 3.5: on some it is empty');
   return { type: 'auth', change };
 }
 
-function whyRefused(all: readonly AuthEntry[], change: AuthChange): string | undefined {
-  const lacks = (needed: readonly AuthEntry[]) => needed.some((entry) => !all.some((each) => same(each, entry)));
+function refusalReason(all: readonly AuthEntry[], change: AuthChange): string | undefined {
+  const lacks = (needed: readonly AuthEntry[]) => needed.some((entry) => !all.some((each) => deepEqual(each, entry)));
   if ('user' in change)
     return lacks([{ kind: 'User', user: change.user }]) ? 'user name not found' : tooLong(change.password);
   const { entry, isWanted } = change;
-  if (isWanted) return lacks(neededFor(entry)) || isTaken(all, entry) ? 'name not found, or taken' : undefined;
+  if (isWanted) return lacks(prerequisitesOf(entry)) || isTaken(all, entry) ? 'name not found, or taken' : undefined;
   if (isOfRoot(entry) && !lacks([{ kind: 'Enabled' }])) return 'invalid auth management';
   return entry.kind !== 'Enabled' && lacks([entry]) ? 'name not found' : undefined;
 }
@@ -92,13 +98,13 @@ const tooLong = (password = ''): string | undefined =>
   Buffer.from(password, 'base64').length > 72 ? 'bcrypt: password length exceeds 72 bytes' : undefined;
 
 const isTaken = (all: readonly AuthEntry[], entry: AuthEntry): boolean =>
-  (entry.kind === 'User' || entry.kind === 'Role') && all.some((each) => same(each, entry));
+  (entry.kind === 'User' || entry.kind === 'Role') && all.some((each) => deepEqual(each, entry));
 
 const isOfRoot = (entry: AuthEntry): boolean =>
   'user' in entry ? entry.user === 'root' : 'role' in entry && entry.role === 'root';
 
 /** What must exist before. */
-function neededFor(entry: AuthEntry): readonly AuthEntry[] {
+function prerequisitesOf(entry: AuthEntry): readonly AuthEntry[] {
   if (entry.kind === 'Enabled') return [{ kind: 'UserRole', user: 'root', role: 'root' }];
   if (entry.kind === 'Permission') return [{ kind: 'Role', role: entry.role }];
   if (entry.kind !== 'UserRole') return [];

@@ -29,12 +29,12 @@ export class FakeClock implements Clock {
   /** Lets time pass: timers fire in order, and what they start gets to run between them. */
   async advance(ms: number): Promise<void> {
     const end = this.#now + ms;
-    await settle();
+    await flushTasks();
     for (let next = this.#next(end); next !== undefined; next = this.#next(end)) {
       this.#timers = this.#timers.filter((timer) => timer !== next);
       this.#now = next.at;
       next.call();
-      await settle();
+      await flushTasks();
     }
     this.#now = end;
   }
@@ -54,6 +54,6 @@ export class FakeClock implements Clock {
 }
 
 /** Lets all pending promise callbacks and immediates run. */
-export async function settle(): Promise<void> {
+export async function flushTasks(): Promise<void> {
   for (let turn = 0; turn < 3; turn += 1) await new Promise((resolve) => setImmediate(resolve));
 }

@@ -1,16 +1,19 @@
 // What the garbage collector of Kubernetes does with what it sees: in the background, in the foreground, and with cascade=orphan. Pure.
 import type { ObjectMeta } from '../../../src/kube/objects.ts';
-import type { Item } from './rules.ts';
+import type { StoredObject } from './rules.ts';
 
-export interface Collection {
+export interface GarbageCollection {
   /** Objects, and the owners that they are left with. */
-  readonly disowned: readonly { readonly item: Item; readonly left: NonNullable<ObjectMeta['ownerReferences']> }[];
-  readonly deleted: readonly Item[];
+  readonly disowned: readonly {
+    readonly item: StoredObject;
+    readonly left: NonNullable<ObjectMeta['ownerReferences']>;
+  }[];
+  readonly deleted: readonly StoredObject[];
   /** Owners, and the finalizers that they are left with. */
-  readonly released: readonly { readonly item: Item; readonly left: readonly string[] }[];
+  readonly released: readonly { readonly item: StoredObject; readonly left: readonly string[] }[];
 }
 
-export function collect(items: readonly Item[]): Collection {
+export function collectGarbage(items: readonly StoredObject[]): GarbageCollection {
   const orphaning = items.filter((item) => isDeleting(item, 'orphan'));
   const foreground = items.filter((item) => isDeleting(item, 'foregroundDeletion'));
   const disowned = items.flatMap((item) => {
@@ -30,21 +33,21 @@ export function collect(items: readonly Item[]): Collection {
   };
 }
 
-const isDeleting = ({ metadata }: Item, finalizer: string): boolean =>
+const isDeleting = ({ metadata }: StoredObject, finalizer: string): boolean =>
   metadata.deletionTimestamp !== undefined && metadata.finalizers?.includes(finalizer) === true;
 
-const ownersOf = ({ metadata }: Item) => metadata.ownerReferences ?? [];
+const ownersOf = ({ metadata }: StoredObject) => metadata.ownerReferences ?? [];
 
 /** No owner of it is there any more, but for those that wait for it to go. */
-function isGarbage(items: readonly Item[], foreground: readonly Item[], item: Item): boolean {
+function isGarbage(items: readonly StoredObject[], foreground: readonly StoredObject[], item: StoredObject): boolean {
   const owners = ownersOf(item);
   const stays = ({ uid }: { readonly uid: string }) =>
     items.some((other) => other.metadata.uid === uid && !foreground.includes(other));
   return owners.length > 0 && item.metadata.deletionTimestamp === undefined && !owners.some(stays);
 }
 
-const blocks = (item: Item, owner: Item): boolean =>
+const blocks = (item: StoredObject, owner: StoredObject): boolean =>
   ownersOf(item).some(({ uid, blockOwnerDeletion }) => uid === owner.metadata.uid && blockOwnerDeletion === true);
 
-const without = ({ metadata }: Item, finalizer: string): string[] =>
+const without = ({ metadata }: StoredObject, finalizer: string): string[] =>
   (metadata.finalizers ?? []).filter((each) => each !== finalizer);

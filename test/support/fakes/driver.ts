@@ -1,23 +1,23 @@
 // A fake CSI driver, with the file system resize of a kubelet: it handles PVCs that request more than their capacity.
-import { claims, pods, volumes, type Claim, type KubeObject } from '../../../src/kube/objects.ts';
-import type { Other } from './kube.ts';
+import { claimKind, podKind, volumeKind, type Claim, type KubeObject } from '../../../src/kube/objects.ts';
+import type { OtherClient } from './kube.ts';
 
 /** `NewPod`: the file system grows only when remounted. `Never`: nothing happens, and nothing is reported. An object: it fails with this error. */
-export type Manner = 'Online' | 'NewPod' | 'Never' | { readonly error: string; readonly infeasible?: true };
+export type ExpansionBehavior = 'Online' | 'NewPod' | 'Never' | { readonly error: string; readonly infeasible?: true };
 
 export class FakeDriver {
-  manner: Manner = 'Online';
+  manner: ExpansionBehavior = 'Online';
   /** What becomes of a volume when its PVC is deleted. */
   reclaims: 'Delete' | 'Retain' = 'Delete';
-  readonly #kube: Other;
+  readonly #kube: OtherClient;
   /** By UID of the claim: the Pod that has its file system mounted, which did not grow. */
   #mountedBy = new Map<string, string>();
 
-  constructor(kube: Other) {
+  constructor(kube: OtherClient) {
     this.#kube = kube;
   }
 
-  fork(kube: Other): FakeDriver {
+  fork(kube: OtherClient): FakeDriver {
     const fork = new FakeDriver(kube);
     fork.manner = this.manner;
     fork.reclaims = this.reclaims;
@@ -26,25 +26,26 @@ export class FakeDriver {
   }
 
   async sync(now: number): Promise<void> {
-    const { items } = await this.#kube.list(claims, {});
-    for (const claim of items.filter(isSmaller)) await this.#tell(claim, await this.#grown(claim, now));
+    const { items } = await this.#kube.list(claimKind, {});
+    for (const claim of items.filter(needsExpansion))
+      await this.#patchStatus(claim, await this.#expansionStatus(claim, now));
     if (this.reclaims === 'Delete') await this.#reclaim(items);
   }
 
   async #reclaim(all: readonly Claim[]): Promise<void> {
     const used = all.map(({ spec }) => spec?.volumeName);
-    for (const { metadata } of (await this.#kube.list(volumes, {})).items)
-      if (!used.includes(metadata?.name)) this.#kube.remove(volumes, { name: metadata?.name ?? '' });
+    for (const { metadata } of (await this.#kube.list(volumeKind, {})).items)
+      if (!used.includes(metadata?.name)) this.#kube.remove(volumeKind, { name: metadata?.name ?? '' });
   }
 
   /** What its status then says. */
-  async #grown(claim: Claim, now: number): Promise<object> {
-    if (typeof this.manner === 'object') return refusal(this.manner);
+  async #expansionStatus(claim: Claim, now: number): Promise<object> {
+    if (typeof this.manner === 'object') return failedStatus(this.manner);
     if (this.manner === 'Never') return {};
-    if (this.manner === 'Online') return done(claim);
+    if (this.manner === 'Online') return expandedStatus(claim);
     const uid = claim.metadata?.uid ?? '';
     const [pod, before] = [await this.#podOn(claim), this.#mountedBy.get(uid)];
-    if (before !== undefined) return pod === '' || pod === before ? {} : done(claim);
+    if (before !== undefined) return pod === '' || pod === before ? {} : expandedStatus(claim);
     this.#mountedBy.set(uid, pod);
     const lastTransitionTime = new Date(now).toISOString();
     return { conditions: [{ type: 'FileSystemResizePending', status: 'True', lastTransitionTime }] };
@@ -52,28 +53,28 @@ export class FakeDriver {
 
   /** Empty: none that is on a node. */
   async #podOn({ metadata }: Claim): Promise<string> {
-    const { items } = await this.#kube.list(pods, {});
+    const { items } = await this.#kube.list(podKind, {});
     const pod = items.find(({ metadata: own, spec }) => own?.name === metadata?.name && spec?.nodeName !== undefined);
     return pod?.metadata?.uid ?? '';
   }
 
-  async #tell({ metadata }: Claim, status: object): Promise<void> {
+  async #patchStatus({ metadata }: Claim, status: object): Promise<void> {
     const at = { namespace: metadata?.namespace ?? '', name: metadata?.name ?? '' };
     const patch: KubeObject & { status: object } = { metadata: {}, status };
-    await this.#kube.patch(claims, at, patch, 'status');
+    await this.#kube.patch(claimKind, at, patch, 'status');
   }
 }
 
-const isSmaller = ({ spec, status }: Claim): boolean =>
+const needsExpansion = ({ spec, status }: Claim): boolean =>
   status?.phase === 'Bound' && spec?.resources?.requests?.['storage'] !== status.capacity?.['storage'];
 
-const done = ({ spec }: Claim) => ({
+const expandedStatus = ({ spec }: Claim) => ({
   capacity: spec?.resources?.requests,
   conditions: null,
   allocatedResourceStatuses: null,
 });
 
-const refusal = ({ error, infeasible }: Extract<Manner, object>) => ({
+const failedStatus = ({ error, infeasible }: Extract<ExpansionBehavior, object>) => ({
   conditions: [{ type: 'ControllerResizeError', status: 'True', message: error }],
   ...(infeasible === true ? { allocatedResourceStatuses: { storage: 'ControllerResizeInfeasible' } } : {}),
 });

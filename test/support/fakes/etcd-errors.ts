@@ -1,7 +1,7 @@
 // What the fake etcd answers where the real one refuses or lets a call time out.
 import { EtcdError, type EtcdCode } from '../../../src/errors.ts';
 
-export const refusal = (code: EtcdCode, words: string) => new EtcdError(code, `etcdserver: ${words}`);
+export const etcdRefusal = (code: EtcdCode, words: string) => new EtcdError(code, `etcdserver: ${words}`);
 
-export const timeout = (host: string) =>
+export const etcdTimeout = (host: string) =>
   new EtcdError('DeadlineExceeded', `no answer from ${host} within the deadline`);

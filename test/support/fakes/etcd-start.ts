@@ -1,8 +1,8 @@
 // What etcd does when it starts: data on the disk decides; an empty disk bootstraps or joins, or the process exits. Fake, for FakeEtcd.
 import { createHash } from 'node:crypto';
-import type { Member } from '../../../src/etcd/etcd.ts';
-import { incompatible, unreadable, versionDanger } from './versions.ts';
-import { membershipOf, type FakeDisk, type FakeRaft, type Identity, type Running } from './raft.ts';
+import type { MemberListEntry } from '../../../src/etcd/etcd.ts';
+import { joinRefusal, startRefusal, versionDanger } from './versions.ts';
+import { membershipOf, type FakeDisk, type FakeRaft, type Identity, type RunningMember } from './raft.ts';
 
 export interface StartOptions {
   readonly host: string;
@@ -23,11 +23,12 @@ export interface StartOptions {
   readonly quota?: number;
 }
 
-export type Started = { readonly run: Running; readonly violations: readonly string[] } | { readonly exit: string };
+export type StartResult =
+  { readonly run: RunningMember; readonly violations: readonly string[] } | { readonly exit: string };
 
 export const memberIDOf = (peerURL: string, token: string): bigint => hash(`${peerURL} ${token}`);
 
-export function joinOrBootstrap(options: StartOptions, raft: FakeRaft): Started {
+export function joinOrBootstrap(options: StartOptions, raft: FakeRaft): StartResult {
   const { disk } = options;
   if ([...raft.running.values()].some((run) => run.disk === disk && run.diskKeepsIt)) {
     return { exit: 'cannot lock the data folder: another process has it' };
@@ -35,28 +36,28 @@ export function joinOrBootstrap(options: StartOptions, raft: FakeRaft): Started 
   const found = disk.identity === undefined ? firstStart(options, raft) : restart(disk.identity, options);
   if ('exit' in found) return found;
   const { identity, joined } = found;
-  const violations = dangers(options, identity, raft);
+  const violations = startViolations(options, identity, raft);
   if (disk.identity === undefined) {
     disk.identity = identity;
     disk.log = options.state === 'new' ? [{ type: 'bootstrap', members: joined }] : [];
   }
-  return { run: process(options, identity, joined), violations };
+  return { run: newProcess(options, identity, joined), violations };
 }
 
-interface Found {
+interface ResolvedIdentity {
   readonly identity: Identity;
-  readonly joined: readonly Member[];
+  readonly joined: readonly MemberListEntry[];
 }
 
-function restart(identity: Identity, { disk, version }: StartOptions): Found | { readonly exit: string } {
+function restart(identity: Identity, { disk, version }: StartOptions): ResolvedIdentity | { readonly exit: string } {
   const known = membershipOf({ log: disk.log, joined: [] });
-  const why = unreadable(version, disk);
+  const why = startRefusal(version, disk);
   if (why !== undefined) return { exit: why };
   if (known.removed.has(identity.memberID)) return { exit: 'the member has been permanently removed from the cluster' };
   return { identity, joined: [] };
 }
 
-function firstStart(options: StartOptions, raft: FakeRaft): Found | { readonly exit: string } {
+function firstStart(options: StartOptions, raft: FakeRaft): ResolvedIdentity | { readonly exit: string } {
   const listed = options.initialCluster.split(',').map((one) => {
     const [name = '', peerURL = ''] = one.split('=');
     return { name, peerURL };
@@ -73,13 +74,13 @@ function firstStart(options: StartOptions, raft: FakeRaft): Found | { readonly e
   return options.state === 'new' ? bootstrap(options, listed, peer) : join(options, listed, peer);
 }
 
-type Listed = readonly { readonly name: string; readonly peerURL: string }[];
+type InitialCluster = readonly { readonly name: string; readonly peerURL: string }[];
 
 function bootstrap(
   options: StartOptions,
-  listed: Listed,
-  peer: Running | undefined,
-): Found | { readonly exit: string } {
+  listed: InitialCluster,
+  peer: RunningMember | undefined,
+): ResolvedIdentity | { readonly exit: string } {
   const members = listed.map(({ name, peerURL }) => {
     const id = memberIDOf(peerURL, options.token);
     return { id, name, peerURLs: [peerURL], clientURLs: [], isLearner: false };
@@ -98,11 +99,15 @@ function bootstrap(
   return { identity: { clusterID, memberID, name: options.name, peerURL: options.peerURL }, joined: members };
 }
 
-function join(options: StartOptions, listed: Listed, peer: Running | undefined): Found | { readonly exit: string } {
+function join(
+  options: StartOptions,
+  listed: InitialCluster,
+  peer: RunningMember | undefined,
+): ResolvedIdentity | { readonly exit: string } {
   if (peer === undefined)
     return { exit: 'cannot fetch cluster info from peer urls: could not retrieve cluster information' };
   const { members } = membershipOf(peer);
-  const why = incompatible(options.version, peer.log);
+  const why = joinRefusal(options.version, peer.log);
   if (why !== undefined) return { exit: why };
   const wrong = (why: string) => ({ exit: `error validating peerURLs ${options.initialCluster}: ${why}` });
   if (members.length !== listed.length) return wrong('member count is unequal');
@@ -115,7 +120,7 @@ function join(options: StartOptions, listed: Listed, peer: Running | undefined):
 }
 
 /** Unsafe starts that etcd would not notice, and by which a cluster would lose writes. */
-function dangers(options: StartOptions, identity: Identity, raft: FakeRaft): string[] {
+function startViolations(options: StartOptions, identity: Identity, raft: FakeRaft): string[] {
   const who = `${identity.name} (${identity.memberID.toString(16)})`;
   const found: string[] = [];
   if ([...raft.running.values()].some((run) => run.memberID === identity.memberID))
@@ -134,7 +139,7 @@ function dangers(options: StartOptions, identity: Identity, raft: FakeRaft): str
 /** With data, a member can change between http and https. */
 const hostOf = (url: string): string => url.replace(/^https?:/, '');
 
-function process(options: StartOptions, identity: Identity, joined: readonly Member[]): Running {
+function newProcess(options: StartOptions, identity: Identity, joined: readonly MemberListEntry[]): RunningMember {
   const { host, version, disk, snapshotCount = 10_000, quota = 2_147_483_648 } = options;
   const state = { diskKeepsIt: true, leads: false, leader: 0n, serves: false, fed: 0, snapshots: 0 };
   const startedAt = disk.log.length;

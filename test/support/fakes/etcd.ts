@@ -5,32 +5,32 @@ import type {
   DataHash,
   Endpoint,
   Etcd,
-  Member,
+  MemberListEntry,
   MemberMetrics,
-  Silence,
-  Status,
+  UnresponsiveCause,
+  EtcdStatus,
 } from '../../../src/etcd/etcd.ts';
 import { randomPassword } from '../../../src/etcd/auth-calls.ts';
 import { EtcdError } from '../../../src/errors.ts';
 import { dataHashOf, lastCompacted, metricsOf, progressOf, statusOf } from './answers.ts';
-import { askedFor, authEntry, isAuthOn, type AskedChange } from './auth.ts';
-import { clusterVersionOf, downgradeOf, numberOf } from './versions.ts';
-import { refusal, timeout } from './etcd-errors.ts';
-import { mayReconfigure, mayRemoveVoter } from './reconfiguration.ts';
-import { FakeSpace, type Data } from './space.ts';
+import { authEntriesNamed, authEntry, isAuthOn, type RequestedAuthChange } from './auth.ts';
+import { clusterVersionOf, downgradeOf, minorNumberOf } from './versions.ts';
+import { etcdRefusal, etcdTimeout } from './etcd-errors.ts';
+import { assertMayReconfigure, assertMayRemoveVoter } from './reconfiguration.ts';
+import { FakeSpace, type DataSize } from './space.ts';
 import { joinOrBootstrap, memberIDOf, type StartOptions } from './etcd-start.ts';
 import {
   checkKeysIn,
-  entriesPerEntry,
+  realEntriesPerFakeEntry,
   FakeRaft,
   isQuorum,
   membershipOf,
   revisionOf,
   votersOf,
   type CopyDisk,
-  type Entry,
+  type LogEntry,
   type FakeDisk,
-  type Running,
+  type RunningMember,
 } from './raft.ts';
 
 export interface FakeEtcdSettings {
@@ -40,7 +40,7 @@ export interface FakeEtcdSettings {
   readonly settleTicks?: number;
 }
 
-const removed = 'the member has been permanently removed from the cluster';
+const removedMessage = 'the member has been permanently removed from the cluster';
 
 export class FakeEtcd implements Etcd {
   /** What no operator may ever do; a test asserts that it is empty. */
@@ -56,7 +56,7 @@ export class FakeEtcd implements Etcd {
   /** Hosts that no client gets an answer from; their peers do. */
   #hidden = new Set<string>();
   /** By host: the member list that it answers in place of its own. */
-  #lies = new Map<string, readonly Member[]>();
+  #lies = new Map<string, readonly MemberListEntry[]>();
   #acknowledged: { readonly key: string; readonly clusterID: bigint }[] = [];
   #added = 0;
 
@@ -103,7 +103,7 @@ export class FakeEtcd implements Etcd {
   }
 
   readonly isRunning = (host: string): boolean => this.#raft.running.has(host);
-  readonly logOf = (host: string): readonly Entry[] => this.#raft.running.get(host)?.log ?? [];
+  readonly logOf = (host: string): readonly LogEntry[] => this.#raft.running.get(host)?.log ?? [];
 
   /** Empties a disk, also under a running process, which goes on until it is stopped. */
   wipe(disk: FakeDisk): void {
@@ -120,7 +120,7 @@ export class FakeEtcd implements Etcd {
   readonly hide = (host: string): void => void this.#hidden.add(host);
 
   /** From now on the member answers with this membership list instead of its real one. */
-  lie(host: string, members: readonly Member[]): void {
+  lie(host: string, members: readonly MemberListEntry[]): void {
     this.#lies.set(host, members);
   }
 
@@ -149,7 +149,7 @@ export class FakeEtcd implements Etcd {
     for (let i = 0; i < times; i++) {
       this.#raft.tick();
       this.space.tick();
-      for (const host of this.#raft.endRemoved()) this.exits.set(host, removed);
+      for (const host of this.#raft.endRemoved()) this.exits.set(host, removedMessage);
     }
   }
 
@@ -158,7 +158,7 @@ export class FakeEtcd implements Etcd {
     this.space.raise(this.#process({ host, serverName: host }), alarm);
 
   /** Sets the amount of data in the databases of this member and of those connected to it. */
-  fill(host: string, data: Data): void {
+  fill(host: string, data: DataSize): void {
     this.space.put(this.#raft.connected(this.#process({ host, serverName: host })), data);
   }
 
@@ -185,7 +185,7 @@ export class FakeEtcd implements Etcd {
     });
   }
 
-  async status(at: Endpoint): Promise<Status> {
+  async status(at: Endpoint): Promise<EtcdStatus> {
     const run = this.#answering(at);
     return statusOf(run, {
       leader: this.#raft.leaderSeenBy(run)?.memberID ?? 0n,
@@ -210,7 +210,7 @@ export class FakeEtcd implements Etcd {
     this.violations.push(...this.space.defragment(run, votersOf(run).length));
   }
 
-  async whySilent(at: Endpoint): Promise<Silence | undefined> {
+  async whySilent(at: Endpoint): Promise<UnresponsiveCause | undefined> {
     const run = this.#raft.cut.has(at.host) ? undefined : this.#raft.running.get(at.host);
     if (run === undefined || this.#raft.leaderSeenBy(run) === undefined) return run && 'NoLeader';
     return this.space.isBusy(run) ? 'Defragmenting' : undefined;
@@ -219,7 +219,7 @@ export class FakeEtcd implements Etcd {
   readonly progress: Etcd['progress'] = async ({ host }) =>
     this.#raft.cut.has(host) || this.#hidden.has(host) ? undefined : progressOf(this.#raft.running.get(host));
 
-  async members(at: Endpoint): Promise<readonly Member[]> {
+  async members(at: Endpoint): Promise<readonly MemberListEntry[]> {
     const run = this.#votingMember(at);
     this.#leaderOf(run);
     return this.#lies.get(at.host) ?? membershipOf(run).members;
@@ -233,52 +233,53 @@ export class FakeEtcd implements Etcd {
   async addLearner(at: Endpoint, peerURL: string) {
     const run = this.#votingMember(at);
     const { members } = membershipOf(this.#leaderOf(run));
-    mayReconfigure(this.#raft, run, { ticks: this.#settleTicks, more: 1 });
+    assertMayReconfigure(this.#raft, run, { ticks: this.#settleTicks, more: 1 });
     if (members.some((member) => member.peerURLs.includes(peerURL)))
-      throw refusal('PeerURLExists', 'Peer URLs already exists');
-    if (members.some((each) => each.isLearner)) throw refusal('TooManyLearners', 'too many learner members in cluster');
+      throw etcdRefusal('PeerURLExists', 'Peer URLs already exists');
+    if (members.some((each) => each.isLearner))
+      throw etcdRefusal('TooManyLearners', 'too many learner members in cluster');
     const id = memberIDOf(peerURL, `${run.clusterID} ${this.#added++}`);
     const member = { id, name: '', peerURLs: [peerURL], clientURLs: [], isLearner: true };
     this.#propose(run, { type: 'add', member });
     return { member, members: membershipOf(run).members };
   }
 
-  async promote(at: Endpoint, memberID: bigint): Promise<readonly Member[]> {
+  async promote(at: Endpoint, memberID: bigint): Promise<readonly MemberListEntry[]> {
     const run = this.#votingMember(at);
     const leader = this.#leaderOf(run);
     const member = this.#find(leader, memberID);
-    if (!member.isLearner) throw refusal('MemberNotFound', 'can only promote a learner member');
+    if (!member.isLearner) throw etcdRefusal('MemberNotFound', 'can only promote a learner member');
     const learner = this.#raft.connected(leader).find((each) => each.memberID === memberID);
     if (learner === undefined || learner.log.length < 0.9 * leader.log.length) {
-      throw refusal('LearnerNotReady', 'can only promote a learner member which is in sync with leader');
+      throw etcdRefusal('LearnerNotReady', 'can only promote a learner member which is in sync with leader');
     }
     this.#propose(run, { type: 'promote', id: memberID });
     return membershipOf(run).members;
   }
 
-  async updateMember(at: Endpoint, memberID: bigint, peerURL: string): Promise<readonly Member[]> {
+  async updateMember(at: Endpoint, memberID: bigint, peerURL: string): Promise<readonly MemberListEntry[]> {
     const run = this.#votingMember(at);
     this.#find(this.#leaderOf(run), memberID);
     this.#propose(run, { type: 'update', id: memberID, peerURL });
     return membershipOf(run).members;
   }
 
-  async removeMember(at: Endpoint, memberID: bigint): Promise<readonly Member[]> {
+  async removeMember(at: Endpoint, memberID: bigint): Promise<readonly MemberListEntry[]> {
     const run = this.#votingMember(at);
     const leader = this.#leaderOf(run);
     if (!this.#find(leader, memberID).isLearner)
-      mayRemoveVoter(this.#raft, run, { ticks: this.#settleTicks, memberID });
+      assertMayRemoveVoter(this.#raft, run, { ticks: this.#settleTicks, memberID });
     this.#propose(run, { type: 'remove', id: memberID });
     return membershipOf(run).members;
   }
 
   async moveLeader(at: Endpoint, target: bigint): Promise<void> {
     const run = this.#votingMember(at);
-    if (!run.leads) throw refusal('NoLeader', 'not leader');
-    if (!votersOf(run).some(({ id }) => id === target)) throw refusal('MemberNotFound', 'bad leader transferee');
+    if (!run.leads) throw etcdRefusal('NoLeader', 'not leader');
+    if (!votersOf(run).some(({ id }) => id === target)) throw etcdRefusal('MemberNotFound', 'bad leader transferee');
     const to = this.#raft.connected(run).find((each) => each.memberID === target);
-    if (to === undefined || to.log.length < run.log.length) throw timeout(at.host);
-    if (to !== run) this.#raft.handOver(run, to);
+    if (to === undefined || to.log.length < run.log.length) throw etcdTimeout(at.host);
+    if (to !== run) this.#raft.transferLeadership(run, to);
   }
 
   async disarm(at: Endpoint, alarm: Alarm): Promise<void> {
@@ -293,10 +294,10 @@ export class FakeEtcd implements Etcd {
   async enableDowngrade(at: Endpoint, version: string): Promise<void> {
     const run = this.#votingMember(at);
     const now = clusterVersionOf(this.#leaderOf(run).log) ?? '';
-    if (numberOf(run.version) < 6) this.violations.push(`a downgrade was enabled on etcd ${run.version}`);
-    if (numberOf(`${version}.0`) !== numberOf(`${now}.0`) - 1)
-      throw refusal('Refused', 'invalid downgrade target version');
-    if (downgradeOf(run.log) !== undefined) throw refusal('Refused', 'cluster has a downgrade job in progress');
+    if (minorNumberOf(run.version) < 6) this.violations.push(`a downgrade was enabled on etcd ${run.version}`);
+    if (minorNumberOf(`${version}.0`) !== minorNumberOf(`${now}.0`) - 1)
+      throw etcdRefusal('Refused', 'invalid downgrade target version');
+    if (downgradeOf(run.log) !== undefined) throw etcdRefusal('Refused', 'cluster has a downgrade job in progress');
     this.#propose(run, { type: 'downgrade', to: version });
   }
 
@@ -306,20 +307,21 @@ export class FakeEtcd implements Etcd {
 
   async writeEntries(at: Endpoint, entries: number): Promise<void> {
     const run = this.#votingMember(at);
-    for (let i = 0; i < entries / entriesPerEntry; i += 1) this.#propose(run, { type: 'nothing' });
+    for (let i = 0; i < entries / realEntriesPerFakeEntry; i += 1) this.#propose(run, { type: 'nothing' });
   }
 
   readonly countCheckKeys: Etcd['countCheckKeys'] = async (at) =>
     checkKeysIn(this.#leaderOf(this.#votingMember(at)).log);
   readonly deleteCheckKeys: Etcd['deleteCheckKeys'] = async (at) =>
     this.#propose(this.#votingMember(at), { type: 'clean' });
-  readonly authentication: Etcd['authentication'] = async (at, names) => askedFor(this.#votingMember(at).log, names);
+  readonly authentication: Etcd['authentication'] = async (at, names) =>
+    authEntriesNamed(this.#votingMember(at).log, names);
   readonly changeAuthentication: Etcd['changeAuthentication'] = async (at, entry, isWanted) =>
     this.#changeAuth(at, { entry, isWanted });
   readonly setPassword: Etcd['setPassword'] = async (at, user, password) => this.#changeAuth(at, { user, password });
   readonly randomPassword = randomPassword;
 
-  #changeAuth(at: Endpoint, change: AskedChange): void {
+  #changeAuth(at: Endpoint, change: RequestedAuthChange): void {
     const run = this.#votingMember(at);
     this.#propose(run, authEntry(run, change, this.#raft.connected(run), this.violations));
   }
@@ -328,51 +330,51 @@ export class FakeEtcd implements Etcd {
   forget: Etcd['forget'] = () => undefined;
   readonly close = (): void => undefined;
 
-  #process(at: Endpoint): Running {
-    if (this.#raft.cut.has(at.host) || this.#hidden.has(at.host)) throw timeout(at.host);
+  #process(at: Endpoint): RunningMember {
+    if (this.#raft.cut.has(at.host) || this.#hidden.has(at.host)) throw etcdTimeout(at.host);
     const run = this.#raft.running.get(at.host);
     if (run === undefined)
       throw new EtcdError('ConnectionRefused', `${at.host} refuses connections: no etcd runs there`);
     return run;
   }
 
-  #answering(at: Endpoint): Running {
+  #answering(at: Endpoint): RunningMember {
     const run = this.#process(at);
-    if (!run.serves || this.space.isBusy(run)) throw timeout(at.host);
+    if (!run.serves || this.space.isBusy(run)) throw etcdTimeout(at.host);
     if ((at.clusterID ?? run.clusterID) !== run.clusterID || (at.memberID ?? run.memberID) !== run.memberID)
       throw new EtcdError('WrongMember', `${at.host} was answered by another member or cluster`);
-    if (at.tls === undefined && isAuthOn(run.log)) throw refusal('UserRequired', 'user name is empty');
+    if (at.tls === undefined && isAuthOn(run.log)) throw etcdRefusal('UserRequired', 'user name is empty');
     return run;
   }
 
-  #votingMember(at: Endpoint): Running {
+  #votingMember(at: Endpoint): RunningMember {
     const run = this.#answering(at);
-    if (this.#self(run)?.isLearner === true) throw refusal('Refused', 'rpc not supported for learner');
+    if (this.#self(run)?.isLearner === true) throw etcdRefusal('Refused', 'rpc not supported for learner');
     return run;
   }
 
-  #leaderOf(run: Running): Running {
+  #leaderOf(run: RunningMember): RunningMember {
     const leader = this.#raft.leaderSeenBy(run);
-    if (leader === undefined) throw refusal('NoLeader', 'no leader');
-    if (!isQuorum(leader, this.#raft.connected(leader))) throw timeout(run.host);
+    if (leader === undefined) throw etcdRefusal('NoLeader', 'no leader');
+    if (!isQuorum(leader, this.#raft.connected(leader))) throw etcdTimeout(run.host);
     return leader;
   }
 
-  readonly #self = (run: Running): Member | undefined =>
+  readonly #self = (run: RunningMember): MemberListEntry | undefined =>
     membershipOf(run).members.find((member) => member.id === run.memberID);
 
-  #find(leader: Running, id: bigint): Member {
+  #find(leader: RunningMember, id: bigint): MemberListEntry {
     const member = membershipOf(leader).members.find((each) => each.id === id);
-    if (member === undefined) throw refusal('MemberNotFound', 'member not found');
+    if (member === undefined) throw etcdRefusal('MemberNotFound', 'member not found');
     return member;
   }
 
-  #propose(run: Running, entry: Entry): void {
+  #propose(run: RunningMember, entry: LogEntry): void {
     const leader = this.#leaderOf(run);
     if (this.space.isAnyBusy && ['add', 'promote', 'update', 'remove'].includes(entry.type))
       this.violations.push('the membership changed while a member was defragmented');
     this.#raft.append(leader, entry);
     const holders = this.#raft.connected(leader).filter((each) => each.log.length === leader.log.length);
-    if (!isQuorum(leader, holders)) throw timeout(run.host);
+    if (!isQuorum(leader, holders)) throw etcdTimeout(run.host);
   }
 }

@@ -1,44 +1,44 @@
 // What the apiserver does with an eviction, and what the disruption controller counts for it. Pure.
-import type { Budget, Pod } from '../../../src/kube/objects.ts';
-import { refuse } from './rules.ts';
+import type { DisruptionBudgetObject, Pod } from '../../../src/kube/objects.ts';
+import { kubeRefusal } from './rules.ts';
 
-export interface Counted {
+export interface BudgetUpdate {
   /** The name of the budget. */
   readonly name: string;
   readonly status: Status;
 }
 
-type Status = Required<Pick<NonNullable<Budget['status']>, keyof typeof unseen>>;
+type Status = Required<Pick<NonNullable<DisruptionBudgetObject['status']>, keyof typeof initialStatus>>;
 
 /** The budget's status after this Pod is evicted, or undefined if the eviction does not count. Throws if it is refused. */
-export function evicted(budgets: readonly Budget[], pod: Pod): Counted | undefined {
-  const [budget, second] = budgets.filter((each) => isOver(each, pod));
-  if (second !== undefined) throw refuse('Invalid', 'This pod has more than one PodDisruptionBudget');
+export function applyEviction(budgets: readonly DisruptionBudgetObject[], pod: Pod): BudgetUpdate | undefined {
+  const [budget, second] = budgets.filter((each) => coversPod(each, pod));
+  if (second !== undefined) throw kubeRefusal('Invalid', 'This pod has more than one PodDisruptionBudget');
   if (budget === undefined || hasEnded(pod)) return undefined;
-  const status = { ...unseen, ...budget.status };
+  const status = { ...initialStatus, ...budget.status };
   const isEnough = status.desiredHealthy > 0 && status.currentHealthy >= status.desiredHealthy;
   if (!isReady(pod) && isEnough) return undefined;
-  const why = whyHeld(budget, status);
+  const why = refusalReason(budget, status);
   if (why === undefined)
     return { name: nameOf(budget), status: { ...status, disruptionsAllowed: status.disruptionsAllowed - 1 } };
-  throw refuse(
+  throw kubeRefusal(
     'DisruptionBudget',
     `Cannot evict pod as it would violate the pod's disruption budget. The disruption budget ${nameOf(budget)} ${why}`,
   );
 }
 
-function whyHeld({ metadata }: Budget, status: Status): string | undefined {
+function refusalReason({ metadata }: DisruptionBudgetObject, status: Status): string | undefined {
   const { observedGeneration, currentHealthy, desiredHealthy, disruptionsAllowed } = status;
   if (observedGeneration < (metadata?.generation ?? 0)) return 'is still being processed by the server.';
   if (disruptionsAllowed > 0) return undefined;
   return `needs ${String(desiredHealthy)} healthy pods and has ${String(currentHealthy)} currently`;
 }
 
-const nameOf = ({ metadata }: Budget | Pod): string => metadata?.name ?? '';
+const nameOf = ({ metadata }: DisruptionBudgetObject | Pod): string => metadata?.name ?? '';
 
 /** The status that the disruption controller computes soon after each change. It drops Pods from `disruptedPods` once they are being deleted. */
-export function counted(budget: Budget, pods: readonly Pod[]) {
-  const over = pods.filter((pod) => isOver(budget, pod));
+export function budgetStatusOf(budget: DisruptionBudgetObject, pods: readonly Pod[]) {
+  const over = pods.filter((pod) => coversPod(budget, pod));
   const staying = over.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
   const names = staying.map(nameOf);
   const disrupted = Object.entries(budget.status?.disruptedPods ?? {});
@@ -52,7 +52,7 @@ export function counted(budget: Budget, pods: readonly Pod[]) {
 }
 
 /** The status of a budget that the disruption controller has not processed yet. */
-const unseen = {
+const initialStatus = {
   observedGeneration: 0,
   currentHealthy: 0,
   desiredHealthy: 0,
@@ -60,7 +60,7 @@ const unseen = {
   disruptionsAllowed: 0,
 };
 
-function isOver({ metadata, spec }: Budget, pod: Pod): boolean {
+function coversPod({ metadata, spec }: DisruptionBudgetObject, pod: Pod): boolean {
   const asked = Object.entries(spec?.selector?.matchLabels ?? {});
   return (
     metadata?.namespace === pod.metadata?.namespace &&

@@ -1,22 +1,22 @@
 // The feeders of a standby and their source, for the tests of the whole loop. Each feeder Pod is a process that starts without state.
-import type { FeederAt, Feeders } from '../../../src/agent/protocol/ask-feeder.ts';
+import type { FeederEndpoint, FeederClient } from '../../../src/agent/protocol/ask-feeder.ts';
 import type {
   AddressedOrder,
-  Base,
-  CopyState,
-  FedCopy,
+  StandbyBase,
+  ReplicationState,
+  StandbyTarget,
   FeederState,
-  Origin,
+  SourcePosition,
   SourceState,
 } from '../../../src/agent/protocol/feed-task.ts';
 import { labels } from '../../../src/crd/labels.ts';
 import { EtcdError } from '../../../src/errors.ts';
 import { toHex } from '../../../src/etcd/endpoint.ts';
-import { pods, type Pod } from '../../../src/kube/objects.ts';
+import { podKind, type Pod } from '../../../src/kube/objects.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
 import { withoutUndefined } from '../../../src/values/without-undefined.ts';
 import { FakeSwitch } from './switch.ts';
-import type { Ground } from '../loop/loop.ts';
+import type { TestEnv } from '../loop/loop.ts';
 
 export const isFeederPod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.feeds] !== undefined;
 
@@ -26,15 +26,15 @@ export function runningFeeder({ metadata }: Pod): Pod['status'] {
   return { phase: 'Running', podIP: `10.1.0.${metadata?.labels?.[labels.feeder] ?? ''}`, containerStatuses: [agent] };
 }
 
-interface Process {
-  readonly base?: Base | undefined;
-  readonly copy?: FedCopy | undefined;
+interface FeederProcess {
+  readonly base?: StandbyBase | undefined;
+  readonly copy?: StandbyTarget | undefined;
   /** What all members have. */
   readonly revision?: string;
   readonly halt?: FeederState['halt'];
 }
 
-export class FakeFeeders implements Feeders {
+export class FakeFeeders implements FeederClient {
   source: Omit<SourceState, 'time'> = {
     clusterID: 'abc',
     revision: '100',
@@ -52,11 +52,11 @@ export class FakeFeeders implements Feeders {
   /** The kinds of all orders, in order. */
   orders: string[] = [];
   /** By the UID of the Pod. */
-  #processes = new Map<string, Process>();
-  readonly #ground: Ground;
+  #processes = new Map<string, FeederProcess>();
+  readonly #ground: TestEnv;
 
   /** With `earlier`: starts in the state of the feeders there. */
-  constructor(ground: Ground, earlier?: Ground) {
+  constructor(ground: TestEnv, earlier?: TestEnv) {
     this.#ground = ground;
     this.switch = new FakeSwitch(ground, earlier?.feeders.switch);
     if (earlier === undefined) return;
@@ -71,12 +71,12 @@ export class FakeFeeders implements Feeders {
       this.#processes.set(uid, { ...process, halt: { cause, message: 'The source has compacted revision 101.' } });
   }
 
-  async state(at: FeederAt): Promise<FeederState> {
+  async state(at: FeederEndpoint): Promise<FeederState> {
     const { uid: run = '', labels: its = {} } = (await this.#podAt(at)).metadata ?? {};
     const process = this.#processes.get(run) ?? {};
     const time = rfc3339(this.#ground.now);
-    const halt = process.halt ?? this.#otherSource(process.copy?.origin);
-    const copy = process.copy && (await this.#fed(run, process.copy, (halt ?? this.trouble) === undefined));
+    const halt = process.halt ?? this.#haltForChangedSource(process.copy?.origin);
+    const copy = process.copy && (await this.#standbyState(run, process.copy, (halt ?? this.trouble) === undefined));
     const source = { ...this.source, time };
     const number = Number(its[labels.feeder]);
     return withoutUndefined<FeederState>({
@@ -93,16 +93,16 @@ export class FakeFeeders implements Feeders {
     });
   }
 
-  async order(at: FeederAt, order: AddressedOrder): Promise<FeederState> {
+  async order(at: FeederEndpoint, order: AddressedOrder): Promise<FeederState> {
     if ((await this.#podAt(at)).metadata?.uid !== order.run) return { ...(await this.state(at)), refused: 'OtherRun' };
     this.orders.push(order.kind);
     if (order.kind === 'EndFence') this.source = { ...this.source, corruptAlarms: [], fencedFor: [] };
-    else this.#obey(order);
+    else this.#applyOrder(order);
     if ('operation' in order) await this.switch.obey(order.run, order);
     return this.state(at);
   }
 
-  #obey(order: Exclude<AddressedOrder, { readonly kind: 'EndFence' }>): void {
+  #applyOrder(order: Exclude<AddressedOrder, { readonly kind: 'EndFence' }>): void {
     const { base, copy, ...rest } = this.#processes.get(order.run) ?? {};
     if (order.kind !== 'Begin') this.#processes.set(order.run, { ...rest, copy: order.copy });
     else if ([undefined, order.instead].includes(copy?.base ?? base?.id))
@@ -110,7 +110,7 @@ export class FakeFeeders implements Feeders {
   }
 
   /** The members lose the votes of the feeder, and elect a leader. */
-  async promote({ members, lostURLs = [] }: Pick<FedCopy, 'members' | 'lostURLs'>): Promise<void> {
+  async promote({ members, lostURLs = [] }: Pick<StandbyTarget, 'members' | 'lostURLs'>): Promise<void> {
     for (const { name } of members) {
       const disk = await this.#ground.kubelet.diskOf(name);
       const all = disk.log.flatMap((entry) => (entry.type === 'bootstrap' ? entry.members : []));
@@ -123,12 +123,12 @@ export class FakeFeeders implements Feeders {
     await this.#ground.kubelet.sync();
   }
 
-  #snapshot(): Base {
+  #snapshot(): StandbyBase {
     const { clusterID, revision, term, size, hasAuth } = this.source;
     return { id: String(this.orders.length).padStart(16, '0'), origin: { clusterID, revision, term }, size, hasAuth };
   }
 
-  #otherSource(origin: Origin | undefined): FeederState['halt'] {
+  #haltForChangedSource(origin: SourcePosition | undefined): FeederState['halt'] {
     if (origin === undefined) return undefined;
     if (origin.clusterID !== this.source.clusterID)
       return { cause: 'OtherCluster', message: 'Another cluster answers.' };
@@ -136,7 +136,7 @@ export class FakeFeeders implements Feeders {
     return isLower ? { cause: 'LowerRevision', message: 'The source has a lower revision.' } : undefined;
   }
 
-  async #fed(run: string, { base, members }: FedCopy, isReading: boolean): Promise<CopyState> {
+  async #standbyState(run: string, { base, members }: StandbyTarget, isReading: boolean): Promise<ReplicationState> {
     const { kubelet, etcd, now } = this.#ground;
     const running = members.filter(({ name }) => etcd.isRunning(kubelet.addressOf(name)));
     const identities = await Promise.all(
@@ -151,7 +151,7 @@ export class FakeFeeders implements Feeders {
     if (isCurrent) this.#processes.set(run, { ...this.#processes.get(run), revision: this.source.revision });
     const { revision } = this.#processes.get(run) ?? {};
     const known = identities.flatMap((each) => each ?? []);
-    return withoutUndefined<CopyState>({
+    return withoutUndefined<ReplicationState>({
       base,
       clusterID: known[0] && toHex(known[0].clusterID),
       members: members.map(({ name }) => {
@@ -167,8 +167,8 @@ export class FakeFeeders implements Feeders {
     });
   }
 
-  async #podAt({ host, key }: FeederAt): Promise<Pod> {
-    const { items } = await this.#ground.others.list(pods, {});
+  async #podAt({ host, key }: FeederEndpoint): Promise<Pod> {
+    const { items } = await this.#ground.others.list(podKind, {});
     const pod = items.find((each) => isFeederPod(each) && each.status?.podIP === host);
     if (pod === undefined || key === '') throw new EtcdError('Unavailable', `the feeder at ${host}: ECONNREFUSED`);
     return pod;

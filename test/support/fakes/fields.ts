@@ -11,9 +11,9 @@ const { isArray } = Array;
 const { freeze, isFrozen, keys: keysOf } = Object;
 
 /** A copy as it would come over the wire: no undefined, nothing shared. Takes JSON only. */
-export function wire(value: unknown): ReturnType<typeof JSON.parse>;
+export function jsonClone(value: unknown): ReturnType<typeof JSON.parse>;
 
-export function wire(value: unknown): unknown {
+export function jsonClone(value: unknown): unknown {
   return copyOf(value);
 }
 
@@ -26,24 +26,24 @@ function copyOf(value: unknown): unknown {
 }
 
 /** Freezes a value deeply, so that all readers can share it. Takes JSON only. */
-export function frozen(value: unknown): ReturnType<typeof JSON.parse>;
+export function deepFreeze(value: unknown): ReturnType<typeof JSON.parse>;
 
-export function frozen(value: unknown): unknown {
+export function deepFreeze(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || isFrozen(value)) return value;
-  if (isArray(value)) for (const each of value) frozen(each);
-  else if (isObject(value)) for (const field of keysOf(value)) frozen(value[field]);
+  if (isArray(value)) for (const each of value) deepFreeze(each);
+  else if (isObject(value)) for (const field of keysOf(value)) deepFreeze(value[field]);
   return freeze(value);
 }
 
 /** Deep equality that ignores the order of fields. An undefined field counts as absent. */
-export function same(a: unknown, b: unknown): boolean {
+export function jsonEquals(a: unknown, b: unknown): boolean {
   if (a === b) return true;
-  if (isArray(a)) return isArray(b) && a.length === b.length && a.every((each, i) => same(each, b[i]));
+  if (isArray(a)) return isArray(b) && a.length === b.length && a.every((each, i) => jsonEquals(each, b[i]));
   if (!isObject(a) || !isObject(b)) return false;
   const [left, right] = [a, b];
   const fields = keysOf(left).filter((field) => left[field] !== undefined);
   const others = keysOf(right).filter((field) => right[field] !== undefined);
-  return fields.length === others.length && fields.every((field) => same(left[field], right[field]));
+  return fields.length === others.length && fields.every((field) => jsonEquals(left[field], right[field]));
 }
 
 /** RFC 7386. */
@@ -58,9 +58,9 @@ export function mergePatch(target: Json | undefined, patch: Json): Json {
 }
 
 /** The fields that a manager set by apply, as paths. */
-export type Owners = Map<string, Set<string>>;
+export type FieldOwners = Map<string, Set<string>>;
 
-interface Applied {
+interface ApplyOptions {
   readonly manager: string;
   /** As it was made by a POST, which goes on owning what it set. */
   readonly made?: Json | undefined;
@@ -70,8 +70,8 @@ interface Applied {
 export function applyFields(
   live: JsonObject,
   applied: JsonObject,
-  owners: Owners,
-  { manager, made }: Applied,
+  owners: FieldOwners,
+  { manager, made }: ApplyOptions,
 ): JsonObject {
   const before = owners.get(manager) ?? new Set<string>();
   const now = new Set<string>();
@@ -80,8 +80,8 @@ export function applyFields(
   const kept = new Set([...owners.values()].flatMap((paths) => [...paths]));
   let result: Json = mergeApplied(live, applied, '');
   for (const path of before) {
-    if (kept.has(path) || isAsMade(live, made, JSON.parse(path))) continue;
-    result = without(result, JSON.parse(path), '') ?? {};
+    if (kept.has(path) || isOwnedByCreate(live, made, JSON.parse(path))) continue;
+    result = removePath(result, JSON.parse(path), '') ?? {};
   }
   return isObject(result) ? result : {};
 }
@@ -133,9 +133,9 @@ function entriesOf(object: JsonObject): [string, Json][] {
 }
 
 /** Whether the field still has the value from the POST. Applying another value takes the field over. */
-function isAsMade(live: Json, made: Json | undefined, path: readonly string[]): boolean {
+function isOwnedByCreate(live: Json, made: Json | undefined, path: readonly string[]): boolean {
   const value = valueAt(made, path, '');
-  return value !== undefined && same(value, valueAt(live, path, ''));
+  return value !== undefined && jsonEquals(value, valueAt(live, path, ''));
 }
 
 function valueAt(value: Json | undefined, [head, ...rest]: readonly string[], field: string): Json | undefined {
@@ -150,20 +150,20 @@ function valueAt(value: Json | undefined, [head, ...rest]: readonly string[], fi
 }
 
 /** Removes the field at this path. Undefined when nothing is left. */
-function without(value: Json | undefined, path: readonly string[], field: string): Json | undefined {
+function removePath(value: Json | undefined, path: readonly string[], field: string): Json | undefined {
   const [head, ...rest] = path;
   if (head === undefined || value === undefined) return undefined;
   if (isArray(value)) {
     const left = value.flatMap((element): Json[] => {
       if (elementName(field, element) !== head) return [element];
-      const inner = without(element, rest, '');
+      const inner = removePath(element, rest, '');
       return inner === undefined ? [] : [inner];
     });
     return left.length > 0 ? left : undefined;
   }
   if (!isObject(value)) return value;
   const { [head]: inner, ...others } = value;
-  const left = without(inner, rest, head);
+  const left = removePath(inner, rest, head);
   const result = left === undefined ? others : { ...others, [head]: left };
   return keysOf(result).length > 0 ? result : undefined;
 }

@@ -1,30 +1,30 @@
 // What the fake apiserver remembers of its writes, and the watches that read it.
 import { KubeError } from '../../../src/errors.ts';
 import type { Scope, WatchEvent } from '../../../src/kube/kube.ts';
-import { frozen } from './fields.ts';
-import { inScope, isOf, type AnyKind, type Item } from './rules.ts';
+import { deepFreeze } from './fields.ts';
+import { inScope, isOfKind, type AnyKind, type StoredObject } from './rules.ts';
 
 export interface Change {
   readonly version: number;
-  readonly before: Item | undefined;
-  readonly after: Item | undefined;
+  readonly before: StoredObject | undefined;
+  readonly after: StoredObject | undefined;
 }
 
 /** One read of a watch; `end` with an error or without. */
-export type Signal = { readonly event: WatchEvent<Item> } | { readonly end: KubeError | undefined };
+export type WatchSignal = { readonly event: WatchEvent<StoredObject> } | { readonly end: KubeError | undefined };
 
-export class FakeHistory {
+export class FakeWatchHistory {
   #version = 100;
   #oldest = this.#version;
   #changes: Change[] = [];
-  readonly #watches = new Set<{ kind: AnyKind; scope: Scope; tell: (signal: Signal) => void }>();
+  readonly #watches = new Set<{ kind: AnyKind; scope: Scope; tell: (signal: WatchSignal) => void }>();
 
   get version(): number {
     return this.#version;
   }
 
   /** Gives the write its resourceVersion and tells the watches. */
-  add(before: Item | undefined, after: Item | undefined): Item {
+  add(before: StoredObject | undefined, after: StoredObject | undefined): StoredObject {
     this.#version += 1;
     const written = versioned(after ?? before, String(this.#version));
     const change = { version: this.#version, before: after ? before : written, after: after && written };
@@ -36,7 +36,7 @@ export class FakeHistory {
   }
 
   /** Sends the events since `resourceVersion`, and then each new one, until the returned function is called. */
-  watch(kind: AnyKind, scope: Scope, resourceVersion: string, tell: (signal: Signal) => void): () => void {
+  watch(kind: AnyKind, scope: Scope, resourceVersion: string, tell: (signal: WatchSignal) => void): () => void {
     const since = Number(resourceVersion);
     if (since < this.#oldest) throw new KubeError('Expired', `watch ${kind.kind}: too old resource version: ${since}`);
     for (const change of this.#changes) {
@@ -48,8 +48,8 @@ export class FakeHistory {
   }
 
   /** An independent copy, without the watches. */
-  fork(): FakeHistory {
-    const fork = new FakeHistory();
+  fork(): FakeWatchHistory {
+    const fork = new FakeWatchHistory();
     fork.#version = this.#version;
     fork.#oldest = this.#oldest;
     fork.#changes = [...this.#changes];
@@ -76,12 +76,12 @@ export class FakeHistory {
   }
 }
 
-const versioned = (item: Item | undefined, resourceVersion: string): Item =>
-  frozen({ ...item, metadata: { ...item?.metadata, resourceVersion } });
+const versioned = (item: StoredObject | undefined, resourceVersion: string): StoredObject =>
+  deepFreeze({ ...item, metadata: { ...item?.metadata, resourceVersion } });
 
 /** As the selector sees it: an object that leaves it is deleted, one that enters it is added. */
-function eventsOf(kind: AnyKind, scope: Scope, { before, after }: Change): WatchEvent<Item>[] {
-  const sees = (item: Item | undefined) => item !== undefined && isOf(kind, item) && inScope(scope, item);
+function eventsOf(kind: AnyKind, scope: Scope, { before, after }: Change): WatchEvent<StoredObject>[] {
+  const sees = (item: StoredObject | undefined) => item !== undefined && isOfKind(kind, item) && inScope(scope, item);
   const was = sees(before);
   const is = sees(after);
   const object = after ?? before;

@@ -1,28 +1,28 @@
 // What kubelets make of image Pods: each container runs once, and says which etcd it is.
 import { containersOf } from '../../../src/controllers/cluster/desired/container.ts';
 import { labels } from '../../../src/crd/labels.ts';
-import { pods, type KubeObject, type Pod } from '../../../src/kube/objects.ts';
-import type { Other } from './kube.ts';
+import { podKind, type KubeObject, type Pod } from '../../../src/kube/objects.ts';
+import type { OtherClient } from './kube.ts';
 
 /** The version that an image reports, or why its container cannot start. */
-export type ImageIs = { readonly says: string } | { readonly reason: string; readonly message: string };
+export type ImageBehavior = { readonly says: string } | { readonly reason: string; readonly message: string };
 
 export const isImagePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.imagesFor] !== undefined;
 
 export class FakeImages {
-  readonly #kube: Other;
+  readonly #kube: OtherClient;
   /** The nodes have no place for one more Pod. */
   areNodesFull = false;
   /** The anti-affinity of the members selects image Pods. */
   areKeptApart = false;
   /** By reference. Any other is what its tag says. */
-  #images = new Map<string, ImageIs>();
+  #images = new Map<string, ImageBehavior>();
 
-  constructor(kube: Other) {
+  constructor(kube: OtherClient) {
     this.#kube = kube;
   }
 
-  fork(kube: Other): FakeImages {
+  fork(kube: OtherClient): FakeImages {
     const fork = new FakeImages(kube);
     fork.areNodesFull = this.areNodesFull;
     fork.areKeptApart = this.areKeptApart;
@@ -30,12 +30,12 @@ export class FakeImages {
     return fork;
   }
 
-  is(image: string, what: ImageIs): void {
+  is(image: string, what: ImageBehavior): void {
     this.#images.set(image, what);
   }
 
   /** The status of a Pod whose init container does not get its image. */
-  hindrance({ spec }: Pod): Pod['status'] {
+  pullFailureStatus({ spec }: Pod): Pod['status'] {
     for (const { name, image = '' } of spec?.initContainers ?? []) {
       const waiting = this.#images.get(image);
       if (waiting === undefined || 'says' in waiting) continue;
@@ -47,12 +47,12 @@ export class FakeImages {
 
   async run(pod: Pod): Promise<void> {
     const { namespace = '', name = '', uid } = pod.metadata ?? {};
-    const { items } = await this.#kube.list(pods, { namespace });
+    const { items } = await this.#kube.list(podKind, { namespace });
     // It goes with the Pod beside it, which has just been ended.
     if (!items.some(({ metadata }) => metadata?.uid === uid)) return;
     if (pod.status?.phase === 'Failed') return;
     const status = (await this.#schedule(pod, { namespace, name })) ?? this.#statusOf(pod, { namespace, name });
-    await this.#kube.patch(pods, { namespace, name }, patchOf(status), 'status');
+    await this.#kube.patch(podKind, { namespace, name }, patchOf(status), 'status');
   }
 
   /** The status of a Pod that cannot run on its node. */
@@ -60,7 +60,7 @@ export class FakeImages {
     if (pod.spec?.nodeName !== undefined) return this.areNodesFull ? rejected : undefined;
     if (this.areNodesFull || this.areKeptApart) return unschedulable;
     const bound = { metadata: {}, spec: { nodeName: nodeOf(pod) } };
-    await this.#kube.patch(pods, at, bound);
+    await this.#kube.patch(podKind, at, bound);
     return undefined;
   }
 

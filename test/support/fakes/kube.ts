@@ -2,7 +2,7 @@
 // and acts as everybody else (kubelet, users) through asOther(), which counts as nobody's write.
 import { KubeError } from '../../../src/errors.ts';
 import type {
-  Deletion,
+  DeleteOptions,
   Kube,
   List,
   ListOptions,
@@ -12,9 +12,9 @@ import type {
   WatchEvent,
   WatchOptions,
 } from '../../../src/kube/kube.ts';
-import { pods, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
-import { frozen, wire } from './fields.ts';
-import type { Signal } from './history.ts';
+import { podKind, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
+import { deepFreeze, jsonClone } from './fields.ts';
+import type { WatchSignal } from './history.ts';
 import type { Propagation } from './rules.ts';
 import { FakeServer, type ServerOptions } from './server.ts';
 
@@ -30,7 +30,7 @@ export interface Write {
   readonly n: number;
 }
 
-export interface Failure {
+export interface InjectedFailure {
   readonly error: Error;
   /** Only the next such call; absent: whichever comes next. */
   readonly verb?: Verb;
@@ -48,7 +48,7 @@ export interface FakeKubeOptions extends ServerOptions {
 }
 
 /** The client of everybody but the operator. It can do more than `Kube`. */
-export interface Other extends Kube {
+export interface OtherClient extends Kube {
   /** As the kubelet at the end of a Pod: it is gone at once. */
   remove<T extends KubeObject>(kind: Kind<T>, at: Name): void;
   /** As the kubelet, where a container writes. */
@@ -61,7 +61,7 @@ export class FakeKube implements Kube {
   readonly #options: FakeKubeOptions;
   readonly #server: FakeServer;
   readonly #view: Kube;
-  readonly #failures: Failure[] = [];
+  readonly #failures: InjectedFailure[] = [];
   readonly #forbidden = new Set<string>();
   /** The operator's writes so far, in order. */
   readonly writes: Write[] = [];
@@ -91,7 +91,7 @@ export class FakeKube implements Kube {
     return fork;
   }
 
-  asOther(manager = 'other'): Other {
+  asOther(manager = 'other'): OtherClient {
     const kube = viewOf(this.#server, manager, (_call, change) => change());
     return {
       ...kube,
@@ -103,7 +103,7 @@ export class FakeKube implements Kube {
     };
   }
 
-  fail(next: Failure): void {
+  fail(next: InjectedFailure): void {
     this.#failures.push(next);
   }
 
@@ -164,7 +164,7 @@ export class FakeKube implements Kube {
     return this.#view.patch(kind, at, patch, subresource);
   }
 
-  delete<T extends KubeObject>(kind: Kind<T>, at: Name, uid: string, how?: Deletion): Promise<void> {
+  delete<T extends KubeObject>(kind: Kind<T>, at: Name, uid: string, how?: DeleteOptions): Promise<void> {
     return this.#view.delete(kind, at, uid, how);
   }
 
@@ -205,8 +205,8 @@ export class FakeKube implements Kube {
     throw new KubeError('Forbidden', `${[verb, kind, name].join(' ').trimEnd()}: forbidden: ${words}`);
   }
 
-  #failureFor(call: Call): Failure | undefined {
-    const at = this.#failures.findIndex((failure) => concerns(failure, call));
+  #failureFor(call: Call): InjectedFailure | undefined {
+    const at = this.#failures.findIndex((failure) => matchesCall(failure, call));
     return at < 0 ? undefined : this.#failures.splice(at, 1)[0];
   }
 }
@@ -223,26 +223,26 @@ interface Call {
 const resourceOf = ({ kind, subresource }: Call): string =>
   subresource === undefined ? kind : `${kind}/${subresource}`;
 
-type Through = <R>(call: Call, change: () => R) => R;
+type CallInterceptor = <R>(call: Call, change: () => R) => R;
 
-function concerns(failure: Failure, call: Call): boolean {
+function matchesCall(failure: InjectedFailure, call: Call): boolean {
   return (['verb', 'kind', 'subresource'] as const).every((part) => (failure[part] ?? call[part]) === call[part]);
 }
 
 /** Kube as one manager sees it, every call going `through` a function. */
-function viewOf(server: FakeServer, manager: string, pass: Through): Kube {
-  const through: Through = (call, change) => pass(call, () => told(call, change));
+function viewOf(server: FakeServer, manager: string, pass: CallInterceptor): Kube {
+  const through: CallInterceptor = (call, change) => pass(call, () => withErrorContext(call, change));
   const call = (verb: Verb, { kind }: { kind: string }, at: Partial<Name>, subresource?: Subresource): Call => ({
     verb,
     kind,
     name: [at.namespace, at.name].filter((part) => part !== undefined).join('/'),
     subresource,
   });
-  const whole = (object: KubeObject): Partial<Name> => wire(object.metadata ?? {});
+  const whole = (object: KubeObject): Partial<Name> => jsonClone(object.metadata ?? {});
   return {
-    get: async (kind, at) => frozen(through(call('get', kind, at), () => server.get(kind, at))),
+    get: async (kind, at) => deepFreeze(through(call('get', kind, at), () => server.get(kind, at))),
     async list<T extends KubeObject>(kind: Kind<T>, options: ListOptions<T>) {
-      const list: List<T> = frozen(through(call('list', kind, {}), () => server.list(kind, options)));
+      const list: List<T> = deepFreeze(through(call('list', kind, {}), () => server.list(kind, options)));
       const { exceptNamespaces = [], where = () => true, brief = (item) => item } = options;
       const items = list.items.filter(
         (item) => !exceptNamespaces.includes(item.metadata?.namespace ?? '') && where(item),
@@ -250,30 +250,31 @@ function viewOf(server: FakeServer, manager: string, pass: Through): Kube {
       return { ...list, items: items.map(brief) };
     },
     create: async (kind, object) =>
-      frozen(through(call('create', kind, whole(object)), () => server.create(kind, object))),
+      deepFreeze(through(call('create', kind, whole(object)), () => server.create(kind, object))),
     apply: async (kind, object, subresource) =>
-      frozen(
+      deepFreeze(
         through(call('apply', kind, whole(object), subresource), () =>
           server.apply(kind, object, manager, subresource),
         ),
       ),
     patch: async (kind, at, patch, subresource) =>
-      frozen(through(call('patch', kind, at, subresource), () => server.patch(kind, at, patch, subresource))),
+      deepFreeze(through(call('patch', kind, at, subresource), () => server.patch(kind, at, patch, subresource))),
     delete: async (kind, at, uid, { graceSeconds, dryRun } = {}) =>
       through(call('delete', kind, at), () =>
         dryRun === true
           ? void server.patch(kind, at, { dryRun, metadata: { uid } })
           : server.delete(kind, at, uid, 'Background', graceSeconds),
       ),
-    log: async (at, container, lastLines) => through(call('log', pods, at), () => server.log(at, container, lastLines)),
-    evict: async (at, uid) => through(call('evict', pods, at), () => server.evict(at, uid)),
+    log: async (at, container, lastLines) =>
+      through(call('log', podKind, at), () => server.log(at, container, lastLines)),
+    evict: async (at, uid) => through(call('evict', podKind, at), () => server.evict(at, uid)),
     watch: (kind, options) =>
       events(options.signal, (tell) => through(call('watch', kind, {}), () => server.watch(kind, options, tell))),
   };
 }
 
 /** Puts what was tried in front of the refusal, as the real client does. */
-function told<R>({ verb, kind, name }: Call, change: () => R): R {
+function withErrorContext<R>({ verb, kind, name }: Call, change: () => R): R {
   try {
     return change();
   } catch (error) {
@@ -284,11 +285,11 @@ function told<R>({ verb, kind, name }: Call, change: () => R): R {
 
 async function* events<T>(
   signal: AbortSignal,
-  open: (tell: (signal: Signal) => void) => () => void,
+  open: (tell: (signal: WatchSignal) => void) => () => void,
 ): AsyncGenerator<WatchEvent<T>> {
-  const waiting: Signal[] = [];
+  const waiting: WatchSignal[] = [];
   let wake = () => {};
-  const tell = (next: Signal) => {
+  const tell = (next: WatchSignal) => {
     waiting.push(next);
     wake();
   };
@@ -300,7 +301,7 @@ async function* events<T>(
     for (;;) {
       const next = waiting.shift();
       if (next === undefined) await new Promise<void>((resolve) => (wake = resolve));
-      else if ('event' in next) yield frozen(next.event);
+      else if ('event' in next) yield deepFreeze(next.event);
       else if (next.end !== undefined) throw next.end;
       else return;
     }

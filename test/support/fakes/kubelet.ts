@@ -1,16 +1,16 @@
 // A fake scheduler, volume binder and kubelets over FakeKube and FakeEtcd: what Kubernetes does between two observations of the operator. One sync() takes
 // every Pod one step further. It is stricter than a real kubelet: a container that waits for its ticket is retried only when its Pod is touched.
-import type { Reached } from '../../../src/agent/protocol/replay-task.ts';
+import type { RestoredPoint } from '../../../src/agent/protocol/replay-task.ts';
 import { ticketName } from '../../../src/controllers/cluster/desired/names.ts';
 import { annotations } from '../../../src/crd/labels.ts';
 import { KubeError } from '../../../src/errors.ts';
 import type { Kube } from '../../../src/kube/kube.ts';
 import {
-  claims,
-  configMaps,
-  nodes,
-  pods,
-  volumes,
+  claimKind,
+  configMapKind,
+  nodeKind,
+  podKind,
+  volumeKind,
   type Claim,
   type KubeObject,
   type Pod,
@@ -19,52 +19,52 @@ import { argumentsOf, imageOf, variablesOf } from './container.ts';
 import type { FakeEtcd } from './etcd.ts';
 import { isFeederPod, runningFeeder } from './feeder.ts';
 import { FakeImages, isImagePod, nodeOf } from './images.ts';
-import type { Other } from './kube.ts';
+import type { OtherClient } from './kube.ts';
 import { FakeDisk, type CopyDisk } from './raft.ts';
-import { withResources, type Resizing } from './resize.ts';
+import { withResources, type ResizeBehavior } from './resize.ts';
 import { isRestorePod, restoreTo } from './restore.ts';
-import { backOff, ended, statusOf, type Ended, type Sandbox } from './sandbox.ts';
+import { enterCrashLoop, terminatedState, statusOf, type ContainerExit, type Sandbox } from './sandbox.ts';
 
 /** Why a Pod does not start: the scheduler's message if it gets no node, or the kubelet's if its container does not start. */
-export type Hindrance = { readonly unschedulable: string } | { readonly reason: string; readonly message: string };
+export type StartBlocker = { readonly unschedulable: string } | { readonly reason: string; readonly message: string };
 
 export class FakeKubelet {
   /** Pods are spread over so many, and come back to the node where they were. */
   nodes = 1;
   images: FakeImages;
-  resizing: Resizing = 'done';
+  resizing: ResizeBehavior = 'done';
   /** How each Pod ends that is to restore a snapshot. Absent: it restores the snapshot. */
   brokenRestore: Pod['status'];
   /** What a Pod that replays a history says about its result. */
-  reached: Reached = { revision: '4' };
+  reached: RestoredPoint = { revision: '4' };
   /** Label `zone` of each node, by name. A Pod gets no node where its selector asks for another than its volume is in. */
   zones: Readonly<Record<string, string>> = {};
-  readonly #kube: Other;
+  readonly #kube: OtherClient;
   readonly #etcd: FakeEtcd;
   /** By volume; with storage in memory by the UID of the Pod. */
   readonly #disks = new Map<string, FakeDisk>();
   /** By UID of the Pod. */
   readonly #sandboxes = new Map<string, Sandbox>();
-  #broken = new Map<string, Hindrance | undefined>();
+  #broken = new Map<string, StartBlocker | undefined>();
   /** By member: how its etcd ends whenever it is started. */
-  #crashes = new Map<string, Ended>();
+  #crashes = new Map<string, ContainerExit>();
   /** By member. */
   #places = new Map<string, string>();
   #mended = new Set<string>();
-  #newcomers: Hindrance | undefined;
+  #newMemberBlocker: StartBlocker | undefined;
   #probesFail = new Set<string>();
   #joined = new Set<string>();
   #lostNodes = new Set<string>();
   #addresses = 0;
 
-  constructor(kube: Other, etcd: FakeEtcd) {
+  constructor(kube: OtherClient, etcd: FakeEtcd) {
     this.#kube = kube;
     this.#etcd = etcd;
     this.images = new FakeImages(kube);
   }
 
   /** An independent copy in the same state. */
-  fork(kube: Other, etcd: FakeEtcd, copyDisk: CopyDisk): FakeKubelet {
+  fork(kube: OtherClient, etcd: FakeEtcd, copyDisk: CopyDisk): FakeKubelet {
     const fork = new FakeKubelet(kube, etcd);
     fork.nodes = this.nodes;
     fork.images = this.images.fork(kube);
@@ -76,7 +76,7 @@ export class FakeKubelet {
     fork.#crashes = new Map(this.#crashes);
     fork.#places = new Map(this.#places);
     fork.#mended = new Set(this.#mended);
-    fork.#newcomers = this.#newcomers;
+    fork.#newMemberBlocker = this.#newMemberBlocker;
     fork.#probesFail = new Set(this.#probesFail);
     fork.#joined = new Set(this.#joined);
     fork.#lostNodes = new Set(this.#lostNodes);
@@ -85,7 +85,7 @@ export class FakeKubelet {
   }
 
   async sync(): Promise<void> {
-    const found = (await this.#kube.list(pods, {})).items;
+    const found = (await this.#kube.list(podKind, {})).items;
     const uids = new Set(found.map((pod) => pod.metadata?.uid));
     for (const [uid, { ip }] of this.#sandboxes) {
       if (uids.has(uid)) continue;
@@ -96,13 +96,13 @@ export class FakeKubelet {
   }
 
   /** Keeps a member's Pod from starting, even from waiting for its ticket: its image cannot be pulled, or no node has room. */
-  break(member: string, why?: Hindrance): void {
+  break(member: string, why?: StartBlocker): void {
     this.#broken.set(member, why);
   }
 
   /** Like `break`, for every member that has no node yet. Undefined turns it off. */
-  breakNew(why: Hindrance | undefined): void {
-    this.#newcomers = why;
+  breakNew(why: StartBlocker | undefined): void {
+    this.#newMemberBlocker = why;
   }
 
   /** Undoes `break` and `crash` for this member, and exempts it from `breakNew`. */
@@ -113,7 +113,7 @@ export class FakeKubelet {
   }
 
   /** Kills the member's etcd. Each later start exits with this message and code. */
-  crash(member: string, ended: Ended): void {
+  crash(member: string, ended: ContainerExit): void {
     this.#crashes.set(member, ended);
     this.kill(member);
   }
@@ -148,15 +148,15 @@ export class FakeKubelet {
   }
 
   async diskOf(member: string): Promise<FakeDisk> {
-    const claim = (await this.#kube.list(claims, {})).items.find((each) => each.metadata?.name === member);
+    const claim = (await this.#kube.list(claimKind, {})).items.find((each) => each.metadata?.name === member);
     const disk = this.#disks.get(claim?.spec?.volumeName ?? '');
     if (disk === undefined) throw new Error(`${member} has no disk`);
     return disk;
   }
 
   async #syncPod(pod: Pod): Promise<void> {
-    if (this.#isSilentFor(pod)) return;
-    this.#hinderNew(at(pod).name);
+    if (this.#isOnLostNode(pod)) return;
+    this.#blockIfNew(at(pod).name);
     if (pod.metadata?.deletionTimestamp !== undefined) return this.#end(pod);
     if (isImagePod(pod)) return this.images.run(pod);
     const { name } = at(pod);
@@ -171,9 +171,9 @@ export class FakeKubelet {
     const status = isFeederPod(pod)
       ? runningFeeder(pod)
       : (this.brokenRestore ??
-        this.images.hindrance(pod) ??
+        this.images.pullFailureStatus(pod) ??
         restoreTo(disk, pod, await this.#survivorOf(pod), this.reached));
-    await this.#kube.patch(pods, at(pod), patchOf({ status }), 'status');
+    await this.#kube.patch(podKind, at(pod), patchOf({ status }), 'status');
   }
 
   /** The disk of an old member, which the Pod has mounted beside the new one. */
@@ -182,24 +182,25 @@ export class FakeKubelet {
     return old && this.diskOf(old.claimName);
   }
 
-  #isSilentFor(pod: Pod): boolean {
+  #isOnLostNode(pod: Pod): boolean {
     return this.#lostNodes.has(nodeOf(pod) ?? '');
   }
 
-  #hinderNew(name: string): void {
-    if (this.#newcomers === undefined || this.#places.has(name) || this.#mended.has(name)) return;
-    if (!this.#broken.has(name)) this.#broken.set(name, this.#newcomers);
+  #blockIfNew(name: string): void {
+    if (this.#newMemberBlocker === undefined || this.#places.has(name) || this.#mended.has(name)) return;
+    if (!this.#broken.has(name)) this.#broken.set(name, this.#newMemberBlocker);
   }
 
   async #schedule(pod: Pod): Promise<void> {
     const { name } = at(pod);
     const hindrance = this.#broken.get(name);
-    if (hindrance !== undefined && 'unschedulable' in hindrance) return this.#refuse(pod, hindrance.unschedulable);
+    if (hindrance !== undefined && 'unschedulable' in hindrance)
+      return this.#markUnschedulable(pod, hindrance.unschedulable);
     const nodeName = this.#placeOf(name, pod.spec?.nodeSelector?.['zone']);
     if (nodeName === '')
-      return this.#refuse(pod, '0/3 nodes are available: 3 node(s) had volume node affinity conflict.');
+      return this.#markUnschedulable(pod, '0/3 nodes are available: 3 node(s) had volume node affinity conflict.');
     await this.#joinNode(nodeName);
-    await this.#kube.patch(pods, at(pod), patchOf({ spec: { nodeName } }));
+    await this.#kube.patch(podKind, at(pod), patchOf({ spec: { nodeName } }));
     await this.#mount(pod);
   }
 
@@ -207,26 +208,26 @@ export class FakeKubelet {
     const { name = '', uid = '' } = pod.metadata ?? {};
     const sandbox = this.#sandboxes.get(uid) ?? this.#create(name);
     this.#sandboxes.set(uid, sandbox);
-    this.#endForAnother(pod, sandbox);
+    this.#stopIfImageChanged(pod, sandbox);
     const waiting = this.#broken.get(name);
     if (waiting === undefined || 'unschedulable' in waiting) await this.#runContainer(pod, sandbox, disk);
     else sandbox.state = { waiting };
     const isReady = sandbox.state?.running !== undefined && !this.#probesFail.has(name);
     const status = withResources(pod, statusOf(pod, sandbox, isReady), sandbox, this.resizing);
-    await this.#kube.patch(pods, at(pod), patchOf({ status }), 'status');
+    await this.#kube.patch(podKind, at(pod), patchOf({ status }), 'status');
   }
 
   /** A Pod that was given another image: the container of the earlier one is ended first. */
-  #endForAnother(pod: Pod, sandbox: Sandbox): void {
+  #stopIfImageChanged(pod: Pod, sandbox: Sandbox): void {
     if (sandbox.image === undefined || sandbox.image === imageOf(pod)) return;
     this.#etcd.stop(sandbox.ip);
     sandbox.image = undefined;
   }
 
-  async #refuse(pod: Pod, message: string): Promise<void> {
+  async #markUnschedulable(pod: Pod, message: string): Promise<void> {
     const scheduled = { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message };
     const others = (pod.status?.conditions ?? []).filter(({ type }) => type !== scheduled.type);
-    await this.#kube.patch(pods, at(pod), patchOf({ status: { conditions: [...others, scheduled] } }), 'status');
+    await this.#kube.patch(podKind, at(pod), patchOf({ status: { conditions: [...others, scheduled] } }), 'status');
   }
 
   /** Empty: none is fit for it. */
@@ -245,13 +246,13 @@ export class FakeKubelet {
     if (this.#joined.has(name)) return;
     this.#joined.add(name);
     const zone = this.zones[name];
-    await this.#kube.create(nodes, { metadata: { name, ...(zone === undefined ? {} : { labels: { zone } }) } });
+    await this.#kube.create(nodeKind, { metadata: { name, ...(zone === undefined ? {} : { labels: { zone } }) } });
     await this.#setReady(name, 'True');
   }
 
   async #setReady(name: string, ready: 'True' | 'Unknown'): Promise<void> {
     const status = { conditions: [{ type: 'Ready', status: ready }] };
-    await this.#kube.patch(nodes, { name }, patchOf({ status }), 'status');
+    await this.#kube.patch(nodeKind, { name }, patchOf({ status }), 'status');
   }
 
   #create(name: string): Sandbox {
@@ -269,7 +270,7 @@ export class FakeKubelet {
   async #end(pod: Pod): Promise<void> {
     this.#etcd.stop(this.#sandboxes.get(uidOf(pod))?.ip ?? '');
     this.#sandboxes.delete(uidOf(pod));
-    this.#kube.remove(pods, at(pod));
+    this.#kube.remove(podKind, at(pod));
   }
 
   /** Undefined while the volume is being bound, or has no claim to be bound to. */
@@ -287,9 +288,9 @@ export class FakeKubelet {
   async #bind(claim: Claim): Promise<void> {
     const volumeName = `pv-${uidOf(claim)}`;
     const capacity = { ...claim.spec?.resources?.requests };
-    await this.#kube.create(volumes, { metadata: { name: volumeName } });
-    await this.#kube.patch(claims, at(claim), patchOf({ spec: { volumeName } }));
-    await this.#kube.patch(claims, at(claim), patchOf({ status: { phase: 'Bound', capacity } }), 'status');
+    await this.#kube.create(volumeKind, { metadata: { name: volumeName } });
+    await this.#kube.patch(claimKind, at(claim), patchOf({ spec: { volumeName } }));
+    await this.#kube.patch(claimKind, at(claim), patchOf({ status: { phase: 'Bound', capacity } }), 'status');
   }
 
   #disk(key: string): FakeDisk {
@@ -301,7 +302,7 @@ export class FakeKubelet {
   async #runContainer(pod: Pod, sandbox: Sandbox, disk: FakeDisk): Promise<void> {
     if (this.#etcd.isRunning(sandbox.ip)) return;
     const touched = pod.metadata?.annotations?.[annotations.touched];
-    if (!sandbox.hasRun && isHeld(sandbox) && touched === sandbox.touched) return;
+    if (!sandbox.hasRun && isAwaitingTicket(sandbox) && touched === sandbox.touched) return;
     sandbox.touched = touched;
     const ticket = await this.#ticket(pod);
     if (ticket === undefined) {
@@ -315,8 +316,8 @@ export class FakeKubelet {
   #start(pod: Pod, sandbox: Sandbox, disk: FakeDisk, ticket: Readonly<Record<string, string>>): void {
     const exit = this.#etcd.exits.get(sandbox.ip);
     const crash = this.#crashes.get(sandbox.name);
-    if (crash !== undefined) return backOff(sandbox, crash);
-    if (sandbox.hasRun) sandbox.last = ended(exit ?? 'killed');
+    if (crash !== undefined) return enterCrashLoop(sandbox, crash);
+    if (sandbox.hasRun) sandbox.last = terminatedState(exit ?? 'killed');
     const started = this.#etcd.start({ host: sandbox.ip, disk, ...argumentsOf(pod), ...variablesOf(ticket) });
     sandbox.hasRun = true;
     sandbox.image = imageOf(pod);
@@ -325,18 +326,18 @@ export class FakeKubelet {
       sandbox.state = { running: {} };
       return;
     }
-    backOff(sandbox, { message: started.exit });
+    enterCrashLoop(sandbox, { message: started.exit });
   }
 
   async #ticket(pod: Pod): Promise<Readonly<Record<string, string>> | undefined> {
     const { namespace = '', name = '' } = pod.metadata ?? {};
-    const { items } = await this.#kube.list(configMaps, { namespace });
+    const { items } = await this.#kube.list(configMapKind, { namespace });
     return items.find((each) => each.metadata?.name === ticketName(name))?.data;
   }
 }
 
 /** It waits for its ticket. */
-const isHeld = ({ state }: Sandbox): boolean => state?.waiting?.reason === 'CreateContainerConfigError';
+const isAwaitingTicket = ({ state }: Sandbox): boolean => state?.waiting?.reason === 'CreateContainerConfigError';
 
 const patchOf = (fields: { readonly spec?: object; readonly status?: object | undefined }): KubeObject => ({
   metadata: {},
@@ -349,7 +350,7 @@ const at = ({ metadata }: Pod | Claim) => ({ namespace: metadata?.namespace ?? '
 
 async function orAbsent(kube: Kube, name: { namespace: string; name: string }): Promise<Claim | undefined> {
   try {
-    return await kube.get(claims, name);
+    return await kube.get(claimKind, name);
   } catch (error) {
     if (error instanceof KubeError && error.code === 'NotFound') return undefined;
     throw error;

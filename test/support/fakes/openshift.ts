@@ -15,8 +15,9 @@ export const refusalFor = (...causes: readonly string[]): string =>
     ...unusable('restricted', 'nonroot-v2', 'nonroot', 'hostmount-anyuid', 'hostnetwork-v2', 'privileged'),
   ].join(', ')}]`;
 
-export const wrongGroup = '.spec.securityContext.fsGroup: Invalid value: []int64{65532}: 65532 is not an allowed group';
-export const wrongUser = `.containers[0].runAsUser: Invalid value: 65532: must be in the ranges: [${platformUser}, ${platformUser + 9999}]`;
+export const wrongGroupMessage =
+  '.spec.securityContext.fsGroup: Invalid value: []int64{65532}: 65532 is not an allowed group';
+export const wrongUserMessage = `.containers[0].runAsUser: Invalid value: 65532: must be in the ranges: [${platformUser}, ${platformUser + 9999}]`;
 
 const withUser = (list: string): string => {
   const type = `Object.spec.${list}`;
@@ -31,7 +32,7 @@ const unlessSet = (field: string, fields: string) => ({
   },
 });
 
-export const setsUsers = {
+export const assignUsersPolicy = {
   mutations: [
     unlessSet('runAsUser', `${withUser('initContainers')}, ${withUser('containers')}`),
     unlessSet('fsGroup', `securityContext: Object.spec.securityContext{fsGroup: ${platformUser}}`),
@@ -43,9 +44,9 @@ const hasUserInRange = (list: string): string =>
   `object.spec.?${list}.orValue([]).all(c, [c.?securityContext.?runAsUser.orValue(object.spec.?securityContext.?runAsUser.orValue(0))]` +
   `.all(user, user >= ${platformUser} && user < ${platformUser + 10_000}))`;
 
-export const refusesOtherUsers = {
+export const refuseOtherUsersPolicy = {
   validations: [
-    [`${hasUserInRange('initContainers')} && ${hasUserInRange('containers')}`, wrongUser],
-    [`object.spec.?securityContext.?fsGroup.orValue(0) == ${platformUser}`, wrongGroup],
+    [`${hasUserInRange('initContainers')} && ${hasUserInRange('containers')}`, wrongUserMessage],
+    [`object.spec.?securityContext.?fsGroup.orValue(0) == ${platformUser}`, wrongGroupMessage],
   ].map(([expression, cause = '']) => ({ expression, reason: 'Forbidden', message: refusalFor(cause) })),
 };

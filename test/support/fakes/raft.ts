@@ -1,15 +1,15 @@
 // The model behind FakeEtcd: logs on disks, members that run, who leads and what is replicated. One tick is about a second of real etcd.
 // It keeps raft's promises (a majority holds what was acknowledged, the longest log leads), not its messages.
-import { checkPrefix } from '../../../src/etcd/check-keys.ts';
-import type { Member } from '../../../src/etcd/etcd.ts';
+import { checkKeyPrefix } from '../../../src/etcd/check-keys.ts';
+import type { MemberListEntry } from '../../../src/etcd/etcd.ts';
 import type { AuthChange } from './auth.ts';
 import { versionEntries } from './versions.ts';
 
-export type Entry =
-  | { readonly type: 'bootstrap'; readonly members: readonly Member[] }
+export type LogEntry =
+  | { readonly type: 'bootstrap'; readonly members: readonly MemberListEntry[] }
   | { readonly type: 'lead'; readonly term: number }
   | { readonly type: 'write'; readonly key: string }
-  | { readonly type: 'add'; readonly member: Member }
+  | { readonly type: 'add'; readonly member: MemberListEntry }
   | { readonly type: 'promote'; readonly id: bigint }
   | { readonly type: 'update'; readonly id: bigint; readonly peerURL: string }
   | { readonly type: 'remove'; readonly id: bigint }
@@ -40,7 +40,7 @@ export interface Identity {
 /** A volume: empty until an etcd has started on it. */
 export class FakeDisk {
   identity: Identity | undefined;
-  log: readonly Entry[] = [];
+  log: readonly LogEntry[] = [];
   /** How long the log was at the last raft snapshot. */
   snapshotAt = 0;
   /** Some values on it are others than were written: which ones. Empty: none. */
@@ -50,7 +50,7 @@ export class FakeDisk {
 /** Copies disks, each of them once: a process has the same as the kubelet that started it. */
 export type CopyDisk = (disk: FakeDisk) => FakeDisk;
 
-export function copyingDisks(): CopyDisk {
+export function createDiskCopier(): CopyDisk {
   const copies = new Map<FakeDisk, FakeDisk>();
   return (disk) => {
     const copy = copies.get(disk) ?? Object.assign(new FakeDisk(), disk);
@@ -60,7 +60,7 @@ export function copyingDisks(): CopyDisk {
 }
 
 /** An etcd process. */
-export interface Running extends Identity {
+export interface RunningMember extends Identity {
   readonly host: string;
   readonly version: string;
   readonly disk: FakeDisk;
@@ -70,9 +70,9 @@ export interface Running extends Identity {
   readonly quota: number;
   /** False after a wipe under it: it runs on, what it writes is lost. */
   diskKeepsIt: boolean;
-  log: readonly Entry[];
+  log: readonly LogEntry[];
   /** What it was told of the others before it has a log of its own. */
-  readonly joined: readonly Member[];
+  readonly joined: readonly MemberListEntry[];
   leads: boolean;
   leader: bigint;
   /** It serves clients only after it published itself, which takes a leader. */
@@ -86,48 +86,48 @@ export interface Running extends Identity {
 }
 
 export interface Membership {
-  readonly members: readonly Member[];
+  readonly members: readonly MemberListEntry[];
   readonly removed: ReadonlySet<bigint>;
 }
 
 /** Logs never change, and what follows from one is asked for many times. */
-const known = new WeakMap<readonly Entry[], Membership & Pick<Running, 'joined'>>();
+const membershipCache = new WeakMap<readonly LogEntry[], Membership & Pick<RunningMember, 'joined'>>();
 
-export function membershipOf({ log, joined }: Pick<Running, 'log' | 'joined'>): Membership {
-  const before = known.get(log);
+export function membershipOf({ log, joined }: Pick<RunningMember, 'log' | 'joined'>): Membership {
+  const before = membershipCache.get(log);
   if (before?.joined === joined) return before;
-  const now = { ...replayed(log, joined), joined };
-  known.set(log, now);
+  const now = { ...replayMembership(log, joined), joined };
+  membershipCache.set(log, now);
   return now;
 }
 
-function replayed(log: readonly Entry[], joined: readonly Member[]): Membership {
+function replayMembership(log: readonly LogEntry[], joined: readonly MemberListEntry[]): Membership {
   const members = new Map(joined.map((member) => [member.id, member]));
   const removed = new Set<bigint>();
   for (const entry of log) applyEntry(entry, members, removed);
   return { members: [...members.values()], removed };
 }
 
-export const termOf = (log: readonly Entry[]) =>
+export const termOf = (log: readonly LogEntry[]) =>
   log.reduce((term, entry) => (entry.type === 'lead' ? entry.term : term), 1);
 
-export const revisionOf = (log: readonly Entry[]) =>
+export const revisionOf = (log: readonly LogEntry[]) =>
   BigInt(1 + log.filter(({ type }) => type === 'write' || type === 'clean').length);
 
-export const checkKeysIn = (log: readonly Entry[]): number =>
+export const checkKeysIn = (log: readonly LogEntry[]): number =>
   log
     .slice(log.findLastIndex(({ type }) => type === 'clean') + 1)
-    .filter((entry) => entry.type === 'write' && entry.key.startsWith(checkPrefix)).length;
+    .filter((entry) => entry.type === 'write' && entry.key.startsWith(checkKeyPrefix)).length;
 
-export const votersOf = (run: Running) => membershipOf(run).members.filter((member) => !member.isLearner);
+export const votersOf = (run: RunningMember) => membershipOf(run).members.filter((member) => !member.isLearner);
 
-export function isQuorum(leader: Running, holders: readonly Running[]): boolean {
+export function isQuorum(leader: RunningMember, holders: readonly RunningMember[]): boolean {
   const voters = votersOf(leader);
   return voters.filter(({ id }) => holders.some((each) => each.memberID === id)).length > voters.length / 2;
 }
 
 export class FakeRaft {
-  readonly running = new Map<string, Running>();
+  readonly running = new Map<string, RunningMember>();
   /** Above 0, the raft snapshot of each new learner has its first announcement already. The learner repeats it after so many ticks. */
   announcementTicks = 0;
   cut = new Set<string>();
@@ -161,49 +161,49 @@ export class FakeRaft {
     this.#connect();
     const runs = [...this.running.values()];
     this.#elect(runs);
-    for (const leader of runs.filter((run) => run.leads)) runs.forEach((run) => this.#feed(leader, run));
+    for (const leader of runs.filter((run) => run.leads)) runs.forEach((run) => this.#replicate(leader, run));
     for (const run of runs) this.#publish(run);
     for (const leader of runs.filter((run) => run.leads)) this.#decideVersion(leader);
   }
 
-  #decideVersion(leader: Running): void {
+  #decideVersion(leader: RunningMember): void {
     const all = membershipOf(leader).members.length;
     const servers = this.connected(leader).map(({ version }) => version);
     for (const entry of servers.length < all ? [] : versionEntries(leader, servers)) this.append(leader, entry);
   }
 
   /** The members that this one has a connection to, itself included: known to it, running, and neither of the two cut off. */
-  connected(run: Running): readonly Running[] {
+  connected(run: RunningMember): readonly RunningMember[] {
     return membershipOf(run).members.flatMap((member) => this.#reachable(run, member) ?? []);
   }
 
   /** Voters that this one has been connected to for so many ticks, itself included. */
-  connectedVoters(run: Running, ticks: number): number {
-    const long = (other: Running) =>
+  connectedVoters(run: RunningMember, ticks: number): number {
+    const long = (other: RunningMember) =>
       other === run || this.#now - (this.#connectedSince.get(pair(run, other)) ?? this.#now) >= ticks;
     const voters = new Set(votersOf(run).map((member) => member.id));
     return this.connected(run).filter((other) => voters.has(other.memberID) && long(other)).length;
   }
 
-  leaderSeenBy(run: Running): Running | undefined {
+  leaderSeenBy(run: RunningMember): RunningMember | undefined {
     return this.connected(run).find((other) => other.leads && other.memberID === run.leader);
   }
 
   /** Appends at the leader and, at once, on every voter that it reaches and that is not held back. */
-  append(leader: Running, entry: Entry): void {
+  append(leader: RunningMember, entry: LogEntry): void {
     this.#write(leader, [...leader.log, entry]);
-    for (const run of this.connected(leader)) this.#feed(leader, run, false);
+    for (const run of this.connected(leader)) this.#replicate(leader, run, false);
   }
 
-  handOver(from: Running, to: Running): void {
+  transferLeadership(from: RunningMember, to: RunningMember): void {
     from.leads = false;
     this.#lead(to);
     for (const run of this.connected(to)) run.leader = to.memberID;
   }
 
-  #reachable(run: Running, member: Member): Running | undefined {
+  #reachable(run: RunningMember, member: MemberListEntry): RunningMember | undefined {
     // Two members are connected if one of them finds the other: where it listens, http or https, and where it is listed can differ.
-    const finds = (from: Running, to: Running) =>
+    const finds = (from: RunningMember, to: RunningMember) =>
       membershipOf(from).members.some(({ id, peerURLs }) => id === to.memberID && peerURLs.includes(to.peerURL));
     const other = [...this.running.values()].find(
       (each) =>
@@ -225,38 +225,38 @@ export class FakeRaft {
     }
   }
 
-  #elect(runs: readonly Running[]): void {
+  #elect(runs: readonly RunningMember[]): void {
     for (const run of runs) run.leads &&= this.#hasQuorum(run);
     for (const run of runs) if (this.#mayLead(run)) this.#lead(run);
     for (const run of runs) run.leader = this.#leaderOf(run)?.memberID ?? 0n;
   }
 
-  #hasQuorum(run: Running): boolean {
+  #hasQuorum(run: RunningMember): boolean {
     const voters = votersOf(run);
     const isVoter = voters.some((member) => member.id === run.memberID);
     return isVoter && this.connectedVoters(run, 0) > voters.length / 2;
   }
 
   /** The longest log of a later term leads, then the lower ID: so a majority can't be led by one that misses something. */
-  #mayLead(run: Running): boolean {
+  #mayLead(run: RunningMember): boolean {
     if (!this.#hasQuorum(run) || this.connected(run).some((other) => other.leads)) return false;
     const voters = new Set(votersOf(run).map((member) => member.id));
     return this.connected(run).every(
-      (other) => other === run || !voters.has(other.memberID) || !this.#hasQuorum(other) || isBefore(run, other),
+      (other) => other === run || !voters.has(other.memberID) || !this.#hasQuorum(other) || winsElection(run, other),
     );
   }
 
-  #lead(run: Running): void {
+  #lead(run: RunningMember): void {
     run.leads = true;
     run.leader = run.memberID;
     this.append(run, { type: 'lead', term: termOf(run.log) + 1 });
   }
 
-  #leaderOf(run: Running): Running | undefined {
+  #leaderOf(run: RunningMember): RunningMember | undefined {
     return this.connected(run).find((other) => other.leads);
   }
 
-  #feed(leader: Running, run: Running, isTick = true): void {
+  #replicate(leader: RunningMember, run: RunningMember, isTick = true): void {
     if (run === leader || !this.connected(leader).includes(run)) return;
     const isLearner = membershipOf(leader).members.some((member) => member.id === run.memberID && member.isLearner);
     if (isTick && isLearner) run.fed += 1;
@@ -268,17 +268,17 @@ export class FakeRaft {
     this.#write(run, leader.log.slice(0, length));
   }
 
-  #write(run: Running, log: readonly Entry[]): void {
+  #write(run: RunningMember, log: readonly LogEntry[]): void {
     run.log = log;
     if (run.diskKeepsIt) run.disk.log = log;
-    if (log.length - run.disk.snapshotAt >= run.snapshotCount / entriesPerEntry) {
+    if (log.length - run.disk.snapshotAt >= run.snapshotCount / realEntriesPerFakeEntry) {
       run.disk.snapshotAt = log.length;
       run.snapshots += 1;
     }
     this.persisted.set(run.memberID, log.length);
   }
 
-  #publish(run: Running): void {
+  #publish(run: RunningMember): void {
     const leader = this.leaderSeenBy(run);
     const self = membershipOf(run).members.find(({ id }) => id === run.memberID);
     if (run.serves || leader === undefined || self === undefined) return;
@@ -302,10 +302,10 @@ export class FakeRaft {
 }
 
 /** How many entries of real etcd one fake entry stands for, when raft snapshots are counted. */
-export const entriesPerEntry = 250;
+export const realEntriesPerFakeEntry = 250;
 
-function applyEntry(entry: Entry, members: Map<bigint, Member>, removed: Set<bigint>): void {
-  const change = (id: bigint, changed: Partial<Member>) => {
+function applyEntry(entry: LogEntry, members: Map<bigint, MemberListEntry>, removed: Set<bigint>): void {
+  const change = (id: bigint, changed: Partial<MemberListEntry>) => {
     const member = members.get(id);
     if (member !== undefined) members.set(id, { ...member, ...changed });
   };
@@ -319,10 +319,10 @@ function applyEntry(entry: Entry, members: Map<bigint, Member>, removed: Set<big
   removed.add(entry.id);
 }
 
-function isBefore(a: Running, b: Running): boolean {
+function winsElection(a: RunningMember, b: RunningMember): boolean {
   const terms = termOf(a.log) - termOf(b.log);
   const order = terms === 0 ? a.log.length - b.log.length : terms;
   return order === 0 ? a.memberID < b.memberID : order > 0;
 }
 
-const pair = (a: Running, b: Running) => `${a.host} ${b.host}`;
+const pair = (a: RunningMember, b: RunningMember) => `${a.host} ${b.host}`;

@@ -1,34 +1,35 @@
 // Which changes of the membership etcd refuses, for FakeEtcd.
-import { isAtLeast } from '../../../src/etcd/versions.ts';
-import { refusal } from './etcd-errors.ts';
-import { votersOf, type FakeRaft, type Running } from './raft.ts';
+import { isVersionAtLeast } from '../../../src/etcd/versions.ts';
+import { etcdRefusal } from './etcd-errors.ts';
+import { votersOf, type FakeRaft, type RunningMember } from './raft.ts';
 
 /** Etcd's strict check: so many voters must have been connected for some ticks. Before 3.5.30 and 3.6.11, all of them. */
-export function mayReconfigure(
+export function assertMayReconfigure(
   raft: FakeRaft,
-  run: Running,
+  run: RunningMember,
   { ticks, more }: { readonly ticks: number; readonly more: 0 | 1 },
 ): void {
   const voters = votersOf(run).length;
   if (voters === 1) return;
   const lenient =
-    isAtLeast(run.version, '3.6.11') || (isAtLeast(run.version, '3.5.30') && !isAtLeast(run.version, '3.6.0'));
+    isVersionAtLeast(run.version, '3.6.11') ||
+    (isVersionAtLeast(run.version, '3.5.30') && !isVersionAtLeast(run.version, '3.6.0'));
   const need = lenient ? Math.floor((voters + more) / 2) + 1 : voters;
-  if (raft.connectedVoters(run, ticks) < need) throw refusal('UnhealthyCluster', 'unhealthy cluster');
+  if (raft.connectedVoters(run, ticks) < need) throw etcdRefusal('UnhealthyCluster', 'unhealthy cluster');
 }
 
-export function mayRemoveVoter(
+export function assertMayRemoveVoter(
   raft: FakeRaft,
-  run: Running,
+  run: RunningMember,
   { ticks, memberID }: { readonly ticks: number; readonly memberID: bigint },
 ): void {
   const left = votersOf(run).filter((member) => member.id !== memberID);
   const need = Math.floor(left.length / 2) + 1;
   if (left.filter((member) => member.name !== '').length < need) {
-    throw refusal('NotEnoughStarted', 're-configuration failed due to not enough started members');
+    throw etcdRefusal('NotEnoughStarted', 're-configuration failed due to not enough started members');
   }
   const isConnected = raft.connected(run).some((other) => other.memberID === memberID);
   if (isConnected && raft.connectedVoters(run, ticks) - 1 < need) {
-    throw refusal('UnhealthyCluster', 'unhealthy cluster');
+    throw etcdRefusal('UnhealthyCluster', 'unhealthy cluster');
   }
 }

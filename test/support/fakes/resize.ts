@@ -1,28 +1,28 @@
 // The subresource `resize` of the fake apiserver, and what a fake kubelet does with a resize.
 import type { V1PodCondition } from '@kubernetes/client-node';
-import { amountsOf, qosClassOf, type Resources } from '../../../src/controllers/cluster/desired/amounts.ts';
+import { flattenResources, qosClassOf, type Resources } from '../../../src/controllers/cluster/desired/amounts.ts';
 import type { Pod, Raw } from '../../../src/kube/objects.ts';
-import { same, wire } from './fields.ts';
-import { refuse, type Item } from './rules.ts';
+import { jsonEquals, jsonClone } from './fields.ts';
+import { kubeRefusal, type StoredObject } from './rules.ts';
 import type { Sandbox } from './sandbox.ts';
 
 const resourcesIn = ({ spec }: Pod): Resources => spec?.containers[0]?.resources ?? {};
 
 /** Of `next`, only the resources of the first container are stored. */
-export function resized(live: Item, next: Item): Item {
-  const pod: Pod = wire(live);
-  const resources = resourcesIn(wire(next));
-  if (qosClassOf(amountsOf(resourcesIn(pod))) !== qosClassOf(amountsOf(resources)))
-    throw refuse('Invalid', 'spec: Invalid value: Pod QOS Class may not change as a result of resizing');
+export function resized(live: StoredObject, next: StoredObject): StoredObject {
+  const pod: Pod = jsonClone(live);
+  const resources = resourcesIn(jsonClone(next));
+  if (qosClassOf(flattenResources(resourcesIn(pod))) !== qosClassOf(flattenResources(resources)))
+    throw kubeRefusal('Invalid', 'spec: Invalid value: Pod QOS Class may not change as a result of resizing');
   const [first, ...others] = pod.spec?.containers ?? [];
-  return wire({ ...pod, spec: { ...pod.spec, containers: [{ ...first, resources }, ...others] } });
+  return jsonClone({ ...pod, spec: { ...pod.spec, containers: [{ ...first, resources }, ...others] } });
 }
 
 /** `never`: as before Kubernetes 1.33. Otherwise what the kubelet answers to each resize. */
-export type Resizing = 'never' | 'done' | 'Deferred' | 'Infeasible';
+export type ResizeBehavior = 'never' | 'done' | 'Deferred' | 'Infeasible';
 
 /** The status of the Pod, with what its container has now. */
-export function withResources(pod: Pod, status: Pod['status'], sandbox: Sandbox, how: Resizing): Pod['status'] {
+export function withResources(pod: Pod, status: Pod['status'], sandbox: Sandbox, how: ResizeBehavior): Pod['status'] {
   if (how === 'never') return status;
   const asked = resourcesIn(pod);
   const resources = how === 'done' ? asked : (sandbox.resources ?? asked);
@@ -31,7 +31,7 @@ export function withResources(pod: Pod, status: Pod['status'], sandbox: Sandbox,
   const others = (status?.conditions ?? []).filter(({ type }) => type !== pending.type);
   return {
     ...status,
-    conditions: same(resources, asked) ? others : [...others, pending],
+    conditions: jsonEquals(resources, asked) ? others : [...others, pending],
     containerStatuses: (status?.containerStatuses ?? []).map((each) => ({ ...each, resources })),
   };
 }

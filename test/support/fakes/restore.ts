@@ -1,26 +1,31 @@
 // What the Pod of a restore does to a volume: afterwards, the disk has the data of the snapshot, or of an old member, and the identity that the
 // command gives it. Another Pod only reads how far the log of an old member goes.
-import type { Reached } from '../../../src/agent/protocol/replay-task.ts';
+import type { RestoredPoint } from '../../../src/agent/protocol/replay-task.ts';
 import { labels } from '../../../src/crd/labels.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
 import { memberIDOf } from './etcd-start.ts';
-import { termOf, type Entry, type FakeDisk } from './raft.ts';
+import { termOf, type LogEntry, type FakeDisk } from './raft.ts';
 
 export const isRestorePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.restores] !== undefined;
 
 /** The writes in the snapshot. */
-export const inSnapshot: readonly Entry[] = ['old-1', 'old-2', 'old-3'].map((key) => ({ type: 'write', key }));
+export const snapshotEntries: readonly LogEntry[] = ['old-1', 'old-2', 'old-3'].map((key) => ({ type: 'write', key }));
 
-export function restoreTo(disk: FakeDisk, pod: Pod, survivor: FakeDisk | undefined, reached: Reached): Pod['status'] {
+export function restoreTo(
+  disk: FakeDisk,
+  pod: Pod,
+  survivor: FakeDisk | undefined,
+  reached: RestoredPoint,
+): Pod['status'] {
   if (pod.spec?.containers.some(({ name }) => name === 'read') === true)
-    return answered('read', { ok: true, lastEntry: endOf(disk) }, 'Succeeded');
-  if (disk.identity === undefined) fill(disk, pod, survivor?.log.filter(isData) ?? inSnapshot);
+    return agentExitStatus('read', { ok: true, lastEntry: endOf(disk) }, 'Succeeded');
+  if (disk.identity === undefined) writeRestoredDisk(disk, pod, survivor?.log.filter(isData) ?? snapshotEntries);
   const source = survivor === undefined ? { manifestName: 'prod/old/nightly.json' } : { lastEntry: endOf(survivor) };
   const replayed = pod.spec?.initContainers?.some(({ name }) => name === 'replay') === true ? { reached } : {};
-  return answered('finish', { ok: true, isRestored: true, ...source, ...replayed }, 'Succeeded');
+  return agentExitStatus('finish', { ok: true, isRestored: true, ...source, ...replayed }, 'Succeeded');
 }
 
-function fill(disk: FakeDisk, pod: Pod, writes: readonly Entry[]): void {
+function writeRestoredDisk(disk: FakeDisk, pod: Pod, writes: readonly LogEntry[]): void {
   const args = pod.spec?.initContainers?.find(({ name }) => name === 'restore')?.args ?? [];
   const value = (flag: string) => args.find((arg) => arg.startsWith(`--${flag}=`))?.slice(flag.length + 3) ?? '';
   const [name, peerURL] = [value('name'), value('initial-advertise-peer-urls')];
@@ -38,11 +43,11 @@ function fill(disk: FakeDisk, pod: Pod, writes: readonly Entry[]): void {
 }
 
 /** Users are a part of the data. */
-const isData = ({ type }: Entry): boolean => type === 'write' || type === 'auth';
+const isData = ({ type }: LogEntry): boolean => type === 'write' || type === 'auth';
 const endOf = ({ log }: FakeDisk) => ({ term: termOf(log), index: log.length });
 
 /** The Pod has ended with this answer of an agent. */
-export function answered(
+export function agentExitStatus(
   name: string,
   answer: { readonly ok: boolean; readonly [field: string]: unknown },
   phase: string,

@@ -21,18 +21,22 @@ export interface Sandbox {
 }
 
 /** How a container ended, and the last line that it wrote. */
-export interface Ended {
+export interface ContainerExit {
   readonly message: string;
   readonly exitCode?: number;
   readonly reason?: string;
 }
 
-export function backOff(sandbox: Sandbox, { message, exitCode, reason }: Ended): void {
-  sandbox.last = ended(message, exitCode, reason);
+export function enterCrashLoop(sandbox: Sandbox, { message, exitCode, reason }: ContainerExit): void {
+  sandbox.last = terminatedState(message, exitCode, reason);
   sandbox.state = { waiting: { reason: 'CrashLoopBackOff', message: 'back-off restarting failed container' } };
 }
 
-export const ended = (message: string, exitCode = 1, reason = 'Error'): Raw<V1ContainerStatus>['lastState'] => ({
+export const terminatedState = (
+  message: string,
+  exitCode = 1,
+  reason = 'Error',
+): Raw<V1ContainerStatus>['lastState'] => ({
   terminated: { exitCode, reason, message },
 });
 

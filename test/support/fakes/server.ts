@@ -1,30 +1,38 @@
 // An apiserver in memory, with the behaviour that the operator depends on and nothing else; test/contract holds it to a real one.
 // What other controllers do of themselves is here too: garbage collection (collector.ts), and claims kept while a Pod uses them.
 import type { Name, Patch, Scope, Subresource } from '../../../src/kube/kube.ts';
-import { budgets, pods, type KubeObject } from '../../../src/kube/objects.ts';
-import { collect, type Collection } from './collector.ts';
-import { evicted } from './evictions.ts';
-import { applyFields, frozen, mergePatch, same, wire, type JsonObject, type Owners } from './fields.ts';
-import { FakeHistory, type Signal } from './history.ts';
+import { disruptionBudgetKind, podKind, type KubeObject } from '../../../src/kube/objects.ts';
+import { collectGarbage, type GarbageCollection } from './collector.ts';
+import { applyEviction } from './evictions.ts';
+import {
+  applyFields,
+  deepFreeze,
+  mergePatch,
+  jsonEquals,
+  jsonClone,
+  type JsonObject,
+  type FieldOwners,
+} from './fields.ts';
+import { FakeWatchHistory, type WatchSignal } from './history.ts';
 import { resized } from './resize.ts';
 import {
   allocateClusterIP,
-  born,
-  fieldsOf,
+  initializeObject,
+  applicableFieldsOf,
   finalizersFor,
-  graceOf,
+  graceSecondsOf,
   inScope,
-  isOf,
+  isOfKind,
   keyOf,
   nameOf,
-  overwritten,
-  precondition,
-  refuse,
-  refuseGrowth,
-  refuseMetadata,
+  applyUpdate,
+  checkPreconditions,
+  kubeRefusal,
+  validateExpansion,
+  validateMetadata,
   releasedFinalizers,
   type AnyKind,
-  type Item,
+  type StoredObject,
   type Propagation,
 } from './rules.ts';
 
@@ -32,17 +40,17 @@ export interface ServerOptions {
   /** For timestamps. */
   readonly now?: () => Date;
   /** What admission does to an object before it is stored: defaults, or a throw. */
-  readonly admit?: (kind: AnyKind, object: Item) => Item;
+  readonly admit?: (kind: AnyKind, object: StoredObject) => StoredObject;
 }
 
 interface Stored {
   readonly kind: AnyKind;
-  readonly item: Item;
-  readonly owners: Owners;
+  readonly item: StoredObject;
+  readonly owners: FieldOwners;
 }
 
 export class FakeServer {
-  readonly history: FakeHistory;
+  readonly history: FakeWatchHistory;
   readonly #options: ServerOptions;
   #stored = new Map<string, Stored>();
   /** By UID: what a POST made. */
@@ -52,7 +60,7 @@ export class FakeServer {
   #collecting = false;
   #collects = true;
 
-  constructor(options: ServerOptions, history = new FakeHistory()) {
+  constructor(options: ServerOptions, history = new FakeWatchHistory()) {
     this.#options = options;
     this.history = history;
   }
@@ -70,39 +78,39 @@ export class FakeServer {
   }
 
   /** What is stored itself, which nobody can change. */
-  get(kind: AnyKind, at: Name): Item {
+  get(kind: AnyKind, at: Name): StoredObject {
     return this.#find(kind, at).item;
   }
 
-  list(kind: AnyKind, scope: Scope): { items: Item[]; resourceVersion: string } {
-    const items = this.#items().filter((item) => isOf(kind, item) && inScope(scope, item));
+  list(kind: AnyKind, scope: Scope): { items: StoredObject[]; resourceVersion: string } {
+    const items = this.#items().filter((item) => isOfKind(kind, item) && inScope(scope, item));
     items.sort((a, b) => (keyOf(kind, nameOf(a)) < keyOf(kind, nameOf(b)) ? -1 : 1));
     return { items, resourceVersion: String(this.history.version) };
   }
 
-  create(kind: AnyKind, object: KubeObject): Item {
-    const item = born(kind, object);
+  create(kind: AnyKind, object: KubeObject): StoredObject {
+    const item = initializeObject(kind, object);
     const { metadata } = item;
     this.#lastUid += 1;
     if (metadata.generateName) metadata.name ??= `${metadata.generateName}${suffix(this.#lastUid)}`;
-    refuseMetadata(kind, metadata);
+    validateMetadata(kind, metadata);
     if (this.#stored.has(keyOf(kind, nameOf(item)))) {
-      throw refuse('AlreadyExists', `${kind.plural} "${metadata.name}" already exists`);
+      throw kubeRefusal('AlreadyExists', `${kind.plural} "${metadata.name}" already exists`);
     }
     metadata.uid = `00000000-0000-4000-8000-${String(this.#lastUid).padStart(12, '0')}`;
     metadata.creationTimestamp = this.#timestamp(0);
     if (kind.kind === 'Service') allocateClusterIP(item, this.#items(), this.#lastUid);
-    this.#made.set(metadata.uid, wire(object));
+    this.#made.set(metadata.uid, jsonClone(object));
     return this.#store(kind, undefined, this.#options.admit?.(kind, item) ?? item);
   }
 
-  apply(kind: AnyKind, object: KubeObject, manager: string, subresource?: Subresource): Item {
+  apply(kind: AnyKind, object: KubeObject, manager: string, subresource?: Subresource): StoredObject {
     const metadata = object.metadata ?? {};
-    const fields = fieldsOf(object, subresource);
+    const fields = applicableFieldsOf(object, subresource);
     const at = nameOf({ ...object, metadata });
     const missing = !this.#stored.has(keyOf(kind, at));
     if (missing && subresource === undefined) {
-      if (metadata.uid) throw refuse('Conflict', `${kind.plural} "${at.name}": uid mismatch: it does not exist`);
+      if (metadata.uid) throw kubeRefusal('Conflict', `${kind.plural} "${at.name}": uid mismatch: it does not exist`);
       const created = this.create(kind, object);
       this.#made.delete(created.metadata.uid ?? '');
       applyFields({}, fields, this.#find(kind, at).owners, { manager: `${manager}/` });
@@ -110,28 +118,28 @@ export class FakeServer {
     }
     const stored = this.#find(kind, at);
     // The status subresource of a custom resource looks at the resourceVersion only.
-    precondition(stored.item, { ...metadata, ...(subresource && kind.kind !== 'Pod' && { uid: undefined }) });
+    checkPreconditions(stored.item, { ...metadata, ...(subresource && kind.kind !== 'Pod' && { uid: undefined }) });
     const owners = new Map(stored.owners);
     const by = { manager: `${manager}/${subresource ?? ''}`, made: this.#made.get(stored.item.metadata.uid ?? '') };
-    const next = applyFields(frozen(stored.item), fields, owners, by);
-    return this.#overwrite({ ...stored, owners }, frozen(next), subresource);
+    const next = applyFields(deepFreeze(stored.item), fields, owners, by);
+    return this.#overwrite({ ...stored, owners }, deepFreeze(next), subresource);
   }
 
-  patch(kind: AnyKind, at: Name, patch: Patch, subresource?: Subresource): Item {
+  patch(kind: AnyKind, at: Name, patch: Patch, subresource?: Subresource): StoredObject {
     const stored = this.#find(kind, at);
-    precondition(stored.item, patch.metadata ?? {});
+    checkPreconditions(stored.item, patch.metadata ?? {});
     if (patch.dryRun === true) return stored.item;
-    return this.#overwrite(stored, frozen(mergePatch(frozen(stored.item), wire(patch))), subresource);
+    return this.#overwrite(stored, deepFreeze(mergePatch(deepFreeze(stored.item), jsonClone(patch))), subresource);
   }
 
   delete(kind: AnyKind, at: Name, uid: string, propagation: Propagation = 'Background', grace?: number): void {
     const stored = this.#find(kind, at);
-    precondition(stored.item, { uid });
-    const next: Item = wire(stored.item);
+    checkPreconditions(stored.item, { uid });
+    const next: StoredObject = jsonClone(stored.item);
     if (next.metadata.deletionTimestamp !== undefined) return;
     const finalizers = finalizersFor(next.metadata, propagation);
     if (finalizers.length > 0) next.metadata.finalizers = finalizers;
-    const seconds = graceOf(next) === 0 ? 0 : (grace ?? graceOf(next));
+    const seconds = graceSecondsOf(next) === 0 ? 0 : (grace ?? graceSecondsOf(next));
     next.metadata.deletionGracePeriodSeconds = seconds;
     next.metadata.deletionTimestamp = this.#timestamp(seconds);
     if (next.metadata.generation !== undefined) next.metadata.generation += 1;
@@ -140,11 +148,12 @@ export class FakeServer {
   }
 
   evict(at: Name, uid: string): void {
-    const { item } = this.#find(pods, at);
-    precondition(item, { uid });
-    const counted = evicted(wire(this.list(budgets, {}).items), wire(item));
-    if (counted !== undefined) this.patch(budgets, { ...at, name: counted.name }, wire(counted), 'status');
-    this.delete(pods, at, uid);
+    const { item } = this.#find(podKind, at);
+    checkPreconditions(item, { uid });
+    const counted = applyEviction(jsonClone(this.list(disruptionBudgetKind, {}).items), jsonClone(item));
+    if (counted !== undefined)
+      this.patch(disruptionBudgetKind, { ...at, name: counted.name }, jsonClone(counted), 'status');
+    this.delete(podKind, at, uid);
   }
 
   /** What the kubelet does when a Pod's containers have ended. Any other object is simply gone. */
@@ -158,13 +167,13 @@ export class FakeServer {
   }
 
   log(at: Name, container: string, lastLines = Infinity): string {
-    this.#find(pods, at);
+    this.#find(podKind, at);
     const lines = (this.#logs.get(`${at.namespace ?? ''}/${at.name}/${container}`) ?? '').split(/(?<=\n)/);
     return lines.slice(-lastLines).join('');
   }
 
   /** Without a resourceVersion it begins with what exists. Answers how to stop it. */
-  watch(kind: AnyKind, scope: Scope & { resourceVersion?: string }, tell: (signal: Signal) => void): () => void {
+  watch(kind: AnyKind, scope: Scope & { resourceVersion?: string }, tell: (signal: WatchSignal) => void): () => void {
     const since = scope.resourceVersion ?? String(this.history.version);
     tell({ event: { type: 'OPEN' } });
     if (scope.resourceVersion === undefined) {
@@ -178,7 +187,7 @@ export class FakeServer {
     this.#collecting = false;
     if (!this.#collects) return;
     const all = [...this.#stored.values()];
-    const { disowned, deleted, released } = collect(all.map(({ item }) => item));
+    const { disowned, deleted, released } = collectGarbage(all.map(({ item }) => item));
     this.#patchAll(disowned, 'ownerReferences');
     for (const item of deleted) {
       const found = all.find((each) => each.item === item);
@@ -196,26 +205,31 @@ export class FakeServer {
     this.#collectSoon();
   }
 
-  #patchAll(changes: Collection['released'] | Collection['disowned'], field: 'finalizers' | 'ownerReferences'): void {
+  #patchAll(
+    changes: GarbageCollection['released'] | GarbageCollection['disowned'],
+    field: 'finalizers' | 'ownerReferences',
+  ): void {
     for (const { item, left } of changes) {
       const stored = this.#stored.get(keyOf(item, nameOf(item)));
-      if (stored !== undefined) this.patch(stored.kind, nameOf(item), wire({ metadata: { [field]: left } }));
+      if (stored !== undefined) this.patch(stored.kind, nameOf(item), jsonClone({ metadata: { [field]: left } }));
     }
   }
 
-  #overwrite(stored: Stored, next: Item, subresource: Subresource | undefined): Item {
+  #overwrite(stored: Stored, next: StoredObject, subresource: Subresource | undefined): StoredObject {
     if (subresource === 'resize') return this.#store(stored.kind, stored, resized(stored.item, next));
     // Most of what kubelets tell is nothing new.
-    const result = same(stored.item, next) ? stored.item : overwritten(stored.kind, stored.item, next, subresource);
-    refuseGrowth(stored.item, result, this.#expandable());
-    if (same(stored.item, result)) {
+    const result = jsonEquals(stored.item, next)
+      ? stored.item
+      : applyUpdate(stored.kind, stored.item, next, subresource);
+    validateExpansion(stored.item, result, this.#expandable());
+    if (jsonEquals(stored.item, result)) {
       this.#stored.set(keyOf(stored.kind, nameOf(result)), stored);
       return result;
     }
     return this.#store(stored.kind, stored, this.#options.admit?.(stored.kind, result) ?? result);
   }
 
-  #store(kind: AnyKind, before: Stored | undefined, after: Item): Item {
+  #store(kind: AnyKind, before: Stored | undefined, after: StoredObject): StoredObject {
     const { deletionTimestamp, deletionGracePeriodSeconds = 0, finalizers = [] } = after.metadata;
     if (before !== undefined && deletionTimestamp && deletionGracePeriodSeconds === 0 && finalizers.length === 0) {
       return this.#drop(before);
@@ -231,7 +245,7 @@ export class FakeServer {
     return classes.map(({ metadata }) => metadata.name ?? '');
   }
 
-  #drop({ kind, item }: Stored): Item {
+  #drop({ kind, item }: Stored): StoredObject {
     this.#stored.delete(keyOf(kind, nameOf(item)));
     this.#made.delete(item.metadata.uid ?? '');
     this.#collectSoon();
@@ -255,11 +269,11 @@ export class FakeServer {
 
   #find(kind: AnyKind, at: Name): Stored {
     const stored = this.#stored.get(keyOf(kind, at));
-    if (stored === undefined) throw refuse('NotFound', `${kind.plural} "${at.name}" not found`);
+    if (stored === undefined) throw kubeRefusal('NotFound', `${kind.plural} "${at.name}" not found`);
     return stored;
   }
 
-  #items(): Item[] {
+  #items(): StoredObject[] {
     return [...this.#stored.values()].map(({ item }) => item);
   }
 
@@ -269,7 +283,8 @@ export class FakeServer {
   }
 }
 
-const allowsGrowth = (item: Item & { allowVolumeExpansion?: boolean }): boolean => item.allowVolumeExpansion === true;
+const allowsGrowth = (item: StoredObject & { allowVolumeExpansion?: boolean }): boolean =>
+  item.allowVolumeExpansion === true;
 
 function suffix(n: number): string {
   return n.toString(36).padStart(5, 'x');

@@ -1,24 +1,24 @@
 // How full the databases of FakeEtcd are, and its alarms. The data is the same on all members, and each has a file of its own.
 import type { Alarm } from '../../../src/etcd/etcd.ts';
-import { refusal } from './etcd-errors.ts';
-import type { Running } from './raft.ts';
+import { etcdRefusal } from './etcd-errors.ts';
+import type { RunningMember } from './raft.ts';
 
 /** Bytes: of the newest values, and of older ones. */
-export interface Data {
+export interface DataSize {
   readonly live: number;
   readonly old: number;
 }
 
 /** Bytes of an empty database. */
 const emptyDatabase = 20_480;
-const nothing: Data = { live: emptyDatabase, old: 0 };
+const nothing: DataSize = { live: emptyDatabase, old: 0 };
 
 export class FakeSpace {
   /** How long a defragmentation takes. */
   ticks = 1;
   /** By cluster ID. */
   #alarms = new Map<bigint, readonly Alarm[]>();
-  #data = new Map<bigint, Data>();
+  #data = new Map<bigint, DataSize>();
   /** Bytes of the file, by member ID. */
   #files = new Map<bigint, number>();
   /** Ticks until its defragmentation is done, by member ID. */
@@ -34,21 +34,21 @@ export class FakeSpace {
     return fork;
   }
 
-  alarmsOf({ clusterID }: Running): readonly Alarm[] {
+  alarmsOf({ clusterID }: RunningMember): readonly Alarm[] {
     return this.#alarms.get(clusterID) ?? [];
   }
 
-  raise(run: Running, alarm: Alarm): void {
+  raise(run: RunningMember, alarm: Alarm): void {
     this.#alarms.set(run.clusterID, [...this.alarmsOf(run), alarm]);
   }
 
-  disarm(run: Running, { type, memberID }: Alarm): void {
+  disarm(run: RunningMember, { type, memberID }: Alarm): void {
     const left = this.alarmsOf(run).filter((alarm) => alarm.type !== type || alarm.memberID !== memberID);
     this.#alarms.set(run.clusterID, left);
   }
 
   /** The files of these members grow where they must, and never shrink. */
-  put(runs: readonly Running[], data: Data): void {
+  put(runs: readonly RunningMember[], data: DataSize): void {
     for (const run of runs) {
       this.#data.set(run.clusterID, data);
       this.#files.set(run.memberID, Math.max(this.sizesOf(run).dbSize, data.live + data.old));
@@ -56,33 +56,33 @@ export class FakeSpace {
   }
 
   /** Only the file of this member, with nothing in it: up to its quota. */
-  grow({ memberID, quota }: Running): void {
+  grow({ memberID, quota }: RunningMember): void {
     this.#files.set(memberID, quota);
   }
 
-  sizesOf({ clusterID, memberID }: Running): { readonly dbSize: number; readonly dbSizeInUse: number } {
+  sizesOf({ clusterID, memberID }: RunningMember): { readonly dbSize: number; readonly dbSizeInUse: number } {
     const { live, old } = this.#data.get(clusterID) ?? nothing;
     return { dbSize: this.#files.get(memberID) ?? live + old, dbSizeInUse: live + old };
   }
 
   /** Each member looks at its own file, when a client writes through it. */
-  checkWrite(run: Running): void {
+  checkWrite(run: RunningMember): void {
     const isFull = this.sizesOf(run).dbSize >= run.quota;
     if (isFull && !this.#isFull(run)) this.raise(run, { memberID: run.memberID, type: 'NOSPACE' });
-    if (this.#isFull(run)) throw refusal('Refused', 'mvcc: database space exceeded');
+    if (this.#isFull(run)) throw etcdRefusal('Refused', 'mvcc: database space exceeded');
   }
 
-  #isFull(run: Running): boolean {
+  #isFull(run: RunningMember): boolean {
     return this.alarmsOf(run).some(({ type }) => type === 'NOSPACE');
   }
 
-  compact({ clusterID }: Running): void {
+  compact({ clusterID }: RunningMember): void {
     const { live } = this.#data.get(clusterID) ?? nothing;
     this.#data.set(clusterID, { live, old: 0 });
   }
 
   /** Starts a defragmentation. Returns a sentence for each safety rule that it violates. */
-  defragment(run: Running, voters: number): readonly string[] {
+  defragment(run: RunningMember, voters: number): readonly string[] {
     const others = [...this.#busy.keys()].filter((id) => id !== run.memberID);
     this.#busy.set(run.memberID, this.ticks);
     if (this.ticks === 0) this.tick();
@@ -92,7 +92,7 @@ export class FakeSpace {
     ];
   }
 
-  isBusy({ memberID }: Running): boolean {
+  isBusy({ memberID }: RunningMember): boolean {
     return this.#busy.has(memberID);
   }
 
@@ -111,12 +111,12 @@ export class FakeSpace {
   }
 
   /** In the middle of a defragmentation, the file stays as it was. */
-  stopped(run: Running | undefined): void {
+  stopped(run: RunningMember | undefined): void {
     if (run !== undefined) this.#busy.delete(run.memberID);
   }
 
   /** A member that has defragmented at its start has a small file. */
-  restarted({ memberID }: Running): void {
+  restarted({ memberID }: RunningMember): void {
     this.#files.delete(memberID);
   }
 }

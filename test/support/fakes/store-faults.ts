@@ -3,9 +3,9 @@ import { StoreError, type StoreCode } from '../../../src/errors.ts';
 import type { Store } from '../../../src/stores/store.ts';
 
 /** For each call that fails: the code, or a function that gives the code for some names. */
-export type Faults = Readonly<Partial<Record<keyof Store, StoreCode | ((name: string) => StoreCode | undefined)>>>;
+export type StoreFaults = Readonly<Partial<Record<keyof Store, StoreCode | ((name: string) => StoreCode | undefined)>>>;
 
-export function withFaults(store: Store, faults: Faults): Store {
+export function withFaults(store: Store, faults: StoreFaults): Store {
   function check(call: keyof Store, name: string): void {
     const fault = faults[call];
     const code = typeof fault === 'function' ? fault(name) : fault;
@@ -24,7 +24,7 @@ export function withFaults(store: Store, faults: Faults): Store {
 }
 
 /** A proxy answers for one object with a page of its own, and says that all is well. */
-export const withPageFor = (object: string, store: Store): Store => ({
+export const withLoginPageFor = (object: string, store: Store): Store => ({
   ...withFaults(store, {}),
   async *read(name) {
     yield* name === object ? [Buffer.from('<html>Please log in.</html>')] : store.read(name);
@@ -32,7 +32,7 @@ export const withPageFor = (object: string, store: Store): Store => ({
 });
 
 /** Credentials that can only write and read. S3 then also refuses an object that does not exist. */
-export const writeAndRead = (objects: ReadonlyMap<string, unknown>): Faults => ({
+export const writeAndReadOnly = (objects: ReadonlyMap<string, unknown>): StoreFaults => ({
   list: 'Refused',
   delete: 'Refused',
   clean: 'Refused',

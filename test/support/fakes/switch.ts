@@ -1,15 +1,15 @@
 // The part of the feeder in a switch, and the source's side of it, for the tests of the whole loop. `violations`: what no operator is allowed to do.
-import type { Answering, Order, SwitchState } from '../../../src/agent/protocol/feed-task.ts';
+import type { SourceEndpoint, FeederOrder, SwitchState } from '../../../src/agent/protocol/feed-task.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { annotations, labels, switchFinalizer } from '../../../src/crd/labels.ts';
-import { quorum } from '../../../src/etcd/quorum.ts';
-import { claims, pods } from '../../../src/kube/objects.ts';
-import type { Ground } from '../loop/loop.ts';
+import { quorumSize } from '../../../src/etcd/quorum.ts';
+import { claimKind, podKind } from '../../../src/kube/objects.ts';
+import type { TestEnv } from '../loop/loop.ts';
 
-type OfSwitch = Extract<Order, { readonly operation: string }>;
+type SwitchOrder = Extract<FeederOrder, { readonly operation: string }>;
 
 /** The Pods of the source have this label. */
-export const oldLabels = { app: 'old' };
+export const sourceLabels = { app: 'old' };
 
 const phaseFor = { Fence: ['Fencing'], TakeBack: ['TakingBack'], TakeOver: ['TakingOver', 'TakenOver'] };
 
@@ -25,9 +25,9 @@ export class FakeSwitch {
   violations: readonly string[] = [];
   /** By the run of the feeder. */
   #states: ReadonlyMap<string, SwitchState> = new Map();
-  readonly #ground: Ground;
+  readonly #ground: TestEnv;
 
-  constructor(ground: Ground, from?: FakeSwitch) {
+  constructor(ground: TestEnv, from?: FakeSwitch) {
     this.#ground = ground;
     if (from === undefined) return;
     Object.assign(this, from);
@@ -38,13 +38,13 @@ export class FakeSwitch {
     return this.#states.get(run);
   }
 
-  async answering(): Promise<readonly Answering[]> {
-    const { items } = await this.#ground.others.list(pods, { labels: oldLabels });
+  async answering(): Promise<readonly SourceEndpoint[]> {
+    const { items } = await this.#ground.others.list(podKind, { labels: sourceLabels });
     const addresses = [...items.flatMap(({ status }) => status?.podIP ?? []), ...this.outside];
     return addresses.map((address) => ({ address, url: `http://${address}:2379`, memberID: address }));
   }
 
-  async obey(run: string, order: OfSwitch): Promise<void> {
+  async obey(run: string, order: SwitchOrder): Promise<void> {
     const [ground, { kind, operation }] = [this.#ground, order];
     await this.#check(order);
     const phase = {
@@ -69,21 +69,21 @@ export class FakeSwitch {
   }
 
   /** A feeder needs each member of its order, unless the members have taken over. */
-  #canLead({ copy }: OfSwitch): boolean {
+  #canLead({ copy }: SwitchOrder): boolean {
     const { etcd, kubelet } = this.#ground;
     const running = copy.members.filter(({ name }) => etcd.isRunning(kubelet.addressOf(name)));
-    return !this.isSlow && running.length >= (this.isPromoted ? quorum(copy.votes.length) : copy.members.length);
+    return !this.isSlow && running.length >= (this.isPromoted ? quorumSize(copy.votes.length) : copy.members.length);
   }
 
-  async #check({ kind }: OfSwitch): Promise<void> {
+  async #check({ kind }: SwitchOrder): Promise<void> {
     const { others } = this.#ground;
     const { metadata: its = {}, status } =
       (await others.list(etcdClusters, {})).items.find(({ spec }) => spec.standby !== undefined) ?? {};
-    const notes = (await others.list(claims, {})).items.map(
+    const notes = (await others.list(claimKind, {})).items.map(
       ({ metadata }) => metadata?.annotations?.[annotations.standby],
     );
     const phase = status?.standby?.phase ?? '';
-    const members = await others.list(pods, { labels: { [labels.role]: 'voter' } });
+    const members = await others.list(podKind, { labels: { [labels.role]: 'voter' } });
     const running = members.items.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
     const wrong = {
       [`${kind} in the phase ${phase}`]: !phaseFor[kind].includes(phase),

@@ -1,24 +1,24 @@
 // Version handling in FakeEtcd: the cluster version rises once all members run a newer one, and falls on a downgrade. A version may be unable to start on
 // data that another wrote.
 import { minorNumber } from '../../../src/etcd/upgrade-path.ts';
-import { isAtLeast } from '../../../src/etcd/versions.ts';
-import type { Entry, FakeDisk, Running } from './raft.ts';
+import { isVersionAtLeast } from '../../../src/etcd/versions.ts';
+import type { LogEntry, FakeDisk, RunningMember } from './raft.ts';
 
 /** X.Y; undefined until a leader has decided. */
-export const clusterVersionOf = (log: readonly Entry[]): string | undefined =>
+export const clusterVersionOf = (log: readonly LogEntry[]): string | undefined =>
   log.findLast((entry) => entry.type === 'clusterVersion')?.is;
 
 /** The target X.Y of the downgrade in progress. */
-export const downgradeOf = (log: readonly Entry[]): string | undefined =>
+export const downgradeOf = (log: readonly LogEntry[]): string | undefined =>
   log.findLast((entry) => entry.type === 'downgrade')?.to;
 
 /** What a leader writes when it knows the version of every member. */
-export function versionEntries({ log, version: by }: Running, servers: readonly string[]): readonly Entry[] {
-  const minors = servers.map(numberOf);
+export function versionEntries({ log, version: by }: RunningMember, servers: readonly string[]): readonly LogEntry[] {
+  const minors = servers.map(minorNumberOf);
   const [lowest, highest] = [Math.min(...minors), Math.max(...minors)];
   const to = downgradeOf(log);
   const now = clusterVersionOf(log);
-  const is = (minor: number): readonly Entry[] => [{ type: 'clusterVersion', is: `3.${String(minor)}`, by }];
+  const is = (minor: number): readonly LogEntry[] => [{ type: 'clusterVersion', is: `3.${String(minor)}`, by }];
   if (now === undefined) return is(lowest);
   if (to === undefined) return lowest > minorOf(now) ? is(lowest) : [];
   if (highest === minorOf(to)) return [{ type: 'downgrade' }];
@@ -26,35 +26,36 @@ export function versionEntries({ log, version: by }: Running, servers: readonly 
 }
 
 /** Why a process of this version can't start on this disk. */
-export function unreadable(version: string, { log, snapshotAt }: FakeDisk): string | undefined {
+export function startRefusal(version: string, { log, snapshotAt }: FakeDisk): string | undefined {
   const now = clusterVersionOf(log);
-  if (now !== undefined && numberOf(version) < minorOf(now))
+  if (now !== undefined && minorNumberOf(version) < minorOf(now))
     return 'invalid downgrade; server version is lower than determined cluster version';
-  const isOfBefore = (entry: Entry) =>
-    (entry.type === 'publish' || entry.type === 'clusterVersion') && numberOf(entry.by) < 6;
-  const isInTheWay = numberOf(version) >= 7 && !isAtLeast(version, '3.7.4') && log.slice(snapshotAt).some(isOfBefore);
+  const isOfBefore = (entry: LogEntry) =>
+    (entry.type === 'publish' || entry.type === 'clusterVersion') && minorNumberOf(entry.by) < 6;
+  const isInTheWay =
+    minorNumberOf(version) >= 7 && !isVersionAtLeast(version, '3.7.4') && log.slice(snapshotAt).some(isOfBefore);
   return isInTheWay ? 'panic: unmarshal should never fail: invalid wire-format data' : undefined;
 }
 
 /** Why a member with an empty disk and this version cannot join the cluster. */
-export function incompatible(version: string, log: readonly Entry[]): string | undefined {
+export function joinRefusal(version: string, log: readonly LogEntry[]): string | undefined {
   const now = clusterVersionOf(log);
-  const is = numberOf(version);
+  const is = minorNumberOf(version);
   const fits = now === undefined || is === minorOf(now) || is === minorOf(now) + 1;
   return fits && downgradeOf(log) === undefined ? undefined : 'incompatible with current running cluster';
 }
 
 /** Describes an unsafe start that etcd does not prevent, and that a cluster would not survive. */
-export function versionDanger(version: string, log: readonly Entry[]): string | undefined {
+export function versionDanger(version: string, log: readonly LogEntry[]): string | undefined {
   const now = clusterVersionOf(log);
-  return now !== undefined && numberOf(version) > minorOf(now) + 1
+  return now !== undefined && minorNumberOf(version) > minorOf(now) + 1
     ? `etcd ${version} was started on data of ${now}`
     : undefined;
 }
 
-export const storageVersionOf = (version: string, log: readonly Entry[]): string | undefined =>
-  numberOf(version) < 6 ? undefined : `${clusterVersionOf(log) ?? minorText(version)}.0`;
+export const storageVersionOf = (version: string, log: readonly LogEntry[]): string | undefined =>
+  minorNumberOf(version) < 6 ? undefined : `${clusterVersionOf(log) ?? minorText(version)}.0`;
 
 const minorText = (version: string): string => version.replace(/\.\d+$/, '');
-const minorOf = (clusterVersion: string): number => numberOf(`${clusterVersion}.0`);
-export const numberOf = (version: string): number => minorNumber(version) ?? 0;
+const minorOf = (clusterVersion: string): number => minorNumberOf(`${clusterVersion}.0`);
+export const minorNumberOf = (version: string): number => minorNumber(version) ?? 0;

@@ -1,26 +1,36 @@
 // A cluster with EtcdUsers in tests of the whole loop. The tests play the controller that writes the status of an EtcdUser.
-import { accountOf } from '../../../src/crd/helpers/accounts.ts';
+import { parseAccountRole } from '../../../src/crd/helpers/accounts.ts';
 import type { EtcdUser, EtcdUserSpec, EtcdUserStatus } from '../../../src/crd/schema/etcduser.ts';
-import { grantsKey, grantsName, seedKey, seedName, type Grant, type Grants } from '../../../src/crd/helpers/grants.ts';
+import {
+  grantsKey,
+  grantsConfigMapName,
+  passwordSeedKey,
+  passwordSeedSecretName,
+  type Grant,
+  type Grants,
+} from '../../../src/crd/helpers/grants.ts';
 import { etcdClusters, etcdUsers } from '../../../src/crd/kinds.ts';
 import type { AuthEntry } from '../../../src/etcd/auth.ts';
-import { seededPassword } from '../../../src/etcd/seeded-password.ts';
+import { derivePassword } from '../../../src/etcd/seeded-password.ts';
 import { orAbsent } from '../../../src/kube/absent.ts';
-import { configMaps, secrets } from '../../../src/kube/objects.ts';
+import { configMapKind, secretKind } from '../../../src/kube/objects.ts';
 import { exampleSpec, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
-import { Certificates, withCertificates } from './certificates.ts';
+import { CertificateControllerHarness, withCertificates } from './certificates.ts';
 import { authOf } from '../fakes/auth.ts';
 import { untilSettled } from './loop-end.ts';
-import { at, Ground, Operator } from './loop.ts';
-import { anyMember, isolating } from './users.ts';
+import { at, TestEnv, TestOperator } from './loop.ts';
+import { anyMember, isolatingSettings } from './users.ts';
 
-export const delegating = { enabled: true, delegations: [{ namespaces: ['team-*'], prefix: '/apps/{namespace}/' }] };
+export const delegatingAuth = {
+  enabled: true,
+  delegations: [{ namespaces: ['team-*'], prefix: '/apps/{namespace}/' }],
+};
 
-export async function delegatingCluster(changes: SpecChanges = {}): Promise<Ground> {
-  const ground = new Ground();
-  const spec = exampleSpec({ size: 3, ...isolating(), auth: delegating, ...changes });
+export async function delegatingCluster(changes: SpecChanges = {}): Promise<TestEnv> {
+  const ground = new TestEnv();
+  const spec = exampleSpec({ size: 3, ...isolatingSettings(), auth: delegatingAuth, ...changes });
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
-  await untilSettled(ground, withCertificates(new Operator(ground), new Certificates(ground)));
+  await untilSettled(ground, withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground)));
   return ground;
 }
 
@@ -31,46 +41,46 @@ export function nameOf(key: string) {
 }
 
 export const addUser = (
-  { others }: Pick<Ground, 'others'>,
+  { others }: Pick<TestEnv, 'others'>,
   key: string,
   spec: Partial<EtcdUserSpec> = {},
 ): Promise<EtcdUser> => others.create(etcdUsers, { metadata: nameOf(key), spec: { cluster: at, ...spec } });
 
-export const editUser = ({ others }: Ground, key: string, spec: object): Promise<EtcdUser> =>
+export const editUser = ({ others }: TestEnv, key: string, spec: object): Promise<EtcdUser> =>
   others.patch(etcdUsers, nameOf(key), { spec });
 
-export const removeUser = ({ others }: Ground, key: string): void => others.remove(etcdUsers, nameOf(key));
+export const removeUser = ({ others }: TestEnv, key: string): void => others.remove(etcdUsers, nameOf(key));
 
-export function setStatus({ others }: Ground, key: string, status: Partial<EtcdUserStatus>): Promise<EtcdUser> {
+export function setStatus({ others }: TestEnv, key: string, status: Partial<EtcdUserStatus>): Promise<EtcdUser> {
   const patch = { metadata: {}, status };
   return others.patch(etcdUsers, nameOf(key), patch, 'status');
 }
 
-export const notesAt = { ...at, name: grantsName(at.name) };
-export const seedAt = { ...at, name: seedName(at.name) };
+export const grantsRef = { ...at, name: grantsConfigMapName(at.name) };
+export const seedRef = { ...at, name: passwordSeedSecretName(at.name) };
 
-export async function notesOf({ others }: Pick<Ground, 'others'>): Promise<Grants | undefined> {
-  const text = (await orAbsent(others.get(configMaps, notesAt)))?.data?.[grantsKey];
+export async function notesOf({ others }: Pick<TestEnv, 'others'>): Promise<Grants | undefined> {
+  const text = (await orAbsent(others.get(configMapKind, grantsRef)))?.data?.[grantsKey];
   return text === undefined ? undefined : JSON.parse(text);
 }
 
-export const grantOf = async (ground: Pick<Ground, 'others'>, key: string): Promise<Grant | undefined> =>
+export const grantOf = async (ground: Pick<TestEnv, 'others'>, key: string): Promise<Grant | undefined> =>
   (await notesOf(ground))?.grants.find(({ namespace, name }) => `${namespace}/${name}` === key);
 
 /** What the Secret of the application would have. */
-export async function loginOf(ground: Pick<Ground, 'others'>, key: string) {
+export async function credentialsOf(ground: Pick<TestEnv, 'others'>, key: string) {
   const { uid = '', given } = (await grantOf(ground, key)) ?? {};
-  const { data } = await ground.others.get(secrets, seedAt);
+  const { data } = await ground.others.get(secretKind, seedRef);
   const { username = '', turn = -1 } = given?.password ?? {};
-  return { username, password: seededPassword(data?.[seedKey] ?? '', uid, turn) };
+  return { username, password: derivePassword(data?.[passwordSeedKey] ?? '', uid, turn) };
 }
 
-export const entriesIn = async (ground: Ground): Promise<readonly AuthEntry[]> =>
+export const authEntriesIn = async (ground: TestEnv): Promise<readonly AuthEntry[]> =>
   authOf(ground.etcd.logOf((await anyMember(ground)).host));
 
 /** By user, without root and the end of the UID: what its roles allow. */
-export async function rightsIn(ground: Ground): Promise<Record<string, readonly string[]>> {
-  const all = await entriesIn(ground);
+export async function permissionsByUser(ground: TestEnv): Promise<Record<string, readonly string[]>> {
+  const all = await authEntriesIn(ground);
   const ofRole = (role: string) =>
     role === 'root'
       ? ['root']
@@ -81,11 +91,13 @@ export async function rightsIn(ground: Ground): Promise<Record<string, readonly 
   return Object.fromEntries(users.map((user) => [user.replace(/(_.+)_.{5}/, '$1'), ofUser(user)]));
 }
 
-export const accountsIn = async (ground: Ground): Promise<readonly string[]> =>
-  (await entriesIn(ground)).flatMap((entry) => (entry.kind === 'Role' ? (accountOf(entry.role)?.user ?? []) : []));
+export const accountsIn = async (ground: TestEnv): Promise<readonly string[]> =>
+  (await authEntriesIn(ground)).flatMap((entry) =>
+    entry.kind === 'Role' ? (parseAccountRole(entry.role)?.user ?? []) : [],
+  );
 
 /** Until two reconciles in a row have changed neither etcd nor the notes, or the operator is stopped. */
-export async function untilQuiet(ground: Ground, operator: Operator): Promise<void> {
+export async function untilQuiet(ground: TestEnv, operator: TestOperator): Promise<void> {
   for (let quiet = 0, passes = 0; quiet < 2 && !operator.isStopped; passes += 1) {
     if (passes > 100) throw new Error(`still writes: ${operator.writes.slice(-5).join()}`);
     const before = operator.writes.length;
@@ -95,4 +107,4 @@ export async function untilQuiet(ground: Ground, operator: Operator): Promise<vo
   }
 }
 
-export const warningsOf = async (ground: Ground) => (await ground.cluster()).status?.plan?.also ?? [];
+export const warningsOf = async (ground: TestEnv) => (await ground.cluster()).status?.plan?.also ?? [];

@@ -1,27 +1,34 @@
 // The controller of EtcdUsers beside that of certificates. The test writes what the controller of the cluster would: its status and its notes.
 import { X509Certificate } from 'node:crypto';
-import { budgetsWithin } from '../../../src/controllers/runtime/budgets.ts';
+import { createNamespaceBudgets } from '../../../src/controllers/runtime/budgets.ts';
 import type { WatchedSizes } from '../../../src/kube/watched-sizes.ts';
 import { reconcileUser } from '../../../src/controllers/user/controller.ts';
-import { userSources } from '../../../src/controllers/user/offer.ts';
-import { accessOf } from '../../../src/crd/helpers/access.ts';
+import { createUserSources } from '../../../src/controllers/user/offer.ts';
+import { resolveUserAccess } from '../../../src/crd/helpers/access.ts';
 import type { EtcdClusterStatus } from '../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdUser, EtcdUserSpec } from '../../../src/crd/schema/etcduser.ts';
-import { grantsKey, grantsName, seedKey, seedName, type Given, type Grant } from '../../../src/crd/helpers/grants.ts';
+import {
+  grantsKey,
+  grantsConfigMapName,
+  passwordSeedKey,
+  passwordSeedSecretName,
+  type GrantedState,
+  type Grant,
+} from '../../../src/crd/helpers/grants.ts';
 import { etcdClusters, etcdUsers } from '../../../src/crd/kinds.ts';
 import { labels } from '../../../src/crd/labels.ts';
 import { orAbsent } from '../../../src/kube/absent.ts';
 import type { Kube } from '../../../src/kube/kube.ts';
-import { configMaps, secrets, type Secret } from '../../../src/kube/objects.ts';
-import { decode } from '../../../src/pki/secret-data.ts';
+import { configMapKind, secretKind, type Secret } from '../../../src/kube/objects.ts';
+import { secretFieldText } from '../../../src/pki/secret-data.ts';
 import { exampleSpec, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
-import { delegating } from './accounts.ts';
-import { Certificates, tlsSpec } from './certificates.ts';
-import { at, Ground, type Around } from './loop.ts';
-import { Passes } from './passes.ts';
+import { delegatingAuth } from './accounts.ts';
+import { CertificateControllerHarness, tlsSpec } from './certificates.ts';
+import { at, TestEnv, type WriteInterceptor } from './loop.ts';
+import { ControllerHarness } from './passes.ts';
 
 export const tenant = { namespace: 'team-a', name: 'app' };
-export const itsSecret = { namespace: 'team-a', name: 'app-etcd' };
+export const tenantSecret = { namespace: 'team-a', name: 'app-etcd' };
 
 export const seed = Buffer.from('a seed for tests').toString('base64');
 const clusterID = 'c1';
@@ -31,58 +38,58 @@ export const available = (status: 'True' | 'False', reason = 'QuorumServes') => 
 });
 
 /** Of a cluster that serves, with authentication. */
-export const serving = {
+export const servingStatus = {
   clusterID,
   auth: { enabled: true },
   tls: { peerMode: 'Disabled', clientMode: 'Require' },
   ...available('True'),
 };
 
-export async function putNotes(kube: Kube, grants: readonly Grant[], id = clusterID): Promise<void> {
-  const name = { ...at, name: grantsName(at.name) };
+export async function putGrants(kube: Kube, grants: readonly Grant[], id = clusterID): Promise<void> {
+  const name = { ...at, name: grantsConfigMapName(at.name) };
   const data = { [grantsKey]: JSON.stringify({ clusterID: id, grants }) };
-  if ((await orAbsent(kube.get(configMaps, name))) !== undefined) await kube.patch(configMaps, name, { data });
+  if ((await orAbsent(kube.get(configMapKind, name))) !== undefined) await kube.patch(configMapKind, name, { data });
   else {
     const metadata = { ...name, labels: { [labels.managedBy]: 'etcd-operator' } };
-    await kube.create(configMaps, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data });
+    await kube.create(configMapKind, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data });
   }
 }
 
-export function grantFor(user: EtcdUser, given: Partial<Given> = {}): Grant {
+export function grantFor(user: EtcdUser, given: Partial<GrantedState> = {}): Grant {
   const { uid = '', namespace = '', name = '', generation = 0 } = user.metadata ?? {};
-  const { user: inEtcd, login } = accessOf(user, undefined);
+  const { user: inEtcd, login } = resolveUserAccess(user, undefined);
   return { uid, namespace, name, user: inEtcd, login, given: { generation, replacements: 0, ...given } };
 }
 
 export const valuesOf = ({ data }: Secret): Record<string, string> =>
-  Object.fromEntries(Object.keys({ ...data }).map((key) => [key, decode(data, key)]));
+  Object.fromEntries(Object.keys({ ...data }).map((key) => [key, secretFieldText(data, key)]));
 
-export class Bindings extends Passes {
-  readonly ground: Ground;
-  readonly certificates: Certificates;
+export class UserControllerHarness extends ControllerHarness {
+  readonly ground: TestEnv;
+  readonly certificates: CertificateControllerHarness;
   readonly sizes: WatchedSizes;
   /** Where the EtcdUser of the test is. */
   at = tenant;
 
-  constructor(ground = new Ground(), around?: Around, namespaces: readonly string[] = []) {
-    const budgets = budgetsWithin();
+  constructor(ground = new TestEnv(), around?: WriteInterceptor, namespaces: readonly string[] = []) {
+    const budgets = createNamespaceBudgets();
     const sources = () =>
-      userSources({ kube: ground.kube, now: () => ground.now, namespaces, budgets, onGone: () => undefined });
+      createUserSources({ kube: ground.kube, now: () => ground.now, namespaces, budgets, onGone: () => undefined });
     super(ground, (ports, key) => reconcileUser({ ...ports, sources: sources() }, key), around);
     this.ground = ground;
     this.sizes = budgets.sizes;
-    this.certificates = new Certificates(ground);
+    this.certificates = new CertificateControllerHarness(ground);
   }
 
   async cluster(changes: SpecChanges = {}): Promise<void> {
-    const spec = exampleSpec({ tls: tlsSpec('Require', 'Disabled'), auth: delegating, ...changes });
+    const spec = exampleSpec({ tls: tlsSpec('Require', 'Disabled'), auth: delegatingAuth, ...changes });
     await this.ground.others.create(etcdClusters, { metadata: { ...at }, spec });
-    await this.ground.others.create(secrets, {
-      metadata: { ...at, name: seedName(at.name) },
-      data: { [seedKey]: seed },
+    await this.ground.others.create(secretKind, {
+      metadata: { ...at, name: passwordSeedSecretName(at.name) },
+      data: { [passwordSeedKey]: seed },
     });
-    await this.clusterStatus(serving);
-    await this.certify();
+    await this.clusterStatus(servingStatus);
+    await this.issueCertificates();
   }
 
   async clusterStatus(status: { readonly [K in keyof EtcdClusterStatus]?: unknown }): Promise<void> {
@@ -90,7 +97,7 @@ export class Bindings extends Passes {
     await this.ground.others.patch(etcdClusters, at, patch, 'status');
   }
 
-  async certify(): Promise<void> {
+  async issueCertificates(): Promise<void> {
     do await this.certificates.pass();
     while (this.certificates.nextMs === 0);
   }
@@ -105,14 +112,15 @@ export class Bindings extends Passes {
   }
 
   /** Writes the grant, as the rule does once etcd has the user. */
-  async give(given: Partial<Given> = {}): Promise<void> {
+  async grant(given: Partial<GrantedState> = {}): Promise<void> {
     const user = await this.user();
-    const first = accessOf(user, undefined).login === 'Password' ? { password: await this.turn(0) } : {};
-    await putNotes(this.ground.others, [grantFor(user, { ...first, ...given })]);
+    const first =
+      resolveUserAccess(user, undefined).login === 'Password' ? { password: await this.passwordTurn(0) } : {};
+    await putGrants(this.ground.others, [grantFor(user, { ...first, ...given })]);
   }
 
-  async turn(turn: number) {
-    const { metadata } = await this.ground.others.get(secrets, { ...at, name: seedName(at.name) });
+  async passwordTurn(turn: number) {
+    const { metadata } = await this.ground.others.get(secretKind, { ...at, name: passwordSeedSecretName(at.name) });
     return { username: turn % 2 === 0 ? 'first' : 'second', turn, seed: metadata?.uid ?? '' };
   }
 
@@ -120,7 +128,7 @@ export class Bindings extends Passes {
   async ready(spec: Partial<EtcdUserSpec> = {}): Promise<void> {
     await this.cluster();
     await this.create(spec);
-    await this.give();
+    await this.grant();
     await this.settle();
   }
 
@@ -128,7 +136,7 @@ export class Bindings extends Passes {
   async settle(): Promise<string> {
     for (let [n, before] = [0, -1]; before !== this.writes.length && n < 8; n += 1) {
       before = this.writes.length;
-      await this.passOver(`${this.at.namespace}/${this.at.name}`);
+      await this.reconcileKey(`${this.at.namespace}/${this.at.name}`);
     }
     const { reason, type } = { ...(await this.user()).status?.conditions?.find(({ status }) => status === 'True') };
     return `${String(type)} ${String(reason)}`;
@@ -143,12 +151,12 @@ export class Bindings extends Passes {
   }
 
   /** Undefined if the Secret does not exist. */
-  async values(name = itsSecret.name): Promise<Record<string, string> | undefined> {
-    const found = await orAbsent(this.ground.others.get(secrets, { ...this.at, name }));
+  async secretValues(name = tenantSecret.name): Promise<Record<string, string> | undefined> {
+    const found = await orAbsent(this.ground.others.get(secretKind, { ...this.at, name }));
     return found && valuesOf(found);
   }
 
   async certificate(): Promise<X509Certificate> {
-    return new X509Certificate((await this.values())?.['tls.crt'] ?? '');
+    return new X509Certificate((await this.secretValues())?.['tls.crt'] ?? '');
   }
 }

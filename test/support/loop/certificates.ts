@@ -3,19 +3,19 @@ import type { CertificateSources } from '../../../src/controllers/certificates/o
 import { reconcileCertificates } from '../../../src/controllers/certificates/reconcile.ts';
 import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
 import type { Endpoint } from '../../../src/etcd/etcd.ts';
-import type { NewConnection } from '../../../src/etcd/new-connection.ts';
+import type { TLSProbeResult } from '../../../src/etcd/new-connection.ts';
 import type { Kube } from '../../../src/kube/kube.ts';
-import { at, type Around, type Operator } from './loop.ts';
-import { Passes } from './passes.ts';
+import { at, type WriteInterceptor, type TestOperator } from './loop.ts';
+import { ControllerHarness } from './passes.ts';
 
-export class Certificates extends Passes {
+export class CertificateControllerHarness extends ControllerHarness {
   /** The CA whose certificate each member shows. Undefined: no member answers. */
   shown: string | undefined;
   /** What a new connection to this address gets. */
-  connects: (host: string) => Promise<NewConnection> = () => Promise.resolve({ kind: 'Silent' });
+  connects: (host: string) => Promise<TLSProbeResult> = () => Promise.resolve({ kind: 'Silent' });
   readonly sources: CertificateSources;
 
-  constructor(ground: { readonly kube: Kube; readonly now: number }, around?: Around) {
+  constructor(ground: { readonly kube: Kube; readonly now: number }, around?: WriteInterceptor) {
     const issuerAt = () => Promise.resolve(this.shown);
     const sources = {
       kube: ground.kube,
@@ -30,12 +30,12 @@ export class Certificates extends Passes {
   }
 
   pass({ namespace, name } = at): Promise<void> {
-    return this.passOver(`${namespace}/${name}`);
+    return this.reconcileKey(`${namespace}/${name}`);
   }
 }
 
 /** Both controllers in one process. */
-export const withCertificates = (operator: Operator, certificates: Certificates) => ({
+export const withCertificates = (operator: TestOperator, certificates: CertificateControllerHarness) => ({
   get isStopped(): boolean {
     return operator.isStopped;
   },

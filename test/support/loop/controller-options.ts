@@ -1,5 +1,5 @@
 // What a controller needs in a test of its loop: all rights and no log.
-import { budgetsWithin } from '../../../src/controllers/runtime/budgets.ts';
+import { createNamespaceBudgets } from '../../../src/controllers/runtime/budgets.ts';
 import type { ControllerOptions } from '../../../src/controllers/runtime/loop.ts';
 import type { Kube } from '../../../src/kube/kube.ts';
 import { createLog } from '../../../src/process/log.ts';
@@ -13,7 +13,7 @@ export function controllerOptions(kube: Kube = new FakeKube()): ControllerOption
     namespaces: [],
     worksIn: () => Promise.resolve(true),
     mayWrite: () => undefined,
-    budgets: budgetsWithin(),
+    budgets: createNamespaceBudgets(),
     events: { record: () => undefined, flush: () => Promise.resolve() },
     log: createLog('silent'),
     metrics: createMetrics(),

@@ -5,12 +5,12 @@ import type { FeederPod, StandbyFacts } from '../../../src/controllers/cluster/o
 import type { EtcdClusterStatus } from '../../../src/crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { annotations } from '../../../src/crd/labels.ts';
-import { claims, pods, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
+import { claimKind, podKind, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
 import { exampleSpec } from '../../unit/controllers/cluster/desired/example.ts';
 import { isFeederPod } from '../fakes/feeder.ts';
-import { untilSettled, untilTrue } from './loop-end.ts';
-import { at, Ground, inOrder, Operator } from './loop.ts';
-import { addOperator } from './restored.ts';
+import { untilSettled, reconcileUntil } from './loop-end.ts';
+import { at, TestEnv, sequentialRandom, TestOperator } from './loop.ts';
+import { addOperatorPod } from './restored.ts';
 
 export const standbySpec = {
   source: 'Endpoints',
@@ -19,10 +19,10 @@ export const standbySpec = {
 
 type Spec = Parameters<typeof exampleSpec>[0];
 
-export async function createCopy(spec: Spec = {}): Promise<Ground> {
-  const ground = new Ground();
+export async function createStandby(spec: Spec = {}): Promise<TestEnv> {
+  const ground = new TestEnv();
   ground.kubelet.nodes = 4;
-  await addOperator(ground);
+  await addOperatorPod(ground);
   await ground.others.create(etcdClusters, {
     metadata: { ...at },
     spec: exampleSpec({ standby: standbySpec, ...spec }),
@@ -30,33 +30,33 @@ export async function createCopy(spec: Spec = {}): Promise<Ground> {
   return ground;
 }
 
-export async function followingCopy(spec: Spec = {}) {
-  const ground = await createCopy(spec);
-  const operator = new Operator(ground);
+export async function followingStandby(spec: Spec = {}) {
+  const ground = await createStandby(spec);
+  const operator = new TestOperator(ground);
   await untilSettled(ground, operator);
   return { ground, operator };
 }
 
-export const statusIn = async (ground: Ground): Promise<EtcdClusterStatus> =>
+export const statusIn = async (ground: TestEnv): Promise<EtcdClusterStatus> =>
   (await ground.cluster()).status ?? { observedGeneration: -1 };
 
-export const untilReason = (ground: Ground, operator: Operator, reason: string): Promise<void> =>
-  untilTrue(ground, operator, async () => (await statusIn(ground)).plan?.reason === reason);
+export const untilReason = (ground: TestEnv, operator: TestOperator, reason: string): Promise<void> =>
+  reconcileUntil(ground, operator, async () => (await statusIn(ground)).plan?.reason === reason);
 
-export const allIn = async <T extends KubeObject>(ground: Ground, kind: Kind<T>): Promise<readonly T[]> =>
+export const allIn = async <T extends KubeObject>(ground: TestEnv, kind: Kind<T>): Promise<readonly T[]> =>
   (await ground.others.list(kind, { namespace: at.namespace })).items;
 
-export const namesIn = async (ground: Ground, kind: Kind<KubeObject> = claims): Promise<readonly string[]> =>
+export const namesIn = async (ground: TestEnv, kind: Kind<KubeObject> = claimKind): Promise<readonly string[]> =>
   (await allIn(ground, kind)).map(({ metadata }) => metadata?.name ?? '').sort();
 
-export const memberPods = async (ground: Ground) => (await allIn(ground, pods)).filter((pod) => !isFeederPod(pod));
+export const memberPods = async (ground: TestEnv) => (await allIn(ground, podKind)).filter((pod) => !isFeederPod(pod));
 
-export async function deleteNamed(ground: Ground, kind: Kind<KubeObject>, name: string): Promise<void> {
+export async function deleteNamed(ground: TestEnv, kind: Kind<KubeObject>, name: string): Promise<void> {
   const { metadata } = await ground.others.get(kind, { ...at, name });
   await ground.others.delete(kind, { ...at, name }, metadata?.uid ?? '');
 }
 
-export async function passes(ground: Ground, operator: Operator, count: number): Promise<void> {
+export async function runReconciles(ground: TestEnv, operator: TestOperator, count: number): Promise<void> {
   for (let pass = 0; pass < count; pass += 1) {
     await operator.pass();
     await ground.moves();
@@ -64,11 +64,11 @@ export async function passes(ground: Ground, operator: Operator, count: number):
 }
 
 /** The last observation of each reason that the plan has on the way to a standby that follows. */
-export async function observationsOfBirth(spec: Spec = {}): Promise<(reason: string, step?: string) => Observed> {
-  const ground = await createCopy(spec);
-  const operator = new Operator(ground, undefined, { random: inOrder() });
+export async function bootstrapObservations(spec: Spec = {}): Promise<(reason: string, step?: string) => Observed> {
+  const ground = await createStandby(spec);
+  const operator = new TestOperator(ground, undefined, { random: sequentialRandom() });
   const seen = new Map<string, Observed | undefined>();
-  await untilTrue(ground, operator, async () => {
+  await reconcileUntil(ground, operator, async () => {
     const { plan, step } = await statusIn(ground);
     seen.set(`${plan?.reason ?? ''} ${step?.kind ?? ''}`, operator.memory.observed(`${at.namespace}/${at.name}`));
     return plan?.kind === 'Settled';
@@ -99,10 +99,10 @@ export const withFeederPod = (o: Observed, changes: Loose<FeederPod>): Observed 
 export const later = (o: Observed, ms: number): Observed => ({ ...o, now: o.now + ms });
 
 /** What a switch leaves on PVCs and members. The status is as before, as a backup tool would bring it back. */
-export async function promote(ground: Ground): Promise<void> {
+export async function promoteStandby(ground: TestEnv): Promise<void> {
   const names = await namesIn(ground);
   const patch = { metadata: { annotations: { [annotations.standby]: 'TakenOver' } } };
-  for (const name of names) await ground.others.patch(claims, { ...at, name }, patch);
+  for (const name of names) await ground.others.patch(claimKind, { ...at, name }, patch);
   await ground.feeders.promote({ members: names.map((name) => ({ name, peerURL: '', clientURL: '' })) });
   ground.etcd.tick(5);
 }

@@ -4,24 +4,24 @@ import { agentContainer } from '../../../src/agent/protocol/task.ts';
 import { reconcileHistory } from '../../../src/controllers/history/reconcile.ts';
 import type { EtcdClusterStatus } from '../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../src/crd/schema/etcdsnapshot.ts';
-import { historyNoteIn, type HistoryNote } from '../../../src/crd/helpers/history-note.ts';
+import { parseHistoryNote, type HistoryNote } from '../../../src/crd/helpers/history-note.ts';
 import { etcdClusters, etcdSnapshots } from '../../../src/crd/kinds.ts';
 import { labels } from '../../../src/crd/labels.ts';
 import { orAbsent } from '../../../src/kube/absent.ts';
-import { configMaps, pods, type Pod } from '../../../src/kube/objects.ts';
-import type { HistoryFigures } from '../../../src/process/history-metrics.ts';
+import { configMapKind, podKind, type Pod } from '../../../src/kube/objects.ts';
+import type { HistoryMetricValues } from '../../../src/process/history-metrics.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
-import { agents } from '../builders/agents.ts';
-import type { Around } from './loop.ts';
-import { Passes } from './passes.ts';
-import { destination, running, SnapshotGround } from './snapshots.ts';
+import { agentSource } from '../builders/agents.ts';
+import type { WriteInterceptor } from './loop.ts';
+import { ControllerHarness } from './passes.ts';
+import { destination, running, SnapshotTestEnv } from './snapshots.ts';
 
 export const at = { namespace: 'prod', name: 'shop' };
 export const [minute, hour, day] = [60_000, 3_600_000, 86_400_000];
 export const history = { interval: '2s', keep: '72h' };
 
 /** What a recorder says. Undefined removes a field. */
-export type Said = { readonly [K in keyof HistoryState]?: HistoryState[K] | undefined };
+export type RecorderReport = { readonly [K in keyof HistoryState]?: HistoryState[K] | undefined };
 
 export const manifestOf = (name: string, time: number): string =>
   `prod/shop/${name}_0123abcd_${rfc3339(time).replaceAll(/[-:]/g, '')}.json`;
@@ -31,7 +31,7 @@ export const condition = (type: string, status: 'True' | 'False', reason: string
 
 export const taskOf = (pod: Pod | undefined): RecordTask => JSON.parse(pod?.spec?.containers[0]?.env?.[0]?.value ?? '');
 
-export class HistoryGround extends SnapshotGround {
+export class HistoryTestEnv extends SnapshotTestEnv {
   readonly begin = this.now;
 
   async edit(spec: object): Promise<void> {
@@ -39,13 +39,15 @@ export class HistoryGround extends SnapshotGround {
   }
 
   /** As the controller of clusters. Null removes a field. */
-  async report(status: { readonly [K in keyof EtcdClusterStatus]?: EtcdClusterStatus[K] | null }): Promise<void> {
+  async patchClusterStatus(status: {
+    readonly [K in keyof EtcdClusterStatus]?: EtcdClusterStatus[K] | null;
+  }): Promise<void> {
     const patch = { metadata: {}, status };
     await this.others.patch(etcdClusters, at, patch, 'status');
   }
 
   async recorders(): Promise<readonly Pod[]> {
-    return (await this.others.list(pods, { namespace: at.namespace, labels: { [labels.records]: at.name } })).items;
+    return (await this.others.list(podKind, { namespace: at.namespace, labels: { [labels.records]: at.name } })).items;
   }
 
   /** The one that is not being deleted. */
@@ -54,29 +56,29 @@ export class HistoryGround extends SnapshotGround {
   }
 
   /** The kubelet: recorders that are being deleted end, and the others get this status. */
-  async recordersAre(status: Pod['status']): Promise<void> {
+  async setRecorderStatus(status: Pod['status']): Promise<void> {
     const patch = { metadata: {}, status };
     for (const { metadata } of await this.recorders()) {
       const pod = { ...at, name: metadata?.name ?? '' };
-      await this.others.patch(pods, pod, { spec: { nodeName: 'node-1' } });
-      await this.others.patch(pods, pod, patch, 'status');
-      if (metadata?.deletionTimestamp !== undefined) this.others.remove(pods, pod);
+      await this.others.patch(podKind, pod, { spec: { nodeName: 'node-1' } });
+      await this.others.patch(podKind, pod, patch, 'status');
+      if (metadata?.deletionTimestamp !== undefined) this.others.remove(podKind, pod);
     }
   }
 
   /** The recorder runs, and writes a line. By default the store is complete, with a base from the beginning. */
-  async says(changes: Said = {}): Promise<void> {
+  async recorderReports(changes: RecorderReport = {}): Promise<void> {
     const [time, from, manifest] = [rfc3339(this.now), rfc3339(this.begin), manifestOf('first', this.begin)];
     const newestBase = { manifest, time: from, transactions: 10, bytes: 100 };
     const whole = { time, from, until: time, completeTime: time, interruptions: [], late: [], bytes: 2048 };
     const line = JSON.stringify({ history: { ...whole, oldestBase: manifest, newestBase, ...changes } });
-    await this.recordersAre(running);
+    await this.setRecorderStatus(running);
     const name = (await this.recorder())?.metadata?.name ?? '';
     this.others.writeLog({ ...at, name }, agentContainer, `${line}\n`);
   }
 
   async note(): Promise<HistoryNote | undefined> {
-    return historyNoteIn(await orAbsent(this.others.get(configMaps, { ...at, name: 'shop-history' })));
+    return parseHistoryNote(await orAbsent(this.others.get(configMapKind, { ...at, name: 'shop-history' })));
   }
 
   async verdict(): Promise<string> {
@@ -92,7 +94,7 @@ export class HistoryGround extends SnapshotGround {
   }
 
   /** Each snapshot that is not over is complete now. Resolves to the manifest of the last one. */
-  async complete(changes: object = {}): Promise<string> {
+  async completeSnapshots(changes: object = {}): Promise<string> {
     let manifest = '';
     for (const { metadata, status: before } of (await this.others.list(etcdSnapshots, {})).items) {
       if (before?.result !== undefined) continue;
@@ -108,39 +110,39 @@ export class HistoryGround extends SnapshotGround {
 }
 
 /** The controller of histories. */
-export class Histories extends Passes {
-  readonly figures: Map<string, HistoryFigures | undefined>;
+export class HistoryControllerHarness extends ControllerHarness {
+  readonly figures: Map<string, HistoryMetricValues | undefined>;
 
-  constructor(ground: HistoryGround, around?: Around) {
-    const figures = new Map<string, HistoryFigures | undefined>();
+  constructor(ground: HistoryTestEnv, around?: WriteInterceptor) {
+    const figures = new Map<string, HistoryMetricValues | undefined>();
     const own = {
-      sources: { kube: ground.kube, agents, now: () => ground.now, last: new Map() },
-      onFigures: (key: string, now: HistoryFigures | undefined) => void figures.set(key, now),
+      sources: { kube: ground.kube, agents: agentSource, now: () => ground.now, last: new Map() },
+      onFigures: (key: string, now: HistoryMetricValues | undefined) => void figures.set(key, now),
     };
     super(ground, (ports, key) => reconcileHistory({ ...ports, ...own }, key), around);
     this.figures = figures;
   }
 
   pass(): Promise<void> {
-    return this.passOver(`${at.namespace}/${at.name}`);
+    return this.reconcileKey(`${at.namespace}/${at.name}`);
   }
 }
 
 /** A cluster that has just got the field. */
-export async function turnedOn() {
-  const ground = new HistoryGround();
+export async function historyJustEnabled() {
+  const ground = new HistoryTestEnv();
   await ground.createSurroundings();
   await ground.createCluster({ destination, history });
-  return { ground, histories: new Histories(ground) };
+  return { ground, histories: new HistoryControllerHarness(ground) };
 }
 
 /** A recorder runs, and all is well. */
-export async function recording() {
-  const { ground, histories } = await turnedOn();
+export async function historyRecording() {
+  const { ground, histories } = await historyJustEnabled();
   await histories.pass();
-  await ground.says();
+  await ground.recorderReports();
   await histories.pass();
-  await ground.report({ backup: (await ground.note())?.backup ?? {} });
+  await ground.patchClusterStatus({ backup: (await ground.note())?.backup ?? {} });
   histories.writes.length = 0;
   histories.events.length = 0;
   return { ground, histories };

@@ -1,39 +1,39 @@
 // The states that an operator would leave if stopped at each write: copies of its test environment, taken while it runs undisturbed.
-import { turn } from './lifecycle.ts';
-import { Ground, inOrder, Operator } from './loop.ts';
-import { shareOf } from '../share.ts';
+import { nextTick } from './lifecycle.ts';
+import { TestEnv, sequentialRandom, TestOperator } from './loop.ts';
+import { sampleOf } from '../share.ts';
 
-export interface Left {
-  readonly ground: Ground;
+export interface InterruptedState {
+  readonly ground: TestEnv;
   /** The same two writes before it, or before the first. */
-  readonly looked: Ground;
+  readonly looked: TestEnv;
   /** The write, in words. */
   readonly at: string;
 }
 
 /** An operator that adds a state to `left` at each write. The fakes write synchronously, so a copy has this write and none that began after it. */
-export function leaving(ground: Ground, when: 'before' | 'after') {
-  const left: Left[] = [];
-  const before: Ground[] = [];
-  const operator: Operator = new Operator(ground, (write, go) => {
-    before.push(new Ground(ground));
+export function captureInterruptions(ground: TestEnv, when: 'before' | 'after') {
+  const left: InterruptedState[] = [];
+  const before: TestEnv[] = [];
+  const operator: TestOperator = new TestOperator(ground, (write, go) => {
+    before.push(new TestEnv(ground));
     const written = when === 'after' ? go() : undefined;
     const looked = before.at(-3) ?? before[0] ?? ground;
-    left.push({ ground: new Ground(ground), looked, at: `${String(operator.writes.length)}, ${write}` });
+    left.push({ ground: new TestEnv(ground), looked, at: `${String(operator.writes.length)}, ${write}` });
     return written ?? go();
   });
   return { operator, left };
 }
 
 /** An operator that observed `looked`, and whose writes were held back until `now`. */
-export async function heldSince(looked: Ground, now: Ground): Promise<Operator> {
+export async function staleOperator(looked: TestEnv, now: TestEnv): Promise<TestOperator> {
   const gate = Promise.withResolvers<undefined>();
-  const operator = new Operator(new Ground(looked), async (_, go) => {
+  const operator = new TestOperator(new TestEnv(looked), async (_, go) => {
     await gate.promise;
     return go();
   });
   const pass = operator.pass();
-  await turn();
+  await nextTick();
   operator.moveTo(now);
   gate.resolve(undefined);
   await pass;
@@ -41,25 +41,25 @@ export async function heldSince(looked: Ground, now: Ground): Promise<Operator> 
 }
 
 /** An operator that has run one deterministic reconcile, and will continue later. */
-export async function lookedAt(ground: Ground): Promise<Operator> {
-  const operator = new Operator(ground, undefined, { random: inOrder() });
+export async function operatorAfterReconcile(ground: TestEnv): Promise<TestOperator> {
+  const operator = new TestOperator(ground, undefined, { random: sequentialRandom() });
   await operator.pass();
   return operator;
 }
 
-interface Way {
-  readonly go: (ground: Ground, operator: Operator) => Promise<unknown>;
-  readonly check: (ground: Ground, when: string) => Promise<unknown>;
+interface ResumePlan {
+  readonly go: (ground: TestEnv, operator: TestOperator) => Promise<unknown>;
+  readonly check: (ground: TestEnv, when: string) => Promise<unknown>;
 }
 
 /** Stops the operator after every `stride` writes. Each time another one must finish, which last observed before the first write. */
-export async function finishedByAnother(start: Ground, stride: number, { go, check }: Way): Promise<void> {
-  const whole = new Ground(start);
-  await lookedAt(whole);
-  const { operator, left } = leaving(whole, 'after');
+export async function expectAnotherFinishes(start: TestEnv, stride: number, { go, check }: ResumePlan): Promise<void> {
+  const whole = new TestEnv(start);
+  await operatorAfterReconcile(whole);
+  const { operator, left } = captureInterruptions(whole, 'after');
   await go(whole, operator);
-  for (const { ground, at } of shareOf(left.filter((_, n) => n % stride === 0))) {
-    const second = await lookedAt(new Ground(start));
+  for (const { ground, at } of sampleOf(left.filter((_, n) => n % stride === 0))) {
+    const second = await operatorAfterReconcile(new TestEnv(start));
     second.moveTo(ground);
     await go(ground, second);
     await check(ground, `after write ${at}`);

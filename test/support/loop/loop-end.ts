@@ -2,25 +2,37 @@
 import { expect } from '@jest/globals';
 import { authNotesName } from '../../../src/controllers/cluster/desired/names.ts';
 import { isVoided } from '../../../src/controllers/cluster/desired/ticket.ts';
-import { grantsName } from '../../../src/crd/helpers/grants.ts';
+import { grantsConfigMapName } from '../../../src/crd/helpers/grants.ts';
 import { labels } from '../../../src/crd/labels.ts';
 import { tlsNames } from '../../../src/crd/tls-names.ts';
-import { quorum } from '../../../src/etcd/quorum.ts';
-import { budgets, claims, configMaps, pods, type Kind, type KubeObject, type Pod } from '../../../src/kube/objects.ts';
-import { at, type Ground, type Operator } from './loop.ts';
+import { quorumSize } from '../../../src/etcd/quorum.ts';
+import {
+  disruptionBudgetKind,
+  claimKind,
+  configMapKind,
+  podKind,
+  type Kind,
+  type KubeObject,
+  type Pod,
+} from '../../../src/kube/objects.ts';
+import { at, type TestEnv, type TestOperator } from './loop.ts';
 
-type Passes = Pick<Operator, 'pass' | 'isStopped'>;
+type Reconciler = Pick<TestOperator, 'pass' | 'isStopped'>;
 
 /** Until it is settled on what is asked for now, or the operator is stopped. */
-export function untilSettled(ground: Ground, operator: Passes): Promise<void> {
-  return untilTrue(ground, operator, async () => {
+export function untilSettled(ground: TestEnv, operator: Reconciler): Promise<void> {
+  return reconcileUntil(ground, operator, async () => {
     const { status, metadata } = await ground.cluster();
     return status?.plan?.kind === 'Settled' && status.observedGeneration === metadata?.generation;
   });
 }
 
 /** Reconciles until the condition holds, or the operator is stopped. */
-export async function untilTrue(ground: Ground, operator: Passes, isSo: () => Promise<boolean>): Promise<void> {
+export async function reconcileUntil(
+  ground: TestEnv,
+  operator: Reconciler,
+  isSo: () => Promise<boolean>,
+): Promise<void> {
   const plans: string[] = [];
   while (plans.length < 120) {
     await operator.pass();
@@ -33,25 +45,25 @@ export async function untilTrue(ground: Ground, operator: Passes, isSo: () => Pr
 }
 
 /** `size` voters, one Pod, voided ticket and, but for those in memory, claim for each, and no other; and every acknowledged write on every member. */
-export async function expectWhole(ground: Ground, size: number, when = ''): Promise<void> {
+export async function expectCompleteCluster(ground: TestEnv, size: number, when = ''): Promise<void> {
   ground.etcd.tick(3);
   const cluster = await ground.cluster();
   const voters = (cluster.status?.members ?? []).map((m) => m.name);
   // With TLS there is one more ConfigMap, with the CAs; with users others.
-  const others = [tlsNames(at.name).trust, authNotesName(at.name), grantsName(at.name)];
-  const tickets = (await all(ground, configMaps)).filter(({ metadata }) => !others.includes(metadata?.name ?? ''));
+  const others = [tlsNames(at.name).trust, authNotesName(at.name), grantsConfigMapName(at.name)];
+  const tickets = (await all(ground, configMapKind)).filter(({ metadata }) => !others.includes(metadata?.name ?? ''));
   const name = { ...at, uid: cluster.metadata?.uid ?? '', domain: 'cluster.local' };
-  const made = await all(ground, pods);
+  const made = await all(ground, podKind);
   const valid = tickets.filter((t) => !isVoided({ cluster: name, member: memberOf(t) }, t));
   expect({
     when,
-    voters: await listed(ground),
+    voters: await listedMembers(ground),
     pods: made.map(memberOf),
-    claims: (await all(ground, claims)).map(memberOf),
+    claims: (await all(ground, claimKind)).map(memberOf),
     tickets: tickets.map(memberOf),
     valid,
     roles: made.map((pod) => pod.metadata?.labels?.[labels.role]),
-    minAvailable: (await all(ground, budgets)).map((budget) => budget.spec?.minAvailable),
+    minAvailable: (await all(ground, disruptionBudgetKind)).map((budget) => budget.spec?.minAvailable),
     size: cluster.status?.size,
     violations: ground.etcd.violations,
     missing: ground.etcd.missingWrites(),
@@ -63,7 +75,7 @@ export async function expectWhole(ground: Ground, size: number, when = ''): Prom
     tickets: voters,
     valid: [],
     roles: voters.map(() => 'voter'),
-    minAvailable: size === 1 ? [] : [quorum(size)],
+    minAvailable: size === 1 ? [] : [quorumSize(size)],
     size,
     violations: [],
     missing: [],
@@ -71,7 +83,7 @@ export async function expectWhole(ground: Ground, size: number, when = ''): Prom
   expect(voters).toHaveLength(size);
 }
 
-async function all<T extends KubeObject>(ground: Ground, kind: Kind<T>): Promise<readonly T[]> {
+async function all<T extends KubeObject>(ground: TestEnv, kind: Kind<T>): Promise<readonly T[]> {
   return (await ground.others.list(kind, { namespace: at.namespace })).items;
 }
 
@@ -81,8 +93,8 @@ const isOnVolume = ({ spec }: Pod): boolean =>
 const memberOf = (object: KubeObject): string => object.metadata?.labels?.[labels.member] ?? 'nobody';
 
 /** The membership list, from the first member. */
-async function listed(ground: Ground) {
-  const [any] = await all(ground, pods);
+async function listedMembers(ground: TestEnv) {
+  const [any] = await all(ground, podKind);
   const host = any?.status?.podIP ?? '';
   const members = await ground.etcd.members({ host, serverName: host, tls: 'client' });
   return members.map(({ name, isLearner }) => ({ name, isLearner })).sort((a, b) => (a.name < b.name ? -1 : 1));

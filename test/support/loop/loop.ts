@@ -1,30 +1,30 @@
 // One EtcdCluster with everything around it in memory, and operators that can be stopped at any write: for the tests of the whole loop.
-import type { Feeders } from '../../../src/agent/protocol/ask-feeder.ts';
+import type { FeederClient } from '../../../src/agent/protocol/ask-feeder.ts';
 import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import { etcdClusters, etcdUsers } from '../../../src/crd/kinds.ts';
-import { Memory } from '../../../src/controllers/cluster/memory.ts';
+import { ClusterMemory } from '../../../src/controllers/cluster/memory.ts';
 import { reconcileCluster, type Ports } from '../../../src/controllers/cluster/reconcile.ts';
 import { WatchedSizes } from '../../../src/kube/watched-sizes.ts';
 import type { Etcd } from '../../../src/etcd/etcd.ts';
 import type { Kube } from '../../../src/kube/kube.ts';
-import type { Told } from '../../../src/kube/events.ts';
-import { budgets, pods, type KubeObject } from '../../../src/kube/objects.ts';
+import type { EventContent } from '../../../src/kube/events.ts';
+import { disruptionBudgetKind, podKind, type KubeObject } from '../../../src/kube/objects.ts';
 import { exampleSpec, settings } from '../../unit/controllers/cluster/desired/example.ts';
-import { counted } from '../fakes/evictions.ts';
+import { budgetStatusOf } from '../fakes/evictions.ts';
 import { FakeDriver } from '../fakes/driver.ts';
 import { FakeEtcd } from '../fakes/etcd.ts';
 import { FakeFeeders } from '../fakes/feeder.ts';
-import { FakeKube, type Other } from '../fakes/kube.ts';
+import { FakeKube, type OtherClient } from '../fakes/kube.ts';
 import { FakeKubelet } from '../fakes/kubelet.ts';
-import { copyingDisks } from '../fakes/raft.ts';
-import { agents } from '../builders/agents.ts';
+import { createDiskCopier } from '../fakes/raft.ts';
+import { agentSource } from '../builders/agents.ts';
 import type { ServerOptions } from '../fakes/server.ts';
 
 export const at = { namespace: 'prod', name: 'shop' };
 const key = `${at.namespace}/${at.name}`;
 
 /** A cluster's surroundings in memory: fake API server, etcd, kubelet, volume driver and feeders. Recorded fixtures call its methods by name. */
-export class Ground {
+export class TestEnv {
   /** How far the clock advances with each `moves`. */
   static readonly moveMs = 2_000;
   readonly kube: FakeKube;
@@ -33,7 +33,7 @@ export class Ground {
   readonly driver: FakeDriver;
   readonly feeders: FakeFeeders;
   /** Users, and the cluster's own controllers. */
-  readonly others: Other;
+  readonly others: OtherClient;
   now = Date.parse('2026-01-01T00:00:00Z');
   /** What policies and webhooks of others do to a new object: changes, or a throw. */
   admit: NonNullable<ServerOptions['admit']> = (_, object) => object;
@@ -41,8 +41,8 @@ export class Ground {
   #version = '';
 
   /** With `from`: an independent copy in the same state. */
-  constructor(from?: Ground) {
-    const copyDisk = copyingDisks();
+  constructor(from?: TestEnv) {
+    const copyDisk = createDiskCopier();
     const options: ServerOptions = {
       now: () => new Date(this.now),
       admit: (kind, object) => (object.metadata.resourceVersion === undefined ? this.admit(kind, object) : object),
@@ -72,15 +72,15 @@ export class Ground {
 
   /** Deletes every Pod, as by hand or with its node. */
   async deletePods(): Promise<void> {
-    for (const { metadata } of (await this.others.list(pods, { namespace: at.namespace })).items) {
-      await this.others.delete(pods, { ...at, name: metadata?.name ?? '' }, metadata?.uid ?? '');
+    for (const { metadata } of (await this.others.list(podKind, { namespace: at.namespace })).items) {
+      await this.others.delete(podKind, { ...at, name: metadata?.name ?? '' }, metadata?.uid ?? '');
     }
   }
 
   /** Whether anything at all was written since this was asked last. */
   async hasChanged(): Promise<boolean> {
     const before = this.#version;
-    this.#version = (await this.others.list(pods, {})).resourceVersion;
+    this.#version = (await this.others.list(podKind, {})).resourceVersion;
     return this.#version !== before;
   }
 
@@ -90,10 +90,10 @@ export class Ground {
 
   /** The disruption controller. */
   async countBudgets(): Promise<void> {
-    const { items } = await this.others.list(pods, {});
-    for (const budget of (await this.others.list(budgets, {})).items) {
-      const patch = { metadata: {}, status: counted(budget, items) };
-      await this.others.patch(budgets, { ...at, name: budget.metadata?.name ?? '' }, patch, 'status');
+    const { items } = await this.others.list(podKind, {});
+    for (const budget of (await this.others.list(disruptionBudgetKind, {})).items) {
+      const patch = { metadata: {}, status: budgetStatusOf(budget, items) };
+      await this.others.patch(disruptionBudgetKind, { ...at, name: budget.metadata?.name ?? '' }, patch, 'status');
     }
   }
 
@@ -103,8 +103,8 @@ export class Ground {
     await this.kubelet.sync();
     await this.countBudgets();
     this.etcd.tick();
-    this.now += Ground.moveMs;
-    const { items } = await this.others.list(pods, { namespace: at.namespace });
+    this.now += TestEnv.moveMs;
+    const { items } = await this.others.list(podKind, { namespace: at.namespace });
     const ready = items.filter((pod) => pod.status?.conditions?.some((c) => c.type === 'Ready' && c.status === 'True'));
     const host = ready[this.#written % ready.length]?.status?.podIP;
     if (host === undefined) return;
@@ -119,23 +119,23 @@ export class Ground {
 const notAcknowledged = (): void => undefined;
 
 /** Wraps every write of an operator. It may act before or after the write, or throw. */
-export type Around = <T>(write: string, go: () => Promise<T>) => Promise<T>;
+export type WriteInterceptor = <T>(write: string, go: () => Promise<T>) => Promise<T>;
 
-export class Stopped extends Error {}
+export class OperatorStopped extends Error {}
 
 /** Stops an operator exactly before or after its n-th write; from then on it writes nothing. */
-export function stopping(n: number, when: 'before' | 'after'): Around {
+export function stopAtWrite(n: number, when: 'before' | 'after'): WriteInterceptor {
   let count = 0;
   return async (write, go) => {
     count += 1;
-    if (count > n || (count === n && when === 'before')) throw new Stopped(write);
+    if (count > n || (count === n && when === 'before')) throw new OperatorStopped(write);
     const result = await go();
-    if (count === n) throw new Stopped(write);
+    if (count === n) throw new OperatorStopped(write);
     return result;
   };
 }
 
-export interface Traits {
+export interface OperatorOptions {
   /** Its watches are alive, so it may stay settled on what it remembers; else it reads everything in every reconcile. */
   readonly hears?: boolean;
   /** A guard turned off: it does not see the step that is under way. */
@@ -153,7 +153,7 @@ export interface Traits {
 }
 
 /** A deterministic stand-in for random bytes: member names come out in alphabetical order. */
-export function inOrder(): (bytes: number) => Uint8Array {
+export function sequentialRandom(): (bytes: number) => Uint8Array {
   const letters = 20;
   let count = 0;
   return (bytes) => {
@@ -164,34 +164,38 @@ export function inOrder(): (bytes: number) => Uint8Array {
 }
 
 /** The cluster controller, reconciling only when a test asks. */
-export class Operator {
-  readonly memory: Memory;
+export class TestOperator {
+  readonly memory: ClusterMemory;
   /** All that it tried, in order. */
   readonly writes: string[] = [];
   /** Why the operator was not allowed to read or write the status at the last observation. */
   accessDenied: string | undefined;
   /** The Events that it recorded, in order. */
-  readonly events: Told[] = [];
+  readonly events: EventContent[] = [];
   /** What ended its reconciles, in order. */
   readonly errors: Error[] = [];
   /** In how many milliseconds the last reconcile wanted the next. */
   nextMs: number | undefined;
   readonly #ports: Ports;
-  #ground: Ground;
+  #ground: TestEnv;
 
-  constructor(ground: Ground, around: Around = (_, go) => go(), { hears = false, ...traits }: Traits = {}) {
-    this.memory = new Memory(() => hears);
+  constructor(
+    ground: TestEnv,
+    around: WriteInterceptor = (_, go) => go(),
+    { hears = false, ...traits }: OperatorOptions = {},
+  ) {
+    this.memory = new ClusterMemory(() => hears);
     this.#ground = ground;
     this.#ports = this.#portsWith(around, traits);
   }
 
   /** Continues in another test environment, with its memory and any reconcile in progress. */
-  moveTo(ground: Ground): void {
+  moveTo(ground: TestEnv): void {
     this.#ground = ground;
   }
 
   #portsWith(
-    around: Around,
+    around: WriteInterceptor,
     {
       forgetsSteps = false,
       namespaces = [],
@@ -199,15 +203,15 @@ export class Operator {
       random,
       etcd: client = () => this.#ground.etcd,
       defaultVersion = settings.defaultVersion,
-    }: Traits,
+    }: OperatorOptions,
   ): Ports {
-    const noted: Around = (write, go) => {
+    const noted: WriteInterceptor = (write, go) => {
       this.writes.push(write);
       return around(write, go);
     };
     const seen = () => (forgetsSteps ? withoutSteps(this.#ground.kube) : this.#ground.kube);
-    const [kube, etcd] = [guardedKube(seen, noted), guardedEtcd(client, noted)];
-    const feeders: Feeders = {
+    const [kube, etcd] = [interceptedKube(seen, noted), interceptedEtcd(client, noted)];
+    const feeders: FeederClient = {
       state: (to) => this.#ground.feeders.state(to),
       order: (to, order) => noted(`order ${order.kind}`, () => this.#ground.feeders.order(to, order)),
     };
@@ -217,7 +221,7 @@ export class Operator {
         etcd,
         feeders,
         settings: { ...settings, defaultVersion },
-        agents,
+        agents: agentSource,
         namespaces,
         sizes,
         now: () => this.#ground.now,
@@ -233,7 +237,7 @@ export class Operator {
   }
 
   get isStopped(): boolean {
-    return this.errors.at(-1) instanceof Stopped;
+    return this.errors.at(-1) instanceof OperatorStopped;
   }
 
   /** Runs one reconcile. Errors go to `errors`; the real queue would log them and back off. */
@@ -249,7 +253,7 @@ export class Operator {
 }
 
 /** A client whose writes go through `around`. `kube` gives the current client. */
-export function guardedKube(kube: () => Kube, around: Around): Kube {
+export function interceptedKube(kube: () => Kube, around: WriteInterceptor): Kube {
   return {
     get: (kind, name) => kube().get(kind, name),
     list: (kind, scope) => kube().list(kind, scope),
@@ -269,7 +273,7 @@ export function guardedKube(kube: () => Kube, around: Around): Kube {
   };
 }
 
-export function guardedEtcd(etcd: () => Etcd, around: Around): Etcd {
+export function interceptedEtcd(etcd: () => Etcd, around: WriteInterceptor): Etcd {
   return {
     status: (to, milliseconds) => etcd().status(to, milliseconds),
     members: (to, milliseconds) => etcd().members(to, milliseconds),
@@ -307,7 +311,7 @@ function withoutSteps(kube: Kube): Kube {
     status: { ...object.status, step: undefined },
   });
   return {
-    ...guardedKube(
+    ...interceptedKube(
       () => kube,
       (_, go) => go(),
     ),

@@ -1,14 +1,14 @@
 // EtcdOperations in tests, and their controller for tests of the whole loop.
 import { expect } from '@jest/globals';
-import { runPass } from '../../../src/controllers/runtime/passes.ts';
+import { runReconcile } from '../../../src/controllers/runtime/passes.ts';
 import type { EtcdOperation, EtcdOperationSpec } from '../../../src/crd/schema/etcdoperation.ts';
 import { etcdOperations } from '../../../src/crd/kinds.ts';
 import { KubeError } from '../../../src/errors.ts';
 import { operationController } from '../../../src/controllers/operation/controller.ts';
 import type { OperationPlan } from '../../../src/controllers/operation/plan.ts';
-import { agents } from '../builders/agents.ts';
-import { at, type Around, type Ground, type Operator } from './loop.ts';
-import { Passes } from './passes.ts';
+import { agentSource } from '../builders/agents.ts';
+import { at, type WriteInterceptor, type TestEnv, type TestOperator } from './loop.ts';
+import { ControllerHarness } from './passes.ts';
 
 export const restartSpec = (changes: Partial<EtcdOperationSpec> = {}): EtcdOperationSpec => ({
   clusterName: at.name,
@@ -24,13 +24,17 @@ export function expectProgress(plan: OperationPlan, says: string): void {
 }
 
 /** A user creates the operation a second later, so that all Pods are older. */
-export async function ask(ground: Ground, name: string, changes: Partial<EtcdOperationSpec> = {}): Promise<void> {
+export async function createOperation(
+  ground: TestEnv,
+  name: string,
+  changes: Partial<EtcdOperationSpec> = {},
+): Promise<void> {
   ground.now += 1_000;
   await ground.others.create(etcdOperations, { metadata: { ...at, name }, spec: restartSpec(changes) });
 }
 
 /** Undefined if the operation does not exist. */
-export async function operationOf(ground: Ground, name: string): Promise<EtcdOperation | undefined> {
+export async function operationOf(ground: TestEnv, name: string): Promise<EtcdOperation | undefined> {
   try {
     return await ground.others.get(etcdOperations, { ...at, name });
   } catch (error) {
@@ -39,27 +43,27 @@ export async function operationOf(ground: Ground, name: string): Promise<EtcdOpe
   }
 }
 
-export const isDone = async (ground: Ground, name: string): Promise<boolean> =>
+export const isDone = async (ground: TestEnv, name: string): Promise<boolean> =>
   (await operationOf(ground, name))?.status?.result === 'Succeeded';
 
 /** The controller of operations. `pass` reconciles each operation once. */
-export class Operations extends Passes {
-  readonly #ground: Ground;
+export class OperationControllerHarness extends ControllerHarness {
+  readonly #ground: TestEnv;
 
-  constructor(ground: Ground, around?: Around) {
-    const sources = { kube: ground.kube, agents, now: () => ground.now };
-    super(ground, (ports, key) => runPass(operationController, { ...ports, sources }, key), around);
+  constructor(ground: TestEnv, around?: WriteInterceptor) {
+    const sources = { kube: ground.kube, agents: agentSource, now: () => ground.now };
+    super(ground, (ports, key) => runReconcile(operationController, { ...ports, sources }, key), around);
     this.#ground = ground;
   }
 
   async pass(): Promise<void> {
     const { items } = await this.#ground.others.list(etcdOperations, { namespace: at.namespace });
-    for (const { metadata } of items) await this.passOver(`${at.namespace}/${metadata?.name ?? ''}`);
+    for (const { metadata } of items) await this.reconcileKey(`${at.namespace}/${metadata?.name ?? ''}`);
   }
 }
 
 /** Both controllers in one process: they stop together. */
-export const both = (operator: Operator, operations: Operations) => ({
+export const withOperations = (operator: TestOperator, operations: OperationControllerHarness) => ({
   get isStopped(): boolean {
     return operator.isStopped;
   },

@@ -4,13 +4,13 @@ import { podFacts, type PodFacts } from '../../../src/controllers/cluster/observ
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { operatorUser } from '../../../src/etcd/auth.ts';
 import { orAbsent } from '../../../src/kube/absent.ts';
-import { pods, secrets } from '../../../src/kube/objects.ts';
+import { podKind, secretKind } from '../../../src/kube/objects.ts';
 import { exampleSpec, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
-import { Certificates, tlsSpec } from './certificates.ts';
+import { CertificateControllerHarness, tlsSpec } from './certificates.ts';
 import { isAuthOn } from '../fakes/auth.ts';
-import { accepts, FakeLogins } from '../fakes/login.ts';
-import { expectWhole, untilSettled } from './loop-end.ts';
-import { at, Ground, Operator, type Around } from './loop.ts';
+import { acceptsRootPassword, FakeLogins } from '../fakes/login.ts';
+import { expectCompleteCluster, untilSettled } from './loop-end.ts';
+import { at, TestEnv, TestOperator, type WriteInterceptor } from './loop.ts';
 import { anyMember, authSpec, putPassword } from './users.ts';
 
 export const loginSecret = { ...at, name: 'shop-operator-login' };
@@ -18,11 +18,11 @@ export const loginSecret = { ...at, name: 'shop-operator-login' };
 /** With TLS between peers, a member tells an operator without a user nothing. */
 export const clientTLS = (requireCertificate: boolean) => tlsSpec('Require', 'Require', { requireCertificate });
 
-export class PasswordOnly {
-  readonly ground = new Ground();
-  readonly #certificates = new Certificates(this.ground);
+export class PasswordOnlyCluster {
+  readonly ground = new TestEnv();
+  readonly #certificates = new CertificateControllerHarness(this.ground);
   logins = new FakeLogins(this.ground);
-  operator = new Operator(this.ground, undefined, { etcd: this.logins.etcd });
+  operator = new TestOperator(this.ground, undefined, { etcd: this.logins.etcd });
   /** After each reconcile. */
   check: () => Promise<unknown> = () => Promise.resolve();
 
@@ -37,9 +37,9 @@ export class PasswordOnly {
   }
 
   /** The new one has no token, and remembers no password. */
-  restartOperator(around?: Around): void {
+  restartOperator(around?: WriteInterceptor): void {
     this.logins = new FakeLogins(this.ground);
-    this.operator = new Operator(this.ground, around, { etcd: this.logins.etcd });
+    this.operator = new TestOperator(this.ground, around, { etcd: this.logins.etcd });
   }
 
   async create(changes: SpecChanges = {}): Promise<void> {
@@ -48,7 +48,7 @@ export class PasswordOnly {
     await this.ground.others.create(etcdClusters, { metadata: { ...at }, spec });
   }
 
-  async running(changes: SpecChanges = {}): Promise<void> {
+  async createSettled(changes: SpecChanges = {}): Promise<void> {
     await this.create(changes);
     await untilSettled(this.ground, this);
   }
@@ -60,22 +60,22 @@ export class PasswordOnly {
   }
 
   readonly pods = async (): Promise<readonly PodFacts[]> =>
-    (await this.ground.others.list(pods, at)).items.map(podFacts);
+    (await this.ground.others.list(podKind, at)).items.map(podFacts);
   readonly podUIDs = async () => (await this.pods()).map(({ uid }) => uid);
   readonly plan = async () => (await this.ground.cluster()).status?.plan;
-  readonly secret = () => orAbsent(this.ground.others.get(secrets, loginSecret));
+  readonly secret = () => orAbsent(this.ground.others.get(secretKind, loginSecret));
   readonly password = async (): Promise<string> => atob((await this.secret())?.data?.['password'] ?? '');
 
   /** Clients without a certificate can use each Pod that a Service sends them to. */
-  readonly servesPasswords = async (): Promise<void> =>
+  readonly expectServesPasswords = async (): Promise<void> =>
     expect((await this.pods()).filter((pod) => pod.inQuorum && !pod.deleting && !pod.withoutCertificates)).toEqual([]);
 
   /** Authentication is on, no member asks for a certificate, and etcd accepts the password in the Secret. */
   async expectLoggedIn(size = 3): Promise<void> {
     const log = this.ground.etcd.logOf((await anyMember(this.ground)).host);
     expect(isAuthOn(log)).toBe(true);
-    expect(accepts(log, { user: operatorUser, password: await this.password() })).toBe(true);
+    expect(acceptsRootPassword(log, { user: operatorUser, password: await this.password() })).toBe(true);
     expect((await this.pods()).map((pod) => pod.withoutCertificates)).toEqual(Array(size).fill(true));
-    await expectWhole(this.ground, size);
+    await expectCompleteCluster(this.ground, size);
   }
 }

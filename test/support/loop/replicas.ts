@@ -1,37 +1,38 @@
 // Replicas of the operator without controllers, on the fake API server and one fake clock. Each has a connection to the server that can be slow or cut, and
 // can be frozen or killed.
 import { KubeError } from '../../../src/errors.ts';
-import { pause, type Clock } from '../../../src/kube/clock.ts';
+import { sleepOnClock, type Clock } from '../../../src/kube/clock.ts';
 import { HeldLease } from '../../../src/kube/sharding/held-lease.ts';
 import type { Kube } from '../../../src/kube/kube.ts';
-import { takePart, type Membership } from '../../../src/kube/sharding/lease.ts';
-import { leases, type Lease } from '../../../src/kube/objects.ts';
-import { OwnShares } from '../../../src/kube/sharding/own-shares.ts';
-import { allShares, shareOf, type Notes } from '../../../src/kube/sharding/share-table.ts';
+import { joinSharding, type ShardMembership } from '../../../src/kube/sharding/lease.ts';
+import { leaseKind, type Lease } from '../../../src/kube/objects.ts';
+import { OwnedShards } from '../../../src/kube/sharding/own-shares.ts';
+import { allShards, shardOf, type HandoverNotes } from '../../../src/kube/sharding/share-table.ts';
 import { FakeClock } from '../fakes/clock.ts';
 import { FakeKube, type FakeKubeOptions } from '../fakes/kube.ts';
 
 export const leaseAt = { namespace: 'system', name: 'etcd-operator' };
 
 const candidates = Array.from({ length: 3_000 }, (_, n) => `team-${String(n)}`);
-const byShare = new Map(candidates.map((namespace) => [shareOf(namespace), namespace]));
+const namespaceByShard = new Map(candidates.map((namespace) => [shardOf(namespace), namespace]));
 
 /** One namespace of each shard. */
-export const namespaces: readonly string[] = allShares.map((share) => byShare.get(share) ?? '');
+export const namespaces: readonly string[] = allShards.map((share) => namespaceByShard.get(share) ?? '');
 
 /** Milliseconds until a request arrives, and until its answer is back. */
-export type Line = (isChange: boolean) => readonly [there: number, back: number];
+export type Latency = (isChange: boolean) => readonly [there: number, back: number];
 
-export const fast: Line = () => [0, 0];
-export const cut: Line = () => [Infinity, 0];
+export const noLatency: Latency = () => [0, 0];
+export const disconnected: Latency = () => [Infinity, 0];
 
 /** How many shards each replica works in. */
-export const counts = (...replicas: readonly Replica[]) => replicas.map((replica) => replica.open().length);
+export const shardCounts = (...replicas: readonly Replica[]) =>
+  replicas.map((replica) => replica.openNamespaces().length);
 
-export class Installation {
+export class ReplicaSimulation {
   readonly clock = new FakeClock();
   readonly replicas: Replica[] = [];
-  readonly older: OlderOperator[] = [];
+  readonly older: PreShardingOperator[] = [];
   readonly clusters = new Map<number, number>();
   /** The API server notes when the spec has changed, by its own clock. */
   readonly #options: FakeKubeOptions = {
@@ -52,7 +53,7 @@ export class Installation {
     return replica;
   }
 
-  async two(): Promise<readonly [Replica, Replica]> {
+  async startTwo(): Promise<readonly [Replica, Replica]> {
     const a = this.start('a');
     await this.advance(300);
     const b = this.start('b');
@@ -60,20 +61,20 @@ export class Installation {
     return [a, b];
   }
 
-  async three(): Promise<readonly [Replica, Replica, Replica]> {
-    const all = [...(await this.two()), this.start('c')] as const;
+  async startThree(): Promise<readonly [Replica, Replica, Replica]> {
+    const all = [...(await this.startTwo()), this.start('c')] as const;
     await this.advance(20_000);
     return all;
   }
 
-  startOlder(identity: string): OlderOperator {
-    const older = new OlderOperator(identity, this);
+  startOlder(identity: string): PreShardingOperator {
+    const older = new PreShardingOperator(identity, this);
     this.older.push(older);
     return older;
   }
 
   lease(): Promise<Lease> {
-    return this.server.get(leases, leaseAt);
+    return this.server.get(leaseKind, leaseAt);
   }
 
   /** Throws if two were allowed to write in one namespace. */
@@ -83,9 +84,9 @@ export class Installation {
   }
 
   /** Called whenever somebody begins to work somewhere. */
-  check(): void {
+  checkOverlap(): void {
     const older = this.older.filter((each) => each.writes());
-    const current = this.replicas.filter(({ shares }) => shares.isInTime());
+    const current = this.replicas.filter(({ shares }) => shares.isLeaseValid());
     for (const namespace of older.length + current.length > 1 ? namespaces : []) {
       const all = [...older, ...current.filter((replica) => replica.writesIn(namespace))];
       if (all.length > 1) this.#overlap ??= `${all.map(({ identity }) => identity).join(' and ')} work in ${namespace}`;
@@ -95,33 +96,33 @@ export class Installation {
 
 export class Replica {
   readonly identity: string;
-  readonly shares: OwnShares;
+  readonly shares: OwnedShards;
   readonly kube: FakeKube;
   readonly errors: unknown[] = [];
-  readonly inherited: Notes[] = [];
-  line = fast;
+  readonly inherited: HandoverNotes[] = [];
+  line = noLatency;
   /** Then a request fails, and can still arrive. */
   deadlineMs = 4_000;
   isAble = true;
   leads = false;
   hasEnded = false;
-  note: Notes = {};
+  note: HandoverNotes = {};
   readonly #clock: FakeClock;
-  readonly #membership: Membership;
+  readonly #membership: ShardMembership;
   #thawsAt = -Infinity;
 
-  constructor(identity: string, installation: Installation) {
+  constructor(identity: string, installation: ReplicaSimulation) {
     const { clock, server, clusters } = installation;
     this.identity = identity;
     this.#clock = clock;
     this.kube = server.again();
     const own: Clock = { now: () => clock.now(), after: (ms, call) => this.#after(ms, call) };
-    this.shares = new OwnShares(own);
+    this.shares = new OwnedShards(own);
     this.shares.listen({ opened: (_, notes) => Object.keys(notes).length > 0 && this.inherited.push(notes) });
-    this.shares.listen({ opened: () => installation.check() });
-    this.#membership = takePart({
+    this.shares.listen({ opened: () => installation.checkOverlap() });
+    this.#membership = joinSharding({
       ...leaseAt,
-      kube: this.#overLine(),
+      kube: this.#withLatency(),
       clock: own,
       identity,
       shares: this.shares,
@@ -135,13 +136,13 @@ export class Replica {
     });
   }
 
-  open(): readonly string[] {
+  openNamespaces(): readonly string[] {
     return namespaces.filter((namespace) => this.shares.isOpen(namespace));
   }
 
   /** A reconcile can begin there, or one that runs can write. */
   writesIn(namespace: string): boolean {
-    const isAtWork = this.shares.isOpen(namespace) || !this.shares.isQuiet(shareOf(namespace));
+    const isAtWork = this.shares.isOpen(namespace) || !this.shares.isIdle(shardOf(namespace));
     return isAtWork && this.shares.mayWriteUntil(namespace) > this.#clock.now();
   }
 
@@ -168,7 +169,7 @@ export class Replica {
     return () => cancel();
   }
 
-  #overLine(): Kube {
+  #withLatency(): Kube {
     const send = <T>(isChange: boolean, request: () => Promise<T>): Promise<T> =>
       new Promise((resolve, reject) => {
         const [there, back] = this.line(isChange);
@@ -191,14 +192,14 @@ export class Replica {
 }
 
 /** As before there were shards: the holder of the Lease works everywhere, until 14 s after its last renewal. */
-export class OlderOperator {
+export class PreShardingOperator {
   readonly identity: string;
   readonly lease: HeldLease;
   readonly #clock: FakeClock;
   readonly #killed = new AbortController();
   #renewedAt = -Infinity;
 
-  constructor(identity: string, installation: Installation) {
+  constructor(identity: string, installation: ReplicaSimulation) {
     const { clock, server } = installation;
     this.identity = identity;
     this.#clock = clock;
@@ -215,18 +216,18 @@ export class OlderOperator {
     this.#killed.abort();
   }
 
-  async stop(note?: Notes): Promise<void> {
+  async stop(note?: HandoverNotes): Promise<void> {
     const leads = this.writes();
     this.kill();
     this.#renewedAt = -Infinity;
     if (leads) await this.lease.release({}, note && JSON.stringify(note)).catch(() => undefined);
   }
 
-  async #run(installation: Installation): Promise<void> {
+  async #run(installation: ReplicaSimulation): Promise<void> {
     while (!this.#killed.signal.aborted) {
       this.#renewedAt = (await this.lease.renew().catch(() => this.#renewedAt)) ?? -Infinity;
-      if (this.writes()) installation.check();
-      await pause(this.#clock, 2_000, this.#killed.signal);
+      if (this.writes()) installation.checkOverlap();
+      await sleepOnClock(this.#clock, 2_000, this.#killed.signal);
     }
   }
 }

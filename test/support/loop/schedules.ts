@@ -1,14 +1,14 @@
 // EtcdSnapshotSchedules in tests: their controller, and a snapshot controller that does what a test says.
-import { runPass } from '../../../src/controllers/runtime/passes.ts';
+import { runReconcile } from '../../../src/controllers/runtime/passes.ts';
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../src/crd/schema/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule, EtcdSnapshotScheduleSpec } from '../../../src/crd/schema/etcdsnapshotschedule.ts';
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../../src/crd/kinds.ts';
 import { scheduleController } from '../../../src/controllers/schedule/controller.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
 import { exampleSpec } from '../../unit/controllers/cluster/desired/example.ts';
-import { FakeKube, type Other } from '../fakes/kube.ts';
-import type { Around } from './loop.ts';
-import { Passes } from './passes.ts';
+import { FakeKube, type OtherClient } from '../fakes/kube.ts';
+import type { WriteInterceptor } from './loop.ts';
+import { ControllerHarness } from './passes.ts';
 
 export const at = { namespace: 'prod', name: 'nightly' };
 export const clusterID = 'cafe';
@@ -28,18 +28,22 @@ export const scheduleSpec = (changes: Partial<EtcdSnapshotScheduleSpec> = {}): E
 });
 
 /** How a snapshot ends. */
-export const complete: EtcdSnapshotStatus = {
+export const succeededStatus: EtcdSnapshotStatus = {
   observedGeneration: 1,
   result: 'Succeeded',
   clusterID,
   verified: 'Checksum',
 };
-export const failed: EtcdSnapshotStatus = { observedGeneration: 1, result: 'Failed', message: 'The store is down.' };
+export const failedStatus: EtcdSnapshotStatus = {
+  observedGeneration: 1,
+  result: 'Failed',
+  message: 'The store is down.',
+};
 
-export class ScheduleGround {
+export class ScheduleTestEnv {
   now = Date.parse('2026-01-01T12:00:00Z');
   readonly kube = new FakeKube({ now: () => new Date(this.now) });
-  readonly others: Other = this.kube.asOther();
+  readonly others: OtherClient = this.kube.asOther();
 
   async create(changes: Partial<EtcdSnapshotScheduleSpec> = {}): Promise<void> {
     const cluster = { namespace: at.namespace, name: 'shop' };
@@ -66,7 +70,7 @@ export class ScheduleGround {
   }
 
   /** Every snapshot that is not over ends like this. */
-  async end(status: EtcdSnapshotStatus = complete): Promise<void> {
+  async finishSnapshots(status: EtcdSnapshotStatus = succeededStatus): Promise<void> {
     for (const { metadata, status: before } of await this.snapshots()) {
       if (before?.result !== undefined) continue;
       const startTime = metadata?.creationTimestamp ?? rfc3339(this.now);
@@ -76,18 +80,22 @@ export class ScheduleGround {
   }
 
   /** Advances the clock and reconciles the schedule. Snapshots end with `status`. */
-  async passes(schedules: Schedules, until: string, status: EtcdSnapshotStatus | undefined = complete): Promise<void> {
+  async advanceUntil(
+    schedules: ScheduleControllerHarness,
+    until: string,
+    status: EtcdSnapshotStatus | undefined = succeededStatus,
+  ): Promise<void> {
     const end = Date.parse(until);
     while (this.now < end) {
       await schedules.pass();
-      if (status !== undefined) await this.end(status);
+      if (status !== undefined) await this.finishSnapshots(status);
       this.now = Math.min(end, this.now + Math.max(1_000, await this.#pauseAfter(schedules)));
     }
     await schedules.pass();
   }
 
   /** Without work, the controller polls every 30 s. Nothing changes until the next run, so most of these polls are left out. */
-  async #pauseAfter({ nextMs = 300_000 }: Schedules): Promise<number> {
+  async #pauseAfter({ nextMs = 300_000 }: ScheduleControllerHarness): Promise<number> {
     if (nextMs !== 30_000) return nextMs;
     const { status } = await this.schedule();
     const next = Date.parse(status?.nextScheduleTime ?? '') - this.now;
@@ -96,13 +104,13 @@ export class ScheduleGround {
 }
 
 /** The controller of schedules. */
-export class Schedules extends Passes {
-  constructor(ground: ScheduleGround, around?: Around) {
+export class ScheduleControllerHarness extends ControllerHarness {
+  constructor(ground: ScheduleTestEnv, around?: WriteInterceptor) {
     const sources = { kube: ground.kube, now: () => ground.now };
-    super(ground, (ports, key) => runPass(scheduleController, { ...ports, sources }, key), around);
+    super(ground, (ports, key) => runReconcile(scheduleController, { ...ports, sources }, key), around);
   }
 
   pass(): Promise<void> {
-    return this.passOver(`${at.namespace}/${at.name}`);
+    return this.reconcileKey(`${at.namespace}/${at.name}`);
   }
 }

@@ -1,5 +1,5 @@
 // Lets one rule act on real objects until it has nothing to do.
-import { actOnCluster, type Actors } from '../../../src/controllers/cluster/reconcile.ts';
+import { executeSteps, type Actors } from '../../../src/controllers/cluster/reconcile.ts';
 import type { Rule } from '../../../src/controllers/cluster/gates/rule.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 
@@ -9,7 +9,7 @@ export async function settleRule(actors: Actors, rule: Rule, look: () => Promise
     const o = await look();
     const verdict = rule.decide(o);
     if (verdict?.kind !== 'act') return acts;
-    await actOnCluster(actors, o, verdict.steps);
+    await executeSteps(actors, o, verdict.steps);
   }
   throw new Error(`${rule.name} finds no end`);
 }

@@ -1,19 +1,19 @@
 // A cluster, its recorders and its store in simulated time. The segments come from the recorder's own code, and the simulation knows the truth.
-import { Chain, type Batch } from '../../../src/agent/history/chain.ts';
+import { SegmentChain, type SegmentBatch } from '../../../src/agent/history/chain.ts';
 import { noDigest } from '../../../src/agent/history/follow/transactions.ts';
-import type { Cause, RecordTask } from '../../../src/agent/protocol/record-task.ts';
-import { Cutter } from '../../../src/agent/history/record/cutter.ts';
-import { graceMs, Keeper } from '../../../src/agent/history/record/keeper.ts';
-import { storedStateOf } from '../../../src/agent/history/record/state.ts';
-import { Shelf } from '../../../src/agent/history/shelf.ts';
-import { at, WrittenHistory } from '../builders/histories.ts';
+import type { InterruptionCause, RecordTask } from '../../../src/agent/protocol/record-task.ts';
+import { SegmentBatcher } from '../../../src/agent/history/record/cutter.ts';
+import { deletionGraceMs, RetentionManager } from '../../../src/agent/history/record/keeper.ts';
+import { storedHistoryStateOf } from '../../../src/agent/history/record/state.ts';
+import { HistoryCatalog } from '../../../src/agent/history/shelf.ts';
+import { atSecond, HistoryBuilder } from '../builders/histories.ts';
 import { task as example } from '../builders/snapshot-task.ts';
 
-export const minute = 60_000;
-export const keepMs = 60 * minute;
+export const minuteMs = 60_000;
+export const keepMs = 60 * minuteMs;
 
 /** The data of a cluster. Each write has a unique name. */
-export interface Data {
+export interface ClusterData {
   readonly clusterID: string;
   readonly revision: number;
   readonly writes: readonly string[];
@@ -24,26 +24,26 @@ export interface Data {
 /** Does what the class Recorder does with the answers of etcd. */
 export class SimulatedRecorder {
   skewMs: number;
-  readonly keeper: Keeper;
-  readonly #world: SimulatedBackup;
-  readonly #shelf: Shelf;
-  readonly #batches: (readonly [Chain, Batch])[] = [];
+  readonly keeper: RetentionManager;
+  readonly #simulation: SimulatedBackup;
+  readonly #catalog: HistoryCatalog;
+  readonly #batches: (readonly [SegmentChain, SegmentBatch])[] = [];
   readonly #clusterID: string;
-  #cutter: Cutter | undefined;
-  #heard: Data | undefined;
+  #batcher: SegmentBatcher | undefined;
+  #lastReceived: ClusterData | undefined;
   #begin = 0;
   #uptimeMs = 0;
 
   constructor(world: SimulatedBackup, skewMs: number) {
-    this.#world = world;
+    this.#simulation = world;
     this.skewMs = skewMs;
     this.#clusterID = world.data.clusterID;
-    this.#shelf = new Shelf(world.history.store, example.destination, example.cluster, () => this.#now);
-    this.keeper = new Keeper(this.#shelf, world.task, () => this.#uptimeMs);
+    this.#catalog = new HistoryCatalog(world.history.store, example.destination, example.cluster, () => this.#now);
+    this.keeper = new RetentionManager(this.#catalog, world.task, () => this.#uptimeMs);
   }
 
   get #now(): number {
-    return this.#world.now + this.skewMs;
+    return this.#simulation.now + this.skewMs;
   }
 
   async start(): Promise<this> {
@@ -51,83 +51,88 @@ export class SimulatedRecorder {
     this.#begin = this.keeper.latestBegin;
     if (last === undefined) return this;
     const { last: revision, time, late, digest } = last.end;
-    this.#heard = this.#world.states.find(({ data }) => digestOf(data) === digest)?.data;
-    this.#cutInto(new Chain(this.#shelf, [], last.part, last.end), revision, time, Math.max(time, late?.until ?? 0));
+    this.#lastReceived = this.#simulation.states.find(({ data }) => digestOf(data) === digest)?.data;
+    this.#cutInto(
+      new SegmentChain(this.#catalog, [], last.part, last.end),
+      revision,
+      time,
+      Math.max(time, late?.until ?? 0),
+    );
     return this;
   }
 
-  #cutInto(chain: Chain, revision: bigint, time: number, latest: number): Cutter {
-    const digest = this.#heard === undefined ? noDigest : digestOf(this.#heard);
+  #cutInto(chain: SegmentChain, revision: bigint, time: number, latest: number): SegmentBatcher {
+    const digest = this.#lastReceived === undefined ? noDigest : digestOf(this.#lastReceived);
     const position = { revision, time, digest: () => digest };
-    this.#cutter = new Cutter(position, 'a', (batch) => this.#batches.push([chain, batch]), latest);
-    return this.#cutter;
+    this.#batcher = new SegmentBatcher(position, 'a', (batch) => this.#batches.push([chain, batch]), latest);
+    return this.#batcher;
   }
 
   /** Reads the new writes, then makes a linearizable read, and stores a segment. */
   async follow(): Promise<void> {
-    const { data, version } = this.#world;
+    const { data, version } = this.#simulation;
     this.keeper.etcdVersion = version;
-    const cause = this.#whyBroken();
-    if (cause !== undefined) this.#beginPart(cause);
-    const missed = data.revision - (this.#heard?.revision ?? 0);
+    const cause = this.#interruptionCause();
+    if (cause !== undefined) this.#beginTimeline(cause);
+    const missed = data.revision - (this.#lastReceived?.revision ?? 0);
     const entries = data.writes.slice(data.writes.length - missed).map((write, index) => {
       const revision = BigInt(data.revision - missed + index + 1);
       return { kind: 'Transaction', revision, time: this.#now, request: Buffer.from(write) } as const;
     });
     const position = { revision: BigInt(data.revision), time: this.#now, digest: () => digestOf(data) };
-    if (missed > 0) this.#cutter?.hear(entries, position, 'a');
-    this.#heard = data;
-    this.#cutter?.complete(this.#now);
-    this.#cutter?.cutRest();
-    for (const [chain, batch] of this.#batches.splice(0)) this.keeper.stored(await chain.add(batch));
+    if (missed > 0) this.#batcher?.addEntries(entries, position, 'a');
+    this.#lastReceived = data;
+    this.#batcher?.markComplete(this.#now);
+    this.#batcher?.flushRemaining();
+    for (const [chain, batch] of this.#batches.splice(0)) this.keeper.addStoredRun(await chain.add(batch));
   }
 
   /** A linearizable read that finds nothing new, as once a second. */
-  look(): void {
-    if (this.#heard === this.#world.data) this.#cutter?.complete(this.#now);
+  poll(): void {
+    if (this.#lastReceived === this.#simulation.data) this.#batcher?.markComplete(this.#now);
   }
 
-  #whyBroken(): Cause | undefined {
-    const { data, compacted } = this.#world;
-    if (this.#heard === undefined) return 'NewCluster';
-    if (this.#heard.writes.some((write, index) => data.writes[index] !== write)) return 'Diverged';
-    return this.#heard.revision < compacted ? 'Compacted' : undefined;
+  #interruptionCause(): InterruptionCause | undefined {
+    const { data, compacted } = this.#simulation;
+    if (this.#lastReceived === undefined) return 'NewCluster';
+    if (this.#lastReceived.writes.some((write, index) => data.writes[index] !== write)) return 'Diverged';
+    return this.#lastReceived.revision < compacted ? 'Compacted' : undefined;
   }
 
-  #beginPart(cause: Cause): void {
-    this.#heard = this.#world.data;
-    this.#begin = Math.max(this.#now, this.#begin + 1, (this.#cutter?.latestTime ?? 0) + 1);
-    const chain = new Chain(this.#shelf, [], { clusterID: this.#clusterID, begin: this.#begin, cause });
-    this.#cutInto(chain, BigInt(this.#heard.revision), this.#now, this.#now).cut();
+  #beginTimeline(cause: InterruptionCause): void {
+    this.#lastReceived = this.#simulation.data;
+    this.#begin = Math.max(this.#now, this.#begin + 1, (this.#batcher?.latestTime ?? 0) + 1);
+    const chain = new SegmentChain(this.#catalog, [], { clusterID: this.#clusterID, begin: this.#begin, cause });
+    this.#cutInto(chain, BigInt(this.#lastReceived.revision), this.#now, this.#now).flush();
   }
 
   /** Lists the store, and deletes all that has expired. */
   async deleteExpired(): Promise<void> {
     await this.keeper.listAll();
-    this.#uptimeMs += graceMs;
-    for (let left = this.keeper.hours; left > 0; left -= 1) await this.keeper.deleteOld();
+    this.#uptimeMs += deletionGraceMs;
+    for (let left = this.keeper.hourCount; left > 0; left -= 1) await this.keeper.deleteExpired();
   }
 
   async state() {
     await this.keeper.listAll();
     const { listing, expired, abilities } = this.keeper;
-    return listing && storedStateOf(listing, this.#clusterID, expired, abilities);
+    return listing && storedHistoryStateOf(listing, this.#clusterID, expired, abilities);
   }
 }
 
-const digestOf = ({ revision, writes }: Data): string =>
+const digestOf = ({ revision, writes }: ClusterData): string =>
   `${revision.toString(16).padStart(8, '0')}${Number(writes.at(-1) ?? 0)
     .toString(16)
     .padStart(8, '0')}`;
 
 export class SimulatedBackup {
-  readonly history = new WrittenHistory();
-  now = at(0);
-  data: Data = { clusterID: 'c0', revision: 1, writes: [], timeline: 0 };
+  readonly history = new HistoryBuilder();
+  now = atSecond(0);
+  data: ClusterData = { clusterID: 'c0', revision: 1, writes: [], timeline: 0 };
   /** Since when the cluster had which data, the oldest first. */
   readonly states = [{ since: this.now, data: this.data }];
   /** By the name of the manifest. */
-  readonly snapshots = new Map<string, Data>();
+  readonly snapshots = new Map<string, ClusterData>();
   version = '3.6.18';
   compacted = 0;
   /** All that the history was encrypted for, the current one last. The segments here are plain, which keeps the simulation fast. */
@@ -149,7 +154,7 @@ export class SimulatedBackup {
     };
   }
 
-  dataAt(time: number): Data | undefined {
+  dataAt(time: number): ClusterData | undefined {
     return this.states.findLast(({ since }) => since <= time)?.data;
   }
 
@@ -158,13 +163,13 @@ export class SimulatedBackup {
   }
 
   /** Advances the clock while the recorders follow. One write a minute if `isBusy`. */
-  async pass(minutes: number, isBusy: boolean, ...recorders: readonly SimulatedRecorder[]): Promise<void> {
+  async advanceMinutes(minutes: number, isBusy: boolean, ...recorders: readonly SimulatedRecorder[]): Promise<void> {
     for (let left = minutes; left > 0; left -= 1) {
-      this.now += minute - 1_000;
-      for (const recorder of recorders) recorder.look();
+      this.now += minuteMs - 1_000;
+      for (const recorder of recorders) recorder.poll();
       this.now += 1_000;
       const { revision, writes } = this.data;
-      if (isBusy) this.#become({ revision: revision + 1, writes: [...writes, String((this.#written += 1))] });
+      if (isBusy) this.#changeData({ revision: revision + 1, writes: [...writes, String((this.#written += 1))] });
       for (const recorder of recorders) await recorder.follow();
     }
   }
@@ -173,7 +178,7 @@ export class SimulatedBackup {
     this.now += 1_000;
     const cluster = { ...example.cluster, id: this.data.clusterID };
     const more = { cluster, etcdVersion: this.version, storageVersion: this.version };
-    const name = this.history.snapshot((this.now - at(0)) / 1000, this.data.revision, more, recipients);
+    const name = this.history.snapshot((this.now - atSecond(0)) / 1000, this.data.revision, more, recipients);
     this.snapshots.set(name, this.data);
     this.now += 1_000;
   }
@@ -183,20 +188,24 @@ export class SimulatedBackup {
     const { revision, writes, timeline } = this.data;
     const lost = Math.min(count, (revision % 1_000_000) - 1);
     this.compacted = 0;
-    this.now += minute;
-    this.#become({ revision: revision - lost, writes: writes.slice(0, writes.length - lost), timeline: timeline + 1 });
+    this.now += minuteMs;
+    this.#changeData({
+      revision: revision - lost,
+      writes: writes.slice(0, writes.length - lost),
+      timeline: timeline + 1,
+    });
   }
 
   /** A restore in place: another cluster ID, and a jump of revisions. */
   replace(): void {
     const { clusterID, revision, timeline } = this.data;
     this.#earlierIDs.push(clusterID);
-    this.now += minute;
+    this.now += minuteMs;
     const jumped = (Math.floor(revision / 1_000_000) + 1) * 1_000_000 + 1;
-    this.#become({ clusterID: `c${this.#earlierIDs.length}`, revision: jumped, timeline: timeline + 1 });
+    this.#changeData({ clusterID: `c${this.#earlierIDs.length}`, revision: jumped, timeline: timeline + 1 });
   }
 
-  #become(change: Partial<Data>): void {
+  #changeData(change: Partial<ClusterData>): void {
     this.data = { ...this.data, ...change };
     this.states.push({ since: this.now, data: this.data });
   }

@@ -1,8 +1,8 @@
 // A change that needs new Pods, with a kubelet that is slow to report Ready.
-import type { Around, Ground } from './loop.ts';
+import type { WriteInterceptor, TestEnv } from './loop.ts';
 
 /** The kubelet never reports the second member that the operator evicts as Ready, though etcd serves there. */
-export function slowKubelet(ground: Ground, around: Around = (_, go) => go()): Around {
+export function slowKubelet(ground: TestEnv, around: WriteInterceptor = (_, go) => go()): WriteInterceptor {
   let evictions = 0;
   return async (write, go) => {
     if (write === 'evict Pod') evictions += 1;

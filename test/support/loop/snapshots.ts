@@ -1,18 +1,18 @@
 // EtcdSnapshots in tests: a cluster with three members, agents that answer as a test says, and operators that can be stopped at any write.
-import { taskVariable, type Answer, type Manifest } from '../../../src/agent/protocol/task.ts';
-import { runPass, type PassPorts } from '../../../src/controllers/runtime/passes.ts';
+import { taskVariable, type AgentAnswer, type SnapshotManifest } from '../../../src/agent/protocol/task.ts';
+import { runReconcile, type ReconcilePorts } from '../../../src/controllers/runtime/passes.ts';
 import type { SnapshotSources } from '../../../src/controllers/snapshot/observe.ts';
 import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot, EtcdSnapshotSpec } from '../../../src/crd/schema/etcdsnapshot.ts';
 import { etcdClusters, etcdSnapshots } from '../../../src/crd/kinds.ts';
 import { labels } from '../../../src/crd/labels.ts';
 import { snapshotController } from '../../../src/controllers/snapshot/controller.ts';
-import type { Told } from '../../../src/kube/events.ts';
-import { definitions, namespaces, pods, type Pod } from '../../../src/kube/objects.ts';
+import type { EventContent } from '../../../src/kube/events.ts';
+import { crdKind, namespaceKind, podKind, type Pod } from '../../../src/kube/objects.ts';
 import { exampleSpec } from '../../unit/controllers/cluster/desired/example.ts';
-import { agents } from '../builders/agents.ts';
-import { FakeKube, type Other } from '../fakes/kube.ts';
-import { guardedKube, type Around } from './loop.ts';
+import { agentSource } from '../builders/agents.ts';
+import { FakeKube, type OtherClient } from '../fakes/kube.ts';
+import { interceptedKube, type WriteInterceptor } from './loop.ts';
 
 export const at = { namespace: 'prod', name: 'first' };
 
@@ -28,7 +28,7 @@ export const snapshotSpec = (changes: Partial<EtcdSnapshotSpec> = {}): EtcdSnaps
 
 export const destination = { type: 'VolumeClaim' as const, volumeClaim: { claimName: 'backups' } };
 
-export const manifest: Manifest = {
+export const manifest: SnapshotManifest = {
   format: 1,
   snapshot: { name: at.name, uid: 'u' },
   cluster: { namespace: at.namespace, name: 'shop', id: 'cafe' },
@@ -45,18 +45,21 @@ export const manifest: Manifest = {
   verified: 'Checksum',
 };
 
-export const stored: Answer = { ok: true, manifest, manifestName: 'prod/shop/x.json' };
+export const storedAnswer: AgentAnswer = { ok: true, manifest, manifestName: 'prod/shop/x.json' };
 
-export const refusal = (reason: Extract<Answer, { ok: false }>['reason'], message = 'Access Denied.'): Answer => ({
+export const failedAnswer = (
+  reason: Extract<AgentAnswer, { ok: false }>['reason'],
+  message = 'Access Denied.',
+): AgentAnswer => ({
   ok: false,
   reason,
   message,
 });
 
-export class SnapshotGround {
+export class SnapshotTestEnv {
   now = Date.parse('2026-01-01T00:00:00Z');
   readonly kube = new FakeKube({ now: () => new Date(this.now) });
-  readonly others: Other = this.kube.asOther();
+  readonly others: OtherClient = this.kube.asOther();
 
   async create(changes: Partial<EtcdSnapshotSpec> = {}, name = at.name): Promise<void> {
     await this.others.create(etcdSnapshots, { metadata: { ...at, name }, spec: snapshotSpec(changes) });
@@ -71,9 +74,12 @@ export class SnapshotGround {
       const own = { [labels.cluster]: 'shop', [labels.clusterUID]: cluster.metadata?.uid ?? '' };
       const meta = { ...at, name, labels: own };
       const containers = [{ name: 'etcd', image: 'example.com/etcd:v3.6.16' }];
-      await this.others.create(pods, { metadata: meta, spec: { hostname: name, subdomain: 'shop-peers', containers } });
+      await this.others.create(podKind, {
+        metadata: meta,
+        spec: { hostname: name, subdomain: 'shop-peers', containers },
+      });
       const running = { metadata: {}, status: { podIP: `10.0.0.${String(index + 1)}` } };
-      await this.others.patch(pods, { ...at, name }, running, 'status');
+      await this.others.patch(podKind, { ...at, name }, running, 'status');
     }
     const status = {
       observedGeneration: 1,
@@ -94,11 +100,11 @@ export class SnapshotGround {
   /** What the operator reads besides: its own Pod, the namespace, and the CRD. */
   async createSurroundings(): Promise<void> {
     const containers = [{ name: 'sidecar' }, { name: 'operator', image: 'example.com/etcd-operator:1' }];
-    await this.others.create(pods, { metadata: { namespace: 'operators', name: 'op' }, spec: { containers } });
+    await this.others.create(podKind, { metadata: { namespace: 'operators', name: 'op' }, spec: { containers } });
     // With a finalizer, as all of them have it in a real cluster.
     const finalizers = ['kubernetes'];
-    await this.others.create(namespaces, { metadata: { name: at.namespace, finalizers } });
-    await this.others.create(definitions, { metadata: { name: 'etcdsnapshots.etcdoperator.dev', finalizers } });
+    await this.others.create(namespaceKind, { metadata: { name: at.namespace, finalizers } });
+    await this.others.create(crdKind, { metadata: { name: 'etcdsnapshots.etcdoperator.dev', finalizers } });
   }
 
   /** Undefined if it does not exist. */
@@ -108,29 +114,32 @@ export class SnapshotGround {
   }
 
   async agents(): Promise<readonly Pod[]> {
-    const { items } = await this.others.list(pods, { namespace: at.namespace });
+    const { items } = await this.others.list(podKind, { namespace: at.namespace });
     return items.filter(({ metadata }) => metadata?.labels?.[labels.snapshotUID] !== undefined);
   }
 
   /** The kubelet: Pods that are being deleted end, and the others get this status. */
-  async agentsAre(status: Pod['status']): Promise<void> {
+  async setAgentStatus(status: Pod['status']): Promise<void> {
     const patch = { metadata: {}, status };
     for (const { metadata } of await this.agents()) {
       const pod = { ...at, name: metadata?.name ?? '' };
-      if (metadata?.deletionTimestamp !== undefined) this.others.remove(pods, pod);
-      else await this.others.patch(pods, pod, patch, 'status');
+      if (metadata?.deletionTimestamp !== undefined) this.others.remove(podKind, pod);
+      else await this.others.patch(podKind, pod, patch, 'status');
     }
   }
 
   /** Every agent answers this. */
-  agentsAnswer(answer: Answer): Promise<void> {
+  agentsAnswer(answer: AgentAnswer): Promise<void> {
     const terminated = { exitCode: answer.ok ? 0 : 1, message: JSON.stringify(answer) };
-    return this.agentsAre({ phase: answer.ok ? 'Succeeded' : 'Failed', containerStatuses: [ended(terminated)] });
+    return this.setAgentStatus({
+      phase: answer.ok ? 'Succeeded' : 'Failed',
+      containerStatuses: [terminatedContainer(terminated)],
+    });
   }
 }
 
 const container = { name: 'agent', image: 'x', imageID: 'x', ready: false, restartCount: 0 };
-export const ended = (terminated: { exitCode: number; message?: string; reason?: string }) => ({
+export const terminatedContainer = (terminated: { exitCode: number; message?: string; reason?: string }) => ({
   ...container,
   state: { terminated },
 });
@@ -143,23 +152,23 @@ export const taskOf = (pod: Pod | undefined): unknown =>
   JSON.parse(pod?.spec?.containers[0]?.env?.find(({ name }) => name === taskVariable)?.value ?? 'null');
 
 /** The controller of snapshots. `pass` reconciles each snapshot once. */
-export class Snapshots {
-  readonly events: Told[] = [];
+export class SnapshotControllerHarness {
+  readonly events: EventContent[] = [];
   readonly errors: unknown[] = [];
   /** After how many milliseconds the last reconcile wants the next one. Undefined: only after a change. */
   nextMs: number | undefined;
-  readonly #ground: SnapshotGround;
-  readonly #ports: PassPorts<SnapshotSources>;
+  readonly #ground: SnapshotTestEnv;
+  readonly #ports: ReconcilePorts<SnapshotSources>;
 
-  constructor(ground: SnapshotGround, around: Around = (_, go) => go()) {
+  constructor(ground: SnapshotTestEnv, around: WriteInterceptor = (_, go) => go()) {
     this.#ground = ground;
     this.#ports = {
       sources: {
         kube: ground.kube,
         now: () => ground.now,
-        agents,
+        agents: agentSource,
       },
-      kube: guardedKube(() => ground.kube, around),
+      kube: interceptedKube(() => ground.kube, around),
       mayWrite: () => undefined,
       later: (_, ms) => (this.nextMs = ms),
       onNews: (_, event) => this.events.push(event),
@@ -170,7 +179,7 @@ export class Snapshots {
     const { items } = await this.#ground.others.list(etcdSnapshots, { namespace: at.namespace });
     for (const { metadata } of items) {
       this.nextMs = undefined;
-      await runPass(snapshotController, this.#ports, `${at.namespace}/${metadata?.name ?? ''}`).catch(
+      await runReconcile(snapshotController, this.#ports, `${at.namespace}/${metadata?.name ?? ''}`).catch(
         (error: unknown) => this.errors.push(error),
       );
     }

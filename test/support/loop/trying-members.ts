@@ -1,20 +1,20 @@
 // Fake members on which new certificates are tried, for tests of the controller of certificates.
 import { annotations, labels } from '../../../src/crd/labels.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
-import { desiredPod, podSpec } from '../../../src/controllers/cluster/desired/pod.ts';
+import { desiredPod, memberPodSpec } from '../../../src/controllers/cluster/desired/pod.ts';
 import { orAbsent } from '../../../src/kube/absent.ts';
-import { claims, configMaps, pods, secrets, type Pod } from '../../../src/kube/objects.ts';
+import { claimKind, configMapKind, podKind, secretKind, type Pod } from '../../../src/kube/objects.ts';
 import { certificateFacts } from '../../../src/pki/certificate.ts';
-import { decode, encode } from '../../../src/pki/secret-data.ts';
-import { Certificates, tlsSpec } from './certificates.ts';
-import { between, root, server } from '../builders/company.ts';
-import { at, Ground, type Around } from './loop.ts';
+import { secretFieldText, encodeSecretData } from '../../../src/pki/secret-data.ts';
+import { CertificateControllerHarness, tlsSpec } from './certificates.ts';
+import { intermediateCA, rootCA, serverCertificate } from '../builders/company.ts';
+import { at, TestEnv, type WriteInterceptor } from './loop.ts';
 import { putSecret } from './users.ts';
 import { exampleSpec, settings } from '../../unit/controllers/cluster/desired/example.ts';
 
 const digestOf = (pem: string) => certificateFacts(pem)?.digest ?? '';
 
-interface Kind {
+interface MembersOptions {
   /** The operator 0.1.0 has created the Pods. */
   readonly isOld?: boolean;
   /** The operator issues the certificate. */
@@ -27,8 +27,8 @@ function mountedBy(spec: Pod['spec']): readonly (string | undefined)[] {
 }
 
 /** Members whose kubelets renew the files of a Pod when the Pod changes. */
-export class Members {
-  readonly ground = new Ground();
+export class CertificateMembers {
+  readonly ground = new TestEnv();
   certificates = this.operator();
   /** Digests of certificates with which etcd refuses connections. */
   readonly bad = new Set<string>();
@@ -39,8 +39,8 @@ export class Members {
   /** Each certificate that a member has had, as `member digest`. */
   readonly had = new Set<string>();
 
-  operator(around?: Around): Certificates {
-    const certificates = new Certificates(this.ground, around);
+  operator(around?: WriteInterceptor): CertificateControllerHarness {
+    const certificates = new CertificateControllerHarness(this.ground, around);
     certificates.connects = async (name) => {
       const shows = this.#files.get(name)?.digest ?? '';
       if (this.down.has(name)) return { kind: 'Silent' };
@@ -49,36 +49,36 @@ export class Members {
     return certificates;
   }
 
-  static async create(names: readonly string[], { isOld, isOwn }: Kind = {}): Promise<Members> {
-    const members = new Members();
+  static async create(names: readonly string[], { isOld, isOwn }: MembersOptions = {}): Promise<CertificateMembers> {
+    const members = new CertificateMembers();
     const { ground } = members;
     ground.now = Date.now();
-    await members.give(30);
+    await members.provideCertificate(30);
     const tls = tlsSpec('Require', 'Disabled', isOwn ? {} : { issuer: { type: 'Secret', secretName: 'theirs' } });
     const spec = exampleSpec({ size: 3, tls });
     const { metadata } = await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
-    await members.passes();
+    await members.runReconciles();
     const cluster = { ...at, uid: metadata?.uid ?? '', domain: 'cluster.local' };
     const authorities = { peer: '', client: (await members.trust()).data?.['client-ca.crt'] ?? '' };
     for (const member of names) {
       const used = { peer: 'Off', client: 'Require', trust: '' } as const;
       const input = { cluster, spec, settings, member, version: '3.6.16', tls: used, authorities };
       const pod = desiredPod({ ...input, role: 'voter' });
-      await ground.others.create(pods, isOld ? { ...pod, spec: podSpec(input) } : pod);
+      await ground.others.create(podKind, isOld ? { ...pod, spec: memberPodSpec(input) } : pod);
       const running = { metadata: {}, status: { podIP: member } };
-      await ground.others.patch(pods, { ...at, name: member }, running, 'status');
+      await ground.others.patch(podKind, { ...at, name: member }, running, 'status');
     }
-    await members.passes();
+    await members.runReconciles();
     return members;
   }
 
   /** Puts a new certificate into the user's Secret. Resolves to its digest. */
-  async give(days = 90): Promise<string> {
-    const { pem, key } = server({ days: [-60, days] });
+  async provideCertificate(days = 90): Promise<string> {
+    const { pem, key } = serverCertificate({ days: [-60, days] });
     await putSecret(
       this.ground,
       'theirs',
-      encode({ 'tls.crt': pem + between.pem, 'tls.key': key, 'ca.crt': root.pem }),
+      encodeSecretData({ 'tls.crt': pem + intermediateCA.pem, 'tls.key': key, 'ca.crt': rootCA.pem }),
     );
     return digestOf(pem);
   }
@@ -87,40 +87,43 @@ export class Members {
   async hibernate(): Promise<void> {
     const { metadata } = await this.ground.others.get(etcdClusters, at);
     const mine = { [labels.cluster]: at.name, [labels.clusterUID]: metadata?.uid ?? '' };
-    await this.ground.others.create(claims, { metadata: { ...at, name: 'shop-a', labels: mine } });
+    await this.ground.others.create(claimKind, { metadata: { ...at, name: 'shop-a', labels: mine } });
   }
 
-  async passes(count = 8): Promise<void> {
+  async runReconciles(count = 8): Promise<void> {
     for (let n = 0; n < count; n += 1) {
       await this.certificates.pass();
-      for (const pod of (await this.ground.others.list(pods, at)).items) await this.#sync(pod);
+      for (const pod of (await this.ground.others.list(podKind, at)).items) await this.#sync(pod);
       this.ground.now += 1_000;
     }
   }
 
-  async after(ms: number): Promise<void> {
+  async advance(ms: number): Promise<void> {
     this.ground.now += ms;
     // Each kubelet has looked at its Pods by then.
     for (const [name, files] of this.#files) this.#files.set(name, { ...files, version: undefined });
-    await this.passes();
+    await this.runReconciles();
   }
 
   async #sync({ metadata: { name = '', resourceVersion: version } = {}, spec }: Pod): Promise<void> {
     if (this.withoutKubelet.has(name) || this.#files.get(name)?.version === version) return;
     const mounted = mountedBy(spec);
-    const digest = (await Promise.all(mounted.map((each) => this.in(each)))).findLast((each) => each !== '') ?? '';
+    const digest =
+      (await Promise.all(mounted.map((each) => this.digestIn(each)))).findLast((each) => each !== '') ?? '';
     this.#files.set(name, { digest, version });
     this.had.add(`${name} ${digest}`);
   }
 
-  async in(name = 'shop-server-tls'): Promise<string> {
-    return digestOf(decode((await orAbsent(this.ground.others.get(secrets, { ...at, name })))?.data, 'tls.crt'));
+  async digestIn(name = 'shop-server-tls'): Promise<string> {
+    return digestOf(
+      secretFieldText((await orAbsent(this.ground.others.get(secretKind, { ...at, name })))?.data, 'tls.crt'),
+    );
   }
 
-  trust = () => this.ground.others.get(configMaps, { ...at, name: 'shop-trust' });
+  trust = () => this.ground.others.get(configMapKind, { ...at, name: 'shop-trust' });
   problems = async () => (await this.trust()).metadata?.annotations?.[annotations.certificateProblems];
-  shown = () => [...new Set([...this.#files.values()].map(({ digest }) => digest))];
-  whoHad = (digest: string) => [...this.had].filter((each) => each.endsWith(digest));
+  servedDigests = () => [...new Set([...this.#files.values()].map(({ digest }) => digest))];
+  membersThatHad = (digest: string) => [...this.had].filter((each) => each.endsWith(digest));
   trials = async () =>
-    (await this.ground.others.list(secrets, at)).items.filter(({ metadata }) => metadata?.name?.includes('trial'));
+    (await this.ground.others.list(secretKind, at)).items.filter(({ metadata }) => metadata?.name?.includes('trial'));
 }

@@ -2,10 +2,10 @@
 import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
 import type { AuthEntry } from '../../../src/etcd/auth.ts';
 import { minors } from '../../../src/etcd/versions.ts';
-import { pods, secrets } from '../../../src/kube/objects.ts';
+import { podKind, secretKind } from '../../../src/kube/objects.ts';
 import { tlsSpec } from './certificates.ts';
 import { authOf, passwordsOf } from '../fakes/auth.ts';
-import { at, type Ground } from './loop.ts';
+import { at, type TestEnv } from './loop.ts';
 
 type Auth = NonNullable<EtcdClusterSpec['auth']>;
 
@@ -18,7 +18,7 @@ export const authSpec = (changes: Partial<Auth> = {}): Auth => ({
 });
 
 /** With this version and TLS, a cluster with authentication has no warning. */
-export const isolating = () => ({ version: minors['3.6'].newest, tls: tlsSpec('Require', 'Require') });
+export const isolatingSettings = () => ({ version: minors['3.6'].newest, tls: tlsSpec('Require', 'Require') });
 
 export const entriesOfApp: readonly AuthEntry[] = [
   { kind: 'Role', role: 'writer' },
@@ -29,50 +29,50 @@ export const entriesOfApp: readonly AuthEntry[] = [
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-export async function putPassword(ground: Ground, password: string, name = 'login'): Promise<void> {
+export async function putPassword(ground: TestEnv, password: string, name = 'login'): Promise<void> {
   await putSecret(ground, name, { password: base64(password) });
 }
 
 /** Creates or changes it. `data`: in base64. */
-export async function putSecret(ground: Ground, name: string, data: Record<string, string>): Promise<void> {
-  const exists = (await ground.others.list(secrets, at)).items.some(({ metadata }) => metadata?.name === name);
-  if (exists) await ground.others.patch(secrets, { ...at, name }, { metadata: {}, data });
-  else await ground.others.create(secrets, { metadata: { ...at, name }, data });
+export async function putSecret(ground: TestEnv, name: string, data: Record<string, string>): Promise<void> {
+  const exists = (await ground.others.list(secretKind, at)).items.some(({ metadata }) => metadata?.name === name);
+  if (exists) await ground.others.patch(secretKind, { ...at, name }, { metadata: {}, data });
+  else await ground.others.create(secretKind, { metadata: { ...at, name }, data });
 }
 
 /** Of a Secret, as the notes have it. */
-export async function versionOf(ground: Ground, name: string): Promise<string> {
-  const { metadata } = await ground.others.get(secrets, { ...at, name });
+export async function versionOf(ground: TestEnv, name: string): Promise<string> {
+  const { metadata } = await ground.others.get(secretKind, { ...at, name });
   return `${metadata?.uid ?? ''}/${metadata?.resourceVersion ?? ''}`;
 }
 
 /** A member that runs, with the certificate of an administrator. */
-export async function anyMember(ground: Ground) {
-  const running = (await ground.others.list(pods, at)).items.find(({ status }) => status?.phase === 'Running');
+export async function anyMember(ground: TestEnv) {
+  const running = (await ground.others.list(podKind, at)).items.find(({ status }) => status?.phase === 'Running');
   const host = running?.status?.podIP ?? '';
   return { host, serverName: host, tls: 'admin' };
 }
 
 /** Everything that etcd has, sorted, without the user root. */
-export async function usersIn(ground: Ground): Promise<readonly string[]> {
+export async function usersIn(ground: TestEnv): Promise<readonly string[]> {
   const all = authOf(ground.etcd.logOf((await anyMember(ground)).host));
   return all
     .filter((entry) => !('user' in entry ? entry.user === 'root' : 'role' in entry && entry.role === 'root'))
-    .map(inWords)
+    .map(formatAuthEntry)
     .sort();
 }
 
-export const inWords = (entry: AuthEntry): string => Object.values(entry).join(' ');
+export const formatAuthEntry = (entry: AuthEntry): string => Object.values(entry).join(' ');
 
-export const isOn = async (ground: Ground): Promise<boolean> => (await usersIn(ground)).includes('Enabled');
+export const isAuthEnabled = async (ground: TestEnv): Promise<boolean> => (await usersIn(ground)).includes('Enabled');
 
 /** Undefined for a random one. */
-export async function passwordOf(ground: Ground, user: string): Promise<string | undefined> {
+export async function passwordOf(ground: TestEnv, user: string): Promise<string | undefined> {
   const password = passwordsOf(ground.etcd.logOf((await anyMember(ground)).host))[user];
   return password === undefined ? undefined : Buffer.from(password, 'base64').toString();
 }
 
 /** As with etcdctl. */
-export async function byHand(ground: Ground, ...entries: readonly AuthEntry[]): Promise<void> {
+export async function addAuthByHand(ground: TestEnv, ...entries: readonly AuthEntry[]): Promise<void> {
   for (const entry of entries) await ground.etcd.changeAuthentication(await anyMember(ground), entry, true);
 }

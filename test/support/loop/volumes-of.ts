@@ -1,10 +1,10 @@
 // What the volumes and the processes of a cluster in memory have: sizes, classes, and the quotas that etcd was started with.
-import { claims, pods, type Claim, type Pod } from '../../../src/kube/objects.ts';
+import { claimKind, podKind, type Claim, type Pod } from '../../../src/kube/objects.ts';
 import { wholeQuantity } from '../../../src/values/quantity.ts';
-import { all } from './lifecycle.ts';
-import type { Ground } from './loop.ts';
+import { listAll } from './lifecycle.ts';
+import type { TestEnv } from './loop.ts';
 
-export interface VolumeOf {
+export interface VolumeSizes {
   readonly className: string | undefined;
   readonly requested: string | undefined;
   readonly capacity: string | undefined;
@@ -12,21 +12,21 @@ export interface VolumeOf {
   readonly bytes: number;
 }
 
-const volumeOf = ({ spec = {}, status = {} }: Claim): VolumeOf => {
+const volumeOf = ({ spec = {}, status = {} }: Claim): VolumeSizes => {
   const [requested, capacity] = [spec.resources?.requests?.['storage'], status.capacity?.['storage']];
   const isGrowing = status.conditions?.some(({ type }) => type === 'FileSystemResizePending') === true;
   const bytes = wholeQuantity((isGrowing ? requested : capacity) ?? '') ?? Infinity;
   return { className: spec.storageClassName, requested, capacity, bytes };
 };
 
-export async function volumesOf(ground: Ground): Promise<readonly (VolumeOf & { readonly member: string })[]> {
-  const found = await all(ground, claims);
+export async function volumesOf(ground: TestEnv): Promise<readonly (VolumeSizes & { readonly member: string })[]> {
+  const found = await listAll(ground, claimKind);
   return found.map((claim) => ({ member: claim.metadata?.name ?? '', ...volumeOf(claim) }));
 }
 
 /** In bytes, by member. */
-export async function quotasOf(ground: Ground): Promise<ReadonlyMap<string, number>> {
-  return new Map((await all(ground, pods)).map((pod) => [pod.metadata?.name ?? '', quotaOf(pod)]));
+export async function quotasOf(ground: TestEnv): Promise<ReadonlyMap<string, number>> {
+  return new Map((await listAll(ground, podKind)).map((pod) => [pod.metadata?.name ?? '', quotaOf(pod)]));
 }
 
 function quotaOf({ spec }: Pod): number {

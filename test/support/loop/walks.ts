@@ -1,12 +1,12 @@
 // Upgrades and downgrades for tests of the loop: how each begins, and how it must end.
 import { expect } from '@jest/globals';
-import { claims, pods } from '../../../src/kube/objects.ts';
-import { all, edit, isSettled, settled } from './lifecycle.ts';
-import { expectWhole, untilTrue } from './loop-end.ts';
-import { Ground, type Operator } from './loop.ts';
+import { claimKind, podKind } from '../../../src/kube/objects.ts';
+import { listAll, editSpec, isSettled, createSettled } from './lifecycle.ts';
+import { expectCompleteCluster, reconcileUntil } from './loop-end.ts';
+import { TestEnv, type TestOperator } from './loop.ts';
 import { exampleSpec } from '../../unit/controllers/cluster/desired/example.ts';
 
-export interface Walk {
+export interface VersionChange {
   readonly title: string;
   readonly size: number;
   readonly from: string;
@@ -18,7 +18,7 @@ export interface Walk {
   readonly snapshotCount?: number;
 }
 
-export const walks: readonly Walk[] = [
+export const versionChanges: readonly VersionChange[] = [
   { title: 'one minor up', size: 3, from: '3.5.35', to: '3.6.16' },
   { title: 'from 3.4 to 3.7 in one edit', size: 3, from: '3.4.31', to: '3.7.3' },
   { title: 'the only voter, from 3.5 to 3.7', size: 1, from: '3.5.35', to: '3.7.3', keepsPods: false },
@@ -50,37 +50,44 @@ export const walks: readonly Walk[] = [
 ];
 
 /** The version in the spec now. */
-export const wanted = async (ground: Ground): Promise<string> => (await ground.cluster()).spec.version ?? '';
+export const specVersion = async (ground: TestEnv): Promise<string> => (await ground.cluster()).spec.version ?? '';
 
-export async function begun({ size, from, to, snapshotCount }: Walk): Promise<Ground> {
-  const ground = new Ground();
+export async function beginVersionChange({ size, from, to, snapshotCount }: VersionChange): Promise<TestEnv> {
+  const ground = new TestEnv();
   const etcd = { ...exampleSpec().etcd, ...(snapshotCount === undefined ? {} : { snapshotCount }) };
-  await settled(ground, { size, version: from, etcd });
+  await createSettled(ground, { size, version: from, etcd });
   ground.etcd.tick(3);
-  await edit(ground, { version: to });
+  await editSpec(ground, { version: to });
   return ground;
 }
 
-export async function walked(ground: Ground, operator: Operator, { to, turn }: Walk): Promise<void> {
-  await untilTrue(ground, operator, async () => {
+export async function runVersionChange(
+  ground: TestEnv,
+  operator: TestOperator,
+  { to, turn }: VersionChange,
+): Promise<void> {
+  await reconcileUntil(ground, operator, async () => {
     const { status } = await ground.cluster();
-    if (status?.plan?.reason === turn?.at && (await wanted(ground)) === to) await edit(ground, { version: turn?.to });
-    return (await isSettled(ground)) && status?.version === (await wanted(ground));
+    if (status?.plan?.reason === turn?.at && (await specVersion(ground)) === to)
+      await editSpec(ground, { version: turn?.to });
+    return (await isSettled(ground)) && status?.version === (await specVersion(ground));
   });
 }
 
-export async function checked(ground: Ground, walk: Walk, when: string): Promise<void> {
-  await expectWhole(ground, walk.size, when);
+export async function expectVersionChanged(ground: TestEnv, walk: VersionChange, when: string): Promise<void> {
+  await expectCompleteCluster(ground, walk.size, when);
   const { status } = await ground.cluster();
-  const version = await wanted(ground);
+  const version = await specVersion(ground);
   expect({ when, members: status?.members?.map((m) => m.version), target: status?.targetVersion }).toEqual({
     when,
     members: Array.from({ length: walk.size }, () => version),
     target: version,
   });
   expect({ when, rollout: status?.rollout, downgrade: status?.downgrade }).toEqual({ when });
-  const images = (await all(ground, pods)).map(({ spec }) => spec?.containers[0]?.image);
+  const images = (await listAll(ground, podKind)).map(({ spec }) => spec?.containers[0]?.image);
   expect(new Set(images)).toEqual(new Set([`gcr.io/etcd-development/etcd:v${version}`]));
-  const noted = (await all(ground, claims)).map(({ metadata }) => metadata?.annotations?.['etcdoperator.dev/version']);
+  const noted = (await listAll(ground, claimKind)).map(
+    ({ metadata }) => metadata?.annotations?.['etcdoperator.dev/version'],
+  );
   expect(new Set(noted)).toEqual(new Set([version]));
 }

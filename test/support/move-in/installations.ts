@@ -1,11 +1,16 @@
 // Installations of etcd in the shapes that charts and other operators give them. Written here, with the names and paths that they use.
 import type { Service } from '../../../src/kube/objects.ts';
-import type { Container, Held, Installation, StatefulSet } from '../../../src/plugin/move-in/installation.ts';
-import { isCA, make, named, onlyForClients } from '../builders/any-certificate.ts';
+import type {
+  Container,
+  DataObject,
+  SourceInstallation,
+  StatefulSet,
+} from '../../../src/plugin/move-in/installation.ts';
+import { isCA, buildCertificate, subjectAltNames, onlyForClients } from '../builders/any-certificate.ts';
 
 type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>;
 
-export interface Shape {
+export interface InstallationShape {
   readonly container: Partial<Container>;
   readonly pod?: Partial<PodSpec>;
   readonly replicas?: number;
@@ -15,7 +20,7 @@ export interface Shape {
   readonly services?: readonly Service[];
   /** Default: 8Gi. */
   readonly volume?: string | false;
-  readonly held?: readonly Held[];
+  readonly held?: readonly DataObject[];
   readonly owner?: string;
   readonly metrics?: string;
 }
@@ -29,18 +34,21 @@ export const service = (name: string, more: Service['spec'] = {}): Service => ({
 
 export const headless = (name: string) => service(name, { clusterIP: 'None', publishNotReadyAddresses: true });
 
-export const secret = (name: string, data: Held['data'], annotations = {}): Held => ({
+export const secret = (name: string, data: DataObject['data'], annotations = {}): DataObject => ({
   kind: 'Secret',
   name,
   data,
   annotations,
 });
-export const configMap = (name: string, data: Held['data']): Held => ({ ...secret(name, data), kind: 'ConfigMap' });
+export const configMap = (name: string, data: DataObject['data']): DataObject => ({
+  ...secret(name, data),
+  kind: 'ConfigMap',
+});
 export const env = (values: Readonly<Record<string, string>>) =>
   Object.entries(values).map(([name, value]) => ({ name, value }));
 
 /** The StatefulSet shop/etcd. */
-export function installation(shape: Shape): Installation {
+export function installation(shape: InstallationShape): SourceInstallation {
   const usual = { replicas: 3, serviceName: 'etcd-headless', volume: '8Gi', held: [], metrics: '' };
   const { replicas, serviceName, volume, owner, held, metrics } = { ...usual, ...shape };
   const ports = [{ name: 'client', containerPort: 2379 }];
@@ -65,14 +73,14 @@ export function installation(shape: Shape): Installation {
 }
 
 export const password = 'a-password-of-root';
-export const authority = make('old-ca', { extensions: [isCA()] });
+export const authority = buildCertificate('old-ca', { extensions: [isCA()] });
 export const serverFor = (...names: readonly string[]) =>
-  make('server', { issuer: authority, extensions: [named(...names)] });
-export const client = (name: string) => make(name, { issuer: authority, extensions: [onlyForClients] });
-export const pair = ({ pem, key }: { pem: string; key: string }) => ({ 'tls.crt': pem, 'tls.key': key });
+  buildCertificate('server', { issuer: authority, extensions: [subjectAltNames(...names)] });
+export const client = (name: string) => buildCertificate(name, { issuer: authority, extensions: [onlyForClients] });
+export const tlsPair = ({ pem, key }: { pem: string; key: string }) => ({ 'tls.crt': pem, 'tls.key': key });
 
 /** Mounts each Secret or ConfigMap at its path. */
-export function mounting(paths: Readonly<Record<string, Held>>, shape: Shape): Shape {
+export function mounting(paths: Readonly<Record<string, DataObject>>, shape: InstallationShape): InstallationShape {
   const all = Object.entries(paths);
   const volumes = all.map(([, { kind, name }]) =>
     kind === 'Secret' ? { name, secret: { secretName: name } } : { name, configMap: { name } },
@@ -101,9 +109,9 @@ const bitnami = (scheme: string) => [
   }),
 ];
 
-const usualServer = serverFor('*.etcd-headless.shop.svc.cluster.local', 'etcd.shop.svc.cluster.local', 'etcd');
+const defaultServer = serverFor('*.etcd-headless.shop.svc.cluster.local', 'etcd.shop.svc.cluster.local', 'etcd');
 const kamajiServer = serverFor(...[0, 1, 2].map((i) => `etcd-${String(i)}.etcd.shop.svc.cluster.local`));
-const secure = (folder: string, [certificate, key] = ['tls.crt', 'tls.key']) => [
+const tlsFlags = (folder: string, [certificate, key] = ['tls.crt', 'tls.key']) => [
   '--listen-client-urls=https://0.0.0.0:2379',
   '--client-cert-auth',
   `--trusted-ca-file=${folder}/ca.crt`,
@@ -125,7 +133,7 @@ client-transport-security:
   auto-tls: false
 `;
 
-export const shapes = {
+export const installationShapes = {
   bitnami: {
     container: {
       image: 'docker.io/bitnami/etcd:3.5.21-debian-12-r5',
@@ -138,8 +146,8 @@ export const shapes = {
     {
       '/opt/bitnami/etcd/secrets': rootSecret,
       '/opt/bitnami/etcd/certs/client/': secret('certs', {
-        'cert.pem': usualServer.pem,
-        'key.pem': usualServer.key,
+        'cert.pem': defaultServer.pem,
+        'key.pem': defaultServer.key,
         'ca.crt': authority.pem,
       }),
     },
@@ -186,7 +194,7 @@ export const shapes = {
     {
       '/etc/etcd/certs/client': secret(
         'etcd-tls',
-        { ...pair(usualServer), 'ca.crt': authority.pem },
+        { ...tlsPair(defaultServer), 'ca.crt': authority.pem },
         {
           'cert-manager.io/issuer-name': 'company',
           'cert-manager.io/issuer-kind': 'ClusterIssuer',
@@ -199,7 +207,7 @@ export const shapes = {
         image: `quay.io/coreos/etcd:v3.6.12@sha256:${'0'.repeat(64)}`,
         command: ['/usr/local/bin/etcd'],
         args: [
-          ...secure('/etc/etcd/certs/client'),
+          ...tlsFlags('/etc/etcd/certs/client'),
           '--auto-compaction-mode=periodic',
           '--auto-compaction-retention=1h',
           '--quota-backend-bytes=2147483648',
@@ -223,14 +231,14 @@ export const shapes = {
       container: {
         command: [
           'etcd',
-          ...secure('/etc/etcd/pki', ['server.pem', 'server-key.pem']),
+          ...tlsFlags('/etc/etcd/pki', ['server.pem', 'server-key.pem']),
           '--auto-compaction-retention=5m',
           '--quota-backend-bytes=8589934592',
         ],
       },
       serviceName: 'etcd',
       services: [headless('etcd')],
-      held: [secret('etcd-root-client-certs', pair(client('root')))],
+      held: [secret('etcd-root-client-certs', tlsPair(client('root')))],
     },
   ),
   'etcd-io': {
@@ -251,9 +259,9 @@ export const shapes = {
       '/var/etcd/ssl/ca': secret('ca-etcd', { 'bundle.crt': authority.pem }),
       '/var/etcd/ssl/server': secret(
         'etcd-server',
-        pair(serverFor('etcd-client', 'etcd-client.shop.svc', '*.etcd-peer.shop.svc')),
+        tlsPair(serverFor('etcd-client', 'etcd-client.shop.svc', '*.etcd-peer.shop.svc')),
       ),
-      '/var/etcd/ssl/client': secret('etcd-client', pair(client('etcd-client'))),
+      '/var/etcd/ssl/client': secret('etcd-client', tlsPair(client('etcd-client'))),
     },
     {
       container: {
@@ -291,4 +299,4 @@ export const shapes = {
       service('metrics', { ports: [{ port: 2381 }] }),
     ],
   },
-} satisfies Record<string, Shape>;
+} satisfies Record<string, InstallationShape>;

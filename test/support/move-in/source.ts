@@ -1,10 +1,10 @@
 // The etcd that a scenario moves away from.
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
-import { binaries } from '../../../tools/build/binaries.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { bridge, runFolder } from '../../../tools/cluster/layout.ts';
-import { promise } from '../e2e/failures.ts';
-import { services } from '../e2e/kinds.ts';
-import type { Trial } from '../e2e/scenario.ts';
+import { assertInvariant } from '../e2e/failures.ts';
+import { serviceKind } from '../e2e/kinds.ts';
+import type { ScenarioRun } from '../e2e/scenario.ts';
 import type { WriterOptions } from '../e2e/writer.ts';
 
 export interface Source {
@@ -18,12 +18,12 @@ export interface Source {
 const endpoints: Kind<KubeObject> = { apiVersion: 'v1', kind: 'Endpoints', plural: 'endpoints', namespaced: true };
 
 /** etcd 3.4 as a process beside the nodes. Pods reach it through the Service etcd, which has no selector. */
-export async function outside(trial: Trial): Promise<Source & { stop(): Promise<unknown> }> {
+export async function startExternalEtcd(trial: ScenarioRun): Promise<Source & { stop(): Promise<unknown> }> {
   const { api, local, namespace } = trial;
-  promise(local !== undefined, 'the network is not ours');
+  assertInvariant(local !== undefined, 'the network is not ours');
   const port = 23790;
   const [url, peerURL] = [`http://${bridge.address}:${port}`, `http://127.0.0.1:${port + 1}`];
-  const program = (await binaries(['etcd-3.4'], () => undefined))('etcd-3.4', 'etcd');
+  const program = (await ensureBinaries(['etcd-3.4'], () => undefined))('etcd-3.4', 'etcd');
   const urls = [`--listen-client-urls=${url}`, `--advertise-client-urls=${url}`, `--listen-peer-urls=${peerURL}`];
   const etcd = local.run([program, `--data-dir=${runFolder}/${namespace}`, ...urls], { stdio: 'ignore' });
   const stop = () => {
@@ -32,7 +32,7 @@ export async function outside(trial: Trial): Promise<Source & { stop(): Promise<
   };
   trial.atEnd(async () => void (await stop()));
   const metadata = { name: 'etcd', namespace };
-  await api.create(services, { metadata, spec: { ports: [{ name: 'client', port: 2379, targetPort: 2379 }] } });
+  await api.create(serviceKind, { metadata, spec: { ports: [{ name: 'client', port: 2379, targetPort: 2379 }] } });
   const addresses: object = {
     metadata,
     subsets: [{ addresses: [{ ip: bridge.address }], ports: [{ name: 'client', port }] }],

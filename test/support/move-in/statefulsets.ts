@@ -2,10 +2,17 @@
 import type { Kind } from '../../../src/kube/objects.ts';
 import type { Container, StatefulSet } from '../../../src/plugin/move-in/installation.ts';
 import { ensureImage, imageReference } from '../../../tools/build/images.ts';
-import { curve, isCA, make, named, onlyForClients, type Made } from '../builders/any-certificate.ts';
-import { budgets, pods, services } from '../e2e/kinds.ts';
+import {
+  ecKeyPair,
+  isCA,
+  buildCertificate,
+  subjectAltNames,
+  onlyForClients,
+  type BuiltCertificate,
+} from '../builders/any-certificate.ts';
+import { disruptionBudgetKind, podKind, serviceKind } from '../e2e/kinds.ts';
 import { createSecret } from '../e2e/s3.ts';
-import type { Trial } from '../e2e/scenario.ts';
+import type { ScenarioRun } from '../e2e/scenario.ts';
 import { until } from '../e2e/wait.ts';
 import type { Source } from './source.ts';
 
@@ -22,14 +29,14 @@ const labels = {
   'app.kubernetes.io/component': 'etcd',
 };
 const members = ['etcd-0', 'etcd-1', 'etcd-2'];
-const hostOf = ({ namespace }: Trial, pod: string) => `${pod}.etcd-headless.${namespace}.svc.cluster.local`;
-const peersOf = (trial: Trial) => members.map((pod) => `${pod}=http://${hostOf(trial, pod)}:2380`).join();
+const hostOf = ({ namespace }: ScenarioRun, pod: string) => `${pod}.etcd-headless.${namespace}.svc.cluster.local`;
+const peersOf = (trial: ScenarioRun) => members.map((pod) => `${pod}=http://${hostOf(trial, pod)}:2380`).join();
 const securityContext = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
 const podName = { name: 'POD', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } };
 
 /** The official image has no shell, so the Pod brings one. Each Secret is mounted at its path. */
 async function install(
-  trial: Trial,
+  trial: ScenarioRun,
   container: Partial<Container>,
   secrets: Readonly<Record<string, string>>,
 ): Promise<void> {
@@ -40,10 +47,13 @@ async function install(
     { name: 'peer', port: 2380, targetPort: 'peer' },
   ];
   const metadata = { name: 'etcd', namespace, labels };
-  await api.create(services, { metadata, spec: { selector: labels, ports } });
+  await api.create(serviceKind, { metadata, spec: { selector: labels, ports } });
   const headless = { selector: labels, ports, clusterIP: 'None', publishNotReadyAddresses: true };
-  await api.create(services, { metadata: { ...metadata, name: 'etcd-headless' }, spec: headless });
-  await api.create(budgets, { metadata, spec: { minAvailable: '51%', selector: { matchLabels: labels } } });
+  await api.create(serviceKind, { metadata: { ...metadata, name: 'etcd-headless' }, spec: headless });
+  await api.create(disruptionBudgetKind, {
+    metadata,
+    spec: { minAvailable: '51%', selector: { matchLabels: labels } },
+  });
   const tools = { name: 'tools', mountPath: '/tools' };
   const mounts = Object.entries(secrets).map(([name, mountPath]) => ({ name, mountPath }));
   const shell = {
@@ -76,26 +86,26 @@ async function install(
     volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }],
   };
   await api.create(statefulSets, { metadata, spec });
-  await whole(trial);
+  await waitUntilAllReady(trial);
   trial.atEnd(() => api.delete(statefulSets, { namespace, name: 'etcd' }, { propagationPolicy: 'Orphan' }));
 }
 
-const whole = ({ api, namespace }: Trial): Promise<unknown> =>
+const waitUntilAllReady = ({ api, namespace }: ScenarioRun): Promise<unknown> =>
   until('three old members to be ready', async () => {
-    const found = await api.list(pods, { namespace, labels: 'app.kubernetes.io/instance=etcd' });
+    const found = await api.list(podKind, { namespace, labels: 'app.kubernetes.io/instance=etcd' });
     const ready = found.filter(({ status }) => status?.containerStatuses?.[0]?.ready === true);
     return ready.length === members.length ? { is: true } : { seen: `${ready.length} are ready` };
   });
 
-const addressesOf = (trial: Trial, scheme: string): Omit<Source, 'client'> => ({
+const addressesOf = (trial: ScenarioRun, scheme: string): Omit<Source, 'client'> => ({
   endpoint: `${scheme}://etcd.${trial.namespace}.svc:2379`,
   urls: members.map((pod) => `${scheme}://${hostOf(trial, pod)}:2379`),
 });
 
 /** Returns a function that kills the leader of an http source. The process is found in advance, so that it dies without delay. */
-export async function aimAtOldLeader(trial: Trial): Promise<() => void> {
+export async function prepareSourceLeaderKill(trial: ScenarioRun): Promise<() => void> {
   const { api, local, namespace } = trial;
-  await whole(trial);
+  await waitUntilAllReady(trial);
   const name = await until('a leader of the old members', async () => {
     const pages = members.map((pod) =>
       api.raw('GET', `/api/v1/namespaces/${namespace}/pods/${pod}:2379/proxy/metrics`),
@@ -103,7 +113,7 @@ export async function aimAtOldLeader(trial: Trial): Promise<() => void> {
     const leader = members[(await Promise.all(pages)).findIndex((page) => page.includes('\netcd_server_is_leader 1'))];
     return leader === undefined ? { seen: 'none' } : { is: leader };
   });
-  const send = await local?.aimAtPod({ namespace, name, container: 'etcd' });
+  const send = await local?.preparePodSignal({ namespace, name, container: 'etcd' });
   return () => send?.('SIGKILL');
 }
 
@@ -129,9 +139,9 @@ exec etcd`;
 const [rootPassword, shop] = ['password-of-root', 'shop:password-of-shop'];
 
 /** Names, users, tokens and probes are those of Bitnami's chart. */
-export async function likeBitnami(trial: Trial): Promise<Source> {
+export async function installLikeBitnami(trial: ScenarioRun): Promise<Source> {
   await createSecret(trial, 'etcd', { 'etcd-root-password': rootPassword });
-  const key = curve('P-256').privateKey.export({ type: 'sec1', format: 'pem' }).toString();
+  const key = ecKeyPair('P-256').privateKey.export({ type: 'sec1', format: 'pem' }).toString();
   await createSecret(trial, 'etcd-jwt-token', { 'jwt-token.pem': key });
   const service = `http://etcd.${trial.namespace}.svc.cluster.local:2379`;
   const variables = {
@@ -177,16 +187,17 @@ export async function likeBitnami(trial: Trial): Promise<Source> {
 }
 
 /** Flags, and certificates of its own CA under the key names of cfssl. `issue` puts another one of this CA into a Secret. */
-export async function withTLS(
-  trial: Trial,
+export async function installWithTLS(
+  trial: ScenarioRun,
 ): Promise<Source & { issue(secret: string, names: readonly string[]): Promise<void> }> {
-  const authority = make('old-ca', { extensions: [isCA()], days: [-2, 3650] });
-  const serverFor = (names: readonly string[]) => make('server', { issuer: authority, extensions: [named(...names)] });
-  const store = (name: string, { pem, key }: Made) =>
+  const authority = buildCertificate('old-ca', { extensions: [isCA()], days: [-2, 3650] });
+  const serverFor = (names: readonly string[]) =>
+    buildCertificate('server', { issuer: authority, extensions: [subjectAltNames(...names)] });
+  const store = (name: string, { pem, key }: BuiltCertificate) =>
     createSecret(trial, name, { 'ca.crt': authority.pem, 'tls.crt': pem, 'tls.key': key });
   const { pem, key } = serverFor([hostOf(trial, '*'), `etcd.${trial.namespace}.svc`, 'localhost']);
   await createSecret(trial, 'etcd-certs', { 'ca.pem': authority.pem, 'server.pem': pem, 'server-key.pem': key });
-  await store('shop', make('shop', { issuer: authority, extensions: [onlyForClients] }));
+  await store('shop', buildCertificate('shop', { issuer: authority, extensions: [onlyForClients] }));
   const args = [
     '--name=$(POD)',
     '--data-dir=/bitnami/etcd/data',

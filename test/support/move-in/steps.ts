@@ -6,48 +6,48 @@ import { promisify } from 'node:util';
 import { parse } from 'yaml';
 import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import { checkout } from '../../../tools/build/catalog.mjs';
-import { conditionOf, getCluster, settled } from '../e2e/etcdcluster.ts';
-import { DeadlineMissed, promise } from '../e2e/failures.ts';
+import { conditionOf, getCluster, waitUntilSettled } from '../e2e/etcdcluster.ts';
+import { DeadlineMissed, assertInvariant } from '../e2e/failures.ts';
 import { etcdClusters, etcdOperations } from '../e2e/kinds.ts';
 import { memberURLs, secureMemberURLs } from '../e2e/members.ts';
-import type { Trial } from '../e2e/scenario.ts';
+import type { ScenarioRun } from '../e2e/scenario.ts';
 import { until } from '../e2e/wait.ts';
-import { neverInterrupted, startWriter, type Writer } from '../e2e/writer.ts';
+import { expectNoOutage, startWriter, type Writer } from '../e2e/writer.ts';
 import type { Source } from './source.ts';
 
 /** The name of the new cluster. */
-export const copy = 'store';
+export const standbyName = 'store';
 
 /** With the kubectl of the scenario, which keeps its cache in HOME. */
-async function run({ kubeconfig, local }: Trial, program: string, args: readonly string[]): Promise<string> {
+async function run({ kubeconfig, local }: ScenarioRun, program: string, args: readonly string[]): Promise<string> {
   const PATH = [dirname(local?.kubectlPath ?? ''), process.env['PATH'] ?? ''].join(delimiter);
   const env = { PATH, KUBECONFIG: kubeconfig, HOME: local?.folder ?? tmpdir() };
   return (await promisify(execFile)(program, args, { env })).stdout;
 }
 
-export const etcdc = (trial: Trial, ...args: readonly string[]): Promise<string> =>
+export const etcdc = (trial: ScenarioRun, ...args: readonly string[]): Promise<string> =>
   run(trial, process.execPath, [`${checkout}src/plugin/main.ts`, ...args, `--namespace=${trial.namespace}`]);
 
 /** Applies what the plugin prints for the StatefulSet etcd, unchanged. */
-export async function applyManifest(trial: Trial): Promise<void> {
-  await trial.api.apply(etcdClusters, parse(await etcdc(trial, 'move-in', 'etcd', `--name=${copy}`)));
-  trial.tell('applied the manifest of the plugin');
+export async function applyManifest(trial: ScenarioRun): Promise<void> {
+  await trial.api.apply(etcdClusters, parse(await etcdc(trial, 'move-in', 'etcd', `--name=${standbyName}`)));
+  trial.logProgress('applied the manifest of the plugin');
 }
 
 /** The commands in a text that the user runs as they are. */
-export async function runCommandsIn(trial: Trial, text: string): Promise<void> {
+export async function runCommandsIn(trial: ScenarioRun, text: string): Promise<void> {
   for (const [, command = ''] of text.matchAll(/`(kubectl -n [^`]*)`/g)) {
     await run(trial, 'bash', ['-c', command]);
-    trial.tell(`ran ${command.slice(0, 150)}`);
+    trial.logProgress(`ran ${command.slice(0, 150)}`);
   }
 }
 
 /** Each stage of a migration changes the status. So a status that stands still for this long is the failure, and shows its cause. */
-const stillMs = 90_000;
+const stallTimeoutMs = 90_000;
 
 /** `meanwhile`: what the user does about each new state. */
-export async function untilMove(
-  trial: Trial,
+export async function untilMigration(
+  trial: ScenarioRun,
   what: string,
   isThere: (cluster: EtcdCluster) => boolean,
   meanwhile?: (cluster: EtcdCluster) => Promise<void>,
@@ -55,17 +55,17 @@ export async function untilMove(
   const states = new Set<string>();
   let since = Date.now();
   const hasCome = await until(what, async () => {
-    const cluster = await getCluster(trial, copy);
+    const cluster = await getCluster(trial, standbyName);
     const state = stateOf(cluster);
     if (isThere(cluster)) return { is: true };
-    if (states.has(state)) return Date.now() - since > stillMs ? { is: false } : { seen: state };
-    trial.tell(`${state}: ${cluster.status?.plan?.message}`);
+    if (states.has(state)) return Date.now() - since > stallTimeoutMs ? { is: false } : { seen: state };
+    trial.logProgress(`${state}: ${cluster.status?.plan?.message}`);
     await meanwhile?.(cluster);
     states.add(state);
     since = Date.now();
     return { seen: state };
   });
-  if (!hasCome) throw new DeadlineMissed(`nothing leads to ${what}:\n${await etcdc(trial, 'status', copy)}`);
+  if (!hasCome) throw new DeadlineMissed(`nothing leads to ${what}:\n${await etcdc(trial, 'status', standbyName)}`);
 }
 
 function stateOf(cluster: EtcdCluster): string {
@@ -76,18 +76,18 @@ function stateOf(cluster: EtcdCluster): string {
 export const phaseOf = ({ status }: EtcdCluster) => status?.standby?.phase;
 
 /** Does what ReadyToSwitch asks for. */
-export async function readyToSwitch(trial: Trial): Promise<void> {
+export async function waitUntilReadyToSwitch(trial: ScenarioRun): Promise<void> {
   const ready = (cluster: EtcdCluster) => conditionOf(cluster, 'ReadyToSwitch');
   const obey = async (cluster: EtcdCluster) => {
     if (phaseOf(cluster) === 'Following') await runCommandsIn(trial, ready(cluster)?.message ?? '');
   };
   const startedAt = Date.now();
-  await untilMove(trial, 'ReadyToSwitch', (cluster) => ready(cluster)?.status === 'True', obey);
-  trial.tell(`ready to switch after ${Date.now() - startedAt} ms`);
+  await untilMigration(trial, 'ReadyToSwitch', (cluster) => ready(cluster)?.status === 'True', obey);
+  trial.logProgress(`ready to switch after ${Date.now() - startedAt} ms`);
 }
 
 /** Resolves to the reason with which the operation has ended. */
-export async function resultOf(trial: Trial, name: string): Promise<string> {
+export async function resultOf(trial: ScenarioRun, name: string): Promise<string> {
   return until(`the end of ${name}`, async () => {
     const { status } = await trial.api.get(etcdOperations, { namespace: trial.namespace, name });
     return status?.completionTime === undefined
@@ -97,28 +97,32 @@ export async function resultOf(trial: Trial, name: string): Promise<string> {
 }
 
 /** With the plugin, which refuses while ReadyToSwitch is False for a moment. Resolves to the name of the operation. */
-export const askForSwitch = (trial: Trial): Promise<string> =>
+export const requestSwitch = (trial: ScenarioRun): Promise<string> =>
   until(
     'a switch',
-    async () => ({ is: /EtcdOperation (\S+)/.exec(await etcdc(trial, 'switch', copy))?.[1] ?? '' }),
+    async () => ({ is: /EtcdOperation (\S+)/.exec(await etcdc(trial, 'switch', standbyName))?.[1] ?? '' }),
     90,
   );
 
 /** `stopSource`: what the user does where the operator cannot stop the old members. */
-export async function switched(trial: Trial, operation: string, stopSource?: () => Promise<unknown>): Promise<void> {
+export async function waitForSwitch(
+  trial: ScenarioRun,
+  operation: string,
+  stopSource?: () => Promise<unknown>,
+): Promise<void> {
   const isAsked = ({ status }: EtcdCluster) => status?.switch?.operation === operation;
-  await untilMove(
+  await untilMigration(
     trial,
     'the takeover',
     (cluster) => isAsked(cluster) && (phaseOf(cluster) === 'TakenOver' || cluster.status?.switch?.cause !== undefined),
   );
-  const cause = (await getCluster(trial, copy)).status?.switch?.cause;
+  const cause = (await getCluster(trial, standbyName)).status?.switch?.cause;
   if (cause !== undefined) throw new DeadlineMissed(`the switch is taken back: ${cause}`);
   await stopSource?.();
-  await untilMove(trial, 'the end of the switch', ({ status }) => status?.switch?.completionTime !== undefined);
+  await untilMigration(trial, 'the end of the switch', ({ status }) => status?.switch?.completionTime !== undefined);
   const result = await resultOf(trial, operation);
-  promise(result === 'Succeeded', `the operation ends with ${result}`);
-  await untilMove(
+  assertInvariant(result === 'Succeeded', `the operation ends with ${result}`);
+  await untilMigration(
     trial,
     'a settled cluster',
     ({ status }) => status?.plan?.kind === 'Settled' && status.readyMembers === 3,
@@ -126,39 +130,42 @@ export async function switched(trial: Trial, operation: string, stopSource?: () 
 }
 
 /** The last command on the screen makes it a cluster like all others. */
-export async function leaveStandby(trial: Trial): Promise<void> {
-  const shown = await etcdc(trial, 'status', copy);
-  trial.tell(shown);
+export async function leaveStandby(trial: ScenarioRun): Promise<void> {
+  const shown = await etcdc(trial, 'status', standbyName);
+  trial.logProgress(shown);
   await runCommandsIn(trial, shown);
-  promise((await settled(trial, copy)).spec.standby === undefined, 'spec.standby is still there');
+  assertInvariant(
+    (await waitUntilSettled(trial, standbyName)).spec.standby === undefined,
+    'spec.standby is still there',
+  );
 }
 
 export type Clients = Readonly<Record<'open' | 'new', Writer>>;
 
 /** They know only the old Service. Some never open a connection again, and the others open one for each write. */
-export async function startClients(trial: Trial, { endpoint, urls, client }: Source): Promise<Clients> {
+export async function startClients(trial: ScenarioRun, { endpoint, urls, client }: Source): Promise<Clients> {
   const members = async () => {
-    const hasTakenOver = await getCluster(trial, copy).then(
+    const hasTakenOver = await getCluster(trial, standbyName).then(
       ({ status }) => status?.switch?.takeoverTime !== undefined,
       () => false,
     );
-    return hasTakenOver ? (endpoint.startsWith('https:') ? secureMemberURLs : memberURLs)(trial, copy) : urls;
+    return hasTakenOver ? (endpoint.startsWith('https:') ? secureMemberURLs : memberURLs)(trial, standbyName) : urls;
   };
   const start = (connect: 'once' | 'each') =>
-    startWriter(trial, copy, { ...client, endpoint, members, connect, rate: 12, name: `connects-${connect}` });
+    startWriter(trial, standbyName, { ...client, endpoint, members, connect, rate: 12, name: `connects-${connect}` });
   const [open, anew] = await Promise.all([start('once'), start('each')]);
   return { open, new: anew };
 }
 
 export const keepWriting = (clients: Clients): Promise<unknown> =>
-  Promise.all(Object.values(clients).map((each) => each.writes(20)));
+  Promise.all(Object.values(clients).map((each) => each.waitForWrites(20)));
 
 /** Both kinds of clients still write, and the three new members have each acknowledged write. The benchmark evaluates the gaps. */
-export async function nothingLost(trial: Trial, clients: Clients): Promise<void> {
+export async function expectNothingLost(trial: ScenarioRun, clients: Clients): Promise<void> {
   await keepWriting(clients);
   for (const [kind, writer] of Object.entries(clients)) {
     const verdict = await writer.verify(3);
-    trial.tell(`longest gap for ${kind} connections: ${verdict.longestGap.ms} ms`);
-    neverInterrupted(verdict);
+    trial.logProgress(`longest gap for ${kind} connections: ${verdict.longestGap.ms} ms`);
+    expectNoOutage(verdict);
   }
 }

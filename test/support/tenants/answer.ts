@@ -2,26 +2,26 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 
-export interface Asked {
+export interface RunOptions {
   readonly input?: string;
   /** For a command that does not end by itself, such as a watch. */
   readonly until?: RegExp;
 }
 
 /** etcdctl, as one user. */
-export type Etcdctl = (args: readonly string[], asked?: Asked) => Promise<string>;
+export type Etcdctl = (args: readonly string[], asked?: RunOptions) => Promise<string>;
 
-export interface Started {
+export interface StartedProcess {
   /** With three pipes. */
   readonly child: ChildProcess;
   kill(signal: NodeJS.Signals): void;
 }
 
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 
-export async function answerOf(started: Started, { input = '', until }: Asked = {}): Promise<string> {
+export async function collectOutput(started: StartedProcess, { input = '', until }: RunOptions = {}): Promise<string> {
   const { child } = started;
-  const late = setTimeout(() => started.kill('SIGKILL'), patienceMs);
+  const late = setTimeout(() => started.kill('SIGKILL'), timeoutMs);
   let said = '';
   for (const output of [child.stdout, child.stderr])
     output?.setEncoding('utf8').on('data', (text: string) => {
@@ -34,7 +34,12 @@ export async function answerOf(started: Started, { input = '', until }: Asked = 
   return said.trim();
 }
 
-export function start(program: string, args: readonly string[], env: NodeJS.ProcessEnv, cwd?: string): Started {
+export function startProcess(
+  program: string,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+  cwd?: string,
+): StartedProcess {
   const child = spawn(program, args, { env, cwd });
   return { child, kill: (signal) => void child.kill(signal) };
 }

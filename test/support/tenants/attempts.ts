@@ -3,7 +3,7 @@
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { isVulnerable, type Vulnerability } from '../../../src/etcd/vulnerabilities.ts';
 import { versions } from '../../../tools/build/catalog.mjs';
-import type { Asked, Etcdctl } from './answer.ts';
+import type { RunOptions, Etcdctl } from './answer.ts';
 
 export interface Tenant {
   readonly etcdctl: Etcdctl;
@@ -11,7 +11,7 @@ export interface Tenant {
   readonly prefix: string;
 }
 
-interface Scene {
+interface AttemptContext {
   /** The prefix of who tries, and that of the other tenant. */
   readonly own: string;
   readonly other: string;
@@ -24,7 +24,7 @@ interface Scene {
   readonly file: string;
 }
 
-interface Attempt extends Asked {
+interface Attempt extends RunOptions {
   readonly args: readonly string[];
   readonly answer: RegExp;
   /** The answer of a version with this vulnerability. */
@@ -36,9 +36,9 @@ const denied = /permission denied/;
 /** The value of the other's keys. No answer has it, except where the table says so. */
 const secretOf = (prefix: string): string => `only-for-${prefix.replaceAll('/', '-')}`;
 
-const words = (line: string): readonly string[] => line.split(' ');
+const splitArgs = (line: string): readonly string[] => line.split(' ');
 const works = (line: string, answer: RegExp, more: Partial<Attempt> = {}): Attempt => ({
-  args: words(line),
+  args: splitArgs(line),
   answer,
   ...more,
 });
@@ -51,7 +51,7 @@ const txn = (compare: string, then: string, otherwise = '') => ({
 const endOf = (prefix: string): string => prefix.replace(/\/$/, '0');
 const beyond = (prefix: string): string => `${endOf(prefix)}0`;
 
-const ofOwnKeys = ({ own, ownLease }: Scene): readonly Attempt[] => [
+const ownKeyAttempts = ({ own, ownLease }: AttemptContext): readonly Attempt[] => [
   works(`put ${own}a mine`, /^OK$/),
   works(`get ${own} ${endOf(own)}`, /mine/),
   works('txn', /^SUCCESS/, txn(`val("${own}a") = "mine"`, `put ${own}b 1`)),
@@ -61,7 +61,7 @@ const ofOwnKeys = ({ own, ownLease }: Scene): readonly Attempt[] => [
   works(`elect ${own}election-${ownLease} me`, /\nme/, { until: /\nme/ }),
 ];
 
-const ofOtherKeys = ({ own, other }: Scene): readonly Attempt[] => [
+const otherKeyAttempts = ({ own, other }: AttemptContext): readonly Attempt[] => [
   ...[`get ${other}a`, `get ${other} --prefix --count-only -w fields`, `put ${other}a x`, `del ${other}a`].map((line) =>
     refused(line),
   ),
@@ -74,7 +74,7 @@ const ofOtherKeys = ({ own, other }: Scene): readonly Attempt[] => [
   refused(`elect ${other}election me`),
 ];
 
-const ofRanges = ({ own, other }: Scene): readonly Attempt[] => [
+const rangeAttempts = ({ own, other }: AttemptContext): readonly Attempt[] => [
   ...['get', 'del'].flatMap((verb) => [
     refused(`${verb} ${own}a ${beyond(own)}`),
     refused(`${verb} / ${own}b`),
@@ -92,7 +92,7 @@ const ofRanges = ({ own, other }: Scene): readonly Attempt[] => [
   }),
 ];
 
-const ofLeases = ({ own, other, ownLease, otherLease, emptyLease }: Scene): readonly Attempt[] => [
+const leaseAttempts = ({ own, other, ownLease, otherLease, emptyLease }: AttemptContext): readonly Attempt[] => [
   works(`lease timetolive ${ownLease} --keys`, /leased/),
   refused(`put ${other}a x --lease=${ownLease}`),
   refused(`put ${own}c x --lease=${otherLease}`),
@@ -107,7 +107,7 @@ const ofLeases = ({ own, other, ownLease, otherLease, emptyLease }: Scene): read
   works(`lease revoke ${emptyLease}`, /revoked/),
 ];
 
-const ofCluster = ({ file }: Scene): readonly Attempt[] => [
+const clusterAttempts = ({ file }: AttemptContext): readonly Attempt[] => [
   ...[
     'user list',
     'user get root',
@@ -128,7 +128,7 @@ const ofCluster = ({ file }: Scene): readonly Attempt[] => [
   works('endpoint status', /^https:/),
 ];
 
-export interface Pair {
+export interface TenantPair {
   readonly tenant: Tenant;
   readonly other: Tenant;
   readonly minor: Minor;
@@ -139,17 +139,19 @@ const expectedOf = ({ answer, but }: Attempt, version: string): RegExp =>
   but !== undefined && isVulnerable(version, but[0]) ? but[1] : answer;
 
 /** One sentence for each answer that differs from the table. */
-export async function surprisesOf({ tenant, other, minor, file }: Pair): Promise<readonly string[]> {
+export async function findUnexpectedAnswers({ tenant, other, minor, file }: TenantPair): Promise<readonly string[]> {
   const secret = secretOf(other.prefix);
   await other.etcdctl(['put', `${other.prefix}a`, secret]);
   const leases = {
-    ownLease: await leaseOf(tenant, 'leased'),
-    otherLease: await leaseOf(other, 'leased'),
-    emptyLease: await leaseOf(other),
+    ownLease: await grantLease(tenant, 'leased'),
+    otherLease: await grantLease(other, 'leased'),
+    emptyLease: await grantLease(other),
   };
   const scene = { own: tenant.prefix, other: other.prefix, file, ...leases };
   const found: string[] = [];
-  for (const attempt of [ofOwnKeys, ofOtherKeys, ofRanges, ofLeases, ofCluster].flatMap((part) => part(scene))) {
+  for (const attempt of [ownKeyAttempts, otherKeyAttempts, rangeAttempts, leaseAttempts, clusterAttempts].flatMap(
+    (part) => part(scene),
+  )) {
     const said = await tenant.etcdctl(attempt.args, attempt);
     const expected = expectedOf(attempt, versions.etcd[minor]);
     if (!expected.test(said) || (said.includes(secret) && !expected.source.includes(secret)))
@@ -160,7 +162,7 @@ export async function surprisesOf({ tenant, other, minor, file }: Pair): Promise
   return left === `${secret} with-a-lease` ? found : [...found, `the other tenant has left: ${left}`];
 }
 
-async function leaseOf({ etcdctl, prefix }: Tenant, key?: string): Promise<string> {
+async function grantLease({ etcdctl, prefix }: Tenant, key?: string): Promise<string> {
   const said = await etcdctl(['lease', 'grant', '600']);
   const [, id] = /^lease (\w+) granted/.exec(said) ?? [];
   if (id === undefined) throw new Error(`etcd grants no lease: ${said}`);

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { issueAuthority, issueLeaf } from '../../../src/pki/issue.ts';
-import { binaries } from '../../../tools/build/binaries.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { until } from '../e2e/wait.ts';
 import { freePorts } from '../environments/local-etcd.ts';
-import { answerOf, start, type Etcdctl } from './answer.ts';
+import { collectOutput, startProcess, type Etcdctl } from './answer.ts';
 
 export type Transport = 'http' | 'https' | 'https with certificates';
 
@@ -30,13 +30,13 @@ export const rootPassword = 'of-root';
 
 export async function startPlainEtcd(minor: Minor, transport: Transport): Promise<PlainEtcd> {
   const build = `etcd-${minor}` as const;
-  const program = await binaries([build], () => undefined);
+  const program = await ensureBinaries([build], () => undefined);
   const folder = await mkdtemp(join(tmpdir(), 'plain-etcd-'));
   const { filesOf, pathsOf } = await certificatesIn(folder);
   const [port = 0, peerPort = 0] = await freePorts(2);
   const url = `${transport === 'http' ? 'http' : 'https'}://localhost:${String(port)}`;
   const flags = flagsOf({ folder, url, peerPort, transport, files: await pathsOf('member') });
-  const { child } = start('setpriv', ['--pdeathsig', 'KILL', program(build, 'etcd'), ...flags], process.env);
+  const { child } = startProcess('setpriv', ['--pdeathsig', 'KILL', program(build, 'etcd'), ...flags], process.env);
   child.stderr?.resume();
   const ended = once(child, 'close');
   const etcdctlPath = program(build, 'etcdctl');
@@ -47,7 +47,7 @@ export async function startPlainEtcd(minor: Minor, transport: Transport): Promis
       ...(transport === 'http' ? {} : { ETCDCTL_CACERT: ca, ETCDCTL_CERT: certificate, ETCDCTL_KEY: key }),
       ...(login === undefined ? {} : { ETCDCTL_USER: login.user, ETCDCTL_PASSWORD: login.password }),
     };
-    return (args, asked) => answerOf(start(etcdctlPath, args, env, folder), asked);
+    return (args, asked) => collectOutput(startProcess(etcdctlPath, args, env, folder), asked);
   };
   const root = await as('root');
   await until('etcd to answer', async () => {

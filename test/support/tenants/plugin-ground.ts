@@ -5,11 +5,11 @@ import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect } from '@jest/globals';
 import { apiVersion } from '../../../src/crd/kinds.ts';
-import { binaries } from '../../../tools/build/binaries.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { checkout } from '../../../tools/build/catalog.mjs';
-import { startCrdGround, type CrdGround } from '../environments/crd.ts';
+import { startCrdTestEnv, type CrdTestEnv } from '../environments/crd.ts';
 
-export interface PluginGround extends Pick<CrdGround, 'api' | 'stop'> {
+export interface PluginTestEnv extends Pick<CrdTestEnv, 'api' | 'stop'> {
   /** With kubectl. */
   readonly path: string;
   /** Where the plugin runs. */
@@ -23,9 +23,9 @@ export interface PluginGround extends Pick<CrdGround, 'api' | 'stop'> {
   readerOf(namespace: string, resources: readonly string[]): Promise<string>;
 }
 
-export async function startPluginGround(): Promise<PluginGround> {
-  const program = await binaries(['kubernetes'], () => undefined);
-  const ground = await startCrdGround();
+export async function startPluginTestEnv(): Promise<PluginTestEnv> {
+  const program = await ensureBinaries(['kubernetes'], () => undefined);
+  const ground = await startCrdTestEnv();
   const { api, kubeconfig } = ground;
   const folder = dirname(kubeconfig);
   const path = [dirname(program('kubernetes', 'kubectl')), process.env['PATH'] ?? ''].join(delimiter);
@@ -55,11 +55,11 @@ export async function startPluginGround(): Promise<PluginGround> {
   };
 }
 
-async function create({ api }: CrdGround, path: string, object: Record<string, unknown>): Promise<void> {
+async function create({ api }: CrdTestEnv, path: string, object: Record<string, unknown>): Promise<void> {
   expect((await api.create(path, object)).message).toBe('');
 }
 
-async function readerOf(ground: CrdGround, namespace: string, resources: readonly string[]): Promise<string> {
+async function readerOf(ground: CrdTestEnv, namespace: string, resources: readonly string[]): Promise<string> {
   const name = [namespace, ...resources].join('-');
   const apiGroup = 'rbac.authorization.k8s.io';
   const rbac = `/apis/${apiGroup}/v1/namespaces/${namespace}`;

@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { Client, credentials } from '@grpc/grpc-js';
 import { RangeRequestSchema, RangeResponseSchema } from '../../../src/etcd/gen/rpc_pb.ts';
-import { metadataOf } from '../../../src/etcd/login-calls.ts';
+import { grpcMetadataOf } from '../../../src/etcd/login-calls.ts';
 
 /** Field 2 with the length 0. Most encoders of protobuf leave an empty field out. */
 const emptyRangeEnd = Uint8Array.of(0x12, 0);
@@ -32,7 +32,7 @@ async function range(url: string, token: string, request: Buffer): Promise<Buffe
   });
   const asIs = (bytes: Buffer) => bytes;
   const call = promisify((done: (error: Error | null, answer?: Buffer) => void) => {
-    client.makeUnaryRequest('/etcdserverpb.KV/Range', asIs, asIs, request, metadataOf(token, false), done);
+    client.makeUnaryRequest('/etcdserverpb.KV/Range', asIs, asIs, request, grpcMetadataOf(token, false), done);
   });
   return (await call().finally(() => client.close())) ?? Buffer.alloc(0);
 }

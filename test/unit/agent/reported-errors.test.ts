@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterAll, expect, test } from '@jest/globals';
 import { decrypt } from '../../../src/agent/formats/decryption.ts';
-import { onceStarted } from '../../../src/agent/restore/once-started.ts';
-import { addressesOf } from '../../../src/agent/standby/address.ts';
+import { retryUntilEtcdStarts } from '../../../src/agent/restore/once-started.ts';
+import { resolveAddresses } from '../../../src/agent/standby/address.ts';
 import { feederFolders, sourcePasswordFile } from '../../../src/agent/protocol/feed-task.ts';
-import { sourceIdentity, sourceLogins } from '../../../src/agent/standby/source-secrets.ts';
+import { readSourceIdentity, readSourceCredentials } from '../../../src/agent/standby/source-secrets.ts';
 
 const root = await mkdtemp(join(tmpdir(), 'reported-errors-'));
 afterAll(() => rm(root, { recursive: true }));
@@ -16,8 +16,8 @@ afterAll(() => rm(root, { recursive: true }));
 test('a Secret of the source that cannot be read does not count as missing', async () => {
   await mkdir(join(root, feederFolders.password, sourcePasswordFile), { recursive: true });
   await mkdir(join(root, feederFolders.sourceTLS, 'ca.crt'), { recursive: true });
-  await expect(sourceLogins('root', root)).rejects.toThrow('EISDIR');
-  await expect(sourceIdentity({ urls: [], hasTLS: true }, root)).rejects.toThrow('EISDIR');
+  await expect(readSourceCredentials('root', root)).rejects.toThrow('EISDIR');
+  await expect(readSourceIdentity({ urls: [], hasTLS: true }, root)).rejects.toThrow('EISDIR');
 });
 
 test('nor does the Secret that decrypts a snapshot', async () => {
@@ -27,12 +27,12 @@ test('nor does the Secret that decrypts a snapshot', async () => {
 
 test('an etcd that does not start is reported with the last error', async () => {
   const patience = { stopping: new AbortController().signal, patienceMs: 0 };
-  await expect(onceStarted(() => Promise.reject(new Error('bad certificate')), patience, 0)).rejects.toThrow(
+  await expect(retryUntilEtcdStarts(() => Promise.reject(new Error('bad certificate')), patience, 0)).rejects.toThrow(
     'bad certificate',
   );
 });
 
 test('a name without an address is reported with the error of the resolver', async () => {
   // No resolver sends a label of more than 63 characters to a server.
-  await expect(addressesOf(`http://${'a'.repeat(64)}.invalid:2379`)).rejects.toThrow(/\(E[A-Z_]+\)/);
+  await expect(resolveAddresses(`http://${'a'.repeat(64)}.invalid:2379`)).rejects.toThrow(/\(E[A-Z_]+\)/);
 });

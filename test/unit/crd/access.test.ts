@@ -1,12 +1,12 @@
 // What an EtcdUser is allowed to get. The property tests compare with each key of a small alphabet, by bytes.
 import assert from 'node:assert';
 import { describe, expect, test } from '@jest/globals';
-import { accessOf, rangeOf, type Permission } from '../../../src/crd/helpers/access.ts';
+import { resolveUserAccess, permissionRangeOf, type UserPermission } from '../../../src/crd/helpers/access.ts';
 import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdUser, EtcdUserSpec } from '../../../src/crd/schema/etcduser.ts';
-import { rangeOfPrefix, type KeyRange } from '../../../src/etcd/auth.ts';
-import { isWithin } from '../../../src/etcd/ranges.ts';
-import { drawing } from '../../support/share.ts';
+import { rangeOfPrefix, type AuthKeyRange } from '../../../src/etcd/auth.ts';
+import { isRangeCovered } from '../../../src/etcd/ranges.ts';
+import { seededRandom } from '../../support/share.ts';
 
 const tls = { client: { mode: 'Require', requireCertificate: true } };
 const clusterWith = (spec: object): EtcdCluster => Object({ metadata: { namespace: 'db', name: 'etcd' }, spec });
@@ -17,13 +17,13 @@ const userIn = (namespace: string, spec: Partial<EtcdUserSpec> = {}, name = 'web
   metadata: { namespace, name, uid: '0123456789' },
   spec: { cluster: { namespace: 'db', name: 'etcd' }, ...spec },
 });
-const reading = (keys: Omit<Permission, 'access'>): Partial<EtcdUserSpec> => ({
+const reading = (keys: Omit<UserPermission, 'access'>): Partial<EtcdUserSpec> => ({
   permissions: [{ access: 'Read', ...keys }],
 });
 const everything = reading({ prefix: '' });
 
 test('in another namespace, the user gets all delegated keys, and a name of its own', () => {
-  expect(accessOf(userIn('team-a'), cluster)).toEqual({
+  expect(resolveUserAccess(userIn('team-a'), cluster)).toEqual({
     user: 'team-a_web_01234',
     login: 'Certificate',
     permissions: [{ access: 'ReadWrite', prefix: '/apps/team-a/' }],
@@ -31,13 +31,13 @@ test('in another namespace, the user gets all delegated keys, and a name of its 
 });
 
 test('a cluster that does not exist gives the same answer as one that delegates nothing', () => {
-  const answers = [undefined, cluster, clusterWith({})].map((each) => accessOf(userIn('shopping'), each));
+  const answers = [undefined, cluster, clusterWith({})].map((each) => resolveUserAccess(userIn('shopping'), each));
   expect(answers.map(({ refusal, permissions }) => ({ refusal, permissions }))).toEqual(
     answers.map(() => ({ refusal: { reason: 'NotDelegated' }, permissions: [] })),
   );
 });
 
-test.each<[string, Omit<Permission, 'access'>, boolean]>([
+test.each<[string, Omit<UserPermission, 'access'>, boolean]>([
   ['a longer prefix', { prefix: '/apps/shop/carts/' }, true],
   ['a range that ends where the delegation ends', { key: '/apps/shop/a', rangeEnd: '/apps/shop0' }, true],
   ['the prefix without its end', { prefix: '/apps/shop' }, false],
@@ -46,7 +46,7 @@ test.each<[string, Omit<Permission, 'access'>, boolean]>([
   ['a range without an end', { key: '/apps/shop/a', rangeEnd: '\0' }, false],
   ['the first key after the delegation', { key: '/apps/shop0' }, false],
 ])('%s', (_, keys, isAllowed) => {
-  const { permissions, refusal } = accessOf(userIn('shop', reading(keys)), cluster);
+  const { permissions, refusal } = resolveUserAccess(userIn('shop', reading(keys)), cluster);
   expect([permissions.length, refusal?.reason]).toEqual(isAllowed ? [1, undefined] : [0, 'OutsideDelegation']);
 });
 
@@ -59,7 +59,7 @@ test.each<[string, EtcdUser, EtcdCluster | undefined]>([
   ['NameReserved', userIn('db', everything, 'root'), cluster],
   ['NameNotAllowed', userIn('shop', { name: 'admin' }), cluster],
 ])('%s', (reason, user, its) => {
-  expect(accessOf(user, its).refusal?.reason).toBe(reason);
+  expect(resolveUserAccess(user, its).refusal?.reason).toBe(reason);
 });
 
 test('the login is what the cluster accepts, and stays once the status has it', () => {
@@ -68,12 +68,12 @@ test('the login is what the cluster accepts, and stays once the status has it', 
     auth: { enabled: true },
   });
   const user = userIn('db', everything);
-  expect(accessOf(user, open)).toEqual({ user: 'web', login: 'Password', ...everything });
+  expect(resolveUserAccess(user, open)).toEqual({ user: 'web', login: 'Password', ...everything });
   const chosen: EtcdUser = { ...user, status: { observedGeneration: 1, login: 'Certificate' } };
-  expect(accessOf(chosen, open).refusal?.reason).toBe('CertificatesNotAccepted');
+  expect(resolveUserAccess(chosen, open).refusal?.reason).toBe('CertificatesNotAccepted');
 });
 
-const has = ({ key, rangeEnd }: KeyRange, each: Buffer): boolean => {
+const has = ({ key, rangeEnd }: AuthKeyRange, each: Buffer): boolean => {
   const [first, end] = [Buffer.from(key, 'latin1'), Buffer.from(rangeEnd, 'latin1')];
   if (rangeEnd === '') return each.equals(first);
   return each.compare(first) >= 0 && (rangeEnd === '\0' || each.compare(end) < 0);
@@ -84,7 +84,7 @@ const textsOf = (letters: readonly string[], length: number): readonly string[] 
   length === 0 ? [] : letters.flatMap((first) => [first, ...textsOf(letters, length - 1).map((rest) => first + rest)]);
 
 function choosing(seed: number): <T>(from: readonly T[]) => T {
-  const draw = drawing(seed);
+  const draw = seededRandom(seed);
   return (from) => from[Math.floor(draw() * from.length)] ?? assert.fail('nothing to choose');
 }
 
@@ -95,13 +95,16 @@ describe('by bytes', () => {
     const choose = choosing(1);
     const bytes = ['\0', '\u0001', '\u00fe', '\u00ff'];
     const [short, keys] = [textsOf(bytes, 2), textsOf(bytes, 3).map((key) => Buffer.from(key, 'latin1'))];
-    const range = (): KeyRange => ({ key: choose(short), rangeEnd: choose([choose(short), choose(short), '', '\0']) });
+    const range = (): AuthKeyRange => ({
+      key: choose(short),
+      rangeEnd: choose([choose(short), choose(short), '', '\0']),
+    });
     const cases = times(3000, () => {
       const [asked, others] = [range(), times(choose([0, 1, 2, 3, 4]), range)];
       const own = keys.filter((each) => has(asked, each));
       return { asked, others, isInside: own.length > 0 && own.every((each) => others.some((one) => has(one, each))) };
     });
-    expect(cases.filter(({ asked, others, isInside }) => isWithin(asked, others) !== isInside)).toEqual([]);
+    expect(cases.filter(({ asked, others, isInside }) => isRangeCovered(asked, others) !== isInside)).toEqual([]);
     expect(cases.filter(({ isInside }) => isInside).length).toBeGreaterThan(300);
   });
 
@@ -119,13 +122,16 @@ describe('by bytes', () => {
     const choose = choosing(2);
     const granted = times(3000, () => {
       const [prefix, key] = [choose(textsOf(letters, 2)), choose(texts)];
-      const asked = choose<Omit<Permission, 'access'>>([
+      const asked = choose<Omit<UserPermission, 'access'>>([
         { prefix: key },
         { key },
         { key: prefix + key, rangeEnd: choose(texts) },
       ]);
-      const { permissions } = accessOf(userIn('shop', reading(asked)), delegating({ namespaces: ['*'], prefix }));
-      return permissions.map((each) => ({ prefix, range: rangeOf(each) }));
+      const { permissions } = resolveUserAccess(
+        userIn('shop', reading(asked)),
+        delegating({ namespaces: ['*'], prefix }),
+      );
+      return permissions.map((each) => ({ prefix, range: permissionRangeOf(each) }));
     }).flat();
     const leaks = ({ prefix, range }: (typeof granted)[number]) =>
       texts.some((key) => has(range, Buffer.from(key)) && !key.startsWith(prefix));

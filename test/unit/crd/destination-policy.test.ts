@@ -2,8 +2,12 @@
 import { posix } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { violationOf, violationOfRestore, type Request } from '../../../src/crd/helpers/destination-policy.ts';
-import { endpointWarning } from '../../../src/controllers/shared/foreign-endpoint.ts';
+import {
+  violationOf,
+  violationOfRestore,
+  type DestinationRequest,
+} from '../../../src/crd/helpers/destination-policy.ts';
+import { foreignEndpointWarning } from '../../../src/controllers/shared/foreign-endpoint.ts';
 import type { Destination } from '../../../src/crd/schema/destination.ts';
 import type { Restore } from '../../../src/crd/schema/restore.ts';
 import { exampleSpec } from '../controllers/cluster/desired/example.ts';
@@ -17,7 +21,7 @@ const azure = (serviceURL: string): Destination => ({ type: 'Azure', azure: { se
 const shop = { owner: 'EtcdCluster shop', destination: s3(), encryption: { recipients: ['age1a', 'age1b'] } };
 
 describe('a restriction', () => {
-  test.each<[string, Request, string | undefined]>([
+  test.each<[string, DestinationRequest, string | undefined]>([
     ['nothing of its own', {}, undefined],
     ['the destination of the cluster', { destination: s3() }, undefined],
     ['its recipients in another order', { encryption: { recipients: ['age1b', 'age1a'] } }, undefined],
@@ -74,7 +78,8 @@ describe('a restriction', () => {
 
 describe('the warning', () => {
   const cluster = { spec: { ...exampleSpec(), backup: { destination: s3() } } };
-  const warns = (destination: Destination): boolean => 'ForeignEndpoint' in endpointWarning([destination], cluster);
+  const warns = (destination: Destination): boolean =>
+    'ForeignEndpoint' in foreignEndpointWarning([destination], cluster);
 
   test.each([
     'https://STORE.test:443/',
@@ -133,7 +138,7 @@ describe('the warning', () => {
 
   test('shows only the origin of a URL', () => {
     const { message } =
-      endpointWarning([azure('https://me:secret@other.test/a?sig=secret')], cluster)['ForeignEndpoint'] ?? {};
+      foreignEndpointWarning([azure('https://me:secret@other.test/a?sig=secret')], cluster)['ForeignEndpoint'] ?? {};
     expect(message).toContain(' https://other.test. ');
   });
 });

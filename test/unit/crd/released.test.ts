@@ -1,20 +1,20 @@
 // Today's CRDs have all that those of earlier releases had, and accept what those stored. A new or changed rule of an old field needs `unlessStored`.
-// The test data never changes: its lines are what `outlineOf` returns for manifests/crd of each release.
+// The test data never changes: its lines are what `crdOutlineOf` returns for manifests/crd of each release.
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { unlessStored } from '../../../src/crd/schema/schema.ts';
-import { breaks, outlineOf, type Keywords, type Part } from '../../support/crd-outline.ts';
+import { breakingChanges, crdOutlineOf, type Keywords, type CrdElement } from '../../support/crd-outline.ts';
 import { releasedLines, releasedPath, releases } from '../../support/released.ts';
 
 describe.each(releases)('the CRDs break nothing of %s', (release) => {
   test.each(readdirSync(releasedPath('crd', release)))('%s', (file) => {
-    const released = releasedLines(`crd/${file}`, release).map((line): Part => JSON.parse(line));
+    const released = releasedLines(`crd/${file}`, release).map((line): CrdElement => JSON.parse(line));
     const today = readFileSync(`manifests/crd/${file.replace('.jsonl', '.yaml')}`, 'utf8');
-    expect(breaks(released, outlineOf(today))).toEqual([]);
+    expect(breakingChanges(released, crdOutlineOf(today))).toEqual([]);
   });
 });
 
-const changed = (before: Keywords, now: Keywords) => breaks([['a', before]], [['a', now]]);
+const changed = (before: Keywords, now: Keywords) => breakingChanges([['a', before]], [['a', now]]);
 
 test.each<[string, unknown, unknown]>([
   ['shortNames', ['x', 'y'], ['x']],
@@ -34,7 +34,7 @@ test.each<[string, unknown, unknown]>([
 
 test('another type, another default and a lost field are breaks', () => {
   expect(changed({ type: 'integer', default: 3 }, { type: 'string', default: '3' })).toEqual(['a: type', 'a: default']);
-  expect(breaks([['a', {}]], [['b', {}]])).toEqual(['a: gone']);
+  expect(breakingChanges([['a', {}]], [['b', {}]])).toEqual(['a: gone']);
 });
 
 test('a new rule that accepts the stored value is no break', () => {
@@ -43,13 +43,13 @@ test('a new rule that accepts the stored value is no break', () => {
 
 test('a further alternative is no break, and neither is a rule about a new field', () => {
   expect(changed({ rules: ['self > 0'] }, { rules: ['self > 0 || self == -1'] })).toEqual([]);
-  const today: Part[] = [
+  const today: CrdElement[] = [
     ['a', { rules: ['!has(self.b) || self.b > 0'] }],
     ['a.b', {}],
   ];
-  expect(breaks([['a', {}]], today)).toEqual([]);
+  expect(breakingChanges([['a', {}]], today)).toEqual([]);
   expect(
-    breaks(
+    breakingChanges(
       [
         ['a', {}],
         ['a.b', {}],

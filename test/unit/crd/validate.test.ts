@@ -1,63 +1,63 @@
 // What the operator finds in a spec that the API server has accepted.
 import { describe, expect, test } from '@jest/globals';
 import { limitBelowRequest, messages, noQuantity, noResource, tooOld } from '../../../src/crd/schema/messages.ts';
-import { problems, type Latched } from '../../../src/crd/validate.ts';
+import { validateSpec, type LatchedMemberFacts } from '../../../src/crd/validate.ts';
 import { minors } from '../../../src/etcd/versions.ts';
 import {
-  accepted,
+  acceptedSpecs,
   defaulted,
-  numbers,
+  numericQuantitySpecs,
   onlyRefusedByOperator,
-  type Written,
+  type RawSpec,
 } from '../../support/builders/cluster-specs.ts';
 
 const told = (says: readonly string[]) => says.map((sentence) => `${sentence}.`);
 
 describe('values', () => {
-  test.each(accepted)('takes $title', ({ spec }) => {
-    expect(problems(defaulted(spec))).toEqual([]);
+  test.each(acceptedSpecs)('takes $title', ({ spec }) => {
+    expect(validateSpec(defaulted(spec))).toEqual([]);
   });
 
-  test.each(numbers)('takes the numbers in %j', (spec) => {
-    expect(problems(defaulted(spec))).toEqual([]);
+  test.each(numericQuantitySpecs)('takes the numbers in %j', (spec) => {
+    expect(validateSpec(defaulted(spec))).toEqual([]);
   });
 
   test.each([true, {}, -1, 'half'])('refuses %j CPUs: the CRD does not know the type', (cpu) => {
-    expect(problems(defaulted({ resources: { requests: { cpu } } }))).toEqual(told([noQuantity]));
+    expect(validateSpec(defaulted({ resources: { requests: { cpu } } }))).toEqual(told([noQuantity]));
   });
 
   test.each(['Memory', 'mem', 'storage', 'cpus'])('refuses the resource %s, which no Pod can have', (name) => {
     for (const list of ['requests', 'limits'])
-      expect(problems(defaulted({ resources: { [list]: { [name]: '1Gi' } } }))).toEqual(told([noResource]));
+      expect(validateSpec(defaulted({ resources: { [list]: { [name]: '1Gi' } } }))).toEqual(told([noResource]));
   });
 
   test.each(['ephemeral-storage', 'hugepages-2Mi', 'example.com/device'])('takes the resource %s', (name) => {
-    expect(problems(defaulted({ resources: { limits: { [name]: '2Mi' } } }))).toEqual([]);
+    expect(validateSpec(defaulted({ resources: { limits: { [name]: '2Mi' } } }))).toEqual([]);
   });
 
-  test.each<[Written, string]>([
+  test.each<[RawSpec, string]>([
     [{ size: 4 }, messages.size],
     [{ version: '3.5.22' }, tooOld('3.5.22')],
     [{ storage: { size: 8 } }, messages.storageSize],
     [{ tls: { cipherSuites: ['TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256'] } }, messages.neededCipher],
     [{ tls: { client: { extraNames: ['10.0.0.256'] } } }, messages.serverName],
   ])('refuses %j, which the CRD accepts once it is stored', (spec, says) => {
-    expect(problems(defaulted(spec))).toEqual(told([says]));
+    expect(validateSpec(defaulted(spec))).toEqual(told([says]));
   });
 
   test('refuses a version that only a newer CRD accepts', () => {
-    expect(problems(defaulted({ version: '3.8.0' }), { versions: ['3.7.3'] })).toEqual(told([messages.version]));
+    expect(validateSpec(defaulted({ version: '3.8.0' }), { versions: ['3.7.3'] })).toEqual(told([messages.version]));
   });
 
   test.each(onlyRefusedByOperator)('refuses $title, which the API server accepts', ({ spec, says }) => {
-    expect(problems(defaulted(spec))).toEqual(told(says));
+    expect(validateSpec(defaulted(spec))).toEqual(told(says));
   });
 
   test.each([
     { requests: { memory: '256Mi' }, limits: { memory: '128Mi' } },
     { requests: { cpu: 1 }, limits: { cpu: '900m' } },
   ])('refuses limits below the requests: %j', (resources) => {
-    expect(problems(defaulted({ resources }))).toEqual(told([limitBelowRequest]));
+    expect(validateSpec(defaulted({ resources }))).toEqual(told([limitBelowRequest]));
   });
 
   test.each([
@@ -65,26 +65,26 @@ describe('values', () => {
     { requests: { memory: '256Mi' }, limits: { memory: '512m' } },
     { requests: { memory: 512 }, limits: { memory: '512Mi' } },
   ])('refuses memory with a wrong unit: %j', (resources) => {
-    expect(problems(defaulted({ resources }))).toEqual(told([messages.memoryUnit]));
+    expect(validateSpec(defaulted({ resources }))).toEqual(told([messages.memoryUnit]));
   });
 
   test('takes limits that equal the requests, and a limit alone', () => {
     const resources = { requests: { cpu: '1000m' }, limits: { cpu: 1, memory: '128Mi' } };
-    expect(problems(defaulted({ resources }))).toEqual([]);
+    expect(validateSpec(defaulted({ resources }))).toEqual([]);
   });
 
   test('tells every mistake of a spec', () => {
     const spec = { size: 2, version: 'latest', storage: { size: 'big' } };
-    expect(problems(defaulted(spec))).toEqual(told([messages.size, messages.version, messages.storageSize]));
+    expect(validateSpec(defaulted(spec))).toEqual(told([messages.size, messages.version, messages.storageSize]));
   });
 });
 
 describe('what can not be taken back', () => {
-  const born: Latched = {
+  const born: LatchedMemberFacts = {
     versions: ['3.6.16'],
     media: ['Disk'],
   };
-  const cases: readonly (readonly [string, Written, readonly string[]])[] = [
+  const cases: readonly (readonly [string, RawSpec, readonly string[]])[] = [
     ['takes what it was made with', { version: '3.6.16', storage: { storageClassName: 'fast' } }, []],
     ['takes a version left out, since the cluster keeps the one it has', {}, []],
     ['takes a larger size', { size: 5 }, []],
@@ -106,10 +106,10 @@ describe('what can not be taken back', () => {
     ['takes it where members may be replaced', { storage: { medium: 'Memory', updatePolicy: 'Replace' } }, []],
   ];
   test.each(cases)('%s', (_, spec, says) => {
-    expect(problems(defaulted(spec), born)).toEqual(told(says));
+    expect(validateSpec(defaulted(spec), born)).toEqual(told(says));
   });
 
-  test.each<[string, Written, readonly string[]]>([
+  test.each<[string, RawSpec, readonly string[]]>([
     ['goes on', { storage: { updatePolicy: 'Replace' } }, []],
     ['is not left half-way', {}, [messages.storageMedium]],
     [
@@ -118,10 +118,10 @@ describe('what can not be taken back', () => {
       [messages.memoryHibernates],
     ],
   ])('a move from memory to volumes %s', (_, spec, says) => {
-    expect(problems(defaulted(spec), { media: ['Disk', 'Memory'] })).toEqual(told(says));
+    expect(validateSpec(defaulted(spec), { media: ['Disk', 'Memory'] })).toEqual(told(says));
   });
 
   test('nothing is compared with what is not known', () => {
-    expect(problems(defaulted({ size: 1, version: '3.5.35', storage: { medium: 'Memory' } }), {})).toEqual([]);
+    expect(validateSpec(defaulted({ size: 1, version: '3.5.35', storage: { medium: 'Memory' } }), {})).toEqual([]);
   });
 });

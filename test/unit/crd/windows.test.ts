@@ -1,8 +1,8 @@
 // When a window is open, by whose clocks, and until when the next is waited for.
 import { describe, expect, test } from '@jest/globals';
-import { closedAt } from '../../../src/crd/helpers/windows.ts';
+import { windowsClosedAt } from '../../../src/crd/helpers/windows.ts';
 
-type Window = Parameters<typeof closedAt>[0][number];
+type Window = Parameters<typeof windowsClosedAt>[0][number];
 
 const window = (schedule: string, duration: string, timeZone?: string): Window => ({
   schedule,
@@ -14,7 +14,7 @@ const berlin = 'Europe/Berlin';
 
 /** `open`, `never`, or when the next one opens. */
 function at(time: string, ...windows: readonly Window[]): string {
-  const closed = closedAt(windows, Date.parse(time));
+  const closed = windowsClosedAt(windows, Date.parse(time));
   if (closed === undefined) return 'open';
   return closed.until === undefined ? 'never' : new Date(closed.until).toISOString().replace('.000Z', 'Z');
 }

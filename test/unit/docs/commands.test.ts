@@ -1,11 +1,18 @@
 // Each command in the documents is run by a test, or is on a list with the reason why not.
 import { describe, expect, test } from '@jest/globals';
-import { run } from '../../../src/plugin/run.ts';
+import { runPlugin } from '../../../src/plugin/run.ts';
 import { helpOf, isCommand } from '../../../tools/help.mjs';
-import { blocksOf, commandsOf, notRun, pages, placeOf, type Command } from '../../support/documents/commands.ts';
+import {
+  blocksOf,
+  commandsOf,
+  untestedCommands,
+  pages,
+  testedByOf,
+  type Command,
+} from '../../support/documents/commands.ts';
 
 const all = pages.flatMap(blocksOf).flatMap(commandsOf);
-const at = (place: ReturnType<typeof placeOf>) => all.filter((command) => placeOf(command) === place);
+const at = (place: ReturnType<typeof testedByOf>) => all.filter((command) => testedByOf(command) === place);
 const textsOf = (commands: readonly Command[]) => [...new Set(commands.map(({ text }) => text.replace(/ +#.*/, '')))];
 
 test('commands are found', () => {
@@ -37,16 +44,16 @@ describe('a program knows the options of', () => {
     const said: string[] = [];
     const [, , ...args] = text.split(' ');
     const help = args[0] === 'help' ? [] : ['--help'];
-    expect(await run([...args, ...help], (words) => said.push(words))).toBe(0);
+    expect(await runPlugin([...args, ...help], (words) => said.push(words))).toBe(0);
     expect(said.join('')).toContain('Usage: kubectl etcdc');
   });
 });
 
 test('each other command is run, or there is a reason why not', () => {
   const quickstart = blocksOf('docs/quickstart.md').flatMap(commandsOf);
-  const followed = textsOf(quickstart.filter((command) => placeOf(command) !== 'elsewhere'));
+  const followed = textsOf(quickstart.filter((command) => testedByOf(command) !== 'elsewhere'));
   const others = textsOf([...at('cluster'), ...at('elsewhere')]).filter((text) => !followed.includes(text));
-  const reasonOf = (text: string) => Object.keys(notRun).find((start) => text.startsWith(start));
+  const reasonOf = (text: string) => Object.keys(untestedCommands).find((start) => text.startsWith(start));
   expect(others.filter((text) => reasonOf(text) === undefined)).toEqual([]);
-  expect(new Set(others.map(reasonOf))).toEqual(new Set(Object.keys(notRun)));
+  expect(new Set(others.map(reasonOf))).toEqual(new Set(Object.keys(untestedCommands)));
 });

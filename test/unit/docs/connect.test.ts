@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { karmadaContainer } from '../../support/connect/containers.ts';
 import { guides } from '../../support/connect/guides.ts';
-import { settingsOf } from '../../support/connect/page.ts';
+import { applicationSampleOf } from '../../support/connect/page.ts';
 import { tokensOf } from '../../support/documents/commands.ts';
 
 test('each guide of the page has a test', () => {
@@ -13,7 +13,7 @@ test('each guide of the page has a test', () => {
 });
 
 test.each(guides)('the sample for $title has 10 to 20 lines', ({ title }) => {
-  const { length } = settingsOf(title).split('\n');
+  const { length } = applicationSampleOf(title).split('\n');
   expect(length).toBeGreaterThanOrEqual(10);
   expect(length).toBeLessThanOrEqual(20);
 });

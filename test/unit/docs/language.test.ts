@@ -1,7 +1,7 @@
 // Messages for the status are short, and have no words that only this project knows.
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { faultsIn } from '../../support/wording.ts';
+import { lintText } from '../../support/wording.ts';
 
 /** The value in a template, with up to one level of braces and templates inside. */
 const value = /\$\{(?:[^`{}]|`[^`]*`|\{[^{}]*\})*\}/g;
@@ -24,7 +24,7 @@ test('the messages of controllers and agents have at most 200 characters, and no
   expect(files).toContain('src/crd/schema/messages.ts');
   const messages = files.flatMap((file) => messagesIn(readFileSync(file, 'utf8')));
   expect(messages.length).toBeGreaterThan(500);
-  expect(messages.flatMap(faultsIn)).toEqual([]);
+  expect(messages.flatMap(lintText)).toEqual([]);
 });
 
 test.each([
@@ -33,5 +33,5 @@ test.each([
   ['a comment can have house words', "// 'The ticket is missing.'", 0],
   ['a command can be long', `'To continue, run \`${'kubectl '.repeat(30)}\`.'`, 0],
 ])('%s', (_, source, faults) => {
-  expect(messagesIn(source).flatMap(faultsIn)).toHaveLength(faults);
+  expect(messagesIn(source).flatMap(lintText)).toHaveLength(faults);
 });

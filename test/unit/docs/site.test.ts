@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { anchorOf } from '../../../tools/site/anchor.mjs';
-import { sources } from '../../../tools/site/site.ts';
+import { siteSources } from '../../../tools/site/site.ts';
 import { pages, tokensOf } from '../../support/documents/commands.ts';
 
 /** Links and pictures within the checkout, with the file and the anchor that they lead to. */
@@ -38,13 +38,13 @@ test('docs/README.md, and so the menu, has each page of docs/', () => {
 
 describe('the website', () => {
   test('gets each page, and pictures as they are', () => {
-    const files = sources();
+    const files = siteSources();
     expect(pages.filter((page) => !files.has(page.replace('README', 'index')))).toEqual([]);
     expect(files.get('docs/etcd-fleet.png')).toEqual(readFileSync('docs/etcd-fleet.png'));
   });
 
   test('gets a page for a file outside of docs/, and links to it', () => {
-    const [files, sample] = [sources(), 'manifests/samples/networkpolicy.yaml'];
+    const [files, sample] = [siteSources(), 'manifests/samples/networkpolicy.yaml'];
     expect(files.get('docs/alerts.md')).toContain(`](./../${sample}.md)`);
     expect(files.get(`${sample}.md`)).toContain(readFileSync(sample, 'utf8'));
   });

@@ -4,7 +4,7 @@ import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openApi } from '../../support/e2e/api.ts';
-import { pods } from '../../support/e2e/kinds.ts';
+import { podKind } from '../../support/e2e/kinds.ts';
 import { until } from '../../support/e2e/wait.ts';
 
 /** Answers every call with two events, the second in two pieces, and goes on listening. The other calls are told how many it broke off. */
@@ -32,13 +32,13 @@ afterAll(() => rm(folder, { recursive: true }));
 test('a watch that is left early is broken off, and that is no error', async () => {
   await using api = await openApi(join(folder, 'kubectl.cjs'), 'kubeconfig');
   const seen: string[] = [];
-  for await (const { object } of api.watch(pods, {}, new AbortController().signal)) {
+  for await (const { object } of api.watch(podKind, {}, new AbortController().signal)) {
     seen.push(object.metadata.name);
     if (seen.length === 2) break;
   }
   expect(seen).toEqual(['first', 'second']);
   await until('the watch to be broken off', async () => {
-    const { length } = await api.list(pods, {});
+    const { length } = await api.list(podKind, {});
     return length === 1 ? { is: true } : { seen: `${length} broken off` };
   });
 });
@@ -47,7 +47,7 @@ test('a watch ends with its signal', async () => {
   await using api = await openApi(join(folder, 'kubectl.cjs'), 'kubeconfig');
   const ended = new AbortController();
   const seen: string[] = [];
-  for await (const { object } of api.watch(pods, {}, ended.signal)) {
+  for await (const { object } of api.watch(podKind, {}, ended.signal)) {
     seen.push(object.metadata.name);
     if (seen.length === 2) ended.abort();
   }

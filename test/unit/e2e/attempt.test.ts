@@ -1,9 +1,9 @@
 // One run of a scenario against an API server that is only a list of namespaces.
 import { describe, expect, test } from '@jest/globals';
 import { ApiError, type Api } from '../../support/e2e/api.ts';
-import { attemptOn } from '../../support/e2e/attempt.ts';
-import { DeadlineMissed, PromiseBroken } from '../../support/e2e/failures.ts';
-import type { Scenario, Trial } from '../../support/e2e/scenario.ts';
+import { scenarioAttemptOn } from '../../support/e2e/attempt.ts';
+import { DeadlineMissed, InvariantViolation } from '../../support/e2e/failures.ts';
+import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 
 describe('a run', () => {
   test('has a namespace while it runs, and none afterwards', async () => {
@@ -36,19 +36,19 @@ describe('a run', () => {
       trial.atEnd(() => Promise.resolve(void checked.push('first')));
       trial.atEnd(() => {
         checked.push('last');
-        return Promise.reject(new PromiseBroken('a write is gone'));
+        return Promise.reject(new InvariantViolation('a write is gone'));
       });
       throw new DeadlineMissed('waited 5 s');
     });
     expect(checked).toEqual(['last', 'first']);
-    expect(outcome.error).toEqual(new PromiseBroken('a write is gone'));
+    expect(outcome.error).toEqual(new InvariantViolation('a write is gone'));
   });
 });
 
 async function attempt(
-  run: (trial: Trial, present: () => string[]) => Promise<void> | void,
+  run: (trial: ScenarioRun, present: () => string[]) => Promise<void> | void,
   seconds = 5,
-): Promise<{ outcome: Awaited<ReturnType<ReturnType<typeof attemptOn>>>; namespaces: () => string[] }> {
+): Promise<{ outcome: Awaited<ReturnType<ReturnType<typeof scenarioAttemptOn>>>; namespaces: () => string[] }> {
   const present = new Set<string>();
   const namespaces = () => [...present];
   const scenario: Scenario = {
@@ -58,8 +58,8 @@ async function attempt(
     run: async (trial) => run(trial, namespaces),
   };
   const ground = { api: apiOf(present), kubectl: () => Promise.resolve(''), kubeconfig: '', writerImage: 'writer' };
-  const save = (_trial: Trial, name: string) => Promise.resolve(`saved ${name}`);
-  return { outcome: await attemptOn(ground, () => undefined, { save, seconds })(scenario), namespaces };
+  const save = (_trial: ScenarioRun, name: string) => Promise.resolve(`saved ${name}`);
+  return { outcome: await scenarioAttemptOn(ground, () => undefined, { save, seconds })(scenario), namespaces };
 }
 
 function apiOf(namespaces: Set<string>): Api {

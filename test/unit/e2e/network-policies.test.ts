@@ -1,7 +1,7 @@
 // The evaluator of NetworkPolicies, against the statements of the API reference, and the parser of connection tracking.
 import { expect, test } from '@jest/globals';
 import type { NetworkPolicy } from '../../../src/kube/objects.ts';
-import { trackedIn } from '../../support/e2e/connections.ts';
+import { parseConntrack } from '../../support/e2e/connections.ts';
 import { admits, type Connection } from '../../support/network-policies.ts';
 
 const pod = (namespace: string, app: string) => ({ metadata: { namespace, labels: { app } } });
@@ -58,5 +58,7 @@ test('a connection through a Service ends at the Pod that replies', () => {
     'ipv4     2 tcp      6 86399 ESTABLISHED src=10.244.1.5 dst=10.96.3.3 sport=40000 dport=80 src=10.244.2.7 dst=10.244.1.5 sport=2379 dport=40000 [ASSURED] mark=0 use=2',
     'ipv4     2 udp      17 29 src=10.244.1.5 dst=10.96.0.10 sport=5000 dport=53 src=10.244.1.2 dst=10.244.1.5 sport=53 dport=5000 mark=0 use=2',
   ];
-  expect(trackedIn(table.join('\n'))).toEqual([{ from: '10.244.1.5', fromPort: 40000, to: '10.244.2.7', port: 2379 }]);
+  expect(parseConntrack(table.join('\n'))).toEqual([
+    { from: '10.244.1.5', fromPort: 40000, to: '10.244.2.7', port: 2379 },
+  ]);
 });

@@ -1,10 +1,10 @@
 // When a scenario can begin beside others.
 import { expect, test } from '@jest/globals';
-import { pace } from '../../support/e2e/pace.ts';
+import { createThrottle } from '../../support/e2e/pace.ts';
 
 test('two begin at once, the next one when there is room', async () => {
   const room = [false, false, true];
-  const turn = pace(() => Promise.resolve(room.shift() ?? false));
+  const turn = createThrottle(() => Promise.resolve(room.shift() ?? false));
   await turn();
   await turn();
   expect(room).toHaveLength(3);
@@ -14,7 +14,7 @@ test('two begin at once, the next one when there is room', async () => {
 
 test('without room the next one begins when another has ended', async () => {
   const steps: string[] = [];
-  const turn = pace(async () => {
+  const turn = createThrottle(async () => {
     steps.push('no room');
     if (steps.length === 2) first[Symbol.dispose]();
     return false;
@@ -27,7 +27,7 @@ test('without room the next one begins when another has ended', async () => {
 
 test('they begin one after another, for each changes what is left', async () => {
   const measured: (() => void)[] = [];
-  const turn = pace(() => new Promise((resolve) => measured.push(() => resolve(true))));
+  const turn = createThrottle(() => new Promise((resolve) => measured.push(() => resolve(true))));
   await turn();
   await turn();
   const others = Promise.all([turn(), turn()]);

@@ -1,19 +1,19 @@
 // The rules by which scenarios are run and judged, without a cluster.
 import { describe, expect, test } from '@jest/globals';
-import { DeadlineMissed, PromiseBroken } from '../../support/e2e/failures.ts';
-import { pace } from '../../support/e2e/pace.ts';
+import { DeadlineMissed, InvariantViolation } from '../../support/e2e/failures.ts';
+import { createThrottle } from '../../support/e2e/pace.ts';
 import {
   calmFirst,
   runScenarios,
-  troubleFirst,
-  weightiest,
+  disruptiveFirst,
+  mostSevereError,
   type Attempt,
-  type Outcome,
+  type AttemptOutcome,
 } from '../../support/e2e/runner.ts';
-import type { Lane, Scenario } from '../../support/e2e/scenario.ts';
+import type { IsolationGroup, Scenario } from '../../support/e2e/scenario.ts';
 
 const late = { error: new DeadlineMissed('waited 5 s') };
-const lost = { error: new PromiseBroken('a write is gone') };
+const lost = { error: new InvariantViolation('a write is gone') };
 
 describe('a scenario', () => {
   test('that passes has passed', async () => {
@@ -70,7 +70,7 @@ describe('what is left behind', () => {
 });
 
 describe('lanes', () => {
-  test.each<[Lane, number]>([
+  test.each<[IsolationGroup, number]>([
     ['calm', 3],
     ['operator', 1],
     ['nodes', 1],
@@ -86,7 +86,7 @@ describe('lanes', () => {
       await new Promise((resolve) => setImmediate(resolve));
       return {};
     };
-    const verdicts = await Promise.all([run(waiting, attempt, calmFirst), run(waiting, attempt, troubleFirst)]);
+    const verdicts = await Promise.all([run(waiting, attempt, calmFirst), run(waiting, attempt, disruptiveFirst)]);
     expect(ran).toEqual(['a', 'c', 'b', 'd']);
     expect(verdicts.map((each) => each.length)).toEqual([2, 2]);
   });
@@ -97,28 +97,34 @@ describe('lanes', () => {
 });
 
 test('a broken promise weighs more than the deadline missed before it', () => {
-  expect(weightiest([late.error, lost.error])).toBe(lost.error);
-  expect(weightiest([late.error, new Error('x')])).toBe(late.error);
+  expect(mostSevereError([late.error, lost.error])).toBe(lost.error);
+  expect(mostSevereError([late.error, new Error('x')])).toBe(late.error);
 });
 
 /** On a machine that always has room. */
-function run(waiting: Scenario[], attempt: Attempt, order: readonly Lane[] = calmFirst) {
-  return runScenarios({ waiting, order, turn: pace(() => Promise.resolve(true)), attempt, tell: () => undefined });
+function run(waiting: Scenario[], attempt: Attempt, order: readonly IsolationGroup[] = calmFirst) {
+  return runScenarios({
+    waiting,
+    order,
+    turn: createThrottle(() => Promise.resolve(true)),
+    attempt,
+    tell: () => undefined,
+  });
 }
 
-function scenario(name: string, lane: Lane): Scenario {
+function scenario(name: string, lane: IsolationGroup): Scenario {
   return { name, level: 'core', lane, run: () => Promise.resolve() };
 }
 
 /** Each scenario with what its runs come to, one after another. */
-function verdictsOf(outcomes: Record<string, Outcome[]>, lane: Lane = 'calm') {
+function verdictsOf(outcomes: Record<string, AttemptOutcome[]>, lane: IsolationGroup = 'calm') {
   return run(
     Object.keys(outcomes).map((name) => scenario(name, lane)),
     ({ name }) => Promise.resolve(outcomes[name]?.shift() ?? { error: new Error('ran too often') }),
   );
 }
 
-async function mostAtOnce(wanted: readonly Lane[]): Promise<number> {
+async function mostAtOnce(wanted: readonly IsolationGroup[]): Promise<number> {
   let running = 0;
   let most = 0;
   const attempt = async () => {

@@ -1,11 +1,11 @@
 // The search for secrets finds them in each form in which they could leave their Secret.
 import { expect, test } from '@jest/globals';
 import { issueAuthority } from '../../../src/pki/issue.ts';
-import { encode } from '../../../src/pki/secret-data.ts';
-import { secretsIn } from '../../support/secrets-in.ts';
+import { encodeSecretData } from '../../../src/pki/secret-data.ts';
+import { findLeakedSecrets } from '../../support/secrets-in.ts';
 
 const { certificate, key } = await issueAuthority('CA', { startsAt: 0, endsAt: 1e12 });
-const data = encode({ 'tls.crt': certificate, 'tls.key': key, 'next.key': '', password: 'open-sesame\n' });
+const data = encodeSecretData({ 'tls.crt': certificate, 'tls.key': key, 'next.key': '', password: 'open-sesame\n' });
 const found = [{ metadata: { name: 'login' }, data }];
 
 test.each([
@@ -15,9 +15,9 @@ test.each([
   ['a password', 'the password open-sesame is wrong', 'login/password'],
   ['a password as a Secret has it', JSON.stringify(data['password']), 'login/password'],
 ])('%s is found', (_, text, expected) => {
-  expect(secretsIn(text, found)).toEqual([expected]);
+  expect(findLeakedSecrets(text, found)).toEqual([expected]);
 });
 
 test('certificates are public', () => {
-  expect(secretsIn(`${certificate}${data['tls.crt'] ?? ''}`, found)).toEqual([]);
+  expect(findLeakedSecrets(`${certificate}${data['tls.crt'] ?? ''}`, found)).toEqual([]);
 });

@@ -1,7 +1,7 @@
 // Waits of scenarios: they end at their deadline and say what they last saw.
 import { describe, expect, test } from '@jest/globals';
-import { DeadlineMissed, PromiseBroken } from '../../support/e2e/failures.ts';
-import { stays, throughout, until, untilTold } from '../../support/e2e/wait.ts';
+import { DeadlineMissed, InvariantViolation } from '../../support/e2e/failures.ts';
+import { expectStays, expectThroughout, until, untilWatched } from '../../support/e2e/wait.ts';
 
 describe('until', () => {
   test('answers what has come', async () => {
@@ -20,8 +20,8 @@ describe('until', () => {
   });
 
   test('ends at a broken promise', async () => {
-    const waiting = until('it', () => Promise.reject(new PromiseBroken('a write is gone')));
-    await expect(waiting).rejects.toThrow(new PromiseBroken('a write is gone'));
+    const waiting = until('it', () => Promise.reject(new InvariantViolation('a write is gone')));
+    await expect(waiting).rejects.toThrow(new InvariantViolation('a write is gone'));
   });
 });
 
@@ -32,7 +32,7 @@ describe('untilTold', () => {
   const three = (event: number) => (event === 3 ? { is: 'three' } : { seen: `${event}` });
 
   test('answers what an event shows', async () => {
-    await expect(untilTold('three', () => events(1, 3, 4), three)).resolves.toBe('three');
+    await expect(untilWatched('three', () => events(1, 3, 4), three)).resolves.toBe('three');
   });
 
   test('watches again when the watch has ended or failed', async () => {
@@ -42,11 +42,11 @@ describe('untilTold', () => {
       if (next === undefined) throw new Error('no route');
       return next();
     };
-    await expect(untilTold('three', watch, three)).resolves.toBe('three');
+    await expect(untilWatched('three', watch, three)).resolves.toBe('three');
   });
 
   test('says at its deadline what it last saw', async () => {
-    const waiting = untilTold('three', () => events(1, 2), three, 0);
+    const waiting = untilWatched('three', () => events(1, 2), three, 0);
     await expect(waiting).rejects.toThrow(/^waited 0 s for three; last seen: /);
   });
 });
@@ -54,31 +54,33 @@ describe('untilTold', () => {
 describe('stays', () => {
   test('fails at the first look that sees something else', async () => {
     const looks = [{ is: true }, { seen: 'a Pod' }];
-    const watching = stays('the absence of Pods', 60, () => Promise.resolve(looks.shift() ?? { is: true }));
-    await expect(watching).rejects.toThrow(new PromiseBroken('the absence of Pods does not stay: a Pod'));
+    const watching = expectStays('the absence of Pods', 60, () => Promise.resolve(looks.shift() ?? { is: true }));
+    await expect(watching).rejects.toThrow(new InvariantViolation('the absence of Pods does not stay: a Pod'));
   });
 });
 
 describe('throughout', () => {
   test('answers what the work came to', async () => {
-    await expect(throughout('peace', Promise.resolve(3), () => Promise.resolve({ is: true }))).resolves.toBe(3);
+    await expect(expectThroughout('peace', Promise.resolve(3), () => Promise.resolve({ is: true }))).resolves.toBe(3);
   });
 
   test('fails at the first look that sees something else, however long the work takes', async () => {
     const endless = new Promise(() => undefined);
-    const watching = throughout('three voters', endless, () => Promise.resolve({ seen: 'two' }));
-    await expect(watching).rejects.toThrow(new PromiseBroken('three voters did not hold: two'));
+    const watching = expectThroughout('three voters', endless, () => Promise.resolve({ seen: 'two' }));
+    await expect(watching).rejects.toThrow(new InvariantViolation('three voters did not hold: two'));
   });
 
   test('fails with the work', async () => {
     const work = Promise.reject(new DeadlineMissed('late'));
-    await expect(throughout('peace', work, () => Promise.resolve({ is: true }))).rejects.toThrow('late');
+    await expect(expectThroughout('peace', work, () => Promise.resolve({ is: true }))).rejects.toThrow('late');
   });
 
   test('makes nothing of a look that could not be had', async () => {
     const looks = [() => Promise.reject(new Error('no route')), () => Promise.resolve({ seen: 'two' })];
     const endless = new Promise(() => undefined);
-    const watching = throughout('three voters', endless, () => (looks.shift() ?? (() => Promise.resolve({ is: 1 })))());
+    const watching = expectThroughout('three voters', endless, () =>
+      (looks.shift() ?? (() => Promise.resolve({ is: 1 })))(),
+    );
     await expect(watching).rejects.toThrow('did not hold: two');
   });
 });

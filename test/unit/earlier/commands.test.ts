@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { commands } from '../../../src/plugin/commands.ts';
-import { run } from '../../../src/plugin/run.ts';
+import { runPlugin } from '../../../src/plugin/run.ts';
 import { readConfig } from '../../../src/process/config.ts';
 import { helpOf, isCommand } from '../../../tools/help.mjs';
 import { releasedText, releases } from '../../support/released.ts';
@@ -29,7 +29,7 @@ describe.each(releases)('of %s', (release) => {
       expect(today?.words[1]).toBeGreaterThanOrEqual(most);
       expect(today?.options ?? {}).toMatchObject(options);
       const ofAll = ['-n', 'a', '--namespace=a', '--context=b', '--kubeconfig=c', '-h', '--help'];
-      expect(await run([name, ...ofAll], () => undefined)).toBe(0);
+      expect(await runPlugin([name, ...ofAll], () => undefined)).toBe(0);
     },
   );
 

@@ -1,6 +1,6 @@
 // Continuous backups of format 1 still open, with a task as bc0428a2 wrote it. test/contract/history/history-earlier.test.ts restores them.
 import { expect, test } from '@jest/globals';
-import { listChanges } from '../../../src/agent/keys/list-changes.ts';
+import { listKeyChanges } from '../../../src/agent/keys/list-changes.ts';
 import { tasks } from '../../fixtures/bc0428a2/agents.ts';
 import { releasedHistory, type HistoryName } from '../../support/released-histories.ts';
 import { task as stored } from '../../support/builders/snapshot-task.ts';
@@ -12,7 +12,10 @@ async function changesIn(name: HistoryName) {
   const cluster = { ...stored.cluster, id: clusterID };
   const tools = { store, identities, progress: () => undefined, stopping: new AbortController().signal };
   const now = () => Date.parse(newest.time) + 3_600_000;
-  return listChanges({ ...task, cluster, destination: stored.destination, askedTime: newest.time }, { ...tools, now });
+  return listKeyChanges(
+    { ...task, cluster, destination: stored.destination, askedTime: newest.time },
+    { ...tools, now },
+  );
 }
 
 const puts = [

@@ -1,26 +1,30 @@
 // An EtcdOperation that bc0428a2 has begun succeeds under this version, whichever write was the last one of the old operator.
 import { expect, test } from '@jest/globals';
 import { labels } from '../../../src/crd/labels.ts';
-import { services } from '../../../src/kube/objects.ts';
+import { serviceKind } from '../../../src/kube/objects.ts';
 import { statusIn } from '../../support/loop/copies.ts';
-import { inSnapshot } from '../../support/fakes/restore.ts';
-import { expectWhole, untilSettled, untilTrue } from '../../support/loop/loop-end.ts';
-import { at, Operator, type Ground } from '../../support/loop/loop.ts';
-import { both, operationOf, Operations } from '../../support/loop/operations.ts';
-import { old } from '../../support/loop/ready-copy.ts';
+import { snapshotEntries } from '../../support/fakes/restore.ts';
+import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../support/loop/loop-end.ts';
+import { at, TestOperator, type TestEnv } from '../../support/loop/loop.ts';
+import { withOperations, operationOf, OperationControllerHarness } from '../../support/loop/operations.ts';
+import { sourceRef } from '../../support/loop/ready-copy.ts';
 import { interruptedOperations } from '../../support/released-operations.ts';
-import { shareOf } from '../../support/share.ts';
+import { sampleOf } from '../../support/share.ts';
 
 const slowMachine = 240_000;
 
 /** Runs the current controllers from each point of the recording to the end, and then the check. */
-async function finishEach(name: string, check: (ground: Ground, after: string) => Promise<void>): Promise<void> {
+async function finishEach(name: string, check: (ground: TestEnv, after: string) => Promise<void>): Promise<void> {
   const interrupted = await interruptedOperations(name);
   expect(interrupted).not.toEqual([]);
-  for (const { ground, after } of shareOf(interrupted)) {
-    const operator = new Operator(ground);
+  for (const { ground, after } of sampleOf(interrupted)) {
+    const operator = new TestOperator(ground);
     const resultOf = async () => (await operationOf(ground, 'go'))?.status?.result;
-    await untilTrue(ground, both(operator, new Operations(ground)), async () => (await resultOf()) !== undefined);
+    await reconcileUntil(
+      ground,
+      withOperations(operator, new OperationControllerHarness(ground)),
+      async () => (await resultOf()) !== undefined,
+    );
     await untilSettled(ground, operator);
     const end = { after, result: await resultOf(), errors: operator.errors, violations: ground.etcd.violations };
     expect(end).toEqual({ after, result: 'Succeeded', errors: [], violations: [] });
@@ -29,7 +33,7 @@ async function finishEach(name: string, check: (ground: Ground, after: string) =
 }
 
 /** The data was replaced exactly once, and each of three members has these entries. */
-async function expectReplaced(ground: Ground, after: string, entries: readonly object[]): Promise<void> {
+async function expectReplaced(ground: TestEnv, after: string, entries: readonly object[]): Promise<void> {
   const { clusterID, recoveries, members = [] } = await statusIn(ground);
   const asked = (await operationOf(ground, 'go'))?.spec.clusterID;
   const once = [{ clusterID: asked, newClusterID: clusterID }];
@@ -40,7 +44,7 @@ async function expectReplaced(ground: Ground, after: string, entries: readonly o
 
 test(
   'a Restore in place',
-  () => finishEach('restore', (ground, after) => expectReplaced(ground, after, inSnapshot)),
+  () => finishEach('restore', (ground, after) => expectReplaced(ground, after, snapshotEntries)),
   slowMachine,
 );
 
@@ -56,10 +60,10 @@ test(
   () =>
     finishEach('switch', async (ground, after) => {
       const { isFenced, isPromoted, violations } = ground.feeders.switch;
-      const serves = (await ground.others.get(services, old)).spec?.selector?.[labels.cluster];
+      const serves = (await ground.others.get(serviceKind, sourceRef)).spec?.selector?.[labels.cluster];
       const end = { after, isFenced, isPromoted, violations, serves };
       expect(end).toEqual({ after, isFenced: true, isPromoted: true, violations: [], serves: at.name });
-      await expectWhole(ground, 3, after);
+      await expectCompleteCluster(ground, 3, after);
     }),
   slowMachine,
 );

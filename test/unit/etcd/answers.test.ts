@@ -1,10 +1,10 @@
 // The alarms in a Status are debug text, which each etcd prints in its own way.
 import { create } from '@bufbuild/protobuf';
 import { expect, test } from '@jest/globals';
-import { statusOf } from '../../../src/etcd/answers.ts';
+import { toEtcdStatus } from '../../../src/etcd/answers.ts';
 import { StatusResponseSchema } from '../../../src/etcd/gen/rpc_pb.ts';
 
-const alarmsOf = (...errors: string[]) => statusOf(create(StatusResponseSchema, { errors })).alarms;
+const alarmsOf = (...errors: string[]) => toEtcdStatus(create(StatusResponseSchema, { errors })).alarms;
 
 test.each([
   [

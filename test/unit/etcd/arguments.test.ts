@@ -5,7 +5,7 @@ import {
   probesFor,
   quotaForVolume,
   volumeForQuota,
-  withoutDefragmentation,
+  withoutBootstrapDefrag,
   type EtcdOptions,
 } from '../../../src/etcd/arguments.ts';
 import { minors } from '../../../src/etcd/versions.ts';
@@ -192,7 +192,7 @@ test('a member that starts defragments its database where the version can do tha
     { ETCD_BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES: '345' },
   ]);
   expect(both.map(defragmentsAtStart)).toEqual([false, true, true, true]);
-  expect(both.map(withoutDefragmentation)).toEqual([ofOld, {}, {}, {}]);
+  expect(both.map(withoutBootstrapDefrag)).toEqual([ofOld, {}, {}, {}]);
   expect(variables('3.6.16')).toEqual({});
 });
 

@@ -1,5 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import { argumentName, deniedArguments, deniedPrefixes, isDeniedArgument } from '../../../src/etcd/denied-arguments.ts';
+import {
+  normalizeArgumentName,
+  deniedArguments,
+  deniedPrefixes,
+  isDeniedArgument,
+} from '../../../src/etcd/denied-arguments.ts';
 
 describe('an argument that', () => {
   test.each([
@@ -105,5 +110,5 @@ describe('an argument that', () => {
 });
 
 test('the data is in the spelling that it is compared in', () => {
-  for (const name of [...deniedArguments, ...deniedPrefixes]) expect(argumentName(name)).toBe(name);
+  for (const name of [...deniedArguments, ...deniedPrefixes]) expect(normalizeArgumentName(name)).toBe(name);
 });

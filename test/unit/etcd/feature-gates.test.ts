@@ -1,6 +1,6 @@
 // Arguments that 3.7 has as feature gates keep their effect, and share one variable with the check at boot.
 import { expect, test } from '@jest/globals';
-import { etcdArguments, hasBootCheck, withoutBootCheck } from '../../../src/etcd/arguments.ts';
+import { etcdArguments, hasInitialCorruptCheck, withoutInitialCorruptCheck } from '../../../src/etcd/arguments.ts';
 
 function start(version: string, extraArgs: Record<string, string>, checkAtBoot = false) {
   const options = { autoCompaction: { mode: 'Periodic', period: '5m' }, checkAtBoot, extraArgs } as const;
@@ -37,8 +37,8 @@ test('other gates are no check at boot, and stay when a member starts without th
   const lease = { 'enable-lease-checkpoint': 'true' };
   const [checked, unchecked] = [start('3.7.3', lease, true).variables, start('3.7.3', lease).variables];
   expect(checked).toEqual({ ETCD_FEATURE_GATES: 'InitialCorruptCheck=true,LeaseCheckpoint=true' });
-  expect([checked, unchecked].map(hasBootCheck)).toEqual([true, false]);
-  expect(withoutBootCheck(checked)).toEqual(unchecked);
+  expect([checked, unchecked].map(hasInitialCorruptCheck)).toEqual([true, false]);
+  expect(withoutInitialCorruptCheck(checked)).toEqual(unchecked);
 });
 
 test.each([

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { Metadata, status } from '@grpc/grpc-js';
-import { disposition, EtcdError } from '../../../src/errors.ts';
-import { etcdError } from '../../../src/etcd/grpc-errors.ts';
+import { dispositionOf, EtcdError } from '../../../src/errors.ts';
+import { toEtcdError } from '../../../src/etcd/grpc-errors.ts';
 
 function said(details: string, code = status.FAILED_PRECONDITION): Error {
   return Object.assign(new Error(`${code} ${details}`), { code, details, metadata: new Metadata() });
@@ -26,7 +26,7 @@ describe('what etcd says decides, whatever its gRPC code', () => {
     ['rpc not supported for learner', 'Refused'],
   ])('%s: %s', (words, code) => {
     for (const grpc of [status.UNKNOWN, status.FAILED_PRECONDITION, status.UNAVAILABLE]) {
-      expect(etcdError('promote at 10.0.0.1', said(`etcdserver: ${words}`, grpc))).toMatchObject({
+      expect(toEtcdError('promote at 10.0.0.1', said(`etcdserver: ${words}`, grpc))).toMatchObject({
         code,
         message: `promote at 10.0.0.1: ${words}`,
       });
@@ -41,7 +41,7 @@ test.each([
   [status.UNIMPLEMENTED, 'Refused'],
   [status.PERMISSION_DENIED, 'Refused'],
 ])('where the words are not known, gRPC code %d is %s', (grpc, code) => {
-  expect(etcdError('read', said('something new', grpc)).code).toBe(code);
+  expect(toEtcdError('read', said('something new', grpc)).code).toBe(code);
 });
 
 test.each([
@@ -56,14 +56,14 @@ test.each([
   'context deadline exceeded',
 ])('"%s" passes by itself, so it is no lasting refusal', (words) => {
   for (const grpc of [status.UNKNOWN, status.FAILED_PRECONDITION, status.RESOURCE_EXHAUSTED])
-    expect(['retry', 'observeAgain']).toContain(disposition(etcdError('moveLeader', said(words, grpc))));
+    expect(['retry', 'observeAgain']).toContain(dispositionOf(toEtcdError('moveLeader', said(words, grpc))));
 });
 
 test('an error of ours is kept, and any other throw is adopted with its cause', () => {
   const ours = new EtcdError('WrongMember', 'x');
-  expect(etcdError('read', ours)).toBe(ours);
+  expect(toEtcdError('read', ours)).toBe(ours);
   const hangUp = new Error('socket hang up');
-  expect(etcdError('activePeers at a', hangUp)).toMatchObject({
+  expect(toEtcdError('activePeers at a', hangUp)).toMatchObject({
     code: 'Unavailable',
     message: 'activePeers at a: socket hang up',
     cause: hangUp,
@@ -82,7 +82,7 @@ test.each([
     'Failed to connect',
   ],
 ])('times in the words are left out, so that the same trouble is no news: gRPC code %d', (code, details, words) => {
-  expect(etcdError('status at 10.0.0.1', said(details, code)).message).toBe(`status at 10.0.0.1: ${words}`);
+  expect(toEtcdError('status at 10.0.0.1', said(details, code)).message).toBe(`status at 10.0.0.1: ${words}`);
 });
 
 describe('a host that answers that nothing listens there', () => {
@@ -96,7 +96,7 @@ describe('a host that answers that nothing listens there', () => {
     ],
     ['by HTTP', new Error('connect ECONNREFUSED 10.0.0.1:2381')],
   ])('is told from one that says nothing: %s', (_, error) => {
-    expect(etcdError('status at 10.0.0.1', error)).toMatchObject({
+    expect(toEtcdError('status at 10.0.0.1', error)).toMatchObject({
       code: 'ConnectionRefused',
       message: expect.stringMatching(/^status at 10\.0\.0\.1: connect ECONNREFUSED /),
     });
@@ -122,7 +122,7 @@ describe('a connection that the host accepted, and that failed because of TLS', 
     ],
   ])('%s', (cause, words) => {
     const details = `No connection established. Last error: ${cause}. Resolution note: `;
-    expect(etcdError('status at 10.0.0.1', said(details, status.UNAVAILABLE))).toMatchObject({
+    expect(toEtcdError('status at 10.0.0.1', said(details, status.UNAVAILABLE))).toMatchObject({
       code: 'ConnectionEnded',
       message: `status at 10.0.0.1: ${words}`,
     });
@@ -133,7 +133,7 @@ test('of an error of OpenSSL, only the reason is left', () => {
   const words =
     '40A4:error:0A000438:SSL routines:ssl3_read_bytes:tlsv1 alert internal error:ssl/record/rec.c:918:SSL alert number 80\n';
   const details = `No connection established. Last error: ${words}. Resolution note: `;
-  expect(etcdError('status', said(details, status.UNAVAILABLE))).toMatchObject({
+  expect(toEtcdError('status', said(details, status.UNAVAILABLE))).toMatchObject({
     code: 'ConnectionEnded',
     message: 'status: tlsv1 alert internal error',
   });

@@ -1,9 +1,9 @@
 // A member that accepts no token must not cause a login for each call.
 import { expect, test } from '@jest/globals';
 import { EtcdError } from '../../../src/errors.ts';
-import { Session, Visit, type Door, type Token } from '../../../src/etcd/login.ts';
+import { AuthSession, MemberSession, type Authenticator, type AuthToken } from '../../../src/etcd/login.ts';
 
-const refuse = (token?: Token | string): Promise<never> =>
+const refuse = (token?: AuthToken | string): Promise<never> =>
   Promise.reject(new EtcdError('Refused', token === undefined ? 'user name is empty' : 'invalid auth token'));
 
 test.each([
@@ -11,8 +11,8 @@ test.each([
   ['during the login', refuse],
 ])('a member that refuses each token %s causes one login in ten seconds', async (_, end) => {
   let [now, logins] = [0, 0];
-  const visit = new Visit(new Session(() => now));
-  const door: Door = {
+  const visit = new MemberSession(new AuthSession(() => now));
+  const door: Authenticator = {
     clusterID: 1n,
     logins: () => Promise.resolve([{ user: 'a', password: 'b' }]),
     logIn: () => end(String((logins += 1))),

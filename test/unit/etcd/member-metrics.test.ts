@@ -3,10 +3,10 @@ import { createServer, type RequestListener } from 'node:http';
 import { expect, test } from '@jest/globals';
 import { createEtcd } from '../../../src/etcd/client.ts';
 import {
-  fetchProgress,
+  fetchJoinProgress,
   parseClusterVersion,
   parseMemberMetrics,
-  parseProgress,
+  parseJoinProgress,
 } from '../../../src/etcd/member-metrics.ts';
 
 const page = `# HELP etcd_network_active_peers The current number of active peer connections.
@@ -64,14 +64,14 @@ test('the cluster version, by its minor, once it is decided', () => {
 test('a new member has data, and waits for its requests in the raft log', () => {
   const applied = 'etcd_server_proposals_applied_total 1.2345678e+07\n';
   const pending = (count: number) => `etcd_server_proposals_pending ${String(count)}\n`;
-  expect(parseProgress(`etcd_server_proposals_applied_total 0\n${pending(1)}`)).toEqual({
+  expect(parseJoinProgress(`etcd_server_proposals_applied_total 0\n${pending(1)}`)).toEqual({
     applied: 0,
     isWaiting: true,
     isCopying: false,
   });
   const later = { applied: 12_345_678, isCopying: false };
-  expect(parseProgress(applied + pending(1))).toEqual({ ...later, isWaiting: true });
-  expect(parseProgress(applied + pending(0))).toEqual({ ...later, isWaiting: false });
+  expect(parseJoinProgress(applied + pending(1))).toEqual({ ...later, isWaiting: true });
+  expect(parseJoinProgress(applied + pending(0))).toEqual({ ...later, isWaiting: false });
 });
 
 test.each([
@@ -79,7 +79,10 @@ test.each([
   ['etcd_server_snapshot_apply_in_progress_total 1', true],
   ['etcd_network_snapshot_receive_inflights_total{From="8e9e05c52164694d"} 0', false],
 ])('a new member copies the data of the leader: %s', (line, isCopying) => {
-  expect(parseProgress(`etcd_server_proposals_applied_total 0\n${line}\n`)).toMatchObject({ applied: 0, isCopying });
+  expect(parseJoinProgress(`etcd_server_proposals_applied_total 0\n${line}\n`)).toMatchObject({
+    applied: 0,
+    isCopying,
+  });
 });
 
 async function metricsServer(answer: RequestListener) {
@@ -93,7 +96,7 @@ async function metricsServer(answer: RequestListener) {
 test('an endless answer of a member is refused', async () => {
   const more = Buffer.alloc(65_536, '#');
   const { server, at } = await metricsServer((_, answer) => answer.on('drain', () => answer.write(more)).write(more));
-  await expect(fetchProgress(at, 20_000)).rejects.toThrow('the answer has more than 4 MiB');
+  await expect(fetchJoinProgress(at, 20_000)).rejects.toThrow('the answer has more than 4 MiB');
   server.close().closeAllConnections();
 });
 

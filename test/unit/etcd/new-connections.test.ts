@@ -5,7 +5,7 @@ import type { Server } from 'node:net';
 import { createSecureContext, type TLSSocket } from 'node:tls';
 import { create, toBinary } from '@bufbuild/protobuf';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import { createEtcd, type EtcdSettings } from '../../../src/etcd/client.ts';
+import { createEtcd, type EtcdClientOptions } from '../../../src/etcd/client.ts';
 import type { Endpoint } from '../../../src/etcd/etcd.ts';
 import { StatusResponseSchema } from '../../../src/etcd/gen/rpc_pb.ts';
 import { issueAuthority, issueLeaf } from '../../../src/pki/issue.ts';
@@ -19,7 +19,7 @@ async function started(server: Server): Promise<Endpoint> {
   return { host: '127.0.0.1', serverName: 'member', port: Object(server.address()).port };
 }
 
-function client(settings: EtcdSettings) {
+function client(settings: EtcdClientOptions) {
   const etcd = createEtcd({ ...settings, deadlines: { read: 30_000 } });
   ends.push(() => etcd.close());
   return etcd;

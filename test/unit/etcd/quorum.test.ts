@@ -1,23 +1,23 @@
 // The arithmetic of quorum: for every count of voters, what is still allowed.
 import { describe, expect, test } from '@jest/globals';
-import { failuresTolerated, mayAddLearner, mayPromote, mayRemoveVoter, quorum } from '../../../src/etcd/quorum.ts';
+import { failuresTolerated, mayAddLearner, mayPromote, mayRemoveVoter, quorumSize } from '../../../src/etcd/quorum.ts';
 
 const counts = [1, 2, 3, 4, 5, 6, 7, 8, 9];
 const all = counts.flatMap((voters) =>
   Array.from({ length: voters + 1 }, (_, healthy) => ({ voters, healthy })).filter(
-    ({ healthy }) => healthy >= quorum(voters),
+    ({ healthy }) => healthy >= quorumSize(voters),
   ),
 );
 
 test('quorum is more than half', () => {
-  expect(counts.map(quorum)).toEqual([1, 2, 2, 3, 3, 4, 4, 5, 5]);
+  expect(counts.map(quorumSize)).toEqual([1, 2, 2, 3, 3, 4, 4, 5, 5]);
   expect(counts.map((voters) => failuresTolerated(voters, voters))).toEqual([0, 0, 1, 1, 2, 2, 3, 3, 4]);
 });
 
 describe('a promotion', () => {
   test.each(all.filter(({ voters }) => voters > 1))('of one more beside $healthy of $voters', (w) => {
-    const survivesNewMember = w.healthy >= quorum(w.voters + 1);
-    const survivesOneMore = w.healthy + 1 - 1 >= quorum(w.voters + 1);
+    const survivesNewMember = w.healthy >= quorumSize(w.voters + 1);
+    const survivesOneMore = w.healthy + 1 - 1 >= quorumSize(w.voters + 1);
     expect(mayPromote(w)).toBe(survivesNewMember && survivesOneMore);
   });
 
@@ -32,7 +32,7 @@ describe('a removal', () => {
   });
 
   test.each(all.filter(({ voters }) => voters > 3))('of a healthy one of $voters, $healthy healthy', (w) => {
-    expect(mayRemoveVoter(w, true)).toBe(w.healthy - 1 - 1 >= quorum(w.voters - 1));
+    expect(mayRemoveVoter(w, true)).toBe(w.healthy - 1 - 1 >= quorumSize(w.voters - 1));
   });
 
   test('of a healthy one of three or two needs all of them', () => {

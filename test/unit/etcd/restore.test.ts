@@ -1,6 +1,6 @@
 // The command of a restore has only arguments that the tool of its version knows.
 import { expect, test } from '@jest/globals';
-import { restoreCommand, withJumpWarning } from '../../../src/etcd/restore.ts';
+import { snapshotRestoreCommand, withJumpWarning } from '../../../src/etcd/restore.ts';
 
 const member = { name: 'a', peerURL: 'http://a:2380', token: 't', folder: '/restore', revisionJump: 1000 };
 
@@ -12,7 +12,7 @@ test.each([
   ['3.6.5', true],
   ['3.7.3', true],
 ])('%s skips revisions: %s, and otherwise people are told', (version, jumps) => {
-  const jump = restoreCommand({ ...member, version }).args.filter((arg) => /bump|mark/.test(arg));
+  const jump = snapshotRestoreCommand({ ...member, version }).args.filter((arg) => /bump|mark/.test(arg));
   expect(jump).toEqual(jumps ? ['--bump-revision=1000', '--mark-compacted'] : []);
   expect(withJumpWarning('Done.', { version }) === 'Done.').toBe(jumps);
   expect(withJumpWarning('Done.', { version, restore: { revisionJump: 0 } })).toBe('Done.');

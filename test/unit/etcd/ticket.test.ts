@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { ticketVariables, voidedTicket } from '../../../src/etcd/ticket.ts';
+import { ticketVariables, toVoidedTicket } from '../../../src/etcd/ticket.ts';
 
 const a = { name: 'a', peerURL: 'http://a:2380' };
 const b = { name: 'b', peerURL: 'http://b:2380' };
@@ -19,5 +19,5 @@ test('options come along', () => {
 });
 
 test('a voided ticket names only its own member, in a cluster that it says exists', () => {
-  expect(voidedTicket(a, { token: 't' })).toEqual({ state: 'existing', members: [a], token: 't' });
+  expect(toVoidedTicket(a, { token: 't' })).toEqual({ state: 'existing', members: [a], token: 't' });
 });

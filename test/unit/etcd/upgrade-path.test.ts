@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { pathTo, refusedTarget } from '../../../src/etcd/upgrade-path.ts';
+import { upgradePathTo, unreachableVersionMessage } from '../../../src/etcd/upgrade-path.ts';
 import { minors } from '../../../src/etcd/versions.ts';
 
 const [new35, new36] = [minors['3.5'].newest, minors['3.6'].newest];
@@ -24,8 +24,8 @@ describe('the way to a version', () => {
     ['one minor down from the middle of a hop up: back first', ['3.6.16', '3.7.3'], '3.5.35', ['3.6.16', '3.5.35']],
     ['nowhere where nobody is', [], '3.6.16', []],
   ])('leads %s', (_, versions, target, path) => {
-    expect(pathTo(versions, target)).toEqual(path);
-    expect(refusedTarget(versions, target)).toBeUndefined();
+    expect(upgradePathTo(versions, target)).toEqual(path);
+    expect(unreachableVersionMessage(versions, target)).toBeUndefined();
   });
 
   test.each([
@@ -40,7 +40,7 @@ describe('the way to a version', () => {
       'version cannot change from 3.5.35 to 3.4.31: etcd has no downgrade from 3.5. Set version back, or create a new cluster and move the data',
     ],
   ])('from %s to %s there is none, and it is said what to do', (from, to, sentence) => {
-    expect(pathTo([from], to)).toBeUndefined();
-    expect(refusedTarget([from], to)).toBe(sentence);
+    expect(upgradePathTo([from], to)).toBeUndefined();
+    expect(unreachableVersionMessage([from], to)).toBe(sentence);
   });
 });

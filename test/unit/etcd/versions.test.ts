@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import {
   compareVersions,
-  isAtLeast,
+  isVersionAtLeast,
   minorOf,
   minors,
   parseVersion,
-  unsupportedVersion,
+  unsupportedVersionMessage,
 } from '../../../src/etcd/versions.ts';
 
 describe('parseVersion', () => {
@@ -36,9 +36,9 @@ test('versions are ordered by number, not by text', () => {
     return x === undefined || y === undefined ? 0 : compareVersions(x, y);
   });
   expect(sorted).toEqual(['3.4.31', '3.6.9', '3.6.16', '3.10.0', '4.0.0']);
-  expect(isAtLeast('3.6.16', '3.6.9')).toBe(true);
-  expect(isAtLeast('3.6.9', '3.6.16')).toBe(false);
-  expect(isAtLeast('latest', '3.4.0')).toBe(false);
+  expect(isVersionAtLeast('3.6.16', '3.6.9')).toBe(true);
+  expect(isVersionAtLeast('3.6.9', '3.6.16')).toBe(false);
+  expect(isVersionAtLeast('latest', '3.4.0')).toBe(false);
 });
 
 test('minorOf knows the minors of the table and no others', () => {
@@ -59,13 +59,13 @@ describe('unsupportedVersion', () => {
   test.each(['3.4.14', '3.5.23', '3.6.5', '3.7.3'])('runs each patch from %s on, as release 0.1.0 did', (oldest) => {
     const [, minor = '', first = ''] = /^(.*)\.(\d+)$/.exec(oldest) ?? [];
     const patches = Array.from({ length: 60 }, (_, n) => `${minor}.${String(Number(first) + n)}`);
-    expect(patches.flatMap((version) => unsupportedVersion(version) ?? [])).toEqual([]);
+    expect(patches.flatMap((version) => unsupportedVersionMessage(version) ?? [])).toEqual([]);
   });
 
   test.each([...Object.values(minors).flatMap(({ newest, oldest }) => [newest, oldest]), '3.4.31', '3.6.99'])(
     'runs %s',
     (version) => {
-      expect(unsupportedVersion(version)).toBeUndefined();
+      expect(unsupportedVersionMessage(version)).toBeUndefined();
     },
   );
 
@@ -80,6 +80,6 @@ describe('unsupportedVersion', () => {
     ['3.6.4', `Choose ${minors['3.6'].newest}`],
     ['3.7.2', 'before 3.7.3 send raft messages in reverse order'],
   ])('refuses %s and says: %s', (version, words) => {
-    expect(unsupportedVersion(version)).toContain(words);
+    expect(unsupportedVersionMessage(version)).toContain(words);
   });
 });

@@ -3,13 +3,13 @@ import { expect, test } from '@jest/globals';
 import { dumpOf } from '../../../src/explain/dump.ts';
 import { explainEdit } from '../../../src/explain/edit.ts';
 import { explain } from '../../../src/explain/explain.ts';
-import { followingCopy, memberPods, passes } from '../../support/loop/copies.ts';
-import { edit } from '../../support/loop/lifecycle.ts';
-import type { Ground, Operator } from '../../support/loop/loop.ts';
-import { feederSays, readyCopy } from '../../support/builders/switching.ts';
+import { followingStandby, memberPods, runReconciles } from '../../support/loop/copies.ts';
+import { editSpec } from '../../support/loop/lifecycle.ts';
+import type { TestEnv, TestOperator } from '../../support/loop/loop.ts';
+import { feederSays, readyStandby } from '../../support/builders/switching.ts';
 
 test('members that follow are healthy, and the feeder says what it sees', () => {
-  const text = explain(dumpOf(readyCopy()));
+  const text = explain(dumpOf(readyStandby()));
   expect(text.match(/^ {2}shop-\w+ .* voter +- +yes /gm)).toHaveLength(3);
   expect(text).toContain('Source: cluster a0, etcd 3.5.21, revision 70');
   expect(text).not.toMatch(/trouble:|not listed|FAULT/);
@@ -20,16 +20,16 @@ test('a member that the feeder does not reach has a trouble', () => {
     ...(copy && { copy: { ...copy, members: copy.members.slice(1) } }),
     trouble: { cause: 'MembersUnreachable', message: 'No answer.' },
   }));
-  const text = explain(dumpOf(readyCopy(silent)));
+  const text = explain(dumpOf(readyStandby(silent)));
   expect([text.match(/trouble: /g)?.length, text]).toEqual([
     1,
     expect.stringContaining('Tries again: MembersUnreachable'),
   ]);
 });
 
-const podsOf = async (ground: Ground) => (await memberPods(ground)).map(({ metadata }) => metadata ?? {});
+const podsOf = async (ground: TestEnv) => (await memberPods(ground)).map(({ metadata }) => metadata ?? {});
 
-function lastLook({ memory }: Operator) {
+function lastLook({ memory }: TestOperator) {
   const observed = memory.observed('prod/shop');
   if (observed === undefined) throw new Error('the operator has not looked');
   return dumpOf(observed);
@@ -40,11 +40,11 @@ test.each([
   [{ etcd: { extraArgs: { 'max-txn-ops': '256' } } }, 'restart at once', { names: 3, pods: 0 }],
   [{ recovery: { replaceAfter: '1h' } }, 'No member restarts', { names: 3, pods: 3 }],
 ])('the edit %j: %s', async (changes, words, kept) => {
-  const { ground, operator } = await followingCopy();
+  const { ground, operator } = await followingStandby();
   const [dump, before] = [lastLook(operator), await podsOf(ground)];
-  await edit(ground, changes);
+  await editSpec(ground, changes);
   expect(explainEdit(dump, await ground.cluster()).split('What the operator does first')[0]).toContain(words);
-  await passes(ground, operator, 10);
+  await runReconciles(ground, operator, 10);
   const after = await podsOf(ground);
   const stay = (field: 'name' | 'uid') =>
     before.filter((pod) => after.some((each) => each[field] === pod[field])).length;

@@ -3,10 +3,10 @@ import { describe, expect, test } from '@jest/globals';
 import { dumpOf } from '../../../src/explain/dump.ts';
 import { explainEdit, withEdit } from '../../../src/explain/edit.ts';
 import { forecast, type Forecast } from '../../../src/explain/forecast.ts';
-import { pods, storageClasses } from '../../../src/kube/objects.ts';
-import { Certificates, tlsSpec, withCertificates } from '../../support/loop/certificates.ts';
+import { podKind, storageClassKind } from '../../../src/kube/objects.ts';
+import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../support/loop/certificates.ts';
 import { Scene } from '../../support/describe/scene.ts';
-import { all, edit } from '../../support/loop/lifecycle.ts';
+import { listAll, editSpec } from '../../support/loop/lifecycle.ts';
 import { untilSettled } from '../../support/loop/loop-end.ts';
 import type { SpecChanges } from '../controllers/cluster/desired/example.ts';
 
@@ -14,20 +14,20 @@ import type { SpecChanges } from '../controllers/cluster/desired/example.ts';
 async function edited(spec: SpecChanges, changes: object) {
   const scene = new Scene();
   const fast = { metadata: { name: 'fast' }, provisioner: 'test', allowVolumeExpansion: true };
-  await scene.ground.others.create(storageClasses, fast);
+  await scene.ground.others.create(storageClassKind, fast);
   await scene.begin({ ...spec, storage: { storageClassName: 'fast', ...spec.storage } });
   const observed = scene.operator.memory.observed('prod/shop');
   if (observed === undefined) throw new Error('the operator has not looked');
-  await edit(scene.ground, changes);
+  await editSpec(scene.ground, changes);
   return { scene, observed, cluster: await scene.ground.cluster() };
 }
 
 /** For each member: the processes that it had. A new Pod or another image is a new process. */
 async function processesUntilSettled({ ground, operator }: Scene): Promise<ReadonlyMap<string, readonly string[]>> {
   const seen = new Map<string, readonly string[]>();
-  const both = withCertificates(operator, new Certificates(ground));
+  const both = withCertificates(operator, new CertificateControllerHarness(ground));
   const look = async () => {
-    for (const { metadata: { name = '', uid } = {}, spec } of await all(ground, pods)) {
+    for (const { metadata: { name = '', uid } = {}, spec } of await listAll(ground, podKind)) {
       const process = `${String(uid)} ${String(spec?.containers[0]?.image)}`;
       const before = seen.get(name) ?? [];
       if (!before.includes(process)) seen.set(name, [...before, process]);

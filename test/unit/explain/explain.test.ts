@@ -6,7 +6,7 @@ import { wait, waitUntil } from '../../../src/controllers/cluster/gates/rule.ts'
 import { dumpOf, readDump } from '../../../src/explain/dump.ts';
 import { explain, explainPlan } from '../../../src/explain/explain.ts';
 import { explainRules } from '../../../src/explain/rules.ts';
-import { duration, table } from '../../../src/values/table.ts';
+import { formatMinutesSeconds, formatTable } from '../../../src/values/table.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import type { Service } from '../../../src/kube/objects.ts';
 import {
@@ -23,7 +23,7 @@ import {
   observed,
   pod,
   running,
-  unborn,
+  beforeBootstrap,
   voter,
   withoutQuorum,
   withSpec,
@@ -74,7 +74,7 @@ describe('the plan', () => {
     ['that acts', [withSpec({ size: 5 })]],
     ['that waits', [oneDown]],
     ['that is stalled', [withSpec({ version: '9.9.9' })]],
-    ['of a new cluster', [unborn]],
+    ['of a new cluster', [beforeBootstrap]],
     ['without quorum', [withoutQuorum]],
   ])('%s is the one of the operator, in the same words', (_, modifiers) => {
     const o = observed(...modifiers);
@@ -216,7 +216,7 @@ describe('the members', () => {
   });
 
   test('of a new cluster are `none`', () => {
-    expect(section(explained(observed(unborn)), 'Members')).toEqual(['none']);
+    expect(section(explained(observed(beforeBootstrap)), 'Members')).toEqual(['none']);
   });
 });
 
@@ -273,7 +273,7 @@ test('a dump that an older operator saved can still be explained', () => {
 describe('columns', () => {
   test('are as wide as their widest cell', () => {
     expect(
-      table([
+      formatTable([
         ['a', 'bb', 'c'],
         ['aaa', 'b', ''],
       ]),
@@ -285,6 +285,6 @@ describe('columns', () => {
     [59_600, '1 min'],
     [90_000, '1 min 30 s'],
   ])('%d ms are %s', (ms, words) => {
-    expect(duration(ms)).toBe(words);
+    expect(formatMinutesSeconds(ms)).toBe(words);
   });
 });

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { KubeClient } from '../../../src/kube/client.ts';
 import type { WatchEvent } from '../../../src/kube/kube.ts';
-import { configMaps, nodes, pods, type ConfigMap } from '../../../src/kube/objects.ts';
-import { connect, reply } from '../../support/environments/scripted-api.ts';
+import { configMapKind, nodeKind, podKind, type ConfigMap } from '../../../src/kube/objects.ts';
+import { connectToScriptedApi, reply } from '../../support/environments/scripted-api.ts';
 
 const at = { namespace: 'n', name: 'x' };
 const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { ...at, resourceVersion: '5' } };
@@ -36,7 +36,7 @@ beforeEach(async () => {
   server.on('connection', () => (connections += 1));
   await once(server, 'listening');
   folder = await mkdtemp(join(tmpdir(), 'client-'));
-  kube = await connect(server, folder);
+  kube = await connectToScriptedApi(server, folder);
 });
 
 afterEach(async () => {
@@ -48,17 +48,17 @@ afterEach(async () => {
 
 describe('requests', () => {
   test('many go over one connection', async () => {
-    for (let n = 0; n < 50; n += 1) await kube.get(configMaps, at);
+    for (let n = 0; n < 50; n += 1) await kube.get(configMapKind, at);
     expect(connections).toBe(1);
   });
 
   test('go where the kind lives, and writes say who writes', async () => {
-    await kube.get(nodes, { name: 'a' });
-    await kube.list(pods, { labels: { 'a/b': 'c', d: 'e' } }).catch(() => undefined);
-    await kube.create(configMaps, map);
-    await kube.apply(configMaps, { metadata: at }, 'status');
-    await kube.patch(configMaps, at, { metadata: { labels: {} } });
-    await kube.delete(configMaps, at, 'some-uid');
+    await kube.get(nodeKind, { name: 'a' });
+    await kube.list(podKind, { labels: { 'a/b': 'c', d: 'e' } }).catch(() => undefined);
+    await kube.create(configMapKind, map);
+    await kube.apply(configMapKind, { metadata: at }, 'status');
+    await kube.patch(configMapKind, at, { metadata: { labels: {} } });
+    await kube.delete(configMapKind, at, 'some-uid');
     expect(seen.map(({ method, url }) => `${method} ${url.pathname}${decodeURIComponent(url.search)}`)).toEqual([
       'GET /prefix/api/v1/nodes/a',
       'GET /prefix/api/v1/pods?limit=500&labelSelector=a/b=c,d=e',
@@ -84,7 +84,7 @@ describe('requests', () => {
       const metadata = last ? { resourceVersion: '9' } : { resourceVersion: '9', continue: 'next=' };
       reply(response, 200, { metadata, items: [{ metadata: { name: last ? 'b' : 'a' } }] });
     };
-    const { items, resourceVersion } = await kube.list(configMaps, at);
+    const { items, resourceVersion } = await kube.list(configMapKind, at);
     expect(items).toEqual(['a', 'b'].map((name) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } })));
     expect(resourceVersion).toBe('9');
   });
@@ -93,20 +93,20 @@ describe('requests', () => {
     const changed = (resourceVersion: string) => ({ ...map, metadata: { ...at, resourceVersion } });
     const notOlderThan = async () => {
       answer = (_, response) => reply(response, 200, { metadata: { resourceVersion: '9' }, items: [] });
-      await kube.list(configMaps, { cached: true });
+      await kube.list(configMapKind, { cached: true });
       return seen.at(-1)?.url.searchParams.get('resourceVersion');
     };
     expect([await notOlderThan(), await notOlderThan()]).toEqual([null, '9']);
     answer = (_, response) => reply(response, 200, changed('12'));
-    await kube.patch(configMaps, at, {});
+    await kube.patch(configMapKind, at, {});
     expect(await notOlderThan()).toBe('12');
     answer = (_, response) => response.end(`${JSON.stringify({ type: 'MODIFIED', object: changed('14') })}\n`);
-    for await (const event of kube.watch(configMaps, { signal: AbortSignal.timeout(5_000) })) void event;
+    for await (const event of kube.watch(configMapKind, { signal: AbortSignal.timeout(5_000) })) void event;
     expect(await notOlderThan()).toBe('14');
-    await kube.delete(configMaps, at, 'some-uid');
+    await kube.delete(configMapKind, at, 'some-uid');
     expect([await notOlderThan(), await notOlderThan()]).toEqual([null, '14']);
     answer = (_, response) => response.destroy();
-    await expect(kube.patch(configMaps, at, {})).rejects.toMatchObject({ code: 'Unavailable' });
+    await expect(kube.patch(configMapKind, at, {})).rejects.toMatchObject({ code: 'Unavailable' });
     expect(await notOlderThan()).toBeNull();
   });
 
@@ -116,7 +116,7 @@ describe('requests', () => {
       url.includes('resourceVersion=9&resourceVersionMatch=NotOlderThan')
         ? reply(response, 504, refusal)
         : reply(response, 200, { metadata: { resourceVersion: '9' }, items: [] });
-    for (let n = 0; n < 3; n += 1) await kube.list(configMaps, { cached: true });
+    for (let n = 0; n < 3; n += 1) await kube.list(configMapKind, { cached: true });
     expect(seen.map(({ url }) => url.search.includes('NotOlderThan'))).toEqual([false, true, false, false]);
   });
 
@@ -139,13 +139,13 @@ describe('requests', () => {
     for (const [status, reason, code] of cases) {
       answer = (_, response) => reply(response, status, { kind: 'Status', code: status, reason, message: 'its words' });
       const message = 'patch ConfigMap n/x: its words';
-      await expect(kube.patch(configMaps, at, {})).rejects.toMatchObject({ name: 'KubeError', code, message });
+      await expect(kube.patch(configMapKind, at, {})).rejects.toMatchObject({ name: 'KubeError', code, message });
     }
   });
 
   test('words that are not the apiserver’s are told too', async () => {
     answer = (_, response) => response.writeHead(502).end('bad gateway');
-    await expect(kube.get(configMaps, at)).rejects.toMatchObject({
+    await expect(kube.get(configMapKind, at)).rejects.toMatchObject({
       code: 'Unavailable',
       message: expect.stringMatching(/bad gateway/),
     });
@@ -154,47 +154,47 @@ describe('requests', () => {
   test('a server that never answers is a Timeout, and its connection is given up', async () => {
     answer = () => undefined;
     const hasty = kube.within({ deadlineMs: 50 });
-    await expect(hasty.get(configMaps, at)).rejects.toMatchObject({
+    await expect(hasty.get(configMapKind, at)).rejects.toMatchObject({
       code: 'Timeout',
       message: 'get ConfigMap n/x: no answer within 50 ms',
     });
     answer = (_, response) => response.writeHead(200).write('{"half":');
-    await expect(hasty.get(configMaps, at)).rejects.toMatchObject({ code: 'Timeout' });
+    await expect(hasty.get(configMapKind, at)).rejects.toMatchObject({ code: 'Timeout' });
     answer = (_, response) => reply(response, 200, map);
-    await kube.get(configMaps, at);
+    await kube.get(configMapKind, at);
     expect(connections).toBe(3);
   });
 
   test('an answer that breaks off, or none, is Unavailable', async () => {
     answer = (request, response) => response.writeHead(200).write('{"half":', () => request.socket.destroy());
-    await expect(kube.get(configMaps, at)).rejects.toMatchObject({ code: 'Unavailable' });
+    await expect(kube.get(configMapKind, at)).rejects.toMatchObject({ code: 'Unavailable' });
     kube.close();
     server.closeAllConnections();
     server.close();
-    await expect(kube.get(configMaps, at)).rejects.toMatchObject({
+    await expect(kube.get(configMapKind, at)).rejects.toMatchObject({
       code: 'Unavailable',
       message: expect.stringMatching(/ECONNREFUSED/),
     });
   });
 
   test('a kept connection that the server closed costs a read nothing, and a write is not sent twice', async () => {
-    await kube.get(configMaps, at);
+    await kube.get(configMapKind, at);
     answer = (request, response) => (seen.length === 2 ? request.socket.destroy() : reply(response, 200, map));
-    await kube.get(configMaps, at);
+    await kube.get(configMapKind, at);
     expect(seen).toHaveLength(3);
     answer = (request) => request.socket.destroy();
-    await expect(kube.create(configMaps, map)).rejects.toMatchObject({ code: 'Unavailable' });
+    await expect(kube.create(configMapKind, map)).rejects.toMatchObject({ code: 'Unavailable' });
     expect(seen).toHaveLength(4);
   });
 
   test('each is reported with verb, kind, time and code', async () => {
     const calls: unknown[] = [];
-    const observed = await connect(server, folder, {
+    const observed = await connectToScriptedApi(server, folder, {
       observeCall: (verb, kind, seconds, code) => calls.push([verb, kind, code, seconds < 5]),
     });
-    await observed.get(configMaps, at);
+    await observed.get(configMapKind, at);
     answer = (_, response) => reply(response, 404, {});
-    await expect(observed.get(pods, at)).rejects.toMatchObject({ code: 'NotFound' });
+    await expect(observed.get(podKind, at)).rejects.toMatchObject({ code: 'NotFound' });
     expect(calls).toEqual([
       ['get', 'ConfigMap', 'OK', true],
       ['get', 'Pod', 'NotFound', true],
@@ -204,15 +204,15 @@ describe('requests', () => {
 
   test('no write begins after the last moment to write, nor lasts beyond it; reads go on', async () => {
     const over = kube.within({ mayWriteUntil: () => performance.now() - 1 });
-    await expect(over.create(configMaps, map)).rejects.toMatchObject({
+    await expect(over.create(configMapKind, map)).rejects.toMatchObject({
       code: 'Unavailable',
       message: expect.stringMatching(/another replica or operator can work there now/),
     });
     expect(seen).toHaveLength(0);
-    await over.get(configMaps, at);
+    await over.get(configMapKind, at);
     answer = () => undefined;
     const ending = kube.within({ mayWriteUntil: () => performance.now() + 50 });
-    await expect(ending.patch(configMaps, at, {})).rejects.toMatchObject({ code: 'Timeout' });
+    await expect(ending.patch(configMapKind, at, {})).rejects.toMatchObject({ code: 'Timeout' });
   });
 });
 
@@ -249,7 +249,7 @@ describe('watches', () => {
   });
 
   test('one that is silent for too long ends and closes its connection, one that speaks goes on', async () => {
-    const hasty = await connect(server, folder, { watchQuietMs: 100 });
+    const hasty = await connectToScriptedApi(server, folder, { watchQuietMs: 100 });
     let closed: Promise<unknown> | undefined;
     answer = (request, response) => {
       closed = once(request.socket, 'close');
@@ -259,7 +259,7 @@ describe('watches', () => {
     };
     const seen: string[] = [];
     const { signal } = new AbortController();
-    for await (const { type } of hasty.watch(configMaps, { namespace: 'n', signal })) seen.push(type);
+    for await (const { type } of hasty.watch(configMapKind, { namespace: 'n', signal })) seen.push(type);
     expect(seen).toEqual(['OPEN', 'ADDED', 'ADDED', 'ADDED']);
     await closed;
     hasty.close();
@@ -273,7 +273,7 @@ describe('watches', () => {
         response.writeHead(200).write(`${JSON.stringify({ type: 'ADDED', object: map })}\n`);
       };
       const { signal } = new AbortController();
-      for await (const event of kube.watch(configMaps, { namespace: 'n', signal })) if (event.type === type) break;
+      for await (const event of kube.watch(configMapKind, { namespace: 'n', signal })) if (event.type === type) break;
       await closed;
     }
   });
@@ -281,7 +281,7 @@ describe('watches', () => {
   test('one whose signal fires before the server has answered ends at once', async () => {
     const stop = new AbortController();
     answer = () => stop.abort();
-    for await (const event of kube.watch(configMaps, { namespace: 'n', signal: stop.signal })) void event;
+    for await (const event of kube.watch(configMapKind, { namespace: 'n', signal: stop.signal })) void event;
     expect(stop.signal.aborted).toBe(true);
   });
 
@@ -293,7 +293,7 @@ describe('watches', () => {
       response.writeHead(200).write('\n', () => setTimeout(() => stop.abort(), 10));
     };
     const events: unknown[] = [];
-    for await (const event of kube.watch(configMaps, { namespace: 'n', signal: stop.signal })) events.push(event);
+    for await (const event of kube.watch(configMapKind, { namespace: 'n', signal: stop.signal })) events.push(event);
     expect(events).toEqual([{ type: 'OPEN' }]);
     await closed;
   });
@@ -302,6 +302,6 @@ describe('watches', () => {
 async function collect(options: { resourceVersion?: string }): Promise<WatchEvent<ConfigMap>[]> {
   const { signal } = new AbortController();
   const events: WatchEvent<ConfigMap>[] = [];
-  for await (const event of kube.watch(configMaps, { namespace: 'n', signal, ...options })) events.push(event);
+  for await (const event of kube.watch(configMapKind, { namespace: 'n', signal, ...options })) events.push(event);
   return events;
 }

@@ -1,8 +1,8 @@
 // The recorder on the fake apiserver and a clock that stands still.
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { KubeError, Throttled } from '../../../src/errors.ts';
+import { KubeError, ThrottledError } from '../../../src/errors.ts';
 import { createEventRecorder, type EventRecorder } from '../../../src/kube/events.ts';
-import { events } from '../../../src/kube/objects.ts';
+import { kubeEventKind } from '../../../src/kube/objects.ts';
 import { FakeClock } from '../../support/fakes/clock.ts';
 import { FakeKube } from '../../support/fakes/kube.ts';
 
@@ -32,7 +32,7 @@ beforeEach(() => {
   });
 });
 
-const stored = async () => (await kube.list(events, {})).items;
+const stored = async () => (await kube.list(kubeEventKind, {})).items;
 
 describe('the recorder', () => {
   test('tells what happened to which object', async () => {
@@ -154,11 +154,11 @@ describe('the recorder', () => {
     for (let n = 0; n < 1_000; n += 1) recorder.record({ metadata: { ...cluster.metadata, uid: `u${n}` } }, warning);
     recorder.record({ metadata: { ...cluster.metadata, namespace: 'other' } }, told);
     await recorder.flush();
-    expect((await kube.list(events, { namespace: 'other' })).items).toHaveLength(1);
+    expect((await kube.list(kubeEventKind, { namespace: 'other' })).items).toHaveLength(1);
   });
 
   test('an API server that asks for a break gets only Warnings meanwhile', async () => {
-    kube.fail({ verb: 'create', error: new Throttled('too many', 4_000) });
+    kube.fail({ verb: 'create', error: new ThrottledError('too many', 4_000) });
     for (const reason of ['Refused', 'Dropped']) recorder.record(cluster, { ...told, reason });
     recorder.record(cluster, { ...told, type: 'Warning', reason: 'MemberDown' });
     await clock.advance(4_000);
@@ -184,7 +184,7 @@ describe('the recorder', () => {
     await clock.advance(60_000);
     const [made] = await stored();
     expect(made?.series?.count).toBe(2);
-    kube.asOther().remove(events, { namespace: 'n', name: made?.metadata?.name ?? '' });
+    kube.asOther().remove(kubeEventKind, { namespace: 'n', name: made?.metadata?.name ?? '' });
     recorder.record(cluster, told);
     await clock.advance(60_000);
     recorder.record(cluster, told);

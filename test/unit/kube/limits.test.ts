@@ -2,17 +2,17 @@
 import { describe, expect, test } from '@jest/globals';
 import { CacheBudget } from '../../../src/kube/cache-budget.ts';
 import type { ListOptions } from '../../../src/kube/kube.ts';
-import { Lanes } from '../../../src/kube/queue/lanes.ts';
-import { limitsWithin } from '../../../src/kube/limits.ts';
+import { PriorityQueues } from '../../../src/kube/queue/lanes.ts';
+import { namespaceLimitsFor } from '../../../src/kube/limits.ts';
 import { ListReader } from '../../../src/kube/list-reader.ts';
-import { configMaps, type ConfigMap } from '../../../src/kube/objects.ts';
-import { PassBudget } from '../../../src/kube/pass-budget.ts';
+import { configMapKind, type ConfigMap } from '../../../src/kube/objects.ts';
+import { ReconcileMemoryBudget } from '../../../src/kube/pass-budget.ts';
 import { WatchedSizes } from '../../../src/kube/watched-sizes.ts';
 import { MiB } from '../../../src/values/size-of.ts';
-import { FakeClock, settle } from '../../support/fakes/clock.ts';
+import { FakeClock, flushTasks } from '../../support/fakes/clock.ts';
 
 describe('a list', () => {
-  const limits = { ...limitsWithin(256 * MiB), listReceivedBytes: 8 * MiB, coreListKeptBytes: 2 * MiB };
+  const limits = { ...namespaceLimitsFor(256 * MiB), listReceivedBytes: 8 * MiB, coreListKeptBytes: 2 * MiB };
   const item = Buffer.from(`${JSON.stringify({ data: { a: 'x'.repeat(MiB / 4) } })},`);
 
   function listing() {
@@ -24,7 +24,7 @@ describe('a list', () => {
       yield Buffer.from('{}]}');
     }
     async function list(count: number, options: ListOptions<ConfigMap> = {}) {
-      const { items, page } = await reader.begin(configMaps, { namespace: 'a', ...options });
+      const { items, page } = await reader.begin(configMapKind, { namespace: 'a', ...options });
       return page(answer(count)).then(() => items);
     }
     return { clock, sent, list, reader };
@@ -48,7 +48,7 @@ describe('a list', () => {
 
   test('is refused without a request while a watch shows that it is too large', async () => {
     const { list, reader } = listing();
-    const watch = (options = {}) => reader.watching(configMaps, { signal: AbortSignal.abort(), ...options });
+    const watch = (options = {}) => reader.trackWatchSizes(configMapKind, { signal: AbortSignal.abort(), ...options });
     const large = { metadata: { namespace: 'a', name: 'large' } };
     for (const shrink of [() => watch({ resourceVersion: '1' })(large, 0), watch]) {
       watch()(large, 9 * MiB);
@@ -73,11 +73,11 @@ describe('a list', () => {
 describe('the passes of a namespace above its budget', () => {
   async function above() {
     const [clock, done] = [new FakeClock(), Array.of<string>()];
-    const budget = new PassBudget(MiB, clock);
+    const budget = new ReconcileMemoryBudget(MiB, clock);
     const [first, second] = [budget.begin('a'), budget.begin('a')];
     await first.add(2 * MiB);
     const waiting = second.add(2 * MiB).then(() => done.push('second'));
-    await settle();
+    await flushTasks();
     return { clock, budget, first, waiting, done };
   }
 
@@ -106,7 +106,7 @@ describe('the passes of a namespace above its budget', () => {
 
 test('the caches of a namespace share one budget, and drop a value that no longer fits', () => {
   const budget = new CacheBudget(1_000);
-  const [one, two, text] = [budget.cache<string>(), budget.cache<string>(), 'x'.repeat(600)];
+  const [one, two, text] = [budget.createCache<string>(), budget.createCache<string>(), 'x'.repeat(600)];
   one.set('a/1', text);
   two.set('a/2', 'small');
   for (const key of ['a/2', 'b/1']) two.set(key, text);
@@ -117,14 +117,14 @@ test('the caches of a namespace share one budget, and drop a value that no longe
 });
 
 describe('the workers', () => {
-  const take = (lanes: Lanes, workers: number) =>
+  const take = (lanes: PriorityQueues, workers: number) =>
     lanes.take(
       () => workers,
       () => false,
     );
 
-  function flooded(): Lanes {
-    const lanes = new Lanes();
+  function flooded(): PriorityQueues {
+    const lanes = new PriorityQueues();
     for (let n = 0; n < 100; n += 1) lanes.add(`a/${String(n)}`, 'usual');
     return lanes;
   }

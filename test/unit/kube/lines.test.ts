@@ -1,6 +1,6 @@
 // Lines come out whole wherever the chunks and the characters are cut.
 import { describe, expect, test } from '@jest/globals';
-import { linesOf } from '../../../src/kube/watch-stream.ts';
+import { splitLines } from '../../../src/kube/watch-stream.ts';
 
 describe('linesOf', () => {
   const bytes = Buffer.from('{"a":"größer €𝄞"}\n\n{"b":1}\n{"c":"left out');
@@ -25,6 +25,6 @@ async function collect(chunks: readonly Uint8Array[]): Promise<string[]> {
     yield* chunks;
   }
   const lines: string[] = [];
-  for await (const line of linesOf(stream())) lines.push(line);
+  for await (const line of splitLines(stream())) lines.push(line);
   return lines;
 }

@@ -1,11 +1,11 @@
 // How many workers a queue uses, by the answers of the API server.
 import { expect, test } from '@jest/globals';
-import { Pressure, retryAfterMs } from '../../../src/kube/pressure.ts';
+import { Backpressure, retryAfterMs } from '../../../src/kube/pressure.ts';
 import { FakeClock } from '../../support/fakes/clock.ts';
 
 function start() {
   const clock = new FakeClock();
-  const pressure = new Pressure(clock);
+  const pressure = new Backpressure(clock);
   return { clock, pressure, workers: () => pressure.workers(16, 'usual') };
 }
 
@@ -30,8 +30,8 @@ test('a server that stays slow gets an eighth, and all workers are back 20 s aft
 
 test('a break ends at the latest time that the server has named', () => {
   const { clock, pressure, workers } = start();
-  pressure.noteRefusal(4_000);
-  pressure.noteRefusal(1_000);
+  pressure.noteThrottled(4_000);
+  pressure.noteThrottled(1_000);
   clock.jump(3_999);
   expect(workers()).toBe(0);
   clock.jump(1);

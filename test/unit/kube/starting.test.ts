@@ -1,25 +1,28 @@
 // A refusal of an API server that starts is no missing permission. test/contract/kube/apiserver-restart.test.ts has the real answers.
 import { expect, test } from '@jest/globals';
 import { KubeError } from '../../../src/errors.ts';
-import { StartingServer, type Answer } from '../../../src/kube/starting.ts';
+import { StartupDetector, type ProbeResponse } from '../../../src/kube/starting.ts';
 import { FakeClock } from '../../support/fakes/clock.ts';
 
 const refused = new KubeError('Forbidden', 'watch Node: nodes is forbidden');
-const good: Answer = { status: 200, text: 'ok' };
-const denied: Answer = { status: 403, text: 'forbidden: User "operator" cannot get path "/"' };
-const failing = (check: string): Answer => ({ status: 500, text: `[+]ping ok\n[-]${check} failed: reason withheld` });
+const good: ProbeResponse = { status: 200, text: 'ok' };
+const denied: ProbeResponse = { status: 403, text: 'forbidden: User "operator" cannot get path "/"' };
+const failing = (check: string): ProbeResponse => ({
+  status: 500,
+  text: `[+]ping ok\n[-]${check} failed: reason withheld`,
+});
 
-function serverWith(api: Answer, ready: Answer) {
+function serverWith(api: ProbeResponse, ready: ProbeResponse) {
   const [clock, asked] = [new FakeClock(), new Array<string>()];
-  const get = (path: string): Promise<Answer> => {
+  const get = (path: string): Promise<ProbeResponse> => {
     asked.push(path);
     return Promise.resolve(path === '/api' ? api : ready);
   };
-  const server = new StartingServer(get, clock);
-  return { clock, asked, code: async () => (await server.judge(refused)).code };
+  const server = new StartupDetector(get, clock);
+  return { clock, asked, code: async () => (await server.classify(refused)).code };
 }
 
-test.each<[string, Answer, Answer, string]>([
+test.each<[string, ProbeResponse, ProbeResponse, string]>([
   ['has no roles at all', denied, denied, 'Unavailable'],
   ['still reads RoleBindings', good, failing('informer-sync'), 'Unavailable'],
   ['has just read its roles', denied, failing('poststarthook/rbac/bootstrap-roles'), 'Unavailable'],

@@ -2,8 +2,8 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../src/errors.ts';
 import { Watcher } from '../../../src/kube/watcher.ts';
-import { configMaps, pods } from '../../../src/kube/objects.ts';
-import { FakeClock, settle } from '../../support/fakes/clock.ts';
+import { configMapKind, podKind } from '../../../src/kube/objects.ts';
+import { FakeClock, flushTasks } from '../../support/fakes/clock.ts';
 import { FakeKube } from '../../support/fakes/kube.ts';
 
 const namespace = 'n';
@@ -17,13 +17,13 @@ afterEach(async () => {
 });
 
 async function start(
-  kinds: readonly (typeof pods | typeof configMaps)[] = [configMaps],
+  kinds: readonly (typeof podKind | typeof configMapKind)[] = [configMapKind],
   more: { optional?: true } = {},
 ) {
   const clock = new FakeClock();
   const kube = new FakeKube();
   const told: string[] = [];
-  await kube.asOther().create(configMaps, { metadata: { namespace, name: 'there' } });
+  await kube.asOther().create(configMapKind, { metadata: { namespace, name: 'there' } });
   const watcher = new Watcher({
     kube,
     clock,
@@ -34,8 +34,8 @@ async function start(
     random: () => 1,
   });
   running = watcher.run(stop.signal);
-  await settle();
-  const make = (name: string) => kube.asOther().create(configMaps, { metadata: { namespace, name } });
+  await flushTasks();
+  const make = (name: string) => kube.asOther().create(configMapKind, { metadata: { namespace, name } });
   return { clock, kube, told, watcher, make };
 }
 
@@ -45,27 +45,27 @@ describe('the watcher', () => {
   test('tells of what exists and for each change', async () => {
     const { told, make } = await start();
     await make('new');
-    await settle();
+    await flushTasks();
     expect(told).toEqual(['ConfigMap there', 'ConfigMap new']);
   });
 
   test('does not tell of a Pod that is deleted within milliseconds, but of its deletion', async () => {
-    const { kube, told } = await start([pods]);
+    const { kube, told } = await start([podKind]);
     const others = kube.asOther();
     const ending = { namespace, deletionGracePeriodSeconds: 0 };
-    for (const name of ['held', 'free']) await others.create(pods, { metadata: { namespace, name } });
-    await settle();
+    for (const name of ['held', 'free']) await others.create(podKind, { metadata: { namespace, name } });
+    await flushTasks();
     told.length = 0;
     await others.patch(
-      pods,
+      podKind,
       { namespace, name: 'held' },
       { metadata: { ...ending, finalizers: ['example.com/wait'] } },
     );
-    await others.patch(pods, { namespace, name: 'free' }, { metadata: ending });
-    await settle();
+    await others.patch(podKind, { namespace, name: 'free' }, { metadata: ending });
+    await flushTasks();
     expect(told).toEqual(['Pod held']);
-    others.remove(pods, { namespace, name: 'free' });
-    await settle();
+    others.remove(podKind, { namespace, name: 'free' });
+    await flushTasks();
     expect(told).toEqual(['Pod held', 'Pod free']);
   });
 
@@ -74,9 +74,9 @@ describe('the watcher', () => {
     kube.bookmark();
     await clock.advance(240_000);
     kube.endWatches();
-    await settle();
+    await flushTasks();
     await make('new');
-    await settle();
+    await flushTasks();
     expect(told).toEqual(['ConfigMap there', 'ConfigMap new']);
     expect(kube.calls.watch).toBe(2);
   });
@@ -84,9 +84,9 @@ describe('the watcher', () => {
   test('a watch that breaks is tried again after a while, and tells of what it missed and of the gap', async () => {
     const { clock, kube, told, make } = await start();
     kube.bookmark();
-    await settle();
+    await flushTasks();
     kube.endWatches(broken);
-    await settle();
+    await flushTasks();
     await make('meanwhile');
     await clock.advance(249);
     expect(told).toEqual(['ConfigMap there', 'Unavailable']);
@@ -107,7 +107,7 @@ describe('the watcher', () => {
   test('begins anew when its resourceVersion has expired', async () => {
     const { clock, kube, told } = await start();
     kube.bookmark();
-    await settle();
+    await flushTasks();
     kube.endWatches(broken);
     kube.compact();
     await clock.advance(10_000);
@@ -120,7 +120,7 @@ describe('the watcher', () => {
     kube.bookmark();
     await clock.advance(240_000);
     kube.endWatches();
-    await settle();
+    await flushTasks();
     expect(told).toEqual(['ConfigMap there']);
   });
 
@@ -140,7 +140,7 @@ describe('the watcher', () => {
     kube.endWatches(broken);
     await clock.advance(10_000);
     kube.bookmark();
-    await settle();
+    await flushTasks();
     const before = kube.calls.watch ?? 0;
     kube.endWatches(broken);
     await clock.advance(250);
@@ -148,7 +148,7 @@ describe('the watcher', () => {
   });
 
   test('an optional watch is open a second after one refusal, also at the end of a long outage', async () => {
-    const { clock, kube, told } = await start([configMaps], { optional: true });
+    const { clock, kube, told } = await start([configMapKind], { optional: true });
     for (let n = 0; n < 12; n += 1) kube.fail({ verb: 'watch', error: broken });
     kube.fail({ verb: 'watch', error: new KubeError('Forbidden', 'no roles yet') });
     kube.endWatches(broken);
@@ -158,7 +158,7 @@ describe('the watcher', () => {
   });
 
   test('an optional watch that stays forbidden is tried every ten minutes in the end', async () => {
-    const { clock, kube } = await start([configMaps], { optional: true });
+    const { clock, kube } = await start([configMapKind], { optional: true });
     kube.forbid('watch', 'ConfigMap');
     kube.endWatches(broken);
     await clock.advance(3_600_000);
@@ -177,36 +177,36 @@ describe('the watcher', () => {
   });
 
   test('is alive only while every watch is open and was heard in the last 90 s', async () => {
-    const { clock, kube, watcher } = await start([configMaps, pods]);
+    const { clock, kube, watcher } = await start([configMapKind, podKind]);
     expect(watcher.alive()).toBe(true);
     await clock.advance(90_000);
     expect(watcher.alive()).toBe(true);
     await clock.advance(1);
     expect(watcher.alive()).toBe(false);
-    expect(watcher.lastHeard(configMaps)).toBe(clock.now() - 90_001);
+    expect(watcher.lastHeard(configMapKind)).toBe(clock.now() - 90_001);
     kube.bookmark();
-    await settle();
+    await flushTasks();
     expect(watcher.alive()).toBe(true);
     kube.fail({ verb: 'watch', kind: 'Pod', error: broken });
     kube.endWatches();
-    await settle();
+    await flushTasks();
     expect(watcher.alive()).toBe(false);
     await clock.advance(500);
     expect(watcher.alive()).toBe(true);
   });
 
   test('is not alive before its watches are open', () => {
-    const watches = [{ kind: pods, scope: {} }];
+    const watches = [{ kind: podKind, scope: {} }];
     const none = { kube: new FakeKube(), clock: new FakeClock(), watches, onChange() {}, onGap() {} };
     expect(new Watcher(none).alive()).toBe(false);
-    expect(new Watcher(none).lastHeard(pods)).toBeUndefined();
+    expect(new Watcher(none).lastHeard(podKind)).toBeUndefined();
   });
 
   test('stops on its signal, also between two tries', async () => {
-    const { clock, kube } = await start([configMaps, pods]);
+    const { clock, kube } = await start([configMapKind, podKind]);
     kube.fail({ verb: 'watch', error: broken });
     kube.endWatches(broken);
-    await settle();
+    await flushTasks();
     stop.abort();
     await running;
     expect(kube.openWatches).toBe(0);

@@ -1,6 +1,6 @@
 // The order in which a CA changes. `run` lets members restart one after another between all steps, and checks that they always trust each other.
 import { describe, expect, test } from '@jest/globals';
-import { authorityMs, nextStep, type Authority, type AuthorityStep } from '../../../src/pki/authority.ts';
+import { caLifetimeMs, nextCARotationStep, type CAState, type CARotationStep } from '../../../src/pki/authority.ts';
 import type { CertificateFacts } from '../../../src/pki/certificate.ts';
 
 const day = 24 * 3_600_000;
@@ -12,12 +12,12 @@ const ca = (digest: string, startsAt = 0): CertificateFacts => ({
   issuer: `CN=${digest}`,
   names: [],
   startsAt,
-  endsAt: startsAt + authorityMs,
+  endsAt: startsAt + caLifetimeMs,
 });
 
 const calm = { now: day, trusted: [['one'], ['one']], isAsked: false, isNextKnown: true, isFormerInUse: false };
 
-test.each<[string, Authority, Partial<typeof calm>, AuthorityStep | undefined]>([
+test.each<[string, CAState, Partial<typeof calm>, CARotationStep | undefined]>([
   ['the first CA is created', { former: [] }, { trusted: [] }, 'Prepare'],
   ['the first CA issues at once: no member runs', { next: ca('one'), former: [] }, { trusted: [] }, 'Switch'],
   ['a good CA stays', { issuer: ca('one'), former: [] }, {}, undefined],
@@ -61,7 +61,7 @@ test.each<[string, Authority, Partial<typeof calm>, AuthorityStep | undefined]>(
   ],
   ['a CA whose key was lost is replaced', { former: [ca('one')] }, {}, 'Prepare'],
 ])('%s', (_, authority, situation, expected) => {
-  expect(nextStep(authority, { ...calm, ...situation })).toBe(expected);
+  expect(nextCARotationStep(authority, { ...calm, ...situation })).toBe(expected);
 });
 
 describe('members that restart at any time always trust each other', () => {
@@ -75,14 +75,14 @@ describe('members that restart at any time always trust each other', () => {
 });
 
 /** Replaces the CA `one`, and returns the steps. `keptMs`: for how long the former CA stays in any case. */
-function run(late: number, keptMs: number): readonly AuthorityStep[] {
-  let authority: Authority = { issuer: ca('one'), former: [] };
+function run(late: number, keptMs: number): readonly CARotationStep[] {
+  let authority: CAState = { issuer: ca('one'), former: [] };
   const members = [0, 1, 2].map(() => ({ trusts: ['one'], leaf: 'one' }));
-  const steps: AuthorityStep[] = [];
+  const steps: CARotationStep[] = [];
   for (let now = day, isAsked = true; now < 200 * day; now += day) {
     const isFormerInUse = members.some(({ leaf }) => leaf !== authority.issuer?.digest);
     const trusted = members.map(({ trusts }) => trusts);
-    const step = nextStep(authority, { now, trusted, isAsked, isNextKnown: true, isFormerInUse });
+    const step = nextCARotationStep(authority, { now, trusted, isAsked, isNextKnown: true, isFormerInUse });
     if (step !== undefined) steps.push(step);
     if (step === 'Prepare') isAsked = false;
     authority = after(authority, step, now, now + keptMs);
@@ -98,7 +98,7 @@ function run(late: number, keptMs: number): readonly AuthorityStep[] {
   return steps;
 }
 
-function after(authority: Authority, step: AuthorityStep | undefined, now: number, formerUntil: number): Authority {
+function after(authority: CAState, step: CARotationStep | undefined, now: number, formerUntil: number): CAState {
   const { issuer, next, former } = authority;
   if (step === 'Prepare') return { ...authority, next: ca('two', now) };
   if (step === 'Forget') return { ...authority, former: [] };

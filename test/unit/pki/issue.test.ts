@@ -4,10 +4,10 @@ import { once } from 'node:events';
 import { connect, createServer, type PeerCertificate } from 'node:tls';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import {
-  belongsTogether,
-  blocksIn,
+  keyMatchesCertificate,
+  splitPEMCertificates,
   certificateFacts,
-  certificatesIn,
+  parseCertificateBundle,
   type KeyPair,
 } from '../../../src/pki/certificate.ts';
 import { issueAuthority, issueLeaf } from '../../../src/pki/issue.ts';
@@ -32,9 +32,9 @@ test('a CA issues leaf certificates and nothing else', () => {
   const leaf = new X509Certificate(server.certificate);
   expect([ca.ca, leaf.ca]).toEqual([true, false]);
   expect(leaf.checkIssued(ca) && leaf.verify(ca.publicKey)).toBe(true);
-  expect(belongsTogether(server) && belongsTogether(authority)).toBe(true);
-  expect(belongsTogether({ ...server, key: client.key })).toBe(false);
-  expect(belongsTogether({ ...server, key: 'no key' })).toBe(false);
+  expect(keyMatchesCertificate(server) && keyMatchesCertificate(authority)).toBe(true);
+  expect(keyMatchesCertificate({ ...server, key: client.key })).toBe(false);
+  expect(keyMatchesCertificate({ ...server, key: 'no key' })).toBe(false);
 });
 
 test('a certificate never outlives its CA', async () => {
@@ -56,8 +56,8 @@ test('the facts have names, times and issuer', () => {
 test('a bundle can have comments and broken parts', () => {
   const broken = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
   const bundle = `# ours\n${authority.certificate}${broken}${server.certificate}`;
-  expect(certificatesIn(bundle).map(({ subject }) => subject)).toEqual(['CN=etcd CA 1', 'CN=server']);
-  expect(blocksIn(bundle)[0]).toBe(authority.certificate);
+  expect(parseCertificateBundle(bundle).map(({ subject }) => subject)).toEqual(['CN=etcd CA 1', 'CN=server']);
+  expect(splitPEMCertificates(bundle)[0]).toBe(authority.certificate);
   expect(certificateFacts('nothing')).toBeUndefined();
 });
 

@@ -1,7 +1,7 @@
 // When a leaf certificate is issued again.
 import { expect, test } from '@jest/globals';
 import type { CertificateFacts } from '../../../src/pki/certificate.ts';
-import { renewalOf } from '../../../src/pki/renewal.ts';
+import { renewalReasonOf } from '../../../src/pki/renewal.ts';
 
 const leaf: CertificateFacts = {
   digest: 'ab',
@@ -21,5 +21,5 @@ test.each([
   ['it ends soon', leaf, wanted, 60_000, 'EndsSoon'],
   ['the clock of its issuer was ahead', leaf, wanted, 999, 'NotValidYet'],
 ])('%s', (_, found, asked, now, expected) => {
-  expect(renewalOf(found, asked, now)).toBe(expected);
+  expect(renewalReasonOf(found, asked, now)).toBe(expected);
 });

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { issueAuthority, issueRevocationList } from '../../../src/pki/issue.ts';
 import { readRevocationLists } from '../../../src/pki/revocation.ts';
-import { pemOfList, serialsIn } from '../../support/builders/revocation-lists.ts';
+import { pemOfList, revokedSerialsIn } from '../../support/builders/revocation-lists.ts';
 
 const authority = await issueAuthority('CA', { startsAt: 0, endsAt: 1_000_000 });
 
@@ -14,6 +14,6 @@ test('the one list has the entries of all, whatever their numbers are', async ()
     const serials = some(1 + next(3), () => some(next(3) * next(20), () => (0x1000_0000 + next(2 ** 30)).toString(16)));
     const lists = await Promise.all(serials.map((each) => issueRevocationList(authority, 0, each)));
     const read = await readRevocationLists(Buffer.from(lists.map(pemOfList).join('')));
-    expect(serialsIn(read)).toEqual(serials.flat());
+    expect(revokedSerialsIn(read)).toEqual(serials.flat());
   }
 });

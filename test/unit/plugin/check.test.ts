@@ -1,11 +1,11 @@
 // `check`: what it creates, what it shows, and its exit code.
 import { expect, test } from '@jest/globals';
-import { numbersOf, summaryOf } from '../../../src/controllers/operation/check-verdict.ts';
+import { checkFiguresOf, formatCheckSummary } from '../../../src/controllers/operation/check-verdict.ts';
 import type { CheckStatus } from '../../../src/crd/schema/check.ts';
-import type { Call } from '../../../src/plugin/command.ts';
-import { check } from '../../../src/plugin/commands/check.ts';
+import type { Invocation } from '../../../src/plugin/command.ts';
+import { checkCommand } from '../../../src/plugin/commands/check.ts';
 import { Kubectl } from '../../../src/plugin/kubectl.ts';
-import { good } from '../../support/builders/checks.ts';
+import { goodMeasurements } from '../../support/builders/checks.ts';
 import { defaulted } from '../../support/builders/cluster-specs.ts';
 
 /** A namespace with one cluster. The operation has these statuses, one after another. */
@@ -27,12 +27,22 @@ class Namespace extends Kubectl {
     return JSON.stringify({ metadata, status: verb === 'get' ? this.#statuses.shift() : undefined });
   }
 
-  run(options: Call['options'] = {}) {
-    return check.run({ kubectl: this, words: [], options, warn: () => undefined, say: (text) => (this.said += text) });
+  run(options: Invocation['options'] = {}) {
+    return checkCommand.run({
+      kubectl: this,
+      words: [],
+      options,
+      warn: () => undefined,
+      say: (text) => (this.said += text),
+    });
   }
 }
 
-const measured: CheckStatus = { verdict: 'Good', summary: summaryOf(good), ...numbersOf(good) };
+const measured: CheckStatus = {
+  verdict: 'Good',
+  summary: formatCheckSummary(goodMeasurements),
+  ...checkFiguresOf(goodMeasurements),
+};
 
 test('the test is shown while it runs, and then its result', async () => {
   const faults = [{ type: 'KillLeader', member: 'shop-aaaaa' }];

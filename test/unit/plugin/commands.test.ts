@@ -1,7 +1,7 @@
 // What commands say after they changed a cluster: the truth, and commands that work when somebody copies them.
 import { describe, expect, test } from '@jest/globals';
 import { commands } from '../../../src/plugin/commands.ts';
-import { Kubectl, KubectlFailed } from '../../../src/plugin/kubectl.ts';
+import { Kubectl, KubectlError } from '../../../src/plugin/kubectl.ts';
 
 interface Shop {
   /** Default: an operator works. */
@@ -30,7 +30,7 @@ class WithShop extends Kubectl {
   }
 
   #leases(): Promise<string> {
-    if (this.#operator === 'forbidden to see') return Promise.reject(new KubectlFailed(1));
+    if (this.#operator === 'forbidden to see') return Promise.reject(new KubectlError(1));
     const renewTime = new Date(Date.now() - (this.#operator === undefined ? 0 : 3_600_000)).toISOString();
     const items = this.#operator === 'never seen' ? [] : [{ metadata: { namespace: 'prod' }, spec: { renewTime } }];
     return Promise.resolve(JSON.stringify({ items }));

@@ -1,7 +1,7 @@
 // The range of the history on the screen of `kubectl etcdc status`.
 import { expect, test } from '@jest/globals';
 import type { BackupStatus } from '../../../src/crd/schema/history.ts';
-import { screen } from '../../../src/plugin/screen.ts';
+import { statusScreen } from '../../../src/plugin/screen.ts';
 import { exampleSpec } from '../controllers/cluster/desired/example.ts';
 
 const [from, until] = ['2026-01-01T10:00:00Z', '2026-01-04T10:15:00Z'];
@@ -15,5 +15,5 @@ test.each<[BackupStatus, string]>([
 ])('%j', (backup, line) => {
   const plan = { kind: 'Settled', reason: 'Settled', message: '', sinceTime: from } as const;
   const cluster = { spec: exampleSpec(), status: { observedGeneration: 1, version: '3.6.16', plan, backup } };
-  expect(screen(cluster, { now: 0 }).split('\n')).toContain(`  ${line}`);
+  expect(statusScreen(cluster, { now: 0 }).split('\n')).toContain(`  ${line}`);
 });

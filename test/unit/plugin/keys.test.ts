@@ -1,14 +1,14 @@
 // `restore --prefix` and `history --key`: what they ask of the operator, and their screens.
 import { describe, expect, test } from '@jest/globals';
 import type { EtcdOperationSpec } from '../../../src/crd/schema/etcdoperation.ts';
-import type { Changes } from '../../../src/crd/schema/keys.ts';
-import { history } from '../../../src/plugin/commands/history.ts';
-import { restore } from '../../../src/plugin/commands/restore.ts';
+import type { KeyChangesStatus } from '../../../src/crd/schema/keys.ts';
+import { historyCommand } from '../../../src/plugin/commands/history.ts';
+import { restoreCliCommand } from '../../../src/plugin/commands/restore.ts';
 import { changesScreen, outcomeScreen } from '../../../src/plugin/keys-screens.ts';
 import { Kubectl } from '../../../src/plugin/kubectl.ts';
-import { changes, noKeys, outcome } from '../../support/builders/outcomes.ts';
+import { changes, noKeys, restoreKeysOutcome } from '../../support/builders/outcomes.ts';
 
-const done = { result: 'Succeeded', preview: outcome, restored: outcome, changes };
+const done = { result: 'Succeeded', preview: restoreKeysOutcome, restored: restoreKeysOutcome, changes };
 
 /** Has the cluster `prod/shop`. An operation gets this status after its creation. */
 class WithOperator extends Kubectl {
@@ -34,7 +34,7 @@ class WithOperator extends Kubectl {
     return Promise.resolve(JSON.stringify(kind?.startsWith('etcdclusters') === true ? shop : operation));
   }
 
-  run(options: Record<string, string | boolean>, command = restore, words = ['shop']) {
+  run(options: Record<string, string | boolean>, command = restoreCliCommand, words = ['shop']) {
     return command.run({ kubectl: this, words, options, warn: () => undefined, say: (text) => this.texts.push(text) });
   }
 }
@@ -54,7 +54,7 @@ test('with --yes, a restore follows the preview, and names its revision', async 
 
 test.each<[string, object, object]>([
   ['--dry-run, also with --yes', { 'dry-run': true, yes: true }, done],
-  ['nothing to write', { yes: true }, { ...done, preview: { ...noKeys, changed: outcome.changed } }],
+  ['nothing to write', { yes: true }, { ...done, preview: { ...noKeys, changed: restoreKeysOutcome.changed } }],
   ['no --yes and no terminal', {}, done],
   ['a refusal', { yes: true }, { result: 'Refused', message: 'No.' }],
   ['a preview that needs a person', { yes: true }, { conditions: [{ type: 'Stalled', status: 'True' }] }],
@@ -74,13 +74,13 @@ test.each<[string, Record<string, string | boolean>, string[]?]>([
   ['--dry-run needs --prefix', { at: '60', 'in-place': true, 'dry-run': true }],
 ])('a mistake creates nothing: %s', async (words, options, ...[names]) => {
   const kubectl = new WithOperator();
-  await expect(kubectl.run(options, restore, names)).rejects.toThrow(words);
+  await expect(kubectl.run(options, restoreCliCommand, names)).rejects.toThrow(words);
   expect(kubectl.asked).toEqual([]);
 });
 
 test('history --key ends with the command that restores the key', async () => {
   const kubectl = new WithOperator();
-  await kubectl.run({ key: '/shop/a', at: '70', 'decryption-secret': 'identity' }, history);
+  await kubectl.run({ key: '/shop/a', at: '70', 'decryption-secret': 'identity' }, historyCommand);
   expect(kubectl.asked).toMatchObject([
     { listChanges: { key: '/shop/a', revision: 70, decryptionSecret: 'identity' } },
   ]);
@@ -90,7 +90,12 @@ test('history --key ends with the command that restores the key', async () => {
 });
 
 describe('the screen', () => {
-  const troubled = { ...outcome, writtenSince: outcome.changed, tooLarge: outcome.changed, warning: 'No room.' };
+  const troubled = {
+    ...restoreKeysOutcome,
+    writtenSince: restoreKeysOutcome.changed,
+    tooLarge: restoreKeysOutcome.changed,
+    warning: 'No room.',
+  };
 
   test.each([
     ['of a preview with warnings', outcomeScreen(troubled, { prefix: '/shop', overwrite: true }, 'preview')],
@@ -102,7 +107,7 @@ describe('the screen', () => {
 
   const again = { time: '2026-01-01T10:16:00Z', revision: 65, type: 'Put', size: 0 } as const;
 
-  test.each<[string, Changes]>([
+  test.each<[string, KeyChangesStatus]>([
     ['of a deleted key', changes],
     [
       'of a key that was made again, with older changes',

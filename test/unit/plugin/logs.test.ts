@@ -2,8 +2,8 @@
 import { expect, test } from '@jest/globals';
 import type { HistoryState } from '../../../src/agent/protocol/record-task.ts';
 import { agentContainer } from '../../../src/agent/protocol/task.ts';
-import { logs } from '../../../src/plugin/commands/logs.ts';
-import { Kubectl, KubectlFailed } from '../../../src/plugin/kubectl.ts';
+import { logsCommand } from '../../../src/plugin/commands/logs.ts';
+import { Kubectl, KubectlError } from '../../../src/plugin/kubectl.ts';
 
 const line = (pod: string, second: number, said: string) =>
   `[pod/${pod}/x] 2026-01-01T02:03:0${String(second)}.1Z ${said}`;
@@ -23,12 +23,12 @@ async function shown(backup: object, recorder?: readonly string[]): Promise<read
 
     override async *lines(args: readonly string[]): AsyncGenerator<string> {
       if (!args.includes(`--container=${agentContainer}`)) yield line('shop-a', 3, 'of a member');
-      else if (recorder === undefined) throw new KubectlFailed(1);
+      else if (recorder === undefined) throw new KubectlError(1);
       else yield* recorder;
     }
   })([]);
   const said: string[] = [];
-  await logs.run({
+  await logsCommand.run({
     kubectl,
     words: ['shop'],
     options: { tail: '100' },

@@ -1,13 +1,13 @@
 // What people type after --at: one meaning, or a refusal that says what to write.
 import { describe, expect, test } from '@jest/globals';
-import { Complaint } from '../../../src/plugin/kubectl.ts';
-import { exactly, local, momentIn, type Clock } from '../../../src/plugin/moment.ts';
-import { offsetsIn } from '../../../src/values/time.ts';
-import { numbersOf } from '../../support/builders/histories.ts';
+import { CliError } from '../../../src/plugin/kubectl.ts';
+import { formatExactUTC, formatLocalTime, parseRecoveryTarget, type LocalClock } from '../../../src/plugin/moment.ts';
+import { utcOffsetResolver } from '../../../src/values/time.ts';
+import { seededIntegers } from '../../support/builders/histories.ts';
 
-const clockIn = (zone: string, now = '2026-12-26T14:00:00.400Z'): Clock => ({
+const clockIn = (zone: string, now = '2026-12-26T14:00:00.400Z'): LocalClock => ({
   now: Date.parse(now),
-  zone: offsetsIn(zone) ?? (() => Number.NaN),
+  zone: utcOffsetResolver(zone) ?? (() => Number.NaN),
 });
 const berlin = clockIn('Europe/Berlin');
 const at = (time: string) => ({ target: 'Time', time: Date.parse(time) });
@@ -47,7 +47,7 @@ test.each([
   ['@1798280100', '2026-12-26T10:15:00Z'],
   ['2026-10-25 02:30 +01', '2026-10-25T01:30:00Z'],
 ])('%s is %s in Berlin', (text, time) => {
-  expect(momentIn(text, berlin)).toEqual(at(time));
+  expect(parseRecoveryTarget(text, berlin)).toEqual(at(time));
 });
 
 test.each([
@@ -56,7 +56,7 @@ test.each([
   ['4711', { target: 'Revision', revision: 4711 }],
   ['revision 1000000123', { target: 'Revision', revision: 1_000_000_123 }],
 ])('%s is no time', (text, moment) => {
-  expect(momentIn(text, berlin)).toEqual(moment);
+  expect(parseRecoveryTarget(text, berlin)).toEqual(moment);
 });
 
 describe('the plugin does not guess', () => {
@@ -78,41 +78,44 @@ describe('the plugin does not guess', () => {
     ['22:15', "write 'yesterday 22:15'"],
     ['2026-12-26T14:00:01Z', 'in the future: 2026-12-26 15:00:01 +01:00 (2026-12-26T14:00:01Z)'],
   ])('"%s": %s', (text, says) => {
-    expect(() => momentIn(text, berlin)).toThrow(says);
+    expect(() => parseRecoveryTarget(text, berlin)).toThrow(says);
   });
 });
 
 test('yesterday is a day of the calendar, also if that day had 23 hours', () => {
   const clock = clockIn('Europe/Berlin', '2026-03-29T22:30:00Z');
-  expect(momentIn('yesterday 1:00', clock)).toEqual(at('2026-03-29T00:00:00Z'));
+  expect(parseRecoveryTarget('yesterday 1:00', clock)).toEqual(at('2026-03-29T00:00:00Z'));
 });
 
 const zones = ['UTC', 'Europe/Berlin', 'America/St_Johns', 'Australia/Lord_Howe', 'Asia/Kathmandu', 'America/Santiago'];
 
-function outcomeOf(text: string, clock: Clock): unknown {
+function outcomeOf(text: string, clock: LocalClock): unknown {
   try {
-    return momentIn(text, clock);
+    return parseRecoveryTarget(text, clock);
   } catch (error) {
-    if (error instanceof Complaint) return error.message;
+    if (error instanceof CliError) return error.message;
     throw error;
   }
 }
 
 test.each(zones)('in %s, each time reads back as it is shown. Without its offset, it never is another time', (zone) => {
-  const [next, clock] = [numbersOf(zones.indexOf(zone)), clockIn(zone)];
+  const [next, clock] = [seededIntegers(zones.indexOf(zone)), clockIn(zone)];
   // The days on which these zones change their clocks.
   const days = ['03-08', '03-29', '04-04', '09-06', '10-03', '10-25', '11-01'];
   for (let round = 0; round < 200; round += 1) {
     const time = Date.parse(`2026-${days[next(days.length)] ?? ''}T00:00:00Z`) + next(30 * 3_600_000);
-    const [text, moment] = [local(time, clock), { target: 'Time', time }];
-    expect([momentIn(text, clock), momentIn(exactly(time), clock)]).toEqual([moment, moment]);
+    const [text, moment] = [formatLocalTime(time, clock), { target: 'Time', time }];
+    expect([parseRecoveryTarget(text, clock), parseRecoveryTarget(formatExactUTC(time), clock)]).toEqual([
+      moment,
+      moment,
+    ]);
     const outcome = outcomeOf(text.replace(/ \S+$/, ''), clock);
     expect(outcome).toEqual(typeof outcome === 'string' ? expect.stringContaining(`'${text}'`) : moment);
   }
 });
 
 test('any text gives a moment that has come, or a refusal', () => {
-  const next = numbersOf(1);
+  const next = seededIntegers(1);
   const pieces = '10|999999|0|:15|:| | |ago|m|h|w|yesterday|2026-12-26|0000-00-00|T|Z|+01:00|-|.|pm|a/b|an '.split('|');
   for (let round = 0; round < 2_000; round += 1) {
     const outcome = outcomeOf(Array.from({ length: 1 + next(5) }, () => pieces[next(pieces.length)]).join(''), berlin);

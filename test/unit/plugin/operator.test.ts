@@ -1,11 +1,11 @@
 // Which Pod of the operator the plugin asks.
 import { expect, test } from '@jest/globals';
-import { allShares, shareOf, writtenTable } from '../../../src/kube/sharding/share-table.ts';
+import { allShards, shardOf, shardTableAnnotations } from '../../../src/kube/sharding/share-table.ts';
 import { Kubectl } from '../../../src/plugin/kubectl.ts';
-import { replicaOf } from '../../../src/plugin/operator.ts';
+import { findOwningReplica } from '../../../src/plugin/operator.ts';
 
 const [leader, other] = ['operator-a-0123abcd', 'operator-b-4567abcd'];
-const owners = allShares.map((share) => (share === shareOf('prod') ? other : leader));
+const owners = allShards.map((share) => (share === shardOf('prod') ? other : leader));
 
 class WithLeases extends Kubectl {
   readonly #holder: string;
@@ -17,7 +17,7 @@ class WithLeases extends Kubectl {
 
   override read(words: readonly string[]): Promise<string> {
     const shared = {
-      metadata: { annotations: writtenTable({ leader, owners, notes: {} }) },
+      metadata: { annotations: shardTableAnnotations({ leader, owners, notes: {} }) },
       spec: { holderIdentity: this.#holder, renewTime: new Date().toISOString() },
     };
     const ofNamespace = { spec: { holderIdentity: 'home/operator' } };
@@ -29,5 +29,5 @@ test.each([
   ['the one that has the share of the namespace', leader, 'operator-b'],
   ['the holder, if that is an older operator', 'older-89abcdef', 'older'],
 ])('%s', async (_, holder, pod) => {
-  expect(await replicaOf(new WithLeases(holder), 'prod')).toEqual({ namespace: 'home', pod });
+  expect(await findOwningReplica(new WithLeases(holder), 'prod')).toEqual({ namespace: 'home', pod });
 });

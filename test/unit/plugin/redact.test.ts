@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import { readDump } from '../../../src/explain/dump.ts';
 import { explain } from '../../../src/explain/explain.ts';
-import { redacted } from '../../../src/plugin/commands/report.ts';
+import { redactSecrets } from '../../../src/plugin/commands/report.ts';
 
 describe('removed', () => {
   test.each([
@@ -38,18 +38,18 @@ describe('removed', () => {
     ['a range of keys in a trace', 'trace[1] range{range_begin:/users/SECRET; range_end:/users/SECRET0; }'],
     ['a key with a space in a trace', 'trace[1] put{key:/users/a SECRET; req_size:12; }'],
   ])('%s', (_, text) => {
-    expect(redacted(text)).toContain('REMOVED');
-    expect(redacted(text).replaceAll('AGE-SECRET', '')).not.toContain('SECRET');
+    expect(redactSecrets(text)).toContain('REMOVED');
+    expect(redactSecrets(text).replaceAll('AGE-SECRET', '')).not.toContain('SECRET');
   });
 });
 
 test('what a bug report needs stays', () => {
   const text =
     '{"credentialsSecret":"backup-keys","clientSecret":"etcd-client-tls","podHash":"ab12","node":"node-1","address":"http://10.0.0.1:2379"}\ntolerations:\n- key: dedicated';
-  expect(redacted(text)).toBe(text);
+  expect(redactSecrets(text)).toBe(text);
 });
 
 test('a dump is still a dump, with the same explanation', () => {
   const dump = readFileSync('test/fixtures/dump-member-down.json', 'utf8');
-  expect(explain(readDump(redacted(dump)))).toBe(explain(readDump(dump)));
+  expect(explain(readDump(redactSecrets(dump)))).toBe(explain(readDump(dump)));
 });

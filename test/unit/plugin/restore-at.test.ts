@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import type { BackupStatus } from '../../../src/crd/schema/history.ts';
-import type { Call } from '../../../src/plugin/command.ts';
+import type { Invocation } from '../../../src/plugin/command.ts';
 import { commands } from '../../../src/plugin/commands.ts';
 import { whyNotCovered } from '../../../src/plugin/covered.ts';
 import { historyScreen } from '../../../src/plugin/history-screen.ts';
-import { Kubectl, KubectlFailed } from '../../../src/plugin/kubectl.ts';
-import { momentIn } from '../../../src/plugin/moment.ts';
+import { Kubectl, KubectlError } from '../../../src/plugin/kubectl.ts';
+import { parseRecoveryTarget } from '../../../src/plugin/moment.ts';
 import { defaulted } from '../../support/builders/cluster-specs.ts';
 
 const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } } as const;
@@ -35,7 +35,7 @@ const shopWith = (status: BackupStatus = backup, settings: object = {}): EtcdClu
 });
 
 describe('a time', () => {
-  const why = (at: string, status = backup) => whyNotCovered(shopWith(status), momentIn(at, clock), clock);
+  const why = (at: string, status = backup) => whyNotCovered(shopWith(status), parseRecoveryTarget(at, clock), clock);
   const open = { ...backup, interruptions: [{ from: '2026-01-31T09:24:30Z', cause: 'Compacted' }] };
 
   test.each<[string, string, BackupStatus]>([
@@ -97,12 +97,12 @@ class Namespace extends Kubectl {
 
   #get(kind: string, name: string | undefined): string {
     if (kind.startsWith('etcdsnapshots') && name === 'monday') return '{"spec":{"clusterName":"shop"}}';
-    if (!kind.startsWith('etcdclusters')) throw new KubectlFailed(1);
+    if (!kind.startsWith('etcdclusters')) throw new KubectlError(1);
     if (name === '--output=json') return JSON.stringify({ items: this.#clusters });
     return JSON.stringify(this.#clusters.find(({ metadata }) => metadata?.name === name)) ?? '';
   }
 
-  async run(command: string, words: readonly string[], options: Call['options'] = {}): Promise<void> {
+  async run(command: string, words: readonly string[], options: Invocation['options'] = {}): Promise<void> {
     await commands[command]?.run({
       kubectl: this,
       words,
@@ -118,7 +118,7 @@ const moment = { target: 'Time', time: '2026-01-31T09:15:00.250Z' };
 const own = { source: 'Location', location: { destination, cluster: { namespace: 'prod', name: 'shop' } } };
 const monday = { source: 'Snapshot', snapshotName: 'monday' };
 
-test.each<[readonly string[], Call['options'], object]>([
+test.each<[readonly string[], Invocation['options'], object]>([
   [['shop', 'copy'], { at }, { ...own, ...moment }],
   [
     ['shop', 'copy'],
@@ -153,7 +153,7 @@ test('in place, the only cluster needs no name, and the moment is said first', a
 const inPlace = { at, 'in-place': true };
 const blog = { metadata: { namespace: 'prod', name: 'blog' }, spec: defaulted({}) };
 
-test.each<[string, readonly EtcdCluster[], readonly string[], Call['options']]>([
+test.each<[string, readonly EtcdCluster[], readonly string[], Invocation['options']]>([
   ['`restore shop NEW` or `restore shop --in-place`', [shopWith()], [], { at }],
   ['Choose one', [shopWith()], ['shop', 'copy'], inPlace],
   ['This namespace has shop and blog', [shopWith(), blog], [], inPlace],

@@ -1,11 +1,11 @@
 // The command line: help that fits on a screen, and mistakes that end with a sentence.
 import { describe, expect, test } from '@jest/globals';
 import { commands } from '../../../src/plugin/commands.ts';
-import { completions, run } from '../../../src/plugin/run.ts';
+import { completions, runPlugin } from '../../../src/plugin/run.ts';
 
 async function said(...args: readonly string[]): Promise<string> {
   const texts: string[] = [];
-  expect(await run(args, (text) => texts.push(text))).toBe(0);
+  expect(await runPlugin(args, (text) => texts.push(text))).toBe(0);
   return texts.join('');
 }
 
@@ -33,7 +33,7 @@ describe('refused', () => {
     [['ctl', 'etcd', 'get', '/', '--prefix'], /^Unknown option '--prefix'\. Put -- before the arguments/],
     [['ctl', 'etcd'], /Usage: kubectl etcdc ctl NAME -- ARGUMENTS/],
   ])('%j', async (args, sentence) => {
-    await expect(run(args, () => undefined)).rejects.toMatchObject({
+    await expect(runPlugin(args, () => undefined)).rejects.toMatchObject({
       name: 'Complaint',
       message: expect.stringMatching(sentence),
     });

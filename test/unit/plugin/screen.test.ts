@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { styleText } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
 import { annotations } from '../../../src/crd/labels.ts';
-import type { Sign } from '../../../src/plugin/operator.ts';
-import { overview, screen, type Paint } from '../../../src/plugin/screen.ts';
-import { picture } from '../../../tools/site/terminal.ts';
+import type { OperatorHeartbeat } from '../../../src/plugin/operator.ts';
+import { overviewScreen, statusScreen, type Paint } from '../../../src/plugin/screen.ts';
+import { renderSvg } from '../../../tools/site/terminal.ts';
 import { sceneOf } from '../../support/describe/play.ts';
 import type { Scene } from '../../support/describe/scene.ts';
-import { expectPrinted } from '../../support/screens.ts';
+import { expectGolden } from '../../support/screens.ts';
 
 const folder = join(import.meta.dirname, '../../fixtures/status');
 
@@ -34,9 +34,9 @@ const titles = [
 const fileOf = (title: string): string => `${title.toLowerCase().replace(/[^a-z]+/g, '-')}.txt`;
 
 const textOf = async ({ ground }: Scene, paint?: Paint): Promise<string> =>
-  screen(await ground.cluster(), { now: ground.now, operator: working(ground.now), ...(paint && { paint }) });
+  statusScreen(await ground.cluster(), { now: ground.now, operator: working(ground.now), ...(paint && { paint }) });
 
-const working = (at: number): Sign => ({ at, patienceMs: 45_000 });
+const working = (at: number): OperatorHeartbeat => ({ at, patienceMs: 45_000 });
 
 const colours: Paint = (colour, text) => styleText(colour, text, { validateStream: false });
 
@@ -44,7 +44,7 @@ describe('the screen', () => {
   test.each(titles)('%s', async (title) => {
     const text = await textOf(await sceneOf(title));
     const path = join(folder, fileOf(title));
-    expectPrinted(path, text);
+    expectGolden(path, text);
     const long = text.split('\n').filter((line) => line.length > 100 && !line.includes('`'));
     expect(long).toEqual([]);
   });
@@ -54,14 +54,16 @@ describe('the screen', () => {
     const cluster = await ground.cluster();
     const { now } = ground;
     const old = { now, operator: working(now - 600_000) };
-    expect(screen(cluster, old)).toContain('shop  UNKNOWN: no operator has worked here for 10m.\n');
-    expect(screen(cluster, old)).toContain('OLD   All that follows is from before.');
-    expect(screen(cluster, old)).not.toContain('Nothing to do.');
-    expect(overview([cluster], () => old)).toContain('shop  UNKNOWN: no operator has worked here for 10m.\n');
-    expect(screen(cluster, { now, operator: working(now - 40_000) })).not.toContain('OLD');
-    expect(screen(cluster, { now })).not.toContain('OLD');
+    expect(statusScreen(cluster, old)).toContain('shop  UNKNOWN: no operator has worked here for 10m.\n');
+    expect(statusScreen(cluster, old)).toContain('OLD   All that follows is from before.');
+    expect(statusScreen(cluster, old)).not.toContain('Nothing to do.');
+    expect(overviewScreen([cluster], () => old)).toContain('shop  UNKNOWN: no operator has worked here for 10m.\n');
+    expect(statusScreen(cluster, { now, operator: working(now - 40_000) })).not.toContain('OLD');
+    expect(statusScreen(cluster, { now })).not.toContain('OLD');
     const edited = { ...cluster, metadata: { ...cluster.metadata, generation: 9 } };
-    expect(screen(edited, { now })).toContain('NEXT  The operator has not looked at the last change of the spec yet.');
+    expect(statusScreen(edited, { now })).toContain(
+      'NEXT  The operator has not looked at the last change of the spec yet.',
+    );
   });
 
   test('backups that fail are something to do', async () => {
@@ -71,7 +73,7 @@ describe('the screen', () => {
       each.type === 'Ready' ? { ...each, type: 'BackedUp', status: 'False' as const, message: 'No PVC.' } : each,
     );
     expect(
-      screen({ ...cluster, status: { observedGeneration: 1, ...status, conditions } }, { now: ground.now }),
+      statusScreen({ ...cluster, status: { observedGeneration: 1, ...status, conditions } }, { now: ground.now }),
     ).toContain('ALSO  No PVC.\nYOU   If the backups stay behind, fix what ALSO names.\n');
   });
 
@@ -79,32 +81,32 @@ describe('the screen', () => {
     const { ground } = await sceneOf('paused, and a member is down');
     const { metadata, ...cluster } = await ground.cluster();
     const paused = { ...cluster, metadata: { ...metadata, annotations: { [annotations.paused]: 'true' } } };
-    expect(screen(paused, { now: 0 })).toMatch(/^YOU .*`kubectl etcdc resume shop -n prod`/m);
+    expect(statusScreen(paused, { now: 0 })).toMatch(/^YOU .*`kubectl etcdc resume shop -n prod`/m);
   });
 
   test('fits into a narrow terminal', async () => {
     const scene = await sceneOf('paused, and a member is down');
     const cluster = await scene.ground.cluster();
     const { now } = scene.ground;
-    const text = screen(cluster, { now, width: 70 });
+    const text = statusScreen(cluster, { now, width: 70 });
     expect(text.split('\n').filter((line) => line.length > 70 && !line.includes('`'))).toEqual([]);
-    expect(screen(cluster, { now, width: 0 })).toBe(await textOf(scene));
+    expect(statusScreen(cluster, { now, width: 0 })).toBe(await textOf(scene));
   });
 
   test('several clusters have one line each, and what the user must do', async () => {
     const clusters = await Promise.all(
       ['nothing happens', 'volumes cannot grow'].map(async (title) => (await sceneOf(title)).ground.cluster()),
     );
-    expect(overview(clusters, () => ({ now: 0 }))).toMatchSnapshot();
+    expect(overviewScreen(clusters, () => ({ now: 0 }))).toMatchSnapshot();
   });
 
   test('is the one in docs/plugin.md, and in the picture', async () => {
     const command = '$ kubectl etcdc status shop\n';
     const shown = command + (await textOf(await sceneOf('the node of a follower is down')));
     const [before, example] = readFileSync('docs/plugin.md', 'utf8').split(command);
-    expectPrinted('docs/plugin.md', `${before ?? ''}${example?.replace(/^[^]*?(?=^```)/m, () => shown) ?? shown}`);
-    const drawn = picture(command + (await textOf(await sceneOf('the node of a follower is down'), colours)));
-    expectPrinted('docs/status.svg', drawn);
+    expectGolden('docs/plugin.md', `${before ?? ''}${example?.replace(/^[^]*?(?=^```)/m, () => shown) ?? shown}`);
+    const drawn = renderSvg(command + (await textOf(await sceneOf('the node of a follower is down'), colours)));
+    expectGolden('docs/status.svg', drawn);
   });
 
   test('each file has its situation', () => {

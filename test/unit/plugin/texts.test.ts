@@ -1,7 +1,7 @@
 // Small texts of the plugin: times, wrapped lines, and lines of logs.
 import { describe, expect, test } from '@jest/globals';
-import { logEntry, logsOf } from '../../../src/plugin/commands/logs.ts';
-import { age, wrapped } from '../../../src/plugin/words.ts';
+import { parseLogEntry, memberLogsArgs } from '../../../src/plugin/commands/logs.ts';
+import { formatAge, wrapText } from '../../../src/plugin/words.ts';
 import { defaulted } from '../../support/builders/cluster-specs.ts';
 
 test.each([
@@ -13,12 +13,12 @@ test.each([
   // The clock of this machine is behind.
   [-5_000, '0s'],
 ])('%d ms are %s', (ms, text) => {
-  expect(age(ms)).toBe(text);
+  expect(formatAge(ms)).toBe(text);
 });
 
 test('a command stays on one line, and everything else is wrapped', () => {
   const text = 'Run `kubectl -n prod delete pod shop-aaaaa` when the node is off.';
-  expect(wrapped(text, 20)).toEqual(['Run', '`kubectl -n prod delete pod shop-aaaaa`', 'when the node is', 'off.']);
+  expect(wrapText(text, 20)).toEqual(['Run', '`kubectl -n prod delete pod shop-aaaaa`', 'when the node is', 'off.']);
 });
 
 describe('a line of a log', () => {
@@ -27,7 +27,7 @@ describe('a line of a log', () => {
   test('has time, member, level, message and details, and a star for the leader', () => {
     const said =
       '{"level":"warn","ts":"x","caller":"etcdserver/util.go:170","msg":"slow fdatasync","took":"1.2s","count":3}';
-    const { at, text } = logEntry(of(said), 'etcd-a');
+    const { at, text } = parseLogEntry(of(said), 'etcd-a');
     expect(text).toBe('02:03:04 etcd-a* warn  slow fdatasync took=1.2s count=3');
     expect(at).toBe('2026-01-01T02:03:04.567890123Z');
   });
@@ -38,7 +38,7 @@ describe('a line of a log', () => {
     [of(''), '02:03:04 etcd-a '],
     ['error: something of kubectl', 'error: something of kubectl'],
   ])('%s', (line, text) => {
-    expect(logEntry(line, 'etcd-b').text.trimEnd()).toBe(text.trimEnd());
+    expect(parseLogEntry(line, 'etcd-b').text.trimEnd()).toBe(text.trimEnd());
   });
 });
 
@@ -51,7 +51,7 @@ describe('the options of logs', () => {
     ['10m', '10m'],
     ['1m500ms', '1m500ms'],
   ])('kubectl gets --since=%s as %s', (since, plain) => {
-    expect(logsOf(cluster, { since, tail: '-1' })).toContain(`--since=${plain}`);
+    expect(memberLogsArgs(cluster, { since, tail: '-1' })).toContain(`--since=${plain}`);
   });
 
   test.each([
@@ -59,6 +59,6 @@ describe('the options of logs', () => {
     [{ since: '10' }, '--since must be a duration such as'],
     [{ tail: 'all' }, '--tail must be a number'],
   ])('%j is refused with the right form', (options, says) => {
-    expect(() => logsOf(cluster, { tail: '100', ...options })).toThrow(says);
+    expect(() => memberLogsArgs(cluster, { tail: '100', ...options })).toThrow(says);
   });
 });

@@ -4,17 +4,17 @@ import { createServer } from 'node:http';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { dumpOf } from '../../../src/explain/dump.ts';
 import { explain } from '../../../src/explain/explain.ts';
-import type { Call } from '../../../src/plugin/command.ts';
+import type { Invocation } from '../../../src/plugin/command.ts';
 import { commands } from '../../../src/plugin/commands.ts';
-import { Complaint } from '../../../src/plugin/kubectl.ts';
+import { CliError } from '../../../src/plugin/kubectl.ts';
 import { observed } from '../../support/builders/observed.ts';
-import { hostile, HostileObjects } from '../../support/builders/hostile-objects.ts';
-import { callsOf, commandsIn, controlCharacter } from '../../support/builders/untrusted-text.ts';
+import { hostileText, HostileKubectl } from '../../support/builders/hostile-objects.ts';
+import { recordShellCalls, commandsIn, controlCharacter } from '../../support/builders/untrusted-text.ts';
 
 const dump = dumpOf({
   ...observed(),
-  refused: { plan: hostile, message: hostile },
-  taken: [{ object: hostile, owner: hostile }],
+  refused: { plan: hostileText, message: hostileText },
+  taken: [{ object: hostileText, owner: hostileText }],
 });
 
 /** The debug pages. The cluster `prod/redirect` sends the plugin to another path. */
@@ -27,22 +27,22 @@ const operator = createServer(({ url = '' }, answer) => {
 beforeAll(() => once(operator.listen(0, '127.0.0.1'), 'listening'));
 afterAll(() => void operator.close());
 
-async function run(line: string, options: Call['options'] = {}, more: Partial<HostileObjects['settings']> = {}) {
+async function run(line: string, options: Invocation['options'] = {}, more: Partial<HostileKubectl['settings']> = {}) {
   const [name = '', ...words] = line.split(' ');
-  const kubectl = new HostileObjects({ port: Number(Object(operator.address()).port), ...more });
+  const kubectl = new HostileKubectl({ port: Number(Object(operator.address()).port), ...more });
   const texts: string[] = [];
   const say = (text: string) => void texts.push(text);
   try {
     await commands[name]?.run({ kubectl, words, options, say, warn: say });
   } catch (error) {
-    if (!(error instanceof Complaint)) throw error;
+    if (!(error instanceof CliError)) throw error;
     texts.push(error.message);
   }
   return { output: texts.join(''), args: kubectl.calls.flat() };
 }
 
 /** These show text of the objects. */
-const showing: readonly (readonly [string, Call['options']])[] = [
+const showing: readonly (readonly [string, Invocation['options']])[] = [
   ['status shop', {}],
   ['status', { 'all-namespaces': true }],
   ['connect cluster/shop', {}],
@@ -53,7 +53,7 @@ const showing: readonly (readonly [string, Call['options']])[] = [
   ['plan shop.yaml', {}],
   ['check shop', {}],
   ['history shop', {}],
-  ['history shop', { key: '/a', 'decryption-secret': hostile }],
+  ['history shop', { key: '/a', 'decryption-secret': hostileText }],
   ['restore shop', { prefix: '/a/', at: '60', yes: true }],
   ['restore shop copy', { at: '2026-01-01 00:30 UTC' }],
   ['restore monday copy', {}],
@@ -100,7 +100,7 @@ test.each(Object.keys(commands).filter((name) => name !== 'plan'))(
 );
 
 describe('the holder of a Lease', () => {
-  test.each(['x/--help', '--help/x', 'x/a/b', 'x/', hostile])('%j is no argument of kubectl', async (holder) => {
+  test.each(['x/--help', '--help/x', 'x/a/b', 'x/', hostileText])('%j is no argument of kubectl', async (holder) => {
     const [status, explained] = [await run('status shop', {}, { holder }), await run('explain shop', {}, { holder })];
     expect(status.output).toContain('prod/shop');
     expect(explained.output).toContain('has the invalid holder');
@@ -126,7 +126,7 @@ test('the commands of move-in have no name and no key that the StatefulSet has m
 });
 
 test('the command that history prints has the key and the Secret as they are', async () => {
-  const { output } = await run('history shop', { key: hostile, 'decryption-secret': hostile });
-  const [call] = callsOf(/kubectl etcdc restore [^]*/.exec(output)?.[0] ?? '');
-  expect(call).toEqual(expect.arrayContaining([`--key=${hostile}`, `--decryption-secret=${hostile}`]));
+  const { output } = await run('history shop', { key: hostileText, 'decryption-secret': hostileText });
+  const [call] = recordShellCalls(/kubectl etcdc restore [^]*/.exec(output)?.[0] ?? '');
+  expect(call).toEqual(expect.arrayContaining([`--key=${hostileText}`, `--decryption-secret=${hostileText}`]));
 });

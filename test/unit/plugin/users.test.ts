@@ -5,14 +5,14 @@ import { parse } from 'yaml';
 import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../../src/crd/schema/etcduser.ts';
 import { accessScreen, ownUsersScreen } from '../../../src/plugin/access-screen.ts';
-import { copyOf } from '../../../src/plugin/commands/restore.ts';
-import { environmentForm, shellForm } from '../../../src/plugin/connect/forms.ts';
-import { wayOfCluster, wayOfUser } from '../../../src/plugin/connect/way.ts';
-import { defaulted, type Written } from '../../support/builders/cluster-specs.ts';
-import { expectPrinted } from '../../support/screens.ts';
-import { choosing } from '../../support/builders/spellings.ts';
+import { restoredClusterManifest } from '../../../src/plugin/commands/restore.ts';
+import { podEnvSnippet, shellSnippet } from '../../../src/plugin/connect/forms.ts';
+import { clusterConnectionInfo, userConnectionInfo } from '../../../src/plugin/connect/way.ts';
+import { defaulted, type RawSpec } from '../../support/builders/cluster-specs.ts';
+import { expectGolden } from '../../support/screens.ts';
+import { seededChooser } from '../../support/builders/spellings.ts';
 
-const clusterWith = (auth: Written, { requireCertificate = true, enabled = true } = {}): EtcdCluster => ({
+const clusterWith = (auth: RawSpec, { requireCertificate = true, enabled = true } = {}): EtcdCluster => ({
   metadata: { namespace: 'platform', name: 'etcd' },
   spec: defaulted({ tls: { client: { mode: 'Require', requireCertificate } }, auth: { enabled: true, ...auth } }),
   status: { observedGeneration: 1, endpoint: 'https://etcd-client:2379', auth: { enabled } },
@@ -45,7 +45,7 @@ describe('users', () => {
     } as const;
     const shown = accessScreen(clusterWith(shared), { ...alone, users: [api], grants: [gone] });
     const page = readFileSync('docs/plugin.md', 'utf8');
-    expectPrinted(
+    expectGolden(
       'docs/plugin.md',
       page.replace(/(?<=\$ kubectl etcdc users etcd\n)[^]*?(?=^```)/m, () => shown),
     );
@@ -99,16 +99,16 @@ describe('connect', () => {
       'root logs in',
     ],
   ])('chooses %s', (_, cluster, words) => {
-    expect(wayOfCluster(cluster).title).toContain(words);
+    expect(clusterConnectionInfo(cluster).title).toContain(words);
   });
 
   test('prints this function', () => {
-    const way = wayOfUser({ ...api, status: { observedGeneration: 1, ...api.status, login: 'Password' } });
-    expect(shellForm(way, ['--context=prod']).join('\n')).toMatchSnapshot();
+    const way = userConnectionInfo({ ...api, status: { observedGeneration: 1, ...api.status, login: 'Password' } });
+    expect(shellSnippet(way, ['--context=prod']).join('\n')).toMatchSnapshot();
   });
 
   const names = Array.from({ length: 300 }, (_, seed) => {
-    const choose = choosing(seed);
+    const choose = seededChooser(seed);
     const sign = () =>
       choose(['a', ...Array.from(`'"\`$(){}\\ !#~=*;&|<>-:%\n\t\u001B\u007F\u0085\u202E\u2028ä😀`), '$(id)', '$$']);
     return Array.from({ length: 1 + (seed % 7) }, sign).join('');
@@ -116,7 +116,7 @@ describe('connect', () => {
 
   test('a Pod gets each name as it is', () => {
     const read = names.map((name) => {
-      const form = environmentForm(wayOfCluster(clusterWith({ users: [{ ...report, name }] })));
+      const form = podEnvSnippet(clusterConnectionInfo(clusterWith({ users: [{ ...report, name }] })));
       return parse(form.join('\n')).containers[0].env[1].value;
     });
     expect(read).toEqual(names.map((name) => name.split('$').join('$$')));
@@ -127,17 +127,19 @@ describe('a tenant, who cannot read the cluster, sees its keys', () => {
   test('in the words of the status, if the spec names none', () => {
     const message = 'Its keys start with /apps/shop/.';
     const user = { ...api, status: { observedGeneration: 1, ...api.status, conditions: [{ ...ready, message }] } };
-    expect(wayOfUser(user).notes).toEqual([message]);
+    expect(userConnectionInfo(user).notes).toEqual([message]);
     expect(ownUsersScreen([user])).toContain(`all delegated keys\n    ${message}`);
   });
 
   test('as its spec names them', () => {
     const spec = { ...api.spec, permissions: [{ access: 'Read' as const, prefix: '/apps/shop/a/' }] };
-    expect(wayOfUser({ ...api, spec }).notes).toEqual(['Keys: Read prefix /apps/shop/a/']);
+    expect(userConnectionInfo({ ...api, spec }).notes).toEqual(['Keys: Read prefix /apps/shop/a/']);
   });
 });
 
 test('a copy from a snapshot has the users of its cluster, and is not open to other namespaces', () => {
-  const copy = JSON.stringify(copyOf(clusterWith(shared), 'copy', { source: 'Snapshot', snapshotName: 'first' }));
+  const copy = JSON.stringify(
+    restoredClusterManifest(clusterWith(shared), 'copy', { source: 'Snapshot', snapshotName: 'first' }),
+  );
   expect(['report', 'delegations'].filter((word) => copy.includes(word))).toEqual(['report']);
 });

@@ -1,10 +1,10 @@
 // When a replica counts as able to work.
 import { expect, test } from '@jest/globals';
-import { ability, type Fitness } from '../../../src/process/ability.ts';
+import { createCanWorkCheck, type ReplicaHealth } from '../../../src/process/ability.ts';
 
 const blind = { isWatching: false };
 
-const cases: readonly (readonly [string, readonly Partial<Fitness>[], boolean])[] = [
+const cases: readonly (readonly [string, readonly Partial<ReplicaHealth>[], boolean])[] = [
   ['not before its watches are open', [{ ...blind, isInTouch: false }, blind], false],
   ['while it watches', [{}], true],
   ['not while a pass hangs', [{ isStuck: true }], false],
@@ -14,7 +14,7 @@ const cases: readonly (readonly [string, readonly Partial<Fitness>[], boolean])[
 ];
 
 test.each(cases)('%s', (_, moments, expected) => {
-  const isAble = ability();
+  const isAble = createCanWorkCheck();
   const answers = moments.map((moment) =>
     isAble({ now: 0, isWatching: true, isStuck: false, isInTouch: true, ...moment }),
   );

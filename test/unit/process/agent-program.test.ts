@@ -1,6 +1,6 @@
 // With which image and command an operator outside of a Pod starts its agents.
 import { expect, test } from '@jest/globals';
-import { programOf } from '../../../src/controllers/agent-pod/program.ts';
+import { resolveAgentProgram } from '../../../src/controllers/agent-pod/program.ts';
 import { applicationFiles, operatorSettings } from '../../../tools/build/operator-image.ts';
 import { FakeKube } from '../../support/fakes/kube.ts';
 
@@ -8,7 +8,7 @@ const outside = { command: ['/home/me/node', '/home/me/agent.js'], pullSecrets: 
 
 test('a named image runs with its own paths', async () => {
   const agent = applicationFiles.find(({ built }) => built === 'agent.js')?.path;
-  expect(await programOf(new FakeKube(), { ...outside, image: 'operator:1' })).toEqual({
+  expect(await resolveAgentProgram(new FakeKube(), { ...outside, image: 'operator:1' })).toEqual({
     image: 'operator:1',
     command: [...operatorSettings.entrypoint.slice(0, -1), agent],
     pullSecrets: ['pull'],
@@ -16,5 +16,5 @@ test('a named image runs with its own paths', async () => {
 });
 
 test('the operator guesses no image', async () => {
-  expect(await programOf(new FakeKube(), outside)).toBeUndefined();
+  expect(await resolveAgentProgram(new FakeKube(), outside)).toBeUndefined();
 });

@@ -1,7 +1,7 @@
 // The flags: defaults, values from the environment, and the sentence of each refusal.
 import { describe, expect, test } from '@jest/globals';
 import { minors } from '../../../src/etcd/versions.ts';
-import { readConfig, searchedDomain } from '../../../src/process/config.ts';
+import { readConfig, parseClusterDomain } from '../../../src/process/config.ts';
 
 const inPod = { POD_NAME: 'etcd-operator-0', POD_NAMESPACE: 'operators' };
 const resolvConf = () => 'search operators.svc.example.org svc.example.org example.org\nnameserver 10.96.0.10\n';
@@ -43,7 +43,7 @@ describe('the domain of the cluster', () => {
     ['search corp.example', undefined],
     ['', undefined],
   ])('for %j is %j', (text, domain) => {
-    expect(searchedDomain(text)).toBe(domain);
+    expect(parseClusterDomain(text)).toBe(domain);
   });
 });
 

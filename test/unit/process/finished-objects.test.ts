@@ -1,35 +1,35 @@
 // Finished EtcdOperations and EtcdSnapshots cost no request while they rest: the running controllers against fakes, with timers that the test moves.
 import { mock } from 'node:test';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { startCertificates } from '../../../src/controllers/certificates/controller.ts';
-import { startClusters } from '../../../src/controllers/cluster/controller.ts';
-import { startHistories } from '../../../src/controllers/history/controller.ts';
+import { startCertificateController } from '../../../src/controllers/certificates/controller.ts';
+import { startClusterController } from '../../../src/controllers/cluster/controller.ts';
+import { startHistoryController } from '../../../src/controllers/history/controller.ts';
 import type { Controller, ControllerOptions } from '../../../src/controllers/runtime/loop.ts';
-import { startOperations } from '../../../src/controllers/operation/controller.ts';
-import { startSchedules } from '../../../src/controllers/schedule/controller.ts';
-import { startSnapshots } from '../../../src/controllers/snapshot/controller.ts';
+import { startOperationController } from '../../../src/controllers/operation/controller.ts';
+import { startScheduleController } from '../../../src/controllers/schedule/controller.ts';
+import { startSnapshotController } from '../../../src/controllers/snapshot/controller.ts';
 import type { EtcdOperationSpec } from '../../../src/crd/schema/etcdoperation.ts';
 import { etcdClusters, etcdOperations, etcdSnapshots, etcdSnapshotSchedules } from '../../../src/crd/kinds.ts';
 import { annotations, labels, snapshotFinalizer } from '../../../src/crd/labels.ts';
-import { missingNote } from '../../../src/crd/helpers/origin.ts';
+import { originAnnotationToWrite } from '../../../src/crd/helpers/origin.ts';
 import { KubeError } from '../../../src/errors.ts';
 import type { Kube } from '../../../src/kube/kube.ts';
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
 import { controllerOptions } from '../../support/loop/controller-options.ts';
-import { agents } from '../../support/builders/agents.ts';
-import { Certificates, tlsSpec, withCertificates } from '../../support/loop/certificates.ts';
-import { settle } from '../../support/fakes/clock.ts';
-import { recording } from '../../support/loop/history.ts';
-import { apply } from '../../support/loop/lifecycle.ts';
+import { agentSource } from '../../support/builders/agents.ts';
+import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../support/loop/certificates.ts';
+import { flushTasks } from '../../support/fakes/clock.ts';
+import { historyRecording } from '../../support/loop/history.ts';
+import { createCluster } from '../../support/loop/lifecycle.ts';
 import { untilSettled } from '../../support/loop/loop-end.ts';
-import { at, Ground, guardedKube, Operator } from '../../support/loop/loop.ts';
+import { at, TestEnv, interceptedKube, TestOperator } from '../../support/loop/loop.ts';
 import { restartSpec } from '../../support/loop/operations.ts';
-import { complete, ScheduleGround } from '../../support/loop/schedules.ts';
-import { destination, SnapshotGround, snapshotSpec } from '../../support/loop/snapshots.ts';
+import { succeededStatus, ScheduleTestEnv } from '../../support/loop/schedules.ts';
+import { destination, SnapshotTestEnv, snapshotSpec } from '../../support/loop/snapshots.ts';
 import { settings } from '../controllers/cluster/desired/example.ts';
 
-type AnyGround = Pick<Ground, 'kube' | 'others' | 'now'>;
+type AnyGround = Pick<TestEnv, 'kube' | 'others' | 'now'>;
 
 let controllers: Controller[];
 /** The reads of EtcdOperations and EtcdSnapshots, such as `list EtcdSnapshot`. */
@@ -49,7 +49,7 @@ async function start(ground: AnyGround, ...starts: readonly ((options: Controlle
   const count = (verb: string, { kind }: Kind<KubeObject>) =>
     ([etcdOperations.kind, etcdSnapshots.kind].includes(kind) ? reads : otherReads).push(`${verb} ${kind}`);
   const kube: Kube = {
-    ...guardedKube(
+    ...interceptedKube(
       () => ground.kube,
       (_, go) => go(),
     ),
@@ -65,13 +65,13 @@ async function start(ground: AnyGround, ...starts: readonly ((options: Controlle
 async function wait(ground: AnyGround, seconds: number, meanwhile?: () => Promise<unknown>): Promise<string[]> {
   const before = reads.length;
   await meanwhile?.();
-  await settle();
+  await flushTasks();
   const stepMs = seconds > 60 ? 5_000 : 1_000;
   for (let left = seconds * 1000; left > 0; left -= stepMs) {
     ground.kube.bookmark();
     ground.now += stepMs;
     mock.timers.tick(stepMs);
-    await settle();
+    await flushTasks();
   }
   return reads.slice(before);
 }
@@ -86,7 +86,7 @@ async function finish<T extends KubeObject>({ others }: AnyGround, kind: Kind<T>
   const name = { ...at, name: created.metadata?.name ?? '' };
   const reported = { metadata: {}, status: { observedGeneration: 1, result: 'Succeeded', ...status } };
   await others.patch(kind, name, reported, 'status');
-  const note = missingNote(created, Object(status).location) ?? '';
+  const note = originAnnotationToWrite(created, Object(status).location) ?? '';
   await others.patch(kind, name, { metadata: { annotations: { [annotations.origin]: note } } });
 }
 
@@ -101,16 +101,21 @@ async function finishedSnapshots(ground: AnyGround, its: Record<string, string> 
   for (let n = 0; n < many; n += 1) {
     const [name, time] = [`done-${String(n)}`, rfc3339(ground.now - 1000 * (n + 1))];
     const metadata = { ...at, name, labels: its, finalizers: [snapshotFinalizer] };
-    const status = { ...complete, startTime: time, completionTime: time, location: { destination, manifest: name } };
+    const status = {
+      ...succeededStatus,
+      startTime: time,
+      completionTime: time,
+      location: { destination, manifest: name },
+    };
     await finish(ground, etcdSnapshots, { metadata, spec: snapshotSpec({ deletionPolicy: 'Delete' }) }, status);
   }
 }
 
 describe('the controller of operations', () => {
-  const operations = (options: ControllerOptions) => startOperations({ ...options, agents });
+  const operations = (options: ControllerOptions) => startOperationController({ ...options, agents: agentSource });
 
   test('reads none at its start, while they rest, and when its watch begins again', async () => {
-    const ground = new Ground();
+    const ground = new TestEnv();
     await finishedOperations(ground);
     await start(ground, operations);
     await wait(ground, 7_200, () => expire(ground));
@@ -118,7 +123,7 @@ describe('the controller of operations', () => {
   });
 
   test('reads one with a time to live only to delete it', async () => {
-    const ground = new Ground();
+    const ground = new TestEnv();
     await finishedOperations(ground, { ttlAfterFinished: '3h' });
     await start(ground, operations);
     await wait(ground, 3 * 3_600 - 90);
@@ -129,26 +134,26 @@ describe('the controller of operations', () => {
 });
 
 test('the controller of snapshots reads one for each cluster, and none when its watch begins again', async () => {
-  const ground = new SnapshotGround();
+  const ground = new SnapshotTestEnv();
   await ground.createCluster();
   await finishedSnapshots(ground);
-  await start(ground, (options) => startSnapshots({ ...options, agents }));
+  await start(ground, (options) => startSnapshotController({ ...options, agents: agentSource }));
   await wait(ground, 600, () => expire(ground));
   expect(reads).toEqual(['get EtcdSnapshot']);
 });
 
 describe('a cluster with TLS', () => {
   async function running() {
-    const ground = new Ground();
-    await apply(ground, { size: 3, tls: tlsSpec('Require', 'Disabled') });
-    const both = withCertificates(new Operator(ground), new Certificates(ground));
+    const ground = new TestEnv();
+    await createCluster(ground, { size: 3, tls: tlsSpec('Require', 'Disabled') });
+    const both = withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground));
     await untilSettled(ground, both);
     await finishedOperations(ground);
     await start(
       ground,
-      (options) => startClusters({ ...options, etcd: ground.etcd, settings, agents }),
-      (options) => startCertificates({ ...options, domain: 'cluster.local' }),
-      (options) => startOperations({ ...options, agents }),
+      (options) => startClusterController({ ...options, etcd: ground.etcd, settings, agents: agentSource }),
+      (options) => startCertificateController({ ...options, domain: 'cluster.local' }),
+      (options) => startOperationController({ ...options, agents: agentSource }),
     );
     const touch = () => ground.others.patch(etcdClusters, at, { metadata: { annotations: { touched: 'yes' } } });
     await wait(ground, 600);
@@ -177,10 +182,10 @@ describe('a cluster with TLS', () => {
 
 describe('a schedule', () => {
   async function running() {
-    const ground = new ScheduleGround();
+    const ground = new ScheduleTestEnv();
     await ground.create({ schedule: '0 13 * * *', retention: { last: 2 * many } });
     await finishedSnapshots(ground, { [labels.schedule]: 'nightly' });
-    await start(ground, startSchedules);
+    await start(ground, startScheduleController);
     return ground;
   }
 
@@ -201,7 +206,7 @@ describe('a schedule', () => {
   test('reports a snapshot that somebody else takes, and a cluster that is deleted', async () => {
     const ground = await running();
     await ground.others.create(etcdSnapshots, { metadata: { ...at, name: 'by-hand' }, spec: snapshotSpec() });
-    await wait(ground, 1, () => ground.end());
+    await wait(ground, 1, () => ground.finishSnapshots());
     expect((await ground.schedule()).status?.lastSnapshot).toBe('by-hand');
     await wait(ground, 1, async () => ground.others.remove(etcdClusters, at));
     expect((await ground.schedule()).status?.conditions?.[0]?.reason).toBe('ClusterNotFound');
@@ -219,9 +224,9 @@ describe('a schedule', () => {
 
 describe('a history', () => {
   async function running() {
-    const { ground } = await recording();
+    const { ground } = await historyRecording();
     await finishedSnapshots(ground);
-    await start(ground, (options) => startHistories({ ...options, agents }));
+    await start(ground, (options) => startHistoryController({ ...options, agents: agentSource }));
     return ground;
   }
 
@@ -236,7 +241,7 @@ describe('a history', () => {
 
   test('takes one base when the recorder needs one', async () => {
     const ground = await running();
-    await wait(ground, 60, () => ground.says({ needsBaseSince: rfc3339(ground.now) }));
+    await wait(ground, 60, () => ground.recorderReports({ needsBaseSince: rfc3339(ground.now) }));
     expect(await ground.bases()).toHaveLength(1);
   });
 });

@@ -5,7 +5,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { flagsOfAgents, flagsWithin, modeOf } from '../../../src/process/heap.ts';
+import { agentNodeFlags, nodeFlagsForLimit, memorySaverFlagFor } from '../../../src/process/heap.ts';
 import { checkout } from '../../../tools/build/catalog.mjs';
 import { operatorSettings } from '../../../tools/build/operator-image.ts';
 
@@ -20,17 +20,20 @@ test.each([
   [1024 * MiB, '--min-semi-space-size=16 --max-semi-space-size=16'],
   [0, '--min-semi-space-size=16 --max-semi-space-size=16'],
 ])('within %i bytes, Node gets %s', (limit, expected) => {
-  const flags = flagsWithin(limit, ofImage);
+  const flags = nodeFlagsForLimit(limit, ofImage);
   expect(flags).toEqual(expected.split(' '));
-  expect(flagsOfAgents(flags)).toEqual(ofImage);
+  expect(agentNodeFlags(flags)).toEqual(ofImage);
 });
 
 test('flags that a user has chosen stay', () => {
-  expect([flagsWithin(0, []), flagsWithin(0, ['--max-semi-space-size=4'])]).toEqual([[], ['--max-semi-space-size=4']]);
+  expect([nodeFlagsForLimit(0, []), nodeFlagsForLimit(0, ['--max-semi-space-size=4'])]).toEqual([
+    [],
+    ['--max-semi-space-size=4'],
+  ]);
 });
 
 test('V8 knows both modes, and only a large heap gets the memory saver', async () => {
-  const modes = [modeOf(130e6), modeOf(230e6)];
+  const modes = [memorySaverFlagFor(130e6), memorySaverFlagFor(230e6)];
   expect(modes).toEqual(['--no-memory-saver-mode', '--memory-saver-mode']);
   // Node refuses a flag that V8 does not know, and setFlagsFromString does not.
   const { stderr } = await promisify(execFile)(process.execPath, [...modes, '--eval', '0']);
@@ -50,6 +53,6 @@ test('the new process has the ID, the arguments and the environment of the first
   );
   const running = promisify(execFile)(process.execPath, [...ofImage, program, '--a=b c'], { env: { WORD: 'x y' } });
   const { stdout } = await running;
-  const flags = flagsWithin(process.constrainedMemory(), ofImage);
+  const flags = nodeFlagsForLimit(process.constrainedMemory(), ofImage);
   expect(JSON.parse(stdout)).toEqual([running.child.pid, flags, ['--a=b c'], 'x y']);
 });

@@ -1,7 +1,7 @@
 // The HTTP pages for the kubelet and Prometheus, over real sockets on loopback.
 import { request } from 'node:http';
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { checkPage, serve, type Pages } from '../../../src/process/http.ts';
+import { healthCheckPage, serve, type HTTPRoutes } from '../../../src/process/http.ts';
 
 type Running = Awaited<ReturnType<typeof serve>>;
 const running: Running[] = [];
@@ -13,7 +13,7 @@ function portOf(server: Running): number {
   return address.port;
 }
 
-async function get(pages: Pages, path: string): Promise<{ status: number; body: string }> {
+async function get(pages: HTTPRoutes, path: string): Promise<{ status: number; body: string }> {
   const server = await serve({ host: '127.0.0.1', port: 0 }, pages);
   running.push(server);
   const response = await fetch(`http://127.0.0.1:${String(portOf(server))}${path}`);
@@ -22,14 +22,14 @@ async function get(pages: Pages, path: string): Promise<{ status: number; body: 
 
 describe('a check', () => {
   test('without a problem is 200 and ok', async () => {
-    expect(await get({ '/healthz': () => checkPage(() => undefined) }, '/healthz')).toEqual({
+    expect(await get({ '/healthz': () => healthCheckPage(() => undefined) }, '/healthz')).toEqual({
       status: 200,
       body: 'ok\n',
     });
   });
 
   test('with a problem is 503 and names the problem', async () => {
-    const page = () => checkPage(() => 'a pass over a/b has been running for 130 s');
+    const page = () => healthCheckPage(() => 'a pass over a/b has been running for 130 s');
     expect(await get({ '/healthz': page }, '/healthz')).toEqual({
       status: 503,
       body: 'a pass over a/b has been running for 130 s\n',
@@ -38,7 +38,7 @@ describe('a check', () => {
 });
 
 test('a page gets its query', async () => {
-  const pages: Pages = {
+  const pages: HTTPRoutes = {
     '/observed': (query) => ({ status: 200, type: 'text/plain', body: query.get('cluster') ?? '' }),
   };
   expect(await get(pages, '/observed?cluster=a/b')).toEqual({ status: 200, body: 'a/b' });
@@ -49,7 +49,7 @@ test('an unknown page is 404', async () => {
 });
 
 test('a page that throws is 500 with the message, and the server continues', async () => {
-  const pages: Pages = {
+  const pages: HTTPRoutes = {
     '/metrics': () => {
       throw new Error('registry is broken');
     },

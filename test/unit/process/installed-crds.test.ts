@@ -3,16 +3,16 @@ import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { KubeError } from '../../../src/errors.ts';
 import { InstalledCRDs } from '../../../src/process/installed-crds.ts';
-import { definitions, type Definition } from '../../../src/kube/objects.ts';
+import { crdKind, type CustomResourceDefinition } from '../../../src/kube/objects.ts';
 import { generatedFiles } from '../../../tools/generate/crds.ts';
-import { FakeClock, settle } from '../../support/fakes/clock.ts';
+import { FakeClock, flushTasks } from '../../support/fakes/clock.ts';
 import { FakeKube } from '../../support/fakes/kube.ts';
 
 const advice =
   'This replica does no work until you apply the CRDs of this version: `kubectl apply --server-side --force-conflicts -k manifests/crd`, or `helm upgrade` with crds.enabled.';
 
 /** A CRD of this version. `from` is replaced by `to`. */
-function kind(plural: string, from = '', to = ''): Definition {
+function kind(plural: string, from = '', to = ''): CustomResourceDefinition {
   const text = JSON.stringify(parse(generatedFiles().get(`manifests/crd/${plural}.yaml`) ?? ''));
   expect(text).toContain(from);
   return JSON.parse(text.replaceAll(from, to));
@@ -23,19 +23,19 @@ const [clusters, operations] = [kind('etcdclusters'), kind('etcdoperations')];
 /** The CRDs that are installed in every case. */
 const others = [kind('etcdsnapshots'), kind('etcdsnapshotschedules'), kind('etcdusers')];
 
-function ground(...installed: readonly Definition[]) {
+function ground(...installed: readonly CustomResourceDefinition[]) {
   const [clock, kube, stopping] = [new FakeClock(), new FakeKube(), new AbortController()];
   const said: string[] = [];
   const counts: number[] = [];
   const say = (level: string, why: string) => said.push(`${level}: ${why}`);
   const kinds = new InstalledCRDs({ kube, clock, say, onObservation: (lacking) => counts.push(lacking) });
-  const install = async (...all: readonly Definition[]) => {
-    for (const each of all) await kube.asOther().create(definitions, each);
+  const install = async (...all: readonly CustomResourceDefinition[]) => {
+    for (const each of all) await kube.asOther().create(crdKind, each);
   };
   const begin = async () => {
     await install(...installed, ...others);
-    const checking = kinds.allowWork(stopping.signal);
-    await settle();
+    const checking = kinds.waitUntilCompatible(stopping.signal);
+    await flushTasks();
     return { checking };
   };
   return { clock, kube, kinds, said, counts, install, begin, stop: () => stopping.abort() };
@@ -44,7 +44,7 @@ function ground(...installed: readonly Definition[]) {
 test('CRDs of this version match, and are read once', async () => {
   const { begin, kinds, kube, said, counts } = ground(clusters, operations);
   expect(await (await begin()).checking).toBe(true);
-  expect([kinds.trouble(), said, counts, kube.calls]).toEqual([undefined, [], [0], { get: 5 }]);
+  expect([kinds.notReadyReason(), said, counts, kube.calls]).toEqual([undefined, [], [0], { get: 5 }]);
 });
 
 test.each([
@@ -87,14 +87,14 @@ test.each([
   const { begin, clock, kube, kinds, said, counts, install } = ground(...installed);
   const { checking } = await begin();
   const why = `${says}. ${advice}`;
-  expect([kinds.trouble(), said]).toEqual([why, [`warn: ${why}`]]);
+  expect([kinds.notReadyReason(), said]).toEqual([why, [`warn: ${why}`]]);
   await clock.advance(10_000);
   expect([said.length, await Promise.race([checking, Promise.resolve('waits')])]).toEqual([1, 'waits']);
-  for (const { metadata: { name = '' } = {} } of installed) kube.asOther().remove(definitions, { name });
+  for (const { metadata: { name = '' } = {} } of installed) kube.asOther().remove(crdKind, { name });
   await install(clusters, operations);
   await clock.advance(2_000);
   expect(await checking).toBe(true);
-  expect([kinds.trouble(), said.length, counts.at(0), counts.at(-1)]).toEqual([
+  expect([kinds.notReadyReason(), said.length, counts.at(0), counts.at(-1)]).toEqual([
     undefined,
     1,
     says.split(';').length,
@@ -106,14 +106,14 @@ test('a newer CRD matches', async () => {
   const newer = kind('etcdclusters', '"properties":{', '"properties":{"newer":{"type":"string"},');
   const { begin, kinds } = ground(newer, operations);
   expect(await (await begin()).checking).toBe(true);
-  expect(kinds.trouble()).toBeUndefined();
+  expect(kinds.notReadyReason()).toBeUndefined();
 });
 
 test('without the permission to read CRDs, the check says so once and ends', async () => {
   const { begin, kube, kinds, said, counts } = ground(clusters, operations);
   kube.forbid('get', 'CustomResourceDefinition');
   expect(await (await begin()).checking).toBe(true);
-  expect([kinds.trouble(), said.length, counts]).toEqual([undefined, 1, []]);
+  expect([kinds.notReadyReason(), said.length, counts]).toEqual([undefined, 1, []]);
   expect(said[0]).toMatch(/^info: the operator is not allowed to read them: .*forbidden/);
 });
 
@@ -121,7 +121,7 @@ test('while the API server is down, the operator waits and says why', async () =
   const { begin, clock, kube, kinds, counts } = ground(clusters, operations);
   kube.fail({ verb: 'get', error: new KubeError('Unavailable', 'away') });
   const { checking } = await begin();
-  expect([kinds.trouble(), counts]).toEqual(['the operator waits until it can read its CRDs: away', []]);
+  expect([kinds.notReadyReason(), counts]).toEqual(['the operator waits until it can read its CRDs: away', []]);
   await clock.advance(2_000);
   expect(await checking).toBe(true);
   expect(counts).toEqual([0]);
@@ -136,7 +136,7 @@ test('a 401 does not end the check', async () => {
 });
 
 test('before the first answer, the replica is not ready', () => {
-  expect(ground().kinds.trouble()).toBe('the operator has not read its CRDs yet');
+  expect(ground().kinds.notReadyReason()).toBe('the operator has not read its CRDs yet');
 });
 
 test('an operator that stops while it waits never begins to work', async () => {

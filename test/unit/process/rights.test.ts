@@ -3,39 +3,51 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
-import { budgetsWithin } from '../../../src/controllers/runtime/budgets.ts';
-import { startCertificates } from '../../../src/controllers/certificates/controller.ts';
-import { identitiesFrom } from '../../../src/controllers/certificates/identities.ts';
-import { startClusters } from '../../../src/controllers/cluster/controller.ts';
-import { startHistories } from '../../../src/controllers/history/controller.ts';
-import { startOperations } from '../../../src/controllers/operation/controller.ts';
-import { startSchedules } from '../../../src/controllers/schedule/controller.ts';
-import { startSnapshots } from '../../../src/controllers/snapshot/controller.ts';
-import { startUsers } from '../../../src/controllers/user/controller.ts';
+import { createNamespaceBudgets } from '../../../src/controllers/runtime/budgets.ts';
+import { startCertificateController } from '../../../src/controllers/certificates/controller.ts';
+import { createIdentityCache } from '../../../src/controllers/certificates/identities.ts';
+import { startClusterController } from '../../../src/controllers/cluster/controller.ts';
+import { startHistoryController } from '../../../src/controllers/history/controller.ts';
+import { startOperationController } from '../../../src/controllers/operation/controller.ts';
+import { startScheduleController } from '../../../src/controllers/schedule/controller.ts';
+import { startSnapshotController } from '../../../src/controllers/snapshot/controller.ts';
+import { startUserController } from '../../../src/controllers/user/controller.ts';
 import { etcdClusters, etcdSnapshots } from '../../../src/crd/kinds.ts';
 import { createEventRecorder } from '../../../src/kube/events.ts';
-import { takePart } from '../../../src/kube/sharding/lease.ts';
+import { joinSharding } from '../../../src/kube/sharding/lease.ts';
 import { NamespaceLeases } from '../../../src/kube/sharding/namespace-leases.ts';
-import { claims, pods, services, storageClasses } from '../../../src/kube/objects.ts';
-import { OwnShares } from '../../../src/kube/sharding/own-shares.ts';
+import { claimKind, podKind, serviceKind, storageClassKind } from '../../../src/kube/objects.ts';
+import { OwnedShards } from '../../../src/kube/sharding/own-shares.ts';
 import { InstalledCRDs } from '../../../src/process/installed-crds.ts';
 import { createLog } from '../../../src/process/log.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';
-import { agents } from '../../support/builders/agents.ts';
-import { Bindings } from '../../support/loop/bindings.ts';
-import { Certificates, tlsSpec, withCertificates } from '../../support/loop/certificates.ts';
-import { FakeClock, settle } from '../../support/fakes/clock.ts';
+import { agentSource } from '../../support/builders/agents.ts';
+import { UserControllerHarness } from '../../support/loop/bindings.ts';
+import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../support/loop/certificates.ts';
+import { FakeClock, flushTasks } from '../../support/fakes/clock.ts';
 import { FakeEtcd } from '../../support/fakes/etcd.ts';
 import { FakeKube } from '../../support/fakes/kube.ts';
-import { recording } from '../../support/loop/history.ts';
-import { edit, isGone, remove, settled, uidsOf } from '../../support/loop/lifecycle.ts';
+import { historyRecording } from '../../support/loop/history.ts';
+import { editSpec, isGone, deleteCluster, createSettled, uidsOf } from '../../support/loop/lifecycle.ts';
 import { untilSettled } from '../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../support/loop/loop.ts';
-import { addOperator } from '../../support/loop/restored.ts';
+import { at, TestEnv, TestOperator } from '../../support/loop/loop.ts';
+import { addOperatorPod } from '../../support/loop/restored.ts';
 import { slowKubelet } from '../../support/loop/slow-kubelet.ts';
-import { ScheduleGround, Schedules } from '../../support/loop/schedules.ts';
-import { at as snapshotAt, running, SnapshotGround, Snapshots, stored } from '../../support/loop/snapshots.ts';
-import { ask, both, isDone, operationOf, Operations } from '../../support/loop/operations.ts';
+import { ScheduleTestEnv, ScheduleControllerHarness } from '../../support/loop/schedules.ts';
+import {
+  at as snapshotAt,
+  running,
+  SnapshotTestEnv,
+  SnapshotControllerHarness,
+  storedAnswer,
+} from '../../support/loop/snapshots.ts';
+import {
+  createOperation,
+  withOperations,
+  isDone,
+  operationOf,
+  OperationControllerHarness,
+} from '../../support/loop/operations.ts';
 import { exampleSpec, settings } from '../controllers/cluster/desired/example.ts';
 
 interface Rule {
@@ -76,24 +88,24 @@ function rightOf(call: string): string {
 
 /** A cluster that grows, shrinks, changes, loses a member, and is deleted with its data. */
 async function life(): Promise<Iterable<string>> {
-  const ground = new Ground();
+  const ground = new TestEnv();
   const growing = { metadata: { name: 'some' }, provisioner: 'test', allowVolumeExpansion: true };
-  await ground.others.create(storageClasses, growing);
-  await addOperator(ground);
+  await ground.others.create(storageClassKind, growing);
+  await addOperatorPod(ground);
   const retention = { whenDeleted: 'Delete', whenScaled: 'Delete', whenReplaced: 'Delete' } as const;
-  await settled(ground, { size: 3, storage: { storageClassName: 'some', retention } });
-  const operator = new Operator(ground);
+  await createSettled(ground, { size: 3, storage: { storageClassName: 'some', retention } });
+  const operator = new TestOperator(ground);
   operator.memory.schedules.note(`${at.namespace}/${at.name}`, 'prod/nightly');
   await changeAll(ground, operator);
   await loseMember(ground, operator);
   await restartAll(ground, operator);
   await changeSlowly(ground);
-  await remove(ground, 'Background');
+  await deleteCluster(ground, 'Background');
   await passes(ground, operator, () => isGone(ground));
   return ground.kube.used;
 }
 
-async function changeAll(ground: Ground, operator: Operator): Promise<void> {
+async function changeAll(ground: TestEnv, operator: TestOperator): Promise<void> {
   const changes = [
     { size: 5 },
     { size: 1 },
@@ -107,44 +119,44 @@ async function changeAll(ground: Ground, operator: Operator): Promise<void> {
     { networkPolicy: null },
   ];
   for (const change of changes) {
-    await edit(ground, change);
+    await editSpec(ground, change);
     await untilSettled(ground, operator);
   }
   const spoilt = { metadata: {}, spec: { publishNotReadyAddresses: false } };
-  await ground.others.patch(services, { ...at, name: 'shop-peers' }, spoilt);
+  await ground.others.patch(serviceKind, { ...at, name: 'shop-peers' }, spoilt);
   await untilSettled(ground, operator);
-  await edit(ground, { deletionProtection: true });
+  await editSpec(ground, { deletionProtection: true });
   await operator.pass();
 }
 
 /** Its PVC and its Pod, which the operator then looks for by their names. */
-async function loseMember(ground: Ground, operator: Operator): Promise<void> {
-  const [member] = (await ground.others.list(claims, {})).items;
+async function loseMember(ground: TestEnv, operator: TestOperator): Promise<void> {
+  const [member] = (await ground.others.list(claimKind, {})).items;
   const name = member?.metadata?.name ?? '';
-  ground.others.remove(claims, { ...at, name });
-  ground.others.remove(pods, { ...at, name });
+  ground.others.remove(claimKind, { ...at, name });
+  ground.others.remove(podKind, { ...at, name });
   await operator.pass();
 }
 
 /** All members get new Pods, and one of them is not Ready meanwhile. */
-async function changeSlowly(ground: Ground): Promise<void> {
-  const before = await uidsOf(ground, pods);
-  await edit(ground, { etcd: { snapshotCount: 30_000 } });
-  const areNew = async () => !(await uidsOf(ground, pods)).some((uid) => before.includes(uid));
-  await passes(ground, new Operator(ground, slowKubelet(ground)), areNew);
+async function changeSlowly(ground: TestEnv): Promise<void> {
+  const before = await uidsOf(ground, podKind);
+  await editSpec(ground, { etcd: { snapshotCount: 30_000 } });
+  const areNew = async () => !(await uidsOf(ground, podKind)).some((uid) => before.includes(uid));
+  await passes(ground, new TestOperator(ground, slowKubelet(ground)), areNew);
 }
 
 /** By an EtcdOperation, which is deleted later. */
-async function restartAll(ground: Ground, operator: Operator): Promise<void> {
-  const operations = new Operations(ground);
-  await ask(ground, 'now', { ttlAfterFinished: '1m' });
-  await passes(ground, both(operator, operations), () => isDone(ground, 'now'));
+async function restartAll(ground: TestEnv, operator: TestOperator): Promise<void> {
+  const operations = new OperationControllerHarness(ground);
+  await createOperation(ground, 'now', { ttlAfterFinished: '1m' });
+  await passes(ground, withOperations(operator, operations), () => isDone(ground, 'now'));
   ground.now += 120_000;
   await operations.pass();
   expect(await operationOf(ground, 'now')).toBeUndefined();
 }
 
-async function passes(ground: Ground, by: Pick<Operator, 'pass'>, isOver: () => Promise<boolean>): Promise<void> {
+async function passes(ground: TestEnv, by: Pick<TestOperator, 'pass'>, isOver: () => Promise<boolean>): Promise<void> {
   for (let i = 0; i < 200 && !(await isOver()); i += 1) {
     await by.pass();
     await ground.moves();
@@ -154,17 +166,17 @@ async function passes(ground: Ground, by: Pick<Operator, 'pass'>, isOver: () => 
 
 /** A snapshot that is taken, and deleted with its data. */
 async function lifeOfSnapshot(): Promise<Iterable<string>> {
-  const ground = new SnapshotGround();
-  const operator = new Snapshots(ground);
+  const ground = new SnapshotTestEnv();
+  const operator = new SnapshotControllerHarness(ground);
   await ground.createSurroundings();
   await ground.createCluster();
   await ground.others.patch(etcdClusters, at, { spec: { image: { pullSecrets: [{ name: 'key' }] } } });
   await ground.create({ deletionPolicy: 'Delete' });
   for (let i = 0; i < 4; i += 1) {
     await operator.pass();
-    await ground.agentsAre(running);
+    await ground.setAgentStatus(running);
     await operator.pass();
-    await ground.agentsAnswer(stored);
+    await ground.agentsAnswer(storedAnswer);
   }
   const found = await ground.snapshot();
   await ground.others.delete(etcdSnapshots, snapshotAt, found?.metadata?.uid ?? '');
@@ -175,17 +187,17 @@ async function lifeOfSnapshot(): Promise<Iterable<string>> {
 
 /** A schedule that creates snapshots, and deletes old ones. */
 async function lifeOfSchedule(): Promise<Iterable<string>> {
-  const ground = new ScheduleGround();
+  const ground = new ScheduleTestEnv();
   await ground.create({ retention: { last: 1 } });
-  await ground.passes(new Schedules(ground), '2026-01-04T12:00:00Z');
+  await ground.advanceUntil(new ScheduleControllerHarness(ground), '2026-01-04T12:00:00Z');
   expect(await ground.names()).toHaveLength(1);
   return ground.kube.used;
 }
 
 /** A history that gets a base, and is turned off. */
 async function lifeOfHistory(): Promise<Iterable<string>> {
-  const { ground, histories } = await recording();
-  await ground.says({ needsBaseSince: '2026-01-01T00:00:00Z' });
+  const { ground, histories } = await historyRecording();
+  await ground.recorderReports({ needsBaseSince: '2026-01-01T00:00:00Z' });
   await histories.pass();
   await ground.edit({ backup: { history: null } });
   await histories.pass();
@@ -194,14 +206,14 @@ async function lifeOfHistory(): Promise<Iterable<string>> {
 
 /** An EtcdUser that gets its Secret. */
 async function lifeOfUser(): Promise<Iterable<string>> {
-  const bindings = new Bindings();
+  const bindings = new UserControllerHarness();
   await bindings.ready();
   return bindings.ground.kube.used;
 }
 
 /** Certificates that are issued, and issued again. */
 async function lifeOfCertificates(): Promise<Iterable<string>> {
-  const ground = new Ground();
+  const ground = new TestEnv();
   const users = [{ name: 'app', roles: [], certificate: true }];
   const spec = exampleSpec({
     size: 1,
@@ -209,18 +221,18 @@ async function lifeOfCertificates(): Promise<Iterable<string>> {
     auth: { enabled: false, roles: [], users },
   });
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
-  const certificates = new Certificates(ground);
-  await untilSettled(ground, withCertificates(new Operator(ground), certificates));
+  const certificates = new CertificateControllerHarness(ground);
+  await untilSettled(ground, withCertificates(new TestOperator(ground), certificates));
   ground.now += 61 * 24 * 3_600_000;
   const issuerRef = { name: 'company', kind: 'Issuer', group: 'cert-manager.io' };
   for (const extraNames of [['a.example.com'], ['b.example.com']]) {
-    await edit(ground, {
+    await editSpec(ground, {
       auth: { enabled: false, roles: [], users: [] },
       tls: tlsSpec('Require', 'Require', { issuer: { type: 'CertManager', issuerRef }, extraNames }),
     });
     for (let n = 0; n < 3; n += 1) await certificates.pass();
   }
-  await identitiesFrom(ground.kube, () => 0)(`${at.namespace}/shop-operator-tls`);
+  await createIdentityCache(ground.kube, () => 0)(`${at.namespace}/shop-operator-tls`);
   return ground.kube.used;
 }
 
@@ -234,23 +246,23 @@ async function beside(): Promise<{ readonly clusters: Iterable<string>; readonly
     ...shared,
     worksIn: () => Promise.resolve(true),
     mayWrite: () => undefined,
-    budgets: budgetsWithin(),
+    budgets: createNamespaceBudgets(),
   };
   const controllers = [
-    startClusters({ ...options, etcd: new FakeEtcd(), settings, agents }),
-    startOperations({ ...options, agents }),
-    startSnapshots({ ...options, agents }),
-    startSchedules(options),
-    startHistories({ ...options, agents }),
-    startUsers(options),
-    startCertificates({ ...options, domain: 'cluster.local' }),
+    startClusterController({ ...options, etcd: new FakeEtcd(), settings, agents: agentSource }),
+    startOperationController({ ...options, agents: agentSource }),
+    startSnapshotController({ ...options, agents: agentSource }),
+    startScheduleController(options),
+    startHistoryController({ ...options, agents: agentSource }),
+    startUserController(options),
+    startCertificateController({ ...options, domain: 'cluster.local' }),
   ];
-  const [shares, nothing] = [new OwnShares(clock), () => undefined];
+  const [shares, nothing] = [new OwnedShards(clock), () => undefined];
   const leased = new NamespaceLeases({ kube, clock, namespaces: [], shares, installation: 'a/b', onOther: nothing });
   const asked = { isAble: () => true, clustersIn: () => 0, note: nothing, onLeading: nothing, onError: nothing };
-  const leader = takePart({ kube: home, clock, namespace: 'a', name: 'b', identity: 'c', shares, ...asked });
+  const leader = joinSharding({ kube: home, clock, namespace: 'a', name: 'b', identity: 'c', shares, ...asked });
   const crds = new InstalledCRDs({ kube, clock, say: () => undefined, onObservation: () => undefined });
-  const checking = crds.allowWork(stopping.signal);
+  const checking = crds.waitUntilCompatible(stopping.signal);
   for (let n = 0; n < 2; n += 1) {
     events.record(
       { ...at, kind: 'EtcdCluster', metadata: { ...at, uid: 'u' } },
@@ -260,7 +272,7 @@ async function beside(): Promise<{ readonly clusters: Iterable<string>; readonly
     await clock.advance(70_000);
   }
   stopping.abort();
-  await settle();
+  await flushTasks();
   const stopped = Promise.all([...controllers.map((controller) => controller.stop()), leader.stop(), checking]);
   await clock.advance(60_000);
   await stopped;

@@ -1,35 +1,35 @@
 // The metrics that say which cluster costs most, and whether the operator keeps up: from a real loop.
 import { expect, test } from '@jest/globals';
-import { budgetsWithin } from '../../../src/controllers/runtime/budgets.ts';
+import { createNamespaceBudgets } from '../../../src/controllers/runtime/budgets.ts';
 import { startLoop, type LoopOptions } from '../../../src/controllers/runtime/loop.ts';
-import { asKubeRequest } from '../../../src/kube/spending.ts';
+import { countKubeRequest } from '../../../src/kube/spending.ts';
 import { createLog } from '../../../src/process/log.ts';
-import { createMetrics, type Metrics } from '../../../src/process/metrics.ts';
-import { settle } from '../../support/fakes/clock.ts';
+import { createMetrics, type OperatorMetrics } from '../../../src/process/metrics.ts';
+import { flushTasks } from '../../support/fakes/clock.ts';
 import { FakeKube } from '../../support/fakes/kube.ts';
 
-function loopOf(metrics: Metrics, options: Pick<LoopOptions, 'subject' | 'pass' | 'workers'>) {
+function loopOf(metrics: OperatorMetrics, options: Pick<LoopOptions, 'subject' | 'pass' | 'workers'>) {
   const kube = new FakeKube();
   const events = { record: () => undefined, flush: () => Promise.resolve() };
   const rights = {
     namespaces: [],
     worksIn: () => Promise.resolve(true),
     mayWrite: () => undefined,
-    budgets: budgetsWithin(),
+    budgets: createNamespaceBudgets(),
   };
   const shared = { kube, writer: kube, events, log: createLog('silent'), metrics, ...rights };
   const loop = startLoop(shared, { watches: [], onChange: () => undefined, ...options });
   return { ...loop, [Symbol.asyncDispose]: () => loop.stop() };
 }
 
-async function valuesOf({ registry }: Metrics, name: string, label: string) {
+async function valuesOf({ registry }: OperatorMetrics, name: string, label: string) {
   const { values = [] } = (await registry.getSingleMetric(`etcd_operator_${name}`)?.get()) ?? {};
   return Object.fromEntries(values.map(({ labels, value }) => [labels[label], value]));
 }
 
 /** As many requests as the key has letters, and one call. */
-const spend = (metrics: Metrics) => async (key: string) => {
-  for (let n = 0; n < key.length; n += 1) await asKubeRequest(() => Promise.resolve(), false);
+const spend = (metrics: OperatorMetrics) => async (key: string) => {
+  for (let n = 0; n < key.length; n += 1) await countKubeRequest(() => Promise.resolve(), false);
   metrics.etcdCall('status', 0.01, 'OK');
 };
 
@@ -42,7 +42,7 @@ test('passes at the same time count for their own clusters, and an operation wit
     clusters.enqueue(key);
     operations.enqueue(key);
   }
-  await settle();
+  await flushTasks();
   expect(await valuesOf(metrics, 'cluster_kube_requests_total', 'name')).toEqual({ a: 3, long: 6 });
   expect(await valuesOf(metrics, 'cluster_etcd_requests_total', 'name')).toEqual({ a: 1, long: 1 });
   expect((await valuesOf(metrics, 'cluster_pass_seconds_total', 'name'))['a']).toBeGreaterThan(0);
@@ -54,7 +54,7 @@ test('the pass that finds a cluster deleted leaves no series', async () => {
   expect(await metrics.registry.metrics()).toContain('name="a"');
   await using loop = loopOf(metrics, { subject: 'cluster', pass: async (key) => metrics.cluster(key, undefined) });
   loop.enqueue('n/a');
-  await settle();
+  await flushTasks();
   expect(await metrics.registry.metrics()).not.toContain('name="a"');
 });
 
@@ -66,7 +66,7 @@ test('the lag grows while no pass ends, and is 0 when nothing waits', async () =
   for (const key of ['n/a', 'n/b']) loop.enqueue(key);
   const [first, second] = [await lags(), await lags()];
   released.resolve();
-  await settle();
+  await flushTasks();
   expect(second['usual']).toBeGreaterThan(first['usual'] ?? Infinity);
   expect(await lags()).toEqual({ urgent: 0, usual: 0, low: 0, lowest: 0 });
 });

@@ -1,7 +1,7 @@
 // A SAS token as people paste it, and what it tells about itself.
 import { createHash } from 'node:crypto';
 import { expect, test } from '@jest/globals';
-import { flawOf, sasTokenIn } from '../../../src/stores/azure-secret.ts';
+import { sasTokenProblem, parseSasToken } from '../../../src/stores/azure-secret.ts';
 
 const url = 'https://account.blob.core.windows.net/';
 
@@ -28,7 +28,7 @@ test('each token is the same after each way to paste it', () => {
     const chosen = changes.filter((_, index) => chance.readUInt8(index) % 2 === 0);
     for (const place of places) {
       const pasted = chosen.reduce((text, change) => change(text), place(new URLSearchParams(token).toString()));
-      expect([pasted, Object.fromEntries(sasTokenIn(pasted))]).toEqual([pasted, token]);
+      expect([pasted, Object.fromEntries(parseSasToken(pasted))]).toEqual([pasted, token]);
     }
   }
 });
@@ -43,5 +43,5 @@ test.each([
   ['sr=b', 'blob'],
 ])('in June 2026, the flaw of %s is %s', (query, flaw) => {
   const expected = flaw === undefined ? undefined : expect.stringContaining(flaw);
-  expect(flawOf(new URLSearchParams(query), Date.parse('2026-06-01'))).toEqual(expected);
+  expect(sasTokenProblem(new URLSearchParams(query), Date.parse('2026-06-01'))).toEqual(expected);
 });

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { expect, test } from '@jest/globals';
-import { mostParts, partSizeFor, partsOf, smallBody } from '../../../src/stores/parts.ts';
+import { maxParts, partSizeFor, splitIntoParts, smallBodyBytes } from '../../../src/stores/parts.ts';
 
 const [MiB, GiB] = [2 ** 20, 2 ** 30];
 const usualLimit = 256 * MiB;
@@ -20,7 +20,7 @@ test.each([
 
 test('data that grows by a twentieth fits into the parts', () => {
   for (let size = GiB; size <= 5_000 * GiB; size *= 1.01)
-    expect(partSizeFor(size, 0) * mostParts).toBeGreaterThan(size * 1.05);
+    expect(partSizeFor(size, 0) * maxParts).toBeGreaterThan(size * 1.05);
 });
 
 test('parts that do not fit into the memory are refused, with the limit that they need', () => {
@@ -32,7 +32,7 @@ test('a small limit refuses no usual database', () => {
   expect(partSizeFor(8 * GiB, 128 * MiB)).toBe(8 * MiB);
 });
 
-test.each([0, 1, smallBody, smallBody + 1, MiB, 4 * MiB + 1])(
+test.each([0, 1, smallBodyBytes, smallBodyBytes + 1, MiB, 4 * MiB + 1])(
   'a body of %d bytes is whole in its parts',
   async (size) => {
     const body = randomBytes(size);
@@ -40,13 +40,13 @@ test.each([0, 1, smallBody, smallBody + 1, MiB, 4 * MiB + 1])(
       body.subarray(n * 50_000, (n + 1) * 50_000),
     );
     const parts: Buffer[] = [];
-    for await (const part of partsOf(Readable.from(pieces), MiB)) parts.push(Buffer.from(part));
+    for await (const part of splitIntoParts(Readable.from(pieces), MiB)) parts.push(Buffer.from(part));
     expect(parts).toHaveLength(Math.max(1, Math.ceil(size / MiB)));
     expect(Buffer.concat(parts).equals(body)).toBe(true);
   },
 );
 
 test('a small body takes no buffer of a whole part', async () => {
-  const { value } = await partsOf(Readable.from([randomBytes(20_000)]), 8 * MiB).next();
-  expect(value.buffer.byteLength).toBe(smallBody);
+  const { value } = await splitIntoParts(Readable.from([randomBytes(20_000)]), 8 * MiB).next();
+  expect(value.buffer.byteLength).toBe(smallBodyBytes);
 });

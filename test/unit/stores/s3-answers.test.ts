@@ -1,28 +1,32 @@
 // What follows from each answer of a store of S3, and which field the message leads to.
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import type { StoreCode } from '../../../src/errors.ts';
-import { storeErrorOf } from '../../../src/stores/failures.ts';
-import { ConnectionError, failureOf, type Details } from '../../../src/stores/s3-failures.ts';
-import { FaultyProxy, type Answer, type Seen } from '../../support/environments/faulty-proxy.ts';
+import { toStoreError } from '../../../src/stores/failures.ts';
+import { ConnectionError, classifyS3Error, type S3Destination } from '../../../src/stores/s3-failures.ts';
+import { FaultyProxy, type CannedResponse, type ProxiedRequest } from '../../support/environments/faulty-proxy.ts';
 import { s3At, s3Error, s3Keys } from '../../support/environments/s3.ts';
-import { bytesOf, failed, textOf } from '../../support/builders/store-bodies.ts';
-import { openWith, shortPatience } from '../../support/environments/store.ts';
+import { bytesOf, storeErrorWith, textOf } from '../../support/builders/store-bodies.ts';
+import { openStoreWith, shortTimeouts } from '../../support/environments/store.ts';
 
 let server: FaultyProxy;
 
 beforeAll(async () => {
   server = await FaultyProxy.start();
 });
-beforeEach(() => server.mend());
+beforeEach(() => server.reset());
 afterAll(() => server.close());
 
-const patience = { ...shortPatience, outageMs: 1, pauseMs: 1 };
-const open = (more: Partial<Details> = {}, keys: Readonly<Record<string, string>> = s3Keys) =>
-  openWith(s3At(`http://127.0.0.1:${server.port}`, more), keys, { patience });
+const patience = { ...shortTimeouts, outageMs: 1, pauseMs: 1 };
+const open = (more: Partial<S3Destination> = {}, keys: Readonly<Record<string, string>> = s3Keys) =>
+  openStoreWith(s3At(`http://127.0.0.1:${server.port}`, more), keys, { patience });
 const naming = (field: string) => ({ message: expect.stringContaining(field) });
-const page = (status: number): Answer => ({ status, headers: { 'content-type': 'text/html' }, body: '<html></html>' });
+const page = (status: number): CannedResponse => ({
+  status,
+  headers: { 'content-type': 'text/html' },
+  body: '<html></html>',
+});
 
-function listOf(names: readonly string[], more = ''): Answer {
+function listOf(names: readonly string[], more = ''): CannedResponse {
   const contents = names.map((name) => `<Contents><Key>${name}</Key><Size>1</Size></Contents>`);
   return { status: 200, body: `<ListBucketResult>${contents.join('')}${more}</ListBucketResult>` };
 }
@@ -51,7 +55,7 @@ test.each<[number, string, StoreCode]>([
   [412, 'PreconditionFailed', 'Exists'],
 ])('%d %s is %s', async (status, name, code) => {
   server.fault = () => s3Error(status, name);
-  await expect(textOf((await open()).read('a'))).rejects.toMatchObject({ ...failed(code), ...naming(name) });
+  await expect(textOf((await open()).read('a'))).rejects.toMatchObject({ ...storeErrorWith(code), ...naming(name) });
   expect(server.seen.length > 1).toBe(code === 'Unreachable');
 });
 
@@ -61,11 +65,11 @@ test('the 404 of an Ingress is an outage once the store has answered', async () 
   server.fault = () => answers.shift() ?? page(404);
   await store.list('a');
   expect(await store.list('a')).toHaveLength(1);
-  await expect(textOf(store.read('a'))).rejects.toMatchObject(failed('Unreachable'));
+  await expect(textOf(store.read('a'))).rejects.toMatchObject(storeErrorWith('Unreachable'));
 });
 
 describe('the message leads to the field', () => {
-  test.each<[string, Answer, string]>([
+  test.each<[string, CannedResponse, string]>([
     ['an unknown key', s3Error(403, 'InvalidAccessKeyId'), '`s3.credentialsSecret`'],
     ['long words', s3Error(403, 'SignatureDoesNotMatch', 'word '.repeat(60)), '`s3.credentialsSecret`'],
     ['no bucket', s3Error(404, 'NoSuchBucket'), '`s3.bucket`'],
@@ -78,11 +82,11 @@ describe('the message leads to the field', () => {
   ])('%s', async (_, answer, field) => {
     server.fault = () => answer;
     const listed = (await open()).list('a');
-    await expect(listed).rejects.toMatchObject(failed('Refused'));
+    await expect(listed).rejects.toMatchObject(storeErrorWith('Refused'));
     await expect(listed).rejects.toMatchObject(naming(field));
   });
 
-  test.each<[string, Answer, string]>([
+  test.each<[string, CannedResponse, string]>([
     ['a policy', s3Error(403, 'AccessDenied'), '`s3.encryption`'],
     ['an unknown class', s3Error(400, 'InvalidStorageClass'), '`s3.storageClass`'],
     ['an unknown key', s3Error(400, 'KMS.NotFoundException'), '`s3.kmsKeyID`'],
@@ -91,22 +95,22 @@ describe('the message leads to the field', () => {
     await expect((await open()).write('a', bytesOf('text'))).rejects.toMatchObject(naming(field));
   });
 
-  test.each<[Partial<Details>, string, string]>([
+  test.each<[Partial<S3Destination>, string, string]>([
     [{ endpoint: 'http://s3' }, 'backups.s3', '`s3.pathStyle`'],
     [{ endpoint: 'http://backups.test', pathStyle: true }, 'backups.test', 'host in `s3.endpoint`'],
     [{ region: 'europe' }, 'backups.s3.europe.amazonaws.com', '`s3.region`'],
   ])('an unknown host with %j', (more, hostname, field) => {
     const error = Object.assign(new Error(`getaddrinfo ENOTFOUND ${hostname}`), { code: 'ENOTFOUND', hostname });
     const details = { bucket: 'backups', pathStyle: false, ...more };
-    const told = storeErrorOf(new ConnectionError(hostname, error), {
-      failureOf: (error) => failureOf(error, details),
+    const told = toStoreError(new ConnectionError(hostname, error), {
+      failureOf: (error) => classifyS3Error(error, details),
       secrets: [],
     });
     expect(told).toMatchObject(naming(field));
     expect(told).toMatchObject(naming(hostname));
   });
 
-  test.each<[Partial<Details>, string]>([
+  test.each<[Partial<S3Destination>, string]>([
     [{ endpoint: 'http://127.0.0.1:99999' }, '`s3.endpoint`'],
     [{ region: 'fips-us-east-1' }, '`s3.region`'],
   ])('%j, of which the library makes no request, is no outage', async (details, field) => {
@@ -120,12 +124,12 @@ describe('the message leads to the field', () => {
     ['http at a port for TLS', 'ECONNRESET', 's3', 'https'],
   ])('without an answer: %s', (_, code, host, field) => {
     const details = { bucket: 'backups', endpoint: 'http://s3', pathStyle: host === 's3' };
-    const { advice } = failureOf(new ConnectionError(host, Object.assign(new Error(code), { code })), details);
+    const { advice } = classifyS3Error(new ConnectionError(host, Object.assign(new Error(code), { code })), details);
     expect(advice).toContain(field);
   });
 });
 
-describe.each<[string, Answer]>([
+describe.each<[string, CannedResponse]>([
   ['in a header', { ...s3Error(301, 'PermanentRedirect'), headers: { 'x-amz-bucket-region': 'eu-west-3' } }],
   ['in the body', s3Error(400, 'AuthorizationHeaderMalformed', 'Wrong.', '<Region>eu-west-3</Region>')],
 ])('a region %s', (_, answer) => {
@@ -146,7 +150,7 @@ describe.each<[string, Answer]>([
 describe('a list', () => {
   const truncated = '<IsTruncated>true</IsTruncated>';
   const namesIn = async () => (await (await open()).list('a')).map(({ name }) => name);
-  const byNames = ({ url }: Seen) => (url.includes('marker=a1') ? listOf(['a2']) : listOf(['a1'], truncated));
+  const byNames = ({ url }: ProxiedRequest) => (url.includes('marker=a1') ? listOf(['a2']) : listOf(['a1'], truncated));
 
   test('has all pages, in order, and nothing outside of its prefix', async () => {
     const more = `${truncated}<NextContinuationToken>t</NextContinuationToken>`;
@@ -168,7 +172,7 @@ describe('a list', () => {
     'that never goes on is refused %s',
     async (more) => {
       server.fault = () => listOf(['a1'], truncated + more);
-      await expect(namesIn()).rejects.toMatchObject(failed('Refused'));
+      await expect(namesIn()).rejects.toMatchObject(storeErrorWith('Refused'));
     },
   );
 });

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import type { Destination } from '../../../src/crd/schema/destination.ts';
 import { FaultyProxy } from '../../support/environments/faulty-proxy.ts';
-import { json, podToken } from '../../support/environments/gcs.ts';
-import { openWith } from '../../support/environments/store.ts';
+import { jsonResponse, podToken } from '../../support/environments/gcs.ts';
+import { openStoreWith } from '../../support/environments/store.ts';
 import { trustedCertificate } from '../../support/environments/trusted-certificate.ts';
 
 const environment = process.env;
@@ -27,7 +27,7 @@ beforeAll(async () => {
 
 beforeEach(() => {
   for (const server of [plain, secure, tokens]) {
-    server.mend();
+    server.reset();
     server.fault = () => ({ status: 403 });
   }
   process.env = {
@@ -54,7 +54,7 @@ async function sentTo(
   destination: Destination,
   keys: Record<string, string> = {},
 ): Promise<string> {
-  await expect((await openWith(destination, keys)).delete('a')).rejects.toThrow();
+  await expect((await openStoreWith(destination, keys)).delete('a')).rejects.toThrow();
   return JSON.stringify(store.seen);
 }
 
@@ -84,7 +84,7 @@ describe('S3', () => {
   });
 
   test('gets the same of container credentials', async () => {
-    tokens.fault = () => json(200, { ...keys, Token: keys.SessionToken, Expiration });
+    tokens.fault = () => jsonResponse(200, { ...keys, Token: keys.SessionToken, Expiration });
     process.env['AWS_CONTAINER_CREDENTIALS_FULL_URI'] = urlOf(tokens);
     process.env['AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE'] = join(folder, 'token');
     expect(partsIn(await sentTo(plain, s3()))).toEqual(['the-id', 'the-session']);
@@ -114,7 +114,8 @@ describe('Azure', () => {
   });
 
   test('gets the bearer token of an identity, but only over https', async () => {
-    tokens.fault = () => json(200, { access_token: 'of-the-node', expires_in: 3600, expires_on: 4_102_444_800 });
+    tokens.fault = () =>
+      jsonResponse(200, { access_token: 'of-the-node', expires_in: 3600, expires_on: 4_102_444_800 });
     expect(await sentTo(secure, azure(secure))).toContain('Bearer of-the-node');
     expect(await sentTo(plain, azure(plain))).toBe('[]');
   });

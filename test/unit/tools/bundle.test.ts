@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
-import { taskVariable, volumeFolder, type Task } from '../../../src/agent/protocol/task.ts';
+import { taskVariable, volumeFolder, type AgentTask } from '../../../src/agent/protocol/task.ts';
 import { bundleOperator, packageFolders } from '../../../tools/build/bundle.ts';
 import { linkedLibraries } from '../../../tools/build/images.ts';
 import { applicationFiles } from '../../../tools/build/operator-image.ts';
-import { entry, walFile } from '../../support/builders/wal.ts';
+import { entryRecord, walFile } from '../../support/builders/wal.ts';
 
 describe('the bundle', () => {
   test('runs alone, with CommonJS packages inside and the names of errors kept', async () => {
@@ -40,22 +40,22 @@ describe('the bundle', () => {
   }, 60_000);
 });
 
-const deletion: Task = {
+const deletion: AgentTask = {
   kind: 'Delete',
   destination: { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } },
   manifest: 'default/etcd/first_01234567_20261218T181500Z.json',
 };
 
-function copyIn(output: string): Task {
+function copyIn(output: string): AgentTask {
   const from = join(output, 'old');
   mkdirSync(join(from, 'member/wal'), { recursive: true });
-  writeFileSync(join(from, 'member/wal/0000000000000000-0000000000000000.wal'), walFile([entry(2, 7)]).bytes);
+  writeFileSync(join(from, 'member/wal/0000000000000000-0000000000000000.wal'), walFile([entryRecord(2, 7)]).bytes);
   const folder = (name: string) => join(output, name);
   return { kind: 'Copy', from, folder: folder('restore'), copy: folder('copy'), dataDir: folder('data') };
 }
 
 /** Its volume is a folder. */
-function answerOfAgent(output: string, task: Task): unknown {
+function answerOfAgent(output: string, task: AgentTask): unknown {
   const answer = join(output, 'answer');
   mkdirSync(join(output, volumeFolder), { recursive: true });
   const env = { [taskVariable]: JSON.stringify(task) };

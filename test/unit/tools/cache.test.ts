@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { keepNewest } from '../../../tools/build/cache.ts';
+import { touchAndPrune } from '../../../tools/build/cache.ts';
 
 const [first, second, third] = ['a', 'b', 'c'].map((letter) => `kubernetes-${letter.repeat(12)}`);
 let folder: string;
@@ -29,5 +29,5 @@ async function used(...names: readonly (string | undefined)[]): Promise<void> {
     mkdirSync(path);
     utimesSync(path, minute * 60, minute * 60);
   }
-  await keepNewest(paths.at(-1) ?? '');
+  await touchAndPrune(paths.at(-1) ?? '');
 }

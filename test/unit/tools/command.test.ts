@@ -1,9 +1,9 @@
 // A long command, and what is left of it when it fails.
 import { expect, test } from '@jest/globals';
-import { runAndRead } from '../../../tools/build/command.ts';
+import { runStreaming } from '../../../tools/build/command.ts';
 
 const run = (command: readonly string[], onLine: (line: string) => void = () => undefined) =>
-  runAndRead(command, { cwd: '/', env: process.env, onLine });
+  runStreaming(command, { cwd: '/', env: process.env, onLine });
 
 test('each line is handed on', async () => {
   const lines: string[] = [];

@@ -1,10 +1,10 @@
 // What `npm run etcd-versions` proposes, and what it says without a list of versions.
 import { spawnSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
-import { proposalInWords, propose } from '../../../tools/release/etcd-versions.ts';
+import { formatProposal, proposeVersions } from '../../../tools/release/etcd-versions.ts';
 
 const table = ['3.5.9', '3.6.9'];
-const linesFor = (tags: string) => proposalInWords(propose(table, tags.split(' '))).split('\n');
+const linesFor = (tags: string) => formatProposal(proposeVersions(table, tags.split(' '))).split('\n');
 
 test.each([
   ['the table has the newest patch', 'v3.6.8 v3.6.9', 'no change', false],
@@ -25,7 +25,7 @@ test.each([
   ['pre-releases stand apart', 'v3.6.10-rc.0 v3.7.0-alpha.0', [], ['3.6.10-rc.0', '3.7.0-alpha.0']],
   ['a release hides its pre-releases', 'v3.5.0-alpha.0 v3.7.0-rc.0 v3.7.0', ['3.7.0'], []],
 ])('%s', (_, tags, newMinors, preReleases) => {
-  expect(propose(table, tags.split(' '))).toMatchObject({ newMinors, preReleases });
+  expect(proposeVersions(table, tags.split(' '))).toMatchObject({ newMinors, preReleases });
   for (const version of [...newMinors, ...preReleases]) expect(linesFor(tags).join()).toContain(version);
 });
 

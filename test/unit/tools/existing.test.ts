@@ -1,6 +1,6 @@
 // A cluster that is not ours: refused when it has an operator, and what was there before is known and kept.
 import { describe, expect, test } from '@jest/globals';
-import { enterExisting, removeDefinitions } from '../../../tools/existing.ts';
+import { checkExistingCluster, removeDefinitions } from '../../../tools/existing.ts';
 import { ApiError, type Api } from '../../support/e2e/api.ts';
 
 const namespace = 'namespaces/etcd-operator-system';
@@ -28,12 +28,15 @@ function apiWith(...paths: string[]): { api: Pick<Api, 'get' | 'list' | 'delete'
 describe('a cluster that is not ours', () => {
   test('is refused when it has an operator, wherever that is', async () => {
     const { api } = apiWith('deployments/tools/my-etcd-operator');
-    await expect(enterExisting(api)).rejects.toThrow('deployment my-etcd-operator in namespace tools');
+    await expect(checkExistingCluster(api)).rejects.toThrow('deployment my-etcd-operator in namespace tools');
   });
 
   test('keeps what it had, and only that', async () => {
-    expect(await enterExisting(apiWith().api)).toEqual({ namespace: true, definition: true });
-    expect(await enterExisting(apiWith(namespace, definition).api)).toEqual({ namespace: false, definition: false });
+    expect(await checkExistingCluster(apiWith().api)).toEqual({ namespace: true, definition: true });
+    expect(await checkExistingCluster(apiWith(namespace, definition).api)).toEqual({
+      namespace: false,
+      definition: false,
+    });
   });
 
   test('keeps the kind while anybody has a cluster of it', async () => {

@@ -1,11 +1,11 @@
 // Schedules as people write them.
 import { expect, test } from '@jest/globals';
 import { Cron } from 'croner';
-import { lastUntil, nextAfter } from '../../../src/values/cron.ts';
-import { choosing, someSchedule } from '../../support/builders/spellings.ts';
+import { previousCronTimes, nextCronTime } from '../../../src/values/cron.ts';
+import { seededChooser, randomSchedule } from '../../support/builders/spellings.ts';
 
 const now = Date.parse('2026-03-29T12:00:00Z');
-const times = (schedule: string, zone = 'UTC') => lastUntil(schedule, zone, now, 20);
+const times = (schedule: string, zone = 'UTC') => previousCronTimes(schedule, zone, now, 20);
 
 test.each([
   ['0 2 * * Sat', '0 2 * * 6'],
@@ -38,15 +38,15 @@ test.each([
 });
 
 test('each schedule that Croner reads by itself keeps its times, also when the clocks change', () => {
-  const choose = choosing(1);
+  const choose = seededChooser(1);
   let compared = 0;
   for (let round = 0; round < 600; round += 1) {
-    const schedule = someSchedule(choose);
+    const schedule = randomSchedule(choose);
     const after = choose(['2026-03-29T00:30:00Z', '2026-10-25T00:45:00Z', '2026-07-01T12:00:00Z']);
     const expected = byCroner(schedule, after);
     if (expected === undefined) continue;
     compared += 1;
-    expect([schedule, nextAfter(schedule, 'Europe/Berlin', Date.parse(after))]).toEqual([schedule, expected]);
+    expect([schedule, nextCronTime(schedule, 'Europe/Berlin', Date.parse(after))]).toEqual([schedule, expected]);
   }
   expect(compared).toBeGreaterThan(50);
 });

@@ -1,7 +1,7 @@
 // Durations as people write them, and as etcd gets them.
 import { expect, test } from '@jest/globals';
-import { durationMs, plainDuration } from '../../../src/values/duration.ts';
-import { choosing, someDuration } from '../../support/builders/spellings.ts';
+import { durationMs, toGoDuration } from '../../../src/values/duration.ts';
+import { seededChooser, randomDuration } from '../../support/builders/spellings.ts';
 
 test.each([
   ['30d', '720h'],
@@ -17,7 +17,7 @@ test.each([
   ['3600s', '3600s'],
   ['0s', '0s'],
 ])('%s is %s', (typed, plain) => {
-  expect([plainDuration(typed), durationMs(typed)]).toEqual([plain, durationMs(plain)]);
+  expect([toGoDuration(typed), durationMs(typed)]).toEqual([plain, durationMs(plain)]);
 });
 
 test.each(['', '30', 'd', '30 days', '30 d', '30D', '1y', '6mo', '-1h', '1h1d', '1,5h'])('"%s" is none', (text) => {
@@ -25,13 +25,15 @@ test.each(['', '30', 'd', '30 days', '30 d', '30D', '1y', '6mo', '-1h', '1h1d', 
 });
 
 test('the plain spelling of any duration is as long, and has one unit of Go', () => {
-  const choose = choosing(1);
-  const durations = Array.from({ length: 2000 }, () => someDuration(choose)).filter((text) => durationMs(text) < 3e11);
+  const choose = seededChooser(1);
+  const durations = Array.from({ length: 2000 }, () => randomDuration(choose)).filter(
+    (text) => durationMs(text) < 3e11,
+  );
   expect(durations.length).toBeGreaterThan(500);
   for (const text of durations) {
-    const plain = plainDuration(text);
+    const plain = toGoDuration(text);
     const [, count, unit = ''] = /^(\d+)(ms|s|m|h)$/.exec(plain) ?? [];
     expect([text, Number(count) * durationMs(`1${unit}`)]).toEqual([text, durationMs(text)]);
-    expect(plainDuration(plain)).toBe(plain);
+    expect(toGoDuration(plain)).toBe(plain);
   }
 });

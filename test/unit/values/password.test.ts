@@ -1,6 +1,11 @@
 // The password in a Secret.
 import { expect, test } from '@jest/globals';
-import { flawsOf, passwordIn, withoutLineBreak, type PasswordFlaw } from '../../../src/values/password.ts';
+import {
+  passwordFlawsOf,
+  decodePassword,
+  withoutFinalLineBreak,
+  type PasswordFlaw,
+} from '../../../src/values/password.ts';
 
 const base64 = (content: string | Buffer): string => Buffer.from(content).toString('base64');
 
@@ -13,8 +18,8 @@ test.each<[string, string | Buffer, boolean, PasswordFlaw[]]>([
   ['only a line break is none', '\n', false, ['Empty']],
   ['bytes that are no text are none', Buffer.from([0xff, 0x31]), false, ['NoText']],
 ])('%s', (_, content, isPassword, flaws) => {
-  expect(passwordIn(base64(content))).toBe(isPassword ? content : undefined);
-  expect(flawsOf(base64(content))).toEqual(flaws);
+  expect(decodePassword(base64(content))).toBe(isPassword ? content : undefined);
+  expect(passwordFlawsOf(base64(content))).toEqual(flaws);
 });
 
 test.each([
@@ -22,5 +27,5 @@ test.each([
   ['a\n\n', 'a\n'],
   ['a\r', 'a\r'],
 ])('0.1.0 has set %j as %j', (content, password) => {
-  expect(withoutLineBreak(base64(content))).toBe(base64(password));
+  expect(withoutFinalLineBreak(base64(content))).toBe(base64(password));
 });

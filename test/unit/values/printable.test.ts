@@ -6,7 +6,7 @@ import {
   printableLines,
   printableText,
 } from '../../../src/values/printable.ts';
-import { truncated } from '../../../src/values/sentence.ts';
+import { truncate } from '../../../src/values/sentence.ts';
 import { commandsIn, controlCharacter, untrustedTexts } from '../../support/builders/untrusted-text.ts';
 
 const texts = untrustedTexts(2_000);
@@ -47,7 +47,7 @@ describe('a truncated message', () => {
 
   test('has only whole commands and whole characters, at each length', () => {
     for (const length of lengths) {
-      const text = truncated(message, length);
+      const text = truncate(message, length);
       expect(text.length).toBeLessThanOrEqual(length);
       expect(text.isWellFormed()).toBe(true);
       expect(commandsIn(message)).toEqual(expect.arrayContaining([...commandsIn(text)]));
@@ -55,7 +55,7 @@ describe('a truncated message', () => {
   });
 
   test('keeps all that fits', () => {
-    expect([truncated(message, message.length), truncated(message, 54), truncated('a `b c d', 6)]).toEqual([
+    expect([truncate(message, message.length), truncate(message, 54), truncate('a `b c d', 6)]).toEqual([
       message,
       'Run `kubectl delete statefulset/a --cascade=orphan`, …',
       'a `b …',

@@ -1,6 +1,6 @@
 // Quantities as Kubernetes reads them.
 import { describe, expect, test } from '@jest/globals';
-import { exactBytes, parseQuantity, wholeQuantity } from '../../../src/values/quantity.ts';
+import { formatExactBytes, parseQuantity, wholeQuantity } from '../../../src/values/quantity.ts';
 
 describe('a quantity', () => {
   test.each([
@@ -42,5 +42,5 @@ test.each([
   [1.5 * 1024 ** 3, '1536Mi'],
   [2048 * 1024 ** 4, '2048Ti'],
 ])('%d bytes are exactly %s', (count, text) => {
-  expect(exactBytes(count)).toBe(text);
+  expect(formatExactBytes(count)).toBe(text);
 });

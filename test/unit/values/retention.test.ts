@@ -1,9 +1,13 @@
 // Which snapshots a policy deletes: each line names what stays.
 import { describe, expect, test } from '@jest/globals';
-import { expired, type Retention, type Taken } from '../../../src/values/retention.ts';
+import {
+  expiredSnapshotNames,
+  type SnapshotRetentionPolicy,
+  type RetentionCandidate,
+} from '../../../src/values/retention.ts';
 
 /** The name of a snapshot is its time. */
-const taken = (at: string, changes: Partial<Taken> = {}): Taken => ({
+const taken = (at: string, changes: Partial<RetentionCandidate> = {}): RetentionCandidate => ({
   name: at,
   origin: 'a',
   at: Date.parse(`${at}Z`),
@@ -12,13 +16,17 @@ const taken = (at: string, changes: Partial<Taken> = {}): Taken => ({
   ...changes,
 });
 
-function left(snapshots: readonly Taken[], policy: Retention, timeZone = 'UTC'): readonly string[] {
-  const gone = expired(snapshots, policy, timeZone);
+function left(
+  snapshots: readonly RetentionCandidate[],
+  policy: SnapshotRetentionPolicy,
+  timeZone = 'UTC',
+): readonly string[] {
+  const gone = expiredSnapshotNames(snapshots, policy, timeZone);
   return snapshots.map(({ name }) => name).filter((name) => !gone.includes(name));
 }
 
 /** One each hour, at half past. */
-const hours = (from: string, count: number): readonly Taken[] =>
+const hours = (from: string, count: number): readonly RetentionCandidate[] =>
   Array.from({ length: count }, (_, i) =>
     taken(new Date(Date.parse(`${from}:30Z`) + i * 3_600_000).toISOString().slice(0, 16)),
   );
@@ -34,7 +42,7 @@ const days = [
 const names = days.map(({ name }) => name);
 
 describe('what stays', () => {
-  test.each<[string, Retention, readonly string[]]>([
+  test.each<[string, SnapshotRetentionPolicy, readonly string[]]>([
     ['all without a policy', {}, names],
     ['the last ones', { last: 2 }, names.slice(-2)],
     ['more than there are', { last: 100 }, names],
@@ -78,7 +86,7 @@ describe('what stays', () => {
 });
 
 test('the oldest are deleted first', () => {
-  expect(expired(days, { last: 3 }, 'UTC')).toEqual(names.slice(0, 3));
+  expect(expiredSnapshotNames(days, { last: 3 }, 'UTC')).toEqual(names.slice(0, 3));
 });
 
 test('nothing is deleted twice, and none is left that a policy does not keep', () => {

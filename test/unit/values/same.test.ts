@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { same } from '../../../src/values/same.ts';
+import { deepEqual } from '../../../src/values/same.ts';
 
 test.each<[string, unknown, unknown]>([
   ['fields in another order', { a: 1, b: [2] }, { b: [2], a: 1 }],
@@ -9,7 +9,7 @@ test.each<[string, unknown, unknown]>([
   ['an undefined field with the name of an inherited one', { constructor: undefined }, {}],
   ['equal bigints', { id: 1n }, { id: 1n }],
 ])('%s: the same in both directions', (_, a, b) => {
-  expect([same(a, b), same(b, a)]).toEqual([true, true]);
+  expect([deepEqual(a, b), deepEqual(b, a)]).toEqual([true, true]);
 });
 
 test.each<[string, unknown, unknown]>([
@@ -25,5 +25,5 @@ test.each<[string, unknown, unknown]>([
   ['one more item', [1], [1, undefined]],
   ['a number and its text', 1, '1'],
 ])('%s: different in both directions', (_, a, b) => {
-  expect([same(a, b), same(b, a)]).toEqual([false, false]);
+  expect([deepEqual(a, b), deepEqual(b, a)]).toEqual([false, false]);
 });

@@ -1,11 +1,11 @@
 // Real shells read the quoted words.
 import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
-import { shellWord } from '../../../src/values/shell-word.ts';
+import { shellQuote } from '../../../src/values/shell-word.ts';
 import { restrictBash, untrustedTexts } from '../../support/builders/untrusted-text.ts';
 
 const texts = untrustedTexts(2_000);
-const script = `printf '%s\\0' ${texts.map(shellWord).join(' ')}\n`;
+const script = `printf '%s\\0' ${texts.map(shellQuote).join(' ')}\n`;
 
 const wordsIn = (shell: string, ...setup: string[]): readonly string[] =>
   execFileSync(shell, { input: [...setup, script].join('\n'), encoding: 'utf8' })
@@ -24,13 +24,13 @@ test("sh reads each text as one word, at worst with the escapes of $'…' as tex
   // sh has no restricted mode, so it gets only a script that bash has read as words.
   expect(wordsIn('bash', restrictBash)).toEqual(texts);
   const words = wordsIn('sh');
-  const undecoded = texts.map((text) => shellWord(text).replace(/^\$'(.*)'$/, '$$$1'));
+  const undecoded = texts.map((text) => shellQuote(text).replace(/^\$'(.*)'$/, '$$$1'));
   expect(words).toHaveLength(texts.length);
   expect(words.filter((word, index) => word !== texts[index] && word !== undecoded[index])).toEqual([]);
 });
 
 test('a word has no control character, and no backtick that would end a command in a message', () => {
-  expect(texts.map(shellWord).filter((word) => /[\p{C}\p{Zl}\p{Zp}`]/u.test(word))).toEqual([]);
+  expect(texts.map(shellQuote).filter((word) => /[\p{C}\p{Zl}\p{Zp}`]/u.test(word))).toEqual([]);
 });
 
 test.each([
@@ -40,5 +40,5 @@ test.each([
   ['/läden/東京', "'/läden/東京'"],
   ['', "''"],
 ])('%j stays readable', (text, word) => {
-  expect(shellWord(text)).toBe(word);
+  expect(shellQuote(text)).toBe(word);
 });

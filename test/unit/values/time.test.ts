@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { milliseconds } from '../../../src/values/time.ts';
+import { parseTimeMs } from '../../../src/values/time.ts';
 
 const date = fc.date({ min: new Date(0), max: new Date('2100-01-01T00:00:00Z'), noInvalidDate: true });
 
@@ -10,12 +10,12 @@ test('a time reads the same with a comma, in lower case, with more digits, and i
     const inZone = new Date(time.getTime() + hours * 3_600_000).toISOString();
     const offset = `999999+${String(hours).padStart(2, '0')}:00`;
     const forms = [text.replace('.', ','), text.toLowerCase(), inZone.replace('Z', offset).replace('.', ',')];
-    expect(forms.map(milliseconds)).toEqual(forms.map(() => time.getTime()));
+    expect(forms.map(parseTimeMs)).toEqual(forms.map(() => time.getTime()));
   });
   fc.assert(property, { seed: 1 });
 });
 
 test.each(['2026-01-31T10:14:59:123Z', '2026-01-31T10:14:59 5Z', '2026-01-31T10:14:59', '2026-01-31', '5', ''])(
   '"%s" is no time',
-  (text) => expect(milliseconds(text)).toBeNaN(),
+  (text) => expect(parseTimeMs(text)).toBeNaN(),
 );

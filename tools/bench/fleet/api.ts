@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { Agent, request } from 'node:https';
 import { createSecureContext } from 'node:tls';
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
-import { ApiError, callsOver, type Api, type Stored } from '../../../test/support/e2e/api.ts';
+import { ApiError, apiClientOver, type Api, type Stored } from '../../../test/support/e2e/api.ts';
 import { apiserver, pki } from '../../cluster/layout.ts';
 
 /** Creates an API client. Each has its own connections, and its own queue of requests that wait for them. */
@@ -14,13 +14,13 @@ export function directApi(): Api {
   // The timeout closes a connection that rests, before the server does so under a request.
   const agent = new Agent({ keepAlive: true, maxSockets: 32, timeout: 30_000 });
   return {
-    ...callsOver((options) => request({ ...options, ...server }), agent),
+    ...apiClientOver((options) => request({ ...options, ...server }), agent),
     [Symbol.asyncDispose]: async () => agent.destroy(),
   };
 }
 
 /** Watches a kind in all namespaces for as long as this process runs. Restarts when the server ends a watch. */
-export async function follow<T extends KubeObject>(
+export async function watchForever<T extends KubeObject>(
   api: Api,
   kind: Kind<T>,
   tell: (object: Stored<T>, isGone: boolean) => void,
@@ -33,7 +33,7 @@ export async function follow<T extends KubeObject>(
 }
 
 /** Sends a request for each item, eight at a time: as fast as the API server takes them, but none waits in a queue past its deadline. */
-export async function forAll<T>(all: readonly T[], request: (each: T) => Promise<void>): Promise<void> {
+export async function forEachConcurrently<T>(all: readonly T[], request: (each: T) => Promise<void>): Promise<void> {
   const left = all.values();
   const lane = async () => {
     for (const each of left) await request(each);
@@ -42,14 +42,17 @@ export async function forAll<T>(all: readonly T[], request: (each: T) => Promise
 }
 
 /** Swallows 409 and 404: the object exists already or has changed, and the watch delivers its current state. */
-export function passing(error: unknown): void {
+export function ignoreConflictOrNotFound(error: unknown): void {
   if (!(error instanceof ApiError && (error.status === 409 || error.status === 404))) throw error;
 }
 
-export interface At {
+export interface NamespacedName {
   readonly namespace: string;
   readonly name: string;
 }
 
-export const placeOf = ({ metadata: { namespace = '', name } }: Stored<KubeObject>): At => ({ namespace, name });
-export const keyOf = ({ namespace, name }: At): string => `${namespace}/${name}`;
+export const namespacedNameOf = ({ metadata: { namespace = '', name } }: Stored<KubeObject>): NamespacedName => ({
+  namespace,
+  name,
+});
+export const keyOf = ({ namespace, name }: NamespacedName): string => `${namespace}/${name}`;

@@ -3,14 +3,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { EtcdClusterStatus } from '../../../src/crd/schema/etcdcluster.ts';
 import type { Api } from '../../../test/support/e2e/api.ts';
 import { etcdClusters } from '../../../test/support/e2e/kinds.ts';
-import { patienceSeconds } from '../../../test/support/e2e/wait.ts';
-import { follow, placeOf, type At } from './api.ts';
-import { clusterName, schedulerName, size, storageClassName } from './layout.ts';
+import { waitTimeoutSeconds } from '../../../test/support/e2e/wait.ts';
+import { watchForever, namespacedNameOf, type NamespacedName } from './api.ts';
+import { clusterName, schedulerName, clusterSize, storageClassName } from './layout.ts';
 
 /** Extra timeout for each cluster: the last ones of a thousand are created on a machine that is half busy with the others. */
-const secondsForEach = 3;
+const timeoutSecondsPerCluster = 3;
 
-export class Clusters {
+export class FleetClusters {
   readonly #api: Api;
   readonly #statuses = new Map<string, EtcdClusterStatus | undefined>();
 
@@ -19,26 +19,28 @@ export class Clusters {
   }
 
   run(): Promise<never> {
-    return follow(this.#api, etcdClusters, (cluster) => this.#statuses.set(placeOf(cluster).namespace, cluster.status));
+    return watchForever(this.#api, etcdClusters, (cluster) =>
+      this.#statuses.set(namespacedNameOf(cluster).namespace, cluster.status),
+    );
   }
 
   async create(namespace: string): Promise<void> {
-    const spec: object = { size, storage: { size: '1Gi', storageClassName }, pod: { schedulerName } };
+    const spec: object = { size: clusterSize, storage: { size: '1Gi', storageClassName }, pod: { schedulerName } };
     const cluster: object = { metadata: { name: clusterName, namespace }, spec };
     await this.#api.apply(etcdClusters, cluster);
   }
 
   isSettled(namespace: string): boolean {
     const status = this.#statuses.get(namespace);
-    return status?.plan?.kind === 'Settled' && status.readyMembers === size;
+    return status?.plan?.kind === 'Settled' && status.readyMembers === clusterSize;
   }
 
   /** Whether the cluster's status reports the member as healthy. */
-  isHealthy({ namespace, name }: At): boolean {
+  isHealthy({ namespace, name }: NamespacedName): boolean {
     return this.#statuses.get(namespace)?.members?.find((member) => member.name === name)?.healthy === true;
   }
 
-  member(namespace: string, who: 'leader' | 'follower'): At {
+  findHealthyMember(namespace: string, who: 'leader' | 'follower'): NamespacedName {
     const { members = [] } = this.#statuses.get(namespace) ?? {};
     const found = members.find(({ healthy, leader = false }) => healthy && leader === (who === 'leader'));
     if (found === undefined) throw new Error(`the cluster in ${namespace} has no healthy ${who}`);
@@ -46,7 +48,7 @@ export class Clusters {
   }
 
   /** How many of them have each plan. */
-  plans(namespaces: readonly string[]): string {
+  formatPlanCounts(namespaces: readonly string[]): string {
     const byPlan = Map.groupBy(
       namespaces,
       (namespace) => this.#statuses.get(namespace)?.plan?.reason ?? 'without a status',
@@ -63,14 +65,16 @@ export class Clusters {
     const from = performance.now();
     const seconds = () => (performance.now() - from) / 1000;
     while (!namespaces.every(holds)) {
-      if (seconds() > patienceSeconds + namespaces.length * secondsForEach)
-        throw new Error(`waited ${seconds().toFixed(0)} s for ${what}; last seen: ${this.plans(namespaces)}`);
+      if (seconds() > waitTimeoutSeconds + namespaces.length * timeoutSecondsPerCluster)
+        throw new Error(
+          `waited ${seconds().toFixed(0)} s for ${what}; last seen: ${this.formatPlanCounts(namespaces)}`,
+        );
       await sleep(50);
     }
     return seconds();
   }
 
-  settle(namespaces: readonly string[]): Promise<number> {
+  secondsUntilSettled(namespaces: readonly string[]): Promise<number> {
     return this.secondsUntil('settled clusters', namespaces, (namespace) => this.isSettled(namespace));
   }
 }

@@ -1,32 +1,32 @@
 // All clusters are created at once. Before and meanwhile, older clusters lose members.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { makeNamespace } from '../../../test/support/e2e/namespace.ts';
+import { createNamespace } from '../../../test/support/e2e/namespace.ts';
 import { loseVolume } from '../harm.ts';
-import { forAll } from './api.ts';
+import { forEachConcurrently } from './api.ts';
 import type { Fleet } from './fleet.ts';
-import { numbered, size } from './layout.ts';
-import { pagesOf, requestsIn } from './replicas.ts';
-import { cpuSeconds, growthOf, inWords, operator, peakOfOperatorMB } from './usage.ts';
+import { numberedNames, clusterSize } from './layout.ts';
+import { scrapeReplicas, parseRequestCounts } from './replicas.ts';
+import { cpuSecondsByProgram, growthOf, formatCounts, operatorProgram, peakOfOperatorMB } from './usage.ts';
 
-const older = numbered('fleet-older-', 3);
+const olderNamespaces = numberedNames('fleet-older-', 3);
 
 /** etcd accepts a new member only when the voters have been connected for 5 s. */
 const connectedMs = 6_000;
 const beforeLossMs = 30_000;
-const progressMs = 30_000;
+const progressIntervalMs = 30_000;
 
 /** The target is for this number of clusters. */
-const goal = { clusters: 300, seconds: 240 };
+const creationTarget = { clusters: 300, seconds: 240 };
 
 export async function measureCreation(fleet: Fleet): Promise<void> {
   const { api, clusters, namespaces, note } = fleet;
-  await forAll([...older, ...namespaces], (namespace) => makeNamespace(api, namespace));
-  await Promise.all(older.map((namespace) => clusters.create(namespace)));
-  await clusters.settle(older);
+  await forEachConcurrently([...olderNamespaces, ...namespaces], (namespace) => createNamespace(api, namespace));
+  await Promise.all(olderNamespaces.map((namespace) => clusters.create(namespace)));
+  await clusters.secondsUntilSettled(olderNamespaces);
   await sleep(connectedMs);
-  const usual = await Promise.all(older.map((namespace) => replaceMember(fleet, namespace)));
+  const usual = await Promise.all(olderNamespaces.map((namespace) => replaceMember(fleet, namespace)));
   note({ title: 'a lost member is replaced, s', values: usual });
-  await clusters.settle(older);
+  await clusters.secondsUntilSettled(olderNamespaces);
   const created = new AbortController();
   const creating = createAll(fleet).finally(() => created.abort());
   const [, meanwhile] = await Promise.all([creating, loseMembers(fleet, created.signal)]);
@@ -35,30 +35,30 @@ export async function measureCreation(fleet: Fleet): Promise<void> {
 
 async function createAll({ api, clusters, namespaces, note }: Fleet): Promise<void> {
   const { length } = namespaces;
-  const before = { requests: requestsIn(await pagesOf(api)), cpu: cpuSeconds() };
-  const progress = setInterval(() => console.log(clusters.plans(namespaces)), progressMs);
-  const creating = forAll(namespaces, (namespace) => clusters.create(namespace));
-  const [seconds] = await Promise.all([clusters.settle(namespaces), creating]);
+  const before = { requests: parseRequestCounts(await scrapeReplicas(api)), cpu: cpuSecondsByProgram() };
+  const progress = setInterval(() => console.log(clusters.formatPlanCounts(namespaces)), progressIntervalMs);
+  const creating = forEachConcurrently(namespaces, (namespace) => clusters.create(namespace));
+  const [seconds] = await Promise.all([clusters.secondsUntilSettled(namespaces), creating]);
   clearInterval(progress);
-  const cpu = growthOf(before.cpu, cpuSeconds());
-  const requests = growthOf(before.requests, requestsIn(await pagesOf(api)));
+  const cpu = growthOf(before.cpu, cpuSecondsByProgram());
+  const requests = growthOf(before.requests, parseRequestCounts(await scrapeReplicas(api)));
   const all = [...requests.values()].reduce((sum, count) => sum + count, 0);
-  const target = length === goal.clusters ? { most: goal.seconds } : {};
+  const target = length === creationTarget.clusters ? { most: creationTarget.seconds } : {};
   note({ title: `${length} clusters are created at once, s`, values: [seconds], ...target });
   note({ title: 'creation: API requests of the operator for each cluster', values: [all / length] });
   note({
     title: 'creation: CPU of the operator for each cluster, ms',
-    values: [((cpu.get(operator) ?? 0) * 1000) / length],
+    values: [((cpu.get(operatorProgram) ?? 0) * 1000) / length],
   });
   note({ title: 'creation: memory of the operator at its peak, MB', values: [peakOfOperatorMB()] });
-  console.log(`requests for each cluster: ${inWords(requests, length)}`);
-  console.log(`seconds of CPU: ${inWords(cpu)}`);
+  console.log(`requests for each cluster: ${formatCounts(requests, length)}`);
+  console.log(`seconds of CPU: ${formatCounts(cpu)}`);
 }
 
 /** Makes one member in each older cluster lose its volume, until the signal. Resolves to the seconds of each repair. */
 async function loseMembers(fleet: Fleet, signal: AbortSignal): Promise<number[]> {
   const times: number[] = [];
-  for (const namespace of older) {
+  for (const namespace of olderNamespaces) {
     await sleep(beforeLossMs, undefined, { signal }).catch(() => undefined);
     if (signal.aborted) break;
     times.push(await replaceMember(fleet, namespace));
@@ -69,10 +69,10 @@ async function loseMembers(fleet: Fleet, signal: AbortSignal): Promise<number[]>
 
 /** A follower loses its volume. The time ends when three other voters serve, whatever the status says. */
 async function replaceMember({ api, clusters, members }: Fleet, namespace: string): Promise<number> {
-  const lost = clusters.member(namespace, 'follower');
+  const lost = clusters.findHealthyMember(namespace, 'follower');
   const replaced = clusters.secondsUntil(`a replacement for ${lost.name} in ${namespace}`, [namespace], () => {
-    const { voters, serving } = members.of(namespace).truth();
-    return !voters.includes(lost.name) && serving.length === size;
+    const { voters, serving } = members.etcdOf(namespace).truth();
+    return !voters.includes(lost.name) && serving.length === clusterSize;
   });
   const [seconds] = await Promise.all([replaced, loseVolume(api, lost)]);
   return seconds;

@@ -3,22 +3,22 @@
 import { ticketName } from '../../../src/controllers/cluster/desired/names.ts';
 import type { ConfigMap, Pod } from '../../../src/kube/objects.ts';
 import { pathOf, type Api, type Stored } from '../../../test/support/e2e/api.ts';
-import { configMaps, pods } from '../../../test/support/e2e/kinds.ts';
+import { configMapKind, podKind } from '../../../test/support/e2e/kinds.ts';
 import { argumentsOf, variablesOf } from '../../../test/support/fakes/container.ts';
 import type { FakeDisk } from '../../../test/support/fakes/raft.ts';
-import { backOff, statusOf, type Ended, type Sandbox } from '../../../test/support/fakes/sandbox.ts';
-import { follow, keyOf, passing, placeOf, type At } from './api.ts';
+import { enterCrashLoop, statusOf, type ContainerExit, type Sandbox } from '../../../test/support/fakes/sandbox.ts';
+import { watchForever, keyOf, ignoreConflictOrNotFound, namespacedNameOf, type NamespacedName } from './api.ts';
 import { addressOf, schedulerName } from './layout.ts';
-import type { Members } from './members.ts';
-import { keepVolumes } from './volumes.ts';
+import type { FleetMembers } from './members.ts';
+import { provisionVolumes } from './volumes.ts';
 
-const tryAgainMs = 10_000;
+const containerRetryMs = 10_000;
 
 /** A kubelet lists its containers once a second. */
-const noticeMs = 1_000;
+const relistIntervalMs = 1_000;
 
 /** What the fake kubelet keeps for one Pod. */
-interface Place {
+interface PodState {
   pod: Stored<Pod>;
   readonly sandbox: Sandbox;
   node?: string;
@@ -32,19 +32,19 @@ interface Place {
   outdated?: string | undefined;
 }
 
-export class Kubelet {
+export class FakeKubelet {
   readonly #api: Api;
-  readonly #members: Members;
+  readonly #members: FleetMembers;
   readonly #nodes: readonly string[];
   /** By namespace and name, as are the next two. */
-  readonly #places = new Map<string, Place>();
+  readonly #podStates = new Map<string, PodState>();
   readonly #tickets = new Map<string, ConfigMap['data']>();
   readonly #disks = new Map<string, FakeDisk>();
   #addresses = 0;
   /** By namespace: the number of the node for its next Pod. */
   readonly #nextNodes = new Map<string, number>();
 
-  constructor(api: Api, members: Members, nodes: readonly string[]) {
+  constructor(api: Api, members: FleetMembers, nodes: readonly string[]) {
     this.#api = api;
     this.#members = members;
     this.#nodes = nodes;
@@ -53,98 +53,98 @@ export class Kubelet {
   run(): Promise<unknown> {
     setInterval(() => this.#tick(), 1000);
     return Promise.all([
-      follow(this.#api, pods, (pod, isGone) => this.#onPod(pod, isGone)),
-      follow(this.#api, configMaps, (map, isGone) =>
-        this.#tickets.set(keyOf(placeOf(map)), isGone ? undefined : map.data),
+      watchForever(this.#api, podKind, (pod, isGone) => this.#onPod(pod, isGone)),
+      watchForever(this.#api, configMapKind, (map, isGone) =>
+        this.#tickets.set(keyOf(namespacedNameOf(map)), isGone ? undefined : map.data),
       ),
-      keepVolumes(this.#api, (claim, disk) => {
+      provisionVolumes(this.#api, (claim, disk) => {
         this.#disks.set(keyOf(claim), disk);
-        const place = this.#places.get(keyOf(claim));
-        if (place !== undefined) this.#look(place);
+        const place = this.#podStates.get(keyOf(claim));
+        if (place !== undefined) this.#enqueueSync(place);
       }),
     ]);
   }
 
-  readonly addressOf = (at: At): string => this.#place(at).sandbox.ip;
-  readonly uidOf = (at: At): string | undefined => this.#places.get(keyOf(at))?.pod.metadata.uid;
+  readonly addressOf = (at: NamespacedName): string => this.#podState(at).sandbox.ip;
+  readonly uidOf = (at: NamespacedName): string | undefined => this.#podStates.get(keyOf(at))?.pod.metadata.uid;
 
   /** The process ends, and so does each that the kubelet starts in this Pod. */
-  kill(at: At): void {
-    const place = this.#place(at);
+  kill(at: NamespacedName): void {
+    const place = this.#podState(at);
     place.isBroken = true;
     this.#members.stop(at.namespace, place.sandbox.ip);
-    setTimeout(() => this.#ended(place, { message: '', exitCode: 137 }), noticeMs);
+    setTimeout(() => this.#onContainerExit(place, { message: '', exitCode: 137 }), relistIntervalMs);
   }
 
-  #place(at: At): Place {
-    const place = this.#places.get(keyOf(at));
+  #podState(at: NamespacedName): PodState {
+    const place = this.#podStates.get(keyOf(at));
     if (place === undefined) throw new Error(`there is no Pod ${keyOf(at)}`);
     return place;
   }
 
   #tick(): void {
     const removed = new Set(this.#members.tick());
-    for (const place of this.#places.values()) {
-      if (removed.has(place.sandbox.ip)) this.#ended(place, { message: 'the member has been removed' });
-      else if (place.sandbox.state?.waiting !== undefined && isLongAgo(place)) this.#look(place);
+    for (const place of this.#podStates.values()) {
+      if (removed.has(place.sandbox.ip)) this.#onContainerExit(place, { message: 'the member has been removed' });
+      else if (place.sandbox.state?.waiting !== undefined && isRetryDue(place)) this.#enqueueSync(place);
     }
   }
 
-  #ended(place: Place, how: Ended): void {
-    backOff(place.sandbox, how);
-    this.#look(place);
+  #onContainerExit(place: PodState, how: ContainerExit): void {
+    enterCrashLoop(place.sandbox, how);
+    this.#enqueueSync(place);
   }
 
   #onPod(pod: Stored<Pod>, isGone: boolean): void {
     if (pod.spec?.schedulerName !== schedulerName) return;
-    const at = placeOf(pod);
-    const known = this.#places.get(keyOf(at));
+    const at = namespacedNameOf(pod);
+    const known = this.#podStates.get(keyOf(at));
     if (known !== undefined && (isGone || known.pod.metadata.uid !== pod.metadata.uid)) {
       this.#members.stop(at.namespace, known.sandbox.ip);
-      this.#places.delete(keyOf(at));
+      this.#podStates.delete(keyOf(at));
     }
     if (isGone) return;
-    const place = this.#places.get(keyOf(at)) ?? { pod, sandbox: this.#sandbox(at), work: Promise.resolve() };
+    const place = this.#podStates.get(keyOf(at)) ?? { pod, sandbox: this.#sandbox(at), work: Promise.resolve() };
     place.pod = pod;
-    this.#places.set(keyOf(at), place);
-    this.#look(place);
+    this.#podStates.set(keyOf(at), place);
+    this.#enqueueSync(place);
   }
 
-  #sandbox({ name }: At): Sandbox {
+  #sandbox({ name }: NamespacedName): Sandbox {
     return { name, ip: addressOf(this.#addresses++), hasRun: false, started: 0, state: undefined, last: undefined };
   }
 
-  #look(place: Place): void {
-    place.work = place.work.then(() => this.#sync(place).catch(passing));
+  #enqueueSync(place: PodState): void {
+    place.work = place.work.then(() => this.#sync(place).catch(ignoreConflictOrNotFound));
   }
 
-  async #sync(place: Place): Promise<void> {
+  async #sync(place: PodState): Promise<void> {
     const { pod, sandbox } = place;
-    const at = placeOf(pod);
+    const at = namespacedNameOf(pod);
     const disk = this.#disks.get(keyOf(at));
-    if (this.#places.get(keyOf(at)) !== place || disk === undefined) return;
+    if (this.#podStates.get(keyOf(at)) !== place || disk === undefined) return;
     if (pod.metadata.deletionTimestamp !== undefined) {
       this.#members.stop(at.namespace, sandbox.ip);
-      return this.#api.delete(pods, at, { gracePeriodSeconds: 0, preconditions: { uid: pod.metadata.uid } });
+      return this.#api.delete(podKind, at, { gracePeriodSeconds: 0, preconditions: { uid: pod.metadata.uid } });
     }
     if (pod.spec?.nodeName === undefined) return this.#bind(place);
-    if (isDue(place)) await this.#start(place, disk);
-    return this.#report(place);
+    if (shouldStartContainer(place)) await this.#start(place, disk);
+    return this.#writeStatus(place);
   }
 
-  async #bind(place: Place): Promise<void> {
+  async #bind(place: PodState): Promise<void> {
     if (place.node !== undefined) return;
-    const { namespace, name } = placeOf(place.pod);
+    const { namespace, name } = namespacedNameOf(place.pod);
     const next = this.#nextNodes.get(namespace) ?? this.#nextNodes.size;
     this.#nextNodes.set(namespace, next + 1);
     place.node = this.#nodes[next % this.#nodes.length] ?? '';
     const body = { apiVersion: 'v1', kind: 'Binding', metadata: { name }, target: { kind: 'Node', name: place.node } };
-    await this.#api.raw('POST', `${pathOf(pods, { namespace, name })}/binding`, { body });
+    await this.#api.raw('POST', `${pathOf(podKind, { namespace, name })}/binding`, { body });
   }
 
-  async #start(place: Place, disk: FakeDisk): Promise<void> {
+  async #start(place: PodState, disk: FakeDisk): Promise<void> {
     const { pod, sandbox } = place;
-    const { namespace, name } = placeOf(pod);
+    const { namespace, name } = namespacedNameOf(pod);
     place.tried = { metadata: metadataOf(pod), at: performance.now() };
     const ticket = this.#tickets.get(keyOf({ namespace, name: ticketName(name) }));
     if (ticket === undefined) {
@@ -156,33 +156,33 @@ export class Kubelet {
     const options = { host: sandbox.ip, disk, ...argumentsOf(pod), ...variablesOf(ticket) };
     const message = await this.#members.start(namespace, options);
     if (message === undefined) sandbox.state = { running: {} };
-    else backOff(sandbox, { message });
+    else enterCrashLoop(sandbox, { message });
   }
 
   /** After a write, and after a conflict, the watch brings the next version. */
-  async #report(place: Place): Promise<void> {
+  async #writeStatus(place: PodState): Promise<void> {
     const { pod, sandbox } = place;
     if (pod.metadata.resourceVersion === place.outdated) return;
     const status = statusOf(pod, sandbox, sandbox.state?.running !== undefined);
-    if (told(status) === told(pod.status)) return;
+    if (statusFingerprint(status) === statusFingerprint(pod.status)) return;
     place.outdated = pod.metadata.resourceVersion;
     const { managedFields: _, ...metadata } = pod.metadata;
     const body = { ...pod, metadata, status: { ...pod.status, ...status, podIPs: [{ ip: sandbox.ip }] } };
-    await this.#api.raw('PUT', `${pathOf(pods, placeOf(pod))}/status`, { body });
+    await this.#api.raw('PUT', `${pathOf(podKind, namespacedNameOf(pod))}/status`, { body });
   }
 }
 
 const metadataOf = ({ metadata }: Stored<Pod>): string => JSON.stringify([metadata.labels, metadata.annotations]);
 
-const isLongAgo = ({ tried }: Place): boolean => performance.now() - (tried?.at ?? -Infinity) >= tryAgainMs;
+const isRetryDue = ({ tried }: PodState): boolean => performance.now() - (tried?.at ?? -Infinity) >= containerRetryMs;
 
-function isDue(place: Place): boolean {
+function shouldStartContainer(place: PodState): boolean {
   if (place.isBroken === true || place.sandbox.state?.running !== undefined) return false;
-  return isLongAgo(place) || (place.sandbox.started === 0 && place.tried?.metadata !== metadataOf(place.pod));
+  return isRetryDue(place) || (place.sandbox.started === 0 && place.tried?.metadata !== metadataOf(place.pod));
 }
 
 /** The parts of a Pod status that matter to its readers, as a string to compare. */
-const told = (status: Pod['status']): string =>
+const statusFingerprint = (status: Pod['status']): string =>
   JSON.stringify([
     status?.podIP,
     (status?.conditions ?? []).map(({ type, status: is }) => `${type}=${is}`).sort(),

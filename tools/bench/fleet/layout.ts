@@ -1,7 +1,7 @@
 // Addresses, nodes and names of a fleet. Pure.
 
 /** The members' addresses: in the run's own network namespace, and outside of all that is used in it. */
-export const range = '10.250.0.0/16';
+export const memberCIDR = '10.250.0.0/16';
 
 /** The IP address of the n-th member, from 0. */
 export const addressOf = (n: number): string => `10.250.${1 + Math.floor(n / 250)}.${1 + (n % 250)}`;
@@ -11,17 +11,17 @@ export const schedulerName = 'fleet';
 
 /** Each cluster has this name, and a namespace of its own, as the etcd of a hosted control plane has. */
 export const clusterName = 'etcd';
-export const size = 3;
+export const clusterSize = 3;
 
 /** Where the process inside the local cluster leaves its figures, in the folder of the run. */
 export const figuresFile = 'fleet.json';
 
-export const numbered = (prefix: string, count: number): string[] =>
+export const numberedNames = (prefix: string, count: number): string[] =>
   Array.from({ length: count }, (_, n) => `${prefix}${n + 1}`);
 
 /** The node names for so many clusters: a hundred Pods on each, and room for a replacement beside the three members. */
 export const nodesFor = (clusters: number): string[] =>
-  numbered('fleet-node', Math.max(size + 1, Math.ceil((clusters * size) / 100)));
+  numberedNames('fleet-node', Math.max(clusterSize + 1, Math.ceil((clusters * clusterSize) / 100)));
 
 /** Takes `count` items, or all, evenly spaced and including the last: the operator can work in the order of names. */
 export function sampleOf<T>(all: readonly T[], count: number): T[] {

@@ -8,74 +8,80 @@ import {
   type MessageInitShape,
   type MessageShape,
 } from '@bufbuild/protobuf';
-import type { Endpoint, Etcd, Header, Member } from '../../../src/etcd/etcd.ts';
+import type { Endpoint, Etcd, EtcdResponseHeader, MemberListEntry } from '../../../src/etcd/etcd.ts';
 import { Cluster, KV, Maintenance } from '../../../src/etcd/gen/rpc_pb.ts';
 
-interface Call {
+interface RpcHandler {
   readonly isChange: boolean;
   readonly answer: (etcd: Etcd, at: Endpoint, request: Uint8Array) => Promise<Uint8Array>;
 }
 
-function read<I extends DescMessage, O extends DescMessage>(
+function readHandler<I extends DescMessage, O extends DescMessage>(
   { name, parent, input, output }: DescMethodUnary<I, O>,
   answerTo: (etcd: Etcd, at: Endpoint, request: MessageShape<I>) => Promise<MessageInitShape<O>>,
-): [string, Call] {
-  const answer: Call['answer'] = async (etcd, at, request) =>
+): [string, RpcHandler] {
+  const answer: RpcHandler['answer'] = async (etcd, at, request) =>
     toBinary(output, create(output, await answerTo(etcd, at, fromBinary(input, request))));
   return [`/${parent.typeName}/${name}`, { isChange: false, answer }];
 }
 
-const change: typeof read = (method, answerTo) => {
-  const [path, call] = read(method, answerTo);
+const writeHandler: typeof readHandler = (method, answerTo) => {
+  const [path, call] = readHandler(method, answerTo);
   return [path, { ...call, isChange: true }];
 };
 
-const headerOf = ({ clusterID, memberID, revision, raftTerm }: Header) => ({
+const headerOf = ({ clusterID, memberID, revision, raftTerm }: EtcdResponseHeader) => ({
   clusterId: clusterID,
   memberId: memberID,
   revision,
   raftTerm,
 });
 
-const memberOf = ({ id, peerURLs, clientURLs, ...others }: Member) => ({
+const memberOf = ({ id, peerURLs, clientURLs, ...others }: MemberListEntry) => ({
   ...others,
   ID: id,
   peerURLs: [...peerURLs],
   clientURLs: [...clientURLs],
 });
 
-const headed = async (etcd: Etcd, at: Endpoint) => ({ header: headerOf((await etcd.status(at)).header) });
+const responseWithHeader = async (etcd: Etcd, at: Endpoint) => ({ header: headerOf((await etcd.status(at)).header) });
 
-const listed = async (etcd: Etcd, at: Endpoint, members: readonly Member[]) => ({
-  ...(await headed(etcd, at)),
+const responseWithMembers = async (etcd: Etcd, at: Endpoint, members: readonly MemberListEntry[]) => ({
+  ...(await responseWithHeader(etcd, at)),
   members: members.map(memberOf),
 });
 
 /** The handlers, by gRPC method path. */
-export const calls: ReadonlyMap<string, Call> = new Map([
-  read(KV.method.range, async (etcd, at) => etcd.members(at).then(() => headed(etcd, at))),
-  read(Maintenance.method.status, async (etcd, at) => {
+export const rpcHandlers: ReadonlyMap<string, RpcHandler> = new Map([
+  readHandler(KV.method.range, async (etcd, at) => etcd.members(at).then(() => responseWithHeader(etcd, at))),
+  readHandler(Maintenance.method.status, async (etcd, at) => {
     const { header, alarms: _, ...others } = await etcd.status(at);
     return { ...others, header: headerOf(header), raftTerm: header.raftTerm };
   }),
-  read(Maintenance.method.hashKV, async (etcd, at, { revision }) => {
+  readHandler(Maintenance.method.hashKV, async (etcd, at, { revision }) => {
     const { hash, compactRevision } = await etcd.hashKV(at, revision);
-    return { ...(await headed(etcd, at)), hash, compactRevision };
+    return { ...(await responseWithHeader(etcd, at)), hash, compactRevision };
   }),
-  read(Cluster.method.memberList, async (etcd, at) => listed(etcd, at, await etcd.members(at))),
-  change(Cluster.method.memberAdd, async (etcd, at, { peerURLs: [peerURL = ''] }) => {
+  readHandler(Cluster.method.memberList, async (etcd, at) => responseWithMembers(etcd, at, await etcd.members(at))),
+  writeHandler(Cluster.method.memberAdd, async (etcd, at, { peerURLs: [peerURL = ''] }) => {
     const { member, members } = await etcd.addLearner(at, peerURL);
-    return { ...(await listed(etcd, at, members)), member: memberOf(member) };
+    return { ...(await responseWithMembers(etcd, at, members)), member: memberOf(member) };
   }),
-  change(Cluster.method.memberPromote, async (etcd, at, { ID }) => listed(etcd, at, await etcd.promote(at, ID))),
-  change(Cluster.method.memberRemove, async (etcd, at, { ID }) => listed(etcd, at, await etcd.removeMember(at, ID))),
-  change(Maintenance.method.moveLeader, async (etcd, at, { targetID }) =>
-    etcd.moveLeader(at, targetID).then(() => headed(etcd, at)),
+  writeHandler(Cluster.method.memberPromote, async (etcd, at, { ID }) =>
+    responseWithMembers(etcd, at, await etcd.promote(at, ID)),
+  ),
+  writeHandler(Cluster.method.memberRemove, async (etcd, at, { ID }) =>
+    responseWithMembers(etcd, at, await etcd.removeMember(at, ID)),
+  ),
+  writeHandler(Maintenance.method.moveLeader, async (etcd, at, { targetID }) =>
+    etcd.moveLeader(at, targetID).then(() => responseWithHeader(etcd, at)),
   ),
 ]);
 
 /** Pads the metrics page to about a real member's size, because the operator searches all of it. */
-const otherMetrics = 'grpc_server_handled_total{grpc_code="OK",grpc_method="Range",grpc_type="unary"} 0\n'.repeat(1500);
+const paddingMetrics = 'grpc_server_handled_total{grpc_code="OK",grpc_method="Range",grpc_type="unary"} 0\n'.repeat(
+  1500,
+);
 
 export async function metricsPage(etcd: Etcd, at: Endpoint, memberID: bigint): Promise<string> {
   const [{ active }, progress, silence] = await Promise.all([etcd.metrics(at), etcd.progress(at), etcd.whySilent(at)]);
@@ -87,5 +93,5 @@ export async function metricsPage(etcd: Etcd, at: Endpoint, memberID: bigint): P
     `etcd_server_proposals_applied_total ${progress?.applied ?? 0}`,
     `etcd_server_proposals_pending ${progress?.isWaiting === true ? 1 : 0}`,
   ];
-  return `${lines.join('\n')}\n${otherMetrics}`;
+  return `${lines.join('\n')}\n${paddingMetrics}`;
 }

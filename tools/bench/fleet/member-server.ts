@@ -9,9 +9,9 @@ import { status as codes } from '@grpc/grpc-js';
 import { EtcdError } from '../../../src/errors.ts';
 import { clientPort, metricsPort } from '../../../src/etcd/arguments.ts';
 import type { Endpoint, Etcd } from '../../../src/etcd/etcd.ts';
-import { calls, metricsPage } from './member-calls.ts';
+import { rpcHandlers, metricsPage } from './member-calls.ts';
 
-export interface Served {
+export interface ServedMember {
   readonly etcd: Etcd;
   readonly host: string;
   readonly memberID: bigint;
@@ -20,14 +20,14 @@ export interface Served {
 }
 
 /** Serves the fake member at its address. Resolves to a function that closes all sockets, as the end of a process does. */
-export async function serveMember(served: Served): Promise<() => void> {
+export async function serveMember(served: ServedMember): Promise<() => void> {
   const at = { host: served.host, serverName: served.host };
   const grpc = createCalls().on('stream', (stream, { ':path': path = '' }) => {
     const chunks: Buffer[] = [];
     stream.on('error', () => undefined).on('data', (chunk: Buffer) => chunks.push(chunk));
-    stream.on('end', () => void answer(served, stream, path, Buffer.concat(chunks).subarray(prefixBytes)));
+    stream.on('end', () => void handleRpc(served, stream, path, Buffer.concat(chunks).subarray(prefixBytes)));
   });
-  const pages = pagesOf(served, at);
+  const pages = createHttpServer(served, at);
   const sockets = new Set<Socket>();
   const listener = () =>
     createServer({ noDelay: true }, (socket) => {
@@ -49,7 +49,7 @@ export async function serveMember(served: Served): Promise<() => void> {
   };
 }
 
-function pagesOf({ etcd, memberID }: Served, at: Endpoint): Pages {
+function createHttpServer({ etcd, memberID }: ServedMember, at: Endpoint): Pages {
   const version = async () => {
     const { clusterVersion } = await etcd.metrics(at);
     return JSON.stringify({ etcdcluster: clusterVersion === undefined ? 'not_decided' : `${clusterVersion}.0` });
@@ -64,13 +64,18 @@ function pagesOf({ etcd, memberID }: Served, at: Endpoint): Pages {
 
 /** Before each message of gRPC: whether it is compressed, and its length. */
 const prefixBytes = 5;
-const head = { ':status': 200, 'content-type': 'application/grpc' };
-const askAgainMs = 100;
+const grpcHeaders = { ':status': 200, 'content-type': 'application/grpc' };
+const retryIntervalMs = 100;
 
 /** Handles one gRPC call. A member that does not serve clients yet keeps their calls waiting, as etcd does. */
-async function answer(served: Served, stream: ServerHttp2Stream, path: string, request: Buffer): Promise<void> {
+async function handleRpc(
+  served: ServedMember,
+  stream: ServerHttp2Stream,
+  path: string,
+  request: Buffer,
+): Promise<void> {
   const { etcd, host, onChange } = served;
-  const call = calls.get(path);
+  const call = rpcHandlers.get(path);
   if (call === undefined) throw new Error(`the members of the fleet cannot answer ${path}`);
   if (call.isChange) onChange();
   while (isOpen(stream)) {
@@ -78,8 +83,8 @@ async function answer(served: Served, stream: ServerHttp2Stream, path: string, r
       return send(stream, await call.answer(etcd, { host, serverName: host }, request));
     } catch (error) {
       if (!(error instanceof EtcdError)) throw error;
-      if (error.code !== 'DeadlineExceeded') return refuse(stream, error);
-      await sleep(askAgainMs);
+      if (error.code !== 'DeadlineExceeded') return sendError(stream, error);
+      await sleep(retryIntervalMs);
     }
   }
 }
@@ -89,15 +94,15 @@ const isOpen = ({ closed, destroyed }: ServerHttp2Stream): boolean => !closed &&
 function send(stream: ServerHttp2Stream, message: Uint8Array): void {
   const prefix = Buffer.alloc(prefixBytes);
   prefix.writeUInt32BE(message.length, 1);
-  stream.respond(head, { waitForTrailers: true });
+  stream.respond(grpcHeaders, { waitForTrailers: true });
   stream.once('wantTrailers', () => stream.sendTrailers({ 'grpc-status': codes.OK }));
   stream.end(Buffer.concat([prefix, message]));
 }
 
 /** Ends a call with etcd's error message, by which clients tell its errors apart. */
-function refuse(stream: ServerHttp2Stream, { message }: EtcdError): void {
+function sendError(stream: ServerHttp2Stream, { message }: EtcdError): void {
   stream.respond(
-    { ...head, 'grpc-status': codes.UNAVAILABLE, 'grpc-message': encodeURI(message) },
+    { ...grpcHeaders, 'grpc-status': codes.UNAVAILABLE, 'grpc-message': encodeURI(message) },
     { endStream: true },
   );
 }

@@ -4,16 +4,16 @@ import { FakeEtcd } from '../../../test/support/fakes/etcd.ts';
 import { serveMember } from './member-server.ts';
 
 /** After so many seconds without a start, stop or change, time changes nothing in a fake etcd. So an idle fleet costs no ticks. */
-const restlessTicks = 15;
+const activeTicks = 15;
 
-export class Members {
+export class FleetMembers {
   readonly #etcds = new Map<string, FakeEtcd>();
   /** The ticks that are left. */
-  readonly #restless = new Map<FakeEtcd, number>();
+  readonly #remainingTicks = new Map<FakeEtcd, number>();
   /** By address: closes the listeners. */
   readonly #listeners = new Map<string, () => void>();
 
-  of(namespace: string): FakeEtcd {
+  etcdOf(namespace: string): FakeEtcd {
     const etcd = this.#etcds.get(namespace) ?? new FakeEtcd();
     this.#etcds.set(namespace, etcd);
     return etcd;
@@ -22,10 +22,10 @@ export class Members {
   /** Advances etcd by a second. Returns the addresses of members that have learned of their removal, and have ended. */
   tick(): string[] {
     const ended: string[] = [];
-    for (const [etcd, ticks] of this.#restless) {
+    for (const [etcd, ticks] of this.#remainingTicks) {
       etcd.tick();
-      if (ticks > 1) this.#restless.set(etcd, ticks - 1);
-      else this.#restless.delete(etcd);
+      if (ticks > 1) this.#remainingTicks.set(etcd, ticks - 1);
+      else this.#remainingTicks.delete(etcd);
       ended.push(...[...etcd.exits.keys()].filter((host) => this.#close(host)));
     }
     return ended;
@@ -34,25 +34,25 @@ export class Members {
   /** Starts a member. Resolves to its exit message if it ends at once. */
   async start(namespace: string, options: StartOptions): Promise<string | undefined> {
     const { host, disk } = options;
-    const etcd = this.#stirred(namespace);
+    const etcd = this.#markActive(namespace);
     const started = etcd.start(options);
     if (started !== 'running') return started.exit;
-    const onChange = () => void this.#stirred(namespace);
+    const onChange = () => void this.#markActive(namespace);
     this.#listeners.set(host, await serveMember({ etcd, host, memberID: disk.identity?.memberID ?? 0n, onChange }));
     return undefined;
   }
 
   stop(namespace: string, host: string): void {
-    this.#stirred(namespace).stop(host);
+    this.#markActive(namespace).stop(host);
     this.#close(host);
   }
 
   cutOff(namespace: string, host: string): void {
-    this.#stirred(namespace).cutOff(host);
+    this.#markActive(namespace).cutOff(host);
   }
 
   reconnect(namespace: string, host: string): void {
-    this.#stirred(namespace).reconnect(host);
+    this.#markActive(namespace).reconnect(host);
   }
 
   /** The safety violations that the fake etcds have recorded of the operator. */
@@ -60,9 +60,9 @@ export class Members {
     return [...this.#etcds].flatMap(([namespace, etcd]) => etcd.violations.map((words) => `${namespace}: ${words}`));
   }
 
-  #stirred(namespace: string): FakeEtcd {
-    const etcd = this.of(namespace);
-    this.#restless.set(etcd, restlessTicks);
+  #markActive(namespace: string): FakeEtcd {
+    const etcd = this.etcdOf(namespace);
+    this.#remainingTicks.set(etcd, activeTicks);
     return etcd;
   }
 

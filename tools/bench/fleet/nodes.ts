@@ -2,7 +2,7 @@
 import { setInterval as every } from 'node:timers/promises';
 import type { Lease, Node } from '../../../src/kube/objects.ts';
 import { pathOf, type Api } from '../../../test/support/e2e/api.ts';
-import { leases, nodes } from '../../../test/support/e2e/kinds.ts';
+import { leaseKind, nodeKind } from '../../../test/support/e2e/kinds.ts';
 
 const renewMs = 5_000;
 
@@ -11,7 +11,7 @@ export async function makeNodes(api: Api, nodeNames: readonly string[]): Promise
 }
 
 /** Renews the nodes' Leases as kubelets do, or Kubernetes would take the nodes for lost. */
-export async function keepNodes(api: Api, nodeNames: readonly string[]): Promise<void> {
+export async function renewNodeLeases(api: Api, nodeNames: readonly string[]): Promise<void> {
   for await (const _ of every(renewMs)) {
     await Promise.all(nodeNames.map((name) => renew(api, name)));
   }
@@ -22,11 +22,11 @@ async function makeNode(api: Api, name: string): Promise<void> {
   const taints = [{ key: 'etcdoperator.dev/fleet', effect: 'NoSchedule' }];
   const node: Node = { metadata: { name, labels }, spec: { taints } };
   await renew(api, name);
-  const { resourceVersion: _, ...metadata } = (await api.create(nodes, node)).metadata;
+  const { resourceVersion: _, ...metadata } = (await api.create(nodeKind, node)).metadata;
   const conditions = [{ type: 'Ready', status: 'True', reason: 'KubeletReady', message: 'it is not real' }];
   // Without its version: controllers write to a new node as well.
-  const body = { ...node, apiVersion: nodes.apiVersion, kind: nodes.kind, metadata, status: { conditions } };
-  await api.raw('PUT', `${pathOf(nodes, { name })}/status`, { body });
+  const body = { ...node, apiVersion: nodeKind.apiVersion, kind: nodeKind.kind, metadata, status: { conditions } };
+  await api.raw('PUT', `${pathOf(nodeKind, { name })}/status`, { body });
 }
 
 async function renew(api: Api, name: string): Promise<void> {
@@ -35,5 +35,5 @@ async function renew(api: Api, name: string): Promise<void> {
     metadata: { name, namespace: 'kube-node-lease' },
     spec: { holderIdentity: name, leaseDurationSeconds: 40, renewTime },
   };
-  await api.apply(leases, lease);
+  await api.apply(leaseKind, lease);
 }

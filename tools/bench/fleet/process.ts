@@ -5,18 +5,18 @@ import { join } from 'node:path';
 import { attachCluster } from '../../cluster/cluster.ts';
 import { exec } from '../../cluster/exec.ts';
 import { nodes as realNodes } from '../../cluster/layout.ts';
-import { oneByOne } from '../bench.ts';
-import { lineOf, type Amount } from '../page.ts';
+import { measureEach } from '../bench.ts';
+import { formatMeasurement, type Measurement } from '../page.ts';
 import { directApi } from './api.ts';
-import { Clusters } from './clusters.ts';
+import { FleetClusters } from './clusters.ts';
 import { measureCreation } from './creation.ts';
-import { measureKill, measureNotice } from './faults.ts';
+import { measureReplicaFailover, measureFailureDetection } from './faults.ts';
 import type { Fleet } from './fleet.ts';
-import { Kubelet } from './kubelet.ts';
-import { figuresFile, nodesFor, numbered, range } from './layout.ts';
-import { Members } from './members.ts';
-import { keepNodes, makeNodes } from './nodes.ts';
-import { allowMemory, measureRest, measureSpread, scaleTo } from './replicas.ts';
+import { FakeKubelet } from './kubelet.ts';
+import { figuresFile, nodesFor, numberedNames, memberCIDR } from './layout.ts';
+import { FleetMembers } from './members.ts';
+import { renewNodeLeases, makeNodes } from './nodes.ts';
+import { raiseMemoryLimit, measureIdleFleet, measureRebalance, scaleTo } from './replicas.ts';
 import { makeStorageClass } from './volumes.ts';
 
 const steps = ['rest', 'notice', 'shares', 'kill'] as const;
@@ -26,19 +26,21 @@ async function measure(fleet: Fleet, replicas: number): Promise<void> {
   // The three real nodes would spend the machine on rules for Services that no simulated member uses. The rules that they have stay.
   for (const node of realNodes) await fleet.local.signal(`kube-proxy-${node.name}`, 'SIGSTOP');
   await scaleTo(fleet, 0);
-  await allowMemory(fleet);
+  await raiseMemoryLimit(fleet);
   await scaleTo(fleet, 1);
   await measureCreation(fleet);
   const measures = {
-    rest: () => measureRest(fleet, `${fleet.namespaces.length} clusters at rest, one replica`, true),
-    notice: () => measureNotice(fleet),
+    rest: () => measureIdleFleet(fleet, `${fleet.namespaces.length} clusters at rest, one replica`, true),
+    notice: () => measureFailureDetection(fleet),
     shares: () =>
-      measureSpread(fleet, replicas).then(() => measureRest(fleet, `at rest, each of ${replicas} replicas`, false)),
-    kill: () => measureKill(fleet),
+      measureRebalance(fleet, replicas).then(() =>
+        measureIdleFleet(fleet, `at rest, each of ${replicas} replicas`, false),
+      ),
+    kill: () => measureReplicaFailover(fleet),
   };
   const wanted = steps.filter((step) => step !== 'shares' || replicas > 1);
-  await oneByOne(wanted, console.log, (step) => measures[step]());
-  await fleet.clusters.settle(fleet.namespaces);
+  await measureEach(wanted, console.log, (step) => measures[step]());
+  await fleet.clusters.secondsUntilSettled(fleet.namespaces);
   const violations = fleet.members.violations();
   if (violations.length > 0) throw new Error(violations.join('\n'));
 }
@@ -47,21 +49,26 @@ const [name, count, replicas] = process.argv.slice(2);
 const local = await attachCluster(name);
 const api = directApi();
 const nodes = nodesFor(Number(count));
-const members = new Members();
-const [kubelet, clusters] = [new Kubelet(directApi(), members, nodes), new Clusters(api)];
-const namespaces = numbered('fleet-', Number(count));
-const amounts: Amount[] = [];
+const members = new FleetMembers();
+const [kubelet, clusters] = [new FakeKubelet(directApi(), members, nodes), new FleetClusters(api)];
+const namespaces = numberedNames('fleet-', Number(count));
+const amounts: Measurement[] = [];
 
-function note(amount: Amount): void {
+function recordFigure(amount: Measurement): void {
   amounts.push(amount);
-  console.log(lineOf(amount));
+  console.log(formatMeasurement(amount));
 }
 
 // Every address of the range is one of this machine, so that each can be listened at without being set up.
-await exec('ip', ['route', 'add', 'local', range, 'dev', 'lo']);
+await exec('ip', ['route', 'add', 'local', memberCIDR, 'dev', 'lo']);
 await Promise.all([makeNodes(api, nodes), makeStorageClass(api)]);
-const fleet = { api, local, members, kubelet, clusters, namespaces, note };
-await Promise.race([measure(fleet, Number(replicas)), keepNodes(directApi(), nodes), kubelet.run(), clusters.run()]);
+const fleet = { api, local, members, kubelet, clusters, namespaces, note: recordFigure };
+await Promise.race([
+  measure(fleet, Number(replicas)),
+  renewNodeLeases(directApi(), nodes),
+  kubelet.run(),
+  clusters.run(),
+]);
 await writeFile(join(local.folder, figuresFile), JSON.stringify(amounts));
 // Watches and members still run.
 process.exit(0);

@@ -1,20 +1,20 @@
 // The replicas of the operator: how many run, and what their metrics say.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Api } from '../../../test/support/e2e/api.ts';
-import { pods } from '../../../test/support/e2e/kinds.ts';
+import { podKind } from '../../../test/support/e2e/kinds.ts';
 import { operatorNamespace } from '../../../test/support/e2e/operator.ts';
 import { until } from '../../../test/support/e2e/wait.ts';
-import { replicasIn, total, type PagesByReplica } from '../idle.ts';
+import { allReplicaCosts, sumMetric, type MetricsByReplica } from '../idle.ts';
 import type { Fleet } from './fleet.ts';
-import { cpuSeconds, growthOf, inWords } from './usage.ts';
+import { cpuSecondsByProgram, growthOf, formatCounts } from './usage.ts';
 
 const deployment = ['deployment/etcd-operator', '--namespace', operatorNamespace];
 
 const podsOf = (api: Api) =>
-  api.list(pods, { namespace: operatorNamespace, labels: 'app.kubernetes.io/name=etcd-operator' });
+  api.list(podKind, { namespace: operatorNamespace, labels: 'app.kubernetes.io/name=etcd-operator' });
 
 /** Sets the operator's memory limit to twice the target, so that a miss is a figure and no crash. */
-export async function allowMemory({ local }: Fleet): Promise<void> {
+export async function raiseMemoryLimit({ local }: Fleet): Promise<void> {
   await local.kubectl(['set', 'resources', ...deployment, '--limits=memory=1Gi']);
 }
 
@@ -27,7 +27,7 @@ export async function scaleTo({ api, local }: Fleet, replicas: number): Promise<
   });
 }
 
-export async function pagesOf(api: Api): Promise<PagesByReplica> {
+export async function scrapeReplicas(api: Api): Promise<MetricsByReplica> {
   const pages = (await podsOf(api)).map(async ({ metadata, status }): Promise<[string, string]> => {
     const answer = await fetch(`http://${status?.podIP}:8080/metrics`);
     return [metadata.name, await answer.text()];
@@ -36,35 +36,35 @@ export async function pagesOf(api: Api): Promise<PagesByReplica> {
 }
 
 /** The namespaces of the clusters that a replica works on. */
-export const shareOf = (page: string): string[] =>
+export const ownedNamespaces = (page: string): string[] =>
   [...page.matchAll(/^etcd_operator_cluster_status\{.*\bnamespace="([^"]+)"/gm)].map(([, namespace = '']) => namespace);
 
-function leftOut(pages: PagesByReplica, namespaces: readonly string[]): number {
-  const carried = new Set([...pages.values()].flatMap(shareOf));
+function countUnowned(pages: MetricsByReplica, namespaces: readonly string[]): number {
+  const carried = new Set([...pages.values()].flatMap(ownedNamespaces));
   return namespaces.filter((namespace) => !carried.has(namespace)).length;
 }
 
 /** Throws if the replicas have left a cluster out: their figures would be too good. */
-export function checkShares(pages: PagesByReplica, namespaces: readonly string[]): void {
-  const length = leftOut(pages, namespaces);
+export function assertAllOwned(pages: MetricsByReplica, namespaces: readonly string[]): void {
+  const length = countUnowned(pages, namespaces);
   if (length > 0) throw new Error(`no replica works on ${length} of ${namespaces.length} clusters`);
 }
 
-const betweenLooksMs = 5_000;
+const pollIntervalMs = 5_000;
 
 /** Polls without a change that end the rebalancing: longer than a new replica waits for its first clusters. */
-const quietLooks = 5;
+const stablePolls = 5;
 
 /** Adds replicas, and resolves when no cluster moves any more. */
-export async function measureSpread(fleet: Fleet, replicas: number): Promise<void> {
+export async function measureRebalance(fleet: Fleet, replicas: number): Promise<void> {
   await scaleTo(fleet, replicas);
   const from = performance.now();
   let [last, seconds, mostLeft] = ['', 0, 0];
-  for (let quiet = 0; quiet < quietLooks; quiet += 1) {
-    await sleep(betweenLooksMs);
-    const pages = await pagesOf(fleet.api);
-    const counts = [...pages.values()].map((page) => shareOf(page).length).join();
-    mostLeft = Math.max(mostLeft, leftOut(pages, fleet.namespaces));
+  for (let quiet = 0; quiet < stablePolls; quiet += 1) {
+    await sleep(pollIntervalMs);
+    const pages = await scrapeReplicas(fleet.api);
+    const counts = [...pages.values()].map((page) => ownedNamespaces(page).length).join();
+    mostLeft = Math.max(mostLeft, countUnowned(pages, fleet.namespaces));
     if (counts !== last) [last, seconds, quiet] = [counts, (performance.now() - from) / 1000, -1];
   }
   fleet.note({ title: `the clusters are spread over ${replicas} replicas, s`, values: [seconds] });
@@ -72,38 +72,38 @@ export async function measureSpread(fleet: Fleet, replicas: number): Promise<voi
 }
 
 /** The wait for the activity after a creation to end. */
-const calmMs = 45_000;
+const settleMs = 45_000;
 
 /** As often as Prometheus usually asks. The replica pays for each page. */
 const scrapeSeconds = 30;
 
 /** Measures the replicas' costs while nothing happens. `alone`: one replica carries all, which is what the targets are for. */
-export async function measureRest({ api, namespaces, note }: Fleet, title: string, alone: boolean): Promise<void> {
-  if (alone) await sleep(calmMs);
-  const [from, cpu] = [performance.now(), cpuSeconds()];
-  const seen = [await pagesOf(api)];
+export async function measureIdleFleet({ api, namespaces, note }: Fleet, title: string, alone: boolean): Promise<void> {
+  if (alone) await sleep(settleMs);
+  const [from, cpu] = [performance.now(), cpuSecondsByProgram()];
+  const seen = [await scrapeReplicas(api)];
   for (let look = 0; look < (alone ? 2 : 1); look++) {
     await sleep(scrapeSeconds * 1000);
-    seen.push(await pagesOf(api));
+    seen.push(await scrapeReplicas(api));
   }
   const minutes = (performance.now() - from) / 60_000;
-  checkShares(seen[0] ?? new Map(), namespaces);
-  const replicas = replicasIn(seen, minutes);
+  assertAllOwned(seen[0] ?? new Map(), namespaces);
+  const replicas = allReplicaCosts(seen, minutes);
   const growth = (name: string, metric: string) =>
-    total(seen.at(-1)?.get(name) ?? '', metric) - total(seen[0]?.get(name) ?? '', metric);
+    sumMetric(seen.at(-1)?.get(name) ?? '', metric) - sumMetric(seen[0]?.get(name) ?? '', metric);
   const last = [...(seen.at(-1) ?? [])];
   const calls = last.map(([name]) => growth(name, 'etcd_operator_etcd_request_duration_seconds_count') / minutes / 60);
   const target = (most: number) => (alone ? { most } : {});
-  if (!alone) note({ title: `${title}: clusters`, values: last.map(([, page]) => shareOf(page).length) });
+  if (!alone) note({ title: `${title}: clusters`, values: last.map(([, page]) => ownedNamespaces(page).length) });
   note({ title: `${title}: CPU, % of a core`, values: replicas.map((each) => each.cpuPercent), ...target(100) });
   note({ title: `${title}: memory, MB`, values: replicas.flatMap((each) => each.rssMB), ...target(500) });
   note({ title: `${title}: API requests a minute`, values: replicas.map((each) => each.requestsPerMinute) });
   note({ title: `${title}: calls to etcd a second`, values: calls });
-  console.log(`seconds of CPU: ${inWords(growthOf(cpu, cpuSeconds()))}`);
+  console.log(`seconds of CPU: ${formatCounts(growthOf(cpu, cpuSecondsByProgram()))}`);
 }
 
 /** The requests of all replicas so far, by verb, kind and answer. */
-export function requestsIn(pages: PagesByReplica): Map<string, number> {
+export function parseRequestCounts(pages: MetricsByReplica): Map<string, number> {
   const series = /^etcd_operator_kube_request_duration_seconds_count\{verb="(.*?)",kind="(.*?)",code="(.*?)"\} (\S+)/gm;
   const requests = new Map<string, number>();
   for (const [, verb, kind, code, count] of [...pages.values()].join('\n').matchAll(series)) {

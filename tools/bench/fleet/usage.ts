@@ -1,30 +1,30 @@
 // CPU and memory use of the local cluster's processes, from /proc.
 import { readdirSync, readFileSync } from 'node:fs';
 
-export const operator = 'operator';
+export const operatorProgram = 'operator';
 const ticksPerSecond = 100;
 
 function processes(): { readonly program: string; readonly seconds: number; readonly peakMB: number }[] {
   return readdirSync('/proc')
     .filter((entry) => /^\d+$/.test(entry))
     .flatMap((pid) => {
-      const [, name, fields = ''] = /\((.*)\) (.*)/.exec(read(pid, 'stat')) ?? [];
+      const [, name, fields = ''] = /\((.*)\) (.*)/.exec(readProcFile(pid, 'stat')) ?? [];
       if (name === undefined) return [];
       // Its own time, and that of children that have ended: kube-proxy works through `nft`.
       const times = fields.split(' ').slice(11, 15).map(Number);
       const seconds = times.reduce((sum, ticks) => sum + ticks, 0) / ticksPerSecond;
-      const peakKiB = Number(/^VmHWM:\s*(\d+)/m.exec(read(pid, 'status'))?.[1] ?? 0);
+      const peakKiB = Number(/^VmHWM:\s*(\d+)/m.exec(readProcFile(pid, 'status'))?.[1] ?? 0);
       return [{ program: programOf(pid, name), seconds, peakMB: (peakKiB * 1024) / 1e6 }];
     });
 }
 
 function programOf(pid: string, name: string): string {
   if (Number(pid) === process.pid) return 'simulation';
-  return read(pid, 'cmdline').includes('/app/main.js') ? operator : name;
+  return readProcFile(pid, 'cmdline').includes('/app/main.js') ? operatorProgram : name;
 }
 
 /** Empty for a process that has ended meanwhile. */
-function read(pid: string, file: string): string {
+function readProcFile(pid: string, file: string): string {
   try {
     return readFileSync(`/proc/${pid}/${file}`, 'utf8');
   } catch {
@@ -33,13 +33,13 @@ function read(pid: string, file: string): string {
 }
 
 /** Seconds of CPU so far, by program. */
-export function cpuSeconds(): Map<string, number> {
+export function cpuSecondsByProgram(): Map<string, number> {
   const byProgram = [...Map.groupBy(processes(), ({ program }) => program)];
   return new Map(byProgram.map(([program, all]) => [program, all.reduce((sum, { seconds }) => sum + seconds, 0)]));
 }
 
 export const peakOfOperatorMB = (): number =>
-  Math.max(...processes().flatMap(({ program, peakMB }) => (program === operator ? [peakMB] : [])));
+  Math.max(...processes().flatMap(({ program, peakMB }) => (program === operatorProgram ? [peakMB] : [])));
 
 type Counts = ReadonlyMap<string, number>;
 
@@ -53,7 +53,7 @@ export const growthOf = (before: Counts, after: Counts): Counts =>
   );
 
 /** Formats the counts, without those that are too small to show. */
-export const inWords = (counts: Counts, divisor = 1): string =>
+export const formatCounts = (counts: Counts, divisor = 1): string =>
   [...counts]
     .filter(([, count]) => count / divisor >= 0.1)
     .map(([name, count]) => `${name} ${(count / divisor).toFixed(1)}`)

@@ -2,17 +2,17 @@
 // member. Where the source cannot continue, it says so, and begins again at the newest revision.
 import { setTimeout as delay } from 'node:timers/promises';
 import { toHex } from '../../../etcd/endpoint.ts';
-import { etcdError } from '../../../etcd/grpc-errors.ts';
-import type { Cause } from '../../protocol/record-task.ts';
-import type { Line } from './line.ts';
-import { Broken, type Listener, type Position } from './listener.ts';
-import { Looks } from './looks.ts';
-import type { Source } from './source.ts';
-import { Tail } from './tail.ts';
+import { toEtcdError } from '../../../etcd/grpc-errors.ts';
+import type { InterruptionCause } from '../../protocol/record-task.ts';
+import type { MemberConnection } from './line.ts';
+import { DiscontinuityError, type ChangeListener, type StreamPosition } from './listener.ts';
+import { MetadataPoller } from './looks.ts';
+import type { SourceCluster } from './source.ts';
+import { WatchTail } from './tail.ts';
 import { noDigest } from './transactions.ts';
 
 /** The intervals of a change stream, in milliseconds. */
-export interface FollowerPace {
+export interface ChangeStreamIntervals {
   /** Between two polls, and between two linearizable reads. */
   readonly lookMs: number;
   /** Until the first hash, and between two of them. */
@@ -20,73 +20,73 @@ export interface FollowerPace {
   readonly hashMs: number;
 }
 
-export interface Following {
-  readonly source: Pick<Source, 'connect' | 'connectToFollower'>;
+export interface ChangeStreamOptions {
+  readonly source: Pick<SourceCluster, 'connect' | 'connectToFollower'>;
   /** The listener gets no entries about users and roles. */
   readonly withoutUsers?: true;
-  readonly listener: Listener;
+  readonly listener: ChangeListener;
   /** For the digests of transactions. */
   readonly salt: string;
-  readonly pace: FollowerPace;
+  readonly pace: ChangeStreamIntervals;
   /** The stream polls a last time, and ends. */
   readonly stopping: AbortSignal;
 }
 
-const againMs = 250;
+const reconnectDelayMs = 250;
 
 /** Delivers all changes of an etcd cluster to a listener, from a watch and from polls, across reconnects. */
-export class Follower {
-  readonly #following: Following;
+export class ChangeStream {
+  readonly #options: ChangeStreamOptions;
   /** Where to go on, or why to begin again. */
-  #next: Position | Cause;
-  #hashAt: number;
+  #next: StreamPosition | InterruptionCause;
+  #nextHashAt: number;
 
   /** Without a position, it begins at the newest revision. */
-  constructor(following: Following, position?: Position) {
-    this.#following = following;
+  constructor(following: ChangeStreamOptions, position?: StreamPosition) {
+    this.#options = following;
     this.#next = position ?? 'NewCluster';
-    this.#hashAt = performance.now() + following.pace.firstHashMs;
+    this.#nextHashAt = performance.now() + following.pace.firstHashMs;
   }
 
   async run(): Promise<void> {
-    const { source, listener, stopping } = this.#following;
+    const { source, listener, stopping } = this.#options;
     while (!stopping.aborted) {
       try {
         using line = await source.connect();
         await this.#follow(line);
       } catch (error) {
-        if (error instanceof Broken) this.#next = error.why;
-        else listener.trouble(etcdError('the member', error));
-        await delay(againMs);
+        if (error instanceof DiscontinuityError) this.#next = error.why;
+        else listener.onError(toEtcdError('the member', error));
+        await delay(reconnectDelayMs);
       }
     }
   }
 
-  async #follow(line: Line): Promise<void> {
-    const { listener, salt } = this.#following;
-    listener.connected?.((await line.call().identity()).version);
-    const position = typeof this.#next === 'string' ? await this.#begin(line, this.#next) : this.#next;
+  async #follow(line: MemberConnection): Promise<void> {
+    const { listener, salt } = this.#options;
+    listener.onConnected?.((await line.call().identity()).version);
+    const position = typeof this.#next === 'string' ? await this.#beginAtNewest(line, this.#next) : this.#next;
     const ending = new AbortController();
-    const tail = new Tail(line, position, listener, salt, ending.signal);
+    const tail = new WatchTail(line, position, listener, salt, ending.signal);
     try {
-      await Promise.race([tail.watch(), this.#look(tail, ending.signal)]);
+      await Promise.race([tail.watch(), this.#runPolls(tail, ending.signal)]);
     } finally {
       ending.abort();
       this.#next = tail.position;
     }
   }
 
-  async #begin(line: Line, cause: Cause): Promise<Position> {
+  async #beginAtNewest(line: MemberConnection, cause: InterruptionCause): Promise<StreamPosition> {
     const time = Date.now();
-    const position = { revision: await line.call().catchUp(), digest: () => noDigest, time };
-    this.#following.listener.begin(cause, position, toHex(line.memberID));
+    const position = { revision: await line.call().linearizableRead(), digest: () => noDigest, time };
+    this.#options.listener.onBegin(cause, position, toHex(line.memberID));
     return position;
   }
 
   /** Runs each poll in a loop of its own: a slow one must not make the history lag. */
-  async #look(tail: Tail, ended: AbortSignal): Promise<void> {
-    const { listener, pace, stopping, withoutUsers } = this.#following;
-    const looks = new Looks(tail);
+  async #runPolls(tail: WatchTail, ended: AbortSignal): Promise<void> {
+    const { listener, pace, stopping, withoutUsers } = this.#options;
+    const looks = new MetadataPoller(tail);
     const signal = AbortSignal.any([stopping, ended]);
     // A poll that fails each time stays an error, also if the others work.
     const untried = new Set<unknown>();
@@ -97,33 +97,33 @@ export class Follower {
         ended.throwIfAborted();
         isLast = stopping.aborted;
         await look();
-        if (untried.delete(look) && untried.size === 0) listener.trouble(undefined);
+        if (untried.delete(look) && untried.size === 0) listener.onError(undefined);
       }
     };
     const complete = async (): Promise<void> => {
       const time = Date.now();
-      await tail.caughtUp();
-      listener.complete(time);
+      await tail.waitUntilCaughtUp();
+      listener.onCaughtUp(time);
     };
-    await tail.reached(0n);
+    await tail.waitForRevision(0n);
     await Promise.all([
       repeat(complete),
       // A list of 100,000 leases keeps both sides busy.
       repeat(
-        () => looks.atLeases(),
+        () => looks.pollLeases(),
         () => Math.max(pace.lookMs, tail.leases.size / 5),
       ),
-      repeat(() => looks.atCompaction()),
-      withoutUsers ?? repeat(() => looks.atAuth(stopping.aborted)),
+      repeat(() => looks.pollCompaction()),
+      withoutUsers ?? repeat(() => looks.pollAuth(stopping.aborted)),
       repeat(async () => void this.#hashIfDue(looks)),
     ]);
   }
 
   /** Takes a HashKV if one is due. The history is good without a hash, so a failure only waits for the next one. */
-  async #hashIfDue(looks: Looks): Promise<void> {
-    const { source, pace, stopping } = this.#following;
-    if (stopping.aborted || performance.now() < this.#hashAt) return;
-    this.#hashAt = performance.now() + pace.hashMs;
-    await looks.atHash(source).catch(() => undefined);
+  async #hashIfDue(looks: MetadataPoller): Promise<void> {
+    const { source, pace, stopping } = this.#options;
+    if (stopping.aborted || performance.now() < this.#nextHashAt) return;
+    this.#nextHashAt = performance.now() + pace.hashMs;
+    await looks.pollHash(source).catch(() => undefined);
   }
 }

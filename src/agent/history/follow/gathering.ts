@@ -2,29 +2,29 @@
 // in a row. A watch with a backlog never pauses.
 
 /** The length of a pause. A transaction gets its time at most so much later. */
-const gatherMs = 40;
+const batchPauseMs = 40;
 
 /** A response that arrives faster than this was buffered already. */
-const atOnceMs = 0.5;
+const immediateResponseMs = 0.5;
 
 /** With more bytes in a row, the member possibly has a backlog. */
-const fewBytes = 16_384;
+const backlogThresholdBytes = 16_384;
 
-export class Gathering {
+export class WatchBatching {
   /** Received since the watch last had to wait. */
   #bytes = 0;
 
   /** How many milliseconds to pause after a response of `size` bytes, for which the watch has waited `waitedMs`. */
   pauseAfter(size: number, waitedMs: number): number {
     this.#bytes += size;
-    if (waitedMs < atOnceMs) return 0;
-    const isLittle = this.#bytes < fewBytes;
+    if (waitedMs < immediateResponseMs) return 0;
+    const isLittle = this.#bytes < backlogThresholdBytes;
     this.#bytes = 0;
-    return isLittle ? gatherMs : 0;
+    return isLittle ? batchPauseMs : 0;
   }
 }
 
 /** Blocks the whole process, with all its other work. During a timer, each packet would still wake it up. */
-export function standStill(milliseconds: number): void {
+export function sleepBlocking(milliseconds: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, milliseconds);
 }

@@ -2,55 +2,55 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { EtcdError } from '../../../errors.ts';
-import { Call } from '../../../etcd/call.ts';
-import type { Connection } from '../../../etcd/connection.ts';
+import { MemberCall } from '../../../etcd/call.ts';
+import type { EtcdConnection } from '../../../etcd/connection.ts';
 import type { Endpoint } from '../../../etcd/etcd.ts';
 import { KV } from '../../../etcd/gen/rpc_pb.ts';
 import { Watch, WatchRequestSchema, WatchResponseSchema } from '../../../etcd/gen/stream_pb.ts';
 import type { WatchRequest, WatchResponse } from '../../../etcd/gen/stream_pb.ts';
-import { etcdError } from '../../../etcd/grpc-errors.ts';
-import { Gathering } from './gathering.ts';
-import type { Pause } from './listener.ts';
+import { toEtcdError } from '../../../etcd/grpc-errors.ts';
+import { WatchBatching } from './gathering.ts';
+import type { PauseFunction } from './listener.ts';
 
 /** The timeout of a call, longer than an election. After it, another member is tried. */
-export const answerMs = 3_000;
+export const memberCallTimeoutMs = 3_000;
 
 /** As the beginning and the end of a range: all keys. */
-const zero = new Uint8Array([0]);
+const allKeys = new Uint8Array([0]);
 
-export class Line implements Disposable {
+export class MemberConnection implements Disposable {
   readonly memberID: bigint;
   readonly #at: Endpoint;
-  readonly #connection: Connection;
+  readonly #connection: EtcdConnection;
   #cancel: (() => void) | undefined;
   /** Since the last pause of the watch began. */
   #hasCalled = false;
 
-  constructor(at: Endpoint, memberID: bigint, connection: Connection) {
+  constructor(at: Endpoint, memberID: bigint, connection: EtcdConnection) {
     this.memberID = memberID;
     this.#at = { ...at, memberID };
     this.#connection = connection;
   }
 
-  call(milliseconds = answerMs): Call {
+  call(milliseconds = memberCallTimeoutMs): MemberCall {
     this.#hasCalled = true;
-    return new Call(this.#at, this.#connection, Date.now() + milliseconds);
+    return new MemberCall(this.#at, this.#connection, Date.now() + milliseconds);
   }
 
   /** Whether this revision is compacted, found by a read at it: no cheap call tells the last compaction. */
-  async hasForgotten(revision: bigint): Promise<boolean> {
+  async isCompacted(revision: bigint): Promise<boolean> {
     try {
-      await this.call().ask(KV.method.range, { key: zero, countOnly: true, serializable: true, revision });
+      await this.call().sendUnary(KV.method.range, { key: allKeys, countOnly: true, serializable: true, revision });
       return false;
     } catch (error) {
-      if (etcdError('read', error).code === 'Compacted') return true;
+      if (toEtcdError('read', error).code === 'Compacted') return true;
       throw error;
     }
   }
 
   /** All events from this revision on. Call it right after a linearizable read, which logs in. */
-  async *watch(startRevision: bigint, pause: Pause = delay): AsyncGenerator<WatchResponse> {
-    const gathering = new Gathering();
+  async *watch(startRevision: bigint, pause: PauseFunction = delay): AsyncGenerator<WatchResponse> {
+    const gathering = new WatchBatching();
     const stream = this.#connection.client.makeBidiStreamRequest(
       `/${Watch.typeName}/${Watch.method.watch.name}`,
       (request: WatchRequest) => Buffer.from(toBinary(WatchRequestSchema, request)),
@@ -65,7 +65,7 @@ export class Line implements Disposable {
     // The loop gets the error. The early question makes grpc-js slow the member down, as in `serverStream`.
     stream.on('error', () => undefined);
     askForNext();
-    const createRequest = { key: zero, rangeEnd: zero, startRevision, fragment: true };
+    const createRequest = { key: allKeys, rangeEnd: allKeys, startRevision, fragment: true };
     stream.write(create(WatchRequestSchema, { createRequest }));
     const answers: AsyncIterable<{ readonly answer: WatchResponse; readonly size: number }> = stream;
     let askedAt = performance.now();
@@ -84,7 +84,7 @@ export class Line implements Disposable {
   }
 
   /** Pauses the watch, with a timer if other calls are active: a poll of 100,000 leases needs 3,000 rounds, which must not each wait for a blocking pause. */
-  async #pause(milliseconds: number, pause: Pause): Promise<void> {
+  async #pause(milliseconds: number, pause: PauseFunction): Promise<void> {
     const isQuiet = !this.#hasCalled;
     this.#hasCalled = false;
     await (isQuiet ? pause(milliseconds) : delay(milliseconds));

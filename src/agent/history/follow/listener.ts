@@ -1,10 +1,10 @@
 // The consumer of a change stream: the recorder, or anything else that wants the entries of a cluster.
 import type { EtcdError } from '../../../errors.ts';
-import type { Entry } from '../entry.ts';
-import type { Cause } from '../../protocol/record-task.ts';
+import type { HistoryEntry } from '../entry.ts';
+import type { InterruptionCause } from '../../protocol/record-task.ts';
 
 /** A position in a change stream: enough to resume, and to notice that the source has another history. */
-export interface Position {
+export interface StreamPosition {
   readonly revision: bigint;
   /** Of the transaction with this revision. Computed on demand, because only one of many is stored. */
   readonly digest: () => string;
@@ -15,30 +15,30 @@ export interface Position {
 /** If the clock goes back by at most this, times stand still until it has caught up. After a larger step, they follow the clock. */
 export const maxClockStepMs = 5_000;
 
-export type Pause = (milliseconds: number) => Promise<void> | void;
+export type PauseFunction = (milliseconds: number) => Promise<void> | void;
 
-export interface Listener {
+export interface ChangeListener {
   /** The stream starts anew, and continues nothing. The source had this revision at this time. `member`: its ID in hexadecimal. */
-  begin(cause: Cause, position: Position, member: string): void;
+  onBegin(cause: InterruptionCause, position: StreamPosition, member: string): void;
   /** Delivers the next entries. `position`: after them. */
-  hear(entries: readonly Entry[], position: Position, member: string): void;
+  onEntries(entries: readonly HistoryEntry[], position: StreamPosition, member: string): void;
   /** The listener has received all writes that were acknowledged before this time. */
-  complete(time: number): void;
+  onCaughtUp(time: number): void;
   /** The stream has a new connection, to a member with this version of etcd. */
-  connected?(version: string): unknown;
+  onConnected?(version: string): unknown;
   /** Backpressure: the stream reads nothing until this resolves. */
-  room(): Promise<void>;
+  waitForCapacity(): Promise<void>;
   /** Pauses the watch, while the stream makes no other calls. Default: a timer. */
-  readonly pause?: Pause;
+  readonly pause?: PauseFunction;
   /** Reports an error that the stream retries. Undefined: everything works again. */
-  trouble(error: EtcdError | undefined): void;
+  onError(error: EtcdError | undefined): void;
 }
 
 /** The source cannot continue the stream from its position. */
-export class Broken extends Error {
-  override readonly name = 'Broken';
-  readonly why: Cause;
-  constructor(why: Cause) {
+export class DiscontinuityError extends Error {
+  override readonly name = 'DiscontinuityError';
+  readonly why: InterruptionCause;
+  constructor(why: InterruptionCause) {
     super(why);
     this.why = why;
   }

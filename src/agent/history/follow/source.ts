@@ -1,13 +1,13 @@
 // The etcd cluster that is followed. Its members come and go: each connection brings their addresses up to date.
 import { EtcdError } from '../../../errors.ts';
-import { Call } from '../../../etcd/call.ts';
-import { Connection } from '../../../etcd/connection.ts';
-import type { Identity } from '../../../etcd/credentials.ts';
+import { MemberCall } from '../../../etcd/call.ts';
+import { EtcdConnection } from '../../../etcd/connection.ts';
+import type { ClientIdentity } from '../../../etcd/credentials.ts';
 import type { Endpoint } from '../../../etcd/etcd.ts';
 import { Cluster } from '../../../etcd/gen/rpc_pb.ts';
-import { etcdError } from '../../../etcd/grpc-errors.ts';
-import { Session } from '../../../etcd/login.ts';
-import { answerMs, Line } from './line.ts';
+import { toEtcdError } from '../../../etcd/grpc-errors.ts';
+import { AuthSession } from '../../../etcd/login.ts';
+import { memberCallTimeoutMs, MemberConnection } from './line.ts';
 
 export interface SourceSettings {
   readonly clusterID: bigint;
@@ -16,7 +16,7 @@ export interface SourceSettings {
   /** IDs of members that have other data than most voters. */
   readonly shunned: readonly bigint[];
   /** Called for each connection with https: certificates are renewed. */
-  readonly identity: () => Promise<Identity>;
+  readonly identity: () => Promise<ClientIdentity>;
 }
 
 interface Voter {
@@ -25,59 +25,64 @@ interface Voter {
 }
 
 /** A larger flow control window: the default of 64 KiB makes the member wait for us. */
-const window = { 'grpc-node.flow_control_window': 1024 * 1024 };
+const grpcWindowOptions = { 'grpc-node.flow_control_window': 1024 * 1024 };
 
 /** Opens connections to the members of the etcd cluster whose changes are streamed. */
-export class Source {
+export class SourceCluster {
   readonly #settings: SourceSettings;
-  readonly #session = new Session();
+  readonly #session = new AuthSession();
   #voters: readonly Voter[] = [];
   /** The member of the last connection, which has ended. */
-  #left: bigint | undefined;
+  #lastMemberID: bigint | undefined;
 
   constructor(settings: SourceSettings) {
     this.#settings = settings;
   }
 
   /** Connects to a voter that has a leader. Tries each address once. */
-  async connect(): Promise<Line> {
-    const urls = (isLeft: boolean) => this.#voters.filter(({ id }) => (id === this.#left) === isLeft).map(urlOf);
-    const line = await this.#first([...urls(false), ...this.#settings.endpoints, ...urls(true)]);
-    this.#left = line.memberID;
+  async connect(): Promise<MemberConnection> {
+    const urls = (isLeft: boolean) =>
+      this.#voters.filter(({ id }) => (id === this.#lastMemberID) === isLeft).map(urlOf);
+    const line = await this.#connectToFirst([...urls(false), ...this.#settings.endpoints, ...urls(true)]);
+    this.#lastMemberID = line.memberID;
     return line;
   }
 
   /** Connects to a raft follower, if possible another member than `beside`. Undefined if the cluster has none. */
-  async connectToFollower(beside: Line, leader: bigint): Promise<Line | undefined> {
-    await this.#learnMembers(beside);
+  async connectToFollower(beside: MemberConnection, leader: bigint): Promise<MemberConnection | undefined> {
+    await this.#refreshVoters(beside);
     const followers = this.#voters.filter(({ id }) => id !== leader);
     followers.sort((a, b) => Number(a.id === beside.memberID) - Number(b.id === beside.memberID));
-    return followers.length === 0 ? undefined : this.#first(followers.map(urlOf));
+    return followers.length === 0 ? undefined : this.#connectToFirst(followers.map(urlOf));
   }
 
-  async #first(urls: readonly string[]): Promise<Line> {
+  async #connectToFirst(urls: readonly string[]): Promise<MemberConnection> {
     const errors: EtcdError[] = [];
     for (const url of new Set(urls)) {
       try {
         return await this.#open(new URL(url));
       } catch (error) {
-        errors.push(etcdError(url, error));
+        errors.push(toEtcdError(url, error));
       }
     }
-    throw errors.find(isRefusal) ?? errors[0] ?? new EtcdError('Unavailable', 'no address is known');
+    throw errors.find(isSourceRefusal) ?? errors[0] ?? new EtcdError('Unavailable', 'no address is known');
   }
 
-  async #open({ protocol, hostname, port }: URL): Promise<Line> {
+  async #open({ protocol, hostname, port }: URL): Promise<MemberConnection> {
     const { clusterID, shunned, identity } = this.#settings;
     const host = hostname.replace(/^\[(.*)\]$/, '$1');
     const at: Endpoint = { host, serverName: host, clusterID, ...(port === '' ? {} : { port: Number(port) }) };
     const certificate = protocol === 'https:' ? await identity() : undefined;
-    const connection = new Connection(at, certificate, window, { session: this.#session });
+    const connection = new EtcdConnection(at, certificate, grpcWindowOptions, { session: this.#session });
     try {
-      const { header, isLearner, leader } = await new Call(at, connection, Date.now() + answerMs).status();
-      const line = new Line(at, header?.memberId ?? 0n, connection);
+      const { header, isLearner, leader } = await new MemberCall(
+        at,
+        connection,
+        Date.now() + memberCallTimeoutMs,
+      ).status();
+      const line = new MemberConnection(at, header?.memberId ?? 0n, connection);
       if (isLearner || leader === 0n) throw new EtcdError('NoLeader', `${host} is a learner, or knows no leader`);
-      await this.#learnMembers(line);
+      await this.#refreshVoters(line);
       if (shunned.includes(line.memberID))
         throw new EtcdError('Unavailable', `${host} has other data than most voters`);
       return line;
@@ -87,9 +92,9 @@ export class Source {
     }
   }
 
-  async #learnMembers(line: Line): Promise<void> {
+  async #refreshVoters(line: MemberConnection): Promise<void> {
     const { endpoints, shunned } = this.#settings;
-    const { members } = await line.call().ask(Cluster.method.memberList, {});
+    const { members } = await line.call().sendUnary(Cluster.method.memberList, {});
     // While TLS is turned on or off, members name the other protocol. They answer both.
     const protocol = endpoints[0]?.startsWith('https:') === true ? 'https:' : 'http:';
     this.#voters = members
@@ -101,5 +106,5 @@ export class Source {
 const urlOf = ({ url }: Voter): string => url;
 
 /** Whether retrying is of no use: somebody has to correct a certificate, a user or an address. */
-export const isRefusal = ({ code }: EtcdError): boolean =>
+export const isSourceRefusal = ({ code }: EtcdError): boolean =>
   ['ConnectionEnded', 'WrongMember', 'UserRequired', 'Refused'].includes(code);

@@ -10,30 +10,31 @@ export interface Transaction {
   readonly events: Event[];
 }
 
-const noValue = create(KeyValueSchema);
-const valueOf = ({ kv }: Event): KeyValue => kv ?? noValue;
+const emptyKeyValue = create(KeyValueSchema);
+const keyValueOf = ({ kv }: Event): KeyValue => kv ?? emptyKeyValue;
 
 /** Appends events to `transactions`, one transaction for each revision. Adds to the last one if that has the same revision. */
-export function gather(transactions: Transaction[], events: readonly Event[]): void {
+export function groupByRevision(transactions: Transaction[], events: readonly Event[]): void {
   for (const event of events) {
-    const [last, revision] = [transactions.at(-1), valueOf(event).modRevision];
+    const [last, revision] = [transactions.at(-1), keyValueOf(event).modRevision];
     if (last?.revision === revision) last.events.push(event);
     else transactions.push({ revision, events: [event] });
   }
 }
 
 /** An InternalRaftRequest with `txn.success`. The general encoder would take a fifth of the recorder's time. */
-export const requestOf = ({ events }: Transaction): Uint8Array => Buffer.concat(field(6, events.flatMap(operationOf)));
+export const encodeTxnRequest = ({ events }: Transaction): Uint8Array =>
+  Buffer.concat(encodeField(6, events.flatMap(encodeOperation)));
 
-function operationOf(event: Event): readonly Uint8Array[] {
-  const { key, value, lease } = valueOf(event);
-  if (event.type !== Type.PUT) return field(2, field(3, field(1, [key])));
+function encodeOperation(event: Event): readonly Uint8Array[] {
+  const { key, value, lease } = keyValueOf(event);
+  if (event.type !== Type.PUT) return encodeField(2, encodeField(3, encodeField(1, [key])));
   const leased = lease === 0n ? [] : [Buffer.from([3 << 3, ...varint(BigInt.asUintN(64, lease))])];
-  return field(2, field(2, [...field(1, [key]), ...field(2, [value]), ...leased]));
+  return encodeField(2, encodeField(2, [...encodeField(1, [key]), ...encodeField(2, [value]), ...leased]));
 }
 
 /** A field of protobuf with bytes, or with another message. */
-function field(number: number, content: readonly Uint8Array[]): readonly Uint8Array[] {
+function encodeField(number: number, content: readonly Uint8Array[]): readonly Uint8Array[] {
   const length = content.reduce((sum, piece) => sum + piece.length, 0);
   return [Buffer.from([(number << 3) | 2, ...varint(BigInt(length))]), ...content];
 }
@@ -42,23 +43,23 @@ const varint = (value: bigint): readonly number[] =>
   value < 128n ? [Number(value)] : [Number(value & 127n) | 128, ...varint(value >> 7n)];
 
 export const leasesOf = ({ events }: Transaction): readonly bigint[] =>
-  [...new Set(events.map((event) => valueOf(event).lease))].filter((lease) => lease !== 0n);
+  [...new Set(events.map((event) => keyValueOf(event).lease))].filter((lease) => lease !== 0n);
 
-const nothing = '0'.repeat(8);
+const emptyHalfDigest = '0'.repeat(8);
 
 /** The digest of a generation that has no transaction yet. */
-export const noDigest = `${nothing}${nothing}`;
+export const noDigest = `${emptyHalfDigest}${emptyHalfDigest}`;
 
 /**
  * Tells a transaction from another one with the same revision. The first half covers the values that the transaction has left, because a
  * compaction at its revision can drop the other events. The second half covers all events. Without `salt`, it confirms no guess of a value.
  */
-export function digestOf({ events }: Transaction, salt: string): string {
-  const lastOfKeys = new Map(events.map((event) => [Buffer.from(valueOf(event).key).toString('latin1'), event]));
+export function transactionDigest({ events }: Transaction, salt: string): string {
+  const lastOfKeys = new Map(events.map((event) => [Buffer.from(keyValueOf(event).key).toString('latin1'), event]));
   const left = [...lastOfKeys].sort(([a], [b]) => (a < b ? -1 : 1)).filter(([, { type }]) => type === Type.PUT);
   const half = (some: readonly Event[]): string =>
     some.length === 0
-      ? nothing
+      ? emptyHalfDigest
       : some
           .reduce((hmac, event) => hmac.update(toBinary(EventSchema, event)), createHmac('sha256', salt))
           .digest('hex')
@@ -67,6 +68,6 @@ export function digestOf({ events }: Transaction, salt: string): string {
 }
 
 /** Whether the transaction with this digest has left any value, rather than only deleting keys. */
-export const hasLeftValues = (digest: string): boolean => !digest.startsWith(nothing);
+export const hasFinalValues = (digest: string): boolean => !digest.startsWith(emptyHalfDigest);
 
-export const haveLeftTheSame = (a: string, b: string): boolean => a.slice(0, 8) === b.slice(0, 8);
+export const haveSameFinalValues = (a: string, b: string): boolean => a.slice(0, 8) === b.slice(0, 8);

@@ -2,7 +2,7 @@
 import { StoreError } from '../../../errors.ts';
 import type { Store } from '../../../stores/store.ts';
 
-export function reopening(open: () => Promise<Store>): Store {
+export function reopeningStore(open: () => Promise<Store>): Store {
   let opened: Promise<Store> | undefined;
   const use = async <T>(call: (store: Store) => Promise<T>): Promise<T> => {
     const opening = (opened ??= open());

@@ -1,25 +1,28 @@
 // Finds the segment that a new recorder continues.
 // Danger avoided: it continues what a stale recorder has written last. Then it finds that etcd has compacted the writes since, or misses that
 // volumes went back in time.
-import type { Hour } from '../names.ts';
-import type { Run } from '../runs.ts';
-import type { Shelf } from '../shelf.ts';
-import { stretchesOf } from '../stretches.ts';
+import type { HourPartition } from '../names.ts';
+import type { SegmentRun } from '../runs.ts';
+import type { HistoryCatalog } from '../shelf.ts';
+import { continuousRangesOf } from '../stretches.ts';
 
 /** How many past hours are searched. Two, because the clock of a stale recorder can be in the next hour already. */
 const pastHoursToList = 2;
 
 /** The run to continue, in the `hours` of one cluster ID. Lists only the last hours with segments, and later ones that a wrong clock has named. */
-export async function resumePoint(shelf: Shelf, hours: readonly Hour[]): Promise<Run | undefined> {
+export async function findResumePoint(
+  shelf: HistoryCatalog,
+  hours: readonly HourPartition[],
+): Promise<SegmentRun | undefined> {
   const now = shelf.now();
-  const runs: Run[] = [];
+  const runs: SegmentRun[] = [];
   const newestFirst = [...Map.groupBy(hours, ({ hour }) => hour)].sort(([a], [b]) => (a < b ? 1 : -1));
   let pastHours = 0;
   for (const [, ofParts] of newestFirst) {
-    const found = await shelf.runs(ofParts, []);
+    const found = await shelf.listRuns(ofParts, []);
     runs.push(...found);
     if (found.some(({ since }) => since <= now)) pastHours += 1;
     if (pastHours === pastHoursToList) break;
   }
-  return stretchesOf({ runs, voids: [], snapshots: [], now }).at(-1)?.runs.at(-1);
+  return continuousRangesOf({ runs, voids: [], snapshots: [], now }).at(-1)?.runs.at(-1);
 }

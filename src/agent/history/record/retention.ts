@@ -1,30 +1,30 @@
 // Which hours of a history can go. Pure.
 // Danger avoided: a wrong clock or a missing snapshot makes the recorder delete the only way back.
-import { milliseconds } from '../../../values/time.ts';
-import { hourAt, hourFolder, partName, type Hour } from '../names.ts';
-import { maxSegmentDistanceMs, type Run } from '../runs.ts';
-import { contains, intersection, union, widen } from '../spans.ts';
-import { withBases, type Base, type Stretch } from '../stretches.ts';
+import { parseTimeMs } from '../../../values/time.ts';
+import { hourAt, hourFolder, generationName, type HourPartition } from '../names.ts';
+import { maxSegmentDistanceMs, type SegmentRun } from '../runs.ts';
+import { spanContains, intersectSpans, unionOfSpans, widenSpan } from '../spans.ts';
+import { filterBases, type BaseSnapshot, type ContinuousRange } from '../stretches.ts';
 
 /**
  * The hours that retention can delete, in the order in which they were written, whatever their names say. While nothing can be restored, nothing goes: a base
  * possibly comes back. `isUsable`: the bases that the status counts. What the others need stays too, because another version of etcd or another key opens them.
  */
 export function expiredHours(
-  hours: readonly Hour[],
-  stretches: readonly Stretch[],
+  hours: readonly HourPartition[],
+  stretches: readonly ContinuousRange[],
   keepMs: number,
-  isUsable: (base: Base) => boolean = () => true,
-): readonly Hour[] {
+  isUsable: (base: BaseSnapshot) => boolean = () => true,
+): readonly HourPartition[] {
   const horizon = confirmedTime(stretches) - keepMs;
   if (stretches.every(({ bases }) => bases.length === 0) || horizon <= 0) return [];
-  const views = [stretches, withBases(stretches, isUsable)];
+  const views = [stretches, filterBases(stretches, isUsable)];
   const needed = new Set(views.flatMap((view) => neededRuns(view, horizon)).map(hourFolder));
   const runs = stretches.flatMap((stretch) => stretch.runs);
   const lastNumber = new Map(runs.toSorted((a, b) => a.number - b.number).map((run) => [hourFolder(run), run.number]));
-  const numberOf = (hour: Hour): number => lastNumber.get(hourFolder(hour)) ?? -1;
+  const numberOf = (hour: HourPartition): number => lastNumber.get(hourFolder(hour)) ?? -1;
   return hours
-    .filter((hour) => !needed.has(hourFolder(hour)) && isOld(hour, stretches, horizon))
+    .filter((hour) => !needed.has(hourFolder(hour)) && isBeforeHorizon(hour, stretches, horizon))
     .sort((a, b) => a.part.begin - b.part.begin || numberOf(a) - numberOf(b));
 }
 
@@ -35,32 +35,34 @@ const maxPauseMs = 30 * 60_000;
  * The time from which ages count: that of the newest segment. But a clock that jumps ahead looks like a hibernation, so a long pause counts only once a
  * snapshot has begun after it: that has its time from the operator.
  */
-function confirmedTime(stretches: readonly Stretch[]): number {
+function confirmedTime(stretches: readonly ContinuousRange[]): number {
   const until = stretches.at(-1)?.until ?? 0;
-  const starts = stretches.flatMap(({ bases }) => bases.map(({ manifest }) => milliseconds(manifest.startTime)));
+  const starts = stretches.flatMap(({ bases }) => bases.map(({ manifest }) => parseTimeMs(manifest.startTime)));
   const from = Math.min(Math.max(0, ...starts), until);
   const recorded = stretches.flatMap(({ part, since, runs }) => [
     // Hours that are deleted were no pause.
     { from: part.begin, until: since },
     ...runs.map((run) => ({ from: run.since, until: run.end.time })),
   ]);
-  const confirmed = intersection(union(recorded, maxPauseMs), [{ from, until }]);
+  const confirmed = intersectSpans(unionOfSpans(recorded, maxPauseMs), [{ from, until }]);
   return confirmed.reduce((time, span) => time + span.until - span.from, from);
 }
 
 /** Whether an hour is older than the retention horizon. One that a wrong clock has named too late is as soon as a later segment is, by the last clock. */
-function isOld(hour: Hour, stretches: readonly Stretch[], horizon: number): boolean {
+function isBeforeHorizon(hour: HourPartition, stretches: readonly ContinuousRange[], horizon: number): boolean {
   if (hour.hour < hourAt(horizon)) return true;
-  const isOfHour = (run: Run): boolean => run.hour === hour.hour;
-  const owners = stretches.filter(({ part, runs }) => partName(part) === partName(hour.part) && runs.some(isOfHour));
-  const goesOnBeforeHorizon = ({ periods }: Stretch): boolean => {
+  const isOfHour = (run: SegmentRun): boolean => run.hour === hour.hour;
+  const owners = stretches.filter(
+    ({ part, runs }) => generationName(part) === generationName(hour.part) && runs.some(isOfHour),
+  );
+  const goesOnBeforeHorizon = ({ periods }: ContinuousRange): boolean => {
     const { runs = [] } = periods.at(-1) ?? {};
     return !runs.some(isOfHour) && runs.some(({ since }) => since < horizon);
   };
   return owners.length > 0 && owners.every(goesOnBeforeHorizon);
 }
 
-function neededRuns(stretches: readonly Stretch[], horizon: number): readonly Run[] {
+function neededRuns(stretches: readonly ContinuousRange[], horizon: number): readonly SegmentRun[] {
   const restorable = stretches.filter(({ bases }) => bases.length > 0);
   const kept = restorable.filter((stretch) => stretch.times.until >= horizon || stretch === restorable.at(-1));
   // Without its first generation, a timeline would count as a continuation of the one before.
@@ -70,21 +72,22 @@ function neededRuns(stretches: readonly Stretch[], horizon: number): readonly Ru
       kept.some((each) => each.timeline.clusterID === timeline.clusterID && each.timeline.begin < timeline.begin),
   );
   return [
-    ...kept.flatMap((stretch) => fromBase(stretch, horizon)),
+    ...kept.flatMap((stretch) => runsFromOldestBase(stretch, horizon)),
     ...firstParts.flatMap(({ runs }) => runs.slice(-1)),
   ];
 }
 
 /** The runs from the base of the oldest point in time that is kept. */
-function fromBase({ bases, runs, periods }: Stretch, horizon: number): readonly Run[] {
+function runsFromOldestBase({ bases, runs, periods }: ContinuousRange, horizon: number): readonly SegmentRun[] {
   const base = bases.findLast(({ from }) => from <= horizon) ?? bases[0];
   if (base === undefined) return runs;
-  const began = milliseconds(base.manifest.startTime);
+  const began = parseTimeMs(base.manifest.startTime);
   // The times of a clock that was behind are before the snapshot, although its segments came later.
   const possible = periods.slice(base.period);
   const period =
-    possible.find(({ observed }) => observed.some((span) => contains(widen(span, maxSegmentDistanceMs), began))) ??
-    possible.find((each) => each.runs.some(({ end }) => end.time >= began));
+    possible.find(({ observed }) =>
+      observed.some((span) => spanContains(widenSpan(span, maxSegmentDistanceMs), began)),
+    ) ?? possible.find((each) => each.runs.some(({ end }) => end.time >= began));
   const first = period?.runs.findLast(({ after, since }) => after <= base.revision && since <= began);
   return runs.slice(first === undefined ? 0 : runs.indexOf(first));
 }

@@ -1,98 +1,117 @@
 // What the recorder says about the history in the store. Pure.
-import { listedSpans } from '../../../crd/helpers/listed-spans.ts';
+import { maxListedSpans } from '../../../crd/helpers/listed-spans.ts';
 import { minorOf } from '../../../etcd/versions.ts';
-import { milliseconds } from '../../../values/time.ts';
+import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { hourFolder, type Span } from '../names.ts';
-import { overviewOf } from '../overview.ts';
+import { hourFolder, type TimeSpan } from '../names.ts';
+import { recoveryOverviewOf } from '../overview.ts';
 import type { HistoryState, Interruption } from '../../protocol/record-task.ts';
 import { recoveryWindows, type RecoveryWindow } from '../recovery-windows.ts';
-import { difference, intersection, union } from '../spans.ts';
-import { stretchesOf, withBases, type Base, type Listing, type Stretch } from '../stretches.ts';
-import { isReadableBy, isUsable, writtenBy, type Abilities } from '../../protocol/usable-bases.ts';
+import { subtractSpans, intersectSpans, unionOfSpans } from '../spans.ts';
+import {
+  continuousRangesOf,
+  filterBases,
+  type BaseSnapshot,
+  type HistoryListing,
+  type ContinuousRange,
+} from '../stretches.ts';
+import {
+  isReadableBy,
+  isUsableBase,
+  snapshotDataVersion,
+  type RestoreCapabilities,
+} from '../../protocol/usable-bases.ts';
 
-type Stored = Omit<HistoryState, 'time' | 'completeTime' | 'replacedBy' | 'trouble' | 'storedSnapshots'>;
+type StoredHistoryState = Omit<HistoryState, 'time' | 'completeTime' | 'replacedBy' | 'trouble' | 'storedSnapshots'>;
 
-export const exactly = (time: number): string => new Date(time).toISOString();
+export const formatTimeWithMs = (time: number): string => new Date(time).toISOString();
 
 /**
  * The part of the recorder's report that follows from a listing. `clusterID`: of the cluster that runs. `expired`: folders of hours that are outside of the
  * reported range, but still need their base.
  */
-export function storedStateOf(
-  listing: Listing,
+export function storedHistoryStateOf(
+  listing: HistoryListing,
   clusterID: string,
   expired: ReadonlySet<string> = new Set(),
-  abilities: Abilities = { keyChanges: [], version: undefined },
-): Stored {
-  const stored = stretchesOf(listing);
+  abilities: RestoreCapabilities = { keyChanges: [], version: undefined },
+): StoredHistoryState {
+  const stored = continuousRangesOf(listing);
   const runs = listing.runs.filter((run) => !expired.has(hourFolder(run)));
-  const kept = runs.length === listing.runs.length ? stored : stretchesOf({ ...listing, runs });
-  const usable = (all: readonly Stretch[], version = abilities.version) =>
-    withBases(all, ({ manifest }) => isUsable(manifest, { ...abilities, version }));
+  const kept = runs.length === listing.runs.length ? stored : continuousRangesOf({ ...listing, runs });
+  const usable = (all: readonly ContinuousRange[], version = abilities.version) =>
+    filterBases(all, ({ manifest }) => isUsableBase(manifest, { ...abilities, version }));
   const offeredWith = (version?: string) =>
-    inBoth(kept === stored ? undefined : usable(kept, version), usable(stored, version));
+    windowsInBoth(kept === stored ? undefined : usable(kept, version), usable(stored, version));
   const stretches = usable(kept);
-  const { span, interruptions, late } = overviewOf(stretches, offeredWith());
+  const { span, interruptions, late } = recoveryOverviewOf(stretches, offeredWith());
   const newest = stretches.findLast(({ part }) => part.clusterID === clusterID);
-  const [oldest] = stored.flatMap(({ bases }) => bases).sort((a, b) => startOf(a) - startOf(b));
-  return withoutUndefined<Stored>({
-    from: span && exactly(span.from),
-    until: span && exactly(span.until),
-    interruptions: interruptions.slice(-listedSpans).map(({ from, until, cause }) =>
+  const [oldest] = stored.flatMap(({ bases }) => bases).sort((a, b) => baseStartTime(a) - baseStartTime(b));
+  return withoutUndefined<StoredHistoryState>({
+    from: span && formatTimeWithMs(span.from),
+    until: span && formatTimeWithMs(span.until),
+    interruptions: interruptions.slice(-maxListedSpans).map(({ from, until, cause }) =>
       withoutUndefined<Interruption>({
-        from: exactly(from),
-        until: until === undefined ? until : exactly(until),
+        from: formatTimeWithMs(from),
+        until: until === undefined ? until : formatTimeWithMs(until),
         cause,
       }),
     ),
-    late: late.slice(-listedSpans).map(exactSpan),
+    late: late.slice(-maxListedSpans).map(formatSpan),
     newerVersions: newerVersionsOf(kept, abilities.version, offeredWith),
     bytes: listing.runs.reduce((sum, { bytes }) => sum + bytes, 0),
     oldestBase: oldest?.manifestName,
-    ...(newest === undefined ? {} : ofNewest(newest)),
+    ...(newest === undefined ? {} : newestRangeState(newest)),
   });
 }
 
-const startOf = ({ manifest }: Base): number => milliseconds(manifest.startTime);
+const baseStartTime = ({ manifest }: BaseSnapshot): number => parseTimeMs(manifest.startTime);
 
-const exactSpan = ({ from, until }: Span) => ({ from: exactly(from), until: exactly(until) });
+const formatSpan = ({ from, until }: TimeSpan) => ({ from: formatTimeWithMs(from), until: formatTimeWithMs(until) });
 
 /**
  * The recovery windows that hold both with and without the expired hours. A restore sees those until they are deleted, and they can put a time in doubt.
  * Without `kept`, none has expired.
  */
-function inBoth(kept: readonly Stretch[] | undefined, stored: readonly Stretch[]): readonly RecoveryWindow[] {
+function windowsInBoth(
+  kept: readonly ContinuousRange[] | undefined,
+  stored: readonly ContinuousRange[],
+): readonly RecoveryWindow[] {
   const windows = recoveryWindows(stored);
-  const all = union(windows);
+  const all = unionOfSpans(windows);
   // The status has whole seconds. The last window is still growing.
   const accepted = all.filter((span) => span === all.at(-1) || Math.ceil(span.from / 1000) * 1000 <= span.until);
-  return intersection(kept === undefined ? windows : recoveryWindows(kept), accepted);
+  return intersectSpans(kept === undefined ? windows : recoveryWindows(kept), accepted);
 }
 
 /** After a downgrade: the times that only a newer minor version can restore. */
 function newerVersionsOf(
-  stretches: readonly Stretch[],
+  stretches: readonly ContinuousRange[],
   own: string | undefined,
-  offeredWith: (version: string) => readonly Span[],
-): Stored['newerVersions'] {
+  offeredWith: (version: string) => readonly TimeSpan[],
+): StoredHistoryState['newerVersions'] {
   if (own === undefined) return undefined;
   const tooNew = stretches.flatMap(({ bases }) => bases).filter(({ manifest }) => !isReadableBy(manifest, own));
-  const minors = [...new Set(tooNew.flatMap(({ manifest }) => minorOf(writtenBy(manifest)) ?? []))].sort();
+  const minors = [...new Set(tooNew.flatMap(({ manifest }) => minorOf(snapshotDataVersion(manifest)) ?? []))].sort();
   const found = minors.flatMap((version, at) => {
     const older = at === 0 ? own : `${minors[at - 1]}.0`;
-    const added = difference(union(offeredWith(`${version}.0`)), offeredWith(older));
-    return added.map((span) => ({ ...exactSpan(span), version }));
+    const added = subtractSpans(unionOfSpans(offeredWith(`${version}.0`)), offeredWith(older));
+    return added.map((span) => ({ ...formatSpan(span), version }));
   });
-  return found.length === 0 ? undefined : found.slice(-listedSpans);
+  return found.length === 0 ? undefined : found.slice(-maxListedSpans);
 }
 
-function ofNewest({ bases, runs, last, times }: Stretch): Pick<Stored, 'revision' | 'newestBase' | 'needsBaseSince'> {
+function newestRangeState({
+  bases,
+  runs,
+  last,
+  times,
+}: ContinuousRange): Pick<StoredHistoryState, 'revision' | 'newestBase' | 'needsBaseSince'> {
   const base = bases.at(-1);
   const revision = String(last);
-  if (base === undefined) return { revision, needsBaseSince: exactly(times.from) };
+  if (base === undefined) return { revision, needsBaseSince: formatTimeWithMs(times.from) };
   const bytes = runs.filter(({ end }) => end.last > base.revision).reduce((sum, run) => sum + run.bytes, 0);
   const transactions = Number(last - base.revision);
-  const time = exactly(milliseconds(base.manifest.completionTime));
+  const time = formatTimeWithMs(parseTimeMs(base.manifest.completionTime));
   return { revision, newestBase: { manifest: base.manifestName, time, transactions, bytes } };
 }

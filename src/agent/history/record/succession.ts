@@ -3,57 +3,57 @@
 // Danger avoided: the old cluster comes back, for example from a backup of its volumes, and accepts writes beside the new one.
 import type { Successor } from '../../../crd/helpers/replacement.ts';
 import { keepFence } from '../fence.ts';
-import type { Source } from '../follow/source.ts';
+import type { SourceCluster } from '../follow/source.ts';
 import type { RecordTask } from '../../protocol/record-task.ts';
 import { readSuccessor, writeSuccessor } from '../replaced.ts';
-import type { Shelf } from '../shelf.ts';
-import type { Troubles } from './troubles.ts';
+import type { HistoryCatalog } from '../shelf.ts';
+import type { RecorderErrors } from './troubles.ts';
 
 /** Writes and polls replaced.json, and fences the recorded cluster while that file names a successor. */
-export class Succession {
+export class TakeoverGuard {
   /** The cluster that has taken over, as the store says. */
-  found: Successor | undefined;
-  readonly #shelf: Shelf;
+  successor: Successor | undefined;
+  readonly #catalog: HistoryCatalog;
   readonly #clusterID: string;
   #toWrite: Successor | undefined;
   #due = Promise.withResolvers<void>();
 
-  constructor(shelf: Shelf, { cluster, replacedBy }: RecordTask) {
-    this.#shelf = shelf;
+  constructor(shelf: HistoryCatalog, { cluster, replacedBy }: RecordTask) {
+    this.#catalog = shelf;
     this.#clusterID = cluster.id;
     this.#toWrite = replacedBy;
   }
 
-  async look(): Promise<void> {
-    this.found = await readSuccessor(this.#shelf, this.#clusterID, this.found);
+  async poll(): Promise<void> {
+    this.successor = await readSuccessor(this.#catalog, this.#clusterID, this.successor);
   }
 
   /** Triggers a poll, without waiting for it. Called after each upload and each list. */
-  lookSoon(): void {
+  requestPoll(): void {
     this.#due.resolve();
   }
 
   /** Keeps the file and the fence up to date, until the recorder ends. */
-  async keep(source: Source, troubles: Troubles): Promise<void> {
+  async run(source: SourceCluster, troubles: RecorderErrors): Promise<void> {
     for (;;) {
       this.#due = Promise.withResolvers();
-      await troubles.outlast('marking', () => this.#mark());
-      await troubles.outlast('fencing', () => this.#fence(source));
+      await troubles.retryUntilSuccess('marking', () => this.#syncReplacedFile());
+      await troubles.retryUntilSuccess('fencing', () => this.#fence(source));
       await this.#due.promise;
     }
   }
 
-  async #mark(): Promise<void> {
-    if (this.#toWrite === undefined) return this.look();
-    await writeSuccessor(this.#shelf, this.#clusterID, this.#toWrite);
-    [this.found, this.#toWrite] = [this.#toWrite, undefined];
+  async #syncReplacedFile(): Promise<void> {
+    if (this.#toWrite === undefined) return this.poll();
+    await writeSuccessor(this.#catalog, this.#clusterID, this.#toWrite);
+    [this.successor, this.#toWrite] = [this.#toWrite, undefined];
   }
 
   /** Fences the cluster if it has a successor. Each attempt reads the file again: a person can have deleted it while no member ran. */
-  async #fence(source: Source): Promise<void> {
-    if (this.found !== undefined) await this.look();
-    if (this.found === undefined) return;
+  async #fence(source: SourceCluster): Promise<void> {
+    if (this.successor !== undefined) await this.poll();
+    if (this.successor === undefined) return;
     using line = await source.connect();
-    await keepFence(line, this.found.clusterID);
+    await keepFence(line, this.successor.clusterID);
   }
 }

@@ -1,26 +1,26 @@
 // Brings segments into the store, in their order. While the store is away, they wait in memory, compressed. When that is full, the recorder
 // reads nothing more, and etcd keeps the rest.
 import { EventEmitter, once } from 'node:events';
-import type { Batch, Chain } from '../chain.ts';
-import type { Run } from '../runs.ts';
-import type { Troubles } from './troubles.ts';
+import type { SegmentBatch, SegmentChain } from '../chain.ts';
+import type { SegmentRun } from '../runs.ts';
+import type { RecorderErrors } from './troubles.ts';
 
 /** Memory that a segment needs beside its bytes. */
-const overhead = 1_000;
+const segmentOverheadBytes = 1_000;
 
-export class Uploads {
-  readonly #troubles: Troubles;
-  readonly #mostBytes: number;
-  readonly #stored: (run: Run) => void;
+export class UploadQueue {
+  readonly #errors: RecorderErrors;
+  readonly #maxBytes: number;
+  readonly #onStored: (run: SegmentRun) => void;
   readonly #changes = new EventEmitter();
   #packing: Promise<unknown> = Promise.resolve();
   #putting: Promise<unknown> = Promise.resolve();
   #bytes = 0;
 
-  constructor(troubles: Troubles, mostBytes: number, stored: (run: Run) => void) {
-    this.#troubles = troubles;
-    this.#mostBytes = mostBytes;
-    this.#stored = stored;
+  constructor(troubles: RecorderErrors, mostBytes: number, stored: (run: SegmentRun) => void) {
+    this.#errors = troubles;
+    this.#maxBytes = mostBytes;
+    this.#onStored = stored;
     // Each connection that has ended while it waited for room leaves a listener, until there is room.
     this.#changes.setMaxListeners(0);
   }
@@ -29,10 +29,10 @@ export class Uploads {
     return this.#bytes === 0;
   }
 
-  add(chain: Chain, batch: Batch): void {
-    this.#bytes += overhead;
+  add(chain: SegmentChain, batch: SegmentBatch): void {
+    this.#bytes += segmentOverheadBytes;
     const packing = this.#packing.then(async () => {
-      const { segment, bytes } = await this.#troubles.outlast('packing', () => chain.pack(batch));
+      const { segment, bytes } = await this.#errors.retryUntilSuccess('packing', () => chain.pack(batch));
       this.#bytes += bytes.length;
       // Zlib returns a part of a larger buffer.
       return { segment, bytes: new Uint8Array(bytes) };
@@ -41,21 +41,21 @@ export class Uploads {
     this.#putting = this.#put(chain, packing, this.#putting);
   }
 
-  async #put(chain: Chain, packing: ReturnType<Chain['pack']>, earlier: Promise<unknown>): Promise<void> {
+  async #put(chain: SegmentChain, packing: ReturnType<SegmentChain['pack']>, earlier: Promise<unknown>): Promise<void> {
     const [packed] = await Promise.all([packing, earlier]);
-    const run = await this.#troubles.outlast('writing', () => chain.put(packed));
-    this.#bytes -= overhead + packed.bytes.length;
-    this.#stored(run);
+    const run = await this.#errors.retryUntilSuccess('writing', () => chain.upload(packed));
+    this.#bytes -= segmentOverheadBytes + packed.bytes.length;
+    this.#onStored(run);
     this.#changes.emit('stored');
   }
 
-  async room(): Promise<void> {
+  async waitForCapacity(): Promise<void> {
     await this.#packing;
-    while (this.#bytes >= this.#mostBytes) await once(this.#changes, 'stored');
+    while (this.#bytes >= this.#maxBytes) await once(this.#changes, 'stored');
   }
 
   /** Resolves when the store has all that was added. */
-  async done(): Promise<void> {
+  async drain(): Promise<void> {
     await this.#putting;
   }
 }

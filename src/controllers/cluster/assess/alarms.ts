@@ -1,30 +1,33 @@
 // The alarms that etcd has raised. Pure.
 import type { AlarmFacts } from '../observed/answer.ts';
 import type { Observed } from '../observed/observed.ts';
-import { answerOf } from './members.ts';
+import { reachableAnswerOf } from './members.ts';
 
-type Seen = Pick<Observed, 'members'>;
+type AlarmInputs = Pick<Observed, 'members'>;
 
-const alarmsOf = (o: Seen): readonly AlarmFacts[] => o.members.flatMap((m) => answerOf(m)?.alarms ?? []);
+const alarmsOf = (o: AlarmInputs): readonly AlarmFacts[] =>
+  o.members.flatMap((m) => reachableAnswerOf(m)?.alarms ?? []);
 
 /** The member that etcd names, or its ID if the operator does not know the member. */
-function named(o: Observed, { memberID }: AlarmFacts): readonly string[] {
+function alarmedMemberNames(o: Observed, { memberID }: AlarmFacts): readonly string[] {
   if (memberID === undefined) return [];
   return [o.members.find((m) => m.listed?.id === memberID || m.latch.memberID === memberID)?.name ?? memberID];
 }
 
 /** Each alarm of this type once, as etcd lists it. Each one must be disarmed. */
-export function raised(o: Observed, type: AlarmFacts['type']): readonly AlarmFacts[] {
+export function raisedAlarms(o: Observed, type: AlarmFacts['type']): readonly AlarmFacts[] {
   const all = alarmsOf(o).filter((alarm) => alarm.type === type);
   return all.filter((alarm, index) => all.findIndex(({ memberID }) => memberID === alarm.memberID) === index);
 }
 
-export const isRaised = (o: Seen, type: AlarmFacts['type']): boolean =>
+export const isAlarmRaised = (o: AlarmInputs, type: AlarmFacts['type']): boolean =>
   alarmsOf(o).some((alarm) => alarm.type === type);
 
 /** For the status: `NOSPACE (shop-aaaaa)`. Several members can report the same alarm. */
-export function alarmsInWords(o: Observed): readonly string[] {
+export function formatAlarms(o: Observed): readonly string[] {
   return [
-    ...new Set(alarmsOf(o).map((alarm) => [alarm.type, ...named(o, alarm).map((name) => `(${name})`)].join(' '))),
+    ...new Set(
+      alarmsOf(o).map((alarm) => [alarm.type, ...alarmedMemberNames(o, alarm).map((name) => `(${name})`)].join(' ')),
+    ),
   ].sort();
 }

@@ -1,12 +1,12 @@
 // Which CheckPerformance runs. Pure.
 import type { Observed } from '../observed/observed.ts';
-import type { Task } from '../observed/operation.ts';
+import type { OpenOperationTask } from '../observed/operation.ts';
 import { acceptedTasks } from './wanted.ts';
 
 /** The accepted CheckPerformance operations without a verdict, the oldest first. */
-export const openChecks = (o: Observed): readonly Task[] =>
+export const openChecks = (o: Observed): readonly OpenOperationTask[] =>
   acceptedTasks(o, 'CheckPerformance').filter(({ check }) => check?.verdict === undefined);
 
 /** The CheckPerformance that `status.check` names. Undefined after its verdict, and after its deletion. */
-export const runningCheck = (o: Observed): Task | undefined =>
+export const runningCheck = (o: Observed): OpenOperationTask | undefined =>
   openChecks(o).find(({ check }) => check?.uid === o.cluster.status?.check?.uid);

@@ -1,17 +1,17 @@
 // Which members have the same data, and which ones have to be compared before clients use them. Pure.
 // Why an alarm is no proof: docs/decisions/0018-members-with-wrong-data.md
-import { hasBootCheck } from '../../../etcd/arguments.ts';
-import { quorum } from '../../../etcd/quorum.ts';
-import { oncePerObject } from '../../../values/memo.ts';
+import { hasInitialCorruptCheck } from '../../../etcd/arguments.ts';
+import { quorumSize } from '../../../etcd/quorum.ts';
+import { memoizeByObject } from '../../../values/memo.ts';
 import { versionVariables } from '../desired/arguments.ts';
-import { isDoubted } from '../observed/latch.ts';
-import type { Member } from '../observed/member.ts';
+import { hasSuspectData } from '../observed/latch.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { isRaised } from './alarms.ts';
-import { isInconsistent } from './data.ts';
+import { isAlarmRaised } from './alarms.ts';
+import { exitedOnInconsistentData } from './data.ts';
 import { latchedVersion } from './identity.ts';
 import {
-  answerOf,
+  reachableAnswerOf,
   healthyVoters,
   isHealthy,
   isVoter,
@@ -27,49 +27,50 @@ import { tasksOfEarlierSeconds } from './wanted.ts';
  * for each other member, and compare nothing. So a member starts without the check while the others are no quorum, and the operator compares them
  * afterwards.
  */
-export function startsUnchecked(o: Observed, m: Member): boolean {
+export function startsUnchecked(o: Observed, m: ObservedMember): boolean {
   const voters = presumedVoters(o);
   const others = voters.filter(({ name }) => name !== m.name);
-  return others.length > 0 && others.filter(isRunning).length < fewest(voters) && !voters.some(hasOtherData);
+  return others.length > 0 && others.filter(isRunning).length < minQuorumSize(voters) && !voters.some(hasOtherData);
 }
 
 /** So many voters are a quorum, also if etcd has removed the members already that the operator was about to remove. */
-const fewest = (voters: readonly Member[]): number =>
-  quorum(voters.filter(({ latch }) => latch.removed === undefined).length);
+const minQuorumSize = (voters: readonly ObservedMember[]): number =>
+  quorumSize(voters.filter(({ latch }) => latch.removed === undefined).length);
 
 /**
  * Whether the container runs, and the Pod is not terminating. A terminating leader tries for up to 7 s to move leadership to the others, which have ended
  * already.
  */
-const isRunning = ({ pod }: Member): boolean => pod?.container.state === 'running' && !pod.deleting;
+const isRunning = ({ pod }: ObservedMember): boolean => pod?.container.state === 'running' && !pod.deleting;
 
-const hasOtherData = (m: Member): boolean => isDoubted(m.latch) || hasFailedCheck(m);
+const hasOtherData = (m: ObservedMember): boolean => hasSuspectData(m.latch) || hasFailedBootCheck(m);
 
 /** The check at boot has found other data, and the operator has not noted that yet. The kubelet reports the last end also after a restart. */
-export const hasFailedCheck = ({ pod, latch }: Member): boolean =>
+export const hasFailedBootCheck = ({ pod, latch }: ObservedMember): boolean =>
   pod?.container.end?.cause === 'DataDiffers' &&
   (latch.data === undefined || (latch.data === 'Same' && pod.container.state === 'exited'));
 
 /** The spec asks for the check at boot, and the ticket has none. Only a comparison writes the check back. */
-export const isUnchecked = (o: Observed, { ticket, latch }: Member): boolean =>
+export const lacksBootCheck = (o: Observed, { ticket, latch }: ObservedMember): boolean =>
   ticket?.voided === true &&
-  !hasBootCheck(ticket.data) &&
-  hasBootCheck(versionVariables(o.cluster.spec, latch.version ?? latchedVersion(o) ?? ''));
+  !hasInitialCorruptCheck(ticket.data) &&
+  hasInitialCorruptCheck(versionVariables(o.cluster.spec, latch.version ?? latchedVersion(o) ?? ''));
 
 /**
  * Whether the member started without the check at boot, or is noted as different. After a compaction, a member with other data passes the check at boot.
  * So a note about other data needs a comparison too.
  */
-export const awaitsComparison = (o: Observed, m: Member): boolean => isUnchecked(o, m) || m.latch.data === 'Differs';
+export const awaitsComparison = (o: Observed, m: ObservedMember): boolean =>
+  lacksBootCheck(o, m) || m.latch.data === 'Differs';
 
 /** Why the data of the voters possibly differs. The only voter has nothing to compare. */
-export function doubts(o: Observed): readonly string[] {
+export function integrityDoubts(o: Observed): readonly string[] {
   if (voterCount(o) === 1) return [];
-  const stopped = o.members.filter((m) => isVoter(m) && isStoppedByCheck(m));
+  const stopped = o.members.filter((m) => isVoter(m) && isStoppedByBootCheck(m));
   return [
     ...(healthyVoters(o).some((m) => awaitsComparison(o, m)) ? ['start'] : []),
     ...stopped.map(({ name }) => `check at boot of ${name}`),
-    ...(isRaised(o, 'CORRUPT') ? ['alarm'] : []),
+    ...(isAlarmRaised(o, 'CORRUPT') ? ['alarm'] : []),
     ...(o.compaction?.differs === true ? [`compaction ${String(o.compaction.revision)}`] : []),
     ...(hasFoundDifference(o) ? ['last comparison'] : []),
   ];
@@ -88,15 +89,16 @@ function hasFoundDifference(o: Observed): boolean {
 /** Why the operator compares the data of the voters now. Each new reason needs a new comparison. */
 export function reasonsToCompare(o: Observed): readonly string[] {
   const asked = tasksOfEarlierSeconds(o, 'CheckIntegrity');
-  return [...doubts(o), ...asked.map(({ operation, uid }) => `EtcdOperation ${uid ?? operation}`)];
+  return [...integrityDoubts(o), ...asked.map(({ operation, uid }) => `EtcdOperation ${uid ?? operation}`)];
 }
 
 /** etcd does not start on the data of this member, and the operator has noted that. */
-export const isStoppedByCheck = (m: Member): boolean => m.latch.data === 'Differs' && isInconsistent(m);
+export const isStoppedByBootCheck = (m: ObservedMember): boolean =>
+  m.latch.data === 'Differs' && exitedOnInconsistentData(m);
 
 /** Healthy voters with the same data. The largest group comes first. */
-export function groupsByData(o: Observed): readonly (readonly Member[])[] {
-  const groups = new Map<string, readonly Member[]>();
+export function groupsByData(o: Observed): readonly (readonly ObservedMember[])[] {
+  const groups = new Map<string, readonly ObservedMember[]>();
   for (const m of healthyVoters(o)) {
     const hash = o.comparison?.hashes[m.pod?.containerID ?? ''] ?? '';
     if (hash !== '') groups.set(hash, [...(groups.get(hash) ?? []), m]);
@@ -105,9 +107,9 @@ export function groupsByData(o: Observed): readonly (readonly Member[])[] {
 }
 
 /** The voters whose hash a majority of all voters has: different hashes alone do not say which data is right. The only voter has nothing to compare. */
-export function votersWithRightData(o: Observed): readonly Member[] {
+export function votersWithRightData(o: Observed): readonly ObservedMember[] {
   const count = voterCount(o);
-  return count === 1 ? healthyVoters(o) : (groupsByData(o).find((group) => group.length >= quorum(count)) ?? []);
+  return count === 1 ? healthyVoters(o) : (groupsByData(o).find((group) => group.length >= quorumSize(count)) ?? []);
 }
 
 // Which voters have other data than most voters. Different hashes say only that members differ: more than half of all voters decide.
@@ -116,47 +118,47 @@ export function votersWithRightData(o: Observed): readonly Member[] {
 const falseAlarmMs = 3_000;
 
 /** Without a majority a person must act, so the operator waits longer for a false alarm to end. */
-const undecidedMs = 30_000;
+const noMajorityGraceMs = 30_000;
 
-const hasLasted = ({ comparison }: Observed, ms: number): boolean =>
+const hasComparisonLasted = ({ comparison }: Observed, ms: number): boolean =>
   comparison !== undefined && comparison.at - comparison.since >= ms;
 
 /**
  * Voters with other data than most voters. Empty while it is unknown whose data is right.
  * The check at boot compares a member with each other one. If all others have the same data, the stopped member is the wrong one.
  */
-export const outvoted: (o: Observed) => readonly Member[] = oncePerObject((o) => {
+export const outvotedVoters: (o: Observed) => readonly ObservedMember[] = memoizeByObject((o) => {
   const right = votersWithRightData(o);
   if (right.length === 0) return [];
   const different = groupsByData(o)
     .flat()
     .filter((m) => !right.includes(m));
-  if (different.length === 0) return voters(o).filter(isStoppedByCheck);
-  return hasLasted(o, falseAlarmMs) ? different : [];
+  if (different.length === 0) return voters(o).filter(isStoppedByBootCheck);
+  return hasComparisonLasted(o, falseAlarmMs) ? different : [];
 });
 
 /** All healthy voters have the same data, and they are a majority. */
-export function areAllEqual(o: Observed): boolean {
+export function haveAllSameData(o: Observed): boolean {
   const right = votersWithRightData(o).length;
   return right > 0 && right === healthyVoters(o).length;
 }
 
 /** Voters have different data, and no majority has the same. A person must say whose data is wrong. */
-export const isUndecided = (o: Observed): boolean =>
-  votersWithRightData(o).length === 0 && groupsByData(o).length > 1 && hasLasted(o, undecidedMs);
+export const hasNoDataMajority = (o: Observed): boolean =>
+  votersWithRightData(o).length === 0 && groupsByData(o).length > 1 && hasComparisonLasted(o, noMajorityGraceMs);
 
 /** Whether the leader is not among the voters with the right data, or is unknown. The leader gives its data to each new member, right or wrong. */
-export function isLedWrongly(o: Observed): boolean {
+export function isLeaderDataUnconfirmed(o: Observed): boolean {
   const leader = leaderOf(o);
   return leader === undefined || !votersWithRightData(o).includes(leader);
 }
 
 /** A new member copies this in a second or two. */
-const smallBytes = 100 * 1024 * 1024;
+const smallDatabaseBytes = 100 * 1024 * 1024;
 
 export const isDatabaseSmall = (o: Observed): boolean =>
-  healthyVoters(o).every((m) => (answerOf(m)?.dbSize ?? 0) <= smallBytes);
+  healthyVoters(o).every((m) => (reachableAnswerOf(m)?.dbSize ?? 0) <= smallDatabaseBytes);
 
 /** Voters that are not healthy, except these. */
-export const unwellBeside = (o: Observed, members: readonly Member[]): readonly Member[] =>
+export const otherUnhealthyVoters = (o: Observed, members: readonly ObservedMember[]): readonly ObservedMember[] =>
   voters(o).filter((m) => !isHealthy(m) && !members.includes(m));

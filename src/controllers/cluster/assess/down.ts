@@ -1,50 +1,50 @@
 // Whether a member is down, by all that one observation shows. For how long, timers.ts says. Pure.
 import { defragmentsAtStart } from '../../../etcd/arguments.ts';
-import { timingMs } from '../desired/arguments.ts';
-import type { Member } from '../observed/member.ts';
+import { parseOptionalDurationMs } from '../desired/arguments.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { PodFacts } from '../observed/pod.ts';
 import { isDisconnected } from './connections.ts';
-import { isInconsistent } from './data.ts';
+import { exitedOnInconsistentData } from './data.ts';
 import { healthyVoters, isHealthy, isLearner, isOnDeadNode, isVoter, lagOf } from './members.ts';
-import { hasSameSpec, isOutdated, membersBehind } from './outdated.ts';
+import { hasSameSpec, isOutdated, membersToUpdate } from './outdated.ts';
 import { isDefragmenting } from './space.ts';
-import { downTimer, seenFor, seenSince, stuckTimer, unstartedTimer } from './timers.ts';
+import { downTimer, hasTimerLasted, timerStartedAt, stuckTimer, unstartedTimer } from './timers.ts';
 
 /**
  * The Pod or its node is visibly down, and no healthy voter is connected to the member. The spec is not the cause. That
  * the operator cannot reach the member is not enough: perhaps only the operator is cut off.
  */
-export const isDown = (o: Observed, m: Member): boolean =>
+export const isDown = (o: Observed, m: ObservedMember): boolean =>
   isVoter(m) &&
   !m.answer.reachable &&
   isVisiblyDown(o, m) &&
   isDisconnectedFromAll(o, m) &&
   !isDefragmenting(m) &&
-  !isPreparing(o, m) &&
+  !mayBeDefragmentingAtStart(o, m) &&
   !isBlamedOnSpec(o, m) &&
-  !isInconsistent(m);
+  !exitedOnInconsistentData(m);
 
 /**
  * The first process in a new Pod possibly defragments its database. That can take some minutes, and the process listens on
  * no port before.
  */
-export const isPreparing = ({ now }: Observed, { answer, pod, ticket }: Member): boolean =>
+export const mayBeDefragmentingAtStart = ({ now }: Observed, { answer, pod, ticket }: ObservedMember): boolean =>
   !answer.reachable &&
   answer.refused === true &&
   pod !== undefined &&
   isFirstProcess(pod) &&
-  now - (pod.createdAt ?? 0) < preparingMs &&
+  now - (pod.createdAt ?? 0) < maxStartupDefragmentationMs &&
   defragmentsAtStart(ticket?.data ?? {});
 
 /** The container runs for the first time in this Pod, and is not ready yet. */
 const isFirstProcess = ({ container, containersReady }: PodFacts): boolean =>
   container.state === 'running' && container.end === undefined && !containersReady;
 
-const preparingMs = 600_000;
+const maxStartupDefragmentationMs = 600_000;
 
 /** Whether Kubernetes shows the member as down: its Pod is missing, terminating or not ready, or its node is dead. */
-export function isVisiblyDown(o: Observed, m: Member): boolean {
+export function isVisiblyDown(o: Observed, m: ObservedMember): boolean {
   const { pod } = m;
   if (pod === undefined || pod.deleting || pod.container.state !== 'running' || !pod.containersReady) return true;
   return isOnDeadNode(o, m);
@@ -54,7 +54,7 @@ export function isVisiblyDown(o: Observed, m: Member): boolean {
  * At least one voter reports its connections, and no voter is connected to this member. Reports can be old: a Pod without
  * a node has no connections.
  */
-function isDisconnectedFromAll(o: Observed, m: Member): boolean {
+function isDisconnectedFromAll(o: Observed, m: ObservedMember): boolean {
   if (m.pod?.unschedulableSince !== undefined) return healthyVoters(o).length > 0;
   const reports = healthyVoters(o).flatMap((voter) => isDisconnected(o, voter, m) ?? []);
   return reports.length > 0 && !reports.includes(false);
@@ -64,82 +64,84 @@ function isDisconnectedFromAll(o: Observed, m: Member): boolean {
  * No healthy member runs with this spec, and this member does not run either. A replacement with the same spec would
  * not help.
  */
-export function specNeverRan(o: Observed, m: Member): boolean {
+export function specNeverRan(o: Observed, m: ObservedMember): boolean {
   const { pod } = m;
-  if (pod === undefined || pod.container.state === 'running' || wasStopped(pod)) return false;
+  if (pod === undefined || pod.container.state === 'running' || exitedCleanly(pod)) return false;
   return !healthyVoters(o).some((voter) => hasSameSpec(voter, m));
 }
 
 /** etcd ended without an error, so the kubelet starts it again. The kubelet can wait for some minutes before that. */
-const wasStopped = ({ container }: PodFacts): boolean => container.end?.code === 0;
+const exitedCleanly = ({ container }: PodFacts): boolean => container.end?.code === 0;
 
 /** No member has started with this spec, for longer than scheduling, attaching a volume and pulling an image usually take. */
-export const specFailsToStart = (o: Observed, m: Member): boolean =>
-  specNeverRan(o, m) && seenFor(o, unstartedTimer(m), unstartedMs);
+export const specFailsToStart = (o: Observed, m: ObservedMember): boolean =>
+  specNeverRan(o, m) && hasTimerLasted(o, unstartedTimer(m), normalRestartMs);
 
 /** A voter that has got its new Pod or image in a rollout, and is not healthy yet. */
-export const isReturning = (o: Observed, m: Member): boolean =>
+export const isAwaitedAfterRollout = (o: Observed, m: ObservedMember): boolean =>
   isVoter(m) && m.pod !== undefined && !isHealthy(m) && !isOutdated(o, m) && isRollingOut(o, m);
 
 /** Whether a rollout is in progress. The status names the last member of a rollout until it is back. */
-const isRollingOut = (o: Observed, m: Member): boolean =>
-  membersBehind(o).length > 0 || o.cluster.status?.rollout?.member === m.name;
+const isRollingOut = (o: Observed, m: ObservedMember): boolean =>
+  membersToUpdate(o).length > 0 || o.cluster.status?.rollout?.member === m.name;
 
 /** A voter that is not back after its rollout, but only for as long as a restart usually takes. */
-export const isRestarting = (o: Observed, m: Member): boolean =>
-  isReturning(o, m) && !seenFor(o, unstartedTimer(m), unstartedMs);
+export const isRestarting = (o: Observed, m: ObservedMember): boolean =>
+  isAwaitedAfterRollout(o, m) && !hasTimerLasted(o, unstartedTimer(m), normalRestartMs);
 
-const unstartedMs = 20_000;
+const normalRestartMs = 20_000;
 
 /**
  * Whether the new spec is taken as the reason why the member does not run. Do not blame the spec when a member cannot be scheduled: its replacement shows
  * the same problem.
  */
-export const isBlamedOnSpec = (o: Observed, m: Member): boolean =>
+export const isBlamedOnSpec = (o: Observed, m: ObservedMember): boolean =>
   specNeverRan(o, m) && m.pod?.node !== undefined && !isOutdated(o, m) && !wasDownBefore(o, m);
 
 /**
  * The member was down before its Pod was created, for longer than a restart takes. So the new spec is not the cause.
  */
-function wasDownBefore(o: Observed, m: Member): boolean {
-  const since = seenSince(o, downTimer(m));
+function wasDownBefore(o: Observed, m: ObservedMember): boolean {
+  const since = timerStartedAt(o, downTimer(m));
   return since !== undefined && (m.pod?.createdAt ?? o.now) - since >= longerThanRestartMs;
 }
 
 const longerThanRestartMs = 15_000;
 
 /** Whether etcd exits because of the new spec. For example, etcd refuses a flag. A new member shows that only when it joins. */
-export const crashesOnSpec = (o: Observed, m: Member): boolean =>
+export const crashesOnSpec = (o: Observed, m: ObservedMember): boolean =>
   m.pod?.container.state === 'exited' && isBlamedOnSpec(o, m);
 
 /** The most log entries that a learner can lag and count as caught up. At a few thousand writes a second this is a tenth of a second. */
-export const caughtUp = 300;
+export const caughtUpLagEntries = 300;
 
 /** For a large database, the raft snapshot of the leader takes minutes. Until its end, the learner has no data. */
-const isCopying = ({ answer }: Member): boolean => !answer.reachable && answer.copying === true;
+const isReceivingSnapshot = ({ answer }: ObservedMember): boolean => !answer.reachable && answer.copying === true;
 
 /** The learner is far behind, and no nearer than at the last observation. Or it does not answer. */
-export const isStuck = (o: Observed, m: Member): boolean =>
-  isLearner(m) && !crashesOnSpec(o, m) && !isCopying(m) && isNoNearer(o, m);
+export const isStuckLearner = (o: Observed, m: ObservedMember): boolean =>
+  isLearner(m) && !crashesOnSpec(o, m) && !isReceivingSnapshot(m) && isNotCatchingUp(o, m);
 
-function isNoNearer(o: Observed, m: Member): boolean {
+function isNotCatchingUp(o: Observed, m: ObservedMember): boolean {
   const lag = lagOf(o, m);
   if (lag === undefined) return !isHealthy(m) && healthyVoters(o).length > 0;
   const before = o.earlier?.learners[m.listed?.id ?? ''];
-  return lag > caughtUp && before !== undefined && lag >= before;
+  return lag > caughtUpLagEntries && before !== undefined && lag >= before;
 }
 
 /** The learner has joined, and the others know its address. But it serves no clients yet. */
-export const isSilent = (m: Member): boolean =>
+export const isSilentLearner = (m: ObservedMember): boolean =>
   isLearner(m) && m.listed?.published === true && m.pod?.container.state === 'running' && !m.answer.reachable;
 
 /** The learner waits for its own announcement, and no longer than is usual. That can outlast the shortest `recovery.replaceAfter`. */
-export const isAnnouncing = (o: Observed, m: Member): boolean =>
-  !m.answer.reachable && m.answer.announcing === true && !seenFor(o, stuckTimer(m), announcingMs(o) + startMarginMs);
+export const isAnnouncing = (o: Observed, m: ObservedMember): boolean =>
+  !m.answer.reachable &&
+  m.answer.announcing === true &&
+  !hasTimerLasted(o, stuckTimer(m), announcementRetryMs(o) + startMarginMs);
 
 /** After this time etcd repeats an announcement: five seconds and two election timeouts. */
-export const announcingMs = (o: Observed): number =>
-  5_000 + 2 * (timingMs(o.cluster.spec.etcd.electionTimeout) ?? 1_000);
+export const announcementRetryMs = (o: Observed): number =>
+  5_000 + 2 * (parseOptionalDurationMs(o.cluster.spec.etcd.electionTimeout) ?? 1_000);
 
 /** Added to the wait for an announcement. The timer also counts the start of the container. */
 const startMarginMs = 25_000;

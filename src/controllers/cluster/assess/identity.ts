@@ -1,7 +1,7 @@
 // Whether etcd knows, knew or never knew a member: by the membership list and by the notes on the PVC. Pure.
 import { clusterNameOf, type ClusterName } from '../desired/names.ts';
-import { isSetAside, type Latch } from '../observed/latch.ts';
-import type { Member } from '../observed/member.ts';
+import { isQuarantined, type Latch } from '../observed/latch.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 
 export const clusterName = (o: Observed): ClusterName => clusterNameOf(o.cluster, o.settings.clusterDomain);
@@ -9,17 +9,18 @@ export const clusterName = (o: Observed): ClusterName => clusterNameOf(o.cluster
 /** The ID of the etcd cluster, from the status. If the status was lost: from a PVC. */
 export const latchedClusterID = (o: Pick<Observed, 'cluster' | 'members'>): string | undefined =>
   o.cluster.status?.clusterID ??
-  o.members.find(({ latch }) => latch.clusterID !== undefined && !isReplaced(o, latch))?.latch.clusterID;
+  o.members.find(({ latch }) => latch.clusterID !== undefined && !isOfReplacedCluster(o, latch))?.latch.clusterID;
 
 /** No member has started yet: of a new cluster, or of one whose data is being replaced. */
-export const isUnborn = (o: Observed): boolean => latchedClusterID(o) === undefined && !o.membership.known;
+export const isBeforeBootstrap = (o: Observed): boolean => latchedClusterID(o) === undefined && !o.membership.known;
 
 /** After a loss of quorum, or for a restore in place, the first member with the old data has not started yet. */
-export const isRecovering = (o: Observed): boolean => isUnborn(o) && (o.cluster.status?.recoveries ?? []).length > 0;
+export const isRecovering = (o: Observed): boolean =>
+  isBeforeBootstrap(o) && (o.cluster.status?.recoveries ?? []).length > 0;
 
 /** The PVC is possibly of an earlier etcd cluster, whose data was replaced. Without the status, only the note says so. */
-const isReplaced = ({ cluster }: Pick<Observed, 'cluster'>, latch: Latch): boolean =>
-  isSetAside(latch) || cluster.status?.recoveries?.some((each) => each.clusterID === latch.clusterID) === true;
+const isOfReplacedCluster = ({ cluster }: Pick<Observed, 'cluster'>, latch: Latch): boolean =>
+  isQuarantined(latch) || cluster.status?.recoveries?.some((each) => each.clusterID === latch.clusterID) === true;
 
 /**
  * A first member has possibly started. From then on, names, number and version of the first members stay, and so do their
@@ -39,16 +40,16 @@ export function latchedVersion({ cluster, members }: Observed): string | undefin
 }
 
 /** Whether the latch records that the member has run. */
-export const hasStarted = (m: Member): boolean => m.latch.started !== undefined;
+export const hasStarted = (m: ObservedMember): boolean => m.latch.started !== undefined;
 
 /** From now on this member can never start on an empty disk. */
-export const isLatched = (m: Member): boolean => hasStarted(m) && m.ticket?.voided === true;
+export const isLatched = (m: ObservedMember): boolean => hasStarted(m) && m.ticket?.voided === true;
 
 /**
  * etcd has known this member. If the PVC with the notes is deleted or replaced, the voided ticket proves that. For a
  * member that never ran, the note about its removal does.
  */
-export const wasKnown = (m: Member): boolean =>
+export const wasKnown = (m: ObservedMember): boolean =>
   hasStarted(m) ||
   m.latch.claimUID !== undefined ||
   m.latch.memberID !== undefined ||
@@ -56,23 +57,23 @@ export const wasKnown = (m: Member): boolean =>
   m.ticket?.voided === true;
 
 /** Whether the operator created this member. PVCs that the operator creates have a note of the version from the start. */
-const isMadeByUs = (m: Member): boolean =>
+const isMadeByUs = (m: ObservedMember): boolean =>
   m.claim === undefined ? m.pod !== undefined : m.latch.version !== undefined;
 
 /**
  * The operator created this member, and etcd does not know it yet. Without PVC and Pod only a ticket is left, which is
  * no new member.
  */
-export const isNewMember = (o: Observed, m: Member): boolean =>
+export const isNewMember = (o: Observed, m: ObservedMember): boolean =>
   o.membership.known && m.listed === undefined && !wasKnown(m) && isMadeByUs(m);
 
 /** etcd knew this member and has removed it. A removed member never comes back. */
-export const isRemoved = (o: Pick<Observed, 'membership'>, m: Member): boolean =>
+export const isRemoved = (o: Pick<Observed, 'membership'>, m: ObservedMember): boolean =>
   o.membership.known && m.listed === undefined && wasKnown(m);
 
 /**
  * Removed, also where there is no membership list: the operator deletes the ticket only after etcd has removed the
  * member.
  */
-export const isFormer = (o: Pick<Observed, 'membership'>, m: Member): boolean =>
+export const isFormerMember = (o: Pick<Observed, 'membership'>, m: ObservedMember): boolean =>
   isRemoved(o, m) || (m.listed === undefined && m.latch.removed !== undefined && m.ticket === undefined);

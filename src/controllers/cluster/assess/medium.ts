@@ -4,34 +4,35 @@
 // identity.
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { areFirstMembersFinal } from './identity.ts';
-import type { Member } from '../observed/member.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 
 /** Where a member keeps its data: `Disk` or `Memory`. */
 export type Medium = EtcdClusterSpec['storage']['medium'];
 
-type Seen = Pick<Observed, 'cluster' | 'members'>;
+type MediumInputs = Pick<Observed, 'cluster' | 'members'>;
 
 /** The storage medium by the Pod, or else by the PVC. Undefined without both. */
-export const mediumSeen = ({ pod, claim }: Member): Medium | undefined =>
+export const observedMediumOf = ({ pod, claim }: ObservedMember): Medium | undefined =>
   pod?.medium ?? (claim === undefined ? undefined : 'Disk');
 
 /** The storage medium of a member. Without Pod and PVC, the ticket says it: the operator notes the medium there before a member starts. */
-export const mediumOf = (o: Seen, m: Member): Medium => mediumSeen(m) ?? m.ticket?.medium ?? mediumOfAll(o);
+export const mediumOf = (o: MediumInputs, m: ObservedMember): Medium =>
+  observedMediumOf(m) ?? m.ticket?.medium ?? fallbackMedium(o);
 
-export const isInMemory = (o: Seen, m: Member): boolean => mediumOf(o, m) === 'Memory';
+export const isInMemory = (o: MediumInputs, m: ObservedMember): boolean => mediumOf(o, m) === 'Memory';
 
 /** For members from an earlier operator, which noted no medium: its clusters had only one. */
-const mediumOfAll = (o: Seen): Medium => (hasClaims(o) ? 'Disk' : o.cluster.spec.storage.medium);
+const fallbackMedium = (o: MediumInputs): Medium => (hasClaims(o) ? 'Disk' : o.cluster.spec.storage.medium);
 
 /** The cluster has PVCs, or is going to have some. Those of former members count. */
-export const hasClaims = (o: Seen): boolean =>
+export const hasClaims = (o: MediumInputs): boolean =>
   o.cluster.spec.storage.medium === 'Disk' || o.members.some(({ claim }) => claim !== undefined);
 
 /**
  * The media that the members really have. The spec can differ after a takeover of PVCs, or after an edit in two steps.
  */
-export function mediaOf(o: Seen): readonly Medium[] {
+export function mediaOf(o: MediumInputs): readonly Medium[] {
   const staying = o.members.filter((m) => m.latch.removed === undefined);
   const isOnDisk = staying.some((m) => m.claim !== undefined);
   const isKept = staying.some((m) => m.pod?.medium === 'Memory');
@@ -39,13 +40,13 @@ export function mediaOf(o: Seen): readonly Medium[] {
 }
 
 /** The medium of new members. Memory replaces volumes only with `updatePolicy: Replace`. */
-export function mediumOfNew(o: Seen): Medium {
+export function mediumOfNewMembers(o: MediumInputs): Medium {
   const { medium, updatePolicy } = o.cluster.spec.storage;
   return areFirstMembersFinal(o) && updatePolicy !== 'Replace' && mediaOf(o).includes('Disk') ? 'Disk' : medium;
 }
 
 /** How the medium of the member differs from the spec. A change of the medium needs a new member, to which etcd copies the data. */
-export function whyOtherMedium(o: Seen, m: Member): string | undefined {
+export function mediumMismatchReason(o: MediumInputs, m: ObservedMember): string | undefined {
   const has = mediumOf(o, m);
   if (has === o.cluster.spec.storage.medium) return undefined;
   return has === 'Memory'
@@ -54,4 +55,5 @@ export function whyOtherMedium(o: Seen, m: Member): string | undefined {
 }
 
 /** The member has its data in memory, and the spec asks for a volume. */
-export const isLeavingMemory = (o: Seen, m: Member): boolean => isInMemory(o, m) && whyOtherMedium(o, m) !== undefined;
+export const isLeavingMemory = (o: MediumInputs, m: ObservedMember): boolean =>
+  isInMemory(o, m) && mediumMismatchReason(o, m) !== undefined;

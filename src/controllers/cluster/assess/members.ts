@@ -1,16 +1,16 @@
 // Which members vote, which are healthy, which one leads, and how their nodes are. Pure.
-import { olderFirst } from '../../../etcd/upgrade-path.ts';
-import { listedShortly } from '../../../values/sentence.ts';
-import type { Answer, ListedMember } from '../observed/answer.ts';
-import { isDeparture } from '../observed/latch.ts';
-import type { Member } from '../observed/member.ts';
+import { compareVersionStrings } from '../../../etcd/upgrade-path.ts';
+import { formatShortList } from '../../../values/sentence.ts';
+import type { MemberAnswer, ListedMember } from '../observed/answer.ts';
+import { isVoterRemoval } from '../observed/latch.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { hasStarted, isFormer } from './identity.ts';
+import { hasStarted, isFormerMember } from './identity.ts';
 
-export type Reachable = Extract<Answer, { reachable: true }>;
+export type ReachableMemberAnswer = Extract<MemberAnswer, { reachable: true }>;
 
 /** The answer of a reachable member. Undefined also where another member answers at its address. */
-export function answerOf(m: Member): Reachable | undefined {
+export function reachableAnswerOf(m: ObservedMember): ReachableMemberAnswer | undefined {
   if (!m.answer.reachable) return undefined;
   return m.listed === undefined || m.listed.id === m.answer.memberID ? m.answer : undefined;
 }
@@ -21,20 +21,20 @@ export const listedMembers = (o: Pick<Observed, 'membership'>): readonly ListedM
 /** The names and peer URLs of the membership list, in the form in which a ticket lists them. */
 export const listedPeers = (o: Observed): readonly { name: string; peerURL: string }[] =>
   listedMembers(o).flatMap(({ name, peerURLs }) => peerURLs.map((peerURL) => ({ name, peerURL })));
-export const isVoter = (m: Member): boolean => m.listed?.isLearner === false;
-export const isLearner = (m: Member): boolean => m.listed?.isLearner === true;
+export const isVoter = (m: ObservedMember): boolean => m.listed?.isLearner === false;
+export const isLearner = (m: ObservedMember): boolean => m.listed?.isLearner === true;
 
 /** The member is in the membership list, but its process never joined: etcd learns the name only then. */
-export const neverJoined = (m: Member): boolean => m.listed?.name === '';
+export const neverJoined = (m: ObservedMember): boolean => m.listed?.name === '';
 
 /**
  * The voters. Without a membership list: the members that have run. A voided ticket proves that too, also after the PVC
  * is deleted.
  */
-export function presumedVoters(o: Observed): readonly Member[] {
+export function presumedVoters(o: Observed): readonly ObservedMember[] {
   if (o.membership.known) return o.members.filter(isVoter);
   return o.members.filter(
-    (m) => (hasStarted(m) || m.ticket?.voided === true) && !isFormer(o, m) && !isLabeledLearner(m),
+    (m) => (hasStarted(m) || m.ticket?.voided === true) && !isFormerMember(o, m) && !isLabeledLearner(m),
   );
 }
 
@@ -42,55 +42,57 @@ export function presumedVoters(o: Observed): readonly Member[] {
  * Whether the member is a learner by the label of its Pod. A voter that the operator is removing has the same label. After a promotion, the member knows
  * it before its label says so.
  */
-const isLabeledLearner = ({ pod, answer, latch: { removed } }: Member): boolean =>
-  pod?.role === 'learner' && !isDeparture(removed) && !(answer.reachable && !answer.isLearner);
+const isLabeledLearner = ({ pod, answer, latch: { removed } }: ObservedMember): boolean =>
+  pod?.role === 'learner' && !isVoterRemoval(removed) && !(answer.reachable && !answer.isLearner);
 /** The Pod is ready to start, and only its ticket is missing. */
-export const awaitsTicket = (m: Member): boolean => m.pod?.container.state === 'awaitsTicket' && !m.pod.deleting;
+export const awaitsTicket = (m: ObservedMember): boolean =>
+  m.pod?.container.state === 'awaitsTicket' && !m.pod.deleting;
 
 /** Only the ticket is missing. Without its Service, no other member could connect to this one. */
-export const isReadyToStart = (m: Member): boolean => awaitsTicket(m) && m.service !== undefined;
+export const isReadyToStart = (m: ObservedMember): boolean => awaitsTicket(m) && m.service !== undefined;
 
 /**
  * A voter is healthy if it answers linearizable reads: it is connected to a quorum. A learner is healthy if it knows a
  * leader.
  */
-export function isHealthy(m: Member): boolean {
-  const answer = answerOf(m);
+export function isHealthy(m: ObservedMember): boolean {
+  const answer = reachableAnswerOf(m);
   if (answer === undefined) return false;
   // A voter that has not applied its promotion yet still answers as a learner, and refuses clients.
   return answer.isLearner && !isVoter(m) ? answer.leader !== undefined : answer.linearizable;
 }
 
 /** `a, b, c and 2 more`. */
-export const namesOf = (members: readonly Pick<Member, 'name'>[]): string =>
-  listedShortly(members.map(({ name }) => name));
+export const formatMemberNames = (members: readonly Pick<ObservedMember, 'name'>[]): string =>
+  formatShortList(members.map(({ name }) => name));
 
 export const voterCount = (o: Pick<Observed, 'membership'>): number =>
   listedMembers(o).filter((m) => !m.isLearner).length;
-export const healthyVoters = (o: Observed): readonly Member[] => o.members.filter((m) => isVoter(m) && isHealthy(m));
+export const healthyVoters = (o: Observed): readonly ObservedMember[] =>
+  o.members.filter((m) => isVoter(m) && isHealthy(m));
 
 /** The leader, as healthy voters report it. Undefined also where the operator cannot reach the leader. */
-export function leaderOf(o: Observed): Member | undefined {
-  const leader = healthyVoters(o).map(answerOf)[0]?.leader;
+export function leaderOf(o: Observed): ObservedMember | undefined {
+  const leader = healthyVoters(o).map(reachableAnswerOf)[0]?.leader;
   return leader === undefined ? undefined : o.members.find((m) => m.listed?.id === leader && isHealthy(m));
 }
 
-const mostMoves = 3;
+const maxLeadershipTransfers = 3;
 
 /**
  * Whether to try a leadership transfer away from this member. Some transfers never succeed. After three attempts the operator continues without one, and
  * etcd elects a leader.
  */
-export function canHandOver({ earlier }: Observed, from: Member): boolean {
+export function canTransferLeadership({ earlier }: Observed, from: ObservedMember): boolean {
   // etcd refuses. A leader that ends hands over by itself.
   if (from.answer.asksForUser === true) return false;
   const moved = earlier?.moved;
-  return moved === undefined || moved.from !== from.listed?.id || moved.times < mostMoves;
+  return moved === undefined || moved.from !== from.listed?.id || moved.times < maxLeadershipTransfers;
 }
 
 /** Why `leaderOf` is undefined, for a sentence. */
-export function whyNoLeader(o: Observed): string {
-  const leader = healthyVoters(o).map(answerOf)[0]?.leader;
+export function noLeaderMessage(o: Observed): string {
+  const leader = healthyVoters(o).map(reachableAnswerOf)[0]?.leader;
   if (leader === undefined) return 'the cluster has no leader now';
   const name = o.members.find((m) => m.listed?.id === leader)?.name ?? leader;
   return `the operator cannot reach the leader, ${name}`;
@@ -99,16 +101,16 @@ export function whyNoLeader(o: Observed): string {
 /** The index of the leader's last raft log entry. Zero where the leader does not answer. */
 export function raftIndexOf(o: Observed): number {
   const leader = leaderOf(o);
-  return (leader && answerOf(leader)?.raftIndex) ?? 0;
+  return (leader && reachableAnswerOf(leader)?.raftIndex) ?? 0;
 }
 
 /**
  * Raft log entries that the leader has and the member has not applied yet. Undefined where one of them does not answer.
  */
-export function lagOf(o: Observed, m: Member): number | undefined {
+export function lagOf(o: Observed, m: ObservedMember): number | undefined {
   const leader = leaderOf(o);
-  const ahead = leader === undefined ? undefined : answerOf(leader);
-  const own = answerOf(m);
+  const ahead = leader === undefined ? undefined : reachableAnswerOf(leader);
+  const own = reachableAnswerOf(m);
   return ahead === undefined || own === undefined ? undefined : Math.max(0, ahead.raftIndex - own.raftAppliedIndex);
 }
 
@@ -116,16 +118,16 @@ export function lagOf(o: Observed, m: Member): number | undefined {
  * A learner that another tool added, and that never started. It has no data, and blocks other learners: etcd allows
  * only one.
  */
-export const isStray = ({ isLearner, name }: ListedMember): boolean => isLearner && name === '';
-export const voters = (o: Observed): readonly Member[] => o.members.filter(isVoter);
+export const isStrayLearner = ({ isLearner, name }: ListedMember): boolean => isLearner && name === '';
+export const voters = (o: Observed): readonly ObservedMember[] => o.members.filter(isVoter);
 
 /** The Node is deleted, or its kubelet is silent. False also where the operator is not allowed to read Nodes. */
-export function isOnDeadNode(o: Observed, { pod }: Member): boolean {
+export function isOnDeadNode(o: Observed, { pod }: ObservedMember): boolean {
   const node = pod?.node === undefined ? undefined : o.nodes[pod.node];
   return node !== undefined && (node.gone || !node.ready);
 }
 
-export function isOnCordonedNode(o: Observed, m: Member): boolean {
+export function isOnCordonedNode(o: Observed, m: ObservedMember): boolean {
   const node = m.pod?.node === undefined ? undefined : o.nodes[m.pod.node];
   return node?.cordoned === true;
 }
@@ -133,5 +135,5 @@ export function isOnCordonedNode(o: Observed, m: Member): boolean {
 /** The etcd versions of the voters, the oldest first. One that does not answer counts with the version that it was last asked to run. */
 export const voterVersions = (o: Observed): readonly string[] =>
   presumedVoters(o)
-    .flatMap((m) => answerOf(m)?.version ?? m.latch.version ?? [])
-    .sort(olderFirst);
+    .flatMap((m) => reachableAnswerOf(m)?.version ?? m.latch.version ?? [])
+    .sort(compareVersionStrings);

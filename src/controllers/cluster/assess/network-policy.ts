@@ -2,14 +2,14 @@
 import { delegatedPrefixes } from '../../../crd/helpers/access.ts';
 import { patterns } from '../../../crd/schema/patterns.ts';
 import type { NetworkPolicy } from '../../../kube/objects.ts';
-import { same } from '../../../values/same.ts';
-import { desiredNetworkPolicy, lastNamespacesIn } from '../desired/network-policy.ts';
+import { deepEqual } from '../../../values/same.ts';
+import { desiredNetworkPolicy, namespacesInLastRule } from '../desired/network-policy.ts';
 import { isAsDesired } from '../desired/user-fields.ts';
 import type { Observed } from '../observed/observed.ts';
 import { clusterName } from './identity.ts';
 import { namespacesOfTenants } from './auth/tenants.ts';
 
-export const wantsPolicy = ({ cluster }: Observed): boolean => cluster.spec.networkPolicy?.enabled === true;
+export const wantsNetworkPolicy = ({ cluster }: Observed): boolean => cluster.spec.networkPolicy?.enabled === true;
 
 /** Whether Kubernetes has refused the last write or deletion of the NetworkPolicy. */
 export const isPolicyRefused = ({ refused }: Observed): boolean =>
@@ -25,18 +25,18 @@ export function isBeforeFirstPod({ cluster, members }: Observed): boolean {
  * The NetworkPolicy that the cluster should have. Tenants come from the notes and from etcd, and not from a list of EtcdUsers. So they keep their access
  * while that list cannot be read.
  */
-export const wantedPolicy = (o: Observed): NetworkPolicy => policyWith(o, namespacesOfTenants(o));
+export const wantedPolicy = (o: Observed): NetworkPolicy => policyForTenants(o, namespacesOfTenants(o));
 
 /** How the live policy differs from the wanted one. `Tenants`: only in namespaces that a wildcard of a delegation matches. */
 export function policyDifference(o: Observed): 'None' | 'Tenants' | 'Other' {
   const live = o.networkPolicy?.live;
   if (live === undefined) return 'Other';
   if (isSamePolicy(live, wantedPolicy(o))) return 'None';
-  return isSamePolicy(live, policyWith(o, lastNamespacesIn(live))) ? 'Tenants' : 'Other';
+  return isSamePolicy(live, policyForTenants(o, namespacesInLastRule(live))) ? 'Tenants' : 'Other';
 }
 
 /** The desired policy, with those candidate namespaces that match a wildcard of a delegation. */
-function policyWith(o: Observed, candidates: readonly string[]): NetworkPolicy {
+function policyForTenants(o: Observed, candidates: readonly string[]): NetworkPolicy {
   const { spec } = o.cluster;
   const isDelegated = (namespace: string): boolean => delegatedPrefixes(o.cluster, namespace).length > 0;
   const named = new Set((spec.auth?.delegations ?? []).flatMap(({ namespaces }) => namespaces));
@@ -61,5 +61,5 @@ const isNamespaceName = (name: string): boolean =>
 function isSamePolicy(live: NetworkPolicy, { metadata = {}, spec }: NetworkPolicy): boolean {
   const { podSelector, policyTypes, ingress, egress } = { ...live.spec };
   const { name: _, namespace: __, ...wanted } = metadata;
-  return same({ podSelector, policyTypes, ingress, egress }, spec) && isAsDesired(live, { metadata: wanted });
+  return deepEqual({ podSelector, policyTypes, ingress, egress }, spec) && isAsDesired(live, { metadata: wanted });
 }

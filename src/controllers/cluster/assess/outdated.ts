@@ -2,18 +2,18 @@
 // EtcdOperation asks for a restart. Pure.
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { minorOf } from '../../../etcd/versions.ts';
-import { oncePerObject } from '../../../values/memo.ts';
+import { memoizeByObject } from '../../../values/memo.ts';
 import type { Resources } from '../desired/amounts.ts';
-import { hashesOf } from '../desired/pod.ts';
-import type { Member } from '../observed/member.ts';
+import { podHashesOf } from '../desired/pod.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { isInMemory, isLeavingMemory } from './medium.ts';
-import { isToRestart } from './restart.ts';
+import { isRestartDue } from './restart.ts';
 import { nextTLS, podTLS } from './tls.ts';
 import { isDowngrading, nextVersionOf } from './upgrade-path.ts';
 import { awaitsNewPod, canGrow, specForMember } from './volumes.ts';
 
-type Seen = Pick<
+type OutdatedInputs = Pick<
   Observed,
   | 'cluster'
   | 'members'
@@ -28,80 +28,85 @@ type Seen = Pick<
 >;
 
 /** Whether the member has to change: for the spec, or for a restart that is due. */
-export const isOutdated = (o: Seen, m: Member): boolean => outdatedIn(o)(m);
+export const isOutdated = (o: OutdatedInputs, m: ObservedMember): boolean => memoizedIsOutdated(o)(m);
 /** Whether version, image or Pod of the member differ from the spec, at the next version of the upgrade path. */
-export const isBehind = (o: Seen, m: Member): boolean => behindIn(o)(m);
+export const isBehindSpec = (o: OutdatedInputs, m: ObservedMember): boolean => memoizedIsBehindSpec(o)(m);
 
 /** Memoized, because most rules ask this for every member. */
-const outdatedIn = oncePerObject((o: Seen) => oncePerObject((m: Member) => isBehind(o, m) || mustRestart(o, m)));
-const behindIn = oncePerObject((o: Seen) => oncePerObject((m: Member) => differs(o, m, nextVersionOf(o, m))));
+const memoizedIsOutdated = memoizeByObject((o: OutdatedInputs) =>
+  memoizeByObject((m: ObservedMember) => isBehindSpec(o, m) || mustRestart(o, m)),
+);
+const memoizedIsBehindSpec = memoizeByObject((o: OutdatedInputs) =>
+  memoizeByObject((m: ObservedMember) => differsFromSpecAt(o, m, nextVersionOf(o, m))),
+);
 
 /**
  * The member has another version than this, or its Pod has another spec. Always false for versions that this operator
  * does not know: it could not create the Pod.
  */
-export function differs(o: Seen, m: Member, version: string | undefined): boolean {
+export function differsFromSpecAt(o: OutdatedInputs, m: ObservedMember, version: string | undefined): boolean {
   if (version === undefined || minorOf(version) === undefined) return false;
-  return version !== m.latch.version || hasOtherPod(o, m, version) || hasOtherImage(o, m, version);
+  return version !== m.latch.version || needsPodForSpec(o, m, version) || hasOtherImage(o, m, version);
 }
 
 /** Whether the spec calls for a new Pod now. Data in memory is lost with its Pod. A member that is about to leave memory gets a new image only. */
-const hasOtherPod = (o: Seen, m: Member, version: string): boolean =>
+const needsPodForSpec = (o: OutdatedInputs, m: ObservedMember, version: string): boolean =>
   !isLeavingMemory(o, m) && !waitsForDowngrade(o, m) && hasOldPod(o, m, version);
 
-const mustRestart = (o: Seen, m: Member): boolean => isToRestart(o, m) && !waitsForDowngrade(o, m);
+const mustRestart = (o: OutdatedInputs, m: ObservedMember): boolean => isRestartDue(o, m) && !waitsForDowngrade(o, m);
 
 /** A new Pod has to wait: the data is in memory, and no replacement can join during a downgrade. */
-const waitsForDowngrade = (o: Seen, m: Member): boolean => isInMemory(o, m) && isDowngrading(o);
+const waitsForDowngrade = (o: OutdatedInputs, m: ObservedMember): boolean => isInMemory(o, m) && isDowngrading(o);
 
 /** The member has a change to make that waits until the downgrade is over, because it needs a new Pod. */
-export const isPostponed = (o: Seen, m: Member): boolean =>
-  waitsForDowngrade(o, m) && !isLeavingMemory(o, m) && (isToRestart(o, m) || hasOldPod(o, m, m.latch.version ?? ''));
+export const isPostponed = (o: OutdatedInputs, m: ObservedMember): boolean =>
+  waitsForDowngrade(o, m) && !isLeavingMemory(o, m) && (isRestartDue(o, m) || hasOldPod(o, m, m.latch.version ?? ''));
 
 /**
  * Whether the Pod has another hash, an open resize, or a file system that waits for a new Pod. After a resize has begun, the Pod possibly differs from its
  * hash.
  */
-const hasOldPod = (o: Seen, m: Member, version: string): boolean =>
+const hasOldPod = (o: OutdatedInputs, m: ObservedMember, version: string): boolean =>
   hasOtherHash(o, m, version) || m.pod?.resources?.open !== undefined || (m.pod !== undefined && awaitsNewPod(m));
 
-const hasOtherHash = (o: Seen, m: Member, version: string): boolean =>
+const hasOtherHash = (o: OutdatedInputs, m: ObservedMember, version: string): boolean =>
   m.pod !== undefined && podHashOf(o, m, specForMember(o, m), version) !== m.pod.podHash;
 
-const podHashOf = (o: Seen, m: Member, spec: EtcdClusterSpec, version: string): string =>
-  hashesOf(spec, o.settings, version, podTLS(o, nextTLS(o, m), m)).pod;
+const podHashOf = (o: OutdatedInputs, m: ObservedMember, spec: EtcdClusterSpec, version: string): string =>
+  podHashesOf(spec, o.settings, version, podTLS(o, nextTLS(o, m), m)).pod;
 
 /** The hash of a Pod with the current spec, and the version that the member has. */
-export const nextPodHash = (o: Seen, m: Member): string => podHashOf(o, m, specForMember(o, m), m.latch.version ?? '');
+export const nextPodHash = (o: OutdatedInputs, m: ObservedMember): string =>
+  podHashOf(o, m, specForMember(o, m), m.latch.version ?? '');
 
 /** The Pod was made with these resources, and otherwise with the current spec. Nothing else asks for a restart. */
-export function lacksOnlyResources(o: Seen, m: Member, resources: Resources): boolean {
+export function lacksOnlyResources(o: OutdatedInputs, m: ObservedMember, resources: Resources): boolean {
   const { version } = m.latch;
   if (version === undefined || version !== nextVersionOf(o, m)) return false;
-  if (hasOtherImage(o, m, version) || isToRestart(o, m) || awaitsNewPod(m)) return false;
+  if (hasOtherImage(o, m, version) || isRestartDue(o, m) || awaitsNewPod(m)) return false;
   return podHashOf(o, m, { ...specForMember(o, m), resources }, version) === m.pod?.podHash;
 }
 
 /** The file system needs a new Pod to grow, and gets one anyway, for example for a larger quota. */
-export const growsWithRestart = (o: Seen, m: Member): boolean =>
-  awaitsNewPod(m) && (hasOtherHash(o, m, nextVersionOf(o, m) ?? '') || isToRestart(o, m));
+export const growsWithRestart = (o: OutdatedInputs, m: ObservedMember): boolean =>
+  awaitsNewPod(m) && (hasOtherHash(o, m, nextVersionOf(o, m) ?? '') || isRestartDue(o, m));
 
-const hasOtherImage = (o: Seen, m: Member, version: string): boolean =>
-  m.pod !== undefined && hashesOf(specForMember(o, m), o.settings, version).image !== m.pod.imageHash;
+const hasOtherImage = (o: OutdatedInputs, m: ObservedMember, version: string): boolean =>
+  m.pod !== undefined && podHashesOf(specForMember(o, m), o.settings, version).image !== m.pod.imageHash;
 
 /**
  * Whether the change needs a new Pod, and not only a new image. Kubernetes can change the image of a Pod. A member that restarts anyway gets its resources
  * with a new Pod.
  */
-export const needsNewPod = (o: Seen, m: Member, version: string): boolean =>
-  hasOtherPod(o, m, version) || mustRestart(o, m) || (hasOtherImage(o, m, version) && isImageReplaced(o, m));
+export const needsNewPod = (o: OutdatedInputs, m: ObservedMember, version: string): boolean =>
+  needsPodForSpec(o, m, version) || mustRestart(o, m) || (hasOtherImage(o, m, version) && isImageReplaced(o, m));
 
 /**
  * Whether the image has to change through a new Pod because of a webhook. A webhook replaces images when a Pod is created, for example by those of a
  * mirror. Most do not replace the image in a changed Pod, so the node could not pull it. Data in memory that no replacement can take over keeps its Pod
  * anyway.
  */
-const isImageReplaced = (o: Seen, m: Member): boolean =>
+const isImageReplaced = (o: OutdatedInputs, m: ObservedMember): boolean =>
   (m.pod?.imageReplaced === true || m.imagePod?.imageReplaced === true) &&
   !isLeavingMemory(o, m) &&
   !waitsForDowngrade(o, m);
@@ -110,16 +115,16 @@ const isImageReplaced = (o: Seen, m: Member): boolean =>
  * After the volume has grown, the member would be replaced for its quota. The replacement gets a volume of the new size
  * anyway.
  */
-export function isReplacedForQuota(o: Observed, m: Member): boolean {
+export function isReplacedForQuota(o: Observed, m: ObservedMember): boolean {
   const { spec } = o.cluster;
-  const podOf = (made: EtcdClusterSpec) => hashesOf(made, o.settings, m.latch.version ?? '').pod;
+  const podOf = (made: EtcdClusterSpec) => podHashesOf(made, o.settings, m.latch.version ?? '').pod;
   return canGrow(o, m) && podOf(specForMember(o, m)) !== podOf(spec);
 }
 
 /** Whether the Pods of two members have the same Pod hash and image hash. */
-export const hasSameSpec = (a: Member, b: Member): boolean =>
+export const hasSameSpec = (a: ObservedMember, b: ObservedMember): boolean =>
   a.pod !== undefined && a.pod.podHash === b.pod?.podHash && a.pod.imageHash === b.pod.imageHash;
 
 /** Members that have to change, or that are about to restart for a change. */
-export const membersBehind = (o: Seen): readonly Member[] =>
+export const membersToUpdate = (o: OutdatedInputs): readonly ObservedMember[] =>
   o.members.filter((m) => isOutdated(o, m) || m.pod?.changing === true);

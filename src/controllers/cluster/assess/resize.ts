@@ -2,25 +2,25 @@
 // The operator compares the spec with what it gave the Pod, never with what the Pod has. So what an autoscaler sets stays.
 // Why: docs/decisions/0025-resizes-in-place.md
 import { hash } from '../../../values/hash.ts';
-import { oncePerObject } from '../../../values/memo.ts';
-import { bytes, isBelow, wholeQuantity } from '../../../values/quantity.ts';
+import { memoizeByObject } from '../../../values/memo.ts';
+import { formatBytes, isQuantityBelow, wholeQuantity } from '../../../values/quantity.ts';
 import {
-  amountsOf,
+  flattenResources,
   differingFields,
   hasLimitBelowRequest,
   lowersMemoryLimit,
-  memoryLimit,
+  memoryLimitField,
   qosClassOf,
   resizableFields,
-  type Amounts,
+  type ResourceAmounts,
 } from '../desired/amounts.ts';
-import type { Member } from '../observed/member.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { ResizeRefusal, ResourceFacts } from '../observed/resources.ts';
 import { isInMemory } from './medium.ts';
-import { answerOf, isVoter } from './members.ts';
-import { isBehind, isOutdated, lacksOnlyResources } from './outdated.ts';
-import { lastSettingsOf } from './trial.ts';
+import { reachableAnswerOf, isVoter } from './members.ts';
+import { isBehindSpec, isOutdated, lacksOnlyResources } from './outdated.ts';
+import { parseLastGoodSpec } from './trial.ts';
 import { wantedSize } from './wanted.ts';
 
 /** The in-place resize of one member's Pod, and its state. */
@@ -33,7 +33,7 @@ export interface Resize {
   /** What the spec has changed, such as `limits.cpu`. */
   readonly fields: readonly string[];
   /** What the Pod is to ask for. */
-  readonly amounts: Amounts;
+  readonly amounts: ResourceAmounts;
   /** The kernel can kill etcd for this. */
   readonly lowersMemory: boolean;
   /** For `Impossible`. Completes "because …". */
@@ -41,61 +41,65 @@ export interface Resize {
 }
 
 /** The in-place resize of this member. Undefined: the member has the resources of the spec, or restarts for another change anyway. */
-export const resizeOf = (o: Observed, m: Member): Resize | undefined => resizesIn(o)(m);
+export const resizeOf = (o: Observed, m: ObservedMember): Resize | undefined => memoizedResize(o)(m);
 
-const resizesIn = oncePerObject((o: Observed) => oncePerObject((m: Member) => assess(o, m)));
+const memoizedResize = memoizeByObject((o: Observed) => memoizeByObject((m: ObservedMember) => assessResize(o, m)));
 
 /** Whether the pending change of the member can be made by an in-place resize. */
-export const isResizable = (o: Observed, m: Member): boolean =>
+export const isResizable = (o: Observed, m: ObservedMember): boolean =>
   ![undefined, 'Impossible'].includes(resizeOf(o, m)?.state);
 
 /** Why the first of these members that cannot be resized in place needs a new Pod. */
-export const whyNotResized = (o: Observed, members: readonly Member[]): string | undefined =>
+export const resizeImpossibleReason = (o: Observed, members: readonly ObservedMember[]): string | undefined =>
   members.map((m) => resizeOf(o, m)?.why).find((why) => why !== undefined);
 
 export const resourcesHash = (o: Observed): string => hash(o.cluster.spec.resources);
 
-function assess(o: Observed, m: Member): Resize | undefined {
+function assessResize(o: Observed, m: ObservedMember): Resize | undefined {
   const facts = m.pod?.resources;
-  if (facts === undefined || !isVoter(m) || m.pod?.deleting === true || !isBehind(o, m)) return undefined;
-  const change = changeOf(o, m, facts);
+  if (facts === undefined || !isVoter(m) || m.pod?.deleting === true || !isBehindSpec(o, m)) return undefined;
+  const change = resourceChangeOf(o, m, facts);
   if (change === undefined) return undefined;
-  const state = stateOf(o, facts, change);
-  const why = state === 'Applied' ? undefined : whyImpossible(o, m, facts, { ...change, state });
+  const state = resizeStateOf(o, facts, change);
+  const why = state === 'Applied' ? undefined : resizeObstacle(o, m, facts, { ...change, state });
   return why === undefined ? { ...change, state } : { ...change, state: 'Impossible', why };
 }
 
-type Change = Pick<Resize, 'fields' | 'amounts' | 'lowersMemory'>;
+type ResourceChange = Pick<Resize, 'fields' | 'amounts' | 'lowersMemory'>;
 
 /** What the spec has changed since the Pod got its resources. Pods of older operators have no note. Their hash shows which resources they were made with. */
-function changeOf(o: Observed, m: Member, { given, asked, actual, open }: ResourceFacts): Change | undefined {
-  const before = [given, lastSettingsOf(o).resources, asked].find(
+function resourceChangeOf(
+  o: Observed,
+  m: ObservedMember,
+  { given, asked, actual, open }: ResourceFacts,
+): ResourceChange | undefined {
+  const before = [given, parseLastGoodSpec(o).resources, asked].find(
     (each) => each !== undefined && lacksOnlyResources(o, m, each),
   );
   if (before === undefined) return undefined;
-  const wanted = amountsOf(o.cluster.spec.resources);
-  const fields = [...new Set([...(open?.fields ?? []), ...differingFields(amountsOf(before), wanted)])];
-  const amounts = merged(amountsOf(asked), wanted, fields);
-  return { fields, amounts, lowersMemory: lowersMemoryLimit(amountsOf(actual ?? asked), amounts) };
+  const wanted = flattenResources(o.cluster.spec.resources);
+  const fields = [...new Set([...(open?.fields ?? []), ...differingFields(flattenResources(before), wanted)])];
+  const amounts = mergeAmounts(flattenResources(asked), wanted, fields);
+  return { fields, amounts, lowersMemory: lowersMemoryLimit(flattenResources(actual ?? asked), amounts) };
 }
 
 /** Applies the changed fields to the amounts of the Pod. Amounts of others stay, unless they do not fit the changed ones. */
-function merged(asked: Amounts, wanted: Amounts, fields: readonly string[]): Amounts {
+function mergeAmounts(asked: ResourceAmounts, wanted: ResourceAmounts, fields: readonly string[]): ResourceAmounts {
   const kept = Object.fromEntries(Object.entries(asked).filter(([field]) => !fields.includes(field)));
   const gentle = { ...wanted, ...kept };
   return hasLimitBelowRequest(gentle) || qosClassOf(gentle) !== qosClassOf(asked) ? { ...kept, ...wanted } : gentle;
 }
 
-function stateOf(o: Observed, facts: ResourceFacts, { amounts }: Change): Resize['state'] {
+function resizeStateOf(o: Observed, facts: ResourceFacts, { amounts }: ResourceChange): Resize['state'] {
   const { asked, open, refusal } = facts;
   const isSent = open?.sentAt !== undefined && open.to === resourcesHash(o) && refusal === undefined;
-  const isAsked = isSent || differingFields(amountsOf(asked), amounts).length === 0;
-  if (isAsked && hasWhatItAsks(facts)) return 'Applied';
+  const isAsked = isSent || differingFields(flattenResources(asked), amounts).length === 0;
+  if (isAsked && hasRequestedResources(facts)) return 'Applied';
   if (isSent) return 'Sent';
-  return isTooMuchNow(o, refusal) ? 'TooMuch' : 'Due';
+  return isRecentlyOverQuota(o, refusal) ? 'TooMuch' : 'Due';
 }
 
-const isOfThisSpec = (o: Observed, refusal: ResizeRefusal | undefined): refusal is ResizeRefusal =>
+const isRefusalOfThisGeneration = (o: Observed, refusal: ResizeRefusal | undefined): refusal is ResizeRefusal =>
   refusal !== undefined && refusal.generation === o.cluster.metadata?.generation;
 
 /** Whether the refusal comes from a ResourceQuota or a LimitRange. They refuse a new Pod too, so a restart would only take the member away. */
@@ -103,28 +107,30 @@ const refusesNewPods = ({ message }: ResizeRefusal): boolean =>
   /exceeded quota|(usage|ratio) per (Container|Pod) is/.test(message);
 
 /** Whether a ResourceQuota or a LimitRange has refused this resize recently. The operator does not see when a quota changes, so it asks again. */
-const isTooMuchNow = (o: Observed, refusal: ResizeRefusal | undefined): boolean =>
-  isOfThisSpec(o, refusal) && refusesNewPods(refusal) && Math.abs(o.now - refusal.at) < askAgainMs;
+const isRecentlyOverQuota = (o: Observed, refusal: ResizeRefusal | undefined): boolean =>
+  isRefusalOfThisGeneration(o, refusal) && refusesNewPods(refusal) && Math.abs(o.now - refusal.at) < quotaRetryMs;
 
-const askAgainMs = 60_000;
+const quotaRetryMs = 60_000;
 
 /** Whether the kubelet has applied the CPU and memory in the spec of the Pod. */
-const hasWhatItAsks = ({ asked, actual = asked, unfinished }: ResourceFacts): boolean =>
+const hasRequestedResources = ({ asked, actual = asked, unfinished }: ResourceFacts): boolean =>
   unfinished === undefined &&
-  !differingFields(amountsOf(asked), amountsOf(actual)).some((field) => resizableFields.includes(field));
+  !differingFields(flattenResources(asked), flattenResources(actual)).some((field) => resizableFields.includes(field));
 
 /** Why the resize cannot be done in place. Undefined if it can. */
-function whyImpossible(o: Observed, m: Member, facts: ResourceFacts, resize: Resize): string | undefined {
+function resizeObstacle(o: Observed, m: ObservedMember, facts: ResourceFacts, resize: Resize): string | undefined {
   if (m.pod?.container.state !== 'running') return `the container of ${m.name} does not run`;
   if (facts.actual === undefined) return 'Kubernetes resizes running Pods only from 1.33 on';
-  if (resize.state === 'Sent') return whyGivenUp(o, facts);
-  return whyNotByKubernetes(o, facts, resize) ?? whyNotInMemory(o, m, facts, resize) ?? whyTooRisky(o, m, resize);
+  if (resize.state === 'Sent') return resizeGivenUpReason(o, facts);
+  return (
+    kubernetesObstacle(o, facts, resize) ?? memoryStorageObstacle(o, m, facts, resize) ?? oomRiskReason(o, m, resize)
+  );
 }
 
 /** Why Kubernetes does not resize this Pod without a restart. */
-function whyNotByKubernetes(o: Observed, facts: ResourceFacts, { amounts }: Resize): string | undefined {
+function kubernetesObstacle(o: Observed, facts: ResourceFacts, { amounts }: Resize): string | undefined {
   const { refusal, restartsOnResize } = facts;
-  const asked = amountsOf(facts.asked);
+  const asked = flattenResources(facts.asked);
   const changed = differingFields(asked, amounts);
   const other = changed.find((field) => !resizableFields.includes(field));
   if (other !== undefined) return `Kubernetes cannot change \`resources.${other}\` of a running Pod`;
@@ -133,7 +139,7 @@ function whyNotByKubernetes(o: Observed, facts: ResourceFacts, { amounts }: Resi
   if (qosClassOf(asked) !== qosClassOf(amounts))
     return `\`resources\` changes the QoS class from ${qosClassOf(asked)} to ${qosClassOf(amounts)}`;
   if (restartsOnResize === true) return 'the `resizePolicy` of the Pod asks for a restart';
-  const isRefused = isOfThisSpec(o, refusal) && !refusesNewPods(refusal);
+  const isRefused = isRefusalOfThisGeneration(o, refusal) && !refusesNewPods(refusal);
   return isRefused ? `Kubernetes refuses the resize: ${refusal.message}` : undefined;
 }
 
@@ -141,9 +147,14 @@ function whyNotByKubernetes(o: Observed, facts: ResourceFacts, { amounts }: Resi
  * Why data in memory prevents this resize. With data in memory, GOMEMLIMIT is a number in the Pod: after each kill, etcd would start with the higher limit
  * again. And the kubelet makes the volume no larger than the first limit.
  */
-function whyNotInMemory(o: Observed, m: Member, { asked }: ResourceFacts, resize: Resize): string | undefined {
-  if (!isInMemory(o, m) || !resize.fields.includes(memoryLimit)) return undefined;
-  const isFixed = resize.lowersMemory || isBelow(asked.limits?.['memory'], o.cluster.spec.storage.size);
+function memoryStorageObstacle(
+  o: Observed,
+  m: ObservedMember,
+  { asked }: ResourceFacts,
+  resize: Resize,
+): string | undefined {
+  if (!isInMemory(o, m) || !resize.fields.includes(memoryLimitField)) return undefined;
+  const isFixed = resize.lowersMemory || isQuantityBelow(asked.limits?.['memory'], o.cluster.spec.storage.size);
   return isFixed ? 'data in memory needs a new Pod for this `resources.limits.memory`' : undefined;
 }
 
@@ -151,37 +162,39 @@ function whyNotInMemory(o: Observed, m: Member, { asked }: ResourceFacts, resize
  * Why a lower memory limit in place risks an OOM kill. Until it restarts, Go lets the heap double as if the old limit held. Writes load all members alike,
  * so the kernel would kill them together. A restarted member collects its garbage in time.
  */
-function whyTooRisky(o: Observed, m: Member, { lowersMemory, amounts }: Resize): string | undefined {
+function oomRiskReason(o: Observed, m: ObservedMember, { lowersMemory, amounts }: Resize): string | undefined {
   if (!lowersMemory) return undefined;
   if (wantedSize(o) === 1) return 'a first or lower `resources.limits.memory` can kill the only member';
-  const peak = answerOf(m)?.peakMemory ?? 0;
-  if (2 * peak > (wholeQuantity(amounts[memoryLimit] ?? '') ?? 0))
-    return `etcd has needed ${bytes(peak)}, and adapts to a lower \`resources.limits.memory\` only when it starts`;
+  const peak = reachableAnswerOf(m)?.peakMemory ?? 0;
+  if (2 * peak > (wholeQuantity(amounts[memoryLimitField] ?? '') ?? 0))
+    return `etcd has needed ${formatBytes(peak)}, and adapts to a lower \`resources.limits.memory\` only when it starts`;
   const killed = o.members.find((each) => !isOutdated(o, each) && wasKilledAfterResize(each));
   return killed && `${killed.name} was killed after its \`resources.limits.memory\` changed in place`;
 }
 
-const wasKilledAfterResize = ({ pod }: Member): boolean =>
+const wasKilledAfterResize = ({ pod }: ObservedMember): boolean =>
   pod?.resources?.resized !== undefined && pod.container.end?.code === 137 && !hasOldGoLimit(pod);
 
 /** Whether the container has run since before its memory limit changed. Go reads GOMEMLIMIT once, when etcd starts. */
-export const hasOldGoLimit = (pod: Member['pod']): boolean =>
+export const hasOldGoLimit = (pod: ObservedMember['pod']): boolean =>
   pod?.resources?.resized !== undefined && pod.resources.resized.container === pod.containerID;
 
 /** Why a resize that was sent is given up: it is infeasible, or has timed out. */
-function whyGivenUp({ now }: Observed, { open, unfinished }: ResourceFacts): string | undefined {
+function resizeGivenUpReason({ now }: Observed, { open, unfinished }: ResourceFacts): string | undefined {
   const waitedMs = now - (open?.sentAt ?? now);
-  if (unfinished?.reason === 'Infeasible' && waitedMs >= staleMs)
-    return `the node is too small for the resize${inKubeletWords(unfinished)}`;
-  return waitedMs < patienceMs ? undefined : `the resize did not end in 2 minutes${inKubeletWords(unfinished)}`;
+  if (unfinished?.reason === 'Infeasible' && waitedMs >= staleConditionMs)
+    return `the node is too small for the resize${formatKubeletReason(unfinished)}`;
+  return waitedMs < resizeTimeoutMs
+    ? undefined
+    : `the resize did not end in 2 minutes${formatKubeletReason(unfinished)}`;
 }
 
 /** ` (Deferred: Node didn't have enough resource)`, or nothing. */
-export function inKubeletWords(unfinished: ResourceFacts['unfinished']): string {
+export function formatKubeletReason(unfinished: ResourceFacts['unfinished']): string {
   const words = [unfinished?.reason ?? '', unfinished?.message ?? ''].filter((each) => each !== '');
   return words.length === 0 ? '' : ` (${words.join(': ')})`;
 }
 
 /** For so long, the condition of the Pod can be the answer to an earlier resize. */
-const staleMs = 10_000;
-const patienceMs = 120_000;
+const staleConditionMs = 10_000;
+const resizeTimeoutMs = 120_000;

@@ -4,65 +4,65 @@
 // Why nothing else is remembered: docs/decisions/0010-operations-and-windows.md
 import { defragmentsAtStart } from '../../../etcd/arguments.ts';
 import { failuresTolerated } from '../../../etcd/quorum.ts';
-import { listed } from '../../../values/sentence.ts';
-import { isMadeSince } from '../../../values/time.ts';
+import { formatList } from '../../../values/sentence.ts';
+import { isCreatedAfter } from '../../../values/time.ts';
 import { isDefragmentedByPolicy, versionVariables } from '../desired/arguments.ts';
-import type { Member } from '../observed/member.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { isRaised } from './alarms.ts';
+import { isAlarmRaised } from './alarms.ts';
 import { isAuthOn } from './auth/auth.ts';
 import { isInMemory } from './medium.ts';
-import { isVoter, namesOf, voterCount } from './members.ts';
+import { isVoter, formatMemberNames, voterCount } from './members.ts';
 import { isWorthDefragmenting } from './space.ts';
-import { closedNow, type Seen as SeenOfWindows } from './wanted.ts';
+import { windowClosedNow, type WindowInputs as SeenOfWindows } from './wanted.ts';
 
-type Seen = SeenOfWindows & Pick<Observed, 'members' | 'membership' | 'auth' | 'authNotes'>;
+type RestartInputs = SeenOfWindows & Pick<Observed, 'members' | 'membership' | 'auth' | 'authNotes'>;
 
 /** Whether the member has to restart without a change of the spec: on request, or to defragment. */
-export const isToRestart = (o: Seen, m: Member): boolean =>
-  isAskedToRestart(o, m) || (isToDefragment(o, m) && defragmentsByRestart(o, m));
+export const isRestartDue = (o: RestartInputs, m: ObservedMember): boolean =>
+  isRestartRequested(o, m) || (isDefragmentationDue(o, m) && defragmentsByRestart(o, m));
 
 /** Whether the Pod of a voter is older than the latest request for a restart. */
-export const isAskedToRestart = (o: Seen, m: Member): boolean =>
-  isVoter(m) && m.pod?.createdAt !== undefined && !isMadeSince(m.pod.createdAt, askedAt(o));
+export const isRestartRequested = (o: RestartInputs, m: ObservedMember): boolean =>
+  isVoter(m) && m.pod?.createdAt !== undefined && !isCreatedAfter(m.pod.createdAt, restartRequestedAt(o));
 
 /**
  * The time of the latest Restart operation, or of the switch to authentication. Watches that were open before authentication was turned on have no user,
  * and see all keys until their member restarts.
  */
-const askedAt = (o: Seen): number =>
+const restartRequestedAt = (o: RestartInputs): number =>
   Math.max(o.restart?.at ?? 0, (isAuthOn(o) ? o.authNotes?.switchedAt : undefined) ?? 0);
 
 /**
  * Whether the policy calls for a defragmentation of this voter. Only while changes are allowed. A full database does not wait for that: see
  * rules/safety/space.ts.
  */
-export const isToDefragment = (o: Seen, m: Member): boolean =>
+export const isDefragmentationDue = (o: RestartInputs, m: ObservedMember): boolean =>
   isVoter(m) &&
   isWorthDefragmenting(o, m) &&
   isDefragmentedByPolicy(o.cluster.spec) &&
   !o.cluster.spec.rollout.paused &&
-  !isRaised(o, 'NOSPACE') &&
-  closedNow(o) === undefined;
+  !isAlarmRaised(o, 'NOSPACE') &&
+  windowClosedNow(o) === undefined;
 
 /**
  * Whether the member is defragmented by a restart, and not online. Clients move to other members within a moment, and the member defragments before it
  * serves again. While it runs, they would wait for the whole time. Not possible where no other member can take over, and with 3.4.
  */
-export const defragmentsByRestart = (o: Seen, m: Member): boolean =>
+export const defragmentsByRestart = (o: RestartInputs, m: ObservedMember): boolean =>
   failuresTolerated(voterCount(o), voterCount(o)) > 0 &&
   !isInMemory(o, m) &&
   defragmentsAtStart(versionVariables(o.cluster.spec, m.latch.version ?? ''));
 
 /** The reason for the restart of these members, as a sentence. */
-export const whyRestart = (o: Seen, members: readonly Member[]): string =>
-  members.some((m) => isAskedToRestart(o, m))
-    ? `${whoAsks(o)} for a restart of ${namesOf(members)}.`
-    : `With a restart, ${namesOf(members)} can give unused space back to the disk.`;
+export const formatRestartReason = (o: RestartInputs, members: readonly ObservedMember[]): string =>
+  members.some((m) => isRestartRequested(o, m))
+    ? `${formatRestartRequester(o)} for a restart of ${formatMemberNames(members)}.`
+    : `With a restart, ${formatMemberNames(members)} can give unused space back to the disk.`;
 
 /** `EtcdOperation a asks`. */
-export function whoAsks({ restart }: Pick<Observed, 'restart'>): string {
+export function formatRestartRequester({ restart }: Pick<Observed, 'restart'>): string {
   const names = restart?.operations ?? [];
   if (names.length === 0) return 'spec.auth asks';
-  return names.length === 1 ? `EtcdOperation ${names.join()} asks` : `EtcdOperations ${listed(names)} ask`;
+  return names.length === 1 ? `EtcdOperation ${names.join()} asks` : `EtcdOperations ${formatList(names)} ask`;
 }

@@ -1,14 +1,14 @@
 // The states of this observation that the operator times. Pure.
-import { parsed } from '../../agent-pod/answer.ts';
+import { parseJsonAs } from '../../agent-pod/answer.ts';
 import type { EarlierObservation, Observed, Timer, Timers } from '../observed/observed.ts';
-import { timedConnections } from './connections.ts';
-import { isDown, isReturning, isSilent, isStuck } from './down.ts';
+import { connectionTimers } from './connections.ts';
+import { isDown, isAwaitedAfterRollout, isSilentLearner, isStuckLearner } from './down.ts';
 import { isNewMember } from './identity.ts';
-import { isHealthy, isOnDeadNode, isStray, isVoter, leaderOf, raftIndexOf } from './members.ts';
+import { isHealthy, isOnDeadNode, isStrayLearner, isVoter, leaderOf, raftIndexOf } from './members.ts';
 import {
   divergedTimer,
   downTimer,
-  isAnySeen,
+  hasTimerOfKind,
   leadsTimer,
   quietTimer,
   silentTimer,
@@ -16,7 +16,7 @@ import {
   strayTimer,
   stuckTimer,
   unstartedTimer,
-  unwellTimer,
+  unhealthyTimer,
 } from './timers.ts';
 import { volumeTimers } from './volumes.ts';
 import { isPaused } from './wanted.ts';
@@ -26,15 +26,15 @@ export function runningTimers(o: Observed): readonly Timer[] {
   if (!o.membership.known || isPaused(o)) return o.members.flatMap(volumeTimers);
   return [
     ...o.members.filter((m) => isDown(o, m)).map(downTimer),
-    ...o.members.filter((m) => isStuck(o, m)).map(stuckTimer),
-    ...o.members.filter(isSilent).flatMap((m) => [silentTimer(m), quietTimer(m, raftIndexOf(o))]),
+    ...o.members.filter((m) => isStuckLearner(o, m)).map(stuckTimer),
+    ...o.members.filter(isSilentLearner).flatMap((m) => [silentTimer(m), quietTimer(m, raftIndexOf(o))]),
     ...o.members.filter((m) => isNewMember(o, m) && isOnDeadNode(o, m)).map(strandedTimer),
-    ...o.members.filter((m) => isReturning(o, m)).map(unstartedTimer),
-    ...o.members.filter((m) => isVoter(m) && m.answer.reachable && !isHealthy(m)).map(unwellTimer),
+    ...o.members.filter((m) => isAwaitedAfterRollout(o, m)).map(unstartedTimer),
+    ...o.members.filter((m) => isVoter(m) && m.answer.reachable && !isHealthy(m)).map(unhealthyTimer),
     ...o.members.flatMap(volumeTimers),
-    ...o.foreign.filter(isStray).map(strayTimer),
+    ...o.foreign.filter(isStrayLearner).map(strayTimer),
     ...(o.comparison === undefined ? [] : o.members.filter((m) => m === leaderOf(o)).map(leadsTimer)),
-    ...timedConnections(o),
+    ...connectionTimers(o),
     ...(o.membership.disagreeing === undefined ? [] : [divergedTimer]),
   ];
 }
@@ -44,21 +44,26 @@ export function runningTimers(o: Observed): readonly Timer[] {
 // A time in the status would not do: it stays while no operator sees the member. After a crash there is no note, and the time begins again.
 
 /** By cluster (`namespace/name`): for how many seconds each timer has lasted. */
-type Lasting = Readonly<Record<string, Readonly<Record<string, number>>>>;
+type TimerDurations = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
 /** The handover note for the next operator process. `observations`: the last one of each cluster. Undefined if there is nothing to continue. */
-export function noteOf(observations: ReadonlyMap<string, EarlierObservation>, now: number): string | undefined {
-  const timed = [...observations].filter(([, earlier]) => now - earlier.now <= freshMs && isReplacedSoon(earlier));
+export function serializeTimers(
+  observations: ReadonlyMap<string, EarlierObservation>,
+  now: number,
+): string | undefined {
+  const timed = [...observations].filter(
+    ([, earlier]) => now - earlier.now <= maxObservationAgeMs && hasReplacementTimer(earlier),
+  );
   if (timed.length === 0) return undefined;
-  const note = JSON.stringify(Object.fromEntries(timed.map(([key, earlier]) => [key, lasting(earlier)])));
-  return note.length > mostCharacters ? undefined : note;
+  const note = JSON.stringify(Object.fromEntries(timed.map(([key, earlier]) => [key, toDurations(earlier)])));
+  return note.length > maxNoteLength ? undefined : note;
 }
 
 /** The observations in a note, as if this process had made them now. */
-export function observationsIn(note: string | undefined, now: number): ReadonlyMap<string, EarlierObservation> {
-  const clusters = Object.entries(parsed(note, isLasting) ?? {});
+export function parseTimerNote(note: string | undefined, now: number): ReadonlyMap<string, EarlierObservation> {
+  const clusters = Object.entries(parseJsonAs(note, isTimerDurations) ?? {});
   return new Map(
-    clusters.map(([key, timers]) => [key, { now, numbersAt: 0, learners: {}, since: since(timers, now) }]),
+    clusters.map(([key, timers]) => [key, { now, numbersAt: 0, learners: {}, since: toStartTimes(timers, now) }]),
   );
 }
 
@@ -66,20 +71,20 @@ export function observationsIn(note: string | undefined, now: number): ReadonlyM
  * Only observations up to this age are handed over. Longer than the time between two observations. After an older observation, a member has possibly
  * worked.
  */
-const freshMs = 15_000;
+const maxObservationAgeMs = 15_000;
 
 /** Kubernetes accepts 256 KiB. */
-const mostCharacters = 200_000;
+const maxNoteLength = 200_000;
 
-const isReplacedSoon = (earlier: EarlierObservation): boolean =>
-  isAnySeen({ earlier }, 'down') || isAnySeen({ earlier }, 'stuck');
+const hasReplacementTimer = (earlier: EarlierObservation): boolean =>
+  hasTimerOfKind({ earlier }, 'down') || hasTimerOfKind({ earlier }, 'stuck');
 
-const lasting = ({ now, since }: EarlierObservation): Lasting[string] =>
+const toDurations = ({ now, since }: EarlierObservation): TimerDurations[string] =>
   Object.fromEntries(Object.entries(since).map(([timer, at]) => [timer, Math.floor((now - at) / 1000)]));
 
-const since = (timers: Lasting[string], now: number): Timers =>
+const toStartTimes = (timers: TimerDurations[string], now: number): Timers =>
   Object.fromEntries(Object.entries(timers).map(([timer, seconds]) => [timer, now - seconds * 1000]));
 
 /** Validates a parsed note. Another version of the operator has possibly written something else. */
-const isLasting = (value: object): value is Lasting =>
+const isTimerDurations = (value: object): value is TimerDurations =>
   Object.values(value).every((timers) => Object.values(Object(timers)).every((seconds) => typeof seconds === 'number'));

@@ -1,66 +1,67 @@
 // How full the databases are, and what a defragmentation gives back. etcd counts the file, not what is in use: free pages
 // are used again, but the file never shrinks by itself. Pure.
-import { largestQuota, roundedUp, volumeForQuota } from '../../../etcd/arguments.ts';
-import { exactBytes, wholeQuantity } from '../../../values/quantity.ts';
-import { listed } from '../../../values/sentence.ts';
-import { milliseconds } from '../../../values/time.ts';
-import { minReclaim, quotaOf } from '../desired/arguments.ts';
-import type { Member } from '../observed/member.ts';
+import { maxQuotaBytes, roundUpVolumeSize, volumeForQuota } from '../../../etcd/arguments.ts';
+import { formatExactBytes, wholeQuantity } from '../../../values/quantity.ts';
+import { formatList } from '../../../values/sentence.ts';
+import { parseTimeMs } from '../../../values/time.ts';
+import { minReclaimBytes, quotaOf } from '../desired/arguments.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { answerOf, isHealthy, isVoter, type Reachable } from './members.ts';
+import { reachableAnswerOf, isHealthy, isVoter, type ReachableMemberAnswer } from './members.ts';
 
-export const isDefragmenting = ({ answer }: Member): boolean => !answer.reachable && answer.defragmenting === true;
+export const isDefragmenting = ({ answer }: ObservedMember): boolean =>
+  !answer.reachable && answer.defragmenting === true;
 
 /** The size of the database file and of what is in use, as fractions of the quota. Undefined where the member does not answer. */
-function sharesOf(m: Member): { readonly file: number; readonly used: number } | undefined {
-  const { quota, dbSize, dbSizeInUse }: Partial<Reachable> = answerOf(m) ?? {};
+function quotaFractionsOf(m: ObservedMember): { readonly file: number; readonly used: number } | undefined {
+  const { quota, dbSize, dbSizeInUse }: Partial<ReachableMemberAnswer> = reachableAnswerOf(m) ?? {};
   if (quota === undefined || dbSize === undefined || dbSizeInUse === undefined) return undefined;
   return { file: dbSize / quota, used: dbSizeInUse / quota };
 }
 
 /** Below this fraction of the quota, writes go on for a while. */
-const roomy = 0.9;
+const headroomThreshold = 0.9;
 
-export const hasRoom = (m: Member): boolean => (sharesOf(m)?.file ?? 1) < roomy;
+export const hasQuotaHeadroom = (m: ObservedMember): boolean => (quotaFractionsOf(m)?.file ?? 1) < headroomThreshold;
 
 /** A defragmented file would have no room either. The file is always a little larger than what it holds. */
-export const isCrowded = (o: Seen, m: Member): boolean =>
-  dataSize(o) > (roomy - 0.02) * (answerOf(m)?.quota ?? Number.NEGATIVE_INFINITY);
+export const isFullAfterDefragmentation = (o: SpaceInputs, m: ObservedMember): boolean =>
+  liveDataBytes(o) > (headroomThreshold - 0.02) * (reachableAnswerOf(m)?.quota ?? Number.NEGATIVE_INFINITY);
 
-type Seen = Pick<Observed, 'members'>;
+type SpaceInputs = Pick<Observed, 'members'>;
 
 /** The bytes in use. All voters have the same data, so the smallest number is right: etcd counts pages that a compaction has freed only after a later write. */
-function dataSize({ members }: Seen): number {
-  const sizes = members.filter((m) => isVoter(m) && isHealthy(m)).map((m) => answerOf(m)?.dbSizeInUse ?? 0);
+function liveDataBytes({ members }: SpaceInputs): number {
+  const sizes = members.filter((m) => isVoter(m) && isHealthy(m)).map((m) => reachableAnswerOf(m)?.dbSizeInUse ?? 0);
   return sizes.length === 0 ? 0 : Math.min(...sizes);
 }
 
-const nearlyFull = 0.8;
+const nearlyFullThreshold = 0.8;
 
-export const isNearlyFull = (m: Member): boolean => (sharesOf(m)?.file ?? 0) >= nearlyFull;
+export const isNearlyFull = (m: ObservedMember): boolean => (quotaFractionsOf(m)?.file ?? 0) >= nearlyFullThreshold;
 
 /** Undefined where the member does not answer. */
-function reclaimable(m: Member): number | undefined {
-  const answer = answerOf(m);
+function reclaimableBytes(m: ObservedMember): number | undefined {
+  const answer = reachableAnswerOf(m);
   return answer && answer.dbSize - answer.dbSizeInUse;
 }
 
 /** The file is nearly full, or more than half of it is empty. And enough time has passed since its last start or defragmentation. */
-export function isWorthDefragmenting(o: Pick<Observed, 'cluster' | 'now'>, m: Member): boolean {
-  const { file, used } = sharesOf(m) ?? { file: 0, used: 0 };
+export function isWorthDefragmenting(o: Pick<Observed, 'cluster' | 'now'>, m: ObservedMember): boolean {
+  const { file, used } = quotaFractionsOf(m) ?? { file: 0, used: 0 };
   const restMs = isNearlyFull(m) ? hourMs : 7 * 24 * hourMs;
   return (
     (isNearlyFull(m) || used < file / 2) &&
-    (reclaimable(m) ?? 0) >= minReclaim(o.cluster.spec) &&
-    o.now - lastChance(m) >= restMs
+    (reclaimableBytes(m) ?? 0) >= minReclaimBytes(o.cluster.spec) &&
+    o.now - lastDefragmentationChanceAt(m) >= restMs
   );
 }
 
 const hourMs = 3_600_000;
 
 /** When the member last started or was defragmented. Each start is a chance to defragment. If it did not help, another start does not help either. */
-const lastChance = ({ pod, latch }: Member): number =>
-  Math.max(pod?.createdAt ?? 0, latch.defragmented === undefined ? 0 : milliseconds(latch.defragmented));
+const lastDefragmentationChanceAt = ({ pod, latch }: ObservedMember): number =>
+  Math.max(pod?.createdAt ?? 0, latch.defragmented === undefined ? 0 : parseTimeMs(latch.defragmented));
 
 /** What the spec would have to ask for, so that the data fills two thirds of the quota. */
 export interface NeededSpace {
@@ -76,33 +77,33 @@ export interface NeededSpace {
 export function neededSpace(o: Observed): NeededSpace | undefined {
   const { spec, status } = o.cluster;
   const before = wholeQuantity(status?.neededStorageSize ?? '') ?? 0;
-  const live = dataSize(o);
-  const limit = before === 0 ? nearlyFull : nearlyFull - 0.1;
+  const live = liveDataBytes(o);
+  const limit = before === 0 ? nearlyFullThreshold : nearlyFullThreshold - 0.1;
   if (live < limit * (quotaOf(spec) ?? Infinity)) return undefined;
-  const quota = roundedUp(live * 1.5);
-  const storageSize = exactBytes(Math.max(before, volumeForQuota(quota)));
-  const isGiven = spec.etcd.backendQuota !== undefined || quota > largestQuota;
-  return { storageSize, ...(isGiven ? { backendQuota: exactBytes(quota) } : {}) };
+  const quota = roundUpVolumeSize(live * 1.5);
+  const storageSize = formatExactBytes(Math.max(before, volumeForQuota(quota)));
+  const isGiven = spec.etcd.backendQuota !== undefined || quota > maxQuotaBytes;
+  return { storageSize, ...(isGiven ? { backendQuota: formatExactBytes(quota) } : {}) };
 }
 
 /** The sentence that tells the user how to get more space. */
-export function howToGrow({ cluster: { spec } }: Observed, { storageSize, backendQuota }: NeededSpace): string {
+export function formatSpaceAdvice({ cluster: { spec } }: Observed, { storageSize, backendQuota }: NeededSpace): string {
   const isSmall = (wholeQuantity(spec.storage.size) ?? 0) < (wholeQuantity(storageSize) ?? 0);
   const fields = [
     ...(backendQuota === undefined ? [] : [`\`spec.etcd.backendQuota\` to ${backendQuota}`]),
     ...(isSmall ? [`\`spec.storage.size\` to ${storageSize}`] : []),
   ];
-  return `Delete keys, or set ${listed(fields)}.`;
+  return `Delete keys, or set ${formatList(fields)}.`;
 }
 
 // Sizes in the status change rarely: a status that follows every write would flood all clients that watch it.
 
 /** The minimum time between updates of the sizes in the status. */
-export const numbersEveryMs = 60_000;
+export const sizeUpdateIntervalMs = 60_000;
 
 /** Keeps the number in the status until it is wrong by 5 %, and a minute has passed. After a defragmentation, the new size counts at once. */
-export function steadySize(o: Observed, before: string | undefined, next: string): string {
-  const isDue = o.now - (o.earlier?.numbersAt ?? 0) >= numbersEveryMs;
+export function throttledSize(o: Observed, before: string | undefined, next: string): string {
+  const isDue = o.now - (o.earlier?.numbersAt ?? 0) >= sizeUpdateIntervalMs;
   const isFreed = before !== undefined && 2 * (wholeQuantity(next) ?? 0) < (wholeQuantity(before) ?? 0);
   return before === undefined || isDue || isFreed ? roughSize(before, next) : before;
 }
@@ -111,7 +112,8 @@ export function steadySize(o: Observed, before: string | undefined, next: string
 export function roughSize(before: string | undefined, next: string): string {
   if (before === undefined) return next;
   const [old = 0, now = 0] = [wholeQuantity(before), wholeQuantity(next)];
-  return isRoughly(old, now) ? before : next;
+  return isWithinFivePercent(old, now) ? before : next;
 }
 
-export const isRoughly = (old: number, now: number): boolean => now === old || Math.abs(now - old) < 0.05 * old;
+export const isWithinFivePercent = (old: number, now: number): boolean =>
+  now === old || Math.abs(now - old) < 0.05 * old;

@@ -1,30 +1,32 @@
 // After a loss of quorum: whose data is left, and who has most of it. Pure.
 import type { BootstrapStatus } from '../../../crd/schema/etcdcluster.ts';
-import type { DataLeft } from '../../../crd/helpers/recovery.ts';
-import { quorum } from '../../../etcd/quorum.ts';
-import { milliseconds } from '../../../values/time.ts';
+import type { SurvivingData } from '../../../crd/helpers/recovery.ts';
+import { quorumSize } from '../../../etcd/quorum.ts';
+import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import type { Member } from '../observed/member.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { whyDataGone } from './data.ts';
-import { hasStarted, isFormer } from './identity.ts';
-import { answerOf, isOnDeadNode, presumedVoters } from './members.ts';
+import { dataLossReason } from './data.ts';
+import { hasStarted, isFormerMember } from './identity.ts';
+import { reachableAnswerOf, isOnDeadNode, presumedVoters } from './members.ts';
 
 /** Sorts the members into survivors, unavailable (`away`) and lost. By facts only: however long a member is down, this changes nothing. */
-export function dataLeft(o: Observed): DataLeft {
-  const left = { ...ofMembers(o), ...(isLeaderless(o) ? { leaderless: true } : {}) };
-  return left.survivors.length + left.away.length > 0 ? left : withoutUndefined({ ...left, oldPVC: oldPVC(o) });
+export function dataLeft(o: Observed): SurvivingData {
+  const left = { ...dataLeftOnMembers(o), ...(isLeaderless(o) ? { leaderless: true } : {}) };
+  return left.survivors.length + left.away.length > 0
+    ? left
+    : withoutUndefined({ ...left, oldPVC: lastSurvivorClaim(o) });
 }
 
 /** A survivor has committed more than the status says. So a quorum has worked, possibly while no operator ran. */
 export function hasNewWrites({ cluster, members }: Observed): boolean {
   return (cluster.status?.quorumLoss?.survivors ?? []).some(({ name, lastIndex = Infinity }) =>
-    members.some((m) => m.name === name && (answerOf(m)?.raftIndex ?? 0) > lastIndex),
+    members.some((m) => m.name === name && (reachableAnswerOf(m)?.raftIndex ?? 0) > lastIndex),
   );
 }
 
 /** After so long without a leader, the cluster counts as leaderless. An election takes about a second, and a slow one some seconds. */
-const electionMs = 60_000;
+const maxElectionMs = 60_000;
 
 /**
  * Whether a majority has waited too long for a leader. The members run, but cannot connect to each other. Or etcd waits for voters that the operator does
@@ -33,52 +35,53 @@ const electionMs = 60_000;
 export function isLeaderless(o: Observed): boolean {
   const { plan, quorumLoss } = o.cluster.status ?? {};
   const voters = presumedVoters(o);
-  if (o.membership.known || voters.filter(awaitsLeader).length < quorum(voters.length)) return false;
-  const isLong = plan?.reason === 'WaitingForLeader' && o.now - milliseconds(plan.sinceTime) >= electionMs;
+  if (o.membership.known || voters.filter(awaitsLeader).length < quorumSize(voters.length)) return false;
+  const isLong = plan?.reason === 'WaitingForLeader' && o.now - parseTimeMs(plan.sinceTime) >= maxElectionMs;
   return isLong || quorumLoss?.leaderless === true;
 }
 
 /** Whether the member runs and knows no leader. */
-export const awaitsLeader = ({ answer }: Member): boolean =>
+export const awaitsLeader = ({ answer }: ObservedMember): boolean =>
   answer.reachable ? answer.leader === undefined : answer.leaderless === true;
 
 /** The PVC whose data the last recovery has copied. It stays until a person deletes it. */
-function oldPVC({ cluster, retained }: Observed): string | undefined {
+function lastSurvivorClaim({ cluster, retained }: Observed): string | undefined {
   const survivor = cluster.status?.recoveries?.at(-1)?.survivor;
   return retained.find(({ kind, name, deleting }) => kind === 'Claim' && name === survivor && !deleting)?.name;
 }
 
-function ofMembers(o: Observed): DataLeft {
+function dataLeftOnMembers(o: Observed): SurvivingData {
   const voters = presumedVoters(o);
-  const left = byState(o, voters);
+  const left = groupByDataState(o, voters);
   if (o.membership.known || left.survivors.length + left.away.length > 0) return left;
   // Perhaps the learner was promoted a moment ago. The cluster can continue with its data, also if it was not.
-  const learners = o.members.filter((m) => hasStarted(m) && !isFormer(o, m) && !voters.includes(m));
-  return { ...byState(o, learners), lost: left.lost };
+  const learners = o.members.filter((m) => hasStarted(m) && !isFormerMember(o, m) && !voters.includes(m));
+  return { ...groupByDataState(o, learners), lost: left.lost };
 }
 
-function byState(o: Observed, members: readonly Member[]): DataLeft {
-  const namesOf = (state: keyof DataLeft) => members.filter((m) => stateOf(o, m) === state).map(({ name }) => name);
+function groupByDataState(o: Observed, members: readonly ObservedMember[]): SurvivingData {
+  const namesOf = (state: keyof SurvivingData) =>
+    members.filter((m) => dataStateOf(o, m) === state).map(({ name }) => name);
   return { survivors: namesOf('survivors'), away: namesOf('away'), lost: namesOf('lost') };
 }
 
-function stateOf(o: Observed, m: Member): keyof DataLeft {
+function dataStateOf(o: Observed, m: ObservedMember): keyof SurvivingData {
   if (possiblyRuns(o, m)) return 'away';
-  if (whyDataGone(o, m) !== undefined) return m.volumeLeft === undefined ? 'lost' : 'away';
-  return isReadable(o, m) ? 'survivors' : 'away';
+  if (dataLossReason(o, m) !== undefined) return m.volumeLeft === undefined ? 'lost' : 'away';
+  return isVolumeReadable(o, m) ? 'survivors' : 'away';
 }
 
 /**
  * Whether an unreachable member on a node that is not ready could still run. No kubelet confirms that its process has ended. Behind a broken network, such
  * members can still serve clients.
  */
-export function possiblyRuns({ nodes }: Observed, { pod, answer }: Member): boolean {
+export function possiblyRuns({ nodes }: Observed, { pod, answer }: ObservedMember): boolean {
   const node = nodes[pod?.node ?? ''];
   return node !== undefined && !answer.reachable && !node.ready && !node.gone && node.outOfService !== true;
 }
 
 /** Its volume is where a Pod can use it. Without its Pod, a PVC that is being deleted disappears, and its data with it. */
-const isReadable = (o: Observed, m: Member): boolean =>
+const isVolumeReadable = (o: Observed, m: ObservedMember): boolean =>
   m.claim?.deleting === false && m.pod?.node !== undefined && !isOnDeadNode(o, m);
 
 /** The old member whose data a recovered cluster gets: the one with the longest log. Undefined if the data comes from elsewhere. */
@@ -89,9 +92,11 @@ export function survivorOf(
   const noted = [...members, ...retained.filter(({ kind }) => kind === 'Claim')];
   const lengthOf = (name: string): readonly number[] =>
     (noted.find((each) => each.name === name)?.latch.lastEntry ?? '0/0').split('/').map(Number);
-  return survivors.toSorted((a, b) => compare(lengthOf(b), lengthOf(a)))[0];
+  return survivors.toSorted((a, b) => compareLogPositions(lengthOf(b), lengthOf(a)))[0];
 }
 
 /** First the term, then the index, as members compare their logs in an election. */
-const compare = ([term = 0, index = 0]: readonly number[], [otherTerm = 0, otherIndex = 0]: readonly number[]) =>
-  term - otherTerm || index - otherIndex;
+const compareLogPositions = (
+  [term = 0, index = 0]: readonly number[],
+  [otherTerm = 0, otherIndex = 0]: readonly number[],
+) => term - otherTerm || index - otherIndex;

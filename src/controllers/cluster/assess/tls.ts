@@ -5,72 +5,79 @@
 import { clientModes, peerModes, peerScheme, type MemberTLS } from '../../../etcd/tls-arguments.ts';
 import { isAuthOn } from './auth/auth.ts';
 import { notedTLS, noTLS, trustHash, usesTLS, wantedTLS, type Authorities, type PodTLS } from '../desired/tls.ts';
-import type { Member } from '../observed/member.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { isFormer } from './identity.ts';
+import { isFormerMember } from './identity.ts';
 
-type Seen = Pick<Observed, 'cluster' | 'members' | 'membership' | 'certificates' | 'auth'>;
+type TLSInputs = Pick<Observed, 'cluster' | 'members' | 'membership' | 'certificates' | 'auth'>;
 
 /** What the members change to. With authentication, members keep https: the certificate of the operator is its user. */
-export function targetTLS(o: Pick<Seen, 'cluster' | 'members' | 'auth'>): MemberTLS {
+export function targetTLS(o: Pick<TLSInputs, 'cluster' | 'members' | 'auth'>): MemberTLS {
   const wanted = wantedTLS(o.cluster.spec);
   const isNeeded = isAuthOn(o) && o.members.some((m) => currentTLS(m).client !== 'Off');
   return wanted.client === 'Off' && isNeeded ? { ...wanted, client: 'Allow' } : wanted;
 }
 
 /** The certificates exist that a member with these settings needs. */
-export const hasCertificates = ({ certificates }: Pick<Seen, 'certificates'>, { peer, client }: MemberTLS): boolean =>
-  (peer === 'Off' || exists(certificates, 'peer')) && (client === 'Off' || exists(certificates, 'client'));
+export const hasCertificates = (
+  { certificates }: Pick<TLSInputs, 'certificates'>,
+  { peer, client }: MemberTLS,
+): boolean =>
+  (peer === 'Off' || hasAuthority(certificates, 'peer')) && (client === 'Off' || hasAuthority(certificates, 'client'));
 
 /** Whether the certificates exist for all members, as they are and as the spec asks for. */
-export const haveAllCertificates = (o: Seen): boolean =>
+export const haveAllCertificates = (o: TLSInputs): boolean =>
   hasCertificates(o, targetTLS(o)) && o.members.every((m) => hasCertificates(o, currentTLS(m)));
 
-const exists = (certificates: Seen['certificates'], side: keyof Authorities): boolean =>
+const hasAuthority = (certificates: TLSInputs['certificates'], side: keyof Authorities): boolean =>
   (certificates?.[side] ?? '') !== '';
 
 /** How a running member uses TLS. Without a Pod: how its next Pod does. */
-export const currentTLS = ({ pod, latch }: Member): MemberTLS =>
+export const currentTLS = ({ pod, latch }: ObservedMember): MemberTLS =>
   pod === undefined ? notedTLS(latch) : (pod.tls ?? noTLS);
 
 /** How a new member uses TLS. Without a membership list, it must fit to all members that etcd has known. */
-export const tlsOfNew = (o: Seen): MemberTLS =>
-  nextTo(
+export const tlsOfNewMember = (o: TLSInputs): MemberTLS =>
+  nextCompatibleTLS(
     o,
-    o.members.filter((m) => (o.membership.known ? isVoter(m) : !isUnknown(m) && !isFormer(o, m))),
+    o.members.filter((m) => (o.membership.known ? isVoter(m) : !isUnknownToEtcd(m) && !isFormerMember(o, m))),
   );
 
 /** How the next Pod of this member uses TLS. Without a membership list nothing changes: members must find each other as before. */
-export function nextTLS(o: Seen, m: Member): MemberTLS {
+export function nextTLS(o: TLSInputs, m: ObservedMember): MemberTLS {
   const noted = notedTLS(m.latch);
-  if (m.listed === undefined) return isUnknown(m) ? tlsOfNew(o) : noted;
+  if (m.listed === undefined) return isUnknownToEtcd(m) ? tlsOfNewMember(o) : noted;
   // The others know a learner by its URL, which cannot change before the learner votes.
   if (!isVoter(m)) return noted;
   const others = o.members.filter((other) => isVoter(other) && other !== m);
-  const next = nextTo(o, others, m);
-  return others.every(staysAtItsURL) ? next : { ...next, peer: currentTLS(m).peer };
+  const next = nextCompatibleTLS(o, others, m);
+  return others.every(staysAtListedURL) ? next : { ...next, peer: currentTLS(m).peer };
 }
 
 /** etcd does not know the member yet, so its Pod can still follow the spec. */
-const isUnknown = ({ latch }: Member): boolean => latch.claimUID === undefined && latch.memberID === undefined;
+const isUnknownToEtcd = ({ latch }: ObservedMember): boolean =>
+  latch.claimUID === undefined && latch.memberID === undefined;
 
-const isVoter = (m: Member): boolean => m.listed?.isLearner === false;
+const isVoter = (m: ObservedMember): boolean => m.listed?.isLearner === false;
 
 /** The TLS modes nearest to the target that are compatible with these other members. */
-function nextTo(o: Seen, others: readonly Member[], m?: Member): MemberTLS {
+function nextCompatibleTLS(o: TLSInputs, others: readonly ObservedMember[], m?: ObservedMember): MemberTLS {
   const all = others.map(currentTLS);
   const wanted = targetTLS(o);
   // Until the certificates exist, nothing changes.
   const now = (m === undefined ? all[0] : notedTLS(m.latch)) ?? wanted;
-  const peer = exists(o.certificates, 'peer') || wanted.peer === 'Off' ? wanted.peer : now.peer;
-  const client = exists(o.certificates, 'client') || wanted.client === 'Off' ? wanted.client : now.client;
+  const peer = hasAuthority(o.certificates, 'peer') || wanted.peer === 'Off' ? wanted.peer : now.peer;
+  const client = hasAuthority(o.certificates, 'client') || wanted.client === 'Off' ? wanted.client : now.client;
   const peers = all.map((each) => each.peer);
   const clients = all.map((each) => each.client);
-  return { peer: stepTo(peerModes, peer, peers), client: stepTo(clientModes, client, clients) };
+  return {
+    peer: nearestCompatibleMode(peerModes, peer, peers),
+    client: nearestCompatibleMode(clientModes, client, clients),
+  };
 }
 
 /** The mode nearest to the wanted one that is at most one step from each of the others. */
-function stepTo<M>(modes: readonly M[], wanted: M, others: readonly M[]): M {
+function nearestCompatibleMode<M>(modes: readonly M[], wanted: M, others: readonly M[]): M {
   const steps = others.map((mode) => modes.indexOf(mode));
   const highest = Math.min(...steps) + 1;
   const lowest = Math.max(...steps) - 1;
@@ -78,16 +85,17 @@ function stepTo<M>(modes: readonly M[], wanted: M, others: readonly M[]): M {
 }
 
 /** Whether the scheme of the member's peer URL in the membership list is the one that it listens with. */
-export const isAtItsURL = (m: Member): boolean => isListedFor(m, currentTLS(m));
+export const listensAtListedURL = (m: ObservedMember): boolean => isListedWithSchemeOf(m, currentTLS(m));
 
 /** The same, also after the Pod is lost: the next Pod listens as the PVC says. */
-const staysAtItsURL = (m: Member): boolean => isAtItsURL(m) && isListedFor(m, notedTLS(m.latch));
+const staysAtListedURL = (m: ObservedMember): boolean =>
+  listensAtListedURL(m) && isListedWithSchemeOf(m, notedTLS(m.latch));
 
-const isListedFor = ({ listed }: Member, tls: MemberTLS): boolean =>
+const isListedWithSchemeOf = ({ listed }: ObservedMember, tls: MemberTLS): boolean =>
   listed === undefined || listed.peerURLs.every((url) => url.startsWith(peerScheme(tls)));
 
 /** The TLS modes with the hash of the CAs that the next Pod trusts. While these are unknown, those of the current Pod. Undefined without TLS. */
-export function podTLS(o: Pick<Seen, 'certificates'>, tls: MemberTLS, m?: Member): PodTLS | undefined {
+export function podTLS(o: Pick<TLSInputs, 'certificates'>, tls: MemberTLS, m?: ObservedMember): PodTLS | undefined {
   if (!usesTLS(tls)) return undefined;
   const { certificates } = o;
   const isKnown = certificates !== undefined && hasCertificates(o, tls);

@@ -2,60 +2,60 @@
 // last spec with which all members ran, also after the first member was replaced. An edit of the spec ends the trial. Pure.
 import type { EtcdClusterSpec, EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
 import { hash } from '../../../values/hash.ts';
-import { oncePerObject } from '../../../values/memo.ts';
-import { listedShortly } from '../../../values/sentence.ts';
+import { memoizeByObject } from '../../../values/memo.ts';
+import { formatShortList } from '../../../values/sentence.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { hashesOf } from '../desired/pod.ts';
-import type { Member } from '../observed/member.ts';
+import { podHashesOf } from '../desired/pod.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { whyLost } from './data.ts';
+import { listedDataLossReason } from './data.ts';
 import { isBlamedOnSpec, specFailsToStart } from './down.ts';
 import { latchedVersion } from './identity.ts';
 import { isHealthy, isOnDeadNode, isVoter } from './members.ts';
-import { isBehind, isOutdated } from './outdated.ts';
+import { isBehindSpec, isOutdated } from './outdated.ts';
 import { specProblems } from './wanted.ts';
 
 type Trial = NonNullable<EtcdClusterStatus['trial']>;
 /** The fields of the spec that Pods are made from. */
-const partsOfPod = ['version', 'image', 'resources', 'etcd', 'integrity', 'pod', 'tls'] as const;
-type LastSpec = Pick<EtcdClusterSpec, (typeof partsOfPod)[number]>;
+const podSpecFields = ['version', 'image', 'resources', 'etcd', 'integrity', 'pod', 'tls'] as const;
+type LastGoodSpec = Pick<EtcdClusterSpec, (typeof podSpecFields)[number]>;
 
 /** The trial in progress. Undefined: no member tries the spec, or the spec is known to work. */
-export const trialOf: (o: Observed) => Trial | undefined = oncePerObject((o) => {
+export const trialOf: (o: Observed) => Trial | undefined = memoizeByObject((o) => {
   const { clusterID, trial } = o.cluster.status ?? {};
   // Other data replaces that of the whole cluster, so the spec is not why the member left.
   if (clusterID === undefined) return undefined;
-  if (trial?.specHash !== specHashOf(o) || isProven(o)) return undefined;
+  if (trial?.specHash !== specHashOf(o) || isSpecProven(o)) return undefined;
   return o.members.some((m) => m.name === trial.member && (isBack(m) || hasOtherCause(o, m))) ? undefined : trial;
 });
 
 /** Whether the member is healthy, and not about to restart. Also if the restart was refused, or if a part of the change comes later. */
-const isBack = (m: Member): boolean => isHealthy(m) && m.pod?.deleting === false && m.pod.changing !== true;
+const isBack = (m: ObservedMember): boolean => isHealthy(m) && m.pod?.deleting === false && m.pod.changing !== true;
 
 /** The member lost its node or its volume, or the cluster became smaller. That says nothing about the spec. */
-const hasOtherCause = (o: Observed, m: Member): boolean =>
-  isOnDeadNode(o, m) || whyLost(o, m) !== undefined || m.latch.removed === 'Scaled';
+const hasOtherCause = (o: Observed, m: ObservedMember): boolean =>
+  isOnDeadNode(o, m) || listedDataLossReason(o, m) !== undefined || m.latch.removed === 'Scaled';
 
 /** A healthy voter runs with the current spec. */
-const isProven = (o: Observed): boolean => o.members.some((m) => isVoter(m) && isHealthy(m) && !isOutdated(o, m));
+const isSpecProven = (o: Observed): boolean => o.members.some((m) => isVoter(m) && isHealthy(m) && !isOutdated(o, m));
 
 /** The trial after this member gets the spec. A member that did not work before proves nothing. */
 export function nextTrial(o: Observed, restarting: string | undefined): Trial | undefined {
-  const member = o.members.find((m) => m.name === restarting && isHealthy(m) && isBehind(o, m));
-  const isFirst = member !== undefined && !isProven(o);
-  const trying = isFirst ? member : failing(o);
+  const member = o.members.find((m) => m.name === restarting && isHealthy(m) && isBehindSpec(o, m));
+  const isFirst = member !== undefined && !isSpecProven(o);
+  const trying = isFirst ? member : voterFailingOnSpec(o);
   return trialOf(o) ?? (trying && { member: trying.name, specHash: specHashOf(o) });
 }
 
 /** A voter that got the new spec first and does not start. Its Pod was lost before the rollout came, for example outside maintenance windows. */
-const failing = (o: Observed): Member | undefined =>
-  isProven(o) ? undefined : o.members.find((m) => isVoter(m) && isBlamedOnSpec(o, m) && specFailsToStart(o, m));
+const voterFailingOnSpec = (o: Observed): ObservedMember | undefined =>
+  isSpecProven(o) ? undefined : o.members.find((m) => isVoter(m) && isBlamedOnSpec(o, m) && specFailsToStart(o, m));
 
 /** The hash of all in the spec that Pods are made from. It identifies the spec of a trial. */
 export function specHashOf(o: Observed): string {
   const { spec } = o.cluster;
   const version = spec.version ?? latchedVersion(o) ?? o.settings.defaultVersion;
-  return hash({ ...hashesOf(spec, o.settings, version), tls: spec.tls });
+  return hash({ ...podHashesOf(spec, o.settings, version), tls: spec.tls });
 }
 
 /** Whether a new Pod of this member is made from the current spec. */
@@ -63,38 +63,38 @@ export const followsSpec = (o: Observed, member: string): boolean =>
   [undefined, member].includes(trialOf(o)?.member) || o.cluster.status?.lastSettings === undefined;
 
 /** The observation with the spec that a new Pod of this member follows. */
-export const withSpecOf = (o: Observed, member: string): Observed => (followsSpec(o, member) ? o : withLastSpec(o));
+export const withSpecOf = (o: Observed, member: string): Observed => (followsSpec(o, member) ? o : withLastGoodSpec(o));
 
-const withLastSpec = oncePerObject((o: Observed): Observed => {
+const withLastGoodSpec = memoizeByObject((o: Observed): Observed => {
   const { version: _, pod: __, tls: ___, ...spec } = o.cluster.spec;
-  return { ...o, cluster: { ...o.cluster, spec: { ...spec, ...lastSettingsOf(o) } } };
+  return { ...o, cluster: { ...o.cluster, spec: { ...spec, ...parseLastGoodSpec(o) } } };
 });
 
 /** The changed fields that a person edits if members fail with the new spec, for example "`spec.resources`". */
-export function changedFields(o: Observed): string {
-  const [now, last] = [podPartOf(o.cluster.spec), lastSettingsOf(o)];
-  const differs = (field: keyof LastSpec): boolean => hash(now[field] ?? {}) !== hash(last[field] ?? {});
-  const changed = partsOfPod.filter(differs).map((field) => `\`spec.${field}\``);
-  return changed.length === 0 || Object.keys(last).length === 0 ? 'the spec' : listedShortly(changed);
+export function formatChangedFields(o: Observed): string {
+  const [now, last] = [pickPodSpecFields(o.cluster.spec), parseLastGoodSpec(o)];
+  const differs = (field: keyof LastGoodSpec): boolean => hash(now[field] ?? {}) !== hash(last[field] ?? {});
+  const changed = podSpecFields.filter(differs).map((field) => `\`spec.${field}\``);
+  return changed.length === 0 || Object.keys(last).length === 0 ? 'the spec' : formatShortList(changed);
 }
 
 /** Parses `status.lastSettings`. Empty until all members have run with a spec. */
-export function lastSettingsOf({ cluster }: Observed): Partial<LastSpec> {
+export function parseLastGoodSpec({ cluster }: Observed): Partial<LastGoodSpec> {
   const last: unknown = JSON.parse(cluster.status?.lastSettings ?? '{}');
-  return isLastSpec(last) ? last : {};
+  return isLastGoodSpec(last) ? last : {};
 }
 
 /** Only the operator writes the status, so the fields are those of `serializeLastGoodSpec`. */
-const isLastSpec = (value: unknown): value is Partial<LastSpec> => typeof value === 'object' && value !== null;
+const isLastGoodSpec = (value: unknown): value is Partial<LastGoodSpec> => typeof value === 'object' && value !== null;
 
 /** The next `status.lastSettings`. What Pods are made of, from the last spec with which all members ran. One line, so that `kubectl describe` stays short. */
-export function lastSpecOf(o: Observed): string | undefined {
+export function serializeLastGoodSpec(o: Observed): string | undefined {
   const voters = o.members.filter(isVoter);
-  const isRunning = voters.length > 0 && voters.every((m) => isHealthy(m) && !isBehind(o, m));
+  const isRunning = voters.length > 0 && voters.every((m) => isHealthy(m) && !isBehindSpec(o, m));
   return isRunning && specProblems(o).length === 0
-    ? JSON.stringify(podPartOf(o.cluster.spec))
+    ? JSON.stringify(pickPodSpecFields(o.cluster.spec))
     : o.cluster.status?.lastSettings;
 }
 
-const podPartOf = ({ version, image, resources, etcd, integrity, pod, tls }: EtcdClusterSpec): LastSpec =>
-  withoutUndefined<LastSpec>({ version, image, resources, etcd, integrity, pod, tls });
+const pickPodSpecFields = ({ version, image, resources, etcd, integrity, pod, tls }: EtcdClusterSpec): LastGoodSpec =>
+  withoutUndefined<LastGoodSpec>({ version, image, resources, etcd, integrity, pod, tls });

@@ -1,129 +1,135 @@
 // What keeps a member from running or answering, as the messages that `status.members` and plans show. Pure.
-import { listed, listedShortly } from '../../../values/sentence.ts';
-import type { Unreachable } from '../observed/answer.ts';
+import { formatList, formatShortList } from '../../../values/sentence.ts';
+import type { UnreachableAnswer } from '../observed/answer.ts';
 import type { ContainerFacts } from '../observed/container.ts';
-import type { Member } from '../observed/member.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { awaitsRestore, isEmptied, isInconsistent, whyVolumeLost } from './data.ts';
+import { awaitsRestore, hasEmptiedDisk, exitedOnInconsistentData, volumeLossReason } from './data.ts';
 import { hasStarted } from './identity.ts';
 import { isDefragmenting } from './space.ts';
-import { isHealthy, isVoter, namesOf, type Reachable } from './members.ts';
+import { isHealthy, isVoter, formatMemberNames, type ReachableMemberAnswer } from './members.ts';
 
 /** Why the member does not run or serve. Messages of the scheduler, the kubelet and etcd stay as they are: people search for them. */
-export function troubleOf(m: Member): string {
-  if (m.pod === undefined) return whyNoPod(m);
+export function memberProblem(m: ObservedMember): string {
+  if (m.pod === undefined) return noPodMessage(m);
   if (m.pod.deleting) return `its Pod is being deleted${m.pod.node === undefined ? '' : ` on ${m.pod.node}`}`;
   const { state, message } = m.pod.container;
-  if (state === 'awaitsTicket') return whyHeld(m);
-  if (state !== 'running') return whyNotRunning(m, message === '' ? `its Pod is ${state}` : message);
-  if (m.answer.reachable) return whyNotServing(m, m.answer);
+  if (state === 'awaitsTicket') return awaitingTicketMessage(m);
+  if (state !== 'running') return notRunningMessage(m, message === '' ? `its Pod is ${state}` : message);
+  if (m.answer.reachable) return notServingMessage(m, m.answer);
   if (isDefragmenting(m)) return 'it gives unused space back to the disk, and answers when that is done';
-  return whyNoAnswer(m.answer, m.pod.container);
+  return noAnswerMessage(m.answer, m.pod.container);
 }
 
-function whyNoAnswer(answer: Unreachable, container: ContainerFacts): string {
-  if (answer.refused === true) return whyRefused(container);
+function noAnswerMessage(answer: UnreachableAnswer, container: ContainerFacts): string {
+  if (answer.refused === true) return connectionRefusedMessage(container);
   return answer.announcing === true ? 'it serves no clients until etcd has confirmed its address' : answer.why;
 }
 
 /** The message for a refused connection. While the kubelet restarts etcd again and again, its last exit says more. */
-const whyRefused = ({ end, message }: ContainerFacts): string =>
+const connectionRefusedMessage = ({ end, message }: ContainerFacts): string =>
   (end?.code ?? 0) === 0 ? 'etcd does not accept connections yet' : message;
 
-function whyNotServing(m: Member, answer: Reachable): string {
+function notServingMessage(m: ObservedMember, answer: ReachableMemberAnswer): string {
   if (isHealthy(m)) return 'it answers';
   if (answer.isLearner && isVoter(m)) return 'it does not know yet that it is a voter';
   return answer.linearizableError ?? 'it knows no leader';
 }
 
-export const troublesOf = (members: readonly Member[]): string =>
-  members.map((m) => `${m.name}: ${troubleOf(m)}`).join('; ');
+export const formatMemberProblems = (members: readonly ObservedMember[]): string =>
+  members.map((m) => `${m.name}: ${memberProblem(m)}`).join('; ');
 
-function whyHeld(m: Member): string {
+function awaitingTicketMessage(m: ObservedMember): string {
   if (m.ticket !== undefined) return 'it is about to start';
   return m.service === undefined ? 'its Service does not exist' : 'it waits for other members before it starts';
 }
 
-function whyNoPod(m: Member): string {
+function noPodMessage(m: ObservedMember): string {
   if (m.claim?.deleting === true) return 'its PVC is being deleted';
   if (m.claim === undefined && hasStarted(m)) return 'its PVC is deleted, and with the PVC its data';
   if (awaitsRestore(m)) return 'its volume gets its data back before it starts';
   return m.claim === undefined ? 'its PVC and its Pod do not exist' : 'it has no Pod';
 }
 
-function whyNotRunning(m: Member, message: string): string {
-  if (isEmptied(m)) return `its disk is empty, so this member can never start again (${message})`;
+function notRunningMessage(m: ObservedMember, message: string): string {
+  if (hasEmptiedDisk(m)) return `its disk is empty, so this member can never start again (${message})`;
   if (!message.includes('unbound immediate PersistentVolumeClaims')) return message;
-  return hasNoClass(m)
+  return hasNoStorageClass(m)
     ? 'its PVC has no StorageClass: set `storage.storageClassName`, or make a StorageClass the default'
     : `its PVC gets no volume of the StorageClass ${m.claim?.storageClassName ?? ''}`;
 }
 
 /** Whether the PVC has no StorageClass. The scheduler says only that the PVC is not bound. */
-const hasNoClass = ({ claim }: Member): boolean => claim !== undefined && (claim.storageClassName ?? '') === '';
+const hasNoStorageClass = ({ claim }: ObservedMember): boolean =>
+  claim !== undefined && (claim.storageClassName ?? '') === '';
 
 /** The problem of the member with those of its PVC, disk and node, in one sentence without a full stop. */
-export function fullTroubleOf(o: Observed, m: Member): string {
-  const notes = [claimTrouble(m), diskTrouble(m), nodeTrouble(o, m)].filter((note) => note !== undefined);
-  return notes.length === 0 ? causeOf(m) : `${causeOf(m)} (${notes.join('; ')})`;
+export function detailedMemberProblem(o: Observed, m: ObservedMember): string {
+  const notes = [claimProblem(m), diskProblem(m), nodeProblem(o, m)].filter((note) => note !== undefined);
+  return notes.length === 0 ? primaryProblem(m) : `${primaryProblem(m)} (${notes.join('; ')})`;
 }
 
-export const fullTroublesOf = (o: Observed, members: readonly Member[]): string =>
-  members.map((m) => `${m.name}: ${fullTroubleOf(o, m)}`).join('; ');
+export const formatDetailedMemberProblems = (o: Observed, members: readonly ObservedMember[]): string =>
+  members.map((m) => `${m.name}: ${detailedMemberProblem(o, m)}`).join('; ');
 
-export const isDiskFull = (m: Member): boolean => diskTrouble(m) !== undefined;
+export const isDiskFull = (m: ObservedMember): boolean => diskProblem(m) !== undefined;
 
 /** For plans: `a is not healthy: …` with its problem. Of several members only the names, because `status.members` has the problems. */
-export function whoIsNot(state: 'healthy' | 'ready', o: Observed, members: readonly Member[]): string {
+export function formatMembersNotInState(
+  state: 'healthy' | 'ready',
+  o: Observed,
+  members: readonly ObservedMember[],
+): string {
   const [first, ...others] = members;
-  if (first === undefined || others.length > 0) return `${namesOf(members)} are not ${state}`;
-  return `${first.name} is not ${state}: ${fullTroubleOf(o, first)}`;
+  if (first === undefined || others.length > 0) return `${formatMemberNames(members)} are not ${state}`;
+  return `${first.name} is not ${state}: ${detailedMemberProblem(o, first)}`;
 }
 
 /** While the kubelet restarts a member whose data differs, its last exit says more than "no answer". */
-const causeOf = (m: Member): string => (isInconsistent(m) ? (m.pod?.container.message ?? '') : troubleOf(m));
+const primaryProblem = (m: ObservedMember): string =>
+  exitedOnInconsistentData(m) ? (m.pod?.container.message ?? '') : memberProblem(m);
 
-function claimTrouble(m: Member): string | undefined {
+function claimProblem(m: ObservedMember): string | undefined {
   if (m.claim === undefined) return undefined;
-  const lost = m.answer.reachable ? undefined : whyVolumeLost(m, m.claim);
+  const lost = m.answer.reachable ? undefined : volumeLossReason(m, m.claim);
   if (lost !== undefined) return lost;
   return m.claim.deleting && m.pod !== undefined
     ? 'its PVC is being deleted, and its data is lost when its Pod ends'
     : undefined;
 }
 
-const diskTrouble = ({ pod }: Member): string | undefined =>
+const diskProblem = ({ pod }: ObservedMember): string | undefined =>
   pod?.container.end?.cause === 'DiskFull' ? 'its volume is full: raise storage.size' : undefined;
 
 /** Says that the node of the member is deleted or not ready. Undefined also where the operator is not allowed to read Nodes. */
-export function nodeTrouble(o: Observed, { pod }: Member): string | undefined {
+export function nodeProblem(o: Observed, { pod }: ObservedMember): string | undefined {
   const node = pod?.node === undefined ? undefined : o.nodes[pod.node];
   if (pod?.node === undefined || node === undefined || (node.ready && !node.gone)) return undefined;
   return node.gone ? `its node ${pod.node} is deleted` : `its node ${pod.node} is not ready`;
 }
 
 /** `the deleted Pod of a (on node b)`. */
-export function deletedPodsOf(o: Observed, members: readonly Member[]): string {
-  const where = members.map((m) => `${m.name}${placeOf(o, m)}`);
-  return `the deleted ${members.length === 1 ? 'Pod' : 'Pods'} of ${listedShortly(where)}`;
+export function formatDeletedPods(o: Observed, members: readonly ObservedMember[]): string {
+  const where = members.map((m) => `${m.name}${formatNodeSuffix(o, m)}`);
+  return `the deleted ${members.length === 1 ? 'Pod' : 'Pods'} of ${formatShortList(where)}`;
 }
 
 /** ` (on node b)`, or the problem of that node in parentheses. Empty without a node. */
-export function placeOf(o: Observed, m: Member): string {
+export function formatNodeSuffix(o: Observed, m: ObservedMember): string {
   if (m.pod?.node === undefined) return '';
-  return ` (${nodeTrouble(o, m) ?? `on node ${m.pod.node}`})`;
+  return ` (${nodeProblem(o, m) ?? `on node ${m.pod.node}`})`;
 }
 
 /**
  * What a person can do about deleted Pods whose kubelet is silent. A working kubelet ends them itself, and Kubernetes
  * deletes the Pods of a deleted node.
  */
-export function onSilentNodes(o: Observed, members: readonly Member[]): readonly string[] {
+export function deadNodeAdvice(o: Observed, members: readonly ObservedMember[]): readonly string[] {
   const nodes = members.flatMap(({ pod }) => (pod?.node === undefined ? [] : [pod.node]));
   const silent = [...new Set(nodes)].filter((node) => o.nodes[node]?.ready !== true && o.nodes[node]?.gone !== true);
   if (silent.length === 0) return [];
   return [
-    `If the machine of ${listed(silent)} is off for good, run \`kubectl taint node ${silent.join(' ')} ` +
+    `If the machine of ${formatList(silent)} is off for good, run \`kubectl taint node ${silent.join(' ')} ` +
       'node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`. Do not force-delete Pods: etcd could still run.',
   ];
 }

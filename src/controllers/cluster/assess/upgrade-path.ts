@@ -1,13 +1,13 @@
 // The versions on the way to the version in the spec: etcd changes by one minor at a time. Pure.
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
-import { isMinorAbove, olderFirst, pathTo } from '../../../etcd/upgrade-path.ts';
-import { oncePerKey, oncePerObject } from '../../../values/memo.ts';
-import type { Member } from '../observed/member.ts';
+import { isMinorAbove, compareVersionStrings, upgradePathTo } from '../../../etcd/upgrade-path.ts';
+import { memoizeByObjectAndKey, memoizeByObject } from '../../../values/memo.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { isRaised } from './alarms.ts';
-import { answerOf, isVoter, voters } from './members.ts';
+import { isAlarmRaised } from './alarms.ts';
+import { reachableAnswerOf, isVoter, voters } from './members.ts';
 
-type Seen = Pick<Observed, 'cluster' | 'members'>;
+type UpgradeInputs = Pick<Observed, 'cluster' | 'members'>;
 
 export interface UpgradePath {
   /** The oldest version that a voter runs, or that its PVC notes for it. */
@@ -17,33 +17,36 @@ export interface UpgradePath {
 }
 
 /** The versions that are left on the way to the spec. Undefined: every voter has the wanted version, or no path leads there. */
-export const upgradePath = oncePerObject(({ cluster: { spec }, members }: Seen): UpgradePath | undefined => {
+export const upgradePath = memoizeByObject(({ cluster: { spec }, members }: UpgradeInputs): UpgradePath | undefined => {
   const voters = members.filter(isVoter);
-  const versions = [...new Set(voters.flatMap(versionsOf))].sort(olderFirst);
+  const versions = [...new Set(voters.flatMap(versionsOf))].sort(compareVersionStrings);
   // Not a version that only runs: a person or another tool has changed the image in the Pod.
-  const noted = voters.flatMap(({ latch }) => latch.version ?? []).sort(olderFirst);
-  return pathOf(spec, [noted.at(-1) ?? versions.at(-1), ...versions].join(' '));
+  const noted = voters.flatMap(({ latch }) => latch.version ?? []).sort(compareVersionStrings);
+  return memoizedUpgradePath(spec, [noted.at(-1) ?? versions.at(-1), ...versions].join(' '));
 });
 
 /** The path that members follow now. A change of the version writes to etcd, which refuses that while a database is full. */
-export const pathNow = (o: Seen): UpgradePath | undefined => (isRaised(o, 'NOSPACE') ? undefined : upgradePath(o));
+export const activeUpgradePath = (o: UpgradeInputs): UpgradePath | undefined =>
+  isAlarmRaised(o, 'NOSPACE') ? undefined : upgradePath(o);
 
 /**
  * The noted version, and the version that runs. They differ until the kubelet has changed the image, or if an operator
  * stopped in between.
  */
-export const versionsOf = ({ latch, answer }: Member): readonly string[] =>
+export const versionsOf = ({ latch, answer }: ObservedMember): readonly string[] =>
   [latch.version, answer.reachable ? answer.version : undefined].filter((version) => version !== undefined);
 
 /** `versions`: the target where the spec has no version, and then those of all voters, the oldest first. */
-const pathOf = oncePerKey((spec: EtcdClusterSpec, versions: string): UpgradePath | undefined => {
-  const [noted = '', from = '', ...others] = versions.split(' ');
-  const path = pathTo([from, ...others], spec.version ?? noted) ?? [];
-  return path.length === 0 ? undefined : { from, path };
-});
+const memoizedUpgradePath = memoizeByObjectAndKey(
+  (spec: EtcdClusterSpec, versions: string): UpgradePath | undefined => {
+    const [noted = '', from = '', ...others] = versions.split(' ');
+    const path = upgradePathTo([from, ...others], spec.version ?? noted) ?? [];
+    return path.length === 0 ? undefined : { from, path };
+  },
+);
 
 /** A downgrade in etcd, or some members go back from a newer version. No empty member can join then. */
-export function isDowngrading(o: Seen): boolean {
+export function isDowngrading(o: UpgradeInputs): boolean {
   const to = upgradePath(o)?.path[0];
   return (
     to !== undefined && o.members.some((m) => isVoter(m) && versionsOf(m).some((version) => isMinorAbove(version, to)))
@@ -51,36 +54,36 @@ export function isDowngrading(o: Seen): boolean {
 }
 
 /** The next version of a voter. Without an upgrade, and for other members, the version that the PVC notes. */
-export const nextVersionOf = (o: Seen, m: Member): string | undefined =>
-  (isVoter(m) ? pathNow(o)?.path[0] : undefined) ?? m.latch.version;
+export const nextVersionOf = (o: UpgradeInputs, m: ObservedMember): string | undefined =>
+  (isVoter(m) ? activeUpgradePath(o)?.path[0] : undefined) ?? m.latch.version;
 
 /** The path as a sentence. The oldest version is first on the path when other members go back to it. */
-export const pathInWords = ({ from, path }: UpgradePath): string =>
+export const formatUpgradePath = ({ from, path }: UpgradePath): string =>
   path[0] === from
     ? `etcd goes back to ${path.join(', then ')}`
     : `etcd changes from ${from} to ${path.join(', then ')}`;
 
 /** The target (X.Y) of a downgrade that is enabled in etcd. */
 export const downgradeTo = (o: Observed): string | undefined =>
-  o.members.flatMap((m) => answerOf(m)?.downgradeTo ?? [])[0];
+  o.members.flatMap((m) => reachableAnswerOf(m)?.downgradeTo ?? [])[0];
 
 // Which members have written a raft snapshot since the cluster version is what it is.
 
-export const clusterVersionOf = (m: Member): string | undefined => answerOf(m)?.clusterVersion;
+export const clusterVersionOf = (m: ObservedMember): string | undefined => reachableAnswerOf(m)?.clusterVersion;
 
 /** Whether the member has written a raft snapshot since the operator first saw it with this cluster version. */
-export function hasSnapshot(o: Observed, m: Member): boolean {
+export function hasNewRaftSnapshot(o: Observed, m: ObservedMember): boolean {
   const before = o.earlier?.raftSnapshots?.[snapshotKey(m)];
-  const now = answerOf(m)?.raftSnapshots;
+  const now = reachableAnswerOf(m)?.raftSnapshots;
   return before !== undefined && now !== undefined && now > before;
 }
 
-const snapshotKey = (m: Member): string => `${m.listed?.id ?? ''} ${clusterVersionOf(m) ?? ''}`;
+const snapshotKey = (m: ObservedMember): string => `${m.listed?.id ?? ''} ${clusterVersionOf(m) ?? ''}`;
 
 /** The counts of raft snapshots that the next observation compares with. A count starts at 0 when the process restarts, so the lowest one is kept. */
-export function snapshotsSeen(o: Observed): Readonly<Record<string, number>> {
+export function raftSnapshotBaselines(o: Observed): Readonly<Record<string, number>> {
   const counts = voters(o).flatMap((m): [string, number][] => {
-    const now = answerOf(m)?.raftSnapshots;
+    const now = reachableAnswerOf(m)?.raftSnapshots;
     if (now === undefined || clusterVersionOf(m) === undefined) return [];
     return [[snapshotKey(m), Math.min(now, o.earlier?.raftSnapshots?.[snapshotKey(m)] ?? now)]];
   });

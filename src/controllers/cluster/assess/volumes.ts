@@ -4,48 +4,49 @@
 // Why the quota does not follow the spec: docs/decisions/0009-volumes.md
 import type { V1NodeSelectorRequirement, V1NodeSelectorTerm } from '@kubernetes/client-node';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
-import { mostQuota } from '../../../etcd/arguments.ts';
+import { volumeBytesWithoutWAL } from '../../../etcd/arguments.ts';
 import type { Raw } from '../../../kube/objects.ts';
-import { oncePerKey, oncePerObject } from '../../../values/memo.ts';
-import { bytes, wholeQuantity } from '../../../values/quantity.ts';
+import { memoizeByObjectAndKey, memoizeByObject } from '../../../values/memo.ts';
+import { formatBytes, wholeQuantity } from '../../../values/quantity.ts';
 import type { ClaimFacts } from '../observed/claim.ts';
-import type { Member } from '../observed/member.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { NodeFacts } from '../observed/node.ts';
 import type { Observed, Timer } from '../observed/observed.ts';
-import { mustAskForCertificate, type Seen as SeenOfLogin } from './auth/login.ts';
-import { mediumOf, mediumOfNew, whyOtherMedium, type Medium } from './medium.ts';
-import { fileSystemTimer, growingTimer, seenFor } from './timers.ts';
+import { mustAskForCertificate, type OperatorLoginInputs as SeenOfLogin } from './auth/login.ts';
+import { mediumOf, mediumOfNewMembers, mediumMismatchReason, type Medium } from './medium.ts';
+import { fileSystemTimer, growingTimer, hasTimerLasted } from './timers.ts';
 
 /**
  * The spec as it applies to this member, or to a new member. A new size applies once the volume of the member has that
  * size. A new medium never applies to a member that exists.
  */
-export function specForMember(o: SeenOfLogin, m: Member | undefined): EtcdClusterSpec {
-  const whole = mustAskForCertificate(o, m) ? withCertificates(o.cluster.spec) : o.cluster.spec;
-  const spec = withMedium(whole, exists(m) ? mediumOf(o, m) : mediumOfNew(o));
+export function specForMember(o: SeenOfLogin, m: ObservedMember | undefined): EtcdClusterSpec {
+  const whole = mustAskForCertificate(o, m) ? withClientCertsRequired(o.cluster.spec) : o.cluster.spec;
+  const spec = withMedium(whole, hasPodOrClaim(m) ? mediumOf(o, m) : mediumOfNewMembers(o));
   const size = m?.claim === undefined ? undefined : nextSize(m.claim);
-  return size === undefined || size >= specBytes(spec) ? spec : withVolumeSize(spec, size);
+  return size === undefined || size >= specStorageBytes(spec) ? spec : withVolumeSize(spec, size);
 }
 
 /** With neither Pod nor PVC, the member is a new one. */
-const exists = (m: Member | undefined): m is Member => m?.pod !== undefined || m?.claim !== undefined;
+const hasPodOrClaim = (m: ObservedMember | undefined): m is ObservedMember =>
+  m?.pod !== undefined || m?.claim !== undefined;
 
 /** The spec with `requireCertificate` on. By its certificate, etcd knows the operator as the user root. */
-const withCertificates = oncePerObject((spec: EtcdClusterSpec): EtcdClusterSpec =>
+const withClientCertsRequired = memoizeByObject((spec: EtcdClusterSpec): EtcdClusterSpec =>
   spec.tls?.client.requireCertificate === false
     ? { ...spec, tls: { ...spec.tls, client: { ...spec.tls.client, requireCertificate: true } } }
     : spec,
 );
 
-const withMedium = oncePerKey((spec: EtcdClusterSpec, medium: Medium): EtcdClusterSpec =>
+const withMedium = memoizeByObjectAndKey((spec: EtcdClusterSpec, medium: Medium): EtcdClusterSpec =>
   medium === spec.storage.medium ? spec : { ...spec, storage: { ...spec.storage, medium } },
 );
 
 /** The spec with this smaller volume, and a quota that fits it. */
-const withVolumeSize = oncePerKey((spec: EtcdClusterSpec, size: number): EtcdClusterSpec => {
+const withVolumeSize = memoizeByObjectAndKey((spec: EtcdClusterSpec, size: number): EtcdClusterSpec => {
   const { storage, etcd } = spec;
   const fits = (wholeQuantity(etcd.backendQuota ?? '') ?? 0) < size;
-  const quota = fits ? {} : { backendQuota: String(Math.floor(mostQuota(size))) };
+  const quota = fits ? {} : { backendQuota: String(Math.floor(volumeBytesWithoutWAL(size))) };
   return { ...spec, storage: { ...storage, size: String(size) }, etcd: { ...etcd, ...quota } };
 });
 
@@ -53,115 +54,129 @@ const withVolumeSize = oncePerKey((spec: EtcdClusterSpec, size: number): EtcdClu
 const nextSize = ({ capacity, requested = 0, growth }: ClaimFacts): number | undefined =>
   capacity === undefined || growth?.fileSystemSince === undefined ? capacity : Math.max(capacity, requested);
 
-const specBytes = ({ storage }: EtcdClusterSpec): number => wholeQuantity(storage.size) ?? 0;
+const specStorageBytes = ({ storage }: EtcdClusterSpec): number => wholeQuantity(storage.size) ?? 0;
 
 /** Whether the volume is smaller than the spec asks for. False for a PVC that is not bound yet: its volume gets the requested size, or more. */
-export const isTooSmall = (spec: EtcdClusterSpec, { phase, capacity }: ClaimFacts): boolean =>
-  phase === 'Bound' && capacity !== undefined && capacity < specBytes(spec);
+export const isVolumeTooSmall = (spec: EtcdClusterSpec, { phase, capacity }: ClaimFacts): boolean =>
+  phase === 'Bound' && capacity !== undefined && capacity < specStorageBytes(spec);
 
 /** The PVC requests the size that the spec asks for. */
 export const isSizeRequested = (spec: EtcdClusterSpec, { requested = 0 }: ClaimFacts): boolean =>
-  requested >= specBytes(spec);
+  requested >= specStorageBytes(spec);
 
 /** The file system still has to grow, and the Pod is older than that. Some drivers need a new Pod for it. */
-export const awaitsNewPod = ({ claim, pod }: Member): boolean =>
+export const awaitsNewPod = ({ claim, pod }: ObservedMember): boolean =>
   claim?.growth?.fileSystemSince !== undefined && (pod?.createdAt ?? 0) <= claim.growth.fileSystemSince;
 
 /**
  * How long to wait for the file system to grow without a new Pod. If the driver can grow the file system of a Pod that runs, the kubelet does so within
  * two minutes.
  */
-const fileSystemMs = 180_000;
+const onlineResizeTimeoutMs = 180_000;
 
 /** Perhaps the file system grows without a new Pod: no volume of this StorageClass has waited in vain. */
-export const awaitsKubelet = (o: Observed, m: Member): boolean =>
-  awaitsNewPod(m) && !o.members.some((each) => isOfSameClass(each, m) && hasWaited(o, each));
+export const awaitsKubelet = (o: Observed, m: ObservedMember): boolean =>
+  awaitsNewPod(m) && !o.members.some((each) => isOfSameClass(each, m) && hasOnlineResizeTimedOut(o, each));
 
-const hasWaited = (o: Observed, m: Member): boolean => awaitsNewPod(m) && seenFor(o, fileSystemTimer(m), fileSystemMs);
+const hasOnlineResizeTimedOut = (o: Observed, m: ObservedMember): boolean =>
+  awaitsNewPod(m) && hasTimerLasted(o, fileSystemTimer(m), onlineResizeTimeoutMs);
 
-const isOfSameClass = (a: Member, b: Member): boolean => a.claim?.storageClassName === b.claim?.storageClassName;
+const isOfSameClass = (a: ObservedMember, b: ObservedMember): boolean =>
+  a.claim?.storageClassName === b.claim?.storageClassName;
 
 /** The volume can grow, and nothing has requested it yet. */
-export function canGrow(o: Observed, m: Member): boolean {
+export function canGrow(o: Observed, m: ObservedMember): boolean {
   const { claim } = m;
-  if (claim === undefined || !isTooSmall(o.cluster.spec, claim) || isSizeRequested(o.cluster.spec, claim)) return false;
-  return o.classes?.[claim.storageClassName ?? '']?.expandable === true && whyCannotGrow(o, m) === undefined;
+  if (claim === undefined || !isVolumeTooSmall(o.cluster.spec, claim) || isSizeRequested(o.cluster.spec, claim))
+    return false;
+  return o.classes?.[claim.storageClassName ?? '']?.expandable === true && volumeMismatchReason(o, m) === undefined;
 }
 
 /** The timers of a volume expansion: one that lasts too long is given up. */
-export function volumeTimers(m: Member): readonly Timer[] {
+export function volumeTimers(m: ObservedMember): readonly Timer[] {
   const { requested = 0, capacity = requested } = m.claim ?? {};
   return [...(capacity < requested ? [growingTimer(m)] : []), ...(awaitsNewPod(m) ? [fileSystemTimer(m)] : [])];
 }
 
-export type OnVolume = Member & { readonly claim: ClaimFacts };
+export type MemberWithClaim = ObservedMember & { readonly claim: ClaimFacts };
 
 /** Why this volume never becomes what the spec asks for. A part of a sentence, like all reasons in this file. */
-export function whyCannotGrow(o: Observed, m: Member): string | undefined {
+export function volumeMismatchReason(o: Observed, m: ObservedMember): string | undefined {
   const { claim } = m;
   if (claim === undefined) return undefined;
   const { storageClassName } = o.cluster.spec.storage;
   const has = claim.storageClassName ?? '';
   if (storageClassName !== undefined && storageClassName !== has)
-    return `its volume has ${named(has)}, and the spec asks for ${named(storageClassName)}`;
-  const why = isTooSmall(o.cluster.spec, claim) ? whyNotGrown(o, { ...m, claim }, has) : undefined;
-  return why && `${growthInWords(o, claim)}, but ${why}`;
+    return `its volume has ${formatStorageClass(has)}, and the spec asks for ${formatStorageClass(storageClassName)}`;
+  const why = isVolumeTooSmall(o.cluster.spec, claim) ? expansionFailureReason(o, { ...m, claim }, has) : undefined;
+  return why && `${formatNeededExpansion(o, claim)}, but ${why}`;
 }
 
-function whyNotGrown(o: Observed, m: OnVolume, has: string): string | undefined {
+function expansionFailureReason(o: Observed, m: MemberWithClaim, has: string): string | undefined {
   const { infeasible, error } = m.claim.growth ?? {};
   const words = error === undefined ? '' : `: ${error}`;
   if (infeasible === true) return `the storage driver cannot do that${words}`;
-  return whyNotByClass(o, has) ?? (isStuck(o, m) ? `has not grown for ten minutes${words}` : undefined);
+  return storageClassObstacle(o, has) ?? (isExpansionStuck(o, m) ? `has not grown for ten minutes${words}` : undefined);
 }
 
 /**
  * Why the StorageClass prevents the expansion. If the operator cannot read the StorageClass, it tries to grow the volume. With `updatePolicy: Replace` it
  * replaces the member instead, because that always works.
  */
-function whyNotByClass({ cluster: { spec }, classes }: Observed, has: string): string | undefined {
+function storageClassObstacle({ cluster: { spec }, classes }: Observed, has: string): string | undefined {
   const found = classes?.[has];
   if (has === '') return 'a volume without StorageClass cannot grow';
   if (found?.expandable === false) return `StorageClass ${has} does not allow that`;
-  return found === undefined && isReplacing(spec) ? 'the operator is not allowed to read its StorageClass' : undefined;
+  return found === undefined && hasReplacePolicy(spec)
+    ? 'the operator is not allowed to read its StorageClass'
+    : undefined;
 }
 
-const isStuck = (o: Observed, m: OnVolume): boolean => seenFor(o, growingTimer(m), longMs) && !awaitsNewPod(m);
+const isExpansionStuck = (o: Observed, m: MemberWithClaim): boolean =>
+  hasTimerLasted(o, growingTimer(m), expansionTimeoutMs) && !awaitsNewPod(m);
 
 /** A driver that works needs less time. */
-const longMs = 600_000;
+const expansionTimeoutMs = 600_000;
 
-const named = (className: string): string => (className === '' ? 'no StorageClass' : `StorageClass ${className}`);
+const formatStorageClass = (className: string): string =>
+  className === '' ? 'no StorageClass' : `StorageClass ${className}`;
 
-const isReplacing = ({ storage }: EtcdClusterSpec): boolean => storage.updatePolicy === 'Replace';
+const hasReplacePolicy = ({ storage }: EtcdClusterSpec): boolean => storage.updatePolicy === 'Replace';
 
 /** How this volume differs from the spec, whether or not it can change. */
-export function volumeShortfall(o: Observed, m: Member): string | undefined {
-  const small = m.claim && isTooSmall(o.cluster.spec, m.claim) ? growthInWords(o, m.claim) : undefined;
-  const why = whyOtherMedium(o, m) ?? whyCannotGrow(o, m) ?? small;
+export function volumeShortfall(o: Observed, m: ObservedMember): string | undefined {
+  const small = m.claim && isVolumeTooSmall(o.cluster.spec, m.claim) ? formatNeededExpansion(o, m.claim) : undefined;
+  const why = mediumMismatchReason(o, m) ?? volumeMismatchReason(o, m) ?? small;
   return why && `${m.name}: ${why}`;
 }
 
 /** Why another member on another volume replaces this one. */
-export const whyMoved = (o: Observed, m: Member): string | undefined =>
-  isReplacing(o.cluster.spec) ? (whyOtherMedium(o, m) ?? whyCannotGrow(o, m) ?? whyMisplaced(o, m)) : undefined;
+export const storageReplacementReason = (o: Observed, m: ObservedMember): string | undefined =>
+  hasReplacePolicy(o.cluster.spec)
+    ? (mediumMismatchReason(o, m) ?? volumeMismatchReason(o, m) ?? misplacementReason(o, m))
+    : undefined;
 
 /** Why the spec no longer allows the node of this member. The volume is perhaps bound to a node on which a new Pod is not allowed. */
-function whyMisplaced({ cluster: { spec }, nodes }: Observed, { pod, claim }: Member): string | undefined {
-  const has = claim && labelsOf(spec, nodes[pod?.node ?? '']);
-  const why = has && whyNotOn(spec, pod?.node ?? '', has);
+function misplacementReason(
+  { cluster: { spec }, nodes }: Observed,
+  { pod, claim }: ObservedMember,
+): string | undefined {
+  const has = claim && knownNodeLabels(spec, nodes[pod?.node ?? '']);
+  const why = has && nodeMismatchReason(spec, pod?.node ?? '', has);
   return why && `its node ${pod?.node ?? ''} ${why}`;
 }
 
 /** Undefined: the operator cannot read the labels that the spec names. */
-function labelsOf(spec: EtcdClusterSpec, node: NodeFacts | undefined): NodeFacts['labels'] {
+function knownNodeLabels(spec: EtcdClusterSpec, node: NodeFacts | undefined): NodeFacts['labels'] {
   if (node === undefined || node.gone) return undefined;
-  return node.labels ?? (labelsNamed(spec).length === 0 ? {} : undefined);
+  return node.labels ?? (nodeLabelsInSpec(spec).length === 0 ? {} : undefined);
 }
 
 /** `its volume must grow from 8Gi to 16Gi`. */
-export const growthInWords = ({ cluster: { spec } }: Pick<Observed, 'cluster'>, { capacity = 0 }: ClaimFacts): string =>
-  `its volume must grow from ${bytes(capacity)} to ${spec.storage.size}`;
+export const formatNeededExpansion = (
+  { cluster: { spec } }: Pick<Observed, 'cluster'>,
+  { capacity = 0 }: ClaimFacts,
+): string => `its volume must grow from ${formatBytes(capacity)} to ${spec.storage.size}`;
 
 // Whether the spec allows a member's Pod on a node, by the labels and the name of the node. The rules are those of the
 // scheduler. Taints do not count here: Kubernetes itself evicts Pods for a taint with NoExecute.
@@ -171,49 +186,52 @@ type Term = Raw<V1NodeSelectorTerm>;
 type Requirement = Raw<V1NodeSelectorRequirement>;
 
 /** Why `nodeSelector` or the node affinity exclude this node, as a part of a sentence. Undefined: the node is allowed, or the operator cannot tell. */
-export function whyNotOn({ pod }: EtcdClusterSpec, node: string, has: Labels): string | undefined {
+export function nodeMismatchReason({ pod }: EtcdClusterSpec, node: string, has: Labels): string | undefined {
   const lacking = Object.entries(pod?.nodeSelector ?? {}).find(([name, value]) => has[name] !== value);
   if (lacking !== undefined) return `lacks the label ${lacking.join('=')} of pod.nodeSelector`;
   const terms = requiredTerms(pod);
-  if (terms === undefined || terms.some((term) => isMet(term, node, has))) return undefined;
+  if (terms === undefined || terms.some((term) => matchesTerm(term, node, has))) return undefined;
   return 'does not match pod.affinity.nodeAffinity';
 }
 
 /** The node labels that the spec names. */
-export const labelsNamed = ({ pod }: EtcdClusterSpec): readonly string[] => [
+export const nodeLabelsInSpec = ({ pod }: EtcdClusterSpec): readonly string[] => [
   ...Object.keys(pod?.nodeSelector ?? {}),
-  ...(requiredTerms(pod) ?? []).flatMap((term) => listOf(term?.matchExpressions)).flatMap((each) => each?.key ?? []),
+  ...(requiredTerms(pod) ?? [])
+    .flatMap((term) => asRequirementList(term?.matchExpressions))
+    .flatMap((each) => each?.key ?? []),
 ];
 
 /** The API server validates an affinity only when it creates the Pod. Until then the fields can have any type. */
-type Loose<T> = T | null | undefined;
+type Unvalidated<T> = T | null | undefined;
 
-function requiredTerms(pod: EtcdClusterSpec['pod']): readonly Loose<Term>[] | undefined {
+function requiredTerms(pod: EtcdClusterSpec['pod']): readonly Unvalidated<Term>[] | undefined {
   const terms = pod?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   return Array.isArray(terms) ? terms : undefined;
 }
 
-const listOf = (all: Loose<readonly Requirement[]>): readonly Loose<Requirement>[] => (Array.isArray(all) ? all : []);
+const asRequirementList = (all: Unvalidated<readonly Requirement[]>): readonly Unvalidated<Requirement>[] =>
+  Array.isArray(all) ? all : [];
 
 /** All requirements of a term must hold. A term without requirements matches no node. */
-function isMet(term: Loose<Term>, node: string, has: Labels): boolean {
-  const labels = listOf(term?.matchExpressions);
-  const fields = listOf(term?.matchFields);
+function matchesTerm(term: Unvalidated<Term>, node: string, has: Labels): boolean {
+  const labels = asRequirementList(term?.matchExpressions);
+  const fields = asRequirementList(term?.matchFields);
   if (labels.length + fields.length === 0) return false;
   return (
-    labels.every((each) => holds(each, has[each?.key ?? ''])) &&
-    fields.every((each) => each?.key !== 'metadata.name' || holds(each, node))
+    labels.every((each) => matchesRequirement(each, has[each?.key ?? ''])) &&
+    fields.every((each) => each?.key !== 'metadata.name' || matchesRequirement(each, node))
   );
 }
 
 /** An unknown operator counts as met, so that no member moves because of it. */
-function holds(requirement: Loose<Requirement>, value: string | undefined): boolean {
+function matchesRequirement(requirement: Unvalidated<Requirement>, value: string | undefined): boolean {
   const { operator = '', values } = requirement ?? {};
-  const test = operators[operator];
+  const test = selectorOperators[operator];
   return test === undefined || test(Array.isArray(values) ? values : [], value);
 }
 
-const operators: Readonly<Record<string, (values: readonly string[], value: string | undefined) => boolean>> = {
+const selectorOperators: Readonly<Record<string, (values: readonly string[], value: string | undefined) => boolean>> = {
   In: (values, value) => value !== undefined && values.includes(value),
   NotIn: (values, value) => value === undefined || !values.includes(value),
   Exists: (_, value) => value !== undefined,

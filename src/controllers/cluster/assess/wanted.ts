@@ -2,24 +2,24 @@
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import type { OperationType } from '../../../crd/schema/etcdoperation.ts';
 import { isPausedByAnnotation, retentionFinalizer } from '../../../crd/labels.ts';
-import { openingRestore } from '../../../crd/helpers/tenants.ts';
-import { problems } from '../../../crd/validate.ts';
-import { closedAt, type Closed } from '../../../crd/helpers/windows.ts';
-import { oncePerKey, oncePerObject } from '../../../values/memo.ts';
+import { tenantRestoreProblems } from '../../../crd/helpers/tenants.ts';
+import { validateSpec } from '../../../crd/validate.ts';
+import { windowsClosedAt, type WindowsClosed } from '../../../crd/helpers/windows.ts';
+import { memoizeByObjectAndKey, memoizeByObject } from '../../../values/memo.ts';
 import type { Observed } from '../observed/observed.ts';
-import type { Task } from '../observed/operation.ts';
+import type { OpenOperationTask } from '../observed/operation.ts';
 import { areFirstMembersFinal, latchedVersion } from './identity.ts';
 import { hasClaims, mediaOf } from './medium.ts';
 import { presumedVoters, voterCount } from './members.ts';
 import { isSwitchOpen } from './standby/switch.ts';
 
 /** What is wrong with the spec although the API server has accepted it, as sentences. */
-export const specProblems: (o: Observed) => readonly string[] = oncePerObject((o) => {
+export const specProblems: (o: Observed) => readonly string[] = memoizeByObject((o) => {
   const { spec } = o.cluster;
   // A standby can start over with any version.
   return areFirstMembersFinal(o) && !['Copying', 'Following'].includes(o.standby?.phase ?? '')
-    ? problemsOf(spec, `${latchedVersions(o).join()} ${mediaOf(o).join()}`)
-    : [...problemsOf(spec, ''), ...openingRestore(spec)];
+    ? memoizedSpecProblems(spec, `${latchedVersions(o).join()} ${mediaOf(o).join()}`)
+    : [...memoizedSpecProblems(spec, ''), ...tenantRestoreProblems(spec)];
 });
 
 /** The versions of the voters. Before there are voters, the version that bootstrap chose. */
@@ -30,9 +30,9 @@ function latchedVersions(o: Observed): readonly string[] {
 }
 
 /** Validates the spec. `latched`: versions and media. A part is empty if it is unknown. */
-const problemsOf = oncePerKey((spec: EtcdClusterSpec, latched: string) => {
+const memoizedSpecProblems = memoizeByObjectAndKey((spec: EtcdClusterSpec, latched: string) => {
   const [versions = '', media = ''] = latched.split(' ');
-  return problems(spec, {
+  return validateSpec(spec, {
     ...(versions === '' ? {} : { versions: versions.split(',') }),
     media: media === '' ? [] : media.split(','),
   });
@@ -51,16 +51,16 @@ export function effectiveSize(o: Observed): number | undefined {
 }
 
 /** How many voters the cluster must get. 0 while that is unknown. */
-export const wantedSize: (o: Observed) => number = oncePerObject((o) => effectiveSize(o) ?? 0);
+export const wantedSize: (o: Observed) => number = memoizeByObject((o) => effectiveSize(o) ?? 0);
 
 export const isPaused = ({ cluster }: Observed): boolean => cluster.spec.paused || isPausedByAnnotation(cluster);
 
 /** No member is to run. An invalid spec neither stops nor starts a cluster. */
 export const isHibernated = (o: Observed): boolean => effectiveSize(o) === 0;
 
-export const isBeingDeleted = (o: Observed): boolean => o.cluster.metadata?.deletionTimestamp !== undefined;
+export const isClusterBeingDeleted = (o: Observed): boolean => o.cluster.metadata?.deletionTimestamp !== undefined;
 export const finalizersOf = (o: Observed): readonly string[] => o.cluster.metadata?.finalizers ?? [];
-export const hasFinalizer = (o: Observed): boolean => finalizersOf(o).includes(retentionFinalizer);
+export const hasRetentionFinalizer = (o: Observed): boolean => finalizersOf(o).includes(retentionFinalizer);
 
 /** Whether the PVCs are deleted with the cluster. By the spec as it is now: the user can still change it to keep the PVCs that are left. */
 export const deletesPVCs = (o: Observed): boolean =>
@@ -68,19 +68,23 @@ export const deletesPVCs = (o: Observed): boolean =>
 
 // Whether changes wait for a maintenance window. Repairs never wait.
 
-export type Seen = Pick<Observed, 'cluster' | 'now' | 'restart'>;
+export type WindowInputs = Pick<Observed, 'cluster' | 'now' | 'restart'>;
 
 /** Why changes wait for a maintenance window now. Undefined: a window is open, the spec has none, or an EtcdOperation ignores them. */
-export const closedNow = ({ cluster: { spec }, now, restart }: Seen): Closed | undefined =>
-  restart?.ignoresWindows === true ? undefined : closedAt(spec.maintenance?.windows ?? [], now);
+export const windowClosedNow = ({ cluster: { spec }, now, restart }: WindowInputs): WindowsClosed | undefined =>
+  restart?.ignoresWindows === true ? undefined : windowsClosedAt(spec.maintenance?.windows ?? [], now);
 
 /** Tasks of this type, from the moment that the controller of operations has accepted them. */
-export const acceptedTasks = ({ tasks = [] }: Pick<Observed, 'tasks'>, type: OperationType): readonly Task[] =>
-  tasks.filter(({ accepted, spec }) => accepted === true && spec.type === type);
+export const acceptedTasks = (
+  { tasks = [] }: Pick<Observed, 'tasks'>,
+  type: OperationType,
+): readonly OpenOperationTask[] => tasks.filter(({ accepted, spec }) => accepted === true && spec.type === type);
 
 /**
  * Accepted tasks that are at least a second old. For tasks whose work is noted only by its time. Kubernetes and the notes have whole seconds, and the
  * clock of the API server can be ahead. So the work waits for the next second: a note of the same second is possibly that of a deleted operation.
  */
-export const tasksOfEarlierSeconds = (o: Pick<Observed, 'tasks' | 'now'>, type: OperationType): readonly Task[] =>
-  acceptedTasks(o, type).filter(({ createdAt }) => o.now >= createdAt + 1_000);
+export const tasksOfEarlierSeconds = (
+  o: Pick<Observed, 'tasks' | 'now'>,
+  type: OperationType,
+): readonly OpenOperationTask[] => acceptedTasks(o, type).filter(({ createdAt }) => o.now >= createdAt + 1_000);

@@ -1,5 +1,5 @@
 // The resources of a container as one flat record, such as `{ 'limits.memory': '1Gi' }`, and what Kubernetes concludes from them. Pure.
-import { isBelow, parseQuantity } from '../../../values/quantity.ts';
+import { isQuantityBelow, parseQuantity } from '../../../values/quantity.ts';
 
 export interface Resources {
   readonly requests?: Readonly<Record<string, string>>;
@@ -7,21 +7,22 @@ export interface Resources {
 }
 
 /** Requests and limits as one flat record, such as `{ 'limits.memory': '1Gi' }`. */
-export type Amounts = Readonly<Record<string, string>>;
+export type ResourceAmounts = Readonly<Record<string, string>>;
 
-export const memoryLimit = 'limits.memory';
+export const memoryLimitField = 'limits.memory';
 
 /** The only fields that Kubernetes resizes in place. */
-export const resizableFields: readonly string[] = ['requests.cpu', 'requests.memory', 'limits.cpu', memoryLimit];
+export const resizableFields: readonly string[] = ['requests.cpu', 'requests.memory', 'limits.cpu', memoryLimitField];
 
 /** Flattens requests and limits. As in Kubernetes, a limit without a request is also the request. */
-export function amountsOf({ requests, limits }: Resources): Amounts {
-  const fields = (kind: string, all: Amounts = {}) => Object.entries(all).map(([name, is]) => [`${kind}.${name}`, is]);
+export function flattenResources({ requests, limits }: Resources): ResourceAmounts {
+  const fields = (kind: string, all: ResourceAmounts = {}) =>
+    Object.entries(all).map(([name, is]) => [`${kind}.${name}`, is]);
   return Object.fromEntries([...fields('requests', { ...limits, ...requests }), ...fields('limits', limits)]);
 }
 
 /** Turns flat amounts back into requests and limits. Only CPU and memory. */
-export function resourcesOf(amounts: Amounts): Resources {
+export function unflattenResources(amounts: ResourceAmounts): Resources {
   const of = (kind: string) =>
     Object.fromEntries(
       ['cpu', 'memory'].flatMap((name) => {
@@ -34,20 +35,23 @@ export function resourcesOf(amounts: Amounts): Resources {
 }
 
 /** The fields whose quantities differ. Another unit is no difference. */
-export const differingFields = (a: Amounts, b: Amounts): readonly string[] =>
+export const differingFields = (a: ResourceAmounts, b: ResourceAmounts): readonly string[] =>
   Object.keys({ ...a, ...b }).filter((field) => parseQuantity(a[field] ?? '') !== parseQuantity(b[field] ?? ''));
 
-export const hasLimitBelowRequest = (amounts: Amounts): boolean =>
-  ['cpu', 'memory'].some((name) => isBelow(amounts[`limits.${name}`], amounts[`requests.${name}`]));
+export const hasLimitBelowRequest = (amounts: ResourceAmounts): boolean =>
+  ['cpu', 'memory'].some((name) => isQuantityBelow(amounts[`limits.${name}`], amounts[`requests.${name}`]));
 
 /** Whether the memory limit gets lower, or is set for the first time. */
-export const lowersMemoryLimit = (from: Amounts, to: Amounts): boolean =>
-  to[memoryLimit] !== undefined && (from[memoryLimit] === undefined || isBelow(to[memoryLimit], from[memoryLimit]));
+export const lowersMemoryLimit = (from: ResourceAmounts, to: ResourceAmounts): boolean =>
+  to[memoryLimitField] !== undefined &&
+  (from[memoryLimitField] === undefined || isQuantityBelow(to[memoryLimitField], from[memoryLimitField]));
 
 /** The QoS class of a Pod with only this container. An amount of 0 counts as none. */
-export function qosClassOf(amounts: Amounts): 'BestEffort' | 'Burstable' | 'Guaranteed' {
-  const set = resizableFields.filter((field) => isBelow('0', amounts[field]));
+export function qosClassOf(amounts: ResourceAmounts): 'BestEffort' | 'Burstable' | 'Guaranteed' {
+  const set = resizableFields.filter((field) => isQuantityBelow('0', amounts[field]));
   if (set.length === 0) return 'BestEffort';
-  const canBurst = ['cpu', 'memory'].some((name) => isBelow(amounts[`requests.${name}`], amounts[`limits.${name}`]));
+  const canBurst = ['cpu', 'memory'].some((name) =>
+    isQuantityBelow(amounts[`requests.${name}`], amounts[`limits.${name}`]),
+  );
   return canBurst || set.length < resizableFields.length ? 'Burstable' : 'Guaranteed';
 }

@@ -3,7 +3,7 @@ import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { etcdArguments, quotaForVolume, type EtcdArguments, type EtcdOptions } from '../../../etcd/arguments.ts';
 import { peerScheme } from '../../../etcd/tls-arguments.ts';
 import { durationMs } from '../../../values/duration.ts';
-import { oncePerKey } from '../../../values/memo.ts';
+import { memoizeByObjectAndKey } from '../../../values/memo.ts';
 import { wholeQuantity } from '../../../values/quantity.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { clientURL, peerURL, type ClusterName } from './names.ts';
@@ -46,19 +46,26 @@ export function memberArguments({
   });
 }
 
-const variables = (leadsTo37: boolean) =>
-  oncePerKey((spec: EtcdClusterSpec, version: string): Readonly<Record<string, string>> => {
+const memoizedVariables = (leadsTo37: boolean) =>
+  memoizeByObjectAndKey((spec: EtcdClusterSpec, version: string): Readonly<Record<string, string>> => {
     const options = { ...etcdOptions(spec), leadsTo37 };
-    return etcdArguments({ version, name: '', peerURL: anyURL, clientURL: anyURL, dataDir: '', options }).variables;
+    return etcdArguments({
+      version,
+      name: '',
+      peerURL: placeholderURL,
+      clientURL: placeholderURL,
+      dataDir: '',
+      options,
+    }).variables;
   });
 
 /** Settings that are part of the ticket, because their names differ between minor versions. */
-export const versionVariables = variables(false);
+export const versionVariables = memoizedVariables(false);
 
 /** The same for members that are on their way to 3.7. */
-export const variablesBefore37 = variables(true);
+export const variablesBefore37 = memoizedVariables(true);
 
-const anyURL = 'http://any';
+const placeholderURL = 'http://any';
 
 function etcdOptions(spec: EtcdClusterSpec): EtcdOptions {
   const { etcd, storage, integrity } = spec;
@@ -66,34 +73,34 @@ function etcdOptions(spec: EtcdClusterSpec): EtcdOptions {
     quotaBytes: quotaOf({ etcd, storage }),
     autoCompaction: etcd.autoCompaction,
     snapshotCount: etcd.snapshotCount,
-    heartbeatInterval: timingMs(etcd.heartbeatInterval),
-    electionTimeout: timingMs(etcd.electionTimeout),
-    maxRequestSize: bytes(etcd.maxRequestSize),
+    heartbeatInterval: parseOptionalDurationMs(etcd.heartbeatInterval),
+    electionTimeout: parseOptionalDurationMs(etcd.electionTimeout),
+    maxRequestSize: parseOptionalBytes(etcd.maxRequestSize),
     metrics: etcd.metrics,
     logLevel: etcd.logLevel?.toLowerCase(),
     extraArgs: etcd.extraArgs,
     checkAtBoot: integrity.checkAtBoot,
     checkInterval: integrity.checkInterval,
-    reclaimAtStart: isDefragmentedByPolicy(spec) ? minReclaim(spec) : undefined,
+    reclaimAtStart: isDefragmentedByPolicy(spec) ? minReclaimBytes(spec) : undefined,
   });
 }
 
 /** The backend quota: the size of the database, in bytes, at which etcd stops accepting writes. */
 export function quotaOf({ etcd, storage }: Pick<EtcdClusterSpec, 'etcd' | 'storage'>): number | undefined {
   const volume = wholeQuantity(storage.size);
-  return bytes(etcd.backendQuota) ?? (volume === undefined ? undefined : quotaForVolume(volume));
+  return parseOptionalBytes(etcd.backendQuota) ?? (volume === undefined ? undefined : quotaForVolume(volume));
 }
 
 export const isDefragmentedByPolicy = ({ maintenance }: EtcdClusterSpec): boolean =>
   maintenance?.defragment?.policy !== 'Never';
 
 /** A defragmentation pays if at least so many bytes come back: members are silent meanwhile. */
-export const minReclaim = (spec: EtcdClusterSpec): number =>
-  bytes(spec.maintenance?.defragment?.minReclaim) ?? Math.max((quotaOf(spec) ?? 0) / 10, 100 * 1024 ** 2);
+export const minReclaimBytes = (spec: EtcdClusterSpec): number =>
+  parseOptionalBytes(spec.maintenance?.defragment?.minReclaim) ?? Math.max((quotaOf(spec) ?? 0) / 10, 100 * 1024 ** 2);
 
-const bytes = (quantity: string | undefined): number | undefined =>
+const parseOptionalBytes = (quantity: string | undefined): number | undefined =>
   quantity === undefined ? undefined : wholeQuantity(quantity);
 
 /** `duration`: such as `100ms` or `1s`. */
-export const timingMs = (duration: string | undefined): number | undefined =>
+export const parseOptionalDurationMs = (duration: string | undefined): number | undefined =>
   duration === undefined ? undefined : durationMs(duration);

@@ -1,13 +1,13 @@
 // The PVC of a member. It has no owner: garbage collection must never delete data.
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { annotations } from '../../../crd/labels.ts';
-import { isReservedLabelOnClaims, isReservedOnClaims } from '../../../crd/schema/patterns.ts';
+import { isReservedLabelOnClaims, isReservedClaimAnnotation } from '../../../crd/schema/patterns.ts';
 import type { MemberTLS } from '../../../etcd/tls-arguments.ts';
 import type { Claim } from '../../../kube/objects.ts';
 import { memberLabels, type ClusterName } from './names.ts';
 import { storageHash } from './pod.ts';
 import { noTLS } from './tls.ts';
-import { fieldNamesNote, userFields, type UserFields } from './user-fields.ts';
+import { fieldNamesAnnotation, userFields, type UserFields } from './user-fields.ts';
 
 export interface ClaimInput {
   readonly cluster: ClusterName;
@@ -32,7 +32,7 @@ export function desiredClaim({ cluster, spec, member, version, tls = noTLS }: Cl
       labels: { ...given.labels, ...memberLabels(cluster, member) },
       annotations: {
         ...given.annotations,
-        ...fieldNamesNote(given),
+        ...fieldNamesAnnotation(given),
         [annotations.version]: version,
         ...(tls.peer === 'Off' ? {} : { [annotations.peerTLS]: tls.peer }),
         ...(tls.client === 'Off' ? {} : { [annotations.clientTLS]: tls.client }),
@@ -56,6 +56,6 @@ export function desiredClaim({ cluster, spec, member, version, tls = noTLS }: Cl
 export function userFieldsOfClaim({ storage }: EtcdClusterSpec): UserFields {
   const { claimLabels = {}, claimAnnotations = {} } = storage;
   const freeLabels = Object.entries(claimLabels).filter(([name]) => !isReservedLabelOnClaims(name));
-  const free = Object.entries(claimAnnotations).filter(([name]) => !isReservedOnClaims(name));
+  const free = Object.entries(claimAnnotations).filter(([name]) => !isReservedClaimAnnotation(name));
   return userFields(Object.fromEntries(freeLabels), Object.fromEntries(free));
 }

@@ -2,25 +2,25 @@
 import type { V1Container, V1EnvVar, V1Probe } from '@kubernetes/client-node';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { annotations } from '../../../crd/labels.ts';
-import { containerSecurity } from '../../../crd/helpers/pod-security.ts';
+import { containerSecurityContextOf } from '../../../crd/helpers/pod-security.ts';
 import { Bug } from '../../../errors.ts';
-import { clientPort, metricsPort, peerPort, probesFor, type ProcessCheck } from '../../../etcd/arguments.ts';
+import { clientPort, metricsPort, peerPort, probesFor, type ProbeSpec } from '../../../etcd/arguments.ts';
 import type { Pod, Raw } from '../../../kube/objects.ts';
-import type { Settings } from '../../../process/settings.ts';
+import type { OperatorSettings } from '../../../process/settings.ts';
 import { wholeQuantity } from '../../../values/quantity.ts';
 import { memberArguments, volumePath, type MemberInput } from './arguments.ts';
 import { ticketName } from './names.ts';
-import { etcdctlVariables, tlsVolumes, type Mounted } from './tls.ts';
+import { etcdctlVariables, tlsVolumes, type MountedVolume } from './tls.ts';
 import { collectorVariables, collectorVolumes } from './tracing.ts';
 
-export const containerName = 'etcd';
+export const etcdContainerName = 'etcd';
 
 /** The path of the etcd binary in the official images. They have no entrypoint. */
 export const etcdCommand = '/usr/local/bin/etcd';
-export const volumeName = 'data';
+export const dataVolumeName = 'data';
 
 export interface ContainerInput extends MemberInput {
-  readonly settings: Settings;
+  readonly settings: OperatorSettings;
 }
 
 export function desiredContainer(input: ContainerInput): Raw<V1Container> {
@@ -28,30 +28,30 @@ export function desiredContainer(input: ContainerInput): Raw<V1Container> {
   const { args } = memberArguments(input);
   if (args.length === 0) throw new Bug(`Pod of ${member}: no arguments are known for etcd ${version}`);
   return {
-    name: containerName,
+    name: etcdContainerName,
     image: desiredImage(input),
     imagePullPolicy: spec.image.pullPolicy,
     command: [etcdCommand],
     args: [...args],
     // Not optional: the kubelet starts the container only when the ticket exists.
     envFrom: [{ configMapRef: { name: ticketName(member), optional: false } }],
-    env: [...runtimeVariables(spec), ...etcdctlVariables(input.tls), ...collectorVariables(spec)],
+    env: [...goRuntimeVariables(spec), ...etcdctlVariables(input.tls), ...collectorVariables(spec)],
     ports: [
       { name: 'client', containerPort: clientPort, protocol: 'TCP' },
       { name: 'peer', containerPort: peerPort, protocol: 'TCP' },
       { name: 'metrics', containerPort: metricsPort, protocol: 'TCP' },
     ],
     resources: spec.resources,
-    volumeMounts: [{ name: volumeName, mountPath: volumePath }, ...secretVolumes(input).map(({ mount }) => mount)],
+    volumeMounts: [{ name: dataVolumeName, mountPath: volumePath }, ...secretVolumes(input).map(({ mount }) => mount)],
     ...probes(version),
-    securityContext: containerSecurity(spec),
+    securityContext: containerSecurityContextOf(spec),
     // When etcd ends with an error, the end of its log is then in the status of the Pod.
     terminationMessagePolicy: 'FallbackToLogsOnError',
   };
 }
 
 /** The volumes and mounts for TLS, and for the CA of the tracing collector. */
-export const secretVolumes = ({ cluster, spec, tls }: MemberInput): readonly Mounted[] => [
+export const secretVolumes = ({ cluster, spec, tls }: MemberInput): readonly MountedVolume[] => [
   ...tlsVolumes(cluster.name, tls),
   ...collectorVolumes(spec),
 ];
@@ -59,33 +59,36 @@ export const secretVolumes = ({ cluster, spec, tls }: MemberInput): readonly Mou
 /** The image of a member. With a digest the tag has no effect. So a member that runs another version than the spec must not get the digest. */
 export function desiredImage({ spec, settings, version }: Omit<ContainerInput, 'cluster' | 'member'>): string {
   const repository = spec.image.repository ?? settings.etcdImageRepository;
-  const digest = hasDigest(spec, version) ? spec.image.digest : undefined;
+  const digest = digestAppliesTo(spec, version) ? spec.image.digest : undefined;
   return `${repository}:v${version}${digest === undefined ? '' : `@${digest}`}`;
 }
 
 /** The digest belongs to the version in the spec. */
-const hasDigest = (spec: EtcdClusterSpec, version: string): boolean => (spec.version ?? version) === version;
+const digestAppliesTo = (spec: EtcdClusterSpec, version: string): boolean => (spec.version ?? version) === version;
 
 /**
  * GOMAXPROCS and GOMEMLIMIT, from the limits of the container. Go respects these limits. Otherwise the container would be throttled or killed. The kubelet
  * fills in the limits that the container has when it starts, also those of a LimitRange or an autoscaler. Without a limit it fills in what the node has.
  */
-function runtimeVariables(spec: EtcdClusterSpec): Raw<V1EnvVar>[] {
+function goRuntimeVariables(spec: EtcdClusterSpec): Raw<V1EnvVar>[] {
   return [
     { name: 'GOMAXPROCS', valueFrom: { resourceFieldRef: { resource: 'limits.cpu', divisor: '1' } } },
-    { name: mebibytes, valueFrom: { resourceFieldRef: { resource: 'limits.memory', divisor: '1Mi' } } },
-    { name: 'GOMEMLIMIT', value: heapBesideData(spec) ?? `$(${mebibytes})000000` },
+    { name: memoryLimitVariable, valueFrom: { resourceFieldRef: { resource: 'limits.memory', divisor: '1Mi' } } },
+    { name: 'GOMEMLIMIT', value: goMemLimitForMemoryStorage(spec) ?? `$(${memoryLimitVariable})000000` },
   ];
 }
 
 /** The variable with the memory limit in MiB. Go does not count all of its memory. With a million bytes for each mebibyte, a twentieth stays free. */
-const mebibytes = 'MEMORY_LIMIT_MIB';
+const memoryLimitVariable = 'MEMORY_LIMIT_MIB';
 
 /**
  * GOMEMLIMIT for a member with its data in memory. Data in memory counts for the container, but not for Go. Kubernetes cannot subtract it, so this needs a
  * limit in the spec.
  */
-function heapBesideData({ storage: { medium, size }, resources: { limits } }: EtcdClusterSpec): string | undefined {
+function goMemLimitForMemoryStorage({
+  storage: { medium, size },
+  resources: { limits },
+}: EtcdClusterSpec): string | undefined {
   const limit = wholeQuantity(limits?.['memory'] ?? '');
   if (medium !== 'Memory' || limit === undefined) return undefined;
   const heap = Math.floor((limit - (wholeQuantity(size) ?? 0)) * 0.9);
@@ -98,13 +101,13 @@ function heapBesideData({ storage: { medium, size }, resources: { limits } }: Et
  */
 function probes(version: string): Pick<Raw<V1Container>, 'startupProbe' | 'livenessProbe' | 'readinessProbe'> {
   const { liveness, readiness } = probesFor(version);
-  const check = checkOf(readiness);
+  const check = probeHandlerOf(readiness);
   return {
     // etcd listens only after it has replayed its log and defragmented its database. An hour is enough for a slow disk.
     startupProbe: { ...check, periodSeconds: 1, timeoutSeconds: 5, successThreshold: 1, failureThreshold: 3600 },
     // At least 80 s until the kubelet kills a member: a restart seldom helps a process that hangs.
     livenessProbe: {
-      ...checkOf(liveness),
+      ...probeHandlerOf(liveness),
       periodSeconds: 10,
       timeoutSeconds: 10,
       successThreshold: 1,
@@ -114,7 +117,7 @@ function probes(version: string): Pick<Raw<V1Container>, 'startupProbe' | 'liven
   };
 }
 
-const checkOf = (check: ProcessCheck): Raw<V1Probe> =>
+const probeHandlerOf = (check: ProbeSpec): Raw<V1Probe> =>
   check.type === 'HTTP'
     ? { httpGet: { path: check.path, port: check.port, scheme: 'HTTP' } }
     : { tcpSocket: { port: check.port } };
@@ -123,7 +126,7 @@ const checkOf = (check: ProcessCheck): Raw<V1Probe> =>
 // the operator never compares the images in a live Pod with the spec.
 
 /** The annotation that records the image of each container, as the operator wrote it. */
-export const imagesNote = (containers: readonly Raw<V1Container>[]): Record<string, string> => ({
+export const imagesAnnotation = (containers: readonly Raw<V1Container>[]): Record<string, string> => ({
   [annotations.images]: containers.map(({ name, image = '' }) => `${name}=${image}`).join(','),
 });
 

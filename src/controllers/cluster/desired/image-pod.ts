@@ -7,19 +7,19 @@ import type { V1Affinity, V1Container } from '@kubernetes/client-node';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
 import type { Pod, Raw } from '../../../kube/objects.ts';
-import type { Settings } from '../../../process/settings.ts';
+import type { OperatorSettings } from '../../../process/settings.ts';
 import { hash } from '../../../values/hash.ts';
-import { oncePerObject } from '../../../values/memo.ts';
+import { memoizeByObject } from '../../../values/memo.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { agentPod } from '../../agent-pod/pod.ts';
-import { containerName, desiredContainer, etcdCommand, imagesNote } from './container.ts';
+import { buildAgentPod } from '../../agent-pod/pod.ts';
+import { etcdContainerName, desiredContainer, etcdCommand, imagesAnnotation } from './container.ts';
 import { imagePodName, type ClusterName } from './names.ts';
-import { agentSpecOf, commonPodFields, hashesOf } from './pod.ts';
+import { agentSpecOf, commonPodFields, podHashesOf } from './pod.ts';
 
 export interface ImagePodInput {
   readonly cluster: ClusterName;
   readonly spec: EtcdClusterSpec;
-  readonly settings: Settings;
+  readonly settings: OperatorSettings;
   readonly member: string;
   /** UID of the Pod of the member, which owns the image Pod. */
   readonly uid: string;
@@ -37,7 +37,7 @@ export function desiredImagePod(input: ImagePodInput): Pod {
   // One after another, so the Pod never asks for more than one member does.
   const initContainers = versions.slice(0, -1).map((version) => versionContainer(input, version));
   const containers = [mainContainer(input, last)];
-  return agentPod({
+  return buildAgentPod({
     spec: agentSpecOf(input),
     stands: 'ForMember',
     metadata: {
@@ -49,13 +49,13 @@ export function desiredImagePod(input: ImagePodInput): Pod {
         [annotations.podHash]: imagePodHash(spec, settings, versions),
         [annotations.version]: last,
         [annotations.triedSince]: String(input.since),
-        ...imagesNote([...initContainers, ...containers]),
+        ...imagesAnnotation([...initContainers, ...containers]),
       },
       ownerReferences: [owner],
     },
     work: {
       ...commonPodFields(spec, settings),
-      affinity: onlyOn(node),
+      affinity: affinityToNode(node),
       ...(initContainers.length === 0 ? {} : { initContainers }),
       containers,
     },
@@ -63,7 +63,7 @@ export function desiredImagePod(input: ImagePodInput): Pod {
 }
 
 /** An affinity that pins the Pod to this node. Some platforms refuse a Pod with `nodeName`. */
-const onlyOn = (node: string): Raw<V1Affinity> => ({
+const affinityToNode = (node: string): Raw<V1Affinity> => ({
   nodeAffinity: {
     requiredDuringSchedulingIgnoredDuringExecution: {
       nodeSelectorTerms: [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: [node] }] }],
@@ -75,7 +75,7 @@ const onlyOn = (node: string): Raw<V1Affinity> => ({
  * The same Pod, tolerating all NoSchedule taints. A member keeps running on a node that gets a cordon or a taint. Some policies refuse a toleration for
  * all keys.
  */
-export const pastTaints = ({ spec = { containers: [] }, ...pod }: Pod): Pod => ({
+export const toleratingNoSchedule = ({ spec = { containers: [] }, ...pod }: Pod): Pod => ({
   ...pod,
   spec: { ...spec, tolerations: [...(spec.tolerations ?? []), { operator: 'Exists', effect: 'NoSchedule' }] },
 });
@@ -84,17 +84,17 @@ export const pastTaints = ({ spec = { containers: [] }, ...pod }: Pod): Pod => (
  * The same Pod, bound to the node without the scheduler. The last resort. The required anti-affinity of a member can select the image Pod, and the
  * scheduler then never puts it beside the member.
  */
-export const pastScheduler = ({ spec = { containers: [] }, ...pod }: Pod, nodeName: string): Pod => ({
+export const withNodeName = ({ spec = { containers: [] }, ...pod }: Pod, nodeName: string): Pod => ({
   ...pod,
   spec: { ...spec, nodeName },
 });
 
 /** Changes with everything that the image Pod is made from, except the images. */
-export const imagePodHash = (spec: EtcdClusterSpec, settings: Settings, versions: readonly string[]): string =>
-  hashesOf(spec, settings, versions.at(-1) ?? '').pod + metadataHash(spec);
+export const imagePodHash = (spec: EtcdClusterSpec, settings: OperatorSettings, versions: readonly string[]): string =>
+  podHashesOf(spec, settings, versions.at(-1) ?? '').pod + metadataHash(spec);
 
 /** The hash of the labels and annotations in the spec, which decide what other tools add to a Pod. Empty without any. */
-const metadataHash = oncePerObject(({ inheritedMetadata, pod, backup }: EtcdClusterSpec): string => {
+const metadataHash = memoizeByObject(({ inheritedMetadata, pod, backup }: EtcdClusterSpec): string => {
   const given = [inheritedMetadata, pod, backup?.agent].flatMap((each) => [each?.labels, each?.annotations]);
   return given.every((each) => each === undefined) ? '' : hash(given);
 });
@@ -104,21 +104,21 @@ export function withoutRequests(pod: Pod): Pod {
   const { initContainers, containers = [], ...rest } = pod.spec ?? {};
   const spec = withoutUndefined({
     ...rest,
-    initContainers: initContainers?.map(withZeros),
-    containers: containers.map(withZeros),
+    initContainers: initContainers?.map(withZeroResources),
+    containers: containers.map(withZeroResources),
   });
   return { ...pod, spec };
 }
 
-const withZeros = (container: Raw<V1Container>): Raw<V1Container> => ({
+const withZeroResources = (container: Raw<V1Container>): Raw<V1Container> => ({
   ...container,
   resources: withoutUndefined({
-    requests: zeros(container.resources?.requests),
-    limits: zeros(container.resources?.limits),
+    requests: zeroAmounts(container.resources?.requests),
+    limits: zeroAmounts(container.resources?.limits),
   }),
 });
 
-function zeros(amounts: Readonly<Record<string, string>> | undefined): Record<string, string> | undefined {
+function zeroAmounts(amounts: Readonly<Record<string, string>> | undefined): Record<string, string> | undefined {
   if (amounts === undefined) return undefined;
   return Object.fromEntries(Object.keys(amounts).map((name) => [name, '0']));
 }
@@ -130,7 +130,7 @@ function zeros(amounts: Readonly<Record<string, string>> | undefined): Record<st
 function mainContainer(input: ImagePodInput, version: string): Raw<V1Container> {
   const { startupProbe, livenessProbe, readinessProbe } = desiredContainer({ ...input, version });
   const probes = { startupProbe: { ...startupProbe, initialDelaySeconds: 60 }, livenessProbe, readinessProbe };
-  return withoutUndefined({ ...versionContainer(input, version), ...probes, name: containerName });
+  return withoutUndefined({ ...versionContainer(input, version), ...probes, name: etcdContainerName });
 }
 
 /** A container that runs `etcd --version` from the image of this version. */
@@ -139,13 +139,15 @@ function versionContainer(input: ImagePodInput, version: string): Raw<V1Containe
   const { image, imagePullPolicy, resources, securityContext, terminationMessagePolicy } = made;
   return {
     ...withoutUndefined({ image, imagePullPolicy, resources, securityContext, terminationMessagePolicy }),
-    name: containerOfVersion(version),
+    name: versionContainerName(version),
     command: [etcdCommand, '--version'],
   };
 }
 
-const containerOfVersion = (version: string): string => `v${version.replaceAll('.', '-')}`;
+const versionContainerName = (version: string): string => `v${version.replaceAll('.', '-')}`;
 
 /** X.Y.Z, the version that this container of an image Pod must print. */
 export const versionOfContainer = ({ metadata }: Pod, name: string): string =>
-  name === containerName ? (metadata?.annotations?.[annotations.version] ?? '') : name.slice(1).replaceAll('-', '.');
+  name === etcdContainerName
+    ? (metadata?.annotations?.[annotations.version] ?? '')
+    : name.slice(1).replaceAll('-', '.');

@@ -22,8 +22,8 @@ export function clusterNameOf({ metadata, spec }: EtcdCluster, domain: string): 
 
 export type Role = 'voter' | 'learner';
 
-export const clientService = (cluster: string): string => `${cluster}-client`;
-export const peersService = (cluster: string): string => `${cluster}-peers`;
+export const clientServiceName = (cluster: string): string => `${cluster}-client`;
+export const peersServiceName = (cluster: string): string => `${cluster}-peers`;
 export const ticketName = (member: string): string => `${member}-ticket`;
 export const authNotesName = (cluster: string): string => `${cluster}-auth`;
 export const networkPolicyName = (cluster: string): string => `${cluster}-members`;
@@ -46,7 +46,7 @@ export const memberLabels = (cluster: ClusterName, member: string): Record<strin
 
 /** The full DNS name of a member for clients. Its own Pod finds the name in /etc/hosts, other Pods through the peers Service. */
 export const memberHost = (cluster: ClusterName, member: string): string =>
-  `${member}.${peersService(cluster.name)}.${cluster.namespace}.svc.${cluster.domain}`;
+  `${member}.${peersServiceName(cluster.name)}.${cluster.namespace}.svc.${cluster.domain}`;
 
 type Scheme = 'http:' | 'https:';
 
@@ -59,7 +59,7 @@ export const clientURL = (cluster: ClusterName, member: string, scheme: Scheme =
 
 /** The URL for clients of the cluster. */
 export const clientURLOfService = (cluster: ClusterName, scheme: Scheme): string =>
-  `${scheme}//${clientService(cluster.name)}.${cluster.namespace}.svc.${cluster.domain}:${String(clientPort)}`;
+  `${scheme}//${clientServiceName(cluster.name)}.${cluster.namespace}.svc.${cluster.domain}:${String(clientPort)}`;
 
 /** The member with this peer URL. Undefined for a URL that this operator did not create. */
 export function memberOfPeerURL(cluster: ClusterName, url: string): string | undefined {

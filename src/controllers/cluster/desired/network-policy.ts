@@ -5,11 +5,11 @@ import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { labels } from '../../../crd/labels.ts';
 import type { PolicyPeer } from '../../../crd/schema/network-policy.ts';
 import { clientPort, metricsPort, peerPort } from '../../../etcd/arguments.ts';
-import { networkPolicies, type NetworkPolicy, type Raw } from '../../../kube/objects.ts';
+import { networkPolicyKind, type NetworkPolicy, type Raw } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { votePorts } from './standby/feeder.ts';
 import { clusterLabels, networkPolicyName, type ClusterName } from './names.ts';
-import { ownedMetadata } from './user-fields.ts';
+import { ownedObjectMetadata } from './user-fields.ts';
 
 /** Selects the replicas of this installation. */
 export interface OperatorPods {
@@ -17,7 +17,7 @@ export interface OperatorPods {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-export interface PolicyInput {
+export interface NetworkPolicyInput {
   readonly cluster: ClusterName;
   readonly lists: Pick<NonNullable<EtcdClusterSpec['networkPolicy']>, 'clients' | 'metrics'>;
   /** Undefined if no selector matches the operator. */
@@ -35,29 +35,29 @@ type Selector = Raw<V1LabelSelector>;
 /** An ingress rule as the API has it. The client library calls the field `from` by another name. */
 export type IngressRule = Omit<Raw<V1NetworkPolicyIngressRule>, '_from'> & { from?: Peer[] };
 
-export function desiredNetworkPolicy(input: PolicyInput): NetworkPolicy {
+export function desiredNetworkPolicy(input: NetworkPolicyInput): NetworkPolicy {
   const { cluster, lists, operator, hasFeeder, delegated, tenants } = input;
   const [control, votes] = hasFeeder ? [[feederPort], votePorts.map(({ port }) => port)] : [[], []];
   const ingress = [
-    ...allow([{ podSelector: ownPods(cluster) }], [clientPort, peerPort, ...control, ...votes]),
+    ...allowIngress([{ podSelector: ownPodSelector(cluster) }], [clientPort, peerPort, ...control, ...votes]),
     // Without a user in etcd, the operator reads the membership list at the peer port.
-    ...allow(operatorPeers(operator), [clientPort, peerPort, metricsPort, ...control]),
-    ...allow(agentPeers(cluster), [clientPort]),
-    ...allow((lists.clients ?? []).map(asStored), [clientPort]),
-    ...allow((lists.metrics ?? []).map(asStored), [metricsPort]),
-    ...allow(namespacePeers(delegated), [clientPort]),
-    ...allow(namespacePeers(tenants), [clientPort]),
+    ...allowIngress(operatorPeers(operator), [clientPort, peerPort, metricsPort, ...control]),
+    ...allowIngress(agentPeers(cluster), [clientPort]),
+    ...allowIngress((lists.clients ?? []).map(normalizePeer), [clientPort]),
+    ...allowIngress((lists.metrics ?? []).map(normalizePeer), [metricsPort]),
+    ...allowIngress(namespacePeers(delegated), [clientPort]),
+    ...allowIngress(namespacePeers(tenants), [clientPort]),
   ];
   return {
-    apiVersion: networkPolicies.apiVersion,
-    kind: networkPolicies.kind,
-    metadata: ownedMetadata(cluster, networkPolicyName(cluster.name), clusterLabels(cluster)),
-    spec: { podSelector: ownPods(cluster), policyTypes: ['Ingress'], ingress },
+    apiVersion: networkPolicyKind.apiVersion,
+    kind: networkPolicyKind.kind,
+    metadata: ownedObjectMetadata(cluster, networkPolicyName(cluster.name), clusterLabels(cluster)),
+    spec: { podSelector: ownPodSelector(cluster), policyTypes: ['Ingress'], ingress },
   };
 }
 
 /** The namespaces in the last rule of a stored policy. If the policy has tenants, these are they. */
-export function lastNamespacesIn({ spec }: NetworkPolicy): readonly string[] {
+export function namespacesInLastRule({ spec }: NetworkPolicy): readonly string[] {
   const rules: readonly IngressRule[] = spec?.ingress ?? [];
   return rules.at(-1)?.from?.[0]?.namespaceSelector?.matchExpressions?.[0]?.values ?? [];
 }
@@ -66,20 +66,22 @@ export function lastNamespacesIn({ spec }: NetworkPolicy): readonly string[] {
  * An ingress rule from these peers to these ports. No rule without a source: Kubernetes reads an empty `from` as everybody. Single ports, because not each
  * network plugin supports ranges.
  */
-const allow = (from: Peer[], ports: readonly number[]): IngressRule[] =>
+const allowIngress = (from: Peer[], ports: readonly number[]): IngressRule[] =>
   from.length === 0 ? [] : [{ from, ports: ports.map((port) => ({ protocol: 'TCP', port })) }];
 
-const managed = { [labels.managedBy]: 'etcd-operator' };
+const managedByLabel = { [labels.managedBy]: 'etcd-operator' };
 
 /** Members, the feeder, and the Pods that restore data or check images. All other agents listen only on loopback. */
-const ownPods = ({ name }: ClusterName): Selector => ({ matchLabels: { ...managed, [labels.cluster]: name } });
+const ownPodSelector = ({ name }: ClusterName): Selector => ({
+  matchLabels: { ...managedByLabel, [labels.cluster]: name },
+});
 
 /** The app names by which agent Pods are selected. The Pods of EtcdSnapshots and EtcdOperations have no label of their cluster. */
 const agentApps = ['etcd-check', 'etcd-keys', 'etcd-snapshot'];
 
 const agentPeers = ({ name }: ClusterName): Peer[] => [
-  { podSelector: { matchLabels: { ...managed, [labels.records]: name } } },
-  { podSelector: { matchLabels: managed, ...oneOf(labels.name, agentApps) } },
+  { podSelector: { matchLabels: { ...managedByLabel, [labels.records]: name } } },
+  { podSelector: { matchLabels: managedByLabel, ...labelInSelector(labels.name, agentApps) } },
 ];
 
 /** The API server sets this label on each namespace, and nobody can change it. */
@@ -96,21 +98,21 @@ const operatorPeers = (operator: OperatorPods | undefined): Peer[] =>
       ];
 
 const namespacePeers = (names: readonly string[]): Peer[] =>
-  names.length === 0 ? [] : [{ namespaceSelector: oneOf(namespaceLabel, names) }];
+  names.length === 0 ? [] : [{ namespaceSelector: labelInSelector(namespaceLabel, names) }];
 
-const oneOf = (key: string, values: readonly string[]): Selector => ({
+const labelInSelector = (key: string, values: readonly string[]): Selector => ({
   matchExpressions: [{ key, operator: 'In', values: [...values] }],
 });
 
 /** A peer as the API server stores it. The API server drops empty lists and maps. With them, the stored policy would never equal the desired one. */
-const asStored = ({ podSelector, namespaceSelector, ipBlock }: PolicyPeer): Peer =>
+const normalizePeer = ({ podSelector, namespaceSelector, ipBlock }: PolicyPeer): Peer =>
   withoutUndefined<Peer>({
-    podSelector: podSelector && storedSelector(podSelector),
-    namespaceSelector: namespaceSelector && storedSelector(namespaceSelector),
+    podSelector: podSelector && normalizeSelector(podSelector),
+    namespaceSelector: namespaceSelector && normalizeSelector(namespaceSelector),
     ipBlock: ipBlock && { cidr: ipBlock.cidr, ...unlessEmpty('except', ipBlock.except) },
   });
 
-const storedSelector = ({ matchLabels, matchExpressions }: NonNullable<PolicyPeer['podSelector']>): Selector => ({
+const normalizeSelector = ({ matchLabels, matchExpressions }: NonNullable<PolicyPeer['podSelector']>): Selector => ({
   ...unlessEmpty('matchLabels', matchLabels),
   ...unlessEmpty(
     'matchExpressions',

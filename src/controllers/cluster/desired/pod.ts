@@ -8,20 +8,20 @@ import type {
 } from '@kubernetes/client-node';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { annotations, inQuorumGate, labels } from '../../../crd/labels.ts';
-import { podSecurity } from '../../../crd/helpers/pod-security.ts';
+import { podSecurityContextOf } from '../../../crd/helpers/pod-security.ts';
 import { minorOf } from '../../../etcd/versions.ts';
 import type { Pod, Raw } from '../../../kube/objects.ts';
-import type { Settings } from '../../../process/settings.ts';
+import type { OperatorSettings } from '../../../process/settings.ts';
 import { hash } from '../../../values/hash.ts';
-import { oncePerKey, oncePerObject } from '../../../values/memo.ts';
+import { memoizeByObjectAndKey, memoizeByObject } from '../../../values/memo.ts';
 import { parseQuantity } from '../../../values/quantity.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import type { AgentSpec } from '../../agent-pod/spec.ts';
-import { desiredContainer, imagesNote, secretVolumes, volumeName, type ContainerInput } from './container.ts';
-import { memberLabels, peersService, type ClusterName, type Role } from './names.ts';
+import { desiredContainer, imagesAnnotation, secretVolumes, dataVolumeName, type ContainerInput } from './container.ts';
+import { memberLabels, peersServiceName, type ClusterName, type Role } from './names.ts';
 import { memberSelector } from './services.ts';
-import { tlsNotes, withTrialSecret, type Authorities, type PodTLS } from './tls.ts';
-import { ownedMetadata, userFields, withInherited, type UserFields } from './user-fields.ts';
+import { tlsAnnotations, withTrialSecret, type Authorities, type PodTLS } from './tls.ts';
+import { ownedObjectMetadata, userFields, withInherited, type UserFields } from './user-fields.ts';
 
 export interface PodInput extends ContainerInput {
   readonly role: Role;
@@ -32,10 +32,10 @@ export interface PodInput extends ContainerInput {
 export function desiredPod(input: PodInput): Pod {
   const { cluster, spec, settings, member, version, role, tls, authorities } = input;
   const inMemory = spec.storage.medium === 'Memory';
-  const hashes = hashesOf(spec, settings, version, tls);
+  const hashes = podHashesOf(spec, settings, version, tls);
   const own = { ...memberLabels(cluster, member), [labels.role]: role };
-  const metadata = ownedMetadata(cluster, member, own, userFieldsOfPod(cluster, spec));
-  const made = podSpec(input);
+  const metadata = ownedObjectMetadata(cluster, member, own, userFieldsOfPod(cluster, spec));
+  const made = memberPodSpec(input);
   return {
     apiVersion: 'v1',
     kind: 'Pod',
@@ -46,8 +46,8 @@ export function desiredPod(input: PodInput): Pod {
         [annotations.podHash]: hashes.pod,
         [annotations.imageHash]: hashes.image,
         [annotations.resources]: JSON.stringify(spec.resources),
-        ...imagesNote(made.containers),
-        ...(tls === undefined || authorities === undefined ? {} : tlsNotes(tls, authorities)),
+        ...imagesAnnotation(made.containers),
+        ...(tls === undefined || authorities === undefined ? {} : tlsAnnotations(tls, authorities)),
         // With storage in memory there is no PVC, so the notes about the member are on the Pod.
         ...(inMemory ? { [annotations.version]: version } : {}),
       },
@@ -66,15 +66,15 @@ export const agentSpecOf = ({ cluster, spec }: Pick<ContainerInput, 'cluster' | 
   ...spec,
 });
 
-export function podSpec(input: ContainerInput): Raw<V1PodSpec> {
+export function memberPodSpec(input: ContainerInput): Raw<V1PodSpec> {
   const { cluster, spec, settings, member } = input;
   const pod = spec.pod ?? {};
   return withoutUndefined<Raw<V1PodSpec>>({
     containers: [desiredContainer(input)],
-    volumes: [volume(spec, member), ...secretVolumes(input).map((each) => each.volume)],
+    volumes: [dataVolume(spec, member), ...secretVolumes(input).map((each) => each.volume)],
     // Together these fields give the Pod its full DNS name, also in its own /etc/hosts.
     hostname: member,
-    subdomain: peersService(cluster.name),
+    subdomain: peersServiceName(cluster.name),
     setHostnameAsFQDN: false,
     // The names of peers have four dots. Kubernetes sets ndots to 5, so DNS would first try each search domain, also those of the node.
     dnsConfig: { options: [{ name: 'ndots', value: '2' }] },
@@ -84,13 +84,13 @@ export function podSpec(input: ContainerInput): Raw<V1PodSpec> {
     ...commonPodFields(spec, settings),
     affinity: pod.affinity,
     nodeSelector: pod.nodeSelector,
-    topologySpreadConstraints: spread(cluster, pod.topologySpreadConstraints),
+    topologySpreadConstraints: spreadConstraints(cluster, pod.topologySpreadConstraints),
     schedulerName: pod.schedulerName,
   });
 }
 
 /** Fields of every Pod that runs an image of etcd. */
-export function commonPodFields(spec: EtcdClusterSpec, settings: Settings): Omit<Raw<V1PodSpec>, 'containers'> {
+export function commonPodFields(spec: EtcdClusterSpec, settings: OperatorSettings): Omit<Raw<V1PodSpec>, 'containers'> {
   const pod = spec.pod ?? {};
   return withoutUndefined<Omit<Raw<V1PodSpec>, 'containers'>>({
     // Kubernetes would add variables for Services in the namespace, and etcd reads all variables that begin with ETCD_.
@@ -98,18 +98,18 @@ export function commonPodFields(spec: EtcdClusterSpec, settings: Settings): Omit
     automountServiceAccountToken: false,
     serviceAccountName: pod.serviceAccountName,
     imagePullSecrets: pullSecrets(spec, settings.etcdImagePullSecrets),
-    securityContext: podSecurity(spec),
-    tolerations: [...nodeTrouble, ...(pod.tolerations ?? [])],
+    securityContext: podSecurityContextOf(spec),
+    tolerations: [...nodeFailureTolerations, ...(pod.tolerations ?? [])],
     priorityClassName: pod.priorityClassName,
     runtimeClassName: pod.runtimeClassName,
   });
 }
 
-function volume({ storage }: EtcdClusterSpec, member: string): Raw<V1Volume> {
+function dataVolume({ storage }: EtcdClusterSpec, member: string): Raw<V1Volume> {
   if (storage.medium === 'Memory') {
-    return { name: volumeName, emptyDir: { medium: 'Memory', sizeLimit: storage.size } };
+    return { name: dataVolumeName, emptyDir: { medium: 'Memory', sizeLimit: storage.size } };
   }
-  return { name: volumeName, persistentVolumeClaim: { claimName: member } };
+  return { name: dataVolumeName, persistentVolumeClaim: { claimName: member } };
 }
 
 function pullSecrets({ image }: EtcdClusterSpec, ofOperator: readonly string[]): { name: string }[] | undefined {
@@ -118,22 +118,22 @@ function pullSecrets({ image }: EtcdClusterSpec, ofOperator: readonly string[]):
 }
 
 /** Without a time limit: only the operator decides when it replaces a member on a failed node. */
-const nodeTrouble: readonly Raw<V1Toleration>[] = ['not-ready', 'unreachable'].map((trouble) => ({
+const nodeFailureTolerations: readonly Raw<V1Toleration>[] = ['not-ready', 'unreachable'].map((trouble) => ({
   key: `node.kubernetes.io/${trouble}`,
   operator: 'Exists',
   effect: 'NoExecute',
 }));
 
-type Spread = Raw<V1TopologySpreadConstraint>;
+type SpreadConstraint = Raw<V1TopologySpreadConstraint>;
 
 /** The topology spread constraints of a member. Adds a selector where the user gave none: such a constraint would have no effect. */
-function spread(cluster: ClusterName, given: readonly Spread[] | undefined): Spread[] {
+function spreadConstraints(cluster: ClusterName, given: readonly SpreadConstraint[] | undefined): SpreadConstraint[] {
   const labelSelector = { matchLabels: memberSelector(cluster) };
   return (given ?? defaultSpread).map((constraint) => ({ labelSelector, ...constraint }));
 }
 
 /** Spreads members over nodes and zones. Not required, so that a cluster also works with fewer nodes than members. */
-const defaultSpread: readonly Spread[] = ['kubernetes.io/hostname', 'topology.kubernetes.io/zone'].map(
+const defaultSpread: readonly SpreadConstraint[] = ['kubernetes.io/hostname', 'topology.kubernetes.io/zone'].map(
   (topologyKey) => ({ maxSkew: 1, topologyKey, whenUnsatisfiable: 'ScheduleAnyway' }),
 );
 
@@ -141,67 +141,81 @@ const defaultSpread: readonly Spread[] = ['kubernetes.io/hostname', 'topology.ku
 // `image` differs, the operator changes the image of the running Pod. Both cover the whole Pod, so they notice every change: of the spec, of
 // the settings, and of a new version of the operator.
 
-export interface Hashes {
+export interface PodHashes {
   readonly pod: string;
   readonly image: string;
 }
 
 /** The Pod hash and the image hash of a member with this spec and version. Memoized. */
-export const hashesOf = (spec: EtcdClusterSpec, settings: Settings, version: string, tls?: PodTLS): Hashes =>
+export const podHashesOf = (
+  spec: EtcdClusterSpec,
+  settings: OperatorSettings,
+  version: string,
+  tls?: PodTLS,
+): PodHashes =>
   tls === undefined
-    ? withoutTLS(settings)(spec, version)
-    : withTLS(settings)(spec, JSON.stringify({ version, tls } satisfies SecureInput));
+    ? memoizedHashesWithoutTLS(settings)(spec, version)
+    : memoizedHashesWithTLS(settings)(spec, JSON.stringify({ version, tls } satisfies VersionAndTLS));
 
-const withoutTLS = oncePerObject((settings: Settings) =>
-  oncePerKey((spec: EtcdClusterSpec, version: string) => computed(spec, settings, { version })),
+const memoizedHashesWithoutTLS = memoizeByObject((settings: OperatorSettings) =>
+  memoizeByObjectAndKey((spec: EtcdClusterSpec, version: string) => computeHashes(spec, settings, { version })),
 );
 
-const withTLS = oncePerObject((settings: Settings) =>
-  oncePerKey((spec: EtcdClusterSpec, input: string) => computed(spec, settings, JSON.parse(input))),
+const memoizedHashesWithTLS = memoizeByObject((settings: OperatorSettings) =>
+  memoizeByObjectAndKey((spec: EtcdClusterSpec, input: string) => computeHashes(spec, settings, JSON.parse(input))),
 );
 
-interface SecureInput {
+interface VersionAndTLS {
   readonly version: string;
   readonly tls?: PodTLS;
 }
 
-function computed(spec: EtcdClusterSpec, settings: Settings, { version, tls }: SecureInput): Hashes {
-  if (minorOf(version) === undefined) return unknown;
-  const made = podSpec({ ...anyMember, spec, settings, version, tls });
+function computeHashes(spec: EtcdClusterSpec, settings: OperatorSettings, { version, tls }: VersionAndTLS): PodHashes {
+  if (minorOf(version) === undefined) return unknownHashes;
+  const made = memberPodSpec({ ...placeholderMember, spec, settings, version, tls });
   const images = made.containers.map(({ image }) => image);
   // These settings are in the ticket, under names that differ between versions. So the hash has them as they are in the spec.
   const { etcd, integrity } = spec;
   const { onCorruption: _, ...checks } = integrity;
   const ofTickets = { extraArgs: etcd.extraArgs, tracing: etcd.tracing, integrity: checks, trust: tls?.trust };
-  return { pod: hash({ ...withoutImages(made), ...ofTickets }), image: hash({ version, images }) };
+  return { pod: hash({ ...normalizeForHash(made), ...ofTickets }), image: hash({ version, images }) };
 }
 
 /** The hash of storage size and class. A PVC keeps its class, and its size never shrinks. So a new member with another hash gets another PVC. */
 export const storageHash = ({ storage: { size, storageClassName } }: EtcdClusterSpec): string =>
-  hash({ ...amounts({ size }), storageClassName });
+  hash({ ...normalizeQuantities({ size }), storageClassName });
 
 /** Empty hashes, for a version whose Pod this operator cannot build. */
-const unknown: Hashes = { pod: '', image: '' };
+const unknownHashes: PodHashes = { pod: '', image: '' };
 
 /** The hashes are the same for all members. */
-const anyMember = { cluster: { namespace: '', name: '', uid: '', domain: '' }, member: '' };
+const placeholderMember = { cluster: { namespace: '', name: '', uid: '', domain: '' }, member: '' };
 
 /** The Pod spec without images, in a canonical form. Another order of arguments and another unit of an amount are no change. */
-const withoutImages = (made: Raw<V1PodSpec>): object => ({
+const normalizeForHash = (made: Raw<V1PodSpec>): object => ({
   ...made,
-  containers: made.containers.map(normalized),
-  volumes: made.volumes?.map((each) => ({ ...each, emptyDir: each.emptyDir && { ...each.emptyDir, ...sizeOf(each) } })),
+  containers: made.containers.map(normalizeContainer),
+  volumes: made.volumes?.map((each) => ({
+    ...each,
+    emptyDir: each.emptyDir && { ...each.emptyDir, ...normalizedSizeLimit(each) },
+  })),
 });
 
-function normalized(container: Raw<V1Container>): object {
+function normalizeContainer(container: Raw<V1Container>): object {
   const { image: _, args = [], resources, ...rest } = container;
   const { requests, limits } = resources ?? {};
-  return { ...rest, args: [...args].sort(), requests: amounts(requests), limits: amounts(limits) };
+  return {
+    ...rest,
+    args: [...args].sort(),
+    requests: normalizeQuantities(requests),
+    limits: normalizeQuantities(limits),
+  };
 }
 
-const sizeOf = ({ emptyDir }: Raw<V1Volume>): object => amounts({ sizeLimit: emptyDir?.sizeLimit ?? '' });
+const normalizedSizeLimit = ({ emptyDir }: Raw<V1Volume>): object =>
+  normalizeQuantities({ sizeLimit: emptyDir?.sizeLimit ?? '' });
 
-const amounts = (quantities: Readonly<Record<string, string>> = {}): object =>
+const normalizeQuantities = (quantities: Readonly<Record<string, string>> = {}): object =>
   Object.fromEntries(
     Object.entries(quantities).map(([name, quantity]) => [name, String(parseQuantity(quantity) ?? quantity)]),
   );

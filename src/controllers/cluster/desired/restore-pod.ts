@@ -2,41 +2,46 @@
 // Etcd's own tool makes the data directory, and an agent puts the directory in its place. Pure.
 // Why a Pod of its own: docs/decisions/0023-restores.md
 import type { V1Container, V1PodSpec, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
-import type { Replay, Target } from '../../../agent/protocol/replay-task.ts';
+import type { ReplayOptions, ReplayTarget } from '../../../agent/protocol/replay-task.ts';
 import {
   identitiesFolder,
   survivorFolder,
   type FetchTask,
-  type FinishTask,
-  type Task,
+  type FinishRestoreTask,
+  type AgentTask,
 } from '../../../agent/protocol/task.ts';
 import type { Destination } from '../../../crd/schema/destination.ts';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
-import { usualJump } from '../../../crd/helpers/recovery.ts';
+import { defaultRevisionJump } from '../../../crd/helpers/recovery.ts';
 import type { Restore } from '../../../crd/schema/restore.ts';
-import { prepareCommand, replayCommand } from '../../../etcd/replay.ts';
-import { resolvesPeerURL, forcedCommand, restoreCommand, type RestoreCommand } from '../../../etcd/restore.ts';
+import { replayPrepareCommand, replayCommand } from '../../../etcd/replay.ts';
+import {
+  resolvesPeerURL,
+  forceNewClusterCommand,
+  snapshotRestoreCommand,
+  type RestoreCommand,
+} from '../../../etcd/restore.ts';
 import type { Pod, Raw } from '../../../kube/objects.ts';
 import { hash } from '../../../values/hash.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { agentContainerOf, mountsOf, secret, type Program } from '../../agent-pod/container.ts';
-import { agentPod } from '../../agent-pod/pod.ts';
+import { agentContainerOf, storeMountsOf, secretMount, type AgentProgram } from '../../agent-pod/container.ts';
+import { buildAgentPod } from '../../agent-pod/pod.ts';
 import { dataPath, quotaOf, volumePath } from './arguments.ts';
-import { desiredContainer, volumeName, type ContainerInput } from './container.ts';
+import { desiredContainer, dataVolumeName, type ContainerInput } from './container.ts';
 import { restorePodName } from './names.ts';
-import { agentSpecOf, podSpec } from './pod.ts';
+import { agentSpecOf, memberPodSpec } from './pod.ts';
 import { wantedTLS } from './tls.ts';
 import { ownerReferences } from './user-fields.ts';
 
 /** The names of the containers that run one after another, in their order. */
-export const restoreSteps = ['fetch', 'copy', 'save', 'prepare', 'replay', 'restore', 'finish'] as const;
+export const restoreContainerNames = ['fetch', 'copy', 'save', 'prepare', 'replay', 'restore', 'finish'] as const;
 
 /** The name of the etcd sidecar, which runs on the cloned data of an old member, or on the snapshot that a history is replayed into. */
-export const copyContainer = 'etcd';
+export const sidecarEtcdName = 'etcd';
 
 /** The only container of a Pod that reads how far the data of an old member goes. */
-export const readingStep = 'read';
+export const logReaderContainerName = 'read';
 
 /** Where a snapshot is stored, and the ServiceAccount that can read it. */
 export interface SnapshotLocation extends Pick<FetchTask, 'manifest' | 'cluster' | 'file'> {
@@ -44,21 +49,21 @@ export interface SnapshotLocation extends Pick<FetchTask, 'manifest' | 'cluster'
   readonly serviceAccountName?: string;
 }
 
-interface OfSnapshot {
+interface SnapshotRestoreInput {
   readonly restore: Restore;
   readonly location: SnapshotLocation;
   /** For a restore in place. */
-  readonly terms?: Pick<Replay, 'orLess' | 'askedTime'>;
+  readonly terms?: Pick<ReplayOptions, 'orLess' | 'askedTime'>;
 }
 
-interface OfSurvivor {
+interface SurvivorRestoreInput {
   /** The old member that has the data. */
   readonly survivor: string;
   /** If the data stands for the newest point in time of a history. */
   readonly restore?: Restore;
 }
 
-interface Place {
+interface RestoredMemberInput {
   /** Where other members will find the restored one. */
   readonly peerURL: string;
   /** How often the data of the cluster was replaced before. Default: never. */
@@ -69,35 +74,37 @@ interface Place {
   readonly needsAuth?: boolean;
 }
 
-export type RestorePodInput = RestoringInput & Place & (OfSnapshot | OfSurvivor);
+export type RestorePodInput = RestoreContainerInput &
+  RestoredMemberInput &
+  (SnapshotRestoreInput | SurvivorRestoreInput);
 
 /**
  * The revision jump after so many replacements of the data. Each jump is larger than all earlier ones together. Otherwise a second restore of the same
  * data has the revisions of the first one again, and clients that watched in between miss changes.
  */
-const jumpAfter = (replaced = 0): number => usualJump * 2 ** replaced;
+const revisionJumpAfter = (replaced = 0): number => defaultRevisionJump * 2 ** replaced;
 
 export const desiredRestorePod = (input: RestorePodInput): Pod =>
-  podOf(input, restorePodHash(input), { ...restorePodSpec(input), ...peerAlias(input) });
+  buildRestorePod(input, restorePodHash(input), { ...restorePodSpec(input), ...peerHostAlias(input) });
 
 /**
  * Resolves the peer host to loopback, for versions whose restore tool looks it up. In a restore in place, the Service of the member does not exist yet.
  * The tool only compares the address, and never connects.
  */
-const peerAlias = ({ version, peerURL }: RestorePodInput): Pick<Raw<V1PodSpec>, 'hostAliases'> =>
+const peerHostAlias = ({ version, peerURL }: RestorePodInput): Pick<Raw<V1PodSpec>, 'hostAliases'> =>
   resolvesPeerURL(version) ? { hostAliases: [{ ip: '127.0.0.1', hostnames: [new URL(peerURL).hostname] }] } : {};
 
 /** The Pod that reads the last raft log entry of a survivor. If several are left, the one with the longest log has most. The volume is only read. */
-export function desiredReadingPod(input: RestoringInput): Pod {
-  const specWith = (program: Program): Raw<V1PodSpec> => ({
+export function desiredLogReaderPod(input: RestoreContainerInput): Pod {
+  const specWith = (program: AgentProgram): Raw<V1PodSpec> => ({
     ...placedAsMember(input),
-    containers: [readingContainer({ ...input, program })],
+    containers: [logReaderContainer({ ...input, program })],
   });
-  return podOf(input, hash(specWith(noProgram)), specWith(input.program));
+  return buildRestorePod(input, hash(specWith(placeholderProgram)), specWith(input.program));
 }
 
 /** Wraps a Pod spec in the metadata and the agent settings that all restore Pods share. */
-export function podOf(input: RestoringInput, podHash: string, work: Raw<V1PodSpec>): Pod {
+export function buildRestorePod(input: RestoreContainerInput, podHash: string, work: Raw<V1PodSpec>): Pod {
   const { cluster, member, program } = input;
   const metadata = {
     name: restorePodName(member),
@@ -107,128 +114,145 @@ export function podOf(input: RestoringInput, podHash: string, work: Raw<V1PodSpe
     annotations: { [annotations.podHash]: podHash },
     ownerReferences: ownerReferences(cluster),
   };
-  return agentPod({ spec: agentSpecOf(input), metadata, work, pullSecrets: program.pullSecrets, stands: 'ForMember' });
+  return buildAgentPod({
+    spec: agentSpecOf(input),
+    metadata,
+    work,
+    pullSecrets: program.pullSecrets,
+    stands: 'ForMember',
+  });
 }
 
 /**
  * The hash of a restore Pod, without the agent program and the location of the snapshot. A new version of the operator, or a newer snapshot of the
- * schedule, does not start a long restore again. So what a new version adds to all such Pods belongs in `agentPod`, which this hash does not cover. Nor
+ * schedule, does not start a long restore again. So what a new version adds to all such Pods belongs in `buildAgentPod`, which this hash does not cover. Nor
  * does it cover the raft index, which grows while the old members serve.
  */
 export function restorePodHash(input: RestorePodInput): string {
-  const stable = { ...input, program: noProgram, replacedIndex: undefined };
+  const stable = { ...input, program: placeholderProgram, replacedIndex: undefined };
   return 'survivor' in stable
     ? hash([restorePodSpec(stable)])
-    : hash([stable.restore, restorePodSpec({ ...stable, location: noLocation })]);
+    : hash([stable.restore, restorePodSpec({ ...stable, location: placeholderLocation })]);
 }
 
 /** Replaces the agent program in hashes, so that a new version of the operator does not change them. */
-export const noProgram: Program = { image: '', command: [], pullSecrets: [] };
-const noLocation: SnapshotLocation = { destination: { type: 'VolumeClaim' } };
+export const placeholderProgram: AgentProgram = { image: '', command: [], pullSecrets: [] };
+const placeholderLocation: SnapshotLocation = { destination: { type: 'VolumeClaim' } };
 
 /** The Pod gets the node that the member would get, because the volume is often bound to that node. */
-export function placedAsMember(input: RestoringInput): Omit<Raw<V1PodSpec>, 'containers'> {
-  const { readinessGates: _, hostname: __, subdomain: ___, containers: ____, ...placed } = podSpec(input);
+export function placedAsMember(input: RestoreContainerInput): Omit<Raw<V1PodSpec>, 'containers'> {
+  const { readinessGates: _, hostname: __, subdomain: ___, containers: ____, ...placed } = memberPodSpec(input);
   return { ...placed, restartPolicy: 'Never' };
 }
 
 function restorePodSpec(input: RestorePodInput): Raw<V1PodSpec> {
   const { volumes = [], ...placed } = placedAsMember(input);
-  const source = 'survivor' in input ? ofSurvivor(input) : ofSnapshot(input);
+  const source = 'survivor' in input ? survivorDataSource(input) : snapshotDataSource(input);
   return withoutUndefined<Raw<V1PodSpec>>({
     ...placed,
     serviceAccountName: source.serviceAccountName ?? placed.serviceAccountName,
     volumes: [...volumes, ...source.volumes],
-    initContainers: [...source.containers, toolContainer(input)],
+    initContainers: [...source.containers, restoreToolContainer(input)],
     containers: [finishContainer(input)],
   });
 }
 
 /** The containers and volumes that bring a snapshot to the volume. */
-interface Source {
+interface RestoreDataSource {
   readonly containers: readonly Raw<V1Container>[];
   readonly volumes: readonly Raw<V1Volume>[];
   readonly serviceAccountName?: string | undefined;
 }
 
-const ofSurvivor = (input: RestoringInput & OfSurvivor): Source => ({
+const survivorDataSource = (input: RestoreContainerInput & SurvivorRestoreInput): RestoreDataSource => ({
   containers: survivorContainers(input),
   volumes: [survivorVolume(input.survivor)],
 });
 
-function ofSnapshot(input: RestoringInput & OfSnapshot): Source {
+function snapshotDataSource(input: RestoreContainerInput & SnapshotRestoreInput): RestoreDataSource {
   const { spec, version, restore } = input;
   const { serviceAccountName = spec.backup?.agent?.serviceAccountName, ...from } = input.location;
-  const store = [...mountsOf(from.destination), ...secret('identities', restore.decryptionSecret, identitiesFolder)];
-  const acceptsAuth = restore.auth === 'TurnOff' || knowsOperator(spec);
+  const store = [
+    ...storeMountsOf(from.destination),
+    ...secretMount('identities', restore.decryptionSecret, identitiesFolder),
+  ];
+  const acceptsAuth = restore.auth === 'TurnOff' || canOperatorLogIn(spec);
   const accepted = { version, quota: quotaOf(spec) ?? 0, acceptsAuth };
-  const task: FetchTask = { kind: 'Fetch', ...from, folder: folderOf(input), dataDir: dataPath, ...accepted };
-  const mounts = [data, ...store.map(({ mount }) => mount)];
+  const task: FetchTask = { kind: 'Fetch', ...from, folder: restoreFolderOf(input), dataDir: dataPath, ...accepted };
+  const mounts = [dataVolumeMount, ...store.map(({ mount }) => mount)];
   const replay = replayOf(input);
   return {
     containers:
-      replay === undefined ? [agentOf(input, 'fetch', task, mounts)] : replayContainers(input, task, replay, mounts),
+      replay === undefined
+        ? [restoreAgentContainer(input, 'fetch', task, mounts)]
+        : replayContainers(input, task, replay, mounts),
     volumes: store.map(({ volume }) => volume),
     serviceAccountName,
   };
 }
 
 /** Undefined if the snapshot is all that is asked for. */
-function targetOf({ target, time = '', revision }: Restore): Target | undefined {
+function recoveryTargetOf({ target, time = '', revision }: Restore): ReplayTarget | undefined {
   if (target === 'Time') return { target, time };
   if (target === 'Revision') return { target, revision: String(revision) };
   return target === 'Newest' ? { target } : undefined;
 }
 
 /** The replay of a history up to the recovery target. Undefined without a target. */
-function replayOf(input: RestoringInput & OfSnapshot): Replay | undefined {
+function replayOf(input: RestoreContainerInput & SnapshotRestoreInput): ReplayOptions | undefined {
   const { restore, terms } = input;
-  const target = targetOf(restore);
+  const target = recoveryTargetOf(restore);
   // The newest snapshot of a schedule can be of a later etcd cluster than the recovery target.
   const scope = restore.source === 'Schedule' ? ({ ofAnyCluster: true } as const) : {};
-  return target && { ...target, copy: copyOf(input), ...scope, ...terms };
+  return target && { ...target, copy: sidecarFolderOf(input), ...scope, ...terms };
 }
 
 /** An agent downloads a snapshot, etcd starts on it as a follower, and another agent feeds it the history and saves the result. */
 function replayContainers(
-  input: RestoringInput,
+  input: RestoreContainerInput,
   task: FetchTask,
-  replay: Replay,
+  replay: ReplayOptions,
   mounts: readonly V1VolumeMount[],
 ): readonly Raw<V1Container>[] {
   const { destination, folder, dataDir, version, quota, acceptsAuth } = task;
   const { copy } = replay;
   return [
-    agentOf(input, 'fetch', { ...task, replay }, mounts),
-    etcdContainerOf(input, 'prepare', prepareCommand({ version, folder, copy })),
-    etcdBeside(input, replayCommand({ copy })),
-    agentOf(input, 'replay', { kind: 'Replay', destination, folder, dataDir, copy, quota, acceptsAuth }, mounts),
+    restoreAgentContainer(input, 'fetch', { ...task, replay }, mounts),
+    etcdContainerOf(input, 'prepare', replayPrepareCommand({ version, folder, copy })),
+    etcdSidecar(input, replayCommand({ copy })),
+    restoreAgentContainer(
+      input,
+      'replay',
+      { kind: 'Replay', destination, folder, dataDir, copy, quota, acceptsAuth },
+      mounts,
+    ),
   ];
 }
 
-const hasCopy = (input: RestorePodInput): boolean => 'survivor' in input || targetOf(input.restore) !== undefined;
+const hasSidecarEtcd = (input: RestorePodInput): boolean =>
+  'survivor' in input || recoveryTargetOf(input.restore) !== undefined;
 
 /**
  * Whether the operator can get into restored data that has authentication on. With client certificates, the operator is the user root of etcd. Without
  * them, the first member asks for one until the operator has a password.
  */
-const knowsOperator = (spec: EtcdClusterSpec): boolean =>
+const canOperatorLogIn = (spec: EtcdClusterSpec): boolean =>
   wantedTLS(spec).client !== 'Off' && (spec.tls?.client.requireCertificate === true || spec.auth?.enabled === true);
 
 /** The container in which etcd's own tool makes the data directory from the snapshot. */
-function toolContainer(input: RestorePodInput): Raw<V1Container> {
+function restoreToolContainer(input: RestorePodInput): Raw<V1Container> {
   const { member, version, token, peerURL } = input;
   const jump = input.restore?.revisionJump;
-  const command = restoreCommand({
+  const command = snapshotRestoreCommand({
     version,
     name: member,
     peerURL,
     token,
-    folder: folderOf(input),
-    revisionJump: jump ?? jumpAfter(input.replaced),
+    folder: restoreFolderOf(input),
+    revisionJump: jump ?? revisionJumpAfter(input.replaced),
   });
   const container = etcdContainerOf(input, 'restore', command);
-  if (!hasCopy(input)) return container;
+  if (!hasSidecarEtcd(input)) return container;
   // The etcd sidecar still runs beside it. Together they must find room where a member does.
   return { ...container, resources: { ...container.resources, requests: { cpu: '0', memory: '0' } } };
 }
@@ -236,7 +260,7 @@ function toolContainer(input: RestorePodInput): Raw<V1Container> {
 /** The same Pod for policies that refuse requests of zero: the restore tool requests what the etcd sidecar does. Undefined without a sidecar. */
 export function withFullRequests(pod: Pod): Pod | undefined {
   const { initContainers: all = [], containers = [] } = pod.spec ?? {};
-  const { resources } = all.find(({ name }) => name === copyContainer) ?? {};
+  const { resources } = all.find(({ name }) => name === sidecarEtcdName) ?? {};
   if (resources === undefined) return undefined;
   const initContainers = all.map((each) => (each.name === 'restore' ? { ...each, resources } : each));
   return { ...pod, spec: { ...pod.spec, initContainers, containers } };
@@ -244,39 +268,47 @@ export function withFullRequests(pod: Pod): Pod | undefined {
 
 /** The last container: an agent that puts the restored data directory in its place. */
 function finishContainer(input: RestorePodInput): Raw<V1Container> {
-  const volume = { folder: folderOf(input), dataDir: dataPath };
+  const volume = { folder: restoreFolderOf(input), dataDir: dataPath };
   const auth = input.needsAuth === true ? 'Require' : (input.restore?.auth ?? 'Keep');
-  const rest = { copy: hasCopy(input) ? copyOf(input) : undefined, replacedIndex: input.replacedIndex };
-  return agentOf(input, 'finish', withoutUndefined<FinishTask>({ kind: 'Finish', ...volume, auth, ...rest }), [data]);
+  const rest = { copy: hasSidecarEtcd(input) ? sidecarFolderOf(input) : undefined, replacedIndex: input.replacedIndex };
+  return restoreAgentContainer(
+    input,
+    'finish',
+    withoutUndefined<FinishRestoreTask>({ kind: 'Finish', ...volume, auth, ...rest }),
+    [dataVolumeMount],
+  );
 }
 
-const readingContainer = (input: RestoringInput): Raw<V1Container> =>
-  agentOf(input, readingStep, { kind: 'ReadLog', from: survivorData }, [{ ...survivorMount, name: data.name }]);
+const logReaderContainer = (input: RestoreContainerInput): Raw<V1Container> =>
+  restoreAgentContainer(input, logReaderContainerName, { kind: 'ReadLog', from: survivorDataPath }, [
+    { ...survivorMount, name: dataVolumeMount.name },
+  ]);
 
 // The containers that every restore needs, wherever the data comes from.
 
-export interface RestoringInput extends ContainerInput {
+export interface RestoreContainerInput extends ContainerInput {
   /** The cluster token. Each choice of first members has another one. */
   readonly token: string;
-  readonly program: Program;
+  readonly program: AgentProgram;
 }
 
 /** The volume of the member that gets the data. */
-export const data: V1VolumeMount = { name: volumeName, mountPath: volumePath };
+export const dataVolumeMount: V1VolumeMount = { name: dataVolumeName, mountPath: volumePath };
 
 /** The working folder of this restore, on the volume of the member. */
-export const folderOf = ({ token }: Pick<RestoringInput, 'token'>): string => `${volumePath}/restore-${token}`;
+export const restoreFolderOf = ({ token }: Pick<RestoreContainerInput, 'token'>): string =>
+  `${volumePath}/restore-${token}`;
 
-export const agentOf = (
-  { program, spec }: RestoringInput,
+export const restoreAgentContainer = (
+  { program, spec }: RestoreContainerInput,
   name: string,
-  task: Task,
+  task: AgentTask,
   mounts: readonly V1VolumeMount[],
 ): Raw<V1Container> => agentContainerOf({ name, program, spec, task, mounts });
 
 /** A program of the etcd image. With the resources of the member, so that the member finds room on the same node. */
 export function etcdContainerOf(
-  input: RestoringInput,
+  input: RestoreContainerInput,
   name: string,
   { program, args, variables }: Omit<RestoreCommand, 'program'> & { readonly program: string },
 ): Raw<V1Container> {
@@ -291,13 +323,13 @@ export function etcdContainerOf(
     resources,
     securityContext,
     terminationMessagePolicy,
-    volumeMounts: [data],
+    volumeMounts: [dataVolumeMount],
   });
 }
 
 /** etcd as a native sidecar: with this restart policy, the next container does not wait for it to end. */
-const etcdBeside = (input: RestoringInput, command: Omit<RestoreCommand, 'program'>): Raw<V1Container> => ({
-  ...etcdContainerOf(input, copyContainer, { program: 'etcd', ...command }),
+const etcdSidecar = (input: RestoreContainerInput, command: Omit<RestoreCommand, 'program'>): Raw<V1Container> => ({
+  ...etcdContainerOf(input, sidecarEtcdName, { program: 'etcd', ...command }),
   restartPolicy: 'Always',
 });
 
@@ -305,7 +337,7 @@ const etcdBeside = (input: RestoringInput, command: Omit<RestoreCommand, 'progra
 // and an agent saves a snapshot of it. The old volume is mounted read-only.
 
 /** The data directory of the old member. */
-const survivorData = dataPath.replace(volumePath, survivorFolder);
+const survivorDataPath = dataPath.replace(volumePath, survivorFolder);
 
 const survivorMount: Raw<V1VolumeMount> = { name: 'survivor', mountPath: survivorFolder, readOnly: true };
 
@@ -316,14 +348,17 @@ const survivorVolume = (member: string): Raw<V1Volume> => ({
 });
 
 /** The folder that the etcd sidecar runs on. */
-const copyOf = ({ token }: Pick<RestoringInput, 'token'>): string => `${volumePath}/copy-${token}`;
+const sidecarFolderOf = ({ token }: Pick<RestoreContainerInput, 'token'>): string => `${volumePath}/copy-${token}`;
 
-function survivorContainers(input: RestoringInput): readonly Raw<V1Container>[] {
-  const volume = { folder: folderOf(input), dataDir: dataPath };
-  const copy = copyOf(input);
+function survivorContainers(input: RestoreContainerInput): readonly Raw<V1Container>[] {
+  const volume = { folder: restoreFolderOf(input), dataDir: dataPath };
+  const copy = sidecarFolderOf(input);
   return [
-    agentOf(input, 'copy', { kind: 'Copy', ...volume, from: survivorData, copy }, [data, survivorMount]),
-    etcdBeside(input, forcedCommand({ name: input.member, copy })),
-    agentOf(input, 'save', { kind: 'Save', ...volume, copy }, [data]),
+    restoreAgentContainer(input, 'copy', { kind: 'Copy', ...volume, from: survivorDataPath, copy }, [
+      dataVolumeMount,
+      survivorMount,
+    ]),
+    etcdSidecar(input, forceNewClusterCommand({ name: input.member, copy })),
+    restoreAgentContainer(input, 'save', { kind: 'Save', ...volume, copy }, [dataVolumeMount]),
   ];
 }

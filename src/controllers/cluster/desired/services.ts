@@ -5,8 +5,15 @@ import { labels } from '../../../crd/labels.ts';
 import { clientPort, metricsPort, peerPort } from '../../../etcd/arguments.ts';
 import type { Service } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { clientService, clusterLabels, memberLabels, peersService, type ClusterName, type Role } from './names.ts';
-import { ownedMetadata, userFields, withInherited, type UserFields } from './user-fields.ts';
+import {
+  clientServiceName,
+  clusterLabels,
+  memberLabels,
+  peersServiceName,
+  type ClusterName,
+  type Role,
+} from './names.ts';
+import { ownedObjectMetadata, userFields, withInherited, type UserFields } from './user-fields.ts';
 
 export interface ServicesInput {
   readonly cluster: ClusterName;
@@ -32,12 +39,12 @@ export function desiredClientService(cluster: ClusterName, service: EtcdClusterS
   return {
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: ownedMetadata(cluster, clientService(cluster.name), clusterLabels(cluster), given),
+    metadata: ownedObjectMetadata(cluster, clientServiceName(cluster.name), clusterLabels(cluster), given),
     spec: {
       type: service.type,
       ...given.fields,
       selector: { ...memberSelector(cluster), [labels.role]: voter },
-      ports: [port('client', clientPort)],
+      ports: [servicePort('client', clientPort)],
     },
   };
 }
@@ -47,12 +54,12 @@ export function desiredPeersService(cluster: ClusterName): Service {
   return {
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: ownedMetadata(cluster, peersService(cluster.name), clusterLabels(cluster)),
+    metadata: ownedObjectMetadata(cluster, peersServiceName(cluster.name), clusterLabels(cluster)),
     spec: {
       clusterIP: 'None',
       publishNotReadyAddresses: true,
       selector: memberSelector(cluster),
-      ports: [port('client', clientPort), port('metrics', metricsPort)],
+      ports: [servicePort('client', clientPort), servicePort('metrics', metricsPort)],
     },
   };
 }
@@ -66,12 +73,12 @@ export function desiredMemberService(cluster: ClusterName, member: string): Serv
   return {
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: ownedMetadata(cluster, member, memberLabels(cluster, member)),
+    metadata: ownedObjectMetadata(cluster, member, memberLabels(cluster, member)),
     spec: {
       type: 'ClusterIP',
       publishNotReadyAddresses: true,
       selector: { ...memberSelector(cluster), [labels.member]: member },
-      ports: [port('peer', peerPort)],
+      ports: [servicePort('peer', peerPort)],
       sessionAffinity: 'None',
       internalTrafficPolicy: 'Cluster',
     },
@@ -89,4 +96,4 @@ export const memberSelector = (cluster: ClusterName): Record<string, string> => 
 export const addedSelectors = (live: Service, desired: Service): readonly string[] =>
   Object.keys(live.spec?.selector ?? {}).filter((name) => desired.spec?.selector?.[name] === undefined);
 
-const port = (name: string, number: number) => ({ name, port: number, targetPort: number, protocol: 'TCP' });
+const servicePort = (name: string, number: number) => ({ name, port: number, targetPort: number, protocol: 'TCP' });

@@ -1,16 +1,16 @@
 // The ticket of a member: a ConfigMap with the first settings of etcd. The kubelet starts the container only when the ticket exists.
 // Why some flags are variables of the ticket: docs/decisions/0008-changes-of-version.md
-import { ticketKeys, ticketVariables, voidedTicket as voided, type Ticket } from '../../../etcd/ticket.ts';
+import { ticketKeys, ticketVariables, toVoidedTicket as voided, type Ticket } from '../../../etcd/ticket.ts';
 import type { ConfigMap } from '../../../kube/objects.ts';
 import { memberLabels, memberOfPeerURL, peerURL, ticketName, type ClusterName } from './names.ts';
-import { ownedMetadata } from './user-fields.ts';
+import { ownedObjectMetadata } from './user-fields.ts';
 
-interface TicketOf {
+interface TicketOwner {
   readonly cluster: ClusterName;
   readonly member: string;
 }
 
-interface TicketInput extends TicketOf {
+interface TicketInput extends TicketOwner {
   /** Settings whose names differ between versions (versionVariables). */
   readonly options: NonNullable<Ticket['options']>;
 }
@@ -22,8 +22,8 @@ export interface NewTicketInput extends TicketInput {
 }
 
 /** For the first members: they create the cluster together. */
-export function newTicket({ cluster, member, members, token, options }: NewTicketInput): ConfigMap {
-  return configMap(cluster, member, { state: 'new', members, token, options });
+export function bootstrapTicket({ cluster, member, members, token, options }: NewTicketInput): ConfigMap {
+  return ticketConfigMap(cluster, member, { state: 'new', members, token, options });
 }
 
 export interface JoinTicketInput extends TicketInput {
@@ -39,35 +39,38 @@ export function joinTicket({ cluster, member, members, token, options }: JoinTic
     name: name || (memberOfPeerURL(cluster, peerURL) ?? `unnamed-${String(index)}`),
     peerURL,
   }));
-  return configMap(cluster, member, { state: 'existing', members: list, token, options });
+  return ticketConfigMap(cluster, member, { state: 'existing', members: list, token, options });
 }
 
 /** For a member that has run. With its data etcd ignores this ticket. With an empty disk etcd does not start. */
-export function voidedTicket({ cluster, member, options }: TicketInput): ConfigMap {
+export function desiredVoidedTicket({ cluster, member, options }: TicketInput): ConfigMap {
   const own = { name: member, peerURL: peerURL(cluster, member) };
-  return configMap(cluster, member, voided(own, { token: voidedToken, options }));
+  return ticketConfigMap(cluster, member, voided(own, { token: voidedToken, options }));
 }
 
 /** The same ticket with other settings, for a member that has not started yet. */
-export function ticketWith({ cluster, member, options }: TicketInput, data: NonNullable<ConfigMap['data']>): ConfigMap {
+export function ticketWithOptions(
+  { cluster, member, options }: TicketInput,
+  data: NonNullable<ConfigMap['data']>,
+): ConfigMap {
   const first = Object.values(ticketKeys).flatMap((key) => (data[key] === undefined ? [] : [[key, data[key]]]));
-  return { ...voidedTicket({ cluster, member, options }), data: { ...Object.fromEntries(first), ...options } };
+  return { ...desiredVoidedTicket({ cluster, member, options }), data: { ...Object.fromEntries(first), ...options } };
 }
 
 /** True if no member can start on an empty disk with this ticket. */
-export function isVoided({ cluster, member }: TicketOf, ticket: Pick<ConfigMap, 'data'>): boolean {
-  const { data } = voidedTicket({ cluster, member, options: {} });
+export function isVoided({ cluster, member }: TicketOwner, ticket: Pick<ConfigMap, 'data'>): boolean {
+  const { data } = desiredVoidedTicket({ cluster, member, options: {} });
   return Object.values(ticketKeys).every((key) => ticket.data?.[key] === data?.[key]);
 }
 
 /** The cluster token in a voided ticket. etcd does not need it: the word explains the ticket to people. */
 const voidedToken = 'voided';
 
-function configMap(cluster: ClusterName, member: string, ticket: Ticket): ConfigMap {
+function ticketConfigMap(cluster: ClusterName, member: string, ticket: Ticket): ConfigMap {
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',
-    metadata: ownedMetadata(cluster, ticketName(member), memberLabels(cluster, member)),
+    metadata: ownedObjectMetadata(cluster, ticketName(member), memberLabels(cluster, member)),
     data: ticketVariables(ticket),
   };
 }

@@ -9,7 +9,7 @@ import { clientPort } from '../../../etcd/arguments.ts';
 import { clientModes, peerModes, type MemberTLS, type TLSOptions } from '../../../etcd/tls-arguments.ts';
 import type { Raw } from '../../../kube/objects.ts';
 import { hash } from '../../../values/hash.ts';
-import { clientService, peersService, type ClusterName } from './names.ts';
+import { clientServiceName, peersServiceName, type ClusterName } from './names.ts';
 
 /** CAs as PEM: of peers, and of clients. */
 export interface Authorities {
@@ -32,7 +32,7 @@ export const wantedTLS = ({ tls }: Pick<EtcdClusterSpec, 'tls'>): MemberTLS => (
   client: tls === undefined || tls.client.mode === 'Disabled' ? 'Off' : tls.client.mode,
 });
 
-type Notes = Readonly<Record<string, string | undefined>>;
+type Annotations = Readonly<Record<string, string | undefined>>;
 
 /** How a member uses TLS, by the notes on its PVC or its Pod. */
 export const notedTLS = ({
@@ -50,15 +50,15 @@ export const notedTLS = ({
 export const latchOfTLS = ({ peer, client }: MemberTLS) => ({ peerTLS: peer, clientTLS: client });
 
 /** The hash of the CAs that a member uses. A CA that the member does not need is no reason for a restart. */
-export const trustHash = (tls: MemberTLS, authorities: Authorities): string => hash(used(tls, authorities));
+export const trustHash = (tls: MemberTLS, authorities: Authorities): string => hash(usedAuthorities(tls, authorities));
 
-const used = ({ peer, client }: MemberTLS, authorities: Authorities) => [
+const usedAuthorities = ({ peer, client }: MemberTLS, authorities: Authorities) => [
   peer === 'Off' ? '' : authorities.peer,
   client === 'Off' ? '' : authorities.client,
 ];
 
 /** The TLS modes and the trust hash, from the annotations of a Pod. Undefined for a Pod without TLS. */
-export function tlsOfPod(notes: Notes = {}): PodTLS | undefined {
+export function tlsOfPod(notes: Annotations = {}): PodTLS | undefined {
   const { [annotations.peerTLS]: peerTLS = '', [annotations.clientTLS]: clientTLS = '' } = notes;
   const tls = notedTLS({ peerTLS, clientTLS });
   const { [annotations.peerAuthorities]: peer = '', [annotations.clientAuthorities]: client = '' } = notes;
@@ -66,8 +66,8 @@ export function tlsOfPod(notes: Notes = {}): PodTLS | undefined {
 }
 
 /** The annotations of a Pod with its TLS modes and its trusted CAs. */
-export function tlsNotes(tls: MemberTLS, authorities: Authorities): Record<string, string> {
-  const [peer, client] = used(tls, authorities);
+export function tlsAnnotations(tls: MemberTLS, authorities: Authorities): Record<string, string> {
+  const [peer, client] = usedAuthorities(tls, authorities);
   return {
     ...(tls.peer === 'Off' ? {} : { [annotations.peerTLS]: tls.peer, [annotations.peerAuthorities]: peer ?? '' }),
     ...(tls.client === 'Off'
@@ -80,51 +80,51 @@ export function tlsNotes(tls: MemberTLS, authorities: Authorities): Record<strin
  * The Secret that the operator needs for a member with https, and a server name that every certificate has. So a mistake shows at the first member, while
  * clients still have http.
  */
-export const identityOf = (
+export const operatorTLSIdentity = (
   { namespace, name }: ClusterName,
   tls: MemberTLS | undefined,
 ): { readonly tls?: string; readonly serverName?: string } =>
   (tls?.client ?? 'Off') === 'Off'
     ? {}
-    : { tls: `${namespace}/${tlsNames(name).operator}`, serverName: `${clientService(name)}.${namespace}.svc` };
+    : { tls: `${namespace}/${tlsNames(name).operator}`, serverName: `${clientServiceName(name)}.${namespace}.svc` };
 
-const folder = '/etc/etcd';
-const trustFolder = `${folder}/authorities`;
+const tlsFolder = '/etc/etcd';
+const trustFolder = `${tlsFolder}/authorities`;
 
 export const tlsOptions = (cluster: ClusterName, { tls }: EtcdClusterSpec, used: MemberTLS): TLSOptions => ({
   ...used,
-  peerFolder: `${folder}/peer`,
-  clientFolder: `${folder}/server`,
+  peerFolder: `${tlsFolder}/peer`,
+  clientFolder: `${tlsFolder}/server`,
   peerAuthorities: `${trustFolder}/peer.crt`,
   clientAuthorities: `${trustFolder}/client.crt`,
   peerName: peerIdentity(cluster),
   requireCertificate: tls?.client.requireCertificate ?? true,
-  revocationList: tls?.client.revocationListSecret && `${folder}/server/ca.crl`,
+  revocationList: tls?.client.revocationListSecret && `${tlsFolder}/server/ca.crl`,
   minVersion: tls?.minVersion,
   cipherSuites: tls?.cipherSuites,
 });
 
 /** The DNS name that all members present to each other in their peer certificates. */
 export const peerIdentity = ({ name, namespace, domain }: ClusterName): string =>
-  `${peersService(name)}.${namespace}.svc.${domain}`;
+  `${peersServiceName(name)}.${namespace}.svc.${domain}`;
 
 /** Variables with which `etcdctl` needs no arguments in the container of a member. Members accept only clients of the cluster's own CA. */
 export function etcdctlVariables(tls: MemberTLS | undefined): Raw<V1EnvVar>[] {
   if (tls === undefined || tls.client === 'Off') return [];
   return [
     { name: 'ETCDCTL_ENDPOINTS', value: `https://localhost:${String(clientPort)}` },
-    { name: 'ETCDCTL_CACERT', value: `${folder}/client/ca.crt` },
-    { name: 'ETCDCTL_CERT', value: `${folder}/client/tls.crt` },
-    { name: 'ETCDCTL_KEY', value: `${folder}/client/tls.key` },
+    { name: 'ETCDCTL_CACERT', value: `${tlsFolder}/client/ca.crt` },
+    { name: 'ETCDCTL_CERT', value: `${tlsFolder}/client/tls.crt` },
+    { name: 'ETCDCTL_KEY', value: `${tlsFolder}/client/tls.key` },
   ];
 }
 
-export interface Mounted {
+export interface MountedVolume {
   readonly volume: Raw<V1Volume>;
   readonly mount: V1VolumeMount;
 }
 
-export function tlsVolumes(cluster: string, tls: MemberTLS | undefined): readonly Mounted[] {
+export function tlsVolumes(cluster: string, tls: MemberTLS | undefined): readonly MountedVolume[] {
   if (tls === undefined || !usesTLS(tls)) return [];
   const names = tlsNames(cluster);
   const authorities = [
@@ -132,13 +132,13 @@ export function tlsVolumes(cluster: string, tls: MemberTLS | undefined): readonl
     ...(tls.client === 'Off' ? [] : [authoritiesFile('client.crt', annotations.clientAuthorities)]),
   ];
   return [
-    ...(tls.peer === 'Off' ? [] : [secret('peer-tls', names.peer, `${folder}/peer`)]),
+    ...(tls.peer === 'Off' ? [] : [secretMount('peer-tls', names.peer, `${tlsFolder}/peer`)]),
     ...(tls.client === 'Off'
       ? []
       : [
-          secret('server-tls', names.server, `${folder}/server`),
+          secretMount('server-tls', names.server, `${tlsFolder}/server`),
           // Only etcdctl needs it, so a member starts without it.
-          secret('client-tls', names.client, `${folder}/client`, { optional: true }),
+          secretMount('client-tls', names.client, `${tlsFolder}/client`, { optional: true }),
         ]),
     {
       volume: { name: 'authorities', downwardAPI: { items: authorities } },
@@ -165,7 +165,7 @@ const authoritiesFile = (path: string, annotation: string) => ({
 });
 
 /** Mounts a Secret as a whole folder: the kubelet never renews a single file that is mounted. */
-const secret = (name: string, secretName: string, mountPath: string, options = {}): Mounted => ({
+const secretMount = (name: string, secretName: string, mountPath: string, options = {}): MountedVolume => ({
   volume: { name, secret: { secretName, defaultMode: 0o440, ...options } },
   mount: { name, mountPath, readOnly: true },
 });

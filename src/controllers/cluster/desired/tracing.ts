@@ -4,13 +4,18 @@ import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { collectorCAVariable, tracingVariables } from '../../../etcd/tracing.ts';
 import type { Raw } from '../../../kube/objects.ts';
 import type { MemberInput } from './arguments.ts';
-import type { Mounted } from './tls.ts';
+import type { MountedVolume } from './tls.ts';
 
 export const collectorCAKey = 'ca.crt';
 
 const [name, folder] = ['collector-ca', '/etc/etcd/collector'];
 
-export function tracingOfTicket({ cluster, spec, member, version }: MemberInput): Readonly<Record<string, string>> {
+export function ticketTracingVariables({
+  cluster,
+  spec,
+  member,
+  version,
+}: MemberInput): Readonly<Record<string, string>> {
   const { tracing } = spec.etcd;
   return tracing === undefined
     ? {}
@@ -18,7 +23,7 @@ export function tracingOfTicket({ cluster, spec, member, version }: MemberInput)
 }
 
 /** The volume with the CA of the tracing collector. Optional: traces are not worth a member that cannot start. The status warns of a missing CA. */
-export function collectorVolumes({ etcd }: EtcdClusterSpec): readonly Mounted[] {
+export function collectorVolumes({ etcd }: EtcdClusterSpec): readonly MountedVolume[] {
   const secretName = etcd.tracing?.caSecret;
   if (secretName === undefined) return [];
   const items = [{ key: collectorCAKey, path: collectorCAKey }];

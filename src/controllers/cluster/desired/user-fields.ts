@@ -11,12 +11,12 @@ import type { ClusterName } from './names.ts';
 // what the spec no longer sets. Server-side apply does not do that for fields of the first POST.
 // Objects are created by POST, so that one of others is never taken over. Whatever provisioners and load balancers add must stay.
 
-type Names = Readonly<Record<string, string>>;
+type StringMap = Readonly<Record<string, string>>;
 
 /** The labels, annotations and optional fields that the spec sets on an object. */
 export interface UserFields {
-  readonly labels: Names;
-  readonly annotations: Names;
+  readonly labels: StringMap;
+  readonly annotations: StringMap;
   /** Optional fields in the spec of the object. */
   readonly fields: Readonly<Record<string, unknown>>;
 }
@@ -28,9 +28,13 @@ export type RemovedFields = Readonly<Record<keyof UserFields, readonly string[]>
  * The given labels, annotations and fields without reserved names: the operator finds its objects by those labels, and admission does not stop every
  * mistake.
  */
-export const userFields = (labels: Names = {}, notes: Names = {}, fields: UserFields['fields'] = {}): UserFields => ({
-  labels: pick(labels, (name) => !isReservedLabel(name)),
-  annotations: pick(notes, (name) => !isReservedAnnotation(name)),
+export const userFields = (
+  labels: StringMap = {},
+  notes: StringMap = {},
+  fields: UserFields['fields'] = {},
+): UserFields => ({
+  labels: pickByName(labels, (name) => !isReservedLabel(name)),
+  annotations: pickByName(notes, (name) => !isReservedAnnotation(name)),
   fields,
 });
 
@@ -41,8 +45,8 @@ export function withInherited({ inheritedMetadata = {} }: ClusterName, own: User
 }
 
 /** The annotation that lists the names of the fields that the spec sets. Empty if it sets nothing. */
-export function fieldNamesNote(given: UserFields): Record<string, string> {
-  const names = kinds.flatMap((kind) =>
+export function fieldNamesAnnotation(given: UserFields): Record<string, string> {
+  const names = userFieldKinds.flatMap((kind) =>
     Object.keys(given[kind])
       .sort()
       .map((name) => `${kind}:${name}`),
@@ -69,35 +73,36 @@ export function removedFields(note: string | undefined, given: UserFields): Remo
   return {
     labels: removed('labels').filter((name) => !isReservedLabel(name)),
     annotations: removed('annotations').filter((name) => !isReservedAnnotation(name)),
-    fields: removed('fields').filter((name) => optionalFields.includes(name)),
+    fields: removed('fields').filter((name) => removableServiceFields.includes(name)),
   };
 }
 
 /** A patch that sets these parts of a live object, and removes what the spec no longer sets. */
 export const patchOf = (
-  { metadata = {}, spec }: Parts,
-  { labels, annotations: notes, fields }: RemovedFields = nothing,
+  { metadata = {}, spec }: PatchParts,
+  { labels, annotations: notes, fields }: RemovedFields = noRemovedFields,
 ): Patch => ({
   metadata: {
     ...metadata,
-    labels: { ...metadata.labels, ...nulls(labels) },
+    labels: { ...metadata.labels, ...toNullEntries(labels) },
     // Null removes the note where the spec sets nothing any more.
-    annotations: { [annotations.given]: null, ...metadata.annotations, ...nulls(notes) },
+    annotations: { [annotations.given]: null, ...metadata.annotations, ...toNullEntries(notes) },
   },
-  ...(spec === undefined ? {} : { spec: { ...spec, ...nulls(fields) } }),
+  ...(spec === undefined ? {} : { spec: { ...spec, ...toNullEntries(fields) } }),
 });
 
-interface Parts {
+interface PatchParts {
   readonly metadata?: ObjectMeta | undefined;
   readonly spec?: object | undefined;
 }
 
-const nothing: RemovedFields = { labels: [], annotations: [], fields: [] };
+const noRemovedFields: RemovedFields = { labels: [], annotations: [], fields: [] };
 
-const nulls = (names: readonly string[]): Record<string, null> => Object.fromEntries(names.map((name) => [name, null]));
+const toNullEntries = (names: readonly string[]): Record<string, null> =>
+  Object.fromEntries(names.map((name) => [name, null]));
 
 /** The only fields of a Service that a patch removes. People can edit the annotation, and it must not remove any other field. */
-const optionalFields = [
+const removableServiceFields = [
   'loadBalancerClass',
   'loadBalancerSourceRanges',
   'externalTrafficPolicy',
@@ -105,9 +110,9 @@ const optionalFields = [
   'ipFamilyPolicy',
 ];
 
-const kinds = ['labels', 'annotations', 'fields'] as const satisfies readonly (keyof UserFields)[];
+const userFieldKinds = ['labels', 'annotations', 'fields'] as const satisfies readonly (keyof UserFields)[];
 
-const pick = (all: Names, isFree: (name: string) => boolean): Names =>
+const pickByName = (all: StringMap, isFree: (name: string) => boolean): StringMap =>
   Object.fromEntries(Object.entries(all).filter(([name]) => isFree(name)));
 
 // The metadata that all objects of the operator have, except PVCs.
@@ -125,13 +130,13 @@ export const ownerReferences = (cluster: ClusterName): NonNullable<ObjectMeta['o
 ];
 
 /** The metadata of an object that the cluster owns. `given`: labels and annotations from the spec. By default those that all objects get. */
-export function ownedMetadata(
+export function ownedObjectMetadata(
   cluster: ClusterName,
   name: string,
   labels: Readonly<Record<string, string>>,
   given = withInherited(cluster),
 ): ObjectMeta {
-  const annotations = { ...given.annotations, ...fieldNamesNote(given) };
+  const annotations = { ...given.annotations, ...fieldNamesAnnotation(given) };
   return {
     name,
     namespace: cluster.namespace,
@@ -154,7 +159,7 @@ function fieldMatches(live: unknown, desired: unknown, path: Path): boolean {
   if (isAbsent(desired)) return true;
   if (Array.isArray(desired)) return Array.isArray(live) ? listMatches(live, desired, path) : desired.length === 0;
   if (isObject(desired)) return objectMatches(live, desired, path);
-  return live === desired || sameAmount(live, desired, path);
+  return live === desired || isSameQuantity(live, desired, path);
 }
 
 function objectMatches(live: unknown, desired: Fields, path: Path): boolean {
@@ -180,7 +185,7 @@ function listMatches(live: readonly unknown[], desired: readonly unknown[], path
 const listKeys = ['name', 'port', 'type', 'conditionType', 'topologyKey'];
 
 /** Whether two values of a quantity field are equal. The API server changes how quantities are written: `1024Mi` becomes `1Gi`. */
-function sameAmount(live: unknown, desired: unknown, path: Path): boolean {
+function isSameQuantity(live: unknown, desired: unknown, path: Path): boolean {
   if (!path.some((key) => quantityFields.includes(key)) || !isAmount(live) || !isAmount(desired)) return false;
   const amount = parseQuantity(desired);
   return amount !== undefined && amount === parseQuantity(live);

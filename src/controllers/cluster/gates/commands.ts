@@ -2,7 +2,7 @@
 import { etcdClusters, group } from '../../../crd/kinds.ts';
 import { isAuthOn } from '../assess/auth/auth.ts';
 import { clusterName } from '../assess/identity.ts';
-import { clientService } from '../desired/names.ts';
+import { clientServiceName } from '../desired/names.ts';
 import type { Observed } from '../observed/observed.ts';
 
 /** Formats a kubectl command for the namespace of the cluster, ready to be copied. */
@@ -10,7 +10,7 @@ export const kubectl = (o: Observed, command: string): string =>
   `\`kubectl -n ${clusterName(o).namespace} ${command}\``;
 
 /** The EtcdCluster as a kubectl argument. Includes the API group, because other operators also have a kind EtcdCluster. */
-export const thisCluster = (o: Observed): string => `${etcdClusters.plural}.${group}/${clusterName(o).name}`;
+export const clusterResourceRef = (o: Observed): string => `${etcdClusters.plural}.${group}/${clusterName(o).name}`;
 
 /**
  * Formats an etcdctl command that runs in the Pod of any member that serves clients. The user replaces PASSWORD: images of etcd cannot prompt for one,
@@ -18,5 +18,5 @@ export const thisCluster = (o: Observed): string => `${etcdClusters.plural}.${gr
  */
 export function etcdctl(o: Observed, command: string): string {
   const user = isAuthOn(o) ? '--user root:PASSWORD ' : '';
-  return kubectl(o, `exec svc/${clientService(clusterName(o).name)} -- etcdctl ${user}${command}`);
+  return kubectl(o, `exec svc/${clientServiceName(clusterName(o).name)} -- etcdctl ${user}${command}`);
 }

@@ -6,24 +6,24 @@ import { durationMs } from '../../../values/duration.ts';
 import { rfc3339 } from '../../../values/time.ts';
 import { isDown, specFailsToStart } from '../assess/down.ts';
 import {
-  answerOf,
+  reachableAnswerOf,
   isHealthy,
   isLearner,
   isVoter,
   leaderOf,
-  namesOf,
+  formatMemberNames,
   voterCount,
-  whyNoLeader,
+  noLeaderMessage,
 } from '../assess/members.ts';
 import { acceptedTasks } from '../assess/wanted.ts';
-import type { Member } from '../observed/member.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { latchStep } from '../steps/claim.ts';
 import type { Step } from '../steps/step.ts';
-import { handOverBefore } from './handover.ts';
-import { actIfAny, wait, type Verdict } from './rule.ts';
+import { transferLeadershipBefore } from './handover.ts';
+import { actIfAny, wait, type RuleVerdict } from './rule.ts';
 
-interface Order {
+interface DefragmentationRequest {
   readonly reason: Reason;
   /** Why this is done, as a sentence. */
   readonly why: string;
@@ -32,12 +32,16 @@ interface Order {
 }
 
 /** Defragments the member if that is safe now, and waits otherwise. A leader first transfers leadership. */
-export function defragment(o: Observed, m: Member, { reason, why, compactTo }: Order): Verdict | undefined {
-  const blocked = whatBlocks(o);
+export function planDefragmentation(
+  o: Observed,
+  m: ObservedMember,
+  { reason, why, compactTo }: DefragmentationRequest,
+): RuleVerdict | undefined {
+  const blocked = defragmentationBlocker(o);
   if (blocked !== undefined) return wait(reason, `${why} ${m.name} waits: ${blocked}.`);
   if (voterCount(o) > 1 && leaderOf(o) === m)
     return (
-      handOverBefore(o, m, 'defragments its database') ??
+      transferLeadershipBefore(o, m, 'defragments its database') ??
       wait(reason, `${why} ${m.name} waits: it leads, and no other member can take over now.`)
     );
   const compact: readonly Step[] =
@@ -48,17 +52,17 @@ export function defragment(o: Observed, m: Member, { reason, why, compactTo }: O
 }
 
 /** Why no member may be defragmented now; undefined if nothing prevents it. */
-function whatBlocks(o: Observed): string | undefined {
+function defragmentationBlocker(o: Observed): string | undefined {
   const joining = o.members.find(isLearner) ?? o.foreign.find((m) => m.isLearner);
   if (joining !== undefined) return `${joining.name === '' ? 'a learner' : joining.name} joins the cluster`;
   if (o.membership.known && o.membership.disagreeing !== undefined) return 'the membership changes';
-  const unclear = unclearVoters(o);
-  if (unclear.length > 0) return `${namesOf(unclear)} ${unclear.length === 1 ? 'is' : 'are'} not healthy`;
-  return voterCount(o) > 1 && leaderOf(o) === undefined ? whyNoLeader(o) : undefined;
+  const unclear = unhealthyRunningVoters(o);
+  if (unclear.length > 0) return `${formatMemberNames(unclear)} ${unclear.length === 1 ? 'is' : 'are'} not healthy`;
+  return voterCount(o) > 1 && leaderOf(o) === undefined ? noLeaderMessage(o) : undefined;
 }
 
 /** Unhealthy voters that are possibly still running. Those that are down do not count: they are no part of the quorum. */
-export const unclearVoters = (o: Observed): readonly Member[] =>
+export const unhealthyRunningVoters = (o: Observed): readonly ObservedMember[] =>
   o.members.filter(
     (m) =>
       isVoter(m) && !isHealthy(m) && m.pod?.container.state !== 'exited' && !isDown(o, m) && !specFailsToStart(o, m),
@@ -68,13 +72,13 @@ export const unclearVoters = (o: Observed): readonly Member[] =>
  * The revision up to which the keyspace may be compacted. Undefined: the cluster retains its revisions on purpose, and no EtcdOperation gives them up.
  * With a retention of ten minutes or less, clients only have to list again after a disconnection.
  */
-export function compactableTo(o: Observed): number | undefined {
-  const latest = Math.max(0, ...o.members.map((m) => answerOf(m)?.revision ?? 0));
+export function compactableRevision(o: Observed): number | undefined {
+  const latest = Math.max(0, ...o.members.map((m) => reachableAnswerOf(m)?.revision ?? 0));
   const { mode, period = '', revisions = Infinity } = o.cluster.spec.etcd.autoCompaction;
   const isGivenUp = acceptedTasks(o, 'Defragment').some(({ spec }) => spec.compact === true);
-  const kept = isGivenUp ? 0 : mode === 'Revision' ? revisions : durationMs(period) <= shortMs ? 0 : Infinity;
+  const kept = isGivenUp ? 0 : mode === 'Revision' ? revisions : durationMs(period) <= shortRetentionMs ? 0 : Infinity;
   return latest - kept > 0 ? latest - kept : undefined;
 }
 
 /** An auto-compaction period up to this length does not prevent compaction to the latest revision. */
-const shortMs = 600_000;
+const shortRetentionMs = 600_000;

@@ -1,9 +1,9 @@
 // Which members must leave the membership, and why. Pure.
 // Why all reasons share two rules: docs/decisions/0004-members-that-go.md
 import { replaceAfterMs } from '../../../crd/helpers/recovery.ts';
-import { oncePerObject } from '../../../values/memo.ts';
-import { whyDiskLost, whyLost } from '../assess/data.ts';
-import { isAnnouncing, isDown, isStuck } from '../assess/down.ts';
+import { memoizeByObject } from '../../../values/memo.ts';
+import { diskLossReason, listedDataLossReason } from '../assess/data.ts';
+import { isAnnouncing, isDown, isStuckLearner } from '../assess/down.ts';
 import { isInMemory, isLeavingMemory } from '../assess/medium.ts';
 import {
   isHealthy,
@@ -17,28 +17,28 @@ import {
 import { newMembers } from '../assess/new-members.ts';
 import {
   growsWithRestart,
-  isBehind,
+  isBehindSpec,
   isOutdated,
   isPostponed,
   isReplacedForQuota,
   needsNewPod,
 } from '../assess/outdated.ts';
 import { isResizable } from '../assess/resize.ts';
-import { whoAsks } from '../assess/restart.ts';
-import { downTimer, seenFor, seenSince, stuckTimer } from '../assess/timers.ts';
+import { formatRestartRequester } from '../assess/restart.ts';
+import { downTimer, hasTimerLasted, timerStartedAt, stuckTimer } from '../assess/timers.ts';
 import { trialOf } from '../assess/trial.ts';
-import { isDowngrading, pathNow, versionsOf } from '../assess/upgrade-path.ts';
-import { awaitsKubelet, growthInWords, whyMoved } from '../assess/volumes.ts';
-import { closedNow, specProblems, wantedSize } from '../assess/wanted.ts';
-import type { Removal } from '../observed/latch.ts';
-import type { Member } from '../observed/member.ts';
+import { isDowngrading, activeUpgradePath, versionsOf } from '../assess/upgrade-path.ts';
+import { awaitsKubelet, formatNeededExpansion, storageReplacementReason } from '../assess/volumes.ts';
+import { windowClosedNow, specProblems, wantedSize } from '../assess/wanted.ts';
+import type { RemovalReason } from '../observed/latch.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { isCopyInDoubt, replacementAsked, whyCorrupt } from './corrupt.ts';
+import { isLearnerDataSuspect, replacementOperationOf, corruptionCause } from './corrupt.ts';
 import { imageGate } from './images.ts';
 import { isVersionHeld, versionAllowedNow } from './version-gate.ts';
 
 /** Why a member must be removed from the membership. */
-export interface Leaving {
+export interface Departure {
   /**
    * `Lost`, `Dead`: the member never comes back. `Corrupt`: its data is wrong. `LosesData`: the data is lost when the Pod
    * ends. `LosesData`, `Cordoned`, `Asked`, `Outdated` and `Surplus` members still serve, so they leave in order.
@@ -50,217 +50,228 @@ export interface Leaving {
 }
 
 /** All members that must leave. The others stay. */
-export const leavingMembers: (o: Observed) => ReadonlyMap<Member, Leaving> = oncePerObject((o) => {
-  const leaving = new Map<Member, Leaving>();
+export const leavingMembers: (o: Observed) => ReadonlyMap<ObservedMember, Departure> = memoizeByObject((o) => {
+  const leaving = new Map<ObservedMember, Departure>();
   if (!o.membership.known) return leaving;
   for (const m of o.members) {
-    const verdict = isVoter(m) ? ofVoter(o, m) : isLearner(m) ? ofLearner(o, m) : undefined;
+    const verdict = isVoter(m) ? voterDeparture(o, m) : isLearner(m) ? learnerDeparture(o, m) : undefined;
     if (verdict !== undefined) leaving.set(m, verdict);
   }
   const why = `the wanted size is ${String(wantedSize(o))}`;
-  for (const m of surplus(o, leaving)) leaving.set(m, { kind: 'Surplus', why });
+  for (const m of surplusMembers(o, leaving)) leaving.set(m, { kind: 'Surplus', why });
   return leaving;
 });
 
 /** Why the member must leave; undefined if it stays. */
-export const leavingOf = (o: Observed, m: Member): Leaving | undefined => leavingMembers(o).get(m);
+export const departureOf = (o: Observed, m: ObservedMember): Departure | undefined => leavingMembers(o).get(m);
 
 /** Whether the member has lost its data or counts as dead, and so never comes back. */
-export const neverReturns = (o: Observed, m: Member): boolean => ['Lost', 'Dead'].includes(leavingOf(o, m)?.kind ?? '');
+export const isPermanentlyLost = (o: Observed, m: ObservedMember): boolean =>
+  ['Lost', 'Dead'].includes(departureOf(o, m)?.kind ?? '');
 
 /** The voters that are not to be removed. */
-export const stayingVoters = (o: Observed): readonly Member[] =>
+export const stayingVoters = (o: Observed): readonly ObservedMember[] =>
   o.members.filter((m) => isVoter(m) && !leavingMembers(o).has(m));
 
 /** The learner that is to be promoted, not removed. */
-export const stayingLearner = (o: Observed): Member | undefined =>
+export const stayingLearner = (o: Observed): ObservedMember | undefined =>
   o.members.find((m) => isLearner(m) && !leavingMembers(o).has(m));
 
 /** Why a voter must leave; undefined if it stays. */
-const ofVoter = (o: Observed, m: Member): Leaving | undefined =>
-  leavesAnyway(o, m) ?? (isReplacedForSpec(o, m) ? { kind: 'Outdated', why: whyReplaced(o, m) } : undefined);
+const voterDeparture = (o: Observed, m: ObservedMember): Departure | undefined =>
+  departureRegardlessOfSpec(o, m) ??
+  (isReplacedForSpec(o, m) ? { kind: 'Outdated', why: describeReplacementCause(o, m) } : undefined);
 
 /** Why a voter must leave, for the reasons that do not depend on the spec. */
-function leavesAnyway(o: Observed, m: Member): Leaving | undefined {
-  const lost = whyLost(o, m);
+function departureRegardlessOfSpec(o: Observed, m: ObservedMember): Departure | undefined {
+  const lost = listedDataLossReason(o, m);
   if (lost !== undefined) return { kind: 'Lost', why: lost };
-  const corrupt = whyCorrupt(o, m);
+  const corrupt = corruptionCause(o, m);
   if (corrupt !== undefined) return { kind: 'Corrupt', why: corrupt };
   if (isDead(o, m))
     return { kind: 'Dead', why: `it has been down for longer than ${o.cluster.spec.recovery.replaceAfter}` };
-  const losing = whyLosesData(o, m);
+  const losing = imminentDataLossCause(o, m);
   if (losing !== undefined) return { kind: 'LosesData', why: losing };
-  if (isOnCordonedNode(o, m) && isOnlyVoter(o))
+  if (isOnCordonedNode(o, m) && isSingleVoterCluster(o))
     return { kind: 'Cordoned', why: `its node ${m.pod?.node ?? ''} is cordoned, and it is the only voter` };
-  return ofAsked(o, m);
+  return requestedDeparture(o, m);
 }
 
 /** The departure that an EtcdOperation requests. An unhealthy voter counts as dead: etcd often accepts no successor beside a voter that is down. */
-function ofAsked(o: Observed, m: Member): Leaving | undefined {
-  const operation = replacementAsked(o, m);
+function requestedDeparture(o: Observed, m: ObservedMember): Departure | undefined {
+  const operation = replacementOperationOf(o, m);
   if (operation === undefined) return undefined;
   return { kind: isHealthy(m) ? 'Asked' : 'Dead', why: `EtcdOperation ${operation} asks for that` };
 }
 
 /** Why an outdated member is replaced instead of restarted. */
-function whyReplaced(o: Observed, m: Member): string {
-  const moved = whyMoved(o, m);
+function describeReplacementCause(o: Observed, m: ObservedMember): string {
+  const moved = storageReplacementReason(o, m);
   if (moved !== undefined) return moved;
   const why = isInMemory(o, m)
     ? 'a restart would lose its data in memory'
     : 'the only voter cannot restart without an outage';
-  if (isBehind(o, m)) return `it runs an earlier spec, and ${why}`;
+  if (isBehindSpec(o, m)) return `it runs an earlier spec, and ${why}`;
   if (m.claim !== undefined && isReplacedForQuota(o, m))
-    return `${growthInWords(o, m.claim)} with its quota, and ${why}`;
-  return `${whoAsks(o)} for a restart, and ${why}`;
+    return `${formatNeededExpansion(o, m.claim)} with its quota, and ${why}`;
+  return `${formatRestartRequester(o)} for a restart, and ${why}`;
 }
 
 /**
  * Whether the member is replaced now to apply the spec. Some members cannot restart for a new spec: the only voter would cause an outage, data in memory
  * would be lost, and a volume can be of the wrong class or size. A new member with the current spec replaces them, one at a time, the leader last.
  */
-export const isReplacedForSpec = (o: Observed, m: Member): boolean =>
-  m === nextForSpec(o) && imageGate(o, [m]) === undefined;
+export const isReplacedForSpec = (o: Observed, m: ObservedMember): boolean =>
+  m === nextToReplaceForSpec(o) && imageGate(o, [m]) === undefined;
 
 /** The next voter to replace because it cannot restart with the new spec. Undefined while no replacement may begin. */
-const nextForSpec = oncePerObject((o: Observed): Member | undefined => {
+const nextToReplaceForSpec = memoizeByObject((o: Observed): ObservedMember | undefined => {
   if (trialOf(o) !== undefined) return undefined;
   // No member can join during a downgrade, or while etcd asks for a user. So none can be replaced.
   if (o.members.some(({ answer }) => answer.asksForUser === true)) return undefined;
   if (specProblems(o).length > 0 || isReplacementPaused(o) || isDowngrading(o) || isVersionHeld(o)) return undefined;
   // The replacement of another leaving member has the old version. It would be replaced first, again and again.
-  if (o.members.some((each) => isVoter(each) && leavesAnyway(o, each) !== undefined)) return undefined;
-  const losesMemory = (each: Member) => isInMemory(o, each) && needsNewPod(o, each, versionAllowedNow(o, each) ?? '');
+  if (o.members.some((each) => isVoter(each) && departureRegardlessOfSpec(o, each) !== undefined)) return undefined;
+  const losesMemory = (each: ObservedMember) =>
+    isInMemory(o, each) && needsNewPod(o, each, versionAllowedNow(o, each) ?? '');
   const leader = leaderOf(o);
-  const keepsPod = (each: Member) => isResizable(o, each) || (awaitsKubelet(o, each) && !growsWithRestart(o, each));
-  const isToReplace = (each: Member) =>
-    (isOutdated(o, each) && !keepsPod(each) && (isNeverRestarted(o) || losesMemory(each))) ||
-    (isNeverRestarted(o) && isReplacedForQuota(o, each));
-  const behind = o.members.filter((each) => isVoter(each) && (whyMoved(o, each) !== undefined || isToReplace(each)));
+  const keepsPod = (each: ObservedMember) =>
+    isResizable(o, each) || (awaitsKubelet(o, each) && !growsWithRestart(o, each));
+  const isToReplace = (each: ObservedMember) =>
+    (isOutdated(o, each) && !keepsPod(each) && (replacesOnlyVoter(o) || losesMemory(each))) ||
+    (replacesOnlyVoter(o) && isReplacedForQuota(o, each));
+  const behind = o.members.filter(
+    (each) => isVoter(each) && (storageReplacementReason(o, each) !== undefined || isToReplace(each)),
+  );
   return behind.find((each) => each !== leader) ?? behind[0];
 });
 
 /** Whether a single voter is replaced instead of restarted. Its restart is an outage, which the user can accept in `spec.rollout.onlyMember`. */
-const isNeverRestarted = (o: Observed): boolean => isOnlyVoter(o) && o.cluster.spec.rollout.onlyMember === 'Replace';
+const replacesOnlyVoter = (o: Observed): boolean =>
+  isSingleVoterCluster(o) && o.cluster.spec.rollout.onlyMember === 'Replace';
 
 /** Whether a paused rollout or a closed maintenance window stops replacements. One that has begun continues when the window closes. */
 const isReplacementPaused = (o: Observed): boolean =>
-  o.cluster.spec.rollout.paused || (closedNow(o) !== undefined && !isReplacing(o));
+  o.cluster.spec.rollout.paused || (windowClosedNow(o) !== undefined && !isReplacing(o));
 
 /** Whether a replacement is in progress: more members exist, or are being created, than are wanted. */
 const isReplacing = (o: Observed): boolean =>
   o.members.filter((m) => m.listed !== undefined).length + newMembers(o).length > wantedSize(o);
 
 /** Why a learner must leave; undefined if it stays. */
-function ofLearner(o: Observed, m: Member): Leaving | undefined {
-  const lost = neverJoined(m) ? undefined : whyLost(o, m);
+function learnerDeparture(o: Observed, m: ObservedMember): Departure | undefined {
+  const lost = neverJoined(m) ? undefined : listedDataLossReason(o, m);
   if (lost !== undefined) return { kind: 'Lost', why: lost };
-  const losing = neverJoined(m) ? undefined : whyLosesData(o, m);
+  const losing = neverJoined(m) ? undefined : imminentDataLossCause(o, m);
   if (losing !== undefined) return { kind: 'LosesData', why: losing };
-  if (isCopyInDoubt(o)) return { kind: 'Corrupt', why: 'it has possibly copied wrong data' };
+  if (isLearnerDataSuspect(o)) return { kind: 'Corrupt', why: 'it has possibly copied wrong data' };
   if (failsOnEarlierSpec(o, m)) return { kind: 'Stuck', why: 'it did not run with an earlier spec' };
-  return isAnnouncing(o, m) ? undefined : ofStuckLearner(o, m);
+  return isAnnouncing(o, m) ? undefined : stuckLearnerDeparture(o, m);
 }
 
 /** The departure of a learner that has made no progress for `spec.recovery.replaceAfter`. */
-function ofStuckLearner(o: Observed, m: Member): Leaving | undefined {
+function stuckLearnerDeparture(o: Observed, m: ObservedMember): Departure | undefined {
   const after = replaceAfterMs(o.cluster.spec);
-  if (after === undefined || !isStuck(o, m) || !seenFor(o, stuckTimer(m), after)) return undefined;
+  if (after === undefined || !isStuckLearner(o, m) || !hasTimerLasted(o, stuckTimer(m), after)) return undefined;
   return { kind: 'Stuck', why: `it has made no progress for ${o.cluster.spec.recovery.replaceAfter}` };
 }
 
 /** Whether the member has been down for longer than `spec.recovery.replaceAfter`. */
-function isDead(o: Observed, m: Member): boolean {
+function isDead(o: Observed, m: ObservedMember): boolean {
   const after = replaceAfterMs(o.cluster.spec);
-  return after !== undefined && isDown(o, m) && seenFor(o, downTimer(m), after);
+  return after !== undefined && isDown(o, m) && hasTimerLasted(o, downTimer(m), after);
 }
 
 /**
  * Whether a learner has exited with an outdated version or spec, and must be replaced. A learner on a volume gets a new Pod with the changed spec. One
  * in memory cannot, so another learner takes its place.
  */
-const failsOnEarlierSpec = (o: Observed, m: Member): boolean =>
+const failsOnEarlierSpec = (o: Observed, m: ObservedMember): boolean =>
   m.pod?.container.state === 'exited' &&
-  (!versionsNow(o).includes(m.latch.version) ||
-    (isInMemory(o, m) && (isBehind(o, m) || isPostponed(o, m) || isLeavingMemory(o, m))));
+  (!versionsInUse(o).includes(m.latch.version) ||
+    (isInMemory(o, m) && (isBehindSpec(o, m) || isPostponed(o, m) || isLeavingMemory(o, m))));
 
 /** The etcd versions of the voters, and the next one on the upgrade path. */
-const versionsNow = (o: Observed): readonly (string | undefined)[] => [
+const versionsInUse = (o: Observed): readonly (string | undefined)[] => [
   ...o.members.filter(isVoter).flatMap(versionsOf),
-  pathNow(o)?.path[0],
+  activeUpgradePath(o)?.path[0],
 ];
 
 /** When the operator replaces a member that stays down; milliseconds since the epoch. */
-export function deadAt(o: Observed, m: Member): number | undefined {
+export function replacementDueAt(o: Observed, m: ObservedMember): number | undefined {
   const after = replaceAfterMs(o.cluster.spec);
   if (after === undefined || !isDown(o, m)) return undefined;
-  return (seenSince(o, downTimer(m)) ?? o.now) + after;
+  return (timerStartedAt(o, downTimer(m)) ?? o.now) + after;
 }
 
 /** Why the member's data will end with its Pod: the PVC is being deleted, or no new Pod could get the volume. */
-function whyLosesData(o: Observed, m: Member): string | undefined {
+function imminentDataLossCause(o: Observed, m: ObservedMember): string | undefined {
   if (m.pod === undefined || m.pod.deleting || isInMemory(o, m)) return undefined;
-  return m.claim?.deleting === true ? 'its PVC is being deleted' : whyDiskLost(m);
+  return m.claim?.deleting === true ? 'its PVC is being deleted' : diskLossReason(m);
 }
 
 /** Whether the cluster has the size 1. Also true while the only voter is being replaced: then there are two. */
-const isOnlyVoter = (o: Observed): boolean => wantedSize(o) === 1 && voterCount(o) <= 2;
+const isSingleVoterCluster = (o: Observed): boolean => wantedSize(o) === 1 && voterCount(o) <= 2;
 
 /** The members beyond the wanted size: the learner first, then voters. */
-function surplus(o: Observed, leaving: ReadonlyMap<Member, Leaving>): readonly Member[] {
+function surplusMembers(o: Observed, leaving: ReadonlyMap<ObservedMember, Departure>): readonly ObservedMember[] {
   const staying = o.members.filter((m) => isVoter(m) && !leaving.has(m));
   const learner = o.members.find((m) => isLearner(m) && !leaving.has(m));
   const wanted = wantedSize(o);
   if (wanted === 0) return [];
-  if (learner !== undefined && staying.length >= wanted) return [learner, ...mostExpendable(o, staying, wanted)];
-  return mostExpendable(o, staying, wanted);
+  if (learner !== undefined && staying.length >= wanted) return [learner, ...votersToScaleAway(o, staying, wanted)];
+  return votersToScaleAway(o, staying, wanted);
 }
 
 /** The voters to remove so that `wanted` stay, in the order of `removalRank`. */
-function mostExpendable(o: Observed, staying: readonly Member[], wanted: number): readonly Member[] {
+function votersToScaleAway(o: Observed, staying: readonly ObservedMember[], wanted: number): readonly ObservedMember[] {
   if (staying.length <= wanted) return [];
   const [first, ...rest] = [...staying].sort((a, b) =>
-    compare(expendability(o, staying, a), expendability(o, staying, b)),
+    compareRanks(removalRank(o, staying, a), removalRank(o, staying, b)),
   );
-  return first === undefined ? [] : [first, ...mostExpendable(o, rest, wanted)];
+  return first === undefined ? [] : [first, ...votersToScaleAway(o, rest, wanted)];
 }
 
 /**
  * Sort key for scaling down; the smallest is removed first: unhealthy voters before healthy ones, the leader last. A member that was chosen before is
  * chosen again.
  */
-function expendability(o: Observed, staying: readonly Member[], m: Member): readonly (number | string)[] {
+function removalRank(o: Observed, staying: readonly ObservedMember[], m: ObservedMember): readonly (number | string)[] {
   return [
     m.latch.removed === undefined ? 1 : 0,
     isHealthy(m) ? 1 : 0,
     isOnCordonedNode(o, m) ? 0 : 1,
-    -crowd(staying, m, (each) => zoneOf(o, each)),
-    -crowd(staying, m, (each) => each.pod?.node),
+    -countColocated(staying, m, (each) => zoneOf(o, each)),
+    -countColocated(staying, m, (each) => each.pod?.node),
     leaderOf(o) === m ? 1 : 0,
     m.name,
   ];
 }
 
-const zoneOf = (o: Observed, m: Member): string | undefined => o.nodes[m.pod?.node ?? '']?.zone;
+const zoneOf = (o: Observed, m: ObservedMember): string | undefined => o.nodes[m.pod?.node ?? '']?.zone;
 
 /** How many members share the zone or node of this one. */
-function crowd(all: readonly Member[], m: Member, placeOf: (m: Member) => string | undefined): number {
+function countColocated(
+  all: readonly ObservedMember[],
+  m: ObservedMember,
+  placeOf: (m: ObservedMember) => string | undefined,
+): number {
   const place = placeOf(m);
   return place === undefined ? 0 : all.filter((each) => placeOf(each) === place).length;
 }
 
 /** Compares two sort keys lexicographically. */
-function compare(a: readonly (number | string)[], b: readonly (number | string)[]): number {
+function compareRanks(a: readonly (number | string)[], b: readonly (number | string)[]): number {
   const index = a.findIndex((value, i) => value !== b[i]);
   return index === -1 || (a[index] ?? 0) < (b[index] ?? 0) ? -1 : 1;
 }
 
 /** The note on the PVC of a voter that leaves. It decides later whether the PVC is deleted. */
-export const removalOf = ({ kind }: Leaving): Removal =>
+export const removalNoteOf = ({ kind }: Departure): RemovalReason =>
   kind === 'Surplus' ? 'Scaled' : kind === 'Corrupt' ? 'Corrupt' : 'Replaced';
 
 /** `, because …`: why a member must leave. Empty for a member that stays. */
-export function becauseOf(o: Observed, m: Member): string {
-  const why = leavingOf(o, m)?.why;
+export function departureClause(o: Observed, m: ObservedMember): string {
+  const why = departureOf(o, m)?.why;
   return why === undefined ? '' : `, because ${why}`;
 }

@@ -2,7 +2,7 @@
 import type { Reason } from '../../../crd/reasons.ts';
 import { withFullStop } from '../../../values/sentence.ts';
 import { clusterName } from '../assess/identity.ts';
-import { isBeforeFirstPod, wantsPolicy } from '../assess/network-policy.ts';
+import { isBeforeFirstPod, wantsNetworkPolicy } from '../assess/network-policy.ts';
 import { networkPolicyName } from '../desired/names.ts';
 import type { Observed } from '../observed/observed.ts';
 import { kubectl } from './commands.ts';
@@ -10,14 +10,14 @@ import { kubectl } from './commands.ts';
 export const policyNameOf = (o: Observed): string => networkPolicyName(clusterName(o).name);
 
 /** Why the NetworkPolicy cannot be written, and what the user can do. */
-interface Obstacle {
+interface PolicyObstacle {
   /** Follows a colon. */
   readonly cause: string;
   readonly action: string;
 }
 
 /** Why the operator does not write the policy. */
-export function policyObstacle(o: Observed): Obstacle | undefined {
+export function policyObstacle(o: Observed): PolicyObstacle | undefined {
   const { unreadable, foreign } = { ...o.networkPolicy };
   if (unreadable !== undefined)
     return {
@@ -25,32 +25,32 @@ export function policyObstacle(o: Observed): Obstacle | undefined {
       action:
         'If a permission is missing, upgrade the Helm chart, or run `kubectl apply --server-side -k manifests/rbac`.',
     };
-  if (foreign === undefined || !wantsPolicy(o)) return undefined;
+  if (foreign === undefined || !wantsNetworkPolicy(o)) return undefined;
   return {
     cause: `NetworkPolicy ${policyNameOf(o)} does not belong to this cluster.`,
     action: `If you need that policy, copy it to another name. Then run ${kubectl(o, `delete networkpolicy ${policyNameOf(o)}`)}.`,
   };
 }
 
-interface Words {
+interface PolicyWarning {
   readonly reason: Reason;
   readonly message: string;
   readonly action: string;
 }
 
 /** Status warnings about the NetworkPolicy. Once a cluster has members these do not stall it: a stalled plan would hide what the members need. */
-export const policyWarnings = (o: Observed): readonly Words[] =>
-  [notApplied, tenantsNotUpdated, operatorNotAdmitted].flatMap((check) => check(o) ?? []);
+export const policyWarnings = (o: Observed): readonly PolicyWarning[] =>
+  [policyNotAppliedWarning, staleTenantsWarning, operatorNotAdmittedWarning].flatMap((check) => check(o) ?? []);
 
-function notApplied(o: Observed): Words | undefined {
+function policyNotAppliedWarning(o: Observed): PolicyWarning | undefined {
   const obstacle = policyObstacle(o);
   if (obstacle === undefined || isBeforeFirstPod(o)) return undefined;
-  const impact = wantsPolicy(o) ? 'spec.networkPolicy is not applied' : 'The NetworkPolicy is not deleted';
+  const impact = wantsNetworkPolicy(o) ? 'spec.networkPolicy is not applied' : 'The NetworkPolicy is not deleted';
   return { reason: 'NetworkPolicyNotApplied', message: `${impact}: ${obstacle.cause}`, action: obstacle.action };
 }
 
 /** Warns that the policy still admits former tenants, because an update was refused. While the cluster has EtcdUsers, UsersNotUpdated reports that. */
-function tenantsNotUpdated(o: Observed): Words | undefined {
+function staleTenantsWarning(o: Observed): PolicyWarning | undefined {
   const refused = o.earlier?.refusedAside?.find(({ target }) => target === policyNameOf(o));
   if (refused === undefined || o.grants !== undefined) return undefined;
   return {
@@ -61,9 +61,9 @@ function tenantsNotUpdated(o: Observed): Words | undefined {
 }
 
 /** Warns that the policy can lock the operator out, because it cannot select the operator's Pod. */
-function operatorNotAdmitted(o: Observed): Words | undefined {
+function operatorNotAdmittedWarning(o: Observed): PolicyWarning | undefined {
   const { live, operator } = { ...o.networkPolicy };
-  if (!wantsPolicy(o) || live === undefined || operator !== undefined) return undefined;
+  if (!wantsNetworkPolicy(o) || live === undefined || operator !== undefined) return undefined;
   return {
     reason: 'OperatorNotAdmitted',
     message:

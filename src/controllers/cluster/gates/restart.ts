@@ -1,14 +1,14 @@
 // Why the restart of a member waits: the PodDisruptionBudget, a cordoned node, a maintenance window, or a wrong image. Pure.
 import { rfc3339 } from '../../../values/time.ts';
-import { answerOf, isOnCordonedNode, isVoter } from '../assess/members.ts';
+import { reachableAnswerOf, isOnCordonedNode, isVoter } from '../assess/members.ts';
 import { isOutdated, needsNewPod } from '../assess/outdated.ts';
-import { closedNow, type Seen } from '../assess/wanted.ts';
-import type { Member } from '../observed/member.ts';
+import { windowClosedNow, type WindowInputs } from '../assess/wanted.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { EndPod } from '../steps/member.ts';
 import { deletePod, evictPod } from '../steps/pod.ts';
 import { kubectl } from './commands.ts';
-import { wait, waitUntil, type Held, type Verdict } from './rule.ts';
+import { wait, waitUntil, type Held, type RuleVerdict } from './rule.ts';
 import { versionAllowedNow } from './version-gate.ts';
 
 // Whether the PodDisruptionBudget allows the restart of a member that works, and how its Pod ends.
@@ -21,13 +21,13 @@ import { versionAllowedNow } from './version-gate.ts';
  * Waits while the PodDisruptionBudget forbids the restart: another tool can be evicting a Pod right now. An eviction would be refused, with a less
  * helpful message.
  */
-export function budgetAllows(o: Observed, m: Member): Verdict | undefined {
+export function waitForBudget(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   if (!isBudgetCurrent(o))
     return wait(
       'WaitingForBudget',
       `The restart of ${m.name} waits until Kubernetes has applied the changed PodDisruptionBudget.`,
     );
-  if (!isUsedUp(o) || isCounted(o, m) || isUsedUpByUnreadyPod(o, m)) return undefined;
+  if (!isBudgetExhausted(o) || isOnlyDisruptedPod(o, m) || isBudgetExhaustedByUnreadyPod(o, m)) return undefined;
   return wait(
     'WaitingForBudget',
     `The restart of ${m.name} waits: the PodDisruptionBudget allows no eviction now. Another Pod is being evicted, or is not Ready yet.`,
@@ -38,29 +38,29 @@ export function budgetAllows(o: Observed, m: Member): Verdict | undefined {
 const isBudgetCurrent = ({ budget }: Observed): boolean =>
   (budget?.status?.observedGeneration ?? 0) >= (budget?.metadata?.generation ?? 0);
 
-const isUsedUp = ({ budget }: Observed): boolean => budget?.status?.disruptionsAllowed === 0;
+const isBudgetExhausted = ({ budget }: Observed): boolean => budget?.status?.disruptionsAllowed === 0;
 
 /** The Pods that the PodDisruptionBudget counts as about to end. */
-const counted = ({ budget }: Observed): readonly string[] => Object.keys(budget?.status?.disruptedPods ?? {});
+const disruptedPodNames = ({ budget }: Observed): readonly string[] => Object.keys(budget?.status?.disruptedPods ?? {});
 
 /** Whether the PodDisruptionBudget counts this member, and no other, as disrupted. */
-export const isCounted = (o: Observed, m: Member): boolean => counted(o).join() === m.name;
+export const isOnlyDisruptedPod = (o: Observed, m: ObservedMember): boolean => disruptedPodNames(o).join() === m.name;
 
 /** Whether only an unready Pod exhausts the budget: no eviction is under way, and clients still reach another member. */
-function isUsedUpByUnreadyPod(o: Observed, m: Member): boolean {
+function isBudgetExhaustedByUnreadyPod(o: Observed, m: ObservedMember): boolean {
   const voters = o.members.filter(isVoter);
   const ready = voters.filter(({ pod }) => pod?.ready === true);
   const healthy = o.budget?.status?.currentHealthy ?? 0;
   const isAlone = ready.every((other) => other === m);
-  return counted(o).length === 0 && ready.length < voters.length && healthy >= ready.length && !isAlone;
+  return disruptedPodNames(o).length === 0 && ready.length < voters.length && healthy >= ready.length && !isAlone;
 }
 
 /** Evicts the Pod. If the budget is exhausted, first counts the disruption in it, and deletes the Pod at the next observation. */
-export const endWithinBudget =
+export const endPodWithinBudget =
   (o: Observed): EndPod =>
   (m) => {
-    if (!isUsedUp(o)) return evictPod(m);
-    if (isCounted(o, m)) return deletePod(m);
+    if (!isBudgetExhausted(o)) return evictPod(m);
+    if (isOnlyDisruptedPod(o, m)) return deletePod(m);
     const { metadata: { resourceVersion = '' } = {}, status: { currentHealthy = 1 } = {} } = o.budget ?? {};
     return [
       { kind: 'CountDisruption', member: m.name, resourceVersion, healthy: currentHealthy - 1, at: rfc3339(o.now) },
@@ -70,14 +70,14 @@ export const endWithinBudget =
 // Restarts wait for cordoned nodes. A new Pod of the member gets no node if its volume belongs to this one.
 
 /** Whether the member needs a new Pod while its node is cordoned. */
-export function isHeldByNode(o: Observed, m: Member): boolean {
+export function isRestartBlockedByCordon(o: Observed, m: ObservedMember): boolean {
   const version = versionAllowedNow(o, m);
   return version !== undefined && isOnCordonedNode(o, m) && needsNewPod(o, m, version);
 }
 
 /** Holds back the restart of a member on a cordoned node. */
-export function waitForNode(o: Observed, m: Member): Held | undefined {
-  if (!isHeldByNode(o, m)) return undefined;
+export function waitForUncordon(o: Observed, m: ObservedMember): Held | undefined {
+  if (!isRestartBlockedByCordon(o, m)) return undefined;
   const node = m.pod?.node ?? '';
   return wait('WaitingForNode', `${m.name} does not restart, because its node ${node} is cordoned.`, {
     next: 'The member restarts when its node accepts Pods again, or when a drain moves the member.',
@@ -91,8 +91,8 @@ export function waitForNode(o: Observed, m: Member): Held | undefined {
  * Waits for the next maintenance window; undefined while changes are allowed. `message`: what waits. `meanwhile`: another sentence about the time until
  * the window opens.
  */
-export function outsideWindows(o: Seen, message: string, meanwhile = ''): Verdict | undefined {
-  const closed = closedNow(o);
+export function waitForMaintenanceWindow(o: WindowInputs, message: string, meanwhile = ''): RuleVerdict | undefined {
+  const closed = windowClosedNow(o);
   if (closed === undefined) return undefined;
   const { until } = closed;
   if (until === undefined)
@@ -110,15 +110,15 @@ export function outsideWindows(o: Seen, message: string, meanwhile = ''): Verdic
  * Says so if the member runs another etcd version than intended. The tag of an image can name another version than the image contains, or somebody
  * changed the image in the Pod.
  */
-export function wrongVersionOf(o: Observed, m: Member): string | undefined {
-  const running = answerOf(m)?.version;
+export function describeVersionMismatch(o: Observed, m: ObservedMember): string | undefined {
+  const running = reachableAnswerOf(m)?.version;
   const { version } = m.latch;
   if (isOutdated(o, m) || m.pod?.changing === true || running === undefined || version === undefined) return undefined;
   return running === version ? undefined : `it runs etcd ${running} instead of ${version}`;
 }
 
 /** Why members run a wrong etcd version, and what the user can do. */
-interface WrongImage {
+interface WrongImageDiagnosis {
   readonly why: string;
   readonly action: string;
 }
@@ -127,7 +127,7 @@ interface WrongImage {
  * Tells a mislabelled image from one that somebody changed in the Pod. `wrong`: members that run a wrong version. A new Pod has the image of the spec
  * again.
  */
-export function wrongImage(o: Observed, wrong: readonly Member[]): WrongImage {
+export function diagnoseWrongImage(o: Observed, wrong: readonly ObservedMember[]): WrongImageDiagnosis {
   const changed = wrong.find(({ pod }) => pod?.imageReplaced === true);
   return changed === undefined
     ? {

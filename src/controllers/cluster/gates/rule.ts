@@ -11,14 +11,14 @@ export interface Rule {
   readonly does: string;
   readonly avoids: string;
   /** Undefined: nothing to do and nothing to wait for. */
-  readonly decide: (o: Observed) => Verdict | undefined;
+  readonly decide: (o: Observed) => RuleVerdict | undefined;
 }
 
 /** What a rule decides: execute steps, or wait. */
-export type Verdict = Act | Held;
+export type RuleVerdict = Act | Held;
 
 /** The reason and the texts of a verdict, for people. Each text has 200 characters at most. */
-interface Words {
+interface VerdictMessages {
   readonly reason: Reason;
   /** The impact and its cause. */
   readonly message: string;
@@ -29,7 +29,7 @@ interface Words {
 }
 
 /** A verdict that executes steps. */
-export interface Act extends Words {
+export interface Act extends VerdictMessages {
   readonly kind: 'act';
   /** At most one of them changes the membership. */
   readonly steps: Steps;
@@ -40,10 +40,10 @@ export interface Act extends Words {
 }
 
 /** A verdict that executes nothing. `wait` ends by itself; for `stalled` a person must act. */
-export interface Held extends Words {
+export interface Held extends VerdictMessages {
   readonly kind: 'wait' | 'stalled';
   /** The needs that are unmet meanwhile. Later rules that have one of them are skipped. */
-  readonly lacks: Lacks;
+  readonly lacks: UnmetNeeds;
   /** When the wait ends, or the operator acts; milliseconds since the epoch. */
   readonly until?: number;
   /** The spec asks for this state. */
@@ -53,10 +53,10 @@ export interface Held extends Words {
 /** A non-empty list of steps. */
 export type Steps = readonly [Step, ...Step[]] | readonly [...Step[], Step];
 
-type Details = Partial<Omit<Held, 'kind' | 'reason' | 'message'>>;
+type HeldOptions = Partial<Omit<Held, 'kind' | 'reason' | 'message'>>;
 
 /** Creates a verdict that waits for something that ends by itself. */
-export const wait = (reason: Reason, message: string, details: Details = {}): Held => ({
+export const wait = (reason: Reason, message: string, details: HeldOptions = {}): Held => ({
   kind: 'wait',
   reason,
   message,
@@ -65,7 +65,7 @@ export const wait = (reason: Reason, message: string, details: Details = {}): He
 });
 
 /** Creates a verdict that waits for a person. */
-export const stalled = (reason: Reason, message: string, details: Details = {}): Held => ({
+export const stalled = (reason: Reason, message: string, details: HeldOptions = {}): Held => ({
   ...wait(reason, message, details),
   kind: 'stalled',
 });
@@ -78,7 +78,7 @@ export const act = (
   reason: Reason,
   message: string,
   steps: Steps,
-  details: Pick<Words, 'next' | 'action'> = {},
+  details: Pick<VerdictMessages, 'next' | 'action'> = {},
 ): Act => ({
   kind: 'act',
   reason,
@@ -92,14 +92,15 @@ export function actIfAny(
   reason: Reason,
   message: string,
   steps: readonly Step[],
-  details: Pick<Words, 'next' | 'action'> = {},
+  details: Pick<VerdictMessages, 'next' | 'action'> = {},
 ): Act | undefined {
   const [first, ...rest] = steps;
   return first === undefined ? undefined : act(reason, message, [first, ...rest], details);
 }
 
 /** Marks an act that nothing depends on: while anything is refused, all later rules go first. */
-export const yielding = (act: Act | undefined): Act | undefined => (act === undefined ? act : { ...act, yields: true });
+export const withLowPriority = (act: Act | undefined): Act | undefined =>
+  act === undefined ? act : { ...act, yields: true };
 
 // Needs are the preconditions of rules. A verdict names the unmet ones, and the rules that have them are skipped for this observation.
 
@@ -131,4 +132,4 @@ export const needs = {
 export type Need = keyof typeof needs;
 
 /** The needs that a verdict reports as unmet. `everything`: all later rules are skipped, whatever they need. */
-export type Lacks = readonly Need[] | 'everything';
+export type UnmetNeeds = readonly Need[] | 'everything';

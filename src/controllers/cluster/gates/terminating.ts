@@ -1,23 +1,25 @@
 // Waits for objects that are being deleted. Pure.
-import { listedShortly } from '../../../values/sentence.ts';
+import { formatShortList } from '../../../values/sentence.ts';
 import { clusterName } from '../assess/identity.ts';
 import type { Observed } from '../observed/observed.ts';
 import { kubectl } from './commands.ts';
-import { wait, type Held, type Lacks } from './rule.ts';
+import { wait, type Held, type UnmetNeeds } from './rule.ts';
 
 // Deleted Pods that stay, because their node does not answer. The operator never force-deletes them: two processes could then run as one
 // member.
 
 /** A member, or the Pod that restores a snapshot. */
-interface OnNode {
+interface PodHolder {
   readonly pod?: { readonly node?: string } | undefined;
 }
 
 /** For a verdict: why these Pods stay, and how the user frees them. Nothing where the nodes work, or are deleted: Kubernetes removes the Pods. */
-export function whyPodsStay(o: Observed, members: readonly OnNode[]): { next?: string; action?: string } {
-  const nodes = [...new Set(members.flatMap(({ pod }) => pod?.node ?? []))].filter((node) => isSilent(o, node));
+export function explainStuckPods(o: Observed, members: readonly PodHolder[]): { next?: string; action?: string } {
+  const nodes = [...new Set(members.flatMap(({ pod }) => pod?.node ?? []))].filter((node) =>
+    isNodeUnresponsive(o, node),
+  );
   if (nodes.length === 0) return {};
-  const names = listedShortly(nodes);
+  const names = formatShortList(nodes);
   const isKnown = nodes.some((node) => o.nodes[node] !== undefined);
   return {
     next: isKnown
@@ -28,16 +30,16 @@ export function whyPodsStay(o: Observed, members: readonly OnNode[]): { next?: s
 }
 
 /** Whether the node is not known to be ready or deleted. Also true where the operator is not allowed to read Nodes. */
-const isSilent = ({ nodes }: Observed, node: string): boolean =>
+const isNodeUnresponsive = ({ nodes }: Observed, node: string): boolean =>
   nodes[node]?.ready !== true && nodes[node]?.gone !== true;
 
 // The wait for an earlier cluster with the same name that is still being deleted.
 
 /** Waits until the objects of an earlier cluster with this name are deleted. `objects`: as kubectl takes them, for example `pod/shop-abcde`. */
-export const waitForOldCluster = (o: Observed, objects: readonly string[], lacks: Lacks): Held =>
+export const waitForOldCluster = (o: Observed, objects: readonly string[], lacks: UnmetNeeds): Held =>
   wait(
     'WaitingForOldCluster',
-    `The old cluster "${clusterName(o).name}" is still being deleted. These objects are left: ${listedShortly(objects)}.`,
+    `The old cluster "${clusterName(o).name}" is still being deleted. These objects are left: ${formatShortList(objects)}.`,
     {
       next: 'The new cluster continues when these objects are deleted.',
       action: `If this takes minutes, run ${kubectl(o, `delete ${objects.join(' ')}`)}.`,

@@ -1,19 +1,20 @@
 // Waits because of TLS: a Secret is wrong, or members refuse the operator. Pure.
 import { currentTLS } from '../assess/tls.ts';
-import type { Member } from '../observed/member.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { kubectl } from './commands.ts';
-import { stalled, wait, type Held, type Lacks } from './rule.ts';
+import { stalled, wait, type Held, type UnmetNeeds } from './rule.ts';
 
 // What the controller of certificates has found wrong in a Secret. Members then wait for certificates, or keep those that they have.
 
-const again = 'The operator looks at the Secret again every 10 s.';
+const secretRecheckMessage = 'The operator looks at the Secret again every 10 s.';
 
 /** A wait or stall if certificates cannot be issued, or a TLS Secret is wrong. `lacks`: absent if all certificates exist. */
-export const wrongSecret = (o: Observed, lacks?: Lacks): Held | undefined => refused(o, lacks) ?? wrong(o, lacks);
+export const reportCertificateProblem = (o: Observed, lacks?: UnmetNeeds): Held | undefined =>
+  stallOnIssuanceRefusal(o, lacks) ?? reportWrongSecret(o, lacks);
 
 /** Stalls on an invalid TLS Secret, or waits if cert-manager is yet to write it. */
-function wrong({ cluster: { spec }, certificates }: Observed, lacks?: Lacks): Held | undefined {
+function reportWrongSecret({ cluster: { spec }, certificates }: Observed, lacks?: UnmetNeeds): Held | undefined {
   const { problems, needsPerson } = { ...certificates };
   if (problems === undefined) return undefined;
   const problem = problems.join(' ');
@@ -24,14 +25,17 @@ function wrong({ cluster: { spec }, certificates }: Observed, lacks?: Lacks): He
       lacks,
     });
   return stalled('WrongSecret', problem, {
-    next: lacks === undefined ? `Members keep the certificates that they have. ${again}` : again,
+    next:
+      lacks === undefined
+        ? `Members keep the certificates that they have. ${secretRecheckMessage}`
+        : secretRecheckMessage,
     action: 'Correct what the message names. Delete a Secret only if the message says so.',
     lacks: lacks ?? [],
   });
 }
 
 /** Stalls if Kubernetes refuses a request that issuing or renewing certificates needs. */
-function refused(o: Observed, lacks: Lacks = []): Held | undefined {
+function stallOnIssuanceRefusal(o: Observed, lacks: UnmetNeeds = []): Held | undefined {
   const { certificates } = o;
   if (certificates?.refusal === undefined) return undefined;
   return stalled('MissingPermission', `The operator cannot issue or renew certificates: ${certificates.refusal}.`, {
@@ -46,12 +50,16 @@ function refused(o: Observed, lacks: Lacks = []): Held | undefined {
 // Members that end connections of the operator because of TLS. Then the network works, and clients probably have the same problem.
 
 /** Stalls if TLS keeps the operator from the members. `members`: those that run, and do not answer. Undefined: none of them has a problem with TLS. */
-export function tlsFailure(o: Observed, members: readonly Member[], lacks: Lacks): Held | undefined {
-  return withoutCertificate(members, lacks) ?? refusedByMembers(o, members, lacks);
+export function stallOnTLSFailure(
+  o: Observed,
+  members: readonly ObservedMember[],
+  lacks: UnmetNeeds,
+): Held | undefined {
+  return stallOnMissingClientCertificate(members, lacks) ?? stallOnRejectedHandshake(o, members, lacks);
 }
 
 /** Stalls if the operator has no client certificate for a member. */
-function withoutCertificate(members: readonly Member[], lacks: Lacks): Held | undefined {
+function stallOnMissingClientCertificate(members: readonly ObservedMember[], lacks: UnmetNeeds): Held | undefined {
   const found = members.find(({ answer }) => !answer.reachable && answer.withoutCertificate === true)?.answer;
   if (found === undefined || found.reachable) return undefined;
   return stalled('Unreachable', `The operator reaches no member: ${found.why}. Clients are probably not affected.`, {
@@ -63,7 +71,11 @@ function withoutCertificate(members: readonly Member[], lacks: Lacks): Held | un
 }
 
 /** Stalls if a member with client TLS closes the operator's connections. */
-function refusedByMembers(o: Observed, members: readonly Member[], lacks: Lacks): Held | undefined {
+function stallOnRejectedHandshake(
+  o: Observed,
+  members: readonly ObservedMember[],
+  lacks: UnmetNeeds,
+): Held | undefined {
   const found = members.find((m) => !m.answer.reachable && m.answer.ended === true && currentTLS(m).client !== 'Off');
   if (found === undefined || found.answer.reachable) return undefined;
   return stalled('TLSFailed', `Clients probably cannot connect. TLS fails with ${found.name}: ${found.answer.why}.`, {

@@ -12,27 +12,27 @@ import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots, group } from '../../../crd/kinds.ts';
 import { labels as ownLabels } from '../../../crd/labels.ts';
 import { isReservedLabelOnClaims } from '../../../crd/schema/patterns.ts';
-import { allowedHost } from '../../../etcd/endpoint.ts';
+import { firstAllowedHost } from '../../../etcd/endpoint.ts';
 import { panicsOnAuthStatus } from '../../../etcd/rpc-versions.ts';
-import { isMinorAbove, olderFirst } from '../../../etcd/upgrade-path.ts';
+import { isMinorAbove, compareVersionStrings } from '../../../etcd/upgrade-path.ts';
 import { minorOf } from '../../../etcd/versions.ts';
 import { hash } from '../../../values/hash.ts';
-import { oncePerObject } from '../../../values/memo.ts';
+import { memoizeByObject } from '../../../values/memo.ts';
 import { withFullStop } from '../../../values/sentence.ts';
 import { clusterName } from '../assess/identity.ts';
-import { answerOf, healthyVoters, leaderOf, namesOf, voters } from '../assess/members.ts';
+import { reachableAnswerOf, healthyVoters, leaderOf, formatMemberNames, voters } from '../assess/members.ts';
 import {
   clusterVersionOf,
   downgradeTo,
-  hasSnapshot,
-  pathInWords,
-  pathNow,
+  hasNewRaftSnapshot,
+  formatUpgradePath,
+  activeUpgradePath,
   versionsOf,
   type UpgradePath,
 } from '../assess/upgrade-path.ts';
 import { clusterLabels, type ClusterName } from '../desired/names.ts';
 import { withInherited } from '../desired/user-fields.ts';
-import type { Member } from '../observed/member.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { VersionSnapshot } from '../observed/snapshots.ts';
 import { latchStep } from '../steps/claim.ts';
@@ -40,11 +40,11 @@ import type { Step } from '../steps/step.ts';
 import { snapshotCountOf } from '../steps/ticket.ts';
 import { kubectl } from './commands.ts';
 import { imageGate } from './images.ts';
-import { act, actIfAny, stalled, wait, type Held, type Verdict } from './rule.ts';
+import { act, actIfAny, stalled, wait, type Held, type RuleVerdict } from './rule.ts';
 
 /** The version that a member can be changed to now. */
-export const versionAllowedNow = (o: Observed, m: Member): string | undefined => {
-  const path = pathNow(o);
+export const versionAllowedNow = (o: Observed, m: ObservedMember): string | undefined => {
+  const path = activeUpgradePath(o);
   return path === undefined || isVersionHeld(o) ? m.latch.version : path.path[0];
 };
 
@@ -52,95 +52,99 @@ export const versionAllowedNow = (o: Observed, m: Member): string | undefined =>
 export const isVersionHeld = (o: Observed): boolean => versionGate(o) !== undefined || snapshotGate(o) !== undefined;
 
 /** What the operator must do or wait for before a member changes its version. Undefined: nothing, or no member changes its version. */
-export const versionGate: (o: Observed) => Verdict | undefined = oncePerObject((o) => {
-  const path = pathNow(o);
-  return path === undefined ? undefined : gate(o, path);
+export const versionGate: (o: Observed) => RuleVerdict | undefined = memoizeByObject((o) => {
+  const path = activeUpgradePath(o);
+  return path === undefined ? undefined : gateVersionChange(o, path);
 });
 
 /** X.Y of a version, or the version itself if the operator does not know that minor. */
-const minor = (version: string): string => minorOf(version) ?? version;
+const minorOrVersion = (version: string): string => minorOf(version) ?? version;
 
 /** Compares the next version with the cluster version, and applies the gate for an upgrade, a downgrade or the same minor. */
-function gate(o: Observed, path: UpgradePath): Verdict | undefined {
+function gateVersionChange(o: Observed, path: UpgradePath): RuleVerdict | undefined {
   const to = path.path[0] ?? path.from;
   const silent = healthyVoters(o).filter((m) => clusterVersionOf(m) === undefined);
   const [clusterVersion] = voters(o)
     .flatMap((m) => clusterVersionOf(m) ?? [])
     .map((version) => `${version}.0`)
-    .sort(olderFirst);
-  if (silent.length > 0 || clusterVersion === undefined) return versionUnknown(o, path, silent);
-  if (isMinorAbove(to, clusterVersion)) return up(o, path, { to, clusterVersion });
-  return isMinorAbove(clusterVersion, to) ? down(o, path, to) : within(o, path, to);
+    .sort(compareVersionStrings);
+  if (silent.length > 0 || clusterVersion === undefined) return waitForClusterVersion(o, path, silent);
+  if (isMinorAbove(to, clusterVersion)) return gateUpgrade(o, path, { to, clusterVersion });
+  return isMinorAbove(clusterVersion, to) ? gateDowngrade(o, path, to) : gateWithinClusterVersion(o, path, to);
 }
 
 /** Waits until all healthy voters report the cluster version. */
-function versionUnknown(o: Observed, path: UpgradePath, silent: readonly Member[]): Verdict {
-  const why = `the cluster version is still unknown${silent.length === 0 ? '' : ` to ${namesOf(silent)}`}`;
+function waitForClusterVersion(o: Observed, path: UpgradePath, silent: readonly ObservedMember[]): RuleVerdict {
+  const why = `the cluster version is still unknown${silent.length === 0 ? '' : ` to ${formatMemberNames(silent)}`}`;
   const list = o.cluster.spec.etcd.extraArgs?.['host-whitelist'];
-  if (list === undefined || allowedHost(list) !== undefined) return waitFor(path, why);
+  if (list === undefined || firstAllowedHost(list) !== undefined) return waitForVersionChange(path, why);
   const action =
     'Give `spec.etcd.extraArgs.host-whitelist` a plain host name, such as localhost, and set `spec.version` back until the members have restarted.';
-  return { ...waitFor(path, why), action };
+  return { ...waitForVersionChange(path, why), action };
 }
 
-const waitFor = (path: UpgradePath, why: string): Held =>
-  wait('WaitingForVersion', `${pathInWords(path)}. The next member waits: ${why}.`);
+const waitForVersionChange = (path: UpgradePath, why: string): Held =>
+  wait('WaitingForVersion', `${formatUpgradePath(path)}. The next member waits: ${why}.`);
 
 /** The target of an upgrade, and the cluster version before it. */
-interface Upgrade {
+interface MinorUpgrade {
   readonly to: string;
   readonly clusterVersion: string;
 }
 
 /** What must happen before members go to a minor above the cluster version. */
-function up(o: Observed, path: UpgradePath, { to, clusterVersion }: Upgrade): Verdict | undefined {
+function gateUpgrade(o: Observed, path: UpgradePath, { to, clusterVersion }: MinorUpgrade): RuleVerdict | undefined {
   // The cluster version does not rise while a downgrade is enabled.
-  const cancel = cancelFirst(o, path);
+  const cancel = cancelOtherDowngrade(o, path);
   if (cancel !== undefined) return cancel;
-  if (minor(path.from) !== minor(clusterVersion))
-    return waitFor(path, `the cluster version is still ${minor(clusterVersion)}`);
-  return isBefore36(to) ? outdatedRecorder(o, path) : provenSnapshots(o, path, minor(to));
+  if (minorOrVersion(path.from) !== minorOrVersion(clusterVersion))
+    return waitForVersionChange(path, `the cluster version is still ${minorOrVersion(clusterVersion)}`);
+  return isBefore36(to) ? waitForRecorderUpdate(o, path) : ensureRaftSnapshots(o, path, minorOrVersion(to));
 }
 
 /**
  * Waits while an outdated recorder could crash members before 3.4.31. The history controller replaces it within seconds, but `version` can change
  * together with the operator.
  */
-function outdatedRecorder(o: Observed, path: UpgradePath): Verdict | undefined {
+function waitForRecorderUpdate(o: Observed, path: UpgradePath): RuleVerdict | undefined {
   const isAtRisk = o.members.flatMap(versionsOf).some(panicsOnAuthStatus);
   if (!isAtRisk || o.history === undefined || o.history.hasOutdatedRecorder === false) return undefined;
   const list = kubectl(o, `get pods -l ${ownLabels.records}=${clusterName(o).name}`);
   return {
-    ...waitFor(path, 'an outdated recorder can still run, and crash members before 3.4.31'),
+    ...waitForVersionChange(path, 'an outdated recorder can still run, and crash members before 3.4.31'),
     action: `If this lasts, run ${list}, and end the older Pod.`,
   };
 }
 
 /** The gate for a target with the minor of the cluster version. Members that run a newer minor go down: in a downgrade, or back from an unfinished upgrade. */
-function within(o: Observed, path: UpgradePath, to: string): Verdict | undefined {
-  const above = voters(o).filter((m) => isMinorAbove(runningOf(m) ?? to, to));
+function gateWithinClusterVersion(o: Observed, path: UpgradePath, to: string): RuleVerdict | undefined {
+  const above = voters(o).filter((m) => isMinorAbove(runningVersionOf(m) ?? to, to));
   if (above.length === 0) return undefined;
-  const early = above.filter((m) => !isStoredAs(m, to));
+  const early = above.filter((m) => !isStorageReadableBy(m, to));
   if (early.length > 0)
-    return waitFor(path, `the data of ${namesOf(early)} still has the format of ${storedAs(early)}`);
-  if (above.length === voters(o).length && !isOrdered(o, to))
-    return waitFor(
+    return waitForVersionChange(
       path,
-      `all members run ${minor(above.map(runningOf)[0] ?? to)}, so the cluster version is about to rise`,
+      `the data of ${formatMemberNames(early)} still has the format of ${formatStorageVersion(early)}`,
     );
-  return forgetSnapshots(o, to);
+  if (above.length === voters(o).length && !isDowngradeEnabledTo(o, to))
+    return waitForVersionChange(
+      path,
+      `all members run ${minorOrVersion(above.map(runningVersionOf)[0] ?? to)}, so the cluster version is about to rise`,
+    );
+  return resetRaftSnapshotLatches(o, to);
 }
 
 /** What must happen before members go to a minor below the cluster version. Ends with enabling the downgrade in etcd. */
-function down(o: Observed, path: UpgradePath, to: string): Verdict | undefined {
-  if (isOrdered(o, to)) return waitFor(path, `etcd is about to lower the cluster version to ${minor(to)}`);
+function gateDowngrade(o: Observed, path: UpgradePath, to: string): RuleVerdict | undefined {
+  if (isDowngradeEnabledTo(o, to))
+    return waitForVersionChange(path, `etcd is about to lower the cluster version to ${minorOrVersion(to)}`);
   const leader = leaderOf(o);
-  if (leader === undefined) return waitFor(path, 'the cluster has no leader');
-  const enable: Step = { kind: 'EnableDowngrade', member: leader.name, version: minor(to) };
-  const message = `The operator asks etcd to validate and enable the downgrade to ${minor(to)}.`;
+  if (leader === undefined) return waitForVersionChange(path, 'the cluster has no leader');
+  const enable: Step = { kind: 'EnableDowngrade', member: leader.name, version: minorOrVersion(to) };
+  const message = `The operator asks etcd to validate and enable the downgrade to ${minorOrVersion(to)}.`;
   return (
-    cancelFirst(o, path) ??
-    forgetSnapshots(o, to) ??
+    cancelOtherDowngrade(o, path) ??
+    resetRaftSnapshotLatches(o, to) ??
     imageGate(o) ??
     snapshotGate(o) ??
     act('EnablingDowngrade', message, [enable])
@@ -148,79 +152,93 @@ function down(o: Observed, path: UpgradePath, to: string): Verdict | undefined {
 }
 
 /** Cancels an enabled downgrade to another version than the next one on the path. */
-function cancelFirst(o: Observed, { path }: UpgradePath): Verdict | undefined {
+function cancelOtherDowngrade(o: Observed, { path }: UpgradePath): RuleVerdict | undefined {
   const under = downgradeTo(o);
   if (under === undefined) return undefined;
   return cancelDowngrade(o, `The operator cancels the downgrade to ${under}: the target is now ${path.at(-1) ?? ''}.`);
 }
 
 /** Cancels the enabled downgrade, through a member that reports it. */
-export function cancelDowngrade(o: Observed, message: string, details: { next?: string } = {}): Verdict | undefined {
-  const [reporter] = o.members.filter((m) => answerOf(m)?.downgradeTo !== undefined);
+export function cancelDowngrade(
+  o: Observed,
+  message: string,
+  details: { next?: string } = {},
+): RuleVerdict | undefined {
+  const [reporter] = o.members.filter((m) => reachableAnswerOf(m)?.downgradeTo !== undefined);
   return reporter && act('CancellingDowngrade', message, [{ kind: 'CancelDowngrade', member: reporter.name }], details);
 }
 
-const isOrdered = (o: Observed, to: string): boolean => downgradeTo(o) === minor(to);
+const isDowngradeEnabledTo = (o: Observed, to: string): boolean => downgradeTo(o) === minorOrVersion(to);
 
-const runningOf = (m: Member): string | undefined => answerOf(m)?.version ?? m.latch.version;
+const runningVersionOf = (m: ObservedMember): string | undefined => reachableAnswerOf(m)?.version ?? m.latch.version;
 const isBefore36 = (version: string): boolean => isMinorAbove('3.6.0', version);
 
 /**
  * Whether the member's storage version allows a start with version `to`. etcd does not start on data of a newer format. 3.5 does not report its format.
  * False for a member that does not answer: the member has perhaps not heard of the lower cluster version.
  */
-function isStoredAs(m: Member, to: string): boolean {
-  const answer = answerOf(m);
+function isStorageReadableBy(m: ObservedMember, to: string): boolean {
+  const answer = reachableAnswerOf(m);
   if (answer === undefined) return false;
   const stored = answer.storageVersion;
   return stored === undefined ? isBefore36(to) : !isMinorAbove(stored, to);
 }
 
 /** The storage version of the first member, for messages. */
-const storedAs = ([m]: readonly Member[]): string =>
-  (m === undefined ? undefined : answerOf(m)?.storageVersion) ?? 'an unknown version';
+const formatStorageVersion = ([m]: readonly ObservedMember[]): string =>
+  (m === undefined ? undefined : reachableAnswerOf(m)?.storageVersion) ?? 'an unknown version';
 
 /**
  * Each voter must have written a raft snapshot under the current cluster version. The log after that snapshot has
  * nothing of an earlier minor. `next`: X.Y.
  */
-function provenSnapshots(o: Observed, path: UpgradePath, next: string): Verdict | undefined {
-  const isBelow = (m: Member) => minor(m.latch.version ?? '') !== next;
+function ensureRaftSnapshots(o: Observed, path: UpgradePath, next: string): RuleVerdict | undefined {
+  const isBelow = (m: ObservedMember) => minorOrVersion(m.latch.version ?? '') !== next;
   const unproven = voters(o).filter((m) => isBelow(m) && m.latch.raftSnapshot !== clusterVersionOf(m));
   if (unproven.length === 0) return undefined;
-  const proven = unproven.filter((m) => hasSnapshot(o, m));
+  const proven = unproven.filter((m) => hasNewRaftSnapshot(o, m));
   const noted = proven.flatMap((m) => latchStep(m, { raftSnapshot: clusterVersionOf(m) ?? '' }));
-  const message = `The operator notes that ${namesOf(proven)} wrote a raft snapshot, from which etcd ${next} can start.`;
-  return actIfAny('RecordingSnapshots', message, noted) ?? writeEntries(o, path, unproven, next);
+  const message = `The operator notes that ${formatMemberNames(proven)} wrote a raft snapshot, from which etcd ${next} can start.`;
+  return actIfAny('RecordingSnapshots', message, noted) ?? forceRaftSnapshots(o, path, unproven, next);
 }
 
 /** Writes log entries that change no key, so that these members write a raft snapshot. */
-function writeEntries(o: Observed, path: UpgradePath, unproven: readonly Member[], next: string): Verdict {
+function forceRaftSnapshots(
+  o: Observed,
+  path: UpgradePath,
+  unproven: readonly ObservedMember[],
+  next: string,
+): RuleVerdict {
   const leader = leaderOf(o);
-  if (leader === undefined) return waitFor(path, 'the cluster has no leader');
-  const after = answerOf(leader)?.raftIndex ?? 0;
+  if (leader === undefined) return waitForVersionChange(path, 'the cluster has no leader');
+  const after = reachableAnswerOf(leader)?.raftIndex ?? 0;
   const enough = Math.max(...unproven.map((m) => snapshotCountOf(o, m)));
-  const entries: Step = { kind: 'WriteEntries', member: leader.name, entries: Math.min(enough, mostEntries), after };
+  const entries: Step = {
+    kind: 'WriteEntries',
+    member: leader.name,
+    entries: Math.min(enough, maxEntriesPerStep),
+    after,
+  };
   return act(
     'WritingEntries',
-    `Before etcd ${next}, ${namesOf(unproven)} must write a raft snapshot. So the operator writes log entries, which change no key and no revision.`,
+    `Before etcd ${next}, ${formatMemberNames(unproven)} must write a raft snapshot. So the operator writes log entries, which change no key and no revision.`,
     [entries],
   );
 }
 
 /** More entries take longer than a step is allowed to take. */
-const mostEntries = 5_000;
+const maxEntriesPerStep = 5_000;
 
 /**
  * Invalidates the recorded raft snapshots before a change to a version below 3.6. A member of 3.5 writes to the log of all members, so they prove
  * nothing any more.
  */
-function forgetSnapshots(o: Observed, to: string): Verdict | undefined {
+function resetRaftSnapshotLatches(o: Observed, to: string): RuleVerdict | undefined {
   if (!isBefore36(to)) return undefined;
   const proven = o.members.filter((m) => !['none', undefined].includes(m.latch.raftSnapshot));
   return actIfAny(
     'ResettingSnapshots',
-    `The operator notes that the raft snapshots of ${namesOf(proven)} no longer count: etcd ${minor(to)} will write to the log.`,
+    `The operator notes that the raft snapshots of ${formatMemberNames(proven)} no longer count: etcd ${minorOrVersion(to)} will write to the log.`,
     proven.flatMap((m) => latchStep(m, { raftSnapshot: 'none' })),
   );
 }
@@ -229,40 +247,40 @@ function forgetSnapshots(o: Observed, to: string): Verdict | undefined {
 // Danger avoided: the change damages the data, and the last snapshot is from last week.
 
 /** Creates or awaits the snapshot before a version change. Undefined: it is complete, not wanted, or too late. */
-export const snapshotGate: (o: Observed) => Verdict | undefined = oncePerObject((o) => {
-  const path = pathNow(o);
-  if (path === undefined || !isWanted(o) || hasBegun(o)) return undefined;
+export const snapshotGate: (o: Observed) => RuleVerdict | undefined = memoizeByObject((o) => {
+  const path = activeUpgradePath(o);
+  if (path === undefined || !wantsVersionSnapshot(o) || hasVersionChangeBegun(o)) return undefined;
   const { versionSnapshot: last } = o;
-  if (last === undefined || isTooOld(o, last)) return create(o, path);
+  if (last === undefined || needsNewSnapshot(o, last)) return createVersionSnapshot(o, path);
   return last.state === 'complete' ? undefined : waitForSnapshot(o, path, last);
 });
 
-function isWanted({ cluster: { spec } }: Observed): boolean {
+function wantsVersionSnapshot({ cluster: { spec } }: Observed): boolean {
   const { snapshotBefore } = spec.rollout;
   return snapshotBefore === 'Always' || (snapshotBefore === 'IfDestination' && spec.backup?.destination !== undefined);
 }
 
 /** Whether a downgrade is enabled, or voters differ in version. They must not wait for a store then. */
-const hasBegun = (o: Observed): boolean =>
+const hasVersionChangeBegun = (o: Observed): boolean =>
   downgradeTo(o) !== undefined || new Set(voters(o).flatMap(versionsOf)).size > 1;
 
 /** Whether the snapshot has failed for good, or is older than a day, for example because the rollout was paused after it. */
-const isTooOld = ({ now }: Observed, { state, completedAt = now }: VersionSnapshot): boolean =>
+const needsNewSnapshot = ({ now }: Observed, { state, completedAt = now }: VersionSnapshot): boolean =>
   state === 'over' || now - completedAt > dayMs;
 
 const dayMs = 86_400_000;
 
-function create(o: Observed, path: UpgradePath): Verdict {
+function createVersionSnapshot(o: Observed, path: UpgradePath): RuleVerdict {
   const [cluster, last] = [clusterName(o), o.versionSnapshot];
   const noted = last === undefined ? o.cluster.status?.rollout?.snapshot : undefined;
   const name = noted ?? versionSnapshotName(cluster, [o.cluster.metadata?.generation, last?.name]);
   const snapshot = desiredVersionSnapshot(cluster, name);
-  return act('CreatingSnapshot', `${pathInWords(path)}. Before that, the operator takes a snapshot.`, [
+  return act('CreatingSnapshot', `${formatUpgradePath(path)}. Before that, the operator takes a snapshot.`, [
     { kind: 'CreateSnapshot', snapshot },
   ]);
 }
 
-function waitForSnapshot(o: Observed, { from, path }: UpgradePath, { name, trouble }: VersionSnapshot): Verdict {
+function waitForSnapshot(o: Observed, { from, path }: UpgradePath, { name, trouble }: VersionSnapshot): RuleVerdict {
   const next = `etcd then changes to ${path[0] ?? ''}.`;
   if (trouble === undefined)
     return wait('WaitingForBackup', `etcd stays at ${from} until EtcdSnapshot ${name} is complete.`, { next });

@@ -7,15 +7,15 @@ import { etcdSnapshots, etcdSnapshotSchedules } from '../../../crd/kinds.ts';
 import { labels, protectionPolicy } from '../../../crd/labels.ts';
 import type { Restore } from '../../../crd/schema/restore.ts';
 import { isTooLarge, KubeError } from '../../../errors.ts';
-import { isNamespaceEnding, orAbsent, orUnknown } from '../../../kube/absent.ts';
+import { isNamespaceBeingDeleted, orAbsent, orAbsentOrForbidden } from '../../../kube/absent.ts';
 import type { Kube, Name } from '../../../kube/kube.ts';
-import { clusterListBytes } from '../../../kube/limits.ts';
+import { maxClusterListBytes } from '../../../kube/limits.ts';
 import {
-  admissionPolicies,
-  admissionPolicyBindings,
-  nodes,
-  storageClasses,
-  volumes,
+  admissionPolicyKind,
+  admissionPolicyBindingKind,
+  nodeKind,
+  storageClassKind,
+  volumeKind,
   type AdmissionPolicy,
   type AdmissionPolicyBinding,
   type Claim,
@@ -25,35 +25,35 @@ import {
   type Pod,
   type StorageClass,
 } from '../../../kube/objects.ts';
-import { milliseconds } from '../../../values/time.ts';
+import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { programOf, type AgentSource } from '../../agent-pod/program.ts';
-import { classFacts, type ClassFacts, type VolumeFound } from '../observed/claim.ts';
-import type { Logs, LogsOfPod } from '../observed/image-pod.ts';
-import { nodeFacts, type NeededOfNode, type NodeFacts } from '../observed/node.ts';
+import { resolveAgentProgram, type AgentImageSource } from '../../agent-pod/program.ts';
+import { storageClassFacts, type StorageClassFacts, type VolumeLookup } from '../observed/claim.ts';
+import type { ImagePodLogs, LogsOfPod } from '../observed/image-pod.ts';
+import { nodeFacts, type NodeFieldsToRead, type NodeFacts } from '../observed/node.ts';
 import type { Observed } from '../observed/observed.ts';
 import {
-  isOld,
-  lastResort,
+  isFromEarlierClusterID,
+  chooseLastResort,
   sourceOfSchedule,
   sourceOfSnapshot,
   type RestoreSource,
-  type Source,
+  type SnapshotSource,
 } from '../observed/restore/restore.ts';
 import { isLastResortCandidate } from '../observed/restore/snapshot-ways.ts';
 import { scheduleFacts, versionSnapshotOf, type ScheduleFacts } from '../observed/snapshots.ts';
-import { SharedNodes } from './shared-nodes.ts';
-import { fromSnapshots } from './restore/snapshot-lists.ts';
-import { withUsableWay } from './restore/way-to-snapshot.ts';
+import { NodeCache } from './shared-nodes.ts';
+import { querySnapshots } from './restore/snapshot-lists.ts';
+import { withUsableLocation } from './restore/way-to-snapshot.ts';
 
 /** Objects that the cluster depends on, and that do not have its labels. */
-export interface Around {
+export interface RelatedObjects {
   /** PersistentVolumes by name. Without those that the operator is not allowed to read. */
-  readonly volumes: Readonly<Record<string, VolumeFound>>;
+  readonly volumes: Readonly<Record<string, VolumeLookup>>;
   /** By name. Without those that the operator is not allowed to read. */
   readonly nodes: Readonly<Record<string, NodeFacts>>;
   /** By name. Without those that the operator is not allowed to read. */
-  readonly classes: Readonly<Record<string, ClassFacts>>;
+  readonly classes: Readonly<Record<string, StorageClassFacts>>;
   readonly protection?: NonNullable<Observed['protection']>;
   readonly schedules?: readonly ScheduleFacts[];
 }
@@ -71,10 +71,10 @@ export interface LogsToRead {
 }
 
 /** The names of the related objects that an observation needs. */
-export interface ToRead {
+export interface RelatedToRead {
   readonly volumes: readonly string[];
   readonly nodes: readonly string[];
-  readonly ofNodes: NeededOfNode;
+  readonly ofNodes: NodeFieldsToRead;
   readonly classes: readonly string[];
   readonly protection: boolean;
   /** The cluster whose schedules are read. */
@@ -85,18 +85,26 @@ export interface ToRead {
  * Reads volumes, nodes, StorageClasses, the admission policy and schedules. All but the last are cluster-wide: an operator that is installed for some
  * namespaces is not allowed to read them, and works without them.
  */
-export async function observeAround(kube: Kube, toRead: ToRead, shared = new SharedNodes()): Promise<Around> {
+export async function observeRelated(
+  kube: Kube,
+  toRead: RelatedToRead,
+  shared = new NodeCache(),
+): Promise<RelatedObjects> {
   const [volumesFound, nodesFound, classesFound, protection, schedules] = await Promise.all([
-    byName(toRead.volumes, (name) => optional(kube, volumes, { name })),
-    byName(toRead.nodes, (name) => shared.of(name, () => optional(kube, nodes, { name }))),
-    byName(toRead.classes, (name) => optional(kube, storageClasses, { name })),
-    toRead.protection ? observeProtection(kube) : undefined,
+    readEachName(toRead.volumes, (name) => getIfAllowed(kube, volumeKind, { name })),
+    readEachName(toRead.nodes, (name) => shared.getOrRead(name, () => getIfAllowed(kube, nodeKind, { name }))),
+    readEachName(toRead.classes, (name) => getIfAllowed(kube, storageClassKind, { name })),
+    toRead.protection ? observeDeletionProtection(kube) : undefined,
     toRead.schedulesOf && observeSchedules(kube, toRead.schedulesOf),
   ]);
   return {
-    volumes: mapped(volumesFound, (volume) => (volume === 'gone' ? volume : { uid: volume.metadata?.uid ?? '' })),
-    nodes: mapped(nodesFound, (node: Node | 'gone') => nodeFacts(node === 'gone' ? undefined : node, toRead.ofNodes)),
-    classes: mapped(classesFound, (found: StorageClass | 'gone') => classFacts(found === 'gone' ? undefined : found)),
+    volumes: mapValues(volumesFound, (volume) => (volume === 'gone' ? volume : { uid: volume.metadata?.uid ?? '' })),
+    nodes: mapValues(nodesFound, (node: Node | 'gone') =>
+      nodeFacts(node === 'gone' ? undefined : node, toRead.ofNodes),
+    ),
+    classes: mapValues(classesFound, (found: StorageClass | 'gone') =>
+      storageClassFacts(found === 'gone' ? undefined : found),
+    ),
     ...(protection === undefined ? {} : { protection }),
     ...(schedules === undefined || schedules.length === 0 ? {} : { schedules }),
   };
@@ -108,8 +116,8 @@ export async function observeAround(kube: Kube, toRead: ToRead, shared = new Sha
  */
 async function observeSchedules(kube: Kube, { namespace, name }: Required<Name>): Promise<readonly ScheduleFacts[]> {
   const where = ({ metadata, spec }: EtcdSnapshotSchedule) => spec.clusterName === name && !metadata?.deletionTimestamp;
-  const listing = kube.list(etcdSnapshotSchedules, { namespace, cached: true, where, maxBytes: clusterListBytes });
-  const found = await orUnknown(listing).catch((error: unknown) =>
+  const listing = kube.list(etcdSnapshotSchedules, { namespace, cached: true, where, maxBytes: maxClusterListBytes });
+  const found = await orAbsentOrForbidden(listing).catch((error: unknown) =>
     isTooLarge(error) ? undefined : Promise.reject(error),
   );
   return (found?.items ?? []).map(scheduleFacts).toSorted((a, b) => (a.name < b.name ? -1 : 1));
@@ -122,7 +130,7 @@ export async function observeVersionSnapshot(
 ): Promise<Pick<Observed, 'versionSnapshot'>> {
   const { namespace = '', name: clusterName = '' } = metadata ?? {};
   const name = status?.rollout?.snapshot;
-  const found = name === undefined ? undefined : await optional(kube, etcdSnapshots, { namespace, name });
+  const found = name === undefined ? undefined : await getIfAllowed(kube, etcdSnapshots, { namespace, name });
   return found === undefined || found === 'gone' ? {} : { versionSnapshot: versionSnapshotOf(found, clusterName) };
 }
 
@@ -139,30 +147,35 @@ export async function observeNamespace(
   const { kind, reason } = status?.plan ?? {};
   const isLosing = parts.some((part) => part.metadata?.deletionTimestamp !== undefined);
   const isInDoubt = wasRefused || isLosing || kind === 'Stalled' || reason === 'NamespaceDeleting';
-  return isInDoubt && (await isNamespaceEnding(kube, metadata?.namespace ?? '')) ? { isNamespaceEnding: true } : {};
+  return isInDoubt && (await isNamespaceBeingDeleted(kube, metadata?.namespace ?? ''))
+    ? { isNamespaceEnding: true }
+    : {};
 }
 
 /** Gets each object by its name. Throws a KubeError if the operator is not allowed to read an object: otherwise it would take the object for lost. */
-export function find<T extends KubeObject>(
+export function findByName<T extends KubeObject>(
   kube: Kube,
   kind: Kind<T>,
   namespace: string,
   names: readonly string[],
 ): Promise<Readonly<Record<string, T | 'gone'>>> {
-  return byName(names, (name) => orGone(kube.get(kind, { namespace, name })));
+  return readEachName(names, (name) => orGone(kube.get(kind, { namespace, name })));
 }
 
 /** Reads the logs of image Pods. A log that the operator cannot read is no error: only decisions that need the log have to wait. */
-export async function readLogs(kube: Kube, all: readonly LogsToRead[]): Promise<Logs> {
+export async function readLogs(kube: Kube, all: readonly LogsToRead[]): Promise<ImagePodLogs> {
   const logs = all.map(async ({ pod, containers }) => {
     const { uid = '', namespace = '', name = '' } = pod.metadata ?? {};
-    const ofPod = containers.map(async (container) => [container, await logOf(kube, { namespace, name }, container)]);
+    const ofPod = containers.map(async (container) => [
+      container,
+      await readContainerLog(kube, { namespace, name }, container),
+    ]);
     return [uid, Object.fromEntries(await Promise.all(ofPod))];
   });
   return Object.fromEntries(await Promise.all(logs));
 }
 
-async function logOf(kube: Kube, at: Name, container: string): Promise<LogsOfPod[string]> {
+async function readContainerLog(kube: Kube, at: Name, container: string): Promise<LogsOfPod[string]> {
   try {
     return { text: await kube.log(at, container) };
   } catch (error) {
@@ -171,17 +184,17 @@ async function logOf(kube: Kube, at: Name, container: string): Promise<LogsOfPod
   }
 }
 
-async function observeProtection(kube: Kube): Promise<NonNullable<Observed['protection']>> {
+async function observeDeletionProtection(kube: Kube): Promise<NonNullable<Observed['protection']>> {
   const ours = { labels: protectionPolicy };
   const [policies, bindings] = await Promise.all([
-    ifAllowed(kube.list(admissionPolicies, ours)),
-    ifAllowed(kube.list(admissionPolicyBindings, ours)),
+    ifAllowed(kube.list(admissionPolicyKind, ours)),
+    ifAllowed(kube.list(admissionPolicyBindingKind, ours)),
   ]);
   return protectionOf(policies?.items, bindings?.items);
 }
 
 /** The object, `gone` if it does not exist, or undefined if the read is forbidden. */
-const optional = <T extends KubeObject>(kube: Kube, kind: Kind<T>, at: Name): Promise<T | 'gone' | undefined> =>
+const getIfAllowed = <T extends KubeObject>(kube: Kube, kind: Kind<T>, at: Name): Promise<T | 'gone' | undefined> =>
   ifAllowed(orGone(kube.get(kind, at)));
 
 /** Undefined: the operator is not allowed to read this. */
@@ -197,7 +210,7 @@ async function ifAllowed<T>(answer: Promise<T>): Promise<T | undefined> {
 const orGone = async <T>(answer: Promise<T>): Promise<T | 'gone'> => (await orAbsent(answer)) ?? 'gone';
 
 /** Reads all names in parallel, and leaves out those whose result is undefined. */
-async function byName<T>(
+async function readEachName<T>(
   names: readonly string[],
   read: (name: string) => Promise<T | undefined>,
 ): Promise<Record<string, T>> {
@@ -205,7 +218,7 @@ async function byName<T>(
   return Object.fromEntries(answers.flatMap(([name, answer]) => (answer === undefined ? [] : [[name, answer]])));
 }
 
-const mapped = <T, U>(all: Readonly<Record<string, T>>, map: (value: T) => U): Record<string, U> =>
+const mapValues = <T, U>(all: Readonly<Record<string, T>>, map: (value: T) => U): Record<string, U> =>
   Object.fromEntries(Object.entries(all).map(([name, value]) => [name, map(value)]));
 
 /**
@@ -230,17 +243,17 @@ export function protectionOf(
 /** Reads the agent program and the snapshot that a restore needs. Undefined if no data is to be restored. */
 export async function observeRestore(
   kube: Kube,
-  agents: AgentSource,
+  agents: AgentImageSource,
   cluster: EtcdCluster,
   now: number,
 ): Promise<RestoreSource | undefined> {
   const { spec, status } = cluster;
-  const restore = restoreIn(spec, status);
+  const restore = pendingRestoreOf(spec, status);
   if (restore === undefined && !isWithoutQuorum(status)) return undefined;
   const [program, source, best] = await Promise.all([
-    programOf(kube, agents),
+    resolveAgentProgram(kube, agents),
     restore && findSource(kube, cluster, restore, now),
-    status && isAllLost(status) ? findLastResort(kube, { ...cluster, status }, now) : undefined,
+    status && isAllDataLost(status) ? findLastResort(kube, { ...cluster, status }, now) : undefined,
   ]);
   return withoutUndefined<RestoreSource>({ program, ...source, ...best });
 }
@@ -258,21 +271,25 @@ function findLastResort(
   } = cluster;
   const isCandidate = (snapshot: EtcdSnapshot): boolean => isLastResortCandidate(cluster, snapshot);
   const history = backup?.history === undefined ? undefined : backup.destination;
-  return fromSnapshots(kube, now, {
+  return querySnapshots(kube, now, {
     scope: { namespace: metadata?.namespace ?? '' },
     about: [status.clusterID, backup],
-    answer: (snapshots) => bestOf(snapshots.filter(isCandidate), status, history),
+    answer: (snapshots) => lastResortSource(snapshots.filter(isCandidate), status, history),
   });
 }
 
-function bestOf(snapshots: readonly EtcdSnapshot[], status: EtcdClusterStatus, history?: Destination): RestoreSource {
-  const best = lastResort(snapshots, status, history);
-  const isOldOne = best !== 'None' && isOld(snapshots, best, status);
+function lastResortSource(
+  snapshots: readonly EtcdSnapshot[],
+  status: EtcdClusterStatus,
+  history?: Destination,
+): RestoreSource {
+  const best = chooseLastResort(snapshots, status, history);
+  const isOldOne = best !== 'None' && isFromEarlierClusterID(snapshots, best, status);
   return { lastResort: best, ...(isOldOne ? { isLastResortOld: true } : {}) };
 }
 
 /** Whether no member has data left. With storage in memory, the status does not say whose data is left. */
-const isAllLost = ({ quorumLoss, plan }: NonNullable<EtcdCluster['status']>): boolean =>
+const isAllDataLost = ({ quorumLoss, plan }: NonNullable<EtcdCluster['status']>): boolean =>
   quorumLoss === undefined ? plan?.reason === 'QuorumLost' : quorumLoss.survivors.length + quorumLoss.away.length === 0;
 
 /** Whether quorum is lost, or being recovered. The data then comes from an old member, and only the agent is needed. Or no data is left. */
@@ -282,7 +299,7 @@ const isWithoutQuorum = (status: EtcdCluster['status']): boolean =>
   (status?.clusterID === undefined && status?.bootstrap?.survivors !== undefined);
 
 /** The in-place restore in progress, else `spec.bootstrap.restore` of a cluster that has not started. */
-function restoreIn(spec: EtcdCluster['spec'], status: EtcdCluster['status']): Restore | undefined {
+function pendingRestoreOf(spec: EtcdCluster['spec'], status: EtcdCluster['status']): Restore | undefined {
   const ofNewCluster = hasPossiblyStarted(status) ? undefined : spec.bootstrap?.restore;
   return status?.restore?.bootstrap.restore ?? ofNewCluster;
 }
@@ -295,16 +312,17 @@ async function findSource(kube: Kube, cluster: EtcdCluster, restore: Restore, no
   const { location, snapshotName: name, scheduleName = '' } = restore;
   const namespace = cluster.metadata?.namespace ?? '';
   if (location !== undefined) return { location };
-  if (name === undefined) return withUsableWay(kube, cluster, await findInSchedule(kube, namespace, scheduleName, now));
-  const snapshot = await orUnknown(kube.get(etcdSnapshots, { namespace, name }));
-  const source = await withUsableWay(kube, cluster, sourceOfSnapshot(snapshot));
+  if (name === undefined)
+    return withUsableLocation(kube, cluster, await findInSchedule(kube, namespace, scheduleName, now));
+  const snapshot = await orAbsentOrForbidden(kube.get(etcdSnapshots, { namespace, name }));
+  const source = await withUsableLocation(kube, cluster, sourceOfSnapshot(snapshot));
   const created = snapshot?.metadata?.creationTimestamp;
-  return created === undefined ? source : { ...source, snapshotCreatedAt: milliseconds(created) };
+  return created === undefined ? source : { ...source, snapshotCreatedAt: parseTimeMs(created) };
 }
 
-async function findInSchedule(kube: Kube, namespace: string, name: string, now: number): Promise<Source> {
-  const schedule = await orUnknown(kube.get(etcdSnapshotSchedules, { namespace, name }));
-  return fromSnapshots(kube, now, {
+async function findInSchedule(kube: Kube, namespace: string, name: string, now: number): Promise<SnapshotSource> {
+  const schedule = await orAbsentOrForbidden(kube.get(etcdSnapshotSchedules, { namespace, name }));
+  return querySnapshots(kube, now, {
     scope: { namespace, labels: { [labels.schedule]: name } },
     about: schedule?.status?.lastSnapshot,
     answer: (snapshots) => sourceOfSchedule(snapshots, schedule, now),

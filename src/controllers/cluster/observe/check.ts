@@ -2,20 +2,20 @@
 import { agentContainer } from '../../../agent/protocol/task.ts';
 import { checkAgentName } from '../../../crd/schema/check-asked.ts';
 import { EtcdError } from '../../../errors.ts';
-import { endpointOf, type Asked } from '../../../etcd/endpoint.ts';
+import { toEtcdEndpoint, type MemberTarget } from '../../../etcd/endpoint.ts';
 import { orAbsent } from '../../../kube/absent.ts';
-import { pods, type Pod } from '../../../kube/objects.ts';
-import { milliseconds } from '../../../values/time.ts';
-import { isOver } from '../../agent-pod/state.ts';
+import { podKind, type Pod } from '../../../kube/objects.ts';
+import { parseTimeMs } from '../../../values/time.ts';
+import { hasAgentEnded } from '../../agent-pod/state.ts';
 import { runningCheck } from '../assess/check.ts';
 import { leaderOf } from '../assess/members.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Sources } from './observe.ts';
 
 /** Counts the keys that a finished CheckPerformance has left, and reads whether its agent can still write. */
-export async function observeCheck(
+export async function observeCheckLeftovers(
   { kube, etcd }: Sources,
-  asked: readonly Asked[],
+  asked: readonly MemberTarget[],
   o: Observed,
 ): Promise<Pick<Observed, 'leftByCheck'>> {
   const { metadata: { namespace = '' } = {}, status: { check: note } = {} } = o.cluster;
@@ -23,9 +23,9 @@ export async function observeCheck(
   const leader = asked.find(({ name }) => name === leaderOf(o)?.name);
   if (leader === undefined) return {};
   // First the agent: after its end, no key comes that the count lacks.
-  const agent = await orAbsent(kube.get(pods, { namespace, name: checkAgentName(note) }));
+  const agent = await orAbsent(kube.get(podKind, { namespace, name: checkAgentName(note) }));
   try {
-    const keys = await etcd.countCheckKeys(endpointOf(leader));
+    const keys = await etcd.countCheckKeys(toEtcdEndpoint(leader));
     return { leftByCheck: { keys, hasAgent: agent !== undefined && canWrite(agent, o.now) } };
   } catch (error) {
     if (error instanceof EtcdError) return {};
@@ -34,7 +34,8 @@ export async function observeCheck(
 }
 
 /** After this time a terminating agent Pod counts as stopped. Longer than the longest test. A Pod on a dead node never ends. */
-const longestMs = 15 * 60_000;
+const maxAgentTerminationMs = 15 * 60_000;
 
 const canWrite = (pod: Pod, now: number): boolean =>
-  !isOver(pod, [agentContainer]) && !(now - milliseconds(pod.metadata?.deletionTimestamp ?? '') >= longestMs);
+  !hasAgentEnded(pod, [agentContainer]) &&
+  !(now - parseTimeMs(pod.metadata?.deletionTimestamp ?? '') >= maxAgentTerminationMs);

@@ -1,32 +1,32 @@
 // Asks voters for a hash of their data.
-import { endpointOf, type Asked } from '../../../etcd/endpoint.ts';
-import type { DataHash, Endpoint, Etcd, Status } from '../../../etcd/etcd.ts';
+import { toEtcdEndpoint, type MemberTarget } from '../../../etcd/endpoint.ts';
+import type { DataHash, Endpoint, Etcd, EtcdStatus } from '../../../etcd/etcd.ts';
 import { reasonsToCompare } from '../assess/comparison.ts';
 import { healthyVoters, voterCount } from '../assess/members.ts';
-import type { Compaction, Comparison } from '../observed/answer.ts';
+import type { CompactionHashCheck, HashComparison } from '../observed/answer.ts';
 import type { Observed } from '../observed/observed.ts';
 import { needsComparison } from './what-to-read.ts';
 
 /** Compares the HashKV of the healthy voters, if there is a reason and it is due. `last`: the comparison of the last observation. */
 export async function compareData(
   etcd: Etcd,
-  asked: readonly Asked[],
+  asked: readonly MemberTarget[],
   o: Observed,
-  last: Comparison | undefined,
-): Promise<Comparison | undefined> {
+  last: HashComparison | undefined,
+): Promise<HashComparison | undefined> {
   const reasons = reasonsToCompare(o);
   if (reasons.length === 0) return undefined;
   if (!needsComparison(o, last)) return last;
   const voters = healthyVoters(o).map(({ name, pod }) => ({ name, container: pod?.containerID ?? '' }));
-  const hashes = await hashesOf(
+  const hashes = await fetchHashes(
     etcd,
     asked.filter(({ name }) => voters.some((voter) => voter.name === name)),
   );
   const containers = voters.map(({ container }) => container);
   const found = Object.fromEntries(voters.map(({ name, container }) => [container, hashes[name] ?? '']));
-  const [before, now] = [patternOf(containers, last?.hashes ?? {}), patternOf(containers, found)];
+  const [before, now] = [agreementPattern(containers, last?.hashes ?? {}), agreementPattern(containers, found)];
   // Answers that are not comparable prove nothing about an earlier difference.
-  if (last !== undefined && now === '' && isDifference(before)) return { ...last, reasons };
+  if (last !== undefined && now === '' && showsDifference(before)) return { ...last, reasons };
   return { since: last !== undefined && before === now ? last.since : o.now, at: o.now, reasons, hashes: found };
 }
 
@@ -34,28 +34,28 @@ export async function compareData(
  * Encodes which voters have equal hashes. `001`: only the last voter has other data. Empty: the answers are not comparable. Undefined: not all of these
  * voters were asked.
  */
-function patternOf(containers: readonly string[], hashes: Hashes): string | undefined {
+function agreementPattern(containers: readonly string[], hashes: Hashes): string | undefined {
   const all = containers.map((container) => hashes[container]);
   if (all.includes(undefined)) return undefined;
   return all.includes('') ? '' : all.map((hash) => all.indexOf(hash)).join('');
 }
 
-const isDifference = (pattern: string | undefined): boolean => /[1-9]/.test(pattern ?? '');
+const showsDifference = (pattern: string | undefined): boolean => /[1-9]/.test(pattern ?? '');
 
 type Hashes = Readonly<Record<string, string>>;
 
 /** The hash of each voter, by name. Empty where a member does not answer, or where the answers are not comparable: a later observation tries again. */
-async function hashesOf(etcd: Etcd, asked: readonly Asked[]): Promise<Hashes> {
+async function fetchHashes(etcd: Etcd, asked: readonly MemberTarget[]): Promise<Hashes> {
   try {
     const voters = await Promise.all(
       asked.map(async (a): Promise<Voter> => {
-        const at = endpointOf(a);
+        const at = toEtcdEndpoint(a);
         return { name: a.name, at, status: await etcd.status(at) };
       }),
     );
     const lowest = voters.map(({ status }) => status.header.revision).reduce((a, b) => (a < b ? a : b), maxRevision);
     // Members keep hashes of earlier compactions. Others cannot compute these, but all compute the hash of their latest revision.
-    return (await hashesAt(etcd, voters, lowest)) ?? (await hashesAt(etcd, voters, 0n)) ?? {};
+    return (await fetchHashesAt(etcd, voters, lowest)) ?? (await fetchHashesAt(etcd, voters, 0n)) ?? {};
   } catch {
     return {};
   }
@@ -66,52 +66,52 @@ const maxRevision = 2n ** 63n - 1n;
 interface Voter {
   readonly name: string;
   readonly at: Endpoint;
-  readonly status: Status;
+  readonly status: EtcdStatus;
 }
 
 /**
  * Calls HashKV at this revision. Undefined if the hashes cover different revisions. The leader comes last: while it reads its data, the clients of all
  * members wait.
  */
-async function hashesAt(etcd: Etcd, voters: readonly Voter[], revision: bigint): Promise<Hashes | undefined> {
+async function fetchHashesAt(etcd: Etcd, voters: readonly Voter[], revision: bigint): Promise<Hashes | undefined> {
   // A member that is too slow must not keep clients away from the majority.
   const ask = ({ name, at }: Voter) =>
     etcd.hashKV(at, revision).then(
       (hash) => [{ name, ...hash }],
       () => [],
     );
-  const followers = (await Promise.all(voters.filter((v) => !leads(v)).map(ask))).flat();
-  const all = [...followers, ...(await Promise.all(voters.filter(leads).map(ask))).flat()];
+  const followers = (await Promise.all(voters.filter((v) => !isLeader(v)).map(ask))).flat();
+  const all = [...followers, ...(await Promise.all(voters.filter(isLeader).map(ask))).flat()];
   const covered = new Set(all.map((h) => `${String(h.revision)} ${String(h.compactRevision)}`));
   return covered.size === 1 ? Object.fromEntries(all.map(({ name, hash }) => [name, hash.toString(16)])) : undefined;
 }
 
-const leads = ({ status }: Voter): boolean => status.leader === status.header.memberID;
+const isLeader = ({ status }: Voter): boolean => status.leader === status.header.memberID;
 
 // Finds different data without an alarm, and without cost for clients: each voter keeps a hash of its data at each compaction.
 
 /** How often the last compaction is looked up. The metrics page with the compacted revision is long, and compactions are some minutes apart. */
-export const compactionEveryMs = 60_000;
+export const compactionCheckIntervalMs = 60_000;
 
 /** After a new compaction, compares the hashes that the voters have kept. `last`: from the last observation. */
 export async function compareCompaction(
   etcd: Etcd,
-  asked: readonly Asked[],
+  asked: readonly MemberTarget[],
   o: Observed,
-  last: Compaction | undefined,
-): Promise<Compaction | undefined> {
-  if (last !== undefined && o.now - last.at < compactionEveryMs) return last;
+  last: CompactionHashCheck | undefined,
+): Promise<CompactionHashCheck | undefined> {
+  if (last !== undefined && o.now - last.at < compactionCheckIntervalMs) return last;
   const names = healthyVoters(o).map(({ name }) => name);
   const voters = asked.filter(({ name }) => names.includes(name));
   const [first] = voters;
   if (first === undefined || voters.length === 1) return last;
-  const revision = await lastCompacted(etcd, first);
+  const revision = await fetchCompactRevision(etcd, first);
   if (revision === undefined || revision === last?.revision) return { ...last, at: o.now };
-  return { at: o.now, revision, ...(await compared(etcd, voters, last?.revision, voterCount(o))) };
+  return { at: o.now, revision, ...(await compareKeptHashes(etcd, voters, last?.revision, voterCount(o))) };
 }
 
-async function lastCompacted(etcd: Etcd, at: Asked): Promise<number | undefined> {
-  const { compactRevision = 0 } = (await orNothing(etcd.metrics(endpointOf(at)))) ?? {};
+async function fetchCompactRevision(etcd: Etcd, at: MemberTarget): Promise<number | undefined> {
+  const { compactRevision = 0 } = (await undefinedOnError(etcd.metrics(toEtcdEndpoint(at)))) ?? {};
   return compactRevision > 0 ? compactRevision : undefined;
 }
 
@@ -119,20 +119,21 @@ async function lastCompacted(etcd: Etcd, at: Asked): Promise<number | undefined>
  * Compares the hashes that the voters have kept. Only for the compaction before the last one. A member that has started since then has no hash of it, and
  * says so at once. For the last one, such a member would read all its data.
  */
-async function compared(
+async function compareKeptHashes(
   etcd: Etcd,
-  asked: readonly Asked[],
+  asked: readonly MemberTarget[],
   before: number | undefined,
   voters: number,
-): Promise<Pick<Compaction, 'differs' | 'equal'>> {
+): Promise<Pick<CompactionHashCheck, 'differs' | 'equal'>> {
   if (before === undefined) return {};
-  const kept = await Promise.all(asked.map((a) => orNothing(etcd.hashKV(endpointOf(a), BigInt(before)))));
+  const kept = await Promise.all(asked.map((a) => undefinedOnError(etcd.hashKV(toEtcdEndpoint(a), BigInt(before)))));
   const found = kept.filter((hash) => hash !== undefined);
-  if (found.some((a) => found.some((b) => differ(a, b)))) return { differs: true };
+  if (found.some((a) => found.some((b) => hashesDiffer(a, b)))) return { differs: true };
   const comparable = found.filter(({ compactRevision }) => compactRevision === found[0]?.compactRevision);
   return comparable.length === voters ? { equal: before } : {};
 }
 
-const differ = (a: DataHash, b: DataHash): boolean => a.compactRevision === b.compactRevision && a.hash !== b.hash;
+const hashesDiffer = (a: DataHash, b: DataHash): boolean =>
+  a.compactRevision === b.compactRevision && a.hash !== b.hash;
 
-const orNothing = <T>(answer: Promise<T>): Promise<T | undefined> => answer.catch(() => undefined);
+const undefinedOnError = <T>(answer: Promise<T>): Promise<T | undefined> => answer.catch(() => undefined);

@@ -4,50 +4,51 @@ import { peerScheme } from '../../../etcd/tls-arguments.ts';
 import type { Claim, ConfigMap, KubeObject, Pod, Service } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import {
-  clientService,
+  clientServiceName,
   feederName,
   imagePodName,
   memberLabels,
   memberOfPeerURL,
-  peersService,
+  peersServiceName,
   peerURL,
   restorePodName,
   ticketName,
   type ClusterName,
 } from '../desired/names.ts';
 import { notedTLS } from '../desired/tls.ts';
-import type { Answer, ListedMember, Membership } from '../observed/answer.ts';
-import { claimFacts, retained, type Retained } from '../observed/claim.ts';
+import type { MemberAnswer, ListedMember, ObservedMembership } from '../observed/answer.ts';
+import { claimFacts, toRetainedObject, type RetainedObject } from '../observed/claim.ts';
 import { imageToStart } from '../observed/container.ts';
 import { imagePodFacts, type ImagePodFacts } from '../observed/image-pod.ts';
 import { latchOf } from '../observed/latch.ts';
-import { serviceFacts, ticketFacts, type Member } from '../observed/member.ts';
+import { serviceFacts, ticketFacts, type ObservedMember } from '../observed/member.ts';
 import { hasLabels, hasNoOwner } from '../observed/metadata.ts';
 import { podFacts, type PodFacts } from '../observed/pod.ts';
 import { restorePodFacts, type RestorePodFacts } from '../observed/restore/restore.ts';
 import type { EtcdReads } from './etcd.ts';
-import type { KubeReads, Labelled } from './kube.ts';
+import type { KubeReads, LabelledObjects } from './kube.ts';
 
 /** Returns a predicate: whether an object has the UID of this cluster in its label. */
-export const isOf = (cluster: ClusterName) => (object: KubeObject) =>
+export const hasClusterUID = (cluster: ClusterName) => (object: KubeObject) =>
   object.metadata?.labels?.[labels.clusterUID] === cluster.uid;
 
 /** The name of the member that an object belongs to. Empty if none: a clone of a member's object has the same labels, but another name. */
-export function memberOf({ metadata }: KubeObject): string {
+export function memberNameOfObject({ metadata }: KubeObject): string {
   const name = metadata?.labels?.[labels.member] ?? '';
   return metadata?.name === name || metadata?.name === ticketName(name) ? name : '';
 }
 
-export function joinMembers(cluster: ClusterName, reads: KubeReads, etcd: EtcdReads): readonly Member[] {
-  const mine = isOf(cluster);
+export function joinMembers(cluster: ClusterName, reads: KubeReads, etcd: EtcdReads): readonly ObservedMember[] {
+  const mine = hasClusterUID(cluster);
   const objects = [...reads.pods, ...reads.claims, ...reads.tickets, ...reads.services].filter(mine);
-  const ofOurForm = listOf(etcd.membership).flatMap((m) => ourName(cluster, m) ?? []);
-  const names = [...new Set([...objects.map(memberOf), ...ofOurForm])].filter((name) => name !== '');
+  const ofOurForm = knownMembersOf(etcd.membership).flatMap((m) => memberNameFromPeerURLs(cluster, m) ?? []);
+  const names = [...new Set([...objects.map(memberNameOfObject), ...ofOurForm])].filter((name) => name !== '');
   return names.sort().map((name) => {
-    const claim = claimOf(reads, name) ?? foundClaim(reads, name);
-    const pod = reads.pods.find((p) => mine(p) && memberOf(p) === name) ?? foundPod(cluster, reads, name);
+    const claim = findMemberClaim(reads, name) ?? claimFoundByName(reads, name);
+    const pod =
+      reads.pods.find((p) => mine(p) && memberNameOfObject(p) === name) ?? podFoundByName(cluster, reads, name);
     // After a deletion with cascade=orphan and an adoption, the ticket still has no owner.
-    const ticket = reads.tickets.find((t) => (mine(t) || hasNoOwner(t)) && memberOf(t) === name);
+    const ticket = reads.tickets.find((t) => (mine(t) || hasNoOwner(t)) && memberNameOfObject(t) === name);
     const service = reads.services.find((s) => s.metadata?.name === name && !isForeign(cluster, s));
     return joinMember(
       cluster,
@@ -58,7 +59,7 @@ export function joinMembers(cluster: ClusterName, reads: KubeReads, etcd: EtcdRe
   });
 }
 
-interface Parts {
+interface MemberObjects {
   readonly name: string;
   readonly claim: Claim | undefined;
   readonly pod: Pod | undefined;
@@ -67,21 +68,21 @@ interface Parts {
   readonly service: Service | undefined;
 }
 
-function joinMember(cluster: ClusterName, parts: Parts, reads: KubeReads, etcd: EtcdReads): Member {
+function joinMember(cluster: ClusterName, parts: MemberObjects, reads: KubeReads, etcd: EtcdReads): ObservedMember {
   const { name, claim, pod, imagePod, ticket, service } = parts;
   const latch = latchOf(claim ?? pod);
-  const listed = listedAs(cluster, etcd.membership, name, latch.memberID);
-  return withoutUndefined<Member>({
+  const listed = findListedMember(cluster, etcd.membership, name, latch.memberID);
+  return withoutUndefined<ObservedMember>({
     name,
     peerURL: peerURL(cluster, name, peerScheme(notedTLS(latch))),
     latch,
-    answer: withQuota(etcd.answers[name], pod) ?? { reachable: false, why: whyNotAsked(parts, reads) },
+    answer: withQuota(etcd.answers[name], pod) ?? { reachable: false, why: notQueriedReason(parts, reads) },
     claim: claim && {
       ...claimFacts(claim, reads.volumes[claim.spec?.volumeName ?? '']),
       ...claimLabelFacts(cluster, name, claim),
     },
     claimGone: isGone(reads.found[name]),
-    pod: pod && { ...podFacts(pod), ...labelFacts(cluster, name, pod), ...heldFacts(parts, reads) },
+    pod: pod && { ...podFacts(pod), ...labelFacts(cluster, name, pod), ...earlyTicketFacts(parts, reads) },
     podGone: isGone(reads.foundPods[name]),
     volumeLeft: volumeLeftOf(reads, parts),
     imagePod,
@@ -93,7 +94,7 @@ function joinMember(cluster: ClusterName, parts: Parts, reads: KubeReads, etcd: 
 }
 
 /** Adds the quota from the arguments of the Pod if the answer has none. etcd reports it only from 3.6.6 on. */
-function withQuota(answer: Answer | undefined, pod: Pod | undefined): Answer | undefined {
+function withQuota(answer: MemberAnswer | undefined, pod: Pod | undefined): MemberAnswer | undefined {
   if (answer?.reachable !== true || answer.quota !== undefined) return answer;
   const args = pod?.spec?.containers.flatMap((container) => container.args ?? []) ?? [];
   const quota = /^--quota-backend-bytes=(\d+)$/m.exec(args.join('\n'))?.[1];
@@ -111,13 +112,13 @@ const claimLabelFacts = (cluster: ClusterName, name: string, claim: Claim): { un
     : {};
 
 /** The volume that the status names, if the PVC no longer does. Without the permission to read volumes, the volume counts as left. */
-function volumeLeftOf({ cluster, volumes }: KubeReads, { name, claim }: Parts): string | undefined {
+function volumeLeftOf({ cluster, volumes }: KubeReads, { name, claim }: MemberObjects): string | undefined {
   const noted = cluster.status?.members?.find((m) => m.name === name)?.volume;
   return claim?.spec?.volumeName === noted || volumes[noted ?? ''] === 'gone' ? undefined : noted;
 }
 
 /** Reports `awaitsTicket` before the kubelet does, if the image is on the node. The operator can then write the ticket at once. */
-function heldFacts({ pod, ticket }: Parts, { nodes }: KubeReads): Partial<Pick<PodFacts, 'container'>> {
+function earlyTicketFacts({ pod, ticket }: MemberObjects, { nodes }: KubeReads): Partial<Pick<PodFacts, 'container'>> {
   const image = pod && imageToStart(pod);
   const isThere = image !== undefined && nodes[pod?.spec?.nodeName ?? '']?.images?.includes(image) === true;
   return isThere && ticket === undefined ? { container: { state: 'awaitsTicket', message: '' } } : {};
@@ -126,10 +127,10 @@ function heldFacts({ pod, ticket }: Parts, { nodes }: KubeReads): Partial<Pick<P
 const isGone = (found: Claim | Pod | 'gone' | undefined): true | undefined => (found === 'gone' ? true : undefined);
 
 /** Why a member was not queried. The operator finds a Pod without labels only after it has asked the members. */
-const whyNotAsked = (parts: Parts, reads: KubeReads): string =>
-  isFound(parts, reads) ? 'its Pod has lost its labels' : 'its container does not run';
+const notQueriedReason = (parts: MemberObjects, reads: KubeReads): string =>
+  isPodFoundByName(parts, reads) ? 'its Pod has lost its labels' : 'its container does not run';
 
-const isFound = ({ name, pod }: Parts, { foundPods }: KubeReads): boolean =>
+const isPodFoundByName = ({ name, pod }: MemberObjects, { foundPods }: KubeReads): boolean =>
   pod !== undefined && pod === foundPods[name];
 
 function imagePodOf({ imagePods, logs }: KubeReads, name: string, beside: Pod | undefined): ImagePodFacts | undefined {
@@ -143,14 +144,14 @@ function restorePodOf(cluster: ClusterName, { restorePods }: KubeReads, name: st
 }
 
 /** The member that gets the data of a snapshot while old members serve, until its PVC belongs to the cluster. */
-export function joinSuccessor(cluster: ClusterName, reads: KubeReads): Member | undefined {
+export function joinSuccessor(cluster: ClusterName, reads: KubeReads): ObservedMember | undefined {
   const { restore, bootstrap } = reads.cluster.status ?? {};
   const [name = ''] = (restore?.bootstrap ?? bootstrap)?.members ?? [];
-  const claim = claimOf(reads, name);
-  const isSeparate = claim === undefined ? restore !== undefined : !isOf(cluster)(claim);
+  const claim = findMemberClaim(reads, name);
+  const isSeparate = claim === undefined ? restore !== undefined : !hasClusterUID(cluster)(claim);
   if (!isSeparate) return undefined;
   const latch = latchOf(claim);
-  return withoutUndefined<Member>({
+  return withoutUndefined<ObservedMember>({
     name,
     peerURL: peerURL(cluster, name, peerScheme(notedTLS(latch))),
     latch,
@@ -164,54 +165,61 @@ export function joinSuccessor(cluster: ClusterName, reads: KubeReads): Member | 
  * Finds the PVC of a member by its name, which is unique. Labels are not: a clone has the same, and a PVC that is being adopted still has the UID of the
  * old cluster.
  */
-export const claimOf = (reads: Labelled, name: string): Claim | undefined =>
+export const findMemberClaim = (reads: LabelledObjects, name: string): Claim | undefined =>
   reads.claims.find(({ metadata }) => metadata?.name === name);
 
 /** A PVC without its labels still belongs to its member. */
-function foundClaim({ found }: KubeReads, name: string): Claim | undefined {
+function claimFoundByName({ found }: KubeReads, name: string): Claim | undefined {
   const claim = found[name];
   return claim === 'gone' ? undefined : claim;
 }
 
 /** A Pod without its labels belongs to the cluster that owns it. */
-function foundPod(cluster: ClusterName, { foundPods }: KubeReads, name: string): Pod | undefined {
+function podFoundByName(cluster: ClusterName, { foundPods }: KubeReads, name: string): Pod | undefined {
   const pod = foundPods[name];
   return pod === undefined || pod === 'gone' || !isOwned(cluster, pod) ? undefined : pod;
 }
 
-const listOf = (membership: Membership): readonly ListedMember[] => (membership.known ? membership.members : []);
+const knownMembersOf = (membership: ObservedMembership): readonly ListedMember[] =>
+  membership.known ? membership.members : [];
 
 /**
  * Finds a member in the membership list by its peer URL, otherwise by its ID. With a wrong cluster domain in the settings no URL matches, and clients
  * would lose all members.
  */
-const listedAs = (cluster: ClusterName, membership: Membership, name: string, id: string | undefined) =>
-  listOf(membership).find((m) => ourName(cluster, m) === name) ?? listOf(membership).find((m) => m.id === id);
+const findListedMember = (cluster: ClusterName, membership: ObservedMembership, name: string, id: string | undefined) =>
+  knownMembersOf(membership).find((m) => memberNameFromPeerURLs(cluster, m) === name) ??
+  knownMembersOf(membership).find((m) => m.id === id);
 
 /** The entries of the membership list that belong to none of our members. */
-export const foreignMembers = (members: readonly Member[], membership: Membership): readonly ListedMember[] =>
-  listOf(membership).filter(({ id }) => !members.some((m) => m.listed?.id === id));
+export const foreignMembers = (
+  members: readonly ObservedMember[],
+  membership: ObservedMembership,
+): readonly ListedMember[] => knownMembersOf(membership).filter(({ id }) => !members.some((m) => m.listed?.id === id));
 
 /** The member name in the peer URLs of an entry. Undefined if no URL has our form. */
-export const ourName = (cluster: ClusterName, m: ListedMember): string | undefined =>
+export const memberNameFromPeerURLs = (cluster: ClusterName, m: ListedMember): string | undefined =>
   m.peerURLs.map((url) => memberOfPeerURL(cluster, url)).find((name) => name !== undefined);
 
 /** Objects of others with names that the cluster needs. */
 export function takenNames(
   cluster: ClusterName,
   reads: KubeReads,
-  members: readonly Member[],
+  members: readonly ObservedMember[],
 ): { object: string; owner: string }[] {
-  const names = [...serviceNames(cluster, reads), ...members.map(({ name }) => name)];
+  const names = [...clusterServiceNames(cluster, reads), ...members.map(({ name }) => name)];
   const services = reads.services.filter(({ metadata }) => names.includes(metadata?.name ?? ''));
   const needed: readonly KubeObject[] = [...services, ...(reads.budget === undefined ? [] : [reads.budget])];
-  return needed.filter((object) => isForeign(cluster, object)).map(taken);
+  return needed.filter((object) => isForeign(cluster, object)).map(describeNameConflict);
 }
 
 /** The names of the Services that belong to no member. */
-export const serviceNames = ({ name }: ClusterName, { cluster: { spec, status } }: Labelled): readonly string[] => [
-  clientService(name),
-  peersService(name),
+export const clusterServiceNames = (
+  { name }: ClusterName,
+  { cluster: { spec, status } }: LabelledObjects,
+): readonly string[] => [
+  clientServiceName(name),
+  peersServiceName(name),
   ...(spec.standby === undefined || status?.standby?.phase === 'TakenOver' ? [] : [feederName(name)]),
 ];
 
@@ -228,7 +236,7 @@ const isLeftByOldCluster = (cluster: ClusterName, object: KubeObject): boolean =
   object.metadata?.labels?.[labels.managedBy] === 'etcd-operator' &&
   object.metadata.labels[labels.cluster] === cluster.name;
 
-function taken({ kind = 'object', metadata }: KubeObject): { object: string; owner: string } {
+function describeNameConflict({ kind = 'object', metadata }: KubeObject): { object: string; owner: string } {
   const owner = metadata?.ownerReferences?.[0];
   return {
     object: `${kind}/${metadata?.name ?? ''}`,
@@ -237,7 +245,7 @@ function taken({ kind = 'object', metadata }: KubeObject): { object: string; own
 }
 
 /** PVCs and Pods of an earlier cluster with the same name. */
-export const retainedObjects = (cluster: ClusterName, reads: KubeReads): readonly Retained[] => [
-  ...reads.claims.filter((c) => !isOf(cluster)(c)).map((claim) => retained('Claim', claim)),
-  ...reads.pods.filter((p) => !isOf(cluster)(p)).map((pod) => retained('Pod', pod)),
+export const retainedObjects = (cluster: ClusterName, reads: KubeReads): readonly RetainedObject[] => [
+  ...reads.claims.filter((c) => !hasClusterUID(cluster)(c)).map((claim) => toRetainedObject('Claim', claim)),
+  ...reads.pods.filter((p) => !hasClusterUID(cluster)(p)).map((pod) => toRetainedObject('Pod', pod)),
 ];

@@ -6,27 +6,27 @@ import { labels } from '../../../crd/labels.ts';
 import { isTooLarge, KubeError } from '../../../errors.ts';
 import { orAbsent } from '../../../kube/absent.ts';
 import type { Kube, Name } from '../../../kube/kube.ts';
-import { clusterListBytes } from '../../../kube/limits.ts';
+import { maxClusterListBytes } from '../../../kube/limits.ts';
 import {
-  budgets,
-  claims,
-  configMaps,
-  pods,
-  services,
-  type Budget,
+  disruptionBudgetKind,
+  claimKind,
+  configMapKind,
+  podKind,
+  serviceKind,
+  type DisruptionBudgetObject,
   type Claim,
   type ConfigMap,
   type Pod,
   type Service,
 } from '../../../kube/objects.ts';
-import { trimmed } from '../../../kube/trimmed.ts';
+import { withoutManagedFields } from '../../../kube/trimmed.ts';
 import { OpenOperations } from '../../shared/open-operations.ts';
-import type { Logs } from '../observed/image-pod.ts';
-import { openTasks, type Task } from '../observed/operation.ts';
-import type { Around, FoundClaims, FoundPods } from './by-name.ts';
+import type { ImagePodLogs } from '../observed/image-pod.ts';
+import { openTasks, type OpenOperationTask } from '../observed/operation.ts';
+import type { RelatedObjects, FoundClaims, FoundPods } from './by-name.ts';
 
 /** Objects that the operator finds by the labels of the cluster, or by names that it knows beforehand. */
-export interface Labelled {
+export interface LabelledObjects {
   readonly cluster: EtcdCluster;
   readonly pods: readonly Pod[];
   readonly imagePods: readonly Pod[];
@@ -36,21 +36,21 @@ export interface Labelled {
   readonly claims: readonly Claim[];
   readonly tickets: readonly ConfigMap[];
   readonly services: readonly Service[];
-  readonly budget: Budget | undefined;
+  readonly budget: DisruptionBudgetObject | undefined;
   /** EtcdOperations on this cluster. */
-  readonly tasks: readonly Task[];
+  readonly tasks: readonly OpenOperationTask[];
 }
 
 /** All that an observation has read from Kubernetes. */
-export interface KubeReads extends Labelled, Around {
+export interface KubeReads extends LabelledObjects, RelatedObjects {
   readonly found: FoundClaims;
   /** The operator does not watch Pods without labels, so it reads those that exist at every observation. */
   readonly foundPods: FoundPods;
-  readonly logs: Logs;
+  readonly logs: ImagePodLogs;
 }
 
 /** The operator has read the EtcdCluster, but a permission or a limit keeps it from reading all of its objects. */
-export interface Denied {
+export interface DeniedObservation {
   readonly cluster: EtcdCluster;
   readonly denied: KubeError;
 }
@@ -64,34 +64,36 @@ export async function observeLabelled(
   at: Required<Name>,
   cached: boolean,
   open = new OpenOperations(),
-): Promise<Labelled | Denied | undefined> {
+): Promise<LabelledObjects | DeniedObservation | undefined> {
   const { namespace, name } = at;
-  const mine = { namespace, labels: { [labels.cluster]: name }, cached, maxBytes: clusterListBytes };
+  const mine = { namespace, labels: { [labels.cluster]: name }, cached, maxBytes: maxClusterListBytes };
   const [cluster, rest] = await Promise.allSettled([
     orAbsent(kube.get(etcdClusters, at).then(withAllDefaults)),
-    permitted([
-      kube.list(pods, mine),
-      kube.list(claims, mine),
-      kube.list(configMaps, mine),
-      kube.list(services, mine),
-      orAbsent(kube.get(budgets, at)),
-      open.of(kube, at, cached),
+    allPermitted([
+      kube.list(podKind, mine),
+      kube.list(claimKind, mine),
+      kube.list(configMapKind, mine),
+      kube.list(serviceKind, mine),
+      orAbsent(kube.get(disruptionBudgetKind, at)),
+      open.listForCluster(kube, at, cached),
     ]),
   ]);
   if (cluster.status === 'rejected') throw cluster.reason;
   if (cluster.value === undefined) return undefined;
-  if (rest.status === 'rejected') return deniedOr(trimmed(cluster.value), rest.reason);
+  if (rest.status === 'rejected') return deniedOrThrow(withoutManagedFields(cluster.value), rest.reason);
   const [podList, claimList, ticketList, serviceList, budget, operations] = rest.value;
   return {
-    cluster: trimmed(cluster.value),
-    pods: podList.items.filter((pod) => !isImagePod(pod) && !isRestorePod(pod) && !isFeeder(pod)).map(trimmed),
-    imagePods: podList.items.filter(isImagePod).map(trimmed),
-    restorePods: podList.items.filter(isRestorePod).map(trimmed),
-    ...(podList.items.some(isFeeder) ? { feederPods: podList.items.filter(isFeeder).map(trimmed) } : {}),
-    claims: claimList.items.map(trimmed),
-    tickets: ticketList.items.map(trimmed),
-    services: serviceList.items.map(trimmed),
-    budget: budget === undefined ? undefined : trimmed(budget),
+    cluster: withoutManagedFields(cluster.value),
+    pods: podList.items
+      .filter((pod) => !isImagePod(pod) && !isRestorePod(pod) && !isFeeder(pod))
+      .map(withoutManagedFields),
+    imagePods: podList.items.filter(isImagePod).map(withoutManagedFields),
+    restorePods: podList.items.filter(isRestorePod).map(withoutManagedFields),
+    ...(podList.items.some(isFeeder) ? { feederPods: podList.items.filter(isFeeder).map(withoutManagedFields) } : {}),
+    claims: claimList.items.map(withoutManagedFields),
+    tickets: ticketList.items.map(withoutManagedFields),
+    services: serviceList.items.map(withoutManagedFields),
+    budget: budget === undefined ? undefined : withoutManagedFields(budget),
     tasks: openTasks(operations),
   };
 }
@@ -103,7 +105,7 @@ const isRestorePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.r
 const withAllDefaults = (cluster: EtcdCluster): EtcdCluster => ({ ...cluster, spec: withDefaults(cluster.spec) });
 
 /** Turns a missing permission or an exceeded limit into a result that the status reports. Rethrows any other error, which ends the reconcile. */
-export function deniedOr(cluster: EtcdCluster, error: unknown): Denied {
+export function deniedOrThrow(cluster: EtcdCluster, error: unknown): DeniedObservation {
   if (isTooLarge(error) || (error instanceof KubeError && error.code === 'Forbidden'))
     return { cluster, denied: error };
   throw error;
@@ -113,9 +115,11 @@ export function deniedOr(cluster: EtcdCluster, error: unknown): Denied {
  * All answers. If some reads are forbidden, throws one error with all of them, in the order of the reads: so the status is the same at every
  * observation.
  */
-async function permitted<T extends readonly unknown[]>(reads: { readonly [K in keyof T]: Promise<T[K]> }): Promise<T>;
+async function allPermitted<T extends readonly unknown[]>(reads: {
+  readonly [K in keyof T]: Promise<T[K]>;
+}): Promise<T>;
 
-async function permitted(reads: readonly Promise<unknown>[]): Promise<readonly unknown[]> {
+async function allPermitted(reads: readonly Promise<unknown>[]): Promise<readonly unknown[]> {
   const ends = await Promise.allSettled(reads);
   const errors = ends.flatMap((end): unknown[] => (end.status === 'rejected' ? [end.reason] : []));
   const forbidden = errors.filter((error) => error instanceof KubeError && error.code === 'Forbidden');

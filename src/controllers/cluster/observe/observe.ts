@@ -1,50 +1,63 @@
 // One observation of a cluster: all reads of a reconcile. An error of etcd is part of the observation. An error of Kubernetes ends the reconcile.
 import { randomBytes } from 'node:crypto';
-import type { Feeders } from '../../../agent/protocol/ask-feeder.ts';
+import type { FeederClient } from '../../../agent/protocol/ask-feeder.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
-import { historyNoteIn, historyNoteName } from '../../../crd/helpers/history-note.ts';
-import type { Asked } from '../../../etcd/endpoint.ts';
+import { parseHistoryNote, historyNoteName } from '../../../crd/helpers/history-note.ts';
+import type { MemberTarget } from '../../../etcd/endpoint.ts';
 import type { Etcd } from '../../../etcd/etcd.ts';
 import type { Kube, Name } from '../../../kube/kube.ts';
-import { claims, pods, services } from '../../../kube/objects.ts';
-import type { Settings } from '../../../process/settings.ts';
-import { aborted } from '../../../values/aborted.ts';
-import { same } from '../../../values/same.ts';
+import { claimKind, podKind, serviceKind } from '../../../kube/objects.ts';
+import type { OperatorSettings } from '../../../process/settings.ts';
+import { rejectOnAbort } from '../../../values/aborted.ts';
+import { deepEqual } from '../../../values/same.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import type { AgentSource } from '../../agent-pod/program.ts';
+import type { AgentImageSource } from '../../agent-pod/program.ts';
 import type { UserScopes } from '../../shared/cluster-users.ts';
 import type { OpenOperations } from '../../shared/open-operations.ts';
 import { clusterNameOf, type ClusterName } from '../desired/names.ts';
-import { authNotesIn } from '../observed/auth/auth.ts';
-import { certificatesIn } from '../observed/certificates.ts';
+import { findAuthNotes } from '../observed/auth/auth.ts';
+import { findTrustedCAs } from '../observed/certificates.ts';
 import { withEarlierDetails } from '../observed/container.ts';
-import { withHeard } from '../observed/image-pod.ts';
-import type { Member } from '../observed/member.ts';
+import { withKnownVersions } from '../observed/image-pod.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { EarlierObservation, Observed } from '../observed/observed.ts';
-import { restartAsked } from '../observed/operation.ts';
-import { restoreAsked } from '../observed/restore/restore.ts';
-import { find, observeAround, observeNamespace, observeRestore, observeVersionSnapshot, readLogs } from './by-name.ts';
-import { observeCheck } from './check.ts';
+import { requestedRestart } from '../observed/operation.ts';
+import { requestedRestore } from '../observed/restore/restore.ts';
+import {
+  findByName,
+  observeRelated,
+  observeNamespace,
+  observeRestore,
+  observeVersionSnapshot,
+  readLogs,
+} from './by-name.ts';
+import { observeCheckLeftovers } from './check.ts';
 import { compareCompaction, compareData } from './comparison.ts';
 import { observeAuth, observeEtcd, withEmptyLogs, withMetrics, type EtcdReads } from './etcd.ts';
 import { observeFence } from './standby/fence.ts';
 import { observeGrants } from './auth/grants.ts';
-import { foreignMembers, isOf, joinMembers, joinSuccessor, retainedObjects, takenNames } from './join.ts';
-import { deniedOr, observeLabelled, type Denied, type KubeReads, type Labelled } from './kube.ts';
-import { observeLogin } from './auth/login.ts';
+import { foreignMembers, hasClusterUID, joinMembers, joinSuccessor, retainedObjects, takenNames } from './join.ts';
+import {
+  deniedOrThrow,
+  observeLabelled,
+  type DeniedObservation,
+  type KubeReads,
+  type LabelledObjects,
+} from './kube.ts';
+import { observeOperatorSecret } from './auth/login.ts';
 import { observeNetworkPolicy } from './network-policy.ts';
-import { observeOld } from './standby/source-objects.ts';
-import type { SharedNodes } from './shared-nodes.ts';
+import { observeSourceObjects } from './standby/source-objects.ts';
+import type { NodeCache } from './shared-nodes.ts';
 import { observeStandby } from './standby/standby.ts';
 import { observeCollectorCA } from './tracing.ts';
-import { observeTurn } from './turn.ts';
+import { observeCreationSlot } from './turn.ts';
 import {
-  aroundToRead,
+  relatedToRead,
   claimsToFind,
-  isFirstStartLong,
+  isBootstrapSlow,
   logsToRead,
-  membersToAsk,
-  needsConnections,
+  membersToQuery,
+  needsPeerConnections,
   podsToFind,
   servicesToFind,
 } from './what-to-read.ts';
@@ -53,15 +66,15 @@ import {
 export interface Sources extends UserScopes {
   readonly kube: Kube;
   readonly etcd: Etcd;
-  readonly feeders: Feeders;
-  readonly settings: Settings;
-  readonly agents: AgentSource;
+  readonly feeders: FeederClient;
+  readonly settings: OperatorSettings;
+  readonly agents: AgentImageSource;
   /** Default: each read of a cluster lists the EtcdOperations of its namespace. */
   readonly operations?: OpenOperations;
   /** Default: each read of a cluster reads its nodes. */
-  readonly nodes?: SharedNodes;
+  readonly nodes?: NodeCache;
   /** Asks for a creation slot for a new cluster (`namespace/name`). False: it has to wait. Default: no cluster waits. */
-  readonly takeTurn?: (key: string) => boolean;
+  readonly tryAcquireSlot?: (key: string) => boolean;
   /** Milliseconds since the epoch. */
   readonly now: () => number;
   /** Returns this many random bytes, for names and tokens. Default: from the system. */
@@ -69,7 +82,7 @@ export interface Sources extends UserScopes {
 }
 
 /** What an observation gets from earlier reconciles and from the watches. */
-export interface Remembered {
+export interface ObservationContext {
   /** The last reads of Kubernetes, if nothing has changed since. Otherwise the operator reads everything again. */
   readonly reads?: KubeReads;
   /** The lists must have every write that was answered before, also those of others. */
@@ -91,15 +104,15 @@ export interface Observation {
   readonly observed: Observed;
   readonly reads: KubeReads;
   /** The members that this observation has asked. */
-  readonly asked: readonly Asked[];
+  readonly asked: readonly MemberTarget[];
 }
 
 /** Reads everything about one cluster. Undefined if the EtcdCluster does not exist. `outdated`: aborted, because a member has begun to terminate. */
 export async function observeCluster(
   sources: Sources,
   at: Required<Name>,
-  remembered: Remembered,
-): Promise<Observation | Denied | 'outdated' | undefined> {
+  remembered: ObservationContext,
+): Promise<Observation | DeniedObservation | 'outdated' | undefined> {
   const { outdated } = remembered;
   const found =
     remembered.reads ?? (await observeLabelled(sources.kube, at, remembered.consistent !== true, sources.operations));
@@ -107,7 +120,7 @@ export async function observeCluster(
   const labelled = { ...found, cluster: withKnownSpec(found.cluster, remembered.last) };
   try {
     outdated.throwIfAborted();
-    const observation = await Promise.race([observeAll(sources, labelled, remembered), aborted(outdated)]);
+    const observation = await Promise.race([observeAll(sources, labelled, remembered), rejectOnAbort(outdated)]);
     // While members compare their data, they answer no client. So the operator does not give up a comparison, and never runs two.
     const compared = await withComparisons(sources.etcd, observation.asked, observation.observed, remembered.last);
     const grants = await observeGrants(
@@ -116,54 +129,60 @@ export async function observeCluster(
       { o: compared, configMaps: found.tickets },
       remembered,
     );
-    const left = await observeCheck(sources, observation.asked, compared);
+    const left = await observeCheckLeftovers(sources, observation.asked, compared);
     const collectorCA = await observeCollectorCA(sources, labelled, remembered);
     const policy = await observeNetworkPolicy(sources, compared, remembered);
     const observed = { ...compared, ...(grants && { grants }), ...collectorCA, ...policy, ...left };
     return { ...observation, observed: deepFreeze(observed) };
   } catch (error) {
     if (outdated.aborted) return 'outdated';
-    return deniedOr(labelled.cluster, error);
+    return deniedOrThrow(labelled.cluster, error);
   }
 }
 
 /** An unchanged spec stays the same object. So the operator computes nothing about it again, for example hashes. */
 function withKnownSpec(cluster: EtcdCluster, last: Observed | undefined): EtcdCluster {
   const known = last?.cluster.spec;
-  return known !== undefined && same(known, cluster.spec) ? { ...cluster, spec: known } : cluster;
+  return known !== undefined && deepEqual(known, cluster.spec) ? { ...cluster, spec: known } : cluster;
 }
 
 /** Two rounds of parallel reads. The second reads what the answers of the first make necessary. */
-async function observeAll(sources: Sources, labelled: Labelled, remembered: Remembered) {
+async function observeAll(sources: Sources, labelled: LabelledObjects, remembered: ObservationContext) {
   const { kube, etcd, settings, agents, now } = sources;
   const cluster = clusterNameOf(labelled.cluster, settings.clusterDomain);
-  const asked = membersToAsk(cluster, labelled, now());
+  const asked = membersToQuery(cluster, labelled, now());
   const [around, first, saved, restore, ending, login, standby] = await Promise.all([
-    remembered.reads ?? readAround(sources, cluster, labelled, remembered),
+    remembered.reads ?? readRelated(sources, cluster, labelled, remembered),
     observeEtcd(etcd, asked),
     observeVersionSnapshot(kube, labelled.cluster),
     observeRestore(kube, agents, labelled.cluster, now()),
     observeNamespace(kube, labelled.cluster, [...labelled.pods, ...labelled.claims], remembered.refused !== undefined),
-    observeLogin(sources, cluster, labelled, remembered),
+    observeOperatorSecret(sources, cluster, labelled, remembered),
     observeStandby(sources, cluster, labelled, remembered),
   ]);
   remembered.outdated.throwIfAborted();
   const reads: KubeReads = { found: {}, foundPods: {}, logs: {}, ...labelled, ...around };
-  const beside = { ...saved, ...ending, ...login, ...standby, ...observeTurn(sources.takeTurn, labelled) };
-  const soFar = { ...observedOf(cluster, reads, first, remembered), ...beside, settings, now: now() };
+  const beside = {
+    ...saved,
+    ...ending,
+    ...login,
+    ...standby,
+    ...observeCreationSlot(sources.tryAcquireSlot, labelled),
+  };
+  const soFar = { ...buildObserved(cluster, reads, first, remembered), ...beside, settings, now: now() };
   const [found, foundPods, foundServices, logs, answers, auth, fence, old] = await Promise.all([
-    find(kube, claims, cluster.namespace, claimsToFind(cluster, reads, first)),
-    find(kube, pods, cluster.namespace, podsToFind(cluster, reads, first)),
-    find(kube, services, cluster.namespace, servicesToFind(cluster, reads, soFar)),
+    findByName(kube, claimKind, cluster.namespace, claimsToFind(cluster, reads, first)),
+    findByName(kube, podKind, cluster.namespace, podsToFind(cluster, reads, first)),
+    findByName(kube, serviceKind, cluster.namespace, servicesToFind(cluster, reads, soFar)),
     readLogs(kube, logsToRead(reads, remembered.last)),
-    isFirstStartLong(reads.cluster, now())
+    isBootstrapSlow(reads.cluster, now())
       ? withEmptyLogs(etcd, asked, first)
-      : needsConnections(soFar)
+      : needsPeerConnections(soFar)
         ? withMetrics(etcd, asked, first)
         : first,
     observeAuth(sources, asked, soFar, remembered),
     observeFence(etcd, asked, soFar),
-    observeOld(kube, soFar),
+    observeSourceObjects(kube, soFar),
   ]);
   const whole: KubeReads = {
     ...reads,
@@ -173,8 +192,8 @@ async function observeAll(sources: Sources, labelled: Labelled, remembered: Reme
     logs,
   };
   const observed = {
-    ...observedOf(cluster, whole, answers, remembered),
-    ...fresh(cluster, sources),
+    ...buildObserved(cluster, whole, answers, remembered),
+    ...generateNamesAndToken(cluster, sources),
     ...beside,
     ...fence,
     ...old,
@@ -186,17 +205,17 @@ async function observeAll(sources: Sources, labelled: Labelled, remembered: Reme
   return { observed, reads: { ...whole, services: reads.services }, asked };
 }
 
-const readAround = (
+const readRelated = (
   { kube, nodes }: Sources,
   cluster: ClusterName,
-  labelled: Labelled,
-  { scheduled, consistent }: Remembered,
-) => observeAround(kube, aroundToRead(cluster, labelled, scheduled), consistent === true ? undefined : nodes);
+  labelled: LabelledObjects,
+  { scheduled, consistent }: ObservationContext,
+) => observeRelated(kube, relatedToRead(cluster, labelled, scheduled), consistent === true ? undefined : nodes);
 
 /** Adds the comparisons of hashes. A difference between the hashes of a compaction is a reason to compare all data. */
 async function withComparisons(
   etcd: Etcd,
-  asked: readonly Asked[],
+  asked: readonly MemberTarget[],
   o: Observed,
   last: Observed | undefined,
 ): Promise<Observed> {
@@ -206,20 +225,20 @@ async function withComparisons(
   return comparison === undefined ? seen : { ...seen, comparison };
 }
 
-function observedOf(
+function buildObserved(
   cluster: ClusterName,
   reads: KubeReads,
   etcd: EtcdReads,
-  { earlier, refused, last }: Remembered,
+  { earlier, refused, last }: ObservationContext,
 ): Omit<Observed, 'now' | 'settings' | 'freshNames' | 'freshToken'> {
-  const members = joinMembers(cluster, reads, etcd).map((m) => asBefore(m, last));
+  const members = joinMembers(cluster, reads, etcd).map((m) => withCarriedOverFacts(m, last));
   const successor = joinSuccessor(cluster, reads);
   return {
     cluster: reads.cluster,
     members,
     membership: etcd.membership,
     foreign: foreignMembers(members, etcd.membership),
-    ...notesOfOperator(cluster, reads),
+    ...configMapFacts(cluster, reads),
     services: reads.services,
     taken: takenNames(cluster, reads, members),
     retained: retainedObjects(cluster, reads),
@@ -230,7 +249,7 @@ function observedOf(
     ...restartOf(reads),
     ...otherTasks(reads),
     ...withoutUndefined({
-      restoreAsked: restoreAsked(reads.tasks, reads.cluster),
+      restoreAsked: requestedRestore(reads.tasks, reads.cluster),
       successor: successor && withFailedRestore(successor, last),
     }),
     ...(reads.budget === undefined ? {} : { budget: reads.budget }),
@@ -240,36 +259,36 @@ function observedOf(
 }
 
 /** What the operator's ConfigMaps say about certificates, history and authentication. */
-function notesOfOperator(
+function configMapFacts(
   cluster: ClusterName,
-  { tickets }: Labelled,
+  { tickets }: LabelledObjects,
 ): Pick<Observed, 'certificates' | 'history' | 'authNotes'> {
-  const mine = tickets.filter(isOf(cluster));
+  const mine = tickets.filter(hasClusterUID(cluster));
   return withoutUndefined({
-    certificates: certificatesIn(cluster.name, mine),
-    history: historyNoteIn(mine.find(({ metadata }) => metadata?.name === historyNoteName(cluster.name))),
+    certificates: findTrustedCAs(cluster.name, mine),
+    history: parseHistoryNote(mine.find(({ metadata }) => metadata?.name === historyNoteName(cluster.name))),
     // A cluster that was deleted with cascade=orphan has left its notes, and they are still true.
-    authNotes: authNotesIn(cluster, tickets),
+    authNotes: findAuthNotes(cluster, tickets),
   });
 }
 
-function restartOf({ tasks }: Labelled): Pick<Observed, 'restart'> {
-  const restart = restartAsked(tasks);
+function restartOf({ tasks }: LabelledObjects): Pick<Observed, 'restart'> {
+  const restart = requestedRestart(tasks);
   return restart === undefined ? {} : { restart };
 }
 
 /** The open operations other than Restart and Restore. */
-function otherTasks({ tasks }: Labelled): Pick<Observed, 'tasks'> {
+function otherTasks({ tasks }: LabelledObjects): Pick<Observed, 'tasks'> {
   const others = tasks.filter(({ spec }) => spec.type !== 'Restart' && spec.type !== 'Restore');
   return others.length === 0 ? {} : { tasks: others };
 }
 
 /** Adds what the last observation knew, and this observation did not read again. */
-const asBefore = (m: Member, last: Observed | undefined): Member =>
+const withCarriedOverFacts = (m: ObservedMember, last: Observed | undefined): ObservedMember =>
   withFailedRestore(withFormerAddress(withDetails(m, last), last), last);
 
 /** Carries over the last failure of a restore Pod. */
-function withFailedRestore(m: Member, last: Observed | undefined): Member {
+function withFailedRestore(m: ObservedMember, last: Observed | undefined): ObservedMember {
   const { restorePod, failedRestore } =
     [...(last?.members ?? []), last?.successor].find((each) => each?.name === m.name) ?? {};
   const failed = restorePod?.state === 'failed' && !restorePod.deleting ? restorePod : failedRestore;
@@ -277,32 +296,36 @@ function withFailedRestore(m: Member, last: Observed | undefined): Member {
 }
 
 /** Carries over the cluster IP of a deleted Service. */
-function withFormerAddress(m: Member, last: Observed | undefined): Member {
+function withFormerAddress(m: ObservedMember, last: Observed | undefined): ObservedMember {
   const before = last?.members.find(({ name }) => name === m.name);
   const formerClusterIP = before?.service?.clusterIP ?? before?.formerClusterIP;
   return m.service !== undefined || formerClusterIP === undefined ? m : { ...m, formerClusterIP };
 }
 
 /** Carries over the details of a Pending container, and the versions that the image Pod has printed. */
-function withDetails(m: Member, last: Observed | undefined): Member {
+function withDetails(m: ObservedMember, last: Observed | undefined): ObservedMember {
   const before = last?.members.find(({ pod }) => pod?.uid === m.pod?.uid);
   if (m.pod === undefined || before?.pod === undefined) return m;
   return {
     ...m,
     pod: { ...m.pod, container: withEarlierDetails(m.pod.container, before.pod.container) },
-    ...(m.imagePod === undefined ? {} : { imagePod: withHeard(m.imagePod, before.imagePod) }),
+    ...(m.imagePod === undefined ? {} : { imagePod: withKnownVersions(m.imagePod, before.imagePod) }),
   };
 }
 
-const mostMembers = 9;
+const maxMembers = 9;
 
 /** As in names that Kubernetes generates: no vowels, and no letters that look alike. */
-const letters = 'bcdfghjklmnpqrstvwxz2456789';
+const nameSuffixAlphabet = 'bcdfghjklmnpqrstvwxz2456789';
 
-function fresh(cluster: ClusterName, { random = randomBytes }: Sources): Pick<Observed, 'freshNames' | 'freshToken'> {
-  const suffix = (): string => Array.from(random(5), (byte) => letters[byte % letters.length] ?? 'x').join('');
+function generateNamesAndToken(
+  cluster: ClusterName,
+  { random = randomBytes }: Sources,
+): Pick<Observed, 'freshNames' | 'freshToken'> {
+  const suffix = (): string =>
+    Array.from(random(5), (byte) => nameSuffixAlphabet[byte % nameSuffixAlphabet.length] ?? 'x').join('');
   return {
-    freshNames: Array.from({ length: mostMembers }, () => `${cluster.name}-${suffix()}`),
+    freshNames: Array.from({ length: maxMembers }, () => `${cluster.name}-${suffix()}`),
     freshToken: Buffer.from(random(16)).toString('hex'),
   };
 }

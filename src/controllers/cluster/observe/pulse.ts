@@ -1,31 +1,31 @@
 // The health probe of an idle cluster: one call to each member, and whether the answers match the last observation.
 // In rotation, one member reports its status: leader, alarms and sizes. The others answer a linearizable read of the membership list.
-import { endpointOf, type Asked } from '../../../etcd/endpoint.ts';
-import type { Etcd, Member, Status } from '../../../etcd/etcd.ts';
-import { same } from '../../../values/same.ts';
-import { answerOf, listedMembers, type Reachable } from '../assess/members.ts';
-import { isRoughly } from '../assess/space.ts';
-import { answerOfStatus, listedMember } from '../observed/answer.ts';
+import { toEtcdEndpoint, type MemberTarget } from '../../../etcd/endpoint.ts';
+import type { Etcd, MemberListEntry, EtcdStatus } from '../../../etcd/etcd.ts';
+import { deepEqual } from '../../../values/same.ts';
+import { reachableAnswerOf, listedMembers, type ReachableMemberAnswer } from '../assess/members.ts';
+import { isWithinFivePercent } from '../assess/space.ts';
+import { answerOfStatus, toListedMember } from '../observed/answer.ts';
 import type { Observed } from '../observed/observed.ts';
 
 /** The input of one health probe. */
-export interface Pulse {
+export interface HealthProbe {
   /** The last observation, and the members that it has asked. */
   readonly observed: Observed;
-  readonly asked: readonly Asked[];
+  readonly asked: readonly MemberTarget[];
   /** Counts the probes of the cluster, and so selects the member that reports its status. */
   readonly turn: number;
 }
 
 /** Short, because a full observation follows a failure, and gives the member the normal timeout. */
-const deadlineMs = 1_000;
+const probeTimeoutMs = 1_000;
 
 /** Probes the members: true if all answers match the last observation. Resolves to false at the first answer that differs or fails. */
-export function isAsObserved(etcd: Etcd, { observed: o, asked, turn }: Pulse): Promise<boolean> {
+export function probeIsUnchanged(etcd: Etcd, { observed: o, asked, turn }: HealthProbe): Promise<boolean> {
   const calls = asked.flatMap((a, index) => {
-    const at = endpointOf(a);
-    const status = () => etcd.status(at, deadlineMs).then((found) => isSameStatus(o, a, found));
-    const list = () => etcd.members(at, deadlineMs).then((found) => isSameList(o, found));
+    const at = toEtcdEndpoint(a);
+    const status = () => etcd.status(at, probeTimeoutMs).then((found) => isSameStatus(o, a, found));
+    const list = () => etcd.members(at, probeTimeoutMs).then((found) => isSameList(o, found));
     if (asked.length === 1) return [status(), list()];
     return index === turn % asked.length ? status() : list();
   });
@@ -35,19 +35,21 @@ export function isAsObserved(etcd: Etcd, { observed: o, asked, turn }: Pulse): P
   });
 }
 
-const isSameList = (o: Observed, found: readonly Member[]): boolean => same(found.map(listedMember), listedMembers(o));
+const isSameList = (o: Observed, found: readonly MemberListEntry[]): boolean =>
+  deepEqual(found.map(toListedMember), listedMembers(o));
 
-function isSameStatus({ members }: Observed, { name }: Asked, found: Status): boolean {
+function isSameStatus({ members }: Observed, { name }: MemberTarget, found: EtcdStatus): boolean {
   const member = members.find((m) => m.name === name);
-  const before = member && answerOf(member);
+  const before = member && reachableAnswerOf(member);
   if (before === undefined) return false;
   const now = { ...answerOfStatus(found), linearizable: true };
-  const hasSameSize = isRoughly(before.dbSize, now.dbSize) && isRoughly(before.dbSizeInUse, now.dbSizeInUse);
-  return hasSameSize && same(withoutNumbers(before), withoutNumbers(now));
+  const hasSameSize =
+    isWithinFivePercent(before.dbSize, now.dbSize) && isWithinFivePercent(before.dbSizeInUse, now.dbSizeInUse);
+  return hasSameSize && deepEqual(withoutCounters(before), withoutCounters(now));
 }
 
 /** Zeroes the raft indexes and sizes, which each write of a client changes. */
-const withoutNumbers = (answer: Reachable): Reachable => ({
+const withoutCounters = (answer: ReachableMemberAnswer): ReachableMemberAnswer => ({
   ...answer,
   raftIndex: 0,
   raftAppliedIndex: 0,

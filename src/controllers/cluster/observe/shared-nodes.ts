@@ -3,9 +3,9 @@
 import type { Node } from '../../../kube/objects.ts';
 
 /** Short, because the operator also works without the permission to watch nodes. */
-const sharedMs = 2_000;
+const nodeCacheTtlMs = 2_000;
 
-export class SharedNodes {
+export class NodeCache {
   readonly #answers = new Map<string, { readonly node: Node; readonly askedAt: number }>();
   readonly #now: () => number;
   /** Counts invalidations, so that a read that overlaps one is not cached. */
@@ -15,15 +15,16 @@ export class SharedNodes {
     this.#now = now;
   }
 
-  noteChange(name: string): void {
+  invalidate(name: string): void {
     this.#changes += 1;
     this.#answers.delete(name);
   }
 
   /** The cached Node, else the result of `read`. That a node is gone or cannot be read is not cached: each cluster finds that out by itself. */
-  async of(name: string, read: () => Promise<Node | 'gone' | undefined>): Promise<Node | 'gone' | undefined> {
+  async getOrRead(name: string, read: () => Promise<Node | 'gone' | undefined>): Promise<Node | 'gone' | undefined> {
     const [changes, askedAt] = [this.#changes, this.#now()];
-    for (const [each, answer] of this.#answers) if (askedAt - answer.askedAt >= sharedMs) this.#answers.delete(each);
+    for (const [each, answer] of this.#answers)
+      if (askedAt - answer.askedAt >= nodeCacheTtlMs) this.#answers.delete(each);
     const known = this.#answers.get(name);
     if (known !== undefined) return known.node;
     const node = await read();

@@ -1,46 +1,52 @@
 // Which objects and answers an observation needs in addition to those that it always reads. Pure.
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
-import { allowedHostIn, type Asked } from '../../../etcd/endpoint.ts';
-import { quorum } from '../../../etcd/quorum.ts';
+import { allowedHostFromArgs, type MemberTarget } from '../../../etcd/endpoint.ts';
+import { quorumSize } from '../../../etcd/quorum.ts';
 import type { Claim, Pod } from '../../../kube/objects.ts';
-import { milliseconds } from '../../../values/time.ts';
+import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { isRaised } from '../assess/alarms.ts';
+import { isAlarmRaised } from '../assess/alarms.ts';
 import { reasonsToCompare } from '../assess/comparison.ts';
 import { healthyVoters, voterCount } from '../assess/members.ts';
-import { membersBehind } from '../assess/outdated.ts';
-import { isAnySeen } from '../assess/timers.ts';
-import { isTooSmall, labelsNamed } from '../assess/volumes.ts';
-import { acceptedTasks, closedNow } from '../assess/wanted.ts';
-import { containerName } from '../desired/container.ts';
+import { membersToUpdate } from '../assess/outdated.ts';
+import { hasTimerOfKind } from '../assess/timers.ts';
+import { isVolumeTooSmall, nodeLabelsInSpec } from '../assess/volumes.ts';
+import { acceptedTasks, windowClosedNow } from '../assess/wanted.ts';
+import { etcdContainerName } from '../desired/container.ts';
 import { memberHost, type ClusterName } from '../desired/names.ts';
-import { identityOf } from '../desired/tls.ts';
-import { isSilent, type Comparison } from '../observed/answer.ts';
+import { operatorTLSIdentity } from '../desired/tls.ts';
+import { isSilentAnswer, type HashComparison } from '../observed/answer.ts';
 import { claimFacts } from '../observed/claim.ts';
-import { imageToStart, stateOf } from '../observed/container.ts';
+import { imageToStart, containerStateOf } from '../observed/container.ts';
 import { containersToRead } from '../observed/image-pod.ts';
 import { latchOf } from '../observed/latch.ts';
-import type { Member } from '../observed/member.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { podFacts, type PodFacts } from '../observed/pod.ts';
-import type { LogsToRead, ToRead } from './by-name.ts';
+import type { LogsToRead, RelatedToRead } from './by-name.ts';
 import type { EtcdReads } from './etcd.ts';
-import { claimOf, isOf, memberOf, ourName, serviceNames } from './join.ts';
-import type { KubeReads, Labelled } from './kube.ts';
-import { phaseIn } from './standby/standby.ts';
+import {
+  findMemberClaim,
+  hasClusterUID,
+  memberNameOfObject,
+  memberNameFromPeerURLs,
+  clusterServiceNames,
+} from './join.ts';
+import type { KubeReads, LabelledObjects } from './kube.ts';
+import { observedStandbyPhase } from './standby/standby.ts';
 
 /** Members whose container runs, and does not shut down. `now`: milliseconds since the epoch. */
-export function membersToAsk(cluster: ClusterName, reads: Labelled, now: number): readonly Asked[] {
+export function membersToQuery(cluster: ClusterName, reads: LabelledObjects, now: number): readonly MemberTarget[] {
   // A member of a standby answers no linearizable read, and a switch cannot wait for a deadline. The feeder says how the members are.
-  if (![undefined, 'TakenOver'].includes(phaseIn(cluster, reads))) return [];
+  if (![undefined, 'TakenOver'].includes(observedStandbyPhase(cluster, reads))) return [];
   const isUrgent = isPodMissing(cluster, reads);
   const seenQuorum = quorumFacts(cluster, reads);
-  return reads.pods.filter(isOf(cluster)).flatMap((pod): Asked[] => {
+  return reads.pods.filter(hasClusterUID(cluster)).flatMap((pod): MemberTarget[] => {
     const facts = podFacts(pod);
     const { ip, container } = facts;
-    const name = memberOf(pod);
+    const name = memberNameOfObject(pod);
     if (ip === undefined || container.state !== 'running' || name === '' || isShuttingDown(pod, now)) return [];
-    const { clusterID, memberID } = latchOf(claimOf(reads, name) ?? pod);
+    const { clusterID, memberID } = latchOf(findMemberClaim(reads, name) ?? pod);
     return [
       {
         name,
@@ -48,9 +54,9 @@ export function membersToAsk(cluster: ClusterName, reads: Labelled, now: number)
         serverName: memberHost(cluster, name),
         ...roleOf(facts),
         ...allowedHostOf(pod),
-        ...(isUrgent && isStarting(pod, now) ? { deadline: glanceMs } : {}),
+        ...(isUrgent && isStarting(pod, now) ? { deadline: startingMemberTimeoutMs } : {}),
         ...seenQuorum,
-        ...identityOf(cluster, facts.tls),
+        ...operatorTLSIdentity(cluster, facts.tls),
         ...withoutUndefined({ clusterID: clusterID ?? reads.cluster.status?.clusterID, memberID }),
       },
     ];
@@ -58,42 +64,46 @@ export function membersToAsk(cluster: ClusterName, reads: Labelled, now: number)
 }
 
 /** The allowed host in the arguments of the Pod. Not from the spec: during a rollout, it has another list than some members. */
-function allowedHostOf({ spec }: Pod): Pick<Asked, 'allowedHost'> {
-  const { args = [] } = spec?.containers.find(({ name }) => name === containerName) ?? {};
-  return withoutUndefined({ allowedHost: allowedHostIn(args) });
+function allowedHostOf({ spec }: Pod): Pick<MemberTarget, 'allowedHost'> {
+  const { args = [] } = spec?.containers.find(({ name }) => name === etcdContainerName) ?? {};
+  return withoutUndefined({ allowedHost: allowedHostFromArgs(args) });
 }
 
 /**
  * Whether a member has a PVC and no Pod. A member that starts answers only when there is a leader. For that, it possibly needs a member whose Pod is
  * missing. So the operator does not wait for the answer, and creates the Pod.
  */
-function isPodMissing(cluster: ClusterName, reads: Labelled): boolean {
-  const withPod = new Set(reads.pods.filter(isOf(cluster)).map(memberOf));
-  const kept = reads.claims.filter((claim) => isOf(cluster)(claim) && claim.metadata?.deletionTimestamp === undefined);
-  const missing = new Set(kept.map(memberOf).filter((name) => !withPod.has(name)));
+function isPodMissing(cluster: ClusterName, reads: LabelledObjects): boolean {
+  const withPod = new Set(reads.pods.filter(hasClusterUID(cluster)).map(memberNameOfObject));
+  const kept = reads.claims.filter(
+    (claim) => hasClusterUID(cluster)(claim) && claim.metadata?.deletionTimestamp === undefined,
+  );
+  const missing = new Set(kept.map(memberNameOfObject).filter((name) => !withPod.has(name)));
   return reads.cluster.status?.members?.some(({ name }) => missing.has(name)) === true;
 }
 
 /** Sets `lacksQuorum` if fewer Pods run, and are not terminating, than a quorum needs. */
-function quorumFacts(cluster: ClusterName, reads: Labelled): Pick<Asked, 'lacksQuorum'> {
-  const running = reads.pods.filter((pod) => isOf(cluster)(pod) && stateOf(pod, 'etcd').running !== undefined);
+function quorumFacts(cluster: ClusterName, reads: LabelledObjects): Pick<MemberTarget, 'lacksQuorum'> {
+  const running = reads.pods.filter(
+    (pod) => hasClusterUID(cluster)(pod) && containerStateOf(pod, 'etcd').running !== undefined,
+  );
   const staying = running.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
-  const needed = quorum(reads.cluster.status?.members?.length ?? 1);
+  const needed = quorumSize(reads.cluster.status?.members?.length ?? 1);
   return staying.length < needed ? { lacksQuorum: true } : {};
 }
 
 /** The short timeout for a starting member while the Pod of another one is missing. */
-const glanceMs = 100;
+const startingMemberTimeoutMs = 100;
 
 function isStarting(pod: Pod, now: number): boolean {
-  const { startedAt } = stateOf(pod, 'etcd').running ?? {};
-  return startedAt !== undefined && now - milliseconds(startedAt) < startMs;
+  const { startedAt } = containerStateOf(pod, 'etcd').running ?? {};
+  return startedAt !== undefined && now - parseTimeMs(startedAt) < startingPeriodMs;
 }
 
 /** How long a container counts as starting. A member that is silent for longer is possibly down, and for that decision it gets the normal timeout. */
-const startMs = 10_000;
+const startingPeriodMs = 10_000;
 
-const roleOf = ({ role }: PodFacts): Pick<Asked, 'isLearner'> => (role === 'learner' ? { isLearner: true } : {});
+const roleOf = ({ role }: PodFacts): Pick<MemberTarget, 'isLearner'> => (role === 'learner' ? { isLearner: true } : {});
 
 /**
  * Whether a Pod is terminating, and is therefore not queried. A leader that shuts down first answers its open requests, and then gives up leadership. With
@@ -101,36 +111,42 @@ const roleOf = ({ role }: PodFacts): Pick<Asked, 'isLearner'> => (role === 'lear
  * observation would wait 3 s for an answer. So the operator asks again only when the Pod should have ended.
  */
 const isShuttingDown = ({ metadata }: Pod, now: number): boolean =>
-  metadata?.deletionTimestamp !== undefined && now < milliseconds(metadata.deletionTimestamp) + endMs;
+  metadata?.deletionTimestamp !== undefined && now < parseTimeMs(metadata.deletionTimestamp) + terminationSlackMs;
 
 /** Added to the deletion time of a Pod. The kubelet kills the process, and then removes its network. The time of the deletion is in whole seconds. */
-const endMs = 3_000;
+const terminationSlackMs = 3_000;
 
 /**
  * Volumes that are possibly lost, the nodes of their Pods, the classes of volumes that must grow, the policy if the spec relies on it, and the
  * schedules if there are any. `isScheduled`: a watch has seen a schedule of the cluster.
  */
-export function aroundToRead(cluster: ClusterName, reads: Labelled, isScheduled = false): ToRead {
-  const pods = reads.pods.filter(isOf(cluster));
-  const running = new Set(pods.filter((pod) => podFacts(pod).container.state === 'running').map(memberOf));
-  const isInDoubt = (claim: Claim): boolean => latchOf(claim).volumeUID === undefined || !running.has(memberOf(claim));
-  const claims = reads.claims.filter(isOf(cluster));
+export function relatedToRead(cluster: ClusterName, reads: LabelledObjects, isScheduled = false): RelatedToRead {
+  const pods = reads.pods.filter(hasClusterUID(cluster));
+  const running = new Set(pods.filter((pod) => podFacts(pod).container.state === 'running').map(memberNameOfObject));
+  const isInDoubt = (claim: Claim): boolean =>
+    latchOf(claim).volumeUID === undefined || !running.has(memberNameOfObject(claim));
+  const claims = reads.claims.filter(hasClusterUID(cluster));
   const inDoubt = claims.filter(isInDoubt);
-  const small = claims.filter((claim) => isTooSmall(reads.cluster.spec, claimFacts(claim, undefined)));
+  const small = claims.filter((claim) => isVolumeTooSmall(reads.cluster.spec, claimFacts(claim, undefined)));
   return {
-    volumes: unique([...inDoubt.map(({ spec }) => spec?.volumeName), ...volumesWithoutClaim(reads)]),
-    nodes: unique([...pods, ...reads.restorePods, ...(reads.feederPods ?? [])].map(({ spec }) => spec?.nodeName)),
-    ofNodes: { labels: unique(labelsNamed(reads.cluster.spec)), images: unique(pods.map(imageToStart)) },
-    classes: unique(small.map(({ spec }) => spec?.storageClassName)),
+    volumes: uniqueSortedNames([...inDoubt.map(({ spec }) => spec?.volumeName), ...volumesWithoutClaim(reads)]),
+    nodes: uniqueSortedNames(
+      [...pods, ...reads.restorePods, ...(reads.feederPods ?? [])].map(({ spec }) => spec?.nodeName),
+    ),
+    ofNodes: {
+      labels: uniqueSortedNames(nodeLabelsInSpec(reads.cluster.spec)),
+      images: uniqueSortedNames(pods.map(imageToStart)),
+    },
+    classes: uniqueSortedNames(small.map(({ spec }) => spec?.storageClassName)),
     protection: reads.cluster.spec.deletionProtection,
     ...(isScheduled || wasScheduled(reads.cluster) ? { schedulesOf: cluster } : {}),
   };
 }
 
 /** The volumes in the status that the PVC of their member no longer names. The data of a member is not lost while its volume exists. */
-const volumesWithoutClaim = (reads: Labelled): readonly (string | undefined)[] =>
+const volumesWithoutClaim = (reads: LabelledObjects): readonly (string | undefined)[] =>
   (reads.cluster.status?.members ?? []).flatMap(({ name, volume }) =>
-    claimOf(reads, name)?.spec?.volumeName === volume ? [] : volume,
+    findMemberClaim(reads, name)?.spec?.volumeName === volume ? [] : volume,
   );
 
 /** Whether the status shows that the cluster had a schedule. After a restart of the operator, the watch can be later than the first observation. */
@@ -146,17 +162,19 @@ export const logsToRead = (reads: KubeReads, last: Observed | undefined): readon
 
 /** Members whose PVC is not in the list of labelled PVCs. A list is no proof that a PVC is lost, so the operator reads each by its name. */
 export function claimsToFind(cluster: ClusterName, reads: KubeReads, etcd: EtcdReads): readonly string[] {
-  const inMemory = reads.pods.filter((pod) => isOf(cluster)(pod) && podFacts(pod).medium === 'Memory').map(memberOf);
-  return withoutClaim(cluster, reads, etcd).filter(
+  const inMemory = reads.pods
+    .filter((pod) => hasClusterUID(cluster)(pod) && podFacts(pod).medium === 'Memory')
+    .map(memberNameOfObject);
+  return membersWithoutClaim(cluster, reads, etcd).filter(
     (name) => !inMemory.includes(name) && reads.found[name] === undefined,
   );
 }
 
 /** Members that have no Pod in the list. The Pod has possibly lost its labels, and still runs. */
 export function podsToFind(cluster: ClusterName, reads: KubeReads, etcd: EtcdReads): readonly string[] {
-  const withPod = reads.pods.filter(isOf(cluster)).map(memberOf);
-  const withClaim = reads.claims.filter(isOf(cluster)).map(memberOf);
-  return unique([...withClaim, ...withoutClaim(cluster, reads, etcd)]).filter(
+  const withPod = reads.pods.filter(hasClusterUID(cluster)).map(memberNameOfObject);
+  const withClaim = reads.claims.filter(hasClusterUID(cluster)).map(memberNameOfObject);
+  return uniqueSortedNames([...withClaim, ...membersWithoutClaim(cluster, reads, etcd)]).filter(
     (name) => !withPod.includes(name) && reads.foundPods[name] !== 'gone',
   );
 }
@@ -173,14 +191,16 @@ export function servicesToFind(
   if (waitsForTurn === true && reads.cluster.spec.size > 0) return [];
   const kept = members.filter(({ latch }) => latch.removed === undefined).map(({ name }) => name);
   const known = reads.services.map(({ metadata }) => metadata?.name);
-  return [...serviceNames(cluster, reads), ...kept].filter((name) => !known.includes(name));
+  return [...clusterServiceNames(cluster, reads), ...kept].filter((name) => !known.includes(name));
 }
 
-function withoutClaim(cluster: ClusterName, reads: KubeReads, { membership }: EtcdReads): readonly string[] {
-  const listed = membership.known ? membership.members.map((m) => ourName(cluster, m)) : [];
+function membersWithoutClaim(cluster: ClusterName, reads: KubeReads, { membership }: EtcdReads): readonly string[] {
+  const listed = membership.known ? membership.members.map((m) => memberNameFromPeerURLs(cluster, m)) : [];
   const inStatus = (reads.cluster.status?.members ?? []).map(({ name }) => name);
-  const withObjects = [...reads.pods, ...reads.tickets].filter(isOf(cluster)).map(memberOf);
-  return unique([...listed, ...inStatus, ...withObjects]).filter((name) => claimOf(reads, name) === undefined);
+  const withObjects = [...reads.pods, ...reads.tickets].filter(hasClusterUID(cluster)).map(memberNameOfObject);
+  return uniqueSortedNames([...listed, ...inStatus, ...withObjects]).filter(
+    (name) => findMemberClaim(reads, name) === undefined,
+  );
 }
 
 /**
@@ -191,45 +211,47 @@ function withoutClaim(cluster: ClusterName, reads: KubeReads, { membership }: Et
  * - the leader takes a healthy member for disconnected, or etcd refused the last change, which can have the same cause,
  * - a member that runs is silent, or databases are to be compacted.
  */
-export function needsConnections(
+export function needsPeerConnections(
   o: Parameters<typeof isRolling>[0] & Pick<Observed, 'nodes' | 'earlier' | 'refused' | 'tasks'>,
 ): boolean {
-  if (o.refused !== undefined || isAnySeen(o, 'apart') || isRolling(o)) return true;
+  if (o.refused !== undefined || hasTimerOfKind(o, 'apart') || isRolling(o)) return true;
   if (acceptedTasks(o, 'ReplaceMember').length > 0) return true;
   if (mayNeedSpace(o) || o.members.some(isSilentProcess)) return true;
   const voters = o.members.filter((m) => m.listed?.isLearner === false || (m.answer.reachable && !m.answer.isLearner));
   const joining = o.members.some((m) => m.listed?.isLearner === true && m.answer.reachable);
   return (
-    (joining && voters.length === 1) || voters.length > o.cluster.spec.size || voters.some((m) => isInQuestion(o, m))
+    (joining && voters.length === 1) ||
+    voters.length > o.cluster.spec.size ||
+    voters.some((m) => mayBeDownOrLeaving(o, m))
   );
 }
 
 /** Whether NOSPACE is raised, or an operation requests a compaction. */
 const mayNeedSpace = (o: Pick<Observed, 'members' | 'tasks'>): boolean =>
-  isRaised(o, 'NOSPACE') || o.tasks?.some(({ spec }) => spec.compact === true) === true;
+  isAlarmRaised(o, 'NOSPACE') || o.tasks?.some(({ spec }) => spec.compact === true) === true;
 
 /** Whether a running member does not answer: it possibly defragments its database. Not for a learner that is known to wait. */
-const isSilentProcess = ({ answer, pod }: Member): boolean =>
-  pod?.container.state === 'running' && isSilent(answer) && !('announcing' in answer);
+const isSilentProcess = ({ answer, pod }: ObservedMember): boolean =>
+  pod?.container.state === 'running' && isSilentAnswer(answer) && !('announcing' in answer);
 
 /** Whether the first members have not formed a cluster after 30 s. They usually answer within two seconds. */
-export const isFirstStartLong = ({ status }: EtcdCluster, now: number): boolean =>
+export const isBootstrapSlow = ({ status }: EtcdCluster, now: number): boolean =>
   status?.clusterID === undefined &&
   status?.bootstrap?.startTime !== undefined &&
-  now - milliseconds(status.bootstrap.startTime) >= 30_000;
+  now - parseTimeMs(status.bootstrap.startTime) >= 30_000;
 
 /**
  * Whether a rollout is under way. Outside maintenance windows the operator still finishes a replacement. Then the cluster has more members than the spec
  * asks for.
  */
-function isRolling(o: Parameters<typeof membersBehind>[0] & Pick<Observed, 'now'>): boolean {
+function isRolling(o: Parameters<typeof membersToUpdate>[0] & Pick<Observed, 'now'>): boolean {
   const { rollout, size } = o.cluster.spec;
-  if (rollout.paused || membersBehind(o).length === 0) return false;
-  return closedNow(o) === undefined || o.members.length > size;
+  if (rollout.paused || membersToUpdate(o).length === 0) return false;
+  return windowClosedNow(o) === undefined || o.members.length > size;
 }
 
 /** Whether a voter does not serve, its PVC is being deleted, or its node is cordoned. */
-function isInQuestion({ nodes }: Pick<Observed, 'nodes'>, { answer, pod, claim }: Member): boolean {
+function mayBeDownOrLeaving({ nodes }: Pick<Observed, 'nodes'>, { answer, pod, claim }: ObservedMember): boolean {
   const serves = answer.reachable && answer.linearizable && pod?.inQuorum === true;
   return !serves || claim?.deleting === true || nodes[pod.node ?? '']?.cordoned === true;
 }
@@ -238,18 +260,18 @@ function isInQuestion({ nodes }: Pick<Observed, 'nodes'>, { answer, pod, claim }
  * Whether this observation compares the data of the voters. For that, a member answers no client for about 3 s for each GB. So the pauses between two
  * comparisons get longer, up to five minutes, until another voter starts, or there is another reason.
  */
-export function needsComparison(o: Observed, last: Comparison | undefined): boolean {
+export function needsComparison(o: Observed, last: HashComparison | undefined): boolean {
   const voters = healthyVoters(o);
   const reasons = reasonsToCompare(o);
-  if (reasons.length === 0 || voters.length < quorum(voterCount(o))) return false;
+  if (reasons.length === 0 || voters.length < quorumSize(voterCount(o))) return false;
   if (last === undefined || reasons.some((reason) => !last.reasons.includes(reason))) return true;
   const known = new Set(voters.map(({ pod }) => last.hashes[pod?.containerID ?? '']));
   if (known.has(undefined)) return true;
   const isEqual = known.size === 1 && !known.has('');
-  return !isEqual && o.now - last.at >= Math.min(last.at - last.since, longestPauseMs);
+  return !isEqual && o.now - last.at >= Math.min(last.at - last.since, maxComparisonIntervalMs);
 }
 
-const longestPauseMs = 300_000;
+const maxComparisonIntervalMs = 300_000;
 
-const unique = (names: readonly (string | undefined)[]): readonly string[] =>
+const uniqueSortedNames = (names: readonly (string | undefined)[]): readonly string[] =>
   [...new Set(names)].flatMap((name) => (name === undefined || name === '' ? [] : [name])).sort();

@@ -1,7 +1,7 @@
 // What etcd has answered: the state of a member, the membership list, and hashes of the data. Pure.
 import { EtcdError, type EtcdCode } from '../../../errors.ts';
 import { toHex } from '../../../etcd/endpoint.ts';
-import type { Alarm, Member as EtcdMember, Status } from '../../../etcd/etcd.ts';
+import type { Alarm, MemberListEntry as EtcdMember, EtcdStatus } from '../../../etcd/etcd.ts';
 
 export interface AlarmFacts {
   /** `UNKNOWN`: an alarm that only a newer etcd has. */
@@ -11,7 +11,7 @@ export interface AlarmFacts {
 }
 
 /** What a member has answered about its state, or why it is unreachable. */
-export type Answer =
+export type MemberAnswer =
   | {
       readonly reachable: false;
       readonly why: string;
@@ -79,25 +79,25 @@ export type Answer =
     };
 
 /** Whether the member is unreachable without refusing the connection. A host that refuses it works: its etcd starts or stops. */
-export const isSilent = (answer: Answer): boolean => !answer.reachable && answer.refused !== true;
+export const isSilentAnswer = (answer: MemberAnswer): boolean => !answer.reachable && answer.refused !== true;
 
-export type Unreachable = Extract<Answer, { reachable: false }>;
-type Reachable = Extract<Answer, { reachable: true }>;
+export type UnreachableAnswer = Extract<MemberAnswer, { reachable: false }>;
+type ReachableAnswer = Extract<MemberAnswer, { reachable: true }>;
 /** The fields of an answer that come from the metrics endpoint of the member. */
-export type Metrics = Pick<
-  Reachable,
+export type AnswerMetrics = Pick<
+  ReachableAnswer,
   'activePeers' | 'probes' | 'clusterVersion' | 'raftSnapshots' | 'revision' | 'compactRevision' | 'peakMemory'
 >;
-type OfRead = Pick<Reachable, 'linearizable' | 'linearizableError' | 'asksForUser'>;
+type LinearizableReadFields = Pick<ReachableAnswer, 'linearizable' | 'linearizableError' | 'asksForUser'>;
 /** The fields of an answer that come from the Status RPC. */
-type OfStatus = Omit<Reachable, keyof OfRead | keyof Metrics>;
+type StatusFields = Omit<ReachableAnswer, keyof LinearizableReadFields | keyof AnswerMetrics>;
 const alarmFacts = ({ type, memberID }: Alarm): AlarmFacts => ({
   type,
   ...(memberID === undefined ? {} : { memberID: toHex(memberID) }),
 });
 
 /** Converts the response of the Status RPC. */
-export const answerOfStatus = (s: Status): OfStatus => ({
+export const answerOfStatus = (s: EtcdStatus): StatusFields => ({
   reachable: true,
   clusterID: toHex(s.header.clusterID),
   memberID: toHex(s.header.memberID),
@@ -117,28 +117,28 @@ export const answerOfStatus = (s: Status): OfStatus => ({
 });
 
 /** What a failed call says about its member. */
-export const answerOfFailure = (error: unknown): Unreachable => ({
+export const answerOfFailure = (error: unknown): UnreachableAnswer => ({
   reachable: false,
-  why: words(error),
+  why: errorMessage(error),
   ...(hasCode(error, 'ConnectionRefused') ? { refused: true } : {}),
   ...(hasCode(error, 'ConnectionEnded') ? { ended: true } : {}),
   ...(hasCode(error, 'NoCertificate') ? { withoutCertificate: true } : {}),
-  ...userAsked(error),
+  ...userRequiredField(error),
 });
 
 /** What a failed linearizable read says about a member that answers other calls. */
-export const failedRead = (error: unknown): OfRead => ({
+export const failedReadFields = (error: unknown): LinearizableReadFields => ({
   linearizable: false,
-  linearizableError: words(error),
-  ...userAsked(error),
+  linearizableError: errorMessage(error),
+  ...userRequiredField(error),
 });
 
 /** Sets `asksForUser` if etcd has refused a call for lack of a user. */
-const userAsked = (error: unknown): Pick<OfRead, 'asksForUser'> =>
+const userRequiredField = (error: unknown): Pick<LinearizableReadFields, 'asksForUser'> =>
   hasCode(error, 'UserRequired') ? { asksForUser: true } : {};
 
 const hasCode = (error: unknown, code: EtcdCode): boolean => error instanceof EtcdError && error.code === code;
-const words = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 // The membership list of etcd.
 
@@ -155,7 +155,7 @@ export interface ListedMember {
 }
 
 /** The membership list from linearizable reads, or why there is none. */
-export type Membership =
+export type ObservedMembership =
   | {
       readonly known: true;
       readonly members: readonly ListedMember[];
@@ -164,7 +164,7 @@ export type Membership =
     }
   | { readonly known: false; readonly why: string };
 
-export const listedMember = (m: EtcdMember): ListedMember => ({
+export const toListedMember = (m: EtcdMember): ListedMember => ({
   id: toHex(m.id),
   name: m.name,
   peerURLs: m.peerURLs,
@@ -175,7 +175,7 @@ export const listedMember = (m: EtcdMember): ListedMember => ({
 // What the operator found when it compared the data of the voters.
 
 /** The result of comparing the HashKV of the voters. */
-export interface Comparison {
+export interface HashComparison {
   /** Milliseconds since the epoch: when the operator first asked these voters about this difference, and when it asked last. */
   readonly since: number;
   readonly at: number;
@@ -186,7 +186,7 @@ export interface Comparison {
 }
 
 /** The result of comparing the hashes that voters keep of a compaction. From 3.5 on, etcd hashes all data there, so the operator gets it at no cost. */
-export interface Compaction {
+export interface CompactionHashCheck {
   /** Milliseconds since the epoch: when the operator asked for the last compaction. */
   readonly at: number;
   /** The revision that was compacted last. Absent before the first compaction. */

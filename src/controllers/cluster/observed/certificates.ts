@@ -2,7 +2,7 @@
 import { annotations } from '../../../crd/labels.ts';
 import { tlsNames } from '../../../crd/tls-names.ts';
 import type { ConfigMap } from '../../../kube/objects.ts';
-import { milliseconds } from '../../../values/time.ts';
+import { parseTimeMs } from '../../../values/time.ts';
 import type { Authorities } from '../desired/tls.ts';
 
 /** The CAs that members trust, and the state that the certificate controller reports. */
@@ -20,26 +20,28 @@ export interface Certificates extends Authorities {
 }
 
 /** Reads the CAs from the trust ConfigMap. Applications can use its keys, too. */
-export function certificatesIn(cluster: string, configMaps: readonly ConfigMap[]): Certificates | undefined {
+export function findTrustedCAs(cluster: string, configMaps: readonly ConfigMap[]): Certificates | undefined {
   const found = configMaps.find(({ metadata }) => metadata?.name === tlsNames(cluster).trust);
   if (found === undefined) return undefined;
   const { [annotations.trustingSince]: since } = { ...found.metadata?.annotations };
   return {
     peer: found.data?.['peer-ca.crt'] ?? '',
     client: found.data?.['client-ca.crt'] ?? '',
-    ...(since === undefined ? {} : { trustingSince: milliseconds(since) }),
-    ...notesIn(found.metadata?.annotations),
+    ...(since === undefined ? {} : { trustingSince: parseTimeMs(since) }),
+    ...parseCertificateAnnotations(found.metadata?.annotations),
   };
 }
 
-function notesIn(notes: Readonly<Record<string, string>> = {}): Omit<Certificates, keyof Authorities> {
+function parseCertificateAnnotations(
+  notes: Readonly<Record<string, string>> = {},
+): Omit<Certificates, keyof Authorities> {
   const {
     [annotations.certificatesEnd]: end,
     [annotations.certificateProblems]: problems = '',
     [annotations.certificateRefusal]: refusal = '',
   } = notes;
   return {
-    ...(end === undefined ? {} : { endsAt: milliseconds(end) }),
+    ...(end === undefined ? {} : { endsAt: parseTimeMs(end) }),
     ...(notes[annotations.certificatesNeedPerson] === 'true' ? { needsPerson: true } : {}),
     ...(refusal === '' ? {} : { refusal }),
     ...(problems === '' ? {} : { problems: problems.split('\n') }),

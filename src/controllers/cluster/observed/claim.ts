@@ -2,10 +2,10 @@
 import { annotations, labels } from '../../../crd/labels.ts';
 import type { Claim, Pod, StorageClass } from '../../../kube/objects.ts';
 import { wholeQuantity } from '../../../values/quantity.ts';
-import { milliseconds } from '../../../values/time.ts';
+import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { latchOf, type Latch } from './latch.ts';
-import { hasNoOwner, notesOfOthers } from './metadata.ts';
+import { hasNoOwner, unreservedMetadata } from './metadata.ts';
 
 /** What decisions need to know of a member's PVC. */
 export interface ClaimFacts {
@@ -27,7 +27,7 @@ export interface ClaimFacts {
   readonly requested?: number;
   /** In bytes, after the file system has grown too. Absent before the PVC is bound. */
   readonly capacity?: number;
-  readonly growth?: GrowthFacts;
+  readonly growth?: VolumeExpansionFacts;
   /** A label is missing or wrong by which the operator finds the PVC. */
   readonly unlabelled?: true;
   /** Without those of the operator. */
@@ -37,7 +37,7 @@ export interface ClaimFacts {
 }
 
 /** The state of a volume expansion in progress. */
-export interface GrowthFacts {
+export interface VolumeExpansionFacts {
   /** Since when only the file system still has to grow, in milliseconds since the epoch. The kubelet does that. */
   readonly fileSystemSince?: number;
   /** The error of the storage driver. The driver sometimes tries again. */
@@ -47,10 +47,10 @@ export interface GrowthFacts {
 }
 
 /** What a read of the volume by its name has found. */
-export type VolumeFound = { readonly uid: string } | 'gone';
+export type VolumeLookup = { readonly uid: string } | 'gone';
 
 /** `volume`: undefined if the operator did not read it, or is not allowed to. */
-export function claimFacts(claim: Claim, volume: VolumeFound | undefined): ClaimFacts {
+export function claimFacts(claim: Claim, volume: VolumeLookup | undefined): ClaimFacts {
   const volumeName = claim.spec?.volumeName;
   return {
     uid: claim.metadata?.uid ?? '',
@@ -60,13 +60,13 @@ export function claimFacts(claim: Claim, volume: VolumeFound | undefined): Claim
     ...(volumeName === undefined ? {} : { volumeName }),
     ...volumeFacts(volume),
     ...sizeFacts(claim),
-    ...notesOfOthers(claim),
+    ...unreservedMetadata(claim),
   };
 }
 
 /** The creation time, only for a PVC that is the target of a restore. */
 const restoreFacts = (claim: Claim): Pick<ClaimFacts, 'createdAt'> =>
-  latchOf(claim).restored === undefined ? {} : { createdAt: milliseconds(claim.metadata?.creationTimestamp ?? '') };
+  latchOf(claim).restored === undefined ? {} : { createdAt: parseTimeMs(claim.metadata?.creationTimestamp ?? '') };
 
 const sizeFacts = (
   claim: Claim,
@@ -74,48 +74,48 @@ const sizeFacts = (
   withoutUndefined({
     storageClassName: claim.spec?.storageClassName,
     storageHash: claim.metadata?.annotations?.[annotations.storageHash],
-    requested: bytes(claim.spec?.resources?.requests),
-    capacity: bytes(claim.status?.capacity),
-    growth: growthFacts(claim),
+    requested: storageBytes(claim.spec?.resources?.requests),
+    capacity: storageBytes(claim.status?.capacity),
+    growth: volumeExpansionFacts(claim),
   });
 
-const bytes = (amounts: Readonly<Record<string, string>> | undefined): number | undefined =>
+const storageBytes = (amounts: Readonly<Record<string, string>> | undefined): number | undefined =>
   amounts?.['storage'] === undefined ? undefined : wholeQuantity(amounts['storage']);
 
-function growthFacts(claim: Claim): GrowthFacts | undefined {
-  const since = conditionOf(claim, (type) => type === 'FileSystemResizePending')?.lastTransitionTime;
-  const refused = conditionOf(claim, (type) => type.endsWith('ResizeError'));
-  const facts: GrowthFacts = {
-    ...(since === undefined ? {} : { fileSystemSince: milliseconds(since) }),
+function volumeExpansionFacts(claim: Claim): VolumeExpansionFacts | undefined {
+  const since = findTrueCondition(claim, (type) => type === 'FileSystemResizePending')?.lastTransitionTime;
+  const refused = findTrueCondition(claim, (type) => type.endsWith('ResizeError'));
+  const facts: VolumeExpansionFacts = {
+    ...(since === undefined ? {} : { fileSystemSince: parseTimeMs(since) }),
     ...(refused === undefined ? {} : { error: refused.message ?? refused.type }),
-    ...(isGivenUp(claim) ? { infeasible: true } : {}),
+    ...(isResizeInfeasible(claim) ? { infeasible: true } : {}),
   };
   return Object.keys(facts).length === 0 ? undefined : facts;
 }
 
-const conditionOf = ({ status }: Claim, is: (type: string) => boolean) =>
+const findTrueCondition = ({ status }: Claim, is: (type: string) => boolean) =>
   status?.conditions?.find((each) => is(each.type) && each.status === 'True');
-const isGivenUp = ({ status }: Claim): boolean =>
+const isResizeInfeasible = ({ status }: Claim): boolean =>
   status?.allocatedResourceStatuses?.['storage']?.endsWith('ResizeInfeasible') === true;
 
-function volumeFacts(volume: VolumeFound | undefined): Pick<ClaimFacts, 'volumeUID' | 'volumeGone'> {
+function volumeFacts(volume: VolumeLookup | undefined): Pick<ClaimFacts, 'volumeUID' | 'volumeGone'> {
   if (volume === undefined) return {};
   return volume === 'gone' ? { volumeGone: true } : { volumeUID: volume.uid };
 }
 
-export interface ClassFacts {
+export interface StorageClassFacts {
   /** PVCs of this class can grow. False also if the class is deleted. */
   readonly expandable: boolean;
 }
 
 /** `found`: undefined if the class does not exist. */
-export const classFacts = (found: StorageClass | undefined): ClassFacts => ({
+export const storageClassFacts = (found: StorageClass | undefined): StorageClassFacts => ({
   expandable: found?.allowVolumeExpansion === true,
 });
 
 // A PVC or Pod that an earlier cluster with the same name left.
 
-export interface Retained {
+export interface RetainedObject {
   readonly kind: 'Claim' | 'Pod';
   readonly name: string;
   readonly uid: string;
@@ -129,12 +129,12 @@ export interface Retained {
   readonly capacity?: number;
 }
 
-function capacityOf({ status }: Claim | Pod): Pick<Retained, 'capacity'> {
-  const capacity = status !== undefined && 'capacity' in status ? bytes(status.capacity) : undefined;
+function capacityOf({ status }: Claim | Pod): Pick<RetainedObject, 'capacity'> {
+  const capacity = status !== undefined && 'capacity' in status ? storageBytes(status.capacity) : undefined;
   return capacity === undefined ? {} : { capacity };
 }
 
-export function retained(kind: Retained['kind'], object: Claim | Pod): Retained {
+export function toRetainedObject(kind: RetainedObject['kind'], object: Claim | Pod): RetainedObject {
   const { name = '', uid = '', labels: own, deletionTimestamp } = object.metadata ?? {};
   return {
     kind,

@@ -1,7 +1,7 @@
 // The state of a member's container, with the messages of its scheduler, kubelet or etcd. Pure.
 import { annotations } from '../../../crd/labels.ts';
-import { withoutUser } from '../../../crd/helpers/pod-security.ts';
-import { condition, type Pod } from '../../../kube/objects.ts';
+import { missingPodUserMessage } from '../../../crd/helpers/pod-security.ts';
+import { findPodCondition, type Pod } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { containersOf } from '../desired/container.ts';
 import { ticketName } from '../desired/names.ts';
@@ -11,20 +11,20 @@ export const hasEnded = ({ status }: Pod): boolean => status?.phase === 'Failed'
 
 /** The state of the etcd container of a Pod. */
 export function containerFacts(pod: Pod): ContainerFacts {
-  if (hasEnded(pod)) return { state: 'exited', message: sentence(pod.status?.reason, pod.status?.message) };
+  if (hasEnded(pod)) return { state: 'exited', message: joinReasonAndMessage(pod.status?.reason, pod.status?.message) };
   const status = pod.status?.containerStatuses?.find((c) => c.name === 'etcd');
-  return ofState(pod, status?.state ?? {}, asOrdered(pod, status?.lastState?.terminated));
+  return factsOfContainerState(pod, status?.state ?? {}, ignoreImageChangeExit(pod, status?.lastState?.terminated));
 }
 
 /** Why a container that runs once has failed or cannot start. Undefined while it makes normal progress, and after success. */
-export function troubleOfOnce(pod: Pod, name: string, program = 'etcd'): string | undefined {
-  const { terminated, waiting } = stateOf(pod, name);
+export function oneShotContainerProblem(pod: Pod, name: string, program = 'etcd'): string | undefined {
+  const { terminated, waiting } = containerStateOf(pod, name);
   if (terminated?.exitCode === 0) return undefined;
-  if (terminated !== undefined) return endInWords(terminated, program);
-  return isUsual(waiting) ? undefined : whyPending(pod, waiting, name);
+  if (terminated !== undefined) return formatTermination(terminated, program);
+  return isNormalWait(waiting) ? undefined : pendingMessage(pod, waiting, name);
 }
 
-export const stateOf = (pod: Pod, name: string): ContainerState =>
+export const containerStateOf = (pod: Pod, name: string): ContainerState =>
   containerStatuses(pod).find((c) => c.name === name)?.state ?? {};
 
 /** The statuses of all containers of a Pod, init containers included. */
@@ -35,61 +35,65 @@ export const containerStatuses = ({ status }: Pod) => [
 
 type ContainerState = NonNullable<NonNullable<NonNullable<Pod['status']>['containerStatuses']>[number]['state']>;
 
-function ofState(pod: Pod, { running, terminated, waiting: why }: ContainerState, last?: Terminated): ContainerFacts {
-  if (running !== undefined) return { state: 'running', ...ended(last) };
-  if (terminated !== undefined) return { state: 'exited', ...ended(asOrdered(pod, terminated)) };
-  if (why?.reason === 'CrashLoopBackOff') return backOff(why.message ?? '', last);
+function factsOfContainerState(
+  pod: Pod,
+  { running, terminated, waiting: why }: ContainerState,
+  last?: TerminatedState,
+): ContainerFacts {
+  if (running !== undefined) return { state: 'running', ...terminationFacts(last) };
+  if (terminated !== undefined) return { state: 'exited', ...terminationFacts(ignoreImageChangeExit(pod, terminated)) };
+  if (why?.reason === 'CrashLoopBackOff') return crashLoopFacts(why.message ?? '', last);
   if (isTicketMissing(pod, why))
     return { state: pod.status?.podIP === undefined ? 'pending' : 'awaitsTicket', message: '' };
-  return { state: 'pending', message: whyPending(pod, why), ...(isUsual(why) ? {} : { blocked: true }) };
+  return { state: 'pending', message: pendingMessage(pod, why), ...(isNormalWait(why) ? {} : { blocked: true }) };
 }
 
 /** Treats an exit as clean if the kubelet stopped the container for another image. A process that does not serve clients yet reports an error then. */
-function asOrdered({ metadata }: Pod, end: Terminated | undefined): Terminated | undefined {
+function ignoreImageChangeExit({ metadata }: Pod, end: TerminatedState | undefined): TerminatedState | undefined {
   const former = metadata?.annotations?.[annotations.formerContainer];
   const isOrdered = end !== undefined && former !== undefined && end.containerID === former;
-  return isOrdered && endOf(end).cause === undefined ? { exitCode: 0 } : end;
+  return isOrdered && containerEndOf(end).cause === undefined ? { exitCode: 0 } : end;
 }
 
 /** The facts of a container in CrashLoopBackOff. That includes one that restarted often only because its image was changed. */
-function backOff(why: string, last: Terminated | undefined): ContainerFacts {
+function crashLoopFacts(why: string, last: TerminatedState | undefined): ContainerFacts {
   if (last === undefined) return { state: 'exited', message: why };
-  if (last.exitCode !== 0) return { state: 'exited', ...ended(last) };
+  if (last.exitCode !== 0) return { state: 'exited', ...terminationFacts(last) };
   const [, time = 'some time'] = /^back-off (\S+) restarting/.exec(why) ?? [];
   const message = `it was started often of late, so its kubelet waits up to ${time} before it starts it again`;
-  return { state: 'exited', message, end: endOf(last) };
+  return { state: 'exited', message, end: containerEndOf(last) };
 }
 
-const ended = (end: Terminated | undefined): Pick<ContainerFacts, 'message' | 'end'> =>
-  end === undefined ? { message: '' } : { message: endInWords(end), end: endOf(end) };
+const terminationFacts = (end: TerminatedState | undefined): Pick<ContainerFacts, 'message' | 'end'> =>
+  end === undefined ? { message: '' } : { message: formatTermination(end), end: containerEndOf(end) };
 
-interface Waiting {
+interface WaitingState {
   readonly reason?: string | undefined;
   readonly message?: string | undefined;
 }
 
 /** Why a container has not started, for the status. */
-function whyPending(pod: Pod, why: Waiting | undefined, container = 'etcd'): string {
+function pendingMessage(pod: Pod, why: WaitingState | undefined, container = 'etcd'): string {
   const { reason = '', message = '' } = why ?? {};
-  if (isUsual(why)) return whyNotMade(pod);
-  if (pulling.has(reason)) return whyNotPulled(imageOf(pod, container), reason, message);
-  return withoutUser(message) ?? sentence(reason, message);
+  if (isNormalWait(why)) return creationWaitMessage(pod);
+  if (imagePullReasons.has(reason)) return pullFailureMessage(imageOf(pod, container), reason, message);
+  return missingPodUserMessage(message) ?? joinReasonAndMessage(reason, message);
 }
 
 /** The waiting reasons of a failed pull. A kubelet alternates between them; older ones give the cause only with the first. */
-const pulling = new Set(['ErrImagePull', 'ImagePullBackOff']);
+const imagePullReasons = new Set(['ErrImagePull', 'ImagePullBackOff']);
 
 /** Whether the container waits for an image that cannot be pulled. Also where the kubelet is not allowed to pull, or does not trust the image. */
 export const lacksImage = (pod: Pod, container: string): boolean =>
-  [...pulling, 'ErrImageNeverPull', 'RegistryUnavailable', 'SignatureValidationFailed'].includes(
-    stateOf(pod, container).waiting?.reason ?? '',
+  [...imagePullReasons, 'ErrImageNeverPull', 'RegistryUnavailable', 'SignatureValidationFailed'].includes(
+    containerStateOf(pod, container).waiting?.reason ?? '',
   );
 
 const imageOf = (pod: Pod, container: string): string =>
   containersOf(pod).find((c) => c.name === container)?.image ?? 'of the container';
 
 /** The kubelet's message about a failed pull, without repeated and varying parts. */
-function whyNotPulled(image: string, reason: string, message: string): string {
+function pullFailureMessage(image: string, reason: string, message: string): string {
   const why =
     reason === 'ErrImagePull' ? message : (/^Back-off pulling image "[^"]*": (.*)$/s.exec(message)?.[1] ?? '');
   const words = why
@@ -102,21 +106,21 @@ function whyNotPulled(image: string, reason: string, message: string): string {
     .replace(/^failed to do request: \w+ "[^"]*": /, '')
     // The local port differs each time.
     .replace(/(\d):\d+->/g, '$1->');
-  return withoutEnd(words === '' ? notPulled(image) : `${notPulled(image)}: ${words}`);
+  return trimTrailingPeriods(words === '' ? formatCannotPull(image) : `${formatCannotPull(image)}: ${words}`);
 }
 
-const notPulled = (image: string): string =>
+const formatCannotPull = (image: string): string =>
   `its image ${image.replace(/(@sha256:[0-9a-f]{12})[0-9a-f]+/, '$1…')} cannot be pulled`;
 
 /** Keeps the details of the last Pending message: a kubelet gives them only now and then. A terminated container has its own message each time. */
 export const withEarlierDetails = (now: ContainerFacts, before: ContainerFacts): ContainerFacts =>
-  now.state === 'pending' ? { ...now, message: steadyWords(now.message, before.message) } : now;
+  now.state === 'pending' ? { ...now, message: stableMessage(now.message, before.message) } : now;
 
 /** Keeps the message of the last observation if the new one is the same without details. Else the status would change each time. */
-export const steadyWords = (now: string, before: string | undefined): string =>
+export const stableMessage = (now: string, before: string | undefined): string =>
   before?.startsWith(`${now}: `) === true ? before : now;
 
-const isTicketMissing = (pod: Pod, why: Waiting | undefined): boolean =>
+const isTicketMissing = (pod: Pod, why: WaitingState | undefined): boolean =>
   why?.reason === 'CreateContainerConfigError' && why.message?.includes(ticketName(pod.metadata?.name ?? '')) === true;
 
 /**
@@ -126,30 +130,32 @@ const isTicketMissing = (pod: Pod, why: Waiting | undefined): boolean =>
 export function imageToStart(pod: Pod): string | undefined {
   const { name, image } = pod.spec?.containers[0] ?? {};
   if (name !== 'etcd' || hasEnded(pod)) return undefined;
-  const isPrepared = condition(pod, 'PodReadyToStartContainers')?.status === 'True';
-  const isNext = stateOf(pod, 'etcd').waiting?.reason === 'ContainerCreating';
-  return isPrepared && isNext && !asksRegistry(pod) ? image : undefined;
+  const isPrepared = findPodCondition(pod, 'PodReadyToStartContainers')?.status === 'True';
+  const isNext = containerStateOf(pod, 'etcd').waiting?.reason === 'ContainerCreating';
+  return isPrepared && isNext && !contactsRegistry(pod) ? image : undefined;
 }
 
 /**
  * Whether the kubelet can contact the registry before it starts the container. From Kubernetes 1.35 on, the kubelet checks a pull Secret also for an image
  * that the node has.
  */
-const asksRegistry = ({ spec }: Pod): boolean =>
+const contactsRegistry = ({ spec }: Pod): boolean =>
   spec?.containers[0]?.imagePullPolicy === 'Always' || (spec?.imagePullSecrets ?? []).length > 0;
 
-export function whyUnscheduled(pod: Pod): string | undefined {
-  const scheduled = condition(pod, 'PodScheduled');
-  return scheduled?.status === 'False' ? sentence(scheduled.reason, withoutPreemption(scheduled.message)) : undefined;
+export function unscheduledMessage(pod: Pod): string | undefined {
+  const scheduled = findPodCondition(pod, 'PodScheduled');
+  return scheduled?.status === 'False'
+    ? joinReasonAndMessage(scheduled.reason, withoutPreemption(scheduled.message))
+    : undefined;
 }
 
 /** What a container without an error waits for: the scheduler, its volume and network, or its creation. */
-function whyNotMade(pod: Pod): string {
-  const unscheduled = whyUnscheduled(pod);
+function creationWaitMessage(pod: Pod): string {
+  const unscheduled = unscheduledMessage(pod);
   if (unscheduled !== undefined) return unscheduled;
   const node = pod.spec?.nodeName;
   if (node === undefined) return `its Pod waits for the scheduler ${schedulerOf(pod)}`;
-  if (condition(pod, 'PodReadyToStartContainers')?.status !== 'False')
+  if (findPodCondition(pod, 'PodReadyToStartContainers')?.status !== 'False')
     return `its container is being created on ${node}`;
   return `${node} sets up its volume and network; if that lasts, \`kubectl describe pod ${pod.metadata?.name ?? ''}\` says why`;
 }
@@ -159,11 +165,12 @@ const withoutPreemption = (message = ''): string => message.replace(/\.? preempt
 
 const schedulerOf = ({ spec }: Pod): string => spec?.schedulerName ?? 'default-scheduler';
 
-const usual = new Set(['ContainerCreating', 'PodInitializing']);
-const isUsual = ({ reason }: Waiting = {}): boolean => reason === undefined || usual.has(reason);
+const normalWaitingReasons = new Set(['ContainerCreating', 'PodInitializing']);
+const isNormalWait = ({ reason }: WaitingState = {}): boolean =>
+  reason === undefined || normalWaitingReasons.has(reason);
 
-const sentence = (reason: string | undefined, message: string | undefined): string =>
-  withoutEnd([reason, message].filter((part) => part !== undefined && part !== '').join(': '));
+const joinReasonAndMessage = (reason: string | undefined, message: string | undefined): string =>
+  trimTrailingPeriods([reason, message].filter((part) => part !== undefined && part !== '').join(': '));
 
 /** The state of a member's etcd container. */
 export interface ContainerFacts {
@@ -180,7 +187,7 @@ export interface ContainerFacts {
 // How a container ended: a typed fact for decisions, and a sentence for people.
 
 /** What the kubelet keeps of a container that has ended. */
-export interface Terminated {
+export interface TerminatedState {
   readonly reason?: string | undefined;
   /** The last 2 KiB of its log, where it ended with an error. */
   readonly message?: string | undefined;
@@ -188,52 +195,52 @@ export interface Terminated {
   readonly containerID?: string | undefined;
 }
 
-export const endOf = ({ exitCode, message }: Terminated): ContainerEnd =>
-  withoutUndefined<ContainerEnd>({ code: exitCode, cause: causeOf(message) });
+export const containerEndOf = ({ exitCode, message }: TerminatedState): ContainerEnd =>
+  withoutUndefined<ContainerEnd>({ code: exitCode, cause: endCauseOf(message) });
 
-function endInWords({ reason, message, exitCode }: Terminated, program = 'etcd'): string {
+function formatTermination({ reason, message, exitCode }: TerminatedState, program = 'etcd'): string {
   const how = reason === undefined || reason === 'Error' ? '' : ` (${reason})`;
   // The kernel ends a process in the middle of its work, so its last log line says nothing about the cause.
   const why =
     reason === 'OOMKilled'
       ? 'it needs more memory'
-      : withoutEnd(lastWords(message).replace(layersOfRuntime, '').slice(0, 500));
+      : trimTrailingPeriods(lastLogMessage(message).replace(runtimeErrorPrefixes, '').slice(0, 500));
   return `${program} ended with code ${String(exitCode ?? 'unknown')}${how}${why === '' ? '' : `: ${why}`}`;
 }
 
 /** Matches the prefixes that each layer of containerd and runc adds to an error. With them, a message has no room for the cause, which is last. */
-const layersOfRuntime =
+const runtimeErrorPrefixes =
   /^((failed to create \w+ task|[\w ]+ create failed|unable to start container \w+|error during container init|error setting cgroup config for [\w ]+): )+/;
 
 /** Removes full stops and spaces from the end: our own sentence continues there. */
-const withoutEnd = (words: string): string => words.replace(/[\s.]+$/, '');
+const trimTrailingPeriods = (words: string): string => words.replace(/[\s.]+$/, '');
 
-function causeOf(message: string | undefined): EndCause | undefined {
-  const words = lastWords(message);
-  return causes.find(([phrase]) => words.includes(phrase))?.[1];
+function endCauseOf(message: string | undefined): EndCause | undefined {
+  const words = lastLogMessage(message);
+  return endCausesByPhrase.find(([phrase]) => words.includes(phrase))?.[1];
 }
 
 /** Log phrases that identify why etcd exited. They are from etcd's source, the same from 3.4 to 3.7. */
-const causes: readonly (readonly [string, EndCause])[] = [
+const endCausesByPhrase: readonly (readonly [string, EndCause])[] = [
   ['cannot fetch cluster info from peer urls', 'EmptyDisk'],
   ['found data inconsistency with peers', 'DataDiffers'],
   ['no space left on device', 'DiskFull'],
 ];
 
 /** etcd logs JSON. Of its last line, the message and the error say why it ended. */
-function lastWords(log = ''): string {
-  const line = lastLine(log.trim().split('\n'));
-  const { msg, error }: { msg?: string; error?: string } = jsonOr(line, { msg: line });
+function lastLogMessage(log = ''): string {
+  const line = lastRelevantLine(log.trim().split('\n'));
+  const { msg, error }: { msg?: string; error?: string } = parseJsonObjectOr(line, { msg: line });
   return [msg, error].filter((part) => part !== undefined).join(': ');
 }
 
 /** The last line of a log. Where etcd refuses a flag, the line before its usage text says which flag. */
-function lastLine(lines: readonly string[]): string {
+function lastRelevantLine(lines: readonly string[]): string {
   const usage = lines.indexOf('Usage:');
   return (usage > 0 ? lines[usage - 1] : lines.at(-1)) ?? '';
 }
 
-function jsonOr<T>(text: string, otherwise: T): T {
+function parseJsonObjectOr<T>(text: string, otherwise: T): T {
   try {
     const parsed: T | null = JSON.parse(text);
     return typeof parsed === 'object' && parsed !== null ? parsed : otherwise;

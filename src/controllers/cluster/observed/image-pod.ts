@@ -1,24 +1,31 @@
 // The state of an image Pod, which pulls and checks the next images of a member on its node, before the member restarts. Pure.
 import { annotations } from '../../../crd/labels.ts';
 import type { Pod } from '../../../kube/objects.ts';
-import { milliseconds } from '../../../values/time.ts';
+import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { isOver, troubleOfOthers } from '../../agent-pod/state.ts';
+import { hasAgentEnded, foreignContainerProblem } from '../../agent-pod/state.ts';
 import { containersOf, hasReplacedImage, writtenImage } from '../desired/container.ts';
 import { versionOfContainer } from '../desired/image-pod.ts';
-import { containerStatuses, hasEnded, stateOf, steadyWords, troubleOfOnce, whyUnscheduled } from './container.ts';
+import {
+  containerStatuses,
+  hasEnded,
+  containerStateOf,
+  stableMessage,
+  oneShotContainerProblem,
+  unscheduledMessage,
+} from './container.ts';
 
 /** `beside`: the Pod of the member, which owns the image Pod. Kubernetes deletes the image Pod of an earlier Pod. */
-export function imagePodFacts(pod: Pod, beside: Pod | undefined, logs: Logs): ImagePodFacts {
+export function imagePodFacts(pod: Pod, beside: Pod | undefined, logs: ImagePodLogs): ImagePodFacts {
   const { uid = '', deletionTimestamp, ownerReferences = [] } = pod.metadata ?? {};
   return withoutUndefined<ImagePodFacts>({
     uid,
     ...timesOf(pod),
     deleting: deletionTimestamp !== undefined || !ownerReferences.some((owner) => owner.uid === beside?.metadata?.uid),
-    podHash: hashOf(pod),
+    podHash: imagePodHash(pod),
     ...failureOf(pod),
     imageReplaced: hasReplacedImage(pod) ? true : undefined,
-    lingers: lingers(pod) ? true : undefined,
+    lingers: isKeptAliveBySidecar(pod) ? true : undefined,
     images: containersOf(pod).flatMap(({ name }) => imageFacts(pod, name, logs[uid]?.[name])),
   });
 }
@@ -27,11 +34,11 @@ export function imagePodFacts(pod: Pod, beside: Pod | undefined, logs: Logs): Im
  * The hash that the Pod was made from. Empty for a Pod of operator 0.1.0 with the container `check-v2`, which can block the others for ever: so it is
  * replaced.
  */
-const hashOf = (pod: Pod): string =>
+const imagePodHash = (pod: Pod): string =>
   writtenImage(pod, 'check-v2') === undefined ? (pod.metadata?.annotations?.[annotations.podHash] ?? '') : '';
 
 function timesOf({ metadata }: Pod): Pick<ImagePodFacts, 'createdAt' | 'triedSince'> {
-  const createdAt = milliseconds(metadata?.creationTimestamp ?? '') || 0;
+  const createdAt = parseTimeMs(metadata?.creationTimestamp ?? '') || 0;
   return { createdAt, triedSince: Number(metadata?.annotations?.[annotations.triedSince] ?? createdAt) };
 }
 
@@ -42,16 +49,16 @@ function imageFacts(pod: Pod, name: string, log: LogsOfPod[string] | undefined):
 }
 
 /** Whether this is one of our containers that print a version. Webhooks can add containers of others. */
-const isOfVersion = (pod: Pod, name: string): boolean => writtenImage(pod, name) !== undefined;
+const isVersionContainer = (pod: Pod, name: string): boolean => writtenImage(pod, name) !== undefined;
 
-const stepsOf = (pod: Pod): readonly string[] =>
-  containersOf(pod).flatMap(({ name }) => (isOfVersion(pod, name) ? [name] : []));
+const versionContainerNames = (pod: Pod): readonly string[] =>
+  containersOf(pod).flatMap(({ name }) => (isVersionContainer(pod, name) ? [name] : []));
 
-const lingers = (pod: Pod): boolean =>
-  isOver(pod, stepsOf(pod)) &&
+const isKeptAliveBySidecar = (pod: Pod): boolean =>
+  hasAgentEnded(pod, versionContainerNames(pod)) &&
   !hasEnded(pod) &&
   pod.spec?.activeDeadlineSeconds !== 1 &&
-  (pod.status?.containerStatuses ?? []).some(({ name, state }) => !isOfVersion(pod, name) && !state?.terminated);
+  (pod.status?.containerStatuses ?? []).some(({ name, state }) => !isVersionContainer(pod, name) && !state?.terminated);
 
 /** The version that a container has printed, or why it has not. While it runs, a missing version is no problem: the operator reads the log again. */
 function versionFacts(
@@ -59,28 +66,30 @@ function versionFacts(
   name: string,
   log: LogsOfPod[string] | undefined,
 ): Pick<ImageFacts, 'says' | 'trouble'> {
-  const says = log !== undefined && 'text' in log ? versionIn(log.text) : undefined;
-  if (stateOf(pod, name).running !== undefined) return says === undefined || says === '' ? {} : { says };
-  const trouble = log !== undefined && 'why' in log ? log.why : troubleOfStep(pod, name);
+  const says = log !== undefined && 'text' in log ? parseEtcdVersion(log.text) : undefined;
+  if (containerStateOf(pod, name).running !== undefined) return says === undefined || says === '' ? {} : { says };
+  const trouble = log !== undefined && 'why' in log ? log.why : versionContainerProblem(pod, name);
   return withoutUndefined<Pick<ImageFacts, 'says' | 'trouble'>>({ says, trouble });
 }
 
-const troubleOfStep = (pod: Pod, name: string): string | undefined =>
-  troubleOfOnce(pod, name) ?? (stateOf(pod, name).waiting && troubleOfOthers(pod, stepsOf(pod)));
+const versionContainerProblem = (pod: Pod, name: string): string | undefined =>
+  oneShotContainerProblem(pod, name) ??
+  (containerStateOf(pod, name).waiting && foreignContainerProblem(pod, versionContainerNames(pod)));
 
 /** Why the Pod cannot run: the reason of the scheduler, the kubelet, or the init container of another tool. A failed container of ours has its own reason. */
 function failureOf(pod: Pod): Pick<ImagePodFacts, 'failed' | 'hasNoRoom' | 'isUnscheduled'> {
   const { status } = pod;
-  const unscheduled = whyUnscheduled(pod);
+  const unscheduled = unscheduledMessage(pod);
   if (unscheduled !== undefined) return { failed: unscheduled, hasNoRoom: true, isUnscheduled: true };
   if (status?.phase !== 'Failed') return {};
-  if (status.reason === undefined) return withoutUndefined({ failed: troubleOfOthers(pod, stepsOf(pod)) });
+  if (status.reason === undefined)
+    return withoutUndefined({ failed: foreignContainerProblem(pod, versionContainerNames(pod)) });
   const failed = [status.reason, status.message].filter((part) => part !== undefined).join(': ');
   return status.reason.startsWith('OutOf') ? { failed, hasNoRoom: true } : { failed };
 }
 
 /** `output`: of `etcd --version`. */
-const versionIn = (output: string): string => /^etcd Version: (\S+)\n/m.exec(output)?.[1] ?? '';
+const parseEtcdVersion = (output: string): string => /^etcd Version: (\S+)\n/m.exec(output)?.[1] ?? '';
 
 /** Containers whose log can have a version that the operator does not know yet. */
 export function containersToRead(pod: Pod, known: ImagePodFacts | undefined): readonly string[] {
@@ -90,16 +99,16 @@ export function containersToRead(pod: Pod, known: ImagePodFacts | undefined): re
   const knownVersions = known?.images.flatMap(({ version, says }) => (says === undefined ? [] : [version])) ?? [];
   return withLog
     .map(({ name }) => name)
-    .filter((name) => isOfVersion(pod, name) && !knownVersions.includes(versionOfContainer(pod, name)));
+    .filter((name) => isVersionContainer(pod, name) && !knownVersions.includes(versionOfContainer(pod, name)));
 }
 
 /** Keeps the versions of the last observation: the operator reads each log only once, and the log is possibly deleted by now. */
-export function withHeard(now: ImagePodFacts, before: ImagePodFacts | undefined): ImagePodFacts {
+export function withKnownVersions(now: ImagePodFacts, before: ImagePodFacts | undefined): ImagePodFacts {
   if (now.uid !== before?.uid) return now;
   const images = now.images.map((image, i) => {
     const { says, trouble } = before.images[i] ?? {};
     if (says !== undefined) return { ...image, says };
-    return image.trouble === undefined ? image : { ...image, trouble: steadyWords(image.trouble, trouble) };
+    return image.trouble === undefined ? image : { ...image, trouble: stableMessage(image.trouble, trouble) };
   });
   return { ...now, images };
 }
@@ -138,7 +147,7 @@ export interface ImageFacts {
 }
 
 /** The logs of image Pods, by UID. */
-export type Logs = Readonly<Record<string, LogsOfPod>>;
+export type ImagePodLogs = Readonly<Record<string, LogsOfPod>>;
 
 /** By container: the log, or why the operator cannot read it. */
 export type LogsOfPod = Readonly<Record<string, { readonly text: string } | { readonly why: string }>>;

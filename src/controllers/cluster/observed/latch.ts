@@ -37,7 +37,7 @@ export interface Latch {
   /** JSON: which etcd the volume replicates, and how far. See standby.ts. */
   readonly copyOf?: string;
   /** Why the operator removes the member. Written before the removal, so a member with this note can still be in the list. */
-  readonly removed?: Removal;
+  readonly removed?: RemovalReason;
 }
 
 /**
@@ -45,17 +45,25 @@ export interface Latch {
  * removed it. `Corrupt`: most voters had other data. `Superseded`: other data has replaced that of the whole cluster: a snapshot, or what was left after a
  * loss of quorum. Only a person deletes such a PVC.
  */
-export const removals = ['Scaled', 'Replaced', 'Corrupt', 'NeverJoined', 'NeverVoted', 'ByHand', 'Superseded'] as const;
-export type Removal = (typeof removals)[number];
+export const removalReasons = [
+  'Scaled',
+  'Replaced',
+  'Corrupt',
+  'NeverJoined',
+  'NeverVoted',
+  'ByHand',
+  'Superseded',
+] as const;
+export type RemovalReason = (typeof removalReasons)[number];
 
 /** Whether the member was removed as corrupt or superseded. Only a person deletes such a PVC, and no cluster uses it again. */
-export const isSetAside = ({ removed }: Latch): boolean => removed === 'Corrupt' || removed === 'Superseded';
+export const isQuarantined = ({ removed }: Latch): boolean => removed === 'Corrupt' || removed === 'Superseded';
 
 /** Other members have, or possibly have, other data. */
-export const isDoubted = ({ data }: Latch): boolean => data === 'Differs';
+export const hasSuspectData = ({ data }: Latch): boolean => data === 'Differs';
 
 /** The operator removes a voter with such a note. Until etcd has done that, the member still votes. */
-export const isDeparture = (removed: Removal | undefined): boolean =>
+export const isVoterRemoval = (removed: RemovalReason | undefined): boolean =>
   removed === 'Scaled' || removed === 'Replaced' || removed === 'Corrupt';
 
 /** The fields of the latch that are stored as plain strings. */
@@ -86,7 +94,7 @@ export function latchOf(object: Claim | Pod | undefined): Latch {
     const value = found[annotations[key]];
     if (value !== undefined) latch[key] = value;
   }
-  const removed = removals.find((removal) => removal === found[annotations.removed]);
+  const removed = removalReasons.find((removal) => removal === found[annotations.removed]);
   const standby = (['Follows', 'TakenOver'] as const).find((note) => note === found[annotations.standby]);
   return { ...latch, ...(removed === undefined ? {} : { removed }), ...(standby === undefined ? {} : { standby }) };
 }

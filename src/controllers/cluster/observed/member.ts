@@ -1,22 +1,22 @@
 // A member as one observation saw it: its objects, its place in the membership list, and its own answer.
 import { annotations } from '../../../crd/labels.ts';
 import type { ConfigMap, Service } from '../../../kube/objects.ts';
-import { milliseconds } from '../../../values/time.ts';
+import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import type { ClusterName } from '../desired/names.ts';
 import { addedSelectors, desiredMemberService } from '../desired/services.ts';
 import { isVoided } from '../desired/ticket.ts';
 import { fieldNamesOn, isAsDesired, removedFields, withInherited, type RemovedFields } from '../desired/user-fields.ts';
-import type { Answer, ListedMember } from './answer.ts';
+import type { MemberAnswer, ListedMember } from './answer.ts';
 import type { ClaimFacts } from './claim.ts';
 import type { ImagePodFacts } from './image-pod.ts';
 import type { Latch } from './latch.ts';
-import { notesOfOthers, orphanFacts, type Notes } from './metadata.ts';
+import { unreservedMetadata, orphanFacts, type LabelsAndAnnotations } from './metadata.ts';
 import type { PodFacts } from './pod.ts';
 import type { RestorePodFacts } from './restore/restore.ts';
 
 /** One member: its Kubernetes objects, its latch, its entry in the membership list, and its own answer. */
-export interface Member {
+export interface ObservedMember {
   readonly name: string;
   readonly peerURL: string;
   readonly claim?: ClaimFacts;
@@ -37,7 +37,7 @@ export interface Member {
   readonly formerClusterIP?: string;
   readonly latch: Latch;
   readonly listed?: ListedMember;
-  readonly answer: Answer;
+  readonly answer: MemberAnswer;
 }
 
 // The Service of a member, which keeps the address that its peers use.
@@ -46,11 +46,11 @@ export interface ServiceFacts {
   readonly uid: string;
   readonly clusterIP?: string;
   /** The Service differs from the spec: the spec or another client has changed it, or a deleted cluster left it. */
-  readonly changed?: ServiceChange;
+  readonly changed?: ServiceDrift;
 }
 
 /** What the operator must remove from the Service. */
-interface ServiceChange {
+interface ServiceDrift {
   readonly addedSelectors: readonly string[];
   readonly without: RemovedFields;
 }
@@ -60,11 +60,11 @@ export function serviceFacts(cluster: ClusterName, member: string, service: Serv
   return withoutUndefined<ServiceFacts>({
     uid: service.metadata?.uid ?? '',
     clusterIP: service.spec?.clusterIP,
-    changed: isAsDesired(service, desired) ? undefined : changeOf(cluster, service, desired),
+    changed: isAsDesired(service, desired) ? undefined : serviceDriftOf(cluster, service, desired),
   });
 }
 
-const changeOf = (cluster: ClusterName, live: Service, desired: Service): ServiceChange => ({
+const serviceDriftOf = (cluster: ClusterName, live: Service, desired: Service): ServiceDrift => ({
   addedSelectors: addedSelectors(live, desired),
   without: removedFields(fieldNamesOn(live), withInherited(cluster)),
 });
@@ -72,7 +72,7 @@ const changeOf = (cluster: ClusterName, live: Service, desired: Service): Servic
 // The ticket of a member: the ConfigMap without which its etcd does not start.
 
 /** The state of a member's ticket: the ConfigMap without which its etcd does not start. */
-export interface TicketFacts extends Notes {
+export interface TicketFacts extends LabelsAndAnnotations {
   readonly uid: string;
   readonly voided: boolean;
   /** Where the data of the member is. Absent in tickets of older operators. */
@@ -91,9 +91,9 @@ export function ticketFacts(cluster: ClusterName, member: string, ticket: Config
     uid,
     voided: isVoided({ cluster, member }, ticket),
     ...(medium === 'Disk' || medium === 'Memory' ? { medium } : {}),
-    ...(creationTimestamp === undefined ? {} : { madeAt: milliseconds(creationTimestamp) }),
+    ...(creationTimestamp === undefined ? {} : { madeAt: parseTimeMs(creationTimestamp) }),
     ...orphanFacts(ticket),
-    ...notesOfOthers(ticket),
+    ...unreservedMetadata(ticket),
     data: ticket.data ?? {},
   };
 }

@@ -4,23 +4,26 @@ import { isReservedAnnotation, isReservedLabel } from '../../../crd/schema/patte
 import type { KubeObject } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 
-export interface Notes {
+export interface LabelsAndAnnotations {
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
 /** Labels and annotations that are not reserved for the operator, and the note which of them come from the spec. */
-export const notesOfOthers = ({ metadata }: KubeObject): Notes =>
-  withoutUndefined<Notes>({
-    labels: picked(metadata?.labels, (name) => !isReservedLabel(name)),
-    annotations: picked(metadata?.annotations, (name) => name === annotations.given || !isReservedAnnotation(name)),
+export const unreservedMetadata = ({ metadata }: KubeObject): LabelsAndAnnotations =>
+  withoutUndefined<LabelsAndAnnotations>({
+    labels: filterByKey(metadata?.labels, (name) => !isReservedLabel(name)),
+    annotations: filterByKey(
+      metadata?.annotations,
+      (name) => name === annotations.given || !isReservedAnnotation(name),
+    ),
   });
 
 export const hasLabels = ({ metadata }: KubeObject, wanted: Readonly<Record<string, string>>): boolean =>
   Object.entries(wanted).every(([name, value]) => metadata?.labels?.[name] === value);
 
 /** The entries whose key matches. Undefined if there are none. */
-export function picked(all: Readonly<Record<string, string>> = {}, isPicked: (name: string) => boolean) {
+export function filterByKey(all: Readonly<Record<string, string>> = {}, isPicked: (name: string) => boolean) {
   const entries = Object.entries(all).filter(([name]) => isPicked(name));
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }

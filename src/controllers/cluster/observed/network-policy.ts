@@ -5,7 +5,7 @@ import { clusterLabels, type ClusterName } from '../desired/names.ts';
 import type { OperatorPods } from '../desired/network-policy.ts';
 import { withInherited } from '../desired/user-fields.ts';
 
-export interface PolicyFacts {
+export interface NetworkPolicyFacts {
   /** When the operator read the policy; milliseconds since the epoch. */
   readonly at: number;
   /** Absent if the policy does not exist, is foreign, or cannot be read. */
@@ -21,22 +21,22 @@ export interface PolicyFacts {
 }
 
 /** The policy with only the labels and annotations that the operator sets. Others can be large, and decide nothing. */
-export function ownPolicy(cluster: ClusterName, { metadata = {}, spec }: NetworkPolicy): NetworkPolicy {
+export function trimOwnPolicy(cluster: ClusterName, { metadata = {}, spec }: NetworkPolicy): NetworkPolicy {
   const { uid = '', ownerReferences = [] } = metadata;
   const given = withInherited(cluster);
   return {
     metadata: {
       uid,
       ownerReferences,
-      labels: pick(metadata.labels, Object.keys({ ...given.labels, ...clusterLabels(cluster) })),
-      annotations: pick(metadata.annotations, [...Object.keys(given.annotations), annotations.given]),
+      labels: pickKeys(metadata.labels, Object.keys({ ...given.labels, ...clusterLabels(cluster) })),
+      annotations: pickKeys(metadata.annotations, [...Object.keys(given.annotations), annotations.given]),
     },
     ...(spec && { spec }),
   };
 }
 
 /** Names the owner of a policy that is not ours. */
-export function foreignPolicy({ metadata }: NetworkPolicy): NonNullable<PolicyFacts['foreign']> {
+export function foreignPolicyFacts({ metadata }: NetworkPolicy): NonNullable<NetworkPolicyFacts['foreign']> {
   const owner = metadata?.ownerReferences?.[0];
   return owner === undefined ? {} : { owner: `${owner.kind}/${owner.name}` };
 }
@@ -45,11 +45,11 @@ export function foreignPolicy({ metadata }: NetworkPolicy): NonNullable<PolicyFa
  * A selector for all operator Pods, derived from this one. The Deployments of the chart and of the manifests select by these two labels, so all replicas
  * have the same values. Undefined without them, and in the network of the host, where selectors do not apply.
  */
-export function operatorPodsLike({ metadata, spec }: Pod): OperatorPods | undefined {
-  const found = pick(metadata?.labels, [labels.name, 'app.kubernetes.io/instance']);
+export function operatorPodSelector({ metadata, spec }: Pod): OperatorPods | undefined {
+  const found = pickKeys(metadata?.labels, [labels.name, 'app.kubernetes.io/instance']);
   if (spec?.hostNetwork === true || Object.keys(found).length === 0) return undefined;
   return { namespace: metadata?.namespace ?? '', labels: found };
 }
 
-const pick = (all: Readonly<Record<string, string>> = {}, names: readonly string[] = []): Record<string, string> =>
+const pickKeys = (all: Readonly<Record<string, string>> = {}, names: readonly string[] = []): Record<string, string> =>
   Object.fromEntries(Object.entries(all).filter(([name]) => names.includes(name)));

@@ -1,7 +1,7 @@
 // The node of a member. Pure.
 import { publicRepository } from '../../../etcd/versions.ts';
 import type { KubeObject, Node } from '../../../kube/objects.ts';
-import { picked } from './metadata.ts';
+import { filterByKey } from './metadata.ts';
 
 export interface NodeFacts {
   /** The Node is deleted. The other fields are then false. */
@@ -19,7 +19,7 @@ export interface NodeFacts {
 }
 
 /** The labels and images that the operator looks for on a node. */
-export interface NeededOfNode {
+export interface NodeFieldsToRead {
   readonly labels?: readonly string[];
   readonly images?: readonly string[];
 }
@@ -28,7 +28,7 @@ export interface NeededOfNode {
 export type NodeObject = KubeObject & Pick<Node, 'spec' | 'status'>;
 
 /** `node`: undefined if it does not exist. */
-export function nodeFacts(node: NodeObject | undefined, needed: NeededOfNode = {}): NodeFacts {
+export function nodeFacts(node: NodeObject | undefined, needed: NodeFieldsToRead = {}): NodeFacts {
   if (node === undefined) return { gone: true, ready: false, cordoned: false };
   const zone = node.metadata?.labels?.[zoneLabel];
   return {
@@ -38,24 +38,24 @@ export function nodeFacts(node: NodeObject | undefined, needed: NeededOfNode = {
     ...(isOutOfService(node) ? { outOfService: true } : {}),
     ...(zone === undefined ? {} : { zone }),
     ...labelsOf(node, needed),
-    ...imagesOf(node, needed),
+    ...usableImagesOf(node, needed),
   };
 }
 
-const labelsOf = ({ metadata }: NodeObject, { labels = [] }: NeededOfNode): Pick<NodeFacts, 'labels'> =>
-  labels.length === 0 ? {} : { labels: picked(metadata?.labels, (name) => labels.includes(name)) ?? {} };
+const labelsOf = ({ metadata }: NodeObject, { labels = [] }: NodeFieldsToRead): Pick<NodeFacts, 'labels'> =>
+  labels.length === 0 ? {} : { labels: filterByKey(metadata?.labels, (name) => labels.includes(name)) ?? {} };
 
 /** Those of the needed images that the node has, and that need no credentials there. */
-function imagesOf({ status }: NodeObject, { images = [] }: NeededOfNode): Pick<NodeFacts, 'images'> {
-  const free = checksAccess(status?.nodeInfo?.kubeletVersion) ? images.filter(isPublic) : images;
+function usableImagesOf({ status }: NodeObject, { images = [] }: NodeFieldsToRead): Pick<NodeFacts, 'images'> {
+  const free = verifiesPullCredentials(status?.nodeInfo?.kubeletVersion) ? images.filter(isPublicImage) : images;
   const found = free.filter((image) => status?.images?.some(({ names }) => names?.includes(image)));
   return found.length === 0 ? {} : { images: found };
 }
 
 /** From 1.35 on, a Pod needs its own credentials for a private image that another Pod has pulled. */
-const checksAccess = (kubeletVersion = ''): boolean => Number(kubeletVersion.split('.')[1]) >= 35;
+const verifiesPullCredentials = (kubeletVersion = ''): boolean => Number(kubeletVersion.split('.')[1]) >= 35;
 
-const isPublic = (image: string): boolean => image.startsWith(`${publicRepository}:`);
+const isPublicImage = (image: string): boolean => image.startsWith(`${publicRepository}:`);
 
 const isOutOfService = ({ spec }: NodeObject): boolean =>
   spec?.taints?.some(({ key }) => key === outOfServiceTaint) === true;

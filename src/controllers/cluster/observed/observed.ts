@@ -1,21 +1,21 @@
 // One observation of a cluster: everything that a decision can use. It is frozen, and it can be saved as JSON.
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import type { HistoryNote } from '../../../crd/helpers/history-note.ts';
-import type { Budget, Service } from '../../../kube/objects.ts';
-import type { Settings } from '../../../process/settings.ts';
-import type { Compaction, Comparison, ListedMember, Membership } from './answer.ts';
-import type { AuthFacts, RefusedPassword, StoredNotes } from './auth/auth.ts';
+import type { DisruptionBudgetObject, Service } from '../../../kube/objects.ts';
+import type { OperatorSettings } from '../../../process/settings.ts';
+import type { CompactionHashCheck, HashComparison, ListedMember, ObservedMembership } from './answer.ts';
+import type { AuthFacts, RefusedPassword, StoredAuthNotes } from './auth/auth.ts';
 import type { Certificates } from './certificates.ts';
-import type { ClassFacts, Retained } from './claim.ts';
-import type { Fence } from './standby/fence.ts';
-import type { LoginFacts } from './auth/login.ts';
+import type { StorageClassFacts, RetainedObject } from './claim.ts';
+import type { ObservedFence } from './standby/fence.ts';
+import type { OperatorSecretFacts } from './auth/login.ts';
 import type { GrantFacts, RefusedStep } from './auth/grants.ts';
-import type { Member } from './member.ts';
-import type { PolicyFacts } from './network-policy.ts';
+import type { ObservedMember } from './member.ts';
+import type { NetworkPolicyFacts } from './network-policy.ts';
 import type { NodeFacts } from './node.ts';
-import type { OldObjects } from './standby/source-objects.ts';
-import type { Restart, Task } from './operation.ts';
-import type { RestoreAsked, RestoreSource } from './restore/restore.ts';
+import type { SourceObjects } from './standby/source-objects.ts';
+import type { RestartRequest, OpenOperationTask } from './operation.ts';
+import type { RestoreRequest, RestoreSource } from './restore/restore.ts';
 import type { ScheduleFacts, VersionSnapshot } from './snapshots.ts';
 import type { StandbyFacts } from './standby/standby.ts';
 
@@ -23,44 +23,44 @@ import type { StandbyFacts } from './standby/standby.ts';
 export interface Observed {
   /** Milliseconds since the epoch: the only clock of a decision. */
   readonly now: number;
-  readonly settings: Settings;
+  readonly settings: OperatorSettings;
   /** With all defaults. */
   readonly cluster: EtcdCluster;
   /** Sorted by name. */
-  readonly members: readonly Member[];
-  readonly membership: Membership;
+  readonly members: readonly ObservedMember[];
+  readonly membership: ObservedMembership;
   /** Members in the membership list that this operator did not create. */
   readonly foreign: readonly ListedMember[];
   /** Only while there is a reason to compare the data of the voters. */
-  readonly comparison?: Comparison;
+  readonly comparison?: HashComparison;
   /** Only with the alarm CORRUPT. Absent if that is real corruption. */
-  readonly fence?: Fence;
+  readonly fence?: ObservedFence;
   /** Absent until two voters are healthy. */
-  readonly compaction?: Compaction;
+  readonly compaction?: CompactionHashCheck;
   /** Absent until the operator has issued certificates. */
   readonly certificates?: Certificates;
   /** Absent while etcd does not answer, and for clusters that have neither users nor TLS. */
   readonly auth?: AuthFacts;
   /** Absent until the operator has created a user. */
-  readonly authNotes?: StoredNotes;
+  readonly authNotes?: StoredAuthNotes;
   /** The Secret with the password of the operator. Absent if it does not exist, and for clusters with client certificates. */
-  readonly login?: LoginFacts;
+  readonly login?: OperatorSecretFacts;
   /** The Secret in `etcd.tracing.caSecret`. `at`: when the operator read it; milliseconds since the epoch. */
   readonly collectorCA?: { readonly name: string; readonly at: number; readonly isUsable: boolean };
   /** Absent for a cluster that has nothing to do with EtcdUsers. */
   readonly grants?: GrantFacts;
   readonly services: readonly Service[];
-  readonly budget?: Budget;
+  readonly budget?: DisruptionBudgetObject;
   /** Absent if the spec enables no NetworkPolicy, and the status names none. */
-  readonly networkPolicy?: PolicyFacts;
+  readonly networkPolicy?: NetworkPolicyFacts;
   /** Objects of others with names that the cluster needs. `object`: `Kind/name`. */
   readonly taken: readonly { readonly object: string; readonly owner: string }[];
   /** PVCs and Pods that an earlier cluster with the same name left. */
-  readonly retained: readonly Retained[];
+  readonly retained: readonly RetainedObject[];
   /** The nodes of the members' Pods, by name. Empty where the operator is not allowed to read Nodes. */
   readonly nodes: Readonly<Record<string, NodeFacts>>;
   /** The StorageClasses of PVCs that are too small, by name. Empty where the operator is not allowed to read StorageClasses. */
-  readonly classes?: Readonly<Record<string, ClassFacts>>;
+  readonly classes?: Readonly<Record<string, StorageClassFacts>>;
   /**
    * Whether an admission policy refuses to delete the cluster. Absent where the spec does not ask for it. `unknown`: the operator is not allowed to read
    * policies.
@@ -79,21 +79,21 @@ export interface Observed {
   /** Absent if no snapshot is to be restored, and after the first member has started. */
   readonly restore?: RestoreSource;
   /** Absent if no EtcdOperation asks for a restore of this etcd cluster. */
-  readonly restoreAsked?: RestoreAsked;
+  readonly restoreAsked?: RestoreRequest;
   /** The member that gets the data of a snapshot while the old members serve. It has a PVC, and belongs to the cluster only later. */
-  readonly successor?: Member;
+  readonly successor?: ObservedMember;
   /** Absent for a cluster without `standby`. */
   readonly standby?: StandbyFacts;
   /** Absent without `spec.standby`. */
-  readonly old?: OldObjects;
+  readonly old?: SourceObjects;
   /** Random names for new members. They are part of the observation, so that the same observation always leads to the same plan. */
   readonly freshNames: readonly string[];
   /** A random token for a new cluster. */
   readonly freshToken: string;
   /** Absent if no EtcdOperation asks for a restart. */
-  readonly restart?: Restart;
+  readonly restart?: RestartRequest;
   /** What all other open EtcdOperations ask for, the oldest first. Absent if there are none. */
-  readonly tasks?: readonly Task[];
+  readonly tasks?: readonly OpenOperationTask[];
   /** Of the test in `status.check`, once it has a verdict or is deleted. Absent if the leader does not answer. */
   readonly leftByCheck?: { readonly keys: number; readonly hasAgent: boolean };
   /** Absent at the first observation. */

@@ -1,13 +1,13 @@
 // The Pod of a member. Pure.
 import { annotations, inQuorumGate, labels } from '../../../crd/labels.ts';
-import { condition, type Pod } from '../../../kube/objects.ts';
-import { milliseconds } from '../../../values/time.ts';
+import { findPodCondition, type Pod } from '../../../kube/objects.ts';
+import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { containerName, hasReplacedImage, volumeName } from '../desired/container.ts';
+import { etcdContainerName, hasReplacedImage, dataVolumeName } from '../desired/container.ts';
 import type { Role } from '../desired/names.ts';
 import { tlsOfPod, type PodTLS } from '../desired/tls.ts';
-import { containerFacts, hasEnded, stateOf, type ContainerFacts } from './container.ts';
-import { notesOfOthers, orphanFacts } from './metadata.ts';
+import { containerFacts, hasEnded, containerStateOf, type ContainerFacts } from './container.ts';
+import { unreservedMetadata, orphanFacts } from './metadata.ts';
 import { resourceFacts, type ResourceFacts } from './resources.ts';
 
 /** What decisions need to know of a member's Pod. */
@@ -67,31 +67,31 @@ export interface PodFacts {
 
 export function podFacts(pod: Pod): PodFacts {
   const { uid = '', creationTimestamp, deletionTimestamp } = pod.metadata ?? {};
-  const probes = condition(pod, 'ContainersReady');
+  const probes = findPodCondition(pod, 'ContainersReady');
   return withoutUndefined<PodFacts>({
     uid,
-    createdAt: creationTimestamp === undefined ? undefined : milliseconds(creationTimestamp),
+    createdAt: creationTimestamp === undefined ? undefined : parseTimeMs(creationTimestamp),
     deleting: deletionTimestamp !== undefined,
-    medium: mediumOfPod(pod),
+    medium: storageMediumOf(pod),
     needsProbes: needsProbes(pod),
     finished: hasEnded(pod),
-    inQuorum: condition(pod, inQuorumGate)?.status === 'True',
-    ready: condition(pod, 'Ready')?.status === 'True',
+    inQuorum: findPodCondition(pod, inQuorumGate)?.status === 'True',
+    ready: findPodCondition(pod, 'Ready')?.status === 'True',
     containersReady: probes?.status === 'True',
-    staleProbes: probes?.status === 'True' && isStale(probes.lastTransitionTime, pod) ? true : undefined,
+    staleProbes: probes?.status === 'True' && isBeforeContainerStart(probes.lastTransitionTime, pod) ? true : undefined,
     unschedulableSince: unschedulableSince(pod),
     ...orphanFacts(pod),
     container: containerFacts(pod),
     resources: resourceFacts(pod),
-    ...notesOf(pod),
-    ...certificateFacts(pod),
-    ...notesOfOthers(pod),
-    ...placeOf(pod),
+    ...operatorMetadataFacts(pod),
+    ...clientCertAuthFacts(pod),
+    ...unreservedMetadata(pod),
+    ...podAddressAndNode(pod),
   });
 }
 
-function mediumOfPod({ spec }: Pod): PodFacts['medium'] {
-  const data = spec?.volumes?.find(({ name }) => name === volumeName);
+function storageMediumOf({ spec }: Pod): PodFacts['medium'] {
+  const data = spec?.volumes?.find(({ name }) => name === dataVolumeName);
   if (data?.persistentVolumeClaim !== undefined) return 'Disk';
   return data?.emptyDir === undefined ? undefined : 'Memory';
 }
@@ -104,7 +104,7 @@ function needsProbes({ metadata, spec }: Pod): true | undefined {
 }
 
 /** The facts in the labels and annotations of the operator. */
-function notesOf(pod: Pod) {
+function operatorMetadataFacts(pod: Pod) {
   const { labels: own, annotations: notes } = pod.metadata ?? {};
   const touched = notes?.[annotations.touched];
   return {
@@ -113,12 +113,12 @@ function notesOf(pod: Pod) {
     imageHash: notes?.[annotations.imageHash] ?? '',
     tls: tlsOfPod(notes),
     touched: touched === undefined ? undefined : Number(touched),
-    ...containerOf(pod),
+    ...containerIdentityFacts(pod),
   };
 }
 
-function certificateFacts({ metadata, spec }: Pod) {
-  const { args = [] } = spec?.containers.find(({ name }) => name === containerName) ?? {};
+function clientCertAuthFacts({ metadata, spec }: Pod) {
+  const { args = [] } = spec?.containers.find(({ name }) => name === etcdContainerName) ?? {};
   const has = (flag: string) => args.some((arg) => arg.startsWith(`--${flag}=`));
   return {
     withoutCertificates: has('cert-file') && !has('client-cert-auth') ? (true as const) : undefined,
@@ -127,7 +127,7 @@ function certificateFacts({ metadata, spec }: Pod) {
 }
 
 /** The ID of the etcd container, and whether its image is changing or was replaced. */
-function containerOf(pod: Pod) {
+function containerIdentityFacts(pod: Pod) {
   const { metadata, status } = pod;
   const containerID = status?.containerStatuses?.find(({ name }) => name === 'etcd')?.containerID;
   const isFormer = containerID !== undefined && containerID === metadata?.annotations?.[annotations.formerContainer];
@@ -139,14 +139,14 @@ function containerOf(pod: Pod) {
 }
 
 function unschedulableSince(pod: Pod): number | undefined {
-  const { reason, lastTransitionTime: since } = condition(pod, 'PodScheduled') ?? {};
-  return reason === 'Unschedulable' && since !== undefined ? milliseconds(since) : undefined;
+  const { reason, lastTransitionTime: since } = findPodCondition(pod, 'PodScheduled') ?? {};
+  return reason === 'Unschedulable' && since !== undefined ? parseTimeMs(since) : undefined;
 }
 
 /** Whether a condition dates from before the running container started. Both times are in whole seconds, from the clock of the node. */
-function isStale(since: string | undefined, pod: Pod): boolean {
-  const started = stateOf(pod, containerName).running?.startedAt;
-  return since !== undefined && started !== undefined && milliseconds(since) < milliseconds(started);
+function isBeforeContainerStart(since: string | undefined, pod: Pod): boolean {
+  const started = containerStateOf(pod, etcdContainerName).running?.startedAt;
+  return since !== undefined && started !== undefined && parseTimeMs(since) < parseTimeMs(started);
 }
 
-export const placeOf = (pod: Pod) => ({ ip: pod.status?.podIP, node: pod.spec?.nodeName });
+export const podAddressAndNode = (pod: Pod) => ({ ip: pod.status?.podIP, node: pod.spec?.nodeName });

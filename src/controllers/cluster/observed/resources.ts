@@ -1,13 +1,13 @@
 // The CPU and memory of a member's container: what its Pod asks for, what its kubelet has set, and the notes of the operator. Pure.
 import { annotations } from '../../../crd/labels.ts';
-import { condition, type Pod } from '../../../kube/objects.ts';
-import { jsonIn } from '../../../values/json.ts';
+import { findPodCondition, type Pod } from '../../../kube/objects.ts';
+import { tryParseJSON } from '../../../values/json.ts';
 import { isRecord } from '../../../values/same.ts';
-import { milliseconds } from '../../../values/time.ts';
+import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import type { Resources } from '../desired/amounts.ts';
-import { containerName } from '../desired/container.ts';
-import { containerStatuses, stateOf } from './container.ts';
+import { etcdContainerName } from '../desired/container.ts';
+import { containerStatuses, containerStateOf } from './container.ts';
 
 /** The CPU and memory of the etcd container, and the state of an in-place resize. */
 export interface ResourceFacts {
@@ -25,7 +25,7 @@ export interface ResourceFacts {
   readonly unfinished?: { readonly reason: string; readonly message: string };
   readonly open?: OpenResize;
   readonly refusal?: ResizeRefusal;
-  readonly resized?: Resized;
+  readonly resized?: LastMemoryResize;
 }
 
 /** A resize that the operator has begun. */
@@ -50,58 +50,61 @@ export interface ResizeRefusal {
 }
 
 /** The last change of the memory limit: when (milliseconds since the epoch), and under which container. */
-export interface Resized {
+export interface LastMemoryResize {
   readonly at: number;
   readonly container: string;
 }
 
 export function resourceFacts(pod: Pod): ResourceFacts {
-  const { resources = {}, resizePolicy = [] } = pod.spec?.containers.find(isEtcd) ?? {};
-  const started = stateOf(pod, containerName).running?.startedAt;
+  const { resources = {}, resizePolicy = [] } = pod.spec?.containers.find(isEtcdContainer) ?? {};
+  const started = containerStateOf(pod, etcdContainerName).running?.startedAt;
   return withoutUndefined<ResourceFacts>({
     asked: resources,
-    actual: containerStatuses(pod).find(isEtcd)?.resources,
+    actual: containerStatuses(pod).find(isEtcdContainer)?.resources,
     restartsOnResize: resizePolicy.some(({ restartPolicy }) => restartPolicy === 'RestartContainer') || undefined,
-    startedAt: started === undefined ? undefined : milliseconds(started),
-    unfinished: unfinishedOf(pod),
-    ...notesOf(pod),
+    startedAt: started === undefined ? undefined : parseTimeMs(started),
+    unfinished: unfinishedResizeOf(pod),
+    ...parseResizeAnnotations(pod),
   });
 }
 
-const isEtcd = ({ name }: { readonly name: string }): boolean => name === containerName;
+const isEtcdContainer = ({ name }: { readonly name: string }): boolean => name === etcdContainerName;
 
-function unfinishedOf(pod: Pod): ResourceFacts['unfinished'] {
-  const conditions = ['PodResizePending', 'PodResizeInProgress'].map((type) => condition(pod, type));
+function unfinishedResizeOf(pod: Pod): ResourceFacts['unfinished'] {
+  const conditions = ['PodResizePending', 'PodResizeInProgress'].map((type) => findPodCondition(pod, type));
   const found = conditions.find((each) => each?.status === 'True');
   return found && { reason: found.reason ?? '', message: found.message ?? '' };
 }
 
 /** Parses the operator's notes about resizes. People can edit annotations. A note in another form counts as none. */
-function notesOf({ metadata }: Pod) {
+function parseResizeAnnotations({ metadata }: Pod) {
   const note = <T>(name: string, is: (value: unknown) => value is T): T | undefined => {
-    const value = jsonIn(metadata?.annotations?.[name]);
+    const value = tryParseJSON(metadata?.annotations?.[name]);
     return is(value) ? value : undefined;
   };
   return {
     given: note(annotations.resources, isResources),
-    open: note(annotations.resize, isOpen),
-    refusal: note(annotations.resizeRefusal, isRefusal),
-    resized: note(annotations.resized, isResized),
+    open: note(annotations.resize, isOpenResize),
+    refusal: note(annotations.resizeRefusal, isResizeRefusal),
+    resized: note(annotations.resized, isLastMemoryResize),
   };
 }
 
-const isText = (value: unknown): boolean => typeof value === 'string';
+const isString = (value: unknown): boolean => typeof value === 'string';
 
 const isResources = (value: unknown): value is Resources =>
-  isRecord(value) && Object.values(value).every((each) => isRecord(each) && Object.values(each).every(isText));
+  isRecord(value) && Object.values(value).every((each) => isRecord(each) && Object.values(each).every(isString));
 
-const has = (value: unknown, types: Readonly<Record<string, string>>): value is Record<string, unknown> =>
+const hasFieldTypes = (value: unknown, types: Readonly<Record<string, string>>): value is Record<string, unknown> =>
   isRecord(value) && Object.entries(types).every(([field, type]) => typeof value[field] === type);
 
-const isOpen = (value: unknown): value is OpenResize =>
-  has(value, { to: 'string', container: 'string' }) && Array.isArray(value['fields']) && value['fields'].every(isText);
+const isOpenResize = (value: unknown): value is OpenResize =>
+  hasFieldTypes(value, { to: 'string', container: 'string' }) &&
+  Array.isArray(value['fields']) &&
+  value['fields'].every(isString);
 
-const isRefusal = (value: unknown): value is ResizeRefusal =>
-  has(value, { generation: 'number', at: 'number', message: 'string' });
+const isResizeRefusal = (value: unknown): value is ResizeRefusal =>
+  hasFieldTypes(value, { generation: 'number', at: 'number', message: 'string' });
 
-const isResized = (value: unknown): value is Resized => has(value, { at: 'number', container: 'string' });
+const isLastMemoryResize = (value: unknown): value is LastMemoryResize =>
+  hasFieldTypes(value, { at: 'number', container: 'string' });

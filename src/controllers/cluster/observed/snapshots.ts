@@ -2,7 +2,7 @@
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../crd/schema/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../../crd/schema/etcdsnapshotschedule.ts';
 import { natureOf } from '../../../crd/reasons.ts';
-import { milliseconds } from '../../../values/time.ts';
+import { parseTimeMs } from '../../../values/time.ts';
 
 // The schedules that take snapshots of a cluster, as their own controller reports them.
 
@@ -25,7 +25,7 @@ export function scheduleFacts({ metadata, spec, status }: EtcdSnapshotSchedule):
     schedule: spec.schedule,
     timeZone: spec.timeZone ?? 'UTC',
     ...(isRejected ? { isRejected } : {}),
-    ...(name === undefined || time === undefined ? {} : { lastSnapshot: { name, at: milliseconds(time) } }),
+    ...(name === undefined || time === undefined ? {} : { lastSnapshot: { name, at: parseTimeMs(time) } }),
   };
 }
 
@@ -38,11 +38,11 @@ export interface VersionSnapshot {
   /** When the snapshot was complete; milliseconds since the epoch. */
   readonly completedAt?: number;
   /** Why the snapshot is not complete yet. Absent while the first attempt runs. */
-  readonly trouble?: Trouble;
+  readonly trouble?: SnapshotProblem;
 }
 
 /** Why a snapshot is not complete, and whether a person must act. */
-export interface Trouble {
+export interface SnapshotProblem {
   readonly words: string;
   readonly needsPerson: boolean;
 }
@@ -57,13 +57,17 @@ export function versionSnapshotOf(snapshot: EtcdSnapshot, clusterName: string): 
 function progressOf(status: EtcdSnapshotStatus): Omit<VersionSnapshot, 'name'> {
   const { result, completionTime = '' } = status;
   if (result !== undefined)
-    return result === 'Failed' ? { state: 'over' } : { state: 'complete', completedAt: milliseconds(completionTime) };
-  const trouble = troubleOf(status);
+    return result === 'Failed' ? { state: 'over' } : { state: 'complete', completedAt: parseTimeMs(completionTime) };
+  const trouble = snapshotProblemOf(status);
   return { state: 'running', ...(trouble === undefined ? {} : { trouble }) };
 }
 
 /** Why a running snapshot is not complete. The last failure counts also while the next attempt runs: the cause is probably still there. */
-export function troubleOf({ lastFailure, conditions = [], message = '' }: EtcdSnapshotStatus): Trouble | undefined {
+export function snapshotProblemOf({
+  lastFailure,
+  conditions = [],
+  message = '',
+}: EtcdSnapshotStatus): SnapshotProblem | undefined {
   const reason = conditions.find(({ type }) => type === 'Ready')?.reason ?? 'TakingSnapshot';
   const isStalled = conditions.some(({ type, status }) => type === 'Stalled' && status === 'True');
   // Another obstacle has come since the last failure.

@@ -1,10 +1,10 @@
 // What the status says about `backup.history`: the note of its controller, and what that controller needs to know about the data. Pure.
-import type { Verdict } from '../../../crd/conditions.ts';
+import type { ConditionState } from '../../../crd/conditions.ts';
 import type { EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
-import { historyNoteMs, historyNoteName } from '../../../crd/helpers/history-note.ts';
+import { historyNoteIntervalMs, historyNoteName } from '../../../crd/helpers/history-note.ts';
 import { rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { outvoted } from '../assess/comparison.ts';
+import { outvotedVoters } from '../assess/comparison.ts';
 import { clusterName, latchedClusterID } from '../assess/identity.ts';
 import { voters } from '../assess/members.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -13,11 +13,14 @@ import type { Observed } from '../observed/observed.ts';
 const hasHistory = ({ cluster }: Observed): boolean => cluster.spec.backup?.history !== undefined;
 
 /** `status.backup`, from the note of the history controller. Without a note the last range stays: retention needs it. */
-export const backupStatus = (o: Observed): EtcdClusterStatus['backup'] =>
+export const backupStatusOf = (o: Observed): EtcdClusterStatus['backup'] =>
   hasHistory(o) ? (o.history?.backup ?? o.cluster.status?.backup) : undefined;
 
 /** The condition BackedUp for schedules and history together: True only if both are. */
-export function withHistory(o: Observed, ofSchedules: Verdict | undefined): Verdict | undefined {
+export function combineBackupConditions(
+  o: Observed,
+  ofSchedules: ConditionState | undefined,
+): ConditionState | undefined {
   if (!hasHistory(o)) return ofSchedules;
   const own = historyVerdict(o);
   if (ofSchedules === undefined) return own;
@@ -27,8 +30,8 @@ export function withHistory(o: Observed, ofSchedules: Verdict | undefined): Verd
 }
 
 /** The history controller's verdict, or Unknown if that is stale. Danger avoided: the controller cannot work, and its last good report stays for ever. */
-function historyVerdict(o: Observed): Verdict {
-  if (o.history !== undefined && o.now - o.history.at < 2 * historyNoteMs) return o.history.verdict;
+function historyVerdict(o: Observed): ConditionState {
+  if (o.history !== undefined && o.now - o.history.at < 2 * historyNoteIntervalMs) return o.history.verdict;
   const name = historyNoteName(clusterName(o).name);
   return {
     status: 'Unknown',
@@ -37,27 +40,27 @@ function historyVerdict(o: Observed): Verdict {
   };
 }
 
-type Integrity = Pick<NonNullable<EtcdClusterStatus['integrity']>, 'equalRevision' | 'divergent'>;
+type HistoryIntegrity = Pick<NonNullable<EtcdClusterStatus['integrity']>, 'equalRevision' | 'divergent'>;
 
 /**
  * The last revision at which members were equal, and the members that diverged. The status has such a member before any rule replaces it. Both fields
  * are about one etcd cluster, and end with a restore.
  */
-export function integrityOfHistory(o: Observed): Integrity {
+export function historyIntegrityOf(o: Observed): HistoryIntegrity {
   if (!hasHistory(o) || latchedClusterID(o) === undefined) return {};
   const { equalRevision: before, divergent: known = [] } = o.cluster.status?.integrity ?? {};
-  const found = wrongVoters(o)
+  const found = divergentVoters(o)
     .filter(({ id }) => !known.some((each) => each.id === id))
     .map((member) => ({ ...member, equalRevision: before ?? '0', time: rfc3339(o.now) }));
   const divergent = [...known, ...found].slice(-16);
-  return withoutUndefined<Integrity>({
+  return withoutUndefined<HistoryIntegrity>({
     equalRevision: o.compaction?.equal === undefined ? before : String(o.compaction.equal),
     divergent: divergent.length === 0 ? undefined : divergent,
   });
 }
 
 /** Name and ID of the voters with wrong data. Without a majority, a person names them. */
-const wrongVoters = (o: Observed) =>
+const divergentVoters = (o: Observed) =>
   voters(o)
-    .filter((m) => outvoted(o).includes(m) || m.latch.removed === 'Corrupt')
+    .filter((m) => outvotedVoters(o).includes(m) || m.latch.removed === 'Corrupt')
     .flatMap(({ name, listed }) => (listed === undefined ? [] : { name, id: listed.id }));

@@ -3,7 +3,7 @@
 import type { Reason } from '../../../crd/reasons.ts';
 import { peerPort } from '../../../etcd/arguments.ts';
 import { minorOf, minors } from '../../../etcd/versions.ts';
-import { fixOf, isVulnerable, type Vulnerability } from '../../../etcd/vulnerabilities.ts';
+import { fixedPatchOf, isVulnerable, type Vulnerability } from '../../../etcd/vulnerabilities.ts';
 import { isAuthOn, wantsAuth } from '../assess/auth/auth.ts';
 import { voterVersions } from '../assess/members.ts';
 import { currentTLS } from '../assess/tls.ts';
@@ -53,18 +53,20 @@ const watchExposure: Exposure = {
 export function isolationWarnings(o: Observed): readonly Warning[] {
   if (!wantsAuth(o) && !isAuthOn(o)) return [];
   const versions = voterVersions(o);
-  const [worst] = keyExposures.flatMap((exposure) => warningOf(exposure, versions) ?? []);
-  return [openPeerPort(o), worst, warningOf(watchExposure, versions)].filter((warning) => warning !== undefined);
+  const [worst] = keyExposures.flatMap((exposure) => exposureWarning(exposure, versions) ?? []);
+  return [openPeerPortWarning(o), worst, exposureWarning(watchExposure, versions)].filter(
+    (warning) => warning !== undefined,
+  );
 }
 
 /** The warning if one of these versions has the vulnerability. */
-function warningOf(
+function exposureWarning(
   { vulnerability, reason, impact, cause }: Exposure,
   versions: readonly string[],
 ): Warning | undefined {
   const version = versions.find((each) => isVulnerable(each, vulnerability));
   if (version === undefined) return undefined;
-  const [fix, minor = '3.4'] = [fixOf(version, vulnerability), minorOf(version)];
+  const [fix, minor = '3.4'] = [fixedPatchOf(version, vulnerability), minorOf(version)];
   // Even the last patch of 3.4 has some of the vulnerabilities.
   const { newest } = minors[minor === '3.4' ? '3.5' : minor];
   return {
@@ -78,7 +80,7 @@ function warningOf(
  * Warns while members accept peers without TLS: etcd checks no user for raft messages. On the way to https, a member listens with http until its second
  * restart.
  */
-function openPeerPort(o: Observed): Warning | undefined {
+function openPeerPortWarning(o: Observed): Warning | undefined {
   const isWanted = wantedTLS(o.cluster.spec).peer === 'On';
   if (isWanted && o.members.every((m) => m.pod === undefined || currentTLS(m).peer === 'On')) return undefined;
   return {

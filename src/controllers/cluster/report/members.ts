@@ -1,86 +1,86 @@
 // `status.members`. Pure.
-import type { Space } from '../../../etcd/copy-space.ts';
+import type { DatabaseSpace } from '../../../etcd/copy-space.ts';
 import type { MemberRole, MemberStatus } from '../../../crd/schema/etcdcluster.ts';
-import { bytes } from '../../../values/quantity.ts';
+import { formatBytes } from '../../../values/quantity.ts';
 import { rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { hasStarted, isFormer } from '../assess/identity.ts';
-import { answerOf, isHealthy, leaderOf, presumedVoters } from '../assess/members.ts';
-import { steadySize } from '../assess/space.ts';
-import { fullTroubleOf } from '../assess/troubles.ts';
-import type { Member } from '../observed/member.ts';
+import { hasStarted, isFormerMember } from '../assess/identity.ts';
+import { reachableAnswerOf, isHealthy, leaderOf, presumedVoters } from '../assess/members.ts';
+import { throttledSize } from '../assess/space.ts';
+import { detailedMemberProblem } from '../assess/troubles.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 
 export const memberStatuses = (o: Observed): MemberStatus[] =>
   o.members.filter((m) => !hasLeft(o, m)).map((m) => memberStatus(o, m));
 
 /** Whether it is no member any more: only the kept PVC of a removed member exists, or only a ticket. */
-const hasLeft = (o: Observed, m: Member): boolean =>
+const hasLeft = (o: Observed, m: ObservedMember): boolean =>
   m.pod === undefined &&
-  ((isFormer(o, m) && m.latch.removed !== undefined) ||
+  ((isFormerMember(o, m) && m.latch.removed !== undefined) ||
     (o.membership.known && m.listed === undefined && m.claim === undefined));
 
-function memberStatus(o: Observed, m: Member): MemberStatus {
+function memberStatus(o: Observed, m: ObservedMember): MemberStatus {
   const before = o.cluster.status?.members?.find((b) => b.name === m.name);
-  const state = { ...stateOf(o, m), ...versionOf(m, before) };
+  const state = { ...memberStateOf(o, m), ...reportedVersionOf(m, before) };
   return withoutUndefined<MemberStatus>({
     ...state,
-    ...sizesOf(o, answerOf(m), before),
+    ...databaseSizesOf(o, reachableAnswerOf(m), before),
     id: m.listed?.id ?? m.latch.memberID,
     defragmentedTime: m.latch.defragmented,
     node: m.pod?.node,
-    volume: volumeOf(m, before),
+    volume: volumeNameOf(m, before),
     sinceTime: before?.sinceTime !== undefined && sameState(before, state) ? before.sinceTime : rfc3339(o.now),
   });
 }
 
 /** The PersistentVolume with the member's data. That of another PVC with the same name does not count: the data is on the first one. */
-const volumeOf = ({ claim, latch }: Member, before: MemberStatus | undefined): string | undefined =>
+const volumeNameOf = ({ claim, latch }: ObservedMember, before: MemberStatus | undefined): string | undefined =>
   latch.claimUID === undefined || latch.claimUID === claim?.uid
     ? (claim?.volumeName ?? before?.volume)
     : before?.volume;
 
 /** Role, leadership and health of a member, for its status. */
-function stateOf(o: Observed, m: Member) {
-  const role = roleOf(o, m);
+function memberStateOf(o: Observed, m: ObservedMember) {
+  const role = memberRoleOf(o, m);
   const healthy = role !== 'removed' && isHealthy(m);
   return {
     name: m.name,
     role,
     leader: leaderOf(o) === m ? true : undefined,
     healthy,
-    message: healthy ? undefined : whyUnhealthy(o, m, role).slice(0, 4096),
+    message: healthy ? undefined : unhealthyMessage(o, m, role).slice(0, 4096),
   };
 }
 
-function whyUnhealthy(o: Observed, m: Member, role: MemberRole): string {
-  if (role !== 'removed') return fullTroubleOf(o, m);
+function unhealthyMessage(o: Observed, m: ObservedMember, role: MemberRole): string {
+  if (role !== 'removed') return detailedMemberProblem(o, m);
   const removed = 'it has left the cluster';
-  return m.pod?.deleting === true ? `${removed}; ${fullTroubleOf(o, m)}` : removed;
+  return m.pod?.deleting === true ? `${removed}; ${detailedMemberProblem(o, m)}` : removed;
 }
 
 /** The version that the member reports. While it does not answer, the status keeps the last one. */
-const versionOf = (m: Member, before: MemberStatus | undefined) => ({
-  version: answerOf(m)?.version ?? before?.version,
+const reportedVersionOf = (m: ObservedMember, before: MemberStatus | undefined) => ({
+  version: reachableAnswerOf(m)?.version ?? before?.version,
 });
 
 /** `dbSize` and `dbSizeInUse` for a member's status, steadied so that small changes cause no write. */
-export function sizesOf(o: Observed, space: Space | undefined, before: MemberStatus | undefined) {
+export function databaseSizesOf(o: Observed, space: DatabaseSpace | undefined, before: MemberStatus | undefined) {
   if (space === undefined) return {};
   return {
-    dbSize: steadySize(o, before?.dbSize, bytes(space.dbSize)),
-    dbSizeInUse: steadySize(o, before?.dbSizeInUse, bytes(space.dbSizeInUse)),
+    dbSize: throttledSize(o, before?.dbSize, formatBytes(space.dbSize)),
+    dbSizeInUse: throttledSize(o, before?.dbSizeInUse, formatBytes(space.dbSizeInUse)),
   };
 }
 
-function roleOf(o: Observed, m: Member): MemberRole {
+function memberRoleOf(o: Observed, m: ObservedMember): MemberRole {
   if (m.listed !== undefined) return m.listed.isLearner ? 'learner' : 'voter';
-  if (isFormer(o, m)) return 'removed';
+  if (isFormerMember(o, m)) return 'removed';
   if (presumedVoters(o).includes(m)) return 'voter';
   return hasStarted(m) ? 'learner' : 'joining';
 }
 
 /** The fields of a member's status whose change resets `sinceTime`. */
 const stateKeys = ['role', 'leader', 'healthy', 'version', 'message'] as const;
-type State = { readonly [K in (typeof stateKeys)[number]]?: MemberStatus[K] | undefined };
-const sameState = (a: State, b: State): boolean => stateKeys.every((key) => a[key] === b[key]);
+type MemberState = { readonly [K in (typeof stateKeys)[number]]?: MemberStatus[K] | undefined };
+const sameState = (a: MemberState, b: MemberState): boolean => stateKeys.every((key) => a[key] === b[key]);

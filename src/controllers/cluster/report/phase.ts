@@ -3,31 +3,32 @@ import type { EtcdClusterStatus, Phase } from '../../../crd/schema/etcdcluster.t
 import { phases } from '../../../crd/schema/phases.ts';
 import { natureOf } from '../../../crd/reasons.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { isRaised } from '../assess/alarms.ts';
-import { isReturning } from '../assess/down.ts';
+import { isAlarmRaised } from '../assess/alarms.ts';
+import { isAwaitedAfterRollout } from '../assess/down.ts';
 import { hasStarted, isRecovering, latchedClusterID } from '../assess/identity.ts';
 import { isHealthy, isLearner, presumedVoters } from '../assess/members.ts';
 import { newMembers } from '../assess/new-members.ts';
-import { isOutdated, isPostponed, membersBehind } from '../assess/outdated.ts';
+import { isOutdated, isPostponed, membersToUpdate } from '../assess/outdated.ts';
 import { isDefragmenting } from '../assess/space.ts';
-import { isCopy } from '../assess/standby/standby.ts';
+import { isStandbyCluster } from '../assess/standby/standby.ts';
 import { upgradePath } from '../assess/upgrade-path.ts';
 import { volumeShortfall } from '../assess/volumes.ts';
-import { isBeingDeleted, isHibernated, isPaused, wantedSize } from '../assess/wanted.ts';
-import type { Member } from '../observed/member.ts';
+import { isClusterBeingDeleted, isHibernated, isPaused, wantedSize } from '../assess/wanted.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
-import { isRefusedForLong, type Failure } from './plan.ts';
-import { standbyStatus, stoppedMembers } from './standby/standby.ts';
+import { isRefusedForLong, type ReportedFailure } from './plan.ts';
+import { standbyStatusOf, stoppedMembers } from './standby/standby.ts';
 
 /** `status.phase`: the first phase whose predicate applies. */
-export const phaseOf = (o: Observed, plan: Plan, failure?: Failure): Phase =>
-  phases.find((phase) => (isCopy(o) ? toCopy : applies)[phase](o, plan, failure)) ?? 'Healthy';
+export const clusterPhaseOf = (o: Observed, plan: Plan, failure?: ReportedFailure): Phase =>
+  phases.find((phase) => (isStandbyCluster(o) ? standbyPhasePredicates : phasePredicates)[phase](o, plan, failure)) ??
+  'Healthy';
 
-type Applies = Readonly<Record<Phase, (o: Observed, plan: Plan, failure?: Failure) => boolean>>;
+type PhasePredicates = Readonly<Record<Phase, (o: Observed, plan: Plan, failure?: ReportedFailure) => boolean>>;
 
-const applies: Applies = {
-  Deleting: (o) => isBeingDeleted(o) || o.isNamespaceEnding === true,
+const phasePredicates: PhasePredicates = {
+  Deleting: (o) => isClusterBeingDeleted(o) || o.isNamespaceEnding === true,
   Paused: isPaused,
   Hibernated: (o, { kind }) => isHibernated(o) && kind !== 'stalled',
   ActionNeeded: (o, plan, failure) =>
@@ -37,31 +38,31 @@ const applies: Applies = {
   Degraded: (o, _, failure) =>
     failure?.degrades === true ||
     isRecovering(o) ||
-    isRaised(o, 'NOSPACE') ||
-    isRaised(o, 'CORRUPT') ||
+    isAlarmRaised(o, 'NOSPACE') ||
+    isAlarmRaised(o, 'CORRUPT') ||
     presumedVoters(o).some((m) => !isHealthy(m) && !isDefragmenting(m) && m.name !== rolloutStatus(o)?.member),
-  Updating: (o, plan) => !isOnPurpose(plan) && (isBehindSpec(o) || rolloutStatus(o)?.member !== undefined),
+  Updating: (o, plan) => !isIntendedWait(plan) && (isBehindSpec(o) || rolloutStatus(o)?.member !== undefined),
   Scaling: (o) => presumedVoters(o).length !== wantedSize(o) || newMembers(o).length > 0 || o.members.some(isLearner),
-  Waiting: (o, plan) => plan.kind === 'wait' && (!isOnPurpose(plan) || isBehindSpec(o)),
-  Standby: isCopy,
+  Waiting: (o, plan) => plan.kind === 'wait' && (!isIntendedWait(plan) || isBehindSpec(o)),
+  Standby: isStandbyCluster,
   Healthy: () => true,
 };
 
-const toCopy: Applies = {
-  ...applies,
-  Creating: (o, plan) => standbyStatus(o, plan)?.phase === 'Copying',
+const standbyPhasePredicates: PhasePredicates = {
+  ...phasePredicates,
+  Creating: (o, plan) => standbyStatusOf(o, plan)?.phase === 'Copying',
   Degraded: (o, _, failure) => failure?.degrades === true || stoppedMembers(o).length > 0,
   Updating: (_, { reason }) => reason === 'RecreatingPods' || reason === 'BeginningAgain',
   Scaling: () => false,
-  Waiting: (_, plan) => plan.kind === 'wait' && !isOnPurpose(plan),
+  Waiting: (_, plan) => plan.kind === 'wait' && !isIntendedWait(plan),
 };
 
 /** Whether the plan's reason is one that the user has asked for. */
-const isOnPurpose = ({ reason }: Plan): boolean => natureOf(reason) === 'purpose';
+const isIntendedWait = ({ reason }: Plan): boolean => natureOf(reason) === 'purpose';
 
 /** Whether any member or volume does not have the current spec yet. */
 const isBehindSpec = (o: Observed): boolean =>
-  membersBehind(o).length > 0 || presumedVoters(o).some((m) => volumeShortfall(o, m) !== undefined);
+  membersToUpdate(o).length > 0 || presumedVoters(o).some((m) => volumeShortfall(o, m) !== undefined);
 
 /** Whether some first member is yet to start. A first member that is lost later does not bring this phase back. */
 function isBeingCreated(o: Observed): boolean {
@@ -77,7 +78,8 @@ export function rolloutStatus(o: Observed, snapshot?: string): EtcdClusterStatus
   const voters = presumedVoters(o);
   const behind = voters.filter((m) => isOutdated(o, m));
   const moving =
-    voters.find((m) => !behind.includes(m) && isRestarting(o, m)) ?? behind.find((m) => m.pod?.deleting !== false);
+    voters.find((m) => !behind.includes(m) && isRestartingForRollout(o, m)) ??
+    behind.find((m) => m.pod?.deleting !== false);
   if (behind.length === 0 && moving === undefined) return undefined;
   const way = upgradePath(o);
   return withoutUndefined<NonNullable<EtcdClusterStatus['rollout']>>({
@@ -89,7 +91,7 @@ export function rolloutStatus(o: Observed, snapshot?: string): EtcdClusterStatus
   });
 }
 
-const isRestarting = (o: Observed, m: Member): boolean =>
+const isRestartingForRollout = (o: Observed, m: ObservedMember): boolean =>
   m.pod?.changing === true ||
-  isReturning(o, m) ||
+  isAwaitedAfterRollout(o, m) ||
   (m.pod?.deleting !== false && o.cluster.status?.rollout !== undefined);

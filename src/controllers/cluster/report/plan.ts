@@ -1,10 +1,10 @@
 // The plan for people: `status.plan`, `status.history`, Events, and why an act failed. Pure.
 import type { EtcdClusterStatus, PastPlan, PlanKind, PlanStatus } from '../../../crd/schema/etcdcluster.ts';
 import { natureOf } from '../../../crd/reasons.ts';
-import { forRefusedUser, withoutUnusable } from '../../../crd/helpers/pod-security.ts';
-import type { Told } from '../../../kube/events.ts';
-import { retrying, truncated, withFullStop } from '../../../values/sentence.ts';
-import { milliseconds, rfc3339 } from '../../../values/time.ts';
+import { refusedUserAdvice, stripUnusableSCCs } from '../../../crd/helpers/pod-security.ts';
+import type { EventContent } from '../../../kube/events.ts';
+import { retryingMessage, truncate, withFullStop } from '../../../values/sentence.ts';
+import { parseTimeMs, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { stalled, type Held } from '../gates/rule.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -12,41 +12,46 @@ import type { Plan } from '../plan.ts';
 import type { Warning } from './warnings.ts';
 
 /** The part of an observation that the status of a plan needs. */
-export type Reported = Pick<Observed, 'cluster' | 'now'>;
+export type ReportContext = Pick<Observed, 'cluster' | 'now'>;
 
-const kinds = { act: 'Act', wait: 'Wait', stalled: 'Stalled', settled: 'Settled' } as const satisfies Record<
+const planKindNames = { act: 'Act', wait: 'Wait', stalled: 'Stalled', settled: 'Settled' } as const satisfies Record<
   Plan['kind'],
   PlanKind
 >;
 
 /** `status.plan`: the plan's reason and texts, with up to five other waits and warnings in `also`. */
-export function planStatus(o: Reported, plan: Plan, failure?: Failure, warnings: readonly Warning[] = []): PlanStatus {
+export function planStatus(
+  o: ReportContext,
+  plan: Plan,
+  failure?: ReportedFailure,
+  warnings: readonly Warning[] = [],
+): PlanStatus {
   const { kind, reason } = plan;
   const waits = plan.held.filter((held) => held.reason !== reason && !isExplainedBy(plan, held));
   const isSaid = (warning: Warning) => [plan, ...waits].some(({ message }) => message === warning.message);
   const also = [...waits, ...warnings.filter((warning) => !isSaid(warning))].slice(0, 5);
   const before = o.cluster.status?.plan;
-  const isSame = before?.kind === kinds[kind] && before.reason === reason;
+  const isSame = before?.kind === planKindNames[kind] && before.reason === reason;
   return withoutUndefined<PlanStatus>({
-    kind: kinds[kind],
+    kind: planKindNames[kind],
     reason,
-    ...wordsOf(plan, failure),
+    ...planMessagesOf(plan, failure),
     also: also.length === 0 ? undefined : also.map(alsoStatus),
     sinceTime: isSame ? before.sinceTime : rfc3339(o.now),
     untilTime: 'until' in plan && plan.until !== undefined ? rfc3339(plan.until) : undefined,
   });
 }
 
-type Words = Pick<PlanStatus, 'message' | 'next' | 'action'>;
+type PlanMessages = Pick<PlanStatus, 'message' | 'next' | 'action'>;
 
 /** The texts of `status.plan`, shortened. Those of a refusal or failure replace the plan's own. */
-function wordsOf(plan: Plan, failure: Failure | undefined): Words {
+function planMessagesOf(plan: Plan, failure: ReportedFailure | undefined): PlanMessages {
   const { message, next, action } = { next: undefined, action: undefined, ...plan };
-  const refusal = refusalOf(failure);
-  return withoutUndefined<Words>({
-    message: short(refusal?.message ?? message),
-    next: refusal?.next ?? (failure === undefined ? short(next) : nextAttempt(failure)),
-    action: short(action ?? refusal?.action, longestInSchema),
+  const refusal = refusalMessagesOf(failure);
+  return withoutUndefined<PlanMessages>({
+    message: shortenMessage(refusal?.message ?? message),
+    next: refusal?.next ?? (failure === undefined ? shortenMessage(next) : retryMessage(failure)),
+    action: shortenMessage(action ?? refusal?.action, maxSchemaMessageLength),
   });
 }
 
@@ -54,26 +59,26 @@ function wordsOf(plan: Plan, failure: Failure | undefined): Words {
 const alsoStatus = ({ reason, message, action }: Held | Warning) =>
   withoutUndefined<NonNullable<PlanStatus['also']>[number]>({
     reason,
-    message: short(message),
-    action: short(action, longestInSchema),
+    message: shortenMessage(message),
+    action: shortenMessage(action, maxSchemaMessageLength),
   });
 
 /** The text `next` after a failure. One that ends by itself is in no condition, so its message stays whole here. */
-const nextAttempt = ({ message, degrades }: Failure): string =>
-  short(retrying(message), degrades ? longest : longestInSchema);
+const retryMessage = ({ message, degrades }: ReportedFailure): string =>
+  shortenMessage(retryingMessage(message), degrades ? maxPlanMessageLength : maxSchemaMessageLength);
 
 /** The texts if Kubernetes refuses a step. `message` has its answer, possibly cut off; `kubectl get -o wide` shows it. */
-const refusalOf = (failure: Failure | undefined): Words | undefined =>
-  isRefusal(failure)
+const refusalMessagesOf = (failure: ReportedFailure | undefined): PlanMessages | undefined =>
+  isKubernetesRefusal(failure)
     ? {
-        message: `Kubernetes refuses a step: ${withFullStop(causeIn(failure.message))}`,
+        message: `Kubernetes refuses a step: ${withFullStop(refusalCauseOf(failure.message))}`,
         next: 'The operator tries again, and continues when Kubernetes accepts the step.',
-        action: `${whatToFix(failure.message)}. The condition \`Degraded\` has the whole answer.`,
+        action: `${refusalAdvice(failure.message)}. The condition \`Degraded\` has the whole answer.`,
       }
     : undefined;
 
 /** Maps phrases of the admission plugins to the spec field to correct: Kubernetes speaks of a Pod, and the user has written an EtcdCluster. */
-const fieldsBehind: readonly (readonly [RegExp, string])[] = [
+const adviceByAdmissionError: readonly (readonly [RegExp, string])[] = [
   [/no PriorityClass with name/, 'Create the PriorityClass, or correct `spec.pod.priorityClassName`'],
   [/RuntimeClass "[^"]*" not found/, 'Create the RuntimeClass, or correct `spec.pod.runtimeClassName`'],
   [/error looking up service account/, 'Create the ServiceAccount, or correct `spec.pod.serviceAccountName`'],
@@ -85,24 +90,24 @@ const fieldsBehind: readonly (readonly [RegExp, string])[] = [
   [/usage per PersistentVolumeClaim is/, 'Set what the namespace asks for in `spec.storage.size`'],
 ];
 
-const whatToFix = (refusal: string): string =>
-  forRefusedUser(refusal) ??
-  fieldsBehind.find(([phrase]) => phrase.test(refusal))?.[1] ??
+const refusalAdvice = (refusal: string): string =>
+  refusedUserAdvice(refusal) ??
+  adviceByAdmissionError.find(([phrase]) => phrase.test(refusal))?.[1] ??
   'Fix what Kubernetes names: the spec, a quota, a policy or a missing permission';
 
 /** The cause in a refusal of Kubernetes, without `pods "x" is forbidden`: the step has named the object already, and the cause then has more room. */
-export const causeIn = (refusal: string): string =>
-  withoutUnusable(refusal).replace(/: \S+ "[^"]+" is (forbidden|invalid): /, ': ');
+export const refusalCauseOf = (refusal: string): string =>
+  stripUnusableSCCs(refusal).replace(/: \S+ "[^"]+" is (forbidden|invalid): /, ': ');
 
-const longest = 200;
+const maxPlanMessageLength = 200;
 /** The most characters that the CRD allows in a text of the plan. */
-export const longestInSchema = 1024;
+export const maxSchemaMessageLength = 1024;
 
 /** Truncates a text for the status. The operator's own are short enough, so this cuts off only long quotes of Kubernetes or etcd. Commands stay whole. */
-export function short(text: string, length?: number): string;
-export function short(text: string | undefined, length?: number): string | undefined;
-export function short(text: string | undefined, length = longest): string | undefined {
-  return text && truncated(text, length);
+export function shortenMessage(text: string, length?: number): string;
+export function shortenMessage(text: string | undefined, length?: number): string | undefined;
+export function shortenMessage(text: string | undefined, length = maxPlanMessageLength): string | undefined {
+  return text && truncate(text, length);
 }
 
 /** Whether another wait makes this one redundant: the wait for a replacement already says what the replacement lacks. */
@@ -110,9 +115,10 @@ const isExplainedBy = ({ held, reason }: Plan, { reason: other }: Held): boolean
   other === 'WaitingForMembers' && [reason, ...held.map((h) => h.reason)].includes('WaitingForReplacement');
 
 /** `status.history`: the last 20 plans. A plan enters it when another one replaces it. */
-export function history(o: Reported, plan: Plan): PastPlan[] {
+export function planHistory(o: ReportContext, plan: Plan): PastPlan[] {
   const { plan: before, history: past = [] } = o.cluster.status ?? {};
-  if (before === undefined || (before.kind === kinds[plan.kind] && before.reason === plan.reason)) return [...past];
+  if (before === undefined || (before.kind === planKindNames[plan.kind] && before.reason === plan.reason))
+    return [...past];
   const { kind, reason, message, sinceTime } = before;
   return [{ kind, reason, message, sinceTime }, ...past].slice(0, 20);
 }
@@ -120,24 +126,25 @@ export function history(o: Reported, plan: Plan): PastPlan[] {
 // A plan as an Event.
 
 /** Reasons of waits that need attention, so their Event is a Warning. */
-const alarming = new Set(['MemberDown']);
+const warningReasons = new Set(['MemberDown']);
 
 /** The reason of Degraded=True, such as why Kubernetes or etcd refuses an act. Undefined for unhealthy members, and where a failure ends by itself. */
-const refusal = (status: EtcdClusterStatus | undefined): string | undefined => {
+const degradedReasonOf = (status: EtcdClusterStatus | undefined): string | undefined => {
   const degraded = status?.conditions?.find(({ type, status }) => type === 'Degraded' && status === 'True');
   return degraded?.reason === 'MembersUnhealthy' ? undefined : degraded?.reason;
 };
 
 /** Whether the status differs enough for an Event and a line in the log. */
-export const isNews = (before: EtcdClusterStatus | undefined, status: EtcdClusterStatus): boolean =>
-  headline(before) !== headline(status) || (refusal(status) !== undefined && refusal(status) !== refusal(before));
+export const isNotableStatusChange = (before: EtcdClusterStatus | undefined, status: EtcdClusterStatus): boolean =>
+  planKindAndReason(before) !== planKindAndReason(status) ||
+  (degradedReasonOf(status) !== undefined && degradedReasonOf(status) !== degradedReasonOf(before));
 
-const headline = (status: EtcdClusterStatus | undefined): string =>
+const planKindAndReason = (status: EtcdClusterStatus | undefined): string =>
   [status?.plan?.kind, status?.plan?.reason].join(' ');
 
 /** The Event for a plan: the impact, what happens next, and what the user must do. */
-export function eventOf(status: EtcdClusterStatus, { kind, reason, message }: Plan): Told {
-  const isWarning = kind === 'stalled' || alarming.has(reason) || refusal(status) !== undefined;
+export function planEventOf(status: EtcdClusterStatus, { kind, reason, message }: Plan): EventContent {
+  const isWarning = kind === 'stalled' || warningReasons.has(reason) || degradedReasonOf(status) !== undefined;
   const words = [status.plan?.message ?? message, status.plan?.next, status.plan?.action];
   return {
     type: isWarning ? 'Warning' : 'Normal',
@@ -147,22 +154,26 @@ export function eventOf(status: EtcdClusterStatus, { kind, reason, message }: Pl
 }
 
 /** The Events for a change of the status: one for a new plan, and one for each new warning. */
-export function eventsOf(
+export function statusChangeEvents(
   before: EtcdClusterStatus | undefined,
   status: EtcdClusterStatus,
   plan: Plan,
-): readonly Told[] {
+): readonly EventContent[] {
   const known = (before?.plan?.also ?? []).map(({ reason }) => reason);
   const warnings = (status.plan?.also ?? [])
     .filter(({ reason }) => natureOf(reason) === 'warning' && !known.includes(reason))
-    .map(({ reason, message, action = '' }): Told => ({ type: 'Warning', reason, message: `${message} ${action}` }));
-  return isNews(before, status) ? [eventOf(status, plan), ...warnings] : warnings;
+    .map(({ reason, message, action = '' }): EventContent => ({
+      type: 'Warning',
+      reason,
+      message: `${message} ${action}`,
+    }));
+  return isNotableStatusChange(before, status) ? [planEventOf(status, plan), ...warnings] : warnings;
 }
 
 // Why the last act failed, and whether Kubernetes refuses the step in a way that does not end by itself.
 
 /** Why the last act failed. */
-export interface Failure {
+export interface ReportedFailure {
   readonly reason: string;
   /** The error message of Kubernetes or etcd. */
   readonly message: string;
@@ -171,18 +182,22 @@ export interface Failure {
 }
 
 /** Whether Kubernetes refuses the step as forbidden or invalid: for example a quota, an admission policy, or a PriorityClass that does not exist. */
-const isRefusal = (failure: Failure | undefined): failure is Failure =>
+const isKubernetesRefusal = (failure: ReportedFailure | undefined): failure is ReportedFailure =>
   failure?.degrades === true && ['Forbidden', 'Invalid'].includes(failure.reason);
 
 /** Whether Kubernetes has refused the same act for a minute. Some refusals end within seconds: a new namespace has no ServiceAccount at first. */
-export function isRefusedForLong({ cluster, now }: Observed, plan: Plan, failure: Failure | undefined): boolean {
+export function isRefusedForLong(
+  { cluster, now }: Observed,
+  plan: Plan,
+  failure: ReportedFailure | undefined,
+): boolean {
   const before = cluster.status?.plan;
   const isSame = before?.kind === 'Act' && before.reason === plan.reason;
-  return isRefusal(failure) && isSame && now - milliseconds(before.sinceTime) >= 60_000;
+  return isKubernetesRefusal(failure) && isSame && now - parseTimeMs(before.sinceTime) >= 60_000;
 }
 
 /** The stalled plan that is reported when a rule throws. */
-export function faultPlan(error: unknown): Plan {
+export function internalErrorPlan(error: unknown): Plan {
   const words = error instanceof Error ? error.message : String(error);
   const action = 'Report this fault with the log of the operator.';
   return { ...stalled('Bug', `The operator has a fault and changes nothing: ${words}.`, { action }), held: [] };

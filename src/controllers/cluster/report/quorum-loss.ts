@@ -5,44 +5,48 @@ import type {
   QuorumLossStatus,
   RecoveryStatus,
 } from '../../../crd/schema/etcdcluster.ts';
-import { same } from '../../../values/same.ts';
+import { deepEqual } from '../../../values/same.ts';
 import { rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { latchedClusterID } from '../assess/identity.ts';
 import { isInMemory } from '../assess/medium.ts';
-import { answerOf, presumedVoters } from '../assess/members.ts';
+import { reachableAnswerOf, presumedVoters } from '../assess/members.ts';
 import { dataLeft, hasNewWrites, survivorOf } from '../assess/survivor.ts';
 import { isHibernated } from '../assess/wanted.ts';
 import type { Observed } from '../observed/observed.ts';
-import { quorum } from '../rules/quorum/quorum.ts';
+import { quorumRule } from '../rules/quorum/quorum.ts';
 
 /** `status.quorumLoss`. Undefined while the cluster has a quorum, or can get it back without a person. Also if all data is in memory, which no Pod can copy. */
-export function quorumLoss(o: Observed): QuorumLossStatus | undefined {
-  if (isHibernated(o) || quorum.decide(o)?.reason !== 'QuorumLost') return undefined;
+export function quorumLossStatusOf(o: Observed): QuorumLossStatus | undefined {
+  if (isHibernated(o) || quorumRule.decide(o)?.reason !== 'QuorumLost') return undefined;
   if (presumedVoters(o).every((m) => isInMemory(o, m))) return undefined;
   const before = o.cluster.status?.quorumLoss;
   const { survivors, ...others } = dataLeft(o);
   const now = withoutUndefined<Omit<QuorumLossStatus, 'sinceTime'>>({
-    survivors: survivors.map((name) => survivor(o, name)),
+    survivors: survivors.map((name) => survivorStatusOf(o, name)),
     away: [...others.away],
     lost: [...others.lost],
     leaderless: others.leaderless,
     oldPVC: others.oldPVC,
   });
-  const isSame = before !== undefined && same(namesIn(before), namesIn(now)) && !hasNewWrites(o);
+  const isSame =
+    before !== undefined && deepEqual(quorumLossMemberNames(before), quorumLossMemberNames(now)) && !hasNewWrites(o);
   return { ...now, sinceTime: isSame ? before.sinceTime : rfc3339(o.now) };
 }
 
-type Survivor = QuorumLossStatus['survivors'][number];
+type SurvivorStatus = QuorumLossStatus['survivors'][number];
 
 /** A survivor with its last known raft index. After a restart, a member without quorum answers no client, but what it answered before is still true. */
-function survivor(o: Observed, name: string): Survivor {
+function survivorStatusOf(o: Observed, name: string): SurvivorStatus {
   const m = o.members.find((each) => each.name === name);
   const before = o.cluster.status?.quorumLoss?.survivors.find((each) => each.name === name);
-  return withoutUndefined<Survivor>({ name, lastIndex: (m && answerOf(m)?.raftIndex) ?? before?.lastIndex });
+  return withoutUndefined<SurvivorStatus>({
+    name,
+    lastIndex: (m && reachableAnswerOf(m)?.raftIndex) ?? before?.lastIndex,
+  });
 }
 
-const namesIn = ({ survivors, away, lost }: Omit<QuorumLossStatus, 'sinceTime'>) => [
+const quorumLossMemberNames = ({ survivors, away, lost }: Omit<QuorumLossStatus, 'sinceTime'>) => [
   survivors.map(({ name }) => name),
   away,
   lost,
@@ -55,11 +59,14 @@ export function recoveriesOf(o: Observed): EtcdClusterStatus['recoveries'] {
   const newClusterID = latchedClusterID(o);
   if (recoveries === undefined || last === undefined) return recoveries;
   if (last.newClusterID !== undefined || newClusterID === undefined) return recoveries;
-  return [...recoveries.slice(0, -1), { ...last, newClusterID, ...sourceOf(o, bootstrap) }];
+  return [...recoveries.slice(0, -1), { ...last, newClusterID, ...recoverySourceOf(o, bootstrap) }];
 }
 
 /** Whose data the new cluster has, and up to which index. Empty after the restore of a snapshot. */
-function sourceOf(o: Observed, bootstrap: BootstrapStatus | undefined): Pick<RecoveryStatus, 'survivor' | 'lastIndex'> {
+function recoverySourceOf(
+  o: Observed,
+  bootstrap: BootstrapStatus | undefined,
+): Pick<RecoveryStatus, 'survivor' | 'lastIndex'> {
   const survivor = bootstrap && survivorOf(o, bootstrap);
   const first = o.members.find(({ name }) => name === bootstrap?.members[0]);
   const [, index] = first?.latch.copiedEntry?.split('/') ?? [];
@@ -67,11 +74,13 @@ function sourceOf(o: Observed, bootstrap: BootstrapStatus | undefined): Pick<Rec
 }
 
 /** The highest raft index is rounded down to a multiple of this, so that writes to etcd rarely change the status. */
-const indexStep = 1_000_000;
+const raftIndexGranularity = 1_000_000;
 
 /** The highest raft index ever seen, rounded down. It is kept for a later restore, when possibly no member answers any more. */
-export function highestRaftIndex({ cluster, members }: Observed): number | undefined {
-  const seen = members.map((m) => Math.floor((answerOf(m)?.raftIndex ?? 0) / indexStep) * indexStep);
+export function highestRaftIndexOf({ cluster, members }: Observed): number | undefined {
+  const seen = members.map(
+    (m) => Math.floor((reachableAnswerOf(m)?.raftIndex ?? 0) / raftIndexGranularity) * raftIndexGranularity,
+  );
   const highest = Math.max(cluster.status?.highestRaftIndex ?? 0, ...seen);
   return highest === 0 ? undefined : highest;
 }

@@ -3,123 +3,123 @@ import type { EtcdClusterStatus, StepStatus } from '../../../crd/schema/etcdclus
 import { labels } from '../../../crd/labels.ts';
 import { tlsNames } from '../../../crd/tls-names.ts';
 import { failuresTolerated } from '../../../etcd/quorum.ts';
-import { olderFirst } from '../../../etcd/upgrade-path.ts';
-import { bytes, exactBytes } from '../../../values/quantity.ts';
-import { milliseconds, rfc3339 } from '../../../values/time.ts';
+import { compareVersionStrings } from '../../../etcd/upgrade-path.ts';
+import { formatBytes, formatExactBytes } from '../../../values/quantity.ts';
+import { parseTimeMs, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { alarmsInWords } from '../assess/alarms.ts';
+import { formatAlarms } from '../assess/alarms.ts';
 import { awaitsAuth, isAuthOn } from '../assess/auth/auth.ts';
-import { clusterName, isFormer, latchedClusterID, latchedVersion } from '../assess/identity.ts';
-import { answerOf, healthyVoters, leaderOf, presumedVoters, voterCount } from '../assess/members.ts';
-import { neededSpace, steadySize } from '../assess/space.ts';
+import { clusterName, isFormerMember, latchedClusterID, latchedVersion } from '../assess/identity.ts';
+import { reachableAnswerOf, healthyVoters, leaderOf, presumedVoters, voterCount } from '../assess/members.ts';
+import { neededSpace, throttledSize } from '../assess/space.ts';
 import { tenantsStatus } from '../assess/auth/tenants.ts';
 import { currentTLS, targetTLS } from '../assess/tls.ts';
-import { lastSpecOf, nextTrial } from '../assess/trial.ts';
+import { serializeLastGoodSpec, nextTrial } from '../assess/trial.ts';
 import { upgradePath } from '../assess/upgrade-path.ts';
-import { closedNow, effectiveSize, wantedSize } from '../assess/wanted.ts';
+import { windowClosedNow, effectiveSize, wantedSize } from '../assess/wanted.ts';
 import { clientURLOfService } from '../desired/names.ts';
 import { usesTLS, wantedTLS } from '../desired/tls.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
-import { orderedDowngrade } from '../rules/members/downgrade.ts';
-import { isOutOfReach } from '../rules/quorum/quorum.ts';
-import { targetOf, type Step } from '../steps/step.ts';
-import { backupStatus, integrityOfHistory } from './backup.ts';
-import { conditions, lastSnapshot } from './conditions.ts';
+import { downgradeStatusOf } from '../rules/members/downgrade.ts';
+import { isOperatorCutOff } from '../rules/quorum/quorum.ts';
+import { stepTargetOf, type Step } from '../steps/step.ts';
+import { backupStatusOf, historyIntegrityOf } from './backup.ts';
+import { clusterConditions, lastSnapshotStatus } from './conditions.ts';
 import { memberStatuses } from './members.ts';
 import { networkPolicyStatus } from './network-policy.ts';
-import { phaseOf, rolloutStatus } from './phase.ts';
-import { history, planStatus, type Failure } from './plan.ts';
-import { highestRaftIndex, quorumLoss, recoveriesOf } from './quorum-loss.ts';
-import { standbyStatus, statusOfCopy } from './standby/standby.ts';
-import { switchStatus } from './standby/switch.ts';
+import { clusterPhaseOf, rolloutStatus } from './phase.ts';
+import { planHistory, planStatus, type ReportedFailure } from './plan.ts';
+import { highestRaftIndexOf, quorumLossStatusOf, recoveriesOf } from './quorum-loss.ts';
+import { standbyStatusOf, standbyStatusOverlay } from './standby/standby.ts';
+import { switchStatusOf } from './standby/switch.ts';
 import { warningsOf } from './warnings.ts';
 
-export function statusOf(o: Observed, plan: Plan, failure?: Failure): EtcdClusterStatus {
+export function clusterStatusOf(o: Observed, plan: Plan, failure?: ReportedFailure): EtcdClusterStatus {
   const cluster = clusterName(o);
   return withoutUndefined<EtcdClusterStatus>({
     observedGeneration: o.cluster.metadata?.generation ?? 0,
-    phase: phaseOf(o, plan, failure),
+    phase: clusterPhaseOf(o, plan, failure),
     ...tlsStatus(o),
     auth: authStatus(o),
     tenants: tenantsStatus(o),
     networkPolicy: networkPolicyStatus(o, plan),
-    ...versions(o),
-    ...counts(o),
-    ...sizes(o),
-    alarms: alarms(o),
+    ...versionFields(o),
+    ...memberCountFields(o),
+    ...storageSizeFields(o),
+    alarms: alarmsStatus(o),
     leader: leaderOf(o)?.name,
     selector: `${labels.cluster}=${cluster.name},${labels.clusterUID}=${cluster.uid},${labels.role}=voter`,
     members: memberStatuses(o),
     rollout: rolloutStatus(o, plannedSnapshot(plan)),
     nextWindowTime: nextWindowTime(o),
     trial: nextTrial(o, plannedRestart(plan)),
-    lastSettings: lastSpecOf(o),
-    downgrade: orderedDowngrade(o, plannedDowngrade(plan)),
+    lastSettings: serializeLastGoodSpec(o),
+    downgrade: downgradeStatusOf(o, plannedDowngrade(plan)),
     plan: planStatus(o, plan, failure, warningsOf(o)),
-    history: history(o, plan),
-    step: openStep(o, plan),
-    ...identity(o, plan),
-    highestRaftIndex: highestRaftIndex(o),
+    history: planHistory(o, plan),
+    step: plannedStepStatus(o, plan),
+    ...identityStatusOf(o, plan),
+    highestRaftIndex: highestRaftIndexOf(o),
     integrity: integrityStatus(o),
-    check: checkNote(o, plan),
-    quorumLoss: quorumLoss(o),
-    lastSnapshot: lastSnapshot(o),
-    backup: backupStatus(o),
-    conditions: conditions(o, plan, failure),
-    standby: standbyStatus(o, plan),
-    switch: switchStatus(o, plan),
-    ...statusOfCopy(o, plan),
+    check: checkStatusOf(o, plan),
+    quorumLoss: quorumLossStatusOf(o),
+    lastSnapshot: lastSnapshotStatus(o),
+    backup: backupStatusOf(o),
+    conditions: clusterConditions(o, plan, failure),
+    standby: standbyStatusOf(o, plan),
+    switch: switchStatusOf(o, plan),
+    ...standbyStatusOverlay(o, plan),
   });
 }
 
 /** `status.step`: the kind of the act's first step, the targets of all, and since when they are planned. */
-function openStep(o: Observed, plan: Plan): StepStatus | undefined {
+function plannedStepStatus(o: Observed, plan: Plan): StepStatus | undefined {
   if (plan.kind !== 'act') return undefined;
   const kind = plan.steps[0].kind;
-  const target = [...new Set(plan.steps.flatMap((step) => targetOf(step).split(',')))].join(',');
+  const target = [...new Set(plan.steps.flatMap((step) => stepTargetOf(step).split(',')))].join(',');
   const before = o.cluster.status?.step;
   const isSame = before?.kind === kind && before.target === target;
   return { kind, target, sinceTime: isSame ? before.sinceTime : rfc3339(o.now) };
 }
 
 /** The status fields that say which etcd cluster this is. After the start of the first member, only the restore of a snapshot changes that. */
-function identity(o: Observed, plan: Plan): Identity {
+function identityStatusOf(o: Observed, plan: Plan): IdentityStatus {
   const { bootstrap, restore, recoveries } = o.cluster.status ?? {};
   const before = { clusterID: latchedClusterID(o), bootstrap, restore, recoveries: recoveriesOf(o) };
   const first = firstStep(plan);
   if (first?.kind === 'RecordRestore') return { ...before, restore: first.restore };
-  if (first?.kind === 'ReplaceData') return replaced(first, recoveries);
-  return first?.kind === 'RecordBootstrap' ? { ...before, ...chosenAgain(o, first.bootstrap) } : before;
+  if (first?.kind === 'ReplaceData') return identityAfterDataReplacement(first, recoveries);
+  return first?.kind === 'RecordBootstrap' ? { ...before, ...identityAfterNewBootstrap(o, first.bootstrap) } : before;
 }
 
 /**
  * The identity fields after a new bootstrap record. A recovery can begin again, with another version. The CRD accepts that only together with a change
  * of the recovery: it gets a later time.
  */
-function chosenAgain({ cluster, now }: Observed, bootstrap: Identity['bootstrap']): Identity {
+function identityAfterNewBootstrap({ cluster, now }: Observed, bootstrap: IdentityStatus['bootstrap']): IdentityStatus {
   const { bootstrap: { startTime, survivors } = {}, recoveries = [] } = cluster.status ?? {};
   if (startTime === undefined) return { bootstrap };
   const last = recoveries.at(-1);
   if (survivors === undefined || last === undefined) return {};
-  const time = rfc3339(Math.max(now, milliseconds(last.time) + 1000));
+  const time = rfc3339(Math.max(now, parseTimeMs(last.time) + 1000));
   return { bootstrap, recoveries: [...recoveries.slice(0, -1), { ...last, time }] };
 }
 
 const firstStep = (plan: Plan): Step | undefined => (plan.kind === 'act' ? plan.steps[0] : undefined);
 
-const replaced = (
+const identityAfterDataReplacement = (
   { bootstrap, recovery }: Extract<Step, { kind: 'ReplaceData' }>,
   recoveries: EtcdClusterStatus['recoveries'] = [],
-): Identity => ({ bootstrap, recoveries: [...recoveries, recovery].slice(-16) });
+): IdentityStatus => ({ bootstrap, recoveries: [...recoveries, recovery].slice(-16) });
 
 /** The status fields that say which etcd cluster this is, and where its data came from. */
-type Identity = {
+type IdentityStatus = {
   readonly [K in 'clusterID' | 'bootstrap' | 'restore' | 'recoveries']?: EtcdClusterStatus[K] | undefined;
 };
 
 /** `status.check`: the running CheckPerformance, as the plan records it or else unchanged. */
-function checkNote({ cluster }: Observed, plan: Plan): EtcdClusterStatus['check'] {
+function checkStatusOf({ cluster }: Observed, plan: Plan): EtcdClusterStatus['check'] {
   const first = firstStep(plan);
   return first?.kind === 'RecordCheck' ? first.note : cluster.status?.check;
 }
@@ -138,9 +138,9 @@ function plannedSnapshot(plan: Plan): string | undefined {
 
 /** The name of the member that the plan restarts. */
 export const plannedRestart = (plan: Plan): string | undefined =>
-  plan.kind === 'act' && plan.reason === 'RestartingMember' ? targetOf(plan.steps[0]) : undefined;
+  plan.kind === 'act' && plan.reason === 'RestartingMember' ? stepTargetOf(plan.steps[0]) : undefined;
 
-function counts(o: Observed) {
+function memberCountFields(o: Observed) {
   // A voter that another tool added counts too. The operator cannot check its health, so it counts as down.
   const size = o.membership.known ? voterCount(o) : presumedVoters(o).length;
   const ready = healthyVoters(o).length;
@@ -149,15 +149,15 @@ function counts(o: Observed) {
     wantedSize: effectiveSize(o),
     readyMembers: ready,
     membersReady: `${String(ready)}/${String(wantedSize(o))}`,
-    failuresTolerated: isOutOfReach(o) ? undefined : size === 0 ? 0 : Math.max(0, failuresTolerated(size, ready)),
+    failuresTolerated: isOperatorCutOff(o) ? undefined : size === 0 ? 0 : Math.max(0, failuresTolerated(size, ready)),
   };
 }
 
 /** `version`, the oldest that runs, and `targetVersion`. */
-function versions(o: Observed) {
-  const running = o.members.map((m) => answerOf(m)?.version).filter((v) => v !== undefined);
+function versionFields(o: Observed) {
+  const running = o.members.map((m) => reachableAnswerOf(m)?.version).filter((v) => v !== undefined);
   return {
-    version: running.sort(olderFirst)[0] ?? o.cluster.status?.version,
+    version: running.sort(compareVersionStrings)[0] ?? o.cluster.status?.version,
     targetVersion:
       upgradePath(o)?.path.at(-1) ?? latchedVersion(o) ?? o.cluster.spec.version ?? o.settings.defaultVersion,
   };
@@ -165,27 +165,27 @@ function versions(o: Observed) {
 
 /** When the next maintenance window opens. Undefined while one is open, or none ever opens. */
 function nextWindowTime(o: Observed): string | undefined {
-  const until = closedNow(o)?.until;
+  const until = windowClosedNow(o)?.until;
   return until === undefined ? undefined : rfc3339(until);
 }
 
 /** `status.alarms`. Undefined, not empty, without an alarm: `kubectl describe` then leaves the field out. */
-function alarms(o: Observed): string[] | undefined {
-  const found = alarmsInWords(o);
+function alarmsStatus(o: Observed): string[] | undefined {
+  const found = formatAlarms(o);
   return found.length === 0 ? undefined : found.slice(0, 32);
 }
 
 /** The status fields for database size, quota and volume size. */
-function sizes(o: Observed) {
-  const answers = o.members.map(answerOf).filter((a) => a !== undefined);
+function storageSizeFields(o: Observed) {
+  const answers = o.members.map(reachableAnswerOf).filter((a) => a !== undefined);
   const { status } = o.cluster;
   const largest = Math.max(0, ...answers.map((a) => a.dbSize));
   const quota = answers.map((a) => a.quota).find((q) => q !== undefined);
   return {
-    dbSize: answers.length === 0 ? status?.dbSize : steadySize(o, status?.dbSize, bytes(largest)),
-    quota: quota === undefined ? status?.quota : bytes(quota),
+    dbSize: answers.length === 0 ? status?.dbSize : throttledSize(o, status?.dbSize, formatBytes(largest)),
+    quota: quota === undefined ? status?.quota : formatBytes(quota),
     neededStorageSize: neededSpace(o)?.storageSize,
-    volumeSize: volumeSize(o),
+    volumeSize: smallestVolumeSize(o),
   };
 }
 
@@ -193,11 +193,11 @@ function sizes(o: Observed) {
  * The size of the smallest volume of a voter. Admission lets users set `storage.size` back to this. The smallest volume counts: no database is larger
  * than its quota there, because one alarm stops the writes of all members.
  */
-function volumeSize(o: Observed): string | undefined {
+function smallestVolumeSize(o: Observed): string | undefined {
   const sizes = presumedVoters(o).flatMap(({ claim }) =>
     claim?.requested === undefined ? [] : Math.min(claim.requested, claim.capacity ?? Infinity),
   );
-  return sizes.length === 0 ? undefined : exactBytes(Math.min(...sizes));
+  return sizes.length === 0 ? undefined : formatExactBytes(Math.min(...sizes));
 }
 
 /** `status.auth`. Undefined until clients are let in for the first time: `awaitsAuth` relies on that. */
@@ -211,22 +211,22 @@ function authStatus(o: Observed): EtcdClusterStatus['auth'] {
 
 // `status.integrity`: the hashes of the last comparison, and the PVCs with other data.
 
-type Integrity = NonNullable<EtcdClusterStatus['integrity']>;
+type IntegrityStatusFields = NonNullable<EtcdClusterStatus['integrity']>;
 
-function integrityStatus(o: Observed): Integrity | undefined {
+function integrityStatus(o: Observed): IntegrityStatusFields | undefined {
   const { comparedTime, members } = o.cluster.status?.integrity ?? {};
   const kept = o.members.filter(({ claim, latch }) => claim !== undefined && latch.removed === 'Corrupt');
-  const integrity: Integrity = {
+  const integrity: IntegrityStatusFields = {
     ...(comparedTime === undefined || members === undefined ? {} : { comparedTime, members }),
     ...lastComparison(o),
-    ...integrityOfHistory(o),
+    ...historyIntegrityOf(o),
     ...(kept.length === 0 ? {} : { keptPVCs: kept.map(({ name }) => name) }),
   };
   return Object.keys(integrity).length === 0 ? undefined : integrity;
 }
 
 /** Time and hashes of the last data comparison. The operator remembers it only as long as there is a reason for it. */
-function lastComparison({ comparison, members }: Observed): Pick<Integrity, 'comparedTime' | 'members'> {
+function lastComparison({ comparison, members }: Observed): Pick<IntegrityStatusFields, 'comparedTime' | 'members'> {
   const found = members.flatMap(({ name, pod }) => {
     const hash = comparison?.hashes[pod?.containerID ?? ''] ?? '';
     return hash === '' ? [] : [{ name, hash }];
@@ -239,45 +239,46 @@ function lastComparison({ comparison, members }: Observed): Pick<Integrity, 'com
 type TLSStatus = NonNullable<EtcdClusterStatus['tls']>;
 
 function tlsStatus(o: Observed): Pick<EtcdClusterStatus, 'endpoint' | 'tls' | 'certificateExpiryTime'> {
-  const members = o.members.filter((m) => !isFormer(o, m)).map(currentTLS);
+  const members = o.members.filter((m) => !isFormerMember(o, m)).map(currentTLS);
   const wanted = targetTLS(o);
-  const endpoint = clientURLOfService(clusterName(o), schemeOf(members, wanted.client));
+  const endpoint = clientURLOfService(clusterName(o), clientSchemeOf(members, wanted.client));
   if (!usesTLS(wanted) && !members.some(usesTLS)) return { endpoint };
-  const clientMode = common(members.map(({ client }) => client));
+  const clientMode = commonTLSMode(members.map(({ client }) => client));
   const end = o.certificates?.endsAt;
   const tls = withoutUndefined<TLSStatus>({
-    peerMode: common(members.map(({ peer }) => peer)),
+    peerMode: commonTLSMode(members.map(({ peer }) => peer)),
     clientMode,
     clientSecret:
       o.certificates === undefined || clientMode === 'Disabled' ? undefined : tlsNames(clusterName(o).name).client,
-    message: messageOf(o, clientMode),
+    message: tlsStatusMessage(o, clientMode),
   });
   return { endpoint, tls, ...(end === undefined ? {} : { certificateExpiryTime: rfc3339(end) }) };
 }
 
-function messageOf({ cluster: { spec } }: Observed, clientMode: string): string | undefined {
+function tlsStatusMessage({ cluster: { spec } }: Observed, clientMode: string): string | undefined {
   if (clientMode === 'Disabled' || clientMode === 'Changing') return undefined;
   const wanted = wantedTLS(spec).client;
-  if (wanted === 'Off') return keptForUsers;
-  return clientMode === 'Allow' && wanted === 'Allow' ? bothWork : undefined;
+  if (wanted === 'Off') return httpsKeptMessage;
+  return clientMode === 'Allow' && wanted === 'Allow' ? bothSchemesMessage : undefined;
 }
 
-const keptForUsers =
+const httpsKeptMessage =
   'Clients keep https while authentication is on in etcd. To turn it off, set spec.auth.enabled to false.';
-const bothWork = 'Clients can use http and https. Set spec.tls.client.mode to Require when all clients use https.';
+const bothSchemesMessage =
+  'Clients can use http and https. Set spec.tls.client.mode to Require when all clients use https.';
 
 /** The URL scheme that works for clients now. If both work, the one that the spec asks for. */
-function schemeOf(members: readonly { readonly client: string }[], wanted: string): 'http:' | 'https:' {
+function clientSchemeOf(members: readonly { readonly client: string }[], wanted: string): 'http:' | 'https:' {
   const isOff = ({ client }: { readonly client: string }) => client === 'Off';
   if (members.some(({ client }) => client === 'Require')) return 'https:';
   return wanted === 'Off' || members.some(isOff) ? 'http:' : 'https:';
 }
 
 /** The TLS mode of all members, as the API names it. `Changing`: members differ, or have only the first step. */
-function common(modes: readonly string[]): string {
+function commonTLSMode(modes: readonly string[]): string {
   const [mode = 'Off', ...others] = new Set(modes);
-  return others.length > 0 ? 'Changing' : (words[mode] ?? mode);
+  return others.length > 0 ? 'Changing' : (apiTLSModeNames[mode] ?? mode);
 }
 
 /** The names of internal TLS modes in the status. */
-const words: Readonly<Record<string, string>> = { Off: 'Disabled', Ready: 'Changing', On: 'Require' };
+const apiTLSModeNames: Readonly<Record<string, string>> = { Off: 'Disabled', Ready: 'Changing', On: 'Require' };

@@ -1,21 +1,21 @@
 // Plan and status of a cluster that the operator does not observe: it lacks a permission, or a limit of the namespace is reached. Pure.
-import { dated, type Verdict } from '../../../crd/conditions.ts';
+import { buildCondition, type ConditionState } from '../../../crd/conditions.ts';
 import type { EtcdCluster, EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
 import { reasons, type Reason } from '../../../crd/reasons.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { stalled } from '../gates/rule.ts';
 import type { Plan } from '../plan.ts';
-import { history, planStatus } from './plan.ts';
+import { planHistory, planStatus } from './plan.ts';
 
 /** Plan and status for a cluster that the operator cannot observe. */
-export interface Unobserved {
+export interface UnobservedReport {
   readonly decided: Plan;
   /** The last status, without what is possibly no longer true. */
   readonly status: EtcdClusterStatus;
 }
 
 /** Why the cluster is not observed, with the texts for plan and conditions. */
-interface Cause {
+interface UnobservedCause {
   readonly reason: Reason;
   readonly message: string;
   readonly next: string;
@@ -30,9 +30,9 @@ interface Cause {
  * The report if the operator lacks a permission. `now` in milliseconds. `refusal`: the message of the API server. It begins with verb and kind, so a
  * message that is cut off still has them.
  */
-export function forbidden(cluster: EtcdCluster, now: number, refusal: string): Unobserved {
+export function reportMissingPermission(cluster: EtcdCluster, now: number, refusal: string): UnobservedReport {
   const words = refusal.replace(/\.$/, '');
-  return unobserved(cluster, now, {
+  return buildUnobservedReport(cluster, now, {
     reason: 'MissingPermission',
     message: `The operator lacks a permission, so it changes and repairs nothing: ${words}.`,
     next: 'The operator tries again at least every 30 s.',
@@ -44,9 +44,9 @@ export function forbidden(cluster: EtcdCluster, now: number, refusal: string): U
 }
 
 /** The report if the namespace has more objects than the operator reads. `refusal`: which objects exceed which limit. */
-export function tooManyObjects(cluster: EtcdCluster, now: number, refusal: string): Unobserved {
+export function reportTooManyObjects(cluster: EtcdCluster, now: number, refusal: string): UnobservedReport {
   const message = `The operator changes and repairs nothing, because ${refusal}.`;
-  return unobserved(cluster, now, {
+  return buildUnobservedReport(cluster, now, {
     reason: 'TooManyObjects',
     message,
     next: 'The operator tries again every minute.',
@@ -57,9 +57,9 @@ export function tooManyObjects(cluster: EtcdCluster, now: number, refusal: strin
 }
 
 /** The report for a new cluster in a namespace that has reached its limit of `max` EtcdClusters. */
-export function tooManyClusters(cluster: EtcdCluster, now: number, max: number): Unobserved {
+export function reportTooManyClusters(cluster: EtcdCluster, now: number, max: number): UnobservedReport {
   const message = `The operator does not create this cluster, because the namespace has reached its limit of ${String(max)} EtcdClusters.`;
-  return unobserved(cluster, now, {
+  return buildUnobservedReport(cluster, now, {
     reason: 'TooManyClusters',
     message,
     next: 'The operator looks for room every 30 s.',
@@ -69,7 +69,7 @@ export function tooManyClusters(cluster: EtcdCluster, now: number, max: number):
   });
 }
 
-function unobserved(cluster: EtcdCluster, now: number, cause: Cause): Unobserved {
+function buildUnobservedReport(cluster: EtcdCluster, now: number, cause: UnobservedCause): UnobservedReport {
   const { reason, message, next, action } = cause;
   const decided: Plan = { ...stalled(reason, message, { next, action, lacks: 'everything' }), held: [] };
   const { step: _, failuresTolerated: __, ...last } = cluster.status ?? { observedGeneration: -1 };
@@ -78,14 +78,23 @@ function unobserved(cluster: EtcdCluster, now: number, cause: Cause): Unobserved
     observedGeneration: cluster.metadata?.generation ?? 0,
     phase: cluster.metadata?.deletionTimestamp === undefined ? 'ActionNeeded' : 'Deleting',
     plan: planStatus({ cluster, now }, decided),
-    history: history({ cluster, now }, decided),
-    conditions: Object.entries(verdicts(cause, cluster)).map(([type, verdict]) => dated(cluster, now, type, verdict)),
+    history: planHistory({ cluster, now }, decided),
+    conditions: Object.entries(unobservedConditions(cause, cluster)).map(([type, verdict]) =>
+      buildCondition(cluster, now, type, verdict),
+    ),
   });
   return { decided, status };
 }
 
-function verdicts(cause: Cause, { status }: EtcdCluster): Readonly<Record<string, Verdict>> {
-  const is = (status: Verdict['status'], message: string): Verdict => ({ status, reason: cause.reason, message });
+function unobservedConditions(
+  cause: UnobservedCause,
+  { status }: EtcdCluster,
+): Readonly<Record<string, ConditionState>> {
+  const is = (status: ConditionState['status'], message: string): ConditionState => ({
+    status,
+    reason: cause.reason,
+    message,
+  });
   const unknown = is('Unknown', cause.unknown);
   return {
     Ready: is('False', reasons[cause.reason].meaning),

@@ -1,16 +1,16 @@
 // Risks that last, and stop nothing. They follow the waits in `status.plan.also`, and the cluster stays Ready. Pure.
 import type { Reason } from '../../../crd/reasons.ts';
-import { canJump } from '../../../etcd/restore.ts';
-import { canTrace } from '../../../etcd/tracing.ts';
+import { supportsRevisionJump } from '../../../etcd/restore.ts';
+import { supportsTracing } from '../../../etcd/tracing.ts';
 import { minors } from '../../../etcd/versions.ts';
 import { voterVersions } from '../assess/members.ts';
 import { grantWarnings } from '../gates/auth/grants.ts';
 import { policyWarnings } from '../gates/network-policy.ts';
-import { lineBreaks, unusablePasswords } from '../gates/auth/passwords.ts';
-import { formerTenants } from '../gates/auth/tenants.ts';
+import { lineBreakWarnings, unusablePasswordWarnings } from '../gates/auth/passwords.ts';
+import { formerTenantsWarning } from '../gates/auth/tenants.ts';
 import type { Observed } from '../observed/observed.ts';
 import { isolationWarnings } from './isolation.ts';
-import { servicesNotMoved, sourceWroteOn } from './standby/switch.ts';
+import { unmovedServiceWarnings, lateSourceWritesWarning } from './standby/switch.ts';
 
 /** A lasting risk that blocks nothing, with what the user can do. */
 export interface Warning {
@@ -20,25 +20,25 @@ export interface Warning {
 }
 
 /** The checks that produce warnings, in the order in which the status lists them. */
-const checks: readonly ((o: Observed) => Warning | readonly Warning[] | undefined)[] = [
-  sourceWroteOn,
-  servicesNotMoved,
-  formerTenants,
+const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | undefined)[] = [
+  lateSourceWritesWarning,
+  unmovedServiceWarnings,
+  formerTenantsWarning,
   policyWarnings,
   grantWarnings,
-  unusablePasswords,
+  unusablePasswordWarnings,
   isolationWarnings,
-  lineBreaks,
-  earlyPatch,
-  plainPassword,
-  tracingWithoutCA,
+  lineBreakWarnings,
+  earlyPatchWarning,
+  plaintextPasswordWarning,
+  tracingWithoutCAWarning,
 ];
 
-export const warningsOf = (o: Observed): readonly Warning[] => checks.flatMap((check) => check(o) ?? []);
+export const warningsOf = (o: Observed): readonly Warning[] => warningChecks.flatMap((check) => check(o) ?? []);
 
 /** Warns of an early patch of etcd 3.4, which cannot bump the revision in a restore. */
-function earlyPatch(o: Observed): Warning | undefined {
-  const version = voterVersions(o).find((each) => !canJump(each));
+function earlyPatchWarning(o: Observed): Warning | undefined {
+  const version = voterVersions(o).find((each) => !supportsRevisionJump(each));
   if (version === undefined) return undefined;
   const { newest, revisionJumpFrom } = minors['3.4'];
   const isPinned = o.cluster.spec.image.digest !== undefined;
@@ -52,8 +52,8 @@ function earlyPatch(o: Observed): Warning | undefined {
   };
 }
 
-function tracingWithoutCA(o: Observed): Warning | undefined {
-  if (o.collectorCA?.isUsable !== false || !voterVersions(o).some(canTrace)) return undefined;
+function tracingWithoutCAWarning(o: Observed): Warning | undefined {
+  if (o.collectorCA?.isUsable !== false || !voterVersions(o).some(supportsTracing)) return undefined;
   return {
     reason: 'TracingWithoutCA',
     message:
@@ -63,7 +63,7 @@ function tracingWithoutCA(o: Observed): Warning | undefined {
 }
 
 /** Warns that the feeder sends the source's password over http: the only case in which a password travels without TLS. */
-function plainPassword({ standby }: Observed): Warning | undefined {
+function plaintextPasswordWarning({ standby }: Observed): Warning | undefined {
   if (standby?.state?.source?.isPasswordPlain !== true) return undefined;
   return {
     reason: 'PasswordUnencrypted',

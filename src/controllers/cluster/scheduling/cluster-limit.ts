@@ -3,20 +3,20 @@
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../crd/kinds.ts';
 import { orAbsent } from '../../../kube/absent.ts';
-import { namespaceIn } from '../../../kube/sharding/share-table.ts';
-import type { Change } from '../../../kube/watcher.ts';
+import { namespaceOfKey } from '../../../kube/sharding/share-table.ts';
+import type { WatchChangeType } from '../../../kube/watcher.ts';
 import { writeStatus } from '../../runtime/status.ts';
 import type { Ports } from '../reconcile.ts';
-import { eventOf } from '../report/plan.ts';
-import { tooManyClusters } from '../report/unobserved.ts';
+import { planEventOf } from '../report/plan.ts';
+import { reportTooManyClusters } from '../report/unobserved.ts';
 
 /** How often a refused cluster is checked for a free slot. That needs no request. */
-export const recheckMs = 30_000;
+export const admissionRecheckMs = 30_000;
 
-const isRefused = ({ status }: EtcdCluster): boolean => status?.plan?.reason === 'TooManyClusters';
+const isRefusedByLimit = ({ status }: EtcdCluster): boolean => status?.plan?.reason === 'TooManyClusters';
 
 /** Whether the status shows that the operator has worked on this cluster. */
-const isAdmitted = (cluster: EtcdCluster): boolean => cluster.status?.plan !== undefined && !isRefused(cluster);
+const isAdmitted = (cluster: EtcdCluster): boolean => cluster.status?.plan !== undefined && !isRefusedByLimit(cluster);
 
 /** Admits at most `max` EtcdClusters per namespace. Keys are `namespace/name`. */
 export class ClusterLimit {
@@ -31,10 +31,10 @@ export class ClusterLimit {
   }
 
   /** Updates the admission of a cluster from a watch event. */
-  note(key: string, cluster: EtcdCluster, change: Change): void {
+  note(key: string, cluster: EtcdCluster, change: WatchChangeType): void {
     if (change === 'DELETED') return this.forget(key);
     if (isAdmitted(cluster)) return this.#admit(key);
-    if (isRefused(cluster)) {
+    if (isRefusedByLimit(cluster)) {
       this.forget(key);
       this.#candidates.set(key, cluster.status?.observedGeneration === cluster.metadata?.generation ? 'told' : 'new');
     } else if (this.#hasRoom(key)) this.#admit(key);
@@ -43,27 +43,27 @@ export class ClusterLimit {
 
   /** The cluster no longer exists. */
   forget(key: string): void {
-    const keys = this.#admitted.get(namespaceIn(key));
-    if (keys?.delete(key) === true && keys.size === 0) this.#admitted.delete(namespaceIn(key));
+    const keys = this.#admitted.get(namespaceOfKey(key));
+    if (keys?.delete(key) === true && keys.size === 0) this.#admitted.delete(namespaceOfKey(key));
     this.#candidates.delete(key);
   }
 
   /** The cluster has found no free slot so far. */
-  isCandidate(key: string): boolean {
+  awaitsAdmission(key: string): boolean {
     return this.#candidates.has(key);
   }
 
   /** The status of the cluster already shows the refusal, for the current spec. */
-  isTold(key: string): boolean {
+  isRefusalReported(key: string): boolean {
     return this.#candidates.get(key) === 'told';
   }
 
   /** Called before each reconcile. False: the cluster is over the limit and is not reconciled, and its status says why. */
-  async admits(ports: Ports, key: string): Promise<boolean> {
+  async tryAdmit(ports: Ports, key: string): Promise<boolean> {
     if (!this.#candidates.has(key)) return true;
     if (this.#hasRoom(key)) this.#admit(key);
-    else if (!this.isTold(key)) await this.#refuse(ports, key);
-    if (this.#candidates.has(key)) ports.later(key, recheckMs);
+    else if (!this.isRefusalReported(key)) await this.#refuse(ports, key);
+    if (this.#candidates.has(key)) ports.later(key, admissionRecheckMs);
     return !this.#candidates.has(key);
   }
 
@@ -73,18 +73,18 @@ export class ClusterLimit {
     const cluster = await orAbsent(sources.kube.get(etcdClusters, { namespace, name }));
     if (cluster === undefined) return this.forget(key);
     if (isAdmitted(cluster)) return this.#admit(key);
-    const { decided, status } = tooManyClusters(cluster, sources.now(), this.#max);
+    const { decided, status } = reportTooManyClusters(cluster, sources.now(), this.#max);
     await writeStatus(actors, etcdClusters, cluster, status);
-    if (!isRefused(cluster)) onDecision(cluster, status, decided, eventOf(status, decided));
+    if (!isRefusedByLimit(cluster)) onDecision(cluster, status, decided, planEventOf(status, decided));
   }
 
   #hasRoom(key: string): boolean {
-    const keys = this.#admitted.get(namespaceIn(key)) ?? new Set();
+    const keys = this.#admitted.get(namespaceOfKey(key)) ?? new Set();
     return keys.has(key) || keys.size < this.#max;
   }
 
   #admit(key: string): void {
-    const namespace = namespaceIn(key);
+    const namespace = namespaceOfKey(key);
     this.#admitted.set(namespace, (this.#admitted.get(namespace) ?? new Set<string>()).add(key));
     this.#candidates.delete(key);
   }

@@ -2,14 +2,14 @@
 // before the first reconcile: after a start, unhealthy clusters go first.
 import type { EtcdCluster, EtcdClusterStatus, Phase } from '../../../crd/schema/etcdcluster.ts';
 import type { Priority } from '../../../kube/queue/lanes.ts';
-import { condition, type Pod } from '../../../kube/objects.ts';
-import type { Change } from '../../../kube/watcher.ts';
-import { memberOf } from '../observe/join.ts';
+import { findPodCondition, type Pod } from '../../../kube/objects.ts';
+import type { WatchChangeType } from '../../../kube/watcher.ts';
+import { memberNameOfObject } from '../observe/join.ts';
 
 /** The priority that follows from the status alone. `quiet`: `usual`, but urgent after a change of one of its objects, which can be the loss of a member. */
-type Standing = Priority | 'quiet';
+type BasePriority = Priority | 'quiet';
 
-const standings: Readonly<Record<Phase, Standing>> = {
+const priorityByPhase: Readonly<Record<Phase, BasePriority>> = {
   ActionNeeded: 'urgent',
   Degraded: 'urgent',
   Scaling: 'urgent',
@@ -24,15 +24,15 @@ const standings: Readonly<Record<Phase, Standing>> = {
   Deleting: 'lowest',
 };
 
-function standingOf({ phase = 'Creating', clusterID, bootstrap }: Partial<EtcdClusterStatus> = {}): Standing {
+function basePriorityOf({ phase = 'Creating', clusterID, bootstrap }: Partial<EtcdClusterStatus> = {}): BasePriority {
   // A cluster that never had data has nothing to repair.
   const hadData = (clusterID ?? bootstrap?.survivors) !== undefined;
-  return phase === 'ActionNeeded' && !hadData ? 'lowest' : standings[phase];
+  return phase === 'ActionNeeded' && !hadData ? 'lowest' : priorityByPhase[phase];
 }
 
 /** Derives the queue priority of each cluster from watch events. */
-export class Precedence {
-  readonly #standings = new Map<string, Standing>();
+export class ClusterPriorities {
+  readonly #basePriorities = new Map<string, BasePriority>();
   /** Clusters with a change since their last reconcile began. */
   readonly #changed = new Set<string>();
   /** The member count of each cluster in the phase Healthy. */
@@ -47,17 +47,17 @@ export class Precedence {
   }
 
   /** Records a watch event of an EtcdCluster. `key` is `namespace/name`. */
-  note(key: string, { status }: EtcdCluster, change: Change): void {
-    if (change === 'DELETED') this.#standings.delete(key);
-    else this.#standings.set(key, standingOf(status));
+  note(key: string, { status }: EtcdCluster, change: WatchChangeType): void {
+    if (change === 'DELETED') this.#basePriorities.delete(key);
+    else this.#basePriorities.set(key, basePriorityOf(status));
     if (change !== 'DELETED' && status?.phase === 'Healthy') this.#sizes.set(key, status.members?.length ?? 0);
     else this.#sizes.delete(key);
   }
 
   /** Records whether the Pod of a member is ready. */
-  notePod(key: string, pod: Pod, change: Change): void {
-    const [member, ready] = [memberOf(pod), this.#ready.get(key) ?? new Set<string>()];
-    const isReady = condition(pod, 'Ready')?.status === 'True';
+  notePod(key: string, pod: Pod, change: WatchChangeType): void {
+    const [member, ready] = [memberNameOfObject(pod), this.#ready.get(key) ?? new Set<string>()];
+    const isReady = findPodCondition(pod, 'Ready')?.status === 'True';
     if (member !== '' && isReady && change !== 'DELETED' && pod.metadata?.deletionTimestamp === undefined)
       ready.add(member);
     else ready.delete(member);
@@ -67,26 +67,26 @@ export class Precedence {
 
   /** An object of the cluster, or its node, has changed. */
   noteChange(key: string): void {
-    if (this.#standings.has(key)) this.#changed.add(key);
+    if (this.#basePriorities.has(key)) this.#changed.add(key);
   }
 
   /** Clears the change flag: a reconcile has seen the changes so far. */
-  notePass(key: string): void {
+  noteReconcile(key: string): void {
     this.#changed.delete(key);
   }
 
   priorityOf(key: string): Priority {
-    const standing = this.#standings.get(key) ?? 'usual';
+    const standing = this.#basePriorities.get(key) ?? 'usual';
     if (standing === 'low' && this.#isStuck(key)) return 'lowest';
     if (standing !== 'quiet') return standing;
-    return this.#changed.has(key) || this.#lacksPod(key) ? 'urgent' : 'usual';
+    return this.#changed.has(key) || this.#lacksReadyPod(key) ? 'urgent' : 'usual';
   }
 
   /**
    * Whether a Healthy cluster has fewer ready Pods than members. A replica that has just started has seen no change, and the status dates from the
    * previous replica.
    */
-  #lacksPod(key: string): boolean {
+  #lacksReadyPod(key: string): boolean {
     return (this.#ready.get(key)?.size ?? 0) < (this.#sizes.get(key) ?? 0);
   }
 }

@@ -3,29 +3,29 @@
 // Danger avoided: a status that is late. So a cluster is idle only while the watches and the probe see all that a full reconcile would see. Pure.
 // Why this way: docs/decisions/0039-clusters-at-rest.md
 import { natureOf } from '../../../crd/reasons.ts';
-import { same } from '../../../values/same.ts';
+import { deepEqual } from '../../../values/same.ts';
 import { hasUsers } from '../assess/auth/auth.ts';
-import { answerOf, isVoter } from '../assess/members.ts';
+import { reachableAnswerOf, isVoter } from '../assess/members.ts';
 import { runningTimers } from '../assess/running-timers.ts';
-import { numbersEveryMs } from '../assess/space.ts';
+import { sizeUpdateIntervalMs } from '../assess/space.ts';
 import { decide } from '../decide.ts';
-import { compactionEveryMs } from '../observe/comparison.ts';
-import { secretKeptMs } from '../observe/auth/login.ts';
+import { compactionCheckIntervalMs } from '../observe/comparison.ts';
+import { secretCacheTtlMs } from '../observe/auth/login.ts';
 import type { Observation } from '../observe/observe.ts';
-import type { Member } from '../observed/member.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { statusOf } from '../report/status.ts';
+import { clusterStatusOf } from '../report/status.ts';
 
 /** When the next full reconcile is due, in milliseconds since the epoch. Undefined: the cluster is not idle. */
-export function restsUntil(observation: Observation): number | undefined {
+export function idleUntil(observation: Observation): number | undefined {
   const { observed: o } = observation;
-  if (!isContent(o) || !isWatched(observation) || !isWell(observation)) return undefined;
-  const until = nextRead(o);
-  return until > o.now && staysUntil(o, until) ? until : undefined;
+  if (!hasNothingToDo(o) || !isFullyWatched(observation) || !isSteadilyHealthy(observation)) return undefined;
+  const until = nextReadAt(o);
+  return until > o.now && staysIdleUntil(o, until) ? until : undefined;
 }
 
 /** The operator has nothing to do, and waits for nothing but what the spec asks for. */
-function isContent(o: Observed): boolean {
+function hasNothingToDo(o: Observed): boolean {
   const { decided, aside } = decide(o);
   const isOnPurpose = [decided, ...decided.held].every(
     ({ kind, reason }) => kind === 'settled' || (kind === 'wait' && natureOf(reason) === 'purpose'),
@@ -37,7 +37,7 @@ function isContent(o: Observed): boolean {
  * The fields of an observation whose changes a watch or the health probe reports, or that `nextReadAt` schedules. With any other field, each reconcile
  * reads something.
  */
-const watched: ReadonlySet<string> = new Set<keyof Observed>([
+const watchedFields: ReadonlySet<string> = new Set<keyof Observed>([
   'auth',
   'authNotes',
   'budget',
@@ -67,35 +67,35 @@ const watched: ReadonlySet<string> = new Set<keyof Observed>([
 ]);
 
 /** Whether every change to this observation would be noticed. No watch reports a Pod or a Service without labels. */
-const isWatched = ({ observed: o, reads }: Observation): boolean =>
-  Object.keys(o).every((field) => watched.has(field)) &&
+const isFullyWatched = ({ observed: o, reads }: Observation): boolean =>
+  Object.keys(o).every((field) => watchedFields.has(field)) &&
   o.services.length === reads.services.length &&
   Object.values(reads.foundPods).every((pod) => pod === 'gone');
 
 /** All members with a Pod are healthy voters, the state of authentication is known where it matters, and no timer runs. */
-function isWell({ observed: o, asked }: Observation): boolean {
+function isSteadilyHealthy({ observed: o, asked }: Observation): boolean {
   const running = o.members.filter(({ pod }) => pod !== undefined);
   const lacksAuth = o.auth === undefined && asked.some(({ tls }) => tls !== undefined || hasUsers(o));
-  return running.every(isPlainVoter) && !lacksAuth && runningTimers(o).length === 0;
+  return running.every(isProbeableVoter) && !lacksAuth && runningTimers(o).length === 0;
 }
 
 /** A healthy voter that the health probe fully covers. With `activePeers`, a decision depends on its connections, which the probe does not see. */
-function isPlainVoter(m: Member): boolean {
-  const answer = answerOf(m);
+function isProbeableVoter(m: ObservedMember): boolean {
+  const answer = reachableAnswerOf(m);
   if (answer === undefined || !isVoter(m)) return false;
   return answer.linearizable && answer.asksForUser === undefined && answer.activePeers === undefined;
 }
 
-const longestMs = 60_000;
+const maxIdleMs = 60_000;
 
 /** When the next periodic read is due, of what no watch reports: Secrets, users, and the hashes of compactions. Or when new sizes are due in the status. */
-function nextRead({ now, members, auth, login, collectorCA, compaction, earlier }: Observed): number {
-  const numbersDue = (earlier?.numbersAt ?? 0) + numbersEveryMs;
+function nextReadAt({ now, members, auth, login, collectorCA, compaction, earlier }: Observed): number {
+  const numbersDue = (earlier?.numbersAt ?? 0) + sizeUpdateIntervalMs;
   const comparedAt = members.filter(isVoter).length > 1 ? compaction?.at : undefined;
   return Math.min(
-    now + longestMs,
-    ...[auth, login, collectorCA].map((read) => (read?.at ?? Infinity) + secretKeptMs),
-    (comparedAt ?? Infinity) + compactionEveryMs,
+    now + maxIdleMs,
+    ...[auth, login, collectorCA].map((read) => (read?.at ?? Infinity) + secretCacheTtlMs),
+    (comparedAt ?? Infinity) + compactionCheckIntervalMs,
     numbersDue > now ? numbersDue : Infinity,
   );
 }
@@ -104,18 +104,18 @@ function nextRead({ now, members, auth, login, collectorCA, compaction, earlier 
  * Whether plan and status will be the same at `until`: evaluates the rules for that time. So no rule has to announce that a window opens, or that a
  * snapshot is late.
  */
-function staysUntil(o: Observed, until: number): boolean {
+function staysIdleUntil(o: Observed, until: number): boolean {
   const later = { ...o, now: until - 1 };
-  return isContent(later) && same(statusOf(later, decide(later).decided), o.cluster.status);
+  return hasNothingToDo(later) && deepEqual(clusterStatusOf(later, decide(later).decided), o.cluster.status);
 }
 
 /**
  * The interval between health probes of an idle cluster, on a replica with this many clusters. It allows a hundred probes a second, as long as a hanging
  * member still shows in the status within 15 s. Kubernetes reports a killed member.
  */
-export const pulseEveryMs = (clusters: number): number => Math.min(8_000, Math.max(5_000, clusters * 10));
+export const healthProbeIntervalMs = (clusters: number): number => Math.min(8_000, Math.max(5_000, clusters * 10));
 
-const beatMs = 500;
+const tickMs = 500;
 
 /** Shortens a long delay to end on a tick, so that the health probes of many clusters run together. A process that wakes up for each one needs more CPU. */
-export const onBeat = (ms: number, now: number): number => (ms < 10 * beatMs ? ms : ms - ((now + ms) % beatMs));
+export const alignToTick = (ms: number, now: number): number => (ms < 10 * tickMs ? ms : ms - ((now + ms) % tickMs));

@@ -2,22 +2,22 @@
 // the scheduler, and for the kubelet. A creation that makes no progress continues without a slot, so it blocks no other.
 // Losing this state only lets more clusters begin at once. The numbers: docs/decisions/0041-overload.md
 import type { EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
-import { milliseconds } from '../../../values/time.ts';
+import { parseTimeMs } from '../../../values/time.ts';
 
-const turns = 16;
-const turnsBesideRepair = 4;
+const creationConcurrency = 16;
+const creationConcurrencyDuringRepair = 4;
 
 /** A creation loses its slot when its plan is this old. A repair counts until the cluster is healthy, and at most for this time after an act. */
-const patienceMs = 15_000;
+const progressTimeoutMs = 15_000;
 
 /** The longest that a creation holds a slot. Covers one whose plans loop, or that the operator cannot observe. */
-const longestTurnMs = 60_000;
+const maxSlotMs = 60_000;
 
 /** Debounces watch events of a creation. While others wait, one reconcile for all that Kubernetes has done in this time, instead of one for each change. */
-const gatherMs = 1_000;
+const changeDebounceMs = 1_000;
 
 /** Plan reasons after which a creation only waits for Kubernetes and the members. */
-const upToOthers = new Set([
+const passivePlanReasons = new Set([
   'Bootstrapping',
   'WaitingForMembers',
   'StartingMembers',
@@ -26,19 +26,19 @@ const upToOthers = new Set([
   'ApplyingBudget',
 ]);
 
-interface Turn {
+interface CreationSlot {
   readonly since: number;
   isUpToOthers: boolean;
 }
 
 /** Hands out a limited number of slots to new clusters. Keys are `namespace/name`. */
-export class Turns {
+export class CreationLimiter {
   readonly #now: () => number;
-  readonly #onTurn: (key: string) => void;
+  readonly #onSlot: (key: string) => void;
   /** Waiting clusters by namespace. Namespaces are served round-robin: one with 300 new clusters does not hold up another. */
   readonly #waiting = new Map<string, Set<string>>();
   #waitingCount = 0;
-  readonly #running = new Map<string, Turn>();
+  readonly #running = new Map<string, CreationSlot>();
   /** Creations that made no progress, and continue without a slot. */
   readonly #stuck = new Set<string>();
   /** Clusters under repair, and until when each one counts as such. */
@@ -47,14 +47,14 @@ export class Turns {
   /** `now`: milliseconds since the epoch. `onTurn`: a cluster that has waited needs a reconcile. */
   constructor(now: () => number, onTurn: (key: string) => void) {
     this.#now = now;
-    this.#onTurn = onTurn;
+    this.#onSlot = onTurn;
   }
 
   /** Asks for a slot for a cluster that has no objects yet. False: it is queued. */
-  take(key: string): boolean {
+  tryAcquire(key: string): boolean {
     if (this.#running.has(key) || this.#stuck.has(key)) return true;
-    if (this.#waiting.size === 0 && this.#isFree()) {
-      this.#begin(key);
+    if (this.#waiting.size === 0 && this.#hasFreeSlot()) {
+      this.#occupySlot(key);
       return true;
     }
     const namespace = namespaceOf(key);
@@ -71,9 +71,9 @@ export class Turns {
     } else {
       this.#forget(key);
       if (status === undefined || status.phase === 'Healthy') this.#repairs.delete(key);
-      else if (this.#isRepair(status)) this.#repairs.set(key, this.#now() + patienceMs);
+      else if (this.#isRepair(status)) this.#repairs.set(key, this.#now() + progressTimeoutMs);
     }
-    this.#giveTurns();
+    this.#grantSlots();
   }
 
   isStuck(key: string): boolean {
@@ -87,7 +87,7 @@ export class Turns {
   }
 
   /** Number of clusters that wait for a slot. */
-  waiting(): number {
+  waitingCount(): number {
     return this.#waitingCount;
   }
 
@@ -97,43 +97,43 @@ export class Turns {
   }
 
   /** How long the reconcile after a change waits for more changes. */
-  gatherMs(key: string): number {
-    return this.#waiting.size > 0 && this.#running.get(key)?.isUpToOthers === true ? gatherMs : 0;
+  debounceMs(key: string): number {
+    return this.#waiting.size > 0 && this.#running.get(key)?.isUpToOthers === true ? changeDebounceMs : 0;
   }
 
   /** The minimum delay of a reconcile that no change triggers. */
-  pauseMs(key: string): number {
-    return this.#waiting.get(namespaceOf(key))?.has(key) === true ? longestTurnMs : this.gatherMs(key);
+  minRequeueMs(key: string): number {
+    return this.#waiting.get(namespaceOf(key))?.has(key) === true ? maxSlotMs : this.debounceMs(key);
   }
 
   /** Updates the slot of a creation, and releases it if the creation is stuck. */
   #noteCreation(key: string, { plan }: EtcdClusterStatus): void {
     if (plan === undefined || plan.reason === 'WaitingForTurn') return;
     const turn = this.#running.get(key);
-    if (turn !== undefined) turn.isUpToOthers = upToOthers.has(plan.reason);
-    if (plan.action === undefined && this.#ageOf(plan) < patienceMs) return;
+    if (turn !== undefined) turn.isUpToOthers = passivePlanReasons.has(plan.reason);
+    if (plan.action === undefined && this.#planAgeMs(plan) < progressTimeoutMs) return;
     this.#forget(key);
     this.#stuck.add(key);
   }
 
   /** Takes back expired slots, and gives free ones to waiting clusters. */
-  #giveTurns(): void {
+  #grantSlots(): void {
     if (this.#waiting.size === 0) return;
     for (const [key, { since }] of this.#running) {
-      if (this.#now() - since >= longestTurnMs && this.#running.delete(key)) this.#stuck.add(key);
+      if (this.#now() - since >= maxSlotMs && this.#running.delete(key)) this.#stuck.add(key);
     }
     for (const [namespace, keys] of this.#waiting) {
-      if (!this.#isFree()) return;
+      if (!this.#hasFreeSlot()) return;
       const [key = ''] = keys;
       this.#forget(key);
       this.#waiting.delete(namespace);
       if (keys.size > 0) this.#waiting.set(namespace, keys);
-      this.#begin(key);
-      this.#onTurn(key);
+      this.#occupySlot(key);
+      this.#onSlot(key);
     }
   }
 
-  #begin(key: string): void {
+  #occupySlot(key: string): void {
     this.#running.set(key, { since: this.#now(), isUpToOthers: false });
   }
 
@@ -147,16 +147,16 @@ export class Turns {
     if (keys.size === 0) this.#waiting.delete(namespace);
   }
 
-  #isFree(): boolean {
-    return this.#running.size < (this.isRepairing() ? turnsBesideRepair : turns);
+  #hasFreeSlot(): boolean {
+    return this.#running.size < (this.isRepairing() ? creationConcurrencyDuringRepair : creationConcurrency);
   }
 
   #isRepair({ phase, plan }: EtcdClusterStatus): boolean {
-    return phase === 'Degraded' && plan?.kind === 'Act' && this.#ageOf(plan) < patienceMs;
+    return phase === 'Degraded' && plan?.kind === 'Act' && this.#planAgeMs(plan) < progressTimeoutMs;
   }
 
-  #ageOf({ sinceTime }: { readonly sinceTime: string }): number {
-    return this.#now() - milliseconds(sinceTime);
+  #planAgeMs({ sinceTime }: { readonly sinceTime: string }): number {
+    return this.#now() - parseTimeMs(sinceTime);
   }
 }
 

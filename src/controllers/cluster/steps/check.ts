@@ -1,7 +1,7 @@
 // Steps for a CheckPerformance.
 import type { CheckNote } from '../../../crd/schema/check.ts';
-import { at, type Definitions } from './definition.ts';
-import { endpoint } from './etcd.ts';
+import { namespacedName, type StepDefinitions } from './definition.ts';
+import { memberEndpoint } from './etcd.ts';
 
 /** A step of a CheckPerformance: record it, delete its keys, or kill a Pod. */
 export type CheckStep =
@@ -12,9 +12,9 @@ export type CheckStep =
   | { readonly kind: 'KillPod'; readonly member: string; readonly uid: string };
 
 /** The grace period of KillPod. With zero, Kubernetes would forget the Pod while its container still runs. */
-const graceSeconds = 1;
+const killGraceSeconds = 1;
 
-export const checkSteps: Definitions<CheckStep> = {
+export const checkSteps: StepDefinitions<CheckStep> = {
   RecordCheck: {
     // Nothing to do: the operator has just written the status.
     execute: () => Promise.resolve(),
@@ -22,12 +22,12 @@ export const checkSteps: Definitions<CheckStep> = {
     target: ({ note }) => note?.operation ?? 'none',
   },
   DeleteCheckKeys: {
-    execute: ({ etcd }, o, { member }) => etcd.deleteCheckKeys(endpoint(o, member)),
+    execute: ({ etcd }, o, { member }) => etcd.deleteCheckKeys(memberEndpoint(o, member)),
     words: ({ member }) => `asks ${member} to delete the keys of tests`,
     target: ({ left }) => `${String(left)} keys`,
   },
   KillPod: {
-    execute: ({ kube }, o, { member, uid }) => kube.evict(at(o, member), uid, graceSeconds),
+    execute: ({ kube }, o, { member, uid }) => kube.evict(namespacedName(o, member), uid, killGraceSeconds),
     words: ({ uid }) => `evicts the Pod with UID ${uid} within a second, if the disruption budget allows it`,
   },
 };

@@ -1,10 +1,10 @@
 // Steps on the PersistentVolumeClaims of members.
 import { annotations, labels } from '../../../crd/labels.ts';
-import { claims, type Claim, type ObjectMeta } from '../../../kube/objects.ts';
+import { claimKind, type Claim, type ObjectMeta } from '../../../kube/objects.ts';
 import { latchAnnotations, type Latch } from '../observed/latch.ts';
-import type { Member } from '../observed/member.ts';
-import { at, pairs, type Definitions } from './definition.ts';
-import { kindOf, metadataInWords, nameOf } from './objects.ts';
+import type { ObservedMember } from '../observed/member.ts';
+import { namespacedName, formatKeyValues, type StepDefinitions } from './definition.ts';
+import { targetResourceKinds, formatMetadata, targetDisplayNames } from './objects.ts';
 
 export type ClaimStep =
   | { readonly kind: 'CreateClaim'; readonly member: string; readonly claim: Claim }
@@ -16,38 +16,41 @@ export type ClaimStep =
   /** The PVC stays, and no longer belongs to a member. */
   | { readonly kind: 'ReleaseClaim'; readonly member: string; readonly uid: string };
 
-export const claimSteps: Definitions<ClaimStep> = {
+export const claimSteps: StepDefinitions<ClaimStep> = {
   CreateClaim: {
-    execute: ({ kube }, _, { claim }) => kube.create(claims, claim),
-    words: ({ claim }) => `creates the PVC: ${sizeAndClass(claim.spec)}`,
+    execute: ({ kube }, _, { claim }) => kube.create(claimKind, claim),
+    words: ({ claim }) => `creates the PVC: ${formatSizeAndClass(claim.spec)}`,
   },
   DeleteClaim: {
     isFinal: () => true,
-    execute: ({ kube }, o, { member, uid }) => kube.delete(claims, at(o, member), uid),
+    execute: ({ kube }, o, { member, uid }) => kube.delete(claimKind, namespacedName(o, member), uid),
     words: ({ uid }) => `deletes the PVC with UID ${uid}, and its data with it`,
   },
   GrowClaim: {
     execute: ({ kube }, o, { member, uid, size }) =>
-      kube.patch(claims, at(o, member), { metadata: { uid }, spec: { resources: { requests: { storage: size } } } }),
+      kube.patch(claimKind, namespacedName(o, member), {
+        metadata: { uid },
+        spec: { resources: { requests: { storage: size } } },
+      }),
     words: ({ uid, size }) => `requests ${size} for the PVC with UID ${uid}`,
   },
   AdoptClaim: {
     execute: ({ kube }, o, { member, uid, metadata }) =>
-      kube.patch(claims, at(o, member), { metadata: { ...metadata, uid } }),
-    words: ({ uid, metadata }) => `takes over the PVC with UID ${uid}${metadataInWords(metadata)}`,
+      kube.patch(claimKind, namespacedName(o, member), { metadata: { ...metadata, uid } }),
+    words: ({ uid, metadata }) => `takes over the PVC with UID ${uid}${formatMetadata(metadata)}`,
   },
   ReleaseClaim: {
     execute: ({ kube }, o, { member, uid }) =>
-      kube.patch(claims, at(o, member), { metadata: { uid, labels: { [labels.clusterUID]: null } } }),
+      kube.patch(claimKind, namespacedName(o, member), { metadata: { uid, labels: { [labels.clusterUID]: null } } }),
     words: ({ uid }) => `separates the PVC with UID ${uid} from the cluster, and keeps its data`,
   },
 };
 
 /** The step that deletes the member's PVC. None where there is no PVC, or where it is being deleted already. */
-export const deleteClaim = ({ name, claim }: Member): ClaimStep[] =>
+export const deleteClaim = ({ name, claim }: ObservedMember): ClaimStep[] =>
   claim === undefined || claim.deleting ? [] : [{ kind: 'DeleteClaim', member: name, uid: claim.uid }];
 
-function sizeAndClass({ resources, storageClassName }: NonNullable<Claim['spec']> = {}): string {
+function formatSizeAndClass({ resources, storageClassName }: NonNullable<Claim['spec']> = {}): string {
   const size = resources?.requests?.['storage'] ?? 'no size';
   return `${size} of ${storageClassName === undefined ? 'the default class' : `class "${storageClassName}"`}`;
 }
@@ -65,33 +68,35 @@ export interface LatchStep {
   readonly keep?: true;
 }
 
-export const latchSteps: Definitions<LatchStep> = {
+export const latchSteps: StepDefinitions<LatchStep> = {
   Latch: {
     execute({ kube }, o, { member, on, uid, latch, keep }) {
       const written = { ...latchAnnotations(latch), ...(keep === true ? { [annotations.removed]: '' } : {}) };
-      return kube.patch(kindOf[on], at(o, member), { metadata: { uid, annotations: written } });
+      return kube.patch(targetResourceKinds[on], namespacedName(o, member), {
+        metadata: { uid, annotations: written },
+      });
     },
     words: ({ on, latch, keep }) =>
-      `notes on the ${nameOf[on]}${pairs({ ...latch })}${keep === true ? '; deletes the note that the member is to be removed' : ''}`,
+      `notes on the ${targetDisplayNames[on]}${formatKeyValues({ ...latch })}${keep === true ? '; deletes the note that the member is to be removed' : ''}`,
   },
 };
 
 /** The step that writes these notes to the member's PVC. With storage in memory they go to the Pod, and are lost with it, as the data is. */
-export function latchStep(m: Member, latch: Latch): LatchStep[] {
+export function latchStep(m: ObservedMember, latch: Latch): LatchStep[] {
   if (m.claim !== undefined) return [{ kind: 'Latch', member: m.name, on: 'Claim', uid: m.claim.uid, latch }];
   if (m.pod !== undefined) return [{ kind: 'Latch', member: m.name, on: 'Pod', uid: m.pod.uid, latch }];
   return [];
 }
 
 /** The UIDs of the PVC and the volume that the member starts on for the first time. Empty where they are noted already. */
-export function placeOf(m: Member): Pick<Latch, 'claimUID' | 'volumeUID'> {
+export function storageUIDsOf(m: ObservedMember): Pick<Latch, 'claimUID' | 'volumeUID'> {
   if (m.claim === undefined || m.latch.claimUID !== undefined) return {};
   const { uid: claimUID, volumeUID } = m.claim;
   return { claimUID, ...(volumeUID === undefined ? {} : { volumeUID }) };
 }
 
 /** The step that records on which PVC and volume the member first starts, unless that is noted already. */
-export const placeLatch = (m: Member): LatchStep[] => {
-  const place = placeOf(m);
+export const latchStorageUIDs = (m: ObservedMember): LatchStep[] => {
+  const place = storageUIDsOf(m);
   return place.claimUID === undefined ? [] : latchStep(m, place);
 };

@@ -3,9 +3,9 @@ import type { EtcdClusterStatus, RecoveryStatus, RestoreStatus } from '../../../
 import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
 import { etcdClusters, etcdSnapshots } from '../../../crd/kinds.ts';
 import { retentionFinalizer } from '../../../crd/labels.ts';
-import { listed } from '../../../values/sentence.ts';
+import { formatList } from '../../../values/sentence.ts';
 import { clusterName } from '../assess/identity.ts';
-import { at, type Definitions } from './definition.ts';
+import { namespacedName, type StepDefinitions } from './definition.ts';
 
 /** `status.bootstrap`: the names, version, storage and data source of the first members. */
 export type Bootstrap = NonNullable<EtcdClusterStatus['bootstrap']>;
@@ -20,12 +20,12 @@ export type ClusterStep =
   /** Default of `finalizer`: the one with which the PVCs are deleted before the EtcdCluster is. */
   | { readonly kind: 'SetFinalizer'; readonly present: boolean; readonly finalizer?: string };
 
-export const clusterSteps: Definitions<ClusterStep> = {
+export const clusterSteps: StepDefinitions<ClusterStep> = {
   RecordBootstrap: {
     // Nothing to do: the operator has just written the status.
     execute: () => Promise.resolve(),
     words: ({ bootstrap: { members, version, size } }) =>
-      `writes status.bootstrap: size ${String(size)}, etcd ${version}, members ${listed(members)}, and a random token`,
+      `writes status.bootstrap: size ${String(size)}, etcd ${version}, members ${formatList(members)}, and a random token`,
     target: ({ bootstrap }) => bootstrap.members.join(','),
   },
   RecordRestore: {
@@ -47,7 +47,7 @@ export const clusterSteps: Definitions<ClusterStep> = {
       const others = finalizers.filter((each) => each !== finalizer);
       const next = present ? [...others, finalizer] : others;
       const metadata = { uid, resourceVersion, finalizers: next };
-      return kube.patch(etcdClusters, at(o, clusterName(o).name), { metadata });
+      return kube.patch(etcdClusters, namespacedName(o, clusterName(o).name), { metadata });
     },
     words: ({ present, finalizer = retentionFinalizer }) =>
       `${present ? 'sets' : 'removes'} the finalizer ${finalizer} of the EtcdCluster`,
@@ -57,12 +57,12 @@ export const clusterSteps: Definitions<ClusterStep> = {
 
 // The step that creates an EtcdSnapshot. Its own controller takes the snapshot.
 
-export interface SnapshotStep {
+export interface CreateSnapshotStep {
   readonly kind: 'CreateSnapshot';
   readonly snapshot: EtcdSnapshot;
 }
 
-export const snapshotSteps: Definitions<SnapshotStep> = {
+export const snapshotSteps: StepDefinitions<CreateSnapshotStep> = {
   CreateSnapshot: {
     execute: ({ kube }, _, { snapshot }) => kube.create(etcdSnapshots, snapshot),
     words: ({ snapshot }) => `creates the EtcdSnapshot ${snapshot.metadata?.name ?? ''}`,

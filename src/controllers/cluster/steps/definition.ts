@@ -7,16 +7,16 @@ import { clusterName } from '../assess/identity.ts';
 import type { Observed } from '../observed/observed.ts';
 
 /** The clients that steps write with. */
-export interface Clients {
+export interface StepClients {
   readonly kube: Kube;
   readonly etcd: Etcd;
   readonly feeders: { order(at: { host: string; key: string }, order: AddressedOrder): Promise<FeederState> };
 }
 
 /** How one kind of step is executed and described. */
-interface Definition<S> {
+interface StepDefinition<S> {
   /** The one external write. It is safe to repeat. */
-  readonly execute: (clients: Clients, o: Observed, step: S) => Promise<unknown>;
+  readonly execute: (clients: StepClients, o: Observed, step: S) => Promise<unknown>;
   /** Completes "The operator …". */
   readonly words: (step: S) => string;
   /** The step cannot be undone: a member or data is lost. */
@@ -26,12 +26,12 @@ interface Definition<S> {
 }
 
 /** A definition for each kind of step in the union `S`. */
-export type Definitions<S extends { readonly kind: string }> = {
-  readonly [K in S['kind']]: Definition<Extract<S, { kind: K }>>;
+export type StepDefinitions<S extends { readonly kind: string }> = {
+  readonly [K in S['kind']]: StepDefinition<Extract<S, { kind: K }>>;
 };
 
 /** Namespace and name of an object in the namespace of the cluster. */
-export const at = (o: Observed, name: string) => ({ namespace: clusterName(o).namespace, name });
+export const namespacedName = (o: Observed, name: string) => ({ namespace: clusterName(o).namespace, name });
 
 /** Adds the UID to an object, so that a write fails if the object was recreated. */
 export const withUID = <T extends KubeObject>(object: T, uid: string): T => ({
@@ -40,7 +40,7 @@ export const withUID = <T extends KubeObject>(object: T, uid: string): T => ({
 });
 
 /** `: a=1 b=2`, without the prefix `etcdoperator.dev/`. Empty without entries. */
-export function pairs(all: Readonly<Record<string, unknown>>): string {
+export function formatKeyValues(all: Readonly<Record<string, unknown>>): string {
   const words = Object.entries(all).map(([key, value]) => `${key.replace('etcdoperator.dev/', '')}=${String(value)}`);
   return words.length === 0 ? '' : `: ${words.join(' ')}`;
 }

@@ -1,16 +1,16 @@
 // Steps that change the membership, the version, the alarms or the databases of etcd. Each request goes to a member that has answered in this observation.
 import { Bug } from '../../../errors.ts';
-import { endpointOf, fromHex } from '../../../etcd/endpoint.ts';
+import { toEtcdEndpoint, fromHex } from '../../../etcd/endpoint.ts';
 import type { Alarm } from '../../../etcd/etcd.ts';
 import { clusterName } from '../assess/identity.ts';
 import { memberHost } from '../desired/names.ts';
-import { identityOf } from '../desired/tls.ts';
-import type { Member } from '../observed/member.ts';
+import { operatorTLSIdentity } from '../desired/tls.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import type { Definitions } from './definition.ts';
+import type { StepDefinitions } from './definition.ts';
 
 /** A membership request about one member. `memberID`: hex. `via`: the name of the member that gets the request. */
-interface OnMember<K> {
+interface MemberRequest<K> {
   readonly kind: K;
   readonly member: string;
   readonly memberID: string;
@@ -20,13 +20,13 @@ interface OnMember<K> {
 /** A step that changes the membership, the leader, a downgrade or an alarm, or writes log entries. */
 export type MembershipStep =
   | { readonly kind: 'AddLearner'; readonly member: string; readonly peerURL: string; readonly via: string }
-  | OnMember<'Promote'>
+  | MemberRequest<'Promote'>
   /** The member listens at another URL now. */
-  | (OnMember<'UpdateMember'> & { readonly peerURL: string })
-  | OnMember<'RemoveLearner'>
-  | OnMember<'RemoveVoter'>
+  | (MemberRequest<'UpdateMember'> & { readonly peerURL: string })
+  | MemberRequest<'RemoveLearner'>
+  | MemberRequest<'RemoveVoter'>
   /** `member` is the next leader, and `via` the leader now. */
-  | OnMember<'MoveLeader'>
+  | MemberRequest<'MoveLeader'>
   /** `version`: X.Y. No new member can join until the downgrade is complete or cancelled. */
   | { readonly kind: 'EnableDowngrade'; readonly member: string; readonly version: string }
   | { readonly kind: 'CancelDowngrade'; readonly member: string }
@@ -35,56 +35,59 @@ export type MembershipStep =
   /** Writes this many raft log entries after the index `after`. They change neither a key nor the revision. */
   | { readonly kind: 'WriteEntries'; readonly member: string; readonly entries: number; readonly after: number };
 
-export const membershipSteps: Definitions<MembershipStep> = {
+export const membershipSteps: StepDefinitions<MembershipStep> = {
   AddLearner: {
-    execute: ({ etcd }, o, { via, peerURL }) => etcd.addLearner(endpoint(o, via), peerURL),
+    execute: ({ etcd }, o, { via, peerURL }) => etcd.addLearner(memberEndpoint(o, via), peerURL),
     words: ({ peerURL, via }) => `asks ${via} to add a learner at ${peerURL}`,
   },
   Promote: {
-    execute: ({ etcd }, o, { via, memberID }) => etcd.promote(endpoint(o, via), fromHex(memberID)),
+    execute: ({ etcd }, o, { via, memberID }) => etcd.promote(memberEndpoint(o, via), fromHex(memberID)),
     words: ({ memberID, via }) => `asks ${via} to make member ${memberID} a voter`,
   },
   UpdateMember: {
     execute: ({ etcd }, o, { via, memberID, peerURL }) =>
-      etcd.updateMember(endpoint(o, via), fromHex(memberID), peerURL),
+      etcd.updateMember(memberEndpoint(o, via), fromHex(memberID), peerURL),
     words: ({ memberID, peerURL, via }) => `asks ${via} to change the peer URL of member ${memberID} to ${peerURL}`,
   },
   RemoveLearner: {
-    execute: ({ etcd }, o, { via, memberID }) => etcd.removeMember(endpoint(o, via), fromHex(memberID)),
+    execute: ({ etcd }, o, { via, memberID }) => etcd.removeMember(memberEndpoint(o, via), fromHex(memberID)),
     words: ({ memberID, via }) => `asks ${via} to remove the learner ${memberID}`,
   },
   RemoveVoter: {
     isFinal: () => true,
-    execute: ({ etcd }, o, { via, memberID }) => etcd.removeMember(endpoint(o, via), fromHex(memberID)),
+    execute: ({ etcd }, o, { via, memberID }) => etcd.removeMember(memberEndpoint(o, via), fromHex(memberID)),
     words: ({ memberID, via }) => `asks ${via} to remove the voter ${memberID}`,
   },
   MoveLeader: {
-    execute: ({ etcd }, o, { via, memberID }) => etcd.moveLeader(endpoint(o, via), fromHex(memberID)),
+    execute: ({ etcd }, o, { via, memberID }) => etcd.moveLeader(memberEndpoint(o, via), fromHex(memberID)),
     words: ({ memberID, via }) => `asks the leader, ${via}, to transfer leadership to ${memberID}`,
   },
   EnableDowngrade: {
-    execute: ({ etcd }, o, { member, version }) => etcd.enableDowngrade(endpoint(o, member), version),
+    execute: ({ etcd }, o, { member, version }) => etcd.enableDowngrade(memberEndpoint(o, member), version),
     words: ({ member, version }) => `asks ${member} to validate and enable the downgrade to ${version}`,
   },
   CancelDowngrade: {
-    execute: ({ etcd }, o, { member }) => etcd.cancelDowngrade(endpoint(o, member)),
+    execute: ({ etcd }, o, { member }) => etcd.cancelDowngrade(memberEndpoint(o, member)),
     words: ({ member }) => `asks ${member} to cancel the downgrade`,
   },
   Disarm: {
     execute: ({ etcd }, o, { member, type, memberID }) =>
-      etcd.disarm(endpoint(o, member), { type, ...(memberID === undefined ? {} : { memberID: fromHex(memberID) }) }),
+      etcd.disarm(memberEndpoint(o, member), {
+        type,
+        ...(memberID === undefined ? {} : { memberID: fromHex(memberID) }),
+      }),
     words: ({ member, type, memberID = 'no member' }) => `asks ${member} to disarm the alarm ${type} of ${memberID}`,
     target: ({ type, memberID = '' }) => `alarm ${type} ${memberID}`.trimEnd(),
   },
   WriteEntries: {
-    execute: ({ etcd }, o, { member, entries }) => etcd.writeEntries(endpoint(o, member), entries),
+    execute: ({ etcd }, o, { member, entries }) => etcd.writeEntries(memberEndpoint(o, member), entries),
     words: ({ member, entries }) => `asks ${member} for ${String(entries)} raft log entries that change no key`,
     target: ({ after }) => `behind ${String(after)}`,
   },
 };
 
 /** The step that transfers leadership from the leader, the second argument, to `next`. */
-export const moveLeaderTo = (next: Member, { name }: Member): MembershipStep => ({
+export const moveLeaderTo = (next: ObservedMember, { name }: ObservedMember): MembershipStep => ({
   kind: 'MoveLeader',
   member: next.name,
   memberID: next.listed?.id ?? '',
@@ -92,14 +95,14 @@ export const moveLeaderTo = (next: Member, { name }: Member): MembershipStep => 
 });
 
 /** The endpoint of a member, with its identity from this observation: the client refuses the call if another member answers at this address now. */
-export function endpoint(o: Observed, name: string) {
+export function memberEndpoint(o: Observed, name: string) {
   const member = o.members.find((m) => m.name === name);
   const host = member?.pod?.ip;
   if (host === undefined || member?.answer.reachable !== true) throw new Bug(`step asks ${name}, which did not answer`);
   const { clusterID, memberID } = member.answer;
   const cluster = clusterName(o);
-  const secret = identityOf(cluster, member.pod?.tls);
-  return endpointOf({ name, host, serverName: memberHost(cluster, name), clusterID, memberID, ...secret });
+  const secret = operatorTLSIdentity(cluster, member.pod?.tls);
+  return toEtcdEndpoint({ name, host, serverName: memberHost(cluster, name), clusterID, memberID, ...secret });
 }
 
 /** A step that frees space in a database: compaction or defragmentation. */
@@ -109,13 +112,13 @@ export type SpaceStep =
   /** The member answers no client until this is done. */
   | { readonly kind: 'Defragment'; readonly member: string };
 
-export const spaceSteps: Definitions<SpaceStep> = {
+export const spaceSteps: StepDefinitions<SpaceStep> = {
   Compact: {
-    execute: ({ etcd }, o, { member, revision }) => etcd.compact(endpoint(o, member), BigInt(revision)),
+    execute: ({ etcd }, o, { member, revision }) => etcd.compact(memberEndpoint(o, member), BigInt(revision)),
     words: ({ member, revision }) => `asks ${member} to delete values that are older than revision ${String(revision)}`,
   },
   Defragment: {
-    execute: ({ etcd }, o, { member }) => etcd.defragment(endpoint(o, member)),
+    execute: ({ etcd }, o, { member }) => etcd.defragment(memberEndpoint(o, member)),
     words: ({ member }) => `asks ${member} to give the unused space of its database back to the disk`,
   },
 };

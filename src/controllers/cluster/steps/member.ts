@@ -2,21 +2,21 @@
 import { annotations as notes, labels } from '../../../crd/labels.ts';
 import type { MemberTLS } from '../../../etcd/tls-arguments.ts';
 import type { Claim, Pod } from '../../../kube/objects.ts';
-import { same } from '../../../values/same.ts';
+import { deepEqual } from '../../../values/same.ts';
 import { clusterName } from '../assess/identity.ts';
-import { wantsLogin } from '../assess/auth/login.ts';
-import { mediumOfNew } from '../assess/medium.ts';
+import { wantsPasswordAuth } from '../assess/auth/login.ts';
+import { mediumOfNewMembers } from '../assess/medium.ts';
 import { needsNewPod } from '../assess/outdated.ts';
-import { nextTLS, podTLS, targetTLS, tlsOfNew } from '../assess/tls.ts';
+import { nextTLS, podTLS, targetTLS, tlsOfNewMember } from '../assess/tls.ts';
 import { withSpecOf } from '../assess/trial.ts';
 import { specForMember } from '../assess/volumes.ts';
 import { desiredClaim } from '../desired/claim.ts';
 import { desiredImage } from '../desired/container.ts';
 import type { Role } from '../desired/names.ts';
-import { desiredPod, hashesOf } from '../desired/pod.ts';
+import { desiredPod, podHashesOf } from '../desired/pod.ts';
 import { latchOfTLS, notedTLS } from '../desired/tls.ts';
 import { latchAnnotations, type Latch } from '../observed/latch.ts';
-import type { Member } from '../observed/member.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { deleteClaim, latchStep } from './claim.ts';
 import { applyMemberService, deleteService } from './objects.ts';
@@ -26,54 +26,54 @@ import type { Step } from './step.ts';
 import { deleteTicket, renewTicket } from './ticket.ts';
 
 /** Name, etcd version and role label of a member Pod to create. */
-interface NewPod {
+interface NewMemberPod {
   readonly member: string;
   readonly version: string;
   readonly role: Role;
 }
 
 /** The step that creates the Pod of a member, with the spec and TLS settings that apply to it. */
-export function createPodStep(o: Observed, { member, version, role }: NewPod): Step {
+export function createPodStep(o: Observed, { member, version, role }: NewMemberPod): Step {
   const found = o.members.find(({ name }) => name === member);
   const spec = specForMember(withSpecOf(o, member), found);
   const tls = podTLS(o, tlsAtStart(o, found));
   const { settings, certificates: authorities } = o;
   const pod = desiredPod({ cluster: clusterName(o), spec, settings, member, version, role, tls, authorities });
   const isForOperator =
-    wantsLogin(o) && spec.tls?.client.requireCertificate === true && spec.storage.medium !== 'Memory';
-  return { kind: 'CreatePod', member, pod: isForOperator ? lettingOperatorIn(pod) : pod };
+    wantsPasswordAuth(o) && spec.tls?.client.requireCertificate === true && spec.storage.medium !== 'Memory';
+  return { kind: 'CreatePod', member, pod: isForOperator ? withOperatorAccessAnnotation(pod) : pod };
 }
 
 /**
  * Marks a Pod that requires client certificates only so that the operator gets in. The rule `login` restarts such a member as soon as it can. A member
  * in memory has to be replaced, as in any rollout.
  */
-const lettingOperatorIn = (pod: Pod): Pod => ({
+const withOperatorAccessAnnotation = (pod: Pod): Pod => ({
   ...pod,
   metadata: { ...pod.metadata, annotations: { ...pod.metadata?.annotations, [notes.letsOperatorIn]: 'true' } },
 });
 
 /** Returns the steps that end the Pod of a member: a deletion or an eviction. */
-export type EndPod = (m: Member) => readonly Step[];
+export type EndPod = (m: ObservedMember) => readonly Step[];
 /**
  * The TLS settings of the next Pod, as noted on the PVC. A member with storage in memory has no PVC, and no Pod with notes either, so it gets those of a
  * new member.
  */
-const tlsAtStart = (o: Observed, m: Member | undefined): MemberTLS =>
-  m?.claim === undefined ? tlsOfNew(o) : notedTLS(m.latch);
+const tlsAtStart = (o: Observed, m: ObservedMember | undefined): MemberTLS =>
+  m?.claim === undefined ? tlsOfNewMember(o) : notedTLS(m.latch);
 
 /**
  * Changes a member to the current spec and this version. If only the image differs, the Pod gets the new image. Otherwise `end` deletes or
  * evicts the Pod, and the rule `pods` creates it again. The version is noted first: if the Pod is lost in between, the new Pod has it too.
  */
-export function stepsToUpdate(o: Observed, m: Member, version: string, end: EndPod): Step[] {
+export function stepsToUpdate(o: Observed, m: ObservedMember, version: string, end: EndPod): Step[] {
   const { pod } = m;
   if (pod === undefined || pod.deleting) return [];
-  if (needsNewPod(o, m, version)) return [...noteNext(o, m, version), ...end(m)];
+  if (needsNewPod(o, m, version)) return [...latchNextPodSettings(o, m, version), ...end(m)];
   const noted = m.latch.version === version ? [] : latchStep(m, { version });
   const { spec } = o.cluster;
   const image = desiredImage({ spec, settings: o.settings, version });
-  const imageHash = hashesOf(spec, o.settings, version).image;
+  const imageHash = podHashesOf(spec, o.settings, version).image;
   const ticket = renewTicket(o, { ...m, latch: { ...m.latch, version } });
   // The version was set back before the Pod got the new image, so there is nothing to change.
   if (imageHash === pod.imageHash) return [...ticket, ...noted];
@@ -82,25 +82,31 @@ export function stepsToUpdate(o: Observed, m: Member, version: string, end: EndP
 }
 
 /** Records version and TLS settings of the member's next Pod, if they change. */
-function noteNext(o: Observed, m: Member, version: string): Step[] {
+function latchNextPodSettings(o: Observed, m: ObservedMember, version: string): Step[] {
   const tls = nextTLS(o, m);
-  const isNoted = same(tls, notedTLS(m.latch));
+  const isNoted = deepEqual(tls, notedTLS(m.latch));
   if (isNoted && m.latch.version === version) return [];
   return latchStep(m, { version, ...(isNoted ? {} : latchOfTLS(tls)) });
 }
 
 /** The steps that create PVC, Service and Pod of a member. With storage in memory there is no PVC. */
-export function makeMember(o: Observed, pod: NewPod): Step[] {
+export function createMemberSteps(o: Observed, pod: NewMemberPod): Step[] {
   const { member, version } = pod;
   const service = applyMemberService(o, o.members.find(({ name }) => name === member) ?? { name: member });
   const rest = [...service, createPodStep(o, pod)];
-  if (mediumOfNew(o) === 'Memory') return rest;
-  const claim = desiredClaim({ cluster: clusterName(o), spec: o.cluster.spec, member, version, tls: tlsOfNew(o) });
+  if (mediumOfNewMembers(o) === 'Memory') return rest;
+  const claim = desiredClaim({
+    cluster: clusterName(o),
+    spec: o.cluster.spec,
+    member,
+    version,
+    tls: tlsOfNewMember(o),
+  });
   return [{ kind: 'CreateClaim', member, claim }, ...rest];
 }
 
 /** The settings of a PVC that gets restored data. */
-interface NewClaim extends Omit<NewPod, 'role'> {
+interface NewMemberClaim extends Omit<NewMemberPod, 'role'> {
   /** Default: as in the spec. */
   readonly size?: string;
   /** More notes for the PVC. */
@@ -108,14 +114,14 @@ interface NewClaim extends Omit<NewPod, 'role'> {
 }
 
 /** The steps that create PVC and Service, but no Pod: the PVC has the note that it gets the data of a snapshot first. */
-export function makeMemberToRestore(o: Observed, { member, ...rest }: NewClaim): Step[] {
+export function createMemberToRestoreSteps(o: Observed, { member, ...rest }: NewMemberClaim): Step[] {
   const claim = claimToRestore(o, { member, ...rest });
   const service = applyMemberService(o, o.members.find(({ name }) => name === member) ?? { name: member });
   return [{ kind: 'CreateClaim', member, claim }, ...service];
 }
 
 /** The step that creates a PVC to restore to while old members serve. Without the UID label of the cluster, it belongs to no member. */
-export function makeSeparateClaim(o: Observed, { member, version }: NewClaim): Step {
+export function createDetachedClaimStep(o: Observed, { member, version }: NewMemberClaim): Step {
   const claim = claimToRestore(o, { member, version });
   const { [labels.clusterUID]: _, ...others } = claim.metadata?.labels ?? {};
   return { kind: 'CreateClaim', member, claim: { ...claim, metadata: { ...claim.metadata, labels: others } } };
@@ -125,7 +131,7 @@ export function makeSeparateClaim(o: Observed, { member, version }: NewClaim): S
  * The PVC for a restored member. No other member has to find this one yet, so it uses TLS from its first start. With users in its data, the operator has
  * no access without that.
  */
-function claimToRestore(o: Observed, { member, version, size, notes: more }: NewClaim): Claim {
+function claimToRestore(o: Observed, { member, version, size, notes: more }: NewMemberClaim): Claim {
   const { spec } = o.cluster;
   const claim = desiredClaim({ cluster: clusterName(o), spec, member, version, tls: targetTLS(o) });
   const annotations = { ...claim.metadata?.annotations, ...latchAnnotations({ ...more, restored: 'No' }) };
@@ -135,7 +141,7 @@ function claimToRestore(o: Observed, { member, version, size, notes: more }: New
 }
 
 /** The steps that delete all objects of a member that never had data. Kubernetes deletes the PVC after the Pod. */
-export const unmakeMember = (m: Member): Step[] => [
+export const deleteMemberSteps = (m: ObservedMember): Step[] => [
   ...deletePod(m),
   ...deleteRestorePod(m),
   ...deleteTicket(m),
@@ -144,7 +150,7 @@ export const unmakeMember = (m: Member): Step[] => [
 ];
 
 /** Names that no member and no object of an earlier cluster has. If the operator restarts during a step, it continues with the same names. */
-export function freshNames(o: Observed, count: number): readonly string[] {
+export function unusedMemberNames(o: Observed, count: number): readonly string[] {
   const { kind, target } = o.cluster.status?.step ?? {};
   const planned = kind === 'CreateClaim' ? (target ?? '').split(',') : [];
   const taken = new Set([

@@ -1,10 +1,10 @@
 // Steps on the NetworkPolicy of a cluster.
-import { networkPolicies, type NetworkPolicy } from '../../../kube/objects.ts';
+import { networkPolicyKind, type NetworkPolicy } from '../../../kube/objects.ts';
 import { clusterName } from '../assess/identity.ts';
 import { wantedPolicy } from '../assess/network-policy.ts';
 import { fieldNamesOn, patchOf, removedFields, withInherited, type RemovedFields } from '../desired/user-fields.ts';
 import type { Observed } from '../observed/observed.ts';
-import { at, withUID, type Definitions } from './definition.ts';
+import { namespacedName, withUID, type StepDefinitions } from './definition.ts';
 
 /** The step that creates or updates the NetworkPolicy. */
 interface ApplyNetworkPolicy {
@@ -22,30 +22,34 @@ interface ApplyNetworkPolicy {
 export type NetworkPolicyStep =
   ApplyNetworkPolicy | { readonly kind: 'DeleteNetworkPolicy'; readonly name: string; readonly uid: string };
 
-const nameOf = ({ policy }: Pick<ApplyNetworkPolicy, 'policy'>): string => policy.metadata?.name ?? '';
+const stepPolicyName = ({ policy }: Pick<ApplyNetworkPolicy, 'policy'>): string => policy.metadata?.name ?? '';
 
-export const networkPolicySteps: Definitions<NetworkPolicyStep> = {
+export const networkPolicySteps: StepDefinitions<NetworkPolicyStep> = {
   ApplyNetworkPolicy: {
     execute({ kube }, o, { policy, update }) {
-      if (update === undefined) return kube.create(networkPolicies, policy);
+      if (update === undefined) return kube.create(networkPolicyKind, policy);
       // A patch: server-side apply would keep the fields that others have added.
       const { metadata, spec } = withUID(policy, update.uid);
       const removed = Object.fromEntries(update.selected.map((name) => [name, null]));
       const podSelector = { matchLabels: { ...removed, ...spec?.podSelector?.matchLabels }, matchExpressions: null };
       const parts = { metadata, spec: { ...spec, podSelector, egress: null } };
-      return kube.patch(networkPolicies, at(o, nameOf({ policy })), patchOf(parts, update.without));
+      return kube.patch(
+        networkPolicyKind,
+        namespacedName(o, stepPolicyName({ policy })),
+        patchOf(parts, update.without),
+      );
     },
-    words: (step) => `${step.update === undefined ? 'creates' : 'updates'} the NetworkPolicy ${nameOf(step)}`,
-    target: nameOf,
+    words: (step) => `${step.update === undefined ? 'creates' : 'updates'} the NetworkPolicy ${stepPolicyName(step)}`,
+    target: stepPolicyName,
   },
   DeleteNetworkPolicy: {
-    execute: ({ kube }, o, { name, uid }) => kube.delete(networkPolicies, at(o, name), uid),
+    execute: ({ kube }, o, { name, uid }) => kube.delete(networkPolicyKind, namespacedName(o, name), uid),
     words: ({ name, uid }) => `deletes the NetworkPolicy ${name} with UID ${uid}`,
     target: ({ name }) => name,
   },
 };
 
-export function applyPolicy(o: Observed): NetworkPolicyStep {
+export function applyNetworkPolicyStep(o: Observed): NetworkPolicyStep {
   const step = { kind: 'ApplyNetworkPolicy', policy: wantedPolicy(o) } as const;
   const live = o.networkPolicy?.live;
   if (live === undefined) return step;

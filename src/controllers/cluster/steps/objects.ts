@@ -1,11 +1,11 @@
 // Steps on Services, on the PodDisruptionBudget, and on the metadata of any object.
 import {
-  budgets,
-  claims,
-  configMaps,
-  pods,
-  services,
-  type Budget,
+  disruptionBudgetKind,
+  claimKind,
+  configMapKind,
+  podKind,
+  serviceKind,
+  type DisruptionBudgetObject,
   type Kind,
   type KubeObject,
   type ObjectMeta,
@@ -14,9 +14,9 @@ import {
 import { clusterName } from '../assess/identity.ts';
 import { desiredMemberService } from '../desired/services.ts';
 import { patchOf, type RemovedFields } from '../desired/user-fields.ts';
-import type { Member } from '../observed/member.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { at, pairs, withUID, type Definitions } from './definition.ts';
+import { namespacedName, formatKeyValues, withUID, type StepDefinitions } from './definition.ts';
 
 /** Creates the Service, or updates the one with this UID and removes what the spec no longer sets. */
 interface ApplyService {
@@ -33,23 +33,23 @@ export type ServiceStep =
   /** Deletes the Service of a member that has left. */
   | { readonly kind: 'DeleteService'; readonly member: string; readonly uid: string };
 
-export const serviceSteps: Definitions<ServiceStep> = {
+export const serviceSteps: StepDefinitions<ServiceStep> = {
   ApplyService: {
     execute({ kube }, o, { service, uid, without, addedSelectors = [] }) {
-      if (uid === undefined) return kube.create(services, service);
+      if (uid === undefined) return kube.create(serviceKind, service);
       const { metadata, spec } = withUID(service, uid);
       const selector = { ...Object.fromEntries(addedSelectors.map((name) => [name, null])), ...spec?.selector };
       // Kubernetes refuses the settings of an affinity without the affinity.
       const affinity = spec?.sessionAffinity === 'None' ? { sessionAffinityConfig: null } : {};
       const parts = { metadata, spec: { ...spec, ...affinity, selector } };
-      return kube.patch(services, at(o, metadata?.name ?? ''), patchOf(parts, without));
+      return kube.patch(serviceKind, namespacedName(o, metadata?.name ?? ''), patchOf(parts, without));
     },
     words: ({ service, uid, without }) =>
-      `${uid === undefined ? 'creates' : 'updates'} the Service ${service.metadata?.name ?? ''}${removedInWords(without)}`,
+      `${uid === undefined ? 'creates' : 'updates'} the Service ${service.metadata?.name ?? ''}${formatRemovedFields(without)}`,
     target: ({ service }) => service.metadata?.name ?? '',
   },
   DeleteService: {
-    execute: ({ kube }, o, { member, uid }) => kube.delete(services, at(o, member), uid),
+    execute: ({ kube }, o, { member, uid }) => kube.delete(serviceKind, namespacedName(o, member), uid),
     words: ({ member, uid }) => `deletes the Service ${member} with UID ${uid}`,
   },
 };
@@ -69,10 +69,10 @@ export function applyMemberService(o: Observed, m: MemberService): ServiceStep[]
 }
 
 /** The fields of a member that its Service depends on. */
-type MemberService = Pick<Member, 'name' | 'service' | 'formerClusterIP'>;
+type MemberService = Pick<ObservedMember, 'name' | 'service' | 'formerClusterIP'>;
 
 /** The step that deletes the member's Service, if it has one. */
-export const deleteService = ({ name, service }: Member): ServiceStep[] =>
+export const deleteService = ({ name, service }: ObservedMember): ServiceStep[] =>
   service === undefined ? [] : [{ kind: 'DeleteService', member: name, uid: service.uid }];
 
 /** Counts a disruption in the PodDisruptionBudget before the operator deletes a working Pod. From then on, the budget allows no eviction of another Pod. */
@@ -86,34 +86,36 @@ interface CountDisruption {
 }
 
 export type BudgetStep =
-  | { readonly kind: 'ApplyBudget'; readonly budget: Budget; readonly uid?: string }
+  | { readonly kind: 'ApplyBudget'; readonly budget: DisruptionBudgetObject; readonly uid?: string }
   | { readonly kind: 'DeleteBudget'; readonly uid: string }
   | CountDisruption;
 
-export const budgetSteps: Definitions<BudgetStep> = {
+export const budgetSteps: StepDefinitions<BudgetStep> = {
   ApplyBudget: {
     execute: ({ kube }, _, { budget, uid }) =>
-      uid === undefined ? kube.create(budgets, budget) : kube.apply(budgets, withUID(budget, uid)),
+      uid === undefined
+        ? kube.create(disruptionBudgetKind, budget)
+        : kube.apply(disruptionBudgetKind, withUID(budget, uid)),
     words: ({ budget, uid }) =>
       `${uid === undefined ? 'creates' : 'updates'} the PodDisruptionBudget: minAvailable ${String(budget.spec?.minAvailable)}`,
     target: () => 'budget',
   },
   DeleteBudget: {
-    execute: ({ kube }, o, { uid }) => kube.delete(budgets, at(o, clusterName(o).name), uid),
+    execute: ({ kube }, o, { uid }) => kube.delete(disruptionBudgetKind, namespacedName(o, clusterName(o).name), uid),
     words: ({ uid }) => `deletes the PodDisruptionBudget with UID ${uid}`,
     target: () => 'budget',
   },
   CountDisruption: {
-    execute: ({ kube }, o, step) => kube.apply(budgets, withDisruption(o, step), 'status'),
+    execute: ({ kube }, o, step) => kube.apply(disruptionBudgetKind, disruptionStatusPatch(o, step), 'status'),
     words: () => 'notes in the PodDisruptionBudget that the Pod is about to end, as an eviction does',
   },
 };
 
 /** The same fields as the API server writes for an eviction. Kubernetes forgets the Pod when it is deleted, or after two minutes. */
-const withDisruption = (o: Observed, { member, resourceVersion, healthy, at: time }: CountDisruption) => ({
-  apiVersion: budgets.apiVersion,
-  kind: budgets.kind,
-  metadata: { ...at(o, clusterName(o).name), resourceVersion },
+const disruptionStatusPatch = (o: Observed, { member, resourceVersion, healthy, at: time }: CountDisruption) => ({
+  apiVersion: disruptionBudgetKind.apiVersion,
+  kind: disruptionBudgetKind.kind,
+  metadata: { ...namespacedName(o, clusterName(o).name), resourceVersion },
   status: { disruptedPods: { [member]: time }, disruptionsAllowed: 0, currentHealthy: healthy },
 });
 
@@ -121,7 +123,7 @@ const withDisruption = (o: Observed, { member, resourceVersion, healthy, at: tim
 
 export interface MetadataStep {
   readonly kind: 'ApplyMetadata';
-  readonly on: keyof typeof nameOf;
+  readonly on: keyof typeof targetDisplayNames;
   /** The name of the object. */
   readonly name: string;
   readonly uid: string;
@@ -130,38 +132,47 @@ export interface MetadataStep {
 }
 
 /** How messages name each kind of object that a step can annotate. */
-export const nameOf = { Claim: 'PVC', Pod: 'Pod', Ticket: 'ConfigMap', Budget: 'PodDisruptionBudget' } as const;
+export const targetDisplayNames = {
+  Claim: 'PVC',
+  Pod: 'Pod',
+  Ticket: 'ConfigMap',
+  Budget: 'PodDisruptionBudget',
+} as const;
 /** The Kubernetes kind of each object that a step can annotate. */
-export const kindOf: Readonly<Record<keyof typeof nameOf, Kind<KubeObject>>> = {
-  Claim: claims,
-  Pod: pods,
-  Ticket: configMaps,
-  Budget: budgets,
+export const targetResourceKinds: Readonly<Record<keyof typeof targetDisplayNames, Kind<KubeObject>>> = {
+  Claim: claimKind,
+  Pod: podKind,
+  Ticket: configMapKind,
+  Budget: disruptionBudgetKind,
 };
 
-export const metadataSteps: Definitions<MetadataStep> = {
+export const metadataSteps: StepDefinitions<MetadataStep> = {
   ApplyMetadata: {
     // A patch: an apply would drop the notes that an earlier apply wrote, and keep what the object was created with.
     execute: ({ kube }, o, { on, name, uid, metadata, without }) =>
-      kube.patch(kindOf[on], at(o, name), patchOf({ metadata: { ...metadata, uid } }, without)),
+      kube.patch(
+        targetResourceKinds[on],
+        namespacedName(o, name),
+        patchOf({ metadata: { ...metadata, uid } }, without),
+      ),
     words: ({ on, uid, metadata, without }) =>
-      `sets on the ${nameOf[on]} with UID ${uid}${metadataInWords(metadata)}${removedInWords(without)}`,
+      `sets on the ${targetDisplayNames[on]} with UID ${uid}${formatMetadata(metadata)}${formatRemovedFields(without)}`,
     target: ({ name }) => name,
   },
 };
 
 /** Formats labels, annotations and the owner for the description of a step. */
-export const metadataInWords = ({ labels, annotations, ownerReferences = [] }: ObjectMeta): string =>
-  pairs({
+export const formatMetadata = ({ labels, annotations, ownerReferences = [] }: ObjectMeta): string =>
+  formatKeyValues({
     ...labels,
     ...annotations,
     ...Object.fromEntries(ownerReferences.map(({ kind, name }) => ['owner', `${kind}/${name}`])),
   });
 
 /** Lists what the spec no longer sets, for the description of a step. */
-function removedInWords({ labels, annotations, fields }: RemovedFields = nothing): string {
+function formatRemovedFields({ labels, annotations, fields }: RemovedFields = noRemovedFields): string {
   const names = [...labels, ...annotations, ...fields];
   return names.length === 0 ? '' : `; removes what the spec no longer sets: ${names.join(' ')}`;
 }
 
-const nothing: RemovedFields = { labels: [], annotations: [], fields: [] };
+const noRemovedFields: RemovedFields = { labels: [], annotations: [], fields: [] };

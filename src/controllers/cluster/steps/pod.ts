@@ -1,12 +1,12 @@
 // Steps on the Pods of members.
 import { annotations, inQuorumGate, labels } from '../../../crd/labels.ts';
-import { pods, type ObjectMeta, type Pod } from '../../../kube/objects.ts';
-import { containerName, imagesNote } from '../desired/container.ts';
+import { podKind, type ObjectMeta, type Pod } from '../../../kube/objects.ts';
+import { etcdContainerName, imagesAnnotation } from '../desired/container.ts';
 import { ticketName, type Role } from '../desired/names.ts';
-import type { Member } from '../observed/member.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { at, type Definitions } from './definition.ts';
-import { metadataInWords } from './objects.ts';
+import { namespacedName, type StepDefinitions } from './definition.ts';
+import { formatMetadata } from './objects.ts';
 
 /** The step that changes the etcd image of a Pod in place. */
 interface ChangeImage {
@@ -46,9 +46,9 @@ export type PodStep =
   | SetInQuorum
   | { readonly kind: 'SetRole'; readonly member: string; readonly uid: string; readonly role: Role };
 
-export const podSteps: Definitions<PodStep> = {
+export const podSteps: StepDefinitions<PodStep> = {
   CreatePod: {
-    execute: ({ kube }, _, { pod }) => kube.create(pods, pod),
+    execute: ({ kube }, _, { pod }) => kube.create(podKind, pod),
     words({ member, pod }) {
       const image = pod.spec?.containers[0]?.image ?? 'no image';
       const role = pod.metadata?.labels?.[labels.role] ?? 'no role';
@@ -58,47 +58,49 @@ export const podSteps: Definitions<PodStep> = {
   DeletePod: {
     // The data of a deleted PVC exists as long as the Pod. And another tool can be evicting a Pod that is not Ready.
     isFinal: () => true,
-    execute: ({ kube }, o, { member, uid }) => kube.delete(pods, at(o, member), uid),
+    execute: ({ kube }, o, { member, uid }) => kube.delete(podKind, namespacedName(o, member), uid),
     words: ({ uid }) => `deletes the Pod with UID ${uid}`,
   },
   EvictPod: {
-    execute: ({ kube }, o, { member, uid }) => kube.evict(at(o, member), uid),
+    execute: ({ kube }, o, { member, uid }) => kube.evict(namespacedName(o, member), uid),
     words: ({ uid }) => `evicts the Pod with UID ${uid}, if the disruption budget allows it`,
   },
   AdoptPod: {
     execute: ({ kube }, o, { member, uid, metadata }) =>
-      kube.patch(pods, at(o, member), { metadata: { ...metadata, uid } }),
-    words: ({ uid, metadata }) => `takes over the Pod with UID ${uid}${metadataInWords(metadata)}`,
+      kube.patch(podKind, namespacedName(o, member), { metadata: { ...metadata, uid } }),
+    words: ({ uid, metadata }) => `takes over the Pod with UID ${uid}${formatMetadata(metadata)}`,
   },
   ReleasePod: {
     execute: ({ kube }, o, { member, uid }) =>
-      kube.patch(pods, at(o, member), {
+      kube.patch(podKind, namespacedName(o, member), {
         metadata: { uid, labels: { [labels.clusterUID]: null, [labels.role]: null } },
       }),
     words: ({ uid }) => `separates the Pod with UID ${uid} from the cluster`,
   },
   ChangeImage: {
-    execute: ({ kube }, o, step) => kube.apply(pods, withImage(o, step)),
+    execute: ({ kube }, o, step) => kube.apply(podKind, imagePatch(o, step)),
     words: ({ uid, image }) => `sets the image ${image} in the Pod with UID ${uid}; its container restarts`,
   },
   TouchPod: {
     execute: ({ kube }, o, { member, uid, at: time }) =>
-      kube.patch(pods, at(o, member), { metadata: { uid, annotations: { [annotations.touched]: time } } }),
+      kube.patch(podKind, namespacedName(o, member), {
+        metadata: { uid, annotations: { [annotations.touched]: time } },
+      }),
     words: ({ uid }) => `annotates the Pod with UID ${uid}, so that its kubelet looks at it`,
   },
   SetInQuorum: {
-    execute: ({ kube }, o, step) => kube.apply(pods, withGate(o, step), 'status'),
+    execute: ({ kube }, o, step) => kube.apply(podKind, readinessGatePatch(o, step), 'status'),
     words: ({ inQuorum, message }) => `sets the readiness gate to ${inQuorum ? 'True' : 'False'}: ${message}`,
   },
   SetRole: {
     execute: ({ kube }, o, { member, uid, role }) =>
-      kube.patch(pods, at(o, member), { metadata: { uid, labels: { [labels.role]: role } } }),
+      kube.patch(podKind, namespacedName(o, member), { metadata: { uid, labels: { [labels.role]: role } } }),
     words: ({ role }) => `labels the Pod as ${role}`,
   },
 };
 
 /** The step that deletes the member's Pod. None where there is no Pod, or where it is being deleted already. */
-export const deletePod = ({ name, pod }: Member): PodStep[] =>
+export const deletePod = ({ name, pod }: ObservedMember): PodStep[] =>
   pod === undefined || pod.deleting ? [] : [{ kind: 'DeletePod', member: name, uid: pod.uid }];
 
 /** The step that evicts the Pod, for a member that works: others evict Pods too, and only the API server counts all evictions. */
@@ -106,13 +108,13 @@ export const evictPod: typeof deletePod = ({ name, pod }) =>
   pod === undefined || pod.deleting ? [] : [{ kind: 'EvictPod', member: name, uid: pod.uid }];
 
 /** The step that annotates the Pod, so that the kubelet reads the ticket at once. */
-export const touch = (o: Observed, m: Member): PodStep[] =>
+export const touchPod = (o: Observed, m: ObservedMember): PodStep[] =>
   m.pod === undefined ? [] : [{ kind: 'TouchPod', member: m.name, uid: m.pod.uid, at: String(o.now) }];
 
-const withGate = (o: Observed, step: SetInQuorum) => ({
+const readinessGatePatch = (o: Observed, step: SetInQuorum) => ({
   apiVersion: 'v1',
   kind: 'Pod',
-  metadata: { ...at(o, step.member), uid: step.uid },
+  metadata: { ...namespacedName(o, step.member), uid: step.uid },
   status: {
     conditions: [
       {
@@ -127,17 +129,17 @@ const withGate = (o: Observed, step: SetInQuorum) => ({
 });
 
 /** The server-side apply that changes the image. Containers are a list, and a merge patch would need the whole list. */
-const withImage = (o: Observed, { member, uid, image, imageHash, former }: ChangeImage) => ({
+const imagePatch = (o: Observed, { member, uid, image, imageHash, former }: ChangeImage) => ({
   apiVersion: 'v1',
   kind: 'Pod',
   metadata: {
-    ...at(o, member),
+    ...namespacedName(o, member),
     uid,
     annotations: {
       [annotations.imageHash]: imageHash,
       [annotations.formerContainer]: former,
-      ...imagesNote([{ name: containerName, image }]),
+      ...imagesAnnotation([{ name: etcdContainerName, image }]),
     },
   },
-  spec: { containers: [{ name: containerName, image }] },
+  spec: { containers: [{ name: etcdContainerName, image }] },
 });

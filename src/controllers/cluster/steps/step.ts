@@ -3,8 +3,8 @@ import type { Observed } from '../observed/observed.ts';
 import { authSteps, type AuthStep } from './auth/auth.ts';
 import { checkSteps, type CheckStep } from './check.ts';
 import { claimSteps, latchSteps, type ClaimStep, type LatchStep } from './claim.ts';
-import { clusterSteps, snapshotSteps, type ClusterStep, type SnapshotStep } from './cluster.ts';
-import type { Clients, Definitions } from './definition.ts';
+import { clusterSteps, snapshotSteps, type ClusterStep, type CreateSnapshotStep } from './cluster.ts';
+import type { StepClients, StepDefinitions } from './definition.ts';
 import { membershipSteps, spaceSteps, type MembershipStep, type SpaceStep } from './etcd.ts';
 import { grantSteps, type GrantStep } from './auth/grants.ts';
 import { networkPolicySteps, type NetworkPolicyStep } from './network-policy.ts';
@@ -40,7 +40,7 @@ export type Step =
   | ResizeStep
   | RestorePodStep
   | ServiceStep
-  | SnapshotStep
+  | CreateSnapshotStep
   | SpaceStep
   | StandbyStep
   | SwitchStep
@@ -48,7 +48,7 @@ export type Step =
 
 export type StepKind = Step['kind'];
 
-const definitions: Definitions<Step> = {
+const stepDefinitions: StepDefinitions<Step> = {
   ...authSteps,
   ...budgetSteps,
   ...checkSteps,
@@ -71,26 +71,26 @@ const definitions: Definitions<Step> = {
   ...ticketSteps,
 };
 
-export function execute<K extends StepKind>(
-  clients: Clients,
+export function executeStep<K extends StepKind>(
+  clients: StepClients,
   o: Observed,
   step: Extract<Step, { kind: K }>,
 ): Promise<unknown> {
-  return definitions[step.kind].execute(clients, o, step);
+  return stepDefinitions[step.kind].execute(clients, o, step);
 }
 
 /** Whether the step cannot be undone: a member or data is lost. */
-export function isFinal<K extends StepKind>(step: Extract<Step, { kind: K }>): boolean {
-  return definitions[step.kind].isFinal?.(step) === true;
+export function isIrreversibleStep<K extends StepKind>(step: Extract<Step, { kind: K }>): boolean {
+  return stepDefinitions[step.kind].isFinal?.(step) === true;
 }
 
 /** What the step writes, for `explain`: completes "The operator …". */
-export function stepInWords<K extends StepKind>(step: Extract<Step, { kind: K }>): string {
-  return definitions[step.kind].words(step);
+export function describeStep<K extends StepKind>(step: Extract<Step, { kind: K }>): string {
+  return stepDefinitions[step.kind].words(step);
 }
 
 /** What the step changes, for the status and the log. */
-export function targetOf<K extends StepKind>(step: Extract<Step, { kind: K }>): string {
-  const { target } = definitions[step.kind];
+export function stepTargetOf<K extends StepKind>(step: Extract<Step, { kind: K }>): string {
+  const { target } = stepDefinitions[step.kind];
   return target?.(step) ?? ('member' in step ? step.member : '');
 }

@@ -1,39 +1,42 @@
 // Steps on tickets. A ticket is the ConfigMap that the etcd of a member needs to start.
 import { annotations } from '../../../crd/labels.ts';
-import { asVariables, withoutBootCheck, withoutDefragmentation } from '../../../etcd/arguments.ts';
+import { toEtcdVariables, withoutInitialCorruptCheck, withoutBootstrapDefrag } from '../../../etcd/arguments.ts';
 import { ticketKeys, type Ticket } from '../../../etcd/ticket.ts';
-import { peerCheckOptions } from '../../../etcd/tls-arguments.ts';
+import { skipPeerSANCheckOptions } from '../../../etcd/tls-arguments.ts';
 import { minorOf } from '../../../etcd/versions.ts';
-import { configMaps, type ConfigMap } from '../../../kube/objects.ts';
-import { isUnchecked, startsUnchecked } from '../assess/comparison.ts';
+import { configMapKind, type ConfigMap } from '../../../kube/objects.ts';
+import { lacksBootCheck, startsUnchecked } from '../assess/comparison.ts';
 import { clusterName, latchedVersion } from '../assess/identity.ts';
-import { mediumSeen } from '../assess/medium.ts';
+import { observedMediumOf } from '../assess/medium.ts';
 import { withSpecOf } from '../assess/trial.ts';
 import { upgradePath } from '../assess/upgrade-path.ts';
 import { variablesBefore37, versionVariables } from '../desired/arguments.ts';
 import { ticketName } from '../desired/names.ts';
-import { ticketWith, voidedTicket } from '../desired/ticket.ts';
+import { ticketWithOptions, desiredVoidedTicket } from '../desired/ticket.ts';
 import { notedTLS } from '../desired/tls.ts';
-import { tracingOfTicket } from '../desired/tracing.ts';
+import { ticketTracingVariables } from '../desired/tracing.ts';
 import { matchesDesired } from '../desired/user-fields.ts';
-import type { Member } from '../observed/member.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { at, withUID, type Definitions } from './definition.ts';
+import { namespacedName, withUID, type StepDefinitions } from './definition.ts';
 
 export type TicketStep =
   /** Creates the ticket, or replaces the one with this UID. */
   | { readonly kind: 'WriteTicket'; readonly member: string; readonly ticket: ConfigMap; readonly uid?: string }
   | { readonly kind: 'DeleteTicket'; readonly member: string; readonly uid: string };
 
-export const ticketSteps: Definitions<TicketStep> = {
+export const ticketSteps: StepDefinitions<TicketStep> = {
   WriteTicket: {
     // A patch: an apply would keep what the ticket was created with, such as a variable that only an earlier version reads.
     execute({ kube }, o, { member, ticket, uid }) {
-      if (uid === undefined) return kube.create(configMaps, ticket);
+      if (uid === undefined) return kube.create(configMapKind, ticket);
       const before = o.members.find(({ name }) => name === member)?.ticket?.data ?? {};
       const removed = Object.fromEntries(Object.keys(before).map((key) => [key, null]));
       const { metadata, data } = withUID(ticket, uid);
-      return kube.patch(configMaps, at(o, ticketName(member)), { metadata, data: { ...removed, ...data } });
+      return kube.patch(configMapKind, namespacedName(o, ticketName(member)), {
+        metadata,
+        data: { ...removed, ...data },
+      });
     },
     words({ ticket, uid }) {
       const { [ticketKeys.state]: state = '', [ticketKeys.initialCluster]: list = '' } = ticket.data ?? {};
@@ -42,7 +45,7 @@ export const ticketSteps: Definitions<TicketStep> = {
     },
   },
   DeleteTicket: {
-    execute: ({ kube }, o, { member, uid }) => kube.delete(configMaps, at(o, ticketName(member)), uid),
+    execute: ({ kube }, o, { member, uid }) => kube.delete(configMapKind, namespacedName(o, ticketName(member)), uid),
     words: ({ member, uid }) => `deletes ConfigMap ${ticketName(member)} with UID ${uid}`,
   },
 };
@@ -51,23 +54,23 @@ export const ticketSteps: Definitions<TicketStep> = {
 type TicketOptions = NonNullable<Ticket['options']>;
 
 /** The etcd settings for the member's ticket: those whose names differ between versions, for the version of this member. */
-export function ticketOptions(o: Observed, { name, latch }: Member): TicketOptions {
+export function ticketOptions(o: Observed, { name, latch }: ObservedMember): TicketOptions {
   const leadsTo37 = upgradePath(o)?.path.some((version) => minorOf(version) === '3.7') ?? false;
   const variables = leadsTo37 ? variablesBefore37 : versionVariables;
   const version = latch.version ?? latchedVersion(o) ?? '';
-  const ofPeers = notedTLS(latch).peer === 'Off' ? {} : asVariables(peerCheckOptions(version));
+  const ofPeers = notedTLS(latch).peer === 'Off' ? {} : toEtcdVariables(skipPeerSANCheckOptions(version));
   const { spec } = withSpecOf(o, name).cluster;
-  const tracing = tracingOfTicket({ cluster: clusterName(o), spec, member: name, version });
+  const tracing = ticketTracingVariables({ cluster: clusterName(o), spec, member: name, version });
   return { ...variables(spec, version), ...ofPeers, ...tracing };
 }
 
 /** The number of log entries after which the member writes a raft snapshot. */
-export const snapshotCountOf = ({ cluster }: Observed, { ticket }: Member): number =>
+export const snapshotCountOf = ({ cluster }: Observed, { ticket }: ObservedMember): number =>
   cluster.spec.etcd.snapshotCount ?? Number(ticket?.data['ETCD_SNAPSHOT_COUNT'] ?? 10_000);
 
 /** The step that creates or replaces the member's ticket. The ticket notes the storage medium: without Pod and PVC, nothing else shows where the data is. */
-export function writeTicket(m: Member, ticket: ConfigMap): TicketStep {
-  const medium = mediumSeen(m);
+export function writeTicket(m: ObservedMember, ticket: ConfigMap): TicketStep {
+  const medium = observedMediumOf(m);
   const notes = { ...ticket.metadata?.annotations, ...(medium === undefined ? {} : { [annotations.medium]: medium }) };
   return {
     kind: 'WriteTicket',
@@ -78,38 +81,39 @@ export function writeTicket(m: Member, ticket: ConfigMap): TicketStep {
 }
 
 /** The step that voids the member's ticket, so that etcd starts only on existing data. */
-export const voidTicket = (o: Observed, m: Member): TicketStep => writeTicket(m, voided(o, m, optionsAtStart(o, m)));
+export const voidTicket = (o: Observed, m: ObservedMember): TicketStep =>
+  writeTicket(m, voidedTicketOf(o, m, optionsAtStart(o, m)));
 
 /** The step that enables the corruption check at boot in the ticket again, after the member was compared. Its container keeps running. */
-export const restoreBootCheck = (o: Observed, m: Member): TicketStep[] =>
-  isUnchecked(o, m) ? [writeTicket(m, voided(o, m, ticketOptions(o, m)))] : [];
+export const restoreBootCheck = (o: Observed, m: ObservedMember): TicketStep[] =>
+  lacksBootCheck(o, m) ? [writeTicket(m, voidedTicketOf(o, m, ticketOptions(o, m)))] : [];
 
 /** The step that updates the ticket to the settings of the spec, before a container starts. None if the ticket is already right. */
-export function renewTicket(o: Observed, m: Member): TicketStep[] {
+export function renewTicket(o: Observed, m: ObservedMember): TicketStep[] {
   if (m.ticket === undefined) return [];
   const own = { cluster: clusterName(o), member: m.name };
   const ticket = m.ticket.voided
-    ? voided(o, m, optionsAtStart(o, m))
-    : ticketWith({ ...own, options: ticketOptions(o, m) }, m.ticket.data);
+    ? voidedTicketOf(o, m, optionsAtStart(o, m))
+    : ticketWithOptions({ ...own, options: ticketOptions(o, m) }, m.ticket.data);
   const isSame = matchesDesired(m.ticket.data, ticket.data) && matchesDesired(ticket.data, m.ticket.data);
   return isSame ? [] : [writeTicket(m, ticket)];
 }
 
-const voided = (o: Observed, m: Member, options: TicketOptions): ConfigMap =>
-  voidedTicket({ cluster: clusterName(o), member: m.name, options });
+const voidedTicketOf = (o: Observed, m: ObservedMember, options: TicketOptions): ConfigMap =>
+  desiredVoidedTicket({ cluster: clusterName(o), member: m.name, options });
 
 /**
  * The ticket settings for the member's next start. While a Pod exists, the ticket can lose the check at boot, but not get it back: a missing check says
  * that the member was not compared.
  */
-function optionsAtStart(o: Observed, m: Member): TicketOptions {
+function optionsAtStart(o: Observed, m: ObservedMember): TicketOptions {
   const options = ticketOptions(o, m);
   const hasNotRun = m.pod === undefined || m.pod.container.state === 'pending';
-  const isWithout = (m.pod !== undefined && isUnchecked(o, m)) || (hasNotRun && startsUnchecked(o, m));
+  const isWithout = (m.pod !== undefined && lacksBootCheck(o, m)) || (hasNotRun && startsUnchecked(o, m));
   // While no member serves, none takes its time to defragment.
-  return isWithout ? withoutDefragmentation(withoutBootCheck(options)) : options;
+  return isWithout ? withoutBootstrapDefrag(withoutInitialCorruptCheck(options)) : options;
 }
 
 /** The step that deletes the member's ticket, if it has one. */
-export const deleteTicket = ({ name, ticket }: Member): TicketStep[] =>
+export const deleteTicket = ({ name, ticket }: ObservedMember): TicketStep[] =>
   ticket === undefined ? [] : [{ kind: 'DeleteTicket', member: name, uid: ticket.uid }];

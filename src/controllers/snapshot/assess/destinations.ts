@@ -1,24 +1,31 @@
 // Which destinations the author of an EtcdSnapshot has chosen, and whether agents use them. Pure.
 import type { Destination } from '../../../crd/schema/destination.ts';
 import { originOf } from '../../../crd/helpers/origin.ts';
-import { same } from '../../../values/same.ts';
-import { restrictionsOf, violationOf, type Request, type Violation } from '../../../crd/helpers/destination-policy.ts';
+import { deepEqual } from '../../../values/same.ts';
+import {
+  restrictionsOf,
+  violationOf,
+  type DestinationRequest,
+  type Violation,
+} from '../../../crd/helpers/destination-policy.ts';
 import type { ObservedSnapshot } from '../observed.ts';
-import { placeOf } from './state.ts';
+import { possibleDataLocationOf } from './state.ts';
 
-export const violationIn = (
+export const restrictionViolationOf = (
   { cluster, restrictions = [] }: ObservedSnapshot,
-  request: Request,
+  request: DestinationRequest,
 ): Violation | undefined => violationOf(cluster === undefined ? restrictions : restrictionsOf(cluster), request);
 
 /** The destinations in the spec, and in the annotation of an object that came back from a backup. Without those that a restriction forbids. */
 export function chosenDestinations(o: ObservedSnapshot): readonly Destination[] {
   const { snapshot, cluster, isSought } = o;
-  const stored = placeOf(snapshot)?.destination;
+  const stored = possibleDataLocationOf(snapshot)?.destination;
   // The snapshot waits for its cluster, which possibly has the same endpoint.
   if ((cluster ?? isSought ?? stored) === undefined) return [];
   const noted = isSought && originOf(snapshot)?.location?.destination;
   return [snapshot.spec.destination, noted]
     .filter((destination) => destination !== undefined)
-    .filter((destination) => same(destination, stored) || violationIn(o, { destination }) === undefined);
+    .filter(
+      (destination) => deepEqual(destination, stored) || restrictionViolationOf(o, { destination }) === undefined,
+    );
 }

@@ -1,45 +1,46 @@
 // Questions about an EtcdSnapshot. Pure.
-import { ownNames } from '../../../agent/protocol/names.ts';
-import { isCorrupt } from '../../../agent/protocol/wanted.ts';
+import { snapshotPrefixOf } from '../../../agent/protocol/names.ts';
+import { hasCorruptAlarm } from '../../../agent/protocol/wanted.ts';
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../crd/schema/etcdsnapshot.ts';
 import { labels, snapshotFinalizer } from '../../../crd/labels.ts';
-import { milliseconds } from '../../../values/time.ts';
+import { parseTimeMs } from '../../../values/time.ts';
 
-export const isBeingDeleted = ({ metadata }: EtcdSnapshot): boolean => metadata?.deletionTimestamp !== undefined;
+export const isSnapshotBeingDeleted = ({ metadata }: EtcdSnapshot): boolean =>
+  metadata?.deletionTimestamp !== undefined;
 
 /** When the deletion was requested, in milliseconds since the epoch. NaN if the EtcdSnapshot is not being deleted. */
-export const deletedAt = ({ metadata }: EtcdSnapshot): number => milliseconds(metadata?.deletionTimestamp ?? '');
+export const deletedAt = ({ metadata }: EtcdSnapshot): number => parseTimeMs(metadata?.deletionTimestamp ?? '');
 
 /** Whether it has our finalizer, with which the EtcdSnapshot exists until its data is deleted. */
-export const hasFinalizer = ({ metadata }: EtcdSnapshot): boolean =>
+export const hasSnapshotFinalizer = ({ metadata }: EtcdSnapshot): boolean =>
   metadata?.finalizers?.includes(snapshotFinalizer) === true;
 
-export const isComplete = ({ status }: EtcdSnapshot): boolean => status?.result === 'Succeeded';
+export const isSnapshotComplete = ({ status }: EtcdSnapshot): boolean => status?.result === 'Succeeded';
 
 /** Where the data is. Undefined if nothing is stored, or if an edit begins a failed snapshot again. */
-export const storedAt = ({ metadata, status }: EtcdSnapshot): EtcdSnapshotStatus['location'] =>
+export const storedLocationOf = ({ metadata, status }: EtcdSnapshot): EtcdSnapshotStatus['location'] =>
   status?.result === 'Failed' && metadata?.deletionTimestamp === undefined ? undefined : status?.location;
 
 /** Where the store has data, or possibly has what an attempt has left. */
-export const placeOf = ({ status }: EtcdSnapshot): EtcdSnapshotStatus['location'] =>
+export const possibleDataLocationOf = ({ status }: EtcdSnapshot): EtcdSnapshotStatus['location'] =>
   status?.location ?? status?.incompleteLocation;
 
 /** Whether the spec has changed since the last reconcile. */
-export const isEdited = ({ metadata, status }: EtcdSnapshot): boolean =>
+export const hasUnobservedEdit = ({ metadata, status }: EtcdSnapshot): boolean =>
   metadata?.generation !== undefined && metadata.generation !== status?.observedGeneration;
 
 /** Nothing is left to do but to clear up: complete, or failed with this spec, or deleted without our finalizer. */
-export function isOver(snapshot: EtcdSnapshot): boolean {
-  if (isBeingDeleted(snapshot)) return !hasFinalizer(snapshot);
-  return isComplete(snapshot) || (snapshot.status?.result === 'Failed' && !isEdited(snapshot));
+export function isSnapshotFinished(snapshot: EtcdSnapshot): boolean {
+  if (isSnapshotBeingDeleted(snapshot)) return !hasSnapshotFinalizer(snapshot);
+  return isSnapshotComplete(snapshot) || (snapshot.status?.result === 'Failed' && !hasUnobservedEdit(snapshot));
 }
 
 /** The data in the store is deleted now, if nothing speaks against it. */
 export const deletesData = (snapshot: EtcdSnapshot): boolean =>
-  isBeingDeleted(snapshot) &&
-  hasFinalizer(snapshot) &&
+  isSnapshotBeingDeleted(snapshot) &&
+  hasSnapshotFinalizer(snapshot) &&
   snapshot.spec.deletionPolicy === 'Delete' &&
-  placeOf(snapshot) !== undefined;
+  possibleDataLocationOf(snapshot) !== undefined;
 
 /**
  * Whether an agent has possibly deleted data. The reason of the condition Complete remembers this, because the newer EtcdSnapshot that has allowed it can go.
@@ -49,8 +50,8 @@ export const hasDeletionBegun = ({ status }: EtcdSnapshot): boolean =>
   status?.conditions?.some(({ type, reason }) => type === 'Complete' && reason === 'DeletingSnapshot') === true;
 
 /** An EtcdSnapshot with another UID has stored the data. That one can still exist, also in another Kubernetes cluster. */
-export function isCopy(snapshot: EtcdSnapshot): boolean {
-  const own = ownNames(placeOf(snapshot)?.manifest ?? '');
+export function isCloneOfOtherSnapshot(snapshot: EtcdSnapshot): boolean {
+  const own = snapshotPrefixOf(possibleDataLocationOf(snapshot)?.manifest ?? '');
   return own !== undefined && !own.endsWith(`_${(snapshot.metadata?.uid ?? '').slice(0, 8)}_`);
 }
 
@@ -58,33 +59,36 @@ export function isCopy(snapshot: EtcdSnapshot): boolean {
  * Whether a finished snapshot still has its cluster's agent settings saved, because an older operator has kept none. Not the many snapshots of a schedule: its
  * next run keeps them.
  */
-export const keepsSettingsLater = ({ metadata, spec }: EtcdSnapshot): boolean =>
+export const keepsSettingsWhenFinished = ({ metadata, spec }: EtcdSnapshot): boolean =>
   spec.deletionPolicy === 'Delete' && metadata?.labels?.[labels.schedule] === undefined;
 
 /** For how long a Pod that finds or deletes data can exist. */
-export const limitMinutes = 15;
+export const agentTimeoutMinutes = 15;
 
 /** The next attempt, from 1. */
-export const attemptOf = ({ status }: EtcdSnapshot): number => (status?.lastFailure?.attempt ?? 0) + 1;
+export const nextAttemptNumber = ({ status }: EtcdSnapshot): number => (status?.lastFailure?.attempt ?? 0) + 1;
 
 /** When the snapshot's timeout began, in milliseconds since the epoch. An edit begins it again, until the data is stored. */
 export function startedAt(snapshot: EtcdSnapshot, now: number): number {
   const { startTime }: Partial<EtcdSnapshotStatus> = snapshot.status ?? {};
-  return startTime === undefined || (isEdited(snapshot) && storedAt(snapshot) === undefined)
+  return startTime === undefined || (hasUnobservedEdit(snapshot) && storedLocationOf(snapshot) === undefined)
     ? now
-    : milliseconds(startTime);
+    : parseTimeMs(startTime);
 }
 
 /**
  * Whether this is the newest good snapshot of a cluster, whose data is never deleted with its object. By cluster ID: a new cluster with the same name does not
  * make the snapshots of the old one worthless.
  */
-export function isNewest(snapshot: EtcdSnapshot, all: readonly EtcdSnapshot[]): boolean {
+export function isNewestGoodSnapshot(snapshot: EtcdSnapshot, all: readonly EtcdSnapshot[]): boolean {
   const { clusterID, result } = snapshot.status ?? {};
   const others = all.filter(({ status }) => status?.result === 'Succeeded' && status.clusterID === clusterID);
-  const better = others.filter((other) => isCorrupt(snapshot.status?.contains) || !isCorrupt(other.status?.contains));
-  return result === 'Succeeded' && better.every((other) => age(other) <= age(snapshot));
+  const better = others.filter(
+    (other) => hasCorruptAlarm(snapshot.status?.contains) || !hasCorruptAlarm(other.status?.contains),
+  );
+  return result === 'Succeeded' && better.every((other) => recencyKey(other) <= recencyKey(snapshot));
 }
 
 /** A sort key: the completion time. The name decides between two of the same second. */
-const age = ({ metadata, status }: EtcdSnapshot): string => `${status?.completionTime ?? ''} ${metadata?.name ?? ''}`;
+const recencyKey = ({ metadata, status }: EtcdSnapshot): string =>
+  `${status?.completionTime ?? ''} ${metadata?.name ?? ''}`;

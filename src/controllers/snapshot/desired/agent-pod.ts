@@ -1,47 +1,47 @@
 // The Pod that works for an EtcdSnapshot: the image of the operator, with a task. It has no access to the API server, and only this Pod has the
 // credentials of the store. Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
-import { agentContainer, memberFolder, type Task } from '../../../agent/protocol/task.ts';
+import { agentContainer, memberFolder, type AgentTask } from '../../../agent/protocol/task.ts';
 import type { Destination } from '../../../crd/schema/destination.ts';
 import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
 import { apiVersion, etcdSnapshots } from '../../../crd/kinds.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
 import type { ObjectMeta, Pod, Raw } from '../../../kube/objects.ts';
 import { hash } from '../../../values/hash.ts';
-import { agentContainerOf, mountsOf, secret, type Program } from '../../agent-pod/container.ts';
-import { agentPod, variantsOf, type PodVariants, type Standing } from '../../agent-pod/pod.ts';
+import { agentContainerOf, storeMountsOf, secretMount, type AgentProgram } from '../../agent-pod/container.ts';
+import { buildAgentPod, podVariantsOf, type PodVariants, type AgentPlacement } from '../../agent-pod/pod.ts';
 import type { AgentSpec } from '../../agent-pod/spec.ts';
 
-export interface AgentInput {
+export interface SnapshotAgentInput {
   readonly snapshot: EtcdSnapshot;
   readonly spec: AgentSpec;
-  readonly program: Program;
+  readonly program: AgentProgram;
   readonly name: string;
   readonly content: string;
-  readonly task: Extract<Task, { readonly destination: Destination }>;
+  readonly task: Extract<AgentTask, { readonly destination: Destination }>;
   /** The identity that has stored the data. It goes before the one in the spec. */
   readonly serviceAccountName?: string | undefined;
 }
 
 /** The Pod name of one attempt. Each has its own, so the same attempt never has two Pods, and a Pod on a dead node does not block the next attempt. */
-export const agentName = ({ metadata }: EtcdSnapshot, kind: Task['kind'], attempt: number): string =>
+export const snapshotAgentName = ({ metadata }: EtcdSnapshot, kind: AgentTask['kind'], attempt: number): string =>
   `${metadata?.name ?? ''}-${hash([metadata?.uid, kind, attempt]).slice(0, 8)}`;
 
-export function agentPods(input: AgentInput, work = agentWork(input)): PodVariants {
+export function snapshotAgentPods(input: SnapshotAgentInput, work = snapshotAgentPodSpec(input)): PodVariants {
   const { spec, program, serviceAccountName: earlier } = input;
   const { serviceAccountName = 'default' } = spec.backup?.agent ?? {};
-  const podThat = (stands: Standing): Pod =>
-    agentPod({ spec, metadata: podMetadata(input), work, pullSecrets: program.pullSecrets, stands });
-  return { ...variantsOf(spec, podThat), ...(earlier === undefined ? {} : { accountOfToday: serviceAccountName }) };
+  const podThat = (stands: AgentPlacement): Pod =>
+    buildAgentPod({ spec, metadata: podMetadata(input), work, pullSecrets: program.pullSecrets, stands });
+  return { ...podVariantsOf(spec, podThat), ...(earlier === undefined ? {} : { accountOfToday: serviceAccountName }) };
 }
 
-function podMetadata({ snapshot, name, content, task }: AgentInput): ObjectMeta {
+function podMetadata({ snapshot, name, content, task }: SnapshotAgentInput): ObjectMeta {
   const { namespace = '', name: owner = '', uid = '' } = snapshot.metadata ?? {};
   return {
     name,
     namespace,
     // No label of a cluster: no Service and no PodDisruptionBudget selects this Pod.
-    labels: { [labels.name]: agentAppName, [labels.snapshot]: owner, [labels.snapshotUID]: uid },
+    labels: { [labels.name]: snapshotAppName, [labels.snapshot]: owner, [labels.snapshotUID]: uid },
     annotations: { [annotations.podHash]: content },
     // Kubernetes deletes dependents of an object that is being deleted. So the Pod that deletes the data has no owner.
     ...(task.kind === 'Delete'
@@ -51,14 +51,14 @@ function podMetadata({ snapshot, name, content, task }: AgentInput): ObjectMeta 
 }
 
 /** The value of `app.kubernetes.io/name` on the Pods of snapshot agents. */
-export const agentAppName = 'etcd-snapshot';
+export const snapshotAppName = 'etcd-snapshot';
 
 /** The containers that run one after another. Only a verification has the first two. */
-export const agentSteps = ['fetch', 'restore', agentContainer] as const;
+export const snapshotAgentSteps = ['fetch', 'restore', agentContainer] as const;
 
-export function agentWork({ spec, program, task, serviceAccountName }: AgentInput): Raw<V1PodSpec> {
+export function snapshotAgentPodSpec({ spec, program, task, serviceAccountName }: SnapshotAgentInput): Raw<V1PodSpec> {
   const ofMember = task.kind === 'Snapshot' ? task.member.tls : undefined;
-  const mounted = [...mountsOf(task.destination), ...secret('member', ofMember, memberFolder, false)];
+  const mounted = [...storeMountsOf(task.destination), ...secretMount('member', ofMember, memberFolder, false)];
   const mounts = mounted.map(({ mount }) => mount);
   return {
     ...(serviceAccountName === undefined ? {} : { serviceAccountName }),

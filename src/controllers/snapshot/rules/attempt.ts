@@ -1,20 +1,20 @@
 // One attempt: an agent in a Pod works on a task. Taking a snapshot and deleting its data go the same way. Pure.
-import type { Answer, Task } from '../../../agent/protocol/task.ts';
-import { settingsAt } from '../../../crd/helpers/agent-settings.ts';
-import { forRefusedUser, withoutUnusable } from '../../../crd/helpers/pod-security.ts';
+import type { AgentAnswer, AgentTask } from '../../../agent/protocol/task.ts';
+import { agentSettingsRefOf } from '../../../crd/helpers/agent-settings.ts';
+import { refusedUserAdvice, stripUnusableSCCs } from '../../../crd/helpers/pod-security.ts';
 import { isReason, natureOf, type Reason } from '../../../crd/reasons.ts';
-import { milliseconds, rfc3339 } from '../../../values/time.ts';
-import { isCorrected, isLate, troubleOfWait } from '../../agent-pod/state.ts';
-import { agentName, agentPods, type AgentInput } from '../desired/agent-pod.ts';
-import { settingsIn, settingsKey } from '../desired/kept-settings.ts';
-import type { AgentSeen, ObservedSnapshot } from '../observed.ts';
-import type { Failure, SnapshotPlan, SnapshotProgress, SnapshotStep } from '../progress.ts';
-import { attemptOf, deletedAt, isEdited, startedAt } from '../assess/state.ts';
+import { parseTimeMs, rfc3339 } from '../../../values/time.ts';
+import { shouldReplaceWaitingPod, isStartOverdue, describeWaitProblem } from '../../agent-pod/state.ts';
+import { snapshotAgentName, snapshotAgentPods, type SnapshotAgentInput } from '../desired/agent-pod.ts';
+import { parseKeptSettings, keptSettingsKey } from '../desired/kept-settings.ts';
+import type { ObservedAgent, ObservedSnapshot } from '../observed.ts';
+import type { AttemptFailure, SnapshotPlan, SnapshotProgress, SnapshotPlanStep } from '../progress.ts';
+import { nextAttemptNumber, deletedAt, hasUnobservedEdit, startedAt } from '../assess/state.ts';
 import { hasOtherSettings, withNotedSettings } from './settings.ts';
 
 /** What an agent is to do for a snapshot: how to start it, and what follows its answer. */
-export interface Work {
-  readonly kind: Task['kind'];
+export interface AgentJob {
+  readonly kind: AgentTask['kind'];
   /** A hash of what the agent is asked for. An agent that was asked for something else is stopped. */
   readonly content: string;
   /** The last attempt had another store, so its failure says nothing about this one. */
@@ -25,190 +25,214 @@ export interface Work {
   readonly reason: Reason;
   readonly doing: string;
   /** What follows when the agent has done its task. Undefined: the answer is incomplete. */
-  readonly done: (answer: Extract<Answer, { readonly ok: true }>) => SnapshotPlan | undefined;
+  readonly done: (answer: Extract<AgentAnswer, { readonly ok: true }>) => SnapshotPlan | undefined;
   /** Creates the agent with this name, or says what is missing. */
   readonly begin: (name: string) => SnapshotPlan;
 }
 
 /** Plans the current attempt: waits out the back-off, deletes earlier Pods, starts the agent, or handles its answer. */
-export function attempt(o: ObservedSnapshot, work: Work): SnapshotPlan {
-  const name = agentName(o.snapshot, work.kind, attemptOf(o.snapshot));
+export function planAttempt(o: ObservedSnapshot, work: AgentJob): SnapshotPlan {
+  const name = snapshotAgentName(o.snapshot, work.kind, nextAttemptNumber(o.snapshot));
   const agent = o.agents.find((each) => each.name === name);
-  const others = o.agents.filter((each) => each.name !== name && !isLost(o, each));
+  const others = o.agents.filter((each) => each.name !== name && !isOnLostNode(o, each));
   const mustPause = agent === undefined && work.hasOtherStore !== true;
-  const paused = mustPause ? pausing(o, remove(others)) : undefined;
+  const paused = mustPause ? planBackOff(o, deleteAgentSteps(others)) : undefined;
   if (paused !== undefined) return paused;
-  if (others.length > 0) return working(work, 'An earlier Pod is terminating.', remove(others));
+  if (others.length > 0) return workingPlan(work, 'An earlier Pod is terminating.', deleteAgentSteps(others));
   if (agent === undefined) return withNotedSettings(o, work.begin(name));
   const done = agent.answer?.ok === true ? work.done(agent.answer) : undefined;
-  return done ?? withoutResult(o, work, agent);
+  return done ?? planWithoutResult(o, work, agent);
 }
 
-function withoutResult(o: ObservedSnapshot, work: Work, agent: AgentSeen): SnapshotPlan {
+function planWithoutResult(o: ObservedSnapshot, work: AgentJob, agent: ObservedAgent): SnapshotPlan {
   // A lost Pod has failed. Otherwise its end would hold up the next attempt.
-  if (isOutdated(o, work, agent) && !isLost(o, agent)) return working(work, 'The spec has changed.', remove([agent]));
+  if (isOutdated(o, work, agent) && !isOnLostNode(o, agent))
+    return workingPlan(work, 'The spec has changed.', deleteAgentSteps([agent]));
   const failure = failureOf(o, work, agent);
   if (failure === undefined) return progressOf(o, work, agent);
-  return failed(o, numbered(o, failure), remove([agent]));
+  return failedAttemptPlan(o, withAttemptNumber(o, failure), deleteAgentSteps([agent]));
 }
 
 /**
  * Gives a failure its attempt number and time. Pods in a row that do not start are one attempt. Otherwise the first failure of the store would already have the
  * longest back-off.
  */
-function numbered({ snapshot, now }: ObservedSnapshot, failure: Pick<Failure, 'reason' | 'message'>): Failure {
+function withAttemptNumber(
+  { snapshot, now }: ObservedSnapshot,
+  failure: Pick<AttemptFailure, 'reason' | 'message'>,
+): AttemptFailure {
   const last = snapshot.status?.lastFailure;
   const isSame = last?.reason === 'AgentNotStarted' && failure.reason === last.reason;
-  return { attempt: isSame ? last.attempt : attemptOf(snapshot), ...failure, time: rfc3339(now) };
+  return { attempt: isSame ? last.attempt : nextAttemptNumber(snapshot), ...failure, time: rfc3339(now) };
 }
 
 /** Whether the agent has another task, or waits with old settings. Other settings stop no agent that works. */
-function isOutdated({ now }: ObservedSnapshot, work: Work, { name, content, wait }: AgentSeen): boolean {
+function isOutdated({ now }: ObservedSnapshot, work: AgentJob, { name, content, wait }: ObservedAgent): boolean {
   if (content !== work.content) return true;
   if (wait === undefined) return false;
-  return work.begin(name).steps.some((step) => step.kind === 'CreateAgent' && isCorrected(wait, step.pod, now));
+  return work
+    .begin(name)
+    .steps.some((step) => step.kind === 'CreateAgent' && shouldReplaceWaitingPod(wait, step.pod, now));
 }
 
 /** Creates an agent that needs only the store. Without the cluster, it has the settings that the operator has kept. */
-export function beginAgent(
+export function planStoreAgent(
   o: ObservedSnapshot,
-  work: Work,
-  asked: Pick<AgentInput, 'name' | 'task' | 'serviceAccountName'>,
+  work: AgentJob,
+  asked: Pick<SnapshotAgentInput, 'name' | 'task' | 'serviceAccountName'>,
 ): SnapshotPlan {
   const { snapshot, cluster, program } = o;
-  if (program === undefined) return waiting('UnknownImage', 'The operator does not know its own image.');
-  const spec = cluster?.spec ?? settingsIn(o.keptSettings);
+  if (program === undefined) return waitingPlan('UnknownImage', 'The operator does not know its own image.');
+  const spec = cluster?.spec ?? parseKeptSettings(o.keptSettings);
   if (spec === undefined) {
     const mistake = 'is no JSON, or has a field that agents do not take from the spec of an EtcdCluster';
-    return waiting('AgentNotStarted', `The key ${settingsKey} of ConfigMap ${settingsAt(snapshot).name} ${mistake}.`);
+    return waitingPlan(
+      'AgentNotStarted',
+      `The key ${keptSettingsKey} of ConfigMap ${agentSettingsRefOf(snapshot).name} ${mistake}.`,
+    );
   }
-  const pods = agentPods({ snapshot, spec, program, content: work.content, ...asked });
-  return working(work, '', [{ kind: 'CreateAgent', ...pods }]);
+  const pods = snapshotAgentPods({ snapshot, spec, program, content: work.content, ...asked });
+  return workingPlan(work, '', [{ kind: 'CreateAgent', ...pods }]);
 }
 
 /** The steps that delete the Pods that are not being deleted yet. */
-export const remove = (agents: readonly AgentSeen[]): readonly SnapshotStep[] =>
+export const deleteAgentSteps = (agents: readonly ObservedAgent[]): readonly SnapshotPlanStep[] =>
   agents
     .filter(({ endsAt }) => endsAt === undefined)
     .map(({ name, uid }) => ({ kind: 'DeleteAgent', name, uid }) as const);
 
-export const working = (
-  { reason, doing }: Work,
+export const workingPlan = (
+  { reason, doing }: AgentJob,
   words: string,
-  steps: readonly SnapshotStep[] = [],
+  steps: readonly SnapshotPlanStep[] = [],
 ): SnapshotPlan & { readonly progress: SnapshotProgress } => ({
   progress: { kind: 'inProgress', reason, message: `${doing} ${words}`.trim() },
   steps,
-  againMs: soonMs,
+  againMs: workingRequeueMs,
 });
 
 /** A plan without steps, which waits for something else than an agent. */
-export const waiting = (reason: Reason, message: string): SnapshotPlan => ({
-  progress: { kind: kindOf(reason), reason, message },
+export const waitingPlan = (reason: Reason, message: string): SnapshotPlan => ({
+  progress: { kind: progressKindOf(reason), reason, message },
   steps: [],
-  againMs: idleMs,
+  againMs: waitingRequeueMs,
 });
 
-const soonMs = 2_000;
-export const idleMs = 5_000;
+const workingRequeueMs = 2_000;
+export const waitingRequeueMs = 5_000;
 
 /** Whether the Pod still exists long after its grace period, in which the kubelet ends it. Then it is on a node that does not answer. */
-const isLost = ({ now }: ObservedSnapshot, { endsAt }: AgentSeen): boolean =>
-  endsAt !== undefined && now >= endsAt + lostMs;
-const lostMs = 60_000;
+const isOnLostNode = ({ now }: ObservedSnapshot, { endsAt }: ObservedAgent): boolean =>
+  endsAt !== undefined && now >= endsAt + lostAfterMs;
+const lostAfterMs = 60_000;
 
 /** Why the attempt has failed. Undefined: it has not. */
-function failureOf(o: ObservedSnapshot, work: Work, agent: AgentSeen): Pick<Failure, 'reason' | 'message'> | undefined {
+function failureOf(
+  o: ObservedSnapshot,
+  work: AgentJob,
+  agent: ObservedAgent,
+): Pick<AttemptFailure, 'reason' | 'message'> | undefined {
   const { answer, endsAt, end, wait } = agent;
-  if (isLost(o, agent)) return { reason: 'SnapshotInterrupted', message: 'The node of the agent does not answer.' };
+  if (isOnLostNode(o, agent))
+    return { reason: 'SnapshotInterrupted', message: 'The node of the agent does not answer.' };
   // Another version of the operator possibly has other reasons.
   if (answer?.ok === false) return { reason: answer.reason, message: answer.message };
   if (endsAt !== undefined) return undefined;
   if (end !== undefined)
     return { reason: 'SnapshotInterrupted', message: `The agent ended without an answer: ${end}.` };
-  if (wait === undefined) return overdue(o, work, agent);
+  if (wait === undefined) return timeoutFailure(o, work, agent);
   // Another Pod possibly has more luck: other tools add their containers anew, for example.
-  return isLate(wait, o.now) ? { reason: 'AgentNotStarted', message: notStarted(o, agent) } : undefined;
+  return isStartOverdue(wait, o.now) ? { reason: 'AgentNotStarted', message: notStartedMessage(o, agent) } : undefined;
 }
 
 /** The failure of a Pod that is past its time limit. The agent ends each call to a store by itself, but cannot if its node is dead or a volume hangs. */
-function overdue({ now }: ObservedSnapshot, { limitMinutes = Infinity }: Work, { name, createdAt }: AgentSeen) {
+function timeoutFailure(
+  { now }: ObservedSnapshot,
+  { limitMinutes = Infinity }: AgentJob,
+  { name, createdAt }: ObservedAgent,
+) {
   if (now - createdAt < limitMinutes * 60_000) return undefined;
   const message = `The Pod ${name} has not answered within ${String(limitMinutes)} minutes.`;
   return { reason: 'StoreUnreachable', message };
 }
 
-const troubleOf = ({ now }: ObservedSnapshot, { wait }: AgentSeen): string =>
-  wait === undefined ? '' : troubleOfWait(wait, now);
+const waitProblemOf = ({ now }: ObservedSnapshot, { wait }: ObservedAgent): string =>
+  wait === undefined ? '' : describeWaitProblem(wait, now);
 
-function notStarted(o: ObservedSnapshot, agent: AgentSeen): string {
-  const trouble = troubleOf(o, agent);
+function notStartedMessage(o: ObservedSnapshot, agent: ObservedAgent): string {
+  const trouble = waitProblemOf(o, agent);
   const [, claim] = /persistentvolumeclaim "([^"]+)" not found/.exec(trouble) ?? [];
   const why =
-    claim === undefined ? `${trouble}.${whereSettingsAre(o)}` : `the PVC ${claim} does not exist in this namespace.`;
+    claim === undefined ? `${trouble}.${settingsHint(o)}` : `the PVC ${claim} does not exist in this namespace.`;
   return `The Pod ${agent.name} does not start: ${why}`;
 }
 
-function whereSettingsAre({ snapshot, cluster, keptSettings }: ObservedSnapshot): string {
+function settingsHint({ snapshot, cluster, keptSettings }: ObservedSnapshot): string {
   if (cluster !== undefined) return '';
   const has = keptSettings === undefined ? 'can give it settings, but does not exist' : 'has the settings';
-  return ` Without the EtcdCluster, ConfigMap ${settingsAt(snapshot).name} ${has}.`;
+  return ` Without the EtcdCluster, ConfigMap ${agentSettingsRefOf(snapshot).name} ${has}.`;
 }
 
-function progressOf(o: ObservedSnapshot, work: Work, agent: AgentSeen): SnapshotPlan {
-  if (agent.endsAt !== undefined) return working(work, 'The Pod of the agent is being deleted; another one follows.');
-  if (troubleOf(o, agent) !== '') return waiting('AgentNotStarted', notStarted(o, agent));
-  const plan = working(work, '');
+function progressOf(o: ObservedSnapshot, work: AgentJob, agent: ObservedAgent): SnapshotPlan {
+  if (agent.endsAt !== undefined)
+    return workingPlan(work, 'The Pod of the agent is being deleted; another one follows.');
+  if (waitProblemOf(o, agent) !== '') return waitingPlan('AgentNotStarted', notStartedMessage(o, agent));
+  const plan = workingPlan(work, '');
   return { ...plan, progress: { ...plan.progress, percent: agent.progressPercent ?? 0 } };
 }
 
 /** The plan after Kubernetes has refused the Pod of the agent: a failed attempt. */
-export function notCreated(o: ObservedSnapshot, words: string): SnapshotPlan {
-  const sentences = [withoutUnusable(words).replace(/[.]$/, ''), forRefusedUser(words) ?? []].flat();
-  const message = `Kubernetes refuses the Pod: ${sentences.join('. ')}.${whereSettingsAre(o)}`;
-  return failed(o, numbered(o, { reason: 'AgentNotStarted', message }), []);
+export function planAfterRefusedPod(o: ObservedSnapshot, words: string): SnapshotPlan {
+  const sentences = [stripUnusableSCCs(words).replace(/[.]$/, ''), refusedUserAdvice(words) ?? []].flat();
+  const message = `Kubernetes refuses the Pod: ${sentences.join('. ')}.${settingsHint(o)}`;
+  return failedAttemptPlan(o, withAttemptNumber(o, { reason: 'AgentNotStarted', message }), []);
 }
 
 /**
  * The plan during the back-off after a failure, or undefined once that is over. An edit ends it, and so does the deletion of the EtcdSnapshot. An edit begins
  * the time again: an older failure no longer counts, also if another step came between the edit and the next attempt.
  */
-function pausing(o: ObservedSnapshot, steps: readonly SnapshotStep[]): SnapshotPlan | undefined {
+function planBackOff(o: ObservedSnapshot, steps: readonly SnapshotPlanStep[]): SnapshotPlan | undefined {
   const failure = o.snapshot.status?.lastFailure;
-  if (failure === undefined || isEdited(o.snapshot) || o.now >= nextAt(o, failure)) return undefined;
-  if (milliseconds(failure.time) < startedAt(o.snapshot, o.now)) return undefined;
-  if (milliseconds(failure.time) <= deletedAt(o.snapshot)) return undefined;
-  return failed(o, failure, steps);
+  if (failure === undefined || hasUnobservedEdit(o.snapshot) || o.now >= nextAttemptAt(o, failure)) return undefined;
+  if (parseTimeMs(failure.time) < startedAt(o.snapshot, o.now)) return undefined;
+  if (parseTimeMs(failure.time) <= deletedAt(o.snapshot)) return undefined;
+  return failedAttemptPlan(o, failure, steps);
 }
 
-const firstPauseMs = 10_000;
-const longestPauseMs = 600_000;
+const firstBackOffMs = 10_000;
+const maxBackOffMs = 600_000;
 
 /**
  * When the next attempt is due. The back-off doubles, but not for a Pod that does not start: that costs neither the store nor a member anything, and nothing
  * tells of a corrected policy or quota.
  */
-function nextAt(o: ObservedSnapshot, { attempt: number, reason, time }: Failure): number {
+function nextAttemptAt(o: ObservedSnapshot, { attempt: number, reason, time }: AttemptFailure): number {
   const doublings = reason === 'AgentNotStarted' || hasOtherSettings(o) ? 0 : number - 1;
-  return milliseconds(time) + Math.min(longestPauseMs, firstPauseMs * 2 ** doublings);
+  return parseTimeMs(time) + Math.min(maxBackOffMs, firstBackOffMs * 2 ** doublings);
 }
 
 /** The longest time between reconciles during a back-off. No watch reports that somebody has corrected the EtcdCluster. */
-const longestWaitMs = 30_000;
+const maxRequeueMs = 30_000;
 
-function failed(o: ObservedSnapshot, failure: Failure, steps: readonly SnapshotStep[]): SnapshotPlan {
+function failedAttemptPlan(
+  o: ObservedSnapshot,
+  failure: AttemptFailure,
+  steps: readonly SnapshotPlanStep[],
+): SnapshotPlan {
   const reason = knownReason(failure.reason);
-  const again = nextAt(o, failure);
+  const again = nextAttemptAt(o, failure);
   const progress: SnapshotProgress = {
-    kind: kindOf(reason),
+    kind: progressKindOf(reason),
     reason,
     message: `Attempt ${String(failure.attempt)} failed: ${failure.message} The next attempt is at ${rfc3339(again)}.`,
     failure,
   };
-  return { progress, steps, againMs: Math.min(Math.max(again - o.now, 0), longestWaitMs) };
+  return { progress, steps, againMs: Math.min(Math.max(again - o.now, 0), maxRequeueMs) };
 }
 
 /** Replaces an unknown reason. The agent has the version of this operator, except during an upgrade. */
 const knownReason = (reason: string): Reason => (isReason(reason) ? reason : 'SnapshotInterrupted');
 
-const kindOf = (reason: Reason): SnapshotProgress['kind'] => (natureOf(reason) === 'person' ? 'stalled' : 'inProgress');
+const progressKindOf = (reason: Reason): SnapshotProgress['kind'] =>
+  natureOf(reason) === 'person' ? 'stalled' : 'inProgress';

@@ -3,61 +3,76 @@ import type { DeletionTask } from '../../../agent/protocol/task.ts';
 import type { Destination } from '../../../crd/schema/destination.ts';
 import type { Reason } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
-import { editedWay, isSameStore, otherWay } from '../../../crd/helpers/same-store.ts';
+import { editedDestination, isSameStore, alternativeDestination } from '../../../crd/helpers/same-store.ts';
 import { isStoredFor, type Violation } from '../../../crd/helpers/destination-policy.ts';
-import { violationIn } from '../assess/destinations.ts';
-import { attempt, beginAgent, remove, waiting, type Work } from './attempt.ts';
-import type { Keeps, ObservedSnapshot } from '../observed.ts';
-import { turnOf, withEditAdvice } from './ways.ts';
-import type { SnapshotPlan, Stored } from '../progress.ts';
-import { deletedAt, hasDeletionBegun, limitMinutes, placeOf } from '../assess/state.ts';
+import { restrictionViolationOf } from '../assess/destinations.ts';
+import { planAttempt, planStoreAgent, deleteAgentSteps, waitingPlan, type AgentJob } from './attempt.ts';
+import type { KeepDataReason, ObservedSnapshot } from '../observed.ts';
+import { chooseAccessPath, withEditAdvice } from './ways.ts';
+import type { SnapshotPlan, StoredSnapshot } from '../progress.ts';
+import { deletedAt, hasDeletionBegun, agentTimeoutMinutes, possibleDataLocationOf } from '../assess/state.ts';
 
-export function deletion(o: ObservedSnapshot): SnapshotPlan {
+export function planSnapshotDeletion(o: ObservedSnapshot): SnapshotPlan {
   const { spec } = o.snapshot;
-  const location = placeOf(o.snapshot);
-  if (location === undefined) return release(o, 'DeletingSnapshot', 'No data is deleted with this EtcdSnapshot.');
-  if (spec.deletionPolicy !== 'Delete') return keep(o, 'the deletion policy is Retain');
+  const location = possibleDataLocationOf(o.snapshot);
+  if (location === undefined)
+    return planRemoveFinalizer(o, 'DeletingSnapshot', 'No data is deleted with this EtcdSnapshot.');
+  if (spec.deletionPolicy !== 'Delete') return planKeepData(o, 'the deletion policy is Retain');
   if (o.isNeededAsNewest === true)
-    return waiting(
+    return waitingPlan(
       'KeepingData',
       'The EtcdSnapshot waits for the deletions of older ones. Its data stays as long as it is the newest good snapshot.',
     );
-  if (o.keeps !== undefined) return keep(o, whys[o.keeps]);
+  if (o.keeps !== undefined) return planKeepData(o, keepDataMessages[o.keeps]);
   if (o.isRestored === true)
-    return waiting('DeletingSnapshot', 'The data is deleted when no open restore names this EtcdSnapshot any more.');
+    return waitingPlan(
+      'DeletingSnapshot',
+      'The data is deleted when no open restore names this EtcdSnapshot any more.',
+    );
   return deleteData(o, location);
 }
 
-function deleteData(o: ObservedSnapshot, location: Stored['location']): SnapshotPlan {
+function deleteData(o: ObservedSnapshot, location: StoredSnapshot['location']): SnapshotPlan {
   const { snapshot } = o;
   const { destination } = location;
-  const violation = isStoredFor(snapshot.spec.clusterName, snapshot) ? undefined : violationIn(o, { destination });
-  if (violation !== undefined) return keep(o, `it was stored for another cluster, and ${violation.cause}`);
-  const decided = attempt(o, workOf(o, location));
-  if (snapshot.status?.location === undefined && isHopeless(o, decided))
-    return release(o, 'KeepingData', 'The store possibly has a part of the data: the operator could not delete it.');
-  const refused = editedWay(destination, snapshot) && violationOfEdit(o);
+  const violation = isStoredFor(snapshot.spec.clusterName, snapshot)
+    ? undefined
+    : restrictionViolationOf(o, { destination });
+  if (violation !== undefined) return planKeepData(o, `it was stored for another cluster, and ${violation.cause}`);
+  const decided = planAttempt(o, deletionJobOf(o, location));
+  if (snapshot.status?.location === undefined && shouldGiveUp(o, decided))
+    return planRemoveFinalizer(
+      o,
+      'KeepingData',
+      'The store possibly has a part of the data: the operator could not delete it.',
+    );
+  const refused = editedDestination(destination, snapshot) && violationOfEdit(o);
   const ignored = refused === undefined ? '' : `The operator ignores spec.destination: ${refused.cause}. `;
   return withEditAdvice(decided, `${ignored}To delete only the object, set \`deletionPolicy\` to Retain.`);
 }
 
 const violationOfEdit = (o: ObservedSnapshot): Violation | undefined =>
-  violationIn(o, { destination: o.snapshot.spec.destination });
+  restrictionViolationOf(o, { destination: o.snapshot.spec.destination });
 
-const keep = (o: ObservedSnapshot, why: string): SnapshotPlan =>
+const planKeepData = (o: ObservedSnapshot, why: string): SnapshotPlan =>
   hasDeletionBegun(o.snapshot)
-    ? release(o, 'DeletingSnapshot', `The deletion stops: ${why}. An agent has possibly deleted data already.`)
-    : release(o, 'KeepingData', `The data stays in the store: ${why}.`);
+    ? planRemoveFinalizer(
+        o,
+        'DeletingSnapshot',
+        `The deletion stops: ${why}. An agent has possibly deleted data already.`,
+      )
+    : planRemoveFinalizer(o, 'KeepingData', `The data stays in the store: ${why}.`);
 
 /** Whether to stop deleting incomplete data. A wrong store never had any, so the EtcdSnapshot does not wait until somebody corrects the store. */
-const isHopeless = ({ now, snapshot }: ObservedSnapshot, { progress }: SnapshotPlan): boolean =>
-  progress?.kind === 'stalled' || (progress?.reason !== 'DeletingSnapshot' && now - deletedAt(snapshot) >= patienceMs);
+const shouldGiveUp = ({ now, snapshot }: ObservedSnapshot, { progress }: SnapshotPlan): boolean =>
+  progress?.kind === 'stalled' ||
+  (progress?.reason !== 'DeletingSnapshot' && now - deletedAt(snapshot) >= giveUpAfterMs);
 
 /** How long the deletion of incomplete data is retried, for a store that is briefly down. */
-const patienceMs = 60_000;
+const giveUpAfterMs = 60_000;
 
 /** Why the data stays, for the status. Danger avoided: the last backup is lost with the namespace, with the operator, or by a mistake. */
-const whys: Readonly<Record<Keeps, string>> = {
+const keepDataMessages: Readonly<Record<KeepDataReason, string>> = {
   Namespace: 'the whole namespace is being deleted',
   Kind: 'the CRD of snapshots is being deleted',
   Newest: 'this is the newest good snapshot of its cluster',
@@ -66,42 +81,43 @@ const whys: Readonly<Record<Keeps, string>> = {
 };
 
 /** Other access paths to the data, with today's identity: the author of an EtcdSnapshot must not get an earlier one for a destination of their choice. */
-function waysOfToday(o: ObservedSnapshot, stored: Stored['location']): Stored['location'][] {
+function alternativeLocations(o: ObservedSnapshot, stored: StoredSnapshot['location']): StoredSnapshot['location'][] {
   const { snapshot, cluster } = o;
   if (snapshot.status?.location === undefined) return [];
   const { destination: known, manifest, serviceAccountName: earlier } = stored;
   const { destination: ofCluster, agent } = cluster?.spec.backup ?? {};
-  const destination = allowedEdit(o, known) ?? otherWay(known, ofCluster);
+  const destination = allowedEdit(o, known) ?? alternativeDestination(known, ofCluster);
   if (destination !== undefined) return [{ destination, manifest }];
-  return isReplaced(earlier, agent?.serviceAccountName) ? [{ destination: known, manifest }] : [];
+  return isServiceAccountReplaced(earlier, agent?.serviceAccountName) ? [{ destination: known, manifest }] : [];
 }
 
 const allowedEdit = (o: ObservedSnapshot, known: Destination): Destination | undefined =>
-  violationOfEdit(o) === undefined ? editedWay(known, o.snapshot) : undefined;
+  violationOfEdit(o) === undefined ? editedDestination(known, o.snapshot) : undefined;
 
-const isReplaced = (earlier: string | undefined, today = earlier): boolean =>
+const isServiceAccountReplaced = (earlier: string | undefined, today = earlier): boolean =>
   earlier !== undefined && earlier !== today;
 
-function workOf(o: ObservedSnapshot, stored: Stored['location']): Work {
-  const others = waysOfToday(o, stored);
-  const { way: location, hasOtherStore } = turnOf(o, stored, others);
+function deletionJobOf(o: ObservedSnapshot, stored: StoredSnapshot['location']): AgentJob {
+  const others = alternativeLocations(o, stored);
+  const { way: location, hasOtherStore } = chooseAccessPath(o, stored, others);
   const { destination, manifest, serviceAccountName } = location;
   const hasMoved = others.some((other) => !isSameStore(other.destination, stored.destination));
   const task: DeletionTask = { kind: 'Delete', destination, manifest, ...(hasMoved ? { mustExist: true } : {}) };
-  const work: Work = {
+  const work: AgentJob = {
     kind: 'Delete',
     content: hash(hasMoved ? [location, task] : location),
     hasOtherStore,
-    limitMinutes,
+    limitMinutes: agentTimeoutMinutes,
     reason: 'DeletingSnapshot',
     doing: 'An agent deletes the data from the store.',
-    done: ({ warning = '' }) => release(o, 'DeletingSnapshot', `The data is deleted from the store. ${warning}`.trim()),
-    begin: (name) => beginAgent(o, work, { name, task, serviceAccountName }),
+    done: ({ warning = '' }) =>
+      planRemoveFinalizer(o, 'DeletingSnapshot', `The data is deleted from the store. ${warning}`.trim()),
+    begin: (name) => planStoreAgent(o, work, { name, task, serviceAccountName }),
   };
   return work;
 }
 
-const release = (o: ObservedSnapshot, reason: Reason, message: string): SnapshotPlan => ({
+const planRemoveFinalizer = (o: ObservedSnapshot, reason: Reason, message: string): SnapshotPlan => ({
   progress: { kind: 'inProgress', reason, message },
-  steps: [...remove(o.agents), { kind: 'SetFinalizer', present: false }],
+  steps: [...deleteAgentSteps(o.agents), { kind: 'SetFinalizer', present: false }],
 });

@@ -2,38 +2,50 @@
 import { restrictionKey, restrictionText } from '../../../crd/helpers/agent-settings.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
 import { hash } from '../../../values/hash.ts';
-import { isRecord, same } from '../../../values/same.ts';
-import { agentSpecIn } from '../../agent-pod/spec.ts';
-import { isBeingDeleted } from '../assess/state.ts';
-import { keptSettings, settingsIn } from '../desired/kept-settings.ts';
+import { isRecord, deepEqual } from '../../../values/same.ts';
+import { pickAgentSpec } from '../../agent-pod/spec.ts';
+import { isSnapshotBeingDeleted } from '../assess/state.ts';
+import { keptSettingsConfigMap, parseKeptSettings } from '../desired/kept-settings.ts';
 import type { ObservedSnapshot } from '../observed.ts';
-import type { SnapshotPlan, SnapshotStep } from '../progress.ts';
+import type { SnapshotPlan, SnapshotPlanStep } from '../progress.ts';
 
 export function withKeptSettings(o: ObservedSnapshot, plan: SnapshotPlan): SnapshotPlan {
   const { metadata } = o.keptSettings ?? {};
   const isOfOthers = metadata !== undefined && metadata.labels?.[labels.managedBy] !== 'etcd-operator';
-  return isOfOthers ? plan : { ...plan, steps: [...keep(o), ...plan.steps, ...forget(o, plan)] };
+  return isOfOthers
+    ? plan
+    : { ...plan, steps: [...keepSettingsSteps(o), ...plan.steps, ...forgetSettingsSteps(o, plan)] };
 }
 
-function keep({ snapshot, cluster, keptSettings: live }: ObservedSnapshot): readonly SnapshotStep[] {
+function keepSettingsSteps({ snapshot, cluster, keptSettings: live }: ObservedSnapshot): readonly SnapshotPlanStep[] {
   if (cluster === undefined) return [];
-  const wanted = agentSpecIn(cluster.spec);
-  const hasSettings = live === undefined ? isEmpty(wanted) : same(settingsIn(live), wanted);
+  const wanted = pickAgentSpec(cluster.spec);
+  const hasSettings = live === undefined ? isEmpty(wanted) : deepEqual(parseKeptSettings(live), wanted);
   if (hasSettings && live?.data?.[restrictionKey] === restrictionText(cluster.spec)) return [];
   const uid = live?.metadata?.uid;
-  return [{ kind: 'KeepSettings', kept: keptSettings(snapshot, cluster.spec), ...(uid === undefined ? {} : { uid }) }];
+  return [
+    {
+      kind: 'KeepSettings',
+      kept: keptSettingsConfigMap(snapshot, cluster.spec),
+      ...(uid === undefined ? {} : { uid }),
+    },
+  ];
 }
 
 const isEmpty = (value: unknown): boolean => isRecord(value) && Object.values(value).every(isEmpty);
 
-function forget({ snapshot, cluster, keptSettings: live }: ObservedSnapshot, plan: SnapshotPlan): SnapshotStep[] {
-  const ends = isBeingDeleted(snapshot) && plan.steps.some((step) => step.kind === 'SetFinalizer' && !step.present);
+function forgetSettingsSteps(
+  { snapshot, cluster, keptSettings: live }: ObservedSnapshot,
+  plan: SnapshotPlan,
+): SnapshotPlanStep[] {
+  const ends =
+    isSnapshotBeingDeleted(snapshot) && plan.steps.some((step) => step.kind === 'SetFinalizer' && !step.present);
   const uid = live?.metadata?.uid;
   return ends && cluster === undefined && uid !== undefined ? [{ kind: 'ForgetSettings', uid }] : [];
 }
 
 const settingsHash = ({ cluster, keptSettings: live }: ObservedSnapshot): string =>
-  hash([agentSpecIn(cluster?.spec ?? settingsIn(live) ?? {}), cluster?.spec.backup?.destination]);
+  hash([pickAgentSpec(cluster?.spec ?? parseKeptSettings(live) ?? {}), cluster?.spec.backup?.destination]);
 
 const notedHash = ({ snapshot }: ObservedSnapshot): string | undefined =>
   snapshot.metadata?.annotations?.[annotations.settingsHash];

@@ -1,157 +1,164 @@
 // Takes a snapshot: an agent copies the database of a healthy follower into the store. Pure.
-import { encryptedEnding, folderOf, namesOf } from '../../../agent/protocol/names.ts';
+import { encryptedSuffix, clusterPrefix, snapshotObjectNames } from '../../../agent/protocol/names.ts';
 import type { SnapshotTask } from '../../../agent/protocol/task.ts';
-import { isWanted } from '../../../agent/protocol/wanted.ts';
+import { matchesSnapshotSettings } from '../../../agent/protocol/wanted.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
-import { isStandby } from '../../../crd/schema/phases.ts';
+import { isStandbyBeforeTakeover } from '../../../crd/schema/phases.ts';
 import { reasons } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
 import { durationMs } from '../../../values/duration.ts';
-import { same } from '../../../values/same.ts';
+import { deepEqual } from '../../../values/same.ts';
 import { isJustCreated, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { agentPods } from '../desired/agent-pod.ts';
-import { attempt, remove, waiting, working, type Work } from './attempt.ts';
-import type { MemberSeen, ObservedSnapshot } from '../observed.ts';
-import type { SnapshotPlan, Stored } from '../progress.ts';
-import { attemptOf, hasFinalizer, startedAt, storedAt } from '../assess/state.ts';
-import { violationIn } from '../assess/destinations.ts';
+import { snapshotAgentPods } from '../desired/agent-pod.ts';
+import { planAttempt, deleteAgentSteps, waitingPlan, workingPlan, type AgentJob } from './attempt.ts';
+import type { HealthyMember, ObservedSnapshot } from '../observed.ts';
+import type { SnapshotPlan, StoredSnapshot } from '../progress.ts';
+import { nextAttemptNumber, hasSnapshotFinalizer, startedAt, storedLocationOf } from '../assess/state.ts';
+import { restrictionViolationOf } from '../assess/destinations.ts';
 import { uriOf } from '../assess/uri.ts';
-import { verifying } from './verifying.ts';
+import { planVerification } from './verifying.ts';
 
 /** Plans the next step of taking a snapshot, and fails it after `spec.timeout`. */
-export function taking(o: ObservedSnapshot): SnapshotPlan {
-  const decided = next(o);
+export function planTakeSnapshot(o: ObservedSnapshot): SnapshotPlan {
+  const decided = planNextStep(o);
   const { progress } = decided;
   if (progress === undefined || progress.kind === 'succeeded' || progress.kind === 'failed') return decided;
   const { timeout } = o.snapshot.spec;
   const leftMs = startedAt(o.snapshot, o.now) + durationMs(timeout) - o.now;
   if (leftMs > 0) return { ...decided, againMs: Math.min(decided.againMs ?? leftMs, leftMs) };
   // Between two attempts, the last failure says more than the next attempt.
-  const words = progress.kind === 'stalled' ? progress.message : (lastWords(o) ?? progress.message);
+  const words = progress.kind === 'stalled' ? progress.message : (lastFailureMessage(o) ?? progress.message);
   const message = `The snapshot was not complete after ${timeout}. ${words}`;
-  return { progress: { ...progress, kind: 'failed', reason: 'SnapshotFailed', message }, steps: remove(o.agents) };
+  return {
+    progress: { ...progress, kind: 'failed', reason: 'SnapshotFailed', message },
+    steps: deleteAgentSteps(o.agents),
+  };
 }
 
-const lastWords = ({ snapshot }: ObservedSnapshot): string | undefined => snapshot.status?.lastFailure?.message;
+const lastFailureMessage = ({ snapshot }: ObservedSnapshot): string | undefined =>
+  snapshot.status?.lastFailure?.message;
 
 /** What a snapshot is taken of, and how. */
-interface Asked {
+interface SnapshotRequest {
   readonly cluster: EtcdCluster;
   readonly how: Pick<SnapshotTask, 'destination' | 'compression' | 'recipients' | 'verify' | 'ignoreAlarms'>;
 }
 
-const ofCopy =
+const standbyMessage =
   'The cluster is a copy (spec.standby), and gives no snapshot before the takeover. Save its source instead.';
 
-function next(o: ObservedSnapshot): SnapshotPlan {
+function planNextStep(o: ObservedSnapshot): SnapshotPlan {
   const { snapshot, cluster } = o;
-  if (cluster === undefined) return withoutCluster(o);
-  const location = storedAt(snapshot);
-  if (location === undefined && isStandby(cluster)) return waiting('NoHealthyMember', ofCopy);
+  if (cluster === undefined) return planWithoutCluster(o);
+  const location = storedLocationOf(snapshot);
+  if (location === undefined && isStandbyBeforeTakeover(cluster)) return waitingPlan('NoHealthyMember', standbyMessage);
   // An edit has added the encryption after the data was stored.
-  const isTooOpen = recipientsFor(o, cluster).length > 0 && snapshot.status?.uri?.endsWith(encryptedEnding) !== true;
-  return location === undefined || isTooOpen || isOfOther(snapshot, location)
-    ? take(o, cluster)
-    : verifying(o, cluster, location);
+  const isTooOpen = recipientsFor(o, cluster).length > 0 && snapshot.status?.uri?.endsWith(encryptedSuffix) !== true;
+  return location === undefined || isTooOpen || isOfOtherCluster(snapshot, location)
+    ? planUpload(o, cluster)
+    : planVerification(o, cluster, location);
 }
 
 /** Waits for a missing cluster. At first without `Stalled`, which would end the wait of a GitOps tool: the cluster can be created just after its snapshot. */
-export function withoutCluster({ snapshot: { metadata, spec }, now }: ObservedSnapshot): SnapshotPlan {
+export function planWithoutCluster({ snapshot: { metadata, spec }, now }: ObservedSnapshot): SnapshotPlan {
   const reason = 'ClusterNotFound';
   const missing = `Namespace ${metadata?.namespace ?? ''} has no EtcdCluster ${spec.clusterName}`;
-  const plan = waiting(reason, `${missing}. Create the cluster, or correct spec.clusterName.`);
+  const plan = waitingPlan(reason, `${missing}. Create the cluster, or correct spec.clusterName.`);
   const progress = { kind: 'inProgress', reason, message: `${missing} yet.` } as const;
   return isJustCreated(metadata?.creationTimestamp, now) ? { ...plan, progress } : plan;
 }
 
 /** An edit has changed the cluster after the data was stored. */
-const isOfOther = ({ metadata, spec }: EtcdSnapshot, { destination, manifest }: Stored['location']): boolean =>
-  !manifest.startsWith(folderOf(destination, { namespace: metadata?.namespace ?? '', name: spec.clusterName }));
+const isOfOtherCluster = (
+  { metadata, spec }: EtcdSnapshot,
+  { destination, manifest }: StoredSnapshot['location'],
+): boolean =>
+  !manifest.startsWith(clusterPrefix(destination, { namespace: metadata?.namespace ?? '', name: spec.clusterName }));
 
 const recipientsFor = ({ snapshot }: ObservedSnapshot, { spec }: EtcdCluster): readonly string[] =>
   (snapshot.spec.encryption ?? spec.backup?.encryption)?.recipients ?? [];
 
-const lacksKey = ({ spec }: EtcdSnapshot, recipients: readonly string[]): boolean =>
+const lacksDecryptionKey = ({ spec }: EtcdSnapshot, recipients: readonly string[]): boolean =>
   spec.verify === 'Restore' && recipients.length > 0 && spec.decryptionSecret === undefined;
 
-function take(o: ObservedSnapshot, cluster: EtcdCluster): SnapshotPlan {
+function planUpload(o: ObservedSnapshot, cluster: EtcdCluster): SnapshotPlan {
   const { snapshot } = o;
   const { clusterName, deletionPolicy, compression, verify, ignoreAlarms } = snapshot.spec;
   const destination = snapshot.spec.destination ?? cluster.spec.backup?.destination;
   if (destination === undefined) {
-    return waiting('NoDestination', `Neither this EtcdSnapshot nor EtcdCluster ${clusterName} has a destination.`);
+    return waitingPlan('NoDestination', `Neither this EtcdSnapshot nor EtcdCluster ${clusterName} has a destination.`);
   }
-  const violation = violationIn(o, snapshot.spec);
+  const violation = restrictionViolationOf(o, snapshot.spec);
   if (violation !== undefined) {
     const message = `No snapshot is taken: ${violation.cause}. Remove spec.${violation.field} from this EtcdSnapshot.`;
-    return { ...waiting('DestinationRestricted', message), steps: remove(o.agents) };
+    return { ...waitingPlan('DestinationRestricted', message), steps: deleteAgentSteps(o.agents) };
   }
   const recipients = recipientsFor(o, cluster);
-  if (lacksKey(snapshot, recipients)) return waiting('CannotVerify', reasons.CannotVerify.meaning);
-  const work = workOf(o, { cluster, how: { destination, compression, recipients, verify, ignoreAlarms } });
+  if (lacksDecryptionKey(snapshot, recipients)) return waitingPlan('CannotVerify', reasons.CannotVerify.meaning);
+  const work = snapshotJobOf(o, { cluster, how: { destination, compression, recipients, verify, ignoreAlarms } });
   const present = deletionPolicy === 'Delete';
   // Before the first byte is stored: otherwise the EtcdSnapshot could be deleted and leave its data.
-  if (present !== hasFinalizer(snapshot)) return working(work, '', [{ kind: 'SetFinalizer', present }]);
-  return attempt(o, work);
+  if (present !== hasSnapshotFinalizer(snapshot)) return workingPlan(work, '', [{ kind: 'SetFinalizer', present }]);
+  return planAttempt(o, work);
 }
 
 /** Whether the last attempt had another destination. That can be the cluster's, and its edit is none of the EtcdSnapshot. */
-function isCorrected({ snapshot: { status } }: ObservedSnapshot, { how }: Asked): boolean {
+function hasDestinationChanged({ snapshot: { status } }: ObservedSnapshot, { how }: SnapshotRequest): boolean {
   const last = status?.incompleteLocation?.destination;
-  return last !== undefined && !same(last, how.destination);
+  return last !== undefined && !deepEqual(last, how.destination);
 }
 
-function workOf(o: ObservedSnapshot, asked: Asked): Work {
+function snapshotJobOf(o: ObservedSnapshot, asked: SnapshotRequest): AgentJob {
   const { clusterName } = o.snapshot.spec;
-  const work: Work = {
+  const work: AgentJob = {
     kind: 'Snapshot',
     content: hash([clusterName, asked.how]),
-    hasOtherStore: isCorrected(o, asked),
+    hasOtherStore: hasDestinationChanged(o, asked),
     reason: 'TakingSnapshot',
     doing: `An agent saves EtcdCluster ${clusterName}.`,
     done({ manifest, manifestName, warning }) {
       if (manifest === undefined || manifestName === undefined) return undefined;
-      if (manifest.cluster.name !== clusterName || !isWanted(manifest, asked.how)) return undefined;
+      if (manifest.cluster.name !== clusterName || !matchesSnapshotSettings(manifest, asked.how)) return undefined;
       // The destination in the spec has possibly changed since the agent began.
       const place = o.snapshot.status?.incompleteLocation ?? locationOf(asked, manifestName);
-      return complete(o, { manifest, location: { ...place, manifest: manifestName } }, warning);
+      return planAfterUpload(o, { manifest, location: { ...place, manifest: manifestName } }, warning);
     },
-    begin: (name) => begin(o, asked, work, name),
+    begin: (name) => planCreateAgent(o, asked, work, name),
   };
   return work;
 }
 
-function begin(o: ObservedSnapshot, asked: Asked, work: Work, name: string): SnapshotPlan {
+function planCreateAgent(o: ObservedSnapshot, asked: SnapshotRequest, work: AgentJob, name: string): SnapshotPlan {
   const { snapshot, program } = o;
   const { cluster } = asked;
-  const member = memberOf(o);
+  const member = chooseMember(o);
   const task = member && taskOf(o, asked, member, name);
   if (member === undefined || task === undefined) {
     const { clusterName } = snapshot.spec;
-    return waiting('NoHealthyMember', `EtcdCluster ${clusterName} has no healthy member that can send a snapshot.`);
+    return waitingPlan('NoHealthyMember', `EtcdCluster ${clusterName} has no healthy member that can send a snapshot.`);
   }
-  if (!asked.how.ignoreAlarms && isDisputed(cluster))
-    return waiting('HeldByCorrupt', 'The members have different data, and no majority has the same.');
-  if (program === undefined) return waiting('UnknownImage', 'The operator does not know its own image.');
-  const pods = agentPods({ snapshot, spec: cluster.spec, program, name, content: work.content, task });
-  const lifetime = { startsAt: o.now, endsAt: o.now + durationMs(snapshot.spec.timeout) + startMs };
+  if (!asked.how.ignoreAlarms && hasNoDataMajority(cluster))
+    return waitingPlan('HeldByCorrupt', 'The members have different data, and no majority has the same.');
+  if (program === undefined) return waitingPlan('UnknownImage', 'The operator does not know its own image.');
+  const pods = snapshotAgentPods({ snapshot, spec: cluster.spec, program, name, content: work.content, task });
+  const lifetime = { startsAt: o.now, endsAt: o.now + durationMs(snapshot.spec.timeout) + podStartAllowanceMs };
   const certificate = member.hasTLS ? { certificate: { cluster: snapshot.spec.clusterName, ...lifetime } } : {};
-  const plan = working(work, '', [{ kind: 'CreateAgent', ...pods, ...certificate }]);
+  const plan = workingPlan(work, '', [{ kind: 'CreateAgent', ...pods, ...certificate }]);
   // Before the first byte is stored: otherwise nothing would say where to look for it.
-  const incomplete = locationOf(asked, namesOf(task).manifest);
+  const incomplete = locationOf(asked, snapshotObjectNames(task).manifest);
   return { ...plan, progress: { ...plan.progress, incomplete } };
 }
 
 /** Extra lifetime of the agent's certificate: a node that grows on demand needs some minutes. */
-const startMs = 300_000;
+const podStartAllowanceMs = 300_000;
 
 /** The agent's task. Undefined if the cluster was never created. `agent`: the name of its Pod, and of the Secret with its certificate. */
 function taskOf(
   o: ObservedSnapshot,
-  { cluster, how }: Asked,
-  member: MemberSeen,
+  { cluster, how }: SnapshotRequest,
+  member: HealthyMember,
   agent: string,
 ): SnapshotTask | undefined {
   const clusterID = cluster.status?.clusterID;
@@ -170,37 +177,37 @@ function taskOf(
 }
 
 /** The member to save: a follower, because the hash of a large database blocks its member for seconds. Another one after each failure. */
-function memberOf({ members, snapshot }: ObservedSnapshot): MemberSeen | undefined {
+function chooseMember({ members, snapshot }: ObservedSnapshot): HealthyMember | undefined {
   const followers = members.filter(({ isLeader }) => !isLeader);
   const candidates = followers.length > 0 ? followers : members;
-  return candidates[(attemptOf(snapshot) - 1) % candidates.length];
+  return candidates[(nextAttemptNumber(snapshot) - 1) % candidates.length];
 }
 
-const locationOf = ({ cluster, how }: Asked, manifest: string): Stored['location'] =>
-  withoutUndefined<Stored['location']>({
+const locationOf = ({ cluster, how }: SnapshotRequest, manifest: string): StoredSnapshot['location'] =>
+  withoutUndefined<StoredSnapshot['location']>({
     destination: how.destination,
     manifest,
     serviceAccountName: cluster.spec.backup?.agent?.serviceAccountName,
   });
 
-function complete(o: ObservedSnapshot, stored: Stored, warning = ''): SnapshotPlan {
+function planAfterUpload(o: ObservedSnapshot, stored: StoredSnapshot, warning = ''): SnapshotPlan {
   const { revision, object } = stored.manifest;
   const message = `Revision ${revision} is in ${uriOf(stored.location.destination, object.name)}. ${warning}`.trim();
   if (o.snapshot.spec.verify === 'Restore') {
     return {
       progress: { kind: 'inProgress', reason: 'VerifyingSnapshot', message, stored },
-      steps: remove(o.agents),
+      steps: deleteAgentSteps(o.agents),
       againMs: 0,
     };
   }
   return {
     progress: { kind: 'succeeded', reason: 'SnapshotComplete', message, stored },
-    steps: remove(o.agents),
+    steps: deleteAgentSteps(o.agents),
   };
 }
 
 /** Nobody knows which data is right: the status says that data differs, and in the last comparison no majority had the same. */
-function isDisputed({ status }: EtcdCluster): boolean {
+function hasNoDataMajority({ status }: EtcdCluster): boolean {
   const { plan, integrity } = status ?? {};
   const isReported = [plan, ...(plan?.also ?? [])].some((each) => each?.reason === 'Corrupt');
   const hashes = (integrity?.members ?? []).map(({ hash }) => hash);

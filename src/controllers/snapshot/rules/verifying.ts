@@ -1,60 +1,69 @@
 // Verifies a stored snapshot by a restore in a temporary Pod. The snapshot is complete only after that. Pure.
 import type { CompareTask } from '../../../agent/protocol/task.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
-import { proofURL } from '../../../etcd/restore.ts';
+import { isolatedPeerURL } from '../../../etcd/restore.ts';
 import { hash } from '../../../values/hash.ts';
-import { agentPods } from '../desired/agent-pod.ts';
-import { proofWork } from '../desired/proof-pod.ts';
+import { snapshotAgentPods } from '../desired/agent-pod.ts';
+import { verificationPodSpec } from '../desired/proof-pod.ts';
 import type { ObservedSnapshot } from '../observed.ts';
-import type { SnapshotPlan, Stored } from '../progress.ts';
-import { attempt, remove, waiting, working, type Work } from './attempt.ts';
+import type { SnapshotPlan, StoredSnapshot } from '../progress.ts';
+import { planAttempt, deleteAgentSteps, waitingPlan, workingPlan, type AgentJob } from './attempt.ts';
 
-export function verifying(o: ObservedSnapshot, cluster: EtcdCluster, location: Stored['location']): SnapshotPlan {
+export function planVerification(
+  o: ObservedSnapshot,
+  cluster: EtcdCluster,
+  location: StoredSnapshot['location'],
+): SnapshotPlan {
   // An edit can end the verification.
   if (o.snapshot.spec.verify !== 'Restore')
-    return proven(o, 'Checksum', 'The snapshot is complete, without a restore.');
-  const decided = attempt(o, workOf(o, cluster, location));
+    return verifiedPlan(o, 'Checksum', 'The snapshot is complete, without a restore.');
+  const decided = planAttempt(o, verificationJobOf(o, cluster, location));
   const { progress } = decided;
   if (progress?.failure?.reason !== 'VerificationFailed') return decided;
   const { message } = progress.failure;
-  return { progress: { ...progress, kind: 'failed', reason: 'VerificationFailed', message }, steps: remove(o.agents) };
+  return {
+    progress: { ...progress, kind: 'failed', reason: 'VerificationFailed', message },
+    steps: deleteAgentSteps(o.agents),
+  };
 }
 
-function workOf(o: ObservedSnapshot, cluster: EtcdCluster, location: Stored['location']): Work {
+function verificationJobOf(o: ObservedSnapshot, cluster: EtcdCluster, location: StoredSnapshot['location']): AgentJob {
   const { decryptionSecret } = o.snapshot.spec;
-  const work: Work = {
+  const work: AgentJob = {
     kind: 'Compare',
     content: hash(decryptionSecret === undefined ? location : [location, decryptionSecret]),
     reason: 'VerifyingSnapshot',
     doing: 'The operator restores the snapshot to a temporary volume, and compares the data.',
-    done: () => proven(o, 'Restore', 'The snapshot is complete. A restore had the same data as the cluster.'),
-    begin: (name) => begin(o, { cluster, location, work, name }),
+    done: () => verifiedPlan(o, 'Restore', 'The snapshot is complete. A restore had the same data as the cluster.'),
+    begin: (name) => planCreateAgent(o, { cluster, location, work, name }),
   };
   return work;
 }
 
-interface Begun {
+interface VerificationAttempt {
   readonly cluster: EtcdCluster;
-  readonly location: Stored['location'];
-  readonly work: Work;
+  readonly location: StoredSnapshot['location'];
+  readonly work: AgentJob;
   readonly name: string;
 }
 
-function begin(
+function planCreateAgent(
   { snapshot, program, members }: ObservedSnapshot,
-  { cluster, location, work, name }: Begun,
+  { cluster, location, work, name }: VerificationAttempt,
 ): SnapshotPlan {
   const [member] = members;
   if (member === undefined)
-    return waiting('NoHealthyMember', 'The operator needs a healthy member to choose the image.');
-  if (program === undefined) return waiting('UnknownImage', 'The operator does not know its own image.');
+    return waitingPlan('NoHealthyMember', 'The operator needs a healthy member to choose the image.');
+  if (program === undefined) return waitingPlan('UnknownImage', 'The operator does not know its own image.');
   const { destination, manifest, serviceAccountName } = location;
-  const task: CompareTask = { kind: 'Compare', destination, manifest, peerURL: proofURL };
+  const task: CompareTask = { kind: 'Compare', destination, manifest, peerURL: isolatedPeerURL };
   const input = { snapshot, spec: cluster.spec, program, name, content: work.content, task, serviceAccountName };
-  return working(work, '', [{ kind: 'CreateAgent', ...agentPods(input, proofWork({ ...input, cluster, member })) }]);
+  return workingPlan(work, '', [
+    { kind: 'CreateAgent', ...snapshotAgentPods(input, verificationPodSpec({ ...input, cluster, member })) },
+  ]);
 }
 
-const proven = (o: ObservedSnapshot, verified: 'Checksum' | 'Restore', message: string): SnapshotPlan => ({
+const verifiedPlan = (o: ObservedSnapshot, verified: 'Checksum' | 'Restore', message: string): SnapshotPlan => ({
   progress: { kind: 'succeeded', reason: 'SnapshotComplete', message, verified },
-  steps: remove(o.agents),
+  steps: deleteAgentSteps(o.agents),
 });

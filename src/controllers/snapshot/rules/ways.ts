@@ -1,27 +1,31 @@
 // Several access paths can lead to the data, and only an agent finds out which one works. So the attempts rotate through them. Pure.
-import { editAdvice } from '../../../crd/helpers/same-store.ts';
-import { attemptOf } from '../assess/state.ts';
+import { editDestinationAdvice } from '../../../crd/helpers/same-store.ts';
+import { nextAttemptNumber } from '../assess/state.ts';
 import type { ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan } from '../progress.ts';
 
-interface Turn<T> {
+interface AccessPathChoice<T> {
   readonly way: T;
   /** Skips the back-off, which comes only after the last access path. */
   readonly hasOtherStore: boolean;
 }
 
-export function turnOf<T>({ snapshot }: ObservedSnapshot, first: T, others: readonly T[]): Turn<T> {
-  const index = (attemptOf(snapshot) - 1) % (others.length + 1);
+export function chooseAccessPath<T>(
+  { snapshot }: ObservedSnapshot,
+  first: T,
+  others: readonly T[],
+): AccessPathChoice<T> {
+  const index = (nextAttemptNumber(snapshot) - 1) % (others.length + 1);
   // Pods that do not start are one attempt, so they would follow each other without any pause.
   const hasOtherStore = index > 0 && snapshot.status?.lastFailure?.reason !== 'AgentNotStarted';
   return { way: others[index - 1] ?? first, hasOtherStore };
 }
 
-const ofStore: ReadonlySet<string> = new Set(['StoreRefused', 'StoreUnreachable', 'SnapshotNotFound']);
+const storeFailureReasons: ReadonlySet<string> = new Set(['StoreRefused', 'StoreUnreachable', 'SnapshotNotFound']);
 
 /** Appends advice to a failure of the store. Its message names a Secret or an address that possibly no spec has any more. */
 export function withEditAdvice(plan: SnapshotPlan, more = ''): SnapshotPlan {
   const { progress } = plan;
-  if (progress === undefined || !ofStore.has(progress.reason)) return plan;
-  return { ...plan, progress: { ...progress, message: `${progress.message} ${editAdvice} ${more}`.trim() } };
+  if (progress === undefined || !storeFailureReasons.has(progress.reason)) return plan;
+  return { ...plan, progress: { ...progress, message: `${progress.message} ${editDestinationAdvice} ${more}`.trim() } };
 }

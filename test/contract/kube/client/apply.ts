@@ -1,7 +1,7 @@
 // The contract of server-side apply and of the status subresource: who owns a field, and what a write may touch.
 import { describe, expect, test } from '@jest/globals';
 import type { Kube } from '../../../../src/kube/kube.ts';
-import { configMaps, pods, services, type ObjectMeta } from '../../../../src/kube/objects.ts';
+import { configMapKind, podKind, serviceKind, type ObjectMeta } from '../../../../src/kube/objects.ts';
 import {
   absentUid,
   fixed,
@@ -20,16 +20,16 @@ export function applyCases(tools: Tools): void {
   describe('apply', () => {
     test('to a missing object creates it: which is why the UID has to be given', async () => {
       const at = tools.fresh('map');
-      const made = await tools.kube.apply(configMaps, { metadata: at, data: { a: '1' } });
+      const made = await tools.kube.apply(configMapKind, { metadata: at, data: { a: '1' } });
       expect(made).toMatchObject({ kind: 'ConfigMap', metadata: at, data: { a: '1' } });
     });
 
     test('with a UID to a missing or another object is a Conflict', async () => {
       const at = tools.fresh('map');
       const apply = (name: string) =>
-        tools.kube.apply(configMaps, { metadata: { namespace, name, uid: absentUid }, data: { a: '2' } });
+        tools.kube.apply(configMapKind, { metadata: { namespace, name, uid: absentUid }, data: { a: '2' } });
       await expect(apply(at.name)).rejects.toMatchObject({ code: 'Conflict' });
-      await expect(tools.kube.get(configMaps, at)).rejects.toMatchObject({ code: 'NotFound' });
+      await expect(tools.kube.get(configMapKind, at)).rejects.toMatchObject({ code: 'NotFound' });
       await expect(apply(nameOf(await tools.makeMap()))).rejects.toMatchObject({ code: 'Conflict' });
       const widget = { ...identity(await tools.makeWidget()), uid: absentUid };
       const applied = tools.kube.apply(widgets, { metadata: widget, spec: { size: 2 } });
@@ -38,29 +38,29 @@ export function applyCases(tools: Tools): void {
 
     test('removes what an earlier apply set and this one leaves out, and nothing else', async () => {
       const at = tools.fresh('map');
-      const uid = uidOf(await tools.kube.apply(configMaps, { metadata: at, data: { a: '1', b: '1' } }));
-      await tools.other.apply(configMaps, { metadata: { ...at, uid }, data: { c: '1' } });
-      const applied = await tools.kube.apply(configMaps, { metadata: { ...at, uid }, data: { a: '2' } });
+      const uid = uidOf(await tools.kube.apply(configMapKind, { metadata: at, data: { a: '1', b: '1' } }));
+      await tools.other.apply(configMapKind, { metadata: { ...at, uid }, data: { c: '1' } });
+      const applied = await tools.kube.apply(configMapKind, { metadata: { ...at, uid }, data: { a: '2' } });
       expect(applied.data).toEqual({ a: '2', c: '1' });
     });
 
     test('leaves what a create set and it leaves out: a POST is no apply', async () => {
       const map = await tools.makeMap({ a: '1', b: '1' });
-      const applied = await tools.kube.apply(configMaps, { metadata: identity(map), data: { a: '2' } });
+      const applied = await tools.kube.apply(configMapKind, { metadata: identity(map), data: { a: '2' } });
       expect(applied.data).toEqual({ a: '2', b: '1' });
     });
 
     test('also what an apply has said since, unless it said something else', async () => {
       const map = await tools.makeMap({ a: '1', b: '1', c: '1' });
-      await tools.kube.apply(configMaps, { metadata: identity(map), data: { a: '2', b: '2', c: '1', d: '2' } });
-      const applied = await tools.kube.apply(configMaps, { metadata: identity(map), data: { a: '3' } });
+      await tools.kube.apply(configMapKind, { metadata: identity(map), data: { a: '2', b: '2', c: '1', d: '2' } });
+      const applied = await tools.kube.apply(configMapKind, { metadata: identity(map), data: { a: '3' } });
       expect(applied.data).toEqual({ a: '3', c: '1' });
     });
 
     test('takes a field from another manager without asking', async () => {
       const at = tools.fresh('map');
-      const uid = uidOf(await tools.other.apply(configMaps, { metadata: at, data: { a: 'theirs' } }));
-      expect((await tools.kube.apply(configMaps, { metadata: { ...at, uid }, data: { a: 'ours' } })).data).toEqual({
+      const uid = uidOf(await tools.other.apply(configMapKind, { metadata: at, data: { a: 'theirs' } }));
+      expect((await tools.kube.apply(configMapKind, { metadata: { ...at, uid }, data: { a: 'ours' } })).data).toEqual({
         a: 'ours',
       });
     });
@@ -69,8 +69,8 @@ export function applyCases(tools: Tools): void {
       const at = tools.fresh('service');
       const port = (name: string, port: number) => ({ name, port, protocol: 'TCP' });
       const spec = { clusterIP: 'None', ports: [port('one', 1), port('two', 2)] };
-      const uid = uidOf(await tools.kube.apply(services, { metadata: at, spec }));
-      const applied = await tools.kube.apply(services, {
+      const uid = uidOf(await tools.kube.apply(serviceKind, { metadata: at, spec }));
+      const applied = await tools.kube.apply(serviceKind, {
         metadata: { ...at, uid },
         spec: { ...spec, ports: [port('two', 2), port('three', 3)] },
       });
@@ -79,8 +79,8 @@ export function applyCases(tools: Tools): void {
 
     test('that changes nothing keeps the resourceVersion', async () => {
       const at = tools.fresh('map');
-      const first = await tools.kube.apply(configMaps, { metadata: at, data: { a: '1' } });
-      const again = await tools.kube.apply(configMaps, { metadata: identity(first), data: { a: '1' } });
+      const first = await tools.kube.apply(configMapKind, { metadata: at, data: { a: '1' } });
+      const again = await tools.kube.apply(configMapKind, { metadata: identity(first), data: { a: '1' } });
       expect(meta(again).resourceVersion).toBe(meta(first).resourceVersion);
     });
 
@@ -141,17 +141,17 @@ export function applyCases(tools: Tools): void {
     });
 
     test('of a Pod is written by patch, as a kubelet does', async () => {
-      const pod = await tools.kube.create(pods, podNamed(tools.fresh('pod')));
-      const patched = await tools.kube.patch(pods, identity(pod), wide({ status: { phase: 'Running' } }), 'status');
+      const pod = await tools.kube.create(podKind, podNamed(tools.fresh('pod')));
+      const patched = await tools.kube.patch(podKind, identity(pod), wide({ status: { phase: 'Running' } }), 'status');
       expect(patched.status?.phase).toBe('Running');
       expect(meta(patched).generation).toBe(meta(pod).generation);
     });
 
     test('of a Pod, applied under another UID, is a Conflict: no Pod made meanwhile gets the readiness of the one before', async () => {
-      const pod = await tools.kube.create(pods, podNamed(tools.fresh('pod')));
+      const pod = await tools.kube.create(podKind, podNamed(tools.fresh('pod')));
       const { uid: _, ...at } = identity(pod);
       const status = { conditions: [{ type: 'etcdoperator.dev/in-quorum', status: 'True' }] };
-      const apply = (uid: string) => tools.kube.apply(pods, { metadata: { ...at, uid }, status }, 'status');
+      const apply = (uid: string) => tools.kube.apply(podKind, { metadata: { ...at, uid }, status }, 'status');
       await expect(apply(absentUid)).rejects.toMatchObject({ code: 'Conflict' });
       expect((await apply(uidOf(pod))).status?.conditions).toMatchObject(status.conditions);
     });

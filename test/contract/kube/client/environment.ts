@@ -2,7 +2,7 @@
 import { afterAll, beforeAll } from '@jest/globals';
 import type { Kube } from '../../../../src/kube/kube.ts';
 import {
-  configMaps,
+  configMapKind,
   type ConfigMap,
   type Kind,
   type KubeObject,
@@ -72,7 +72,7 @@ export function toolsOn(start: () => Promise<Ground>): Tools {
     },
     fresh,
     makeMap: (data = { a: '1' }, labels = {}) =>
-      started().kube.create(configMaps, { metadata: { ...fresh('map'), labels }, data }),
+      started().kube.create(configMapKind, { metadata: { ...fresh('map'), labels }, data }),
     makeWidget: () => started().kube.create(widgets, { metadata: fresh('widget'), spec: { size: 1 } }),
   };
 }

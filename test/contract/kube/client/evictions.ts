@@ -1,6 +1,6 @@
 // The contract of evict. What a budget counts is the work of a controller that does not run here: the tests write it.
 import { describe, expect, test } from '@jest/globals';
-import { budgets, pods, type Budget, type Pod } from '../../../../src/kube/objects.ts';
+import { disruptionBudgetKind, podKind, type DisruptionBudgetObject, type Pod } from '../../../../src/kube/objects.ts';
 import { absentUid, identity, meta, podNamed, uidOf, wide, type Tools } from './environment.ts';
 
 const held = (words: RegExp) => ({ code: 'DisruptionBudget', message: expect.stringMatching(words) });
@@ -16,21 +16,23 @@ const counts = (disruptionsAllowed: number) => ({
 export function evictionCases(tools: Tools): void {
   /** Its kubelet has started it; who is on no node goes at once. */
   async function running(ready: 'True' | 'False' = 'True', team = tools.fresh('team').name): Promise<Pod> {
-    const made = await tools.kube.create(pods, podNamed({ ...tools.fresh('pod'), labels: { team } }));
+    const made = await tools.kube.create(podKind, podNamed({ ...tools.fresh('pod'), labels: { team } }));
     const status = { phase: 'Running', conditions: [{ type: 'Ready', status: ready }] };
-    return tools.other.patch(pods, identity(made), wide({ status }), 'status');
+    return tools.other.patch(podKind, identity(made), wide({ status }), 'status');
   }
 
-  async function budgetOver(pod: Pod, status?: object): Promise<Budget> {
+  async function budgetOver(pod: Pod, status?: object): Promise<DisruptionBudgetObject> {
     const matchLabels = meta(pod).labels ?? {};
     const spec = { minAvailable: 2, selector: { matchLabels }, unhealthyPodEvictionPolicy: 'IfHealthyBudget' };
-    const made = await tools.kube.create(budgets, { metadata: tools.fresh('budget'), spec });
-    return status === undefined ? made : tools.other.patch(budgets, identity(made), wide({ status }), 'status');
+    const made = await tools.kube.create(disruptionBudgetKind, { metadata: tools.fresh('budget'), spec });
+    return status === undefined
+      ? made
+      : tools.other.patch(disruptionBudgetKind, identity(made), wide({ status }), 'status');
   }
 
   const evict = (pod: Pod, uid = uidOf(pod)) => tools.kube.evict(identity(pod), uid);
-  const isThere = async (pod: Pod) => uidOf(await tools.kube.get(pods, identity(pod))) === uidOf(pod);
-  const gone = (pod: Pod) => expect(tools.kube.get(pods, identity(pod))).rejects.toMatchObject({ code: 'NotFound' });
+  const isThere = async (pod: Pod) => uidOf(await tools.kube.get(podKind, identity(pod))) === uidOf(pod);
+  const gone = (pod: Pod) => expect(tools.kube.get(podKind, identity(pod))).rejects.toMatchObject({ code: 'NotFound' });
 
   describe('evict', () => {
     test('deletes the Pod with this UID, and then it is NotFound; without a budget nothing holds it', async () => {
@@ -56,7 +58,7 @@ export function evictionCases(tools: Tools): void {
       const budget = await budgetOver(pod, counts(1));
       await evict(pod);
       await gone(pod);
-      expect((await tools.kube.get(budgets, identity(budget))).status?.disruptionsAllowed).toBe(0);
+      expect((await tools.kube.get(disruptionBudgetKind, identity(budget))).status?.disruptionsAllowed).toBe(0);
       await expect(evict(other)).rejects.toMatchObject(held(/Cannot evict pod as it would violate/));
     });
 
@@ -64,8 +66,8 @@ export function evictionCases(tools: Tools): void {
       const pod = await running();
       const budget = await budgetOver(pod);
       await expect(evict(pod)).rejects.toMatchObject(held(/still being processed/));
-      await tools.other.patch(budgets, identity(budget), wide({ status: counts(1) }), 'status');
-      await tools.kube.patch(budgets, identity(budget), { spec: { minAvailable: 1 } });
+      await tools.other.patch(disruptionBudgetKind, identity(budget), wide({ status: counts(1) }), 'status');
+      await tools.kube.patch(disruptionBudgetKind, identity(budget), { spec: { minAvailable: 1 } });
       await expect(evict(pod)).rejects.toMatchObject(held(/still being processed/));
     });
 
@@ -74,7 +76,7 @@ export function evictionCases(tools: Tools): void {
       const budget = await budgetOver(pod, counts(0));
       await evict(pod);
       await gone(pod);
-      expect((await tools.kube.get(budgets, identity(budget))).status?.disruptionsAllowed).toBe(0);
+      expect((await tools.kube.get(disruptionBudgetKind, identity(budget))).status?.disruptionsAllowed).toBe(0);
       const another = await running('False');
       await budgetOver(another, { ...counts(0), currentHealthy: 1 });
       await expect(evict(another)).rejects.toMatchObject(held(/has 1 currently/));

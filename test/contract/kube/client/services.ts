@@ -1,6 +1,6 @@
 // The contract of a Service's address.
 import { describe, expect, test } from '@jest/globals';
-import { services } from '../../../../src/kube/objects.ts';
+import { serviceKind } from '../../../../src/kube/objects.ts';
 import { identity, uidOf, type Tools } from './environment.ts';
 
 const ports = [{ name: 'peer', port: 2380, protocol: 'TCP' }];
@@ -8,7 +8,7 @@ const ports = [{ name: 'peer', port: 2380, protocol: 'TCP' }];
 export function serviceCases(tools: Tools): void {
   describe('the address of a Service', () => {
     const create = (clusterIP?: string) =>
-      tools.kube.create(services, {
+      tools.kube.create(serviceKind, {
         metadata: tools.fresh('service'),
         spec: { ports, ...(clusterIP === undefined ? {} : { clusterIP }) },
       });
@@ -18,7 +18,7 @@ export function serviceCases(tools: Tools): void {
       const address = first.spec?.clusterIP ?? '';
       expect(address).toMatch(/^\d+\.\d+\.\d+\.\d+$/);
       await expect(create(address)).rejects.toMatchObject({ code: 'Invalid' });
-      await tools.kube.delete(services, identity(first), uidOf(first));
+      await tools.kube.delete(serviceKind, identity(first), uidOf(first));
       expect((await create(address)).spec?.clusterIP).toBe(address);
     });
   });

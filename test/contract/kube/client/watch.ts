@@ -1,7 +1,7 @@
 // The contract of watches, as far as a fake can keep it; real connections are tried in test/contract/client.test.ts.
 import { describe, expect, test } from '@jest/globals';
 import type { Kube, WatchEvent } from '../../../../src/kube/kube.ts';
-import { configMaps, type ConfigMap, type KubeObject } from '../../../../src/kube/objects.ts';
+import { configMapKind, type ConfigMap, type KubeObject } from '../../../../src/kube/objects.ts';
 import { identity, meta, nameOf, namespace, uidOf, wide, widgets, type Tools } from './environment.ts';
 
 export function watchCases(tools: Tools): void {
@@ -12,9 +12,9 @@ export function watchCases(tools: Tools): void {
       const seen = await reading(tools.kube, { namespace, labels }, async (next) => {
         expect((await next()).type).toBe('OPEN');
         expect(summary(await next())).toBe(`ADDED ${nameOf(map)}`);
-        await tools.kube.patch(configMaps, identity(map), wide({ data: { a: 'größer €𝄞' } }));
+        await tools.kube.patch(configMapKind, identity(map), wide({ data: { a: 'größer €𝄞' } }));
         const modified = await next();
-        await tools.kube.delete(configMaps, identity(map), uidOf(map));
+        await tools.kube.delete(configMapKind, identity(map), uidOf(map));
         return [modified, await next()];
       });
       expect(seen.map(summary)).toEqual([`MODIFIED ${nameOf(map)}`, `DELETED ${nameOf(map)}`]);
@@ -24,12 +24,12 @@ export function watchCases(tools: Tools): void {
     test('goes on from a resourceVersion without losing or repeating a change', async () => {
       const labels = { team: tools.fresh('watch').name };
       const first = await tools.makeMap({}, labels);
-      const { resourceVersion } = await tools.kube.list(configMaps, { namespace, labels });
+      const { resourceVersion } = await tools.kube.list(configMapKind, { namespace, labels });
       const second = await tools.makeMap({}, labels);
       await reading(tools.kube, { namespace, labels, resourceVersion }, async (next) => {
         expect((await next()).type).toBe('OPEN');
         expect(summary(await next())).toBe(`ADDED ${nameOf(second)}`);
-        await tools.kube.delete(configMaps, identity(first), meta(first).uid ?? '');
+        await tools.kube.delete(configMapKind, identity(first), meta(first).uid ?? '');
         expect(summary(await next())).toBe(`DELETED ${nameOf(first)}`);
       });
     });
@@ -40,7 +40,7 @@ export function watchCases(tools: Tools): void {
       await reading(tools.kube, { namespace, labels }, async (next) => {
         await next();
         await next();
-        await tools.kube.patch(configMaps, identity(map), { metadata: { labels: { team: 'another' } } });
+        await tools.kube.patch(configMapKind, identity(map), { metadata: { labels: { team: 'another' } } });
         expect(summary(await next())).toBe(`DELETED ${nameOf(map)}`);
       });
     });
@@ -56,12 +56,13 @@ export function watchCases(tools: Tools): void {
     test('ends without an error when its signal fires, also before it began', async () => {
       const stop = new AbortController();
       const seen: string[] = [];
-      for await (const event of tools.kube.watch(configMaps, { namespace, signal: stop.signal })) {
+      for await (const event of tools.kube.watch(configMapKind, { namespace, signal: stop.signal })) {
         seen.push(event.type);
         stop.abort();
       }
       expect(seen[0]).toBe('OPEN');
-      for await (const event of tools.kube.watch(configMaps, { namespace, signal: stop.signal })) seen.push(event.type);
+      for await (const event of tools.kube.watch(configMapKind, { namespace, signal: stop.signal }))
+        seen.push(event.type);
       expect(seen.filter((type) => type === 'OPEN')).toHaveLength(1);
     });
   });
@@ -76,7 +77,7 @@ async function reading<R>(
   read: (next: Next) => Promise<R>,
 ): Promise<R> {
   const stop = new AbortController();
-  const events = kube.watch(configMaps, { ...scope, signal: stop.signal })[Symbol.asyncIterator]();
+  const events = kube.watch(configMapKind, { ...scope, signal: stop.signal })[Symbol.asyncIterator]();
   const next: Next = async () => {
     const timer = setTimeout(() => stop.abort(), 10_000);
     const result = await events.next();

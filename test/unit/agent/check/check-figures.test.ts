@@ -1,12 +1,12 @@
 // The figures of a CheckPerformance.
 import { expect, test } from '@jest/globals';
-import { figuresOf, p99Between } from '../../../../src/agent/check/figures.ts';
+import { writeStatisticsOf, p99Between } from '../../../../src/agent/check/figures.ts';
 
 /** A write every 10 ms. `took`: since each one was due. */
 function figures(took: readonly number[], lateMs = 0, intervalMs = 10) {
   const sent = Float64Array.from(took, (_, count) => count * intervalMs + lateMs);
   const answered = Float64Array.from(took, (ms, count) => count * intervalMs + ms);
-  return figuresOf({ intervalMs, sent, answered, isWhole: true });
+  return writeStatisticsOf({ intervalMs, sent, answered, isWhole: true });
 }
 
 const times = (count: number, ms: number): number[] => Array.from({ length: count }, () => ms);

@@ -2,15 +2,15 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
-import { DatabaseReader, type Contents } from '../../../../src/agent/formats/database-reader.ts';
+import { DatabaseReader, type SnapshotContents } from '../../../../src/agent/formats/database-reader.ts';
 import { databaseOf, databaseWithAuth } from '../../../support/builders/databases.ts';
-import { drawing } from '../../../support/share.ts';
+import { seededRandom } from '../../../support/share.ts';
 import { syntheticDatabase } from '../../../support/builders/synthetic-database.ts';
 
-function read(database: Buffer, pieceSize = 32 * 1024): Contents {
+function read(database: Buffer, pieceSize = 32 * 1024): SnapshotContents {
   const reader = new DatabaseReader();
   for (let at = 0; at < database.length; at += pieceSize) reader.add(database.subarray(at, at + pieceSize));
-  expect([reader.passed, reader.size]).toEqual([database.length, database.length]);
+  expect([reader.bytesRead, reader.size]).toEqual([database.length, database.length]);
   return reader.contents();
 }
 
@@ -166,7 +166,7 @@ describe('a large database', () => {
   }
 
   test('has the revision of its last live page, wherever that is, and whatever etcd writes meanwhile', () => {
-    const draw = drawing(1);
+    const draw = seededRandom(1);
     for (let round = 0; round < 12; round += 1) {
       const pages = 1_000 + Math.floor(draw() * 80_000);
       const lastLeaf = draw();

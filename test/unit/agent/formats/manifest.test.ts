@@ -1,8 +1,8 @@
 // What counts as a manifest: whatever else a store has under such a name is damaged, and never an error of the agent.
 import { expect, test } from '@jest/globals';
-import { readManifest, tryManifest } from '../../../../src/agent/formats/manifest.ts';
+import { readManifest, tryReadManifest } from '../../../../src/agent/formats/manifest.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
-import { drawing } from '../../../support/share.ts';
+import { seededRandom } from '../../../support/share.ts';
 import { manifest } from '../../../support/loop/snapshots.ts';
 
 const storeWith = (content: string): MemoryStore => new MemoryStore(new Map([['m.json', Buffer.from(content)]]));
@@ -17,7 +17,7 @@ test.each(['', 'null', '[]', '"text"', '<html>', '{"format":1}', '{"format":"one
 });
 
 test('a manifest that is cut short, or has a needed field of another type, is damaged', async () => {
-  const draw = drawing(1);
+  const draw = seededRandom(1);
   const oneOf = <T>(all: readonly T[]): T | undefined => all[Math.floor(draw() * all.length)];
   const needed = ['cluster', 'id', 'etcdVersion', 'revision', 'contains', 'database', 'object', 'size', 'recipients'];
   const whole = JSON.stringify(manifest);
@@ -25,7 +25,7 @@ test('a manifest that is cut short, or has a needed field of another type, is da
     const [field, wrong] = [oneOf(needed), oneOf([undefined, null, 1.5, true, {}])];
     const edited = JSON.stringify(manifest, (key, value: unknown) => (key === field ? wrong : value));
     for (const text of [edited, whole.slice(0, Math.floor(draw() * whole.length))]) {
-      expect([text, await tryManifest('m.json', storeWith(text))]).toEqual([text, undefined]);
+      expect([text, await tryReadManifest('m.json', storeWith(text))]).toEqual([text, undefined]);
     }
   }
 });
@@ -36,5 +36,5 @@ test('only the beginning of a huge object is read', async () => {
   store.read = async function* () {
     for (; megabytes < 100; megabytes += 1) yield Buffer.alloc(1 << 20);
   };
-  expect([await tryManifest('m.json', store), megabytes]).toEqual([undefined, 0]);
+  expect([await tryReadManifest('m.json', store), megabytes]).toEqual([undefined, 0]);
 });

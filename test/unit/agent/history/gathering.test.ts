@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import { Gathering } from '../../../../src/agent/history/follow/gathering.ts';
+import { WatchBatching } from '../../../../src/agent/history/follow/gathering.ts';
 
 /** Each answer has its bytes, and the milliseconds that the watch has waited for it. */
 function pausesAfter(...answers: readonly (readonly [number, number])[]): readonly number[] {
-  const gathering = new Gathering();
+  const gathering = new WatchBatching();
   return answers.map(([size, waitedMs]) => gathering.pauseAfter(size, waitedMs));
 }
 

@@ -1,17 +1,17 @@
 // Whatever recorders, clocks and people have done to a store: a restore is exact or is refused, and what the status offers can be restored.
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { Failure } from '../../../../src/agent/failure.ts';
-import { refuseUnfit } from '../../../../src/agent/restore/find-snapshot.ts';
-import { entriesOf } from '../../../../src/agent/history/reader.ts';
+import { AgentError } from '../../../../src/agent/failure.ts';
+import { assertRestorable } from '../../../../src/agent/restore/find-snapshot.ts';
+import { readHistoryEntries } from '../../../../src/agent/history/reader.ts';
 import type { HistoryState } from '../../../../src/agent/protocol/record-task.ts';
-import { Shelf } from '../../../../src/agent/history/shelf.ts';
-import type { Listing, Snapshot } from '../../../../src/agent/history/stretches.ts';
-import { choose } from '../../../../src/agent/replay/choose.ts';
-import type { Target } from '../../../../src/agent/protocol/replay-task.ts';
-import { withUsableBase } from '../../../../src/agent/replay/usable-base.ts';
-import { allOf, at } from '../../../support/builders/histories.ts';
-import { keepMs, minute, SimulatedBackup, type SimulatedRecorder } from '../../../support/loop/simulated-backup.ts';
+import { HistoryCatalog } from '../../../../src/agent/history/shelf.ts';
+import type { HistoryListing, ListedSnapshot } from '../../../../src/agent/history/stretches.ts';
+import { chooseRestore } from '../../../../src/agent/replay/choose.ts';
+import type { ReplayTarget } from '../../../../src/agent/protocol/replay-task.ts';
+import { fetchFirstUsableBase } from '../../../../src/agent/replay/usable-base.ts';
+import { flattenBatches, atSecond } from '../../../support/builders/histories.ts';
+import { keepMs, minuteMs, SimulatedBackup, type SimulatedRecorder } from '../../../support/loop/simulated-backup.ts';
 import { task } from '../../../support/builders/snapshot-task.ts';
 
 const kind = <K extends string>(name: K) => fc.constant(name);
@@ -19,7 +19,7 @@ const minutes = fc.integer({ min: 1, max: 25 });
 const isBusy = fc.boolean();
 const skewMs = fc
   .tuple(fc.constantFrom(1, -1), fc.constantFrom(10, 37, 60, 27 * 24 * 60))
-  .map(([sign, skew]) => sign * skew * minute);
+  .map(([sign, skew]) => sign * skew * minuteMs);
 
 const event = fc.oneof(
   { weight: 3, arbitrary: fc.record({ kind: kind('run'), minutes, isBusy }) },
@@ -61,7 +61,7 @@ class Story {
     story.world.snapshot();
     for (const each of events) {
       await story.#happen(each);
-      await story.world.pass(1, false, story.recorder);
+      await story.world.advanceMinutes(1, false, story.recorder);
     }
     return story;
   }
@@ -76,10 +76,10 @@ class Story {
     const { world } = this;
     const from = world.now;
     const handlers: { readonly [K in Event['kind']]: (event: Of<K>) => unknown } = {
-      run: ({ minutes, isBusy }) => world.pass(minutes, isBusy, this.recorder),
+      run: ({ minutes, isBusy }) => world.advanceMinutes(minutes, isBusy, this.recorder),
       snapshot: ({ isForOfflineKey }) => world.snapshot(isForOfflineKey ? ['age1-offline'] : undefined),
       downtime: async ({ minutes, isBusy, compacts }) => {
-        await world.pass(minutes, isBusy);
+        await world.advanceMinutes(minutes, isBusy);
         if (compacts) world.compacted = world.data.revision;
         this.#unobserved.push({ from, until: world.now });
         await this.#restart();
@@ -102,15 +102,15 @@ class Story {
   /** The node of the recorder is lost, another recorder takes over, and the first one returns for two minutes. */
   async #staleRecorder({ minutes, isBusy, compacts, takesSnapshot, skewMs }: Of<'stale recorder'>): Promise<void> {
     const { world, recorder: stale } = this;
-    await world.pass(1, isBusy);
+    await world.advanceMinutes(1, isBusy);
     await this.#restart();
-    await world.pass(minutes, isBusy, this.recorder);
+    await world.advanceMinutes(minutes, isBusy, this.recorder);
     if (compacts) world.compacted = world.data.revision;
     stale.skewMs = skewMs;
     await stale.follow();
     if (takesSnapshot) world.snapshot();
-    await world.pass(2, isBusy, stale, this.recorder);
-    await world.pass(1, true, this.recorder);
+    await world.advanceMinutes(2, isBusy, stale, this.recorder);
+    await world.advanceMinutes(1, true, this.recorder);
   }
 
   /** For two minutes, in a new recorder or in the one that runs. Its retention runs, too. */
@@ -118,9 +118,9 @@ class Story {
     const { world } = this;
     const from = world.now;
     await (restarts ? this.#restart(skewMs) : void (this.recorder.skewMs = skewMs));
-    await world.pass(1, isBusy, this.recorder);
+    await world.advanceMinutes(1, isBusy, this.recorder);
     if (takesSnapshot && skewMs < 0) world.snapshot();
-    await world.pass(1, isBusy, this.recorder);
+    await world.advanceMinutes(1, isBusy, this.recorder);
     await this.recorder.deleteExpired();
     const shown = { from: from + skewMs, until: world.now + skewMs };
     if (this.#unobserved.some((gap) => gap.from <= shown.until && shown.from <= gap.until)) this.ambiguous.push(shown);
@@ -138,33 +138,35 @@ const dispatch = <K extends Event['kind']>(
 /** Restores with the version of the cluster, and with all keys that its history has had. */
 class Restorer {
   readonly #world: SimulatedBackup;
-  readonly #shelf: Shelf;
-  #listing: Promise<Listing> | undefined;
+  readonly #shelf: HistoryCatalog;
+  #listing: Promise<HistoryListing> | undefined;
 
   constructor(world: SimulatedBackup) {
     this.#world = world;
-    this.#shelf = new Shelf(world.history.store, task.destination, task.cluster, () => world.now);
+    this.#shelf = new HistoryCatalog(world.history.store, task.destination, task.cluster, () => world.now);
   }
 
   /** The writes of the result, or the refusal. */
-  async restore(target: Target, version = this.#world.version) {
-    const open = async ({ manifest }: Snapshot): Promise<void> => {
-      refuseUnfit(manifest, { version, quota: Infinity, acceptsAuth: true });
+  async restore(target: ReplayTarget, version = this.#world.version) {
+    const open = async ({ manifest }: ListedSnapshot): Promise<void> => {
+      assertRestorable(manifest, { version, quota: Infinity, acceptsAuth: true });
       if (!manifest.object.recipients.some((key) => this.#world.keys.includes(key)))
-        throw new Failure('DecryptionFailed', '');
+        throw new AgentError('DecryptionFailed', '');
     };
-    const writesOf = ({ manifestName }: Snapshot) => this.#world.snapshots.get(manifestName)?.writes ?? [];
+    const writesOf = ({ manifestName }: ListedSnapshot) => this.#world.snapshots.get(manifestName)?.writes ?? [];
     try {
-      const choice = choose(await (this.#listing ??= this.#shelf.listing()), { ...target, copy: '' });
+      const choice = chooseRestore(await (this.#listing ??= this.#shelf.listAll()), { ...target, copy: '' });
       if (choice.way === undefined) return { writes: writesOf(choice.snapshot), warning: choice.warning };
-      const way = await withUsableBase(choice.way, open);
-      const entries = await allOf(entriesOf(this.#shelf, { ...way, after: way.base.revision, identities: '' }));
+      const way = await fetchFirstUsableBase(choice.way, open);
+      const entries = await flattenBatches(
+        readHistoryEntries(this.#shelf, { ...way, after: way.base.revision, identities: '' }),
+      );
       const replayed = entries.flatMap((entry) =>
         entry.kind === 'Transaction' ? Buffer.from(entry.request).toString() : [],
       );
       return { writes: [...writesOf(way.base), ...replayed], warning: choice.warning };
     } catch (error) {
-      if (error instanceof Failure) return { refusal: `${error.reason}: ${error.message}` };
+      if (error instanceof AgentError) return { refusal: `${error.reason}: ${error.message}` };
       throw error;
     }
   }
@@ -184,7 +186,9 @@ function isOffered({ from = '', until = '', interruptions = [], late = [] }: Ran
 
 /** Just before and after each change of the data, and in each quiet minute. */
 function timesToTry({ states, now }: SimulatedBackup): readonly number[] {
-  const regular = Array.from({ length: Math.floor((now - at(0)) / (3 * minute)) }, (_, n) => at(n * 180 + 40));
+  const regular = Array.from({ length: Math.floor((now - atSecond(0)) / (3 * minuteMs)) }, (_, n) =>
+    atSecond(n * 180 + 40),
+  );
   return [...regular, ...states.flatMap(({ since }) => [since - 500, since + 500]), now];
 }
 
@@ -205,7 +209,7 @@ test('a restore to a time is exact or is refused, and each time that the status 
     for (const time of timesToTry(world).filter((each) => each <= world.now)) {
       const newer = state?.newerVersions?.find((span) => isOffered(span, time));
       const { writes, refusal } = await restorer.at(time, newer && `${newer.version}.0`);
-      const second = (time - at(0)) / 1000;
+      const second = (time - atSecond(0)) / 1000;
       if (isOffered(state, time) || newer !== undefined) expect({ second, refusal }).toEqual({ second });
       if (writes === undefined || ambiguous.some(({ from, until }) => from <= time && time <= until)) continue;
       expect({ second, writes }).toEqual({ second, writes: world.dataAt(time)?.writes });
@@ -231,7 +235,7 @@ test('the newest moment and each revision are exact or are refused, and a new ba
     // A wrong clock can have shown the time of the first one in another timeline. The operator then takes a second one.
     for (const _ of [1, 2]) {
       world.snapshot();
-      await world.pass(5, true, recorder);
+      await world.advanceMinutes(5, true, recorder);
     }
     expect(await recorder.state()).not.toHaveProperty('needsBaseSince');
     const newest = await new Restorer(world).restore({ target: 'Newest' });
@@ -248,7 +252,7 @@ test('retention deletes nothing that an offered time needs, also under a wrong c
     const { world, recorder } = await Story.of([...events, { kind: 'run', minutes: 50, isBusy: false }]);
     const before = await recorder.state();
     const last = await world.recorder(skew);
-    await world.pass(1, false, last);
+    await world.advanceMinutes(1, false, last);
     const offered = timesToTry(world).filter((time) => isOffered(before, time));
     const earlier = new Restorer(world);
     const results = await Promise.all(offered.map((time) => earlier.at(time)));
@@ -257,7 +261,7 @@ test('retention deletes nothing that an offered time needs, also under a wrong c
     const later = new Restorer(world);
     // A jump of less than half an hour counts as time that has passed.
     const isKept = (time: number) =>
-      time >= world.now - keepMs + (skew === 10 * minute ? skew : 0) || isOffered(during, time);
+      time >= world.now - keepMs + (skew === 10 * minuteMs ? skew : 0) || isOffered(during, time);
     for (const [index, time] of offered.entries())
       if (isKept(time) && results[index]?.writes !== undefined)
         expect({ time, ...(await later.at(time)) }).toEqual({ time, ...results[index] });

@@ -1,7 +1,7 @@
 // replaced.json: which files count, and what a store that refuses or is away says.
 import { expect, test } from '@jest/globals';
-import { readSuccessor, successorInFile } from '../../../../src/agent/history/replaced.ts';
-import { Shelf } from '../../../../src/agent/history/shelf.ts';
+import { readSuccessor, parseReplacedFile } from '../../../../src/agent/history/replaced.ts';
+import { HistoryCatalog } from '../../../../src/agent/history/shelf.ts';
 import { StoreError, type StoreCode } from '../../../../src/errors.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
 import { task } from '../../../support/builders/snapshot-task.ts';
@@ -10,8 +10,9 @@ const replacedBy = { clusterID: 'beef', name: 'next' };
 const file = (changes: object = {}) => JSON.stringify({ format: 1, clusterID: 'abc', replacedBy, ...changes });
 
 test('a whole file counts, also with more fields, and no beginning of it does', () => {
-  expect(successorInFile(file({ time: 'now' }), 'abc')).toEqual(replacedBy);
-  for (let end = 0; end < file().length; end += 1) expect(successorInFile(file().slice(0, end), 'abc')).toBeUndefined();
+  expect(parseReplacedFile(file({ time: 'now' }), 'abc')).toEqual(replacedBy);
+  for (let end = 0; end < file().length; end += 1)
+    expect(parseReplacedFile(file().slice(0, end), 'abc')).toBeUndefined();
 });
 
 test.each([
@@ -23,15 +24,15 @@ test.each([
   ['without a name', file({ replacedBy: { clusterID: 'beef' } })],
   ['with null', 'null'],
   ['with the page of a proxy', '<html>'],
-])('a file %s does not count', (_, text) => expect(successorInFile(text, 'abc')).toBeUndefined());
+])('a file %s does not count', (_, text) => expect(parseReplacedFile(text, 'abc')).toBeUndefined());
 
-function failing(code: StoreCode): Shelf {
+function failing(code: StoreCode): HistoryCatalog {
   const store = new (class extends MemoryStore {
     override read(): never {
       throw new StoreError(code, 'no');
     }
   })();
-  return new Shelf(store, task.destination, task.cluster);
+  return new HistoryCatalog(store, task.destination, task.cluster);
 }
 
 test('credentials that cannot read stop no recorder and end no takeover, and an outage is no answer', async () => {

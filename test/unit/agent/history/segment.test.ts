@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
-import { Chain } from '../../../../src/agent/history/chain.ts';
-import type { Content, Entry } from '../../../../src/agent/history/entry.ts';
-import { indexIn, noHash, segmentIn, segmentName } from '../../../../src/agent/history/names.ts';
-import { entriesOf } from '../../../../src/agent/history/reader.ts';
+import { SegmentChain } from '../../../../src/agent/history/chain.ts';
+import type { HistoryEntryContent, HistoryEntry } from '../../../../src/agent/history/entry.ts';
+import { parseHistoryIndex, noHash, parseSegmentName, segmentName } from '../../../../src/agent/history/names.ts';
+import { readHistoryEntries } from '../../../../src/agent/history/reader.ts';
 import { packSegment, unpackSegment } from '../../../../src/agent/history/segment.ts';
-import { allOf, at, numbersOf, WrittenHistory } from '../../../support/builders/histories.ts';
+import { flattenBatches, atSecond, seededIntegers, HistoryBuilder } from '../../../support/builders/histories.ts';
 
 const identities = mkdtempSync(join(tmpdir(), 'identities-'));
 const identity = await generateX25519Identity();
@@ -16,12 +16,12 @@ const recipient = await identityToRecipient(identity);
 writeFileSync(join(identities, 'key'), identity);
 afterAll(() => rmSync(identities, { recursive: true }));
 
-type Numbers = ReturnType<typeof numbersOf>;
+type Numbers = ReturnType<typeof seededIntegers>;
 
-function anyContent(next: Numbers): Content {
+function anyContent(next: Numbers): HistoryEntryContent {
   // Clients choose the IDs of leases, also negative ones.
   const long = () => BigInt.asIntN(64, (BigInt(next(2 ** 32)) << 32n) + BigInt(next(2 ** 32)));
-  const others: readonly Content[] = [
+  const others: readonly HistoryEntryContent[] = [
     { kind: 'Grant', lease: long(), ttl: BigInt(next(1000)) },
     { kind: 'Revoke', lease: long() },
     { kind: 'Leases', leases: Array.from({ length: next(4) }, long) },
@@ -37,8 +37,8 @@ function anyContent(next: Numbers): Content {
   );
 }
 
-function anyEntries(next: Numbers): readonly Entry[] {
-  let [revision, time] = [7n, at(0)];
+function anyEntries(next: Numbers): readonly HistoryEntry[] {
+  let [revision, time] = [7n, atSecond(0)];
   return Array.from({ length: next(40) }, () => {
     const content = anyContent(next);
     revision += content.kind === 'Transaction' ? 1n : 0n;
@@ -47,8 +47,8 @@ function anyEntries(next: Numbers): readonly Entry[] {
   });
 }
 
-const about = { number: 0, after: 7n, time: at(0), member: 'a', digest: noHash, before: noHash };
-const packed = (entries: readonly Entry[], recipients: readonly string[]) =>
+const about = { number: 0, after: 7n, time: atSecond(0), member: 'a', digest: noHash, before: noHash };
+const packed = (entries: readonly HistoryEntry[], recipients: readonly string[]) =>
   packSegment({ ...about, last: entries.at(-1)?.revision ?? 7n }, entries, recipients);
 
 const damaged = { reason: 'SnapshotDamaged', message: expect.stringContaining('damaged after revision 7') };
@@ -59,18 +59,24 @@ describe.each([
 ] as const)('%s', (_, recipients, seeds) => {
   test('any sequence of entries, cut into segments anywhere, reads back whole', async () => {
     for (let seed = 0; seed < seeds; seed += 1) {
-      const [next, history] = [numbersOf(seed), new WrittenHistory()];
+      const [next, history] = [seededIntegers(seed), new HistoryBuilder()];
       const all = anyEntries(next);
-      const chain = new Chain(history.shelf, recipients, { clusterID: 'cafe', begin: at(0), cause: 'NewCluster' });
+      const chain = new SegmentChain(history.shelf, recipients, {
+        clusterID: 'cafe',
+        begin: atSecond(0),
+        cause: 'NewCluster',
+      });
       let [rest, after] = [all, 7n];
       do {
         const entries = rest.slice(0, next(8));
         const { revision: last = after, time = 0 } = entries.at(-1) ?? {};
-        await chain.add({ ...about, after, last, time: Math.max(time, at(0)), entries });
+        await chain.add({ ...about, after, last, time: Math.max(time, atSecond(0)), entries });
         [rest, after] = [rest.slice(entries.length), last];
       } while (rest.length > 0);
-      const read = (await history.stretches()).map((stretch) =>
-        allOf(entriesOf(history.shelf, { stretch, after: 7n, moment: { target: 'Newest' }, identities })),
+      const read = (await history.recoveryWindows()).map((stretch) =>
+        flattenBatches(
+          readHistoryEntries(history.shelf, { stretch, after: 7n, moment: { target: 'Newest' }, identities }),
+        ),
       );
       expect({ seed, read: await Promise.all(read) }).toEqual({ seed, read: [all] });
     }
@@ -78,7 +84,7 @@ describe.each([
 
   test('a segment that is cut short or changed anywhere ends with a clear error', async () => {
     for (let seed = 0; seed < seeds; seed += 1) {
-      const next = numbersOf(seed);
+      const next = seededIntegers(seed);
       const { segment, bytes } = await packed(anyEntries(next), recipients);
       const place = next(bytes.length);
       const changed = bytes.map((byte, index) => (index === place ? byte ^ (1 << next(8)) : byte));
@@ -106,18 +112,18 @@ test('an encrypted segment asks for the private key', async () => {
 
 test('a name reads back as it was written, and one that is cut short is not ours', () => {
   for (let seed = 0; seed < 200; seed += 1) {
-    const next = numbersOf(seed);
-    const late = next(2) === 0 ? {} : { late: { from: at(next(99)), until: at(next(99)) } };
+    const next = seededIntegers(seed);
+    const late = next(2) === 0 ? {} : { late: { from: atSecond(next(99)), until: atSecond(next(99)) } };
     const revisions = { after: BigInt(next(99)), last: 2n ** 63n - BigInt(next(99)) };
     const segment = { ...about, ...late, ...revisions, number: next(1e9), hash: noHash, isEncrypted: false };
     const name = segmentName(segment);
-    expect([segmentIn(name), segmentIn(name.slice(0, next(name.length)))]).toEqual([segment, undefined]);
+    expect([parseSegmentName(name), parseSegmentName(name.slice(0, next(name.length)))]).toEqual([segment, undefined]);
   }
 });
 
 test('a newer format is noticed, and other files are not', () => {
-  expect(indexIn(['index/2_cafe_x']).hasNewerFormat).toBe(true);
-  expect(indexIn(['index/.DS_Store', 'index/1_cafe_x'])).toEqual({
+  expect(parseHistoryIndex(['index/2_cafe_x']).hasNewerFormat).toBe(true);
+  expect(parseHistoryIndex(['index/.DS_Store', 'index/1_cafe_x'])).toEqual({
     hours: [],
     voids: [],
     keyChanges: [],

@@ -1,39 +1,39 @@
 // Which history and which snapshot a restore to a moment takes, and what it says if it cannot. All times are seconds after 03:00:00.
 import { describe, expect, test } from '@jest/globals';
-import { answerTo } from '../../../../src/agent/failure.ts';
-import { Chain } from '../../../../src/agent/history/chain.ts';
-import { choose } from '../../../../src/agent/replay/choose.ts';
-import type { Replay, Target } from '../../../../src/agent/protocol/replay-task.ts';
+import { failureAnswer } from '../../../../src/agent/failure.ts';
+import { SegmentChain } from '../../../../src/agent/history/chain.ts';
+import { chooseRestore } from '../../../../src/agent/replay/choose.ts';
+import type { ReplayOptions, ReplayTarget } from '../../../../src/agent/protocol/replay-task.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
-import { at, WrittenHistory, WrittenPart } from '../../../support/builders/histories.ts';
+import { atSecond, HistoryBuilder, TimelineBuilder } from '../../../support/builders/histories.ts';
 import { task } from '../../../support/builders/snapshot-task.ts';
 
 const newest = { target: 'Newest' } as const;
-const time = (second: number): Target => ({ target: 'Time', time: rfc3339(at(second)) });
-const revision = (number: number): Target => ({ target: 'Revision', revision: String(number) });
+const time = (second: number): ReplayTarget => ({ target: 'Time', time: rfc3339(atSecond(second)) });
+const revision = (number: number): ReplayTarget => ({ target: 'Revision', revision: String(number) });
 const ofOther = { cluster: { ...task.cluster, id: 'beef' } };
 
-type More = Pick<Replay, 'orLess' | 'askedTime' | 'ofAnyCluster'>;
+type More = Pick<ReplayOptions, 'orLess' | 'askedTime' | 'ofAnyCluster'>;
 
 /** The revision of the snapshot and the last one of the stretch, or the refusal. */
-async function chosen(history: WrittenHistory, target: Target, named?: string, more: More = {}) {
-  const listing = await history.shelf.listing();
-  const given = (await history.shelf.snapshots()).find(({ manifestName }) => manifestName === named);
+async function chosen(history: HistoryBuilder, target: ReplayTarget, named?: string, more: More = {}) {
+  const listing = await history.shelf.listAll();
+  const given = (await history.shelf.listSnapshots()).find(({ manifestName }) => manifestName === named);
   try {
-    const { snapshot, way, warning } = choose(listing, { ...target, copy: '', ...more }, given);
+    const { snapshot, way, warning } = chooseRestore(listing, { ...target, copy: '', ...more }, given);
     return { base: Number(snapshot.manifest.revision), last: way && Number(way.stretch.last), warning };
   } catch (error) {
-    return answerTo(error);
+    return failureAnswer(error);
   }
 }
 
 /** Revisions 10 to 30, from second 5 to 20. */
 async function begun() {
-  const history = new WrittenHistory();
-  const part = await history.part(0, 10);
+  const history = new HistoryBuilder();
+  const part = await history.beginTimeline(0, 10);
   const first = history.snapshot(4, 10);
-  await part.upTo(10, 20);
-  await part.upTo(20, 30);
+  await part.appendUpTo(10, 20);
+  await part.appendUpTo(20, 30);
   return { history, part, first };
 }
 
@@ -54,9 +54,9 @@ describe('a moment that the history lacks is refused', () => {
     '%j in an interruption: with the nearest moments on both sides',
     async (target) => {
       const { history } = await begun();
-      const next = await history.part(30, 40, { cause: 'Compacted' });
+      const next = await history.beginTimeline(30, 40, { cause: 'Compacted' });
       history.snapshot(32, 40);
-      await next.upTo(40, 50);
+      await next.appendUpTo(40, 50);
       expect(await chosen(history, target)).toMatchObject(
         refusal('MomentNotCovered', '03:00:20Z', '30', '03:00:33Z', '40'),
       );
@@ -65,21 +65,21 @@ describe('a moment that the history lacks is refused', () => {
 
   test('in a span where the recorder was late, only a revision counts', async () => {
     const { history, part } = await begun();
-    await part.upTo(40, 40, { late: { from: at(20), until: at(40) } });
+    await part.appendUpTo(40, 40, { late: { from: atSecond(20), until: atSecond(40) } });
     expect(await chosen(history, time(30))).toMatchObject(refusal('MomentNotCovered', 'late', 'Revision'));
     expect(await chosen(history, revision(35))).toMatchObject({ base: 10 });
   });
 
   test('a time after the operation, also when it has come', async () => {
     const { history } = await begun();
-    expect(await chosen(history, time(20), '', { askedTime: rfc3339(at(5)) })).toMatchObject({
+    expect(await chosen(history, time(20), '', { askedTime: rfc3339(atSecond(5)) })).toMatchObject({
       reason: 'MomentNotCovered',
     });
-    expect(await chosen(history, time(20), '', { askedTime: rfc3339(at(19)) })).toMatchObject({ base: 10 });
+    expect(await chosen(history, time(20), '', { askedTime: rfc3339(atSecond(19)) })).toMatchObject({ base: 10 });
   });
 
   test('without a history, unless nobody can decide', async () => {
-    const history = new WrittenHistory();
+    const history = new HistoryBuilder();
     const named = history.snapshot(4, 10);
     expect(await chosen(history, newest, named)).toMatchObject(refusal('MomentNotCovered', 'no history'));
     expect(await chosen(history, newest, named, { orLess: true })).toEqual({ base: 10, warning: expect.any(String) });
@@ -97,16 +97,16 @@ describe('a snapshot names the history, and the revision chooses the base', () =
   test('an earlier or a later one', async () => {
     const { history, part, first } = await begun();
     const second = history.snapshot(22, 30);
-    await part.upTo(30, 40);
+    await part.appendUpTo(30, 40);
     expect(await chosen(history, revision(25), second)).toMatchObject({ base: 10 });
     expect(await chosen(history, revision(35), first)).toMatchObject({ base: 30 });
   });
 
   test('of two histories with one cluster ID', async () => {
     const { history, first } = await begun();
-    const again = await history.part(30, 15, { cause: 'Diverged' });
+    const again = await history.beginTimeline(30, 15, { cause: 'Diverged' });
     const second = history.snapshot(32, 15);
-    await again.upTo(40, 27);
+    await again.appendUpTo(40, 27);
     expect(await chosen(history, revision(25))).toMatchObject({ reason: 'SnapshotUnclear' });
     expect(await chosen(history, revision(25), first)).toMatchObject({ base: 10, last: 30 });
     expect(await chosen(history, revision(25), second)).toMatchObject({ base: 15, last: 27 });
@@ -116,9 +116,9 @@ describe('a snapshot names the history, and the revision chooses the base', () =
 
   test('of one etcd cluster, unless it only shows the folder', async () => {
     const { history, first } = await begun();
-    const restored = await history.part(30, 1000, { clusterID: 'beef' });
+    const restored = await history.beginTimeline(30, 1000, { clusterID: 'beef' });
     const second = history.snapshot(32, 1000, ofOther);
-    await restored.upTo(40, 1010);
+    await restored.appendUpTo(40, 1010);
     expect(await chosen(history, newest, first)).toEqual({ base: 10, last: 30 });
     expect(await chosen(history, newest)).toEqual({ base: 1000, last: 1010 });
     expect(await chosen(history, time(15), second)).toMatchObject({ reason: 'MomentNotCovered' });
@@ -129,9 +129,9 @@ describe('a snapshot names the history, and the revision chooses the base', () =
 describe('the newest moment', () => {
   test('is not that of a cluster that was created again, but empty', async () => {
     const { history } = await begun();
-    const empty = await history.part(30, 1, { clusterID: 'beef' });
+    const empty = await history.beginTimeline(30, 1, { clusterID: 'beef' });
     history.snapshot(32, 1, ofOther);
-    await empty.upTo(40, 2);
+    await empty.appendUpTo(40, 2);
     expect(await chosen(history, newest)).toMatchObject(refusal('SnapshotUnclear', 'cafe'));
   });
 
@@ -144,13 +144,13 @@ describe('the newest moment', () => {
   test('is no snapshot from before the volumes went back in time', async () => {
     const { history } = await begun();
     history.snapshot(22, 35);
-    await (await history.part(30, 15, { cause: 'Diverged' })).upTo(40, 20);
+    await (await history.beginTimeline(30, 15, { cause: 'Diverged' })).appendUpTo(40, 20);
     expect(await chosen(history, newest)).toMatchObject({ reason: 'MomentNotCovered' });
   });
 
   test('is refused behind an interruption without a snapshot, unless nobody can decide', async () => {
     const { history, first } = await begun();
-    await (await history.part(30, 40, { cause: 'Compacted' })).upTo(40, 50);
+    await (await history.beginTimeline(30, 40, { cause: 'Compacted' })).appendUpTo(40, 50);
     expect(await chosen(history, newest)).toMatchObject(refusal('MomentNotCovered', '03:00:20Z', '30'));
     const less = await chosen(history, newest, first, { orLess: true });
     expect(less).toEqual({ base: 10, last: 30, warning: expect.any(String) });
@@ -159,12 +159,12 @@ describe('the newest moment', () => {
 
 test('a time is refused where a branch lacks writes that another recorder had earlier', async () => {
   const { history, part } = await begun();
-  const { end } = await part.upTo(21, 30);
-  await new WrittenPart(new Chain(history.shelf, [], part.chain.part, end), 30).upTo(120, 32);
+  const { end } = await part.appendUpTo(21, 30);
+  await new TimelineBuilder(new SegmentChain(history.shelf, [], part.chain.part, end), 30).appendUpTo(120, 32);
   // The clock is ahead at first.
-  await part.upTo(700, 30);
-  await part.upTo(760, 32);
-  await part.upTo(800, 33);
+  await part.appendUpTo(700, 30);
+  await part.appendUpTo(760, 32);
+  await part.appendUpTo(800, 33);
   expect(await chosen(history, time(730))).toMatchObject({ reason: 'MomentNotCovered' });
   expect(await chosen(history, time(800))).toMatchObject({ last: 33 });
 });
@@ -172,13 +172,13 @@ test('a time is refused where a branch lacks writes that another recorder had ea
 describe('with recorders that overlap, the newest moment', () => {
   /** A recorder returns from a lost node at second 30 for 3 s, and the other one goes on to revision 60. */
   async function withStale(cause: 'Compacted' | 'Diverged', ahead = 0) {
-    const history = new WrittenHistory();
-    const part = await history.part(0, 10, { cause });
+    const history = new HistoryBuilder();
+    const part = await history.beginTimeline(0, 10, { cause });
     history.snapshot(4, 10);
-    await part.upTo(29, 39);
-    await (await history.part(30 + ahead, 40, { cause })).upTo(33 + ahead, 43);
-    await part.upTo(35, 45);
-    await part.upTo(60, 60);
+    await part.appendUpTo(29, 39);
+    await (await history.beginTimeline(30 + ahead, 40, { cause })).appendUpTo(33 + ahead, 43);
+    await part.appendUpTo(35, 45);
+    await part.appendUpTo(60, 60);
     return history;
   }
 
@@ -196,18 +196,18 @@ describe('with recorders that overlap, the newest moment', () => {
 
   test('is not on a branch that has the later time and fewer writes', async () => {
     const { history, part } = await begun();
-    const { end } = await part.upTo(21, 30);
-    await new WrittenPart(new Chain(history.shelf, [], part.chain.part, end), 30).upTo(3000, 31);
-    await part.upTo(40, 50);
+    const { end } = await part.appendUpTo(21, 30);
+    await new TimelineBuilder(new SegmentChain(history.shelf, [], part.chain.part, end), 30).appendUpTo(3000, 31);
+    await part.appendUpTo(40, 50);
     expect(await chosen(history, newest)).toEqual({ base: 10, last: 50 });
   });
 
   test.each([18, 100])('is unclear beside a rehearsal that ends at second %i, as are their times', async (end) => {
     const { history, part, first } = await begun();
-    const rehearsal = await history.part(12, 1000, { clusterID: 'beef' });
+    const rehearsal = await history.beginTimeline(12, 1000, { clusterID: 'beef' });
     history.snapshot(13, 1000, ofOther);
-    await rehearsal.upTo(end, 1010);
-    await part.upTo(60, 50);
+    await rehearsal.appendUpTo(end, 1010);
+    await part.appendUpTo(60, 50);
     for (const target of [newest, time(13), time(15)])
       expect(await chosen(history, target)).toMatchObject({ reason: 'SnapshotUnclear' });
     expect(await chosen(history, newest, first)).toEqual({ base: 10, last: 50 });
@@ -215,22 +215,22 @@ describe('with recorders that overlap, the newest moment', () => {
 
   test('is that of a restored cluster whose clock is some seconds behind', async () => {
     const { history } = await begun();
-    const restored = await history.part(12, 1000, { clusterID: 'beef' });
+    const restored = await history.beginTimeline(12, 1000, { clusterID: 'beef' });
     history.snapshot(14, 1000, ofOther);
-    await restored.upTo(60, 1010);
+    await restored.appendUpTo(60, 1010);
     expect(await chosen(history, newest)).toEqual({ base: 1000, last: 1010 });
   });
 
   test('is unclear if volumes went back in time, and the clock too', async () => {
     const { history, part } = await begun();
-    await part.upTo(3600, 30);
-    await (await history.part(200, 15, { cause: 'Diverged' })).upTo(210, 20);
+    await part.appendUpTo(3600, 30);
+    await (await history.beginTimeline(200, 15, { cause: 'Diverged' })).appendUpTo(210, 20);
     expect(await chosen(history, newest)).toMatchObject({ reason: 'SnapshotUnclear' });
   });
 
   test('is a snapshot with more writes, also if the clock of the recorder was ahead of it', async () => {
     const { history, part } = await begun();
-    await part.upTo(7200, 30);
+    await part.appendUpTo(7200, 30);
     history.snapshot(3600, 500);
     expect(await chosen(history, newest)).toMatchObject({ base: 500 });
   });

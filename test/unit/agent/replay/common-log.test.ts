@@ -1,19 +1,29 @@
 import { describe, expect, test } from '@jest/globals';
-import { commonEnd, lowestTerm, votersOf, type Position } from '../../../../src/agent/replay/common-log.ts';
-import { numbersOf } from '../../../support/builders/histories.ts';
+import {
+  lastCommonEntry,
+  lowestTerm,
+  agreedVoters,
+  type LogPosition,
+} from '../../../../src/agent/replay/common-log.ts';
+import { seededIntegers } from '../../../support/builders/histories.ts';
 
 /** The term of each entry. The first one has the index 1. */
 type Terms = readonly number[];
 
-const at = (log: Terms, length: number): Position => ({ index: BigInt(length), logTerm: BigInt(log[length - 1] ?? 0) });
+const at = (log: Terms, length: number): LogPosition => ({
+  index: BigInt(length),
+  logTerm: BigInt(log[length - 1] ?? 0),
+});
 
-function found(logs: readonly Terms[], minor: string): Position {
+function found(logs: readonly Terms[], minor: string): LogPosition {
   const lowest = lowestTerm(logs.map((log) => at(log, log.length)));
   const hint = (log: Terms) =>
     minor === '3.4'
       ? { index: BigInt(log.length), logTerm: 0n }
       : at(log, log.findLastIndex((term) => term <= lowest) + 1);
-  return commonEnd(logs.map((log) => ({ peerURL: '', end: at(log, log.length), committed: 1n, hint: hint(log) })));
+  return lastCommonEntry(
+    logs.map((log) => ({ peerURL: '', end: at(log, log.length), committed: 1n, hint: hint(log) })),
+  );
 }
 
 const shared = ([first = [], ...others]: readonly Terms[]): number =>
@@ -29,7 +39,7 @@ function afterFeeder(logs: readonly Terms[], term: number, next: (below: number)
 
 describe('after feeders that died at any point, the next one', () => {
   const cases = Array.from({ length: 2_000 }, (_, seed) => {
-    const next = numbersOf(seed * 7_919);
+    const next = seededIntegers(seed * 7_919);
     let logs: readonly Terms[] = Array.from({ length: 1 + next(5) }, () => [1, 1]);
     for (let term = 2, last = 2 + next(5); term <= last; term += 1) logs = afterFeeder(logs, term, next);
     return logs;
@@ -41,9 +51,9 @@ describe('after feeders that died at any point, the next one', () => {
   });
 
   test('finds it with etcd 3.4 too, or names an entry that a member refuses', () => {
-    const isSame = (a: Position, b: Position) => a.index === b.index && a.logTerm === b.logTerm;
+    const isSame = (a: LogPosition, b: LogPosition) => a.index === b.index && a.logTerm === b.logTerm;
     const missed = cases.filter((logs) => !isSame(found(logs, '3.4'), right(logs)));
-    const isAccepted = (logs: readonly Terms[], end: Position) =>
+    const isAccepted = (logs: readonly Terms[], end: LogPosition) =>
       logs.every((log) => isSame(at(log, Number(end.index)), end));
     expect(missed.filter((logs) => isAccepted(logs, found(logs, '3.4')))).toEqual([]);
     expect(missed.length).toBeLessThan(cases.length / 4);
@@ -55,7 +65,7 @@ test('a log that ends before the commit index of another member is refused', () 
     const end = { index, logTerm: 1n };
     return { peerURL, end, hint: end, committed: index };
   };
-  expect(() => commonEnd([log('http://a', 9n), log('http://b', 6n)])).toThrow('http://b');
+  expect(() => lastCommonEntry([log('http://a', 9n), log('http://b', 6n)])).toThrow('http://b');
 });
 
 describe('the lists of the members', () => {
@@ -66,8 +76,8 @@ describe('the lists of the members', () => {
   });
 
   test('give the IDs in the order of the URLs, once all members have answered', () => {
-    expect(votersOf([list('ybxa'), undefined], urls)).toBeUndefined();
-    expect(votersOf([list('ybxa'), list('abxy')], urls)).toEqual({
+    expect(agreedVoters([list('ybxa'), undefined], urls)).toBeUndefined();
+    expect(agreedVoters([list('ybxa'), list('abxy')], urls)).toEqual({
       clusterID: '1',
       members: [97n, 98n],
       votes: [120n, 121n],
@@ -81,6 +91,6 @@ describe('the lists of the members', () => {
     ['there is a further voter', [list('abcxy'), list('abcxy')], 'WrongMembers'],
     ['the members have different cluster IDs', [list('abxy'), list('abxy', '2')], 'WrongMembers'],
   ])('stop the feeder if %s', (_, lists, why) => {
-    expect(() => votersOf(lists, urls)).toThrow(expect.objectContaining({ why }));
+    expect(() => agreedVoters(lists, urls)).toThrow(expect.objectContaining({ why }));
   });
 });

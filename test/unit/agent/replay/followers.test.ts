@@ -2,8 +2,8 @@
 import { EventEmitter, once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { expect, test } from '@jest/globals';
-import { Followers } from '../../../../src/agent/replay/followers.ts';
-import { encode, type Outgoing } from '../../../../src/agent/replay/peer-port.ts';
+import { FollowerGroup } from '../../../../src/agent/replay/followers.ts';
+import { encodeRaftMessage, type OutgoingRaftMessage } from '../../../../src/agent/replay/peer-port.ts';
 import { MessageType } from '../../../../src/etcd/gen/raft_pb.ts';
 import { freePorts } from '../../../support/environments/local-etcd.ts';
 
@@ -19,7 +19,7 @@ async function leading() {
   const member = createServer((request, response) => requests.emit(request.url ?? '', request, response));
   await once(member.listen(Number(new URL(peerURL).port), '127.0.0.1'), 'listening');
   const stopping = new AbortController().signal;
-  const followers = new Followers(
+  const followers = new FollowerGroup(
     { peerURLs: [peerURL], ownURLs: [ownURL], number: 1, stopping, patienceMs: 2_000 },
     () => undefined,
   );
@@ -33,16 +33,16 @@ async function leading() {
   const answerLists = (hasVote: boolean) =>
     requests.removeAllListeners('/members').on('/members', (_, response) => list(response, hasVote));
   answerLists(true);
-  await followers.look();
-  followers.takeTerm();
+  await followers.verifyMembership();
+  followers.startNewTerm();
   return {
     followers,
     requests,
     list,
     answerLists,
     /** Resolves when the feeder has handled the message. */
-    async post(message: Outgoing, headers = {}): Promise<void> {
-      const body = Buffer.from(encode({ from: memberID, to: voteID, ...message }));
+    async post(message: OutgoingRaftMessage, headers = {}): Promise<void> {
+      const body = Buffer.from(encodeRaftMessage({ from: memberID, to: voteID, ...message }));
       await fetch(`${ownURL}/raft`, { method: 'POST', body, headers: { 'x-etcd-cluster-id': clusterID, ...headers } });
     },
     [Symbol.dispose]() {
@@ -59,11 +59,11 @@ test.each([
 ])('%s is a takeover only if the member has removed a vote', async (_, message) => {
   using copy = await leading();
   await copy.post(message);
-  expect(await copy.followers.look()).toBe(true);
-  expect(copy.followers.ended).toBeUndefined();
+  expect(await copy.followers.verifyMembership()).toBe(true);
+  expect(copy.followers.fatalError).toBeUndefined();
   copy.answerLists(false);
   // A leader repeats its message.
-  const ended = copy.followers.until(
+  const ended = copy.followers.waitUntil(
     () => false,
     () =>
       void copy.post(message).then(
@@ -78,7 +78,7 @@ test('a member list from before the message of a leader allows no new term', asy
   using copy = await leading();
   copy.requests.removeAllListeners('/members');
   const asked = once(copy.requests, '/members');
-  const allowsTerm = copy.followers.look();
+  const allowsTerm = copy.followers.verifyMembership();
   const [, response] = await asked;
   await copy.post(append);
   copy.list(response, true);

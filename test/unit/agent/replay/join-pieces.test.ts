@@ -1,13 +1,13 @@
 // Small pieces of a snapshot become larger ones, and no byte changes.
 import { expect, test } from '@jest/globals';
-import { joinPieces } from '../../../../src/agent/snapshot/transfer.ts';
+import { joinChunks } from '../../../../src/agent/snapshot/transfer.ts';
 
 async function joined(...sizes: readonly number[]): Promise<readonly Buffer[]> {
   async function* pieces(): AsyncGenerator<Buffer> {
     for (const [index, size] of sizes.entries()) yield Buffer.alloc(size, index + 1);
   }
   const all: Buffer[] = [];
-  for await (const piece of joinPieces(pieces())) all.push(piece);
+  for await (const piece of joinChunks(pieces())) all.push(piece);
   expect(Buffer.concat(all)).toEqual(Buffer.concat(sizes.map((size, index) => Buffer.alloc(size, index + 1))));
   return all;
 }

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { expect, test } from '@jest/globals';
-import { PeerPort } from '../../../../src/agent/replay/peer-port.ts';
-import type { Identity } from '../../../../src/etcd/credentials.ts';
-import { authority, peerName } from '../../../support/environments/fed-copy.ts';
+import { RaftTransport } from '../../../../src/agent/replay/peer-port.ts';
+import type { ClientIdentity } from '../../../../src/etcd/credentials.ts';
+import { createIssuer, peerName } from '../../../support/environments/fed-copy.ts';
 
 async function freePort(): Promise<number> {
   await using server = createServer().listen(0, '127.0.0.1');
@@ -13,15 +13,15 @@ async function freePort(): Promise<number> {
 
 test('a port shows a renewed certificate, trusts a new CA, and keeps no large message', async () => {
   const url = `https://localhost:${await freePort()}`;
-  const issued = async (name: string) => (await authority(name))('peer', ['localhost', peerName]);
+  const issued = async (name: string) => (await createIssuer(name))('peer', ['localhost', peerName]);
   const [old, renewed] = [await issued('old'), await issued('new')];
   let own = old;
   const heard: bigint[] = [];
   const tls = { identity: async () => own, peerName };
-  using port = new PeerPort({ ownURLs: [url], listenHost: '127.0.0.1', tls }, ({ term }) => heard.push(term) > 0);
+  using port = new RaftTransport({ ownURLs: [url], listenHost: '127.0.0.1', tls }, ({ term }) => heard.push(term) > 0);
   await port.listen();
-  async function send(identity: Identity, term: bigint, bytes = 0) {
-    using peer = new PeerPort({ ownURLs: [], tls: { identity: async () => identity, peerName } }, () => true);
+  async function send(identity: ClientIdentity, term: bigint, bytes = 0) {
+    using peer = new RaftTransport({ ownURLs: [], tls: { identity: async () => identity, peerName } }, () => true);
     return await peer.send(url, { term, entries: [{ data: new Uint8Array(bytes) }] }).catch(() => 'no connection');
   }
   expect([await send(old, 1n), await send(renewed, 2n)]).toEqual([204, 'no connection']);

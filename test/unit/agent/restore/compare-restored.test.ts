@@ -5,10 +5,10 @@ import { once } from 'node:events';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { compareRestored } from '../../../../src/agent/restore/compare-restored.ts';
 import { findSnapshot } from '../../../../src/agent/restore/find-snapshot.ts';
-import type { Answer, FetchTask } from '../../../../src/agent/protocol/task.ts';
+import type { AgentAnswer, FetchTask } from '../../../../src/agent/protocol/task.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
 import { destination, manifest } from '../../../support/loop/snapshots.ts';
-import { withFaults, type Faults } from '../../../support/fakes/store-faults.ts';
+import { withFaults, type StoreFaults } from '../../../support/fakes/store-faults.ts';
 
 const name = 'prod/shop/first_1a2b3c4d_20260101T000000Z';
 const object = { ...manifest.object, name: `${name}.db.zst`, size: 3 };
@@ -33,7 +33,7 @@ afterEach(async () => {
   if (server.listening) await once(server.close(), 'close');
 });
 
-function compare(faults: Faults = {}): Promise<Answer> {
+function compare(faults: StoreFaults = {}): Promise<AgentAnswer> {
   const task = { kind: 'Compare', destination, manifest: `${name}.json`, peerURL } as const;
   return compareRestored(task, {
     store: withFaults(store, faults),

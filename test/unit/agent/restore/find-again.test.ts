@@ -1,7 +1,7 @@
 // Which snapshot in the store belongs to an EtcdSnapshot that came back.
 import { expect, test } from '@jest/globals';
-import { answerTo } from '../../../../src/agent/failure.ts';
-import { findAgain } from '../../../../src/agent/restore/find-again.ts';
+import { failureAnswer } from '../../../../src/agent/failure.ts';
+import { rediscoverSnapshot } from '../../../../src/agent/restore/find-again.ts';
 import type { FindTask } from '../../../../src/agent/protocol/task.ts';
 import { StoreError } from '../../../../src/errors.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
@@ -34,7 +34,7 @@ function storeWith(names: readonly string[]): MemoryStore {
 
 /** The name without its ending, or the reason. */
 async function outcome(task: FindTask, store: MemoryStore): Promise<string | undefined> {
-  const answer = await findAgain(task, store).catch(answerTo);
+  const answer = await rediscoverSnapshot(task, store).catch(failureAnswer);
   expect(store.changes).toEqual([]);
   return answer.ok ? answer.manifestName?.replace('.json', '') : answer.reason;
 }
@@ -90,5 +90,5 @@ test('a store that refuses deletions has both names of a rejected snapshot, and 
 test('without the right to list, an outage does not hide that a snapshot was rejected', async () => {
   const read = (name: string) => (name.includes('.rejected') ? 'Unreachable' : undefined);
   const store = withFaults(storeWith([own, `${own}.rejected`]), { list: 'Refused', read });
-  expect(await findAgain(noted, store).catch(answerTo)).toMatchObject({ reason: 'StoreUnreachable' });
+  expect(await rediscoverSnapshot(noted, store).catch(failureAnswer)).toMatchObject({ reason: 'StoreUnreachable' });
 });

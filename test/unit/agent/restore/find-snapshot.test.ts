@@ -1,11 +1,11 @@
 // Which snapshot of a cluster a restore takes if nobody names one.
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { answerTo } from '../../../../src/agent/failure.ts';
+import { failureAnswer } from '../../../../src/agent/failure.ts';
 import { findSnapshot } from '../../../../src/agent/restore/find-snapshot.ts';
-import type { FetchTask, Manifest } from '../../../../src/agent/protocol/task.ts';
+import type { FetchTask, SnapshotManifest } from '../../../../src/agent/protocol/task.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
 import { manifest as example } from '../../../support/loop/snapshots.ts';
-import { withFaults, withPageFor, type Faults } from '../../../support/fakes/store-faults.ts';
+import { withFaults, withLoginPageFor, type StoreFaults } from '../../../support/fakes/store-faults.ts';
 
 const task: FetchTask = {
   kind: 'Fetch',
@@ -24,14 +24,14 @@ const last = `${folder}nightly_1a2b3c4d_20261218T030000Z`;
 let store: MemoryStore;
 beforeEach(() => void (store = new MemoryStore()));
 
-function add(name: string, changes: Partial<Manifest> = {}, size = 4): void {
+function add(name: string, changes: Partial<SnapshotManifest> = {}, size = 4): void {
   const object = { ...example.object, name: `${name}.db`, size };
   store.objects.set(object.name, Buffer.alloc(size));
   store.objects.set(`${name}.json`, Buffer.from(JSON.stringify({ ...example, object, ...changes })));
 }
 
-const newest = (faults: Faults = {}): Promise<unknown> =>
-  findSnapshot(task, withFaults(store, faults)).then(({ manifestName }) => manifestName, answerTo);
+const newest = (faults: StoreFaults = {}): Promise<unknown> =>
+  findSnapshot(task, withFaults(store, faults)).then(({ manifestName }) => manifestName, failureAnswer);
 
 test('the one that began last, whatever its name', async () => {
   add(`${folder}zebra_ffffffff_20261217T030000Z`);
@@ -67,7 +67,7 @@ test('none if the lost cluster was created again, but empty: a person chooses', 
 
 describe('with a manifest that cannot be read', () => {
   const old = `${folder}nightly_ffffffff_20260101T030000Z`;
-  const only = (stem: string, code: 'Refused' | 'Unreachable' | 'NotFound'): Faults => ({
+  const only = (stem: string, code: 'Refused' | 'Unreachable' | 'NotFound'): StoreFaults => ({
     read: (name) => (name.startsWith(stem) ? code : undefined),
   });
 
@@ -94,8 +94,8 @@ describe('with a manifest that cannot be read', () => {
   });
 
   test('never an older one, if a proxy answers with a page in place of the newest', async () => {
-    const proxied = withPageFor(`${last}.json`, store);
-    expect(await findSnapshot(task, proxied).catch(answerTo)).toMatchObject({ reason: 'StoreUnreachable' });
+    const proxied = withLoginPageFor(`${last}.json`, store);
+    expect(await findSnapshot(task, proxied).catch(failureAnswer)).toMatchObject({ reason: 'StoreUnreachable' });
   });
 
   test('never an older one, if a newer operator has written the newest', async () => {

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Encrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
-import { answerTo } from '../../../../src/agent/failure.ts';
+import { failureAnswer } from '../../../../src/agent/failure.ts';
 import { fetchSnapshot } from '../../../../src/agent/fetch-snapshot.ts';
 import type { FetchTask } from '../../../../src/agent/protocol/task.ts';
 import { databaseFile, databaseOf, databaseWithAuth } from '../../../support/builders/databases.ts';
-import { numbersOf } from '../../../support/builders/histories.ts';
+import { seededIntegers } from '../../../support/builders/histories.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
 
 let volume: string;
@@ -32,7 +32,7 @@ function fetched(content: Uint8Array, more: Partial<FetchTask> = {}) {
   };
   const store = new MemoryStore(new Map([['backups/db-2026', Buffer.from(content)]]));
   const tools = { store, identities: volume, progress: () => undefined, stopping: new AbortController().signal };
-  return fetchSnapshot(task, tools).catch(answerTo);
+  return fetchSnapshot(task, tools).catch(failureAnswer);
 }
 
 const download = () => readFile(join(volume, '.restore/snapshot.db'));
@@ -109,7 +109,7 @@ test.each(['backups/db-2026', '/db-2026', './db-2026'])('the name can be written
 });
 
 test('a snapshot that is cut or changed anywhere is refused as damaged', async () => {
-  const next = numbersOf(33);
+  const next = seededIntegers(33);
   const places = Array.from({ length: 40 }, (_, n) => next(n % 2 === 0 ? snapshot.length - 32 : 4200));
   for (const at of places) {
     for (const content of [snapshot.subarray(0, at), changed(at)])

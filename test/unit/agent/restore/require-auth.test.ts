@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { DatabaseReader } from '../../../../src/agent/formats/database-reader.ts';
-import { answerTo } from '../../../../src/agent/failure.ts';
+import { failureAnswer } from '../../../../src/agent/failure.ts';
 import { finishRestore } from '../../../../src/agent/restore/finish-restore.ts';
-import { noteSource } from '../../../../src/agent/formats/restored-volume.ts';
-import type { Answer } from '../../../../src/agent/protocol/task.ts';
+import { writeRestoreSource } from '../../../../src/agent/formats/restored-volume.ts';
+import type { AgentAnswer } from '../../../../src/agent/protocol/task.ts';
 import { databaseOf, databaseWithAuth } from '../../../support/builders/databases.ts';
 import { restoredLog } from '../../../support/builders/wal.ts';
 
@@ -17,15 +17,15 @@ beforeEach(async () => {
 });
 afterEach(() => rm(volume, { recursive: true }));
 
-async function finish(database: Buffer): Promise<Answer> {
+async function finish(database: Buffer): Promise<AgentAnswer> {
   const place = { folder: join(volume, 'restore'), dataDir: join(volume, 'data') };
   for (const [file, bytes] of Object.entries({ 'wal/0.wal': restoredLog(), 'snap/db': database })) {
     await mkdir(join(place.folder, 'data/member', file, '..'), { recursive: true });
     await writeFile(join(place.folder, 'data/member', file), bytes);
   }
   await writeFile(join(place.folder, 'snapshot.db'), database);
-  await noteSource(place, {});
-  return finishRestore({ kind: 'Finish', ...place, auth: 'Require' }).catch(answerTo);
+  await writeRestoreSource(place, {});
+  return finishRestore({ kind: 'Finish', ...place, auth: 'Require' }).catch(failureAnswer);
 }
 
 test.each(['3.4', '3.5', '3.6', '3.7', '3.6-auth-was-on'] as const)('%s is refused', async (name) => {

@@ -5,16 +5,16 @@ import { join } from 'node:path';
 import { createHash } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
-import { answerTo } from '../../../../src/agent/failure.ts';
+import { failureAnswer } from '../../../../src/agent/failure.ts';
 import { DatabaseReader } from '../../../../src/agent/formats/database-reader.ts';
 import { fetchSnapshot, type FetchTools } from '../../../../src/agent/fetch-snapshot.ts';
 import { finishRestore } from '../../../../src/agent/restore/finish-restore.ts';
-import { pack } from '../../../../src/agent/snapshot/transfer.ts';
-import type { Answer, FetchTask, Manifest } from '../../../../src/agent/protocol/task.ts';
+import { compressAndEncrypt } from '../../../../src/agent/snapshot/transfer.ts';
+import type { AgentAnswer, FetchTask, SnapshotManifest } from '../../../../src/agent/protocol/task.ts';
 import { StoreError } from '../../../../src/errors.ts';
-import { databaseFile, databaseOf, piecesOf } from '../../../support/builders/databases.ts';
+import { databaseFile, databaseOf, snapshotChunks } from '../../../support/builders/databases.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
-import { withFaults, writeAndRead } from '../../../support/fakes/store-faults.ts';
+import { withFaults, writeAndReadOnly } from '../../../support/fakes/store-faults.ts';
 import { restoredLog } from '../../../support/builders/wal.ts';
 
 const database = databaseFile('3.6');
@@ -54,22 +54,22 @@ beforeEach(async () => {
 
 afterEach(() => rm(volume, { recursive: true }));
 
-type Packing = Pick<Manifest['object'], 'compression' | 'recipients'>;
+type Packing = Pick<SnapshotManifest['object'], 'compression' | 'recipients'>;
 
 async function add(
   name: string,
-  changes: Partial<Manifest> = {},
+  changes: Partial<SnapshotManifest> = {},
   packing: Packing = { compression: 'Zstd', recipients: [] },
-): Promise<Manifest> {
+): Promise<SnapshotManifest> {
   const pieces: Uint8Array[] = [];
   const source = async function* () {
-    yield* piecesOf(database);
+    yield* snapshotChunks(database);
   };
-  for await (const piece of pack(source(), packing)) pieces.push(piece);
+  for await (const piece of compressAndEncrypt(source(), packing)) pieces.push(piece);
   const object = Buffer.concat(pieces);
   const dataName = `${name}.db`;
   store.objects.set(dataName, object);
-  const manifest: Manifest = {
+  const manifest: SnapshotManifest = {
     format: 1,
     snapshot: { name: 'nightly', uid: '1a2b3c4d-0000' },
     cluster: { namespace: 'prod', name: 'etcd', id: 'cafe' },
@@ -95,8 +95,8 @@ async function add(
   return manifest;
 }
 
-const download = (changes: Partial<FetchTask> = {}): Promise<Answer> =>
-  fetchSnapshot({ ...task, ...changes }, tools).catch(answerTo);
+const download = (changes: Partial<FetchTask> = {}): Promise<AgentAnswer> =>
+  fetchSnapshot({ ...task, ...changes }, tools).catch(failureAnswer);
 
 const downloaded = (): Promise<Buffer> => readFile(join(task.folder, 'snapshot.db'));
 
@@ -148,7 +148,7 @@ describe('the download', () => {
 describe('with credentials that cannot list', () => {
   beforeEach(async () => {
     await add(newestName);
-    tools = { ...tools, store: withFaults(store, writeAndRead(store.objects)) };
+    tools = { ...tools, store: withFaults(store, writeAndReadOnly(store.objects)) };
   });
 
   test('a snapshot is restored by the name of its manifest', async () => {
@@ -288,7 +288,8 @@ describe('the member gets no data', () => {
 });
 
 describe('the end of a restore', () => {
-  const finish = (): Promise<Answer> => finishRestore({ ...task, kind: 'Finish', auth: 'Keep' }).catch(answerTo);
+  const finish = (): Promise<AgentAnswer> =>
+    finishRestore({ ...task, kind: 'Finish', auth: 'Keep' }).catch(failureAnswer);
 
   test('moves the data, deletes the download, and is done once', async () => {
     const manifest = await add(newestName);

@@ -3,8 +3,8 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { DatabaseReader, type Contents } from '../../../../src/agent/formats/database-reader.ts';
-import { turnOff } from '../../../../src/agent/restore/turn-off.ts';
+import { DatabaseReader, type SnapshotContents } from '../../../../src/agent/formats/database-reader.ts';
+import { clearBlockingState } from '../../../../src/agent/restore/turn-off.ts';
 import { databaseOf, databaseWithAuth } from '../../../support/builders/databases.ts';
 
 let folder: string;
@@ -15,16 +15,16 @@ beforeAll(async () => {
 
 afterAll(() => rm(folder, { recursive: true }));
 
-function contentsOf(database: Buffer): Contents {
+function contentsOf(database: Buffer): SnapshotContents {
   const reader = new DatabaseReader();
   reader.add(database);
   return reader.contents();
 }
 
-async function turnedOff(database: Buffer, auth: boolean): Promise<Contents> {
+async function turnedOff(database: Buffer, auth: boolean): Promise<SnapshotContents> {
   const path = join(folder, 'db');
   await writeFile(path, database);
-  await turnOff(path, { auth });
+  await clearBlockingState(path, { auth });
   const after = await readFile(path);
   expect(after).toHaveLength(database.length);
   return contentsOf(after);
@@ -50,7 +50,7 @@ test('the state that was written last counts', async () => {
   first.copy(database, 4096 + 16);
   const path = join(folder, 'swapped');
   await writeFile(path, database);
-  await turnOff(path, { auth: false });
+  await clearBlockingState(path, { auth: false });
   const after = await readFile(path);
   after.copy(after, 16, 4096 + 16, 4096 + 80);
   expect(contentsOf(after).contains).toEqual([]);

@@ -1,23 +1,28 @@
 // Cleaning up after earlier attempts never stops a snapshot, and never deletes one that is possibly good.
 import { beforeEach, expect, test } from '@jest/globals';
-import { answerTo } from '../../../../src/agent/failure.ts';
+import { failureAnswer } from '../../../../src/agent/failure.ts';
 import { takeSnapshot } from '../../../../src/agent/snapshot/take-snapshot.ts';
-import type { Answer, SnapshotTask } from '../../../../src/agent/protocol/task.ts';
+import type { AgentAnswer, SnapshotTask } from '../../../../src/agent/protocol/task.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
-import { data, manifest, own, task, toolsWith } from '../../../support/builders/snapshot-task.ts';
-import { withFaults, withPageFor, writeAndRead, type Faults } from '../../../support/fakes/store-faults.ts';
+import { dataObjectName, manifest, objectPrefix, task, toolsWith } from '../../../support/builders/snapshot-task.ts';
+import {
+  withFaults,
+  withLoginPageFor,
+  writeAndReadOnly,
+  type StoreFaults,
+} from '../../../support/fakes/store-faults.ts';
 
 let store: MemoryStore;
 beforeEach(() => void (store = new MemoryStore()));
 
-const take = (faults: Faults, changes: Partial<SnapshotTask> = {}): Promise<Answer> =>
-  takeSnapshot({ ...task, ...changes }, toolsWith(withFaults(store, faults))).catch(answerTo);
+const take = (faults: StoreFaults, changes: Partial<SnapshotTask> = {}): Promise<AgentAnswer> =>
+  takeSnapshot({ ...task, ...changes }, toolsWith(withFaults(store, faults))).catch(failureAnswer);
 
 const later = { startTime: '2026-12-18T03:10:00Z' };
-const second = { ok: true, manifestName: `${own}20261218T031000Z.json` };
+const second = { ok: true, manifestName: `${objectPrefix}20261218T031000Z.json` };
 
 test('credentials that can only write and read take a snapshot', async () => {
-  expect(await take(writeAndRead(store.objects))).toEqual({
+  expect(await take(writeAndReadOnly(store.objects))).toEqual({
     ok: true,
     manifest: expect.anything(),
     manifestName: manifest,
@@ -29,11 +34,14 @@ test.each(
     (['Refused', 'Unreachable'] as const).map((code) => ({ call, code })),
   ),
 )('$code for $call stops neither the snapshot nor the rest of the cleaning', async ({ call, code }) => {
-  store.objects.set(data, Buffer.from('without a manifest'));
-  store.parts.add(data);
+  store.objects.set(dataObjectName, Buffer.from('without a manifest'));
+  store.parts.add(dataObjectName);
   const answer = await take({ [call]: code }, later);
   expect(answer).toMatchObject(second);
-  expect([store.objects.has(data), store.parts.has(data)]).toEqual([call !== 'clean', call === 'clean']);
+  expect([store.objects.has(dataObjectName), store.parts.has(dataObjectName)]).toEqual([
+    call !== 'clean',
+    call === 'clean',
+  ]);
   expect('warning' in answer).toBe(call === 'delete');
 });
 
@@ -58,7 +66,7 @@ test('a snapshot stays whose manifest is in the list, but is not found', async (
 
 test('a snapshot stays if a proxy answers with a page in place of its manifest', async () => {
   await take({});
-  expect(await takeSnapshot({ ...task, ...later }, toolsWith(withPageFor(manifest, store)))).toMatchObject(second);
+  expect(await takeSnapshot({ ...task, ...later }, toolsWith(withLoginPageFor(manifest, store)))).toMatchObject(second);
   expect(store.changes.filter((change) => change.startsWith('delete'))).toEqual([]);
 });
 
@@ -66,24 +74,24 @@ test.each(['', '{"format":1}'])('the manifest %j is rubbish, with its data', asy
   await take({});
   store.objects.set(manifest, Buffer.from(content));
   expect(await take({}, later)).toMatchObject(second);
-  expect([store.objects.has(manifest), store.objects.has(data)]).toEqual([false, false]);
+  expect([store.objects.has(manifest), store.objects.has(dataObjectName)]).toEqual([false, false]);
 });
 
 test('a damaged manifest does not hide an attempt that was finished before', async () => {
   const first = await take({});
-  store.objects.set(`${own}20261218T030500Z.json`, Buffer.from('{'));
+  store.objects.set(`${objectPrefix}20261218T030500Z.json`, Buffer.from('{'));
   expect(await take({}, later)).toEqual(first);
 });
 
 test('credentials that can only write need `verify: None`', async () => {
-  const faults = { ...writeAndRead(store.objects), read: 'Refused' } as const;
+  const faults = { ...writeAndReadOnly(store.objects), read: 'Refused' } as const;
   expect(await take(faults)).toMatchObject({ reason: 'StoreRefused', message: expect.stringContaining('`verify`') });
   expect(await take(faults, { ...later, verify: 'None' })).toMatchObject(second);
 });
 
 test('data that cannot be read back is not deleted for that', async () => {
   expect(await take({ read: 'Unreachable' })).toMatchObject({ reason: 'StoreUnreachable' });
-  expect(store.changes).toEqual([`write ${data}`]);
+  expect(store.changes).toEqual([`write ${dataObjectName}`]);
 });
 
 test('other data in the store is reported as that, also if it cannot be deleted', async () => {

@@ -1,10 +1,10 @@
 // How long the agent waits for its member.
 import { expect, jest, test } from '@jest/globals';
-import { answerTo } from '../../../../src/agent/failure.ts';
+import { failureAnswer } from '../../../../src/agent/failure.ts';
 import { takeSnapshot } from '../../../../src/agent/snapshot/take-snapshot.ts';
 import { EtcdError } from '../../../../src/errors.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
-import { status, task, toolsWith } from '../../../support/builders/snapshot-task.ts';
+import { followerStatus, task, toolsWith } from '../../../support/builders/snapshot-task.ts';
 
 test.each([
   ['ConnectionRefused', 60_000, { ok: true }],
@@ -14,13 +14,13 @@ test.each([
 ] as const)('the first call meets %s, and can wait %i ms for the proxy of a mesh', async (code, connectMs, answer) => {
   const tools = toolsWith(new MemoryStore());
   const etcd = { ...tools.etcd, status: jest.fn(tools.etcd.status).mockRejectedValueOnce(new EtcdError(code, 'no')) };
-  expect(await takeSnapshot(task, { ...tools, connectMs, etcd }).catch(answerTo)).toMatchObject(answer);
+  expect(await takeSnapshot(task, { ...tools, connectMs, etcd }).catch(failureAnswer)).toMatchObject(answer);
 });
 
 test('the hash of 100 GiB gets 52 minutes, and the member gets time to catch up afterwards', async () => {
   const tools = toolsWith(new MemoryStore());
   const [hashKV, openSnapshot] = [jest.fn(tools.etcd.hashKV), jest.fn(tools.openSnapshot)];
-  const etcd = { status: async () => ({ ...status, dbSize: 100n << 30n }), hashKV };
+  const etcd = { status: async () => ({ ...followerStatus, dbSize: 100n << 30n }), hashKV };
   await takeSnapshot(task, { ...tools, etcd, openSnapshot });
   expect([hashKV.mock.calls[0]?.[2], openSnapshot.mock.calls[0]?.[1]]).toEqual([52 * 60_000, 50 * 60_000]);
 });

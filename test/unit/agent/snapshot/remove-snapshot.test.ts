@@ -1,9 +1,9 @@
 // What is deleted with a snapshot, and in which order.
 import { beforeEach, expect, test } from '@jest/globals';
-import { answerTo } from '../../../../src/agent/failure.ts';
+import { failureAnswer } from '../../../../src/agent/failure.ts';
 import { removeSnapshot } from '../../../../src/agent/snapshot/remove-snapshot.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
-import { withFaults, type Faults } from '../../../support/fakes/store-faults.ts';
+import { withFaults, type StoreFaults } from '../../../support/fakes/store-faults.ts';
 
 const own = 'eu/prod/etcd/nightly_1a2b3c4d_';
 const data = `${own}20261218T030000Z.db.zst`;
@@ -20,7 +20,7 @@ beforeEach(() => {
   for (const name of [data, manifest, ...others]) store.objects.set(name, Buffer.from(name));
 });
 
-const remove = (name: string, faults: Faults = {}) =>
+const remove = (name: string, faults: StoreFaults = {}) =>
   removeSnapshot(
     { kind: 'Delete', destination: { type: 'VolumeClaim', volumeClaim: { claimName: 'x' } }, manifest: name },
     withFaults(store, faults),
@@ -75,7 +75,7 @@ test.each([
   store.objects.set(`${own}20261218T031000Z.db.zst`, Buffer.from('of an attempt'));
   store.parts.add(data);
   const answer = await remove(manifest, { delete: (name) => (name === locked ? 'Refused' : undefined) }).catch(
-    answerTo,
+    failureAnswer,
   );
   expect(answer).toMatchObject({ reason: 'StoreRefused', message: expect.stringContaining('no delete') });
   expect([[...store.objects.keys()], store.parts.size]).toEqual([[...left, ...others], 0]);

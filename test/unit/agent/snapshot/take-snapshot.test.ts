@@ -3,15 +3,21 @@ import { Readable } from 'node:stream';
 import { zstdDecompressSync } from 'node:zlib';
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { Decrypter, generateHybridIdentity, generateX25519Identity, identityToRecipient } from 'age-encryption';
-import { answerTo } from '../../../../src/agent/failure.ts';
-import { takeSnapshot, type Tools } from '../../../../src/agent/snapshot/take-snapshot.ts';
-import type { Answer, SnapshotTask } from '../../../../src/agent/protocol/task.ts';
+import { failureAnswer } from '../../../../src/agent/failure.ts';
+import { takeSnapshot, type SnapshotTools } from '../../../../src/agent/snapshot/take-snapshot.ts';
+import type { AgentAnswer, SnapshotTask } from '../../../../src/agent/protocol/task.ts';
 import { EtcdError, StoreError, type EtcdCode } from '../../../../src/errors.ts';
-import type { DataHash, Status } from '../../../../src/etcd/etcd.ts';
+import type { DataHash, EtcdStatus } from '../../../../src/etcd/etcd.ts';
 import type { Store } from '../../../../src/stores/store.ts';
-import { databaseFile, piecesOf } from '../../../support/builders/databases.ts';
+import { databaseFile, snapshotChunks } from '../../../support/builders/databases.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
-import { data, manifest, own, status, task } from '../../../support/builders/snapshot-task.ts';
+import {
+  dataObjectName,
+  manifest,
+  objectPrefix,
+  followerStatus,
+  task,
+} from '../../../support/builders/snapshot-task.ts';
 
 let store: MemoryStore;
 let calls: string[];
@@ -19,17 +25,17 @@ let file: Buffer;
 let pieces: () => AsyncIterable<Buffer> | Iterable<Buffer>;
 /** Of the linearizable read before the stream. */
 let revision: bigint;
-let member: Status;
+let member: EtcdStatus;
 let hashes: (revision: bigint) => Omit<DataHash, 'revision'>;
-let tools: Tools;
+let tools: SnapshotTools;
 
 beforeEach(() => {
   store = new MemoryStore();
   calls = [];
   file = databaseFile('3.6');
-  pieces = () => piecesOf(file);
+  pieces = () => snapshotChunks(file);
   revision = 243n;
-  member = status;
+  member = followerStatus;
   hashes = () => ({ hash: 7, compactRevision: 150n });
   tools = {
     store,
@@ -59,8 +65,8 @@ beforeEach(() => {
   };
 });
 
-const take = (changes: Partial<SnapshotTask> = {}): Promise<Answer> =>
-  takeSnapshot({ ...task, ...changes }, tools).catch(answerTo);
+const take = (changes: Partial<SnapshotTask> = {}): Promise<AgentAnswer> =>
+  takeSnapshot({ ...task, ...changes }, tools).catch(failureAnswer);
 
 /** Nothing that looks like a snapshot is there, and the member is released. */
 function expectNothing(): void {
@@ -85,17 +91,17 @@ describe('a snapshot', () => {
       hashKV: { hash: 7, revision: '240', compactRevision: '150' },
       contains: ['NoSpace', 'Corrupt', 'Downgrade'],
       database: { size: file.length - 32, sha256: file.subarray(-32).toString('hex') },
-      object: { name: data, compression: 'Zstd', recipients: [], ...object },
+      object: { name: dataObjectName, compression: 'Zstd', recipients: [], ...object },
       verified: 'Checksum',
     };
     expect(await take()).toEqual({ ok: true, manifest: expected, manifestName: manifest });
     expect(JSON.parse(String(store.objects.get(manifest)))).toEqual(expected);
-    expect(zstdDecompressSync(store.objects.get(data) ?? Buffer.alloc(0)).equals(file)).toBe(true);
+    expect(zstdDecompressSync(store.objects.get(dataObjectName) ?? Buffer.alloc(0)).equals(file)).toBe(true);
   });
 
   test('has its manifest last, and releases the member', async () => {
     await take();
-    expect(store.changes).toEqual([`write ${data}`, `write ${manifest}`]);
+    expect(store.changes).toEqual([`write ${dataObjectName}`, `write ${manifest}`]);
     expect(calls).toEqual(['status', 'hash 240', 'open', 'cancel']);
   });
 
@@ -103,12 +109,12 @@ describe('a snapshot', () => {
     const write = jest.fn<Store['write']>(store.write.bind(store));
     store.write = write;
     await take();
-    expect(write).toHaveBeenCalledWith(data, expect.anything(), 573_440);
+    expect(write).toHaveBeenCalledWith(dataObjectName, expect.anything(), 573_440);
   });
 
   test('without compression is the file itself', async () => {
     await take({ compression: 'None', verify: 'None' });
-    expect(store.objects.get(data.replace('.zst', ''))?.equals(file)).toBe(true);
+    expect(store.objects.get(dataObjectName.replace('.zst', ''))?.equals(file)).toBe(true);
   });
 
   test.each([
@@ -118,7 +124,7 @@ describe('a snapshot', () => {
     const identities = [await generate(), await generate()];
     const recipients = await Promise.all(identities.map((identity) => identityToRecipient(identity)));
     const answer = await take({ recipients, compression: 'None' });
-    const object = store.objects.get(`${own}20261218T030000Z.db.age`) ?? Buffer.alloc(0);
+    const object = store.objects.get(`${objectPrefix}20261218T030000Z.db.age`) ?? Buffer.alloc(0);
     for (const identity of identities) {
       const decrypter = new Decrypter();
       decrypter.addIdentity(identity);
@@ -179,7 +185,7 @@ describe('the hash', () => {
   test('of a database without compactions has the compaction 0', async () => {
     file = databaseFile('3.7-new');
     revision = 1n;
-    member = { ...status, header: { ...status.header, revision } };
+    member = { ...followerStatus, header: { ...followerStatus.header, revision } };
     hashes = () => ({ hash: 9, compactRevision: -1n });
     expect(await take()).toMatchObject({ manifest: { hashKV: { compactRevision: '0' }, compactRevision: '0' } });
   });
@@ -192,7 +198,7 @@ describe('the hash', () => {
   });
 
   test('is not computed by a leader with much data', async () => {
-    member = { ...status, leader: 0xbn, dbSize: 1n << 30n };
+    member = { ...followerStatus, leader: 0xbn, dbSize: 1n << 30n };
     expect(await take()).toMatchObject({ ok: true, warning: expect.stringContaining('leader') });
     expect(calls).toEqual(['status', 'open', 'cancel']);
   });
@@ -205,14 +211,14 @@ describe('no snapshot is taken', () => {
     ['MemberChanged', { isLearner: true }],
     ['MemberChanged', { leader: 0n }],
   ] as const)('%s: %j', async (reason, changes) => {
-    member = { ...status, ...changes };
+    member = { ...followerStatus, ...changes };
     expect(await take()).toMatchObject({ ok: false, reason });
     expect(calls).toEqual(['status']);
     expectNothing();
   });
 
   test('of a corrupt cluster, unless the task says so', async () => {
-    member = { ...status, alarms: [{ type: 'CORRUPT' }] };
+    member = { ...followerStatus, alarms: [{ type: 'CORRUPT' }] };
     expect(await take({ ignoreAlarms: true })).toMatchObject({ ok: true });
   });
 
@@ -232,7 +238,7 @@ describe('nothing is left when', () => {
   });
 
   test('etcd ends the stream early, without an error', async () => {
-    pieces = () => [...piecesOf(file)].slice(0, 5);
+    pieces = () => [...snapshotChunks(file)].slice(0, 5);
     expect(await take()).toMatchObject({ reason: 'SnapshotInterrupted', message: expect.stringContaining('573440') });
     expectNothing();
   });
@@ -245,7 +251,7 @@ describe('nothing is left when', () => {
 
   test('the member ends', async () => {
     pieces = async function* () {
-      yield* [...piecesOf(file)].slice(0, 5);
+      yield* [...snapshotChunks(file)].slice(0, 5);
       throw new EtcdError('Unavailable', 'snapshot at 10.0.0.2: Connection dropped');
     };
     expect(await take()).toEqual({
@@ -259,7 +265,7 @@ describe('nothing is left when', () => {
   test('etcd is silent', async () => {
     tools = { ...tools, silenceMs: 50 };
     pieces = async function* () {
-      yield* [...piecesOf(file)].slice(0, 5);
+      yield* [...snapshotChunks(file)].slice(0, 5);
       await new Promise(() => undefined);
     };
     expect(await take()).toMatchObject({ reason: 'SnapshotInterrupted', message: 'Etcd sent nothing for 0.05 s.' });
@@ -302,24 +308,26 @@ describe('the next attempt', () => {
     { earliestTime: '2026-12-18T03:09:00Z' },
   ])('takes another one if an edit now asks for %j', async (changes) => {
     await take();
-    expect(await take({ ...later, ...changes })).toMatchObject({ manifestName: `${own}20261218T031000Z.json` });
+    expect(await take({ ...later, ...changes })).toMatchObject({
+      manifestName: `${objectPrefix}20261218T031000Z.json`,
+    });
     expect([...store.objects.keys()].filter((name) => !name.includes('T031000Z'))).toEqual([]);
   });
 
   test('removes what an earlier one has left, and nothing of others', async () => {
-    const others = ['backups/eu/prod/etcd/nightly_ffffffff_20261218T020000Z.db.zst', `x/${data}`];
-    for (const name of [data, ...others]) store.objects.set(name, Buffer.from('old'));
-    store.parts.add(data).add(others[0] ?? '');
+    const others = ['backups/eu/prod/etcd/nightly_ffffffff_20261218T020000Z.db.zst', `x/${dataObjectName}`];
+    for (const name of [dataObjectName, ...others]) store.objects.set(name, Buffer.from('old'));
+    store.parts.add(dataObjectName).add(others[0] ?? '');
     expect(await take(later)).toMatchObject({ ok: true });
-    expect(store.changes[0]).toBe(`delete ${data}`);
+    expect(store.changes[0]).toBe(`delete ${dataObjectName}`);
     expect([...store.objects.keys()]).toEqual(expect.arrayContaining(others));
     expect([...store.parts]).toEqual([others[0]]);
   });
 
   test('does not believe a manifest without its data', async () => {
     await take();
-    store.objects.delete(data);
-    expect(await take(later)).toMatchObject({ manifestName: `${own}20261218T031000Z.json` });
+    store.objects.delete(dataObjectName);
+    expect(await take(later)).toMatchObject({ manifestName: `${objectPrefix}20261218T031000Z.json` });
     expect(store.objects.has(manifest)).toBe(false);
   });
 

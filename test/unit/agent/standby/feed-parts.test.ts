@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fromBinary } from '@bufbuild/protobuf';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { Entry } from '../../../../src/agent/history/entry.ts';
-import { feeders } from '../../../../src/agent/protocol/ask-feeder.ts';
+import type { HistoryEntry } from '../../../../src/agent/history/entry.ts';
+import { feederClient } from '../../../../src/agent/protocol/ask-feeder.ts';
 import { feederPort } from '../../../../src/agent/protocol/feed-task.ts';
-import { verdictOf } from '../../../../src/agent/standby/hash.ts';
-import { securedRequest, securedServer } from '../../../../src/agent/protocol/secured.ts';
+import { compareKeyspaceHashes } from '../../../../src/agent/standby/hash.ts';
+import { pskRequest, createPskServer } from '../../../../src/agent/protocol/secured.ts';
 import { Spool } from '../../../../src/agent/standby/spool.ts';
-import { userChanges, type Users } from '../../../../src/agent/standby/users.ts';
+import { userChangeRequests, type AuthData } from '../../../../src/agent/standby/users.ts';
 import { InternalRaftRequestSchema } from '../../../../src/etcd/gen/stream_pb.ts';
 
 describe('the spool', () => {
@@ -20,7 +20,7 @@ describe('the spool', () => {
   afterAll(() => rm(folder, { recursive: true }));
 
   const limits = { batch: 2_000, memory: 6_000, disk: 1_000_000 };
-  const entry = (n: number): Entry => ({
+  const entry = (n: number): HistoryEntry => ({
     kind: 'Transaction',
     request: Buffer.alloc(750),
     revision: BigInt(n),
@@ -38,12 +38,12 @@ describe('the spool', () => {
     }
     for (const n of numbers(100)) {
       spool.add([entry(n)]);
-      spool.complete(n);
+      spool.markComplete(n);
       if (n % 7 === 0) take();
       expect(spool.isFull).toBe(false);
     }
     expect((await readdir(folder)).length).toBeGreaterThan(20);
-    while (spool.batches > 0) take();
+    while (spool.batchCount > 0) take();
     expect(taken).toEqual(numbers(100).map(BigInt));
     expect(await readdir(folder)).toEqual([]);
   });
@@ -55,13 +55,13 @@ describe('the spool', () => {
     using spool = open();
     spool.add(numbers(20).map(entry));
     expect(spool.isFull).toBe(true);
-    expect(numbers(spool.batches).flatMap(() => spool.take()?.entries)).toHaveLength(20);
+    expect(numbers(spool.batchCount).flatMap(() => spool.take()?.entries)).toHaveLength(20);
     expect(spool.isFull).toBe(false);
   });
 });
 
 describe('the changes of users', () => {
-  const root = (hash?: string): Users => ({
+  const root = (hash?: string): AuthData => ({
     auth: [
       { kind: 'Enabled' },
       { kind: 'Role', role: 'root' },
@@ -70,8 +70,8 @@ describe('the changes of users', () => {
     ],
     passwords: new Map(hash === undefined ? [] : [['root', hash]]),
   });
-  const changes = (have: Users, wanted: Users) =>
-    userChanges(have, wanted).map((bytes) => Object.keys(fromBinary(InternalRaftRequestSchema, bytes)).at(-1));
+  const changes = (have: AuthData, wanted: AuthData) =>
+    userChangeRequests(have, wanted).map((bytes) => Object.keys(fromBinary(InternalRaftRequestSchema, bytes)).at(-1));
 
   test('are none between equal sides', () => {
     expect([...changes(root('a'), root('a')), ...changes(root(), root())]).toEqual([]);
@@ -101,19 +101,19 @@ test('hashes say nothing unless all sides have compacted the same revisions', ()
     [at(1), at(2, 6n)],
     [at(1), undefined],
   ];
-  expect(sides.map(verdictOf)).toEqual(['Equal', 'Different', 'Unknown', 'Unknown']);
+  expect(sides.map(compareKeyspaceHashes)).toEqual(['Equal', 'Different', 'Unknown', 'Unknown']);
 });
 
 test('the port of the feeder answers only a client with its key, and nobody while it has none', async () => {
   const host = `127.${process.pid % 250}.${Math.floor(process.pid / 250) % 250}.39`;
   let key = 'right';
-  await using server = securedServer(
+  await using server = createPskServer(
     () => key,
     (_, answer) => answer.end('the base'),
   );
   await once(server.listen(feederPort, host), 'listening');
-  expect(await text(await securedRequest({ host, key }, '/', AbortSignal.timeout(5_000)))).toBe('the base');
-  await expect(feeders.state({ host, key: 'wrong' })).rejects.toThrow(/EPROTO|ERR_SSL/);
+  expect(await text(await pskRequest({ host, key }, '/', AbortSignal.timeout(5_000)))).toBe('the base');
+  await expect(feederClient.state({ host, key: 'wrong' })).rejects.toThrow(/EPROTO|ERR_SSL/);
   key = '';
-  await expect(feeders.state({ host, key })).rejects.toThrow(/EPROTO|ERR_SSL/);
+  await expect(feederClient.state({ host, key })).rejects.toThrow(/EPROTO|ERR_SSL/);
 });

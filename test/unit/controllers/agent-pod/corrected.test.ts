@@ -2,17 +2,17 @@
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
 import { KubeError } from '../../../../src/errors.ts';
-import { configMaps, type Pod } from '../../../../src/kube/objects.ts';
+import { configMapKind, type Pod } from '../../../../src/kube/objects.ts';
 import {
-  before,
-  ofSnapshots,
-  onlyAgent,
+  prepareFor,
+  snapshotPodKinds,
+  onlyAgentPod,
   operatorWith,
-  remove,
+  deleteSnapshot,
   shop,
-  type Working,
+  type OperatorFixture,
 } from '../../../support/builders/agent-pods.ts';
-import { at, refusal, running, stored } from '../../../support/loop/snapshots.ts';
+import { at, failedAnswer, running, storedAnswer } from '../../../support/loop/snapshots.ts';
 
 const unschedulable: Pod['status'] = {
   phase: 'Pending',
@@ -21,27 +21,27 @@ const unschedulable: Pod['status'] = {
 const tolerations = [{ key: 'databases', operator: 'Exists' }];
 const team = { inheritedMetadata: { labels: { team: 'db' } } };
 
-async function passes({ operator }: Working, count: number): Promise<void> {
+async function passes({ operator }: OperatorFixture, count: number): Promise<void> {
   for (let left = count; left > 0; left -= 1) await operator.pass();
 }
 
-async function begun(kind: keyof typeof before, status: Pod['status'], spec = {}): Promise<Working> {
+async function begun(kind: keyof typeof prepareFor, status: Pod['status'], spec = {}): Promise<OperatorFixture> {
   const working = await operatorWith(spec);
-  await before[kind](working);
+  await prepareFor[kind](working);
   await working.operator.pass();
-  await working.ground.agentsAre(status);
+  await working.ground.setAgentStatus(status);
   return working;
 }
 
-const statusOf = async ({ ground }: Working) => (await ground.snapshot())?.status;
+const statusOf = async ({ ground }: OperatorFixture) => (await ground.snapshot())?.status;
 
 const kept = { ...at, name: 'shop-agent-settings' };
-const write = ({ ground }: Working, text: string) =>
-  ground.others.patch(configMaps, kept, { data: { 'spec.json': text } });
+const write = ({ ground }: OperatorFixture, text: string) =>
+  ground.others.patch(configMapKind, kept, { data: { 'spec.json': text } });
 
 /** The store refuses the agent, and this time passes. */
-async function agentsAfterFailure({ ground, operator }: Working, ms: number): Promise<readonly Pod[]> {
-  await ground.agentsAnswer(refusal('StoreRefused'));
+async function agentsAfterFailure({ ground, operator }: OperatorFixture, ms: number): Promise<readonly Pod[]> {
+  await ground.agentsAnswer(failedAnswer('StoreRefused'));
   await operator.pass();
   ground.now += ms;
   await operator.pass();
@@ -55,26 +55,26 @@ describe.each(['snapshot', 'verification', 'deletion'] as const)('%s', (kind) =>
     [team, { metadata: { labels: { team: 'db' } } }],
   ])('a Pod that waits is replaced after %j, and only then', async (spec, expected) => {
     const working = await begun(kind, unschedulable);
-    const { metadata } = await onlyAgent(working);
+    const { metadata } = await onlyAgentPod(working);
     await passes(working, 2);
-    expect((await onlyAgent(working)).metadata?.uid).toBe(metadata?.uid);
+    expect((await onlyAgentPod(working)).metadata?.uid).toBe(metadata?.uid);
     await working.ground.others.patch(etcdClusters, shop, { spec });
     await passes(working, 2);
-    expect(await onlyAgent(working)).toMatchObject(expected);
+    expect(await onlyAgentPod(working)).toMatchObject(expected);
   });
 
   test('an agent that works goes on', async () => {
     const working = await begun(kind, running);
-    const { metadata } = await onlyAgent(working);
+    const { metadata } = await onlyAgentPod(working);
     await working.ground.others.patch(etcdClusters, shop, { spec: team });
     await passes(working, 2);
-    expect((await onlyAgent(working)).metadata?.uid).toBe(metadata?.uid);
+    expect((await onlyAgentPod(working)).metadata?.uid).toBe(metadata?.uid);
   });
 
   test('the pauses do not grow while Kubernetes refuses the Pod', async () => {
     const working = await operatorWith();
     const { ground, operator } = working;
-    await before[kind](working);
+    await prepareFor[kind](working);
     for (let refused = 0; refused < 8; refused += 1) {
       ground.kube.fail({ verb: 'create', kind: 'Pod', error: new KubeError('Invalid', 'a label is missing') });
       await operator.pass();
@@ -83,7 +83,7 @@ describe.each(['snapshot', 'verification', 'deletion'] as const)('%s', (kind) =>
     }
     await ground.others.patch(etcdClusters, shop, { spec: team });
     await operator.pass();
-    expect((await onlyAgent(working)).metadata?.labels).toMatchObject({ team: 'db' });
+    expect((await onlyAgentPod(working)).metadata?.labels).toMatchObject({ team: 'db' });
     expect(await agentsAfterFailure(working, 20_000)).toHaveLength(1);
   });
 
@@ -94,13 +94,13 @@ describe.each(['snapshot', 'verification', 'deletion'] as const)('%s', (kind) =>
       await working.operator.pass();
       working.ground.now += 10_000;
       await working.operator.pass();
-      await working.ground.agentsAre(unschedulable);
+      await working.ground.setAgentStatus(unschedulable);
     }
     expect(await agentsAfterFailure(working, 20_000)).toHaveLength(1);
   });
 });
 
-describe.each(ofSnapshots)('%s that the store refuses', (kind) => {
+describe.each(snapshotPodKinds)('%s that the store refuses', (kind) => {
   const backup = { agent: { env: [{ name: 'HTTPS_PROXY', value: 'http://proxy.example.com' }] } };
 
   test('a corrected setting ends the pause, once', async () => {
@@ -123,12 +123,12 @@ test('a deletion that never answers has an end, and another one follows', async 
   expect((await statusOf(working))?.lastFailure).toMatchObject({ attempt: 1, reason: 'StoreUnreachable' });
   working.ground.now += 10_000;
   await working.operator.pass();
-  expect((await onlyAgent(working)).status).toEqual({ phase: 'Pending' });
+  expect((await onlyAgentPod(working)).status).toEqual({ phase: 'Pending' });
 });
 
 describe('the settings for the time after the cluster', () => {
-  const names = async ({ ground }: Working) =>
-    (await ground.others.list(configMaps, { namespace: at.namespace })).items.map(({ metadata }) => metadata?.name);
+  const names = async ({ ground }: OperatorFixture) =>
+    (await ground.others.list(configMapKind, { namespace: at.namespace })).items.map(({ metadata }) => metadata?.name);
 
   test('can be corrected where the status says', async () => {
     const working = await begun('deletion without the cluster', unschedulable, team);
@@ -136,14 +136,14 @@ describe('the settings for the time after the cluster', () => {
     expect((await statusOf(working))?.message).toContain(kept.name);
     await write(working, JSON.stringify({ backup: { agent: { tolerations } } }));
     await passes(working, 2);
-    expect((await onlyAgent(working)).spec?.tolerations).toEqual(tolerations);
+    expect((await onlyAgentPod(working)).spec?.tolerations).toEqual(tolerations);
   });
 
   test.each(['pod: {}', '[1]', '{"pod":{"tolerations":"all"}}', '{"pod":{"tolerations":[null]}}', '{"labels":{}}'])(
     'the status names a mistake such as %s',
     async (text) => {
       const working = await operatorWith(team);
-      await before['deletion without the cluster'](working);
+      await prepareFor['deletion without the cluster'](working);
       await write(working, text);
       await working.operator.pass();
       expect([(await statusOf(working))?.message, working.operator.errors]).toEqual([
@@ -157,13 +157,13 @@ describe('the settings for the time after the cluster', () => {
     const working = await begun('snapshot', running, team);
     await working.ground.others.patch(etcdClusters, shop, { spec: { inheritedMetadata: { labels: { team: 'new' } } } });
     await working.operator.pass();
-    const { data, metadata } = await working.ground.others.get(configMaps, kept);
+    const { data, metadata } = await working.ground.others.get(configMapKind, kept);
     expect([data?.['spec.json'], metadata?.labels?.['team']]).toEqual([expect.stringContaining('"new"'), 'new']);
   });
 
   test('are also kept for a snapshot that was complete before', async () => {
     const working = await operatorWith();
-    await before.deletion(working);
+    await prepareFor.deletion(working);
     // Only the complete one is left.
     working.ground.others.remove(etcdSnapshots, at);
     await working.ground.others.patch(etcdClusters, shop, { spec: team });
@@ -176,7 +176,7 @@ describe('the settings for the time after the cluster', () => {
     await working.ground.agentsAnswer({ ok: true });
     await working.operator.pass();
     expect(await names(working)).toEqual([kept.name]);
-    await remove(working, 'second');
+    await deleteSnapshot(working, 'second');
     await working.operator.pass();
     expect(await names(working)).toEqual([]);
   });
@@ -187,17 +187,17 @@ describe('the settings for the time after the cluster', () => {
 
   test('do not replace a ConfigMap of somebody else', async () => {
     const working = await operatorWith(team);
-    await working.ground.others.create(configMaps, { metadata: kept, data: { mine: 'x' } });
-    await before.verification(working);
-    expect((await working.ground.others.get(configMaps, kept)).data).toEqual({ mine: 'x' });
+    await working.ground.others.create(configMapKind, { metadata: kept, data: { mine: 'x' } });
+    await prepareFor.verification(working);
+    expect((await working.ground.others.get(configMapKind, kept)).data).toEqual({ mine: 'x' });
   });
 
   test('stop no snapshot if Kubernetes refuses them', async () => {
     const working = await operatorWith(team);
     working.ground.kube.forbid('create', 'ConfigMap');
-    await before.snapshot(working);
+    await prepareFor.snapshot(working);
     await working.operator.pass();
-    await working.ground.agentsAnswer(stored);
+    await working.ground.agentsAnswer(storedAnswer);
     await working.operator.pass();
     expect([(await statusOf(working))?.result, working.operator.errors]).toEqual(['Succeeded', []]);
   });

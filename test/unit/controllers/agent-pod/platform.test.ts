@@ -1,22 +1,22 @@
 // With `pod.securityProfile: Platform`, no Pod names a user or a group. If a Pod does not start for its user, the status leads to the field.
 import { describe, expect, test } from '@jest/globals';
 import { containersOf } from '../../../../src/controllers/cluster/desired/container.ts';
-import { desiredPod, hashesOf } from '../../../../src/controllers/cluster/desired/pod.ts';
-import { waitOf } from '../../../../src/controllers/agent-pod/state.ts';
+import { desiredPod, podHashesOf } from '../../../../src/controllers/cluster/desired/pod.ts';
+import { agentWaitOf } from '../../../../src/controllers/agent-pod/state.ts';
 import { KubeError } from '../../../../src/errors.ts';
-import { pods } from '../../../../src/kube/objects.ts';
+import { podKind } from '../../../../src/kube/objects.ts';
 import {
-  before,
+  prepareFor,
   operatorWith,
   podFor,
   podKinds,
-  reported,
+  withContainerStates,
   type PodKind,
 } from '../../../support/builders/agent-pods.ts';
-import { all, apply, edit, settled } from '../../../support/loop/lifecycle.ts';
-import { untilTrue } from '../../../support/loop/loop-end.ts';
-import { Ground, Operator, type Around } from '../../../support/loop/loop.ts';
-import { refusalFor, wrongGroup, wrongUser } from '../../../support/fakes/openshift.ts';
+import { listAll, createCluster, editSpec, createSettled } from '../../../support/loop/lifecycle.ts';
+import { reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { TestEnv, TestOperator, type WriteInterceptor } from '../../../support/loop/loop.ts';
+import { refusalFor, wrongGroupMessage, wrongUserMessage } from '../../../support/fakes/openshift.ts';
 import { examplePod, exampleSpec, settings, type SpecChanges } from '../cluster/desired/example.ts';
 
 const platform = { securityProfile: 'Platform' } as const;
@@ -47,7 +47,7 @@ describe.each([...podKinds, 'member' as const])('%s', (kind) => {
 });
 
 test('Restricted is the default, so writing it restarts no member. Platform does', () => {
-  const hashFor = (pod: SpecChanges['pod'] = {}) => hashesOf(exampleSpec({ pod }), settings, '3.6.16').pod;
+  const hashFor = (pod: SpecChanges['pod'] = {}) => podHashesOf(exampleSpec({ pod }), settings, '3.6.16').pod;
   expect(hashFor({ securityProfile: 'Restricted' })).toBe(hashFor());
   expect(hashFor(platform)).not.toBe(hashFor());
 });
@@ -57,20 +57,23 @@ describe('OpenShift refuses the Pod', () => {
     new KubeError('Forbidden', `create Pod shop/etcd-a: pods "etcd-a" is forbidden: ${refusalFor(...causes)}`);
 
   async function planAfter(answer: KubeError) {
-    const ground = new Ground();
-    await apply(ground, { size: 1 });
-    const refusing: Around = (write, go) => (write === 'create Pod' ? Promise.reject(answer) : go());
+    const ground = new TestEnv();
+    await createCluster(ground, { size: 1 });
+    const refusing: WriteInterceptor = (write, go) => (write === 'create Pod' ? Promise.reject(answer) : go());
     const plan = async () => (await ground.cluster()).status?.plan;
-    await untilTrue(ground, new Operator(ground, refusing), async () => (await plan())?.action !== undefined);
+    await reconcileUntil(ground, new TestOperator(ground, refusing), async () => (await plan())?.action !== undefined);
     return plan();
   }
 
-  test.each([[wrongUser], [wrongGroup], [wrongGroup, wrongUser]])('of a member for %s', async (...causes) => {
-    expect(await planAfter(refusal(...causes))).toMatchObject({
-      message: expect.stringContaining('Invalid value'),
-      action: expect.stringContaining('`pod.securityProfile` to Platform'),
-    });
-  });
+  test.each([[wrongUserMessage], [wrongGroupMessage], [wrongGroupMessage, wrongUserMessage]])(
+    'of a member for %s',
+    async (...causes) => {
+      expect(await planAfter(refusal(...causes))).toMatchObject({
+        message: expect.stringContaining('Invalid value'),
+        action: expect.stringContaining('`pod.securityProfile` to Platform'),
+      });
+    },
+  );
 
   test('of a member for something else: the status has that cause, and no advice about users', async () => {
     const cause = '.containers[0].capabilities.add: Invalid value: "SYS_NICE"';
@@ -82,8 +85,8 @@ describe('OpenShift refuses the Pod', () => {
 
   test('of an agent', async () => {
     const working = await operatorWith();
-    await before.snapshot(working);
-    working.ground.kube.fail({ verb: 'create', kind: 'Pod', error: refusal(wrongGroup, wrongUser) });
+    await prepareFor.snapshot(working);
+    working.ground.kube.fail({ verb: 'create', kind: 'Pod', error: refusal(wrongGroupMessage, wrongUserMessage) });
     await working.operator.pass();
     const { message } = (await working.ground.snapshot())?.status?.lastFailure ?? {};
     expect(message).toMatch(/65532.*`pod.securityProfile` to Platform/);
@@ -98,23 +101,23 @@ describe.each([
   const waiting = { reason: 'CreateContainerConfigError', message };
 
   test('the rollout stops at the first member, and the status names the field', async () => {
-    const ground = new Ground();
-    await settled(ground, { size: 3 });
-    const operator = new Operator(ground, async (write, go) => {
+    const ground = new TestEnv();
+    await createSettled(ground, { size: 3 });
+    const operator = new TestOperator(ground, async (write, go) => {
       const target = (await ground.cluster()).status?.step?.target;
       if (write === 'create Pod' && target !== undefined) ground.kubelet.break(target, waiting);
       return go();
     });
-    await edit(ground, { pod: platform });
+    await editSpec(ground, { pod: platform });
     const plan = async () => (await ground.cluster()).status?.plan;
-    await untilTrue(ground, operator, async () => (await plan())?.reason === 'RolloutStalled');
+    await reconcileUntil(ground, operator, async () => (await plan())?.reason === 'RolloutStalled');
     expect((await plan())?.message).toMatch(/pod\.securityProfile.*runAsUser/);
-    const users = (await all(ground, pods)).flatMap(({ spec }) => spec?.securityContext?.runAsUser ?? []);
+    const users = (await listAll(ground, podKind)).flatMap(({ spec }) => spec?.securityContext?.runAsUser ?? []);
     expect(users).toEqual([65532, 65532]);
   });
 
   test('the wait of a restore names the field', async () => {
-    const pod = reported(await podFor('restore', { pod: platform }), 'Pending', { fetch: { waiting } });
-    expect(waitOf(pod, ['fetch', 'finish'])?.words).toContain('pod.securityProfile');
+    const pod = withContainerStates(await podFor('restore', { pod: platform }), 'Pending', { fetch: { waiting } });
+    expect(agentWaitOf(pod, ['fetch', 'finish'])?.words).toContain('pod.securityProfile');
   });
 });

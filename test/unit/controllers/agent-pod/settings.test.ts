@@ -6,14 +6,14 @@ import { labels } from '../../../../src/crd/labels.ts';
 import { KubeError } from '../../../../src/errors.ts';
 import type { Pod } from '../../../../src/kube/objects.ts';
 import {
-  before,
-  ofMembers,
-  ofSnapshots,
-  onlyAgent,
+  prepareFor,
+  memberPodKinds,
+  snapshotPodKinds,
+  onlyAgentPod,
   operatorWith,
   podFor,
   podKinds,
-  type Working,
+  type OperatorFixture,
 } from '../../../support/builders/agent-pods.ts';
 import { destination, taskOf } from '../../../support/loop/snapshots.ts';
 import type { SpecChanges } from '../cluster/desired/example.ts';
@@ -62,7 +62,7 @@ test.each(podKinds)('%s: is never Ready, and no stored label makes it a member',
   expect(Math.min(...(delays ?? []).map(Number))).toBeGreaterThanOrEqual(kind === 'image check' ? 60 : 1e9);
 });
 
-describe.each(ofSnapshots)('%s', (kind) => {
+describe.each(snapshotPodKinds)('%s', (kind) => {
   test('tolerates what members do, but has neither their nodes, their labels nor their identity', async () => {
     const pod = await podFor(kind, spec);
     expect(pod.spec?.tolerations).toEqual([taint('backups'), taint('databases')]);
@@ -72,18 +72,18 @@ describe.each(ofSnapshots)('%s', (kind) => {
 
   test('gets these too if Kubernetes refuses the Pod without them', async () => {
     const working = await operatorWith(spec);
-    await before[kind](working);
+    await prepareFor[kind](working);
     working.ground.kube.fail({ verb: 'create', kind: 'Pod', error: new KubeError('Invalid', 'a label is missing') });
     await working.operator.pass();
-    expect(await onlyAgent(working)).toMatchObject({
+    expect(await onlyAgentPod(working)).toMatchObject({
       metadata: { labels: { app: 'shop-etcd', ...azure } },
       spec: { nodeSelector: { disk: 'fast' }, serviceAccountName: 'members' },
     });
   });
 
-  async function refused(changes: SpecChanges, ...refusals: readonly string[]): Promise<Working> {
+  async function refused(changes: SpecChanges, ...refusals: readonly string[]): Promise<OperatorFixture> {
     const working = await operatorWith(changes);
-    await before[kind](working);
+    await prepareFor[kind](working);
     for (const words of refusals)
       working.ground.kube.fail({ verb: 'create', kind: 'Pod', error: new KubeError('Forbidden', words) });
     await working.operator.pass();
@@ -91,7 +91,7 @@ describe.each(ofSnapshots)('%s', (kind) => {
   }
 
   test('does without the priority of members if its quota is only enough for them', async () => {
-    const pod = await onlyAgent(await refused(spec, 'exceeded quota', 'exceeded quota'));
+    const pod = await onlyAgentPod(await refused(spec, 'exceeded quota', 'exceeded quota'));
     expect([pod.spec?.priorityClassName, pod.spec?.nodeSelector]).toEqual([undefined, undefined]);
   });
 
@@ -104,7 +104,7 @@ describe.each(ofSnapshots)('%s', (kind) => {
   });
 });
 
-test.each(ofMembers)('%s: has the place of a member, whatever agents are allowed', async (kind) => {
+test.each(memberPodKinds)('%s: has the place of a member, whatever agents are allowed', async (kind) => {
   const agent = { ...spec.backup.agent, nodeSelector: { disk: 'slow' }, priorityClassName: 'low' };
   const pod = await podFor(kind, { ...spec, backup: { agent } });
   expect(pod.spec?.tolerations?.map(({ key }) => key).slice(2)).toEqual(['databases']);

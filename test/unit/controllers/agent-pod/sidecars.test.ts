@@ -1,36 +1,36 @@
 // Meshes and other tools add containers to our Pods. Only our own containers say how far the work is.
 import { describe, expect, test } from '@jest/globals';
-import type { Answer } from '../../../../src/agent/protocol/task.ts';
+import type { AgentAnswer } from '../../../../src/agent/protocol/task.ts';
 import { imagePodFacts } from '../../../../src/controllers/cluster/observed/image-pod.ts';
 import { restorePodFacts } from '../../../../src/controllers/cluster/observed/restore/restore.ts';
-import { pods } from '../../../../src/kube/objects.ts';
+import { podKind } from '../../../../src/kube/objects.ts';
 import {
   answers,
-  before,
+  prepareFor,
   exits,
-  onlyAgent,
+  onlyAgentPod,
   operatorWith,
   podFor,
-  reported,
+  withContainerStates,
   runs,
   startTime,
   waits,
-  withAdded,
-  type Added,
+  withInjected,
+  type InjectedContainer,
   type PodKind,
-  type State,
+  type ContainerState,
 } from '../../../support/builders/agent-pods.ts';
-import { at, refusal, stored } from '../../../support/loop/snapshots.ts';
+import { at, failedAnswer, storedAnswer } from '../../../support/loop/snapshots.ts';
 
-type States = Readonly<Record<string, State>>;
+type States = Readonly<Record<string, ContainerState>>;
 
 const places = ['first', 'last'] as const;
-const native: Added = { as: 'native sidecar', at: 'first' };
-const classic: Added = { as: 'classic sidecar', at: 'first' };
-const init = (place: Added['at']): Added => ({ as: 'init container', at: place });
+const native: InjectedContainer = { as: 'native sidecar', at: 'first' };
+const classic: InjectedContainer = { as: 'classic sidecar', at: 'first' };
+const init = (place: InjectedContainer['at']): InjectedContainer => ({ as: 'init container', at: place });
 
 /** What is added, its state when our work is done, and the phase of the Pod then. */
-const ends = places.flatMap((place): [Added, State, string][] => [
+const ends = places.flatMap((place): [InjectedContainer, ContainerState, string][] => [
   [{ ...native, at: place }, runs, 'Running'],
   [{ ...native, at: place }, exits(2), 'Succeeded'],
   [{ ...native, at: place }, exits(137), 'Failed'],
@@ -44,25 +44,31 @@ const done = { fetch: exits(0), restore: exits(0) };
 
 describe('for an EtcdSnapshot', () => {
   /** The status after a pass that sees the agent like this, and the Pods that are left. */
-  async function seen(kind: keyof typeof before, added: Added, phase: string, states: States, laterMs = 0) {
+  async function seen(
+    kind: keyof typeof prepareFor,
+    added: InjectedContainer,
+    phase: string,
+    states: States,
+    laterMs = 0,
+  ) {
     const working = await operatorWith();
     const { ground, operator } = working;
-    await before[kind](working);
+    await prepareFor[kind](working);
     await operator.pass();
-    const { metadata: { name = '', labels = {}, annotations = {} } = {}, ...made } = await onlyAgent(working);
-    const pod = withAdded({ ...made, metadata: { ...at, name, labels, annotations } }, added);
-    const report = { metadata: {}, status: reported(pod, phase, states).status };
-    ground.others.remove(pods, { ...at, name });
-    await ground.others.create(pods, pod);
-    await ground.others.patch(pods, { ...at, name }, report, 'status');
+    const { metadata: { name = '', labels = {}, annotations = {} } = {}, ...made } = await onlyAgentPod(working);
+    const pod = withInjected({ ...made, metadata: { ...at, name, labels, annotations } }, added);
+    const report = { metadata: {}, status: withContainerStates(pod, phase, states).status };
+    ground.others.remove(podKind, { ...at, name });
+    await ground.others.create(podKind, pod);
+    await ground.others.patch(podKind, { ...at, name }, report, 'status');
     ground.others.writeLog({ ...at, name }, 'agent', '{"progressPercent":37}\n');
     ground.now += laterMs;
     await operator.pass();
     return { status: (await ground.snapshot())?.status, left: (await ground.agents()).length };
   }
 
-  describe.each<[keyof typeof before, Answer, string | undefined]>([
-    ['snapshot', stored, 'Succeeded'],
+  describe.each<[keyof typeof prepareFor, AgentAnswer, string | undefined]>([
+    ['snapshot', storedAnswer, 'Succeeded'],
     ['verification', { ok: true }, 'Succeeded'],
     ['deletion', { ok: true }, undefined],
   ])('a %s ends, and its Pod is deleted', (kind, answer, result) => {
@@ -73,7 +79,10 @@ describe('for an EtcdSnapshot', () => {
   });
 
   test.each(ends)('a refusal is heard with %j in the state %j', async (added, proxy, phase) => {
-    const { status, left } = await seen('snapshot', added, phase, { agent: answers(refusal('StoreRefused')), proxy });
+    const { status, left } = await seen('snapshot', added, phase, {
+      agent: answers(failedAnswer('StoreRefused')),
+      proxy,
+    });
     expect([status?.lastFailure?.reason, left]).toEqual(['StoreRefused', 0]);
   });
 
@@ -82,7 +91,7 @@ describe('for an EtcdSnapshot', () => {
     expect(status?.progressPercent).toBe(37);
   });
 
-  test.each<[string, keyof typeof before, Added, string, States, string, string]>([
+  test.each<[string, keyof typeof prepareFor, InjectedContainer, string, States, string, string]>([
     ['never ends', 'snapshot', init('first'), 'Pending', { proxy: runs }, 'AgentNotStarted', 'proxy'],
     [
       'never ends, after ours',
@@ -108,13 +117,15 @@ describe('for an EtcdSnapshot', () => {
   });
 
   test('a download that cannot connect names the sidecar that starts after it', async () => {
-    const { status } = await seen('verification', classic, 'Failed', { fetch: answers(refusal('StoreUnreachable')) });
+    const { status } = await seen('verification', classic, 'Failed', {
+      fetch: answers(failedAnswer('StoreUnreachable')),
+    });
     expect(status?.lastFailure?.message).toContain('sidecar proxy');
   });
 });
 
-const live = async (kind: PodKind, added: Added, phase: string, states: States) =>
-  reported(withAdded(await podFor(kind), added), phase, states);
+const live = async (kind: PodKind, added: InjectedContainer, phase: string, states: States) =>
+  withContainerStates(withInjected(await podFor(kind), added), phase, states);
 
 describe('a restore', () => {
   const facts = async (...pod: Parameters<typeof live>) => restorePodFacts(await live(...pod));
@@ -126,7 +137,7 @@ describe('a restore', () => {
 
   test.each<[PodKind, States]>([
     ['restore', { ...done, finish: exits(137) }],
-    ['restore', { ...done, finish: answers(refusal('VolumeTooSmall')) }],
+    ['restore', { ...done, finish: answers(failedAnswer('VolumeTooSmall')) }],
     ['reading of a log', { read: exits(137) }],
   ])('%s has failed with %j, though a sidecar goes on', async (kind, states) => {
     const failed = { state: 'failed', endedAt: Date.parse(startTime) };
@@ -138,27 +149,27 @@ describe('a restore', () => {
     expect((await facts('recovery', native, 'Pending', states)).state).toBe('working');
   });
 
-  test.each<[Added, string, States]>([
+  test.each<[InjectedContainer, string, States]>([
     [init('first'), 'Failed', { proxy: exits(3) }],
     [native, 'Pending', { proxy: waits('CrashLoopBackOff') }],
-    [classic, 'Failed', { fetch: answers(refusal('StoreUnreachable')) }],
+    [classic, 'Failed', { fetch: answers(failedAnswer('StoreUnreachable')) }],
   ])('names %j as the cause', async (added, phase, states) => {
     expect((await facts('restore', added, phase, states)).message).toContain('proxy');
   });
 
-  test.each<[Added, States]>([
-    [native, { proxy: exits(2), fetch: answers(refusal('StoreUnreachable', 'No.')) }],
-    [classic, { fetch: answers(refusal('StoreRefused', 'No.')) }],
+  test.each<[InjectedContainer, States]>([
+    [native, { proxy: exits(2), fetch: answers(failedAnswer('StoreUnreachable', 'No.')) }],
+    [classic, { fetch: answers(failedAnswer('StoreRefused', 'No.')) }],
   ])('does not blame %j for %j', async (added, states) => {
     expect((await facts('restore', added, 'Failed', states)).message).toBe('No.');
   });
 });
 
 describe('an image check', () => {
-  const facts = async (added: Added, phase: string, states: States) =>
+  const facts = async (added: InjectedContainer, phase: string, states: States) =>
     imagePodFacts(await live('image check', added, phase, states), undefined, {});
 
-  test.each<[Added, string, States, true | undefined]>([
+  test.each<[InjectedContainer, string, States, true | undefined]>([
     [classic, 'Running', { etcd: exits(0), proxy: runs }, true],
     [classic, 'Running', { etcd: runs, proxy: runs }, undefined],
     [classic, 'Failed', { etcd: exits(0), proxy: exits(137) }, undefined],

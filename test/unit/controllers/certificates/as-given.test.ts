@@ -1,30 +1,36 @@
 // Secrets as people and issuers write them, from the Secret to the status.
 import { beforeEach, expect, test } from '@jest/globals';
-import { requests } from '../../../../src/controllers/certificates/cert-manager.ts';
-import { glances } from '../../../../src/controllers/certificates/glances.ts';
+import { certManagerCertificateKind } from '../../../../src/controllers/certificates/cert-manager.ts';
+import { createSecretPoller } from '../../../../src/controllers/certificates/glances.ts';
 import { reconcileCertificates } from '../../../../src/controllers/certificates/reconcile.ts';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
-import { configMaps, pods, secrets } from '../../../../src/kube/objects.ts';
+import { configMapKind, podKind, secretKind } from '../../../../src/kube/objects.ts';
 import { certificateFacts } from '../../../../src/pki/certificate.ts';
-import { decode, encode } from '../../../../src/pki/secret-data.ts';
-import { der, extension, isCA, named, type Made } from '../../../support/builders/any-certificate.ts';
-import { Certificates, tlsSpec, withCertificates } from '../../../support/loop/certificates.ts';
-import { authority, between, root, server, service } from '../../../support/builders/company.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+import { secretFieldText, encodeSecretData } from '../../../../src/pki/secret-data.ts';
+import {
+  der,
+  extension,
+  isCA,
+  subjectAltNames,
+  type BuiltCertificate,
+} from '../../../support/builders/any-certificate.ts';
+import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../../support/loop/certificates.ts';
+import { buildCA, intermediateCA, rootCA, serverCertificate, serviceName } from '../../../support/builders/company.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 import { putSecret } from '../../../support/loop/users.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
-let ground: Ground;
-let certificates: Certificates;
+let ground: TestEnv;
+let certificates: CertificateControllerHarness;
 
 beforeEach(() => {
-  ground = new Ground();
+  ground = new TestEnv();
   ground.now = Date.now();
-  certificates = new Certificates(ground);
+  certificates = new CertificateControllerHarness(ground);
   certificates.connects = async () => {
-    const { items } = await ground.others.list(secrets, at);
+    const { items } = await ground.others.list(secretKind, at);
     const trial = items.find(({ metadata }) => metadata?.name?.endsWith('-trial-tls'));
-    return { kind: 'Answered', shows: certificateFacts(decode(trial?.data, 'tls.crt'))?.digest ?? '' };
+    return { kind: 'Answered', shows: certificateFacts(secretFieldText(trial?.data, 'tls.crt'))?.digest ?? '' };
   };
 });
 
@@ -38,13 +44,17 @@ const byCertManager = {
   issuer: { type: 'CertManager', issuerRef: { name: 'company', kind: 'Issuer', group: 'cert-manager.io' } },
 } as const;
 
-const give = ({ pem, key }: Made, more: Record<string, string> = {}, name = 'theirs') =>
-  putSecret(ground, name, encode({ 'tls.crt': pem + between.pem, 'tls.key': key, 'ca.crt': root.pem, ...more }));
+const give = ({ pem, key }: BuiltCertificate, more: Record<string, string> = {}, name = 'theirs') =>
+  putSecret(
+    ground,
+    name,
+    encodeSecretData({ 'tls.crt': pem + intermediateCA.pem, 'tls.key': key, 'ca.crt': rootCA.pem, ...more }),
+  );
 const shown = async () =>
-  decode((await ground.others.get(secrets, { ...at, name: 'shop-server-tls' })).data, 'tls.crt');
+  secretFieldText((await ground.others.get(secretKind, { ...at, name: 'shop-server-tls' })).data, 'tls.crt');
 
 async function passes(): Promise<void> {
-  const both = withCertificates(new Operator(ground), certificates);
+  const both = withCertificates(new TestOperator(ground), certificates);
   for (let n = 0; n < 25; n += 1) {
     await both.pass();
     await ground.moves();
@@ -60,48 +70,50 @@ async function status() {
 const stalledBy = (words: string) => ({ stalled: 'True', message: expect.stringContaining(words) });
 
 test('members get what was parsed of a renewal, without a wait', async () => {
-  await give(server());
+  await give(serverCertificate());
   await create(byPerson);
   await passes();
-  const next = server();
-  await give(next, { 'tls.crt': `\uFEFF${next.pem.trim()}${between.pem}` });
+  const next = serverCertificate();
+  await give(next, { 'tls.crt': `\uFEFF${next.pem.trim()}${intermediateCA.pem}` });
   await passes();
-  expect(await shown()).toBe(next.pem + between.pem);
+  expect(await shown()).toBe(next.pem + intermediateCA.pem);
 });
 
 test('a byte order mark that the operator 0.1.0 has copied is removed', async () => {
-  const leaf = server();
+  const leaf = serverCertificate();
   await give(leaf);
   await create(byPerson);
   await passes();
-  await putSecret(ground, 'shop-server-tls', encode({ 'tls.crt': `\uFEFF${leaf.pem}${between.pem}` }));
+  await putSecret(ground, 'shop-server-tls', encodeSecretData({ 'tls.crt': `\uFEFF${leaf.pem}${intermediateCA.pem}` }));
   await passes();
-  expect(await shown()).toBe(leaf.pem + between.pem);
+  expect(await shown()).toBe(leaf.pem + intermediateCA.pem);
 });
 
 test('a certificate of a new CA does not wait if the CA of the old one has ended', async () => {
-  const of = (issuer: Made) => {
-    const leaf = server({ issuer });
+  const of = (issuer: BuiltCertificate) => {
+    const leaf = serverCertificate({ issuer });
     return give(leaf, { 'tls.crt': leaf.pem, 'ca.crt': issuer.pem });
   };
-  await of(authority('ending', { days: [-1, 1] }));
+  await of(buildCA('ending', { days: [-1, 1] }));
   await create(byPerson);
   await passes();
   const old = await shown();
   ground.now += 2 * 86_400_000;
-  await of(between);
+  await of(intermediateCA);
   await passes();
   expect(await shown()).not.toBe(old);
 });
 
 test('a renewal keeps the name of status.endpoint until the old certificate is about to end', async () => {
-  await give(server({ extensions: [named(service, `${service}.cluster.local`)], days: [-1, 10] }));
+  await give(
+    serverCertificate({ extensions: [subjectAltNames(serviceName, `${serviceName}.cluster.local`)], days: [-1, 10] }),
+  );
   await create(byPerson);
   await passes();
-  const next = server();
+  const next = serverCertificate();
   await give(next);
   await passes();
-  expect(await status()).toEqual(stalledBy(`${service}.cluster.local`));
+  expect(await status()).toEqual(stalledBy(`${serviceName}.cluster.local`));
   ground.now += 9.5 * 86_400_000;
   await passes();
   expect(await shown()).toContain(next.pem);
@@ -111,7 +123,7 @@ test('a person must act if cert-manager writes what members cannot use', async (
   await create(byCertManager);
   await passes();
   expect(await status()).toMatchObject({ stalled: 'False' });
-  const leaf = server();
+  const leaf = serverCertificate();
   await give(leaf, { 'tls.crt': leaf.pem, 'ca.crt': '' }, 'shop-server-issued');
   await passes();
   expect(await status()).toEqual(stalledBy('ca.crt has no CA'));
@@ -120,7 +132,7 @@ test('a person must act if cert-manager writes what members cannot use', async (
 test('a person must act if cert-manager writes nothing for minutes', async () => {
   await create(byCertManager);
   await passes();
-  const { metadata } = await ground.others.get(requests, { ...at, name: 'shop-server-issued' });
+  const { metadata } = await ground.others.get(certManagerCertificateKind, { ...at, name: 'shop-server-issued' });
   ground.now = Date.parse(metadata?.creationTimestamp ?? '') + 6 * 60_000;
   await passes();
   expect(await status()).toEqual(stalledBy('tls.client.issuer.issuerRef'));
@@ -128,38 +140,38 @@ test('a person must act if cert-manager writes nothing for minutes', async () =>
 
 const large = (kibibytes: number) =>
   Array.from({ length: kibibytes / 10 }, (_, n) =>
-    authority(String(n), { extensions: [isCA(), extension('1.2.3', der(0x04, Buffer.alloc(7250)))] }),
+    buildCA(String(n), { extensions: [isCA(), extension('1.2.3', der(0x04, Buffer.alloc(7250)))] }),
   )
     .map(({ pem }) => pem)
     .join('');
-const podUIDs = async () => (await ground.others.list(pods, at)).items.map(({ metadata }) => metadata?.uid);
+const podUIDs = async () => (await ground.others.list(podKind, at)).items.map(({ metadata }) => metadata?.uid);
 const trust = { ...at, name: 'shop-trust' };
-const trusted = async () => (await ground.others.get(configMaps, trust)).data?.['client-ca.crt'] ?? '';
+const trusted = async () => (await ground.others.get(configMapKind, trust)).data?.['client-ca.crt'] ?? '';
 
 test('CAs that fit into no Pod are a problem, and restart no member', async () => {
-  await putSecret(ground, 'company', encode({ 'ca.crt': large(220) }));
+  await putSecret(ground, 'company', encodeSecretData({ 'ca.crt': large(220) }));
   await create({ trustedCAs: [{ name: 'company', key: 'ca.crt' }] });
   await passes();
   const before = [await podUIDs(), await trusted()] as const;
   expect(before[0]).toHaveLength(1);
-  await putSecret(ground, 'company', encode({ 'ca.crt': large(300) }));
+  await putSecret(ground, 'company', encodeSecretData({ 'ca.crt': large(300) }));
   await passes();
   expect(await status()).toEqual(stalledBy('tls.client.trustedCAs'));
   // As the operator 0.1.0 has left it.
-  await ground.others.patch(configMaps, trust, { metadata: {}, data: { 'client-ca.crt': before[1] + large(80) } });
+  await ground.others.patch(configMapKind, trust, { metadata: {}, data: { 'client-ca.crt': before[1] + large(80) } });
   await passes();
   expect([await podUIDs(), await trusted()]).toEqual(before);
 });
 
 test('between two passes, the operator reads only the Secret of the spec: every 10 s while it is wrong', async () => {
-  await give(server(), { 'tls.key': '' });
+  await give(serverCertificate(), { 'tls.key': '' });
   await create(byPerson);
   await passes();
   const waits: number[] = [];
   let whole = 0;
   const later = (_: string, ms: number) => void waits.push(ms);
   const ports = { kube: ground.kube, mayWrite: () => undefined, later, onNews: () => undefined };
-  const { glanceOrPass, forget } = glances({
+  const { glanceOrPass, forget } = createSecretPoller({
     ...certificates.sources,
     later,
     pass(key) {
@@ -173,7 +185,7 @@ test('between two passes, the operator reads only the Secret of the spec: every 
   forget(key);
   await glanceOrPass(key);
   expect(whole).toBe(2);
-  await give(server());
+  await give(serverCertificate());
   for (let n = 0; n < 9; n += 1) await glanceOrPass(key);
   expect([await shown(), waits.at(-1)]).toEqual([expect.stringContaining('BEGIN'), 30_000]);
 });

@@ -1,16 +1,16 @@
 // A RotateCertificates that a backup tool brings back without its status would restart all members twice.
 import { expect, test } from '@jest/globals';
 import { etcdClusters, etcdOperations } from '../../../../src/crd/kinds.ts';
-import { secrets } from '../../../../src/kube/objects.ts';
+import { secretKind } from '../../../../src/kube/objects.ts';
 import { plainTool, velero } from '../../../support/builders/backup-tools.ts';
-import { Certificates, tlsSpec } from '../../../support/loop/certificates.ts';
-import { at, Ground } from '../../../support/loop/loop.ts';
+import { CertificateControllerHarness, tlsSpec } from '../../../support/loop/certificates.ts';
+import { at, TestEnv } from '../../../support/loop/loop.ts';
 import { restartSpec } from '../../../support/loop/operations.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
 test('only a new operation creates another CA', async () => {
-  const ground = new Ground();
-  const certificates = new Certificates(ground);
+  const ground = new TestEnv();
+  const certificates = new CertificateControllerHarness(ground);
   await ground.others.create(etcdClusters, {
     metadata: { ...at },
     spec: exampleSpec({ tls: tlsSpec('Require', 'Disabled') }),
@@ -18,7 +18,7 @@ test('only a new operation creates another CA', async () => {
   async function authority() {
     for (let pass = 0; pass < 12; pass += 1) await certificates.pass();
     ground.now += 1_000;
-    return (await ground.others.get(secrets, { ...at, name: 'shop-client-ca' })).data;
+    return (await ground.others.get(secretKind, { ...at, name: 'shop-client-ca' })).data;
   }
   const before = await authority();
   const saved = { metadata: { ...at, name: 'old' }, spec: restartSpec({ type: 'RotateCertificates' }) };

@@ -4,11 +4,11 @@ import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import type { EtcdCluster } from '../../../../src/crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
-import { configMaps, secrets } from '../../../../src/kube/objects.ts';
-import { certificateFacts, certificatesIn } from '../../../../src/pki/certificate.ts';
-import { decode } from '../../../../src/pki/secret-data.ts';
-import { Certificates, tlsSpec } from '../../../support/loop/certificates.ts';
-import { at, Ground } from '../../../support/loop/loop.ts';
+import { configMapKind, secretKind } from '../../../../src/kube/objects.ts';
+import { certificateFacts, parseCertificateBundle } from '../../../../src/pki/certificate.ts';
+import { secretFieldText } from '../../../../src/pki/secret-data.ts';
+import { CertificateControllerHarness, tlsSpec } from '../../../support/loop/certificates.ts';
+import { at, TestEnv } from '../../../support/loop/loop.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
 const day = 24 * 3_600_000;
@@ -24,14 +24,14 @@ function sample(name: string): EtcdCluster {
   return { metadata: { namespace, name }, spec: exampleSpec({ size: 3, tls }) };
 }
 
-const subjectsIn = (bundle = '') => certificatesIn(bundle).map(({ subject }) => subject);
+const subjectsIn = (bundle = '') => parseCertificateBundle(bundle).map(({ subject }) => subject);
 
 test('a client of control-plane and the members of events accept each other throughout a replacement of the CA', async () => {
-  const ground = new Ground();
-  const certificates = new Certificates(ground);
+  const ground = new TestEnv();
+  const certificates = new CertificateControllerHarness(ground);
   for (const name of names) await ground.others.create(etcdClusters, sample(name));
   const read = async (name: string, key: string) =>
-    decode((await ground.others.get(secrets, { namespace, name })).data, key);
+    secretFieldText((await ground.others.get(secretKind, { namespace, name })).data, key);
   const issuers = new Set<string | undefined>();
   let trusted: readonly string[] = [];
   for (const days of [0, 8 * 365 - 5, ...Array.from({ length: 50 }, () => 5)]) {
@@ -45,7 +45,7 @@ test('a client of control-plane and the members of events accept each other thro
     expect(trusted).toContain(shown?.issuer);
     expect(shown?.endsAt).toBeGreaterThan(ground.now);
     const client = certificateFacts(await read('control-plane-client-tls', 'tls.crt'));
-    const { data } = await ground.others.get(configMaps, { namespace, name: 'events-trust' });
+    const { data } = await ground.others.get(configMapKind, { namespace, name: 'events-trust' });
     expect(subjectsIn(data?.['client-ca.crt'])).toContain(client?.issuer);
     issuers.add(shown?.issuer);
   }

@@ -1,12 +1,12 @@
 // What the operator makes of the Secrets that `tls.client` names.
 import { expect, test } from '@jest/globals';
-import { readGiven } from '../../../../src/controllers/certificates/given.ts';
+import { readUserProvidedTls } from '../../../../src/controllers/certificates/given.ts';
 import { issueAuthority, issueRevocationList } from '../../../../src/pki/issue.ts';
-import { encode } from '../../../../src/pki/secret-data.ts';
+import { encodeSecretData } from '../../../../src/pki/secret-data.ts';
 import { tlsSpec } from '../../../support/loop/certificates.ts';
-import { between, root } from '../../../support/builders/company.ts';
-import { at, Ground } from '../../../support/loop/loop.ts';
-import { pemOfList, serialsIn } from '../../../support/builders/revocation-lists.ts';
+import { intermediateCA, rootCA } from '../../../support/builders/company.ts';
+import { at, TestEnv } from '../../../support/loop/loop.ts';
+import { pemOfList, revokedSerialsIn } from '../../../support/builders/revocation-lists.ts';
 import { putSecret } from '../../../support/loop/users.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
@@ -14,11 +14,11 @@ type Client = Parameters<typeof tlsSpec>[2];
 const theirs = { name: 'theirs', key: 'file' };
 
 async function given(client: Client, file = '') {
-  const ground = new Ground();
-  await putSecret(ground, theirs.name, encode({ file }));
+  const ground = new TestEnv();
+  await putSecret(ground, theirs.name, encodeSecretData({ file }));
   const cluster = { metadata: { ...at }, spec: exampleSpec({ tls: tlsSpec('Require', 'Disabled', client) }) };
   const nothing = { shown: {}, published: '', own: '', pods: [], request: undefined };
-  return readGiven(ground.others, { cluster, now: 0, domain: 'cluster.local', ...nothing });
+  return readUserProvidedTls(ground.others, { cluster, now: 0, domain: 'cluster.local', ...nothing });
 }
 
 test.each(['', 'other/theirs', 'Theirs', '..'])(
@@ -36,7 +36,7 @@ test.each(['', 'other/theirs', 'Theirs', '..'])(
 );
 
 test('no trusted CA is skipped for its label', async () => {
-  const file = root.pem + between.pem.replaceAll('CERTIFICATE', 'TRUSTED CERTIFICATE');
+  const file = rootCA.pem + intermediateCA.pem.replaceAll('CERTIFICATE', 'TRUSTED CERTIFICATE');
   const { problems, trustedCAs } = await given({ trustedCAs: [theirs] }, file);
   expect(problems).toEqual([expect.stringMatching(/trustedCAs.*TRUSTED CERTIFICATE.*openssl x509/)]);
   expect(trustedCAs).toBeUndefined();
@@ -46,5 +46,5 @@ test('each revocation list of a file counts', async () => {
   const authority = await issueAuthority('CA', { startsAt: 0, endsAt: 1_000_000 });
   const lists = await Promise.all([[], ['11'], ['22']].map((serials) => issueRevocationList(authority, 0, serials)));
   const { revocationList = '' } = await given({ revocationListSecret: theirs }, lists.map(pemOfList).join(''));
-  expect(serialsIn(Buffer.from(revocationList, 'base64'))).toEqual(['11', '22']);
+  expect(revokedSerialsIn(Buffer.from(revocationList, 'base64'))).toEqual(['11', '22']);
 });

@@ -1,19 +1,19 @@
 // Certificates of others: of a person, of cert-manager, and the CAs and lists that the spec names.
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { X509Certificate } from 'node:crypto';
-import { requests } from '../../../../src/controllers/certificates/cert-manager.ts';
-import { certificatesIn as certificatesInCluster } from '../../../../src/controllers/cluster/observed/certificates.ts';
+import { certManagerCertificateKind } from '../../../../src/controllers/certificates/cert-manager.ts';
+import { findTrustedCAs as certificatesInCluster } from '../../../../src/controllers/cluster/observed/certificates.ts';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
-import { configMaps, secrets, type Secret } from '../../../../src/kube/objects.ts';
-import { certificateFacts, certificatesIn, type KeyPair } from '../../../../src/pki/certificate.ts';
+import { configMapKind, secretKind, type Secret } from '../../../../src/kube/objects.ts';
+import { certificateFacts, parseCertificateBundle, type KeyPair } from '../../../../src/pki/certificate.ts';
 import { issueAuthority, issueLeaf } from '../../../../src/pki/issue.ts';
-import { decode, encode } from '../../../../src/pki/secret-data.ts';
+import { secretFieldText, encodeSecretData } from '../../../../src/pki/secret-data.ts';
 import * as x509 from '../../../../src/pki/x509.ts';
-import { Certificates, tlsSpec } from '../../../support/loop/certificates.ts';
-import { edit } from '../../../support/loop/lifecycle.ts';
-import { at, Ground } from '../../../support/loop/loop.ts';
-import { listOf, pemOfList, withoutVersion } from '../../../support/builders/revocation-lists.ts';
-import { damaged, specialCertificate } from '../../../support/builders/special-certificate.ts';
+import { CertificateControllerHarness, tlsSpec } from '../../../support/loop/certificates.ts';
+import { editSpec } from '../../../support/loop/lifecycle.ts';
+import { at, TestEnv } from '../../../support/loop/loop.ts';
+import { revocationListOf, pemOfList, withoutVersion } from '../../../support/builders/revocation-lists.ts';
+import { truncatedCertificate, specialCertificate } from '../../../support/builders/special-certificate.ts';
 import { putSecret } from '../../../support/loop/users.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
@@ -25,12 +25,12 @@ const [first, second] = await Promise.all(['first', 'second'].map((name) => issu
 
 const byPerson = tlsSpec('Require', 'Disabled', { issuer: { type: 'Secret', secretName: 'theirs' } });
 
-let ground: Ground;
-let certificates: Certificates;
+let ground: TestEnv;
+let certificates: CertificateControllerHarness;
 
 beforeEach(() => {
-  ground = new Ground();
-  certificates = new Certificates(ground);
+  ground = new TestEnv();
+  certificates = new CertificateControllerHarness(ground);
 });
 
 const create = (tls: ReturnType<typeof tlsSpec>) =>
@@ -60,18 +60,21 @@ async function give(
 ): Promise<string> {
   if (authority === undefined) throw new Error('no CA');
   const leaf = await issueLeaf(authority, { commonName: 'server', names, ...lifetime, ...times });
-  await put(name, encode({ 'tls.crt': leaf.certificate, 'tls.key': leaf.key, 'ca.crt': trusted }));
+  await put(name, encodeSecretData({ 'tls.crt': leaf.certificate, 'tls.key': leaf.key, 'ca.crt': trusted }));
   return certificateFacts(leaf.certificate)?.digest ?? '';
 }
 
 const put = (name: string, data: Record<string, string>) => putSecret(ground, name, data);
-const find = (name: string): Promise<Secret> => ground.others.get(secrets, { ...at, name: `shop-${name}` });
-const shown = async () => certificateFacts(decode((await find('server-tls')).data, 'tls.crt'))?.digest;
+const find = (name: string): Promise<Secret> => ground.others.get(secretKind, { ...at, name: `shop-${name}` });
+const shown = async () => certificateFacts(secretFieldText((await find('server-tls')).data, 'tls.crt'))?.digest;
 const authoritiesOf = async (name: string) =>
-  certificatesIn(decode((await find(name)).data, 'ca.crt')).map(({ subject }) => subject);
+  parseCertificateBundle(secretFieldText((await find(name)).data, 'ca.crt')).map(({ subject }) => subject);
 const trusted = async () =>
-  certificatesIn((await ground.others.get(configMaps, { ...at, name: 'shop-trust' })).data?.['client-ca.crt'] ?? '');
-const problems = async () => certificatesInCluster(at.name, (await ground.others.list(configMaps, at)).items)?.problems;
+  parseCertificateBundle(
+    (await ground.others.get(configMapKind, { ...at, name: 'shop-trust' })).data?.['client-ca.crt'] ?? '',
+  );
+const problems = async () =>
+  certificatesInCluster(at.name, (await ground.others.list(configMapKind, at)).items)?.problems;
 const said = () => certificates.events.filter(({ type }) => type === 'Warning').map(({ message }) => message);
 
 describe('a certificate in a Secret', () => {
@@ -112,13 +115,13 @@ describe('a certificate in a Secret', () => {
     await give(first);
     await create(byPerson);
     await untilIdle();
-    const { data = {} } = await ground.others.get(secrets, { ...at, name: 'theirs' });
-    const chain = `${decode(data, 'tls.crt')}${second?.certificate ?? ''}`;
-    await put('theirs', { ...data, ...encode({ 'tls.crt': chain }) });
+    const { data = {} } = await ground.others.get(secretKind, { ...at, name: 'theirs' });
+    const chain = `${secretFieldText(data, 'tls.crt')}${second?.certificate ?? ''}`;
+    await put('theirs', { ...data, ...encodeSecretData({ 'tls.crt': chain }) });
     ground.now += 11 * 60_000;
     await untilIdle();
-    expect(decode((await find('server-tls')).data, 'tls.crt')).toBe(chain);
-    await put('theirs', { ...data, ...encode({ 'tls.crt': `${chain}${damaged}` }) });
+    expect(secretFieldText((await find('server-tls')).data, 'tls.crt')).toBe(chain);
+    await put('theirs', { ...data, ...encodeSecretData({ 'tls.crt': `${chain}${truncatedCertificate}` }) });
     await untilIdle();
     expect(await problems()).toEqual([expect.stringContaining('tls.crt')]);
     expect(await problems()).toMatchSnapshot();
@@ -158,7 +161,7 @@ describe('a certificate in a Secret', () => {
 
   test.each<[string, Given]>([
     ['with the CA of others', { trusted: second?.certificate ?? '' }],
-    ['with a damaged CA', { trusted: `${first?.certificate ?? ''}${damaged}` }],
+    ['with a damaged CA', { trusted: `${first?.certificate ?? ''}${truncatedCertificate}` }],
     ['that starts later', { startsAt: start + hour }],
     ['that has ended', { endsAt: start }],
   ])('%s never replaces the one of the members', async (_, wrong) => {
@@ -180,7 +183,10 @@ describe('a certificate in a Secret', () => {
       new x509.SubjectAlternativeNameExtension([{ type: 'dns', value: service }]),
       new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.clientAuth]),
     ]);
-    await put('theirs', encode({ 'tls.crt': pair.certificate, 'tls.key': pair.key, 'ca.crt': first.certificate }));
+    await put(
+      'theirs',
+      encodeSecretData({ 'tls.crt': pair.certificate, 'tls.key': pair.key, 'ca.crt': first.certificate }),
+    );
     await create(byPerson);
     await untilIdle();
     expect(await trusted()).toEqual([]);
@@ -191,7 +197,7 @@ describe('a certificate in a Secret', () => {
     await give(first, 'theirs', { trusted: `${first?.certificate ?? ''}${second?.certificate ?? ''}` });
     await create(byPerson);
     await untilIdle();
-    ground.others.remove(secrets, { ...at, name: 'theirs' });
+    ground.others.remove(secretKind, { ...at, name: 'theirs' });
     ground.now += 11 * 60_000;
     await untilIdle();
     expect(await authoritiesOf('client-tls')).toEqual(expect.arrayContaining(['CN=first', 'CN=second']));
@@ -232,7 +238,7 @@ test('cert-manager gets days as hours, because it knows no days', async () => {
   const tls = tlsSpec('Require', 'Disabled', { issuer: { type: 'CertManager', issuerRef } });
   await create({ ...tls, duration: '30d', renewBefore: '1w' });
   await untilIdle();
-  const { spec } = await ground.others.get(requests, { ...at, name: 'shop-server-issued' });
+  const { spec } = await ground.others.get(certManagerCertificateKind, { ...at, name: 'shop-server-issued' });
   expect(spec).toMatchObject({ duration: '720h', renewBefore: '168h' });
 });
 
@@ -241,9 +247,9 @@ test('cert-manager is asked for a certificate, and again after an edit', async (
   const tls = tlsSpec('Require', 'Disabled', { issuer: { type: 'CertManager', issuerRef } });
   await create(tls);
   await untilIdle();
-  const request = () => ground.others.get(requests, { ...at, name: 'shop-server-issued' });
+  const request = () => ground.others.get(certManagerCertificateKind, { ...at, name: 'shop-server-issued' });
   expect((await request()).spec).toMatchObject({ secretName: 'shop-server-issued', issuerRef, duration: '2160h' });
-  await edit(ground, { tls: { ...tls, client: { ...tls.client, extraNames: ['etcd.example.com'] } } });
+  await editSpec(ground, { tls: { ...tls, client: { ...tls.client, extraNames: ['etcd.example.com'] } } });
   await untilIdle();
   expect((await request()).spec?.['dnsNames']).toContain('etcd.example.com');
   const digest = await give(first, 'shop-server-issued');
@@ -255,9 +261,9 @@ test('members with TLS between each other do not restart for a client certificat
   await create(tlsSpec('Disabled', 'Require'));
   await untilIdle();
   const toClients = { ...byPerson, peer: { mode: 'Require' as const } };
-  await edit(ground, { tls: toClients });
+  await editSpec(ground, { tls: toClients });
   await untilIdle();
-  const published = async () => (await ground.others.get(configMaps, { ...at, name: 'shop-trust' })).data;
+  const published = async () => (await ground.others.get(configMapKind, { ...at, name: 'shop-trust' })).data;
   expect(await published()).toEqual({ 'peer-ca.crt': expect.stringContaining('BEGIN'), 'client-ca.crt': '' });
   expect(await problems()).toEqual([expect.stringContaining('theirs')]);
   await give(first);
@@ -269,26 +275,26 @@ describe('more CAs for clients', () => {
   const tls = tlsSpec('Require', 'Disabled', { trustedCAs: [{ name: 'company', key: 'ca.crt' }] });
 
   test('are trusted by the members', async () => {
-    await put('company', encode({ 'ca.crt': first?.certificate ?? '' }));
+    await put('company', encodeSecretData({ 'ca.crt': first?.certificate ?? '' }));
     await create(tls);
     await untilIdle();
     expect((await trusted()).map(({ subject }) => subject)).toContain('CN=first');
   });
 
   test('are published without a key that is in the same file', async () => {
-    await put('company', encode({ 'ca.crt': `${first?.key ?? ''}${first?.certificate ?? ''}` }));
+    await put('company', encodeSecretData({ 'ca.crt': `${first?.key ?? ''}${first?.certificate ?? ''}` }));
     await create(tls);
     await untilIdle();
     expect((await trusted()).map(({ subject }) => subject)).toContain('CN=first');
-    const { items } = await ground.others.list(configMaps, at);
+    const { items } = await ground.others.list(configMapKind, at);
     expect(JSON.stringify(items)).not.toContain('PRIVATE KEY');
   });
 
   test('stay trusted while their Secret is missing', async () => {
-    await put('company', encode({ 'ca.crt': first?.certificate ?? '' }));
+    await put('company', encodeSecretData({ 'ca.crt': first?.certificate ?? '' }));
     await create(tls);
     await untilIdle();
-    ground.others.remove(secrets, { ...at, name: 'company' });
+    ground.others.remove(secretKind, { ...at, name: 'company' });
     await untilIdle();
     expect((await trusted()).map(({ subject }) => subject)).toContain('CN=first');
     expect(said()).toMatchSnapshot();
@@ -308,8 +314,8 @@ describe('a revocation list that etcd cannot read never reaches the members', ()
     ['a second list that was cut off', (good) => pemOfList(good) + pemOfList(good).slice(0, 80)],
     ['a list of version 1', (good) => pemOfList(withoutVersion(good))],
   ])('%s', async (_, wrong) => {
-    const good = await listOf(first, start);
-    await put('refused', encode({ 'ca.crl': pemOfList(good) }));
+    const good = await revocationListOf(first, start);
+    await put('refused', encodeSecretData({ 'ca.crl': pemOfList(good) }));
     await create(tls);
     await untilIdle();
     await put('refused', { 'ca.crl': Buffer.from(wrong(good)).toString('base64') });
@@ -324,9 +330,9 @@ test('members always have a revocation list, and get the one of the spec in its 
   await untilIdle();
   const empty = (await find('server-tls')).data?.['ca.crl'];
   expect(empty?.length).toBeGreaterThan(100);
-  const list = await listOf(first, start);
-  await put('refused', encode({ 'ca.crl': pemOfList(list) }));
-  await edit(ground, {
+  const list = await revocationListOf(first, start);
+  await put('refused', encodeSecretData({ 'ca.crl': pemOfList(list) }));
+  await editSpec(ground, {
     tls: tlsSpec('Require', 'Disabled', { revocationListSecret: { name: 'refused', key: 'ca.crl' } }),
   });
   await untilIdle();

@@ -1,12 +1,12 @@
 // Kamaji issues certificates itself, with one file for the CAs that it trusts and for the CA that signs.
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
-import { secrets } from '../../../../src/kube/objects.ts';
-import { belongsTogether, blocksIn } from '../../../../src/pki/certificate.ts';
+import { secretKind } from '../../../../src/kube/objects.ts';
+import { keyMatchesCertificate, splitPEMCertificates } from '../../../../src/pki/certificate.ts';
 import { issueAuthority } from '../../../../src/pki/issue.ts';
-import { bundleIn, decode, encode, issuerFirst } from '../../../../src/pki/secret-data.ts';
-import { Certificates, tlsSpec } from '../../../support/loop/certificates.ts';
-import { at, Ground } from '../../../support/loop/loop.ts';
+import { caBundleOf, secretFieldText, encodeSecretData, issuerFirstBundleOf } from '../../../../src/pki/secret-data.ts';
+import { CertificateControllerHarness, tlsSpec } from '../../../support/loop/certificates.ts';
+import { at, TestEnv } from '../../../support/loop/loop.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
 const day = 24 * 3_600_000;
@@ -15,24 +15,28 @@ test('the CA that issues comes first, however the CAs are sorted', async () => {
   const lifetime = { startsAt: 0, endsAt: day };
   const both = [await issueAuthority('a', lifetime), await issueAuthority('b', lifetime)] as const;
   for (const [issuer, former] of [both, [both[1], both[0]] as const]) {
-    const data = encode({ 'tls.crt': issuer.certificate, 'tls.key': issuer.key, 'former.crt': former.certificate });
-    expect(issuerFirst(data)).toBe(issuer.certificate + former.certificate);
+    const data = encodeSecretData({
+      'tls.crt': issuer.certificate,
+      'tls.key': issuer.key,
+      'former.crt': former.certificate,
+    });
+    expect(issuerFirstBundleOf(data)).toBe(issuer.certificate + former.certificate);
   }
 });
 
 test('bundle.crt has all CAs and fits tls.key, at each step of a replacement', async () => {
-  const ground = new Ground();
-  const certificates = new Certificates(ground);
+  const ground = new TestEnv();
+  const certificates = new CertificateControllerHarness(ground);
   const spec = exampleSpec({ size: 3, tls: tlsSpec('Require', 'Disabled') });
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
   const seen: [authorities: number, key: string][] = [];
   for (const days of [0, 8 * 365 + 1, 91, 91]) {
     ground.now += days * day;
     for (let n = 0; n < 20; n += 1) await certificates.pass();
-    const { data } = await ground.others.get(secrets, { ...at, name: 'shop-client-ca' });
-    const [blocks, key] = [blocksIn(decode(data, 'bundle.crt')), decode(data, 'tls.key')];
-    expect(blocks.toSorted().join('')).toBe(bundleIn(data));
-    expect(belongsTogether({ certificate: blocks[0] ?? '', key })).toBe(true);
+    const { data } = await ground.others.get(secretKind, { ...at, name: 'shop-client-ca' });
+    const [blocks, key] = [splitPEMCertificates(secretFieldText(data, 'bundle.crt')), secretFieldText(data, 'tls.key')];
+    expect(blocks.toSorted().join('')).toBe(caBundleOf(data));
+    expect(keyMatchesCertificate({ certificate: blocks[0] ?? '', key })).toBe(true);
     seen.push([blocks.length, key]);
   }
   const [first, last] = [seen[0]?.[1], seen[3]?.[1]];

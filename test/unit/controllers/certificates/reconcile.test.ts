@@ -1,27 +1,27 @@
 // The controller of certificates by itself: what it writes, what it says, and what it leaves alone.
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { observeCertificates } from '../../../../src/controllers/certificates/observe.ts';
-import { certificatesIn as certificatesInCluster } from '../../../../src/controllers/cluster/observed/certificates.ts';
+import { findTrustedCAs as certificatesInCluster } from '../../../../src/controllers/cluster/observed/certificates.ts';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import { annotations, labels } from '../../../../src/crd/labels.ts';
-import { claims, configMaps, secrets, type Secret } from '../../../../src/kube/objects.ts';
-import { certificateFacts, certificatesIn } from '../../../../src/pki/certificate.ts';
-import { Certificates, tlsSpec } from '../../../support/loop/certificates.ts';
-import { edit } from '../../../support/loop/lifecycle.ts';
-import { at, Ground } from '../../../support/loop/loop.ts';
-import { ask } from '../../../support/loop/operations.ts';
-import { secretsIn } from '../../../support/secrets-in.ts';
+import { claimKind, configMapKind, secretKind, type Secret } from '../../../../src/kube/objects.ts';
+import { certificateFacts, parseCertificateBundle } from '../../../../src/pki/certificate.ts';
+import { CertificateControllerHarness, tlsSpec } from '../../../support/loop/certificates.ts';
+import { editSpec } from '../../../support/loop/lifecycle.ts';
+import { at, TestEnv } from '../../../support/loop/loop.ts';
+import { createOperation } from '../../../support/loop/operations.ts';
+import { findLeakedSecrets } from '../../../support/secrets-in.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
 const day = 24 * 3_600_000;
 const tls = tlsSpec('Require', 'Disabled', { extraNames: ['etcd.example.com', '2001:DB8::1'] });
 
-let ground: Ground;
-let certificates: Certificates;
+let ground: TestEnv;
+let certificates: CertificateControllerHarness;
 
 beforeEach(async () => {
-  ground = new Ground();
-  certificates = new Certificates(ground);
+  ground = new TestEnv();
+  certificates = new CertificateControllerHarness(ground);
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls }) });
 });
 
@@ -33,13 +33,13 @@ async function untilIdle(): Promise<void> {
   throw new Error(`still busy: ${certificates.writes.slice(-4).join()}`);
 }
 
-const find = (name: string): Promise<Secret> => ground.others.get(secrets, { ...at, name: `shop-${name}` });
+const find = (name: string): Promise<Secret> => ground.others.get(secretKind, { ...at, name: `shop-${name}` });
 const leafOf = async (name: string) =>
   certificateFacts(Buffer.from((await find(name)).data?.['tls.crt'] ?? '', 'base64').toString());
 
 test('only what the spec asks for gets certificates', async () => {
   await untilIdle();
-  const names = (await ground.others.list(secrets, at)).items.map(({ metadata }) => metadata?.name ?? '');
+  const names = (await ground.others.list(secretKind, at)).items.map(({ metadata }) => metadata?.name ?? '');
   expect(names.sort()).toEqual(['shop-client-ca', 'shop-client-tls', 'shop-operator-tls', 'shop-server-tls']);
   expect((await leafOf('server-tls'))?.names).toEqual(expect.arrayContaining(['2001:db8::1', 'etcd.example.com']));
 });
@@ -61,7 +61,7 @@ describe('a certificate is issued again', () => {
   ])('30 days before its end, also while the cluster is %s', async (_, change) => {
     await untilIdle();
     const before = await leafOf('server-tls');
-    await edit(ground, change);
+    await editSpec(ground, change);
     ground.now += 59 * day;
     await untilIdle();
     expect(await leafOf('server-tls')).toEqual(before);
@@ -74,7 +74,7 @@ describe('a certificate is issued again', () => {
     await untilIdle();
     const before = await leafOf('server-tls');
     const extraNames = ['etcd.example.com', '10.0.0.5:2379', '1:2:3', '999.1.1.1'];
-    await edit(ground, { tls: { ...tls, client: { ...tls.client, extraNames } } });
+    await editSpec(ground, { tls: { ...tls, client: { ...tls.client, extraNames } } });
     ground.now += 61 * day;
     await untilIdle();
     expect((await leafOf('server-tls'))?.endsAt).toBeGreaterThan(before?.endsAt ?? Infinity);
@@ -82,7 +82,7 @@ describe('a certificate is issued again', () => {
   });
 
   test('before the CA ends, also if certificates are valid for two years', async () => {
-    await edit(ground, { tls: { ...tls, duration: '17520h' } });
+    await editSpec(ground, { tls: { ...tls, duration: '17520h' } });
     for (let days = 0; days < 11 * 365; days += 30) {
       await untilIdle();
       expect((await leafOf('server-tls'))?.endsAt).toBeGreaterThan(ground.now + 20 * day);
@@ -92,14 +92,14 @@ describe('a certificate is issued again', () => {
 
   test('for another name', async () => {
     await untilIdle();
-    await edit(ground, { tls: { ...tls, client: { ...tls.client, extraNames: ['other.example.com'] } } });
+    await editSpec(ground, { tls: { ...tls, client: { ...tls.client, extraNames: ['other.example.com'] } } });
     await untilIdle();
     expect((await leafOf('server-tls'))?.names).toContain('other.example.com');
   });
 
   test('after somebody has deleted its Secret', async () => {
     await untilIdle();
-    ground.others.remove(secrets, { ...at, name: 'shop-client-tls' });
+    ground.others.remove(secretKind, { ...at, name: 'shop-client-tls' });
     await untilIdle();
     expect((await leafOf('client-tls'))?.subject).toBe('CN=client');
   });
@@ -109,15 +109,15 @@ test.each([
   ['clients', tls, 'server-tls', 'client-ca.crt'],
   ['peers only', tlsSpec('Disabled', 'Require'), 'peer-tls', 'peer-ca.crt'],
 ])('new members learn of another CA before it issues certificates: %s', async (_, wanted, leaf, bundle) => {
-  await edit(ground, { tls: wanted });
+  await editSpec(ground, { tls: wanted });
   await untilIdle();
-  await ask(ground, 'now', { type: 'RotateCertificates' });
+  await createOperation(ground, 'now', { type: 'RotateCertificates' });
   const before = (await leafOf(leaf))?.issuer;
   for (let n = 0; n < 8; n += 1) {
     ground.now += 2 * 60_000;
     await certificates.pass();
-    const { data } = await ground.others.get(configMaps, { ...at, name: 'shop-trust' });
-    const trusted = certificatesIn(data?.[bundle] ?? '').map(({ subject }) => subject);
+    const { data } = await ground.others.get(configMapKind, { ...at, name: 'shop-trust' });
+    const trusted = parseCertificateBundle(data?.[bundle] ?? '').map(({ subject }) => subject);
     expect(trusted).toContain((await leafOf(leaf))?.issuer);
   }
   expect((await leafOf(leaf))?.issuer).not.toBe(before);
@@ -125,14 +125,14 @@ test.each([
 
 describe('after a RotateCertificates', () => {
   const trusted = async () => {
-    const { data } = await ground.others.get(configMaps, { ...at, name: 'shop-trust' });
-    return certificatesIn(data?.['client-ca.crt'] ?? '').map(({ subject }) => subject);
+    const { data } = await ground.others.get(configMapKind, { ...at, name: 'shop-trust' });
+    return parseCertificateBundle(data?.['client-ca.crt'] ?? '').map(({ subject }) => subject);
   };
 
   test('members forget the former CA ten minutes after the last of its certificates was replaced', async () => {
     await untilIdle();
     const [before = ''] = await trusted();
-    await ask(ground, 'now', { type: 'RotateCertificates' });
+    await createOperation(ground, 'now', { type: 'RotateCertificates' });
     await untilIdle();
     ground.now += 11 * 60_000;
     await untilIdle();
@@ -146,7 +146,7 @@ describe('after a RotateCertificates', () => {
 
   test('an operator that was away first replaces the certificates', async () => {
     await untilIdle();
-    await ask(ground, 'now', { type: 'RotateCertificates' });
+    await createOperation(ground, 'now', { type: 'RotateCertificates' });
     const isSwitched = async () => (await find('client-ca')).metadata?.annotations?.[annotations.formerUntil];
     while ((await isSwitched()) === undefined) {
       ground.now += 60_000;
@@ -168,8 +168,8 @@ test('the PVC of a removed member does not keep another CA waiting', async () =>
   const uid = (await ground.cluster()).metadata?.uid ?? '';
   const mine = { [labels.cluster]: at.name, [labels.clusterUID]: uid };
   const notes = { [annotations.clientTLS]: 'Require', [annotations.removed]: 'Scaled' };
-  await ground.others.create(claims, { metadata: { ...at, name: 'shop-aaaaa', labels: mine, annotations: notes } });
-  await ask(ground, 'now', { type: 'RotateCertificates' });
+  await ground.others.create(claimKind, { metadata: { ...at, name: 'shop-aaaaa', labels: mine, annotations: notes } });
+  await createOperation(ground, 'now', { type: 'RotateCertificates' });
   await untilIdle();
   ground.now += 11 * 60_000;
   await untilIdle();
@@ -181,7 +181,9 @@ test('an old CA is replaced so slowly that every application learns of the next 
   ground.now += 8.1 * 365 * day;
   await untilIdle();
   const before = (await leafOf('server-tls'))?.issuer;
-  const known = certificatesIn(Buffer.from((await find('client-tls')).data?.['ca.crt'] ?? '', 'base64').toString());
+  const known = parseCertificateBundle(
+    Buffer.from((await find('client-tls')).data?.['ca.crt'] ?? '', 'base64').toString(),
+  );
   expect(known).toHaveLength(2);
   ground.now += 89 * day;
   await untilIdle();
@@ -196,18 +198,18 @@ test('an old CA is replaced so slowly that every application learns of the next 
 
 describe('somebody changes the Secret of the CA', () => {
   const trusted = async () => {
-    const { data } = await ground.others.get(configMaps, { ...at, name: 'shop-trust' });
-    return certificatesIn(data?.['client-ca.crt'] ?? '').map(({ subject }) => subject);
+    const { data } = await ground.others.get(configMapKind, { ...at, name: 'shop-trust' });
+    return parseCertificateBundle(data?.['client-ca.crt'] ?? '').map(({ subject }) => subject);
   };
   const restore = ({ data = {} }: Secret) =>
-    ground.others.patch(secrets, { ...at, name: 'shop-client-ca' }, { data: { 'former.crt': '', ...data } });
+    ground.others.patch(secretKind, { ...at, name: 'shop-client-ca' }, { data: { 'former.crt': '', ...data } });
 
   test('a certificate that is deleted together with its CA comes back, also if the operator starts again', async () => {
     await untilIdle();
     const before = await trusted();
     for (const name of ['client-ca', 'client-tls', 'operator-tls'])
-      ground.others.remove(secrets, { ...at, name: `shop-${name}` });
-    certificates = new Certificates(ground);
+      ground.others.remove(secretKind, { ...at, name: `shop-${name}` });
+    certificates = new CertificateControllerHarness(ground);
     await untilIdle();
     expect((await leafOf('client-tls'))?.subject).toBe('CN=client');
     expect(await trusted()).toEqual(expect.arrayContaining(before));
@@ -219,9 +221,9 @@ describe('somebody changes the Secret of the CA', () => {
     const uid = (await ground.cluster()).metadata?.uid ?? '';
     const mine = { [labels.cluster]: at.name, [labels.clusterUID]: uid };
     const annotated = { labels: mine, annotations: { [annotations.clientTLS]: 'Require' } };
-    await ground.others.create(claims, { metadata: { ...at, name: 'shop-aaaaa', ...annotated } });
+    await ground.others.create(claimKind, { metadata: { ...at, name: 'shop-aaaaa', ...annotated } });
     for (const name of ['client-ca', 'client-tls', 'operator-tls', 'server-tls'])
-      ground.others.remove(secrets, { ...at, name: `shop-${name}` });
+      ground.others.remove(secretKind, { ...at, name: `shop-${name}` });
     await untilIdle();
     expect(await leafOf('server-tls')).toEqual(before);
   });
@@ -229,7 +231,7 @@ describe('somebody changes the Secret of the CA', () => {
   test('the operator looks again when applications have read another CA', async () => {
     await untilIdle();
     ground.now += 11 * 60_000;
-    ground.others.remove(secrets, { ...at, name: 'shop-client-ca' });
+    ground.others.remove(secretKind, { ...at, name: 'shop-client-ca' });
     await untilIdle();
     ground.now += 9 * 60_000;
     await certificates.pass();
@@ -239,7 +241,7 @@ describe('somebody changes the Secret of the CA', () => {
   test('applications that know only the former CA can connect for weeks', async () => {
     await untilIdle();
     const before = (await leafOf('server-tls'))?.issuer;
-    ground.others.remove(secrets, { ...at, name: 'shop-client-ca' });
+    ground.others.remove(secretKind, { ...at, name: 'shop-client-ca' });
     await untilIdle();
     ground.now += 11 * 60_000;
     await untilIdle();
@@ -255,7 +257,7 @@ describe('somebody changes the Secret of the CA', () => {
   test('an older Secret comes back while certificates of the next CA are in use: members trust both', async () => {
     await untilIdle();
     const backup = await find('client-ca');
-    await ask(ground, 'now', { type: 'RotateCertificates' });
+    await createOperation(ground, 'now', { type: 'RotateCertificates' });
     await untilIdle();
     ground.now += 11 * 60_000;
     await untilIdle();
@@ -284,10 +286,10 @@ describe('somebody changes the Secret of the CA', () => {
 test('a Secret of others with our name stays as it is, and the status says so', async () => {
   const conflict = expect.stringContaining('Secret/shop-client-tls');
   const theirs = { metadata: { ...at, name: 'shop-client-tls' }, data: { theirs: 'AA==' } };
-  await ground.others.create(secrets, theirs);
+  await ground.others.create(secretKind, theirs);
   await untilIdle();
   expect(await find('client-tls')).toMatchObject(theirs);
-  const { items } = await ground.others.list(configMaps, at);
+  const { items } = await ground.others.list(configMapKind, at);
   expect(certificatesInCluster(at.name, items)?.problems).toEqual([conflict]);
   expect(certificates.events).toEqual([
     {
@@ -307,9 +309,9 @@ test('a missing permission is an Event', async () => {
 test('what a decision can use has no key', async () => {
   await untilIdle();
   const look = await observeCertificates(certificates.sources, at);
-  const { items } = await ground.others.list(secrets, at);
-  expect(secretsIn(JSON.stringify(look?.observed), items)).toEqual([]);
-  expect(secretsIn(JSON.stringify(look?.stored), items)).toContain('shop-client-ca/tls.key');
+  const { items } = await ground.others.list(secretKind, at);
+  expect(findLeakedSecrets(JSON.stringify(look?.observed), items)).toEqual([]);
+  expect(findLeakedSecrets(JSON.stringify(look?.stored), items)).toContain('shop-client-ca/tls.key');
 });
 
 test('no Event has a key', async () => {

@@ -1,9 +1,9 @@
 // One member tries a certificate before all get it.
 import { describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../../src/errors.ts';
-import { pods } from '../../../../src/kube/objects.ts';
-import { at, stopping } from '../../../support/loop/loop.ts';
-import { Members } from '../../../support/loop/trying-members.ts';
+import { podKind } from '../../../../src/kube/objects.ts';
+import { at, stopAtWrite } from '../../../support/loop/loop.ts';
+import { CertificateMembers } from '../../../support/loop/trying-members.ts';
 
 const [minute, hour, day] = [60_000, 3_600_000, 86_400_000];
 const three = ['shop-a', 'shop-b', 'shop-c'];
@@ -14,127 +14,131 @@ describe.each([
   ['Pods of the operator 0.1.0', three, true],
 ])('%s', (_, names, isOld) => {
   test('a good certificate goes to one member, and then to all', async () => {
-    const members = await Members.create(names, { isOld });
-    const next = await members.give();
-    await members.passes(1);
-    expect(members.whoHad(next)).toHaveLength(1);
-    expect((await members.in()) === next).toBe(isOld);
-    await members.passes();
-    expect([members.shown(), await members.in(), await members.trials()]).toEqual([[next], next, []]);
+    const members = await CertificateMembers.create(names, { isOld });
+    const next = await members.provideCertificate();
+    await members.runReconciles(1);
+    expect(members.membersThatHad(next)).toHaveLength(1);
+    expect((await members.digestIn()) === next).toBe(isOld);
+    await members.runReconciles();
+    expect([members.servedDigests(), await members.digestIn(), await members.trials()]).toEqual([[next], next, []]);
   });
 
   test('a bad one goes back, the status says why, and a correction needs no wait', async () => {
-    const members = await Members.create(names, { isOld });
-    const [old, bad] = [await members.in(), await members.give()];
+    const members = await CertificateMembers.create(names, { isOld });
+    const [old, bad] = [await members.digestIn(), await members.provideCertificate()];
     members.bad.add(bad);
-    await members.passes();
-    await members.after(30 * minute);
-    expect([members.shown(), members.whoHad(bad).length, await members.trials()]).toEqual([[old], 1, []]);
+    await members.runReconciles();
+    await members.advance(30 * minute);
+    expect([members.servedDigests(), members.membersThatHad(bad).length, await members.trials()]).toEqual([
+      [old],
+      1,
+      [],
+    ]);
     expect(await members.problems()).toMatch(/shop-. tried .* Secret theirs.*internal error/);
-    const next = await members.give();
-    await members.passes();
-    expect([members.shown(), await members.problems()]).toEqual([[next], '']);
+    const next = await members.provideCertificate();
+    await members.runReconciles();
+    expect([members.servedDigests(), await members.problems()]).toEqual([[next], '']);
   });
 
   test.each([1, 2, 3, 4, 5].flatMap((n) => [true, false].map((isBad) => [n, isBad] as const)))(
     'an operator that stops after write %d leaves nothing behind (bad: %s)',
     async (n, isBad) => {
-      const members = await Members.create(names, { isOld });
-      const [old, next] = [await members.in(), await members.give()];
+      const members = await CertificateMembers.create(names, { isOld });
+      const [old, next] = [await members.digestIn(), await members.provideCertificate()];
       if (isBad) members.bad.add(next);
-      members.certificates = members.operator(stopping(n, 'after'));
-      await members.passes(4);
+      members.certificates = members.operator(stopAtWrite(n, 'after'));
+      await members.runReconciles(4);
       members.certificates = members.operator();
-      await members.passes(3);
-      await members.after(4 * minute);
-      await members.after(minute);
-      expect([members.shown(), await members.trials()]).toEqual([[isBad ? old : next], []]);
+      await members.runReconciles(3);
+      await members.advance(4 * minute);
+      await members.advance(minute);
+      expect([members.servedDigests(), await members.trials()]).toEqual([[isBad ? old : next], []]);
     },
   );
 });
 
 test('a certificate of the operator has a trial, too', async () => {
-  const members = await Members.create(three, { isOwn: true });
-  const old = await members.in();
+  const members = await CertificateMembers.create(three, { isOwn: true });
+  const old = await members.digestIn();
   members.ground.now += 61 * day;
-  await members.passes(1);
-  expect([await members.in(), members.shown().length]).toEqual([old, 2]);
-  const next = members.shown().filter((digest) => digest !== old);
-  await members.passes();
-  expect(members.shown()).toEqual(next);
+  await members.runReconciles(1);
+  expect([await members.digestIn(), members.servedDigests().length]).toEqual([old, 2]);
+  const next = members.servedDigests().filter((digest) => digest !== old);
+  await members.runReconciles();
+  expect(members.servedDigests()).toEqual(next);
 });
 
 test('a certificate that has failed gets another trial after an hour, and none reaches members that are down', async () => {
-  const members = await Members.create(three);
-  const [old, next] = [await members.in(), await members.give()];
+  const members = await CertificateMembers.create(three);
+  const [old, next] = [await members.digestIn(), await members.provideCertificate()];
   members.bad.add(next);
-  await members.passes();
+  await members.runReconciles();
   members.bad.clear();
   for (const name of three) members.down.add(name);
-  await members.after(hour);
-  expect(await members.in()).toBe(old);
+  await members.advance(hour);
+  expect(await members.digestIn()).toBe(old);
   members.down.clear();
-  await members.passes();
-  expect([members.shown(), await members.problems()]).toEqual([[next], '']);
+  await members.runReconciles();
+  expect([members.servedDigests(), await members.problems()]).toEqual([[next], '']);
 });
 
 describe('no certificate goes to all untried', () => {
   test('while members do not answer', async () => {
-    const members = await Members.create(three);
+    const members = await CertificateMembers.create(three);
     for (const name of three) members.down.add(name);
-    const [old, bad] = [await members.in(), await members.give()];
+    const [old, bad] = [await members.digestIn(), await members.provideCertificate()];
     members.bad.add(bad);
-    await members.passes();
+    await members.runReconciles();
     members.down.clear();
-    await members.passes();
-    expect([members.shown(), members.whoHad(bad).length]).toEqual([[old], 1]);
+    await members.runReconciles();
+    expect([members.servedDigests(), members.membersThatHad(bad).length]).toEqual([[old], 1]);
   });
 
   test('if the Pod of the trial is deleted while the others are slow', async () => {
-    const members = await Members.create(three);
-    const [old, bad] = [await members.in(), await members.give()];
+    const members = await CertificateMembers.create(three);
+    const [old, bad] = [await members.digestIn(), await members.provideCertificate()];
     members.bad.add(bad);
-    await members.passes(1);
-    const [name = ''] = members.whoHad(bad).join().split(' ');
-    const { metadata } = await members.ground.others.get(pods, { ...at, name });
-    await members.ground.others.delete(pods, { ...at, name }, metadata?.uid ?? '');
+    await members.runReconciles(1);
+    const [name = ''] = members.membersThatHad(bad).join().split(' ');
+    const { metadata } = await members.ground.others.get(podKind, { ...at, name });
+    await members.ground.others.delete(podKind, { ...at, name }, metadata?.uid ?? '');
     for (const each of three) members.down.add(each);
-    await members.passes();
-    expect(await members.in()).toBe(old);
+    await members.runReconciles();
+    expect(await members.digestIn()).toBe(old);
   });
 
   test('during a hibernation', async () => {
-    const members = await Members.create([]);
+    const members = await CertificateMembers.create([]);
     await members.hibernate();
-    const old = await members.in();
-    await members.give();
-    await members.after(day);
-    expect(await members.in()).toBe(old);
+    const old = await members.digestIn();
+    await members.provideCertificate();
+    await members.advance(day);
+    expect(await members.digestIn()).toBe(old);
   });
 
   test.each([1, 2])('while the only member still has the one from %d passes ago', async (count) => {
-    const members = await Members.create(['shop-a']);
-    const old = await members.in();
-    members.bad.add(await members.give());
-    await members.passes(1);
+    const members = await CertificateMembers.create(['shop-a']);
+    const old = await members.digestIn();
+    members.bad.add(await members.provideCertificate());
+    await members.runReconciles(1);
     members.withoutKubelet.add('shop-a');
-    await members.passes(count - 1);
-    members.bad.add(await members.give());
-    await members.passes();
+    await members.runReconciles(count - 1);
+    members.bad.add(await members.provideCertificate());
+    await members.runReconciles();
     members.withoutKubelet.clear();
-    await members.passes();
-    expect([members.shown(), await members.in()]).toEqual([[old], old]);
+    await members.runReconciles();
+    expect([members.servedDigests(), await members.digestIn()]).toEqual([[old], old]);
   });
 });
 
 test('a quota that refuses the Secret of a trial stops no other renewal', async () => {
-  const members = await Members.create(three, { isOwn: true });
-  const old = await members.in('shop-client-tls');
+  const members = await CertificateMembers.create(three, { isOwn: true });
+  const old = await members.digestIn('shop-client-tls');
   members.ground.admit = () => {
     throw new KubeError('Forbidden', 'exceeded quota');
   };
-  await members.after(61 * day);
-  expect(await members.in('shop-client-tls')).not.toBe(old);
+  await members.advance(61 * day);
+  expect(await members.digestIn('shop-client-tls')).not.toBe(old);
 });
 
 describe('a good certificate is not kept away', () => {
@@ -142,70 +146,70 @@ describe('a good certificate is not kept away', () => {
     ['by members that are down', three, ['shop-a', 'shop-b']],
     ['from a cluster that has no members yet', [], []],
   ])('%s', async (_, names, down) => {
-    const members = await Members.create(names);
+    const members = await CertificateMembers.create(names);
     for (const name of down) members.down.add(name);
-    const next = await members.give();
-    await members.passes();
-    expect(await members.in()).toBe(next);
+    const next = await members.provideCertificate();
+    await members.runReconciles();
+    expect(await members.digestIn()).toBe(next);
   });
 
   test('if etcd ends at each start', async () => {
-    const members = await Members.create(['shop-a']);
+    const members = await CertificateMembers.create(['shop-a']);
     members.down.add('shop-a');
     const state = { waiting: { reason: 'CrashLoopBackOff' } };
     const container = { name: 'etcd', image: '', imageID: '', ready: false, restartCount: 3, state };
     const crashing = { metadata: {}, status: { containerStatuses: [container] } };
-    await members.ground.others.patch(pods, { ...at, name: 'shop-a' }, crashing, 'status');
-    const next = await members.give();
-    await members.after(2 * minute);
-    expect(await members.in()).toBe(next);
+    await members.ground.others.patch(podKind, { ...at, name: 'shop-a' }, crashing, 'status');
+    const next = await members.provideCertificate();
+    await members.advance(2 * minute);
+    expect(await members.digestIn()).toBe(next);
   });
 
   test('if all members refuse clients', async () => {
-    const members = await Members.create(three);
-    members.bad.add(await members.in());
-    const next = await members.give();
-    await members.after(2 * minute);
-    expect(members.shown()).toEqual([next]);
+    const members = await CertificateMembers.create(three);
+    members.bad.add(await members.digestIn());
+    const next = await members.provideCertificate();
+    await members.advance(2 * minute);
+    expect(members.servedDigests()).toEqual([next]);
   });
 
   test('by a hibernation, if the old one ends soon', async () => {
-    const members = await Members.create([]);
+    const members = await CertificateMembers.create([]);
     await members.hibernate();
-    const next = await members.give();
-    await members.after(24 * day);
-    expect(await members.in()).toBe(next);
+    const next = await members.provideCertificate();
+    await members.advance(24 * day);
+    expect(await members.digestIn()).toBe(next);
   });
 
   test('by kubelets that hang', async () => {
-    const members = await Members.create(three);
+    const members = await CertificateMembers.create(three);
     members.withoutKubelet.add('shop-a').add('shop-b');
-    const next = await members.give();
-    for (let n = 0; n < 5; n += 1) await members.after(3 * minute);
-    expect(await members.in()).toBe(next);
+    const next = await members.provideCertificate();
+    for (let n = 0; n < 5; n += 1) await members.advance(3 * minute);
+    expect(await members.digestIn()).toBe(next);
   });
 
   test('if no member ever shows it', async () => {
-    const members = await Members.create(['shop-a']);
+    const members = await CertificateMembers.create(['shop-a']);
     members.withoutKubelet.add('shop-a');
-    const [old, next] = [await members.in(), await members.give()];
-    await members.passes();
-    await members.after(day);
-    expect(await members.in()).toBe(old);
-    await members.after(23 * day);
-    expect(await members.in()).toBe(next);
+    const [old, next] = [await members.digestIn(), await members.provideCertificate()];
+    await members.runReconciles();
+    await members.advance(day);
+    expect(await members.digestIn()).toBe(old);
+    await members.advance(23 * day);
+    expect(await members.digestIn()).toBe(next);
   });
 
   test.each([
     ['ends within an hour', 30 * day - hour / 2],
     ['has ended', 31 * day],
   ])('by a quota, if the old one %s', async (_, ms) => {
-    const members = await Members.create(three);
+    const members = await CertificateMembers.create(three);
     members.ground.admit = () => {
       throw new KubeError('Forbidden', 'exceeded quota');
     };
-    const next = await members.give();
-    await members.after(ms);
-    expect(await members.in()).toBe(next);
+    const next = await members.provideCertificate();
+    await members.advance(ms);
+    expect(await members.digestIn()).toBe(next);
   });
 });

@@ -2,21 +2,21 @@
 import { X509Certificate } from 'node:crypto';
 import { beforeEach, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
-import { secrets, type Secret } from '../../../../src/kube/objects.ts';
-import { putNotes } from '../../../support/loop/bindings.ts';
-import { Certificates, tlsSpec } from '../../../support/loop/certificates.ts';
-import { edit } from '../../../support/loop/lifecycle.ts';
-import { at, Ground } from '../../../support/loop/loop.ts';
+import { secretKind, type Secret } from '../../../../src/kube/objects.ts';
+import { putGrants } from '../../../support/loop/bindings.ts';
+import { CertificateControllerHarness, tlsSpec } from '../../../support/loop/certificates.ts';
+import { editSpec } from '../../../support/loop/lifecycle.ts';
+import { at, TestEnv } from '../../../support/loop/loop.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
 const day = 24 * 3_600_000;
 
-let ground: Ground;
-let certificates: Certificates;
+let ground: TestEnv;
+let certificates: CertificateControllerHarness;
 
 beforeEach(async () => {
-  ground = new Ground();
-  certificates = new Certificates(ground);
+  ground = new TestEnv();
+  certificates = new CertificateControllerHarness(ground);
   const tls = tlsSpec('Require', 'Disabled');
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ tls, auth: withUsers('app') }) });
 });
@@ -32,7 +32,7 @@ async function untilIdle(): Promise<void> {
 }
 
 const found = async (user: string): Promise<Secret | undefined> =>
-  (await ground.others.list(secrets, at)).items.find(({ metadata }) => metadata?.name === `shop-user-${user}`);
+  (await ground.others.list(secretKind, at)).items.find(({ metadata }) => metadata?.name === `shop-user-${user}`);
 const certificateOf = async (user: string) =>
   new X509Certificate(Buffer.from((await found(user))?.data?.['tls.crt'] ?? '', 'base64'));
 
@@ -48,7 +48,7 @@ test('a user gets a certificate with its name, and a new one before the end', as
 
 test('the certificate is deleted with the user', async () => {
   await untilIdle();
-  await edit(ground, { auth: withUsers('other') });
+  await editSpec(ground, { auth: withUsers('other') });
   await untilIdle();
   expect(await found('app')).toBeUndefined();
   expect((await certificateOf('other')).subject).toBe('CN=other');
@@ -62,23 +62,23 @@ test.each([
   ['app.alternate', 'Password'],
 ] as const)('the user %s gets no certificate while an EtcdUser has its name', async (name, login) => {
   const grant = { uid: 'u1', namespace: at.namespace, name: 'app', user: 'app', login };
-  await putNotes(ground.others, [grant, { ...grant, uid: 'u2', user: 'other', taken: 'other' }]);
-  await edit(ground, { auth: withUsers(name, 'other') });
+  await putGrants(ground.others, [grant, { ...grant, uid: 'u2', user: 'other', taken: 'other' }]);
+  await editSpec(ground, { auth: withUsers(name, 'other') });
   await untilIdle();
   expect([await found(name), (await certificateOf('other')).subject]).toEqual([undefined, 'CN=other']);
-  await putNotes(ground.others, []);
+  await putGrants(ground.others, []);
   await untilIdle();
   expect((await certificateOf(name)).subject).toBe(`CN=${name}`);
 });
 
 test('a Secret of others stays, and all other certificates are renewed', async () => {
   const theirs = { metadata: { ...at, name: 'shop-user-app' }, data: { theirs: 'AA==' } };
-  await ground.others.create(secrets, theirs);
+  await ground.others.create(secretKind, theirs);
   await untilIdle();
   expect(certificates.events.map(({ message }) => message)).toContainEqual(
     expect.stringContaining('Secret/shop-user-app'),
   );
-  await edit(ground, { auth: withUsers('other') });
+  await editSpec(ground, { auth: withUsers('other') });
   await untilIdle();
   expect((await found('app'))?.data).toEqual(theirs.data);
   expect((await certificateOf('other')).subject).toBe('CN=other');

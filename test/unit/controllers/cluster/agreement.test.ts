@@ -1,6 +1,6 @@
 // Which membership list the operator uses if voters have different lists, and how it reports the others.
 import { describe, expect, test } from '@jest/globals';
-import { agreedOn, type MemberList } from '../../../../src/controllers/cluster/observe/etcd.ts';
+import { majorityMembership, type VoterMemberList } from '../../../../src/controllers/cluster/observe/etcd.ts';
 import type { ListedMember } from '../../../../src/controllers/cluster/observed/answer.ts';
 
 const m = (short: string, changes: Partial<ListedMember> = {}): ListedMember => ({
@@ -12,18 +12,22 @@ const m = (short: string, changes: Partial<ListedMember> = {}): ListedMember => 
   ...changes,
 });
 
-const list = (from: string, members: readonly ListedMember[], leads = false): MemberList => ({ from, leads, members });
+const list = (from: string, members: readonly ListedMember[], leads = false): VoterMemberList => ({
+  from,
+  leads,
+  members,
+});
 
 const [a, b, c, d] = [m('a'), m('b'), m('c'), m('d')];
 const learner = m('d', { isLearner: true, name: '' });
 
 describe('the list', () => {
   test('needs one answer at least', () => {
-    expect(agreedOn([list('a', [a, b])], 'no reason')).toEqual({ known: true, members: [a, b] });
-    expect(agreedOn([], 'no member runs')).toEqual({ known: false, why: 'no member runs' });
+    expect(majorityMembership([list('a', [a, b])], 'no reason')).toEqual({ known: true, members: [a, b] });
+    expect(majorityMembership([], 'no member runs')).toEqual({ known: false, why: 'no member runs' });
   });
 
-  test.each<[string, readonly MemberList[], readonly ListedMember[]]>([
+  test.each<[string, readonly VoterMemberList[], readonly ListedMember[]]>([
     [
       'of most voters, even against the leader',
       [list('a', [a, b, c, d], true), list('b', [a, b, c]), list('c', [c, b, a])],
@@ -32,7 +36,7 @@ describe('the list', () => {
     ['of the leader, if as many voters have another list', [list('a', [a, b, c]), list('b', [a, b], true)], [a, b]],
     ['of the first voter, if there is no leader', [list('a', [a, b, c]), list('b', [a, b])], [a, b, c]],
   ])('is the one %s', (_, lists, taken) => {
-    expect(agreedOn(lists, '')).toMatchObject({ known: true, members: taken });
+    expect(majorityMembership(lists, '')).toMatchObject({ known: true, members: taken });
   });
 });
 
@@ -59,13 +63,13 @@ describe('a voter disagrees', () => {
     ['not because of a missing name', [a, b, m('c', { name: '' })], undefined],
     ['not because of missing client URLs', [a, b, m('c', { published: false })], undefined],
   ])('%s', (_, other, disagreeing) => {
-    const agreed = agreedOn([list('a', [a, b, c]), list('b', other), list('c', [a, b, c])], '');
+    const agreed = majorityMembership([list('a', [a, b, c]), list('b', other), list('c', [a, b, c])], '');
     expect(agreed).toEqual({ known: true, members: [a, b, c], ...(disagreeing === undefined ? {} : { disagreeing }) });
   });
 
   test('and the operator reports each voter that does', () => {
     const lists = [list('c', [a]), list('a', [a, b, c], true), list('b', [b])];
-    expect(agreedOn(lists, '')).toMatchObject({
+    expect(majorityMembership(lists, '')).toMatchObject({
       disagreeing: ['b lists shop-bbbbb (b1)', 'c lists shop-aaaaa (a1)'],
     });
   });

@@ -2,19 +2,19 @@
 // must not make each wait for the other: the whole loop.
 import { expect, test } from '@jest/globals';
 import { tlsSpec } from '../../../support/loop/certificates.ts';
-import { edit } from '../../../support/loop/lifecycle.ts';
-import { expectWhole, untilSettled, untilTrue } from '../../../support/loop/loop-end.ts';
-import { clientTLS, PasswordOnly } from '../../../support/loop/password-only.ts';
-import { authSpec, isOn } from '../../../support/loop/users.ts';
+import { editSpec } from '../../../support/loop/lifecycle.ts';
+import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { clientTLS, PasswordOnlyCluster } from '../../../support/loop/password-only.ts';
+import { authSpec, isAuthEnabled } from '../../../support/loop/users.ts';
 import type { SpecChanges } from './desired/example.ts';
 
-async function editedEarly(first: SpecChanges, change: SpecChanges): Promise<PasswordOnly> {
-  const all = new PasswordOnly();
+async function editedEarly(first: SpecChanges, change: SpecChanges): Promise<PasswordOnlyCluster> {
+  const all = new PasswordOnlyCluster();
   const { ground } = all;
   await all.create(first);
-  await untilTrue(ground, all, async () => (await all.plan())?.reason === 'RecordingMembers');
+  await reconcileUntil(ground, all, async () => (await all.plan())?.reason === 'RecordingMembers');
   expect((await all.pods()).filter(({ inQuorum }) => inQuorum)).toEqual([]);
-  await edit(ground, change);
+  await editSpec(ground, change);
   return all;
 }
 
@@ -31,12 +31,12 @@ test.each<[string, SpecChanges, SpecChanges]>([
       expect((await all.ground.cluster()).status?.auth?.enabled).toBe(true);
   };
   await untilSettled(all.ground, all);
-  await expectWhole(all.ground, 3);
+  await expectCompleteCluster(all.ground, 3);
 });
 
 test('a cluster that has just started over http gets TLS, and then authentication', async () => {
   const plain = { tls: tlsSpec('Disabled', 'Disabled'), auth: authSpec({ enabled: false }) };
   const all = await editedEarly(plain, { tls: clientTLS(true), auth: authSpec() });
   await untilSettled(all.ground, all);
-  expect(await isOn(all.ground)).toBe(true);
+  expect(await isAuthEnabled(all.ground)).toBe(true);
 });

@@ -3,18 +3,18 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import { rootEntries } from '../../../../src/controllers/cluster/assess/auth/auth.ts';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import { inQuorumGate } from '../../../../src/crd/labels.ts';
-import { condition, configMaps, pods, secrets, type Pod } from '../../../../src/kube/objects.ts';
-import { Certificates, tlsSpec, withCertificates } from '../../../support/loop/certificates.ts';
-import { clusterOf, edit, remove } from '../../../support/loop/lifecycle.ts';
-import { expectWhole, untilSettled, untilTrue } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator, stopping } from '../../../support/loop/loop.ts';
-import { secretsIn } from '../../../support/secrets-in.ts';
+import { findPodCondition, configMapKind, podKind, secretKind, type Pod } from '../../../../src/kube/objects.ts';
+import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../../support/loop/certificates.ts';
+import { clusterOf, editSpec, deleteCluster } from '../../../support/loop/lifecycle.ts';
+import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator, stopAtWrite } from '../../../support/loop/loop.ts';
+import { findLeakedSecrets } from '../../../support/secrets-in.ts';
 import {
   authSpec,
-  byHand,
+  addAuthByHand,
   entriesOfApp,
-  inWords,
-  isOn,
+  formatAuthEntry,
+  isAuthEnabled,
   passwordOf,
   putPassword,
   usersIn,
@@ -22,17 +22,17 @@ import {
 import { exampleSpec, type SpecChanges } from './desired/example.ts';
 
 const tls = tlsSpec('Require', 'Disabled');
-const ofApp = entriesOfApp.map(inWords).sort();
+const ofApp = entriesOfApp.map(formatAuthEntry).sort();
 
-let ground: Ground;
-let operator: Operator;
-let certificates: Certificates;
+let ground: TestEnv;
+let operator: TestOperator;
+let certificates: CertificateControllerHarness;
 let both: ReturnType<typeof withCertificates>;
 
 beforeEach(() => {
-  ground = new Ground();
-  operator = new Operator(ground);
-  certificates = new Certificates(ground);
+  ground = new TestEnv();
+  operator = new TestOperator(ground);
+  certificates = new CertificateControllerHarness(ground);
   both = withCertificates(operator, certificates);
 });
 
@@ -53,8 +53,8 @@ async function untilGone(): Promise<void> {
   }
 }
 
-const podsNow = async (): Promise<readonly Pod[]> => (await ground.others.list(pods, at)).items;
-const isOpen = (pod: Pod): boolean => condition(pod, inQuorumGate)?.status === 'True';
+const podsNow = async (): Promise<readonly Pod[]> => (await ground.others.list(podKind, at)).items;
+const isOpen = (pod: Pod): boolean => findPodCondition(pod, inQuorumGate)?.status === 'True';
 const restarts = (): number => operator.writes.filter((write) => write.startsWith('evict')).length;
 const planNow = async () => (await ground.cluster()).status?.plan;
 
@@ -63,7 +63,7 @@ const checking = (check: () => Promise<void>) => ({ isStopped: false, pass: () =
 
 /** While authentication is on, each member takes the certificate of the operator as its user. */
 async function knowsOperator(): Promise<void> {
-  if (!(await isOn(ground))) return;
+  if (!(await isAuthEnabled(ground))) return;
   for (const pod of await podsNow())
     expect(pod.spec?.containers[0]?.args).toEqual(expect.arrayContaining(['--client-cert-auth=true']));
 }
@@ -73,7 +73,7 @@ describe('a new cluster', () => {
     await putPassword(ground, 'secret');
     await create({ auth: authSpec() });
     const careful = checking(async () => {
-      if ((await podsNow()).some(isOpen)) expect(await isOn(ground)).toBe(true);
+      if ((await podsNow()).some(isOpen)) expect(await isAuthEnabled(ground)).toBe(true);
     });
     await untilSettled(ground, careful);
     expect(await usersIn(ground)).toEqual(['Enabled', ...ofApp]);
@@ -81,19 +81,19 @@ describe('a new cluster', () => {
     expect(await passwordOf(ground, 'root')).toBeUndefined();
     expect((await ground.cluster()).status?.auth).toEqual({ enabled: true });
     expect(restarts()).toBe(0);
-    await expectWhole(ground, 3);
+    await expectCompleteCluster(ground, 3);
   });
 
   test('names a Secret that does not exist, and opens only with authentication', async () => {
     await create({ auth: authSpec() });
-    await untilTrue(ground, both, async () => (await planNow())?.reason === 'PasswordMissing');
-    expect(await isOn(ground)).toBe(true);
+    await reconcileUntil(ground, both, async () => (await planNow())?.reason === 'PasswordMissing');
+    expect(await isAuthEnabled(ground)).toBe(true);
     expect((await planNow())?.action).toContain(
       '`kubectl -n prod create secret generic login --from-literal=password=PASSWORD`',
     );
     await putPassword(ground, 'secret');
     await untilSettled(ground, both);
-    expect(await isOn(ground)).toBe(true);
+    expect(await isAuthEnabled(ground)).toBe(true);
   });
 });
 
@@ -101,38 +101,38 @@ describe('a running cluster', () => {
   test('gets its users first, then authentication, and then each member restarts once', async () => {
     await running();
     await putPassword(ground, 'secret');
-    await edit(ground, { auth: authSpec() });
+    await editSpec(ground, { auth: authSpec() });
     const careful = checking(async () => {
-      if (await isOn(ground)) expect(await usersIn(ground)).toEqual(['Enabled', ...ofApp]);
+      if (await isAuthEnabled(ground)) expect(await usersIn(ground)).toEqual(['Enabled', ...ofApp]);
       expect((await podsNow()).filter(isOpen).length).toBeGreaterThanOrEqual(2);
     });
     await untilSettled(ground, careful);
-    expect(await isOn(ground)).toBe(true);
+    expect(await isAuthEnabled(ground)).toBe(true);
     expect(restarts()).toBe(3);
-    await expectWhole(ground, 3);
+    await expectCompleteCluster(ground, 3);
   });
 
   test('gets TLS first, if both are asked for at once', async () => {
     await running({ tls: tlsSpec('Disabled', 'Disabled') });
     await putPassword(ground, 'secret');
-    await edit(ground, { tls, auth: authSpec() });
+    await editSpec(ground, { tls, auth: authSpec() });
     await untilSettled(ground, checking(knowsOperator));
-    expect(await isOn(ground)).toBe(true);
+    expect(await isAuthEnabled(ground)).toBe(true);
     expect(operator.errors.map(({ message }) => message)).toEqual([]);
-    await expectWhole(ground, 3);
+    await expectCompleteCluster(ground, 3);
   });
 
   test('keeps https until authentication is off', async () => {
     await putPassword(ground, 'secret');
     await running({ auth: authSpec() });
-    await edit(ground, {
+    await editSpec(ground, {
       tls: tlsSpec('Disabled', 'Disabled', { requireCertificate: false }),
       auth: authSpec({ enabled: false }),
     });
     await untilSettled(ground, checking(knowsOperator));
     expect(await usersIn(ground)).toEqual(ofApp);
     expect((await ground.cluster()).status?.endpoint).toMatch(/^http:/);
-    await expectWhole(ground, 3);
+    await expectCompleteCluster(ground, 3);
   });
 });
 
@@ -140,7 +140,7 @@ test('two permissions for the same keys become one', async () => {
   await running();
   await putPassword(ground, 'secret');
   const permissions = (['Read', 'Write', 'Read'] as const).map((access) => ({ access, prefix: '/app/' }));
-  await edit(ground, { auth: authSpec({ roles: [{ name: 'writer', permissions }] }) });
+  await editSpec(ground, { auth: authSpec({ roles: [{ name: 'writer', permissions }] }) });
   await untilSettled(ground, both);
   expect(await usersIn(ground)).toEqual(['Enabled', ...ofApp].sort());
   const before = operator.writes.length;
@@ -176,8 +176,8 @@ describe('a password', () => {
   });
 
   test('is nowhere but in its Secret and in etcd, and no private key is', async () => {
-    const { items: kept } = await ground.others.list(secrets, at);
-    const { items } = await ground.others.list(configMaps, at);
+    const { items: kept } = await ground.others.list(secretKind, at);
+    const { items } = await ground.others.list(configMapKind, at);
     const told = [
       operator.memory.observed('prod/shop'),
       (await ground.cluster()).status,
@@ -187,9 +187,9 @@ describe('a password', () => {
       items,
       await podsNow(),
     ];
-    expect(secretsIn(JSON.stringify(told), kept)).toEqual([]);
+    expect(findLeakedSecrets(JSON.stringify(told), kept)).toEqual([]);
     const all = ['login/password', 'admin/password', 'shop-client-ca/tls.key', 'shop-operator-tls/tls.key'];
-    expect(secretsIn(JSON.stringify(kept), kept)).toEqual(expect.arrayContaining(all));
+    expect(findLeakedSecrets(JSON.stringify(kept), kept)).toEqual(expect.arrayContaining(all));
   });
 });
 
@@ -202,27 +202,27 @@ describe('what others made', () => {
 
   test('stays, and only what the operator has added is removed', async () => {
     await running();
-    await byHand(ground, ...theirs);
+    await addAuthByHand(ground, ...theirs);
     await putPassword(ground, 'secret');
     const listed = { name: 'ops', roles: ['writer'], certificate: false };
-    await edit(ground, { auth: authSpec({ users: [...(authSpec().users ?? []), listed] }) });
+    await editSpec(ground, { auth: authSpec({ users: [...(authSpec().users ?? []), listed] }) });
     await untilSettled(ground, both);
     expect(await usersIn(ground)).toContain('UserRole ops writer');
-    await edit(ground, { auth: authSpec({ roles: [], users: [] }) });
+    await editSpec(ground, { auth: authSpec({ roles: [], users: [] }) });
     await untilSettled(ground, both);
-    expect(await usersIn(ground)).toEqual(['Enabled', ...theirs.map(inWords)].sort());
+    expect(await usersIn(ground)).toEqual(['Enabled', ...theirs.map(formatAuthEntry)].sort());
   });
 
   test('authentication by hand stays on, and the operator goes on working', async () => {
     await running();
-    await byHand(ground, ...rootEntries, { kind: 'Enabled' });
-    await edit(ground, { size: 5 });
+    await addAuthByHand(ground, ...rootEntries, { kind: 'Enabled' });
+    await editSpec(ground, { size: 5 });
     await untilSettled(ground, both);
-    await expectWhole(ground, 5);
+    await expectCompleteCluster(ground, 5);
     expect((await ground.cluster()).status?.auth).toEqual({ enabled: true });
-    await edit(ground, { tls: tlsSpec('Disabled', 'Disabled') });
+    await editSpec(ground, { tls: tlsSpec('Disabled', 'Disabled') });
     await untilSettled(ground, both);
-    expect(await isOn(ground)).toBe(true);
+    expect(await isAuthEnabled(ground)).toBe(true);
     expect((await ground.cluster()).status?.tls?.message).toMatchSnapshot();
   });
 });
@@ -231,14 +231,14 @@ describe('authentication by hand, without TLS', () => {
   test.each([3, 1])('a cluster of %i says which field to set, and members restart with it', async (size) => {
     const plain = tlsSpec('Disabled', 'Disabled');
     await running({ size, tls: plain });
-    await byHand(ground, ...rootEntries, { kind: 'Enabled' });
-    await untilTrue(ground, both, async () => (await planNow())?.reason === 'AuthenticationOn');
+    await addAuthByHand(ground, ...rootEntries, { kind: 'Enabled' });
+    await reconcileUntil(ground, both, async () => (await planNow())?.reason === 'AuthenticationOn');
     expect((await planNow())?.message).toMatch(/spec\.tls\.client\.mode.*Allow/);
     expect((await ground.cluster()).status?.readyMembers).toBe(size);
-    await edit(ground, { tls: tlsSpec('Allow', 'Disabled') });
+    await editSpec(ground, { tls: tlsSpec('Allow', 'Disabled') });
     await untilSettled(ground, both);
     expect((await ground.cluster()).status?.auth).toEqual({ enabled: true });
-    await expectWhole(ground, size);
+    await expectCompleteCluster(ground, size);
   });
 });
 
@@ -253,33 +253,33 @@ test('everything that the operator has added goes with spec.auth', async () => {
 test('a cluster that continues with the PVCs of a deleted one also removes what that one has added', async () => {
   await putPassword(ground, 'secret');
   await running({ auth: authSpec() });
-  await remove(ground, 'Background');
+  await deleteCluster(ground, 'Background');
   await untilGone();
   await create({ bootstrap: { retainedClaims: 'Adopt' } });
   await untilSettled(ground, both);
   expect(await usersIn(ground)).toEqual([]);
-  await expectWhole(ground, 3);
+  await expectCompleteCluster(ground, 3);
 });
 
 test('no password changes while members run 3.4 and 3.5', async () => {
   await putPassword(ground, 'old');
   await running({ version: '3.4.31', auth: authSpec() });
-  await edit(ground, { version: '3.5.35' });
-  await untilTrue(ground, both, async () => {
+  await editSpec(ground, { version: '3.5.35' });
+  await reconcileUntil(ground, both, async () => {
     const versions = (await ground.cluster()).status?.members?.map(({ version }) => version);
     return new Set(versions).size > 1;
   });
-  await edit(ground, { rollout: { paused: true } });
+  await editSpec(ground, { rollout: { paused: true } });
   await putPassword(ground, 'new');
   for (let n = 0; n < 5; n += 1) {
     await both.pass();
     await ground.moves();
   }
   expect(await passwordOf(ground, 'app')).toBe('old');
-  await edit(ground, { rollout: { paused: false } });
+  await editSpec(ground, { rollout: { paused: false } });
   await untilSettled(ground, both);
   expect(await passwordOf(ground, 'app')).toBe('new');
-  await expectWhole(ground, 3);
+  await expectCompleteCluster(ground, 3);
 });
 
 describe('an operator that ends after any write', () => {
@@ -288,12 +288,12 @@ describe('an operator that ends after any write', () => {
     async (n) => {
       await running();
       await putPassword(ground, 'secret');
-      await edit(ground, { auth: authSpec() });
-      const first = new Operator(ground, stopping(n, 'after'));
+      await editSpec(ground, { auth: authSpec() });
+      const first = new TestOperator(ground, stopAtWrite(n, 'after'));
       await untilSettled(ground, first);
       await untilSettled(ground, both);
       expect(await usersIn(ground)).toEqual(['Enabled', ...ofApp]);
-      await edit(ground, { auth: authSpec({ roles: [], users: [] }) });
+      await editSpec(ground, { auth: authSpec({ roles: [], users: [] }) });
       await untilSettled(ground, both);
       expect(await usersIn(ground)).toEqual(['Enabled']);
     },

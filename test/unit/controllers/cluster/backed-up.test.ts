@@ -2,9 +2,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { etcdSnapshotSchedules } from '../../../../src/crd/kinds.ts';
 import type { ScheduleFacts } from '../../../../src/controllers/cluster/observed/snapshots.ts';
-import { backedUp } from '../../../../src/controllers/cluster/report/conditions.ts';
-import { settled } from '../../../support/loop/lifecycle.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+import { scheduledBackupCondition } from '../../../../src/controllers/cluster/report/conditions.ts';
+import { createSettled } from '../../../support/loop/lifecycle.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 import { observed } from '../../../support/builders/observed.ts';
 import { scheduleSpec } from '../../../support/loop/schedules.ts';
 
@@ -52,7 +52,7 @@ describe('BackedUp', () => {
     ],
     ['False if nothing is ever due', '10T12:00', [schedule('0 0 30 2 *', '10T12:00')], 'SnapshotTooOld'],
   ])('%s', (_, now, schedules, reason) => {
-    const verdict = backedUp({ ...observed(), now: Date.parse(`2026-01-${now}:00Z`), schedules });
+    const verdict = scheduledBackupCondition({ ...observed(), now: Date.parse(`2026-01-${now}:00Z`), schedules });
     expect(verdict?.reason).toBe(reason);
     expect(verdict?.status).toBe(reason && (reason === 'SnapshotsOnTime' ? 'True' : 'False'));
   });
@@ -60,14 +60,14 @@ describe('BackedUp', () => {
 
 const key = `${at.namespace}/${at.name}`;
 
-async function conditionOf(ground: Ground): Promise<string | undefined> {
+async function conditionOf(ground: TestEnv): Promise<string | undefined> {
   const found = (await ground.cluster()).status?.conditions?.find(({ type }) => type === 'BackedUp');
   return found && `${found.status} ${found.reason}`;
 }
 
-async function withSchedule(): Promise<Ground> {
-  const ground = new Ground();
-  await settled(ground, { size: 1 });
+async function withSchedule(): Promise<TestEnv> {
+  const ground = new TestEnv();
+  await createSettled(ground, { size: 1 });
   const status = { observedGeneration: 1, lastSnapshot: 'nightly-1', lastSuccessfulTime: '2025-12-31T02:00:00Z' };
   const metadata = { ...at, name: 'nightly' };
   const reported = { metadata: {}, status };
@@ -79,21 +79,21 @@ async function withSchedule(): Promise<Ground> {
 describe('the operator', () => {
   test('reads schedules only after a watch has seen one', async () => {
     const ground = await withSchedule();
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     await operator.pass();
     expect(await conditionOf(ground)).toBeUndefined();
     expect(operator.memory.schedules.note(key, 'prod/nightly')).toEqual([key]);
     await operator.pass();
     expect(await conditionOf(ground)).toBe('True SnapshotsOnTime');
     expect((await ground.cluster()).status?.lastSnapshot).toEqual({ name: 'nightly-1', time: '2025-12-31T02:00:00Z' });
-    const next = new Operator(ground);
+    const next = new TestOperator(ground);
     await next.pass();
     expect(await conditionOf(ground)).toBe('True SnapshotsOnTime');
   });
 
   test('removes the condition when the schedule names another cluster', async () => {
     const ground = await withSchedule();
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     operator.memory.schedules.note(key, 'prod/nightly');
     await operator.pass();
     await ground.others.patch(
@@ -109,7 +109,7 @@ describe('the operator', () => {
   test('works without the permission to list schedules', async () => {
     const ground = await withSchedule();
     ground.kube.forbid('list', 'EtcdSnapshotSchedule');
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     operator.memory.schedules.note(key, 'prod/nightly');
     await operator.pass();
     expect([await conditionOf(ground), operator.errors]).toEqual([undefined, []]);
@@ -117,7 +117,7 @@ describe('the operator', () => {
 
   test('reports Unknown while it is not allowed to read the cluster', async () => {
     const ground = await withSchedule();
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     operator.memory.schedules.note(key, 'prod/nightly');
     await operator.pass();
     ground.kube.forbid('list', 'Pod');

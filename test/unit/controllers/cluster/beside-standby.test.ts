@@ -2,17 +2,17 @@
 import { expect, test } from '@jest/globals';
 import { planOperation } from '../../../../src/controllers/operation/plan.ts';
 import { planSchedule } from '../../../../src/controllers/schedule/plan.ts';
-import { outageOf } from '../../../../src/controllers/user/refusals.ts';
+import { clusterOutageOf } from '../../../../src/controllers/user/refusals.ts';
 import type { EtcdCluster } from '../../../../src/crd/schema/etcdcluster.ts';
 import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
-import { followingCopy, standbySpec } from '../../../support/loop/copies.ts';
-import { turnedOn } from '../../../support/loop/history.ts';
+import { followingStandby, standbySpec } from '../../../support/loop/copies.ts';
+import { historyJustEnabled } from '../../../support/loop/history.ts';
 import { at } from '../../../support/loop/loop.ts';
 import { restartSpec } from '../../../support/loop/operations.ts';
 import { scheduleSpec } from '../../../support/loop/schedules.ts';
-import { SnapshotGround, Snapshots } from '../../../support/loop/snapshots.ts';
+import { SnapshotTestEnv, SnapshotControllerHarness } from '../../../support/loop/snapshots.ts';
 
-const { ground: fed } = await followingCopy({ size: 1 });
+const { ground: fed } = await followingStandby({ size: 1 });
 const copy = await fed.cluster();
 const { clusterID = '' } = copy.status ?? {};
 const takenOver: EtcdCluster = {
@@ -54,13 +54,13 @@ test('a schedule takes no snapshot', () => {
 });
 
 test('an EtcdSnapshot waits', async () => {
-  const ground = new SnapshotGround();
+  const ground = new SnapshotTestEnv();
   await ground.createSurroundings();
   await ground.createCluster();
   const patch = { metadata: {}, spec: { standby: standbySpec } };
   await ground.others.patch(etcdClusters, at, patch);
   await ground.create();
-  const snapshots = new Snapshots(ground);
+  const snapshots = new SnapshotControllerHarness(ground);
   for (let pass = 0; pass < 3; pass += 1) await snapshots.pass();
   expect([await ground.agents(), (await ground.snapshot())?.status?.message]).toEqual([
     [],
@@ -69,16 +69,16 @@ test('an EtcdSnapshot waits', async () => {
 });
 
 test('the history begins after the takeover', async () => {
-  const { ground, histories } = await turnedOn();
+  const { ground, histories } = await historyJustEnabled();
   await ground.edit({ standby: standbySpec });
   for (let pass = 0; pass < 3; pass += 1) await histories.pass();
   const { items: bases } = await ground.others.list(etcdSnapshots, {});
   expect([await ground.recorders(), bases, await ground.verdict()]).toEqual([[], [], 'False Standby']);
-  await ground.report({ standby: { phase: 'TakenOver' } });
+  await ground.patchClusterStatus({ standby: { phase: 'TakenOver' } });
   await histories.pass();
   expect(await ground.recorders()).toHaveLength(1);
 });
 
 test('an EtcdUser waits', () => {
-  expect(outageOf(copy)).toMatchObject({ state: 'waiting', message: expect.stringContaining('takeover') });
+  expect(clusterOutageOf(copy)).toMatchObject({ state: 'waiting', message: expect.stringContaining('takeover') });
 });

@@ -1,7 +1,7 @@
 // When a member starts without etcd's check at boot: never if the check could find something.
 import { expect, test } from '@jest/globals';
-import { defragmentsAtStart, hasBootCheck } from '../../../../src/etcd/arguments.ts';
-import type { Member } from '../../../../src/controllers/cluster/observed/member.ts';
+import { defragmentsAtStart, hasInitialCorruptCheck } from '../../../../src/etcd/arguments.ts';
+import type { ObservedMember } from '../../../../src/controllers/cluster/observed/member.ts';
 import { renewTicket } from '../../../../src/controllers/cluster/steps/ticket.ts';
 import {
   down,
@@ -14,7 +14,7 @@ import {
   pending,
   pod,
   ticket,
-  unchecked,
+  withoutInitialCheck,
   unreachable,
   voter,
   withoutQuorum,
@@ -26,15 +26,19 @@ const lost = (short: string, ...modifiers: readonly MemberModifier[]) => member(
 const ending = (short: string) => member(short, voter(), unreachable(), pod({ deleting: true }));
 
 /** Whether the ticket of the first member has the check, after the operator has renewed the ticket. */
-function isChecked(first: Member, others: readonly Member[], ...modifiers: readonly Modifier[]): boolean {
+function isChecked(
+  first: ObservedMember,
+  others: readonly ObservedMember[],
+  ...modifiers: readonly Modifier[]
+): boolean {
   const o = observed(members(first, ...others), withoutQuorum, ...modifiers);
   const [m] = o.members;
   if (m === undefined) throw new Error('there is no member');
   const [step] = renewTicket(o, m);
-  return hasBootCheck((step?.kind === 'WriteTicket' ? step.ticket.data : m.ticket?.data) ?? {});
+  return hasInitialCorruptCheck((step?.kind === 'WriteTicket' ? step.ticket.data : m.ticket?.data) ?? {});
 }
 
-test.each<[string, Member, readonly Member[]]>([
+test.each<[string, ObservedMember, readonly ObservedMember[]]>([
   ['no other member runs', lost('a'), [lost('b'), lost('c')]],
   ['the others have ended', lost('a'), [member('b', voter(), down()), lost('c')]],
   ['the last one is about to end', lost('a'), [ending('b'), lost('c')]],
@@ -44,7 +48,7 @@ test.each<[string, Member, readonly Member[]]>([
   expect(isChecked(first, others)).toBe(false);
 });
 
-test.each<[string, Member, readonly Member[], ...Modifier[]]>([
+test.each<[string, ObservedMember, readonly ObservedMember[], ...Modifier[]]>([
   ['two others run', lost('a'), [member('b', voter(), unreachable()), member('c', voter(), unreachable())]],
   ['another member has other data', lost('a'), [lost('b', latched({ data: 'Differs' })), lost('c')]],
   ['the member itself has other data', lost('a', latched({ data: 'Differs' })), [lost('b'), lost('c')]],
@@ -61,9 +65,9 @@ test('a note that is no longer true does not count', () => {
 
 test('a missing check says that the member was not compared, so it comes back only with a new Pod', () => {
   const others = [member('b', voter()), member('c', voter())];
-  expect(isChecked(member('a', voter(), unchecked(), pending('')), others)).toBe(false);
-  expect(isChecked(member('a', voter(), unchecked()), others)).toBe(false);
-  expect(isChecked(lost('a', unchecked()), others)).toBe(true);
+  expect(isChecked(member('a', voter(), withoutInitialCheck(), pending('')), others)).toBe(false);
+  expect(isChecked(member('a', voter(), withoutInitialCheck()), others)).toBe(false);
+  expect(isChecked(lost('a', withoutInitialCheck()), others)).toBe(true);
 });
 
 test('a ticket that can still join a cluster is left alone', () => {
@@ -72,7 +76,7 @@ test('a ticket that can still join a cluster is left alone', () => {
 });
 
 test('members that start together do not defragment their databases first', () => {
-  const defragments = (...others: readonly Member[]) => {
+  const defragments = (...others: readonly ObservedMember[]) => {
     const o = observed(members(lost('a'), ...others), withoutQuorum);
     const [step] = renewTicket(o, lost('a'));
     return defragmentsAtStart((step?.kind === 'WriteTicket' ? step.ticket.data : lost('a').ticket?.data) ?? {});

@@ -1,24 +1,24 @@
 // The operator closes its connections to a member when its Pod is deleted, before etcd ends. Otherwise gRPC would reconnect for ever.
 import { expect, test } from '@jest/globals';
-import { feeders } from '../../../../src/agent/protocol/ask-feeder.ts';
-import { Memory } from '../../../../src/controllers/cluster/memory.ts';
+import { feederClient } from '../../../../src/agent/protocol/ask-feeder.ts';
+import { ClusterMemory } from '../../../../src/controllers/cluster/memory.ts';
 import { reconcileCluster, type Ports } from '../../../../src/controllers/cluster/reconcile.ts';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import { settings } from './desired/example.ts';
-import { agents } from '../../../support/builders/agents.ts';
+import { agentSource } from '../../../support/builders/agents.ts';
 import { untilSettled } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 
 async function settled(forgotten: string[]) {
-  const ground = new Ground();
+  const ground = new TestEnv();
   await ground.create(3);
-  await untilSettled(ground, new Operator(ground));
+  await untilSettled(ground, new TestOperator(ground));
   const { kube, etcd } = ground;
   etcd.forget = (host?: string) => void forgotten.push(host ?? '');
   const ports: Ports = {
-    sources: { feeders, kube, etcd, settings, agents, now: () => ground.now },
-    actors: { feeders, kube, etcd, mayWrite: () => undefined, onStep: () => undefined },
-    memory: new Memory(() => false),
+    sources: { feeders: feederClient, kube, etcd, settings, agents: agentSource, now: () => ground.now },
+    actors: { feeders: feederClient, kube, etcd, mayWrite: () => undefined, onStep: () => undefined },
+    memory: new ClusterMemory(() => false),
     later: () => undefined,
     onDecision: () => undefined,
     onObservation: () => undefined,

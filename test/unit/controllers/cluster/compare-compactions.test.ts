@@ -1,7 +1,7 @@
 // Voters whose data differs are found by the hashes that they keep of compactions: once for each compaction, and without a full read.
 import { beforeEach, expect, test } from '@jest/globals';
 import { compareCompaction } from '../../../../src/controllers/cluster/observe/comparison.ts';
-import type { Compaction } from '../../../../src/controllers/cluster/observed/answer.ts';
+import type { CompactionHashCheck } from '../../../../src/controllers/cluster/observed/answer.ts';
 import type { DataHash, Endpoint } from '../../../../src/etcd/etcd.ts';
 import { FakeEtcd } from '../../../support/fakes/etcd.ts';
 import { FakeDisk } from '../../../support/fakes/raft.ts';
@@ -49,7 +49,7 @@ async function compact(): Promise<number> {
   return Number(revision);
 }
 
-const look = (minutes: number, last?: Compaction, o = observed()) =>
+const look = (minutes: number, last?: CompactionHashCheck, o = observed()) =>
   compareCompaction(etcd, asked, { ...o, now: now + minutes * minute }, last);
 
 test('nothing is compared before the second compaction', async () => {

@@ -1,28 +1,28 @@
 // Which voters the operator asks for a hash of their data, how often, and when the answers can be compared.
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { compareData } from '../../../../src/controllers/cluster/observe/comparison.ts';
-import type { Comparison } from '../../../../src/controllers/cluster/observed/answer.ts';
+import type { HashComparison } from '../../../../src/controllers/cluster/observed/answer.ts';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import { EtcdError } from '../../../../src/errors.ts';
 import type { DataHash, Endpoint } from '../../../../src/etcd/etcd.ts';
 import { FakeEtcd } from '../../../support/fakes/etcd.ts';
 import { FakeDisk } from '../../../support/fakes/raft.ts';
 import {
-  compared,
+  withComparedHashes,
   member,
   members,
   nameOf,
   now,
   observed,
   running,
-  unchecked,
+  withoutInitialCheck,
   unreachable,
   voter,
 } from '../../../support/builders/observed.ts';
 
 const shorts = ['a', 'b', 'c'];
 const asked = shorts.map((short) => ({ name: nameOf(short), host: short, serverName: short }));
-const started = (short: string) => member(short, voter(), unchecked());
+const started = (short: string) => member(short, voter(), withoutInitialCheck());
 const coldStart = observed(members(...shorts.map(started)));
 
 /** Member c keeps the hash of an earlier compaction, also after a restart of the others. */
@@ -58,7 +58,7 @@ beforeEach(async () => {
 const damage = (...each: readonly string[]): void =>
   each.forEach((damage, index) => Object.assign(etcd.disks[index] ?? {}, { damage }));
 
-const compare = (o: Observed, last?: Comparison) => compareData(etcd, asked, o, last);
+const compare = (o: Observed, last?: HashComparison) => compareData(etcd, asked, o, last);
 
 test('all voters are asked for one revision, and the leader comes last', async () => {
   const found = await compare(coldStart);
@@ -93,11 +93,11 @@ test('a member that is too slow is left out', async () => {
 });
 
 describe('no member is asked', () => {
-  const differing = compared({ a: 'x', b: 'y', c: 'z' }, 4_000)(observed()).comparison;
-  const equal = compared({ a: 'x', b: 'x', c: 'x' }, 4_000)(observed()).comparison;
+  const differing = withComparedHashes({ a: 'x', b: 'y', c: 'z' }, 4_000)(observed()).comparison;
+  const equal = withComparedHashes({ a: 'x', b: 'x', c: 'x' }, 4_000)(observed()).comparison;
   const later = (ms: number): Observed => ({ ...coldStart, now: now + ms });
 
-  test.each<[string, Observed, Comparison | undefined]>([
+  test.each<[string, Observed, HashComparison | undefined]>([
     ['while all members were compared', observed(), undefined],
     [
       'while no majority answers',

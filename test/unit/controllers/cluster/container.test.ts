@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import {
   containerFacts,
-  steadyWords,
+  stableMessage,
   withEarlierDetails,
 } from '../../../../src/controllers/cluster/observed/container.ts';
 import { memberLabels } from '../../../../src/controllers/cluster/desired/names.ts';
@@ -245,7 +245,7 @@ describe('words about an image', () => {
     ],
     ['are over, when the container runs', '', more, ''],
   ])('%s', (_, now, before, expected) => {
-    expect(steadyWords(now, before)).toBe(expected);
+    expect(stableMessage(now, before)).toBe(expected);
   });
 
   test.each([

@@ -1,27 +1,31 @@
 // The spec was wrong, and the user corrects it. First members and new members then start as the corrected spec asks.
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
-import { claims, pods, type KubeObject } from '../../../../src/kube/objects.ts';
-import { expectWhole, untilSettled, untilTrue } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator, stopping } from '../../../support/loop/loop.ts';
+import { claimKind, podKind, type KubeObject } from '../../../../src/kube/objects.ts';
+import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator, stopAtWrite } from '../../../support/loop/loop.ts';
 import { exampleSpec, type SpecChanges } from './desired/example.ts';
 
 const noImage = { reason: 'ErrImagePull', message: 'not found' };
 
 const namesOf = (objects: readonly KubeObject[]) => objects.map(({ metadata }) => metadata?.name);
-const claimNames = async (ground: Ground) => namesOf((await ground.others.list(claims, {})).items);
+const claimNames = async (ground: TestEnv) => namesOf((await ground.others.list(claimKind, {})).items);
 
 /** A cluster whose first members cannot start, and that has waited for a while. */
-async function waiting(wrong: SpecChanges): Promise<Ground> {
-  const ground = new Ground();
+async function waiting(wrong: SpecChanges): Promise<TestEnv> {
+  const ground = new TestEnv();
   ground.kubelet.breakNew(noImage);
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec(wrong) });
-  const operator = new Operator(ground);
-  await untilTrue(ground, operator, async () => (await ground.cluster()).status?.plan?.reason === 'WaitingForMembers');
+  const operator = new TestOperator(ground);
+  await reconcileUntil(
+    ground,
+    operator,
+    async () => (await ground.cluster()).status?.plan?.reason === 'WaitingForMembers',
+  );
   return ground;
 }
 
-async function correct(ground: Ground, spec: SpecChanges): Promise<void> {
+async function correct(ground: TestEnv, spec: SpecChanges): Promise<void> {
   ground.kubelet.breakNew(undefined);
   for (const name of await claimNames(ground)) ground.kubelet.mend(name ?? '');
   await ground.others.patch(etcdClusters, at, { metadata: {}, spec });
@@ -31,11 +35,11 @@ test('a wrong image: the members get new Pods, and keep their PVCs', async () =>
   const ground = await waiting({ image: { repository: 'example.org/ectd', pullPolicy: 'Always' } });
   const before = await claimNames(ground);
   await correct(ground, { image: { repository: 'example.org/etcd', pullPolicy: 'Always' } });
-  await untilSettled(ground, new Operator(ground));
+  await untilSettled(ground, new TestOperator(ground));
   expect(await claimNames(ground)).toEqual(before);
-  const images = (await ground.others.list(pods, {})).items.map(({ spec }) => spec?.containers[0]?.image);
+  const images = (await ground.others.list(podKind, {})).items.map(({ spec }) => spec?.containers[0]?.image);
   expect(new Set(images)).toEqual(new Set(['example.org/etcd:v3.6.16']));
-  await expectWhole(ground, 3);
+  await expectCompleteCluster(ground, 3);
 });
 
 describe('what a PVC or a name cannot follow needs other members', () => {
@@ -49,10 +53,10 @@ describe('what a PVC or a name cannot follow needs other members', () => {
     const ground = await waiting(wrong);
     const before = await claimNames(ground);
     await correct(ground, right);
-    await untilSettled(ground, new Operator(ground));
+    await untilSettled(ground, new TestOperator(ground));
     const after = await claimNames(ground);
     expect(after.filter((name) => before.includes(name))).toEqual([]);
-    await expectWhole(ground, 3);
+    await expectCompleteCluster(ground, 3);
   });
 
   test('the operator can stop at any write', async () => {
@@ -60,11 +64,11 @@ describe('what a PVC or a name cannot follow needs other members', () => {
       for (const when of ['before', 'after'] as const) {
         const ground = await waiting({ version: '3.6.99' });
         await correct(ground, { version: '3.6.16' });
-        const first = new Operator(ground, stopping(n, when));
+        const first = new TestOperator(ground, stopAtWrite(n, when));
         await untilSettled(ground, first);
         if (!first.isStopped) return;
-        await untilSettled(ground, new Operator(ground));
-        await expectWhole(ground, 3, `stopped ${when} write ${String(n)}`);
+        await untilSettled(ground, new TestOperator(ground));
+        await expectCompleteCluster(ground, 3, `stopped ${when} write ${String(n)}`);
       }
     }
   });
@@ -74,14 +78,14 @@ describe('a cluster that runs', () => {
   const move = { updatePolicy: 'Replace' } as const;
 
   /** New members cannot start, and the operator waits for them. */
-  async function growing(wrong: SpecChanges): Promise<Ground> {
-    const ground = new Ground();
+  async function growing(wrong: SpecChanges): Promise<TestEnv> {
+    const ground = new TestEnv();
     await ground.create(3);
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     await untilSettled(ground, operator);
     ground.kubelet.breakNew(noImage);
     await ground.others.patch(etcdClusters, at, { metadata: {}, spec: wrong });
-    await untilTrue(ground, operator, async () => (await claimNames(ground)).length > 3);
+    await reconcileUntil(ground, operator, async () => (await claimNames(ground)).length > 3);
     for (let n = 0; n < 5; n += 1) {
       await operator.pass();
       await ground.moves();
@@ -97,13 +101,13 @@ describe('a cluster that runs', () => {
     const ground = await growing(wrong);
     const before = await claimNames(ground);
     await correct(ground, { storage: right });
-    await untilSettled(ground, new Operator(ground));
+    await untilSettled(ground, new TestOperator(ground));
     const wanted = (await ground.cluster()).spec.storage;
-    const made = (await ground.others.list(claims, {})).items.filter(
+    const made = (await ground.others.list(claimKind, {})).items.filter(
       ({ metadata }) => !before.includes(metadata?.name ?? ''),
     );
     expect(made).toHaveLength(size === 5 ? 2 : 3);
     expect(made.map(({ spec }) => spec?.storageClassName)).toEqual(made.map(() => wanted.storageClassName));
-    await expectWhole(ground, size);
+    await expectCompleteCluster(ground, size);
   });
 });

@@ -1,21 +1,21 @@
 // A learner that is cut off still answers the operator, but knows no leader. It replaces no voter.
 import { expect, test } from '@jest/globals';
-import type { Member } from '../../../../src/controllers/cluster/observed/member.ts';
-import { departures } from '../../../../src/controllers/cluster/rules/members/departures.ts';
-import { learners } from '../../../../src/controllers/cluster/rules/members/learners.ts';
+import type { ObservedMember } from '../../../../src/controllers/cluster/observed/member.ts';
+import { departuresRule } from '../../../../src/controllers/cluster/rules/members/departures.ts';
+import { learnersRule } from '../../../../src/controllers/cluster/rules/members/learners.ts';
 import { connectedTo, downFor, downVoter } from '../../../support/builders/fates.ts';
 import {
-  held,
+  awaitingTicket,
   learner,
   member,
   members,
   observed,
   running,
-  seenBefore,
+  previousLearnerLag,
   voter,
 } from '../../../support/builders/observed.ts';
 
-function cutOff(m: Member): Member {
+function cutOff(m: ObservedMember): ObservedMember {
   const connected = running({ raftAppliedIndex: 1000 })(m);
   if (!connected.answer.reachable) return connected;
   const { leader: _, ...answer } = connected.answer;
@@ -23,8 +23,8 @@ function cutOff(m: Member): Member {
 }
 
 test('it does not become a voter, though it has all entries that it knows of', () => {
-  const given = members(member('a', voter()), member('b', learner(), cutOff), member('c', held()));
-  expect(learners.decide(observed(given, seenBefore('b', 0)))).toMatchObject({
+  const given = members(member('a', voter()), member('b', learner(), cutOff), member('c', awaitingTicket()));
+  expect(learnersRule.decide(observed(given, previousLearnerLag('b', 0)))).toMatchObject({
     kind: 'wait',
     reason: 'WaitingForLearner',
   });
@@ -33,7 +33,7 @@ test('it does not become a voter, though it has all entries that it knows of', (
 test('a dead voter stays a member meanwhile', () => {
   const [a, b] = [member('a', voter(), connectedTo('b')), member('b', voter(), connectedTo('a'))];
   const given = members(a, b, downVoter('c'), member('d', learner(), cutOff));
-  expect(departures.decide(observed(given, downFor('c', 300_000)))).toMatchObject({
+  expect(departuresRule.decide(observed(given, downFor('c', 300_000)))).toMatchObject({
     kind: 'wait',
     reason: 'WaitingForReplacement',
   });

@@ -5,21 +5,21 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe as group, expect, test } from '@jest/globals';
 import { describe } from '../../../support/describe/describe.ts';
-import { play, situations } from '../../../support/describe/play.ts';
+import { playSituation, situations } from '../../../support/describe/play.ts';
 import type { Scene } from '../../../support/describe/scene.ts';
 import type { Situation } from '../../../support/describe/situation.ts';
-import { cutOffTexts } from '../../../support/describe/truth.ts';
-import { expectPrinted, isRewriting } from '../../../support/screens.ts';
+import { truncatedTexts } from '../../../support/describe/truth.ts';
+import { expectGolden, isUpdatingGolden } from '../../../support/screens.ts';
 
 const folder = join(import.meta.dirname, '../../../fixtures/describe');
 const fileOf = ({ title }: Situation): string => `${title.toLowerCase().replace(/[^a-z]+/g, '-')}.txt`;
 
 async function sceneOf(situation: Situation): Promise<Scene> {
   const { passes, meanwhile } = situation;
-  const scene = await play(situation);
+  const scene = await playSituation(situation);
   if (passes === undefined) {
-    await scene.looks(2);
-    expect(await scene.news(async (i) => meanwhile?.(scene, i))).toEqual([]);
+    await scene.ticks(2);
+    expect(await scene.statusChanges(async (i) => meanwhile?.(scene, i))).toEqual([]);
   }
   return scene;
 }
@@ -34,14 +34,14 @@ group('kubectl describe', () => {
     const path = join(folder, fileOf(situation));
     const scene = await sceneOf(situation);
     const text = await textOf(scene);
-    expectPrinted(path, text);
-    expect(cutOffTexts(await scene.status())).toEqual([]);
+    expectGolden(path, text);
+    expect(truncatedTexts(await scene.status())).toEqual([]);
   });
 
   test('each file has its situation', () => {
     const files = situations.map(fileOf).sort();
     const others = readdirSync(folder).filter((file) => !files.includes(file));
-    if (isRewriting) others.forEach((file) => rmSync(join(folder, file)));
+    if (isUpdatingGolden) others.forEach((file) => rmSync(join(folder, file)));
     expect(readdirSync(folder).sort()).toEqual(files);
   });
 });

@@ -1,24 +1,24 @@
 // The whole loop against fakes, when the cluster fares badly: nothing acknowledged is lost, and what can be mended is.
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
-import { claims, configMaps, pods } from '../../../../src/kube/objects.ts';
-import { expectWhole, untilSettled, untilTrue } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator, stopping } from '../../../support/loop/loop.ts';
+import { claimKind, configMapKind, podKind } from '../../../../src/kube/objects.ts';
+import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator, stopAtWrite } from '../../../support/loop/loop.ts';
 
 const slowMachine = 60_000;
 
-async function settledAt(size: number): Promise<{ ground: Ground; operator: Operator; names: readonly string[] }> {
-  const ground = new Ground();
-  const operator = new Operator(ground);
+async function settledAt(size: number): Promise<{ ground: TestEnv; operator: TestOperator; names: readonly string[] }> {
+  const ground = new TestEnv();
+  const operator = new TestOperator(ground);
   await ground.create(size);
   await untilSettled(ground, operator);
   return { ground, operator, names: await memberNames(ground) };
 }
 
-const memberNames = async (ground: Ground): Promise<readonly string[]> =>
+const memberNames = async (ground: TestEnv): Promise<readonly string[]> =>
   ((await ground.cluster()).status?.members ?? []).map(({ name }) => name);
 
-const condition = async (ground: Ground, type: string) =>
+const condition = async (ground: TestEnv, type: string) =>
   (await ground.cluster()).status?.conditions?.find((each) => each.type === type);
 
 describe('Pods', () => {
@@ -27,14 +27,14 @@ describe('Pods', () => {
     await ground.deletePods();
     await operator.pass();
     await untilSettled(ground, operator);
-    await expectWhole(ground, size);
+    await expectCompleteCluster(ground, size);
     expect(await memberNames(ground)).toEqual(names);
   });
 
   test('deleted while the cluster is born delay it, and no more', async () => {
     for (let passes = 1; passes < 14; passes += 1) {
-      const ground = new Ground();
-      const operator = new Operator(ground);
+      const ground = new TestEnv();
+      const operator = new TestOperator(ground);
       await ground.create(3);
       for (let i = 0; i < passes; i += 1) {
         await operator.pass();
@@ -42,7 +42,7 @@ describe('Pods', () => {
       }
       await ground.deletePods();
       await untilSettled(ground, operator);
-      await expectWhole(ground, 3, `deleted after ${String(passes)} passes`);
+      await expectCompleteCluster(ground, 3, `deleted after ${String(passes)} passes`);
     }
   });
 
@@ -56,7 +56,7 @@ describe('Pods', () => {
       }
       await ground.deletePods();
       await untilSettled(ground, operator);
-      await expectWhole(ground, 3, `deleted after ${String(passes)} passes`);
+      await expectCompleteCluster(ground, 3, `deleted after ${String(passes)} passes`);
     }
   });
 });
@@ -66,28 +66,32 @@ describe('an operator killed and Pods deleted together', () => {
     'while the cluster is born delay it, and no more',
     async () => {
       for (let n = 1; ; n += 1) {
-        const ground = new Ground();
+        const ground = new TestEnv();
         await ground.create(3);
-        const first = new Operator(ground, stopping(n, 'after'));
+        const first = new TestOperator(ground, stopAtWrite(n, 'after'));
         await untilSettled(ground, first);
         if (!first.isStopped) return;
         // The last of them is away for long enough for the others to begin without it.
-        const last = (await ground.others.list(pods, {})).items.at(-1)?.metadata;
-        const hadTicket = (await ground.others.list(configMaps, {})).items.some(
+        const last = (await ground.others.list(podKind, {})).items.at(-1)?.metadata;
+        const hadTicket = (await ground.others.list(configMapKind, {})).items.some(
           (t) => t.metadata?.name === `${last?.name ?? ''}-ticket`,
         );
         if (last?.name !== undefined) {
-          await ground.others.delete(pods, { ...at, name: last.name }, '');
+          await ground.others.delete(podKind, { ...at, name: last.name }, '');
           ground.kubelet.break(last.name);
-          const second = new Operator(ground);
+          const second = new TestOperator(ground);
           for (let i = 0; i < 6; i += 1) {
             await second.pass();
             await ground.moves();
           }
           ground.kubelet.mend(last.name);
         }
-        await untilSettled(ground, new Operator(ground));
-        await expectWhole(ground, 3, `killed after write ${String(n)}, ${hadTicket ? 'with' : 'without'} a ticket`);
+        await untilSettled(ground, new TestOperator(ground));
+        await expectCompleteCluster(
+          ground,
+          3,
+          `killed after write ${String(n)}, ${hadTicket ? 'with' : 'without'} a ticket`,
+        );
       }
     },
     slowMachine,
@@ -107,8 +111,8 @@ describe('a disk', () => {
     await operator.pass();
     expect(await condition(ground, 'Available')).toMatchObject({ status: 'False', reason: 'WaitingForQuorum' });
     for (const other of others) ground.kubelet.mend(other);
-    await untilTrue(ground, operator, async () => (await condition(ground, 'Available'))?.status === 'True');
-    await untilTrue(ground, operator, async () => (await condition(ground, 'Ready'))?.status === 'True');
+    await reconcileUntil(ground, operator, async () => (await condition(ground, 'Available'))?.status === 'True');
+    await reconcileUntil(ground, operator, async () => (await condition(ground, 'Ready'))?.status === 'True');
     const { status } = await ground.cluster();
     expect(status?.members?.map((m) => m.name)).not.toContain(wiped);
     expect(status?.history?.find(({ reason }) => reason === 'RemovingVoter')?.message).toMatch(
@@ -122,12 +126,12 @@ describe('a disk', () => {
     const { ground, operator, names } = await settledAt(3);
     const [lost = ''] = names;
     const name = { ...at, name: lost };
-    await ground.others.delete(claims, name, '');
-    await ground.others.delete(pods, name, '');
+    await ground.others.delete(claimKind, name, '');
+    await ground.others.delete(podKind, name, '');
     await operator.pass();
     await untilSettled(ground, operator);
     expect((await ground.cluster()).status?.members?.map((m) => m.name)).not.toContain(lost);
-    await expectWhole(ground, 3);
+    await expectCompleteCluster(ground, 3);
   });
 });
 
@@ -136,11 +140,11 @@ describe('a newcomer that cannot be run', () => {
     const { ground, operator, names } = await settledAt(3);
     await ground.resize(5);
     await operator.pass();
-    const broken = (await ground.others.list(pods, {})).items
+    const broken = (await ground.others.list(podKind, {})).items
       .map((pod) => pod.metadata?.name ?? '')
       .filter((name) => !names.includes(name))[0];
     ground.kubelet.break(broken ?? '');
-    await untilTrue(ground, operator, async () => (await ground.cluster()).status?.size === 4);
+    await reconcileUntil(ground, operator, async () => (await ground.cluster()).status?.size === 4);
     for (let i = 0; i < 5; i += 1) {
       await operator.pass();
       await ground.moves();
@@ -149,25 +153,25 @@ describe('a newcomer that cannot be run', () => {
     expect([status?.size, status?.plan?.kind, status?.plan?.reason]).toEqual([4, 'Wait', 'WaitingForMembers']);
     ground.kubelet.mend(broken ?? '');
     await untilSettled(ground, operator);
-    await expectWhole(ground, 5);
+    await expectCompleteCluster(ground, 5);
   });
 });
 
 describe('an operator that hears its watches', () => {
   test('comes to the same end', async () => {
-    const ground = new Ground();
-    const operator = new Operator(ground, (_, go) => go(), { hears: true });
+    const ground = new TestEnv();
+    const operator = new TestOperator(ground, (_, go) => go(), { hears: true });
     await ground.create(1);
     for (const size of [1, 3, 5]) {
       await ground.resize(size);
       await untilSettled(ground, operator);
-      await expectWhole(ground, size);
+      await expectCompleteCluster(ground, size);
     }
   });
 
   test('asks Kubernetes nothing and writes nothing while all is well', async () => {
-    const ground = new Ground();
-    const operator = new Operator(ground, (_, go) => go(), { hears: true });
+    const ground = new TestEnv();
+    const operator = new TestOperator(ground, (_, go) => go(), { hears: true });
     await ground.create(3);
     await untilSettled(ground, operator);
     for (let i = 0; i < 3; i += 1) await operator.pass();

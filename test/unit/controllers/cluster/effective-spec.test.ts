@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import { planCluster } from '../../../../src/controllers/cluster/plan.ts';
-import { statusOf } from '../../../../src/controllers/cluster/report/status.ts';
+import { clusterStatusOf } from '../../../../src/controllers/cluster/report/status.ts';
 import { wantedSize } from '../../../../src/controllers/cluster/assess/wanted.ts';
 import {
   latched,
@@ -17,7 +17,7 @@ import {
 } from '../../../support/builders/observed.ts';
 
 const invalid = withSpec({ size: 4 });
-const notedIn = (o: Observed) => statusOf(o, planCluster(o)).wantedSize;
+const notedIn = (o: Observed) => clusterStatusOf(o, planCluster(o)).wantedSize;
 
 describe('a spec that was never valid', () => {
   test('keeps the number of voters, and the status notes that number', () => {
@@ -33,7 +33,7 @@ describe('a spec that was never valid', () => {
 
   test('stops no cluster while the number of voters is unknown', () => {
     const o = observed(invalid, withoutQuorum);
-    const status = statusOf(o, planCluster(o));
+    const status = clusterStatusOf(o, planCluster(o));
     expect(status.wantedSize).toBeUndefined();
     expect(planCluster({ ...o, cluster: { ...o.cluster, status } }).reason).not.toBe('Hibernating');
   });

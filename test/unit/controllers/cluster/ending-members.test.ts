@@ -1,23 +1,23 @@
 // An observation that waits for members which end is given up. Without a quorum, each of its calls would wait for its deadline.
 import { expect, test } from '@jest/globals';
-import { budgetsWithin } from '../../../../src/controllers/runtime/budgets.ts';
-import { onPodEnd, startClusters } from '../../../../src/controllers/cluster/controller.ts';
-import type { Etcd, Member } from '../../../../src/etcd/etcd.ts';
+import { createNamespaceBudgets } from '../../../../src/controllers/runtime/budgets.ts';
+import { onPodTermination, startClusterController } from '../../../../src/controllers/cluster/controller.ts';
+import type { Etcd, MemberListEntry } from '../../../../src/etcd/etcd.ts';
 import { createEventRecorder } from '../../../../src/kube/events.ts';
 import { monotonicClock } from '../../../../src/kube/clock.ts';
-import { pods } from '../../../../src/kube/objects.ts';
+import { podKind } from '../../../../src/kube/objects.ts';
 import { createLog } from '../../../../src/process/log.ts';
 import { createMetrics } from '../../../../src/process/metrics.ts';
 import { settings } from './desired/example.ts';
-import { agents } from '../../../support/builders/agents.ts';
+import { agentSource } from '../../../support/builders/agents.ts';
 import { labels } from '../../../../src/crd/labels.ts';
 import { untilSettled } from '../../../support/loop/loop-end.ts';
-import { at, Ground, guardedKube, Operator } from '../../../support/loop/loop.ts';
+import { at, TestEnv, interceptedKube, TestOperator } from '../../../support/loop/loop.ts';
 
 test('when all Pods are deleted, the operator stops waiting for answers, and reports it', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   await ground.create(3);
-  await untilSettled(ground, new Operator(ground));
+  await untilSettled(ground, new TestOperator(ground));
   const addresses = ((await ground.cluster()).status?.members ?? []).map((m) => ground.kubelet.addressOf(m.name));
   ground.now = Date.now();
   const { kube, etcd } = ground;
@@ -28,10 +28,10 @@ test('when all Pods are deleted, the operator stops waiting for answers, and rep
   ];
   etcd.members = () => {
     asked.resolve();
-    return new Promise<readonly Member[]>(() => undefined);
+    return new Promise<readonly MemberListEntry[]>(() => undefined);
   };
   etcd.forget = (host) => void forgotten.add(host);
-  const writer = guardedKube(
+  const writer = interceptedKube(
     () => kube,
     async (_, write) => {
       const written = await write();
@@ -39,14 +39,14 @@ test('when all Pods are deleted, the operator stops waiting for answers, and rep
       return written;
     },
   );
-  const controller = startClusters({
+  const controller = startClusterController({
     kube,
     writer,
     etcd,
     settings,
-    agents,
+    agents: agentSource,
     namespaces: [],
-    budgets: budgetsWithin(),
+    budgets: createNamespaceBudgets(),
     worksIn: () => Promise.resolve(true),
     mayWrite: () => undefined,
     events: createEventRecorder({ kube, clock: monotonicClock, instance: 'a' }),
@@ -62,9 +62,9 @@ test('when all Pods are deleted, the operator stops waiting for answers, and rep
 });
 
 test('while a Pod is missing, the operator does not wait for members that start', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   await ground.create(3);
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   await untilSettled(ground, operator);
   const deadlines: (number | undefined)[] = [];
   const status = ground.etcd.status.bind(ground.etcd);
@@ -80,13 +80,13 @@ test('while a Pod is missing, the operator does not wait for members that start'
     await operator.pass();
     return deadlines;
   };
-  const [started, missing] = (await ground.others.list(pods, {})).items;
+  const [started, missing] = (await ground.others.list(podKind, {})).items;
   const startedAt = new Date(ground.now).toISOString();
   const containerStatuses = [{ ...started?.status?.containerStatuses?.[0], state: { running: { startedAt } } }];
   const justStarted = { metadata: {}, status: { containerStatuses } };
-  await ground.others.patch(pods, { ...at, ...started?.metadata }, justStarted, 'status');
+  await ground.others.patch(podKind, { ...at, ...started?.metadata }, justStarted, 'status');
   expect(await asked()).toEqual([undefined, undefined, undefined]);
-  ground.others.remove(pods, { ...at, ...missing?.metadata });
+  ground.others.remove(podKind, { ...at, ...missing?.metadata });
   expect((await asked()).slice(0, 2)).toEqual([100, undefined]);
   ground.now += 10_000;
   expect((await asked()).slice(0, 2)).toEqual([undefined, undefined]);
@@ -94,7 +94,7 @@ test('while a Pod is missing, the operator does not wait for members that start'
 
 test('the end of a member rings once, and its deletion once more', () => {
   const rung: (string | undefined)[] = [];
-  const bell = onPodEnd((_, address) => rung.push(address));
+  const bell = onPodTermination((_, address) => rung.push(address));
   const pod = { metadata: { name: 'a', uid: 'u', labels: { [labels.member]: 'a' } } };
   const status = { phase: 'Running', podIP: '10.0.0.1' };
   const ending = { metadata: { ...pod.metadata, deletionTimestamp: '2026-01-01T00:00:00Z' } };

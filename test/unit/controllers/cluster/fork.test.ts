@@ -2,24 +2,33 @@
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import {
-  budgets,
-  claims,
-  configMaps,
-  nodes,
-  pods,
-  services,
-  volumes,
+  disruptionBudgetKind,
+  claimKind,
+  configMapKind,
+  nodeKind,
+  podKind,
+  serviceKind,
+  volumeKind,
   type Kind,
   type KubeObject,
 } from '../../../../src/kube/objects.ts';
 import { FakeEtcd } from '../../../support/fakes/etcd.ts';
-import { copyingDisks, FakeDisk } from '../../../support/fakes/raft.ts';
-import { apply, edit } from '../../../support/loop/lifecycle.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+import { createDiskCopier, FakeDisk } from '../../../support/fakes/raft.ts';
+import { createCluster, editSpec } from '../../../support/loop/lifecycle.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 
-const kinds: readonly Kind<KubeObject>[] = [etcdClusters, pods, claims, configMaps, services, budgets, volumes, nodes];
+const kinds: readonly Kind<KubeObject>[] = [
+  etcdClusters,
+  podKind,
+  claimKind,
+  configMapKind,
+  serviceKind,
+  disruptionBudgetKind,
+  volumeKind,
+  nodeKind,
+];
 
-async function all(ground: Ground): Promise<unknown> {
+async function all(ground: TestEnv): Promise<unknown> {
   const { kube, kubelet, etcd, now } = ground;
   const objects = await Promise.all(kinds.map((kind) => ground.others.list(kind, {})));
   const { violations, exits, failedStarts } = etcd;
@@ -30,32 +39,32 @@ async function all(ground: Ground): Promise<unknown> {
 }
 
 /** An observation of an operator that remembers nothing, and a second of everybody else. */
-async function step(ground: Ground, i: number): Promise<void> {
+async function step(ground: TestEnv, i: number): Promise<void> {
   let count = i * 10;
   const random = (bytes: number) => new Uint8Array(bytes).fill((count += 1));
-  await new Operator(ground, undefined, { random }).pass();
+  await new TestOperator(ground, undefined, { random }).pass();
   await ground.moves();
 }
 
-async function lose(ground: Ground): Promise<void> {
+async function lose(ground: TestEnv): Promise<void> {
   const name = (await ground.cluster()).status?.members?.[0]?.name ?? '';
-  await ground.others.delete(claims, { ...at, name }, '');
-  await ground.others.delete(pods, { ...at, name }, '');
+  await ground.others.delete(claimKind, { ...at, name }, '');
+  await ground.others.delete(podKind, { ...at, name }, '');
 }
 
-const events: Readonly<Record<number, (ground: Ground) => Promise<void>>> = {
-  20: (ground) => edit(ground, { version: '3.6.16' }),
+const events: Readonly<Record<number, (ground: TestEnv) => Promise<void>>> = {
+  20: (ground) => editSpec(ground, { version: '3.6.16' }),
   45: (ground) => lose(ground),
-  60: (ground) => edit(ground, { size: 5 }),
+  60: (ground) => editSpec(ground, { size: 5 }),
 };
 
 test('a copy of a ground goes on as the ground does, and neither of them notices the other', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   ground.kubelet.nodes = 3;
-  await apply(ground, { size: 3, version: '3.5.35' });
+  await createCluster(ground, { size: 3, version: '3.5.35' });
   for (let i = 1; i < 80; i += 1) {
     await events[i]?.(ground);
-    const copy = new Ground(ground);
+    const copy = new TestEnv(ground);
     await step(copy, i);
     await step(ground, i);
     expect(await all(copy)).toEqual(await all(ground));
@@ -69,7 +78,7 @@ test('a copy of an etcd knows what was acknowledged, and who had it', async () =
   start(etcd);
   etcd.tick();
   await etcd.write({ host: 'a', serverName: 'a' }, 'key');
-  const copy = etcd.fork(copyingDisks());
+  const copy = etcd.fork(createDiskCopier());
   copy.stop('a');
   start(copy);
   expect([copy.missingWrites(), copy.violations]).toEqual([

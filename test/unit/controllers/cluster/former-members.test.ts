@@ -1,9 +1,9 @@
 // Members that have left, members that are leaving, and a clock that was set back.
 import { expect, test } from '@jest/globals';
 import { presumedVoters } from '../../../../src/controllers/cluster/assess/members.ts';
-import { Memory } from '../../../../src/controllers/cluster/memory.ts';
-import type { Member } from '../../../../src/controllers/cluster/observed/member.ts';
-import { hibernate } from '../../../../src/controllers/cluster/rules/startup/hibernate.ts';
+import { ClusterMemory } from '../../../../src/controllers/cluster/memory.ts';
+import type { ObservedMember } from '../../../../src/controllers/cluster/observed/member.ts';
+import { hibernateRule } from '../../../../src/controllers/cluster/rules/startup/hibernate.ts';
 import { kubeReads } from '../../../support/builders/kube-reads.ts';
 import {
   latched,
@@ -18,14 +18,14 @@ import {
   withSpec,
   withoutQuorum,
 } from '../../../support/builders/observed.ts';
-import { said } from '../../../support/rule-table.ts';
+import { summarizeVerdict } from '../../../support/rule-table.ts';
 
 const former = member('d', noPod(), latched({ removed: 'Scaled' }), ticket('none'));
 
 test('the PVC of a removed member does not count as data of a hibernated cluster', () => {
-  const asleep = (...all: readonly Member[]) => observed(withSpec({ size: 0 }), members(...all), withoutQuorum);
-  expect(hibernate.decide(asleep(member('a', voter(), noPod()), former))?.message).toContain('1 PVC');
-  expect(said(hibernate, asleep(former))?.reason).toBe('DataLost');
+  const asleep = (...all: readonly ObservedMember[]) => observed(withSpec({ size: 0 }), members(...all), withoutQuorum);
+  expect(hibernateRule.decide(asleep(member('a', voter(), noPod()), former))?.message).toContain('1 PVC');
+  expect(summarizeVerdict(hibernateRule, asleep(former))?.reason).toBe('DataLost');
 });
 
 test('a voter with the label of a learner counts as a voter until it is removed, also without quorum', () => {
@@ -35,8 +35,8 @@ test('a voter with the label of a learner counts as a voter until it is removed,
 });
 
 test('a clock that was set back delays nothing: the operator forgets what it saw before', () => {
-  const memory = new Memory(() => true);
-  memory.noteObservation('prod/shop', { observed: observed(), reads: kubeReads(), asked: [] });
-  expect(memory.recall('prod/shop', now - 900).earlier?.now).toBe(now);
-  expect(memory.recall('prod/shop', now - 3_600_000).earlier).toBeUndefined();
+  const memory = new ClusterMemory(() => true);
+  memory.recordObservation('prod/shop', { observed: observed(), reads: kubeReads(), asked: [] });
+  expect(memory.beginObservation('prod/shop', now - 900).earlier?.now).toBe(now);
+  expect(memory.beginObservation('prod/shop', now - 3_600_000).earlier).toBeUndefined();
 });

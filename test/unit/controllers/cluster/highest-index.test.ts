@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import { planCluster } from '../../../../src/controllers/cluster/plan.ts';
-import { statusOf } from '../../../../src/controllers/cluster/report/status.ts';
+import { clusterStatusOf } from '../../../../src/controllers/cluster/report/status.ts';
 import {
   member,
   members,
@@ -13,7 +13,7 @@ import {
   withStatus,
 } from '../../../support/builders/observed.ts';
 
-const highest = (o: Observed): number | undefined => statusOf(o, planCluster(o)).highestRaftIndex;
+const highest = (o: Observed): number | undefined => clusterStatusOf(o, planCluster(o)).highestRaftIndex;
 const at = (raftIndex: number) => members(member('a', voter(), running({ raftIndex })));
 const lifted = 1_800_000_000_000_000;
 

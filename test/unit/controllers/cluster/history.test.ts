@@ -1,32 +1,36 @@
 // The status of a cluster with `backup.history`: the note of its controller, BackedUp, and members with other data.
 import { expect, test } from '@jest/globals';
-import { withHistory } from '../../../../src/controllers/cluster/report/backup.ts';
-import type { Verdict } from '../../../../src/crd/conditions.ts';
+import { combineBackupConditions } from '../../../../src/controllers/cluster/report/backup.ts';
+import type { ConditionState } from '../../../../src/crd/conditions.ts';
 import { historyNoteKey, historyNoteName } from '../../../../src/crd/helpers/history-note.ts';
 import { labels } from '../../../../src/crd/labels.ts';
-import { configMaps } from '../../../../src/kube/objects.ts';
-import { compactTwice, damage, membersOf } from '../../../support/loop/corrupt.ts';
+import { configMapKind } from '../../../../src/kube/objects.ts';
+import { compactTwice, corruptDisk, membersOf } from '../../../support/loop/corrupt.ts';
 import { history } from '../../../support/loop/history.ts';
-import { settled } from '../../../support/loop/lifecycle.ts';
-import { untilTrue } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+import { createSettled } from '../../../support/loop/lifecycle.ts';
+import { reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 import { now, observed } from '../../../support/builders/observed.ts';
 import { destination } from '../../../support/loop/snapshots.ts';
 
 const backup = { destination, history };
-const verdict = (status: Verdict['status'], reason: string): Verdict => ({ status, reason, message: `${reason}.` });
+const verdict = (status: ConditionState['status'], reason: string): ConditionState => ({
+  status,
+  reason,
+  message: `${reason}.`,
+});
 const [onTime, late] = [verdict('True', 'HistoryOnTime'), verdict('False', 'StoreRefused')];
 const [scheduled, missed] = [verdict('True', 'SnapshotsOnTime'), verdict('False', 'SnapshotTooOld')];
 
-function backedUp(own: Verdict | undefined, ofSchedules: Verdict | undefined, ageMs = 0): string {
+function backedUp(own: ConditionState | undefined, ofSchedules: ConditionState | undefined, ageMs = 0): string {
   const o = observed();
   const cluster = { ...o.cluster, spec: { ...o.cluster.spec, backup } };
   const note = own && { history: { at: now - ageMs, backup: {}, verdict: own } };
-  const { status = '', reason = '' } = withHistory({ ...o, cluster, ...note }, ofSchedules) ?? {};
+  const { status = '', reason = '' } = combineBackupConditions({ ...o, cluster, ...note }, ofSchedules) ?? {};
   return `${status} ${reason}`;
 }
 
-test.each<[Verdict | undefined, Verdict | undefined, string]>([
+test.each<[ConditionState | undefined, ConditionState | undefined, string]>([
   [onTime, undefined, 'True HistoryOnTime'],
   [late, undefined, 'False StoreRefused'],
   [onTime, scheduled, 'True SnapshotsOnTime'],
@@ -44,41 +48,41 @@ test('an old note never says that the cluster is backed up', () => {
 });
 
 test('the status has the range of the note, and keeps it without a note', async () => {
-  const ground = new Ground();
-  await settled(ground, { size: 1, backup });
+  const ground = new TestEnv();
+  await createSettled(ground, { size: 1, backup });
   const range = { from: '2026-01-01T00:00:00Z', until: '2026-01-01T01:00:00Z' };
   const its = { [labels.cluster]: at.name, [labels.clusterUID]: (await ground.cluster()).metadata?.uid ?? '' };
   const metadata = { ...at, name: historyNoteName(at.name), labels: its };
   const data = { [historyNoteKey]: JSON.stringify({ at: ground.now, backup: range, verdict: onTime }) };
   const statusNow = async () => {
-    await new Operator(ground).pass();
+    await new TestOperator(ground).pass();
     const { status } = await ground.cluster();
     return [status?.backup, status?.conditions?.find(({ type }) => type === 'BackedUp')?.reason, status?.plan?.kind];
   };
-  await ground.others.create(configMaps, { metadata, data });
+  await ground.others.create(configMapKind, { metadata, data });
   expect(await statusNow()).toEqual([range, 'HistoryOnTime', 'Settled']);
-  ground.others.remove(configMaps, metadata);
+  ground.others.remove(configMapKind, metadata);
   expect(await statusNow()).toEqual([range, 'HistoryUnknown', 'Settled']);
 });
 
 test('the history learns of a member with other data, and of its last good revision', async () => {
-  const ground = new Ground();
-  await settled(ground, { size: 3, backup });
-  const operator = new Operator(ground);
+  const ground = new TestEnv();
+  await createSettled(ground, { size: 3, backup });
+  const operator = new TestOperator(ground);
   await compactTwice(ground, operator);
   const { equalRevision } = (await ground.cluster()).status?.integrity ?? {};
   expect(Number(equalRevision)).toBeGreaterThan(0);
   const { name = '', id } = (await membersOf(ground)).find(({ leader }) => leader !== true) ?? {};
-  await damage(ground, name);
+  await corruptDisk(ground, name);
   await compactTwice(ground, operator);
-  await untilTrue(ground, operator, async () => !(await membersOf(ground)).some((m) => m.name === name));
+  await reconcileUntil(ground, operator, async () => !(await membersOf(ground)).some((m) => m.name === name));
   const { divergent = [] } = (await ground.cluster()).status?.integrity ?? {};
   expect(divergent).toMatchObject([{ name, id, equalRevision }]);
 });
 
 test('without a history, compactions change nothing in the status', async () => {
-  const ground = new Ground();
-  await settled(ground, { size: 3 });
-  await compactTwice(ground, new Operator(ground));
+  const ground = new TestEnv();
+  await createSettled(ground, { size: 3 });
+  await compactTwice(ground, new TestOperator(ground));
   expect((await ground.cluster()).status?.integrity?.equalRevision).toBeUndefined();
 });

@@ -1,6 +1,6 @@
 // New members and learners that can never start are deleted, so that others can take their place.
-import { unstartedLearner } from '../../../../src/controllers/cluster/rules/members/unstarted-learner.ts';
-import { scale } from '../../../../src/controllers/cluster/rules/members/scale.ts';
+import { unstartedLearnerRule } from '../../../../src/controllers/cluster/rules/members/unstarted-learner.ts';
+import { scaleRule } from '../../../../src/controllers/cluster/rules/members/scale.ts';
 import {
   added,
   claim,
@@ -12,11 +12,11 @@ import {
   voter,
   withSpec,
 } from '../../../support/builders/observed.ts';
-import { table } from '../../../support/rule-table.ts';
+import { testRuleTable } from '../../../support/rule-table.ts';
 
 const three = [member('a', voter()), member('b', voter()), member('c', voter())];
 
-table(scale, {
+testRuleTable(scaleRule, {
   'a new member whose volume is lost is deleted': {
     given: observed(
       withSpec({ size: 5 }),
@@ -39,7 +39,7 @@ table(scale, {
   },
 });
 
-table(unstartedLearner, {
+testRuleTable(unstartedLearnerRule, {
   'a learner that never joined and whose volume is lost is removed, whatever replaceAfter says': {
     given: observed(
       withSpec({ size: 5, recovery: { replaceAfter: 'Never' } }),

@@ -4,7 +4,7 @@ import { desiredImagePod } from '../../../../src/controllers/cluster/desired/ima
 import {
   containersToRead,
   imagePodFacts,
-  withHeard,
+  withKnownVersions,
   type ImagePodFacts,
 } from '../../../../src/controllers/cluster/observed/image-pod.ts';
 import type { Pod } from '../../../../src/kube/objects.ts';
@@ -185,14 +185,17 @@ describe('a known version', () => {
 
   test('is kept for the same Pod', () => {
     const now = facts(shown(ended(0), ended(0)));
-    expect(withHeard(now, heard).images.map(({ says }) => says)).toEqual(['3.6.16', undefined]);
-    expect(withHeard({ ...now, uid: 'another' }, heard).images.map(({ says }) => says)).toEqual([undefined, undefined]);
+    expect(withKnownVersions(now, heard).images.map(({ says }) => says)).toEqual(['3.6.16', undefined]);
+    expect(withKnownVersions({ ...now, uid: 'another' }, heard).images.map(({ says }) => says)).toEqual([
+      undefined,
+      undefined,
+    ]);
   });
 
   test('and the details of a failed pull are kept while the kubelet reports less', () => {
     const tells = (message: string) => facts(shown(waits('ImagePullBackOff', message), ended(0)));
     const more = tells(`Back-off pulling image "${old}": ErrImagePull: no such tag`);
     const less = tells(`Back-off pulling image "${old}"`);
-    expect(withHeard(less, more).images[0]?.trouble).toBe(more.images[0]?.trouble);
+    expect(withKnownVersions(less, more).images[0]?.trouble).toBe(more.images[0]?.trouble);
   });
 });

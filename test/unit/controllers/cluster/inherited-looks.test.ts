@@ -1,6 +1,6 @@
 // What an operator process passes on to the next one.
 import { expect, test } from '@jest/globals';
-import { observationsIn, noteOf } from '../../../../src/controllers/cluster/assess/running-timers.ts';
+import { parseTimerNote, serializeTimers } from '../../../../src/controllers/cluster/assess/running-timers.ts';
 import type { EarlierObservation } from '../../../../src/controllers/cluster/observed/observed.ts';
 
 const now = 1_000_000;
@@ -19,7 +19,7 @@ test('all streaks of clusters with a member that is down or stuck, by the clock 
     ['prod/grows', look(now - 1_000, { 'stuck c1': now - 5_000 })],
   ]);
   const later = 7_000_000;
-  expect([...observationsIn(noteOf(looks, now), later)]).toEqual([
+  expect([...parseTimerNote(serializeTimers(looks, now), later)]).toEqual([
     [
       'prod/shop',
       {
@@ -34,14 +34,14 @@ test('all streaks of clusters with a member that is down or stuck, by the clock 
 });
 
 test('nothing of a cluster that the operator has not seen for more than 15 s', () => {
-  expect(noteOf(new Map([['prod/shop', look(now - 15_001, down)]]), now)).toBeUndefined();
+  expect(serializeTimers(new Map([['prod/shop', look(now - 15_001, down)]]), now)).toBeUndefined();
 });
 
 test('nothing if Kubernetes would refuse the text', () => {
   const looks = new Map(Array.from({ length: 10_000 }, (_, n) => [`prod/shop-${String(n)}`, look(now, down)]));
-  expect(noteOf(looks, now)).toBeUndefined();
+  expect(serializeTimers(looks, now)).toBeUndefined();
 });
 
 test.each([undefined, '', 'null', '{"prod/shop":{"down b1":"long"}}'])('the note %j says nothing', (note) => {
-  expect(observationsIn(note, now).size).toBe(0);
+  expect(parseTimerNote(note, now).size).toBe(0);
 });

@@ -10,23 +10,23 @@ import { clusterLabels, peerURL } from '../../../../src/controllers/cluster/desi
 import { labels } from '../../../../src/crd/labels.ts';
 import type { KubeReads } from '../../../../src/controllers/cluster/observe/kube.ts';
 import { nodeFacts } from '../../../../src/controllers/cluster/observed/node.ts';
-import type { Membership } from '../../../../src/controllers/cluster/observed/answer.ts';
+import type { ObservedMembership } from '../../../../src/controllers/cluster/observed/answer.ts';
 import type { ObjectMeta } from '../../../../src/kube/objects.ts';
-import { membersToAsk } from '../../../../src/controllers/cluster/observe/what-to-read.ts';
+import { membersToQuery } from '../../../../src/controllers/cluster/observe/what-to-read.ts';
 import {
   claim,
   kubeReads,
   membership,
   nameOf,
-  namesakes,
+  ofEarlierCluster,
   orphaned,
   pod,
   ticket,
-  unknown,
+  unknownMembership,
 } from '../../../support/builders/kube-reads.ts';
 import { cluster } from './desired/example.ts';
 
-const joined = (parts: Partial<KubeReads>, list: Membership = unknown) =>
+const joined = (parts: Partial<KubeReads>, list: ObservedMembership = unknownMembership) =>
   joinMembers(cluster, kubeReads(parts), { answers: {}, membership: list });
 
 describe('a member whose container is about to be created', () => {
@@ -124,8 +124,8 @@ describe('a member', () => {
   test('has its PVC and ticket also while the operator adopts them from an earlier cluster', () => {
     const parts = {
       pods: [pod('a')],
-      claims: [claim('a', { memberID: 'a1' }, namesakes('a'))],
-      tickets: [ticket('a', { ...namesakes('a'), ...orphaned })],
+      claims: [claim('a', { memberID: 'a1' }, ofEarlierCluster('a'))],
+      tickets: [ticket('a', { ...ofEarlierCluster('a'), ...orphaned })],
     };
     expect(joined(parts)).toMatchObject([
       { claim: { uid: 'claim-a' }, latch: { memberID: 'a1' }, ticket: { uid: 'ticket-a', orphaned: true } },
@@ -133,7 +133,7 @@ describe('a member', () => {
   });
 
   test('does not have a ticket that an earlier cluster still owns', () => {
-    const [a] = joined({ pods: [pod('a')], tickets: [ticket('a', namesakes('a'))] });
+    const [a] = joined({ pods: [pod('a')], tickets: [ticket('a', ofEarlierCluster('a'))] });
     expect(a).not.toHaveProperty('ticket');
   });
 
@@ -147,7 +147,7 @@ describe('a member', () => {
     const [a, ...others] = joined(parts);
     expect(others).toEqual([]);
     expect(a).toMatchObject({ name: nameOf('a'), pod: { uid: 'pod-a' }, ticket: { uid: 'ticket-a' } });
-    const asked = membersToAsk(cluster, kubeReads({ pods: [{ ...real, ...copy(real.metadata) }, real] }), 0);
+    const asked = membersToQuery(cluster, kubeReads({ pods: [{ ...real, ...copy(real.metadata) }, real] }), 0);
     expect(asked.map(({ name }) => name)).toEqual([nameOf('a')]);
   });
 
@@ -162,11 +162,14 @@ describe('a member', () => {
 describe('an earlier cluster with the same name', () => {
   test('has objects that are no members of this cluster', () => {
     const earlier = kubeReads({
-      pods: [pod('a', undefined, { ...namesakes('a'), ...orphaned }), pod('b', undefined, namesakes('b'))],
-      claims: [claim('a', { memberID: 'a1' }, { ...namesakes('a'), deletionTimestamp: '2026-01-01T00:00:00Z' })],
-      tickets: [ticket('a', namesakes('a'))],
+      pods: [
+        pod('a', undefined, { ...ofEarlierCluster('a'), ...orphaned }),
+        pod('b', undefined, ofEarlierCluster('b')),
+      ],
+      claims: [claim('a', { memberID: 'a1' }, { ...ofEarlierCluster('a'), deletionTimestamp: '2026-01-01T00:00:00Z' })],
+      tickets: [ticket('a', ofEarlierCluster('a'))],
     });
-    expect(joinMembers(cluster, earlier, { answers: {}, membership: unknown })).toEqual([]);
+    expect(joinMembers(cluster, earlier, { answers: {}, membership: unknownMembership })).toEqual([]);
     const all = { clusterUID: 'an-earlier-one', latch: {}, deleting: false };
     expect(retainedObjects(cluster, earlier)).toEqual([
       {

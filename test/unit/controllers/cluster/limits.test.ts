@@ -1,12 +1,12 @@
 // The running controller of clusters at the limits of a namespace.
 import { afterEach, expect, test } from '@jest/globals';
-import { budgetsWithin } from '../../../../src/controllers/runtime/budgets.ts';
-import { startClusters, type ClusterController } from '../../../../src/controllers/cluster/controller.ts';
+import { createNamespaceBudgets } from '../../../../src/controllers/runtime/budgets.ts';
+import { startClusterController, type ClusterController } from '../../../../src/controllers/cluster/controller.ts';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import { KubeError } from '../../../../src/errors.ts';
-import { unlimited, type Limits } from '../../../../src/kube/limits.ts';
+import { unlimited, type NamespaceLimits } from '../../../../src/kube/limits.ts';
 import { nameOf } from '../../../support/loop/accounts.ts';
-import { agents } from '../../../support/builders/agents.ts';
+import { agentSource } from '../../../support/builders/agents.ts';
 import { controllerOptions } from '../../../support/loop/controller-options.ts';
 import { until } from '../../../support/e2e/wait.ts';
 import { FakeEtcd } from '../../../support/fakes/etcd.ts';
@@ -17,9 +17,15 @@ let controller: ClusterController;
 
 afterEach(() => controller.stop());
 
-function start(kube: FakeKube, limits: Partial<Limits>): void {
-  const budgets = budgetsWithin({ ...unlimited, ...limits });
-  controller = startClusters({ ...controllerOptions(kube), budgets, etcd: new FakeEtcd(), settings, agents });
+function start(kube: FakeKube, limits: Partial<NamespaceLimits>): void {
+  const budgets = createNamespaceBudgets({ ...unlimited, ...limits });
+  controller = startClusterController({
+    ...controllerOptions(kube),
+    budgets,
+    etcd: new FakeEtcd(),
+    settings,
+    agents: agentSource,
+  });
 }
 
 /** Creates a cluster. Resolves to the reason of its first plan. */

@@ -3,33 +3,33 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { rootEntries } from '../../../../src/controllers/cluster/assess/auth/auth.ts';
 import { operatorUser, type AuthEntry } from '../../../../src/etcd/auth.ts';
-import { claims, configMaps, pods, secrets } from '../../../../src/kube/objects.ts';
+import { claimKind, configMapKind, podKind, secretKind } from '../../../../src/kube/objects.ts';
 import { tlsSpec } from '../../../support/loop/certificates.ts';
-import { accepts } from '../../../support/fakes/login.ts';
-import { inSnapshot } from '../../../support/fakes/restore.ts';
+import { acceptsRootPassword } from '../../../support/fakes/login.ts';
+import { snapshotEntries } from '../../../support/fakes/restore.ts';
 import { fromSnapshot } from '../../../support/builders/from-snapshot.ts';
-import { clusterOf, edit, remove } from '../../../support/loop/lifecycle.ts';
-import { untilSettled, untilTrue } from '../../../support/loop/loop-end.ts';
-import { at, type Ground } from '../../../support/loop/loop.ts';
-import { ask, isDone, Operations } from '../../../support/loop/operations.ts';
-import { loginSecret, PasswordOnly } from '../../../support/loop/password-only.ts';
-import { addOperator, addSnapshot } from '../../../support/loop/restored.ts';
+import { clusterOf, editSpec, deleteCluster } from '../../../support/loop/lifecycle.ts';
+import { untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { at, type TestEnv } from '../../../support/loop/loop.ts';
+import { createOperation, isDone, OperationControllerHarness } from '../../../support/loop/operations.ts';
+import { loginSecret, PasswordOnlyCluster } from '../../../support/loop/password-only.ts';
+import { addOperatorPod, addSnapshot } from '../../../support/loop/restored.ts';
 import { anyMember, authSpec, putPassword } from '../../../support/loop/users.ts';
 import { exampleSpec } from './desired/example.ts';
 
-let all: PasswordOnly;
-let ground: Ground;
+let all: PasswordOnlyCluster;
+let ground: TestEnv;
 
 beforeEach(() => {
-  all = new PasswordOnly();
+  all = new PasswordOnlyCluster();
   ({ ground } = all);
-  all.check = all.servesPasswords;
+  all.check = all.expectServesPasswords;
 });
 
 const takeAway = async (entry: AuthEntry) => ground.etcd.changeAuthentication(await anyMember(ground), entry, false);
 
 const ofSecret = {
-  'is deleted': async () => ground.others.remove(secrets, loginSecret),
+  'is deleted': async () => ground.others.remove(secretKind, loginSecret),
   'gets another password': () => putPassword(ground, 'chosen', loginSecret.name),
   'is emptied': () => putPassword(ground, '', loginSecret.name),
   'gets a password that is too long': () => putPassword(ground, 'x'.repeat(73), loginSecret.name),
@@ -43,7 +43,7 @@ const ofUser = {
 
 const podsNotIn = async (before: readonly string[]) =>
   (await all.podUIDs()).filter((uid) => !before.includes(uid)).length;
-const untilLockedOut = () => untilTrue(ground, all, async () => (await all.plan())?.reason === 'AuthenticationOn');
+const untilLockedOut = () => reconcileUntil(ground, all, async () => (await all.plan())?.reason === 'AuthenticationOn');
 
 async function wait(passes: number): Promise<void> {
   for (let n = 0; n < passes; n += 1) await all.pass().then(() => ground.moves());
@@ -51,7 +51,7 @@ async function wait(passes: number): Promise<void> {
 
 describe('no member restarts', () => {
   test.each(Object.entries(ofSecret))('when the Secret %s', async (_, change) => {
-    await all.running();
+    await all.createSettled();
     const [before, password] = [await all.podUIDs(), await all.password()];
     await change();
     await all.settle();
@@ -61,9 +61,9 @@ describe('no member restarts', () => {
   });
 
   test('when the notes are deleted', async () => {
-    await all.running();
+    await all.createSettled();
     const before = await all.podUIDs();
-    ground.others.remove(configMaps, { ...at, name: 'shop-auth' });
+    ground.others.remove(configMapKind, { ...at, name: 'shop-auth' });
     await all.settle();
     await all.expectLoggedIn();
     expect(await podsNotIn(before)).toBe(0);
@@ -71,7 +71,7 @@ describe('no member restarts', () => {
 
   test.each(Object.entries(ofUser))('when the user %s, and root has a password', async (_, change) => {
     await putPassword(ground, 'of root', 'root');
-    await all.running({ auth: authSpec({ rootPasswordSecret: { name: 'root', key: 'password' } }) });
+    await all.createSettled({ auth: authSpec({ rootPasswordSecret: { name: 'root', key: 'password' } }) });
     const before = await all.podUIDs();
     await change();
     await all.settle();
@@ -82,7 +82,7 @@ describe('no member restarts', () => {
 
 describe('one member restarts twice', () => {
   test.each(Object.entries(ofUser))('when the user %s', async (_, change) => {
-    await all.running();
+    await all.createSettled();
     const before = await all.podUIDs();
     await change();
     await all.settle();
@@ -93,9 +93,9 @@ describe('one member restarts twice', () => {
   test.each(['Require', 'Disabled'] as const)(
     'when the Secret is lost while no operator runs, with peer TLS %s',
     async (peer) => {
-      await all.running({ tls: tlsSpec('Require', peer, { requireCertificate: false }) });
+      await all.createSettled({ tls: tlsSpec('Require', peer, { requireCertificate: false }) });
       const before = await all.podUIDs();
-      ground.others.remove(secrets, loginSecret);
+      ground.others.remove(secretKind, loginSecret);
       all.restartOperator();
       await all.settle();
       await all.expectLoggedIn();
@@ -109,21 +109,21 @@ describe('a person restarts a member', () => {
     ['that is the only one', { size: 1 }],
     ['while the rollout is paused', { rollout: { ...exampleSpec().rollout, paused: true } }],
   ])('%s, and the operator tries the password once a minute until then', async (_, changes) => {
-    await all.running(changes);
+    await all.createSettled(changes);
     const [before, tried] = [await all.podUIDs(), all.logins.tried.length];
     await ofUser['gets another password']();
     await untilLockedOut();
     await wait(40);
     expect([await podsNotIn(before), all.logins.tried.length - tried]).toEqual([0, 2]);
     const [, name = ''] = /delete pod (\S+)`/.exec((await all.plan())?.action ?? '') ?? [];
-    const { metadata } = await ground.others.get(pods, { ...at, name });
-    await ground.others.delete(pods, { ...at, name }, metadata?.uid ?? '');
+    const { metadata } = await ground.others.get(podKind, { ...at, name });
+    await ground.others.delete(podKind, { ...at, name }, metadata?.uid ?? '');
     await all.settle();
     await all.expectLoggedIn(before.length);
   });
 
   test('while another one is down', async () => {
-    await all.running();
+    await all.createSettled();
     const before = await all.podUIDs();
     await ofUser['gets another password']();
     ground.etcd.cutOff((await all.pods()).at(-1)?.ip ?? '');
@@ -134,7 +134,7 @@ describe('a person restarts a member', () => {
 });
 
 test('a member in memory never restarts for the operator, and the earlier password heals', async () => {
-  await all.running({ storage: { ...exampleSpec().storage, medium: 'Memory' } });
+  await all.createSettled({ storage: { ...exampleSpec().storage, medium: 'Memory' } });
   const [before, password] = [await all.podUIDs(), await all.password()];
   await ofSecret['gets another password']();
   all.restartOperator();
@@ -149,19 +149,19 @@ test('a member in memory never restarts for the operator, and the earlier passwo
 
 test('after a lost quorum, the operator gets into the recovered data without its old password', async () => {
   ground.kubelet.nodes = 4;
-  await addOperator(ground);
-  await all.running();
+  await addOperatorPod(ground);
+  await all.createSettled();
   const { clusterID = '', members = [] } = (await ground.cluster()).status ?? {};
   for (const { name } of members.slice(0, 2)) {
-    ground.others.remove(claims, { ...at, name });
-    ground.others.remove(pods, { ...at, name });
+    ground.others.remove(claimKind, { ...at, name });
+    ground.others.remove(podKind, { ...at, name });
   }
-  ground.others.remove(secrets, loginSecret);
+  ground.others.remove(secretKind, loginSecret);
   all.restartOperator();
-  await untilTrue(ground, all, async () => (await ground.cluster()).status?.quorumLoss?.lost.length === 2);
-  await ask(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
-  const operations = new Operations(ground);
-  await untilTrue(ground, { isStopped: false, pass: () => all.pass().then(() => operations.pass()) }, () =>
+  await reconcileUntil(ground, all, async () => (await ground.cluster()).status?.quorumLoss?.lost.length === 2);
+  await createOperation(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
+  const operations = new OperationControllerHarness(ground);
+  await reconcileUntil(ground, { isStopped: false, pass: () => all.pass().then(() => operations.pass()) }, () =>
     isDone(ground, 'go-on'),
   );
   await untilSettled(ground, all);
@@ -180,14 +180,14 @@ describe.each<[string, readonly AuthEntry[]]>([
   ['without the user of the operator', [...rootEntries, { kind: 'Enabled' }]],
 ])('a snapshot %s', (_, entries) => {
   beforeEach(async () => {
-    await addOperator(ground);
+    await addOperatorPod(ground);
     await addSnapshot(ground);
     all.check = async () => {
-      await all.servesPasswords();
+      await all.expectServesPasswords();
       expect((await all.plan())?.reason).not.toBe('AuthenticationOn');
-      for (const { metadata } of (await ground.others.list(claims, at)).items) {
+      for (const { metadata } of (await ground.others.list(claimKind, at)).items) {
         const disk = await ground.kubelet.diskOf(metadata?.name ?? '').catch(() => undefined);
-        if (disk === undefined || disk.log.at(-1) !== inSnapshot.at(-1)) continue;
+        if (disk === undefined || disk.log.at(-1) !== snapshotEntries.at(-1)) continue;
         disk.log = [
           ...disk.log,
           ...entries.map((entry) => ({ type: 'auth', change: { entry, isWanted: true } }) as const),
@@ -197,45 +197,45 @@ describe.each<[string, readonly AuthEntry[]]>([
   });
 
   test.each([1, 3])('starts a cluster of %d', async (size) => {
-    await all.running({ size, bootstrap: { restore: fromSnapshot } });
+    await all.createSettled({ size, bootstrap: { restore: fromSnapshot } });
     await all.expectLoggedIn(size);
     expect(all.operator.writes.filter((write) => /^(evict|delete) Pod/.test(write)).length).toBeLessThanOrEqual(2);
   });
 
   test('replaces the data of a running cluster', async () => {
-    await all.running();
+    await all.createSettled();
     const { clusterID = '' } = (await ground.cluster()).status ?? {};
-    await ask(ground, 'back', { type: 'Restore', clusterID, restore: fromSnapshot });
-    const operations = new Operations(ground);
-    await untilTrue(ground, { isStopped: false, pass: () => all.pass().then(() => operations.pass()) }, () =>
+    await createOperation(ground, 'back', { type: 'Restore', clusterID, restore: fromSnapshot });
+    const operations = new OperationControllerHarness(ground);
+    await reconcileUntil(ground, { isStopped: false, pass: () => all.pass().then(() => operations.pass()) }, () =>
       isDone(ground, 'back'),
     );
     await untilSettled(ground, all);
     const log = ground.etcd.logOf((await anyMember(ground)).host);
-    expect(log).toEqual(expect.arrayContaining([...inSnapshot]));
-    expect(accepts(log, { user: operatorUser, password: await all.password() })).toBe(true);
+    expect(log).toEqual(expect.arrayContaining([...snapshotEntries]));
+    expect(acceptsRootPassword(log, { user: operatorUser, password: await all.password() })).toBe(true);
     expect((await all.pods()).map((pod) => pod.withoutCertificates)).toEqual([true, true, true]);
   });
 });
 
 test('a cluster that continues with retained PVCs gets a new password', async () => {
-  await all.running();
+  await all.createSettled();
   const password = await all.password();
-  await remove(ground, 'Background');
+  await deleteCluster(ground, 'Background');
   while ((await clusterOf(ground)) !== undefined || (await all.pods()).length > 0) await wait(1);
   all.restartOperator();
-  await all.running({ bootstrap: { retainedClaims: 'Adopt' } });
+  await all.createSettled({ bootstrap: { retainedClaims: 'Adopt' } });
   await all.expectLoggedIn();
   expect(await all.password()).not.toBe(password);
 });
 
 test('a cluster that wakes up needs no certificate', async () => {
-  await all.running();
-  await edit(ground, { size: 0 });
+  await all.createSettled();
+  await editSpec(ground, { size: 0 });
   await untilSettled(ground, all);
   all.restartOperator();
   all.check = async () => expect((await all.pods()).filter((pod) => !pod.withoutCertificates)).toEqual([]);
-  await edit(ground, { size: 3 });
+  await editSpec(ground, { size: 3 });
   await untilSettled(ground, all);
   await all.expectLoggedIn();
 });

@@ -1,21 +1,21 @@
 // Keys that certificates or users have protected are never open to everybody on the way to passwords alone: the whole loop.
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { secrets } from '../../../../src/kube/objects.ts';
+import { secretKind } from '../../../../src/kube/objects.ts';
 import { isAuthOn } from '../../../support/fakes/auth.ts';
 import { fromSnapshot } from '../../../support/builders/from-snapshot.ts';
-import { edit } from '../../../support/loop/lifecycle.ts';
-import { untilSettled, untilTrue } from '../../../support/loop/loop-end.ts';
-import { at, type Ground } from '../../../support/loop/loop.ts';
-import { ask, isDone, Operations } from '../../../support/loop/operations.ts';
-import { clientTLS, loginSecret, PasswordOnly } from '../../../support/loop/password-only.ts';
-import { addOperator, addSnapshot } from '../../../support/loop/restored.ts';
+import { editSpec } from '../../../support/loop/lifecycle.ts';
+import { untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { at, type TestEnv } from '../../../support/loop/loop.ts';
+import { createOperation, isDone, OperationControllerHarness } from '../../../support/loop/operations.ts';
+import { clientTLS, loginSecret, PasswordOnlyCluster } from '../../../support/loop/password-only.ts';
+import { addOperatorPod, addSnapshot } from '../../../support/loop/restored.ts';
 import { authSpec, putPassword } from '../../../support/loop/users.ts';
 
-let all: PasswordOnly;
-let ground: Ground;
+let all: PasswordOnlyCluster;
+let ground: TestEnv;
 
 beforeEach(() => {
-  all = new PasswordOnly();
+  all = new PasswordOnlyCluster();
   ({ ground } = all);
 });
 
@@ -29,20 +29,20 @@ describe('one edit turns authentication on and certificates off', () => {
   const change = { tls: clientTLS(false), auth: authSpec() };
 
   test.each([1, 3])('each of %d members restarts once, after authentication is on', async (size) => {
-    await all.running({ size, tls: clientTLS(true), auth: authSpec({ enabled: false }) });
+    await all.createSettled({ size, tls: clientTLS(true), auth: authSpec({ enabled: false }) });
     all.check = isClosed;
-    await edit(ground, change);
+    await editSpec(ground, change);
     await untilSettled(ground, all);
     await all.expectLoggedIn(size);
     expect(all.operator.writes.filter((write) => /^(evict|delete) Pod$/.test(write))).toHaveLength(size);
   });
 
   test('while a password is missing, members ask for certificates and serve their clients', async () => {
-    await all.running({ tls: clientTLS(true), auth: authSpec({ enabled: false }) });
-    ground.others.remove(secrets, { ...at, name: 'login' });
+    await all.createSettled({ tls: clientTLS(true), auth: authSpec({ enabled: false }) });
+    ground.others.remove(secretKind, { ...at, name: 'login' });
     all.check = isClosed;
-    await edit(ground, { ...change, size: 5 });
-    await untilTrue(ground, all, async () => (await all.plan())?.reason === 'PasswordMissing');
+    await editSpec(ground, { ...change, size: 5 });
+    await reconcileUntil(ground, all, async () => (await all.plan())?.reason === 'PasswordMissing');
     expect((await all.pods()).filter((pod) => pod.inQuorum && !pod.withoutCertificates)).toHaveLength(5);
     await putPassword(ground, 'secret');
     await all.settle();
@@ -52,7 +52,7 @@ describe('one edit turns authentication on and certificates off', () => {
 
 describe('a snapshot without authentication', () => {
   beforeEach(async () => {
-    await addOperator(ground);
+    await addOperatorPod(ground);
     await addSnapshot(ground);
   });
 
@@ -61,17 +61,17 @@ describe('a snapshot without authentication', () => {
       const { auth } = { ...(await ground.cluster()).status };
       expect((await all.pods()).filter((pod) => pod.withoutCertificates && auth?.enabled !== true)).toEqual([]);
     };
-    await all.running({ size, bootstrap: { restore: fromSnapshot } });
+    await all.createSettled({ size, bootstrap: { restore: fromSnapshot } });
     await all.expectLoggedIn(size);
   });
 
   test('replaces the data of a running cluster', async () => {
-    await all.running();
+    await all.createSettled();
     all.check = isClosed;
     const { clusterID = '' } = (await ground.cluster()).status ?? {};
-    await ask(ground, 'back', { type: 'Restore', clusterID, restore: fromSnapshot });
-    const operations = new Operations(ground);
-    await untilTrue(ground, { isStopped: false, pass: () => all.pass().then(() => operations.pass()) }, () =>
+    await createOperation(ground, 'back', { type: 'Restore', clusterID, restore: fromSnapshot });
+    const operations = new OperationControllerHarness(ground);
+    await reconcileUntil(ground, { isStopped: false, pass: () => all.pass().then(() => operations.pass()) }, () =>
       isDone(ground, 'back'),
     );
     await untilSettled(ground, all);
@@ -80,21 +80,21 @@ describe('a snapshot without authentication', () => {
 });
 
 test.each([1, 3])('a cluster of %d wakes up after its login Secret was deleted', async (size) => {
-  await all.running({ size });
-  await edit(ground, { size: 0 });
+  await all.createSettled({ size });
+  await editSpec(ground, { size: 0 });
   await untilSettled(ground, all);
-  ground.others.remove(secrets, loginSecret);
+  ground.others.remove(secretKind, loginSecret);
   all.restartOperator();
-  all.check = all.servesPasswords;
-  await edit(ground, { size });
+  all.check = all.expectServesPasswords;
+  await editSpec(ground, { size });
   await untilSettled(ground, all);
   await all.expectLoggedIn(size);
 });
 
 test('the only member goes from 3.4 to 3.5, and serves passwords all the time', async () => {
-  await all.running({ size: 1, version: '3.4.31' });
-  all.check = all.servesPasswords;
-  await edit(ground, { version: '3.5.37' });
+  await all.createSettled({ size: 1, version: '3.4.31' });
+  all.check = all.expectServesPasswords;
+  await editSpec(ground, { version: '3.5.37' });
   await untilSettled(ground, all);
   await all.expectLoggedIn(1);
 });

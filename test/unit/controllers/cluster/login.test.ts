@@ -2,19 +2,27 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../../src/errors.ts';
 import { operatorUser } from '../../../../src/etcd/auth.ts';
-import { pods, secrets } from '../../../../src/kube/objects.ts';
-import { edit } from '../../../support/loop/lifecycle.ts';
-import { expectWhole, untilSettled, untilTrue } from '../../../support/loop/loop-end.ts';
-import { at, stopping, type Ground } from '../../../support/loop/loop.ts';
-import { clientTLS, loginSecret, PasswordOnly } from '../../../support/loop/password-only.ts';
-import { secretsIn } from '../../../support/secrets-in.ts';
-import { anyMember, authSpec, byHand, isOn, passwordOf, putPassword, usersIn } from '../../../support/loop/users.ts';
+import { podKind, secretKind } from '../../../../src/kube/objects.ts';
+import { editSpec } from '../../../support/loop/lifecycle.ts';
+import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { at, stopAtWrite, type TestEnv } from '../../../support/loop/loop.ts';
+import { clientTLS, loginSecret, PasswordOnlyCluster } from '../../../support/loop/password-only.ts';
+import { findLeakedSecrets } from '../../../support/secrets-in.ts';
+import {
+  anyMember,
+  authSpec,
+  addAuthByHand,
+  isAuthEnabled,
+  passwordOf,
+  putPassword,
+  usersIn,
+} from '../../../support/loop/users.ts';
 
-let all: PasswordOnly;
-let ground: Ground;
+let all: PasswordOnlyCluster;
+let ground: TestEnv;
 
 beforeEach(() => {
-  all = new PasswordOnly();
+  all = new PasswordOnlyCluster();
   ({ ground } = all);
 });
 
@@ -28,7 +36,7 @@ describe('a new cluster', () => {
       await neverLockedOut();
       expect((await all.pods()).filter((pod) => !pod.withoutCertificates)).toEqual([]);
     };
-    await all.running();
+    await all.createSettled();
     await all.expectLoggedIn();
     expect(await all.password()).toMatch(/^[\w-]{43}$/);
     expect(await passwordOf(ground, 'root')).toBeUndefined();
@@ -36,18 +44,18 @@ describe('a new cluster', () => {
   });
 
   test('has the password in its Secret only', async () => {
-    await all.running();
-    const found = (await ground.others.list(secrets, at)).items.filter(
+    await all.createSettled();
+    const found = (await ground.others.list(secretKind, at)).items.filter(
       (each) => each.metadata?.name === loginSecret.name,
     );
-    const seen = all.operator.memory.recall('prod/shop', ground.now).last;
+    const seen = all.operator.memory.beginObservation('prod/shop', ground.now).last;
     expect(seen?.login?.version).toBeTruthy();
-    expect(secretsIn(JSON.stringify([seen, await ground.cluster(), all.operator.events]), found)).toEqual([]);
+    expect(findLeakedSecrets(JSON.stringify([seen, await ground.cluster(), all.operator.events]), found)).toEqual([]);
     expect(found[0]?.metadata?.ownerReferences).toMatchObject([{ kind: 'EtcdCluster', name: 'shop' }]);
   });
 
   test('causes no login and no write while it is settled', async () => {
-    await all.running();
+    await all.createSettled();
     const before = [all.logins.tried.length, all.operator.writes.filter((write) => !write.includes('status')).length];
     for (let n = 0; n < 30; n += 1) await all.pass().then(() => ground.moves());
     expect([all.logins.tried.length, all.operator.writes.filter((write) => !write.includes('status')).length]).toEqual(
@@ -56,19 +64,19 @@ describe('a new cluster', () => {
   });
 
   test('keeps authentication off while a Secret of others has the name of that of the operator', async () => {
-    const { metadata } = await ground.others.create(secrets, { metadata: { ...at, name: 'app' } });
+    const { metadata } = await ground.others.create(secretKind, { metadata: { ...at, name: 'app' } });
     const ownerReferences = [{ apiVersion: 'v1', kind: 'Secret', name: 'app', uid: metadata?.uid ?? '' }];
-    await ground.others.create(secrets, {
+    await ground.others.create(secretKind, {
       metadata: { ...loginSecret, ownerReferences },
       data: { password: btoa('of app') },
     });
     await all.create();
-    await untilTrue(ground, all, async () => (await all.plan())?.reason === 'PasswordMissing');
+    await reconcileUntil(ground, all, async () => (await all.plan())?.reason === 'PasswordMissing');
     for (let n = 0; n < 5; n += 1) await all.pass().then(() => ground.moves());
     expect((await all.plan())?.action).toContain('delete secret shop-operator-login');
     expect(await usersIn(ground)).not.toContain(asRoot);
-    expect(await isOn(ground)).toBe(false);
-    ground.others.remove(secrets, loginSecret);
+    expect(await isAuthEnabled(ground)).toBe(false);
+    ground.others.remove(secretKind, loginSecret);
     await all.settle();
     await all.expectLoggedIn();
   });
@@ -76,49 +84,49 @@ describe('a new cluster', () => {
 
 describe('a running cluster', () => {
   test('with client certificates gets neither the user nor the Secret', async () => {
-    await all.running({ tls: clientTLS(true) });
+    await all.createSettled({ tls: clientTLS(true) });
     expect((await usersIn(ground)).filter((entry) => entry.includes(operatorUser))).toEqual([]);
     expect([await all.secret(), all.logins.tried]).toEqual([undefined, []]);
   });
 
   test('goes without certificates and back, with one restart of each member each time', async () => {
-    await all.running({ tls: clientTLS(true) });
+    await all.createSettled({ tls: clientTLS(true) });
     all.check = async () => {
       await neverLockedOut();
       expect((await all.pods()).filter(({ inQuorum }) => inQuorum).length).toBeGreaterThanOrEqual(2);
     };
-    await edit(ground, { tls: clientTLS(false) });
+    await editSpec(ground, { tls: clientTLS(false) });
     await untilSettled(ground, all);
     await all.expectLoggedIn();
     expect(restarts()).toBe(3);
-    await edit(ground, { tls: clientTLS(true) });
+    await editSpec(ground, { tls: clientTLS(true) });
     await untilSettled(ground, all);
-    expect([restarts(), await all.secret(), await isOn(ground)]).toEqual([6, undefined, true]);
+    expect([restarts(), await all.secret(), await isAuthEnabled(ground)]).toEqual([6, undefined, true]);
     expect(await usersIn(ground)).not.toContain(`User ${operatorUser}`);
-    await expectWhole(ground, 3);
+    await expectCompleteCluster(ground, 3);
   });
 
   test('without certificates turns authentication on, and off again', async () => {
-    await all.running({ auth: authSpec({ enabled: false }) });
+    await all.createSettled({ auth: authSpec({ enabled: false }) });
     expect(await all.secret()).toBeUndefined();
-    all.check = () => neverLockedOut().then(all.servesPasswords);
-    await edit(ground, { auth: authSpec() });
+    all.check = () => neverLockedOut().then(all.expectServesPasswords);
+    await editSpec(ground, { auth: authSpec() });
     await untilSettled(ground, all);
     await all.expectLoggedIn();
     const before = await all.podUIDs();
-    await edit(ground, { auth: authSpec({ enabled: false }) });
+    await editSpec(ground, { auth: authSpec({ enabled: false }) });
     await untilSettled(ground, all);
-    expect([await isOn(ground), await all.secret(), await all.podUIDs()]).toEqual([false, undefined, before]);
+    expect([await isAuthEnabled(ground), await all.secret(), await all.podUIDs()]).toEqual([false, undefined, before]);
     expect(await usersIn(ground)).not.toContain(`User ${operatorUser}`);
   });
 
   test.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])(
     'goes on after the operator stops behind write %d of the change',
     async (n) => {
-      await all.running({ tls: clientTLS(true) });
-      await edit(ground, { tls: clientTLS(false) });
+      await all.createSettled({ tls: clientTLS(true) });
+      await editSpec(ground, { tls: clientTLS(false) });
       all.check = neverLockedOut;
-      all.restartOperator(stopping(n, 'after'));
+      all.restartOperator(stopAtWrite(n, 'after'));
       await untilSettled(ground, all);
       all.restartOperator();
       await untilSettled(ground, all);
@@ -128,28 +136,28 @@ describe('a running cluster', () => {
 });
 
 test('an upgrade from 3.4 ends although the Secret changes and a Pod is lost on the way', async () => {
-  await all.running({ version: '3.4.31' });
-  all.check = all.servesPasswords;
-  await edit(ground, { version: '3.5.35' });
-  await untilTrue(ground, all, async () => {
+  await all.createSettled({ version: '3.4.31' });
+  all.check = all.expectServesPasswords;
+  await editSpec(ground, { version: '3.5.35' });
+  await reconcileUntil(ground, all, async () => {
     const versions = (await ground.cluster()).status?.members?.map(({ version }) => version);
     return new Set(versions).size > 1;
   });
   await putPassword(ground, 'chosen', loginSecret.name);
-  const [{ metadata: { name = '', uid = '' } = {} } = {}] = (await ground.others.list(pods, at)).items;
-  await ground.others.delete(pods, { ...at, name }, uid);
+  const [{ metadata: { name = '', uid = '' } = {} } = {}] = (await ground.others.list(podKind, at)).items;
+  await ground.others.delete(podKind, { ...at, name }, uid);
   await all.settle();
   await all.expectLoggedIn();
 });
 
 test('a cluster grows while Kubernetes refuses the Secret', async () => {
-  await all.running({ tls: clientTLS(true), size: 1 });
+  await all.createSettled({ tls: clientTLS(true), size: 1 });
   ground.admit = (_, object) => {
     if (object.metadata.name === loginSecret.name) throw new KubeError('Forbidden', 'exceeded quota');
     return object;
   };
-  await edit(ground, { tls: clientTLS(false), size: 3 });
-  await untilTrue(ground, all, async () => (await all.pods()).filter(({ inQuorum }) => inQuorum).length === 3);
+  await editSpec(ground, { tls: clientTLS(false), size: 3 });
+  await reconcileUntil(ground, all, async () => (await all.pods()).filter(({ inQuorum }) => inQuorum).length === 3);
   expect((await all.pods()).filter((pod) => pod.withoutCertificates)).toEqual([]);
   ground.admit = (_, object) => object;
   await all.settle();
@@ -160,9 +168,9 @@ describe('a user that had the name before', () => {
   test('in the spec never gets the role root, and members keep asking for certificates', async () => {
     const [app] = authSpec().users ?? [];
     const auth = authSpec({ users: app === undefined ? [] : [{ ...app, name: operatorUser }] });
-    await all.running({ tls: clientTLS(true), auth });
+    await all.createSettled({ tls: clientTLS(true), auth });
     const before = await all.podUIDs();
-    await edit(ground, { tls: clientTLS(false) });
+    await editSpec(ground, { tls: clientTLS(false) });
     for (let n = 0; n < 10; n += 1) await all.pass().then(() => ground.moves());
     expect(await all.plan()).toMatchObject({
       reason: 'InvalidSpec',
@@ -170,21 +178,21 @@ describe('a user that had the name before', () => {
     });
     expect([await all.podUIDs(), await passwordOf(ground, operatorUser)]).toEqual([before, 'secret']);
     expect(await usersIn(ground)).not.toContain(asRoot);
-    await edit(ground, { auth: authSpec() });
+    await editSpec(ground, { auth: authSpec() });
     await untilSettled(ground, all);
     await all.expectLoggedIn();
   });
 
   test('by hand has the role root only after its password is gone', async () => {
-    await all.running({ tls: clientTLS(true) });
-    await byHand(ground, { kind: 'User', user: operatorUser });
+    await all.createSettled({ tls: clientTLS(true) });
+    await addAuthByHand(ground, { kind: 'User', user: operatorUser });
     await ground.etcd.setPassword(await anyMember(ground), operatorUser, btoa('known'));
     all.restartOperator(async (_, go) => {
       const result = await go();
       if ((await usersIn(ground)).includes(asRoot)) expect(await passwordOf(ground, operatorUser)).not.toBe('known');
       return result;
     });
-    await edit(ground, { tls: clientTLS(false) });
+    await editSpec(ground, { tls: clientTLS(false) });
     await untilSettled(ground, all);
     expect(all.operator.errors).toEqual([]);
     await all.expectLoggedIn();

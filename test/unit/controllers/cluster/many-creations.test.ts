@@ -1,18 +1,18 @@
 // Many new clusters at once, and no kubelet: the whole controller, with its requests counted.
 import { expect, test } from '@jest/globals';
-import { budgetsWithin } from '../../../../src/controllers/runtime/budgets.ts';
-import { startClusters } from '../../../../src/controllers/cluster/controller.ts';
+import { createNamespaceBudgets } from '../../../../src/controllers/runtime/budgets.ts';
+import { startClusterController } from '../../../../src/controllers/cluster/controller.ts';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import { labels } from '../../../../src/crd/labels.ts';
-import { claims, services } from '../../../../src/kube/objects.ts';
+import { claimKind, serviceKind } from '../../../../src/kube/objects.ts';
 import { createLog } from '../../../../src/process/log.ts';
 import { createMetrics } from '../../../../src/process/metrics.ts';
 import { exampleSpec, settings } from './desired/example.ts';
-import { agents } from '../../../support/builders/agents.ts';
-import { settle } from '../../../support/fakes/clock.ts';
+import { agentSource } from '../../../support/builders/agents.ts';
+import { flushTasks } from '../../../support/fakes/clock.ts';
 import { FakeEtcd } from '../../../support/fakes/etcd.ts';
 import { FakeKube } from '../../../support/fakes/kube.ts';
-import { guardedKube } from '../../../support/loop/loop.ts';
+import { interceptedKube } from '../../../support/loop/loop.ts';
 
 async function crowdOf(size: number) {
   const server = new FakeKube();
@@ -22,7 +22,7 @@ async function crowdOf(size: number) {
   for (let n = 0; n < size; n += 1) await create(`c-${String(n)}`);
   const writes: string[] = [];
   let written = Promise.withResolvers<void>();
-  const kube = guardedKube(
+  const kube = interceptedKube(
     () => server,
     async (write, go) => {
       const result = await go();
@@ -34,14 +34,14 @@ async function crowdOf(size: number) {
   );
   const metrics = createMetrics();
   const told: string[] = [];
-  const controller = startClusters({
+  const controller = startClusterController({
     kube,
     writer: kube,
     etcd: new FakeEtcd(),
     settings,
-    agents,
+    agents: agentSource,
     namespaces: [],
-    budgets: budgetsWithin(),
+    budgets: createNamespaceBudgets(),
     worksIn: () => Promise.resolve(true),
     mayWrite: () => undefined,
     events: { record: (_, { reason }) => told.push(reason), flush: () => Promise.resolve() },
@@ -90,7 +90,7 @@ test.each([
   await using crowd = await crowdOf(clusters);
   const planned = async () => (await crowd.clusters()).map(({ status }) => status?.plan?.reason);
   await crowd.until(async () => (await planned()).filter((reason) => reason === 'WaitingForMembers').length === 16);
-  await settle();
+  await flushTasks();
   const count = (reason: string) => crowd.told.filter((each) => each === reason).length;
   expect([count('WaitingForTurn'), count('WaitingForMembers')]).toEqual([waiting, events]);
 });
@@ -101,7 +101,7 @@ test.each([
 ])('while others wait, a cluster of size %d whose Service has a taken name says %s', async (size, reason) => {
   await using crowd = await crowdOf(17);
   await crowd.until(async () => (await crowd.waiting()).length === 1);
-  await crowd.others.create(services, { metadata: { namespace: 'prod', name: 'late-client' } });
+  await crowd.others.create(serviceKind, { metadata: { namespace: 'prod', name: 'late-client' } });
   await crowd.create('late', size);
   const plan = async () => (await crowd.others.get(etcdClusters, { namespace: 'prod', name: 'late' })).status?.plan;
   await crowd.until(async () => (await plan()) !== undefined);
@@ -112,7 +112,7 @@ test('a cluster that finds the PVC of an earlier one waits for no turn', async (
   await using crowd = await crowdOf(17);
   await crowd.until(async () => (await crowd.waiting()).length === 1);
   const metadata = { namespace: 'prod', name: 'back-bcdfg', labels: { [labels.cluster]: 'back' } };
-  await crowd.others.create(claims, { metadata });
+  await crowd.others.create(claimKind, { metadata });
   await crowd.create('back');
   await crowd.until(async () => (await crowd.clusters()).every(({ status }) => status));
   expect(crowd.observed('prod/back')).not.toHaveProperty('waitsForTurn');

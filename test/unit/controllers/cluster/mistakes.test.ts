@@ -1,13 +1,13 @@
 // A mistake in the spec, as people and tools see it: `kubectl get` shows only the message, and Flux only the conditions.
 import { expect, test } from '@jest/globals';
 import { planCluster } from '../../../../src/controllers/cluster/plan.ts';
-import { statusOf } from '../../../../src/controllers/cluster/report/status.ts';
-import { observed, unborn, withSpec, type Modifier } from '../../../support/builders/observed.ts';
-import { faultsOf } from '../../../support/wording.ts';
+import { clusterStatusOf } from '../../../../src/controllers/cluster/report/status.ts';
+import { observed, beforeBootstrap, withSpec, type Modifier } from '../../../support/builders/observed.ts';
+import { lintMessages } from '../../../support/wording.ts';
 
 function shown(...given: readonly Modifier[]) {
   const o = observed(...given);
-  const { plan, conditions = [] } = statusOf(o, planCluster(o));
+  const { plan, conditions = [] } = clusterStatusOf(o, planCluster(o));
   const said = (wanted: string) => conditions.find(({ type }) => type === wanted)?.message;
   return { plan, ready: said('Ready'), stalled: said('Stalled') };
 }
@@ -22,9 +22,12 @@ test.each<[string, Parameters<typeof withSpec>[0]]>([
   ['memory in resources', { resources: { requests: { memory: '512m' } } }],
   ['maintenance.windows', { maintenance: { windows: [window] } }],
 ])('%s is in the message and the conditions, also of a new cluster', (field, spec) => {
-  for (const { plan, ready, stalled } of [shown(withSpec(spec)), shown(unborn, withServices, withSpec(spec))]) {
+  for (const { plan, ready, stalled } of [
+    shown(withSpec(spec)),
+    shown(beforeBootstrap, withServices, withSpec(spec)),
+  ]) {
     expect([plan?.message, ready, stalled]).toEqual(Array(3).fill(expect.stringContaining(field)));
-    expect([plan?.message.at(-1), faultsOf(plan)]).toEqual(['.', []]);
+    expect([plan?.message.at(-1), lintMessages(plan)]).toEqual(['.', []]);
   }
 });
 

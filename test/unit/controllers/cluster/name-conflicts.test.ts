@@ -1,16 +1,16 @@
 // Other objects have names that the cluster needs. This holds back only the rules that need the names, and never the repair of members.
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
-import { budgets, claims, services } from '../../../../src/kube/objects.ts';
+import { disruptionBudgetKind, claimKind, serviceKind } from '../../../../src/kube/objects.ts';
 import { exampleSpec } from './desired/example.ts';
-import { untilSettled, untilTrue } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+import { untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 
-const plan = async (ground: Ground) => (await ground.cluster()).status?.plan;
+const plan = async (ground: TestEnv) => (await ground.cluster()).status?.plan;
 
-async function settledAt(size: number): Promise<{ ground: Ground; operator: Operator }> {
-  const ground = new Ground();
-  const operator = new Operator(ground);
+async function settledAt(size: number): Promise<{ ground: TestEnv; operator: TestOperator }> {
+  const ground = new TestEnv();
+  const operator = new TestOperator(ground);
   await ground.create(size);
   await untilSettled(ground, operator);
   return { ground, operator };
@@ -18,9 +18,9 @@ async function settledAt(size: number): Promise<{ ground: Ground; operator: Oper
 
 test("a user's PodDisruptionBudget with the name of the cluster does not stop the repair of a Pod", async () => {
   const { ground, operator } = await settledAt(1);
-  await ground.others.create(budgets, { metadata: { ...at } });
+  await ground.others.create(disruptionBudgetKind, { metadata: { ...at } });
   await ground.deletePods();
-  await untilTrue(ground, operator, async () => {
+  await reconcileUntil(ground, operator, async () => {
     const { status } = await ground.cluster();
     return status?.readyMembers === 1 && status.plan?.reason === 'NameTaken';
   });
@@ -32,8 +32,8 @@ describe('a cluster that is created again while the old cluster is being deleted
   test('waits until the old Pods are deleted, and then starts by itself', async () => {
     const { ground, operator } = await settledAt(1);
     ground.others.remove(etcdClusters, at);
-    for (const { metadata } of (await ground.others.list(claims, {})).items) {
-      ground.others.remove(claims, { ...at, name: metadata?.name ?? '' });
+    for (const { metadata } of (await ground.others.list(claimKind, {})).items) {
+      ground.others.remove(claimKind, { ...at, name: metadata?.name ?? '' });
     }
     await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 1 }) });
     await operator.pass();
@@ -43,19 +43,19 @@ describe('a cluster that is created again while the old cluster is being deleted
   });
 
   test('waits until the old Services are deleted', async () => {
-    const ground = new Ground();
+    const ground = new TestEnv();
     const uid = 'an-earlier-one';
     const owner = { apiVersion: 'etcdoperator.dev/v1alpha1', kind: 'EtcdCluster', name: at.name, uid };
     const service = { ...at, name: 'shop-client' };
     // For example of a load balancer. The Service stays until the finalizer is removed.
     const finalizers = ['example.org/load-balancer'];
-    await ground.others.create(services, { metadata: { ...service, finalizers, ownerReferences: [owner] } });
+    await ground.others.create(serviceKind, { metadata: { ...service, finalizers, ownerReferences: [owner] } });
     await ground.create(1);
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     await operator.pass();
     expect(await plan(ground)).toMatchObject({ kind: 'Wait', reason: 'WaitingForOldCluster' });
     expect(ground.kube.writes.filter((w) => w.kind !== 'EtcdCluster')).toEqual([]);
-    ground.others.remove(services, service);
+    ground.others.remove(serviceKind, service);
     await untilSettled(ground, operator);
   });
 });

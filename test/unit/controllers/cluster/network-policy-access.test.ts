@@ -8,25 +8,38 @@ import { keysPods, keysTask } from '../../../../src/controllers/operation/keys-p
 import type { EtcdCluster } from '../../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdOperation } from '../../../../src/crd/schema/etcdoperation.ts';
 import { labels } from '../../../../src/crd/labels.ts';
-import { configMaps, networkPolicies, pods, type NetworkPolicy, type Pod } from '../../../../src/kube/objects.ts';
-import { addUser, delegating, notesAt, removeUser, untilQuiet, warningsOf } from '../../../support/loop/accounts.ts';
+import {
+  configMapKind,
+  networkPolicyKind,
+  podKind,
+  type NetworkPolicy,
+  type Pod,
+} from '../../../../src/kube/objects.ts';
+import {
+  addUser,
+  delegatingAuth,
+  grantsRef,
+  removeUser,
+  untilQuiet,
+  warningsOf,
+} from '../../../support/loop/accounts.ts';
 import { podFor } from '../../../support/builders/agent-pods.ts';
 import { tlsSpec } from '../../../support/loop/certificates.ts';
-import { createCopy } from '../../../support/loop/copies.ts';
+import { createStandby } from '../../../support/loop/copies.ts';
 import { isFeederPod } from '../../../support/fakes/feeder.ts';
-import { found } from '../../../support/builders/from-snapshot.ts';
-import { all, edit } from '../../../support/loop/lifecycle.ts';
+import { foundSnapshot } from '../../../support/builders/from-snapshot.ts';
+import { listAll, editSpec } from '../../../support/loop/lifecycle.ts';
 import { untilSettled } from '../../../support/loop/loop-end.ts';
-import { at, Operator, type Ground } from '../../../support/loop/loop.ts';
+import { at, TestOperator, type TestEnv } from '../../../support/loop/loop.ts';
 import { admits } from '../../../support/network-policies.ts';
 import {
-  enabled,
+  policyEnabled,
   labelOperator,
   memberOf,
   openPorts,
   operatorPod,
   podIn,
-  policyAt,
+  policyRef,
   runningCluster,
 } from '../../../support/loop/policy-cluster.ts';
 
@@ -67,10 +80,10 @@ test('the peer port admits the members and each replica of this operator, and no
 
 test('the feeder ports admit only our own Pods, also if everybody is a client', async () => {
   const everybody = [{ namespaceSelector: {} }];
-  const ground = await createCopy({ networkPolicy: { enabled: true, clients: everybody, metrics: everybody } });
+  const ground = await createStandby({ networkPolicy: { enabled: true, clients: everybody, metrics: everybody } });
   await labelOperator(ground);
-  await untilSettled(ground, new Operator(ground));
-  const [feeder = {}] = (await all(ground, pods)).filter(isFeederPod);
+  await untilSettled(ground, new TestOperator(ground));
+  const [feeder = {}] = (await listAll(ground, podKind)).filter(isFeederPod);
   const own = [2379, 2380, 2390, 2391, 2399];
   expect(await openPorts(ground, feeder)).toEqual(expect.arrayContaining([2379, 2380]));
   for (const from of [await memberOf(ground), await podFor('restore')])
@@ -82,9 +95,9 @@ test('the feeder ports admit only our own Pods, also if everybody is a client', 
 
 async function agentsOf(stored: EtcdCluster): Promise<readonly Pod[]> {
   const history = { interval: '10s', keepFor: '7d', baseInterval: '1d' };
-  const backup: object = { destination: found.location.destination, history };
+  const backup: object = { destination: foundSnapshot.location.destination, history };
   const cluster = { ...stored, spec: { ...stored.spec, backup } };
-  const { program } = found;
+  const { program } = foundSnapshot;
   const spec: EtcdOperation['spec'] = JSON.parse('{"clusterName": "shop", "check": {}, "listChanges": {"key": "a"}}');
   const operation = { metadata: { ...at, uid: 'u' }, spec };
   const [record, keys] = [recordTask(cluster), keysTask(operation, cluster)];
@@ -105,16 +118,21 @@ test('each agent that connects to members gets only the client port', async () =
 
 describe('delegations', () => {
   const delegations = [{ namespaces: ['blog', 'team-*', 'pro*'], prefix: '/apps/{namespace}/' }];
-  const shared = { ...enabled, size: 1, tls: tlsSpec('Require', 'Disabled'), auth: { ...delegating, delegations } };
+  const shared = {
+    ...policyEnabled,
+    size: 1,
+    tls: tlsSpec('Require', 'Disabled'),
+    auth: { ...delegatingAuth, delegations },
+  };
 
-  async function withTenant(): Promise<Ground> {
+  async function withTenant(): Promise<TestEnv> {
     const ground = await runningCluster(shared);
     await addUser(ground, 'team-a/app');
-    await untilQuiet(ground, new Operator(ground));
+    await untilQuiet(ground, new TestOperator(ground));
     return ground;
   }
 
-  async function admitted(ground: Ground): Promise<Record<string, readonly number[]>> {
+  async function admitted(ground: TestEnv): Promise<Record<string, readonly number[]>> {
     const names = ['blog', 'team-a', 'team-b', 'other', 'prod'];
     const rows = await Promise.all(names.map(async (name) => [name, await openPorts(ground, podIn(name))] as const));
     return Object.fromEntries(rows.filter(([, ports]) => ports.length > 0));
@@ -129,10 +147,10 @@ describe('delegations', () => {
     await addUser(ground, 'team-b/greedy', { permissions: [{ access: 'Read', prefix: '/' }] });
     await addUser(ground, 'other/app');
     await addUser(ground, 'prod/home', { permissions: [{ access: 'Read', prefix: '/' }] });
-    await untilQuiet(ground, new Operator(ground));
+    await untilQuiet(ground, new TestOperator(ground));
     expect(await admitted(ground)).toEqual({ blog: [2379], 'team-a': [2379] });
     removeUser(ground, 'team-a/app');
-    await untilQuiet(ground, new Operator(ground));
+    await untilQuiet(ground, new TestOperator(ground));
     expect(await admitted(ground)).toEqual({ blog: [2379] });
   });
 
@@ -140,9 +158,9 @@ describe('delegations', () => {
     const ground = await runningCluster(shared);
     const { history } = { ...(await ground.cluster()).status };
     await addUser(ground, 'team-a/app');
-    await untilQuiet(ground, new Operator(ground));
+    await untilQuiet(ground, new TestOperator(ground));
     removeUser(ground, 'team-a/app');
-    await untilQuiet(ground, new Operator(ground));
+    await untilQuiet(ground, new TestOperator(ground));
     expect((await ground.cluster()).status?.history).toEqual(history);
   });
 
@@ -151,39 +169,39 @@ describe('delegations', () => {
     async (hasNotes) => {
       const ground = await withTenant();
       ground.kube.forbid('list', 'EtcdUser');
-      ground.others.remove(networkPolicies, policyAt);
-      if (!hasNotes) ground.others.remove(configMaps, notesAt);
-      await untilQuiet(ground, new Operator(ground));
+      ground.others.remove(networkPolicyKind, policyRef);
+      if (!hasNotes) ground.others.remove(configMapKind, grantsRef);
+      await untilQuiet(ground, new TestOperator(ground));
       expect(await admitted(ground)).toEqual({ blog: [2379], 'team-a': [2379] });
     },
   );
 
   test('a namespace loses its access with its delegation, also while etcd still has the user', async () => {
     const ground = await withTenant();
-    await edit(ground, { auth: { delegations: [] } });
-    await new Operator(ground).pass();
+    await editSpec(ground, { auth: { delegations: [] } });
+    await new TestOperator(ground).pass();
     expect(await admitted(ground)).toEqual({});
   });
 
   test('a paused cluster keeps its policy as it is', async () => {
     const ground = await withTenant();
-    const { spec } = await ground.others.get(networkPolicies, policyAt);
-    await edit(ground, { paused: true });
-    await ground.others.patch(networkPolicies, policyAt, { spec: { ingress: spec?.ingress?.slice(0, -1) } });
-    await untilQuiet(ground, new Operator(ground));
+    const { spec } = await ground.others.get(networkPolicyKind, policyRef);
+    await editSpec(ground, { paused: true });
+    await ground.others.patch(networkPolicyKind, policyRef, { spec: { ingress: spec?.ingress?.slice(0, -1) } });
+    await untilQuiet(ground, new TestOperator(ground));
     expect(await admitted(ground)).toEqual({ blog: [2379] });
   });
 
   test('a refused update for a tenant is a warning, and other tenants still get their users', async () => {
     const ground = await withTenant();
     ground.kube.forbid('patch', 'NetworkPolicy');
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     for (const user of ['team-b/app', 'team-c/app']) {
       await addUser(ground, user);
       await untilQuiet(ground, operator);
     }
     expect((await warningsOf(ground))[0]?.message).toContain('cannot patch');
-    expect(JSON.stringify(await ground.others.get(configMaps, notesAt))).toContain('team-c');
+    expect(JSON.stringify(await ground.others.get(configMapKind, grantsRef))).toContain('team-c');
   });
 });
 

@@ -1,8 +1,8 @@
 // The connections of voters in an observation, and what a new learner says.
 import { describe, expect, test } from '@jest/globals';
 import { observeEtcd, withEmptyLogs, withMetrics } from '../../../../src/controllers/cluster/observe/etcd.ts';
-import type { Answer } from '../../../../src/controllers/cluster/observed/answer.ts';
-import type { Endpoint, Etcd, Progress, Silence } from '../../../../src/etcd/etcd.ts';
+import type { MemberAnswer } from '../../../../src/controllers/cluster/observed/answer.ts';
+import type { Endpoint, Etcd, JoinProgress, UnresponsiveCause } from '../../../../src/etcd/etcd.ts';
 import { EtcdError } from '../../../../src/errors.ts';
 import { FakeEtcd } from '../../../support/fakes/etcd.ts';
 import { member, running, voter } from '../../../support/builders/observed.ts';
@@ -32,7 +32,7 @@ test('an observation has the active peers, and the probes that have results', as
 test('of first members that stay silent, it has whether they have any data', async () => {
   const silent = { reachable: false, why: 'no answer' } as const;
   const empty = { active: [], probes: [], hasEmptyLog: true } as const;
-  const seen = async (answer: Answer, metrics: Etcd['metrics']) => {
+  const seen = async (answer: MemberAnswer, metrics: Etcd['metrics']) => {
     const etcd: Etcd = Object.assign(new FakeEtcd(), { metrics });
     return (await withEmptyLogs(etcd, asked, { ...half, answers: { a: answer } })).answers['a'];
   };
@@ -47,7 +47,7 @@ test('without an answer both are unknown', async () => {
 });
 
 test('of a member that answers no client, it has the reason', async () => {
-  const seen = async (silent: Answer, why: Silence | undefined) => {
+  const seen = async (silent: MemberAnswer, why: UnresponsiveCause | undefined) => {
     const etcd: Etcd = Object.assign(new FakeEtcd(), { whySilent: () => Promise.resolve(why) });
     return (await withMetrics(etcd, asked, { ...half, answers: { a: silent } })).answers['a'];
   };
@@ -84,7 +84,7 @@ describe('a new learner', () => {
   const timeout = new EtcdError('DeadlineExceeded', 'no answer');
 
   /** Its answer, and the deadlines of the calls to its client port. */
-  async function seen(progress: Progress | undefined, later = progress) {
+  async function seen(progress: JoinProgress | undefined, later = progress) {
     const deadlines: (number | undefined)[] = [];
     const etcd: Etcd = Object.assign(new FakeEtcd(), {
       progress: () => Promise.resolve(deadlines.length === 0 ? progress : later),

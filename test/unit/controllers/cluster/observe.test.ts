@@ -4,32 +4,32 @@ import { ticketName } from '../../../../src/controllers/cluster/desired/names.ts
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import {
-  admissionPolicies,
-  admissionPolicyBindings,
-  claims,
-  configMaps,
-  nodes,
-  pods,
-  volumes,
+  admissionPolicyKind,
+  admissionPolicyBindingKind,
+  claimKind,
+  configMapKind,
+  nodeKind,
+  podKind,
+  volumeKind,
   type Kind,
   type KubeObject,
 } from '../../../../src/kube/objects.ts';
 import { untilSettled } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator, type Traits } from '../../../support/loop/loop.ts';
+import { at, TestEnv, TestOperator, type OperatorOptions } from '../../../support/loop/loop.ts';
 
-let ground: Ground;
+let ground: TestEnv;
 let name: string;
 
 beforeEach(async () => {
-  ground = new Ground();
+  ground = new TestEnv();
   await ground.create(3);
-  await untilSettled(ground, new Operator(ground));
+  await untilSettled(ground, new TestOperator(ground));
   name = (await ground.cluster()).status?.members?.[0]?.name ?? '';
 });
 
 /** A new operator looks once. */
 async function look(): Promise<Observed> {
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   await operator.pass();
   const observed = operator.memory.observed('prod/shop');
   if (observed === undefined) throw new Error(`nothing was observed: ${operator.errors.join('; ')}`);
@@ -42,7 +42,7 @@ async function remove<T extends KubeObject>(kind: Kind<T>): Promise<void> {
   await ground.others.delete(kind, { ...at, name }, '');
 }
 
-async function costOf(operator: Operator): Promise<typeof ground.kube.calls> {
+async function costOf(operator: TestOperator): Promise<typeof ground.kube.calls> {
   const before = { ...ground.kube.calls };
   await operator.pass();
   const after = Object.entries(ground.kube.calls).map(([verb, n]) => [
@@ -52,8 +52,8 @@ async function costOf(operator: Operator): Promise<typeof ground.kube.calls> {
   return Object.fromEntries(after.filter(([, n]) => n !== 0));
 }
 
-async function settledOperator(traits: Traits): Promise<Operator> {
-  const operator = new Operator(ground, undefined, traits);
+async function settledOperator(traits: OperatorOptions): Promise<TestOperator> {
+  const operator = new TestOperator(ground, undefined, traits);
   await operator.pass();
   await operator.pass();
   return operator;
@@ -81,11 +81,11 @@ describe('a settled look', () => {
 
   test('drops managedFields: they are half of the bytes', async () => {
     const written = { metadata: { managedFields: [{ manager: 'kubelet', operation: 'Update' }] } };
-    await ground.others.patch(pods, { ...at, name }, written);
-    await ground.others.patch(claims, { ...at, name }, written);
-    await ground.others.patch(configMaps, { ...at, name: ticketName(name) }, written);
-    expect((await ground.others.get(pods, { ...at, name })).metadata).toMatchObject(written.metadata);
-    const { reads } = (await settledOperator({ hears: true })).memory.recall('prod/shop', 0);
+    await ground.others.patch(podKind, { ...at, name }, written);
+    await ground.others.patch(claimKind, { ...at, name }, written);
+    await ground.others.patch(configMapKind, { ...at, name: ticketName(name) }, written);
+    expect((await ground.others.get(podKind, { ...at, name })).metadata).toMatchObject(written.metadata);
+    const { reads } = (await settledOperator({ hears: true })).memory.beginObservation('prod/shop', 0);
     expect([reads?.pods, reads?.claims, reads?.tickets].map((objects) => objects?.length)).toEqual([3, 3, 3]);
     expect(JSON.stringify(reads)).not.toContain('managedFields');
   });
@@ -128,9 +128,9 @@ describe('a member', () => {
   });
 
   test('has lost its PVC when no PVC has its name', async () => {
-    await remove(claims);
+    await remove(claimKind);
     expect(memberOf(await look())).toMatchObject({ claim: { deleting: true } });
-    await remove(pods);
+    await remove(podKind);
     await ground.kubelet.sync();
     const gone = memberOf(await look());
     expect(gone).toMatchObject({ claimGone: true });
@@ -139,7 +139,7 @@ describe('a member', () => {
 
   test('keeps a PVC that has lost its labels', async () => {
     const labels = { metadata: { labels: { 'etcdoperator.dev/cluster': 'taken-off' } } };
-    await ground.others.patch(claims, { ...at, name }, labels);
+    await ground.others.patch(claimKind, { ...at, name }, labels);
     const kept = memberOf(await look());
     expect(kept).toMatchObject({ claim: { phase: 'Bound' }, latch: { started: expect.any(String) } });
     expect(kept).not.toHaveProperty('claimGone');
@@ -150,13 +150,13 @@ describe('a member', () => {
     ['the label of the member', { 'etcdoperator.dev/member': 'taken-off' }],
     ['a label that Services need', { 'app.kubernetes.io/name': 'postgres' }],
   ])('gets back %s, on its Pod and its PVC, and runs on', async (_, labels) => {
-    const before = await ground.others.get(pods, { ...at, name });
-    await ground.others.patch(claims, { ...at, name }, { metadata: { labels } });
-    await ground.others.patch(pods, { ...at, name }, { metadata: { labels } });
-    await untilSettled(ground, new Operator(ground));
-    const { metadata } = await ground.others.get(pods, { ...at, name });
+    const before = await ground.others.get(podKind, { ...at, name });
+    await ground.others.patch(claimKind, { ...at, name }, { metadata: { labels } });
+    await ground.others.patch(podKind, { ...at, name }, { metadata: { labels } });
+    await untilSettled(ground, new TestOperator(ground));
+    const { metadata } = await ground.others.get(podKind, { ...at, name });
     expect(metadata).toMatchObject({ uid: before.metadata?.uid, labels: before.metadata?.labels });
-    expect((await ground.others.get(claims, { ...at, name })).metadata?.labels).toMatchObject({
+    expect((await ground.others.get(claimKind, { ...at, name })).metadata?.labels).toMatchObject({
       'app.kubernetes.io/name': 'etcd',
       'etcdoperator.dev/cluster': 'shop',
       'etcdoperator.dev/member': name,
@@ -165,17 +165,17 @@ describe('a member', () => {
 
   test('has lost its volume when the volume is deleted, which the operator notices when the member stops', async () => {
     const volumeName = memberOf(await look())?.claim?.volumeName ?? '';
-    ground.others.remove(volumes, { name: volumeName });
+    ground.others.remove(volumeKind, { name: volumeName });
     expect(memberOf(await look())?.claim).not.toHaveProperty('volumeGone');
-    await remove(pods);
+    await remove(podKind);
     await ground.kubelet.sync();
     expect(memberOf(await look())?.claim).toMatchObject({ volumeGone: true });
   });
 
   test('possibly still has its volume if the operator is not allowed to read volumes', async () => {
-    ground.others.remove(volumes, { name: memberOf(await look())?.claim?.volumeName ?? '' });
+    ground.others.remove(volumeKind, { name: memberOf(await look())?.claim?.volumeName ?? '' });
     ground.kube.forbid('get', 'PersistentVolume');
-    await remove(pods);
+    await remove(podKind);
     await ground.kubelet.sync();
     expect(memberOf(await look())?.claim).not.toHaveProperty('volumeGone');
   });
@@ -187,12 +187,12 @@ describe('its node', () => {
   test('is in the observation', async () => {
     expect((await look()).nodes).toEqual({ 'node-1': { gone: false, ready: true, cordoned: false } });
     const cordon = { metadata: {}, spec: { unschedulable: true } };
-    await ground.others.patch(nodes, on, cordon);
+    await ground.others.patch(nodeKind, on, cordon);
     expect((await look()).nodes).toMatchObject({ 'node-1': { cordoned: true } });
   });
 
   test('is `gone` when the Node is deleted', async () => {
-    ground.others.remove(nodes, on);
+    ground.others.remove(nodeKind, on);
     expect((await look()).nodes).toEqual({ 'node-1': { gone: true, ready: false, cordoned: false } });
   });
 
@@ -217,9 +217,9 @@ describe('deletion protection', () => {
 
   test('is absent without the policy or its binding, and enforced with both', async () => {
     expect((await look()).protection).toBe('absent');
-    await ground.others.create(admissionPolicies, policy);
+    await ground.others.create(admissionPolicyKind, policy);
     expect((await look()).protection).toBe('absent');
-    await ground.others.create(admissionPolicyBindings, binding);
+    await ground.others.create(admissionPolicyBindingKind, binding);
     expect((await look()).protection).toBe('enforced');
   });
 

@@ -1,8 +1,8 @@
 // How raw objects become the facts that decisions use.
 import { describe, expect, test } from '@jest/globals';
 import { memberLabels } from '../../../../src/controllers/cluster/desired/names.ts';
-import { answerOfFailure, failedRead } from '../../../../src/controllers/cluster/observed/answer.ts';
-import { claimFacts, classFacts } from '../../../../src/controllers/cluster/observed/claim.ts';
+import { answerOfFailure, failedReadFields } from '../../../../src/controllers/cluster/observed/answer.ts';
+import { claimFacts, storageClassFacts } from '../../../../src/controllers/cluster/observed/claim.ts';
 import { latchAnnotations, latchOf } from '../../../../src/controllers/cluster/observed/latch.ts';
 import { nodeFacts, type NodeObject } from '../../../../src/controllers/cluster/observed/node.ts';
 import { podFacts } from '../../../../src/controllers/cluster/observed/pod.ts';
@@ -166,8 +166,11 @@ describe('the volume of a PVC', () => {
 
   test('can grow only if its class allows it', () => {
     const of = (allowVolumeExpansion?: boolean) =>
-      classFacts({ provisioner: 'test', ...(allowVolumeExpansion === undefined ? {} : { allowVolumeExpansion }) });
-    expect([of(true), of(false), of(), classFacts(undefined)].map(({ expandable }) => expandable)).toEqual([
+      storageClassFacts({
+        provisioner: 'test',
+        ...(allowVolumeExpansion === undefined ? {} : { allowVolumeExpansion }),
+      });
+    expect([of(true), of(false), of(), storageClassFacts(undefined)].map(({ expandable }) => expandable)).toEqual([
       true,
       false,
       false,
@@ -214,7 +217,7 @@ describe('a call to etcd that failed says of its member', () => {
     ['only the words of a fault of ours', new Error('some words'), {}, {}],
   ])('%s', (_, error, ofAnyCall, ofRead) => {
     expect(answerOfFailure(error)).toEqual({ reachable: false, why: 'some words', ...ofAnyCall });
-    expect(failedRead(error)).toEqual({ linearizable: false, linearizableError: 'some words', ...ofRead });
+    expect(failedReadFields(error)).toEqual({ linearizable: false, linearizableError: 'some words', ...ofRead });
   });
 });
 

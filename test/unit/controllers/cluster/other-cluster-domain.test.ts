@@ -1,36 +1,36 @@
 // An operator that is started with another cluster domain (outside of the cluster, say): its members are still its members.
 import { expect, test } from '@jest/globals';
-import { feeders } from '../../../../src/agent/protocol/ask-feeder.ts';
-import { Memory } from '../../../../src/controllers/cluster/memory.ts';
+import { feederClient } from '../../../../src/agent/protocol/ask-feeder.ts';
+import { ClusterMemory } from '../../../../src/controllers/cluster/memory.ts';
 import { inQuorumGate } from '../../../../src/crd/labels.ts';
 import { reconcileCluster, type Ports } from '../../../../src/controllers/cluster/reconcile.ts';
-import { pods } from '../../../../src/kube/objects.ts';
+import { podKind } from '../../../../src/kube/objects.ts';
 import { settings } from './desired/example.ts';
-import { agents } from '../../../support/builders/agents.ts';
+import { agentSource } from '../../../support/builders/agents.ts';
 import { untilSettled } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 
-const inQuorum = async (ground: Ground) =>
-  (await ground.others.list(pods, {})).items.map(
+const inQuorum = async (ground: TestEnv) =>
+  (await ground.others.list(podKind, {})).items.map(
     (pod) => pod.status?.conditions?.find((c) => c.type === inQuorumGate)?.status,
   );
 
 test('clients keep their members, and a Pod that is deleted comes back', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   await ground.create(3);
-  await untilSettled(ground, new Operator(ground));
+  await untilSettled(ground, new TestOperator(ground));
   const { kube, etcd } = ground;
   const ports: Ports = {
     sources: {
-      feeders,
+      feeders: feederClient,
       kube,
       etcd,
       settings: { ...settings, clusterDomain: 'example.org' },
-      agents,
+      agents: agentSource,
       now: () => ground.now,
     },
-    actors: { feeders, kube, etcd, mayWrite: () => undefined, onStep: () => undefined },
-    memory: new Memory(() => false),
+    actors: { feeders: feederClient, kube, etcd, mayWrite: () => undefined, onStep: () => undefined },
+    memory: new ClusterMemory(() => false),
     later: () => undefined,
     onDecision: () => undefined,
     onObservation: () => undefined,
@@ -45,8 +45,8 @@ test('clients keep their members, and a Pod that is deleted comes back', async (
   await passes(4);
   expect(await inQuorum(ground)).toEqual(['True', 'True', 'True']);
   expect((await ground.cluster()).status).toMatchObject({ size: 3, readyMembers: 3 });
-  const [pod] = (await ground.others.list(pods, {})).items;
-  ground.others.remove(pods, { ...at, name: pod?.metadata?.name ?? '' });
+  const [pod] = (await ground.others.list(podKind, {})).items;
+  ground.others.remove(podKind, { ...at, name: pod?.metadata?.name ?? '' });
   await passes(8);
   expect(await inQuorum(ground)).toEqual(['True', 'True', 'True']);
 });

@@ -1,16 +1,16 @@
 // Passwords and names as people have them, through the whole loop. One that cannot be used harms no other user.
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
-import { configMaps } from '../../../../src/kube/objects.ts';
-import { Certificates, withCertificates } from '../../../support/loop/certificates.ts';
-import { refusal } from '../../../support/fakes/etcd-errors.ts';
-import { edit } from '../../../support/loop/lifecycle.ts';
-import { untilSettled, untilTrue } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+import { configMapKind } from '../../../../src/kube/objects.ts';
+import { CertificateControllerHarness, withCertificates } from '../../../support/loop/certificates.ts';
+import { etcdRefusal } from '../../../support/fakes/etcd-errors.ts';
+import { editSpec } from '../../../support/loop/lifecycle.ts';
+import { untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 import {
   authSpec,
-  isolating,
-  isOn,
+  isolatingSettings,
+  isAuthEnabled,
   passwordOf,
   putPassword,
   putSecret,
@@ -19,19 +19,19 @@ import {
 } from '../../../support/loop/users.ts';
 import { exampleSpec, type SpecChanges } from './desired/example.ts';
 
-let ground: Ground;
-let operator: Operator;
+let ground: TestEnv;
+let operator: TestOperator;
 let both: ReturnType<typeof withCertificates>;
 /** Whether etcd refuses every password. */
 let isRefusing: boolean;
 
 beforeEach(async () => {
-  ground = new Ground();
+  ground = new TestEnv();
   isRefusing = false;
-  operator = new Operator(ground, (write, go) =>
-    isRefusing && write === 'setPassword' ? Promise.reject(refusal('Refused', 'not today')) : go(),
+  operator = new TestOperator(ground, (write, go) =>
+    isRefusing && write === 'setPassword' ? Promise.reject(etcdRefusal('Refused', 'not today')) : go(),
   );
-  both = withCertificates(operator, new Certificates(ground));
+  both = withCertificates(operator, new CertificateControllerHarness(ground));
   await putPassword(ground, 'secret');
 });
 
@@ -51,7 +51,7 @@ const oddFirst = logins([
 ]);
 
 async function create(changes: SpecChanges): Promise<void> {
-  const spec = exampleSpec({ size: 1, ...isolating(), ...changes });
+  const spec = exampleSpec({ size: 1, ...isolatingSettings(), ...changes });
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
 }
 
@@ -64,7 +64,7 @@ const statusNow = async () => (await ground.cluster()).status;
 const planNow = async () => (await statusNow())?.plan;
 const isOpen = async () => (await statusNow())?.conditions?.find(({ type }) => type === 'Available')?.status === 'True';
 const untilOpenAndStalled = () =>
-  untilTrue(ground, both, async () => (await isOpen()) && (await planNow())?.reason === 'PasswordMissing');
+  reconcileUntil(ground, both, async () => (await isOpen()) && (await planNow())?.reason === 'PasswordMissing');
 
 async function passes(count: number): Promise<void> {
   for (let n = 0; n < count; n += 1) {
@@ -91,7 +91,7 @@ describe('a password that cannot be used', () => {
     await create({ version, auth: oddFirst });
     await untilOpenAndStalled();
     expect((await planNow())?.message).toMatch(new RegExp(`^User odd .*Secret other.*${cause}`));
-    expect([await isOn(ground), await passwordOf(ground, 'app')]).toEqual([true, 'secret']);
+    expect([await isAuthEnabled(ground), await passwordOf(ground, 'app')]).toEqual([true, 'secret']);
     expect(await passwordOf(ground, 'odd')).toBeUndefined();
     await putPassword(ground, 'x'.repeat(72), 'other');
     await untilSettled(ground, both);
@@ -125,10 +125,10 @@ describe('a password that cannot be used', () => {
 
   test('keeps authentication off where applications work without it', async () => {
     await running({});
-    await edit(ground, { auth: oddFirst });
+    await editSpec(ground, { auth: oddFirst });
     await untilOpenAndStalled();
     await passes(3);
-    expect([await isOn(ground), await passwordOf(ground, 'app')]).toEqual([false, 'secret']);
+    expect([await isAuthEnabled(ground), await passwordOf(ground, 'app')]).toEqual([false, 'secret']);
   });
 
   test('after a refusal of etcd is tried less and less often, and stays in the status meanwhile', async () => {
@@ -173,10 +173,10 @@ describe('after an upgrade from 0.1.0, which left out a final line break', () =>
     await running({ auth: authSpec() });
     await putPassword(ground, content);
     const place = { ...at, name: 'shop-auth' };
-    const { clusterID, made } = JSON.parse((await ground.others.get(configMaps, place)).data?.['notes'] ?? '');
+    const { clusterID, made } = JSON.parse((await ground.others.get(configMapKind, place)).data?.['notes'] ?? '');
     const passwords = { app: await versionOf(ground, 'login') };
     const data = { notes: JSON.stringify({ clusterID, made, passwords }) };
-    await ground.others.patch(configMaps, place, { metadata: {}, data });
+    await ground.others.patch(configMapKind, place, { metadata: {}, data });
     await passes(3);
   }
 
@@ -214,10 +214,10 @@ describe('names', () => {
     await running({ auth: authSpec({ roles, users }) });
     expect(await usersIn(ground)).toEqual(expect.arrayContaining(names.map((name) => `UserRole ${name} ${name}`)));
     expect(timesSet()).toBe(0);
-    await edit(ground, { auth: logins(names.map((name) => [name, 'login'])) });
+    await editSpec(ground, { auth: logins(names.map((name) => [name, 'login'])) });
     await untilSettled(ground, both);
     for (const name of names) expect(await passwordOf(ground, name)).toBe('secret');
-    await edit(ground, { auth: authSpec({ roles: [], users: [] }) });
+    await editSpec(ground, { auth: authSpec({ roles: [], users: [] }) });
     await untilSettled(ground, both);
     expect(await usersIn(ground)).toEqual(['Enabled']);
   });

@@ -3,24 +3,24 @@
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import { KubeError } from '../../../../src/errors.ts';
-import { claims, services, storageClasses } from '../../../../src/kube/objects.ts';
+import { claimKind, serviceKind, storageClassKind } from '../../../../src/kube/objects.ts';
 import type { Verb } from '../../../support/fakes/kube.ts';
-import { edit, settled } from '../../../support/loop/lifecycle.ts';
-import { expectWhole, untilSettled, untilTrue } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+import { editSpec, createSettled } from '../../../support/loop/lifecycle.ts';
+import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 import { volumesOf } from '../../../support/loop/volumes-of.ts';
 
-const statusOf = async (ground: Ground) => (await ground.cluster()).status;
+const statusOf = async (ground: TestEnv) => (await ground.cluster()).status;
 
-async function conditionsOf(ground: Ground): Promise<Record<string, string>> {
+async function conditionsOf(ground: TestEnv): Promise<Record<string, string>> {
   const found = (await statusOf(ground))?.conditions ?? [];
   return Object.fromEntries(found.map(({ type, status, reason }) => [type, `${status} ${reason}`]));
 }
 
-async function settledAt(size: number): Promise<Ground> {
-  const ground = new Ground();
+async function settledAt(size: number): Promise<TestEnv> {
+  const ground = new TestEnv();
   await ground.create(size);
-  await untilSettled(ground, new Operator(ground));
+  await untilSettled(ground, new TestOperator(ground));
   return ground;
 }
 
@@ -28,7 +28,7 @@ test('without the permission to list EtcdOperations, or without their CRD, the o
   const ground = await settledAt(3);
   ground.kube.forbid('list', 'EtcdOperation');
   await ground.deletePods();
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   await untilSettled(ground, operator);
   ground.kube.permit();
   await ground.deletePods();
@@ -36,7 +36,7 @@ test('without the permission to list EtcdOperations, or without their CRD, the o
     ground.kube.fail({ error: new KubeError('NotFound', 'no such kind'), verb: 'list', kind: 'EtcdOperation' });
   await untilSettled(ground, operator);
   expect(operator.errors).toEqual([]);
-  await expectWhole(ground, 3);
+  await expectCompleteCluster(ground, 3);
 });
 
 describe('without a permission to read', () => {
@@ -53,7 +53,7 @@ describe('without a permission to read', () => {
     const before = await statusOf(ground);
     ground.kube.forbid(verb, kind);
     await ground.deletePods();
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     await operator.pass();
     await ground.moves();
     expect(await conditionsOf(ground)).toEqual({
@@ -83,13 +83,13 @@ describe('without a permission to read', () => {
     expect((await ground.cluster()).metadata?.resourceVersion).toBe(written.metadata?.resourceVersion);
     ground.kube.permit();
     await untilSettled(ground, operator);
-    await expectWhole(ground, 3);
+    await expectCompleteCluster(ground, 3);
   });
 
   test('Stalled has all missing permissions, always in the same order', async () => {
     const ground = await settledAt(1);
     for (const [verb, kind] of needed) ground.kube.forbid(verb, kind);
-    await new Operator(ground).pass();
+    await new TestOperator(ground).pass();
     const stalled = (await statusOf(ground))?.conditions?.find(({ type }) => type === 'Stalled');
     const missing = [...(stalled?.message ?? '').matchAll(/cannot (\w+) resource "(\w+)"/g)];
     expect(missing.map(([, verb, kind]) => [verb, kind])).toEqual(needed);
@@ -99,11 +99,11 @@ describe('without a permission to read', () => {
     const ground = await settledAt(3);
     ground.kube.forbid('get', 'PersistentVolumeClaim');
     const name = (await statusOf(ground))?.members?.[0]?.name ?? '';
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     await operator.pass();
     expect(await conditionsOf(ground)).toMatchObject({ Ready: 'True Settled' });
     const labels = { metadata: { labels: { 'etcdoperator.dev/cluster': 'taken-off' } } };
-    await ground.others.patch(claims, { ...at, name }, labels);
+    await ground.others.patch(claimKind, { ...at, name }, labels);
     await operator.pass();
     expect(await conditionsOf(ground)).toMatchObject({ Stalled: 'True MissingPermission' });
   });
@@ -111,7 +111,7 @@ describe('without a permission to read', () => {
   test('the EtcdCluster, the operator reports that in the log, the metric and /readyz', async () => {
     const ground = await settledAt(1);
     ground.kube.forbid('get', 'EtcdCluster');
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     await operator.pass();
     expect(operator.errors).toMatchObject([{ code: 'Forbidden' }]);
     expect(operator.accessDenied).toContain('cannot get resource "EtcdCluster"');
@@ -125,7 +125,7 @@ describe('without a permission to read', () => {
     const ground = await settledAt(1);
     ground.kube.forbid('list', 'Pod');
     ground.kube.fail({ verb: 'list', kind: 'ConfigMap', error: new Error('connection reset') });
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     await operator.pass();
     expect(operator.errors).toMatchObject([{ message: 'connection reset' }]);
     expect(await conditionsOf(ground)).toMatchObject({ Ready: 'True Settled' });
@@ -134,45 +134,45 @@ describe('without a permission to read', () => {
 
 describe('without a permission to read classes', () => {
   const onClass = async (allowVolumeExpansion: boolean, updatePolicy: 'InPlace' | 'Replace') => {
-    const ground = new Ground();
-    await ground.others.create(storageClasses, {
+    const ground = new TestEnv();
+    await ground.others.create(storageClassKind, {
       metadata: { name: 'some' },
       provisioner: 'test',
       allowVolumeExpansion,
     });
-    await settled(ground, { size: 3, storage: { storageClassName: 'some' } });
+    await createSettled(ground, { size: 3, storage: { storageClassName: 'some' } });
     ground.kube.forbid('get', 'StorageClass');
-    await edit(ground, { storage: { size: '16Gi', updatePolicy } });
+    await editSpec(ground, { storage: { size: '16Gi', updatePolicy } });
     return ground;
   };
-  const capacities = async (ground: Ground) => (await volumesOf(ground)).map(({ capacity }) => capacity);
+  const capacities = async (ground: TestEnv) => (await volumesOf(ground)).map(({ capacity }) => capacity);
 
   test('volumes still grow', async () => {
     const ground = await onClass(true, 'InPlace');
-    await untilSettled(ground, new Operator(ground));
-    await expectWhole(ground, 3);
+    await untilSettled(ground, new TestOperator(ground));
+    await expectCompleteCluster(ground, 3);
     expect(await capacities(ground)).toEqual(['16Gi', '16Gi', '16Gi']);
   });
 
   test('the status has the refusal and what to do, and the operator continues after that', async () => {
     const ground = await onClass(false, 'InPlace');
-    const operator = new Operator(ground);
-    await untilTrue(ground, operator, async () => (await conditionsOf(ground))['Degraded'] === 'True Forbidden');
+    const operator = new TestOperator(ground);
+    await reconcileUntil(ground, operator, async () => (await conditionsOf(ground))['Degraded'] === 'True Forbidden');
     const { plan, conditions } = (await statusOf(ground)) ?? {};
     expect(`${plan?.message ?? ''} ${plan?.action ?? ''}`).toContain('storage.updatePolicy: Replace');
     const degraded = conditions?.find(({ type }) => type === 'Degraded');
     expect(degraded?.message).toContain('the storageclass that provisions the pvc must support resize');
-    await edit(ground, { storage: { updatePolicy: 'Replace' } });
+    await editSpec(ground, { storage: { updatePolicy: 'Replace' } });
     await untilSettled(ground, operator);
-    await expectWhole(ground, 3);
+    await expectCompleteCluster(ground, 3);
     expect(await capacities(ground)).toEqual(['16Gi', '16Gi', '16Gi']);
   });
 
   test('another change continues in spite of the refusal', async () => {
     const ground = await onClass(false, 'InPlace');
-    await edit(ground, { etcd: { snapshotCount: 5_000 } });
-    const operator = new Operator(ground);
-    await untilTrue(ground, operator, async () => {
+    await editSpec(ground, { etcd: { snapshotCount: 5_000 } });
+    const operator = new TestOperator(ground);
+    await reconcileUntil(ground, operator, async () => {
       const { readyMembers } = (await statusOf(ground)) ?? {};
       return readyMembers === 3 && (await conditionsOf(ground))['UpToDate'] === 'False EarlierVolume';
     });
@@ -186,19 +186,19 @@ describe('without a permission to write', () => {
     /** The size before the change. Zero: the operator creates the cluster without the permission. */
     readonly before: number;
     readonly size: number;
-    readonly change?: (ground: Ground) => Promise<void>;
+    readonly change?: (ground: TestEnv) => Promise<void>;
   }
 
-  const spoil = async (ground: Ground): Promise<void> => {
+  const spoil = async (ground: TestEnv): Promise<void> => {
     const spoilt = { metadata: {}, spec: { publishNotReadyAddresses: false } };
-    await ground.others.patch(services, { ...at, name: 'shop-peers' }, spoilt);
+    await ground.others.patch(serviceKind, { ...at, name: 'shop-peers' }, spoilt);
   };
-  const letGo = async (ground: Ground): Promise<void> => {
+  const letGo = async (ground: TestEnv): Promise<void> => {
     const retention = { metadata: {}, spec: { storage: { retention: { whenDeleted: 'Delete' } } } };
     await ground.others.patch(etcdClusters, at, retention);
   };
 
-  const change = async (ground: Ground): Promise<void> => {
+  const change = async (ground: TestEnv): Promise<void> => {
     const patch = { metadata: {}, spec: { etcd: { snapshotCount: 20_000 } } };
     await ground.others.patch(etcdClusters, at, patch);
   };
@@ -227,21 +227,21 @@ describe('without a permission to write', () => {
   test.each(stories)(
     '$verb $kind, Degraded says so until the permission is granted',
     async ({ verb, kind, before, size, change }) => {
-      const ground = before === 0 ? new Ground() : await settledAt(before);
+      const ground = before === 0 ? new TestEnv() : await settledAt(before);
       ground.kube.forbid(verb, kind);
       if (before === 0) await ground.create(size);
       else if (before !== size) await ground.resize(size);
       await change?.(ground);
-      const operator = new Operator(ground);
+      const operator = new TestOperator(ground);
       const words = `User "etcd-operator" cannot ${verb} resource "${kind}"`;
-      await untilTrue(ground, operator, async () => (await conditionsOf(ground))['Degraded'] === 'True Forbidden');
+      await reconcileUntil(ground, operator, async () => (await conditionsOf(ground))['Degraded'] === 'True Forbidden');
       const degraded = (await statusOf(ground))?.conditions?.find(({ type }) => type === 'Degraded');
       expect(degraded?.message).toContain(words);
       expect((await conditionsOf(ground))['Ready']).toMatch(/^False /);
       expect(operator.errors.map((error) => error.message).filter((message) => !message.includes(words))).toEqual([]);
       ground.kube.permit();
       await untilSettled(ground, operator);
-      await expectWhole(ground, size);
+      await expectCompleteCluster(ground, size);
       expect((await conditionsOf(ground))['Degraded']).toBe('False AllHealthy');
     },
   );
@@ -250,13 +250,13 @@ describe('without a permission to write', () => {
     const ground = await settledAt(1);
     ground.kube.forbid('apply', 'EtcdCluster/status');
     await ground.resize(3);
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     for (let i = 0; i < 3; i += 1) await operator.pass();
     expect(operator.accessDenied).toContain('cannot apply resource "EtcdCluster/status"');
     expect(new Set(operator.writes)).toEqual(new Set(['apply EtcdCluster/status']));
     ground.kube.permit();
     await untilSettled(ground, operator);
-    await expectWhole(ground, 3);
+    await expectCompleteCluster(ground, 3);
     expect(operator.accessDenied).toBeUndefined();
   });
 });

@@ -3,12 +3,12 @@ import { describe, expect, test } from '@jest/globals';
 import { stalled, wait } from '../../../../src/controllers/cluster/gates/rule.ts';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import { planCluster, type Plan } from '../../../../src/controllers/cluster/plan.ts';
-import { phaseOf } from '../../../../src/controllers/cluster/report/phase.ts';
+import { clusterPhaseOf } from '../../../../src/controllers/cluster/report/phase.ts';
 import type { Phase } from '../../../../src/crd/schema/etcdcluster.ts';
 import { phases } from '../../../../src/crd/schema/phases.ts';
 import { onVolume } from '../../../support/builders/on-volumes.ts';
 import {
-  beingBorn,
+  bootstrapping,
   down,
   latch,
   learner,
@@ -18,7 +18,7 @@ import {
   noPod,
   now,
   observed,
-  unborn,
+  beforeBootstrap,
   voter,
   withoutQuorum,
   withSpec,
@@ -72,7 +72,7 @@ describe('the first phase that applies counts', () => {
     // A copy has its own causes of the earlier phases.
     const applied = causes.slice(index).filter(([later]) => later !== 'Standby' || later === phase);
     const { o, plan: decided } = applied.reduceRight((state, [, cause]) => cause(state), start);
-    expect(phaseOf(o, decided)).toBe(phase);
+    expect(clusterPhaseOf(o, decided)).toBe(phase);
   });
 });
 
@@ -87,8 +87,8 @@ describe('the phase', () => {
 
   test.each<[string, Phase, readonly Modifier[]]>([
     ['of a settled cluster', 'Healthy', []],
-    ['before the operator has created anything', 'Creating', [unborn]],
-    ['while the first members start', 'Creating', [beingBorn(member('a'), member('b'), member('c'))]],
+    ['before the operator has created anything', 'Creating', [beforeBootstrap]],
+    ['while the first members start', 'Creating', [bootstrapping(member('a'), member('b'), member('c'))]],
     [
       'while one of the first members has not started',
       'Creating',
@@ -133,14 +133,14 @@ describe('the phase', () => {
     ['with an invalid spec', 'ActionNeeded', [withSpec({ version: '9.9.9' })]],
   ])('%s is %s', (_, phase, modifiers) => {
     const o = observed(...modifiers);
-    expect(phaseOf(o, planCluster(o))).toBe(phase);
+    expect(clusterPhaseOf(o, planCluster(o))).toBe(phase);
   });
 
   test('is Degraded while Kubernetes refuses an act, and Healthy during errors that end by themselves', () => {
     const o = observed();
     const failure = { reason: 'Forbidden', message: 'exceeded quota' };
-    expect(phaseOf(o, planCluster(o), { ...failure, degrades: true })).toBe('Degraded');
-    expect(phaseOf(o, planCluster(o), { ...failure, degrades: false })).toBe('Healthy');
+    expect(clusterPhaseOf(o, planCluster(o), { ...failure, degrades: true })).toBe('Degraded');
+    expect(clusterPhaseOf(o, planCluster(o), { ...failure, degrades: false })).toBe('Healthy');
   });
 
   test('is ActionNeeded when Kubernetes has refused the same act for a minute', () => {
@@ -149,7 +149,7 @@ describe('the phase', () => {
     const since = (ms: number, reason: string) => {
       const before = { kind: 'Act', reason, message: '', sinceTime: new Date(now - ms).toISOString() } as const;
       const o = observed(missing, withStatus({ plan: before }));
-      return phaseOf(o, planCluster(o), failure);
+      return clusterPhaseOf(o, planCluster(o), failure);
     };
     expect(since(60_000, 'CreatingPods')).toBe('ActionNeeded');
     expect(since(59_999, 'CreatingPods')).toBe('Degraded');
@@ -158,6 +158,6 @@ describe('the phase', () => {
 
   test('of a hibernated cluster that needs a person is ActionNeeded', () => {
     const o = observed(withSpec({ size: 0 }));
-    expect(phaseOf(o, { ...stalled('DataLost', 'All PVCs are deleted.'), held: [] })).toBe('ActionNeeded');
+    expect(clusterPhaseOf(o, { ...stalled('DataLost', 'All PVCs are deleted.'), held: [] })).toBe('ActionNeeded');
   });
 });

@@ -1,7 +1,7 @@
 // On which nodes the spec allows a member: nodeSelector and the required node affinity, by the rules of the scheduler.
 import { describe, expect, test } from '@jest/globals';
 import type { V1NodeSelectorTerm } from '@kubernetes/client-node';
-import { labelsNamed, whyNotOn } from '../../../../src/controllers/cluster/assess/volumes.ts';
+import { nodeLabelsInSpec, nodeMismatchReason } from '../../../../src/controllers/cluster/assess/volumes.ts';
 import type { Raw } from '../../../../src/kube/objects.ts';
 import { exampleSpec, type SpecChanges } from './desired/example.ts';
 
@@ -22,7 +22,7 @@ const requiring = (...nodeSelectorTerms: Term[]) =>
 const none = expect.stringContaining('pod.affinity.nodeAffinity');
 
 describe('on a node of zone z1 with 8 cores', () => {
-  const on = (spec: ReturnType<typeof exampleSpec>) => whyNotOn(spec, 'node-1', { zone: 'z1', cores: '8' });
+  const on = (spec: ReturnType<typeof exampleSpec>) => nodeMismatchReason(spec, 'node-1', { zone: 'z1', cores: '8' });
 
   test.each<[string, Term[], boolean]>([
     ['In, with its zone', [label('zone', 'In', 'z2', 'z1')], true],
@@ -85,7 +85,7 @@ describe('on a node of zone z1 with 8 cores', () => {
   ])('%s: no exception', (_, nodeAffinity, why) => {
     const spec = exampleSpec(asWritten(nodeAffinity));
     expect(on(spec)).toEqual(why);
-    expect(labelsNamed(spec).filter((key) => key !== 'zone')).toEqual([]);
+    expect(nodeLabelsInSpec(spec).filter((key) => key !== 'zone')).toEqual([]);
   });
 
   test('nodeSelector counts too, and is named first', () => {
@@ -97,10 +97,10 @@ describe('on a node of zone z1 with 8 cores', () => {
 
 test('the named labels are those of nodeSelector and affinity', () => {
   const { pod } = requiring({ ...label('zone', 'Exists'), ...name('In', 'node-1') }, label('cores', 'Gt', '4'));
-  expect(labelsNamed(exampleSpec({ pod: { ...pod, nodeSelector: { disk: 'fast' } } }))).toEqual([
+  expect(nodeLabelsInSpec(exampleSpec({ pod: { ...pod, nodeSelector: { disk: 'fast' } } }))).toEqual([
     'disk',
     'zone',
     'cores',
   ]);
-  expect(labelsNamed(exampleSpec())).toEqual([]);
+  expect(nodeLabelsInSpec(exampleSpec())).toEqual([]);
 });

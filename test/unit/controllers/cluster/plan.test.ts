@@ -1,11 +1,11 @@
 // Which act goes first after a refusal, and which rules the plan asks while something is missing.
 import { describe, expect, test } from '@jest/globals';
 import { planWith, type StagedRule } from '../../../../src/controllers/cluster/plan.ts';
-import { act, wait, yielding, type Verdict } from '../../../../src/controllers/cluster/gates/rule.ts';
+import { act, wait, withLowPriority, type RuleVerdict } from '../../../../src/controllers/cluster/gates/rule.ts';
 import type { Reason } from '../../../../src/crd/reasons.ts';
 import { observed } from '../../../support/builders/observed.ts';
 
-const rule = (name: string, verdict: Verdict | undefined, repairs?: true): StagedRule => ({
+const rule = (name: string, verdict: RuleVerdict | undefined, repairs?: true): StagedRule => ({
   name,
   does: '',
   avoids: '',
@@ -14,7 +14,7 @@ const rule = (name: string, verdict: Verdict | undefined, repairs?: true): Stage
   decide: () => verdict,
 });
 const acts = (reason: Reason) => act(reason, `${reason}.`, [{ kind: 'DeleteBudget', uid: 'u' }]);
-const yields = (reason: Reason) => yielding(acts(reason));
+const yields = (reason: Reason) => withLowPriority(acts(reason));
 
 const after = (plan: string | undefined, rules: readonly StagedRule[]) =>
   planWith(

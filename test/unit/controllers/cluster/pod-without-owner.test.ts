@@ -1,20 +1,20 @@
 // A user removed the owner of a Pod. The Pod would outlive the cluster, and the PVCs would stay, whatever the spec says.
 import { expect, test } from '@jest/globals';
-import { retained } from '../../../../src/controllers/cluster/rules/objects/retained.ts';
-import { pods } from '../../../../src/kube/objects.ts';
+import { retainedRule } from '../../../../src/controllers/cluster/rules/objects/retained.ts';
+import { podKind } from '../../../../src/kube/objects.ts';
 import { untilSettled } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 import { member, members, observed, pod, voter } from '../../../support/builders/observed.ts';
-import { said } from '../../../support/rule-table.ts';
+import { summarizeVerdict } from '../../../support/rule-table.ts';
 
 test('the Pod gets its owner back, without a restart', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   await ground.create(1);
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   await untilSettled(ground, operator);
-  const ours = async () => (await ground.others.list(pods, { namespace: at.namespace })).items[0]?.metadata ?? {};
+  const ours = async () => (await ground.others.list(podKind, { namespace: at.namespace })).items[0]?.metadata ?? {};
   const { name = '', uid, ownerReferences } = await ours();
-  await ground.others.patch(pods, { ...at, name }, { metadata: { ownerReferences: [] } });
+  await ground.others.patch(podKind, { ...at, name }, { metadata: { ownerReferences: [] } });
   expect((await ours()).ownerReferences ?? []).toEqual([]);
   await untilSettled(ground, operator);
   expect(await ours()).toMatchObject({ name, uid, ownerReferences });
@@ -22,5 +22,7 @@ test('the Pod gets its owner back, without a restart', async () => {
 
 test('a Pod that is being deleted gets no owner', () => {
   const deleted = member('c', voter(), pod({ orphaned: true, deleting: true }));
-  expect(said(retained, observed(members(member('a', voter()), member('b', voter()), deleted)))).toBeUndefined();
+  expect(
+    summarizeVerdict(retainedRule, observed(members(member('a', voter()), member('b', voter()), deleted))),
+  ).toBeUndefined();
 });

@@ -1,6 +1,6 @@
 // Which clusters a replica looks at first when it has just started, and has seen each object once.
 import { expect, test } from '@jest/globals';
-import { Precedence } from '../../../../src/controllers/cluster/scheduling/precedence.ts';
+import { ClusterPriorities } from '../../../../src/controllers/cluster/scheduling/precedence.ts';
 import type { Phase } from '../../../../src/crd/schema/etcdcluster.ts';
 import { labels } from '../../../../src/crd/labels.ts';
 import { exampleSpec } from './desired/example.ts';
@@ -13,7 +13,7 @@ const pod = (name: string, ready = 'True', more = {}) => ({
 });
 
 function priorityOf(phase: Phase, pods: readonly ReturnType<typeof pod>[]) {
-  const precedence = new Precedence(() => false);
+  const precedence = new ClusterPriorities(() => false);
   const members = names.map((name) => ({ name, role: 'voter', healthy: true }) as const);
   precedence.note('prod/shop', { spec: exampleSpec(), status: { observedGeneration: 1, phase, members } }, 'ADDED');
   for (const each of pods) precedence.notePod('prod/shop', each, 'ADDED');

@@ -1,23 +1,28 @@
 // Commands in the status, with text that others control. A real shell runs them.
 import { describe, expect, test } from '@jest/globals';
-import { restoreCommand } from '../../../../src/controllers/cluster/gates/restore/quorum-loss.ts';
-import { howToStop } from '../../../../src/controllers/cluster/gates/standby/source-objects.ts';
-import { obstaclesOf } from '../../../../src/controllers/cluster/gates/standby/ready-to-switch.ts';
+import { restoreLastSnapshotCommand } from '../../../../src/controllers/cluster/gates/restore/quorum-loss.ts';
+import { stopPodsAdvice } from '../../../../src/controllers/cluster/gates/standby/source-objects.ts';
+import { switchObstaclesOf } from '../../../../src/controllers/cluster/gates/standby/ready-to-switch.ts';
 import { endFenceCommands } from '../../../../src/controllers/cluster/gates/standby/switch-waits.ts';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import { planStatus } from '../../../../src/controllers/cluster/report/plan.ts';
-import { statusOf } from '../../../../src/controllers/cluster/report/status.ts';
-import { dated } from '../../../../src/crd/conditions.ts';
-import { fenceRoles } from '../../../../src/etcd/auth.ts';
-import { shortened } from '../../../../src/kube/events.ts';
+import { clusterStatusOf } from '../../../../src/controllers/cluster/report/status.ts';
+import { buildCondition } from '../../../../src/crd/conditions.ts';
+import { fenceRolePrefix } from '../../../../src/etcd/auth.ts';
+import { truncateToBytes } from '../../../../src/kube/events.ts';
 import { observed } from '../../../support/builders/observed.ts';
-import { oldPods, readyCopy, sourceIs, statefulSet } from '../../../support/builders/switching.ts';
-import { callsOf, commandsIn, controlCharacter, untrustedTexts } from '../../../support/builders/untrusted-text.ts';
+import { withSourcePods, readyStandby, sourceIs, statefulSet } from '../../../support/builders/switching.ts';
+import {
+  recordShellCalls,
+  commandsIn,
+  controlCharacter,
+  untrustedTexts,
+} from '../../../support/builders/untrusted-text.ts';
 
 const texts = untrustedTexts(100);
-const run = (messages: readonly string[]) => callsOf(messages.flatMap(commandsIn).join('\n'));
+const run = (messages: readonly string[]) => recordShellCalls(messages.flatMap(commandsIn).join('\n'));
 const wordsOf = (o: Observed): string =>
-  obstaclesOf(o)
+  switchObstaclesOf(o)
     .map(({ message, action }) => `${message} ${action}`)
     .join(' ');
 
@@ -27,7 +32,7 @@ const withClusterID = (clusterID: string, o = observed()): Observed => ({
 });
 
 test('the name of a role of the source is one argument', () => {
-  const calls = run(texts.map((text) => wordsOf(readyCopy(sourceIs({ fencedFor: [text] })))));
+  const calls = run(texts.map((text) => wordsOf(readyStandby(sourceIs({ fencedFor: [text] })))));
   expect(calls).toEqual(texts.flatMap(fenceCalls));
 });
 
@@ -38,23 +43,25 @@ test('a cluster ID from the annotation of a PVC is one argument', () => {
 function fenceCalls(id: string): readonly (readonly string[])[] {
   return [
     ['etcdctl', 'alarm', 'disarm'],
-    ['etcdctl', 'role', 'delete', `${fenceRoles}${id}`],
+    ['etcdctl', 'role', 'delete', `${fenceRolePrefix}${id}`],
   ];
 }
 
 test('a restore that repeats bootstrap.restore reaches kubectl as it is', () => {
   const restores = texts.map((text) => ({ source: 'Snapshot', snapshotName: 'a', decryptionSecret: text }) as const);
   const calls = run(
-    restores.map((lastResort) => restoreCommand({ ...withClusterID('cafe'), restore: { lastResort } }) ?? ''),
+    restores.map(
+      (lastResort) => restoreLastSnapshotCommand({ ...withClusterID('cafe'), restore: { lastResort } }) ?? '',
+    ),
   );
   expect(calls.map((call) => call.length)).toEqual(restores.map(() => 7));
   expect(calls.map((call) => JSON.parse(call[6] ?? '').spec.restore)).toEqual(restores);
 });
 
 describe('the owner of an old Pod', () => {
-  const owned = (owner: object) => readyCopy(oldPods({ owner: { ...statefulSet, ...owner } }));
+  const owned = (owner: object) => readyStandby(withSourcePods({ owner: { ...statefulSet, ...owner } }));
   const deleted = (o: Observed) =>
-    run([wordsOf(o), howToStop(o, o.old?.pods ?? [])])
+    run([wordsOf(o), stopPodsAdvice(o, o.old?.pods ?? [])])
       .filter((call) => call[4] !== 'pod')
       .map((call) => call.slice(3));
 
@@ -72,13 +79,13 @@ describe('the owner of an old Pod', () => {
     { apiVersion: '$(kubectl second)/v1' },
   ])('is in no command if it cannot exist, and remains an obstacle: %j', (owner) => {
     expect(deleted(owned(owner))).toEqual([]);
-    expect(obstaclesOf(owned(owner)).map(({ reason }) => reason)).toEqual(['OldPodsHaveOwner']);
+    expect(switchObstaclesOf(owned(owner)).map(({ reason }) => reason)).toEqual(['OldPodsHaveOwner']);
   });
 });
 
 test('a finding about the source adds no line to ReadyToSwitch', () => {
-  const o = readyCopy(sourceIs({ findings: [{ cause: 'HasV2Keys', message: 'a\u001B\nFORGED' }] }));
-  const { conditions } = statusOf(o, { kind: 'settled', reason: 'Settled', message: '', held: [] });
+  const o = readyStandby(sourceIs({ findings: [{ cause: 'HasV2Keys', message: 'a\u001B\nFORGED' }] }));
+  const { conditions } = clusterStatusOf(o, { kind: 'settled', reason: 'Settled', message: '', held: [] });
   const { message = '' } = conditions?.find(({ type }) => type === 'ReadyToSwitch') ?? {};
   expect(message).toContain('FORGED');
   expect(message).not.toMatch(/^FORGED/m);
@@ -103,8 +110,8 @@ describe('a command that does not fit is left out', () => {
 
   test('of a condition', () => {
     const verdict = { status: 'False', reason: 'OldPodsHaveOwner', message: long(4096) } as const;
-    expect(dated({}, 0, 'ReadyToSwitch', verdict).message).toMatch(/^a+ …$/);
+    expect(buildCondition({}, 0, 'ReadyToSwitch', verdict).message).toMatch(/^a+ …$/);
   });
 
-  test('of an Event', () => expect(shortened(long(1024), 1024)).toMatch(/^a+ …$/));
+  test('of an Event', () => expect(truncateToBytes(long(1024), 1024)).toMatch(/^a+ …$/));
 });

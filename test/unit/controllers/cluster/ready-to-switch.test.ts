@@ -1,46 +1,56 @@
 // The condition ReadyToSwitch has all that a switch lacks, and what is left to the user afterwards.
 import { expect, test } from '@jest/globals';
-import type { CopyState } from '../../../../src/agent/protocol/feed-task.ts';
+import type { ReplicationState } from '../../../../src/agent/protocol/feed-task.ts';
 import { quotaOf } from '../../../../src/controllers/cluster/desired/arguments.ts';
-import { obstaclesOf, tasksAfterwards } from '../../../../src/controllers/cluster/gates/standby/ready-to-switch.ts';
+import {
+  switchObstaclesOf,
+  manualSwitchTasks,
+} from '../../../../src/controllers/cluster/gates/standby/ready-to-switch.ts';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
-import { statusOf } from '../../../../src/controllers/cluster/report/status.ts';
-import { bytes } from '../../../../src/values/quantity.ts';
+import { clusterStatusOf } from '../../../../src/controllers/cluster/report/status.ts';
+import { formatBytes } from '../../../../src/values/quantity.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
 import { withoutUndefined } from '../../../../src/values/without-undefined.ts';
 import { tlsSpec } from '../../../support/loop/certificates.ts';
-import { now, observed, pod, unchecked, withSpec, type Modifier } from '../../../support/builders/observed.ts';
 import {
-  copyIs,
+  now,
+  observed,
+  pod,
+  withoutInitialCheck,
+  withSpec,
+  type Modifier,
+} from '../../../support/builders/observed.ts';
+import {
+  standbyIs,
   eachMember,
   feederSays,
   following,
   inPhase,
   noFeeder,
-  ofOurs,
-  oldAre,
-  oldPods,
-  oldService,
-  readyCopy,
+  sourceIsEtcdCluster,
+  withSourceObjects,
+  withSourcePods,
+  withSourceService,
+  readyStandby,
   sourceIs,
   statefulSet,
   takenOver,
 } from '../../../support/builders/switching.ts';
-import { faultsOf } from '../../../support/wording.ts';
+import { lintMessages } from '../../../support/wording.ts';
 import { cluster } from './desired/example.ts';
 
-const statusIn = (o: Observed) => statusOf(o, { kind: 'settled', reason: 'Settled', message: '', held: [] });
+const statusIn = (o: Observed) => clusterStatusOf(o, { kind: 'settled', reason: 'Settled', message: '', held: [] });
 const conditionOf = (o: Observed) => statusIn(o).conditions?.find(({ type }) => type === 'ReadyToSwitch');
 
 const ofService = feederSays(({ answering = [] }) => ({
   answering: [...answering, { address: '10.96.0.7', url: 'http://old:2379', memberID: 'old-0' }],
 }));
 
-const quota = quotaOf(readyCopy().cluster.spec) ?? 0;
+const quota = quotaOf(readyStandby().cluster.spec) ?? 0;
 
 /** The files of the members, and what is in use, as parts of the quota. */
 const filled = (file: number, used: number): Modifier =>
-  copyIs((copy) => {
+  standbyIs((copy) => {
     const space = { dbSize: Math.floor(file * quota), dbSizeInUse: Math.floor(used * quota) };
     return { ...copy, members: copy.members.map((each) => ({ ...each, space })) };
   });
@@ -64,10 +74,10 @@ test.each([
   ['of another Secret', rootIn('other'), ['AuthDiffers'], []],
   ['that nobody has tried', rootIn('other', 'copier'), [], [expect.stringContaining('the password in Secret other')]],
 ])('the password of root %s', (_, modifiers, reasons, tasks) => {
-  const o = readyCopy(...modifiers);
-  const found = obstaclesOf(o).filter(({ reason }) => reason === 'AuthDiffers');
-  expect([found.map(({ reason }) => reason), tasksAfterwards(o)]).toEqual([reasons, tasks]);
-  expect(found.flatMap(faultsOf)).toEqual([]);
+  const o = readyStandby(...modifiers);
+  const found = switchObstaclesOf(o).filter(({ reason }) => reason === 'AuthDiffers');
+  expect([found.map(({ reason }) => reason), manualSwitchTasks(o)]).toEqual([reasons, tasks]);
+  expect(found.flatMap(lintMessages)).toEqual([]);
 });
 
 test.each<[string, boolean, ...Modifier[]]>([
@@ -76,31 +86,39 @@ test.each<[string, boolean, ...Modifier[]]>([
   ['neither users nor https', false],
 ])('a source with %s and a copy without peer TLS has a warning: %s', (_, isWarned, ...modifiers) => {
   const warnings = (peer: 'Disabled' | 'Require') =>
-    tasksAfterwards(readyCopy(...modifiers, withSpec({ tls: tlsSpec('Allow', peer) }))).filter((task) =>
+    manualSwitchTasks(readyStandby(...modifiers, withSpec({ tls: tlsSpec('Allow', peer) }))).filter((task) =>
       task.includes('spec.tls.peer.mode'),
     );
   expect([warnings('Disabled').length, warnings('Require').length]).toEqual([isWarned ? 1 : 0, 0]);
-  expect(conditionOf(readyCopy(...modifiers))?.status).toBe('True');
+  expect(conditionOf(readyStandby(...modifiers))?.status).toBe('True');
 });
 
 test.each<[string, readonly string[], ...Modifier[]]>([
   ['nothing is missing', []],
   ['a member also answers at the address of its Service', [], ofService],
-  ['a paused EtcdCluster', [], ofOurs()],
-  ['old Pods without a PVC', [], oldPods({ hasPVC: false, owner: statefulSet })],
-  ['old Pods with the address of their node', [], oldPods({ hasNodeAddress: true })],
-  ['no Service is to move', [], following([], 'https://old:2379'), oldAre(() => ({ services: [] }))],
+  ['a paused EtcdCluster', [], sourceIsEtcdCluster()],
+  ['old Pods without a PVC', [], withSourcePods({ hasPVC: false, owner: statefulSet })],
+  ['old Pods with the address of their node', [], withSourcePods({ hasNodeAddress: true })],
+  ['no Service is to move', [], following([], 'https://old:2379'), withSourceObjects(() => ({ services: [] }))],
   ['a Service that does not exist', ['ServiceNotFound'], following(['old', 'odl'])],
-  ['a headless Service', ['ServiceUnfit'], oldService({ type: 'Headless' })],
-  ['an ExternalName', ['ServiceUnfit'], oldService({ type: 'ExternalName' })],
-  ['a port that the members lack', ['ServiceUnfit'], oldService({ targets: ['2379', 'etcd-client'] })],
-  ['a Service of this cluster', ['ServiceUnfit'], oldService({ owners: [{ ...statefulSet, uid: cluster.uid }] })],
-  ['the Service of another application', ['ServiceUnfit'], oldPods({ addresses: ['10.7.7.7'] })],
-  ['an EtcdCluster that is not paused', ['SourceNotPaused'], ofOurs({ isPaused: false })],
-  ['a Service that is not named', [], oldAre(() => ({ unnamed: ['other'] }))],
-  ['a Service without a selector', [], oldService({ selector: {} })],
-  ['a Deployment', ['OldPodsHaveOwner'], oldPods({ owner: { ...statefulSet, kind: 'ReplicaSet', name: 'old-5d9c7' } })],
-  ['a StatefulSet', ['OldPodsHaveOwner'], oldPods({ owner: statefulSet })],
+  ['a headless Service', ['ServiceUnfit'], withSourceService({ type: 'Headless' })],
+  ['an ExternalName', ['ServiceUnfit'], withSourceService({ type: 'ExternalName' })],
+  ['a port that the members lack', ['ServiceUnfit'], withSourceService({ targets: ['2379', 'etcd-client'] })],
+  [
+    'a Service of this cluster',
+    ['ServiceUnfit'],
+    withSourceService({ owners: [{ ...statefulSet, uid: cluster.uid }] }),
+  ],
+  ['the Service of another application', ['ServiceUnfit'], withSourcePods({ addresses: ['10.7.7.7'] })],
+  ['an EtcdCluster that is not paused', ['SourceNotPaused'], sourceIsEtcdCluster({ isPaused: false })],
+  ['a Service that is not named', [], withSourceObjects(() => ({ unnamed: ['other'] }))],
+  ['a Service without a selector', [], withSourceService({ selector: {} })],
+  [
+    'a Deployment',
+    ['OldPodsHaveOwner'],
+    withSourcePods({ owner: { ...statefulSet, kind: 'ReplicaSet', name: 'old-5d9c7' } }),
+  ],
+  ['a StatefulSet', ['OldPodsHaveOwner'], withSourcePods({ owner: statefulSet })],
   ['clients with https', ['SchemeDiffers'], following(['old'], 'https://old:2379')],
   ['clients with http', ['SchemeDiffers'], eachMember(pod({ tls: { peer: 'Off', client: 'Require', trust: '' } }))],
   ['a larger quota', ['QuotaTooSmall'], sourceIs({ quota: 8 * 1024 ** 3 })],
@@ -110,13 +128,18 @@ test.each<[string, readonly string[], ...Modifier[]]>([
     'a defragmentation that fails',
     ['CopyFull'],
     filled(1, 0.3),
-    copyIs((copy) => ({ ...copy, defragmentationFailure: 'no space left on device' })),
+    standbyIs((copy) => ({ ...copy, defragmentationFailure: 'no space left on device' })),
   ],
   ['data that fills the quota', ['CopyFull'], filled(0.99, 0.99), sourceIs({ size: quota })],
   ['data that leaves some room', [], filled(0.92, 0.92), sourceIs({ size: quota })],
   ['a source that checks no rights behind the fence', [], sourceIs({ hasAuth: true, skipsRightsBehindFence: true })],
   ['a source without HTTP', [], sourceIs({ unchecked: ['V2Keys', 'Quota'] })],
-  ['a source that answers only behind one address', [], following([]), oldAre(() => ({ services: [], pods: [] }))],
+  [
+    'a source that answers only behind one address',
+    [],
+    following([]),
+    withSourceObjects(() => ({ services: [], pods: [] })),
+  ],
   [
     'a check that fails',
     ['CheckFailed'],
@@ -142,27 +165,27 @@ test.each<[string, readonly string[], ...Modifier[]]>([
     ['NotFollowing'],
     feederSays(() => ({ trouble: { cause: 'SeveralClusters', message: 'Two.' } })),
   ],
-  ['a copy that is behind', ['Behind'], copyIs((copy) => ({ ...copy, completeTime: rfc3339(now - 4_000) }))],
+  ['a copy that is behind', ['Behind'], standbyIs((copy) => ({ ...copy, completeTime: rfc3339(now - 4_000) }))],
   [
     'a copy that was never compared',
     ['NotCompared'],
-    copyIs((copy) => withoutUndefined<CopyState>({ ...copy, compared: undefined })),
+    standbyIs((copy) => withoutUndefined<ReplicationState>({ ...copy, compared: undefined })),
   ],
-  ['a copy without the newest users', ['UsersDiffer'], copyIs((copy) => ({ ...copy, hasUsers: false }))],
+  ['a copy without the newest users', ['UsersDiffer'], standbyIs((copy) => ({ ...copy, hasUsers: false }))],
   ['probes that fail', ['MembersNotReady'], eachMember(pod({ containersReady: false }))],
-  ['members without their check at boot', ['MembersOutdated'], eachMember(unchecked())],
+  ['members without their check at boot', ['MembersOutdated'], eachMember(withoutInitialCheck())],
   ['a pause', ['Paused'], withSpec({ paused: true })],
   [
     'all at once, before the feeder runs',
     ['ServiceNotFound', 'SourceNotPaused', 'NotFollowing'],
     following(['odl']),
-    ofOurs({ isPaused: false }),
+    sourceIsEtcdCluster({ isPaused: false }),
     noFeeder,
   ],
 ])('%s', (_, reasons, ...modifiers) => {
-  const o = readyCopy(...modifiers);
-  expect(obstaclesOf(o).map(({ reason }) => reason)).toEqual(expect.arrayContaining([...reasons]));
-  expect(obstaclesOf(o).flatMap(faultsOf)).toEqual([]);
+  const o = readyStandby(...modifiers);
+  expect(switchObstaclesOf(o).map(({ reason }) => reason)).toEqual(expect.arrayContaining([...reasons]));
+  expect(switchObstaclesOf(o).flatMap(lintMessages)).toEqual([]);
   expect(conditionOf(o)).toMatchObject({
     status: reasons.length === 0 ? 'True' : 'False',
     reason: reasons[0] ?? 'Ready',
@@ -171,31 +194,31 @@ test.each<[string, readonly string[], ...Modifier[]]>([
 });
 
 test('the status has the size of each database of a copy', () => {
-  const sizes = { dbSize: bytes(quota), dbSizeInUse: bytes(quota / 2) };
-  expect(statusIn(readyCopy(filled(1, 0.5))).members).toMatchObject([sizes, sizes, sizes]);
+  const sizes = { dbSize: formatBytes(quota), dbSizeInUse: formatBytes(quota / 2) };
+  expect(statusIn(readyStandby(filled(1, 0.5))).members).toMatchObject([sizes, sizes, sizes]);
 });
 
 test('only a copy has the condition, and it is False during a switch', () => {
-  const all = [observed(), readyCopy(takenOver()), readyCopy(inPhase('Fencing'))];
+  const all = [observed(), readyStandby(takenOver()), readyStandby(inPhase('Fencing'))];
   expect(all.map((o) => conditionOf(o)?.reason)).toEqual([undefined, undefined, 'Switching']);
 });
 
 test('the status names the writes of the source after the takeover, also when the feeder has forgotten them', () => {
-  const late = statusIn(readyCopy(takenOver(), sourceIs({ revision: '73' }))).switch;
+  const late = statusIn(readyStandby(takenOver(), sourceIs({ revision: '73' }))).switch;
   expect(late).toMatchObject({ revision: 70, lateRevision: 73 });
-  const { plan, switch: kept } = statusIn(readyCopy(takenOver(late), noFeeder));
+  const { plan, switch: kept } = statusIn(readyStandby(takenOver(late), noFeeder));
   expect(kept?.lateRevision).toBe(73);
   expect(plan?.also).toMatchObject([{ reason: 'SourceWroteOn', message: expect.stringContaining('71 to 73') }]);
 });
 
 test('after the takeover, a Service that cannot move is a warning', () => {
-  expect(statusIn(readyCopy(takenOver(), oldService({ type: 'Headless' }))).plan?.also).toMatchObject([
+  expect(statusIn(readyStandby(takenOver(), withSourceService({ type: 'Headless' }))).plan?.also).toMatchObject([
     { reason: 'ServiceNotMoved', message: expect.stringContaining('Service old is headless') },
   ]);
 });
 
 test('writes of the members, behind the Service that has moved, are no writes of the source', () => {
   expect(
-    statusIn(readyCopy(takenOver(), sourceIs({ clusterID: 'c1', revision: '73' }))).switch?.lateRevision,
+    statusIn(readyStandby(takenOver(), sourceIs({ clusterID: 'c1', revision: '73' }))).switch?.lateRevision,
   ).toBeUndefined();
 });

@@ -1,20 +1,20 @@
 // One pass: what ends it, how the status shows a failure, and what the operator remembers for the next pass.
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
-import { Memory } from '../../../../src/controllers/cluster/memory.ts';
+import { ClusterMemory } from '../../../../src/controllers/cluster/memory.ts';
 import { planCluster } from '../../../../src/controllers/cluster/plan.ts';
 import { EtcdError, KubeError } from '../../../../src/errors.ts';
-import { claims, pods } from '../../../../src/kube/objects.ts';
-import { expectWhole, untilSettled, untilTrue } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator, type Around } from '../../../support/loop/loop.ts';
+import { claimKind, podKind } from '../../../../src/kube/objects.ts';
+import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator, type WriteInterceptor } from '../../../support/loop/loop.ts';
 import { now, observed, withSpec } from '../../../support/builders/observed.ts';
 
-const statusOf = async (ground: Ground) => (await ground.cluster()).status;
-const condition = async (ground: Ground, type: string) =>
+const statusOf = async (ground: TestEnv) => (await ground.cluster()).status;
+const condition = async (ground: TestEnv, type: string) =>
   (await statusOf(ground))?.conditions?.find((each) => each.type === type);
 
 /** The next `times` writes of this kind fail. */
-function failing(write: string, error: Error, times = Infinity): Around {
+function failing(write: string, error: Error, times = Infinity): WriteInterceptor {
   let failed = 0;
   return async (tried, go) => {
     if (tried !== write || failed >= times) return go();
@@ -25,40 +25,40 @@ function failing(write: string, error: Error, times = Infinity): Around {
 
 describe('a conflict', () => {
   test('at the write of the status ends the pass before any other write', async () => {
-    const ground = new Ground();
+    const ground = new TestEnv();
     await ground.create(1);
     const conflict = new KubeError('Conflict', 'the object has been modified');
-    const operator = new Operator(ground, failing('apply EtcdCluster/status', conflict, 1));
+    const operator = new TestOperator(ground, failing('apply EtcdCluster/status', conflict, 1));
     await operator.pass();
     expect([operator.writes, ground.kube.writes, operator.errors]).toEqual([['apply EtcdCluster/status'], [], []]);
     await untilSettled(ground, operator);
-    await expectWhole(ground, 1);
+    await expectCompleteCluster(ground, 1);
   });
 });
 
 describe('a refusal', () => {
   test('of etcd that ends by itself is in `plan.next`, and the operator tries again', async () => {
-    const ground = new Ground();
+    const ground = new TestEnv();
     await ground.create(1);
-    await untilSettled(ground, new Operator(ground));
+    await untilSettled(ground, new TestOperator(ground));
     await ground.resize(3);
     const refusal = new EtcdError('UnhealthyCluster', 'etcdserver: unhealthy cluster');
-    const operator = new Operator(ground, failing('addLearner', refusal, 4));
-    await untilTrue(ground, operator, async () => {
+    const operator = new TestOperator(ground, failing('addLearner', refusal, 4));
+    await reconcileUntil(ground, operator, async () => {
       const { reason, next } = (await statusOf(ground))?.plan ?? {};
       return reason === 'AddingLearner' && next?.includes('etcdserver: unhealthy cluster') === true;
     });
     expect(await condition(ground, 'Degraded')).toMatchObject({ status: 'False' });
     await untilSettled(ground, operator);
-    await expectWhole(ground, 3);
+    await expectCompleteCluster(ground, 3);
   });
 
   test('of Kubernetes that does not end by itself is in Degraded, and the queue backs off', async () => {
-    const ground = new Ground();
+    const ground = new TestEnv();
     await ground.create(1);
     const forbidden = new KubeError('Forbidden', 'create Pod: pods is forbidden: exceeded quota');
-    const operator = new Operator(ground, failing('create Pod', forbidden, 5));
-    await untilTrue(ground, operator, async () => (await condition(ground, 'Degraded'))?.reason === 'Forbidden');
+    const operator = new TestOperator(ground, failing('create Pod', forbidden, 5));
+    await reconcileUntil(ground, operator, async () => (await condition(ground, 'Degraded'))?.reason === 'Forbidden');
     expect(await condition(ground, 'Degraded')).toMatchObject({
       status: 'True',
       message: expect.stringContaining('exceeded quota'),
@@ -69,27 +69,27 @@ describe('a refusal', () => {
   });
 
   test('to connect to Kubernetes ends the pass, and changes nothing', async () => {
-    const ground = new Ground();
+    const ground = new TestEnv();
     await ground.create(1);
     ground.kube.fail({ error: new KubeError('Unavailable', 'connection refused'), verb: 'list' });
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     await operator.pass();
     expect([operator.errors.map(String), ground.kube.writes]).toEqual([['KubeError: connection refused'], []]);
   });
 });
 
 test('before a step that cannot be undone, the operator reads consistent lists', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   const list = ground.kube.list.bind(ground.kube);
   let lists: string[] = [];
   ground.kube.list = (kind, options) => {
-    if (kind === claims) lists.push(options.cached === true ? 'cached' : 'consistent');
+    if (kind === claimKind) lists.push(options.cached === true ? 'cached' : 'consistent');
     return list(kind, options);
   };
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   const read: Record<string, string | undefined> = {};
   const passUntil = async (size: number) => {
-    await untilTrue(ground, operator, async () => {
+    await reconcileUntil(ground, operator, async () => {
       const { step, members = [], plan: decided } = (await statusOf(ground)) ?? {};
       if (step !== undefined) read[step.kind] = lists.at(-1);
       lists = [];
@@ -105,8 +105,8 @@ test('before a step that cannot be undone, the operator reads consistent lists',
 
 describe('the memory', () => {
   test('is never the base of an act: before a step the operator reads everything again', async () => {
-    const ground = new Ground();
-    const operator = new Operator(ground, (_, go) => go(), { hears: true });
+    const ground = new TestEnv();
+    const operator = new TestOperator(ground, (_, go) => go(), { hears: true });
     await ground.create(1);
     await untilSettled(ground, operator);
     for (let i = 0; i < 3; i += 1) await operator.pass();
@@ -125,50 +125,50 @@ describe('the memory', () => {
   const look = { observed: observed(), reads: halfOf(), asked: [] };
 
   /** The calls of one pass. `meanwhile` runs in the middle. */
-  function pass(memory: Memory, { observed: o, reads } = look, meanwhile: () => void = () => undefined): void {
-    memory.recall('k', now);
-    memory.noteObservation('k', { observed: o, reads, asked: [] });
+  function pass(memory: ClusterMemory, { observed: o, reads } = look, meanwhile: () => void = () => undefined): void {
+    memory.beginObservation('k', now);
+    memory.recordObservation('k', { observed: o, reads, asked: [] });
     meanwhile();
-    memory.succeeded('k', { observed: o, reads, asked: [] }, planCluster(o));
+    memory.recordSuccess('k', { observed: o, reads, asked: [] }, planCluster(o));
   }
 
   test('is kept while nothing changes', () => {
-    const memory = new Memory(() => true);
+    const memory = new ClusterMemory(() => true);
     pass(memory);
-    expect(memory.recall('k', now).reads).toBe(look.reads);
+    expect(memory.beginObservation('k', now).reads).toBe(look.reads);
   });
 
   test('is dropped after a change during the pass', () => {
-    const memory = new Memory(() => true);
+    const memory = new ClusterMemory(() => true);
     pass(memory, look, () => void memory.noteChange('k', undefined));
-    expect(memory.recall('k', now).reads).toBeUndefined();
+    expect(memory.beginObservation('k', now).reads).toBeUndefined();
   });
 
   test('is not used while watches are broken', () => {
     let alive = true;
-    const memory = new Memory(() => alive);
+    const memory = new ClusterMemory(() => alive);
     pass(memory);
     alive = false;
-    expect(memory.recall('k', now).reads).toBeUndefined();
+    expect(memory.beginObservation('k', now).reads).toBeUndefined();
   });
 
   test('is dropped after an act', () => {
-    const memory = new Memory(() => true);
+    const memory = new ClusterMemory(() => true);
     pass(memory, { ...look, observed: observed(withSpec({ size: 5 })) });
-    expect(memory.recall('k', now).reads).toBeUndefined();
+    expect(memory.beginObservation('k', now).reads).toBeUndefined();
   });
 
   test('of the last look ends after a minute', () => {
-    const memory = new Memory(() => true);
+    const memory = new ClusterMemory(() => true);
     pass(memory);
-    expect(memory.recall('k', now + 59_999).earlier).toBeDefined();
-    expect(memory.recall('k', now + 60_000).earlier).toBeUndefined();
+    expect(memory.beginObservation('k', now + 59_999).earlier).toBeDefined();
+    expect(memory.beginObservation('k', now + 60_000).earlier).toBeUndefined();
   });
 
   test('ignores the own write of the status', () => {
-    const memory = new Memory(() => true);
+    const memory = new ClusterMemory(() => true);
     pass(memory, look, () =>
-      memory.reported('k', look.reads, { ...look.reads.cluster, metadata: { resourceVersion: '7' } }),
+      memory.recordStatusWrite('k', look.reads, { ...look.reads.cluster, metadata: { resourceVersion: '7' } }),
     );
     expect([memory.noteChange('k', '7'), memory.noteChange('k', '8')]).toEqual([false, true]);
   });
@@ -196,15 +196,15 @@ function halfOf() {
 }
 
 test('a cluster that does not exist is no error', async () => {
-  const ground = new Ground();
-  const operator = new Operator(ground);
+  const ground = new TestEnv();
+  const operator = new TestOperator(ground);
   await operator.pass();
   expect([operator.errors, operator.writes]).toEqual([[], []]);
 });
 
 test('for a cluster that is being deleted the operator creates nothing', async () => {
-  const ground = new Ground();
-  const operator = new Operator(ground);
+  const ground = new TestEnv();
+  const operator = new TestOperator(ground);
   await ground.create(1);
   await untilSettled(ground, operator);
   const keep = { metadata: { finalizers: ['example.com/keep'] } };
@@ -215,6 +215,6 @@ test('for a cluster that is being deleted the operator creates nothing', async (
     await operator.pass();
     await ground.moves();
   }
-  expect((await ground.others.list(pods, {})).items).toEqual([]);
+  expect((await ground.others.list(podKind, {})).items).toEqual([]);
   expect((await statusOf(ground))?.plan).toMatchObject({ kind: 'Wait', reason: 'Deleting' });
 });

@@ -1,27 +1,27 @@
 // Refusals of Kubernetes or etcd: the status shows them steadily, and the operator tries again more and more rarely.
 import { describe, expect, test } from '@jest/globals';
-import { feeders } from '../../../../src/agent/protocol/ask-feeder.ts';
-import { Memory } from '../../../../src/controllers/cluster/memory.ts';
+import { feederClient } from '../../../../src/agent/protocol/ask-feeder.ts';
+import { ClusterMemory } from '../../../../src/controllers/cluster/memory.ts';
 import { reconcileCluster, type Ports } from '../../../../src/controllers/cluster/reconcile.ts';
 import { annotations as notes, labels } from '../../../../src/crd/labels.ts';
 import { EtcdError, KubeError } from '../../../../src/errors.ts';
 import type { Etcd } from '../../../../src/etcd/etcd.ts';
-import { claims, pods } from '../../../../src/kube/objects.ts';
-import { agents } from '../../../support/builders/agents.ts';
+import { claimKind, podKind } from '../../../../src/kube/objects.ts';
+import { agentSource } from '../../../support/builders/agents.ts';
 import { untilSettled } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 import { settings } from './desired/example.ts';
 
 const key = `${at.namespace}/${at.name}`;
 
 /** `pass` returns after how many milliseconds the operator looks again. Undefined: the queue backs off. */
 class Watched {
-  readonly memory = new Memory(() => false);
+  readonly memory = new ClusterMemory(() => false);
   readonly errors: unknown[] = [];
-  readonly #ground: Ground;
+  readonly #ground: TestEnv;
   readonly #etcd: Etcd;
 
-  constructor(ground: Ground, etcd: Etcd = ground.etcd) {
+  constructor(ground: TestEnv, etcd: Etcd = ground.etcd) {
     this.#ground = ground;
     this.#etcd = etcd;
   }
@@ -30,8 +30,15 @@ class Watched {
     let next: number | undefined;
     const { kube } = this.#ground;
     const ports: Ports = {
-      sources: { feeders, kube, etcd: this.#etcd, settings, agents, now: () => this.#ground.now },
-      actors: { feeders, kube, etcd: this.#etcd, mayWrite: () => undefined, onStep: () => undefined },
+      sources: {
+        feeders: feederClient,
+        kube,
+        etcd: this.#etcd,
+        settings,
+        agents: agentSource,
+        now: () => this.#ground.now,
+      },
+      actors: { feeders: feederClient, kube, etcd: this.#etcd, mayWrite: () => undefined, onStep: () => undefined },
       memory: this.memory,
       later: (_, ms) => (next = ms),
       onDecision: () => undefined,
@@ -43,19 +50,19 @@ class Watched {
   }
 }
 
-const status = async (ground: Ground) => (await ground.cluster()).status;
+const status = async (ground: TestEnv) => (await ground.cluster()).status;
 
-async function settledAt(size: number): Promise<Ground> {
-  const ground = new Ground();
+async function settledAt(size: number): Promise<TestEnv> {
+  const ground = new TestEnv();
   await ground.create(size);
-  await untilSettled(ground, new Operator(ground));
+  await untilSettled(ground, new TestOperator(ground));
   return ground;
 }
 
-async function onePodGone(ground: Ground): Promise<string> {
-  const [pod] = (await ground.others.list(pods, {})).items;
+async function onePodGone(ground: TestEnv): Promise<string> {
+  const [pod] = (await ground.others.list(podKind, {})).items;
   const name = pod?.metadata?.name ?? '';
-  ground.others.remove(pods, { ...at, name });
+  ground.others.remove(podKind, { ...at, name });
   return name;
 }
 
@@ -98,10 +105,10 @@ describe('a Pod that Kubernetes refuses', () => {
 
 test('if another Pod has the name of a member, the operator soon tries only every 5 s to create it, and the status says why', async () => {
   const ground = await settledAt(1);
-  const [pod] = (await ground.others.list(pods, {})).items;
+  const [pod] = (await ground.others.list(podKind, {})).items;
   const name = pod?.metadata?.name ?? '';
   const foreign = { ownerReferences: [], labels: { [labels.cluster]: 'another' } };
-  await ground.others.patch(pods, { ...at, name }, { metadata: foreign });
+  await ground.others.patch(podKind, { ...at, name }, { metadata: foreign });
   const operator = new Watched(ground);
   const waits: (number | undefined)[] = [];
   for (let i = 0; i < 60; i += 1) {
@@ -117,7 +124,7 @@ test('the status shows the fault of a rule that throws', async () => {
   const ground = await settledAt(1);
   const name = await onePodGone(ground);
   const annotations = { [notes.version]: '9.9.9' };
-  await ground.others.patch(claims, { ...at, name }, { metadata: { annotations } });
+  await ground.others.patch(claimKind, { ...at, name }, { metadata: { annotations } });
   const operator = new Watched(ground);
   await operator.pass();
   expect((await status(ground))?.plan).toMatchObject({ kind: 'Stalled', reason: 'Bug' });

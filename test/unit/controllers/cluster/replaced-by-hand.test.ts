@@ -1,26 +1,26 @@
 // A person replaces a member by hand, as the status says: the cluster grows back, and nothing of the old member blocks it.
 import { expect, test } from '@jest/globals';
 import { fromHex } from '../../../../src/etcd/endpoint.ts';
-import { claims, pods } from '../../../../src/kube/objects.ts';
+import { claimKind, podKind } from '../../../../src/kube/objects.ts';
 import { untilSettled } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 
-const members = async (ground: Ground) => (await ground.cluster()).status?.members ?? [];
+const members = async (ground: TestEnv) => (await ground.cluster()).status?.members ?? [];
 
-async function removeByHand(ground: Ground): Promise<string> {
+async function removeByHand(ground: TestEnv): Promise<string> {
   const found = await members(ground);
   const gone = found.filter((m) => m.leader !== true).map(({ name, id = '' }) => ({ name, id }))[0];
   const hosts = found.filter((m) => m.leader === true).map((m) => ground.kubelet.addressOf(m.name));
   if (gone === undefined) throw new Error('only a leader is left');
   await ground.etcd.removeMember({ host: hosts.join(''), serverName: '' }, fromHex(gone.id));
-  await ground.others.delete(pods, { ...at, name: gone.name }, '');
-  await ground.others.delete(claims, { ...at, name: gone.name }, '');
+  await ground.others.delete(podKind, { ...at, name: gone.name }, '');
+  await ground.others.delete(claimKind, { ...at, name: gone.name }, '');
   return gone.name;
 }
 
 test('a member that was removed by hand, with its Pod and PVC, is replaced and no longer in the status', async () => {
-  const ground = new Ground();
-  const operator = new Operator(ground);
+  const ground = new TestEnv();
+  const operator = new TestOperator(ground);
   await ground.create(3);
   await untilSettled(ground, operator);
   const gone = await removeByHand(ground);

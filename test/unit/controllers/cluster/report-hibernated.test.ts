@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import { planCluster } from '../../../../src/controllers/cluster/plan.ts';
-import { statusOf } from '../../../../src/controllers/cluster/report/status.ts';
+import { clusterStatusOf } from '../../../../src/controllers/cluster/report/status.ts';
 import {
   claim,
   latched,
@@ -11,7 +11,7 @@ import {
   noPod,
   observed,
   ticket,
-  unborn,
+  beforeBootstrap,
   voter,
   withoutQuorum,
   withSpec,
@@ -23,8 +23,8 @@ const asleep = withSpec({ size: 0 });
 const allSleep: Modifier = (o) => asleep(withoutQuorum(members(sleeper('a'), sleeper('b'), sleeper('c'), former)(o)));
 const former = member('q', latched({ removed: 'Scaled' }), ticket('none'), noPod());
 
-function conditionsOf(o: Observed, failure?: Parameters<typeof statusOf>[2]): Record<string, string> {
-  const found = statusOf(o, planCluster(o), failure).conditions ?? [];
+function conditionsOf(o: Observed, failure?: Parameters<typeof clusterStatusOf>[2]): Record<string, string> {
+  const found = clusterStatusOf(o, planCluster(o), failure).conditions ?? [];
   return Object.fromEntries(found.map(({ type, status, reason }) => [type, `${status} ${reason}`]));
 }
 
@@ -43,12 +43,12 @@ describe('hibernated', () => {
   });
 
   test('also if no member has ever started', () => {
-    const o = observed(unborn, asleep, (born) => ({ ...born, services: observed().services }));
+    const o = observed(beforeBootstrap, asleep, (born) => ({ ...born, services: observed().services }));
     expect(conditionsOf(o)).toEqual(well);
   });
 
   test('the cluster tolerates no failure, and 0 of 0 members are ready', () => {
-    expect(statusOf(observed(allSleep), planCluster(observed(allSleep)))).toMatchObject({
+    expect(clusterStatusOf(observed(allSleep), planCluster(observed(allSleep)))).toMatchObject({
       size: 3,
       wantedSize: 0,
       readyMembers: 0,

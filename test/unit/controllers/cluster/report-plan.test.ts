@@ -1,7 +1,7 @@
 // `status.plan` and `status.history`: what the operator does now, and what it did before.
 import { describe, expect, test } from '@jest/globals';
 import { planCluster, type Plan } from '../../../../src/controllers/cluster/plan.ts';
-import { statusOf } from '../../../../src/controllers/cluster/report/status.ts';
+import { clusterStatusOf } from '../../../../src/controllers/cluster/report/status.ts';
 import { act, stalled, wait } from '../../../../src/controllers/cluster/gates/rule.ts';
 import { observed, withStatus } from '../../../support/builders/observed.ts';
 
@@ -21,19 +21,19 @@ describe('history', () => {
 
   test('begins with the plan before this one, and has twenty at most', () => {
     const many = Array.from({ length: 20 }, (_, i) => ({ ...past, reason: `R${String(i)}` }));
-    const found = statusOf(observed(withStatus({ plan: past, history: many })), settled).history ?? [];
+    const found = clusterStatusOf(observed(withStatus({ plan: past, history: many })), settled).history ?? [];
     expect([found.length, found[0], found.at(-1)?.reason]).toEqual([20, past, 'R18']);
   });
 
   test('does not change while the plan is the same', () => {
-    expect(statusOf(observed(withStatus({ plan: past, history: [] })), acting).history).toEqual([]);
+    expect(clusterStatusOf(observed(withStatus({ plan: past, history: [] })), acting).history).toEqual([]);
   });
 });
 
 describe('the plan', () => {
   test('has impact, next and action in fields of their own', () => {
     const words = { next: 'The operator replaces c in 5 min.', action: 'Look at the Pod c.' };
-    const { plan } = statusOf(observed(), withHeld(wait('MemberDown', 'c is down.', words)));
+    const { plan } = clusterStatusOf(observed(), withHeld(wait('MemberDown', 'c is down.', words)));
     expect(plan).toMatchObject({ message: 'c is down.', ...words });
     expect(plan).not.toHaveProperty('also');
   });
@@ -44,7 +44,7 @@ describe('the plan', () => {
       wait(acting.reason, 'The last attempt failed.'),
       stalled('NameTaken', 'Rename it.'),
     ];
-    const { plan } = statusOf(observed(), { ...acting, held: others });
+    const { plan } = clusterStatusOf(observed(), { ...acting, held: others });
     expect(plan?.message).toBe('Promoting b.');
     expect(plan?.also).toEqual([
       { reason: 'MemberDown', message: 'c is down.', action: 'Look at the Pod c.' },
@@ -53,7 +53,7 @@ describe('the plan', () => {
   });
 
   test('cuts off long quotes at 200 characters', () => {
-    const { plan } = statusOf(observed(), withHeld(wait('MemberDown', `c is down: ${'x'.repeat(300)}`)));
+    const { plan } = clusterStatusOf(observed(), withHeld(wait('MemberDown', `c is down: ${'x'.repeat(300)}`)));
     expect(plan?.message).toMatch(/^c is down: x+…$/);
     expect(plan?.message).toHaveLength(200);
   });

@@ -1,8 +1,12 @@
 // The status claims no more than the operator knows, and hides no danger.
 import { describe, expect, test } from '@jest/globals';
-import { eventOf, isNews, type Failure } from '../../../../src/controllers/cluster/report/plan.ts';
-import { forbidden } from '../../../../src/controllers/cluster/report/unobserved.ts';
-import { statusOf } from '../../../../src/controllers/cluster/report/status.ts';
+import {
+  planEventOf,
+  isNotableStatusChange,
+  type ReportedFailure,
+} from '../../../../src/controllers/cluster/report/plan.ts';
+import { reportMissingPermission } from '../../../../src/controllers/cluster/report/unobserved.ts';
+import { clusterStatusOf } from '../../../../src/controllers/cluster/report/status.ts';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import { stalled } from '../../../../src/controllers/cluster/gates/rule.ts';
 import { planCluster } from '../../../../src/controllers/cluster/plan.ts';
@@ -29,12 +33,12 @@ import {
 } from '../../../support/builders/observed.ts';
 import { membersIn } from '../../../support/wording.ts';
 
-const statusFor = (o: Observed, failure?: Failure) => statusOf(o, planCluster(o), failure);
+const statusFor = (o: Observed, failure?: ReportedFailure) => clusterStatusOf(o, planCluster(o), failure);
 
-const find = (o: Observed, type: string, failure?: Failure) =>
+const find = (o: Observed, type: string, failure?: ReportedFailure) =>
   statusFor(o, failure).conditions?.find((c) => c.type === type);
 
-function conditionOf(o: Observed, type: string, failure?: Failure): string {
+function conditionOf(o: Observed, type: string, failure?: ReportedFailure): string {
   const found = find(o, type, failure);
   return `${found?.status ?? ''} ${found?.reason ?? ''}`;
 }
@@ -74,7 +78,7 @@ describe('failuresTolerated', () => {
 
   test('disappears when the operator is no longer allowed to look', () => {
     const { cluster } = observed(withStatus({ failuresTolerated: 1, membersReady: '3/3', phase: 'Healthy' }));
-    const { status } = forbidden(cluster, now, 'list Pod: forbidden');
+    const { status } = reportMissingPermission(cluster, now, 'list Pod: forbidden');
     expect(status).toMatchObject({ membersReady: '3/3', phase: 'ActionNeeded' });
     expect(status).not.toHaveProperty('failuresTolerated');
   });
@@ -112,7 +116,7 @@ describe('Stalled', () => {
   test('is False during an act, but names the problem that needs a person', () => {
     const o = threeWithC(noPod(), claim({}));
     const decided = { ...planCluster(o), held: [stalled('NoSpace', 'The database is full.')] };
-    const { phase, conditions } = statusOf(o, decided);
+    const { phase, conditions } = clusterStatusOf(o, decided);
     expect(phase).toBe('ActionNeeded');
     expect(conditions?.find(({ type }) => type === 'Stalled')).toMatchObject({
       status: 'False',
@@ -170,7 +174,7 @@ test('the plan says only once what a replacement lacks', () => {
 });
 
 describe('a refusal', () => {
-  const failure: Failure = { reason: 'Forbidden', message: 'pods is forbidden.', degrades: true };
+  const failure: ReportedFailure = { reason: 'Forbidden', message: 'pods is forbidden.', degrades: true };
   const o = threeWithC(noPod());
 
   test('is in the plan, and in Degraded with the unhealthy members', () => {
@@ -210,12 +214,16 @@ describe('a refusal', () => {
 
   test('is an Event, once', () => {
     const [before, now] = [statusFor(o), statusFor(o, failure)];
-    expect([isNews(before, now), isNews(now, now), isNews(now, before)]).toEqual([true, false, false]);
-    expect(eventOf(now, planCluster(o))).toMatchObject({
+    expect([
+      isNotableStatusChange(before, now),
+      isNotableStatusChange(now, now),
+      isNotableStatusChange(now, before),
+    ]).toEqual([true, false, false]);
+    expect(planEventOf(now, planCluster(o))).toMatchObject({
       type: 'Warning',
       message: expect.stringContaining('forbidden'),
     });
-    expect(eventOf(before, planCluster(o))).toMatchObject({ type: 'Normal' });
+    expect(planEventOf(before, planCluster(o))).toMatchObject({ type: 'Normal' });
   });
 });
 

@@ -2,12 +2,12 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import { planCluster, type Plan } from '../../../../src/controllers/cluster/plan.ts';
-import { bytes } from '../../../../src/values/quantity.ts';
-import { statusOf } from '../../../../src/controllers/cluster/report/status.ts';
+import { formatBytes } from '../../../../src/values/quantity.ts';
+import { clusterStatusOf } from '../../../../src/controllers/cluster/report/status.ts';
 import { reasons } from '../../../../src/crd/reasons.ts';
 import { act, stalled, wait } from '../../../../src/controllers/cluster/gates/rule.ts';
 import {
-  firstMembers,
+  bootstrapStatus,
   down,
   learner,
   claim,
@@ -20,7 +20,7 @@ import {
   observed,
   pod,
   running,
-  unborn,
+  beforeBootstrap,
   unreachable,
   voter,
   withoutQuorum,
@@ -38,7 +38,7 @@ const stuck = withHeld(stalled('NameTaken', 'Rename it.'));
 const settled = planCluster(observed());
 
 function condition(o: Observed, decided: Plan, type: string) {
-  const found = statusOf(o, decided).conditions?.find((c) => c.type === type);
+  const found = clusterStatusOf(o, decided).conditions?.find((c) => c.type === type);
   return found && { status: found.status, reason: found.reason, message: found.message };
 }
 
@@ -56,7 +56,7 @@ describe('the headline', () => {
     expect(statuses.map((c) => c?.status).join(' ')).toBe(expected);
     const { reason, message } = decided;
     expect(statuses[0]).toMatchObject({ reason, message: reasons[reason].meaning });
-    expect(statusOf(o, decided).plan).toMatchObject({ reason, message });
+    expect(clusterStatusOf(o, decided).plan).toMatchObject({ reason, message });
   });
 });
 
@@ -70,8 +70,8 @@ describe('Available', () => {
       'True',
       'QuorumServes',
     ],
-    ['False before the creation', observed(unborn), 'False', 'NotBootstrapped'],
-    ['False while a cluster gets its data back', observed(unborn, recovered), 'False', 'Recovering'],
+    ['False before the creation', observed(beforeBootstrap), 'False', 'NotBootstrapped'],
+    ['False while a cluster gets its data back', observed(beforeBootstrap, recovered), 'False', 'Recovering'],
     [
       'False without quorum',
       observed(
@@ -113,7 +113,7 @@ describe('Degraded', () => {
       reason: 'MembersUnhealthy',
       message: `Not healthy: ${nameOf('c')}.`,
     });
-    expect(statusOf(o, planCluster(o)).members?.[2]).toMatchObject({
+    expect(clusterStatusOf(o, planCluster(o)).members?.[2]).toMatchObject({
       name: nameOf('c'),
       healthy: false,
       message: 'OOMKilled',
@@ -122,7 +122,7 @@ describe('Degraded', () => {
 
   test('has the words of the server after a refusal', () => {
     const failure = { plan: 'Settled', reason: 'Forbidden', message: 'pods is forbidden', degrades: true };
-    const found = statusOf(observed(), settled, failure).conditions?.find((c) => c.type === 'Degraded');
+    const found = clusterStatusOf(observed(), settled, failure).conditions?.find((c) => c.type === 'Degraded');
     expect(found).toMatchObject({
       status: 'True',
       reason: 'Forbidden',
@@ -143,7 +143,7 @@ test('while a change waits for its window, the cluster is Ready and not UpToDate
     'False WaitingForWindow',
   ]);
   expect(condition(o, decided, 'UpToDate')?.message).toBe('A change of the spec waits for a maintenance window.');
-  expect(statusOf(o, decided).plan?.untilTime).toBe('2026-01-01T02:00:00Z');
+  expect(clusterStatusOf(o, decided).plan?.untilTime).toBe('2026-01-01T02:00:00Z');
 });
 
 test('without a change, a closed window is no reason to wait', () => {
@@ -169,29 +169,29 @@ describe('times', () => {
   const earlier = '2025-12-31T00:00:00Z';
 
   test('of a condition stay while its status is the same, also if its message changes', () => {
-    const before = statusOf(observed(), settled).conditions?.map((c) => ({ ...c, lastTransitionTime: earlier }));
-    const after = statusOf(observed(withStatus({ conditions: before ?? [] })), acting).conditions ?? [];
+    const before = clusterStatusOf(observed(), settled).conditions?.map((c) => ({ ...c, lastTransitionTime: earlier }));
+    const after = clusterStatusOf(observed(withStatus({ conditions: before ?? [] })), acting).conditions ?? [];
     const since = new Map(after.map((c) => [c.type, c.lastTransitionTime]));
     expect([since.get('Stalled'), since.get('Ready')]).toEqual([earlier, '2026-01-01T00:00:00Z']);
   });
 
   test('of a plan stay while its kind and reason are the same', () => {
     const same = { kind: 'Wait' as const, reason: 'WaitingForMembers', message: 'For a.', sinceTime: earlier };
-    expect(statusOf(observed(withStatus({ plan: same })), waiting).plan).toEqual({
+    expect(clusterStatusOf(observed(withStatus({ plan: same })), waiting).plan).toEqual({
       ...same,
       message: 'Waiting for b.',
     });
-    expect(statusOf(observed(withStatus({ plan: same })), acting).plan?.sinceTime).toBe('2026-01-01T00:00:00Z');
+    expect(clusterStatusOf(observed(withStatus({ plan: same })), acting).plan?.sinceTime).toBe('2026-01-01T00:00:00Z');
   });
 
   test('of a member stay while nothing but its numbers changed', () => {
     const before =
-      statusOf(observed(), settled).members?.map((m) => ({ ...m, dbSize: '1Gi', sinceTime: earlier })) ?? [];
+      clusterStatusOf(observed(), settled).members?.map((m) => ({ ...m, dbSize: '1Gi', sinceTime: earlier })) ?? [];
     const o = observed(
       members(member('a', voter()), member('b', voter(), down()), member('c', voter())),
       withStatus({ members: before }),
     );
-    expect(statusOf(o, planCluster(o)).members?.map((m) => m.sinceTime)).toEqual([
+    expect(clusterStatusOf(o, planCluster(o)).members?.map((m) => m.sinceTime)).toEqual([
       earlier,
       '2026-01-01T00:00:00Z',
       earlier,
@@ -207,7 +207,7 @@ test('the size of the smallest volume is the size that the spec can be set back 
     member('c', requested(4)),
     member('d', voter(), noClaim()),
   );
-  expect(statusOf(observed(volumes), settled).volumeSize).toBe('8Gi');
+  expect(clusterStatusOf(observed(volumes), settled).volumeSize).toBe('8Gi');
 });
 
 describe('numbers', () => {
@@ -225,7 +225,7 @@ describe('numbers', () => {
     ['change at once after a defragmentation', 49 * mebi, now, '49Mi'],
     ['change after a minute by 5 % and more', 105 * mebi, minuteAgo, '105Mi'],
   ])('%s', (_, size, at, expected) => {
-    expect(statusOf(sized(size, at), settled).dbSize).toBe(expected);
+    expect(clusterStatusOf(sized(size, at), settled).dbSize).toBe(expected);
   });
 
   test.each([
@@ -233,21 +233,21 @@ describe('numbers', () => {
     [20_480, '20Ki'],
     [3.5 * 1024 ** 3, '3.5Gi'],
     [2 * 1024 ** 4, '2Ti'],
-  ])('%i bytes are %s', (count, expected) => expect(bytes(count)).toBe(expected));
+  ])('%i bytes are %s', (count, expected) => expect(formatBytes(count)).toBe(expected));
 });
 
 describe('what is written once', () => {
   test('clusterID never changes, and bootstrap not after the first start', () => {
     const startTime = '2026-01-01T00:00:00Z';
-    const bootstrap = { ...firstMembers, token: 't0', size: 1, members: ['shop-qqqqq'], startTime };
+    const bootstrap = { ...bootstrapStatus, token: 't0', size: 1, members: ['shop-qqqqq'], startTime };
     const o = observed(withStatus({ clusterID: 'c0', bootstrap }));
-    const recording = planCluster(observed(unborn, (u) => ({ ...u, services: observed().services })));
-    expect(statusOf(o, recording)).toMatchObject({ clusterID: 'c0', bootstrap });
+    const recording = planCluster(observed(beforeBootstrap, (u) => ({ ...u, services: observed().services })));
+    expect(clusterStatusOf(o, recording)).toMatchObject({ clusterID: 'c0', bootstrap });
   });
 
   test('the plan that chooses the first members writes bootstrap and the step', () => {
-    const o = observed(unborn, (u) => ({ ...u, services: observed().services }));
-    const found = statusOf(o, planCluster(o));
+    const o = observed(beforeBootstrap, (u) => ({ ...u, services: observed().services }));
+    const found = clusterStatusOf(o, planCluster(o));
     expect(found.bootstrap?.members).toEqual(['v', 'w', 'x'].map(nameOf));
     expect(found.step).toMatchObject({ kind: 'RecordBootstrap', target: ['v', 'w', 'x'].map(nameOf).join() });
   });
@@ -263,7 +263,7 @@ test('members, leader and the number of failures that the cluster tolerates', ()
       member('e'),
     ),
   );
-  expect(statusOf(o, planCluster(o))).toMatchObject({
+  expect(clusterStatusOf(o, planCluster(o))).toMatchObject({
     leader: nameOf('a'),
     size: 3,
     readyMembers: 2,

@@ -1,7 +1,7 @@
 // What EtcdOperations ask of a cluster: only those that are to be done count, and of several the newest.
 import { expect, test } from '@jest/globals';
 import type { EtcdOperation } from '../../../../src/crd/schema/etcdoperation.ts';
-import { openTasks, restartAsked } from '../../../../src/controllers/cluster/observed/operation.ts';
+import { openTasks, requestedRestart } from '../../../../src/controllers/cluster/observed/operation.ts';
 import { restartSpec } from '../../../support/loop/operations.ts';
 
 const operation = (name: string, second: number, changes: Partial<EtcdOperation> = {}): EtcdOperation => ({
@@ -15,7 +15,7 @@ const done = { status: { observedGeneration: 1, completionTime: '2026-01-01T00:0
 const going = { metadata: { ...operation('b', 2).metadata, deletionTimestamp: '2026-01-01T00:00:05Z' } };
 const later = { spec: { ...restartSpec(), type: JSON.parse('"Defragment"') } };
 
-test.each<[string, readonly EtcdOperation[], ReturnType<typeof restartAsked>]>([
+test.each<[string, readonly EtcdOperation[], ReturnType<typeof requestedRestart>]>([
   ['nobody asks', [], undefined],
   ['one asks', [operation('a', 1)], { at: at(1), operations: ['a'], ignoresWindows: false }],
   [
@@ -40,5 +40,5 @@ test.each<[string, readonly EtcdOperation[], ReturnType<typeof restartAsked>]>([
   ],
   ['another type asks for no restart', [operation('a', 1, later)], undefined],
 ])('%s', (_, operations, asked) => {
-  expect(restartAsked(openTasks(operations))).toEqual(asked);
+  expect(requestedRestart(openTasks(operations))).toEqual(asked);
 });

@@ -1,6 +1,6 @@
 // Which snapshot a restore takes, and what its Pod is asked to do.
 import { describe, expect, test } from '@jest/globals';
-import type { Task } from '../../../../src/agent/protocol/task.ts';
+import type { AgentTask } from '../../../../src/agent/protocol/task.ts';
 import { taskVariable } from '../../../../src/agent/protocol/task.ts';
 import {
   desiredRestorePod,
@@ -9,23 +9,23 @@ import {
 } from '../../../../src/controllers/cluster/desired/restore-pod.ts';
 import { observeRestore } from '../../../../src/controllers/cluster/observe/by-name.ts';
 import {
-  isOld,
-  lastResort,
-  newestGood,
+  isFromEarlierClusterID,
+  chooseLastResort,
+  newestRestorableSource,
   type RestoreSource,
 } from '../../../../src/controllers/cluster/observed/restore/restore.ts';
 import type { EtcdClusterStatus } from '../../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../../src/crd/schema/etcdsnapshot.ts';
 import type { Restore } from '../../../../src/crd/schema/restore.ts';
-import { agents } from '../../../support/builders/agents.ts';
+import { agentSource } from '../../../support/builders/agents.ts';
 import { tlsSpec } from '../../../support/loop/certificates.ts';
-import { found, fromSnapshot } from '../../../support/builders/from-snapshot.ts';
-import { at, Ground } from '../../../support/loop/loop.ts';
-import { firstMembers } from '../../../support/builders/observed.ts';
+import { foundSnapshot, fromSnapshot } from '../../../support/builders/from-snapshot.ts';
+import { at, TestEnv } from '../../../support/loop/loop.ts';
+import { bootstrapStatus } from '../../../support/builders/observed.ts';
 import { snapshotSpec } from '../../../support/loop/snapshots.ts';
 import { cluster, exampleSpec, settings } from './desired/example.ts';
 
-const location = { ...found.location, manifest: 'prod/shop/x.json' };
+const location = { ...foundSnapshot.location, manifest: 'prod/shop/x.json' };
 
 const snapshot = (name: string, status: Partial<EtcdSnapshot['status']>, deleted = false): EtcdSnapshot => ({
   metadata: { name, ...(deleted ? { deletionTimestamp: '2026-01-09T00:00:00Z' } : {}) },
@@ -45,18 +45,18 @@ test('the newest good snapshot of a schedule counts, by the time when it began',
     snapshot('corrupt', { startTime: '2026-01-05T00:00:00Z', contains: ['Corrupt'] }),
     snapshot('deleted', { startTime: '2026-01-06T00:00:00Z' }, true),
   ];
-  expect(newestGood(all).location).toEqual(location);
-  expect(newestGood([])).toEqual({});
+  expect(newestRestorableSource(all).location).toEqual(location);
+  expect(newestRestorableSource([])).toEqual({});
 });
 
 test('the operator does not choose between an empty cluster and the lost one that had its name', () => {
   const old = snapshot('old', { clusterID: 'c0', revision: '48211', startTime: '2026-01-03T00:00:00Z', location });
   const empty = snapshot('empty', { clusterID: 'c1', revision: '1', startTime: '2026-01-04T00:00:00Z', location });
-  expect(newestGood([old, empty])).toEqual({
+  expect(newestRestorableSource([old, empty])).toEqual({
     unclear: expect.stringMatching(/empty.* 1\b.*old.*48211/),
   });
   const successor = snapshot('new', { ...empty.status, revision: '1000048300' });
-  expect(newestGood([old, successor]).location).toEqual(location);
+  expect(newestRestorableSource([old, successor]).location).toEqual(location);
 });
 
 test('without a choice of a person, verified snapshots of this very etcd cluster go first', () => {
@@ -68,31 +68,31 @@ test('without a choice of a person, verified snapshots of this very etcd cluster
     snapshot('of-another-cluster', { ...own, startTime: '2026-01-05T00:00:00Z', clusterID: 'c0' }),
   ];
   const status = { clusterID: 'c1' };
-  expect(lastResort(all, status)).toEqual(from('verified'));
-  expect(lastResort(all.slice(2), status)).toEqual(from('not-verified'));
-  expect(lastResort(all.slice(3), status)).toBe('None');
+  expect(chooseLastResort(all, status)).toEqual(from('verified'));
+  expect(chooseLastResort(all.slice(2), status)).toEqual(from('not-verified'));
+  expect(chooseLastResort(all.slice(3), status)).toBe('None');
 });
 
 test('snapshots from before a loss of quorum count, and those from before a restore do not', () => {
   const all = [snapshot('before', { clusterID: 'c0', verified: 'Checksum', startTime: '2026-01-02T00:00:00Z' })];
   const recovery = { clusterID: 'c0', time: '2026-01-03T00:00:00Z' };
-  expect(lastResort(all, { clusterID: 'c1', recoveries: [{ ...recovery, survivor: 'shop-aaaaa' }] })).toEqual(
+  expect(chooseLastResort(all, { clusterID: 'c1', recoveries: [{ ...recovery, survivor: 'shop-aaaaa' }] })).toEqual(
     from('before'),
   );
-  expect(lastResort(all, { clusterID: 'c1', recoveries: [recovery] })).toBe('None');
-  expect([isOld(all, from('before'), { clusterID: 'c1' }), isOld(all, from('before'), { clusterID: 'c0' })]).toEqual([
-    true,
-    false,
-  ]);
+  expect(chooseLastResort(all, { clusterID: 'c1', recoveries: [recovery] })).toBe('None');
+  expect([
+    isFromEarlierClusterID(all, from('before'), { clusterID: 'c1' }),
+    isFromEarlierClusterID(all, from('before'), { clusterID: 'c0' }),
+  ]).toEqual([true, false]);
 });
 
 describe('a cluster that has started with a snapshot goes back to it', () => {
-  const { location } = found;
+  const { location } = foundSnapshot;
   const all = [
     snapshot('nightly', { clusterID: 'c0', location: { ...location, manifest: 'prod/old/nightly.json' } }),
     snapshot('later', { clusterID: 'c0', location: { ...location, manifest: 'prod/old/later.json' } }),
   ];
-  const first = { ...firstMembers, size: 1, members: ['shop-aaaaa'] };
+  const first = { ...bootstrapStatus, size: 1, members: ['shop-aaaaa'] };
   const startedWith = (restore: Restore) => ({
     clusterID: 'c1',
     bootstrap: { ...first, restore, restoredSnapshot: 'prod/old/nightly.json' },
@@ -104,13 +104,13 @@ describe('a cluster that has started with a snapshot goes back to it', () => {
     ['a schedule', { source: 'Schedule', scheduleName: 'nights' }, from('nightly')],
     ['files in a store', { source: 'Location', location }, { source: 'Location', location }],
   ])('from %s', (_, restore, expected) => {
-    expect(lastResort(all, startedWith(restore))).toEqual(expected);
+    expect(chooseLastResort(all, startedWith(restore))).toEqual(expected);
   });
 
   test('but not before one of its own, and not if it is deleted', () => {
     const own = snapshot('own', { clusterID: 'c1' });
-    expect(lastResort([...all, own], startedWith(from('nightly')))).toEqual(from('own'));
-    expect(lastResort(all.slice(1), startedWith(from('nightly')))).toBe('None');
+    expect(chooseLastResort([...all, own], startedWith(from('nightly')))).toEqual(from('own'));
+    expect(chooseLastResort(all.slice(1), startedWith(from('nightly')))).toBe('None');
   });
 });
 
@@ -123,9 +123,9 @@ describe('the operator reads snapshots after a loss of quorum', () => {
     ['if the data was in memory', { plan }, 'None'],
     ['but not while a member has data', { plan, quorumLoss: { ...away, survivors: [], away: ['shop-a'] } }, undefined],
   ])('%s', async (_, status, expected) => {
-    const { kube } = new Ground();
+    const { kube } = new TestEnv();
     const object = { metadata: at, spec: exampleSpec(), status: { observedGeneration: 1, clusterID: 'c1', ...status } };
-    expect((await observeRestore(kube, agents, object, 0))?.lastResort).toBe(expected);
+    expect((await observeRestore(kube, agentSource, object, 0))?.lastResort).toBe(expected);
   });
 });
 
@@ -138,10 +138,10 @@ const input: RestorePodInput = {
   version: '3.6.16',
   token: 't',
   restore: fromSnapshot,
-  ...found,
+  ...foundSnapshot,
 };
 
-const tasks = (changes: Partial<RestorePodInput>): readonly Task[] => {
+const tasks = (changes: Partial<RestorePodInput>): readonly AgentTask[] => {
   const { initContainers = [], containers = [] } = desiredRestorePod({ ...input, ...changes }).spec ?? {};
   const variables = [...initContainers, ...containers].flatMap(({ env = [] }) => env);
   return variables.filter(({ name }) => name === taskVariable).map(({ value = '' }) => JSON.parse(value));
@@ -160,7 +160,7 @@ test('a snapshot with authentication is accepted with client certificates or pas
 });
 
 test('the agent finds the newest snapshot of a cluster that no longer exists', () => {
-  const { destination } = found.location;
+  const { destination } = foundSnapshot.location;
   const saved = { namespace: 'prod', name: 'old' };
   const [fetching] = tasks({ location: { destination, cluster: saved } });
   expect(fetching).toMatchObject({ kind: 'Fetch', destination, cluster: saved });
@@ -168,7 +168,7 @@ test('the agent finds the newest snapshot of a cluster that no longer exists', (
 });
 
 test('a newer snapshot of the schedule does not start a restore again, and an edit does', () => {
-  const newer = { ...found.location, manifest: 'prod/old/newer.json' };
+  const newer = { ...foundSnapshot.location, manifest: 'prod/old/newer.json' };
   expect(restorePodHash({ ...input, location: newer })).toBe(restorePodHash(input));
   expect(restorePodHash({ ...input, restore: { ...fromSnapshot, revisionJump: 0 } })).not.toBe(restorePodHash(input));
 });

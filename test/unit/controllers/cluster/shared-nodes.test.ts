@@ -1,13 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
-import { SharedNodes } from '../../../../src/controllers/cluster/observe/shared-nodes.ts';
+import { NodeCache } from '../../../../src/controllers/cluster/observe/shared-nodes.ts';
 import type { Node } from '../../../../src/kube/objects.ts';
 
 /** Each read finds the next version of the node. */
 function counting() {
   const state = { now: 0, reads: 0 };
-  const shared = new SharedNodes(() => state.now);
+  const shared = new NodeCache(() => state.now);
   const read = (): Promise<Node> => Promise.resolve(version((state.reads += 1)));
-  return { state, shared, ask: (name = 'a') => shared.of(name, read) };
+  return { state, shared, ask: (name = 'a') => shared.getOrRead(name, read) };
 }
 
 const version = (number: number): Node => ({ metadata: { resourceVersion: String(number) } });
@@ -25,19 +25,19 @@ describe('the answer about a node', () => {
   test('ends with a change', async () => {
     const { shared, ask } = counting();
     await ask();
-    shared.noteChange('a');
+    shared.invalidate('a');
     expect(await ask()).toEqual(version(2));
   });
 
   test('is not shared if a change came while it was on its way', async () => {
     const { shared, ask } = counting();
     const first = ask();
-    shared.noteChange('a');
+    shared.invalidate('a');
     expect([await first, await ask()]).toEqual([version(1), version(2)]);
   });
 
   test('is not shared if the node is gone', async () => {
     const { shared, ask } = counting();
-    expect([await shared.of('a', () => Promise.resolve('gone')), await ask()]).toEqual(['gone', version(1)]);
+    expect([await shared.getOrRead('a', () => Promise.resolve('gone')), await ask()]).toEqual(['gone', version(1)]);
   });
 });

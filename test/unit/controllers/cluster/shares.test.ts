@@ -1,42 +1,42 @@
 // Running controllers of a replica whose shares of the namespaces come and go.
 import { expect, test } from '@jest/globals';
-import { budgetsWithin } from '../../../../src/controllers/runtime/budgets.ts';
-import { startClusters } from '../../../../src/controllers/cluster/controller.ts';
-import { startHistories } from '../../../../src/controllers/history/controller.ts';
+import { createNamespaceBudgets } from '../../../../src/controllers/runtime/budgets.ts';
+import { startClusterController } from '../../../../src/controllers/cluster/controller.ts';
+import { startHistoryController } from '../../../../src/controllers/history/controller.ts';
 import { ParkedKeys } from '../../../../src/controllers/runtime/parked-keys.ts';
-import { startUsers } from '../../../../src/controllers/user/controller.ts';
+import { startUserController } from '../../../../src/controllers/user/controller.ts';
 import type { Phase } from '../../../../src/crd/schema/etcdcluster.ts';
 import { etcdClusters, etcdUsers } from '../../../../src/crd/kinds.ts';
 import { labels } from '../../../../src/crd/labels.ts';
-import { pods } from '../../../../src/kube/objects.ts';
-import { OwnShares } from '../../../../src/kube/sharding/own-shares.ts';
-import { allShares, shareOf, type Notes } from '../../../../src/kube/sharding/share-table.ts';
+import { podKind } from '../../../../src/kube/objects.ts';
+import { OwnedShards } from '../../../../src/kube/sharding/own-shares.ts';
+import { allShards, shardOf, type HandoverNotes } from '../../../../src/kube/sharding/share-table.ts';
 import { createLog } from '../../../../src/process/log.ts';
 import { createMetrics } from '../../../../src/process/metrics.ts';
-import { agents } from '../../../support/builders/agents.ts';
-import { FakeClock, settle } from '../../../support/fakes/clock.ts';
+import { agentSource } from '../../../support/builders/agents.ts';
+import { FakeClock, flushTasks } from '../../../support/fakes/clock.ts';
 import { FakeEtcd } from '../../../support/fakes/etcd.ts';
 import { FakeKube } from '../../../support/fakes/kube.ts';
-import { turnedOn } from '../../../support/loop/history.ts';
+import { historyJustEnabled } from '../../../support/loop/history.ts';
 import { exampleSpec, settings } from './desired/example.ts';
 
 const turns = async (): Promise<void> => {
-  for (let turn = 0; turn < 20; turn += 1) await settle();
+  for (let turn = 0; turn < 20; turn += 1) await flushTasks();
 };
 
 /** `answered`: each pass waits for it. */
 async function replica(kube: FakeKube, answered = Promise.resolve(true)) {
   const clock = new FakeClock();
-  const [shares, metrics] = [new OwnShares(clock), createMetrics()];
+  const [shares, metrics] = [new OwnedShards(clock), createMetrics()];
   const passes: string[] = [];
   shares.keepUntil(clock.now() + 12_000);
   const options = {
     kube,
     writer: kube,
-    agents,
+    agents: agentSource,
     namespaces: [],
     shares,
-    budgets: budgetsWithin(),
+    budgets: createNamespaceBudgets(),
     worksIn(namespace: string) {
       passes.push(namespace);
       return answered;
@@ -46,14 +46,14 @@ async function replica(kube: FakeKube, answered = Promise.resolve(true)) {
     log: createLog('silent'),
     metrics,
   };
-  const clusters = startClusters({ ...options, etcd: new FakeEtcd(), settings });
-  const all = [clusters, startHistories(options), startUsers(options)];
+  const clusters = startClusterController({ ...options, etcd: new FakeEtcd(), settings });
+  const all = [clusters, startHistoryController(options), startUserController(options)];
   await turns();
   return {
     clusters,
     passes,
-    async has(owned: readonly number[], notes: Notes = {}): Promise<void> {
-      shares.follow(owned, () => true, notes);
+    async has(owned: readonly number[], notes: HandoverNotes = {}): Promise<void> {
+      shares.applyTable(owned, () => true, notes);
       await turns();
     },
     series: async () => (await metrics.registry.metrics()).split('\n').filter((line) => line.includes('namespace="')),
@@ -76,13 +76,13 @@ test('a cluster of another replica costs no request, and has its pass as soon as
   await using one = await replica(kube);
   await withCluster(kube, 'new');
   await one.has([]);
-  expect([Object.keys(kube.calls), one.clusters.clustersIn(shareOf('new'))]).toEqual([['watch'], 1]);
-  await one.has([shareOf('new')]);
+  expect([Object.keys(kube.calls), one.clusters.clustersIn(shardOf('new'))]).toEqual([['watch'], 1]);
+  await one.has([shardOf('new')]);
   expect(new Set(kube.writes.map(({ name }) => name))).toEqual(new Set(['new/etcd']));
 });
 
 test('the metrics of clusters, histories and users go with the share, and come back with it', async () => {
-  const { ground } = await turnedOn();
+  const { ground } = await historyJustEnabled();
   const user: object = { metadata: { namespace: 'prod', name: 'app' }, spec: { cluster: { name: 'shop' } } };
   await ground.others.create(etcdUsers, user);
   await using one = await replica(ground.kube);
@@ -90,11 +90,11 @@ test('the metrics of clusters, histories and users go with the share, and come b
     const text = (await one.series()).join();
     return ['cluster_status', 'cluster_history', 'user_ready'].filter((name) => text.includes(name));
   };
-  await one.has(allShares);
+  await one.has(allShards);
   expect(await kinds()).toHaveLength(3);
   await one.has([]);
   expect([await one.series(), one.clusters.observed('prod/shop')]).toEqual([[], undefined]);
-  await one.has(allShares);
+  await one.has(allShards);
   expect(await kinds()).toHaveLength(3);
 });
 
@@ -106,7 +106,7 @@ test('of the clusters that a replica gets, those that were unwell wait for no ot
   for (let n = 0; n < 40; n += 1) await withCluster(kube, `well-${String(n)}`, 'Healthy');
   await withCluster(kube, 'unwell', 'Degraded');
   await turns();
-  await one.has(allShares);
+  await one.has(allShards);
   const begun = [...one.passes];
   resolve(false);
   expect([begun[0], begun.length]).toEqual(['unwell', 5]);
@@ -115,7 +115,7 @@ test('of the clusters that a replica gets, those that were unwell wait for no ot
 test('timers go on where the last replica has left them', async () => {
   await using one = await replica(await withCluster(new FakeKube(), 'prod'), Promise.resolve(false));
   const notes = { 'prod/etcd': { 'down b1': 70 } };
-  await one.has(allShares, notes);
+  await one.has(allShards, notes);
   expect(JSON.parse(one.clusters.note() ?? '')).toEqual(notes);
 });
 
@@ -129,13 +129,13 @@ test('a replica shows a cluster of another one without a write, and keeps nothin
 
 test('a key that is due after its share has gone gets no pass, and a pass holds its share', async () => {
   const clock = new FakeClock();
-  const shares = new OwnShares(clock);
+  const shares = new OwnedShards(clock);
   const parked = new ParkedKeys({ shares, clock, enqueue: () => undefined, isUrgent: () => false, onLeft: undefined });
   const quiet: boolean[] = [];
-  const pass = () => Promise.resolve(void quiet.push(shares.isQuiet(shareOf('a'))));
+  const pass = () => Promise.resolve(void quiet.push(shares.isIdle(shardOf('a'))));
   shares.keepUntil(clock.now() + 1);
   for (const keeps of [true, false]) {
-    shares.follow(allShares, () => keeps, {});
+    shares.applyTable(allShards, () => keeps, {});
     await parked.run('a/etcd', pass);
   }
   expect(quiet).toEqual([false]);
@@ -143,7 +143,7 @@ test('a key that is due after its share has gone gets no pass, and a pass holds 
 
 test('the keys of objects that were deleted long ago, or never existed, are not parked for ever', () => {
   const clock = new FakeClock();
-  const shares = new OwnShares(clock);
+  const shares = new OwnedShards(clock);
   const enqueued: string[] = [];
   const parked = new ParkedKeys({
     shares,
@@ -159,7 +159,7 @@ test('the keys of objects that were deleted long ago, or never existed, are not 
   clock.jump(300_000);
   parked.note('a/recent', 'DELETED');
   shares.keepUntil(clock.now() + 1);
-  shares.follow(allShares, () => true, {});
+  shares.applyTable(allShards, () => true, {});
   expect(enqueued).toEqual(['a/again', 'a/recent']);
 });
 
@@ -175,12 +175,12 @@ test('a new replica begins with the cluster that has lost its Pod since its last
   const ours = { [labels.managedBy]: 'etcd-operator', [labels.cluster]: 'etcd', [labels.member]: 'a' };
   const ready = { metadata: {}, status: { conditions: [{ type: 'Ready', status: 'True' }] } };
   for (const namespace of whole) {
-    await others.create(pods, { metadata: { namespace, name: 'a', labels: ours } });
-    await others.patch(pods, { namespace, name: 'a' }, ready, 'status');
+    await others.create(podKind, { metadata: { namespace, name: 'a', labels: ours } });
+    await others.patch(podKind, { namespace, name: 'a' }, ready, 'status');
   }
   const answered = Promise.withResolvers<boolean>();
   await using one = await replica(kube, answered.promise);
-  await one.has(allShares);
+  await one.has(allShards);
   const begun = [...one.passes];
   answered.resolve(false);
   expect(begun).toContain('lost');

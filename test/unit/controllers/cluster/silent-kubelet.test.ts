@@ -1,10 +1,10 @@
 // The operator asks a kubelet that does not react less and less often. So a node that is down for a day costs one write a minute.
 import { expect, test } from '@jest/globals';
-import { askKubelets } from '../../../../src/controllers/cluster/rules/startup/latches.ts';
-import type { Member } from '../../../../src/controllers/cluster/observed/member.ts';
+import { notifyKubelets } from '../../../../src/controllers/cluster/rules/startup/latches.ts';
+import type { ObservedMember } from '../../../../src/controllers/cluster/observed/member.ts';
 import {
-  beingBorn,
-  held,
+  bootstrapping,
+  awaitingTicket,
   listedAs,
   member,
   members,
@@ -16,17 +16,17 @@ import {
 
 const madeAt =
   (ago: number) =>
-  (m: Member): Member =>
+  (m: ObservedMember): ObservedMember =>
     m.ticket === undefined ? m : { ...m, ticket: { ...m.ticket, madeAt: now - ago } };
 
 const isAsked = (made: number, touched: number): boolean =>
-  askKubelets(
+  notifyKubelets(
     observed(
       members(
         member(
           'b',
           listedAs('learner'),
-          held(),
+          awaitingTicket(),
           ticket({ joins: ['b'] }),
           madeAt(made),
           pod({ touched: now - touched }),
@@ -59,6 +59,6 @@ test.each([
   { prepared: 300_000, touched: 10_000, asked: true },
 ])('a first member that was prepared in $prepared ms, after $touched ms: $asked', ({ prepared, touched, asked }) => {
   const times = pod({ touched: now - touched, createdAt: now - touched - prepared });
-  const first = member('a', held(), ticket('new'), madeAt(touched), times);
-  expect(askKubelets(observed(beingBorn(first))) !== undefined).toBe(asked);
+  const first = member('a', awaitingTicket(), ticket('new'), madeAt(touched), times);
+  expect(notifyKubelets(observed(bootstrapping(first))) !== undefined).toBe(asked);
 });

@@ -1,8 +1,8 @@
 // Members have PVCs, and the spec says Memory: the operator took over old PVCs, or an older CRD accepted the edit.
 import { expect, test } from '@jest/globals';
-import { whyDataGone } from '../../../../src/controllers/cluster/assess/data.ts';
+import { dataLossReason } from '../../../../src/controllers/cluster/assess/data.ts';
 import { planCluster } from '../../../../src/controllers/cluster/plan.ts';
-import { pods } from '../../../../src/controllers/cluster/rules/startup/pods.ts';
+import { podsRule } from '../../../../src/controllers/cluster/rules/startup/pods.ts';
 import {
   down,
   member,
@@ -18,7 +18,7 @@ const stopped = ['a', 'b', 'c'].map((short) => member(short, voter(), noPod()));
 const onDisks = observed(withSpec({ storage: { medium: 'Memory' } }), members(...stopped), withoutQuorum);
 
 test('the members start on their PVCs', () => {
-  const verdict = pods.decide(onDisks);
+  const verdict = podsRule.decide(onDisks);
   const steps = verdict?.kind === 'act' ? verdict.steps : [];
   const volumes = steps.flatMap((step) => (step.kind === 'CreatePod' ? (step.pod.spec?.volumes ?? []) : []));
   const claims = volumes.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
@@ -26,7 +26,7 @@ test('the members start on their PVCs', () => {
 });
 
 test('the data does not count as lost when the Pods are missing', () => {
-  expect(onDisks.members.map((m) => whyDataGone(onDisks, m))).toEqual([undefined, undefined, undefined]);
+  expect(onDisks.members.map((m) => dataLossReason(onDisks, m))).toEqual([undefined, undefined, undefined]);
 });
 
 test('the status says that the spec is invalid', () => {

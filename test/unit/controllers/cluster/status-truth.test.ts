@@ -2,16 +2,16 @@
 import { describe, expect, test } from '@jest/globals';
 import type { MemberStatus } from '../../../../src/crd/schema/etcdcluster.ts';
 import { fromHex } from '../../../../src/etcd/endpoint.ts';
-import { untilSettled, untilTrue } from '../../../support/loop/loop-end.ts';
-import { Ground, Operator } from '../../../support/loop/loop.ts';
+import { untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 
-const status = async (ground: Ground) => (await ground.cluster()).status;
-const condition = async (ground: Ground, type: string) =>
+const status = async (ground: TestEnv) => (await ground.cluster()).status;
+const condition = async (ground: TestEnv, type: string) =>
   (await status(ground))?.conditions?.find((each) => each.type === type);
 
-async function settledAt(size: number): Promise<{ ground: Ground; operator: Operator; names: readonly string[] }> {
-  const ground = new Ground();
-  const operator = new Operator(ground);
+async function settledAt(size: number): Promise<{ ground: TestEnv; operator: TestOperator; names: readonly string[] }> {
+  const ground = new TestEnv();
+  const operator = new TestOperator(ground);
   await ground.create(size);
   await untilSettled(ground, operator);
   const names = ((await status(ground))?.members ?? []).map((m) => m.name);
@@ -33,14 +33,14 @@ test('objects of a member that another tool removed do not make the cluster Degr
   const host = members.filter((m) => m.leader === true).map((m) => ground.kubelet.addressOf(m.name))[0] ?? '';
   await ground.etcd.removeMember({ host, serverName: host }, fromHex(gone));
   await ground.moves();
-  await untilTrue(ground, operator, async () => (await status(ground))?.size === 3);
+  await reconcileUntil(ground, operator, async () => (await status(ground))?.size === 3);
   await operator.pass();
   expect((await status(ground))?.members).toHaveLength(names.length);
   expect(await condition(ground, 'Degraded')).toMatchObject({ status: 'False' });
 });
 
 describe('a learner that catches up', () => {
-  const addressOf = async (ground: Ground, is: (m: MemberStatus) => boolean): Promise<string> => {
+  const addressOf = async (ground: TestEnv, is: (m: MemberStatus) => boolean): Promise<string> => {
     const [found] = ((await status(ground))?.members ?? []).filter(is).map((m) => m.name);
     return ground.kubelet.addressOf(found ?? '');
   };
@@ -49,12 +49,12 @@ describe('a learner that catches up', () => {
   test('has round numbers in the status, so the operator does not write its progress at every look', async () => {
     const { ground, operator } = await settledAt(1);
     await ground.resize(3);
-    await untilTrue(ground, operator, async () => (await addressOf(ground, learner)) !== '');
+    await reconcileUntil(ground, operator, async () => (await addressOf(ground, learner)) !== '');
     ground.etcd.holdBack(await addressOf(ground, learner), 10_000);
     const host = await addressOf(ground, (m) => m.leader === true);
     for (let i = 0; i < 2_400; i += 1) await ground.etcd.write({ host, serverName: host }, `more-${String(i)}`);
     const plan = async () => (await status(ground))?.plan;
-    await untilTrue(ground, operator, async () => (await plan())?.reason === 'LearnerCatchingUp');
+    await reconcileUntil(ground, operator, async () => (await plan())?.reason === 'LearnerCatchingUp');
     expect((await plan())?.message).toMatch(/\b2000\b/);
     const before = ground.kube.writes.length;
     for (let i = 0; i < 5; i += 1) {

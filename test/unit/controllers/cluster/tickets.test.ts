@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { snapshotCountOf, ticketOptions } from '../../../../src/controllers/cluster/steps/ticket.ts';
 import { latched, member, observed, withSpec } from '../../../support/builders/observed.ts';
-import { all, wants } from '../../../support/builders/versions.ts';
+import { allAt, wantsVersion } from '../../../support/builders/versions.ts';
 import { exampleSpec } from './desired/example.ts';
 
 const count = 'ETCD_SNAPSHOT_COUNT';
@@ -16,13 +16,13 @@ test.each([
   ['3.5.35', '3.7.3', '10000'],
   ['3.7.3', '3.7.3', undefined],
 ])('%s on the way to %s', (version, target, expected) => {
-  const o = observed(all('3.5.35'), wants(target));
+  const o = observed(allAt('3.5.35'), wantsVersion(target));
   expect(ticketOptions(o, of(version))[count]).toBe(expected);
 });
 
 test('a count of the spec holds for every version', () => {
   const o = observed(
-    all('3.5.35'),
+    allAt('3.5.35'),
     withSpec({ version: '3.7.3', etcd: { ...exampleSpec().etcd, snapshotCount: 20_000 } }),
   );
   expect(ticketOptions(o, of('3.6.16'))).not.toHaveProperty(count);
@@ -30,7 +30,7 @@ test('a count of the spec holds for every version', () => {
 });
 
 test('entries are counted by what the ticket says', () => {
-  const o = observed(all('3.6.16'), wants('3.7.3'));
+  const o = observed(allAt('3.6.16'), wantsVersion('3.7.3'));
   expect(snapshotCountOf(o, of('3.6.16'))).toBe(10_000);
   expect(snapshotCountOf(o, started({ [count]: '1000' }))).toBe(1000);
 });

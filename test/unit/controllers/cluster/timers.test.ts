@@ -1,9 +1,9 @@
 // Since when something was seen: only looks in a row count, and none while paused or without quorum.
 import { describe, expect, test } from '@jest/globals';
-import { Memory } from '../../../../src/controllers/cluster/memory.ts';
+import { ClusterMemory } from '../../../../src/controllers/cluster/memory.ts';
 import type { KubeReads } from '../../../../src/controllers/cluster/observe/kube.ts';
 import { runningTimers } from '../../../../src/controllers/cluster/assess/running-timers.ts';
-import { connectedTo, downVoter, probing, since as sinceWord } from '../../../support/builders/fates.ts';
+import { connectedTo, downVoter, probing, timerRunningFor as sinceWord } from '../../../support/builders/fates.ts';
 import {
   exited,
   learner,
@@ -19,7 +19,7 @@ import {
   withSpec,
   type Modifier,
 } from '../../../support/builders/observed.ts';
-import { asked, onVolume, wants } from '../../../support/builders/on-volumes.ts';
+import { expandingTo, onVolume, wantsSize } from '../../../support/builders/on-volumes.ts';
 
 const key = 'prod/shop';
 const bDown = members(member('a', voter(), connectedTo('c')), downVoter('b'), member('c', voter(), connectedTo('a')));
@@ -91,19 +91,19 @@ const reads: KubeReads = {
 describe('the operator remembers', () => {
   /** The timers after observations of b, one each second. Undefined: the observation failed. */
   function since(looks: readonly ('down' | 'up' | undefined)[]): Readonly<Record<string, number>> | undefined {
-    const memory = new Memory(() => true);
+    const memory = new ClusterMemory(() => true);
     looks.forEach((b, second) => {
       const at = now + second * 1000;
-      const { earlier } = memory.recall(key, at);
-      if (b === undefined) return memory.observationFailed(key);
+      const { earlier } = memory.beginObservation(key, at);
+      if (b === undefined) return memory.resetTimers(key);
       const seen = {
         ...observed(...(b === 'down' ? [bDown] : [])),
         now: at,
         ...(earlier === undefined ? {} : { earlier }),
       };
-      memory.noteObservation(key, { observed: seen, reads, asked: [] });
+      memory.recordObservation(key, { observed: seen, reads, asked: [] });
     });
-    return memory.recall(key, now + looks.length * 1000).earlier?.since;
+    return memory.beginObservation(key, now + looks.length * 1000).earlier?.since;
   }
 
   test('the first look of those in a row that saw it', () => {
@@ -118,22 +118,22 @@ describe('the operator remembers', () => {
     ['of the last ten minutes', 599_999, 2],
     ['and no longer', 600_000, undefined],
   ])('moves of leadership %s', (_, later, times) => {
-    const memory = new Memory(() => true);
+    const memory = new ClusterMemory(() => true);
     const step = { kind: 'MoveLeader', member: 'b', memberID: 'b1', via: 'a' } as const;
-    for (const at of [now - 1000, now]) memory.trying(key, { ...observed(), now: at }, [step]);
-    memory.noteObservation(key, { observed: { ...observed(), now: now + later }, reads, asked: [] });
-    expect(memory.recall(key, now + later).earlier?.moved?.times).toBe(times);
+    for (const at of [now - 1000, now]) memory.recordLeadershipMove(key, { ...observed(), now: at }, [step]);
+    memory.recordObservation(key, { observed: { ...observed(), now: now + later }, reads, asked: [] });
+    expect(memory.beginObservation(key, now + later).earlier?.moved?.times).toBe(times);
   });
 
   test.each([
     ['counts for five minutes', 299_999, 'exceeded quota'],
     ['then has a new chance', 300_000, undefined],
   ])('a refused Pod that checks images %s', (_, later, message) => {
-    const memory = new Memory(() => true);
+    const memory = new ClusterMemory(() => true);
     const refusal = { plan: 'PullingImages', reason: 'Forbidden', message: 'exceeded quota', degrades: true };
-    memory.failed(key, now, 0, { ...refusal, isRefused: true });
-    memory.noteObservation(key, { observed: { ...observed(), now: now + later }, reads, asked: [] });
-    expect(memory.recall(key, now + later).earlier?.imagePodsRefused?.message).toBe(message);
+    memory.recordFailure(key, now, 0, { ...refusal, isRefused: true });
+    memory.recordObservation(key, { observed: { ...observed(), now: now + later }, reads, asked: [] });
+    expect(memory.beginObservation(key, now + later).earlier?.imagePodsRefused?.message).toBe(message);
   });
 
   test('a new beginning after that', () => {
@@ -146,24 +146,28 @@ describe('the operator remembers', () => {
 });
 
 test('growth is timed also while looks fail, and without quorum', () => {
-  const memory = new Memory(() => true);
-  const slow = members(onVolume('a', asked('16Gi')), onVolume('b'), onVolume('c'));
+  const memory = new ClusterMemory(() => true);
+  const slow = members(onVolume('a', expandingTo('16Gi')), onVolume('b'), onVolume('c'));
   const look = (at: number, ...more: readonly Modifier[]) => {
-    const { earlier } = memory.recall(key, at);
-    const o = { ...observed(wants('16Gi'), slow, ...more), now: at, ...(earlier === undefined ? {} : { earlier }) };
-    memory.noteObservation(key, { observed: o, reads, asked: [] });
+    const { earlier } = memory.beginObservation(key, at);
+    const o = { ...observed(wantsSize('16Gi'), slow, ...more), now: at, ...(earlier === undefined ? {} : { earlier }) };
+    memory.recordObservation(key, { observed: o, reads, asked: [] });
   };
   look(now);
-  memory.observationFailed(key);
+  memory.resetTimers(key);
   look(now + 1000, withoutQuorum);
   look(now + 2000);
-  expect(memory.recall(key, now + 3000).earlier?.since).toEqual({ [`growing ${nameOf('a')}`]: now });
+  expect(memory.beginObservation(key, now + 3000).earlier?.since).toEqual({ [`growing ${nameOf('a')}`]: now });
 });
 
 test('the operator measures how long growth takes', () => {
   const o = observed(
-    wants('16Gi'),
-    members(onVolume('a', asked('16Gi')), onVolume('b', asked('16Gi', { fileSystemSince: 5_000 })), onVolume('c')),
+    wantsSize('16Gi'),
+    members(
+      onVolume('a', expandingTo('16Gi')),
+      onVolume('b', expandingTo('16Gi', { fileSystemSince: 5_000 })),
+      onVolume('c'),
+    ),
   );
   const [a, b] = [nameOf('a'), nameOf('b')];
   expect(runningTimers(o)).toEqual([`growing ${a}`, `growing ${b}`, `file system ${b}`]);

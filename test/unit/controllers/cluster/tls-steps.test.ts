@@ -1,8 +1,8 @@
 // How the next Pod of a member uses TLS, where the whole loop does not lead by itself.
 import { describe, expect, test } from '@jest/globals';
 import { nextTLS } from '../../../../src/controllers/cluster/assess/tls.ts';
-import type { Member } from '../../../../src/controllers/cluster/observed/member.ts';
-import { pods } from '../../../../src/controllers/cluster/rules/startup/pods.ts';
+import type { ObservedMember } from '../../../../src/controllers/cluster/observed/member.ts';
+import { podsRule } from '../../../../src/controllers/cluster/rules/startup/pods.ts';
 import { tlsSpec } from '../../../support/loop/certificates.ts';
 import {
   latched,
@@ -71,8 +71,9 @@ describe('the next step', () => {
 });
 
 test('a lost Pod with TLS is created when its CAs are known', () => {
-  const lost = (m: Member): Member => noPod()(ready(m));
-  const created = (...is: readonly Modifier[]) => pods.decide(observed(spec, three(ready, ready, lost), ...is))?.reason;
+  const lost = (m: ObservedMember): ObservedMember => noPod()(ready(m));
+  const created = (...is: readonly Modifier[]) =>
+    podsRule.decide(observed(spec, three(ready, ready, lost), ...is))?.reason;
   expect(created()).toBeUndefined();
   expect(created(issued)).toBe('CreatingPods');
 });

@@ -3,25 +3,25 @@ import { X509Certificate } from 'node:crypto';
 import { describe, expect, test } from '@jest/globals';
 import { annotations } from '../../../../src/crd/labels.ts';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
-import { claims, pods, secrets, type Pod, type Secret } from '../../../../src/kube/objects.ts';
-import { blocksIn } from '../../../../src/pki/certificate.ts';
+import { claimKind, podKind, secretKind, type Pod, type Secret } from '../../../../src/kube/objects.ts';
+import { splitPEMCertificates } from '../../../../src/pki/certificate.ts';
 import { issueAuthority } from '../../../../src/pki/issue.ts';
-import { encode } from '../../../../src/pki/secret-data.ts';
-import { Certificates, tlsSpec, withCertificates } from '../../../support/loop/certificates.ts';
-import { edit } from '../../../support/loop/lifecycle.ts';
-import { expectWhole, untilSettled, untilTrue } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
-import { ask, isDone, Operations } from '../../../support/loop/operations.ts';
+import { encodeSecretData } from '../../../../src/pki/secret-data.ts';
+import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../../support/loop/certificates.ts';
+import { editSpec } from '../../../support/loop/lifecycle.ts';
+import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
+import { createOperation, isDone, OperationControllerHarness } from '../../../support/loop/operations.ts';
 import { exampleSpec } from './desired/example.ts';
 
 const secure = tlsSpec('Require', 'Require');
 const plain = tlsSpec('Disabled', 'Disabled');
 
 const argumentsOf = (pod: Pod): readonly string[] => pod.spec?.containers[0]?.args ?? [];
-const podsOf = async (ground: Ground): Promise<readonly Pod[]> => (await ground.others.list(pods, at)).items;
+const podsOf = async (ground: TestEnv): Promise<readonly Pod[]> => (await ground.others.list(podKind, at)).items;
 
 /** How each member listens: for its peers, and for clients. */
-const listening = async (ground: Ground): Promise<readonly string[]> =>
+const listening = async (ground: TestEnv): Promise<readonly string[]> =>
   (await podsOf(ground)).map((pod) =>
     ['peer', 'client']
       .map((side) => argumentsOf(pod).find((each) => each.startsWith(`--listen-${side}-urls=`)) ?? '')
@@ -29,17 +29,17 @@ const listening = async (ground: Ground): Promise<readonly string[]> =>
       .join(' '),
   );
 
-const secretOf = (ground: Ground, name: string): Promise<Secret> =>
-  ground.others.get(secrets, { ...at, name: `shop-${name}` });
+const secretOf = (ground: TestEnv, name: string): Promise<Secret> =>
+  ground.others.get(secretKind, { ...at, name: `shop-${name}` });
 const fieldOf = ({ data }: Secret, field: string): string => Buffer.from(data?.[field] ?? '', 'base64').toString();
 
 describe('a new cluster with TLS', () => {
   test('speaks only https from its first moment', async () => {
-    const ground = new Ground();
+    const ground = new TestEnv();
     await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
-    const certificates = new Certificates(ground);
-    await untilSettled(ground, withCertificates(new Operator(ground), certificates));
-    await expectWhole(ground, 3);
+    const certificates = new CertificateControllerHarness(ground);
+    await untilSettled(ground, withCertificates(new TestOperator(ground), certificates));
+    await expectCompleteCluster(ground, 3);
     expect(certificates.errors).toEqual([]);
     expect(await listening(ground)).toEqual(Array(3).fill('https https'));
     const { status } = await ground.cluster();
@@ -49,9 +49,9 @@ describe('a new cluster with TLS', () => {
   });
 
   test('waits until its certificates exist', async () => {
-    const ground = new Ground();
+    const ground = new TestEnv();
     await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     for (let n = 0; n < 5; n += 1) await operator.pass();
     expect((await ground.cluster()).status?.plan?.reason).toBe('WaitingForCertificates');
     expect(await podsOf(ground)).toEqual([]);
@@ -59,22 +59,22 @@ describe('a new cluster with TLS', () => {
 });
 
 test('the CA lives as long as the PVCs', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
-  const certificates = new Certificates(ground);
-  await untilSettled(ground, withCertificates(new Operator(ground), certificates));
+  const certificates = new CertificateControllerHarness(ground);
+  await untilSettled(ground, withCertificates(new TestOperator(ground), certificates));
   await certificates.pass();
   const owners = (await secretOf(ground, 'peer-ca')).metadata?.ownerReferences ?? [];
-  const kept = (await ground.others.list(claims, at)).items.map(({ metadata }) => metadata?.uid);
+  const kept = (await ground.others.list(claimKind, at)).items.map(({ metadata }) => metadata?.uid);
   const expected = new Set([...kept, (await ground.cluster()).metadata?.uid]);
   expect(new Set(owners.map(({ uid }) => uid))).toEqual(expected);
   expect((await secretOf(ground, 'peer-tls')).metadata?.ownerReferences).toHaveLength(1);
 });
 
 test('certificates name what clients connect to, and belong to their CA', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 1, tls: secure }) });
-  await untilSettled(ground, withCertificates(new Operator(ground), new Certificates(ground)));
+  await untilSettled(ground, withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground)));
   const server = new X509Certificate(fieldOf(await secretOf(ground, 'server-tls'), 'tls.crt'));
   const [pod] = await podsOf(ground);
   for (const name of [
@@ -91,19 +91,19 @@ test('certificates name what clients connect to, and belong to their CA', async 
 
 describe('a running cluster', () => {
   test.each([3, 1])('of %i goes to https and back, and its members always reach each other', async (size) => {
-    const ground = new Ground();
+    const ground = new TestEnv();
     await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size }) });
-    const operator = withCertificates(new Operator(ground), new Certificates(ground));
+    const operator = withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground));
     await untilSettled(ground, operator);
     const careful = { ...operator, pass: () => operator.pass().then(() => expectConnected(ground)), isStopped: false };
-    await edit(ground, { tls: secure });
+    await editSpec(ground, { tls: secure });
     await untilSettled(ground, careful);
     expect(await listening(ground)).toEqual(Array(size).fill('https https'));
-    await expectWhole(ground, size);
-    await edit(ground, { tls: plain });
+    await expectCompleteCluster(ground, size);
+    await editSpec(ground, { tls: plain });
     await untilSettled(ground, careful);
     expect(await listening(ground)).toEqual(Array(size).fill('http http'));
-    await expectWhole(ground, size);
+    await expectCompleteCluster(ground, size);
   });
 });
 
@@ -111,12 +111,12 @@ describe('all Pods are lost in the middle of a change', () => {
   test.each([1, 2, 3, 4, 5, 6])(
     'after restart %i: the members find each other, and the change continues',
     async (n) => {
-      const ground = new Ground();
+      const ground = new TestEnv();
       await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3 }) });
-      const operator = new Operator(ground);
-      const both = withCertificates(operator, new Certificates(ground));
+      const operator = new TestOperator(ground);
+      const both = withCertificates(operator, new CertificateControllerHarness(ground));
       await untilSettled(ground, both);
-      await edit(ground, { tls: secure });
+      await editSpec(ground, { tls: secure });
       const evicted = () => operator.writes.filter((write) => write.startsWith('evict')).length;
       while (evicted() < n && (await ground.cluster()).status?.tls?.peerMode !== 'Require') {
         await both.pass();
@@ -125,54 +125,54 @@ describe('all Pods are lost in the middle of a change', () => {
       await ground.deletePods();
       await untilSettled(ground, both);
       expect(await listening(ground)).toEqual(Array(3).fill('https https'));
-      await expectWhole(ground, 3);
+      await expectCompleteCluster(ground, 3);
     },
   );
 });
 
 test('a hibernated cluster wakes as it was, and follows then', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3 }) });
-  const operator = withCertificates(new Operator(ground), new Certificates(ground));
+  const operator = withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground));
   await untilSettled(ground, operator);
-  await edit(ground, { size: 0 });
+  await editSpec(ground, { size: 0 });
   for (let n = 0; n < 10; n += 1) {
     await operator.pass();
     await ground.moves();
   }
-  await edit(ground, { tls: secure });
-  await edit(ground, { size: 3 });
+  await editSpec(ground, { tls: secure });
+  await editSpec(ground, { size: 3 });
   await untilSettled(ground, operator);
   expect(await listening(ground)).toEqual(Array(3).fill('https https'));
-  await expectWhole(ground, 3);
+  await expectCompleteCluster(ground, 3);
 });
 
 test('a CA that was lost is replaced, and each member always trusts the certificates of the others', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
-  const operator = withCertificates(new Operator(ground), new Certificates(ground));
+  const operator = withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground));
   await untilSettled(ground, operator);
   const before = fieldOf(await secretOf(ground, 'peer-tls'), 'tls.crt');
-  for (const name of ['peer-ca', 'client-ca']) ground.others.remove(secrets, { ...at, name: `shop-${name}` });
+  for (const name of ['peer-ca', 'client-ca']) ground.others.remove(secretKind, { ...at, name: `shop-${name}` });
   const careful = { ...operator, pass: () => operator.pass().then(() => expectTrust(ground)), isStopped: false };
   for (let n = 0; n < 5; n += 1) await careful.pass();
   await untilSettled(ground, careful);
   ground.now += 11 * 60_000;
   for (let n = 0; n < 5; n += 1) await careful.pass();
   expect(fieldOf(await secretOf(ground, 'peer-tls'), 'tls.crt')).not.toBe(before);
-  await expectWhole(ground, 3);
+  await expectCompleteCluster(ground, 3);
 });
 
 test('an EtcdOperation gives the cluster new CAs', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
-  const [members, certificates] = [new Operator(ground), new Certificates(ground)];
+  const [members, certificates] = [new TestOperator(ground), new CertificateControllerHarness(ground)];
   const operator = withCertificates(members, certificates);
   await untilSettled(ground, operator);
   const issuer = async () => new X509Certificate(fieldOf(await secretOf(ground, 'server-tls'), 'tls.crt')).issuer;
   const before = await issuer();
-  await ask(ground, 'now', { type: 'RotateCertificates' });
-  const operations = new Operations(ground);
+  await createOperation(ground, 'now', { type: 'RotateCertificates' });
+  const operations = new OperationControllerHarness(ground);
   const all = {
     isStopped: false,
     async pass(): Promise<void> {
@@ -182,11 +182,11 @@ test('an EtcdOperation gives the cluster new CAs', async () => {
     },
   };
   const restarts = () => members.writes.filter((write) => write.startsWith('evict')).length;
-  await untilTrue(ground, all, async () => restarts() === 3);
+  await reconcileUntil(ground, all, async () => restarts() === 3);
   await untilSettled(ground, all);
   expect(await issuer()).toBe(before);
   ground.now += 11 * 60_000;
-  await untilTrue(ground, all, async () => (await issuer()) !== before);
+  await reconcileUntil(ground, all, async () => (await issuer()) !== before);
   await untilSettled(ground, all);
   certificates.shown = before;
   ground.now += 11 * 60_000;
@@ -195,15 +195,15 @@ test('an EtcdOperation gives the cluster new CAs', async () => {
   await untilSettled(ground, all);
   expect(await isDone(ground, 'now')).toBe(false);
   certificates.shown = await issuer();
-  await untilTrue(ground, all, () => isDone(ground, 'now'));
+  await reconcileUntil(ground, all, () => isDone(ground, 'now'));
   for (const { metadata } of await podsOf(ground)) {
     const { [annotations.peerAuthorities]: peer = '', [annotations.clientAuthorities]: client = '' } =
       metadata?.annotations ?? {};
-    expect(blocksIn(peer + client)).toHaveLength(2);
+    expect(splitPEMCertificates(peer + client)).toHaveLength(2);
   }
   expect(restarts()).toBe(6);
   expect(operations.errors).toEqual([]);
-  await expectWhole(ground, 3);
+  await expectCompleteCluster(ground, 3);
 });
 
 describe('somebody writes another CA into the Secret of a CA', () => {
@@ -212,15 +212,15 @@ describe('somebody writes another CA into the Secret of a CA', () => {
   test.each(['peer-ca', 'client-ca'])(
     'the new %s issues certificates when every member trusts it, and not before',
     async (name) => {
-      const ground = new Ground();
+      const ground = new TestEnv();
       await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
-      const certificates = new Certificates(ground);
-      const operator = withCertificates(new Operator(ground), certificates);
+      const certificates = new CertificateControllerHarness(ground);
+      const operator = withCertificates(new TestOperator(ground), certificates);
       await untilSettled(ground, operator);
       const theirs = await issueAuthority('company', lifetime);
       const before = fieldOf(await secretOf(ground, name), 'tls.crt');
-      const data = encode({ 'tls.crt': theirs.certificate, 'tls.key': theirs.key, 'former.crt': before });
-      await ground.others.patch(secrets, { ...at, name: `shop-${name}` }, { data });
+      const data = encodeSecretData({ 'tls.crt': theirs.certificate, 'tls.key': theirs.key, 'former.crt': before });
+      await ground.others.patch(secretKind, { ...at, name: `shop-${name}` }, { data });
       const careful = { ...operator, pass: () => operator.pass().then(() => expectTrust(ground)), isStopped: false };
       for (let n = 0; n < 5; n += 1) await careful.pass();
       await untilSettled(ground, careful);
@@ -230,13 +230,13 @@ describe('somebody writes another CA into the Secret of a CA', () => {
       expect(new X509Certificate(fieldOf(leaf, 'tls.crt')).issuer).toBe('CN=company');
       const told = certificates.events.filter(({ message }) => message.includes(`shop-${name}`));
       expect(told.map(({ message }) => message)).toMatchSnapshot();
-      await expectWhole(ground, 3);
+      await expectCompleteCluster(ground, 3);
     },
   );
 });
 
 /** Each member accepts the others, the operator and applications. */
-async function expectTrust(ground: Ground): Promise<void> {
+async function expectTrust(ground: TestEnv): Promise<void> {
   for (const [name, authorities] of [
     ['peer-tls', annotations.peerAuthorities],
     ['operator-tls', annotations.clientAuthorities],
@@ -244,14 +244,14 @@ async function expectTrust(ground: Ground): Promise<void> {
   ] as const) {
     const leaf = new X509Certificate(fieldOf(await secretOf(ground, name), 'tls.crt'));
     for (const { metadata } of await podsOf(ground)) {
-      const trusted = blocksIn(metadata?.annotations?.[authorities] ?? '');
+      const trusted = splitPEMCertificates(metadata?.annotations?.[authorities] ?? '');
       expect(trusted.some((authority) => leaf.checkIssued(new X509Certificate(authority)))).toBe(true);
     }
   }
 }
 
 /** At most one member listens elsewhere than the others look for it, and no member with https has a peer without a certificate. */
-async function expectConnected(ground: Ground): Promise<void> {
+async function expectConnected(ground: TestEnv): Promise<void> {
   const running = (await podsOf(ground)).filter(({ status }) => status?.phase === 'Running');
   const host = running.find((pod) => pod.status?.podIP !== undefined)?.status?.podIP ?? '';
   const listed = await ground.etcd.members({ host, serverName: host }).catch(() => []);

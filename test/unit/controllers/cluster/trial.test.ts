@@ -1,9 +1,14 @@
 // One member gets a changed spec first. The others keep the last spec that ran until the new one is known to work.
 import { describe, expect, test } from '@jest/globals';
-import { hashesOf } from '../../../../src/controllers/cluster/desired/pod.ts';
-import { lastSpecOf, nextTrial, specHashOf, trialOf } from '../../../../src/controllers/cluster/assess/trial.ts';
-import { pods } from '../../../../src/controllers/cluster/rules/startup/pods.ts';
-import { rollout } from '../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { podHashesOf } from '../../../../src/controllers/cluster/desired/pod.ts';
+import {
+  serializeLastGoodSpec,
+  nextTrial,
+  specHashOf,
+  trialOf,
+} from '../../../../src/controllers/cluster/assess/trial.ts';
+import { podsRule } from '../../../../src/controllers/cluster/rules/startup/pods.ts';
+import { rolloutRule } from '../../../../src/controllers/cluster/rules/change/rollout.ts';
 import { lostVoter, nodeIs } from '../../../support/builders/fates.ts';
 import {
   down,
@@ -19,7 +24,7 @@ import {
   withStatus,
   type Modifier,
 } from '../../../support/builders/observed.ts';
-import { said } from '../../../support/rule-table.ts';
+import { summarizeVerdict } from '../../../support/rule-table.ts';
 import { exampleSpec, settings } from './desired/example.ts';
 
 const wrong = withSpec({ resources: { requests: { cpu: '1000' } } });
@@ -32,7 +37,7 @@ const triedBy =
   (o) =>
     withStatus({ trial: { member: nameOf(short), specHash: specHashOf(o) }, lastSettings: ran })(o);
 
-const ofToday = pod({ podHash: hashesOf(wrong(observed()).cluster.spec, settings, version).pod });
+const ofToday = pod({ podHash: podHashesOf(wrong(observed()).cluster.spec, settings, version).pod });
 const two = [member('a', voter()), member('b', voter())];
 
 describe('the trial of a spec', () => {
@@ -85,7 +90,7 @@ describe('the trial of a spec', () => {
 });
 
 test('no other member restarts after the first member was replaced', () => {
-  const verdict = rollout.decide(observed(wrong, triedBy('x')));
+  const verdict = rolloutRule.decide(observed(wrong, triedBy('x')));
   expect(verdict).toMatchObject({
     kind: 'stalled',
     reason: 'RolloutStalled',
@@ -95,7 +100,7 @@ test('no other member restarts after the first member was replaced', () => {
 
 describe('a Pod that is lost meanwhile', () => {
   const cpuOf = (short: string): unknown => {
-    const verdict = pods.decide(observed(wrong, members(...two, member('c', voter(), noPod())), triedBy(short)));
+    const verdict = podsRule.decide(observed(wrong, members(...two, member('c', voter(), noPod())), triedBy(short)));
     const [step] = verdict?.kind === 'act' ? verdict.steps : [];
     return step?.kind === 'CreatePod' ? step.pod.spec?.containers[0]?.resources?.requests?.['cpu'] : verdict;
   };
@@ -110,13 +115,13 @@ describe('a Pod that is lost meanwhile', () => {
 
   test('is not replaced by a Pod of the new spec while it starts', () => {
     const all = members(...[...two, member('c', voter())].map((m) => pending('its container is being created')(m)));
-    expect(said(pods, observed(wrong, all, triedBy('x')))?.reason).toBe('CreatingPods');
-    expect(said(pods, observed(wrong, all))?.reason).toBe('RecreatingPods');
+    expect(summarizeVerdict(podsRule, observed(wrong, all, triedBy('x')))?.reason).toBe('CreatingPods');
+    expect(summarizeVerdict(podsRule, observed(wrong, all))?.reason).toBe('RecreatingPods');
   });
 });
 
 test('the last spec that ran is noted only when all members run with it', () => {
-  expect(lastSpecOf(observed())).toEqual(ran);
-  expect(lastSpecOf(observed(wrong, withStatus({ lastSettings: ran })))).toEqual(ran);
-  expect(lastSpecOf(observed(wrong))).toBeUndefined();
+  expect(serializeLastGoodSpec(observed())).toEqual(ran);
+  expect(serializeLastGoodSpec(observed(wrong, withStatus({ lastSettings: ran })))).toEqual(ran);
+  expect(serializeLastGoodSpec(observed(wrong))).toBeUndefined();
 });

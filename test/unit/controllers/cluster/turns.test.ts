@@ -1,6 +1,6 @@
 // Which new clusters the operator creates now, and which ones wait.
 import { expect, test } from '@jest/globals';
-import { Turns } from '../../../../src/controllers/cluster/scheduling/turns.ts';
+import { CreationLimiter } from '../../../../src/controllers/cluster/scheduling/turns.ts';
 import type { EtcdClusterStatus, Phase, PlanStatus } from '../../../../src/crd/schema/etcdcluster.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
 import { FakeClock } from '../../../support/fakes/clock.ts';
@@ -9,11 +9,11 @@ import { FakeClock } from '../../../support/fakes/clock.ts';
 function crowdOf(size: number) {
   const clock = new FakeClock();
   const given: string[] = [];
-  const turns = new Turns(
+  const turns = new CreationLimiter(
     () => clock.now(),
     (key) => given.push(key),
   );
-  const begun = Array.from({ length: size }, (_, n) => `a/${String(n)}`).filter((key) => turns.take(key));
+  const begun = Array.from({ length: size }, (_, n) => `a/${String(n)}`).filter((key) => turns.tryAcquire(key));
   const status = (phase: Phase, plan: Partial<PlanStatus> = {}): EtcdClusterStatus => ({
     observedGeneration: 1,
     phase,
@@ -25,14 +25,14 @@ function crowdOf(size: number) {
 
 test('of 300 clusters, 16 begin, and each one that ends lets the next one begin', () => {
   const { turns, begun, given, finish } = crowdOf(300);
-  expect([begun.length, turns.waiting()]).toEqual([16, 284]);
+  expect([begun.length, turns.waitingCount()]).toEqual([16, 284]);
   for (let n = 0; n < 300; n += 1) finish(`a/${String(n)}`);
   expect(given).toEqual(Array.from({ length: 284 }, (_, n) => `a/${String(n + 16)}`));
 });
 
 test('a namespace with many new clusters does not hold up another', () => {
   const { turns, given, finish } = crowdOf(300);
-  turns.take('b/only');
+  turns.tryAcquire('b/only');
   for (const key of ['a/0', 'a/1', 'a/2']) finish(key);
   expect(given).toEqual(['a/16', 'b/only', 'a/17']);
 });
@@ -51,7 +51,7 @@ test('a creation that needs a person, for a quota or an image, loses its turn at
   const { turns, given, status } = crowdOf(20);
   turns.note('a/0', status('Creating', { kind: 'Act', reason: 'ApplyingServices', action: 'Fix the quota.' }));
   turns.note('a/0', status('ActionNeeded', { kind: 'Act', reason: 'ApplyingServices', action: 'Fix the quota.' }));
-  expect([given, turns.isStuck('a/0'), turns.take('a/0')]).toEqual([['a/16'], true, true]);
+  expect([given, turns.isStuck('a/0'), turns.tryAcquire('a/0')]).toEqual([['a/16'], true, true]);
 });
 
 test('a creation that gets no volume loses its turn after 15 s', () => {
@@ -78,7 +78,7 @@ test('a cluster that is deleted, paused or invalid gives up its turn, or its pla
   turns.note('a/16', status('Paused'));
   turns.note('a/0', undefined);
   turns.note('a/1', status('ActionNeeded', { kind: 'Stalled', reason: 'InvalidSpec', action: 'Correct it.' }));
-  expect([given, turns.take('a/1')]).toEqual([['a/17', 'a/18'], false]);
+  expect([given, turns.tryAcquire('a/1')]).toEqual([['a/17', 'a/18'], false]);
 });
 
 test('beside a repair only four clusters are created, and a repair that is refused for long does not count', () => {
@@ -109,9 +109,9 @@ test.each([
 ])('among $clusters clusters, the pass after $reason gathers changes for $ms ms', ({ clusters, reason, ms }) => {
   const { turns, status } = crowdOf(clusters);
   turns.note('a/0', status('Creating', { reason }));
-  expect([turns.gatherMs('a/0'), turns.pauseMs('a/0')]).toEqual([ms, ms]);
+  expect([turns.debounceMs('a/0'), turns.minRequeueMs('a/0')]).toEqual([ms, ms]);
 });
 
 test('a cluster that waits for its turn needs one pass a minute', () => {
-  expect(crowdOf(17).turns.pauseMs('a/16')).toBe(60_000);
+  expect(crowdOf(17).turns.minRequeueMs('a/16')).toBe(60_000);
 });

@@ -1,28 +1,28 @@
 // Another tool undoes the same write again and again: the status says so, and the operator backs off.
 import { expect, test } from '@jest/globals';
-import { feeders } from '../../../../src/agent/protocol/ask-feeder.ts';
+import { feederClient } from '../../../../src/agent/protocol/ask-feeder.ts';
 import { reconcileCluster } from '../../../../src/controllers/cluster/reconcile.ts';
-import { Memory } from '../../../../src/controllers/cluster/memory.ts';
-import { services } from '../../../../src/kube/objects.ts';
+import { ClusterMemory } from '../../../../src/controllers/cluster/memory.ts';
+import { serviceKind } from '../../../../src/kube/objects.ts';
 import { settings } from './desired/example.ts';
-import { agents } from '../../../support/builders/agents.ts';
+import { agentSource } from '../../../support/builders/agents.ts';
 import { untilSettled } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 
 /** Passes over a settled cluster. The other tool makes its change before each pass in `isTurn`. Returns the errors of the passes. */
-async function fight(ground: Ground, passes: number, isTurn: (pass: number) => boolean): Promise<unknown[]> {
+async function fight(ground: TestEnv, passes: number, isTurn: (pass: number) => boolean): Promise<unknown[]> {
   await ground.create(1);
-  await untilSettled(ground, new Operator(ground));
+  await untilSettled(ground, new TestOperator(ground));
   const errors: unknown[] = [];
   const { kube, etcd } = ground;
-  const memory = new Memory(() => false);
+  const memory = new ClusterMemory(() => false);
   for (let i = 0; i < passes; i += 1) {
     // During a back-off the other tool has time for its change.
     if (errors.length > 0 || isTurn(i)) await change(ground);
     ground.now += 100;
     const ports = {
-      sources: { feeders, kube, etcd, settings, agents, now: () => ground.now },
-      actors: { feeders, kube, etcd, mayWrite: () => undefined, onStep: () => undefined },
+      sources: { feeders: feederClient, kube, etcd, settings, agents: agentSource, now: () => ground.now },
+      actors: { feeders: feederClient, kube, etcd, mayWrite: () => undefined, onStep: () => undefined },
       memory,
       later: () => undefined,
       onDecision: () => undefined,
@@ -34,7 +34,7 @@ async function fight(ground: Ground, passes: number, isTurn: (pass: number) => b
   return errors;
 }
 
-async function expectTold(ground: Ground): Promise<void> {
+async function expectTold(ground: TestEnv): Promise<void> {
   const { status } = await ground.cluster();
   const degraded = status?.conditions?.find((c) => c.type === 'Degraded');
   expect(degraded).toMatchObject({ status: 'True', reason: 'Undone' });
@@ -42,10 +42,10 @@ async function expectTold(ground: Ground): Promise<void> {
 }
 
 const type = (type: string) => ({ metadata: {}, spec: { type } });
-const change = (ground: Ground) => ground.others.patch(services, { ...at, name: 'shop-client' }, type('NodePort'));
+const change = (ground: TestEnv) => ground.others.patch(serviceKind, { ...at, name: 'shop-client' }, type('NodePort'));
 
 test('if another tool changes a Service back each time, the cluster is Degraded and the operator backs off', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   const errors = await fight(ground, 12, () => true);
   // A pass that throws backs off.
   expect(errors.length).toBeGreaterThanOrEqual(6);
@@ -53,7 +53,7 @@ test('if another tool changes a Service back each time, the cluster is Degraded 
 });
 
 test('also if the other tool needs a moment, so that every second pass has nothing to do', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   const errors = await fight(ground, 99, (pass) => pass % 2 === 0);
   expect(errors.length).toBeGreaterThanOrEqual(9);
   await expectTold(ground);

@@ -1,7 +1,7 @@
 // A leader that only the operator cannot reach: the steps that need the leader wait, and the message says why.
 import { expect, test } from '@jest/globals';
-import { departures } from '../../../../src/controllers/cluster/rules/members/departures.ts';
-import { learners } from '../../../../src/controllers/cluster/rules/members/learners.ts';
+import { departuresRule } from '../../../../src/controllers/cluster/rules/members/departures.ts';
+import { learnersRule } from '../../../../src/controllers/cluster/rules/members/learners.ts';
 import { connectedTo } from '../../../support/builders/fates.ts';
 import {
   learner,
@@ -22,21 +22,21 @@ const [a, b, c] = [follower('a', 'b', 'c'), follower('b', 'a', 'c'), member('c',
 
 test('the removal of a voter waits', () => {
   const o = observed(withSpec({ size: 1 }), members(a, b, c));
-  expect(departures.decide(o)?.message).toContain('shop-ccccc');
-  expect(departures.decide(o)?.message).toMatchSnapshot();
+  expect(departuresRule.decide(o)?.message).toContain('shop-ccccc');
+  expect(departuresRule.decide(o)?.message).toMatchSnapshot();
 });
 
 test('where no member leads, the message says so', () => {
   const silent = running({ linearizable: true });
   const o = observed(withSpec({ size: 1 }), members(...[a, b].map(silent).map(leaderless), c));
-  expect(departures.decide(o)?.message).toMatchSnapshot();
+  expect(departuresRule.decide(o)?.message).toMatchSnapshot();
 });
 
 test('the removal of a learner waits', () => {
   const going = member('d', learner(), (m) =>
     m.claim === undefined ? m : { ...m, claim: { ...m.claim, deleting: true } },
   );
-  expect(learners.decide(observed(members(a, b, c, going)))?.message).toMatchSnapshot();
+  expect(learnersRule.decide(observed(members(a, b, c, going)))?.message).toMatchSnapshot();
 });
 
 function leaderless(m: typeof a): typeof a {

@@ -1,15 +1,15 @@
 // If the operator is not allowed to read or write the status, the log, a metric and /readyz say so. /readyz uses denied().
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { pino } from 'pino';
-import { budgetsWithin } from '../../../../src/controllers/runtime/budgets.ts';
-import { startClusters, type ClusterController } from '../../../../src/controllers/cluster/controller.ts';
+import { createNamespaceBudgets } from '../../../../src/controllers/runtime/budgets.ts';
+import { startClusterController, type ClusterController } from '../../../../src/controllers/cluster/controller.ts';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import { KubeError } from '../../../../src/errors.ts';
-import type { Told } from '../../../../src/kube/events.ts';
+import type { EventContent } from '../../../../src/kube/events.ts';
 import { createMetrics } from '../../../../src/process/metrics.ts';
 import { exampleSpec, settings } from './desired/example.ts';
-import { agents } from '../../../support/builders/agents.ts';
-import { settle } from '../../../support/fakes/clock.ts';
+import { agentSource } from '../../../support/builders/agents.ts';
+import { flushTasks } from '../../../support/fakes/clock.ts';
 import { FakeEtcd } from '../../../support/fakes/etcd.ts';
 import { FakeKube, type Verb } from '../../../support/fakes/kube.ts';
 
@@ -35,13 +35,13 @@ afterEach(() => controller.stop());
 
 function start(worksIn = () => Promise.resolve(true)): void {
   const log = pino({ level: 'info' }, { write: hear });
-  const leads = { worksIn, mayWrite: () => undefined, budgets: budgetsWithin() };
-  const options = { kube, writer: kube, etcd: new FakeEtcd(), settings, agents, namespaces: [], ...leads };
+  const leads = { worksIn, mayWrite: () => undefined, budgets: createNamespaceBudgets() };
+  const options = { kube, writer: kube, etcd: new FakeEtcd(), settings, agents: agentSource, namespaces: [], ...leads };
   const events = {
-    record: (_: unknown, { reason, message }: Told) => hear(`${reason}: ${message}`),
+    record: (_: unknown, { reason, message }: EventContent) => hear(`${reason}: ${message}`),
     flush: () => Promise.resolve(),
   };
-  controller = startClusters({ ...options, events, log, metrics });
+  controller = startClusterController({ ...options, events, log, metrics });
 }
 
 const inaccessible = async () =>
@@ -95,7 +95,7 @@ test.each(refusals)(
     expect([await inaccessible(), controller.denied()]).toEqual(['1', undefined]);
     isRefused = false;
     await heardOf('apply EtcdCluster status');
-    await settle();
+    await flushTasks();
     expect(await inaccessible()).toBe('0');
   },
 );
@@ -110,6 +110,6 @@ test('a deleted cluster waits for no Lease', async () => {
   await told;
   kube.asOther().remove(etcdClusters, at);
   await heardOf(`try ${String(asked + 1)}`);
-  await settle();
+  await flushTasks();
   expect(await inaccessible()).toBe('0');
 });

@@ -2,27 +2,27 @@
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import {
-  budgets,
-  claims,
-  configMaps,
-  pods,
-  services,
+  disruptionBudgetKind,
+  claimKind,
+  configMapKind,
+  podKind,
+  serviceKind,
   type Kind,
   type KubeObject,
 } from '../../../../src/kube/objects.ts';
 import { KubeError } from '../../../../src/errors.ts';
 import { untilSettled } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 
-async function settledAt(size: number): Promise<{ ground: Ground; operator: Operator }> {
-  const ground = new Ground();
-  const operator = new Operator(ground);
+async function settledAt(size: number): Promise<{ ground: TestEnv; operator: TestOperator }> {
+  const ground = new TestEnv();
+  const operator = new TestOperator(ground);
   await ground.create(size);
   await untilSettled(ground, operator);
   return { ground, operator };
 }
 
-async function change(ground: Ground, spec: object): Promise<void> {
+async function change(ground: TestEnv, spec: object): Promise<void> {
   await ground.others.patch(etcdClusters, at, { spec });
 }
 
@@ -36,29 +36,30 @@ const takenBack = {
   service: { type: 'ClusterIP', labels: { team: null }, externalTrafficPolicy: null },
 };
 
-async function objects(ground: Ground) {
+async function objects(ground: TestEnv) {
   const clean = ({ metadata, ...rest }: KubeObject) => ({
     ...rest,
     metadata: { ...metadata, annotations: { ...metadata?.annotations }, resourceVersion: '' },
   });
   const [{ items: ofClaims }, { items: ofServices }] = [
-    await ground.others.list(claims, {}),
-    await ground.others.list(services, {}),
+    await ground.others.list(claimKind, {}),
+    await ground.others.list(serviceKind, {}),
   ];
   return [...ofClaims, ...ofServices].map(clean);
 }
 
-const uids = async (ground: Ground) => (await ground.others.list(pods, {})).items.map(({ metadata }) => metadata?.uid);
+const uids = async (ground: TestEnv) =>
+  (await ground.others.list(podKind, {})).items.map(({ metadata }) => metadata?.uid);
 
 test('labels change without a restart, and the notes about members stay', async () => {
   const { ground, operator } = await settledAt(3);
   const [before, members] = [await objects(ground), await uids(ground)];
   await change(ground, given);
   await untilSettled(ground, operator);
-  for (const claim of (await ground.others.list(claims, {})).items) {
+  for (const claim of (await ground.others.list(claimKind, {})).items) {
     expect(claim.metadata).toMatchObject({ labels: { team: 'a' }, annotations: { note: 'x' } });
   }
-  const client = await ground.others.get(services, { ...at, name: 'shop-client' });
+  const client = await ground.others.get(serviceKind, { ...at, name: 'shop-client' });
   expect(client).toMatchObject({
     metadata: { labels: { team: 'a' } },
     spec: { externalTrafficPolicy: 'Local', type: 'LoadBalancer' },
@@ -70,7 +71,7 @@ test('labels change without a restart, and the notes about members stay', async 
   expect(await uids(ground)).toEqual(members);
 });
 
-const allKinds: readonly Kind<KubeObject>[] = [pods, services, configMaps, budgets, claims];
+const allKinds: readonly Kind<KubeObject>[] = [podKind, serviceKind, configMapKind, disruptionBudgetKind, claimKind];
 
 test('all objects get the inherited labels and lose them again, except PVCs, and no member restarts', async () => {
   const { ground, operator } = await settledAt(3);
@@ -91,9 +92,9 @@ test('all objects get the inherited labels and lose them again, except PVCs, and
 });
 
 test('new objects have the inherited labels from the start, because a policy can require them', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   const unlabelled = new Set<string>();
-  const operator = new Operator(ground, async (write, go) => {
+  const operator = new TestOperator(ground, async (write, go) => {
     const made = await go();
     if (write.startsWith('create ') && !JSON.stringify(made).includes('"team":"a"')) unlabelled.add(write);
     return made;
@@ -109,8 +110,8 @@ test('new objects have the inherited labels from the start, because a policy can
 });
 
 test('the operator also removes fields that an object was created with', async () => {
-  const ground = new Ground();
-  const operator = new Operator(ground);
+  const ground = new TestEnv();
+  const operator = new TestOperator(ground);
   await ground.create(1);
   await change(ground, given);
   await untilSettled(ground, operator);
@@ -122,7 +123,7 @@ test('the operator also removes fields that an object was created with', async (
 test('if Kubernetes refuses a load balancer, the operator still scales and repairs', async () => {
   const { ground } = await settledAt(1);
   const refused: string[] = [];
-  const operator = new Operator(ground, (write, go) => {
+  const operator = new TestOperator(ground, (write, go) => {
     if (write !== 'patch Service') return go();
     refused.push(write);
     return Promise.reject(new KubeError('Forbidden', 'exceeded quota'));

@@ -4,11 +4,17 @@ import type { Observed } from '../../../../src/controllers/cluster/observed/obse
 import type { ClaimFacts } from '../../../../src/controllers/cluster/observed/claim.ts';
 import { isOutdated } from '../../../../src/controllers/cluster/assess/outdated.ts';
 import { planCluster } from '../../../../src/controllers/cluster/plan.ts';
-import { conditions } from '../../../../src/controllers/cluster/report/conditions.ts';
-import { rollout } from '../../../../src/controllers/cluster/rules/change/rollout.ts';
-import { pods } from '../../../../src/controllers/cluster/rules/startup/pods.ts';
+import { clusterConditions } from '../../../../src/controllers/cluster/report/conditions.ts';
+import { rolloutRule } from '../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { podsRule } from '../../../../src/controllers/cluster/rules/startup/pods.ts';
 import { quotaForVolume } from '../../../../src/etcd/arguments.ts';
-import { connectedTo, nodeIs, since, fates, whyTheyLeave } from '../../../support/builders/fates.ts';
+import {
+  connectedTo,
+  nodeIs,
+  timerRunningFor,
+  leavingMemberKinds,
+  formatLeaveCauses,
+} from '../../../support/builders/fates.ts';
 import {
   claim,
   member,
@@ -22,16 +28,16 @@ import {
   withSpec,
 } from '../../../support/builders/observed.ts';
 import {
-  asked,
+  expandingTo,
   classesAre,
-  madeFor,
-  madeForGiven,
+  podMadeForSize,
+  podMadeForFixedQuota,
   onVolume,
-  quotaGiven,
+  withFixedQuota,
   sized,
-  wants,
+  wantsSize,
 } from '../../../support/builders/on-volumes.ts';
-import { said } from '../../../support/rule-table.ts';
+import { summarizeVerdict } from '../../../support/rule-table.ts';
 import { exampleSpec } from './desired/example.ts';
 import { membersIn } from '../../../support/wording.ts';
 
@@ -42,7 +48,7 @@ const three = (...modifiers: Parameters<typeof onVolume>[1][]) =>
 
 describe('a Pod is created for the volume that its member has', () => {
   const quotaOf = (spec: Parameters<typeof withSpec>[0], of: Partial<ClaimFacts>): number => {
-    const verdict = pods.decide(observed(withSpec(spec), members(onVolume('a', claim(of), noPod()))));
+    const verdict = podsRule.decide(observed(withSpec(spec), members(onVolume('a', claim(of), noPod()))));
     const [made] = verdict?.kind === 'act' ? verdict.steps.filter((step) => step.kind === 'CreatePod') : [];
     return Number(/backend-bytes=(\d+)/.exec(made?.pod.spec?.containers[0]?.args?.join(' ') ?? '')?.[1]);
   };
@@ -83,28 +89,35 @@ describe('a member is outdated', () => {
   const a = nameOf('a');
 
   test.each<[string, Observed, readonly string[]]>([
-    ['not before its volume has the new size', observed(wants('16Gi'), three()), []],
+    ['not before its volume has the new size', observed(wantsSize('16Gi'), three()), []],
     [
       'once its volume has the new size',
-      observed(wants('16Gi'), members(onVolume('a', sized('16Gi')), onVolume('b'))),
+      observed(wantsSize('16Gi'), members(onVolume('a', sized('16Gi')), onVolume('b'))),
       [a],
     ],
     [
       'no longer when its Pod fits the new size',
-      observed(wants('16Gi'), members(onVolume('a', sized('16Gi'), madeFor('16Gi')), onVolume('b'))),
+      observed(wantsSize('16Gi'), members(onVolume('a', sized('16Gi'), podMadeForSize('16Gi')), onVolume('b'))),
       [],
     ],
     ['not because its volume is larger than in the spec', observed(members(onVolume('a', sized('20Gi')))), []],
     [
       'while its file system waits for a new Pod',
-      observed(wants('16Gi'), members(onVolume('a', asked('16Gi', { fileSystemSince: 5_000 })))),
+      observed(wantsSize('16Gi'), members(onVolume('a', expandingTo('16Gi', { fileSystemSince: 5_000 })))),
       [a],
     ],
     [
       'not after that Pod is created',
       observed(
-        wants('16Gi'),
-        members(onVolume('a', asked('16Gi', { fileSystemSince: 5_000 }), madeFor('16Gi'), pod({ createdAt: 6_000 }))),
+        wantsSize('16Gi'),
+        members(
+          onVolume(
+            'a',
+            expandingTo('16Gi', { fileSystemSince: 5_000 }),
+            podMadeForSize('16Gi'),
+            pod({ createdAt: 6_000 }),
+          ),
+        ),
       ),
       [],
     ],
@@ -113,9 +126,9 @@ describe('a member is outdated', () => {
   });
 
   test('by its file system, even if the quota stays the same', () => {
-    const waits = onVolume('a', madeForGiven, asked('16Gi', { fileSystemSince: 5_000 }));
-    const spec = observed(quotaGiven, wants('16Gi')).cluster.spec;
-    const o = observed(wants('16Gi'), quotaGiven, members(waits));
+    const waits = onVolume('a', podMadeForFixedQuota, expandingTo('16Gi', { fileSystemSince: 5_000 }));
+    const spec = observed(withFixedQuota, wantsSize('16Gi')).cluster.spec;
+    const o = observed(wantsSize('16Gi'), withFixedQuota, members(waits));
     expect([spec.etcd.backendQuota, isOutdated(o, waits)]).toEqual(['1Gi', true]);
   });
 });
@@ -124,25 +137,32 @@ describe('the restart for a larger quota', () => {
   const one = members(onVolume('a'), onVolume('b', sized('16Gi')), onVolume('c', sized('16Gi')));
 
   test('reaches only members whose volume has grown, the leader last', () => {
-    const o = observed(wants('16Gi'), one);
-    expect(said(rollout, o)).toMatchObject({ reason: 'RestartingMember', steps: [`EvictPod ${nameOf('b')}`] });
+    const o = observed(wantsSize('16Gi'), one);
+    expect(summarizeVerdict(rolloutRule, o)).toMatchObject({
+      reason: 'RestartingMember',
+      steps: [`EvictPod ${nameOf('b')}`],
+    });
   });
 
   test('waits until every volume has grown', () => {
-    const growing = members(onVolume('a', asked('16Gi')), onVolume('b', sized('16Gi')), onVolume('c', sized('16Gi')));
-    expect(planCluster(observed(wants('16Gi'), classesAre({ standard: true }), growing))).toMatchObject({
+    const growing = members(
+      onVolume('a', expandingTo('16Gi')),
+      onVolume('b', sized('16Gi')),
+      onVolume('c', sized('16Gi')),
+    );
+    expect(planCluster(observed(wantsSize('16Gi'), classesAre({ standard: true }), growing))).toMatchObject({
       kind: 'wait',
       reason: 'WaitingForVolume',
     });
   });
 
   test('does not wait for a volume that cannot grow', () => {
-    const o = observed(wants('16Gi'), classesAre({ standard: false }), one);
+    const o = observed(wantsSize('16Gi'), classesAre({ standard: false }), one);
     expect(planCluster(o)).toMatchObject({ reason: 'RestartingMember', held: [{ reason: 'VolumesCannotChange' }] });
   });
 
   test('does not wait for a request that Kubernetes refuses', () => {
-    const o = observed(wants('16Gi'), one);
+    const o = observed(wantsSize('16Gi'), one);
     expect(planCluster(o)).toMatchObject({ reason: 'GrowingVolume' });
     const refused = { ...o, refused: { plan: 'GrowingVolume', message: 'exceeded quota' } };
     const next = expect.stringContaining('exceeded quota');
@@ -152,18 +172,18 @@ describe('the restart for a larger quota', () => {
 
   test('volumes grow while the alarm NOSPACE is on', () => {
     const full = three(running({ alarms: [{ type: 'NOSPACE' }], activePeers: ['a1', 'b1', 'c1'] }));
-    const o = observed(wants('16Gi'), classesAre({ standard: true }), full);
+    const o = observed(wantsSize('16Gi'), classesAre({ standard: true }), full);
     expect(planCluster(o)).toMatchObject({ reason: 'GrowingVolume', held: [{ reason: 'FreeingSpace' }] });
   });
 
   test('members get the larger quota while the alarm NOSPACE is on', () => {
     const full = three(sized('16Gi'), running({ alarms: [{ type: 'NOSPACE' }], activePeers: ['a1', 'b1', 'c1'] }));
-    const o = observed(wants('16Gi'), classesAre({ standard: true }), full);
+    const o = observed(wantsSize('16Gi'), classesAre({ standard: true }), full);
     expect(planCluster(o)).toMatchObject({ reason: 'RestartingMember', held: [{ reason: 'FreeingSpace' }] });
   });
 
   test('an invalid spec stops growth', () => {
-    expect(planCluster(observed(wants('16Gi'), withSpec({ size: 2 }), three()))).toMatchObject({
+    expect(planCluster(observed(wantsSize('16Gi'), withSpec({ size: 2 }), three()))).toMatchObject({
       reason: 'InvalidSpec',
     });
   });
@@ -192,48 +212,48 @@ describe('replaced by a member on another volume is', () => {
         },
       },
     });
-  const replacing = wants('8Gi', { updatePolicy: 'Replace' });
+  const replacing = wantsSize('8Gi', { updatePolicy: 'Replace' });
   const labelled = (zone: string) => ({ labels: { zone } });
-  const pending = asked('16Gi', { fileSystemSince: 5_000 });
-  const given = (o: Observed) => withSpec({ size: 1 })(quotaGiven(o));
+  const pending = expandingTo('16Gi', { fileSystemSince: 5_000 });
+  const given = (o: Observed) => withSpec({ size: 1 })(withFixedQuota(o));
 
   test.each<[string, Observed, readonly string[]]>([
-    ['one member at a time, a follower first', observed(wants('8Gi', fast), onFast()), [first]],
-    ['the leader last', observed(wants('8Gi', fast), onFast('b', 'c')), [last]],
-    ['no member that is on the right StorageClass', observed(wants('8Gi', fast), onFast('a', 'b', 'c')), []],
-    ['no member with updatePolicy InPlace', observed(wants('8Gi', { storageClassName: 'fast' }), onFast()), []],
+    ['one member at a time, a follower first', observed(wantsSize('8Gi', fast), onFast()), [first]],
+    ['the leader last', observed(wantsSize('8Gi', fast), onFast('b', 'c')), [last]],
+    ['no member that is on the right StorageClass', observed(wantsSize('8Gi', fast), onFast('a', 'b', 'c')), []],
+    ['no member with updatePolicy InPlace', observed(wantsSize('8Gi', { storageClassName: 'fast' }), onFast()), []],
     [
       'no member while the rollout is paused',
-      observed(wants('8Gi', fast), withSpec({ rollout: { paused: true } }), onFast()),
+      observed(wantsSize('8Gi', fast), withSpec({ rollout: { paused: true } }), onFast()),
       [],
     ],
-    ['no member while the spec is invalid', observed(wants('8Gi', fast), withSpec({ size: 2 }), onFast()), []],
+    ['no member while the spec is invalid', observed(wantsSize('8Gi', fast), withSpec({ size: 2 }), onFast()), []],
     [
       'a member whose StorageClass does not allow growth',
-      observed(wants('16Gi', { updatePolicy: 'Replace' }), classesAre({ standard: false }), three()),
+      observed(wantsSize('16Gi', { updatePolicy: 'Replace' }), classesAre({ standard: false }), three()),
       [`${nameOf('b')} Outdated`],
     ],
     [
       'a member whose StorageClass the operator cannot read',
-      observed(wants('16Gi', { updatePolicy: 'Replace' }), three()),
+      observed(wantsSize('16Gi', { updatePolicy: 'Replace' }), three()),
       [`${nameOf('b')} Outdated`],
     ],
     [
       'no member whose StorageClass allows growth',
-      observed(wants('16Gi', { updatePolicy: 'Replace' }), classesAre({ standard: true }), three()),
+      observed(wantsSize('16Gi', { updatePolicy: 'Replace' }), classesAre({ standard: true }), three()),
       [],
     ],
     [
       'a member whose volume has not grown for ten minutes',
       observed(
-        wants('16Gi', { updatePolicy: 'Replace' }),
+        wantsSize('16Gi', { updatePolicy: 'Replace' }),
         classesAre({ standard: true }),
         members(
           onVolume('a', sized('16Gi')),
-          onVolume('b', asked('16Gi', { error: 'busy' })),
+          onVolume('b', expandingTo('16Gi', { error: 'busy' })),
           onVolume('c', sized('16Gi')),
         ),
-        since(`growing ${nameOf('b')}`, 600_000),
+        timerRunningFor(`growing ${nameOf('b')}`, 600_000),
       ),
       [`${nameOf('b')} Outdated`],
     ],
@@ -272,35 +292,43 @@ describe('replaced by a member on another volume is', () => {
       observed(inZone('z1'), replacing, nodeIs('a', { gone: true }), onFast()),
       [],
     ],
-    ['the only voter', observed(wants('8Gi', fast), withSpec({ size: 1 }), only()), [last]],
+    ['the only voter', observed(wantsSize('8Gi', fast), withSpec({ size: 1 }), only()), [last]],
     [
       'not the only voter while the kubelet can still grow the file system',
-      observed(given, wants('16Gi'), only(pending, madeForGiven)),
+      observed(given, wantsSize('16Gi'), only(pending, podMadeForFixedQuota)),
       [],
     ],
     [
       'the only voter if the kubelet has not grown the file system',
-      observed(given, wants('16Gi'), only(pending, madeForGiven), since(`file system ${nameOf('a')}`, 180_000)),
+      observed(
+        given,
+        wantsSize('16Gi'),
+        only(pending, podMadeForFixedQuota),
+        timerRunningFor(`file system ${nameOf('a')}`, 180_000),
+      ),
       [`${nameOf('a')} Outdated`],
     ],
   ])('%s', (_, o, expected) => {
-    expect(fates(o)).toEqual(expected);
-    if (expected.length > 0) expect(whyTheyLeave(o)).toMatchSnapshot();
+    expect(leavingMemberKinds(o)).toEqual(expected);
+    if (expected.length > 0) expect(formatLeaveCauses(o)).toMatchSnapshot();
   });
 });
 
 describe('the status', () => {
-  const upToDate = (o: Observed) => conditions(o, planCluster(o)).find(({ type }) => type === 'UpToDate');
+  const upToDate = (o: Observed) => clusterConditions(o, planCluster(o)).find(({ type }) => type === 'UpToDate');
 
   test.each<[string, Observed]>([
     [
       'have to grow',
-      observed(wants('16Gi'), members(onVolume('a'), onVolume('b', sized('16Gi'), madeFor('16Gi')), onVolume('c'))),
+      observed(
+        wantsSize('16Gi'),
+        members(onVolume('a'), onVolume('b', sized('16Gi'), podMadeForSize('16Gi')), onVolume('c')),
+      ),
     ],
     [
       'have another class than the spec',
       observed(
-        wants('8Gi', { storageClassName: 'fast' }),
+        wantsSize('8Gi', { storageClassName: 'fast' }),
         members(onVolume('a'), onVolume('b', sized('8Gi', 'fast')), onVolume('c')),
       ),
     ],

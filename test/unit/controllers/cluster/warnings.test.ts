@@ -2,8 +2,8 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import type { Plan } from '../../../../src/controllers/cluster/plan.ts';
-import { eventsOf } from '../../../../src/controllers/cluster/report/plan.ts';
-import { statusOf } from '../../../../src/controllers/cluster/report/status.ts';
+import { statusChangeEvents } from '../../../../src/controllers/cluster/report/plan.ts';
+import { clusterStatusOf } from '../../../../src/controllers/cluster/report/status.ts';
 import { warningsOf } from '../../../../src/controllers/cluster/report/warnings.ts';
 import type { MemberTLS } from '../../../../src/etcd/tls-arguments.ts';
 import { tlsSpec } from '../../../support/loop/certificates.ts';
@@ -22,10 +22,10 @@ import {
   type MemberModifier,
 } from '../../../support/builders/observed.ts';
 import { authSpec } from '../../../support/loop/users.ts';
-import { faultsOf } from '../../../support/wording.ts';
+import { lintMessages } from '../../../support/wording.ts';
 
 const settled: Plan = { kind: 'settled', reason: 'Settled', message: 'All is well.', held: [] };
-const warningsIn = (o: Observed) => statusOf(o, settled).plan?.also ?? [];
+const warningsIn = (o: Observed) => clusterStatusOf(o, settled).plan?.also ?? [];
 const reasonsIn = (o: Observed) => warningsIn(o).map(({ reason }) => reason);
 
 const listens = (peer: MemberTLS['peer']) => pod({ tls: { peer, client: 'Require', trust: '' } });
@@ -36,7 +36,7 @@ const withUsers = withSpec({ auth: authSpec(), tls: tlsSpec('Require', 'Require'
 
 describe('a warning', () => {
   const [before, status] = [observed(all('3.6.13')), observed(all('3.6.13'), withUsers)].map((o) =>
-    statusOf(o, settled),
+    clusterStatusOf(o, settled),
   );
 
   test('leaves the cluster Ready, and no condition says that nothing is to do', () => {
@@ -49,11 +49,11 @@ describe('a warning', () => {
   });
 
   test('is an Event, once', () => {
-    expect(status && eventsOf(before, status, settled)).toMatchObject([
+    expect(status && statusChangeEvents(before, status, settled)).toMatchObject([
       { type: 'Warning', reason: 'ReadsLeak' },
       { type: 'Warning', reason: 'WatchesLeak' },
     ]);
-    expect(status && eventsOf(status, status, settled)).toEqual([]);
+    expect(status && statusChangeEvents(status, status, settled)).toEqual([]);
   });
 });
 
@@ -83,7 +83,7 @@ describe('a version of etcd that does not enforce permissions', () => {
 
   test.each(['3.4.41', '3.4.42', '3.6.17'])('the status says what a user can do with %s', (version) => {
     const warnings = warningsOf(observed(all(version), withUsers));
-    expect(warnings.flatMap(faultsOf)).toEqual([]);
+    expect(warnings.flatMap(lintMessages)).toEqual([]);
     expect(warnings.map(({ message }) => message)).toMatchSnapshot();
   });
 

@@ -1,25 +1,25 @@
 // What an observation reads in addition to the labelled objects and the answers of members. Each read costs a request at every observation.
 import { describe, expect, test } from '@jest/globals';
 import {
-  aroundToRead,
-  needsConnections,
+  relatedToRead,
+  needsPeerConnections,
   claimsToFind,
-  membersToAsk,
+  membersToQuery,
   podsToFind,
 } from '../../../../src/controllers/cluster/observe/what-to-read.ts';
-import type { Labelled } from '../../../../src/controllers/cluster/observe/kube.ts';
+import type { LabelledObjects } from '../../../../src/controllers/cluster/observe/kube.ts';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import {
   claim as claimOf,
-  crashes,
+  crashLoopStatus,
   kubeReads,
   membership,
   nameOf,
-  namesakes,
+  ofEarlierCluster,
   pod as podOf,
-  runs,
+  runningStatus,
   ticket,
-  unknown,
+  unknownMembership,
 } from '../../../support/builders/kube-reads.ts';
 import {
   claim,
@@ -35,15 +35,15 @@ import {
   withoutQuorum,
   withSpec,
 } from '../../../support/builders/observed.ts';
-import { since } from '../../../support/builders/fates.ts';
+import { timerRunningFor } from '../../../support/builders/fates.ts';
 import { memberLabels } from '../../../../src/controllers/cluster/desired/names.ts';
 import { labels } from '../../../../src/crd/labels.ts';
-import { endpointOf } from '../../../../src/etcd/endpoint.ts';
+import { toEtcdEndpoint } from '../../../../src/etcd/endpoint.ts';
 import type { Pod } from '../../../../src/kube/objects.ts';
 import { cluster } from './desired/example.ts';
 
 const voterPod = (short: string): Pod =>
-  podOf(short, runs, { labels: { ...memberLabels(cluster, nameOf(short)), [labels.role]: 'voter' } });
+  podOf(short, runningStatus, { labels: { ...memberLabels(cluster, nameOf(short)), [labels.role]: 'voter' } });
 
 test.each([
   [[], undefined],
@@ -52,22 +52,22 @@ test.each([
 ])('a member with the arguments %j is asked under the host name %s', (args, allowedHost) => {
   const made = podOf('a');
   const pods = [{ ...made, spec: { ...made.spec, containers: [{ name: 'etcd', args }] } }];
-  expect(membersToAsk(cluster, kubeReads({ pods }), 0).map((each) => endpointOf(each).allowedHost)).toEqual([
+  expect(membersToQuery(cluster, kubeReads({ pods }), 0).map((each) => toEtcdEndpoint(each).allowedHost)).toEqual([
     allowedHost,
   ]);
 });
 
 test('the operator knows by the labels which members are learners', () => {
   const pods = [podOf('a'), voterPod('b')];
-  expect(membersToAsk(cluster, kubeReads({ pods }), 0).map(({ isLearner }) => isLearner)).toEqual([true, undefined]);
+  expect(membersToQuery(cluster, kubeReads({ pods }), 0).map(({ isLearner }) => isLearner)).toEqual([true, undefined]);
 });
 
 test('the operator asks only running members, and expects their identity', () => {
   const parts = {
-    pods: [voterPod('a'), podOf('b', crashes), podOf('c', undefined, namesakes('c'))],
+    pods: [voterPod('a'), podOf('b', crashLoopStatus), podOf('c', undefined, ofEarlierCluster('c'))],
     claims: [claimOf('a', { memberID: 'a1' })],
   };
-  expect(membersToAsk(cluster, kubeReads(parts), 0)).toEqual([
+  expect(membersToQuery(cluster, kubeReads(parts), 0)).toEqual([
     {
       name: nameOf('a'),
       host: '10.0.0.1',
@@ -83,23 +83,23 @@ test('the operator knows when too few members run for a quorum', () => {
   const names = ['a', 'b', 'c'].map((short) => ({ name: nameOf(short), healthy: true, role: 'voter' as const }));
   const status = { ...seen.status, observedGeneration: 1, members: names };
   const lacks = (...pods: readonly Pod[]) =>
-    membersToAsk(cluster, { ...others, cluster: { ...seen, status }, pods }, 0).map(({ lacksQuorum }) => lacksQuorum);
-  const ending = podOf('b', runs, { deletionTimestamp: '2026-01-01T00:00:30Z' });
+    membersToQuery(cluster, { ...others, cluster: { ...seen, status }, pods }, 0).map(({ lacksQuorum }) => lacksQuorum);
+  const ending = podOf('b', runningStatus, { deletionTimestamp: '2026-01-01T00:00:30Z' });
   expect(lacks(podOf('a'), podOf('b'))).toEqual([undefined, undefined]);
   expect([lacks(podOf('a')), lacks(podOf('a'), ending)]).toEqual([[true], [true]]);
 });
 
 test('the operator asks a deleted member only some seconds after its grace period', () => {
   const deletionTimestamp = '2026-01-01T00:00:30Z';
-  const pods = [podOf('b'), podOf('a', runs, { deletionTimestamp })];
-  const askedAt = (now: number) => membersToAsk(cluster, kubeReads({ pods }), now).map(({ name }) => name);
+  const pods = [podOf('b'), podOf('a', runningStatus, { deletionTimestamp })];
+  const askedAt = (now: number) => membersToQuery(cluster, kubeReads({ pods }), now).map(({ name }) => name);
   expect(askedAt(Date.parse(deletionTimestamp) + 2_999)).toEqual([nameOf('b')]);
   expect(askedAt(Date.parse(deletionTimestamp) + 3_000)).toEqual([nameOf('b'), nameOf('a')]);
 });
 
 describe('the operator reads a volume by its name', () => {
   const latched = { volumeUID: 'u' };
-  test.each<[string, Partial<Labelled>, readonly string[]]>([
+  test.each<[string, Partial<LabelledObjects>, readonly string[]]>([
     [
       'not for a member that runs, and whose volume is noted',
       { pods: [podOf('a')], claims: [claimOf('a', latched)] },
@@ -108,14 +108,14 @@ describe('the operator reads a volume by its name', () => {
     ['if no volume is noted yet', { pods: [podOf('a')], claims: [claimOf('a')] }, ['volume-a']],
     [
       'for a member whose container does not run',
-      { pods: [podOf('a', crashes)], claims: [claimOf('a', latched)] },
+      { pods: [podOf('a', crashLoopStatus)], claims: [claimOf('a', latched)] },
       ['volume-a'],
     ],
     ['for a member without a Pod', { claims: [claimOf('a', latched)] }, ['volume-a']],
     ['not before the PVC has a volume', { claims: [{ ...claimOf('a'), spec: {} }] }, []],
-    ['not for a PVC of an earlier cluster', { claims: [claimOf('a', {}, namesakes('a'))] }, []],
+    ['not for a PVC of an earlier cluster', { claims: [claimOf('a', {}, ofEarlierCluster('a'))] }, []],
   ])('%s', (_, parts, volumes) => {
-    expect(aroundToRead(cluster, kubeReads(parts)).volumes).toEqual(volumes);
+    expect(relatedToRead(cluster, kubeReads(parts)).volumes).toEqual(volumes);
   });
 });
 
@@ -124,18 +124,18 @@ test('the operator reads each node of a member once, and the policy if the spec 
     podOf('b'),
     podOf('a'),
     { ...podOf('c'), spec: { containers: [], nodeName: 'node-a' } },
-    podOf('d', undefined, namesakes('d')),
+    podOf('d', undefined, ofEarlierCluster('d')),
     { ...podOf('e'), spec: { containers: [] } },
   ];
-  expect(aroundToRead(cluster, kubeReads({ pods }))).toMatchObject({ nodes: ['node-a', 'node-b'], protection: false });
-  expect(aroundToRead(cluster, kubeReads({ restorePods: pods.slice(0, 1) })).nodes).toEqual(['node-b']);
-  expect(aroundToRead(cluster, kubeReads({}, { deletionProtection: true })).protection).toBe(true);
+  expect(relatedToRead(cluster, kubeReads({ pods }))).toMatchObject({ nodes: ['node-a', 'node-b'], protection: false });
+  expect(relatedToRead(cluster, kubeReads({ restorePods: pods.slice(0, 1) })).nodes).toEqual(['node-b']);
+  expect(relatedToRead(cluster, kubeReads({}, { deletionProtection: true })).protection).toBe(true);
   const spec = { pod: { nodeSelector: { zone: 'z1' } } };
-  expect(aroundToRead(cluster, kubeReads({ pods }, spec)).ofNodes.labels).toEqual(['zone']);
+  expect(relatedToRead(cluster, kubeReads({ pods }, spec)).ofNodes.labels).toEqual(['zone']);
   const nodeSelectorTerms = ['zone', 'disk'].map((key) => ({ matchExpressions: [{ key, operator: 'Exists' }] }));
   const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
   const both = { pod: { ...spec.pod, affinity } };
-  expect(aroundToRead(cluster, kubeReads({ pods }, both)).ofNodes.labels).toEqual(['disk', 'zone']);
+  expect(relatedToRead(cluster, kubeReads({ pods }, both)).ofNodes.labels).toEqual(['disk', 'zone']);
 });
 
 test('the operator reads each class of volumes that are too small once', () => {
@@ -145,8 +145,8 @@ test('the operator reads each class of volumes that are too small once', () => {
     status: { phase: 'Bound', capacity: { storage: size } },
   });
   const claims = [on('a', 'slow', '8Gi'), on('b', 'slow', '8Gi'), on('c', 'fast', '16Gi'), on('d', '', '8Gi')];
-  expect(aroundToRead(cluster, kubeReads({ claims })).classes).toEqual([]);
-  expect(aroundToRead(cluster, kubeReads({ claims }, { storage: { size: '16Gi' } })).classes).toEqual(['slow']);
+  expect(relatedToRead(cluster, kubeReads({ claims })).classes).toEqual([]);
+  expect(relatedToRead(cluster, kubeReads({ claims }, { storage: { size: '16Gi' } })).classes).toEqual(['slow']);
 });
 
 describe('the operator reads a PVC by its name', () => {
@@ -163,19 +163,24 @@ describe('the operator reads a PVC by its name', () => {
     ['not if the list has the PVC', [{ claims: [claimOf('a')] }], membership('a'), []],
     [
       'not if the list has the PVC for an earlier cluster',
-      [{ claims: [claimOf('a', {}, namesakes('a'))] }],
+      [{ claims: [claimOf('a', {}, ofEarlierCluster('a'))] }],
       membership('a'),
       [],
     ],
     ['for a member in the membership list', [{ claims: [claimOf('a')] }], membership('a', 'b'), [nameOf('b')]],
-    ['for a member in the last status, without a membership list', [told('a')], unknown, [nameOf('a')]],
+    ['for a member in the last status, without a membership list', [told('a')], unknownMembership, [nameOf('a')]],
     [
       'for a member that has a Pod or a ticket',
       [{ pods: [podOf('b')], tickets: [ticket('a')] }],
-      unknown,
+      unknownMembership,
       [nameOf('a'), nameOf('b')],
     ],
-    ['not for a Pod of an earlier cluster', [{ pods: [podOf('b', undefined, namesakes('b'))] }], unknown, []],
+    [
+      'not for a Pod of an earlier cluster',
+      [{ pods: [podOf('b', undefined, ofEarlierCluster('b'))] }],
+      unknownMembership,
+      [],
+    ],
     ['not again after the first read', [{ found: { [nameOf('a')]: 'gone' } }], membership('a'), []],
     ['not for a member with its data in memory', [{ pods: [inMemory('a')] }], membership('a'), []],
     [
@@ -252,9 +257,9 @@ describe('the operator reads the connections of members', () => {
       observed(withSpec({ ...changed, maintenance, size: 1 }), members(member('a', voter()), member('d'))),
       true,
     ],
-    ['while the leader takes a voter for disconnected', observed(since('apart a1 c1', 250)), true],
+    ['while the leader takes a voter for disconnected', observed(timerRunningFor('apart a1 c1', 250)), true],
     ['not if no member answers or is in the list', observed(members(noClaim()(member('a')))), false],
   ])('%s', (_, o, is) => {
-    expect(needsConnections(o)).toBe(is);
+    expect(needsPeerConnections(o)).toBe(is);
   });
 });

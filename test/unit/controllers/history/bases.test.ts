@@ -7,37 +7,37 @@ import {
   at,
   condition,
   day,
-  Histories,
+  HistoryControllerHarness,
   hour,
   manifestOf,
   minute,
-  recording,
-  turnedOn,
-  type HistoryGround,
-  type Said,
+  historyRecording,
+  historyJustEnabled,
+  type HistoryTestEnv,
+  type RecorderReport,
 } from '../../../support/loop/history.ts';
-import { destination, Snapshots } from '../../../support/loop/snapshots.ts';
+import { destination, SnapshotControllerHarness } from '../../../support/loop/snapshots.ts';
 
-const count = async (ground: HistoryGround): Promise<number> => (await ground.bases()).length;
+const count = async (ground: HistoryTestEnv): Promise<number> => (await ground.bases()).length;
 
-const replaying = (ground: HistoryGround, transactions: number, bytes = 1): Said => ({
+const replaying = (ground: HistoryTestEnv, transactions: number, bytes = 1): RecorderReport => ({
   newestBase: { manifest: manifestOf('first', ground.begin), time: rfc3339(ground.begin), transactions, bytes },
 });
 
-const asking = (since: number): Said => ({ needsBaseSince: rfc3339(since), newestBase: undefined });
+const asking = (since: number): RecorderReport => ({ needsBaseSince: rfc3339(since), newestBase: undefined });
 
 test('the first base follows the start of the recorder', async () => {
-  const { ground, histories } = await turnedOn();
+  const { ground, histories } = await historyJustEnabled();
   await histories.pass();
   await histories.pass();
   expect(await count(ground)).toBe(0);
-  await ground.says({ ...asking(ground.now), from: undefined, until: undefined });
+  await ground.recorderReports({ ...asking(ground.now), from: undefined, until: undefined });
   await histories.pass();
   expect(await ground.bases()).toMatchObject([{ spec: { clusterName: 'shop', deletionPolicy: 'Delete' } }]);
   expect((await ground.bases())[0]?.metadata?.ownerReferences).toBeUndefined();
 });
 
-test.each<[string, number, (ground: HistoryGround) => Said, number]>([
+test.each<[string, number, (ground: HistoryTestEnv) => RecorderReport, number]>([
   ['none while all is well', 23 * hour, () => ({}), 0],
   ['one after a day', day + 1_000, () => ({}), 1],
   ['one for a new part', minute, (g) => asking(g.now), 1],
@@ -46,57 +46,57 @@ test.each<[string, number, (ground: HistoryGround) => Said, number]>([
   ['one for a long replay', hour, (g) => replaying(g, 1_600_000), 1],
   ['one for a replay of large values', hour, (g) => replaying(g, 10_000, 4e9), 1],
 ])('%s, also with another operator, and while the recorder has not found it yet', async (_, ms, said, wanted) => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   ground.now += ms;
-  await ground.says(said(ground));
-  await Promise.all([histories.pass(), new Histories(ground).pass()]);
+  await ground.recorderReports(said(ground));
+  await Promise.all([histories.pass(), new HistoryControllerHarness(ground).pass()]);
   await histories.pass();
-  await ground.complete();
-  await new Histories(ground).pass();
+  await ground.completeSnapshots();
+  await new HistoryControllerHarness(ground).pass();
   expect([await count(ground), histories.errors]).toEqual([wanted, []]);
 });
 
 test('a snapshot follows at once when a member had other data', async () => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   ground.now += hour;
   const member = { name: 'shop-b', id: '2a', equalRevision: '7' };
-  await ground.report({ integrity: { divergent: [{ ...member, time: rfc3339(ground.now) }] } });
+  await ground.patchClusterStatus({ integrity: { divergent: [{ ...member, time: rfc3339(ground.now) }] } });
   await histories.pass();
   expect(await count(ground)).toBe(1);
-  await ground.complete();
+  await ground.completeSnapshots();
   ground.now += hour;
   await histories.pass();
   expect(await count(ground)).toBe(1);
 });
 
 test('a recorder that never starts leaves a snapshot for each day', async () => {
-  const { ground, histories } = await turnedOn();
+  const { ground, histories } = await historyJustEnabled();
   for (let hours = 0; hours < 60; hours += 1) {
     await histories.pass();
-    await ground.complete();
+    await ground.completeSnapshots();
     ground.now += hour;
   }
   expect(await count(ground)).toBe(3);
 });
 
 test('snapshots that the recorder never finds become rare', async () => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   const said = asking(ground.now);
   for (let minutes = 0; minutes < 120; minutes += 1) {
-    await ground.says(said);
+    await ground.recorderReports(said);
     await histories.pass();
-    await ground.complete();
+    await ground.completeSnapshots();
     ground.now += minute;
   }
   expect(await count(ground)).toBe(5);
 });
 
 test('a base that has failed gets a successor, and then goes', async () => {
-  const { ground, histories } = await recording();
-  await ground.says(asking(ground.now));
+  const { ground, histories } = await historyRecording();
+  await ground.recorderReports(asking(ground.now));
   await histories.pass();
   ground.now += hour;
-  await ground.complete({ result: 'Failed' });
+  await ground.completeSnapshots({ result: 'Failed' });
   await histories.pass();
   await histories.pass();
   expect((await ground.bases()).map(({ status }) => status?.result)).toEqual([undefined]);
@@ -112,10 +112,10 @@ test.each<[string, object, number]>([
   ['counts while it runs', { result: null, incompleteLocation: { destination, manifest: 'prod/shop/a' } }, 0],
   ['does not count while it waits', { result: null }, 1],
 ])('the snapshot of a person %s', async (_, status, wanted) => {
-  const { ground, histories } = await recording();
-  await ground.says(asking(ground.now));
+  const { ground, histories } = await historyRecording();
+  await ground.recorderReports(asking(ground.now));
   await ground.create();
-  await ground.complete(status);
+  await ground.completeSnapshots(status);
   await histories.pass();
   expect(await count(ground)).toBe(wanted);
 });
@@ -124,25 +124,28 @@ test.each([
   [['age1offline'], 1],
   [['age1offline', 'age1online'], 0],
 ])('beside a daily snapshot for %j, the operator takes %i bases', async (recipients, wanted) => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   await ground.edit({ backup: { encryption: { recipients: ['age1online'] } } });
   await histories.pass();
   ground.now += day + minute;
-  await ground.says();
+  await ground.recorderReports();
   await ground.create({ encryption: { recipients } });
-  await ground.complete();
+  await ground.completeSnapshots();
   await histories.pass();
   expect(await count(ground)).toBe(wanted);
 });
 
 test('a snapshot whose data has left the store is not Ready until the data is back', async () => {
-  const { ground, histories } = await recording();
-  const snapshots = new Snapshots(ground);
+  const { ground, histories } = await historyRecording();
+  const snapshots = new SnapshotControllerHarness(ground);
   await ground.create();
-  await ground.complete({ observedGeneration: 1, conditions: [condition('Ready', 'True', 'SnapshotComplete')] });
+  await ground.completeSnapshots({
+    observedGeneration: 1,
+    conditions: [condition('Ready', 'True', 'SnapshotComplete')],
+  });
   const readyWith = async (ids: readonly string[], afterMs: number) => {
     ground.now += afterMs;
-    await ground.says({ storedSnapshots: { time: rfc3339(ground.now), ids } });
+    await ground.recorderReports({ storedSnapshots: { time: rfc3339(ground.now), ids } });
     await histories.pass();
     await snapshots.pass();
     const { status } = await ground.others.get(etcdSnapshots, { ...at, name: 'first' });
@@ -158,17 +161,17 @@ test('a snapshot whose data has left the store is not Ready until the data is ba
 describe('deletion', () => {
   /** Bases of five days in a row. The recorder needs those from the second day on, and the status says so. */
   async function afterDays() {
-    const { ground, histories } = await recording();
+    const { ground, histories } = await historyRecording();
     const manifests: string[] = [];
     for (let days = 0; days < 5; days += 1) {
       ground.now += day + minute;
-      await ground.says();
+      await ground.recorderReports();
       await histories.pass();
-      manifests.push(await ground.complete());
+      manifests.push(await ground.completeSnapshots());
     }
     const [oldest = '', oldestBase = ''] = manifests;
-    await ground.says({ oldestBase });
-    await ground.report({ backup: { oldestBase } });
+    await ground.recorderReports({ oldestBase });
+    await ground.patchClusterStatus({ backup: { oldestBase } });
     const passes = async (): Promise<number> => {
       for (let times = 0; times < 4; times += 1) await histories.pass();
       return count(ground);
@@ -186,13 +189,14 @@ describe('deletion', () => {
   const firstName = async ({ ground }: Days) => ({ ...at, name: (await ground.bases())[0]?.metadata?.name ?? '' });
 
   test.each<[string, (days: Days) => Promise<unknown>]>([
-    ['the recorder names it', ({ ground, oldest }) => ground.says({ oldestBase: oldest })],
-    ['the status names it', ({ ground, oldest }) => ground.report({ backup: { oldestBase: oldest } })],
-    ['the recorder names none', ({ ground }) => ground.says({ oldestBase: undefined })],
+    ['the recorder names it', ({ ground, oldest }) => ground.recorderReports({ oldestBase: oldest })],
+    ['the status names it', ({ ground, oldest }) => ground.patchClusterStatus({ backup: { oldestBase: oldest } })],
+    ['the recorder names none', ({ ground }) => ground.recorderReports({ oldestBase: undefined })],
     ['the recorder has an earlier keep', ({ ground }) => ground.edit({ backup: { history: { keep: '80h' } } })],
     [
       'the newest stored write is not `keep` later',
-      ({ ground, manifests }) => ground.says({ oldestBase: manifests[1], until: rfc3339(ground.begin + 2 * day) }),
+      ({ ground, manifests }) =>
+        ground.recorderReports({ oldestBase: manifests[1], until: rfc3339(ground.begin + 2 * day) }),
     ],
     [
       'it has the label keep',

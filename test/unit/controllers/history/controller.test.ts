@@ -1,25 +1,25 @@
 // The running controller of histories: which changes start a pass.
 import { afterEach, expect, test } from '@jest/globals';
-import { budgetsWithin } from '../../../../src/controllers/runtime/budgets.ts';
-import { startHistories } from '../../../../src/controllers/history/controller.ts';
+import { createNamespaceBudgets } from '../../../../src/controllers/runtime/budgets.ts';
+import { startHistoryController } from '../../../../src/controllers/history/controller.ts';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import { createLog } from '../../../../src/process/log.ts';
 import { createMetrics } from '../../../../src/process/metrics.ts';
-import { agents } from '../../../support/builders/agents.ts';
-import { history, recording, turnedOn, type HistoryGround } from '../../../support/loop/history.ts';
+import { agentSource } from '../../../support/builders/agents.ts';
+import { history, historyRecording, historyJustEnabled, type HistoryTestEnv } from '../../../support/loop/history.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
-let controller: ReturnType<typeof startHistories> | undefined;
+let controller: ReturnType<typeof startHistoryController> | undefined;
 afterEach(() => controller?.stop());
 
-function start({ kube }: HistoryGround) {
+function start({ kube }: HistoryTestEnv) {
   const [metrics, asked, waiting] = [createMetrics(), new Set<string>(), new Map<string, () => void>()];
-  controller = startHistories({
+  controller = startHistoryController({
     kube,
     writer: kube,
-    agents,
+    agents: agentSource,
     namespaces: [],
-    budgets: budgetsWithin(),
+    budgets: createNamespaceBudgets(),
     worksIn: (namespace) => Promise.resolve(asked.add(namespace).has(namespace)),
     mayWrite: () => undefined,
     events: { record: (_, { reason }) => waiting.get(reason)?.(), flush: () => Promise.resolve() },
@@ -31,7 +31,7 @@ function start({ kube }: HistoryGround) {
 }
 
 test('a cluster without the field gets no pass, and one with it has metrics until the field goes', async () => {
-  const { ground } = await turnedOn();
+  const { ground } = await historyJustEnabled();
   await ground.others.create(etcdClusters, { metadata: { namespace: 'a', name: 'plain' }, spec: exampleSpec() });
   const { event, asked, metrics } = start(ground);
   await event('AgentNotStarted');
@@ -44,7 +44,7 @@ test('a cluster without the field gets no pass, and one with it has metrics unti
 });
 
 test('the recorder also goes if the field was removed while no operator ran', async () => {
-  const { ground } = await recording();
+  const { ground } = await historyRecording();
   await ground.edit({ backup: { history: null } });
   await start(ground).event('HistoryStopped');
   expect(await ground.recorder()).toBeUndefined();

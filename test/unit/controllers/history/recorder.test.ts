@@ -4,33 +4,33 @@ import { createAgentPod } from '../../../../src/controllers/agent-pod/create.ts'
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import { labels } from '../../../../src/crd/labels.ts';
 import { KubeError } from '../../../../src/errors.ts';
-import { claims, pods, secrets, type Pod } from '../../../../src/kube/objects.ts';
+import { claimKind, podKind, secretKind, type Pod } from '../../../../src/kube/objects.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
 import {
   at,
   condition,
-  Histories,
-  recording,
+  HistoryControllerHarness,
+  historyRecording,
   taskOf,
-  turnedOn,
-  type HistoryGround,
+  historyJustEnabled,
+  type HistoryTestEnv,
 } from '../../../support/loop/history.ts';
 import { running } from '../../../support/loop/snapshots.ts';
 
 const namesOf = (all: readonly Pod[]) => all.map(({ metadata }) => metadata?.name);
-const uidOf = async (ground: HistoryGround) => (await ground.recorder())?.metadata?.uid;
+const uidOf = async (ground: HistoryTestEnv) => (await ground.recorder())?.metadata?.uid;
 const tls = { endpoint: 'https://x:2379', tls: { peerMode: 'Require', clientMode: 'Require' } };
 const store = (more: object) => ({ backup: { destination: { volumeClaim: null, ...more } } });
 
 /** Until a Pod that had to go has a successor. */
-async function settle(ground: HistoryGround, histories: Histories): Promise<void> {
+async function settle(ground: HistoryTestEnv, histories: HistoryControllerHarness): Promise<void> {
   await histories.pass();
-  await ground.recordersAre(running);
+  await ground.setRecorderStatus(running);
   await histories.pass();
 }
 
 test('a cluster gets one recorder, and later passes write nothing', async () => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   await histories.pass();
   expect([namesOf(await ground.recorders()), histories.writes, histories.errors]).toEqual([['shop-recorder'], [], []]);
   expect(taskOf(await ground.recorder())).toMatchObject({
@@ -42,7 +42,7 @@ test('a cluster gets one recorder, and later passes write nothing', async () => 
 });
 
 test('the recorder has no label by which members are found', async () => {
-  const { ground } = await recording();
+  const { ground } = await historyRecording();
   const its = (await ground.recorder())?.metadata?.labels ?? {};
   expect([its[labels.cluster], its[labels.clusterUID], its[labels.name]]).toEqual([
     undefined,
@@ -57,7 +57,7 @@ test.each<[string, object, readonly string[]]>([
   ['Azure', { azure: { serviceURL: 'https://a.example.com', container: 'abc' } }, []],
   ['VolumeClaim', { volumeClaim: { claimName: 'other' } }, ['store']],
 ])('the recorder can open a store of the type %s', async (type, details, volumes) => {
-  const { ground, histories } = await turnedOn();
+  const { ground, histories } = await historyJustEnabled();
   await ground.edit(store({ type, ...details }));
   await histories.pass();
   const pod = await ground.recorder();
@@ -65,14 +65,14 @@ test.each<[string, object, readonly string[]]>([
 });
 
 test('the history is encrypted where the snapshots are', async () => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   await ground.edit({ backup: { encryption: { recipients: ['age1abc'] } } });
   await settle(ground, histories);
   expect(taskOf(await ground.recorder()).recipients).toEqual(['age1abc']);
 });
 
 test('restrictDestination replaces no recorder', async () => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   await ground.edit({ backup: { restrictDestination: true } });
   await histories.pass();
   expect([histories.writes, histories.errors]).toEqual([[], []]);
@@ -82,31 +82,33 @@ describe('a new Pod', () => {
   const divergent = [{ name: 'shop-b', id: '2a', equalRevision: '7', time: rfc3339(0) }];
   const newImage = { spec: { containers: [{ name: 'operator', image: 'example.com/etcd-operator:2' }] } };
 
-  test.each<[string, (ground: HistoryGround) => Promise<unknown>]>([
+  test.each<[string, (ground: HistoryTestEnv) => Promise<unknown>]>([
     ['another interval', (g) => g.edit({ backup: { history: { interval: '5s' } } })],
     ['another keep', (g) => g.edit({ backup: { history: { keep: '30d' } } })],
     ['another prefix', (g) => g.edit({ backup: { destination: { prefix: 'a' } } })],
     ['other settings of agents', (g) => g.edit({ backup: { agent: { serviceAccountName: 'cloud' } } })],
-    ['another cluster ID', (g) => g.report({ clusterID: 'beef' })],
-    ['TLS', (g) => g.report(tls)],
-    ['a member with other data', (g) => g.report({ integrity: { divergent } })],
+    ['another cluster ID', (g) => g.patchClusterStatus({ clusterID: 'beef' })],
+    ['TLS', (g) => g.patchClusterStatus(tls)],
+    ['a member with other data', (g) => g.patchClusterStatus({ integrity: { divergent } })],
     [
       'logins with a password',
       (g) =>
-        g.edit({ tls: { client: { requireCertificate: false } } }).then(() => g.report({ auth: { enabled: true } })),
+        g
+          .edit({ tls: { client: { requireCertificate: false } } })
+          .then(() => g.patchClusterStatus({ auth: { enabled: true } })),
     ],
     [
       'another image of the operator',
       (g) => {
         const metadata = { namespace: 'operators', name: 'op' };
-        g.others.remove(pods, metadata);
-        return g.others.create(pods, { metadata, ...newImage });
+        g.others.remove(podKind, metadata);
+        return g.others.create(podKind, { metadata, ...newImage });
       },
     ],
-    ['an eviction by the kubelet', (g) => g.recordersAre({ phase: 'Failed', reason: 'Evicted' })],
-    ['its deletion', async (g) => g.others.remove(pods, { ...at, name: 'shop-recorder' })],
+    ['an eviction by the kubelet', (g) => g.setRecorderStatus({ phase: 'Failed', reason: 'Evicted' })],
+    ['its deletion', async (g) => g.others.remove(podKind, { ...at, name: 'shop-recorder' })],
   ])('follows %s, with the same name', async (_, change) => {
-    const { ground, histories } = await recording();
+    const { ground, histories } = await historyRecording();
     const before = await uidOf(ground);
     ground.now += 10_000;
     await change(ground);
@@ -115,18 +117,18 @@ describe('a new Pod', () => {
     expect(await uidOf(ground)).not.toBe(before);
   });
 
-  test.each<[string, (ground: HistoryGround) => Promise<unknown>]>([
-    ['a renewed certificate', (g) => g.others.create(secrets, { metadata: { ...at, name: 'shop-operator-tls' } })],
-    ['other members', (g) => g.edit({ size: 5 }).then(() => g.report({ members: [] }))],
+  test.each<[string, (ground: HistoryTestEnv) => Promise<unknown>]>([
+    ['a renewed certificate', (g) => g.others.create(secretKind, { metadata: { ...at, name: 'shop-operator-tls' } })],
+    ['other members', (g) => g.edit({ size: 5 }).then(() => g.patchClusterStatus({ members: [] }))],
     ['the same time in other words', (g) => g.edit({ backup: { history: { keep: '3d' } } })],
     ['a pause', (g) => g.edit({ paused: true })],
     [
       'an operator that cannot read its own Pod',
-      async (g) => g.others.remove(pods, { namespace: 'operators', name: 'op' }),
+      async (g) => g.others.remove(podKind, { namespace: 'operators', name: 'op' }),
     ],
   ])('does not follow %s', async (_, change) => {
-    const { ground, histories } = await recording();
-    await ground.report(tls);
+    const { ground, histories } = await historyRecording();
+    await ground.patchClusterStatus(tls);
     await settle(ground, histories);
     const before = await uidOf(ground);
     await change(ground);
@@ -135,7 +137,7 @@ describe('a new Pod', () => {
   });
 
   test('comes also while the cluster is paused', async () => {
-    const { ground, histories } = await turnedOn();
+    const { ground, histories } = await historyJustEnabled();
     await ground.edit({ paused: true });
     await histories.pass();
     expect(await ground.recorder()).toBeDefined();
@@ -143,8 +145,8 @@ describe('a new Pod', () => {
 });
 
 test('with TLS, the recorder has the Secrets that the operator renews for itself', async () => {
-  const { ground, histories } = await turnedOn();
-  await ground.report(tls);
+  const { ground, histories } = await historyJustEnabled();
+  await ground.patchClusterStatus(tls);
   await histories.pass();
   const pod = await ground.recorder();
   const sources = pod?.spec?.volumes?.flatMap(({ projected }) => projected?.sources ?? []);
@@ -153,7 +155,7 @@ test('with TLS, the recorder has the Secrets that the operator renews for itself
 });
 
 test('the recorder leaves a dead node after 30 s, whatever the spec tolerates', async () => {
-  const { ground, histories } = await turnedOn();
+  const { ground, histories } = await historyJustEnabled();
   const unreachable = { key: 'node.kubernetes.io/unreachable', operator: 'Exists' };
   await ground.edit({
     pod: { tolerations: [{ operator: 'Exists' }] },
@@ -166,8 +168,8 @@ test('the recorder leaves a dead node after 30 s, whatever the spec tolerates', 
 });
 
 test('a recorder that hangs on a dead node does not block the next one', async () => {
-  const { ground, histories } = await recording();
-  await ground.others.delete(pods, { ...at, name: 'shop-recorder' }, (await uidOf(ground)) ?? '');
+  const { ground, histories } = await historyRecording();
+  await ground.others.delete(podKind, { ...at, name: 'shop-recorder' }, (await uidOf(ground)) ?? '');
   await histories.pass();
   expect(await ground.recorder()).toBeUndefined();
   ground.now += 31_000;
@@ -181,27 +183,27 @@ test('a recorder that hangs on a dead node does not block the next one', async (
 });
 
 test('during a restore the old recorder stays, and the next one has the earlier cluster ID', async () => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   const before = await uidOf(ground);
-  await ground.report({ clusterID: null, recoveries: [{ clusterID: 'cafe', time: rfc3339(ground.now) }] });
+  await ground.patchClusterStatus({ clusterID: null, recoveries: [{ clusterID: 'cafe', time: rfc3339(ground.now) }] });
   await settle(ground, histories);
   expect([await uidOf(ground), await ground.verdict()]).toEqual([before, 'False NoHealthyMember']);
-  await ground.report({ clusterID: 'beef' });
+  await ground.patchClusterStatus({ clusterID: 'beef' });
   await settle(ground, histories);
   expect(taskOf(await ground.recorder())).toMatchObject({ cluster: { id: 'beef' }, earlierIDs: ['cafe'] });
   expect(await ground.verdict()).toBe('False AgentNotStarted');
 });
 
 test('a hibernation ends the recorder only after the members, and after the store has their last writes', async () => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   await ground.edit({ size: 0 });
   await histories.pass();
   expect(await ground.recorder()).toBeDefined();
-  await ground.report({ conditions: [condition('Available', 'False', 'Hibernated')] });
-  await ground.says({ trouble: { reason: 'StoreUnreachable', message: 'No answer.' } });
+  await ground.patchClusterStatus({ conditions: [condition('Available', 'False', 'Hibernated')] });
+  await ground.recorderReports({ trouble: { reason: 'StoreUnreachable', message: 'No answer.' } });
   await histories.pass();
   expect(await ground.recorder()).toBeDefined();
-  await ground.says({ trouble: { reason: 'SourceUnreachable', message: 'No answer.' } });
+  await ground.recorderReports({ trouble: { reason: 'SourceUnreachable', message: 'No answer.' } });
   await settle(ground, histories);
   expect([await ground.recorders(), await ground.verdict()]).toEqual([[], 'True Hibernated']);
   await ground.edit({ size: 3 });
@@ -210,7 +212,7 @@ test('a hibernation ends the recorder only after the members, and after the stor
 });
 
 test('while a deleted cluster waits for a finalizer, its recorder goes on', async () => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   await ground.others.patch(etcdClusters, at, { metadata: { finalizers: ['example.com/wait'] } });
   ground.others.deleteBy(etcdClusters, at, 'Background');
   await histories.pass();
@@ -219,10 +221,10 @@ test('while a deleted cluster waits for a finalizer, its recorder goes on', asyn
 });
 
 test('without the field the recorder goes, the snapshots stay, and an Event says so', async () => {
-  const { ground, histories } = await recording();
-  await ground.says({ needsBaseSince: rfc3339(ground.now) });
+  const { ground, histories } = await historyRecording();
+  await ground.recorderReports({ needsBaseSince: rfc3339(ground.now) });
   await histories.pass();
-  await ground.complete();
+  await ground.completeSnapshots();
   await ground.edit({ backup: { history: null } });
   await settle(ground, histories);
   expect([await ground.recorders(), await ground.note(), histories.nextMs]).toEqual([[], undefined, undefined]);
@@ -230,7 +232,7 @@ test('without the field the recorder goes, the snapshots stay, and an Event says
 });
 
 test('a quota for ConfigMaps does not stop the recorder', async () => {
-  const { ground, histories } = await turnedOn();
+  const { ground, histories } = await historyJustEnabled();
   ground.kube.fail({ kind: 'ConfigMap', verb: 'create', error: new KubeError('Forbidden', 'exceeded quota') });
   await histories.pass();
   expect([namesOf(await ground.recorders()), histories.errors.length]).toEqual([['shop-recorder'], 1]);
@@ -245,8 +247,8 @@ describe('a store on a volume', () => {
     pod?.spec?.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.[0];
 
   async function withClaim(mode: string) {
-    const { ground, histories } = await turnedOn();
-    await ground.others.create(claims, { metadata: { ...at, name: 'backups' }, spec: { accessModes: [mode] } });
+    const { ground, histories } = await historyJustEnabled();
+    await ground.others.create(claimKind, { metadata: { ...at, name: 'backups' }, spec: { accessModes: [mode] } });
     await histories.pass();
     return { ground, histories };
   }
@@ -275,15 +277,15 @@ describe('a store on a volume', () => {
   test.each(['ReadWriteOnce', 'ReadWriteMany'])(
     'a deleted %s PVC that the recorder holds is no backup',
     async (mode) => {
-      const { ground, histories } = await recording();
+      const { ground, histories } = await historyRecording();
       const metadata = { ...at, name: 'backups', finalizers: ['kubernetes.io/pvc-protection'] };
-      const claim = await ground.others.create(claims, { metadata, spec: { accessModes: [mode] } });
+      const claim = await ground.others.create(claimKind, { metadata, spec: { accessModes: [mode] } });
       await settle(ground, histories);
-      await ground.says();
+      await ground.recorderReports();
       await histories.pass();
       const recorder = await uidOf(ground);
       expect(await ground.verdict()).toBe('True HistoryOnTime');
-      await ground.others.delete(claims, { ...at, name: 'backups' }, claim.metadata?.uid ?? '');
+      await ground.others.delete(claimKind, { ...at, name: 'backups' }, claim.metadata?.uid ?? '');
       await settle(ground, histories);
       // Kubernetes deletes the volume when the recorder ends.
       expect([await ground.verdict(), await uidOf(ground)]).toEqual(['False StoreRefused', recorder]);
@@ -294,7 +296,7 @@ describe('a store on a volume', () => {
     const { ground, histories } = await withClaim('ReadWriteOnce');
     await createAgentPod(ground.kube, agent('backups', { [labels.restores]: 'shop-d' }));
     const pending = { metadata: {}, status: { conditions: [{ type: 'PodScheduled', status: 'False' }] } };
-    await ground.others.patch(pods, { ...at, name: 'agent' }, pending, 'status');
+    await ground.others.patch(podKind, { ...at, name: 'agent' }, pending, 'status');
     const counts = [];
     for (const ms of [10_000, 20_000, 59_000, 1_000]) {
       ground.now += ms;
@@ -306,8 +308,8 @@ describe('a store on a volume', () => {
 });
 
 test('another operator keeps the recorder', async () => {
-  const { ground } = await recording();
-  const next = new Histories(ground);
+  const { ground } = await historyRecording();
+  const next = new HistoryControllerHarness(ground);
   await next.pass();
   expect([next.writes, next.events]).toEqual([[], []]);
 });

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import { annotations } from '../../../../src/crd/labels.ts';
-import { at, Histories, recording, taskOf } from '../../../support/loop/history.ts';
+import { at, HistoryControllerHarness, historyRecording, taskOf } from '../../../support/loop/history.ts';
 import { running } from '../../../support/loop/snapshots.ts';
 
 const replacedBy = { clusterID: 'beef', name: 'next' };
@@ -11,25 +11,25 @@ test.each([
   ['cafe/beef/next', replacedBy],
   ['abc/beef/next', undefined],
 ])('the recorder of a paused cluster with the annotation %s stores %j', async (note, stored) => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   await ground.edit({ paused: true });
   await ground.others.patch(etcdClusters, at, { metadata: { annotations: { [annotations.replacedBy]: note } } });
   await histories.pass();
-  await ground.recordersAre(running);
+  await ground.setRecorderStatus(running);
   await histories.pass();
   expect(taskOf(await ground.recorder()).replacedBy).toEqual(stored);
 });
 
 test('the note has the takeover at once, and for as long as the store has it', async () => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   const noted = async () => [await ground.verdict(), (await ground.note())?.replacedBy];
-  await ground.says({ replacedBy });
+  await ground.recorderReports({ replacedBy });
   await histories.pass();
   expect(await noted()).toEqual(['False Replaced', 'cafe/beef/next']);
-  await ground.says({ completeTime: undefined, trouble: { reason: 'StoreUnreachable', message: 'Away.' } });
-  await new Histories(ground).pass();
+  await ground.recorderReports({ completeTime: undefined, trouble: { reason: 'StoreUnreachable', message: 'Away.' } });
+  await new HistoryControllerHarness(ground).pass();
   expect(await noted()).toEqual(['False Replaced', 'cafe/beef/next']);
-  await ground.says();
+  await ground.recorderReports();
   await histories.pass();
   expect(await noted()).toEqual(['True HistoryOnTime', undefined]);
 });

@@ -1,46 +1,53 @@
 // What the controller says about a history: the range, the cause of a delay, Events and metrics.
 import { describe, expect, test } from '@jest/globals';
-import type { Trouble } from '../../../../src/agent/protocol/record-task.ts';
+import type { RecorderErrorReason } from '../../../../src/agent/protocol/record-task.ts';
 import { KubeError } from '../../../../src/errors.ts';
-import { configMaps, pods } from '../../../../src/kube/objects.ts';
+import { configMapKind, podKind } from '../../../../src/kube/objects.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
 import {
   at,
   condition,
-  Histories,
+  HistoryControllerHarness,
   hour,
   minute,
-  recording,
-  turnedOn,
-  type HistoryGround,
-  type Said,
+  historyRecording,
+  historyJustEnabled,
+  type HistoryTestEnv,
+  type RecorderReport,
 } from '../../../support/loop/history.ts';
-import { ended } from '../../../support/loop/snapshots.ts';
+import { terminatedContainer } from '../../../support/loop/snapshots.ts';
 
-const stuck = (ground: HistoryGround, reason?: Trouble): Promise<void> =>
-  ground.says({ completeTime: rfc3339(ground.begin), trouble: reason && { reason, message: 'Its own words.' } });
+const stuck = (ground: HistoryTestEnv, reason?: RecorderErrorReason): Promise<void> =>
+  ground.recorderReports({
+    completeTime: rfc3339(ground.begin),
+    trouble: reason && { reason, message: 'Its own words.' },
+  });
 
-const refuse = (ground: HistoryGround, kind: string): void =>
+const refuse = (ground: HistoryTestEnv, kind: string): void =>
   ground.kube.fail({ kind, verb: 'create', error: new KubeError('Forbidden', 'exceeded quota') });
 
-const gone = (ground: HistoryGround): void => ground.others.remove(pods, { ...at, name: 'shop-recorder' });
+const gone = (ground: HistoryTestEnv): void => ground.others.remove(podKind, { ...at, name: 'shop-recorder' });
 
 describe('a minute later, the history is', () => {
   const pending = { type: 'PodScheduled', status: 'False', message: '0/3 nodes are available' };
 
-  test.each<[string, string, (ground: HistoryGround) => Promise<unknown>]>([
-    ['True HistoryOnTime', 'newest writes', (g) => g.says()],
+  test.each<[string, string, (ground: HistoryTestEnv) => Promise<unknown>]>([
+    ['True HistoryOnTime', 'newest writes', (g) => g.recorderReports()],
     [
       'True HistoryOnTime',
       'No deletes',
-      (g) => g.says({ trouble: { reason: 'StoreRefused', message: 'No deletes.' } }),
+      (g) => g.recorderReports({ trouble: { reason: 'StoreRefused', message: 'No deletes.' } }),
     ],
     ['True HistoryOnTime', '', (g) => g.edit({ backup: { history: { interval: '1m' } } }).then(() => stuck(g))],
     ['False StoreRefused', 'backup.destination. Its own words', (g) => stuck(g, 'StoreRefused')],
     [
       'False NoBase',
       'Cannot read',
-      (g) => g.says({ needsBaseSince: rfc3339(g.now), trouble: { reason: 'StoreRefused', message: 'Cannot read.' } }),
+      (g) =>
+        g.recorderReports({
+          needsBaseSince: rfc3339(g.now),
+          trouble: { reason: 'StoreRefused', message: 'Cannot read.' },
+        }),
     ],
     ['False StoreUnreachable', 'backup.destination', (g) => stuck(g, 'StoreUnreachable')],
     ['False InvalidRecipient', 'backup.encryption', (g) => stuck(g, 'InvalidRecipient')],
@@ -51,31 +58,35 @@ describe('a minute later, the history is', () => {
       'QuorumLost',
       (g) =>
         g
-          .report({ conditions: [condition('Available', 'False', 'QuorumLost')] })
+          .patchClusterStatus({ conditions: [condition('Available', 'False', 'QuorumLost')] })
           .then(() => stuck(g, 'SourceUnreachable')),
     ],
     ['False HistoryLate', 'backup.agent.resources', (g) => stuck(g)],
-    ['False AgentNotStarted', '0/3 nodes', (g) => g.recordersAre({ conditions: [pending], containerStatuses: [] })],
+    [
+      'False AgentNotStarted',
+      '0/3 nodes',
+      (g) => g.setRecorderStatus({ conditions: [pending], containerStatuses: [] }),
+    ],
     [
       'False AgentNotStarted',
       'Raise the memory limit',
-      (g) => g.recordersAre({ containerStatuses: [ended({ exitCode: 137, reason: 'OOMKilled' })] }),
+      (g) => g.setRecorderStatus({ containerStatuses: [terminatedContainer({ exitCode: 137, reason: 'OOMKilled' })] }),
     ],
     ['False AgentNotStarted', 'exceeded quota', async (g) => [gone(g), refuse(g, 'Pod')]],
     [
       'False UnknownImage',
       '--agent-image',
-      async (g) => [gone(g), g.others.remove(pods, { namespace: 'operators', name: 'op' })],
+      async (g) => [gone(g), g.others.remove(podKind, { namespace: 'operators', name: 'op' })],
     ],
-    ['False NoBase', 'cannot be restored', (g) => g.says({ needsBaseSince: rfc3339(g.now) })],
+    ['False NoBase', 'cannot be restored', (g) => g.recorderReports({ needsBaseSince: rfc3339(g.now) })],
     [
       'False NoBase',
       'exceeded quota',
-      (g) => g.says({ needsBaseSince: rfc3339(g.now) }).then(() => refuse(g, 'EtcdSnapshot')),
+      (g) => g.recorderReports({ needsBaseSince: rfc3339(g.now) }).then(() => refuse(g, 'EtcdSnapshot')),
     ],
     ['Unknown HistoryUnknown', 'cannot read the log', async (g) => g.kube.forbid('log', 'Pod')],
   ])('%s, with "%s"', async (verdict, words, change) => {
-    const { ground, histories } = await recording();
+    const { ground, histories } = await historyRecording();
     ground.now += minute;
     await change(ground);
     await histories.pass();
@@ -86,7 +97,7 @@ describe('a minute later, the history is', () => {
 });
 
 test('a recorder that falls silent is late, whatever it said last', async () => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   ground.now += 33_000;
   await histories.pass();
   expect([await ground.verdict(), histories.events.map(({ type }) => type)]).toEqual([
@@ -97,24 +108,24 @@ test('a recorder that falls silent is late, whatever it said last', async () => 
 });
 
 test('a new Pod within seconds changes nothing in the status', async () => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   ground.now += 50_000;
-  await ground.says();
+  await ground.recorderReports();
   await histories.pass();
   const before = await ground.note();
   gone(ground);
   await histories.pass();
   ground.now += 5_000;
-  await ground.says({ completeTime: undefined, from: undefined, until: undefined });
+  await ground.recorderReports({ completeTime: undefined, from: undefined, until: undefined });
   await histories.pass();
   expect([await ground.note(), histories.events]).toEqual([before, []]);
 });
 
 test('the note tells of a recorder with the image of an earlier operator until its Pod is gone', async () => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   const metadata = { namespace: 'operators', name: 'op' };
-  ground.others.remove(pods, metadata);
-  await ground.others.create(pods, { metadata, spec: { containers: [{ name: 'operator', image: 'operator:2' }] } });
+  ground.others.remove(podKind, metadata);
+  await ground.others.create(podKind, { metadata, spec: { containers: [{ name: 'operator', image: 'operator:2' }] } });
   await histories.pass();
   await histories.pass();
   expect([await ground.recorder(), (await ground.note())?.hasOutdatedRecorder]).toEqual([undefined, true]);
@@ -124,21 +135,21 @@ test('the note tells of a recorder with the image of an earlier operator until i
 });
 
 test('a new history causes no Warning', async () => {
-  const { ground, histories } = await turnedOn();
+  const { ground, histories } = await historyJustEnabled();
   await histories.pass();
-  await ground.says({ from: undefined, until: undefined, needsBaseSince: rfc3339(ground.now) });
+  await ground.recorderReports({ from: undefined, until: undefined, needsBaseSince: rfc3339(ground.now) });
   await histories.pass();
-  await ground.says();
+  await ground.recorderReports();
   await histories.pass();
   const told = histories.events.map(({ type, reason }) => `${type} ${reason}`);
   expect(told).toEqual(['Normal AgentNotStarted', 'Normal NoBase', 'Normal HistoryOnTime']);
 });
 
 test('the range is written once a minute, and the metrics have each line', async () => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   for (let lines = 0; lines < 37; lines += 1) {
     ground.now += 5_000;
-    await ground.says({ completeTime: rfc3339(ground.now - 2_000) });
+    await ground.recorderReports({ completeTime: rfc3339(ground.now - 2_000) });
     await histories.pass();
   }
   expect([histories.writes.length, (await ground.note())?.backup.until]).toEqual([3, '2026-01-01T00:03:00Z']);
@@ -146,12 +157,12 @@ test('the range is written once a minute, and the metrics have each line', async
 });
 
 test('each time in the status can be restored', async () => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   ground.now += minute;
   const time = (seconds: string): string => `2026-01-01T00:00:${seconds}Z`;
   const span = { from: time('10.900'), until: time('20.100') };
   const range = { from: time('01.100'), until: time('59.900') };
-  await ground.says({ ...range, interruptions: [{ ...span, cause: 'Compacted' }], late: [span] });
+  await ground.recorderReports({ ...range, interruptions: [{ ...span, cause: 'Compacted' }], late: [span] });
   await histories.pass();
   const wider = { from: time('10'), until: time('21') };
   const backup = { from: time('02'), until: time('59'), interruptions: [wider], lateSpans: [wider] };
@@ -159,22 +170,22 @@ test('each time in the status can be restored', async () => {
 });
 
 test('an interruption is named at once, with one Event', async () => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   const interruption = { from: rfc3339(ground.now), cause: 'Compacted' } as const;
-  await ground.says({ interruptions: [interruption] });
+  await ground.recorderReports({ interruptions: [interruption] });
   await histories.pass();
   expect((await ground.note())?.backup.interruptions).toEqual([interruption]);
-  await ground.says({ interruptions: [{ ...interruption, until: rfc3339(ground.now + 1_000) }] });
+  await ground.recorderReports({ interruptions: [{ ...interruption, until: rfc3339(ground.now + 1_000) }] });
   await histories.pass();
   expect(histories.events).toMatchObject([{ type: 'Warning', reason: 'HistoryInterrupted' }]);
 });
 
 test('a hibernation does not make a late history good', async () => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   ground.now += minute;
   await histories.pass();
   await ground.edit({ size: 0 });
-  await ground.report({ conditions: [condition('Available', 'False', 'Hibernated')] });
+  await ground.patchClusterStatus({ conditions: [condition('Available', 'False', 'Hibernated')] });
   await histories.pass();
   await histories.pass();
   expect([await ground.verdict(), histories.figures.get('prod/shop')?.delayMs]).toEqual([
@@ -186,23 +197,23 @@ test('a hibernation does not make a late history good', async () => {
 test.each(['', '[]', '{"at":1,"backup":{"interruptions":7},"verdict":{}}'])(
   'the note %j is written again, with the range of the status',
   async (text) => {
-    const { ground } = await recording();
+    const { ground } = await historyRecording();
     const before = (await ground.note())?.backup;
-    await ground.others.patch(configMaps, { ...at, name: 'shop-history' }, { data: { 'history.json': text } });
+    await ground.others.patch(configMapKind, { ...at, name: 'shop-history' }, { data: { 'history.json': text } });
     gone(ground);
-    await new Histories(ground).pass();
+    await new HistoryControllerHarness(ground).pass();
     expect((await ground.note())?.backup).toEqual(before);
   },
 );
 
 test('a ConfigMap of somebody else with the name of the note stays as it is', async () => {
-  const { ground, histories } = await turnedOn();
-  const theirs = await ground.others.create(configMaps, {
+  const { ground, histories } = await historyJustEnabled();
+  const theirs = await ground.others.create(configMapKind, {
     metadata: { ...at, name: 'shop-history' },
     data: { a: 'b' },
   });
   await histories.pass();
-  expect(await ground.others.get(configMaps, { ...at, name: 'shop-history' })).toEqual(theirs);
+  expect(await ground.others.get(configMapKind, { ...at, name: 'shop-history' })).toEqual(theirs);
   expect(histories.errors).toHaveLength(1);
 });
 
@@ -213,11 +224,11 @@ describe('a recorder with a wrong clock', () => {
     ['ahead', 60 * minute],
     ['behind', -60 * minute],
   ])('that is %s makes BackedUp False, and adds no time to the range', async (word, skew) => {
-    const { ground, histories } = await recording();
+    const { ground, histories } = await historyRecording();
     const { until = '' } = (await ground.note())?.backup ?? {};
     for (let times = 0; times < 14; times += 1) {
       ground.now += 5_000;
-      await ground.says(saying(ground.now + skew));
+      await ground.recorderReports(saying(ground.now + skew));
       await histories.pass();
     }
     const note = await ground.note();
@@ -231,22 +242,22 @@ describe('a recorder with a wrong clock', () => {
   });
 
   test('of earlier, whose time the history still has, is reported too', async () => {
-    const { ground, histories } = await recording();
-    await ground.says({ completeTime: rfc3339(ground.now + 60 * minute) });
+    const { ground, histories } = await historyRecording();
+    await ground.recorderReports({ completeTime: rfc3339(ground.now + 60 * minute) });
     await histories.pass();
     expect(await ground.verdict()).toBe('False ClockSkew');
   });
 });
 
 test('the status says which times need a newer version, at once', async () => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   const newerVersions = [{ from: rfc3339(ground.begin - minute), until: rfc3339(ground.begin), version: '3.6' }];
-  await ground.says({ newerVersions });
+  await ground.recorderReports({ newerVersions });
   await histories.pass();
   expect((await ground.note())?.backup.newerVersions).toEqual(newerVersions);
 });
 
-test.each<[string, number, (ground: HistoryGround) => Said, number]>([
+test.each<[string, number, (ground: HistoryTestEnv) => RecorderReport, number]>([
   ['all snapshots are gone', hour, () => ({ from: undefined, until: undefined }), 1],
   ['the first snapshot is gone', hour, (g) => ({ from: rfc3339(g.now - minute) }), 1],
   ['old writes have expired', 100 * hour, (g) => ({ from: rfc3339(g.now - 73 * hour) }), 0],
@@ -257,12 +268,12 @@ test.each<[string, number, (ground: HistoryGround) => Said, number]>([
     0,
   ],
 ])('the range gets shorter because %s', async (_, ms, said, warnings) => {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   ground.now += ms;
-  await ground.says();
+  await ground.recorderReports();
   await histories.pass();
   ground.now += minute;
-  await ground.says(said(ground));
+  await ground.recorderReports(said(ground));
   await histories.pass();
   expect(histories.events.filter(({ reason }) => reason === 'HistoryShortened')).toHaveLength(warnings);
 });

@@ -1,25 +1,33 @@
 // After a run of a schedule with `verify: Restore`, a Pod restores the last hours, and the status says what that has proven.
 import { describe, expect, test } from '@jest/globals';
-import type { Answer } from '../../../../src/agent/protocol/task.ts';
+import type { AgentAnswer } from '../../../../src/agent/protocol/task.ts';
 import { etcdSnapshotSchedules } from '../../../../src/crd/kinds.ts';
 import { labels } from '../../../../src/crd/labels.ts';
 import { KubeError } from '../../../../src/errors.ts';
-import { pods, type Pod } from '../../../../src/kube/objects.ts';
+import { podKind, type Pod } from '../../../../src/kube/objects.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
-import { at, condition, Histories, hour, manifestOf, minute, recording } from '../../../support/loop/history.ts';
-import { ended, refusal, running, snapshotSpec } from '../../../support/loop/snapshots.ts';
+import {
+  at,
+  condition,
+  HistoryControllerHarness,
+  hour,
+  manifestOf,
+  minute,
+  historyRecording,
+} from '../../../support/loop/history.ts';
+import { terminatedContainer, failedAnswer, running, snapshotSpec } from '../../../support/loop/snapshots.ts';
 
 const nightly = { ...at, name: 'nightly' };
 const encrypted = { backup: { encryption: { recipients: ['age1x'] } } };
 
 /** A history of an hour, and a schedule that has not run yet. */
 async function scheduled(template: object = {}) {
-  const { ground, histories } = await recording();
+  const { ground, histories } = await historyRecording();
   const { clusterName, ...how } = snapshotSpec({ verify: 'Restore', ...template });
   const usual = { suspend: false, immediate: false, startingDeadline: '10m', failedHistoryLimit: 3 };
   const spec = { clusterName, schedule: '@daily', ...usual, template: { spec: how } };
   await ground.others.create(etcdSnapshotSchedules, { metadata: nightly, spec });
-  const all = async () => (await ground.others.list(pods, { labels: { [labels.name]: 'etcd-trial' } })).items;
+  const all = async () => (await ground.others.list(podKind, { labels: { [labels.name]: 'etcd-trial' } })).items;
   const world = {
     ground,
     histories,
@@ -30,7 +38,7 @@ async function scheduled(template: object = {}) {
     /** Two passes, so that a result is noted and its Pod deleted. */
     after: async (ms: number): Promise<void> => {
       ground.now += ms;
-      await ground.says();
+      await ground.recorderReports();
       await histories.pass();
       await histories.pass();
     },
@@ -42,21 +50,23 @@ async function scheduled(template: object = {}) {
     async podIs(status: Pod['status']): Promise<void> {
       const [pod] = await world.trials();
       const patch = { metadata: {}, status };
-      await ground.others.patch(pods, { ...at, name: pod?.metadata?.name ?? '' }, patch, 'status');
+      await ground.others.patch(podKind, { ...at, name: pod?.metadata?.name ?? '' }, patch, 'status');
       await world.after(1000);
     },
-    answers: (answer: Answer) =>
-      world.podIs({ containerStatuses: [ended({ exitCode: answer.ok ? 0 : 1, message: JSON.stringify(answer) })] }),
+    answers: (answer: AgentAnswer) =>
+      world.podIs({
+        containerStatuses: [terminatedContainer({ exitCode: answer.ok ? 0 : 1, message: JSON.stringify(answer) })],
+      }),
   };
   return world;
 }
 
-const replayed = (more: object = { comparedRevision: '80' }): Answer => ({
+const replayed = (more: object = { comparedRevision: '80' }): AgentAnswer => ({
   ok: true,
   manifestName: manifestOf('first', Date.parse('2026-01-01T00:00:00Z')),
   reached: { revision: '90', time: '2026-01-01T01:00:00Z', ...more },
 });
-const different = refusal('VerificationFailed', 'The hash is 1 instead of 2.');
+const different = failedAnswer('VerificationFailed', 'The hash is 1 instead of 2.');
 
 test('a run starts one Pod, which replays three hours with the etcd of the members and is no recorder', async () => {
   const { ground, runs, trials, after } = await scheduled();
@@ -146,12 +156,12 @@ describe('another failure is named, and the operator tries again by itself', () 
   const pending = { conditions: [{ type: 'PodScheduled', status: 'False', message: '0/3 nodes' }] };
 
   test.each<[string, string, (world: World) => Promise<void>]>([
-    ['StoreUnreachable', 'No answer', (w) => w.answers(refusal('StoreUnreachable', 'No answer.'))],
-    ['DecryptionFailed', 'template.spec.decryptionSecret', (w) => w.answers(refusal('DecryptionFailed'))],
+    ['StoreUnreachable', 'No answer', (w) => w.answers(failedAnswer('StoreUnreachable', 'No answer.'))],
+    ['DecryptionFailed', 'template.spec.decryptionSecret', (w) => w.answers(failedAnswer('DecryptionFailed'))],
     [
       'SnapshotInterrupted',
       'OOMKilled',
-      (w) => w.podIs({ containerStatuses: [ended({ exitCode: 137, reason: 'OOMKilled' })] }),
+      (w) => w.podIs({ containerStatuses: [terminatedContainer({ exitCode: 137, reason: 'OOMKilled' })] }),
     ],
     ['AgentNotStarted', '0/3 nodes', (w) => w.podIs(pending).then(() => w.after(5 * minute))],
     ['TrialTimedOut', 'template.spec.timeout', (w) => w.podIs(running).then(() => w.after(hour))],
@@ -188,12 +198,12 @@ test('a Pod that somebody deletes is no failure, and another one follows', async
   const { ground, runs, after, trial, trials } = await scheduled();
   await runs();
   const { name = '', uid = '' } = (await trials())[0]?.metadata ?? {};
-  await ground.others.patch(pods, { ...at, name }, { spec: { nodeName: 'node-1' } });
-  await ground.others.delete(pods, { ...at, name }, uid);
-  const stopped = { metadata: {}, status: { containerStatuses: [ended({ exitCode: 143 })] } };
-  await ground.others.patch(pods, { ...at, name }, stopped, 'status');
+  await ground.others.patch(podKind, { ...at, name }, { spec: { nodeName: 'node-1' } });
+  await ground.others.delete(podKind, { ...at, name }, uid);
+  const stopped = { metadata: {}, status: { containerStatuses: [terminatedContainer({ exitCode: 143 })] } };
+  await ground.others.patch(podKind, { ...at, name }, stopped, 'status');
   await after(1000);
-  ground.others.remove(pods, { ...at, name });
+  ground.others.remove(podKind, { ...at, name });
   await after(1000);
   expect([await trial(), (await trials()).length]).toEqual([undefined, 1]);
 });
@@ -202,7 +212,7 @@ test('a new operator goes on with the trial of the last one', async () => {
   const { ground, runs, trials } = await scheduled();
   await runs();
   const before = await trials();
-  await new Histories(ground).pass();
+  await new HistoryControllerHarness(ground).pass();
   expect(await trials()).toEqual(before);
 });
 

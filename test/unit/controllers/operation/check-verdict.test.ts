@@ -1,17 +1,21 @@
 // The verdict of a CheckPerformance, and its sentence.
 import { expect, test } from '@jest/globals';
-import type { Measured } from '../../../../src/agent/protocol/check-task.ts';
-import { numbersOf, summaryOf, verdictOf } from '../../../../src/controllers/operation/check-verdict.ts';
+import type { CheckResult } from '../../../../src/agent/protocol/check-task.ts';
+import {
+  checkFiguresOf,
+  formatCheckSummary,
+  performanceVerdictOf,
+} from '../../../../src/controllers/operation/check-verdict.ts';
 import type { Fault } from '../../../../src/crd/schema/check.ts';
-import { good } from '../../../support/builders/checks.ts';
+import { goodMeasurements } from '../../../support/builders/checks.ts';
 
-const { lost: _, ...unread } = good;
+const { lost: _, ...unread } = goodMeasurements;
 const starved = { late: { p99: 30, most: 300 } };
 const slowDisk = { members: [{ name: 'shop-bbbbb', fsyncP99: 32 }] };
 const both: readonly Fault[] = ['StopLeader', 'KillLeader'];
 
 interface Case {
-  readonly measured: Measured;
+  readonly measured: CheckResult;
   readonly faults?: readonly Fault[];
   readonly happened?: number;
   readonly verdict: string;
@@ -20,55 +24,69 @@ interface Case {
 }
 
 const cases: Readonly<Record<string, Case>> = {
-  'all is within its limit': { measured: { ...good, p99: 99, writesPerSecond: 135 }, verdict: 'Good' },
-  'a late agent does not spoil good figures': { measured: { ...good, ...starved }, verdict: 'Good' },
-  'writes without an answer are not lost': { measured: { ...good, unanswered: 300 }, verdict: 'Good' },
-  'one lost write': { measured: { ...good, lost: 1 }, verdict: 'WritesLost', mentions: 'CheckIntegrity' },
+  'all is within its limit': { measured: { ...goodMeasurements, p99: 99, writesPerSecond: 135 }, verdict: 'Good' },
+  'a late agent does not spoil good figures': { measured: { ...goodMeasurements, ...starved }, verdict: 'Good' },
+  'writes without an answer are not lost': { measured: { ...goodMeasurements, unanswered: 300 }, verdict: 'Good' },
+  'one lost write': { measured: { ...goodMeasurements, lost: 1 }, verdict: 'WritesLost', mentions: 'CheckIntegrity' },
   'a loss goes before all else': {
-    measured: { ...good, ...starved, p99: 200, lost: 2 },
+    measured: { ...goodMeasurements, ...starved, p99: 200, lost: 2 },
     faults: both,
     verdict: 'WritesLost',
   },
   'nothing was read back': { measured: unread, verdict: 'Unclear', mentions: 'status.plan' },
-  'p99 is high, and the disks are fast': { measured: { ...good, p99: 100 }, verdict: 'Slow', mentions: 'resources' },
+  'p99 is high, and the disks are fast': {
+    measured: { ...goodMeasurements, p99: 100 },
+    verdict: 'Slow',
+    mentions: 'resources',
+  },
   'p99 is high, and a disk is slow': {
-    measured: { ...good, p99: 100, ...slowDisk },
+    measured: { ...goodMeasurements, p99: 100, ...slowDisk },
     verdict: 'Slow',
     mentions: 'shop-bbbbb',
   },
   'no member has told about its disk': {
-    measured: { ...good, p99: 100, members: [{ name: 'a' }] },
+    measured: { ...goodMeasurements, p99: 100, members: [{ name: 'a' }] },
     verdict: 'Slow',
     mentions: 'faster disks',
   },
-  'a gap': { measured: { ...good, longestGap: 501 }, verdict: 'Slow', mentions: '0.5 s' },
-  'too few writes': { measured: { ...good, writesPerSecond: 134 }, verdict: 'Slow' },
-  'the agent explains the p99': { measured: { ...good, p99: 200, ...starved }, verdict: 'Unclear', mentions: 'CPU' },
-  'the agent explains the gap': { measured: { ...good, longestGap: 900, ...starved }, verdict: 'Unclear' },
-  'the agent explains too little': { measured: { ...good, p99: 300, ...starved }, verdict: 'Slow' },
+  'a gap': { measured: { ...goodMeasurements, longestGap: 501 }, verdict: 'Slow', mentions: '0.5 s' },
+  'too few writes': { measured: { ...goodMeasurements, writesPerSecond: 134 }, verdict: 'Slow' },
+  'the agent explains the p99': {
+    measured: { ...goodMeasurements, p99: 200, ...starved },
+    verdict: 'Unclear',
+    mentions: 'CPU',
+  },
+  'the agent explains the gap': { measured: { ...goodMeasurements, longestGap: 900, ...starved }, verdict: 'Unclear' },
+  'the agent explains too little': { measured: { ...goodMeasurements, p99: 300, ...starved }, verdict: 'Slow' },
   'the agent has given up': {
-    measured: { ...good, longestGap: 30_000, gaveUp: true },
+    measured: { ...goodMeasurements, longestGap: 30_000, gaveUp: true },
     verdict: 'Slow',
     mentions: 'status.history',
   },
   'with faults, only the gap counts': {
-    measured: { ...good, p99: 1_300, longestGap: 5_000, writesPerSecond: 100 },
+    measured: { ...goodMeasurements, p99: 1_300, longestGap: 5_000, writesPerSecond: 100 },
     faults: both,
     happened: 2,
     verdict: 'Good',
   },
   'with faults, a long gap': {
-    measured: { ...good, longestGap: 5_001 },
+    measured: { ...goodMeasurements, longestGap: 5_001 },
     faults: both,
     happened: 2,
     verdict: 'Slow',
     mentions: 'electionTimeout',
   },
-  'a fault did not happen': { measured: good, faults: both, happened: 1, verdict: 'Unclear', mentions: 'KillLeader' },
+  'a fault did not happen': {
+    measured: goodMeasurements,
+    faults: both,
+    happened: 1,
+    verdict: 'Unclear',
+    mentions: 'KillLeader',
+  },
 };
 
 test.each(Object.entries(cases))('%s', (_, { measured, faults = [], happened = 0, verdict, mentions = '' }) => {
-  const { advice = '', ...judged } = verdictOf(
+  const { advice = '', ...judged } = performanceVerdictOf(
     { writesPerSecond: 150, durationMs: 60_000, faults },
     measured,
     happened,
@@ -79,21 +97,24 @@ test.each(Object.entries(cases))('%s', (_, { measured, faults = [], happened = 0
   expect(advice.length).toBeLessThanOrEqual(200);
 });
 
-test.each<[Measured, string]>([
-  [good, '150 writes a second. p99 12 ms, longest gap 0.5 s, no acknowledged write lost.'],
+test.each<[CheckResult, string]>([
+  [goodMeasurements, '150 writes a second. p99 12 ms, longest gap 0.5 s, no acknowledged write lost.'],
   [
-    { ...good, writesPerSecond: 1, p99: 2.5, longestGap: 0, lost: 1 },
+    { ...goodMeasurements, writesPerSecond: 1, p99: 2.5, longestGap: 0, lost: 1 },
     '1 write a second. p99 2.5 ms, longest gap 0 ms, 1 acknowledged write lost.',
   ],
-  [{ ...good, p99: 1_340, lost: 7 }, '150 writes a second. p99 1.3 s, longest gap 0.5 s, 7 acknowledged writes lost.'],
+  [
+    { ...goodMeasurements, p99: 1_340, lost: 7 },
+    '150 writes a second. p99 1.3 s, longest gap 0.5 s, 7 acknowledged writes lost.',
+  ],
   [unread, '150 writes a second. p99 12 ms, longest gap 0.5 s, writes not read back.'],
-  [{ ...good, acknowledged: 0 }, 'etcd acknowledged no write.'],
+  [{ ...goodMeasurements, acknowledged: 0 }, 'etcd acknowledged no write.'],
 ])('the sentence %#', (measured, sentence) => {
-  expect(summaryOf(measured)).toBe(sentence);
+  expect(formatCheckSummary(measured)).toBe(sentence);
 });
 
 test('the status has the numbers of each member', () => {
-  expect(numbersOf(good)).toMatchObject({
+  expect(checkFiguresOf(goodMeasurements)).toMatchObject({
     p50: '3ms',
     longestGap: '0.5s',
     members: [{ fsyncP99: '16ms', commitP99: '32ms' }],

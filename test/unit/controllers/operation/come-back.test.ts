@@ -2,27 +2,33 @@
 import { expect, test } from '@jest/globals';
 import type { EtcdOperation, EtcdOperationSpec } from '../../../../src/crd/schema/etcdoperation.ts';
 import { etcdOperations } from '../../../../src/crd/kinds.ts';
-import { claims, pods } from '../../../../src/kube/objects.ts';
-import { kubectlApply, plainTool, velero, withoutNote } from '../../../support/builders/backup-tools.ts';
+import { claimKind, podKind } from '../../../../src/kube/objects.ts';
+import { kubectlApply, plainTool, velero, withoutOriginAnnotation } from '../../../support/builders/backup-tools.ts';
 import { fromSnapshot } from '../../../support/builders/from-snapshot.ts';
-import { settled, uidsOf } from '../../../support/loop/lifecycle.ts';
-import { untilTrue } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
-import { ask, both, isDone, operationOf, Operations } from '../../../support/loop/operations.ts';
-import { addOperator, addSnapshot } from '../../../support/loop/restored.ts';
+import { createSettled, uidsOf } from '../../../support/loop/lifecycle.ts';
+import { reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
+import {
+  createOperation,
+  withOperations,
+  isDone,
+  operationOf,
+  OperationControllerHarness,
+} from '../../../support/loop/operations.ts';
+import { addOperatorPod, addSnapshot } from '../../../support/loop/restored.ts';
 
 const now = { ...at, name: 'now' };
 
 /** The operator has seen the operation, and then it is lost. */
 async function lost(type: 'Restart' | 'Restore') {
-  const ground = new Ground();
-  await addOperator(ground);
+  const ground = new TestEnv();
+  await addOperatorPod(ground);
   await addSnapshot(ground);
-  await settled(ground, { size: 3 });
+  await createSettled(ground, { size: 3 });
   const clusterID = (await ground.cluster()).status?.clusterID ?? '';
   const spec: Partial<EtcdOperationSpec> = type === 'Restore' ? { type, clusterID, restore: fromSnapshot } : { type };
-  await ask(ground, now.name, spec);
-  await new Operations(ground).pass();
+  await createOperation(ground, now.name, spec);
+  await new OperationControllerHarness(ground).pass();
   const saved = await ground.others.get(etcdOperations, now);
   ground.others.remove(etcdOperations, now);
   ground.now += 1_000;
@@ -32,19 +38,19 @@ async function lost(type: 'Restart' | 'Restore') {
 test.each<['Restart' | 'Restore', string, (saved: EtcdOperation) => EtcdOperation]>([
   ['Restart', 'any tool', plainTool],
   ['Restore', 'any tool', plainTool],
-  ['Restart', 'Velero, from the time of version 0.1.0', (saved) => velero(withoutNote(saved))],
-  ['Restore', 'kubectl apply, from the time of version 0.1.0', (saved) => kubectlApply(withoutNote(saved))],
+  ['Restart', 'Velero, from the time of version 0.1.0', (saved) => velero(withoutOriginAnnotation(saved))],
+  ['Restore', 'kubectl apply, from the time of version 0.1.0', (saved) => kubectlApply(withoutOriginAnnotation(saved))],
 ])('a %s changes nothing after %s, also before it is refused', async (type, _, tool) => {
   const { ground, saved } = await lost(type);
-  const objects = async () => [await uidsOf(ground, pods), await uidsOf(ground, claims)];
+  const objects = async () => [await uidsOf(ground, podKind), await uidsOf(ground, claimKind)];
   const before = await objects();
   await ground.others.create(etcdOperations, tool(saved));
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   for (let pass = 0; pass < 5; pass += 1) {
     await operator.pass();
     await ground.moves();
   }
-  await new Operations(ground).pass();
+  await new OperationControllerHarness(ground).pass();
   expect([await objects(), (await operationOf(ground, now.name))?.status?.result]).toEqual([before, 'Refused']);
 });
 
@@ -52,7 +58,7 @@ test('it runs under another name, also if the role of the operator does not allo
   const { ground, saved } = await lost('Restart');
   ground.kube.forbid('patch', 'EtcdOperation');
   await ground.others.create(etcdOperations, plainTool(saved, { name: 'again' }));
-  const operations = new Operations(ground);
-  await untilTrue(ground, both(new Operator(ground), operations), () => isDone(ground, 'again'));
+  const operations = new OperationControllerHarness(ground);
+  await reconcileUntil(ground, withOperations(new TestOperator(ground), operations), () => isDone(ground, 'again'));
   expect(operations.errors).toEqual([]);
 });

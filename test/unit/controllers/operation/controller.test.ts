@@ -1,22 +1,22 @@
 // The running controller of operations: it notices a new operation, records an Event, and reports a missing permission.
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { pino } from 'pino';
-import { budgetsWithin } from '../../../../src/controllers/runtime/budgets.ts';
+import { createNamespaceBudgets } from '../../../../src/controllers/runtime/budgets.ts';
 import type { ControllerOptions } from '../../../../src/controllers/runtime/loop.ts';
-import { startOperations } from '../../../../src/controllers/operation/controller.ts';
+import { startOperationController } from '../../../../src/controllers/operation/controller.ts';
 import { etcdOperations } from '../../../../src/crd/kinds.ts';
-import type { Told } from '../../../../src/kube/events.ts';
+import type { EventContent } from '../../../../src/kube/events.ts';
 import { createMetrics } from '../../../../src/process/metrics.ts';
-import { agents } from '../../../support/builders/agents.ts';
+import { agentSource } from '../../../support/builders/agents.ts';
 import { FakeKube } from '../../../support/fakes/kube.ts';
 import { restartSpec } from '../../../support/loop/operations.ts';
 
 const at = { namespace: 'prod', name: 'now' };
 
 let kube: FakeKube;
-let controller: ReturnType<typeof startOperations>;
+let controller: ReturnType<typeof startOperationController>;
 let metrics: ReturnType<typeof createMetrics>;
-let told: Told[];
+let told: EventContent[];
 
 /** Resolves with the next line of the log that has these words. */
 let hears: { readonly words: string; readonly heard: () => void }[];
@@ -30,12 +30,12 @@ function start(
     { level: 'info' },
     { write: (line: string) => hears.forEach(({ words, heard }) => line.includes(words) && heard()) },
   );
-  controller = startOperations({
+  controller = startOperationController({
     kube,
-    agents,
+    agents: agentSource,
     writer: kube,
     namespaces,
-    budgets: budgetsWithin(),
+    budgets: createNamespaceBudgets(),
     worksIn,
     mayWrite: () => undefined,
     events: { record: (_, event) => told.push(event), flush: () => Promise.resolve() },

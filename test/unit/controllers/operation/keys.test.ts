@@ -1,36 +1,36 @@
 // RestoreKeys and ListChanges in the controller: which agent runs when, and what the status says.
 import { describe, expect, test } from '@jest/globals';
 import type { KeysTask } from '../../../../src/agent/protocol/keys-task.ts';
-import { agentContainer, type Answer } from '../../../../src/agent/protocol/task.ts';
+import { agentContainer, type AgentAnswer } from '../../../../src/agent/protocol/task.ts';
 import { operationController } from '../../../../src/controllers/operation/controller.ts';
-import { runPass } from '../../../../src/controllers/runtime/passes.ts';
+import { runReconcile } from '../../../../src/controllers/runtime/passes.ts';
 import type { EtcdOperationSpec } from '../../../../src/crd/schema/etcdoperation.ts';
 import type { RestoreKeys } from '../../../../src/crd/schema/keys.ts';
 import { etcdOperations } from '../../../../src/crd/kinds.ts';
 import { labels } from '../../../../src/crd/labels.ts';
-import { pods, type Pod } from '../../../../src/kube/objects.ts';
+import { podKind, type Pod } from '../../../../src/kube/objects.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
-import { agents } from '../../../support/builders/agents.ts';
-import { turnedOn, type HistoryGround } from '../../../support/loop/history.ts';
-import { changes, outcome } from '../../../support/builders/outcomes.ts';
-import { Passes } from '../../../support/loop/passes.ts';
-import { refusal } from '../../../support/loop/snapshots.ts';
+import { agentSource } from '../../../support/builders/agents.ts';
+import { historyJustEnabled, type HistoryTestEnv } from '../../../support/loop/history.ts';
+import { changes, restoreKeysOutcome } from '../../../support/builders/outcomes.ts';
+import { ControllerHarness } from '../../../support/loop/passes.ts';
+import { failedAnswer } from '../../../support/loop/snapshots.ts';
 
 const at = { namespace: 'prod', name: 'back' };
 
 /** The controller keeps nothing, so each pass is that of a new operator. */
-class Asked extends Passes {
-  readonly ground: HistoryGround;
+class Asked extends ControllerHarness {
+  readonly ground: HistoryTestEnv;
 
-  constructor(ground: HistoryGround) {
-    const sources = { kube: ground.kube, agents, now: () => ground.now };
-    super(ground, (ports, key) => runPass(operationController, { ...ports, sources }, key));
+  constructor(ground: HistoryTestEnv) {
+    const sources = { kube: ground.kube, agents: agentSource, now: () => ground.now };
+    super(ground, (ports, key) => runReconcile(operationController, { ...ports, sources }, key));
     this.ground = ground;
   }
 
   /** Resolves to the result or to whether a person must act, and the reason. */
   async pass(times = 2): Promise<string> {
-    for (let n = 0; n < times; n += 1) await this.passOver('prod/back');
+    for (let n = 0; n < times; n += 1) await this.reconcileKey('prod/back');
     const { result, conditions: [ready, , stalled] = [] } = (await this.status()) ?? {};
     return `${result ?? (stalled?.status === 'True' ? 'Stalled' : 'Open')} ${ready?.reason ?? ''}`;
   }
@@ -41,7 +41,7 @@ class Asked extends Passes {
 
   /** Those that are not being deleted. */
   async agents(): Promise<readonly Pod[]> {
-    const { items } = await this.ground.others.list(pods, { labels: { [labels.operation]: at.name } });
+    const { items } = await this.ground.others.list(podKind, { labels: { [labels.operation]: at.name } });
     return items.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
   }
 
@@ -52,12 +52,12 @@ class Asked extends Passes {
   async agentIs(state: object): Promise<void> {
     const pod = { ...at, name: (await this.agents())[0]?.metadata?.name ?? '' };
     const patch = { metadata: {}, status: { containerStatuses: [{ name: agentContainer, state }] } };
-    await this.ground.others.patch(pods, pod, { spec: { nodeName: 'node-1' } });
-    await this.ground.others.patch(pods, pod, patch, 'status');
+    await this.ground.others.patch(podKind, pod, { spec: { nodeName: 'node-1' } });
+    await this.ground.others.patch(podKind, pod, patch, 'status');
   }
 
   /** Without an answer, the agent was killed. */
-  async agentEnds(answer?: Answer): Promise<string> {
+  async agentEnds(answer?: AgentAnswer): Promise<string> {
     const end = answer === undefined ? { exitCode: 137, reason: 'OOMKilled' } : { message: JSON.stringify(answer) };
     await this.agentIs({ terminated: { exitCode: 0, finishedAt: rfc3339(this.ground.now), ...end } });
     return this.pass();
@@ -65,8 +65,8 @@ class Asked extends Passes {
 }
 
 async function ask(task: Partial<EtcdOperationSpec>): Promise<Asked> {
-  const { ground } = await turnedOn();
-  await ground.report({ size: 3, readyMembers: 3, quota: '1.5Gi' });
+  const { ground } = await historyJustEnabled();
+  await ground.patchClusterStatus({ size: 3, readyMembers: 3, quota: '1.5Gi' });
   const spec = { clusterName: 'shop', type: 'RestoreKeys', ignoreWindow: false, ...task } as const;
   await ground.others.create(etcdOperations, { metadata: at, spec });
   return new Asked(ground);
@@ -80,12 +80,12 @@ test('the status has the preview before an agent can write, and no agent follows
   expect(await asked.pass()).toBe('Open ReadingHistory');
   expect(await asked.tasks()).toEqual([expect.not.objectContaining({ previewRevision: expect.anything() })]);
   expect(JSON.stringify(await asked.agents())).toContain('"secretName":"identity"');
-  expect(await asked.agentEnds({ ok: true, outcome })).toBe('Open RestoringKeys');
+  expect(await asked.agentEnds({ ok: true, outcome: restoreKeysOutcome })).toBe('Open RestoringKeys');
   expect(await asked.tasks()).toMatchObject([{ previewRevision: 70, overwrite: false, quota: 1.5 * 2 ** 30 }]);
-  expect(await asked.agentEnds({ ok: true, outcome: { ...outcome, comparedRevision: 80 } })).toBe(
+  expect(await asked.agentEnds({ ok: true, outcome: { ...restoreKeysOutcome, comparedRevision: 80 } })).toBe(
     'Succeeded Succeeded',
   );
-  expect(await asked.status()).toMatchObject({ preview: outcome, restored: { comparedRevision: 80 } });
+  expect(await asked.status()).toMatchObject({ preview: restoreKeysOutcome, restored: { comparedRevision: 80 } });
   expect((await asked.status())?.message).toMatchSnapshot();
   expect([await asked.agents(), asked.errors]).toEqual([[], []]);
 });
@@ -103,7 +103,7 @@ test.each(['ends', 'is on a dead node'])(
     await others.create(etcdOperations, { metadata: at, spec });
     await asked.pass();
     expect(await asked.agents()).toEqual([]);
-    if (how === 'ends') others.remove(pods, { ...at, name });
+    if (how === 'ends') others.remove(podKind, { ...at, name });
     else asked.ground.now += 600_000;
     await asked.pass();
     expect(await asked.agents()).toHaveLength(1);
@@ -114,13 +114,13 @@ test('a dry run never gets an agent that writes, and warns of a prefix without a
   const asked = await restoring({ prefix: '/shop', dryRun: true, previewRevision: 5, overwrite: true });
   await asked.pass();
   expect(await asked.tasks()).toEqual([expect.not.objectContaining({ previewRevision: 5 })]);
-  expect(await asked.agentEnds({ ok: true, outcome })).toBe('Succeeded Succeeded');
+  expect(await asked.agentEnds({ ok: true, outcome: restoreKeysOutcome })).toBe('Succeeded Succeeded');
   expect((await asked.status())?.message).toMatchSnapshot();
 });
 
 test('a list needs no member, and no certificate', async () => {
   const asked = await ask({ type: 'ListChanges', listChanges: { key: '/shop/a', revision: 70 } });
-  await asked.ground.report({ readyMembers: 0 });
+  await asked.ground.patchClusterStatus({ readyMembers: 0 });
   await asked.pass();
   expect(await asked.tasks()).toMatchObject([{ kind: 'ListChanges', key: '/shop/a', revision: 70 }]);
   expect((await asked.agents())[0]?.spec?.volumes?.map(({ name }) => name)).toEqual(['store']);
@@ -130,12 +130,17 @@ test('a list needs no member, and no certificate', async () => {
 });
 
 describe('an agent that fails', () => {
-  test.each<[string, Partial<RestoreKeys>, Answer | undefined, string]>([
+  test.each<[string, Partial<RestoreKeys>, AgentAnswer | undefined, string]>([
     ['is killed', { previewRevision: 70 }, undefined, 'Open KeysInterrupted'],
-    ['is stopped', {}, refusal('SnapshotInterrupted'), 'Open KeysInterrupted'],
-    ['finds no room', { previewRevision: 70 }, refusal('KeysHeldBack'), 'Stalled KeysHeldBack'],
-    ['has the wrong key', { decryptionSecret: 'identity' }, refusal('DecryptionFailed'), 'Stalled DecryptionFailed'],
-    ['has possibly written', { previewRevision: 70 }, refusal('MomentNotCovered'), 'Stalled MomentNotCovered'],
+    ['is stopped', {}, failedAnswer('SnapshotInterrupted'), 'Open KeysInterrupted'],
+    ['finds no room', { previewRevision: 70 }, failedAnswer('KeysHeldBack'), 'Stalled KeysHeldBack'],
+    [
+      'has the wrong key',
+      { decryptionSecret: 'identity' },
+      failedAnswer('DecryptionFailed'),
+      'Stalled DecryptionFailed',
+    ],
+    ['has possibly written', { previewRevision: 70 }, failedAnswer('MomentNotCovered'), 'Stalled MomentNotCovered'],
   ])('and %s is followed by one with the same task, also while its Pod hangs', async (_, more, answer, says) => {
     const asked = await restoring(more);
     await asked.pass();
@@ -151,7 +156,7 @@ describe('an agent that fails', () => {
     const asked = await restoring({ decryptionSecret: 'identity' });
     await asked.pass();
     asked.ground.now += 600_000;
-    expect(await asked.agentEnds(refusal('DecryptionFailed'))).toBe('Refused DecryptionFailed');
+    expect(await asked.agentEnds(failedAnswer('DecryptionFailed'))).toBe('Refused DecryptionFailed');
   });
 
   test.each(['MomentNotCovered', 'SnapshotUnclear', 'DecryptionFailed'] as const)(
@@ -159,7 +164,7 @@ describe('an agent that fails', () => {
     async (why) => {
       const asked = await restoring();
       await asked.pass();
-      expect(await asked.agentEnds(refusal(why))).toBe(`Refused ${why}`);
+      expect(await asked.agentEnds(failedAnswer(why))).toBe(`Refused ${why}`);
     },
   );
 });
@@ -185,7 +190,7 @@ test.each([
   async (_, status, says) => {
     const asked = await restoring({ previewRevision: 70 });
     await asked.pass();
-    await asked.ground.report(status);
+    await asked.ground.patchClusterStatus(status);
     expect([await asked.pass(), await asked.agents()]).toEqual([says, []]);
     expect((await asked.status())?.message).not.toContain('nothing');
   },

@@ -3,22 +3,33 @@ import { expect, test } from '@jest/globals';
 import { taskVariable } from '../../../../src/agent/protocol/task.ts';
 import { etcdOperations } from '../../../../src/crd/kinds.ts';
 import { KubeError } from '../../../../src/errors.ts';
-import { checkPrefix } from '../../../../src/etcd/check-keys.ts';
-import { nodes, pods, type Pod } from '../../../../src/kube/objects.ts';
-import { answers, exits, reported, runs, type State } from '../../../support/builders/agent-pods.ts';
-import { good } from '../../../support/builders/checks.ts';
-import { all, edit, settled } from '../../../support/loop/lifecycle.ts';
-import { expectWhole, untilSettled, untilTrue } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator, stopping, type Around } from '../../../support/loop/loop.ts';
-import { ask, both, operationOf, Operations } from '../../../support/loop/operations.ts';
+import { checkKeyPrefix } from '../../../../src/etcd/check-keys.ts';
+import { nodeKind, podKind, type Pod } from '../../../../src/kube/objects.ts';
+import {
+  answers,
+  exits,
+  withContainerStates,
+  runs,
+  type ContainerState,
+} from '../../../support/builders/agent-pods.ts';
+import { goodMeasurements } from '../../../support/builders/checks.ts';
+import { listAll, editSpec, createSettled } from '../../../support/loop/lifecycle.ts';
+import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator, stopAtWrite, type WriteInterceptor } from '../../../support/loop/loop.ts';
+import {
+  createOperation,
+  withOperations,
+  operationOf,
+  OperationControllerHarness,
+} from '../../../support/loop/operations.ts';
 
 const isAgent = ({ metadata }: Pod): boolean => metadata?.labels?.['app.kubernetes.io/name'] === 'etcd-check';
 
 class Tested {
-  readonly ground = new Ground();
+  readonly ground = new TestEnv();
   readonly evicted: string[] = [];
   /** How each agent ends, after its minute. Undefined: it goes on. */
-  end: State | undefined = answers({ ok: true, measured: good });
+  end: ContainerState | undefined = answers({ ok: true, measured: goodMeasurements });
   #process = this.#processWith((_, go) => go());
   readonly #began = new Map<string, number>();
   #written = 0;
@@ -26,12 +37,12 @@ class Tested {
   static async asked(check?: object): Promise<Tested> {
     const tested = new Tested();
     const { ground } = tested;
-    await settled(ground, { size: 3 });
+    await createSettled(ground, { size: 3 });
     // The fake kubelet runs only members.
-    await ground.others.create(nodes, { metadata: { name: 'other' } });
+    await ground.others.create(nodeKind, { metadata: { name: 'other' } });
     await ground.kubelet.loseNode('other');
     const containers = [{ name: 'operator', image: 'example.com/etcd-operator:1' }];
-    await ground.others.create(pods, {
+    await ground.others.create(podKind, {
       metadata: { namespace: 'operators', name: 'op' },
       spec: { containers, nodeName: 'other' },
     });
@@ -39,26 +50,26 @@ class Tested {
       kind.kind === 'Pod' && isAgent(Object(object))
         ? { ...object, spec: { ...Object(object).spec, nodeName: 'other' } }
         : object;
-    await ask(ground, 'test', {
+    await createOperation(ground, 'test', {
       type: 'CheckPerformance',
       ...(check && { check: { writesPerSecond: 150, duration: '1m', ...check } }),
     });
     return tested;
   }
 
-  #processWith(around: Around) {
-    const noting: Around = (write, go) =>
+  #processWith(around: WriteInterceptor) {
+    const noting: WriteInterceptor = (write, go) =>
       around(write, async () => {
         const answer = await go();
         if (write === 'evict Pod') this.evicted.push(write);
         return answer;
       });
-    const operations = new Operations(this.ground, noting);
-    const whole = both(new Operator(this.ground, noting), operations);
+    const operations = new OperationControllerHarness(this.ground, noting);
+    const whole = withOperations(new TestOperator(this.ground, noting), operations);
     return { pass: () => whole.pass(), isStopped: () => whole.isStopped || operations.errors.length > 0 };
   }
 
-  restart(around: Around = (_, go) => go()): void {
+  restart(around: WriteInterceptor = (_, go) => go()): void {
     this.#process = this.#processWith(around);
   }
 
@@ -76,21 +87,21 @@ class Tested {
   async #run(agent: Pod): Promise<void> {
     const { ground } = this;
     const { name = '', uid = '', deletionTimestamp } = agent.metadata ?? {};
-    if (deletionTimestamp !== undefined) return ground.others.remove(pods, { ...at, name });
+    if (deletionTimestamp !== undefined) return ground.others.remove(podKind, { ...at, name });
     expect((await ground.cluster()).status?.check).toBeDefined();
     const began = this.#began.get(uid) ?? ground.now;
     this.#began.set(uid, began);
     const elapsedMs = ground.now - began;
     const state = (elapsedMs >= 60_000 && this.end) || runs;
-    const patch = { metadata: {}, status: reported(agent, 'Running', { agent: state }).status };
-    await ground.others.patch(pods, { ...at, name }, patch, 'status');
+    const patch = { metadata: {}, status: withContainerStates(agent, 'Running', { agent: state }).status };
+    await ground.others.patch(podKind, { ...at, name }, patch, 'status');
     ground.others.writeLog(
       { ...at, name },
       'agent',
       `${JSON.stringify({ check: { elapsedMs: elapsedMs + 1, acknowledged: 1 } })}\n`,
     );
     if (state === runs)
-      await ground.etcd.write(this.#member(), `${checkPrefix}${(this.#written += 1)}`).catch(() => undefined);
+      await ground.etcd.write(this.#member(), `${checkKeyPrefix}${(this.#written += 1)}`).catch(() => undefined);
   }
 
   #member() {
@@ -98,19 +109,19 @@ class Tested {
     return { host, serverName: host };
   }
 
-  agents = async () => (await all(this.ground, pods)).filter(isAgent);
+  agents = async () => (await listAll(this.ground, podKind)).filter(isAgent);
   keys = async () => this.ground.etcd.countCheckKeys(this.#member());
   status = async (name = 'test') => (await operationOf(this.ground, name))?.status;
   untilWriting = () =>
-    untilTrue(this.ground, this, async () => (await this.status())?.check?.writingTime !== undefined);
+    reconcileUntil(this.ground, this, async () => (await this.status())?.check?.writingTime !== undefined);
   untilEnd = (name = 'test') =>
-    untilTrue(this.ground, this, async () => (await this.status(name))?.result !== undefined);
+    reconcileUntil(this.ground, this, async () => (await this.status(name))?.result !== undefined);
 
   async expectClean(): Promise<void> {
     expect(await this.keys()).toBe(0);
     expect((await this.ground.cluster()).status?.check).toBeUndefined();
     await untilSettled(this.ground, this);
-    await expectWhole(this.ground, 3);
+    await expectCompleteCluster(this.ground, 3);
   }
 }
 
@@ -136,7 +147,7 @@ test.each(['before', 'after'] as const)(
   async (when) => {
     for (let [write, isStopped] = [1, true]; isStopped; write += 1) {
       const tested = await Tested.asked({ faults: ['StopLeader', 'KillLeader'] });
-      tested.restart(stopping(write, when));
+      tested.restart(stopAtWrite(write, when));
       await tested.untilEnd();
       ({ isStopped } = tested);
       tested.restart();
@@ -154,7 +165,7 @@ test.each(['before', 'after'] as const)(
 
 test.each([
   ['is killed', exits(137), 'Unclear'],
-  ['misses a write', answers({ ok: true, measured: { ...good, lost: 1 } }), 'WritesLost'],
+  ['misses a write', answers({ ok: true, measured: { ...goodMeasurements, lost: 1 } }), 'WritesLost'],
 ])('the operation fails and no key stays if the agent %s', async (_, end, verdict) => {
   const tested = await Tested.asked();
   tested.end = end;
@@ -181,13 +192,13 @@ test.each([
       throw new KubeError('Invalid', 'must be less than or equal to cpu limit of 200m');
     return admit(kind, object);
   };
-  await untilTrue(ground, tested, async () => (await tested.agents()).length > 0);
+  await reconcileUntil(ground, tested, async () => (await tested.agents()).length > 0);
   expect((await tested.agents()).map(cpuOf)).toEqual([cpu]);
 });
 
 test('a fault that the operator has not seen end in time does not count, and the result names it', async () => {
   const tested = await Tested.asked({ faults: ['StopLeader'] });
-  await untilTrue(tested.ground, tested, () => Promise.resolve(tested.evicted.length > 0));
+  await reconcileUntil(tested.ground, tested, () => Promise.resolve(tested.evicted.length > 0));
   tested.ground.now += 60_000;
   await tested.untilEnd();
   expect((await tested.status())?.check).toMatchObject({
@@ -202,13 +213,13 @@ test.each([
 ])('after %j, the status says what the keys wait for', async (stop, resume, reason) => {
   const tested = await Tested.asked();
   await tested.untilWriting();
-  await edit(tested.ground, stop);
+  await editSpec(tested.ground, stop);
   await tested.pass();
   for (const { metadata } of await tested.agents())
-    tested.ground.others.remove(pods, { ...at, name: metadata?.name ?? '' });
-  await untilTrue(tested.ground, tested, async () => (await tested.status())?.check?.verdict !== undefined);
+    tested.ground.others.remove(podKind, { ...at, name: metadata?.name ?? '' });
+  await reconcileUntil(tested.ground, tested, async () => (await tested.status())?.check?.verdict !== undefined);
   expect((await tested.status())?.conditions?.[0]?.reason).toBe(reason);
-  await edit(tested.ground, resume);
+  await editSpec(tested.ground, resume);
   await tested.untilEnd();
   await tested.expectClean();
 });
@@ -217,7 +228,7 @@ test('an agent that is deleted does not come again', async () => {
   const tested = await Tested.asked();
   await tested.untilWriting();
   for (const { metadata } of await tested.agents())
-    tested.ground.others.remove(pods, { ...at, name: metadata?.name ?? '' });
+    tested.ground.others.remove(podKind, { ...at, name: metadata?.name ?? '' });
   await tested.untilEnd();
   expect((await tested.status())?.check?.verdict).toBe('Unclear');
   await tested.expectClean();
@@ -232,13 +243,13 @@ test('the keys of a deleted operation go when its agent has ended, and not befor
     { ...at, name: 'test' },
     (await operationOf(ground, 'test'))?.metadata?.uid ?? '',
   );
-  await untilTrue(ground, tested, async () => (await ground.cluster()).status?.check === undefined);
+  await reconcileUntil(ground, tested, async () => (await ground.cluster()).status?.check === undefined);
   await tested.expectClean();
 });
 
 test('a second test waits for the first', async () => {
   const tested = await Tested.asked();
-  await ask(tested.ground, 'second', { type: 'CheckPerformance' });
+  await createOperation(tested.ground, 'second', { type: 'CheckPerformance' });
   await tested.untilEnd();
   expect((await tested.status('second'))?.check).toBeUndefined();
   await tested.untilEnd('second');

@@ -3,34 +3,40 @@
 import { describe, expect, test } from '@jest/globals';
 import type { EtcdOperation } from '../../../../src/crd/schema/etcdoperation.ts';
 import { etcdOperations } from '../../../../src/crd/kinds.ts';
-import { pods } from '../../../../src/kube/objects.ts';
-import { edit, identityOf, isSettled, settled, uidsOf } from '../../../support/loop/lifecycle.ts';
-import { expectWhole, untilTrue } from '../../../support/loop/loop-end.ts';
-import { leaving } from '../../../support/loop/left.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
-import { ask, both, isDone, operationOf, Operations } from '../../../support/loop/operations.ts';
-import { oneIn, shareOf } from '../../../support/share.ts';
+import { podKind } from '../../../../src/kube/objects.ts';
+import { editSpec, identityOf, isSettled, createSettled, uidsOf } from '../../../support/loop/lifecycle.ts';
+import { expectCompleteCluster, reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { captureInterruptions } from '../../../support/loop/left.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
+import {
+  createOperation,
+  withOperations,
+  isDone,
+  operationOf,
+  OperationControllerHarness,
+} from '../../../support/loop/operations.ts';
+import { sampleOneIn, sampleOf } from '../../../support/share.ts';
 
-const planOf = async (ground: Ground) => (await ground.cluster()).status?.plan;
+const planOf = async (ground: TestEnv) => (await ground.cluster()).status?.plan;
 const conditionsOf = (operation: EtcdOperation | undefined): string =>
   (operation?.status?.conditions ?? []).map(({ type, status }) => `${type}=${status}`).join(' ');
 
-async function begun(size: number): Promise<{ ground: Ground; before: readonly string[] }> {
-  const ground = new Ground();
-  await settled(ground, { size });
-  const before = await uidsOf(ground, pods);
+async function begun(size: number): Promise<{ ground: TestEnv; before: readonly string[] }> {
+  const ground = new TestEnv();
+  await createSettled(ground, { size });
+  const before = await uidsOf(ground, podKind);
   return { ground, before };
 }
 
 /** The number of Pods that did not exist before. */
-async function renewed(ground: Ground, before: readonly string[]): Promise<number> {
-  return (await uidsOf(ground, pods)).filter((uid) => !before.includes(uid)).length;
+async function renewed(ground: TestEnv, before: readonly string[]): Promise<number> {
+  return (await uidsOf(ground, podKind)).filter((uid) => !before.includes(uid)).length;
 }
 
-const isOver = (ground: Ground, name: string) => async (): Promise<boolean> =>
+const isOver = (ground: TestEnv, name: string) => async (): Promise<boolean> =>
   (await isDone(ground, name)) && (await isSettled(ground));
 
-async function looks(ground: Ground, controllers: ReturnType<typeof both>, count: number): Promise<void> {
+async function looks(ground: TestEnv, controllers: ReturnType<typeof withOperations>, count: number): Promise<void> {
   for (let i = 0; i < count; i += 1) {
     await controllers.pass();
     await ground.moves();
@@ -41,15 +47,15 @@ describe('a restart of three', () => {
   test('replaces each Pod, keeps the members, and shows its progress', async () => {
     const { ground, before } = await begun(3);
     const { clusterID, claims } = await identityOf(ground);
-    await ask(ground, 'now');
-    const [operator, operations] = [new Operator(ground), new Operations(ground)];
+    await createOperation(ground, 'now');
+    const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
     const told = new Set<string>();
-    await untilTrue(ground, both(operator, operations), async () => {
+    await reconcileUntil(ground, withOperations(operator, operations), async () => {
       told.add(/\d of \d/.exec((await operationOf(ground, 'now'))?.status?.message ?? '')?.[0] ?? '');
       return isOver(ground, 'now')();
     });
     expect([...told]).toEqual(['0 of 3', '1 of 3', '2 of 3', '3 of 3']);
-    await expectWhole(ground, 3);
+    await expectCompleteCluster(ground, 3);
     expect(await identityOf(ground)).toMatchObject({ clusterID, claims });
     expect([await renewed(ground, before), operator.errors, operations.errors]).toEqual([3, [], []]);
     const operation = await operationOf(ground, 'now');
@@ -74,45 +80,53 @@ describe('a restart of three', () => {
 
   test('happens once', async () => {
     const { ground } = await begun(3);
-    await ask(ground, 'now');
-    const controllers = both(new Operator(ground), new Operations(ground));
-    await untilTrue(ground, controllers, isOver(ground, 'now'));
-    const [after, operation] = [await uidsOf(ground, pods), await operationOf(ground, 'now')];
-    await looks(ground, both(new Operator(ground), new Operations(ground)), 10);
-    expect([await uidsOf(ground, pods), await operationOf(ground, 'now')]).toEqual([after, operation]);
+    await createOperation(ground, 'now');
+    const controllers = withOperations(new TestOperator(ground), new OperationControllerHarness(ground));
+    await reconcileUntil(ground, controllers, isOver(ground, 'now'));
+    const [after, operation] = [await uidsOf(ground, podKind), await operationOf(ground, 'now')];
+    await looks(ground, withOperations(new TestOperator(ground), new OperationControllerHarness(ground)), 10);
+    expect([await uidsOf(ground, podKind), await operationOf(ground, 'now')]).toEqual([after, operation]);
   });
 
   test('does not restart Pods that are younger than the operation', async () => {
     const { ground } = await begun(3);
-    await ask(ground, 'now');
+    await createOperation(ground, 'now');
     await ground.deletePods();
-    const operator = new Operator(ground);
-    await untilTrue(ground, both(operator, new Operations(ground)), isOver(ground, 'now'));
+    const operator = new TestOperator(ground);
+    await reconcileUntil(
+      ground,
+      withOperations(operator, new OperationControllerHarness(ground)),
+      isOver(ground, 'now'),
+    );
     expect(operator.writes).not.toContain('delete Pod');
   });
 
   test('continues after an operator has stopped at any write', async () => {
     const { ground: whole, before } = await begun(3);
-    await ask(whole, 'now');
-    const { operator, left } = leaving(whole, 'after');
-    await untilTrue(whole, both(operator, new Operations(whole)), isOver(whole, 'now'));
-    for (const { ground, at } of shareOf(left)) {
-      await untilTrue(ground, both(new Operator(ground), new Operations(ground)), isOver(ground, 'now'));
-      await expectWhole(ground, 3, `after write ${at}`);
+    await createOperation(whole, 'now');
+    const { operator, left } = captureInterruptions(whole, 'after');
+    await reconcileUntil(whole, withOperations(operator, new OperationControllerHarness(whole)), isOver(whole, 'now'));
+    for (const { ground, at } of sampleOf(left)) {
+      await reconcileUntil(
+        ground,
+        withOperations(new TestOperator(ground), new OperationControllerHarness(ground)),
+        isOver(ground, 'now'),
+      );
+      await expectCompleteCluster(ground, 3, `after write ${at}`);
       expect([at, await renewed(ground, before)]).toEqual([at, 3]);
     }
   }, 300_000);
 
   test('applies a change of the spec that comes in the middle, without a second restart of the later members', async () => {
     const { ground } = await begun(3);
-    await ask(ground, 'now');
-    const operator = new Operator(ground);
-    const controllers = both(operator, new Operations(ground));
-    await untilTrue(ground, controllers, async () => (await planOf(ground))?.reason === 'RestartingMember');
-    await edit(ground, { resources: { requests: { cpu: '1' } } });
-    await untilTrue(ground, controllers, isOver(ground, 'now'));
-    await expectWhole(ground, 3);
-    const all = (await ground.others.list(pods, { namespace: at.namespace })).items;
+    await createOperation(ground, 'now');
+    const operator = new TestOperator(ground);
+    const controllers = withOperations(operator, new OperationControllerHarness(ground));
+    await reconcileUntil(ground, controllers, async () => (await planOf(ground))?.reason === 'RestartingMember');
+    await editSpec(ground, { resources: { requests: { cpu: '1' } } });
+    await reconcileUntil(ground, controllers, isOver(ground, 'now'));
+    await expectCompleteCluster(ground, 3);
+    const all = (await ground.others.list(podKind, { namespace: at.namespace })).items;
     expect(all.map(({ spec }) => spec?.containers[0]?.resources?.requests?.['cpu'])).toEqual(['1', '1', '1']);
     expect(operator.writes.filter((write) => write === 'evict Pod').length).toBeLessThanOrEqual(4);
   });
@@ -122,10 +136,10 @@ describe('a restart of the only member', () => {
   test('is a replacement', async () => {
     const { ground, before } = await begun(1);
     const members = (await ground.cluster()).status?.members?.map(({ name }) => name);
-    await ask(ground, 'now');
-    const [operator, operations] = [new Operator(ground), new Operations(ground)];
-    await untilTrue(ground, both(operator, operations), isOver(ground, 'now'));
-    await expectWhole(ground, 1);
+    await createOperation(ground, 'now');
+    const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
+    await reconcileUntil(ground, withOperations(operator, operations), isOver(ground, 'now'));
+    await expectCompleteCluster(ground, 1);
     expect([await renewed(ground, before), operator.errors]).toEqual([1, []]);
     expect((await ground.cluster()).status?.members?.map(({ name }) => name)).not.toEqual(members);
     expect((await operationOf(ground, 'now'))?.status?.message).toContain('1 of 1');
@@ -133,12 +147,16 @@ describe('a restart of the only member', () => {
 
   test('continues after an operator has stopped at any write', async () => {
     const { ground: whole, before } = await begun(1);
-    await ask(whole, 'now');
-    const { operator, left } = leaving(whole, 'after');
-    await untilTrue(whole, both(operator, new Operations(whole)), isOver(whole, 'now'));
-    for (const { ground, at } of oneIn(4, left)) {
-      await untilTrue(ground, both(new Operator(ground), new Operations(ground)), isOver(ground, 'now'));
-      await expectWhole(ground, 1, `after write ${at}`);
+    await createOperation(whole, 'now');
+    const { operator, left } = captureInterruptions(whole, 'after');
+    await reconcileUntil(whole, withOperations(operator, new OperationControllerHarness(whole)), isOver(whole, 'now'));
+    for (const { ground, at } of sampleOneIn(4, left)) {
+      await reconcileUntil(
+        ground,
+        withOperations(new TestOperator(ground), new OperationControllerHarness(ground)),
+        isOver(ground, 'now'),
+      );
+      await expectCompleteCluster(ground, 1, `after write ${at}`);
       expect([at, await renewed(ground, before)]).toEqual([at, 1]);
     }
   }, 300_000);
@@ -147,12 +165,12 @@ describe('a restart of the only member', () => {
 describe('a restart', () => {
   test('that two operations ask for happens once', async () => {
     const { ground, before } = await begun(3);
-    await ask(ground, 'first');
-    await ask(ground, 'second');
-    const operator = new Operator(ground);
-    await untilTrue(
+    await createOperation(ground, 'first');
+    await createOperation(ground, 'second');
+    const operator = new TestOperator(ground);
+    await reconcileUntil(
       ground,
-      both(operator, new Operations(ground)),
+      withOperations(operator, new OperationControllerHarness(ground)),
       async () => (await isDone(ground, 'first')) && (await isDone(ground, 'second')) && (await isSettled(ground)),
     );
     expect(await renewed(ground, before)).toBe(3);
@@ -161,25 +179,25 @@ describe('a restart', () => {
 
   test('stops between two members if the operation is deleted', async () => {
     const { ground, before } = await begun(3);
-    await ask(ground, 'now');
-    const controllers = both(new Operator(ground), new Operations(ground));
-    await untilTrue(ground, controllers, async () => (await renewed(ground, before)) === 1);
+    await createOperation(ground, 'now');
+    const controllers = withOperations(new TestOperator(ground), new OperationControllerHarness(ground));
+    await reconcileUntil(ground, controllers, async () => (await renewed(ground, before)) === 1);
     const { metadata } = (await operationOf(ground, 'now')) ?? {};
     await ground.others.delete(etcdOperations, { ...at, name: 'now' }, metadata?.uid ?? '');
-    await untilTrue(ground, controllers, () => isSettled(ground));
+    await reconcileUntil(ground, controllers, () => isSettled(ground));
     await looks(ground, controllers, 5);
     expect(await renewed(ground, before)).toBe(1);
-    await expectWhole(ground, 3);
+    await expectCompleteCluster(ground, 3);
   });
 
   const maintenance = { windows: [{ schedule: '0 2 * * *', duration: '1h' }] };
 
   test('waits for a maintenance window, and says until when', async () => {
     const { ground, before } = await begun(3);
-    await edit(ground, { maintenance });
-    await ask(ground, 'now');
-    const [operator, operations] = [new Operator(ground), new Operations(ground)];
-    await looks(ground, both(operator, operations), 4);
+    await editSpec(ground, { maintenance });
+    await createOperation(ground, 'now');
+    const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
+    await looks(ground, withOperations(operator, operations), 4);
     const { status } = await ground.cluster();
     expect(status?.plan).toMatchObject({ reason: 'WaitingForWindow', untilTime: '2026-01-01T02:00:00Z' });
     expect(status?.conditions?.find(({ type }) => type === 'Ready')?.status).toBe('True');
@@ -191,15 +209,19 @@ describe('a restart', () => {
       0,
     ]);
     ground.now = Date.parse('2026-01-01T02:00:00Z');
-    await untilTrue(ground, both(operator, operations), isOver(ground, 'now'));
+    await reconcileUntil(ground, withOperations(operator, operations), isOver(ground, 'now'));
     expect(await renewed(ground, before)).toBe(3);
   });
 
   test('with `ignoreWindow` starts at once', async () => {
     const { ground, before } = await begun(3);
-    await edit(ground, { maintenance });
-    await ask(ground, 'now', { ignoreWindow: true });
-    await untilTrue(ground, both(new Operator(ground), new Operations(ground)), isOver(ground, 'now'));
+    await editSpec(ground, { maintenance });
+    await createOperation(ground, 'now', { ignoreWindow: true });
+    await reconcileUntil(
+      ground,
+      withOperations(new TestOperator(ground), new OperationControllerHarness(ground)),
+      isOver(ground, 'now'),
+    );
     expect([await renewed(ground, before), ground.now < Date.parse('2026-01-01T02:00:00Z')]).toEqual([3, true]);
   });
 
@@ -208,47 +230,47 @@ describe('a restart', () => {
     ['paused for rollouts', { rollout: { paused: true } }, 'RolloutPaused'],
   ])('waits while the cluster is %s', async (_, spec, reason) => {
     const { ground, before } = await begun(3);
-    await edit(ground, spec);
-    await ask(ground, 'now', { ignoreWindow: true });
-    const controllers = both(new Operator(ground), new Operations(ground));
+    await editSpec(ground, spec);
+    await createOperation(ground, 'now', { ignoreWindow: true });
+    const controllers = withOperations(new TestOperator(ground), new OperationControllerHarness(ground));
     await looks(ground, controllers, 4);
     const operation = await operationOf(ground, 'now');
     expect([operation?.status?.conditions?.[0]?.reason, await renewed(ground, before)]).toEqual([reason, 0]);
-    await edit(ground, { paused: false, rollout: { paused: false } });
-    await untilTrue(ground, controllers, isOver(ground, 'now'));
+    await editSpec(ground, { paused: false, rollout: { paused: false } });
+    await reconcileUntil(ground, controllers, isOver(ground, 'now'));
     expect(await renewed(ground, before)).toBe(3);
   });
 
   test('of a hibernated cluster is complete when the cluster runs again', async () => {
     const { ground } = await begun(3);
-    await edit(ground, { size: 0 });
-    const controllers = both(new Operator(ground), new Operations(ground));
-    await untilTrue(ground, controllers, () => isSettled(ground, 'Hibernated'));
-    await ask(ground, 'now');
+    await editSpec(ground, { size: 0 });
+    const controllers = withOperations(new TestOperator(ground), new OperationControllerHarness(ground));
+    await reconcileUntil(ground, controllers, () => isSettled(ground, 'Hibernated'));
+    await createOperation(ground, 'now');
     await looks(ground, controllers, 3);
     expect((await operationOf(ground, 'now'))?.status?.message).toContain('spec.size');
-    await edit(ground, { size: 3 });
-    await untilTrue(ground, controllers, isOver(ground, 'now'));
-    await expectWhole(ground, 3);
+    await editSpec(ground, { size: 3 });
+    await reconcileUntil(ground, controllers, isOver(ground, 'now'));
+    await expectCompleteCluster(ground, 3);
   });
 
   test('waits for a cluster that does not exist yet', async () => {
-    const ground = new Ground();
-    await ask(ground, 'now');
-    const [operator, operations] = [new Operator(ground), new Operations(ground)];
-    await looks(ground, both(operator, operations), 2);
+    const ground = new TestEnv();
+    await createOperation(ground, 'now');
+    const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
+    await looks(ground, withOperations(operator, operations), 2);
     const operation = await operationOf(ground, 'now');
     expect(conditionsOf(operation)).toBe('Ready=False Reconciling=False Stalled=True Complete=False');
     expect(operation?.status?.startTime).toBeUndefined();
     await ground.create(1);
-    await untilTrue(ground, both(operator, operations), isOver(ground, 'now'));
+    await reconcileUntil(ground, withOperations(operator, operations), isOver(ground, 'now'));
   });
 
   test('is deleted after `ttlAfterFinished`', async () => {
     const { ground } = await begun(1);
-    await ask(ground, 'now', { ttlAfterFinished: '10m' });
-    const [operator, operations] = [new Operator(ground), new Operations(ground)];
-    await untilTrue(ground, both(operator, operations), isOver(ground, 'now'));
+    await createOperation(ground, 'now', { ttlAfterFinished: '10m' });
+    const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
+    await reconcileUntil(ground, withOperations(operator, operations), isOver(ground, 'now'));
     await operations.pass();
     expect(operations.nextMs).toBeLessThanOrEqual(600_000);
     ground.now += operations.nextMs ?? 0;
@@ -259,9 +281,9 @@ describe('a restart', () => {
 
   test('needs no more looks when it is complete', async () => {
     const { ground } = await begun(1);
-    await ask(ground, 'now');
-    const [operator, operations] = [new Operator(ground), new Operations(ground)];
-    await untilTrue(ground, both(operator, operations), isOver(ground, 'now'));
+    await createOperation(ground, 'now');
+    const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
+    await reconcileUntil(ground, withOperations(operator, operations), isOver(ground, 'now'));
     await operations.pass();
     expect(operations.nextMs).toBeUndefined();
   });
@@ -269,9 +291,13 @@ describe('a restart', () => {
 
 test('of two controllers that look at the same time, only one writes', async () => {
   const { ground } = await begun(1);
-  await ask(ground, 'now');
-  const [operator, first, second] = [new Operator(ground), new Operations(ground), new Operations(ground)];
-  await untilTrue(ground, { pass: () => operator.pass(), isStopped: false }, () => isSettled(ground));
+  await createOperation(ground, 'now');
+  const [operator, first, second] = [
+    new TestOperator(ground),
+    new OperationControllerHarness(ground),
+    new OperationControllerHarness(ground),
+  ];
+  await reconcileUntil(ground, { pass: () => operator.pass(), isStopped: false }, () => isSettled(ground));
   await Promise.all([first.pass(), second.pass()]);
   expect([first.errors, second.errors]).toEqual([[], []]);
   const { completionTime } = (await operationOf(ground, 'now'))?.status ?? {};

@@ -2,20 +2,26 @@
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import type { Restore } from '../../../../src/crd/schema/restore.ts';
-import { pods } from '../../../../src/kube/objects.ts';
+import { podKind } from '../../../../src/kube/objects.ts';
 import { fromSnapshot } from '../../../support/builders/from-snapshot.ts';
-import { untilSettled, untilTrue } from '../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
-import { ask, both, isDone, operationOf, Operations } from '../../../support/loop/operations.ts';
-import { addOperator, addSnapshot } from '../../../support/loop/restored.ts';
+import { untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
+import {
+  createOperation,
+  withOperations,
+  isDone,
+  operationOf,
+  OperationControllerHarness,
+} from '../../../support/loop/operations.ts';
+import { addOperatorPod, addSnapshot } from '../../../support/loop/restored.ts';
 
 const destination = { type: 'Azure', azure: { serviceURL: 'https://foreign.test', container: 'backups' } } as const;
 const fromLocation: Restore = { source: 'Location', location: { destination, manifest: 'a/b/c.json' } };
 
 async function running() {
-  const ground = new Ground();
-  const [operator, operations] = [new Operator(ground), new Operations(ground)];
-  await addOperator(ground);
+  const ground = new TestEnv();
+  const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
+  await addOperatorPod(ground);
   await ground.create(1);
   await untilSettled(ground, operator);
   const { clusterID = '' } = (await ground.cluster()).status ?? {};
@@ -25,9 +31,9 @@ async function running() {
     operations,
     restrict: (restrictDestination: boolean) =>
       ground.others.patch(etcdClusters, at, { spec: { backup: { restrictDestination } } }),
-    restore: (restore: Restore) => ask(ground, 'back', { type: 'Restore', clusterID, restore }),
+    restore: (restore: Restore) => createOperation(ground, 'back', { type: 'Restore', clusterID, restore }),
     podUIDs: async () =>
-      (await ground.others.list(pods, { namespace: at.namespace })).items.map(({ metadata }) => metadata?.uid),
+      (await ground.others.list(podKind, { namespace: at.namespace })).items.map(({ metadata }) => metadata?.uid),
     reasonOf: async (wanted: string) =>
       (await operationOf(ground, 'back'))?.status?.conditions?.find(({ type }) => type === wanted)?.reason,
   };
@@ -48,20 +54,20 @@ test('the restriction restarts no member, and a restore from a foreign location 
 
 test('the snapshot of another cluster in a foreign store waits until the restriction is lifted', async () => {
   const { ground, operator, operations, restrict, restore, podUIDs, reasonOf } = await running();
-  const [before, all] = [await podUIDs(), both(operator, operations)];
+  const [before, all] = [await podUIDs(), withOperations(operator, operations)];
   await addSnapshot(ground, fromSnapshot.snapshotName, {}, 'other');
   await restrict(true);
   await restore(fromSnapshot);
   for (const _ of [1, 2, 3, 4]) await all.pass();
   expect([await reasonOf('Stalled'), await podUIDs()]).toEqual(['DestinationRestricted', before]);
   await restrict(false);
-  await untilTrue(ground, all, () => isDone(ground, 'back'));
+  await reconcileUntil(ground, all, () => isDone(ground, 'back'));
 }, 120_000);
 
 test('without the restriction, the restore works, has one Warning, and keeps its condition', async () => {
   const { ground, operator, operations, restore, reasonOf } = await running();
   await restore(fromLocation);
-  await untilTrue(ground, both(operator, operations), () => isDone(ground, 'back'));
+  await reconcileUntil(ground, withOperations(operator, operations), () => isDone(ground, 'back'));
   await operations.pass();
   const warnings = operations.events.filter(({ type }) => type === 'Warning').map(({ reason }) => reason);
   expect([warnings, await reasonOf('ForeignEndpoint')]).toEqual([['ForeignEndpoint'], 'ForeignEndpoint']);

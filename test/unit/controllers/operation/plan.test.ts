@@ -2,17 +2,17 @@
 import { describe, expect, test } from '@jest/globals';
 import type { EtcdClusterStatus, PlanStatus } from '../../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdOperationStatus } from '../../../../src/crd/schema/etcdoperation.ts';
-import type { ObservedOperation, PodSeen } from '../../../../src/controllers/operation/observed.ts';
+import type { ObservedOperation, MemberPodState } from '../../../../src/controllers/operation/observed.ts';
 import { planOperation } from '../../../../src/controllers/operation/plan.ts';
 import { reportOperation } from '../../../../src/controllers/operation/report.ts';
 import { fromSnapshot } from '../../../support/builders/from-snapshot.ts';
-import { firstMembers } from '../../../support/builders/observed.ts';
+import { bootstrapStatus } from '../../../support/builders/observed.ts';
 import { expectProgress, restartSpec } from '../../../support/loop/operations.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
 const asked = Date.parse('2026-01-01T00:00:00Z');
 const now = asked + 60_000;
-const pod = (age: number, changes: Partial<PodSeen> = {}): PodSeen => ({
+const pod = (age: number, changes: Partial<MemberPodState> = {}): MemberPodState => ({
   createdAt: asked + age,
   deleting: false,
   ready: true,
@@ -29,7 +29,7 @@ const told = (reason: string, message: string, kind: PlanStatus['kind'] = 'Wait'
 const voters = (...names: readonly string[]) => names.map((name) => ({ name, role: 'voter' as const, healthy: true }));
 
 interface Given {
-  readonly pods?: Readonly<Record<string, PodSeen>>;
+  readonly pods?: Readonly<Record<string, MemberPodState>>;
   readonly status?: Partial<EtcdClusterStatus>;
   readonly size?: number;
   readonly deleting?: true;
@@ -86,7 +86,7 @@ describe('a restore', () => {
       'that waits for another one has its own words',
       {
         clusterID: 'cafe',
-        restore: { operation: 'typo', bootstrap: { ...firstMembers, size: 1, members: ['d'] } },
+        restore: { operation: 'typo', bootstrap: { ...bootstrapStatus, size: 1, members: ['d'] } },
         plan: told('SnapshotNotFound', 'EtcdSnapshot frist does not exist.', 'Stalled'),
       },
       'inProgress RestoringSnapshot',

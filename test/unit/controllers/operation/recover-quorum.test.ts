@@ -4,7 +4,7 @@ import { planOperation } from '../../../../src/controllers/operation/plan.ts';
 import type { EtcdClusterStatus } from '../../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdOperationSpec } from '../../../../src/crd/schema/etcdoperation.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
-import { firstMembers } from '../../../support/builders/observed.ts';
+import { bootstrapStatus } from '../../../support/builders/observed.ts';
 import { expectProgress, restartSpec } from '../../../support/loop/operations.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
@@ -92,7 +92,7 @@ test.each<[string, Partial<EtcdClusterStatus>, string, Partial<EtcdOperationSpec
   ],
   [
     'during the restore of a snapshot',
-    { clusterID: 'cafe', quorumLoss: lost, restore: { bootstrap: { ...firstMembers, size: 1, members: ['d'] } } },
+    { clusterID: 'cafe', quorumLoss: lost, restore: { bootstrap: { ...bootstrapStatus, size: 1, members: ['d'] } } },
     'inProgress WaitingToRecover',
   ],
   ['that has begun', { recoveries }, 'inProgress RecoveringQuorum'],
@@ -151,7 +151,7 @@ describe('one that has waited for a minute', () => {
 });
 
 test('with a version that cannot skip revisions, the result says so', () => {
-  const bootstrap = { ...firstMembers, size: 1, members: ['d'], version: '3.4.23' };
+  const bootstrap = { ...bootstrapStatus, size: 1, members: ['d'], version: '3.4.23' };
   const done = recoveries.map((each) => ({ ...each, newClusterID: 'beef' }));
   const result = progress({ clusterID: 'beef', recoveries: done, plan: settled, bootstrap });
   expect(result).toMatchObject({ kind: 'succeeded', message: expect.stringContaining('3.4.23') });

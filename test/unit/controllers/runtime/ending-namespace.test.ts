@@ -4,12 +4,12 @@ import { pino } from 'pino';
 import { startLoop } from '../../../../src/controllers/runtime/loop.ts';
 import { etcdSnapshots } from '../../../../src/crd/kinds.ts';
 import { KubeError } from '../../../../src/errors.ts';
-import { claims, namespaces, pods } from '../../../../src/kube/objects.ts';
+import { claimKind, namespaceKind, podKind } from '../../../../src/kube/objects.ts';
 import { controllerOptions } from '../../../support/loop/controller-options.ts';
 import { FakeKube } from '../../../support/fakes/kube.ts';
-import { settled } from '../../../support/loop/lifecycle.ts';
-import { at, Ground, Operator } from '../../../support/loop/loop.ts';
-import { at as first, SnapshotGround, Snapshots } from '../../../support/loop/snapshots.ts';
+import { createSettled } from '../../../support/loop/lifecycle.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
+import { at as first, SnapshotTestEnv, SnapshotControllerHarness } from '../../../support/loop/snapshots.ts';
 
 const refusal = new KubeError(
   'Forbidden',
@@ -17,12 +17,14 @@ const refusal = new KubeError(
 );
 
 test('a cluster is Deleting after one refusal, and the operator creates no Pod again', async () => {
-  const ground = new Ground();
-  await ground.others.create(namespaces, { metadata: { name: at.namespace, finalizers: ['kubernetes'] } });
-  await settled(ground, { size: 3 });
-  ground.others.deleteBy(namespaces, { name: at.namespace }, 'Background');
-  for (const { name } of (await ground.cluster()).status?.members ?? []) ground.others.remove(pods, { ...at, name });
-  const operator = new Operator(ground, (write, go) => (write.startsWith('create') ? Promise.reject(refusal) : go()));
+  const ground = new TestEnv();
+  await ground.others.create(namespaceKind, { metadata: { name: at.namespace, finalizers: ['kubernetes'] } });
+  await createSettled(ground, { size: 3 });
+  ground.others.deleteBy(namespaceKind, { name: at.namespace }, 'Background');
+  for (const { name } of (await ground.cluster()).status?.members ?? []) ground.others.remove(podKind, { ...at, name });
+  const operator = new TestOperator(ground, (write, go) =>
+    write.startsWith('create') ? Promise.reject(refusal) : go(),
+  );
   for (let pass = 0; pass < 5; pass += 1) {
     await operator.pass();
     ground.now += 30_000;
@@ -33,15 +35,15 @@ test('a cluster is Deleting after one refusal, and the operator creates no Pod a
 });
 
 test('a cluster whose members go away with the namespace needs no person', async () => {
-  const ground = new Ground();
-  await ground.others.create(namespaces, { metadata: { name: at.namespace, finalizers: ['kubernetes'] } });
-  await settled(ground, { size: 3 });
-  ground.others.deleteBy(namespaces, { name: at.namespace }, 'Background');
+  const ground = new TestEnv();
+  await ground.others.create(namespaceKind, { metadata: { name: at.namespace, finalizers: ['kubernetes'] } });
+  await createSettled(ground, { size: 3 });
+  ground.others.deleteBy(namespaceKind, { name: at.namespace }, 'Background');
   for (const { name } of (await ground.cluster()).status?.members ?? []) {
-    ground.others.deleteBy(claims, { ...at, name }, 'Background');
-    ground.others.deleteBy(pods, { ...at, name }, 'Background');
+    ground.others.deleteBy(claimKind, { ...at, name }, 'Background');
+    ground.others.deleteBy(podKind, { ...at, name }, 'Background');
   }
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   await operator.pass();
   expect([(await ground.cluster()).status?.plan?.reason, operator.writes]).toEqual([
     'NamespaceDeleting',
@@ -50,13 +52,13 @@ test('a cluster whose members go away with the namespace needs no person', async
 });
 
 test('a snapshot gets no Pod, and does not hold up the namespace', async () => {
-  const ground = new SnapshotGround();
-  const operator = new Snapshots(ground);
+  const ground = new SnapshotTestEnv();
+  const operator = new SnapshotControllerHarness(ground);
   await ground.createSurroundings();
   await ground.createCluster();
   await ground.create({ deletionPolicy: 'Delete' });
   await operator.pass();
-  ground.others.deleteBy(namespaces, { name: first.namespace }, 'Background');
+  ground.others.deleteBy(namespaceKind, { name: first.namespace }, 'Background');
   await operator.pass();
   expect([operator.events.at(-1), await ground.agents()]).toMatchObject([
     { type: 'Normal', reason: 'NamespaceDeleting' },

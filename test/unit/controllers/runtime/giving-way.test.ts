@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { startLoop } from '../../../../src/controllers/runtime/loop.ts';
 import { controllerOptions } from '../../../support/loop/controller-options.ts';
-import { settle } from '../../../support/fakes/clock.ts';
+import { flushTasks } from '../../../support/fakes/clock.ts';
 
 test.each([
   { givesWay: false, low: 8 },
@@ -24,7 +24,7 @@ test.each([
   });
   const namespaces = ['low', 'usual'];
   for (const namespace of namespaces) for (let n = 0; n < 20; n += 1) loop.enqueue(`${namespace}/${String(n)}`);
-  await settle();
+  await flushTasks();
   const counts = namespaces.map((namespace) => begun.filter((key) => key.startsWith(namespace)).length);
   released.resolve();
   await loop.stop();

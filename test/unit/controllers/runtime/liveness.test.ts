@@ -1,10 +1,10 @@
 // When the loop of a controller reports a pass as stuck, which fails the liveness probe.
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { startLoop, type Loop } from '../../../../src/controllers/runtime/loop.ts';
-import { asKubeRequest } from '../../../../src/kube/spending.ts';
+import { startLoop, type ControllerLoop } from '../../../../src/controllers/runtime/loop.ts';
+import { countKubeRequest } from '../../../../src/kube/spending.ts';
 import { createMetrics } from '../../../../src/process/metrics.ts';
 import { controllerOptions } from '../../../support/loop/controller-options.ts';
-import { settle } from '../../../support/fakes/clock.ts';
+import { flushTasks } from '../../../support/fakes/clock.ts';
 
 const minute = 60_000;
 let now = 0;
@@ -12,10 +12,10 @@ let now = 0;
 beforeEach(() => void jest.spyOn(performance, 'now').mockImplementation(() => now));
 afterEach(() => void jest.restoreAllMocks());
 
-async function loopWith(pass: (key: string) => Promise<void>, ...keys: readonly string[]): Promise<Loop> {
+async function loopWith(pass: (key: string) => Promise<void>, ...keys: readonly string[]): Promise<ControllerLoop> {
   const loop = startLoop(controllerOptions(), { subject: 'cluster', watches: [], onChange: () => undefined, pass });
   for (const key of keys) loop.enqueue(key);
-  await settle();
+  await flushTasks();
   return loop;
 }
 
@@ -27,8 +27,8 @@ const slowCalls = {
     now += minute;
     metrics.etcdCall('hashKV', 60, 'DeadlineExceeded');
   },
-  'the API server': () => asKubeRequest(async () => void (now += minute), false),
-  'a kubelet': () => asKubeRequest(async () => void (now += minute), true),
+  'the API server': () => countKubeRequest(async () => void (now += minute), false),
+  'a kubelet': () => countKubeRequest(async () => void (now += minute), true),
 };
 
 test.each(Object.entries(slowCalls))('a long pass is not stuck while its calls to %s end', async (_, call) => {

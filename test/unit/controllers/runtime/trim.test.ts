@@ -1,6 +1,6 @@
 // What the operator keeps of the objects that the API server sends.
 import { expect, test } from '@jest/globals';
-import { trim } from '../../../../src/controllers/runtime/trim.ts';
+import { trimObject } from '../../../../src/controllers/runtime/trim.ts';
 import { apiVersion } from '../../../../src/crd/kinds.ts';
 import { annotations } from '../../../../src/crd/labels.ts';
 import { originOf } from '../../../../src/crd/helpers/origin.ts';
@@ -10,7 +10,7 @@ const notes = { [annotations.paused]: 'true', 'example.com/note': 'x', 'etcdoper
 const metadata = { namespace: 'a', name: 'b', uid: 'new', managedFields, annotations: notes };
 
 test('our kinds keep only the annotations that the operator reads', () => {
-  expect(trim({ apiVersion, kind: 'EtcdCluster', metadata }).metadata).toEqual({
+  expect(trimObject({ apiVersion, kind: 'EtcdCluster', metadata }).metadata).toEqual({
     namespace: 'a',
     name: 'b',
     uid: 'new',
@@ -19,8 +19,11 @@ test('our kinds keep only the annotations that the operator reads', () => {
 });
 
 test('other kinds keep their annotations, and a Lease also its managedFields', () => {
-  expect(trim({ apiVersion: 'v1', kind: 'Pod', metadata }).metadata).toEqual({ ...metadata, managedFields: undefined });
-  expect(trim({ kind: 'Lease', metadata }).metadata).toEqual(metadata);
+  expect(trimObject({ apiVersion: 'v1', kind: 'Pod', metadata }).metadata).toEqual({
+    ...metadata,
+    managedFields: undefined,
+  });
+  expect(trimObject({ kind: 'Lease', metadata }).metadata).toEqual(metadata);
 });
 
 test('an object that was exported and applied again keeps its origin', () => {
@@ -30,6 +33,6 @@ test('an object that was exported and applied again keeps its origin', () => {
   };
   const applied = { 'kubectl.kubernetes.io/last-applied-configuration': JSON.stringify(exported) };
   const whole = { apiVersion, kind: 'EtcdSnapshot', metadata: { ...metadata, annotations: applied } };
-  expect(originOf(trim(whole))).toEqual({ namespace: 'a', name: 'b', uid: 'old' });
-  expect(JSON.stringify(trim(whole)).length).toBeLessThan(500);
+  expect(originOf(trimObject(whole))).toEqual({ namespace: 'a', name: 'b', uid: 'old' });
+  expect(JSON.stringify(trimObject(whole)).length).toBeLessThan(500);
 });

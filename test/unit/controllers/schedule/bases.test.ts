@@ -1,12 +1,12 @@
 // What a retention leaves of the snapshots of a cluster with a history.
 import { expect, test } from '@jest/globals';
-import { newestGood, toDelete } from '../../../../src/controllers/schedule/snapshots.ts';
+import { newestGoodSnapshots, snapshotsToDelete } from '../../../../src/controllers/schedule/snapshots.ts';
 import type { EtcdSnapshot } from '../../../../src/crd/schema/etcdsnapshot.ts';
 import type { BackupStatus } from '../../../../src/crd/schema/history.ts';
 import { labels } from '../../../../src/crd/labels.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
 import { at, history, hour, manifestOf } from '../../../support/loop/history.ts';
-import { complete, scheduleSpec } from '../../../support/loop/schedules.ts';
+import { succeededStatus, scheduleSpec } from '../../../support/loop/schedules.ts';
 import { destination, snapshotSpec } from '../../../support/loop/snapshots.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
@@ -17,7 +17,7 @@ const snapshot = (hours: number, writes = 0): EtcdSnapshot => ({
   metadata: { name: String(hours) },
   spec: snapshotSpec(),
   status: {
-    ...complete,
+    ...succeededStatus,
     startTime: time(hours),
     revision: String(hours * writes),
     location: { destination, manifest: manifest(hours) },
@@ -31,7 +31,7 @@ function left(snapshots: readonly EtcdSnapshot[], backup: BackupStatus, spec: ob
   const status = { observedGeneration: 1, clusterID: 'cafe', backup };
   const cluster = { metadata: at, spec: exampleSpec({ backup: spec }), status };
   const schedule = { spec: scheduleSpec({ retention: { last: 1 } }) };
-  const deleted = toDelete({ now: 0, schedule, cluster, snapshots, others: [] });
+  const deleted = snapshotsToDelete({ now: 0, schedule, cluster, snapshots, others: [] });
   return snapshots.filter((each) => !deleted.includes(each));
 }
 
@@ -83,6 +83,11 @@ test('over weeks, the oldest moment moves on, and few snapshots stay', () => {
 
 test('the bases of a history do not hide that a schedule fails', () => {
   const base = { ...snapshot(9), metadata: { name: 'base', labels: { [labels.baseOf]: at.name } } };
-  const { good } = newestGood({ now: 0, schedule: { spec: scheduleSpec() }, snapshots: [snapshot(1)], others: [base] });
+  const { good } = newestGoodSnapshots({
+    now: 0,
+    schedule: { spec: scheduleSpec() },
+    snapshots: [snapshot(1)],
+    others: [base],
+  });
   expect(good?.metadata?.name).toBe('1');
 });

@@ -1,8 +1,8 @@
 // A schedule that a backup tool brings back together with its EtcdSnapshots, all without their status.
 import { expect, test } from '@jest/globals';
 import { planSchedule } from '../../../../src/controllers/schedule/plan.ts';
-import { snapshotOf } from '../../../../src/controllers/schedule/snapshot-of.ts';
-import { toDelete } from '../../../../src/controllers/schedule/snapshots.ts';
+import { buildScheduledSnapshot } from '../../../../src/controllers/schedule/snapshot-of.ts';
+import { snapshotsToDelete } from '../../../../src/controllers/schedule/snapshots.ts';
 import type { EtcdSnapshotStatus } from '../../../../src/crd/schema/etcdsnapshot.ts';
 import type { Condition } from '../../../../src/crd/schema/status.ts';
 import { plainTool } from '../../../support/builders/backup-tools.ts';
@@ -15,7 +15,7 @@ const schedule = {
   spec: scheduleSpec(),
   status: { observedGeneration: -1 },
 };
-const old = plainTool(snapshotOf(schedule, Date.parse('2026-01-05T02:00:00Z')), { creationTimestamp });
+const old = plainTool(buildScheduledSnapshot(schedule, Date.parse('2026-01-05T02:00:00Z')), { creationTimestamp });
 const sought: Condition = {
   type: 'Complete',
   status: 'False',
@@ -39,7 +39,7 @@ test.each<[string, EtcdSnapshotStatus]>([
 
 test('snapshots that have not found their data stay for a correction, and are no failed runs', () => {
   const failed = (day: number, conditions: Condition[]) => ({
-    ...snapshotOf(schedule, Date.UTC(2026, 0, day)),
+    ...buildScheduledSnapshot(schedule, Date.UTC(2026, 0, day)),
     status: {
       observedGeneration: 1,
       result: 'Failed' as const,
@@ -49,5 +49,5 @@ test('snapshots that have not found their data stay for a correction, and are no
   });
   const snapshots = [failed(1, [sought]), failed(2, []), failed(3, []), failed(4, [sought])];
   const strict = { ...schedule, spec: scheduleSpec({ failedHistoryLimit: 1 }) };
-  expect(toDelete({ now: 0, schedule: strict, snapshots, others: [] })).toEqual([snapshots[1]]);
+  expect(snapshotsToDelete({ now: 0, schedule: strict, snapshots, others: [] })).toEqual([snapshots[1]]);
 });

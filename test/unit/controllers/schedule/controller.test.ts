@@ -1,26 +1,26 @@
 // The running controller of schedules: a new schedule, and the end of its snapshot, each start a pass.
 import { afterEach, expect, test } from '@jest/globals';
 import { pino } from 'pino';
-import { budgetsWithin } from '../../../../src/controllers/runtime/budgets.ts';
-import { startSchedules } from '../../../../src/controllers/schedule/controller.ts';
+import { createNamespaceBudgets } from '../../../../src/controllers/runtime/budgets.ts';
+import { startScheduleController } from '../../../../src/controllers/schedule/controller.ts';
 import { createMetrics } from '../../../../src/process/metrics.ts';
-import { failed, ScheduleGround } from '../../../support/loop/schedules.ts';
+import { failedStatus, ScheduleTestEnv } from '../../../support/loop/schedules.ts';
 
-let controller: ReturnType<typeof startSchedules> | undefined;
+let controller: ReturnType<typeof startScheduleController> | undefined;
 afterEach(() => controller?.stop());
 
 test('a schedule takes its first snapshot at once, and hears how it ended', async () => {
-  const ground = new ScheduleGround();
+  const ground = new ScheduleTestEnv();
   await ground.create({ immediate: true });
   let heard = (): void => undefined;
   const hears = () => new Promise<void>((resolve) => (heard = resolve));
   const log = pino({ level: 'info' }, { write: (line: string) => line.includes('decided') && heard() });
   const first = hears();
-  controller = startSchedules({
+  controller = startScheduleController({
     kube: ground.kube,
     writer: ground.kube,
     namespaces: [],
-    budgets: budgetsWithin(),
+    budgets: createNamespaceBudgets(),
     worksIn: () => Promise.resolve(true),
     mayWrite: () => undefined,
     events: { record: () => undefined, flush: () => Promise.resolve() },
@@ -30,7 +30,7 @@ test('a schedule takes its first snapshot at once, and hears how it ended', asyn
   await first;
   expect(await ground.names()).toHaveLength(1);
   const second = hears();
-  await ground.end(failed);
+  await ground.finishSnapshots(failedStatus);
   await second;
   const ready = (await ground.schedule()).status?.conditions?.find(({ type }) => type === 'Ready');
   expect(ready).toMatchObject({ status: 'False', reason: 'SnapshotFailed' });

@@ -1,11 +1,17 @@
 // With 10,000 snapshots, the work of a pass stays small for each one: nothing else runs in the operator meanwhile.
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { observeSchedule } from '../../../../src/controllers/schedule/observe.ts';
-import { snapshotOf } from '../../../../src/controllers/schedule/snapshot-of.ts';
-import { toDelete } from '../../../../src/controllers/schedule/snapshots.ts';
+import { buildScheduledSnapshot } from '../../../../src/controllers/schedule/snapshot-of.ts';
+import { snapshotsToDelete } from '../../../../src/controllers/schedule/snapshots.ts';
 import type { EtcdSnapshot } from '../../../../src/crd/schema/etcdsnapshot.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
-import { at, complete, ScheduleGround, Schedules, scheduleSpec } from '../../../support/loop/schedules.ts';
+import {
+  at,
+  succeededStatus,
+  ScheduleTestEnv,
+  ScheduleControllerHarness,
+  scheduleSpec,
+} from '../../../support/loop/schedules.ts';
 
 afterEach(() => void jest.restoreAllMocks());
 
@@ -16,27 +22,29 @@ test('retention looks at each snapshot a few times, and finds its local time onc
   let looks = 0;
   const snapshots = Array.from({ length: 10_000 }, (_, age): EtcdSnapshot => {
     const time = now - age * 3_600_000;
-    const { metadata = {}, spec } = snapshotOf(schedule, time);
+    const { metadata = {}, spec } = buildScheduledSnapshot(schedule, time);
     return {
       get metadata() {
         looks += 1;
         return metadata;
       },
       spec,
-      status: { ...complete, startTime: rfc3339(time) },
+      status: { ...succeededStatus, startTime: rfc3339(time) },
     };
   });
   const conversions = jest.spyOn(Intl.DateTimeFormat.prototype, 'formatToParts');
-  expect(toDelete({ now, schedule, snapshots, others: [] })).toEqual(snapshots.slice(5_000).toReversed());
+  expect(snapshotsToDelete({ now, schedule, snapshots, others: [] })).toEqual(snapshots.slice(5_000).toReversed());
   expect(conversions.mock.calls.length).toBeLessThanOrEqual(snapshots.length);
   expect(looks).toBeLessThan(20 * snapshots.length);
 });
 
 test('a pass keeps no words of complete snapshots in memory', async () => {
-  const ground = new ScheduleGround();
+  const ground = new ScheduleTestEnv();
   await ground.create({ immediate: true });
-  await new Schedules(ground).pass();
-  await ground.end({ ...complete, message: 'Revision 7 is in the store.' });
+  await new ScheduleControllerHarness(ground).pass();
+  await ground.finishSnapshots({ ...succeededStatus, message: 'Revision 7 is in the store.' });
   const observed = await observeSchedule({ kube: ground.kube, now: () => ground.now }, at);
-  expect(observed?.snapshots.map(({ status }) => status)).toEqual([{ ...complete, startTime: expect.any(String) }]);
+  expect(observed?.snapshots.map(({ status }) => status)).toEqual([
+    { ...succeededStatus, startTime: expect.any(String) },
+  ]);
 });

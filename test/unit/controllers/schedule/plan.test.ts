@@ -9,8 +9,8 @@ import { labels } from '../../../../src/crd/labels.ts';
 import { messages } from '../../../../src/crd/schema/messages.ts';
 import type { ObservedSchedule } from '../../../../src/controllers/schedule/observed.ts';
 import { planSchedule } from '../../../../src/controllers/schedule/plan.ts';
-import { snapshotOf } from '../../../../src/controllers/schedule/snapshot-of.ts';
-import { at, clusterID, complete, failed, scheduleSpec } from '../../../support/loop/schedules.ts';
+import { buildScheduledSnapshot } from '../../../../src/controllers/schedule/snapshot-of.ts';
+import { at, clusterID, succeededStatus, failedStatus, scheduleSpec } from '../../../support/loop/schedules.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
 interface Case {
@@ -59,7 +59,7 @@ const startOf = (day?: string) =>
 
 const taken = (day: string, status?: EtcdSnapshotStatus, more: Record<string, string> = {}): EtcdSnapshot => {
   const time = `2026-01-${day}T02:00:00Z`;
-  const { metadata, spec } = snapshotOf(look('01T12:00:00').schedule, Date.parse(time));
+  const { metadata, spec } = buildScheduledSnapshot(look('01T12:00:00').schedule, Date.parse(time));
   return {
     metadata: { ...metadata, creationTimestamp: time, labels: { ...metadata?.labels, ...more } },
     spec,
@@ -89,7 +89,7 @@ describe('a run', () => {
     [
       'does not wait for a failed one',
       '03T02:00:00',
-      { ...last('02'), snapshots: [taken('02', failed)] },
+      { ...last('02'), snapshots: [taken('02', failedStatus)] },
       'create 03T02:00',
     ],
     ['that an operator left unfinished is finished', '02T02:00:10', { snapshots: [taken('02')] }, 'create 02T02:00'],
@@ -112,7 +112,7 @@ describe('a run', () => {
     [
       'is not immediate again if the restored cluster has a snapshot',
       '03T05:00:00',
-      { spec: { immediate: true }, ...last('03'), began: '03T04:00:00', snapshots: [taken('03', complete)] },
+      { spec: { immediate: true }, ...last('03'), began: '03T04:00:00', snapshots: [taken('03', succeededStatus)] },
       'Scheduled',
     ],
     ['is left out while the schedule is suspended', '02T02:00:00', { spec: { suspend: true } }, 'Suspended'],
@@ -139,10 +139,10 @@ describe('a run', () => {
 });
 
 describe('old snapshots', () => {
-  const three = [taken('02', complete), taken('03', complete), taken('04', complete)];
+  const three = [taken('02', succeededStatus), taken('03', succeededStatus), taken('04', succeededStatus)];
   const policy = { spec: { retention: { last: 1 } }, ...last('04') };
-  const corrupt: EtcdSnapshotStatus = { ...complete, contains: ['Corrupt'] };
-  const failures = [taken('02', failed), taken('03', failed), taken('04', failed)];
+  const corrupt: EtcdSnapshotStatus = { ...succeededStatus, contains: ['Corrupt'] };
+  const failures = [taken('02', failedStatus), taken('03', failedStatus), taken('04', failedStatus)];
 
   test.each<[string, Case, string]>([
     ['stay without a policy', { ...last('04'), snapshots: three }, 'Scheduled'],
@@ -162,22 +162,22 @@ describe('old snapshots', () => {
     ['stay without their cluster', { ...policy, lacksCluster: true, snapshots: three }, 'ClusterNotFound'],
     [
       'stay with the label',
-      { ...policy, snapshots: [taken('02', complete, { [labels.keep]: '' }), taken('04', complete)] },
+      { ...policy, snapshots: [taken('02', succeededStatus, { [labels.keep]: '' }), taken('04', succeededStatus)] },
       'Scheduled',
     ],
     [
       'stay if they are the last of another cluster',
-      { ...policy, snapshots: [taken('02', { ...complete, clusterID: 'old' }), taken('04', complete)] },
+      { ...policy, snapshots: [taken('02', { ...succeededStatus, clusterID: 'old' }), taken('04', succeededStatus)] },
       'Scheduled',
     ],
     [
       'stay if only corrupt ones follow',
-      { ...policy, snapshots: [taken('02', complete), taken('04', corrupt)] },
+      { ...policy, snapshots: [taken('02', succeededStatus), taken('04', corrupt)] },
       'Scheduled',
     ],
     [
       'stay if only failed ones follow',
-      { ...policy, snapshots: [taken('02', complete), taken('03', failed), taken('04', failed)] },
+      { ...policy, snapshots: [taken('02', succeededStatus), taken('03', failedStatus), taken('04', failedStatus)] },
       'SnapshotFailed',
     ],
     ['that failed stay up to the limit', { ...last('04'), snapshots: failures }, 'SnapshotFailed'],
@@ -194,7 +194,7 @@ describe('old snapshots', () => {
 test('a snapshot has the template, no owner, and a name that says when it was due', () => {
   const template = { ...scheduleSpec().template, labels: { team: 'a' }, annotations: { note: 'b' } };
   const { schedule } = look('02T02:00:00', { spec: { template } });
-  const { metadata, spec } = snapshotOf(schedule, Date.parse('2026-01-02T02:00:00Z'));
+  const { metadata, spec } = buildScheduledSnapshot(schedule, Date.parse('2026-01-02T02:00:00Z'));
   expect(metadata).toEqual({
     namespace: 'prod',
     name: 'nightly-20260102-0200',

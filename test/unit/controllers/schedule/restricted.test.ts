@@ -1,16 +1,16 @@
 // A schedule with a destination of its own, with and without `backup.restrictDestination`.
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
-import { at, ScheduleGround, Schedules, scheduleSpec } from '../../../support/loop/schedules.ts';
+import { at, ScheduleTestEnv, ScheduleControllerHarness, scheduleSpec } from '../../../support/loop/schedules.ts';
 
 const destination = { type: 'Azure', azure: { serviceURL: 'https://foreign.test', container: 'backups' } } as const;
 
 async function afterOneNight(restrictDestination: boolean) {
-  const ground = new ScheduleGround();
-  const schedules = new Schedules(ground);
+  const ground = new ScheduleTestEnv();
+  const schedules = new ScheduleControllerHarness(ground);
   await ground.create({ template: { spec: { ...scheduleSpec().template.spec, destination } } });
   await ground.others.patch(etcdClusters, { ...at, name: 'shop' }, { spec: { backup: { restrictDestination } } });
-  await ground.passes(schedules, '2026-01-02T03:00:00Z');
+  await ground.advanceUntil(schedules, '2026-01-02T03:00:00Z');
   const conditions = (await ground.schedule()).status?.conditions ?? [];
   return {
     snapshots: (await ground.names()).length,

@@ -1,7 +1,7 @@
 // The Pod of an agent: who has the credentials, and what selects it.
 import { expect, test } from '@jest/globals';
 import type { Destination } from '../../../../src/crd/schema/destination.ts';
-import { agentPods, type AgentInput } from '../../../../src/controllers/snapshot/desired/agent-pod.ts';
+import { snapshotAgentPods, type SnapshotAgentInput } from '../../../../src/controllers/snapshot/desired/agent-pod.ts';
 import { uriOf } from '../../../../src/controllers/snapshot/assess/uri.ts';
 import { at, snapshotSpec } from '../../../support/loop/snapshots.ts';
 
@@ -9,8 +9,11 @@ const s3 = { bucket: 'backups', pathStyle: false, credentialsSecret: 'keys', caS
 
 const agent = { serviceAccountName: 'backup', labels: { team: 'db' }, resources: { limits: { memory: '1Gi' } } };
 
-const podFor = (destination: Destination, task: AgentInput['task'] = { kind: 'Delete', destination, manifest: 'm' }) =>
-  agentPods({
+const podFor = (
+  destination: Destination,
+  task: SnapshotAgentInput['task'] = { kind: 'Delete', destination, manifest: 'm' },
+) =>
+  snapshotAgentPods({
     snapshot: { metadata: { ...at, uid: 'u' }, spec: snapshotSpec() },
     spec: { backup: { agent } },
     program: { image: 'example.com/etcd-operator:1', command: ['node', 'agent.js'], pullSecrets: ['registry'] },

@@ -1,7 +1,7 @@
 // EtcdSnapshots that a backup tool brings back without their status.
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { Answer } from '../../../../src/agent/protocol/task.ts';
-import { snapshotOf } from '../../../../src/controllers/schedule/snapshot-of.ts';
+import type { AgentAnswer } from '../../../../src/agent/protocol/task.ts';
+import { buildScheduledSnapshot } from '../../../../src/controllers/schedule/snapshot-of.ts';
 import type { EtcdSnapshot } from '../../../../src/crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots, etcdSnapshotSchedules } from '../../../../src/crd/kinds.ts';
 import { annotations, labels } from '../../../../src/crd/labels.ts';
@@ -11,43 +11,43 @@ import {
   plainTool,
   velero,
   withFinalizers,
-  withoutNote,
-  type Tool,
+  withoutOriginAnnotation,
+  type BackupTool,
 } from '../../../support/builders/backup-tools.ts';
 import { scheduleSpec } from '../../../support/loop/schedules.ts';
 import {
   at,
   destination,
   manifest,
-  refusal,
-  SnapshotGround,
-  Snapshots,
+  failedAnswer,
+  SnapshotTestEnv,
+  SnapshotControllerHarness,
   snapshotSpec,
-  stored,
+  storedAnswer,
   taskOf,
 } from '../../../support/loop/snapshots.ts';
 
-let ground: SnapshotGround;
-let operator: Snapshots;
+let ground: SnapshotTestEnv;
+let operator: SnapshotControllerHarness;
 /** The EtcdSnapshot `first`, as the backup has it. */
 let saved: EtcdSnapshot;
 
 const manifestName = 'prod/shop/first_1a2b3c4d_20260101T000000Z.json';
-const inStore: Answer = { ok: true, manifest, manifestName };
+const inStore: AgentAnswer = { ok: true, manifest, manifestName };
 const elsewhere = { type: 'VolumeClaim', prefix: 'copy', volumeClaim: { claimName: 'elsewhere' } } as const;
 
-async function passes(count: number, answer?: Answer): Promise<void> {
+async function passes(count: number, answer?: AgentAnswer): Promise<void> {
   for (let left = count; left > 0; left -= 1) {
-    await (answer === undefined ? ground.agentsAre({}) : ground.agentsAnswer(answer));
+    await (answer === undefined ? ground.setAgentStatus({}) : ground.agentsAnswer(answer));
     await operator.pass();
   }
 }
 
 /** A day later, in another Kubernetes cluster. */
 async function afterDisaster(): Promise<void> {
-  ground = new SnapshotGround();
+  ground = new SnapshotTestEnv();
   ground.now += 86_400_000;
-  operator = new Snapshots(ground);
+  operator = new SnapshotControllerHarness(ground);
   await ground.createSurroundings();
 }
 
@@ -56,8 +56,8 @@ const status = async () => (await ground.snapshot())?.status;
 const tasks = async () => (await ground.agents()).map(taskOf);
 
 beforeEach(async () => {
-  ground = new SnapshotGround();
-  operator = new Snapshots(ground);
+  ground = new SnapshotTestEnv();
+  operator = new SnapshotControllerHarness(ground);
   await ground.createSurroundings();
   await ground.createCluster();
   await ground.create({ deletionPolicy: 'Delete' });
@@ -93,23 +93,26 @@ describe('beside a new cluster', () => {
     return (await tasks()).map((task) => Object(task).kind).join();
   }
 
-  test.each<[string, Tool]>([
+  test.each<[string, BackupTool]>([
     ['Velero', velero],
     ['kubectl apply', kubectlApply],
     ['a tool that keeps finalizers', withFinalizers],
   ])('one of version 0.1.0 is not taken again after %s', async (_, tool) => {
-    expect(await kindOfTask(tool(withoutNote(saved)))).toBe('Find');
+    expect(await kindOfTask(tool(withoutOriginAnnotation(saved)))).toBe('Find');
   });
 
   test('nor is the one from before an upgrade of an earlier cluster', async () => {
     const ours = { [labels.managedBy]: 'etcd-operator', [labels.clusterUID]: 'earlier' };
-    expect(await kindOfTask(plainTool(withoutNote(saved), { labels: ours }))).toBe('Find');
+    expect(await kindOfTask(plainTool(withoutOriginAnnotation(saved), { labels: ours }))).toBe('Find');
   });
 
   test.each<[string, () => EtcdSnapshot]>([
     ['with the old name', () => ({ metadata: at, spec: saved.spec })],
     ['with another name, from the old object', () => velero(saved, { name: 'second' })],
-    ['with another name, from an export of version 0.1.0', () => kubectlApply(withoutNote(saved), { name: 'second' })],
+    [
+      'with another name, from an export of version 0.1.0',
+      () => kubectlApply(withoutOriginAnnotation(saved), { name: 'second' }),
+    ],
     ['with nonsense in the note', () => plainTool(saved, { annotations: { [annotations.origin]: '[1' } })],
   ])('a new one %s is taken', async (_, object) => {
     expect(await kindOfTask(object())).toBe('Snapshot');
@@ -132,12 +135,12 @@ describe('beside a new cluster', () => {
       await ground.others.patch(etcdSnapshotSchedules, nightly.metadata, patch, 'status');
       ground.now += ageHours * hourMs;
     }
-    expect(await kindOfTask(snapshotOf(nightly, ground.now - 2 * hourMs))).toBe(kind);
+    expect(await kindOfTask(buildScheduledSnapshot(nightly, ground.now - 2 * hourMs))).toBe(kind);
   });
 
   test('if the data is gone, the status says so, and an edit only looks again', async () => {
     await bringBack(plainTool(saved));
-    await passes(3, refusal('SnapshotNotFound', 'The store has no such snapshot.'));
+    await passes(3, failedAnswer('SnapshotNotFound', 'The store has no such snapshot.'));
     expect(await status()).toMatchObject({ result: 'Failed', message: expect.stringContaining('no such snapshot') });
     const edit = { metadata: { annotations: { [annotations.origin]: null } }, spec: { timeout: '2h' } };
     await ground.others.patch(etcdSnapshots, at, edit);
@@ -148,7 +151,7 @@ describe('beside a new cluster', () => {
 
   test('an edit names a store that has moved', async () => {
     await bringBack(plainTool(saved));
-    await passes(3, refusal('StoreUnreachable'));
+    await passes(3, failedAnswer('StoreUnreachable'));
     await ground.others.patch(etcdSnapshots, at, { spec: { destination: elsewhere } });
     await passes(2);
     expect(await tasks()).toMatchObject([{ destination: elsewhere, manifest: `copy/${manifestName}` }]);
@@ -158,7 +161,7 @@ describe('beside a new cluster', () => {
 
   test('a store that refuses is asked again, also after the timeout', async () => {
     await bringBack(plainTool(saved));
-    await passes(3, refusal('StoreRefused'));
+    await passes(3, failedAnswer('StoreRefused'));
     ground.now += 2 * hourMs;
     await passes(2, inStore);
     expect((await status())?.result).toBe('Succeeded');
@@ -168,7 +171,7 @@ describe('beside a new cluster', () => {
     await bringBack(withFinalizers(saved));
     await passes(3, inStore);
     await ground.create({}, 'second');
-    await passes(3, stored);
+    await passes(3, storedAnswer);
     ground.others.deleteBy(etcdSnapshots, at, 'Background');
     await passes(1);
     expect([await ground.snapshot(), await tasks(), operator.events.at(-1)?.reason]).toEqual([
@@ -200,13 +203,13 @@ describe('beside a new cluster', () => {
   test('a policy that refuses the note stops no snapshot', async () => {
     await ground.create();
     ground.kube.fail({ verb: 'patch', kind: 'EtcdSnapshot', error: new KubeError('Forbidden', 'denied') });
-    await passes(2, stored);
+    await passes(2, storedAnswer);
     expect([(await status())?.result, operator.errors]).toEqual(['Succeeded', []]);
   });
 });
 
 test('one of version 0.1.0 waits for the cluster that names its store', async () => {
-  await bringBack(velero(withoutNote(saved)));
+  await bringBack(velero(withoutOriginAnnotation(saved)));
   await passes(1);
   ground.now += 7_200_000;
   await passes(1);
@@ -217,7 +220,7 @@ test('one of version 0.1.0 waits for the cluster that names its store', async ()
 });
 
 test('a complete snapshot of version 0.1.0 gets the note, and nothing else', async () => {
-  await bringBack(withFinalizers(withoutNote(saved)));
+  await bringBack(withFinalizers(withoutOriginAnnotation(saved)));
   const patch = { metadata: {}, status: saved.status };
   await ground.others.patch(etcdSnapshots, at, patch, 'status');
   await passes(2);

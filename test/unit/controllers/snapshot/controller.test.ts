@@ -1,14 +1,14 @@
 // The running controller of snapshots: it notices a new EtcdSnapshot and the end of an agent, and records Events.
 import { expect, test } from '@jest/globals';
 import { pino } from 'pino';
-import { budgetsWithin } from '../../../../src/controllers/runtime/budgets.ts';
-import { startSnapshots } from '../../../../src/controllers/snapshot/controller.ts';
+import { createNamespaceBudgets } from '../../../../src/controllers/runtime/budgets.ts';
+import { startSnapshotController } from '../../../../src/controllers/snapshot/controller.ts';
 import { createMetrics } from '../../../../src/process/metrics.ts';
-import { agents } from '../../../support/builders/agents.ts';
-import { SnapshotGround, stored } from '../../../support/loop/snapshots.ts';
+import { agentSource } from '../../../support/builders/agents.ts';
+import { SnapshotTestEnv, storedAnswer } from '../../../support/loop/snapshots.ts';
 
 test('a snapshot is taken by watching alone', async () => {
-  const ground = new SnapshotGround();
+  const ground = new SnapshotTestEnv();
   // The controller has the clock of the machine.
   ground.now = Date.now();
   await ground.createSurroundings();
@@ -16,22 +16,22 @@ test('a snapshot is taken by watching alone', async () => {
   const told = new Map<string, () => void>();
   const heard = (reason: string) => new Promise<void>((resolve) => told.set(reason, resolve));
   const [taking, complete] = [heard('TakingSnapshot'), heard('SnapshotComplete')];
-  const controller = startSnapshots({
+  const controller = startSnapshotController({
     kube: ground.kube,
     writer: ground.kube,
     namespaces: [],
-    budgets: budgetsWithin(),
+    budgets: createNamespaceBudgets(),
     worksIn: () => Promise.resolve(true),
     mayWrite: () => undefined,
     events: { record: (_, { reason }) => told.get(reason)?.(), flush: () => Promise.resolve() },
     log: pino({ level: 'silent' }),
     metrics: createMetrics(),
-    agents,
+    agents: agentSource,
   });
   await ground.create();
   await taking;
   while ((await ground.agents()).length === 0) await new Promise((resolve) => setImmediate(resolve));
-  await ground.agentsAnswer(stored);
+  await ground.agentsAnswer(storedAnswer);
   await complete;
   await controller.stop();
   expect((await ground.snapshot())?.status?.result).toBe('Succeeded');

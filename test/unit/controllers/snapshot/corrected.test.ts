@@ -1,22 +1,30 @@
 // Somebody corrects the destination while the snapshot waits for its next attempt.
 import { expect, test } from '@jest/globals';
 import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
-import { at, refusal, SnapshotGround, Snapshots, taskOf } from '../../../support/loop/snapshots.ts';
+import {
+  at,
+  failedAnswer,
+  SnapshotTestEnv,
+  SnapshotControllerHarness,
+  taskOf,
+} from '../../../support/loop/snapshots.ts';
 
 const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'elsewhere' } } as const;
 
 /** The store refuses one attempt after another. These pauses follow. */
-async function refused(...pausesMs: readonly number[]): Promise<{ ground: SnapshotGround; operator: Snapshots }> {
-  const ground = new SnapshotGround();
-  const operator = new Snapshots(ground);
+async function refused(
+  ...pausesMs: readonly number[]
+): Promise<{ ground: SnapshotTestEnv; operator: SnapshotControllerHarness }> {
+  const ground = new SnapshotTestEnv();
+  const operator = new SnapshotControllerHarness(ground);
   await ground.createSurroundings();
   await ground.createCluster();
   await ground.create();
   await operator.pass();
   for (const pauseMs of pausesMs) {
-    await ground.agentsAnswer(refusal('StoreRefused'));
+    await ground.agentsAnswer(failedAnswer('StoreRefused'));
     await operator.pass();
-    await ground.agentsAre({});
+    await ground.setAgentStatus({});
     ground.now += pauseMs;
     await operator.pass();
   }

@@ -2,32 +2,32 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
 import { snapshotFinalizer } from '../../../../src/crd/labels.ts';
-import { definitions, namespaces, pods, type Kind, type KubeObject } from '../../../../src/kube/objects.ts';
+import { crdKind, namespaceKind, podKind, type Kind, type KubeObject } from '../../../../src/kube/objects.ts';
 import {
   at,
   destination,
-  refusal,
-  SnapshotGround,
-  Snapshots,
-  stored,
+  failedAnswer,
+  SnapshotTestEnv,
+  SnapshotControllerHarness,
+  storedAnswer,
   taskOf,
 } from '../../../support/loop/snapshots.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
-let ground: SnapshotGround;
-let operator: Snapshots;
+let ground: SnapshotTestEnv;
+let operator: SnapshotControllerHarness;
 
 async function passes(count: number): Promise<void> {
   for (let left = count; left > 0; left -= 1) {
     await operator.pass();
-    await ground.agentsAnswer(stored);
+    await ground.agentsAnswer(storedAnswer);
   }
 }
 
 /** A newer good snapshot is there, unless a test deletes it. */
 beforeEach(async () => {
-  ground = new SnapshotGround();
-  operator = new Snapshots(ground);
+  ground = new SnapshotTestEnv();
+  operator = new SnapshotControllerHarness(ground);
   await ground.createSurroundings();
   await ground.createCluster();
   await ground.create({ deletionPolicy: 'Delete' });
@@ -67,7 +67,7 @@ test('with the policy Delete an agent deletes the data first, also without the c
   expect((await ground.agents())[0]?.metadata?.ownerReferences).toBeUndefined();
   await ground.agentsAnswer({ ok: true });
   await operator.pass();
-  await ground.agentsAre({});
+  await ground.setAgentStatus({});
   expect([await ground.snapshot(), await ground.agents()]).toEqual([undefined, []]);
 });
 
@@ -83,7 +83,7 @@ test('the status says what the agent could not look for', async () => {
 test('while the store refuses, the EtcdSnapshot stays and says why, until the policy is Retain', async () => {
   await deleteSnapshot();
   await operator.pass();
-  await ground.agentsAnswer(refusal('StoreRefused', 'The object is locked.'));
+  await ground.agentsAnswer(failedAnswer('StoreRefused', 'The object is locked.'));
   await operator.pass();
   const { status } = (await ground.snapshot()) ?? {};
   expect([status?.result, status?.message]).toEqual(['Succeeded', expect.stringContaining('The object is locked.')]);
@@ -109,9 +109,9 @@ describe('after an agent has begun', () => {
   beforeEach(async () => {
     await deleteSnapshot();
     await operator.pass();
-    await ground.agentsAnswer(refusal('StoreRefused'));
+    await ground.agentsAnswer(failedAnswer('StoreRefused'));
     await operator.pass();
-    await ground.agentsAre({});
+    await ground.setAgentStatus({});
   });
 
   test('the next attempt follows also if the newer EtcdSnapshot is gone', async () => {
@@ -122,7 +122,7 @@ describe('after an agent has begun', () => {
   });
 
   test.each<[string, () => Promise<unknown>]>([
-    ['the namespace is being deleted', () => end(namespaces, at.namespace)],
+    ['the namespace is being deleted', () => end(namespaceKind, at.namespace)],
     ['the policy is Retain', () => ground.others.patch(etcdSnapshots, at, { spec: { deletionPolicy: 'Retain' } })],
   ])('nothing says that the data stays if %s', async (_, stop) => {
     await stop();
@@ -138,7 +138,9 @@ test('the policy Retain for a moment is no decision to delete the newest snapsho
   for (const name of ['second', 'first']) await deleteSnapshot(name);
   await setPolicy('Retain');
   let writes = 0;
-  await new Snapshots(ground, (_, go) => ((writes += 1) > 1 ? Promise.reject(new Error('stopped')) : go())).pass();
+  await new SnapshotControllerHarness(ground, (_, go) =>
+    (writes += 1) > 1 ? Promise.reject(new Error('stopped')) : go(),
+  ).pass();
   expect(await ground.snapshot()).toBeDefined();
   await setPolicy('Delete');
   await operator.pass();
@@ -155,29 +157,29 @@ describe('of a snapshot that is not complete', () => {
 
   test('an agent deletes what is stored, after the first agent has ended', async () => {
     const [agent] = await ground.agents();
-    await ground.others.patch(pods, { ...at, name: agent?.metadata?.name ?? '' }, { spec: { nodeName: 'n1' } });
+    await ground.others.patch(podKind, { ...at, name: agent?.metadata?.name ?? '' }, { spec: { nodeName: 'n1' } });
     await deleteSnapshot('third');
     for (const _ of [1, 2]) await operator.pass();
     expect(await tasks()).toMatchObject([{ kind: 'Snapshot' }]);
-    await ground.agentsAre({});
+    await ground.setAgentStatus({});
     await operator.pass();
     const manifest = 'prod/shop/third_00000000_20260101T000000Z.json';
     expect(await tasks()).toEqual([{ kind: 'Delete', destination, manifest }]);
     await ground.agentsAnswer({ ok: true });
     await operator.pass();
-    await ground.agentsAre({});
+    await ground.setAgentStatus({});
     expect([await ground.snapshot('third'), await ground.agents()]).toEqual([undefined, []]);
   });
 
   async function afterRefusal(reason: 'StoreRefused' | 'StoreUnreachable'): Promise<void> {
-    await ground.agentsAnswer(refusal(reason));
+    await ground.agentsAnswer(failedAnswer(reason));
     await operator.pass();
-    await ground.agentsAre({});
+    await ground.setAgentStatus({});
     ground.now += 1_000;
     await deleteSnapshot('third');
     await operator.pass();
     expect(await tasks()).toMatchObject([{ kind: 'Delete' }]);
-    await ground.agentsAnswer(refusal(reason));
+    await ground.agentsAnswer(failedAnswer(reason));
     await operator.pass();
   }
 
@@ -190,10 +192,10 @@ describe('of a snapshot that is not complete', () => {
   test('the deletion waits a minute for a store that does not answer', async () => {
     await afterRefusal('StoreUnreachable');
     expect(await ground.snapshot('third')).toBeDefined();
-    await ground.agentsAre({});
+    await ground.setAgentStatus({});
     ground.now += 60_000;
     await operator.pass();
-    await ground.agentsAnswer(refusal('StoreUnreachable'));
+    await ground.agentsAnswer(failedAnswer('StoreUnreachable'));
     await operator.pass();
     expect(await ground.snapshot('third')).toBeUndefined();
   });
@@ -201,8 +203,8 @@ describe('of a snapshot that is not complete', () => {
 
 describe('the data stays', () => {
   test.each<[string, () => Promise<unknown> | undefined]>([
-    ['while the namespace is being deleted', () => end(namespaces, at.namespace)],
-    ['while the CRD is being deleted', () => end(definitions, 'etcdsnapshots.etcdoperator.dev')],
+    ['while the namespace is being deleted', () => end(namespaceKind, at.namespace)],
+    ['while the CRD is being deleted', () => end(crdKind, 'etcdsnapshots.etcdoperator.dev')],
     ['of the newest good snapshot', () => deleteSnapshot('second')],
     ['if the operator cannot know better', async () => ground.kube.forbid('get', 'Namespace')],
   ])('%s', async (_, prepare) => {

@@ -3,15 +3,15 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { readIdentity } from '../../../../src/agent/identity.ts';
+import { readClientIdentity } from '../../../../src/agent/identity.ts';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import { annotations } from '../../../../src/crd/labels.ts';
 import { KubeError } from '../../../../src/errors.ts';
-import { pods, secrets } from '../../../../src/kube/objects.ts';
-import { certificateFacts, certificatesIn } from '../../../../src/pki/certificate.ts';
+import { podKind, secretKind } from '../../../../src/kube/objects.ts';
+import { certificateFacts, parseCertificateBundle } from '../../../../src/pki/certificate.ts';
 import { issueAuthority } from '../../../../src/pki/issue.ts';
-import { decode, encode } from '../../../../src/pki/secret-data.ts';
-import { at, SnapshotGround, Snapshots, taskOf } from '../../../support/loop/snapshots.ts';
+import { secretFieldText, encodeSecretData } from '../../../../src/pki/secret-data.ts';
+import { at, SnapshotTestEnv, SnapshotControllerHarness, taskOf } from '../../../support/loop/snapshots.ts';
 
 const hour = 3_600_000;
 const start = Date.parse('2026-01-01T00:00:00Z');
@@ -20,25 +20,25 @@ const authority = await issueAuthority('CA', { startsAt: start - hour, endsAt: s
 const company = await issueAuthority('Company CA', { startsAt: start - hour, endsAt: start + 1000 * hour });
 
 /** A cluster whose members need TLS, and a snapshot that has just begun. */
-async function begun(password?: string): Promise<SnapshotGround> {
-  const ground = new SnapshotGround();
+async function begun(password?: string): Promise<SnapshotTestEnv> {
+  const ground = new SnapshotTestEnv();
   await ground.createSurroundings();
   await ground.createCluster();
-  const data = encode({ 'tls.crt': authority.certificate, 'tls.key': authority.key });
-  await ground.others.create(secrets, { metadata: { ...at, name: 'shop-client-ca' }, data });
-  const known = encode({ 'ca.crt': `${company.certificate}${authority.certificate}` });
-  await ground.others.create(secrets, { metadata: { ...at, name: 'shop-operator-tls' }, data: known });
+  const data = encodeSecretData({ 'tls.crt': authority.certificate, 'tls.key': authority.key });
+  await ground.others.create(secretKind, { metadata: { ...at, name: 'shop-client-ca' }, data });
+  const known = encodeSecretData({ 'ca.crt': `${company.certificate}${authority.certificate}` });
+  await ground.others.create(secretKind, { metadata: { ...at, name: 'shop-operator-tls' }, data: known });
   for (const name of ['shop-a', 'shop-b', 'shop-c']) {
     const notes = { [annotations.clientTLS]: 'Require' };
-    await ground.others.patch(pods, { ...at, name }, { metadata: { annotations: notes } });
+    await ground.others.patch(podKind, { ...at, name }, { metadata: { annotations: notes } });
   }
   if (password !== undefined)
-    await ground.others.create(secrets, {
+    await ground.others.create(secretKind, {
       metadata: { ...at, name: 'shop-operator-login' },
-      data: encode({ password }),
+      data: encodeSecretData({ password }),
     });
   await ground.create();
-  await new Snapshots(ground).pass();
+  await new SnapshotControllerHarness(ground).pass();
   return ground;
 }
 
@@ -47,14 +47,14 @@ test('the Secret of the agent belongs to its Pod, and is not the one of the oper
   const [agent] = await ground.agents();
   if (agent === undefined) throw new Error('no agent');
   const { name = '', uid } = agent.metadata ?? {};
-  const secret = await ground.others.get(secrets, { ...at, name });
+  const secret = await ground.others.get(secretKind, { ...at, name });
   expect(secret.metadata?.ownerReferences).toMatchObject([{ kind: 'Pod', name, uid }]);
   expect(agent.spec?.volumes).toContainEqual(expect.objectContaining({ name: 'member' }));
   expect(taskOf(agent)).toMatchObject({ member: { tls: name } });
-  const leaf = certificateFacts(decode(secret.data, 'tls.crt'));
+  const leaf = certificateFacts(secretFieldText(secret.data, 'tls.crt'));
   expect(leaf).toMatchObject({ subject: 'CN=root', issuer: 'CN=CA' });
   expect(leaf?.endsAt).toBeLessThan(ground.now + 2 * hour);
-  expect(certificatesIn(decode(secret.data, 'ca.crt')).map(({ subject }) => subject)).toEqual([
+  expect(parseCertificateBundle(secretFieldText(secret.data, 'ca.crt')).map(({ subject }) => subject)).toEqual([
     'CN=Company CA',
     'CN=CA',
   ]);
@@ -67,10 +67,10 @@ test.each([
 ])('the agent finds the password %s as a file of its Secret, and nowhere else', async (password, logins) => {
   const ground = await begun(password);
   const [agent] = await ground.agents();
-  const { data = {} } = await ground.others.get(secrets, { ...at, name: agent?.metadata?.name ?? '' });
+  const { data = {} } = await ground.others.get(secretKind, { ...at, name: agent?.metadata?.name ?? '' });
   const folder = await mkdtemp(join(tmpdir(), 'agent-'));
-  for (const key of Object.keys(data)) await writeFile(join(folder, key), decode(data, key));
-  expect(await (await readIdentity(folder)).logins?.()).toEqual(logins);
+  for (const key of Object.keys(data)) await writeFile(join(folder, key), secretFieldText(data, key));
+  expect(await (await readClientIdentity(folder)).logins?.()).toEqual(logins);
   await rm(folder, { recursive: true });
   expect(JSON.stringify(agent)).not.toMatch(/of-the-operator|operator-login/);
 });
@@ -80,17 +80,17 @@ test('a Pod that replaces another one gets its own Secret, also before Kubernete
   ground.kube.holdCollector();
   const inheritedMetadata = { labels: { team: 'db' }, annotations: { owner: 'db' } };
   await ground.others.patch(etcdClusters, { ...at, name: 'shop' }, { spec: { inheritedMetadata } });
-  const operator = new Snapshots(ground);
+  const operator = new SnapshotControllerHarness(ground);
   for (const _ of [1, 2]) await operator.pass();
   const [{ metadata: { name = '', uid } = {} } = {}] = await ground.agents();
-  const { metadata } = await ground.others.get(secrets, { ...at, name });
+  const { metadata } = await ground.others.get(secretKind, { ...at, name });
   expect(metadata).toMatchObject({ ...inheritedMetadata, ownerReferences: [{ uid }] });
 });
 
 test('a Pod whose Secret Kubernetes refuses does not stay, so the next attempt has both', async () => {
   const ground = await begun();
   await ground.create({}, 'second');
-  const operator = new Snapshots(ground);
+  const operator = new SnapshotControllerHarness(ground);
   ground.kube.fail({ verb: 'create', kind: 'Secret', error: new KubeError('Forbidden', 'exceeded quota') });
   const staying = async () => (await ground.agents()).filter(({ metadata }) => !metadata?.deletionTimestamp);
   await operator.pass();

@@ -1,10 +1,10 @@
 // Thousands of EtcdSnapshots: what the operator reads and creates does not grow with their number.
 import { beforeEach, expect, test } from '@jest/globals';
 import { pino } from 'pino';
-import { budgetsWithin } from '../../../../src/controllers/runtime/budgets.ts';
+import { createNamespaceBudgets } from '../../../../src/controllers/runtime/budgets.ts';
 import { observeRestore } from '../../../../src/controllers/cluster/observe/by-name.ts';
-import { startSnapshots } from '../../../../src/controllers/snapshot/controller.ts';
-import { paced } from '../../../../src/controllers/snapshot/plan.ts';
+import { startSnapshotController } from '../../../../src/controllers/snapshot/controller.ts';
+import { pacedRequeueMs } from '../../../../src/controllers/snapshot/plan.ts';
 import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
 import { labels, snapshotFinalizer } from '../../../../src/crd/labels.ts';
 import type { Restore } from '../../../../src/crd/schema/restore.ts';
@@ -12,26 +12,26 @@ import type { Kube } from '../../../../src/kube/kube.ts';
 import type { ObjectMeta } from '../../../../src/kube/objects.ts';
 import { createMetrics } from '../../../../src/process/metrics.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
-import { agents } from '../../../support/builders/agents.ts';
+import { agentSource } from '../../../support/builders/agents.ts';
 import {
   at,
   destination,
-  SnapshotGround,
-  Snapshots,
+  SnapshotTestEnv,
+  SnapshotControllerHarness,
   snapshotSpec,
-  stored,
+  storedAnswer,
   taskOf,
 } from '../../../support/loop/snapshots.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
-let ground: SnapshotGround;
-let operator: Snapshots;
+let ground: SnapshotTestEnv;
+let operator: SnapshotControllerHarness;
 /** How often the operator has listed EtcdSnapshots, and which ones it has read by name. */
 let lists: number;
 let read: string[];
 
 beforeEach(async () => {
-  ground = new SnapshotGround();
+  ground = new SnapshotTestEnv();
   await ground.createSurroundings();
   await ground.createCluster();
   [lists, read] = [0, []];
@@ -47,7 +47,7 @@ beforeEach(async () => {
     },
   };
   Object.assign(kube, counted);
-  operator = new Snapshots(ground);
+  operator = new SnapshotControllerHarness(ground);
 });
 
 /** Returns their names, the oldest first if `stepMs` is positive. */
@@ -78,7 +78,7 @@ test('many deletions need one list and a few Pods at a time, and hold up no new 
   const kinds = (await ground.agents()).map((pod) => Object(taskOf(pod)).kind);
   expect(kinds).toEqual([...Array.from({ length: 8 }, () => 'Delete'), 'Snapshot']);
   for (let round = 0; round < 8; round += 1) {
-    await ground.agentsAnswer(stored);
+    await ground.agentsAnswer(storedAnswer);
     await operator.pass();
   }
   const { items } = await ground.others.list(etcdSnapshots, {});
@@ -94,7 +94,7 @@ test.each([
   const deleted = new Set<string>();
   const reasons: string[] = [];
   for (let round = 0; round < 6; round += 1) {
-    const restarted = new Snapshots(ground);
+    const restarted = new SnapshotControllerHarness(ground);
     await restarted.pass();
     reasons.push(...restarted.events.map(({ reason }) => reason));
     for (const pod of await ground.agents()) deleted.add(Object(taskOf(pod)).manifest);
@@ -164,17 +164,17 @@ test('an operator that starts reads no snapshot of a schedule that is over', asy
   await ground.create({}, 'today');
   read = [];
   const begun = Promise.withResolvers<void>();
-  const controller = startSnapshots({
+  const controller = startSnapshotController({
     kube: ground.kube,
     writer: ground.kube,
     namespaces: [],
-    budgets: budgetsWithin(),
+    budgets: createNamespaceBudgets(),
     worksIn: () => Promise.resolve(true),
     mayWrite: () => undefined,
     events: { record: () => begun.resolve(), flush: () => Promise.resolve() },
     log: pino({ level: 'silent' }),
     metrics: createMetrics(),
-    agents,
+    agents: agentSource,
   });
   await begun.promise;
   await controller.stop();
@@ -186,7 +186,7 @@ test.each([
   ['many wait longer', 5_000, 10_000, 200_000],
   ['one with an agent never does', 2_000, 10_000, 2_000],
 ])('%s', (_, ms, open, expected) => {
-  expect(paced(ms, open)).toBe(expected);
+  expect(pacedRequeueMs(ms, open)).toBe(expected);
 });
 
 test('a cluster that waits for a restore reads a long list rarely', async () => {
@@ -196,7 +196,7 @@ test('a cluster that waits for a restore reads a long list rarely', async () => 
     spec: exampleSpec({ bootstrap: { restore: { source: 'Schedule', scheduleName: 'hourly' } } }),
   };
   const chosenAfter = async (ms: number) =>
-    (await observeRestore(ground.kube, agents, cluster, ground.now + ms))?.location?.manifest;
+    (await observeRestore(ground.kube, agentSource, cluster, ground.now + ms))?.location?.manifest;
   expect([await chosenAfter(0), await chosenAfter(250), lists]).toEqual([names.at(-1), names.at(-1), 1]);
   ground.others.remove(etcdSnapshots, { ...at, name: names.at(-1) ?? '' });
   expect(await chosenAfter(2_000)).toBe(names.at(-2));

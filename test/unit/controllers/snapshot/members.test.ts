@@ -2,13 +2,13 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import { inQuorumGate } from '../../../../src/crd/labels.ts';
-import { pods } from '../../../../src/kube/objects.ts';
-import { at, SnapshotGround, Snapshots, taskOf } from '../../../support/loop/snapshots.ts';
+import { podKind } from '../../../../src/kube/objects.ts';
+import { at, SnapshotTestEnv, SnapshotControllerHarness, taskOf } from '../../../support/loop/snapshots.ts';
 
-let ground: SnapshotGround;
+let ground: SnapshotTestEnv;
 
 beforeEach(async () => {
-  ground = new SnapshotGround();
+  ground = new SnapshotTestEnv();
   await ground.createSurroundings();
   await ground.createCluster();
 });
@@ -25,13 +25,13 @@ async function compared(hashes: readonly string[]): Promise<void> {
 }
 
 async function taken(): Promise<readonly unknown[]> {
-  await new Snapshots(ground).pass();
+  await new SnapshotControllerHarness(ground).pass();
   return (await ground.agents()).map(taskOf);
 }
 
 test('not the one that clients cannot use, for example because it has wrong data', async () => {
   const closed = { metadata: {}, status: { conditions: [{ type: inQuorumGate, status: 'False' }] } };
-  await ground.others.patch(pods, { ...at, name: 'shop-b' }, closed, 'status');
+  await ground.others.patch(podKind, { ...at, name: 'shop-b' }, closed, 'status');
   await compared(['1', '2', '1']);
   await ground.create();
   expect(await taken()).toMatchObject([{ member: { name: 'shop-c' } }]);

@@ -6,19 +6,19 @@ import type { EtcdSnapshotSpec } from '../../../../src/crd/schema/etcdsnapshot.t
 import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
 import { annotations } from '../../../../src/crd/labels.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
-import { agents } from '../../../support/builders/agents.ts';
+import { agentSource } from '../../../support/builders/agents.ts';
 import {
   at,
   manifest,
-  refusal,
-  SnapshotGround,
-  Snapshots,
+  failedAnswer,
+  SnapshotTestEnv,
+  SnapshotControllerHarness,
   snapshotSpec,
   taskOf,
 } from '../../../support/loop/snapshots.ts';
 
-let ground: SnapshotGround;
-let operator: Snapshots;
+let ground: SnapshotTestEnv;
+let operator: SnapshotControllerHarness;
 
 const store = (serviceURL: string, credentialsSecret: string): Destination => ({
   type: 'Azure',
@@ -30,8 +30,8 @@ const manifestName = 'team/prod/shop/first_00000000_20260101T000000Z.json';
 const shop = { ...at, name: 'shop' };
 
 beforeEach(async () => {
-  ground = new SnapshotGround();
-  operator = new Snapshots(ground);
+  ground = new SnapshotTestEnv();
+  operator = new SnapshotControllerHarness(ground);
   await ground.createSurroundings();
   await ground.createCluster({ destination: own, agent: { serviceAccountName: 'backups' } });
 });
@@ -56,7 +56,7 @@ async function destinationsTried(): Promise<unknown[]> {
       const { destination } = Object(taskOf(agent));
       if (agent.metadata?.deletionTimestamp === undefined) tried.set(JSON.stringify(destination), destination);
     }
-    await ground.agentsAnswer(refusal('StoreRefused'));
+    await ground.agentsAnswer(failedAnswer('StoreRefused'));
   }
   expect(operator.errors).toEqual([]);
   return [...tried.values()];
@@ -144,7 +144,7 @@ describe('a snapshot that came back', () => {
     await operator.pass();
     await ground.agentsAnswer({ ok: true, manifest, manifestName });
     await operator.pass();
-    await ground.agentsAre({});
+    await ground.setAgentStatus({});
     await deleteCluster();
     await comeBack('shop', foreign);
     expect(await destinationsTried()).toEqual(isRestricted ? [] : [foreign]);
@@ -165,7 +165,7 @@ async function restoreOf(name: string, backup: object, by: 'operation' | 'bootst
   const cluster = { metadata: { ...at, name }, spec: { ...exampleSpec(), backup } };
   const status = { observedGeneration: 1, clusterID: 'beef', restore: { operation: 'back', bootstrap } };
   const asking = by === 'operation' ? { status } : { spec: { ...cluster.spec, bootstrap: { restore } } };
-  return (await observeRestore(ground.kube, agents, { ...cluster, ...asking }, ground.now)) ?? {};
+  return (await observeRestore(ground.kube, agentSource, { ...cluster, ...asking }, ground.now)) ?? {};
 }
 
 const restricted = { destination: own, restrictDestination: true };
@@ -226,7 +226,8 @@ describe('a stored snapshot', () => {
     const status = { observedGeneration: 1, clusterID: 'cafe', quorumLoss };
     const bestFor = async (name: string) => {
       const spec = { ...exampleSpec(), backup: { ...restricted, destination: store('https://new.test', 'keys') } };
-      return (await observeRestore(ground.kube, agents, { metadata: { ...at, name }, spec, status }, 0))?.lastResort;
+      return (await observeRestore(ground.kube, agentSource, { metadata: { ...at, name }, spec, status }, 0))
+        ?.lastResort;
     };
     expect([await bestFor('other'), await bestFor('shop')]).toMatchObject(['None', { source: 'Snapshot' }]);
   });

@@ -1,32 +1,39 @@
 // The Secrets and the ServiceAccount that have stored a snapshot are replaced later.
 import { beforeEach, expect, test } from '@jest/globals';
-import type { Answer } from '../../../../src/agent/protocol/task.ts';
+import type { AgentAnswer } from '../../../../src/agent/protocol/task.ts';
 import { createAgentPod } from '../../../../src/controllers/agent-pod/create.ts';
 import { observeRestore } from '../../../../src/controllers/cluster/observe/by-name.ts';
 import type { Destination } from '../../../../src/crd/schema/destination.ts';
 import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
 import { KubeError } from '../../../../src/errors.ts';
 import type { Kube } from '../../../../src/kube/kube.ts';
-import { secrets, type Pod } from '../../../../src/kube/objects.ts';
-import { agents } from '../../../support/builders/agents.ts';
+import { secretKind, type Pod } from '../../../../src/kube/objects.ts';
+import { agentSource } from '../../../support/builders/agents.ts';
 import { plainTool } from '../../../support/builders/backup-tools.ts';
-import { guardedKube } from '../../../support/loop/loop.ts';
-import { at, manifest, refusal, SnapshotGround, Snapshots, taskOf } from '../../../support/loop/snapshots.ts';
+import { interceptedKube } from '../../../support/loop/loop.ts';
+import {
+  at,
+  manifest,
+  failedAnswer,
+  SnapshotTestEnv,
+  SnapshotControllerHarness,
+  taskOf,
+} from '../../../support/loop/snapshots.ts';
 
-let ground: SnapshotGround;
-let operator: Snapshots;
+let ground: SnapshotTestEnv;
+let operator: SnapshotControllerHarness;
 
 const store = (credentialsSecret: string, endpoint = 'https://a.example.com', bucket = 'backups'): Destination => ({
   type: 'S3',
   s3: { bucket, endpoint, pathStyle: true, credentialsSecret },
 });
 const [old, rotated, moved] = [store('keys'), store('keys2'), store('keys2', 'https://b.example.com')];
-const inStore: Answer = { ok: true, manifest, manifestName: 'prod/shop/first_00000000_20260101T000000Z.json' };
+const inStore: AgentAnswer = { ok: true, manifest, manifestName: 'prod/shop/first_00000000_20260101T000000Z.json' };
 const shop = { ...at, name: 'shop' };
 
 beforeEach(async () => {
-  ground = new SnapshotGround();
-  operator = new Snapshots(ground);
+  ground = new SnapshotTestEnv();
+  operator = new SnapshotControllerHarness(ground);
   await ground.createSurroundings();
   await ground.createCluster({ destination: old, agent: { serviceAccountName: 'old' } });
   await ground.create({ deletionPolicy: 'Delete' });
@@ -49,9 +56,9 @@ async function round(): Promise<unknown[]> {
   await operator.pass();
   const [agent] = await ground.agents();
   if (agent === undefined) return [];
-  await ground.agentsAnswer(refusal('StoreRefused'));
+  await ground.agentsAnswer(failedAnswer('StoreRefused'));
   await operator.pass();
-  await ground.agentsAre({});
+  await ground.setAgentStatus({});
   const { destination, mustExist } = Object(taskOf(agent));
   return [[destination, agent.spec?.serviceAccountName, mustExist], ...(await round())];
 }
@@ -77,8 +84,8 @@ test.each<[Destination, Destination[]]>([
   [moved, [old]],
 ])('a copy looks with the Secret of its cluster, but in no other store: %#', async (destination, tried) => {
   const saved = await ground.others.get(etcdSnapshots, at);
-  ground = new SnapshotGround();
-  operator = new Snapshots(ground);
+  ground = new SnapshotTestEnv();
+  operator = new SnapshotControllerHarness(ground);
   await ground.createSurroundings();
   await ground.createCluster({ destination });
   await ground.others.create(etcdSnapshots, plainTool(saved));
@@ -97,8 +104,8 @@ test.each<
   await rotate(ofCluster);
   if (own !== undefined) await edit(own);
   for (const name of secret === 'gone' ? ['keys2'] : ['keys', 'keys2'])
-    await ground.others.create(secrets, { metadata: { ...at, name } });
-  const plain = guardedKube(
+    await ground.others.create(secretKind, { metadata: { ...at, name } });
+  const plain = interceptedKube(
     () => ground.kube,
     (_, go) => go(),
   );
@@ -110,7 +117,8 @@ test.each<
   const { status: _, spec, ...cluster } = await ground.others.get(etcdClusters, shop);
   const bootstrap = { restore: { source: 'Snapshot', snapshotName: at.name } } as const;
   const restored = { ...cluster, spec: { ...spec, bootstrap } };
-  const { location } = (await observeRestore(secret === 'unknown' ? blind : plain, agents, restored, ground.now)) ?? {};
+  const { location } =
+    (await observeRestore(secret === 'unknown' ? blind : plain, agentSource, restored, ground.now)) ?? {};
   expect([location?.destination, location?.serviceAccountName]).toEqual([destination, account]);
 });
 
@@ -120,7 +128,7 @@ test.each([
 ])('only a ServiceAccount that is gone is replaced: %s', async (words, expected) => {
   const tried: unknown[] = [];
   const refusing: Kube = {
-    ...guardedKube(
+    ...interceptedKube(
       () => ground.kube,
       (_, go) => go(),
     ),
@@ -139,7 +147,7 @@ test('a PVC that is missing is not blamed on the settings', async () => {
   await deleteSnapshot();
   await operator.pass();
   const message = '0/1 nodes are available: persistentvolumeclaim "backups" not found. not found';
-  await ground.agentsAre({ conditions: [{ type: 'PodScheduled', status: 'False', message }] });
+  await ground.setAgentStatus({ conditions: [{ type: 'PodScheduled', status: 'False', message }] });
   await operator.pass();
   expect((await ground.snapshot())?.status?.message).toMatch(/PVC backups[^.]*\.$/);
 });
@@ -148,7 +156,7 @@ test('a deletion gets the ServiceAccount of today in its first attempt, if the o
   await rotate(old);
   await deleteSnapshot();
   const refusals = [new KubeError('Forbidden', 'serviceaccount "old" not found')];
-  await new Snapshots(ground, (write, go) => {
+  await new SnapshotControllerHarness(ground, (write, go) => {
     const refused = write === 'create Pod' ? refusals.pop() : undefined;
     return refused === undefined ? go() : Promise.reject(refused);
   }).pass();

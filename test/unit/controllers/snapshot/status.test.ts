@@ -1,10 +1,17 @@
 // What the status of a snapshot keeps while the operator goes on.
 import { beforeEach, expect, test } from '@jest/globals';
 import { etcdSnapshots } from '../../../../src/crd/kinds.ts';
-import { at, refusal, running, SnapshotGround, Snapshots, stored } from '../../../support/loop/snapshots.ts';
+import {
+  at,
+  failedAnswer,
+  running,
+  SnapshotTestEnv,
+  SnapshotControllerHarness,
+  storedAnswer,
+} from '../../../support/loop/snapshots.ts';
 
-let ground: SnapshotGround;
-let operator: Snapshots;
+let ground: SnapshotTestEnv;
+let operator: SnapshotControllerHarness;
 
 const status = async () => (await ground.snapshot())?.status;
 
@@ -12,26 +19,26 @@ async function passes(count: number, ms = 0): Promise<void> {
   ground.now += ms;
   for (let left = count; left > 0; left -= 1) {
     await operator.pass();
-    await ground.agentsAre(running);
+    await ground.setAgentStatus(running);
   }
 }
 
 /** The first attempt has failed. */
 beforeEach(async () => {
-  ground = new SnapshotGround();
-  operator = new Snapshots(ground);
+  ground = new SnapshotTestEnv();
+  operator = new SnapshotControllerHarness(ground);
   await ground.createSurroundings();
   await ground.createCluster();
   await ground.create({ deletionPolicy: 'Delete' });
   await passes(2);
-  await ground.agentsAnswer(refusal('StoreRefused', 'Access Denied.'));
+  await ground.agentsAnswer(failedAnswer('StoreRefused', 'Access Denied.'));
   await passes(1);
 });
 
 test('the last error stays in the message during the next attempt, until one succeeds', async () => {
   await passes(2, 10_000);
   expect(await status()).toMatchObject({ progressPercent: 0, message: expect.stringContaining('Access Denied.') });
-  await ground.agentsAnswer(stored);
+  await ground.agentsAnswer(storedAnswer);
   await operator.pass();
   expect(await status()).toMatchObject({ result: 'Succeeded', message: expect.not.stringContaining('Denied') });
 });

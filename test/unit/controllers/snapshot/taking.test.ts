@@ -1,30 +1,30 @@
 // Taking a snapshot, from the EtcdSnapshot to its complete status: who is asked, what is reported, and what follows after a failure.
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { Answer } from '../../../../src/agent/protocol/task.ts';
+import type { AgentAnswer } from '../../../../src/agent/protocol/task.ts';
 import type { EtcdSnapshotSpec } from '../../../../src/crd/schema/etcdsnapshot.ts';
 import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
 import { KubeError } from '../../../../src/errors.ts';
-import { pods } from '../../../../src/kube/objects.ts';
-import { stopping } from '../../../support/loop/loop.ts';
+import { podKind } from '../../../../src/kube/objects.ts';
+import { stopAtWrite } from '../../../support/loop/loop.ts';
 import {
   at,
   destination,
-  ended,
+  terminatedContainer,
   manifest,
-  refusal,
+  failedAnswer,
   running,
-  SnapshotGround,
-  Snapshots,
-  stored,
+  SnapshotTestEnv,
+  SnapshotControllerHarness,
+  storedAnswer,
   taskOf,
 } from '../../../support/loop/snapshots.ts';
 
-let ground: SnapshotGround;
-let operator: Snapshots;
+let ground: SnapshotTestEnv;
+let operator: SnapshotControllerHarness;
 
 beforeEach(async () => {
-  ground = new SnapshotGround();
-  operator = new Snapshots(ground);
+  ground = new SnapshotTestEnv();
+  operator = new SnapshotControllerHarness(ground);
   await ground.createSurroundings();
 });
 
@@ -40,7 +40,7 @@ const tasks = async () => (await ground.agents()).map(taskOf);
 async function after(ms: number): Promise<void> {
   ground.now += ms;
   await operator.pass();
-  await ground.agentsAre({});
+  await ground.setAgentStatus({});
   await operator.pass();
 }
 
@@ -77,7 +77,7 @@ describe('a snapshot', () => {
   });
 
   test('shows its progress', async () => {
-    await ground.agentsAre(running);
+    await ground.setAgentStatus(running);
     const [agent] = await ground.agents();
     ground.others.writeLog(
       { ...at, name: agent?.metadata?.name ?? '' },
@@ -90,7 +90,7 @@ describe('a snapshot', () => {
   });
 
   test('is complete with what is inside, and its agent is deleted', async () => {
-    await ground.agentsAnswer(stored);
+    await ground.agentsAnswer(storedAnswer);
     await operator.pass();
     expect(await status()).toMatchObject({
       result: 'Succeeded',
@@ -106,7 +106,7 @@ describe('a snapshot', () => {
       contains: ['Auth'],
     });
     expect(await conditions()).toBe('Ready True, Reconciling False, Stalled False, Complete True');
-    await ground.agentsAre({});
+    await ground.setAgentStatus({});
     expect([await ground.agents(), operator.errors]).toEqual([[], []]);
     const complete = await status();
     await after(100_000_000);
@@ -114,7 +114,7 @@ describe('a snapshot', () => {
   });
 
   test('is where its agent has put it, also if the destination changes a moment later', async () => {
-    await ground.agentsAnswer(stored);
+    await ground.agentsAnswer(storedAnswer);
     await ground.others.patch(etcdSnapshots, at, { spec: { destination: elsewhere } });
     await operator.pass();
     expect(await status()).toMatchObject({
@@ -133,14 +133,14 @@ describe('a snapshot', () => {
     await ground.others.patch(etcdSnapshots, at, { spec });
     await operator.pass();
     expect(await status()).not.toHaveProperty('result');
-    await ground.agentsAre({});
+    await ground.setAgentStatus({});
     await operator.pass();
     expect(await tasks()).toMatchObject([{ kind: 'Snapshot' }]);
   });
 
-  test.each<[Answer, string]>([
-    [refusal('StoreUnreachable', 'Connection refused.'), 'Stalled False'],
-    [refusal('StoreRefused'), 'Stalled True'],
+  test.each<[AgentAnswer, string]>([
+    [failedAnswer('StoreUnreachable', 'Connection refused.'), 'Stalled False'],
+    [failedAnswer('StoreRefused'), 'Stalled True'],
   ])('after %j says why, and tries again later with another member', async (answer, stalled) => {
     await ground.agentsAnswer(answer);
     await operator.pass();
@@ -158,7 +158,7 @@ describe('a snapshot', () => {
   });
 
   test('an edit ends the pause after a failure', async () => {
-    await ground.agentsAnswer(refusal('StoreRefused'));
+    await ground.agentsAnswer(failedAnswer('StoreRefused'));
     await after(0);
     expect(await ground.agents()).toEqual([]);
     const other = { type: 'VolumeClaim' as const, volumeClaim: { claimName: 'other' } };
@@ -168,7 +168,7 @@ describe('a snapshot', () => {
   });
 
   test('an edit stops an agent that was asked for something else, and a longer timeout does not', async () => {
-    await ground.agentsAre(running);
+    await ground.setAgentStatus(running);
     await ground.others.patch(etcdSnapshots, at, { spec: { timeout: '2h' } });
     await operator.pass();
     expect((await ground.agents()).map(({ metadata }) => metadata?.deletionTimestamp)).toEqual([undefined]);
@@ -178,10 +178,14 @@ describe('a snapshot', () => {
   });
 
   test.each([
-    ['is killed', { phase: 'Failed', containerStatuses: [ended({ exitCode: 137, reason: 'OOMKilled' })] }, 'OOMKilled'],
+    [
+      'is killed',
+      { phase: 'Failed', containerStatuses: [terminatedContainer({ exitCode: 137, reason: 'OOMKilled' })] },
+      'OOMKilled',
+    ],
     ['is evicted', { phase: 'Failed', reason: 'Evicted', message: 'The node was low on memory.' }, 'low on memory'],
   ])('an agent that %s is an attempt that failed', async (_, pod, words) => {
-    await ground.agentsAre(pod);
+    await ground.setAgentStatus(pod);
     await operator.pass();
     expect([await reason(), (await status())?.message]).toEqual([
       'SnapshotInterrupted',
@@ -206,12 +210,12 @@ describe('a snapshot', () => {
   });
 
   test('a Pod that is deleted by another is created again', async () => {
-    await ground.agentsAre(running);
+    await ground.setAgentStatus(running);
     const [{ metadata } = {}] = await ground.agents();
-    await ground.others.delete(pods, { ...at, name: metadata?.name ?? '' }, metadata?.uid ?? '');
+    await ground.others.delete(podKind, { ...at, name: metadata?.name ?? '' }, metadata?.uid ?? '');
     await operator.pass();
     expect(await ground.agents()).toHaveLength(1);
-    await ground.agentsAre({});
+    await ground.setAgentStatus({});
     await operator.pass();
     expect(await tasks()).toMatchObject([{ kind: 'Snapshot' }]);
   });
@@ -221,8 +225,8 @@ describe('a snapshot', () => {
     async (spec) => {
       const [{ metadata } = {}] = await ground.agents();
       const agent = { ...at, name: metadata?.name ?? '' };
-      await ground.others.patch(pods, agent, { spec: { nodeName: 'lost' } });
-      await ground.others.delete(pods, agent, metadata?.uid ?? '');
+      await ground.others.patch(podKind, agent, { spec: { nodeName: 'lost' } });
+      await ground.others.delete(podKind, agent, metadata?.uid ?? '');
       await ground.others.patch(etcdSnapshots, at, { spec });
       ground.now += 120_000;
       await operator.pass();
@@ -235,7 +239,7 @@ describe('a snapshot', () => {
 
   test('a Pod that cannot start says why, and is replaced after five minutes', async () => {
     const message = 'persistentvolumeclaim "backups" not found';
-    await ground.agentsAre({ phase: 'Pending', conditions: [{ type: 'PodScheduled', status: 'False', message }] });
+    await ground.setAgentStatus({ phase: 'Pending', conditions: [{ type: 'PodScheduled', status: 'False', message }] });
     await operator.pass();
     expect(await reason()).toBe('AgentNotStarted');
     expect((await status())?.message).toContain('PVC backups');
@@ -248,7 +252,7 @@ describe('a snapshot', () => {
     ground.now += 300_000;
     ground.kube.fail({ verb: 'delete', kind: 'Pod', error: new KubeError('Unavailable', 'away') });
     await operator.pass();
-    await ground.agentsAre(running);
+    await ground.setAgentStatus(running);
     ground.now += 10_000;
     await operator.pass();
     expect(await ground.agents()).toEqual([]);
@@ -257,7 +261,7 @@ describe('a snapshot', () => {
   });
 
   test('fails after its timeout with the last words, and an edit starts it again', async () => {
-    await ground.agentsAnswer(refusal('StoreRefused'));
+    await ground.agentsAnswer(failedAnswer('StoreRefused'));
     await operator.pass();
     ground.now += 3_600_000;
     await operator.pass();
@@ -295,7 +299,7 @@ describe('what is missing has a reason, and the snapshot continues when it is th
       'UnknownImage',
       async () => {
         await ground.createCluster();
-        ground.others.remove(pods, { namespace: 'operators', name: 'op' });
+        ground.others.remove(podKind, { namespace: 'operators', name: 'op' });
       },
     ],
   ])('%s', async (_, why, prepare) => {
@@ -314,11 +318,11 @@ describe('an operator that stops at any write', () => {
     async (n, when) => {
       await ground.createCluster();
       await ground.create({ deletionPolicy: 'Delete' });
-      const first = new Snapshots(ground, stopping(n, when));
+      const first = new SnapshotControllerHarness(ground, stopAtWrite(n, when));
       for (const each of [first, first, first, operator, operator, operator, operator]) {
         await each.pass();
         expect((await ground.agents()).length).toBeLessThan(2);
-        await ground.agentsAnswer(stored);
+        await ground.agentsAnswer(storedAnswer);
       }
       expect([(await status())?.result, await ground.agents(), operator.errors]).toEqual(['Succeeded', [], []]);
     },

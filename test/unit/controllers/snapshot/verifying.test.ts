@@ -1,25 +1,25 @@
 // A snapshot with `verify: Restore` is complete only after a restore had the same data as the cluster.
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
-import { stopping } from '../../../support/loop/loop.ts';
+import { stopAtWrite } from '../../../support/loop/loop.ts';
 import {
   at,
   destination,
-  ended,
+  terminatedContainer,
   manifest,
-  refusal,
-  SnapshotGround,
-  Snapshots,
-  stored,
+  failedAnswer,
+  SnapshotTestEnv,
+  SnapshotControllerHarness,
+  storedAnswer,
   taskOf,
 } from '../../../support/loop/snapshots.ts';
 
-let ground: SnapshotGround;
-let operator: Snapshots;
+let ground: SnapshotTestEnv;
+let operator: SnapshotControllerHarness;
 
 beforeEach(async () => {
-  ground = new SnapshotGround();
-  operator = new Snapshots(ground);
+  ground = new SnapshotTestEnv();
+  operator = new SnapshotControllerHarness(ground);
   await ground.createSurroundings();
   await ground.createCluster();
 });
@@ -30,13 +30,13 @@ const conditions = async () => (await status())?.conditions?.map(({ type, status
 /** Until the Pod that restores has started. */
 async function beginProof(): Promise<void> {
   await operator.pass();
-  await ground.agentsAnswer(stored);
+  await ground.agentsAnswer(storedAnswer);
   await operator.pass();
-  await ground.agentsAre({});
+  await ground.setAgentStatus({});
   await operator.pass();
 }
 
-const different = refusal('VerificationFailed', 'The restored data has the hash 1 instead of 12.');
+const different = failedAnswer('VerificationFailed', 'The restored data has the hash 1 instead of 12.');
 
 describe('a stored snapshot', () => {
   beforeEach(async () => {
@@ -71,7 +71,7 @@ describe('a stored snapshot', () => {
     await operator.pass();
     expect(await status()).toMatchObject({ result: 'Succeeded', verified: 'Restore', revision: '4711', hash: '12' });
     expect(await conditions()).toBe('Ready True, Reconciling False, Stalled False, Complete True');
-    await ground.agentsAre({});
+    await ground.setAgentStatus({});
     expect(await ground.agents()).toEqual([]);
   });
 
@@ -82,7 +82,7 @@ describe('a stored snapshot', () => {
     expect(await conditions()).toBe('Ready False, Reconciling False, Stalled True, Complete False');
     expect(operator.events.at(-1)).toMatchObject({ type: 'Warning', reason: 'VerificationFailed' });
     ground.now += 1_000_000;
-    await ground.agentsAre({});
+    await ground.setAgentStatus({});
     await operator.pass();
     expect(await ground.agents()).toEqual([]);
     await ground.others.patch(etcdSnapshots, at, { spec: { timeout: '2h' } });
@@ -91,18 +91,18 @@ describe('a stored snapshot', () => {
   });
 
   test('can take longer than a Pod is allowed to take for its start', async () => {
-    const done = { ...ended({ exitCode: 0 }), name: 'fetch' };
+    const done = { ...terminatedContainer({ exitCode: 0 }), name: 'fetch' };
     const next = { ...done, name: 'restore', state: { waiting: { reason: 'PodInitializing' } } };
-    await ground.agentsAre({ phase: 'Pending', initContainerStatuses: [done, next] });
+    await ground.setAgentStatus({ phase: 'Pending', initContainerStatuses: [done, next] });
     ground.now += 600_000;
     await operator.pass();
     expect([(await status())?.lastFailure, (await ground.agents()).length]).toEqual([undefined, 1]);
   });
 
   test('is restored again if the Pod fails for another reason', async () => {
-    await ground.agentsAnswer(refusal('SnapshotInterrupted'));
+    await ground.agentsAnswer(failedAnswer('SnapshotInterrupted'));
     await operator.pass();
-    await ground.agentsAre({});
+    await ground.setAgentStatus({});
     ground.now += 10_000;
     await operator.pass();
     expect((await ground.agents()).map(taskOf)).toMatchObject([{ kind: 'Compare' }]);
@@ -113,7 +113,7 @@ describe('a stored snapshot', () => {
       spec: { verify: 'Checksum', encryption: { recipients: ['age1'] } },
     });
     await operator.pass();
-    await ground.agentsAre({});
+    await ground.setAgentStatus({});
     await operator.pass();
     expect((await ground.agents()).map(taskOf)).toMatchObject([{ kind: 'Snapshot', recipients: ['age1'] }]);
     expect(await status()).not.toHaveProperty('uri');
@@ -147,7 +147,7 @@ test('different data is deleted with its object if the policy says so', async ()
   await beginProof();
   await ground.agentsAnswer(different);
   await operator.pass();
-  await ground.agentsAre({});
+  await ground.setAgentStatus({});
   await ground.others.delete(etcdSnapshots, at, (await ground.snapshot())?.metadata?.uid ?? '');
   await operator.pass();
   expect((await ground.agents()).map(taskOf)).toMatchObject([{ kind: 'Delete', manifest: 'prod/shop/x.json' }]);
@@ -166,7 +166,7 @@ test('with decryptionSecret it is restored, and only the container that download
   const object = { ...manifest.object, name: 'prod/shop/x.db.zst.age', recipients: ['age1x'] };
   await ground.agentsAnswer({ ok: true, manifest: { ...manifest, object }, manifestName: 'prod/shop/x.json' });
   await operator.pass();
-  await ground.agentsAre({});
+  await ground.setAgentStatus({});
   await operator.pass();
   const { initContainers = [], containers = [], volumes = [] } = (await ground.agents())[0]?.spec ?? {};
   const key = volumes.find(({ secret }) => secret?.secretName === 'key')?.name;
@@ -181,11 +181,11 @@ test.each(writes.flatMap((n) => [[n, 'before'] as const, [n, 'after'] as const])
   'an operator that stops at write %i, %s it: the next one completes the verification',
   async (n, when) => {
     await ground.create({ verify: 'Restore' });
-    const first = new Snapshots(ground, stopping(n, when));
+    const first = new SnapshotControllerHarness(ground, stopAtWrite(n, when));
     for (const each of Array.from({ length: 14 }, (_, pass) => (pass < 6 ? first : operator))) {
       await each.pass();
       const [agent] = await ground.agents();
-      await ground.agentsAnswer(Object(taskOf(agent)).kind === 'Compare' ? { ok: true } : stored);
+      await ground.agentsAnswer(Object(taskOf(agent)).kind === 'Compare' ? { ok: true } : storedAnswer);
     }
     expect([(await status())?.verified, await ground.agents(), operator.errors]).toEqual(['Restore', [], []]);
   },

@@ -1,43 +1,45 @@
 // The Secret of an EtcdUser while the CAs of its cluster change: its login works at each moment.
 import { X509Certificate } from 'node:crypto';
 import { beforeEach, expect, test } from '@jest/globals';
-import { configMaps, secrets } from '../../../../src/kube/objects.ts';
-import { blocksIn, isFrom } from '../../../../src/pki/certificate.ts';
+import { configMapKind, secretKind } from '../../../../src/kube/objects.ts';
+import { splitPEMCertificates, isSignedByCA } from '../../../../src/pki/certificate.ts';
 import { issueAuthority, issueLeaf } from '../../../../src/pki/issue.ts';
-import { encode } from '../../../../src/pki/secret-data.ts';
-import { Bindings, itsSecret, valuesOf } from '../../../support/loop/bindings.ts';
-import { edit } from '../../../support/loop/lifecycle.ts';
+import { encodeSecretData } from '../../../../src/pki/secret-data.ts';
+import { UserControllerHarness, tenantSecret, valuesOf } from '../../../support/loop/bindings.ts';
+import { editSpec } from '../../../support/loop/lifecycle.ts';
 import { at } from '../../../support/loop/loop.ts';
-import { ask } from '../../../support/loop/operations.ts';
+import { createOperation } from '../../../support/loop/operations.ts';
 
 const minute = 60_000;
-let b: Bindings;
+let b: UserControllerHarness;
 
 beforeEach(async () => {
-  b = new Bindings();
+  b = new UserControllerHarness();
   await b.ready();
   b.ground.now += 60 * minute;
 });
 
 const trusted = async () =>
-  blocksIn((await b.ground.others.get(configMaps, { ...at, name: 'shop-trust' })).data?.['client-ca.crt'] ?? '');
+  splitPEMCertificates(
+    (await b.ground.others.get(configMapKind, { ...at, name: 'shop-trust' })).data?.['client-ca.crt'] ?? '',
+  );
 const shown = async () =>
-  valuesOf(await b.ground.others.get(secrets, { ...at, name: 'shop-server-tls' }))['tls.crt'] ?? '';
+  valuesOf(await b.ground.others.get(secretKind, { ...at, name: 'shop-server-tls' }))['tls.crt'] ?? '';
 
 /** Both sides accept each other. */
 async function works(values: Record<string, string> = {}): Promise<boolean> {
   const server = await shown();
-  const knowsServer = blocksIn(values['ca.crt'] ?? '').some((authority) => isFrom(server, authority));
-  return knowsServer && (await trusted()).some((authority) => isFrom(values['tls.crt'] ?? '', authority));
+  const knowsServer = splitPEMCertificates(values['ca.crt'] ?? '').some((authority) => isSignedByCA(server, authority));
+  return knowsServer && (await trusted()).some((authority) => isSignedByCA(values['tls.crt'] ?? '', authority));
 }
 
 /** Steps of three minutes, in which the controller of users has its pass or not. The application has the Secret of three steps ago. */
 async function goOn(steps: number, hasPass: (step: number) => boolean = () => true): Promise<void> {
-  const seen = [await b.values()];
+  const seen = [await b.secretValues()];
   for (let step = 0; step < steps; step += 1) {
-    await b.certify();
+    await b.issueCertificates();
     if (hasPass(step)) await b.settle();
-    seen.push(await b.values());
+    seen.push(await b.secretValues());
     expect([step, await works(seen.at(-4) ?? seen[0]), await works(seen.at(-1))]).toEqual([step, true, true]);
     b.ground.now += 3 * minute;
   }
@@ -50,7 +52,7 @@ test.each([
   'RotateCertificates locks nobody out if the Secret follows %s',
   async (_, hasPass) => {
     const [before] = await trusted();
-    await ask(b.ground, 'now', { type: 'RotateCertificates' });
+    await createOperation(b.ground, 'now', { type: 'RotateCertificates' });
     await goOn(32, hasPass);
     expect(await trusted()).toHaveLength(1);
     expect(await trusted()).not.toContain(before);
@@ -66,21 +68,21 @@ test('members show a certificate of another issuer only when the Secret has its 
     names: ['shop-client.prod.svc', '*.shop-peers.prod.svc', 'shop-client.prod.svc.cluster.local'],
     ...lifetime,
   });
-  const data = encode({ 'tls.crt': leaf.certificate, 'tls.key': leaf.key, 'ca.crt': authority.certificate });
-  await b.ground.others.create(secrets, { metadata: { ...at, name: 'own' }, data });
-  await edit(b.ground, { tls: { client: { issuer: { type: 'Secret', secretName: 'own' } } } });
+  const data = encodeSecretData({ 'tls.crt': leaf.certificate, 'tls.key': leaf.key, 'ca.crt': authority.certificate });
+  await b.ground.others.create(secretKind, { metadata: { ...at, name: 'own' }, data });
+  await editSpec(b.ground, { tls: { client: { issuer: { type: 'Secret', secretName: 'own' } } } });
   await goOn(14, (step) => step >= 7);
   const server = new X509Certificate(await shown());
-  expect([server.issuer, server.checkHost((await b.values())?.['host'] ?? '')]).toEqual([
+  expect([server.issuer, server.checkHost((await b.secretValues())?.['host'] ?? '')]).toEqual([
     'CN=company',
     'shop-client.prod.svc',
   ]);
 }, 60_000);
 
 async function rotateWithoutUser(steps: number, minutes: number): Promise<void> {
-  await ask(b.ground, 'now', { type: 'RotateCertificates' });
+  await createOperation(b.ground, 'now', { type: 'RotateCertificates' });
   for (let step = 0; step < steps; step += 1) {
-    await b.certify();
+    await b.issueCertificates();
     await b.settle();
     b.ground.now += minutes * minute;
   }
@@ -92,23 +94,23 @@ test('a user that is refused holds up each step for six hours, and no longer', a
   await rotateWithoutUser(4, 175);
   expect(await trusted()).toContain(before);
   b.ground.now += 6 * 60 * minute;
-  await b.certify();
+  await b.issueCertificates();
   expect(await trusted()).not.toContain(before);
 });
 
 test('a user without a delegation holds up nothing', async () => {
   const [before] = await trusted();
-  await edit(b.ground, { auth: { delegations: [] } });
+  await editSpec(b.ground, { auth: { delegations: [] } });
   await rotateWithoutUser(3, 11);
   expect(await trusted()).not.toContain(before);
 });
 
 test('a user that needs the lost key of a CA does not hold up the next one', async () => {
-  b.ground.others.remove(secrets, { ...at, name: 'shop-client-ca' });
-  b.ground.others.remove(secrets, itsSecret);
-  await b.certify();
+  b.ground.others.remove(secretKind, { ...at, name: 'shop-client-ca' });
+  b.ground.others.remove(secretKind, tenantSecret);
+  await b.issueCertificates();
   expect(await b.settle()).toBe('Reconciling WaitingForKeys');
   b.ground.now += 11 * minute;
-  await b.certify();
-  expect([await b.settle(), await works(await b.values())]).toEqual(['Ready LoginWorks', true]);
+  await b.issueCertificates();
+  expect([await b.settle(), await works(await b.secretValues())]).toEqual(['Ready LoginWorks', true]);
 });

@@ -1,13 +1,13 @@
 // Which EtcdUsers get a pass after a change, and what a pass costs.
 import { expect, test } from '@jest/globals';
-import { Concerned } from '../../../../src/controllers/user/concerned.ts';
+import { UserIndex } from '../../../../src/controllers/user/concerned.ts';
 import { reconcileUser } from '../../../../src/controllers/user/controller.ts';
-import { userSources } from '../../../../src/controllers/user/offer.ts';
+import { createUserSources } from '../../../../src/controllers/user/offer.ts';
 import type { EtcdCluster } from '../../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../../../src/crd/schema/etcduser.ts';
 import { grantsKey, type Grant } from '../../../../src/crd/helpers/grants.ts';
-import { delegating } from '../../../support/loop/accounts.ts';
-import { Bindings, grantFor } from '../../../support/loop/bindings.ts';
+import { delegatingAuth } from '../../../support/loop/accounts.ts';
+import { UserControllerHarness, grantFor } from '../../../support/loop/bindings.ts';
 import { tlsSpec } from '../../../support/loop/certificates.ts';
 import { at } from '../../../support/loop/loop.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
@@ -29,15 +29,15 @@ const notes = (clusterID: string, ...grants: Grant[]) => ({
   data: { [grantsKey]: JSON.stringify({ clusterID, grants }) },
 });
 
-function watching(): Concerned {
-  const concerned = new Concerned();
-  for (const user of [a, b, stranger]) concerned.byUser(`${user.metadata?.namespace ?? ''}/app`, user);
+function watching(): UserIndex {
+  const concerned = new UserIndex();
+  for (const user of [a, b, stranger]) concerned.onUserChange(`${user.metadata?.namespace ?? ''}/app`, user);
   return concerned;
 }
 
 test('a change of the notes concerns only the users whose entry has changed', () => {
   const concerned = watching();
-  const after = (next: ReturnType<typeof notes> | undefined) => concerned.byNotes('prod/shop-grants', next);
+  const after = (next: ReturnType<typeof notes> | undefined) => concerned.onNotesChange('prod/shop-grants', next);
   expect(after(notes('1', grantFor(a)))).toEqual(['team-a/app']);
   expect(after(notes('1', grantFor(a), grantFor(b)))).toEqual(['team-b/app']);
   expect(after(notes('1', grantFor(a, { generation: 2 }), grantFor(b)))).toEqual(['team-a/app']);
@@ -48,8 +48,8 @@ test('a change of the notes concerns only the users whose entry has changed', ()
 
 test('a change of the cluster concerns its users if it changes their answer, and never a stranger', () => {
   const concerned = watching();
-  const spec = exampleSpec({ tls: tlsSpec('Require', 'Disabled'), auth: delegating });
-  const after = (next: EtcdCluster | undefined) => concerned.byCluster('prod/shop', next);
+  const spec = exampleSpec({ tls: tlsSpec('Require', 'Disabled'), auth: delegatingAuth });
+  const after = (next: EtcdCluster | undefined) => concerned.onClusterChange('prod/shop', next);
   const both = ['team-a/app', 'team-b/app'];
   expect(after({ spec })).toEqual(both);
   expect(after({ spec, status: { observedGeneration: 1, dbSize: '1Gi' } })).toEqual([]);
@@ -60,15 +60,15 @@ test('a change of the cluster concerns its users if it changes their answer, and
 test('a change of the status alone concerns nobody', () => {
   const concerned = watching();
   const annotated = { ...a, metadata: { ...a.metadata, annotations: { 'etcdoperator.dev/replace-login': '1' } } };
-  expect(concerned.byUser('team-a/app', { ...a, status: { observedGeneration: 1 } })).toEqual([]);
-  expect(concerned.byUser('team-a/app', annotated)).toEqual(['team-a/app']);
+  expect(concerned.onUserChange('team-a/app', { ...a, status: { observedGeneration: 1 } })).toEqual([]);
+  expect(concerned.onUserChange('team-a/app', annotated)).toEqual(['team-a/app']);
 });
 
 test('at rest, a user costs one read, and all share the reads of the cluster', async () => {
-  const bindings = new Bindings();
+  const bindings = new UserControllerHarness();
   await bindings.ready();
   const { kube, now } = bindings.ground;
-  const sources = userSources({ kube, now: () => now, namespaces: [], onGone: () => undefined });
+  const sources = createUserSources({ kube, now: () => now, namespaces: [], onGone: () => undefined });
   const ports = { sources, kube, mayWrite: () => undefined, later: () => undefined, onNews: () => undefined };
   const [before = 0, writes] = [kube.calls.get, kube.writes.length];
   for (let n = 0; n < 20; n += 1) await reconcileUser(ports, 'team-a/app', await bindings.user());

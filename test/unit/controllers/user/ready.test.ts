@@ -1,16 +1,16 @@
 // A tenant cannot read the cluster, so its EtcdUser says which keys it has.
 import { expect, test } from '@jest/globals';
 import type { EtcdUserSpec } from '../../../../src/crd/schema/etcduser.ts';
-import { delegating } from '../../../support/loop/accounts.ts';
-import { Bindings } from '../../../support/loop/bindings.ts';
-import { edit } from '../../../support/loop/lifecycle.ts';
+import { delegatingAuth } from '../../../support/loop/accounts.ts';
+import { UserControllerHarness } from '../../../support/loop/bindings.ts';
+import { editSpec } from '../../../support/loop/lifecycle.ts';
 
-async function messageOf(spec: Partial<EtcdUserSpec>, auth: object = delegating): Promise<string | undefined> {
-  const b = new Bindings();
+async function messageOf(spec: Partial<EtcdUserSpec>, auth: object = delegatingAuth): Promise<string | undefined> {
+  const b = new UserControllerHarness();
   await b.cluster();
-  await edit(b.ground, { auth });
+  await editSpec(b.ground, { auth });
   await b.create(spec);
-  await b.give();
+  await b.grant();
   expect(await b.settle()).toBe('Ready LoginWorks');
   return b.events.at(-1)?.message;
 }

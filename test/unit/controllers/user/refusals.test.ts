@@ -4,16 +4,23 @@ import { maxUserBytes } from '../../../../src/crd/helpers/accounts.ts';
 import type { EtcdUserSpec } from '../../../../src/crd/schema/etcduser.ts';
 import { etcdClusters, etcdUsers } from '../../../../src/crd/kinds.ts';
 import { annotations } from '../../../../src/crd/labels.ts';
-import { namespaces, secrets } from '../../../../src/kube/objects.ts';
-import { delegating } from '../../../support/loop/accounts.ts';
-import { available, Bindings, grantFor, itsSecret, putNotes, serving } from '../../../support/loop/bindings.ts';
-import { edit } from '../../../support/loop/lifecycle.ts';
+import { namespaceKind, secretKind } from '../../../../src/kube/objects.ts';
+import { delegatingAuth } from '../../../support/loop/accounts.ts';
+import {
+  available,
+  UserControllerHarness,
+  grantFor,
+  tenantSecret,
+  putGrants,
+  servingStatus,
+} from '../../../support/loop/bindings.ts';
+import { editSpec } from '../../../support/loop/lifecycle.ts';
 import { at } from '../../../support/loop/loop.ts';
 
-let b: Bindings;
+let b: UserControllerHarness;
 
 beforeEach(() => {
-  b = new Bindings();
+  b = new UserControllerHarness();
 });
 
 const permissions = [{ access: 'Read' as const, prefix: '/apps/team-a/' }];
@@ -33,7 +40,11 @@ interface Case {
 const outside = [...permissions, { access: 'Read', prefix: '/apps/team-b/' }];
 const cases: readonly Case[] = [
   { says: 'NotDelegated', field: 'spec.cluster', user: [{ cluster: { name: 'n'.repeat(50) } }, { cluster: at }] },
-  { says: 'NotDelegated', field: 'auth.delegations', cluster: [{ auth: { delegations: [] } }, { auth: delegating }] },
+  {
+    says: 'NotDelegated',
+    field: 'auth.delegations',
+    cluster: [{ auth: { delegations: [] } }, { auth: delegatingAuth }],
+  },
   { says: 'OutsideDelegation', field: 'spec.permissions[1]', user: [{ permissions: outside }, { permissions }] },
   { says: 'NameNotAllowed', field: 'spec.name', user: [{ name: 'mine' }, { name: null }] },
   { says: 'PermissionsMissing', field: 'spec.permissions', user: [{ permissions: [] }, { permissions }] },
@@ -55,7 +66,7 @@ const cases: readonly Case[] = [
     says: 'ClusterWithoutAuthentication',
     field: 'spec.auth.enabled',
     isAtHome: true,
-    cluster: [{ auth: { enabled: false } }, { auth: delegating }],
+    cluster: [{ auth: { enabled: false } }, { auth: delegatingAuth }],
   },
   {
     says: 'CertificatesNotAccepted',
@@ -66,14 +77,14 @@ const cases: readonly Case[] = [
 
 async function make({ user, cluster }: Case, which: 0 | 1): Promise<void> {
   if (user !== undefined) await b.edit(user[which]);
-  if (cluster !== undefined) await edit(b.ground, cluster[which]);
+  if (cluster !== undefined) await editSpec(b.ground, cluster[which]);
 }
 
 describe.each(cases)('$says ($field)', (each) => {
   beforeEach(async () => {
     await b.cluster();
     await b.create({ permissions, login: 'Certificate' }, each.isAtHome === true ? home : undefined);
-    await b.give();
+    await b.grant();
   });
 
   test('gets no Secret, whatever the notes say, until an edit', async () => {
@@ -81,20 +92,20 @@ describe.each(cases)('$says ($field)', (each) => {
     expect(await b.settle()).toBe(`Stalled ${each.says}`);
     expect(b.events).toEqual([{ type: 'Warning', reason: each.says, message: expect.stringContaining(each.field) }]);
     expect(b.events[0]?.message.length).toBeLessThanOrEqual(200);
-    expect([await b.values(), (await b.status()).login]).toEqual([undefined, undefined]);
+    expect([await b.secretValues(), (await b.status()).login]).toEqual([undefined, undefined]);
     await make(each, 1);
-    await b.give();
+    await b.grant();
     expect(await b.settle()).toBe('Ready LoginWorks');
   });
 
   test('gets no renewal and no new login', async () => {
     await b.settle();
-    const before = await b.values();
+    const before = await b.secretValues();
     await make(each, 0);
     await b.edit({}, { annotations: { [annotations.replaceLogin]: 'now' } });
     b.ground.now += 80 * 24 * 3_600_000;
     expect(await b.settle()).toBe(`Stalled ${each.says}`);
-    expect(await b.values()).toEqual(before);
+    expect(await b.secretValues()).toEqual(before);
   });
 });
 
@@ -104,7 +115,7 @@ describe('no Secret exists before etcd checks the user', () => {
     await b.create();
   });
   const noted = async (changes: object, id?: string) =>
-    putNotes(b.ground.others, [{ ...grantFor(await b.user()), ...changes }], id);
+    putGrants(b.ground.others, [{ ...grantFor(await b.user()), ...changes }], id);
   const off = { auth: { enabled: false } };
 
   test.each<readonly [string, string, () => Promise<unknown>]>([
@@ -118,7 +129,7 @@ describe('no Secret exists before etcd checks the user', () => {
       'Stalled TooManyUsers',
       async () => {
         const grant = grantFor(await b.user());
-        await putNotes(
+        await putGrants(
           b.ground.others,
           Array.from({ length: 250 }, (_, n) => ({ ...grant, uid: `other-${String(n)}` })),
         );
@@ -128,18 +139,18 @@ describe('no Secret exists before etcd checks the user', () => {
     [
       'somebody has turned it off',
       'Reconciling WaitingForAuthentication',
-      () => b.give().then(() => b.clusterStatus(off)),
+      () => b.grant().then(() => b.clusterStatus(off)),
     ],
     ['TLS rolls out', 'Reconciling WaitingForTLS', () => b.clusterStatus({ ...off, tls: { clientMode: 'Changing' } })],
     ['no quorum', 'Reconciling ClusterNotAvailable', () => b.clusterStatus(available('False', 'QuorumLost'))],
-    ['paused', 'Reconciling ClusterPaused', () => edit(b.ground, { paused: true })],
-    ['hibernated', 'Reconciling ClusterHibernated', () => edit(b.ground, { size: 0 })],
+    ['paused', 'Reconciling ClusterPaused', () => editSpec(b.ground, { paused: true })],
+    ['hibernated', 'Reconciling ClusterHibernated', () => editSpec(b.ground, { size: 0 })],
   ])('%s: %s', async (_, says, cause) => {
     await cause();
-    expect([await b.settle(), await b.values()]).toEqual([says, undefined]);
-    await edit(b.ground, { paused: false, size: 3 });
-    await b.clusterStatus(serving);
-    await b.give();
+    expect([await b.settle(), await b.secretValues()]).toEqual([says, undefined]);
+    await editSpec(b.ground, { paused: false, size: 3 });
+    await b.clusterStatus(servingStatus);
+    await b.grant();
     expect(await b.settle()).toBe('Ready LoginWorks');
   });
 });
@@ -148,7 +159,7 @@ test('Ready is about this generation, and about a cluster that serves', async ()
   await b.ready();
   await b.edit({ permissions });
   expect(await b.settle()).toBe('Reconciling WaitingForCluster');
-  await b.give();
+  await b.grant();
   await b.clusterStatus(available('False', 'QuorumLost'));
   expect(await b.settle()).toBe('Reconciling ClusterNotAvailable');
   await b.clusterStatus(available('False', 'NoSpace'));
@@ -157,8 +168,8 @@ test('Ready is about this generation, and about a cluster that serves', async ()
 
 describe('a stranger sees the same, whether the cluster exists or not', () => {
   const closed = { auth: { delegations: [] } };
-  async function seenAfter(spec: Partial<EtcdUserSpec>, cause: (each: Bindings) => Promise<unknown>) {
-    const each = new Bindings();
+  async function seenAfter(spec: Partial<EtcdUserSpec>, cause: (each: UserControllerHarness) => Promise<unknown>) {
+    const each = new UserControllerHarness();
     await each.cluster();
     await each.create(spec);
     await cause(each);
@@ -167,7 +178,8 @@ describe('a stranger sees the same, whether the cluster exists or not', () => {
     const reads = (each.ground.kube.calls.get ?? 0) - (before.get ?? 0);
     return [await each.status(), each.events, each.writes, each.nextMs, reads];
   }
-  const gone = (each: Bindings) => Promise.resolve(each.ground.others.deleteBy(etcdClusters, at, 'Background'));
+  const gone = (each: UserControllerHarness) =>
+    Promise.resolve(each.ground.others.deleteBy(etcdClusters, at, 'Background'));
   const others = [
     {},
     { paused: true },
@@ -179,28 +191,28 @@ describe('a stranger sees the same, whether the cluster exists or not', () => {
   test.each<Partial<EtcdUserSpec>>([{}, { login: 'Certificate' }, { name: 'a', permissions }])('%j', async (spec) => {
     const without = await seenAfter(spec, gone);
     for (const more of others)
-      expect(await seenAfter(spec, ({ ground }) => edit(ground, { ...closed, ...more }))).toEqual(without);
+      expect(await seenAfter(spec, ({ ground }) => editSpec(ground, { ...closed, ...more }))).toEqual(without);
   });
 });
 
 test('a Secret of others stays as it is, also with the labels and the type of ours', async () => {
   await b.cluster();
   await b.create();
-  await b.give();
+  await b.grant();
   const labels = { 'app.kubernetes.io/managed-by': 'etcd-operator', 'etcdoperator.dev/user': 'app' };
-  await b.ground.others.create(secrets, { metadata: { ...itsSecret, labels }, type: 'servicebinding.io/etcd' });
-  expect([await b.settle(), await b.values()]).toEqual(['Stalled SecretTaken', {}]);
+  await b.ground.others.create(secretKind, { metadata: { ...tenantSecret, labels }, type: 'servicebinding.io/etcd' });
+  expect([await b.settle(), await b.secretValues()]).toEqual(['Stalled SecretTaken', {}]);
 });
 
 test('nobody is told to delete the Secret of another EtcdUser', async () => {
   await b.cluster();
   await b.create();
-  await b.give();
-  const first = { metadata: { ...itsSecret, name: 'first' }, spec: (await b.user()).spec };
+  await b.grant();
+  const first = { metadata: { ...tenantSecret, name: 'first' }, spec: (await b.user()).spec };
   const { uid = '' } = { ...(await b.ground.others.create(etcdUsers, first)).metadata };
   const ownerReferences = [{ apiVersion: etcdUsers.apiVersion, kind: etcdUsers.kind, name: 'first', uid }];
-  await b.ground.others.create(secrets, {
-    metadata: { ...itsSecret, ownerReferences },
+  await b.ground.others.create(secretKind, {
+    metadata: { ...tenantSecret, ownerReferences },
     type: 'servicebinding.io/etcd',
   });
   expect(await b.settle()).toBe('Stalled SecretTaken');
@@ -210,14 +222,14 @@ test('nobody is told to delete the Secret of another EtcdUser', async () => {
 test('a namespace that is being deleted gets nothing', async () => {
   await b.cluster();
   await b.create();
-  await b.give();
-  await b.ground.others.create(namespaces, { metadata: { name: 'team-a', finalizers: ['example.com/held'] } });
-  b.ground.others.deleteBy(namespaces, { name: 'team-a' }, 'Background');
-  expect([await b.settle(), await b.values()]).toEqual(['Reconciling NamespaceDeleting', undefined]);
+  await b.grant();
+  await b.ground.others.create(namespaceKind, { metadata: { name: 'team-a', finalizers: ['example.com/held'] } });
+  b.ground.others.deleteBy(namespaceKind, { name: 'team-a' }, 'Background');
+  expect([await b.settle(), await b.secretValues()]).toEqual(['Reconciling NamespaceDeleting', undefined]);
 });
 
 test('an operator that does not watch the namespace of the cluster says so, and reads nothing there', async () => {
-  b = new Bindings(b.ground, undefined, ['team-a']);
+  b = new UserControllerHarness(b.ground, undefined, ['team-a']);
   await b.create();
   expect(await b.settle()).toBe('Stalled NamespaceNotWatched');
   expect([...b.ground.kube.used]).not.toContain('get EtcdCluster');
@@ -228,7 +240,7 @@ test('too large EtcdUsers in a namespace stop a new login there, and not one tha
   await b.create();
   b.sizes.note(etcdUsers, { namespace: 'team-a', name: 'large' }, maxUserBytes + 1);
   expect(await b.settle()).toBe('Stalled TooManyObjects');
-  await b.give();
+  await b.grant();
   expect(await b.settle()).toMatch(/^Ready/);
 });
 

@@ -1,31 +1,32 @@
 // The Secret of an EtcdUser: what is in it, whose it is, and how it follows edits and time.
 import { X509Certificate } from 'node:crypto';
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { seedName } from '../../../../src/crd/helpers/grants.ts';
+import { passwordSeedSecretName } from '../../../../src/crd/helpers/grants.ts';
 import { etcdUsers } from '../../../../src/crd/kinds.ts';
 import { annotations } from '../../../../src/crd/labels.ts';
 import { KubeError } from '../../../../src/errors.ts';
-import { seededPassword } from '../../../../src/etcd/seeded-password.ts';
-import { secrets } from '../../../../src/kube/objects.ts';
+import { derivePassword } from '../../../../src/etcd/seeded-password.ts';
+import { secretKind } from '../../../../src/kube/objects.ts';
 import { issueAuthority, issueLeaf } from '../../../../src/pki/issue.ts';
-import { decode, encode, pairIn } from '../../../../src/pki/secret-data.ts';
+import { secretFieldText, encodeSecretData, keyPairOf } from '../../../../src/pki/secret-data.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
-import { Bindings, itsSecret, seed, tenant } from '../../../support/loop/bindings.ts';
-import { edit } from '../../../support/loop/lifecycle.ts';
-import { at, stopping } from '../../../support/loop/loop.ts';
+import { UserControllerHarness, tenantSecret, seed, tenant } from '../../../support/loop/bindings.ts';
+import { editSpec } from '../../../support/loop/lifecycle.ts';
+import { at, stopAtWrite } from '../../../support/loop/loop.ts';
 
 const [hour, day] = [3_600_000, 24 * 3_600_000];
 const works = 'Ready LoginWorks';
-let b: Bindings;
+let b: UserControllerHarness;
 
 beforeEach(() => {
-  b = new Bindings();
+  b = new UserControllerHarness();
 });
 
-const change = (values: Record<string, string>) => b.ground.others.patch(secrets, itsSecret, { data: encode(values) });
-const remove = () => b.ground.others.deleteBy(secrets, itsSecret, 'Background');
+const change = (values: Record<string, string>) =>
+  b.ground.others.patch(secretKind, tenantSecret, { data: encodeSecretData(values) });
+const remove = () => b.ground.others.deleteBy(secretKind, tenantSecret, 'Background');
 const ask = (text: string | null) => b.edit({}, { annotations: { [annotations.replaceLogin]: text } });
-const password = async (turn: number) => seededPassword(seed, (await b.user()).metadata?.uid ?? '', turn);
+const password = async (turn: number) => derivePassword(seed, (await b.user()).metadata?.uid ?? '', turn);
 const lifetime = () => ({ startsAt: b.ground.now - hour, endsAt: b.ground.now + 3650 * day });
 
 describe('with a certificate', () => {
@@ -34,9 +35,12 @@ describe('with a certificate', () => {
   test('the Secret has all that an application needs, and the status names it', async () => {
     const { uid = '' } = (await b.user()).metadata ?? {};
     const username = `team-a_app_${uid.slice(0, 5)}`;
-    const authorities = decode((await b.ground.others.get(secrets, { ...at, name: 'shop-client-tls' })).data, 'ca.crt');
+    const authorities = secretFieldText(
+      (await b.ground.others.get(secretKind, { ...at, name: 'shop-client-tls' })).data,
+      'ca.crt',
+    );
     const uri = 'https://shop-client.prod.svc:2379';
-    expect(await b.values()).toEqual({
+    expect(await b.secretValues()).toEqual({
       type: 'etcd',
       provider: 'etcd-operator',
       endpoints: uri,
@@ -48,7 +52,7 @@ describe('with a certificate', () => {
       'tls.crt': expect.any(String),
       'tls.key': expect.any(String),
     });
-    const { type, metadata } = await b.ground.others.get(secrets, itsSecret);
+    const { type, metadata } = await b.ground.others.get(secretKind, tenantSecret);
     expect([type, metadata?.ownerReferences]).toEqual(['servicebinding.io/etcd', [expect.objectContaining({ uid })]]);
     expect((await b.certificate()).subject).toBe(`CN=${username}`);
     expect((await b.certificate()).verify(new X509Certificate(authorities).publicKey)).toBe(true);
@@ -61,7 +65,7 @@ describe('with a certificate', () => {
 
   test('the operator renews it before its end, also while the cluster is paused', async () => {
     const first = await b.certificate();
-    await edit(b.ground, { paused: true });
+    await editSpec(b.ground, { paused: true });
     b.ground.now += 59 * day;
     await b.settle();
     expect((await b.certificate()).serialNumber).toBe(first.serialNumber);
@@ -75,11 +79,11 @@ describe('with a certificate', () => {
     ['a deleted Secret', () => Promise.resolve(remove())],
     ['an annotation', () => ask('now')],
   ])('%s replaces the key once, and the status says until when the former one works', async (_, cause) => {
-    const [before, { certificateExpiryTime }] = [await b.values(), await b.status()];
+    const [before, { certificateExpiryTime }] = [await b.secretValues(), await b.status()];
     b.ground.now += day;
     await cause();
     expect(await b.settle()).toBe(works);
-    expect((await b.values())?.['tls.key']).not.toBe(before?.['tls.key']);
+    expect((await b.secretValues())?.['tls.key']).not.toBe(before?.['tls.key']);
     expect(await b.status()).toMatchObject({ replacements: 1, formerLoginEndTime: certificateExpiryTime });
     b.ground.now += 90 * day;
     await b.settle();
@@ -99,71 +103,74 @@ describe('with a certificate', () => {
     async (key) => {
       await change({ [key]: 'root' });
       expect(await b.settle()).toBe(works);
-      expect((await b.values())?.[key]).not.toBe('root');
+      expect((await b.secretValues())?.[key]).not.toBe('root');
       expect((await b.certificate()).subject).toMatch(/^CN=team-a_app_/);
     },
   );
 
   test('a certificate with another name, or of another CA with the same name, does not stay', async () => {
-    const own = pairIn((await b.ground.others.get(secrets, { ...at, name: 'shop-client-ca' })).data, 'tls');
+    const own = keyPairOf((await b.ground.others.get(secretKind, { ...at, name: 'shop-client-ca' })).data, 'tls');
     const { subject, issuer } = await b.certificate();
     const other = await issueAuthority(issuer.slice(3), lifetime());
     for (const [authority = other, commonName] of [[own, 'root'] as const, [other, subject.slice(3)] as const]) {
       const { certificate, key } = await issueLeaf(authority, { commonName, names: [], ...lifetime() });
       await change({ 'tls.crt': certificate, 'tls.key': key });
       await b.settle();
-      expect((await b.values())?.['tls.crt']).not.toBe(certificate);
+      expect((await b.secretValues())?.['tls.crt']).not.toBe(certificate);
       expect((await b.certificate()).subject).toBe(subject);
     }
   });
 
   test('a CA that somebody writes into its Secret issues nothing while members do not trust it', async () => {
-    const before = await b.values();
+    const before = await b.secretValues();
     const { certificate, key } = await issueAuthority('another', lifetime());
-    const data = encode({ 'tls.crt': certificate, 'tls.key': key });
-    await b.ground.others.patch(secrets, { ...at, name: 'shop-client-ca' }, { data });
+    const data = encodeSecretData({ 'tls.crt': certificate, 'tls.key': key });
+    await b.ground.others.patch(secretKind, { ...at, name: 'shop-client-ca' }, { data });
     expect(await b.settle()).toBe(works);
     await ask('now');
     expect(await b.settle()).toBe('Reconciling WaitingForKeys');
-    expect(await b.values()).toEqual(before);
+    expect(await b.secretValues()).toEqual(before);
   });
 
   test('a removed owner comes back, and what others add stays', async () => {
-    await b.ground.others.patch(secrets, itsSecret, { metadata: { ownerReferences: [] }, data: encode({ own: 'a' }) });
+    await b.ground.others.patch(secretKind, tenantSecret, {
+      metadata: { ownerReferences: [] },
+      data: encodeSecretData({ own: 'a' }),
+    });
     expect(await b.settle()).toBe(works);
-    expect((await b.ground.others.get(secrets, itsSecret)).metadata?.ownerReferences).toHaveLength(1);
-    expect(await b.values()).toHaveProperty('own', 'a');
+    expect((await b.ground.others.get(secretKind, tenantSecret)).metadata?.ownerReferences).toHaveLength(1);
+    expect(await b.secretValues()).toHaveProperty('own', 'a');
   });
 
   test('after another secretName, the former Secret goes, but only when the next one exists', async () => {
-    await b.ground.others.create(secrets, { metadata: { ...tenant, name: 'theirs' } });
+    await b.ground.others.create(secretKind, { metadata: { ...tenant, name: 'theirs' } });
     await b.edit({ secretName: 'theirs' });
     expect(await b.settle()).toBe('Stalled SecretTaken');
-    expect(await b.values()).toBeDefined();
+    expect(await b.secretValues()).toBeDefined();
     await b.edit({ secretName: 'next' });
-    await b.give();
+    await b.grant();
     expect(await b.settle()).toBe(works);
-    expect([await b.values(), await b.values('theirs')]).toEqual([undefined, {}]);
+    expect([await b.secretValues(), await b.secretValues('theirs')]).toEqual([undefined, {}]);
     expect(await b.status()).toMatchObject({ binding: { name: 'next' }, secret: { replacements: 0 } });
   });
 
   test('a Secret of others with the former name stays', async () => {
     remove();
-    await b.ground.others.create(secrets, { metadata: { ...itsSecret } });
+    await b.ground.others.create(secretKind, { metadata: { ...tenantSecret } });
     await b.edit({ secretName: 'next' });
     await b.settle();
-    expect(await b.values()).toEqual({});
+    expect(await b.secretValues()).toEqual({});
   });
 
   test('an EtcdUser that comes back from a backup leaves the Secret of the earlier one alone', async () => {
-    const before = await b.values();
+    const before = await b.secretValues();
     b.ground.kube.holdCollector();
     b.ground.others.deleteBy(etcdUsers, tenant, 'Background');
     await b.create();
-    await b.give();
+    await b.grant();
     expect(await b.settle()).toBe('Stalled SecretTaken');
     expect(b.events.at(-1)?.message).toContain('earlier EtcdUser');
-    expect([await b.values(), b.nextMs]).toEqual([before, 4_000]);
+    expect([await b.secretValues(), b.nextMs]).toEqual([before, 4_000]);
     remove();
     expect(await b.settle()).toBe(works);
   });
@@ -174,7 +181,7 @@ test.each(['"root"', 'x"root"', '#0c04726f6f74', String.raw`r\oot`, 'a,CN=root',
   async (name) => {
     await b.cluster();
     await b.create({ name, permissions: [{ access: 'Read', prefix: '' }] }, { ...at, name: 'app' });
-    await b.give();
+    await b.grant();
     expect(await b.settle()).toBe(works);
     expect((await b.certificate()).toLegacyObject().subject).toEqual({ CN: name });
   },
@@ -186,7 +193,7 @@ test.each([
 ])('the status has the words of a refusal, and the operator tries again: $message', async (error) => {
   await b.cluster();
   await b.create();
-  await b.give();
+  await b.grant();
   b.ground.admit = () => {
     throw error;
   };
@@ -199,46 +206,47 @@ test.each([
 
 describe('with a password', () => {
   beforeEach(() => b.ready({ login: 'Password' }));
-  const next = async () => b.give({ replacements: 1, password: await b.turn(1), former: await b.turn(0) });
+  const next = async () =>
+    b.grant({ replacements: 1, password: await b.passwordTurn(1), former: await b.passwordTurn(0) });
 
   test('the Secret has the password of the seed, and a certificate that names no user', async () => {
-    expect(await b.values()).toMatchObject({ username: 'first', password: await password(0) });
+    expect(await b.secretValues()).toMatchObject({ username: 'first', password: await password(0) });
     expect((await b.certificate()).subject).not.toContain('CN');
     await change({ password: 'mine' });
     await b.settle();
-    expect(await b.values()).toHaveProperty('password', await password(0));
+    expect(await b.secretValues()).toHaveProperty('password', await password(0));
   });
 
   test('the Secret has a certificate while no member asks for one, so the application has it before they do', async () => {
-    const before = await b.values();
+    const before = await b.secretValues();
     for (const requireCertificate of [false, true]) {
-      await edit(b.ground, { tls: { client: { requireCertificate } } });
+      await editSpec(b.ground, { tls: { client: { requireCertificate } } });
       expect(await b.settle()).toBe(works);
-      expect(await b.values()).toEqual(before);
+      expect(await b.secretValues()).toEqual(before);
     }
   });
 
   test('a deleted Secret comes back with the other user, and the former one has an hour', async () => {
     remove();
     expect(await b.settle()).toBe('Reconciling ReplacingLogin');
-    expect([await b.values(), (await b.status()).replacements]).toEqual([undefined, 1]);
+    expect([await b.secretValues(), (await b.status()).replacements]).toEqual([undefined, 1]);
     await next();
     expect(await b.settle()).toBe(works);
-    expect(await b.values()).toMatchObject({ username: 'second', password: await password(1) });
+    expect(await b.secretValues()).toMatchObject({ username: 'second', password: await password(1) });
     const formerLoginEndTime = rfc3339(b.ground.now + hour);
     b.ground.now += hour / 2;
     await b.settle();
     expect(await b.status()).toMatchObject({ username: 'second', formerLoginEndTime });
-    await b.give({ replacements: 1, password: await b.turn(1) });
+    await b.grant({ replacements: 1, password: await b.passwordTurn(1) });
     await b.settle();
     expect(await b.status()).not.toHaveProperty('formerLoginEndTime');
   });
 
   test('while the cluster is paused, a deleted Secret comes back with the password that works', async () => {
-    await edit(b.ground, { paused: true });
+    await editSpec(b.ground, { paused: true });
     remove();
     expect(await b.settle()).toBe('Reconciling ClusterPaused');
-    expect(await b.values()).toHaveProperty('password', await password(0));
+    expect(await b.secretValues()).toHaveProperty('password', await password(0));
     expect((await b.status()).replacements).toBe(1);
   });
 
@@ -261,11 +269,11 @@ describe('with a password', () => {
   });
 
   test('another seed gives no password', async () => {
-    const name = { ...at, name: seedName(at.name) };
-    b.ground.others.deleteBy(secrets, name, 'Background');
-    await b.ground.others.create(secrets, { metadata: name, data: encode({ seed: 'another' }) });
+    const name = { ...at, name: passwordSeedSecretName(at.name) };
+    b.ground.others.deleteBy(secretKind, name, 'Background');
+    await b.ground.others.create(secretKind, { metadata: name, data: encodeSecretData({ seed: 'another' }) });
     expect(await b.settle()).toBe('Reconciling WaitingForKeys');
-    expect(await b.values()).toHaveProperty('password', await password(0));
+    expect(await b.secretValues()).toHaveProperty('password', await password(0));
   });
 });
 
@@ -273,7 +281,7 @@ test.each([1, 2, 3])('an operator that stops after write %i of a replacement cou
   await b.ready();
   remove();
   await ask('now');
-  await new Bindings(b.ground, stopping(n, 'after')).settle();
+  await new UserControllerHarness(b.ground, stopAtWrite(n, 'after')).settle();
   expect(await b.settle()).toBe(works);
   expect(await b.status()).toMatchObject({ replacements: 1, secret: { replacements: 1 } });
 });

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { KubeClient } from '../../../../src/kube/client.ts';
-import { configMaps, leases } from '../../../../src/kube/objects.ts';
-import { connect, reply } from '../../../support/environments/scripted-api.ts';
+import { configMapKind, leaseKind } from '../../../../src/kube/objects.ts';
+import { connectToScriptedApi, reply } from '../../../support/environments/scripted-api.ts';
 
 const at = { namespace: 'n', name: 'x' };
 const map = { metadata: at };
@@ -24,7 +24,7 @@ beforeEach(async () => {
     'listening',
   );
   const folder = await mkdtemp(join(tmpdir(), 'overload-'));
-  kube = await connect(server, folder);
+  kube = await connectToScriptedApi(server, folder);
   await rm(folder, { recursive: true });
 });
 
@@ -41,7 +41,10 @@ describe('a server with too many requests', () => {
 
   test('gets the break that it asks for', async () => {
     answer = refuse();
-    await expect(kube.create(configMaps, map)).rejects.toMatchObject({ code: 'TooManyRequests', retryAfterMs: 7_000 });
+    await expect(kube.create(configMapKind, map)).rejects.toMatchObject({
+      code: 'TooManyRequests',
+      retryAfterMs: 7_000,
+    });
     expect(kube.pressure.workers(16, 'usual')).toBe(0);
   });
 
@@ -58,11 +61,11 @@ describe('a server with too many requests', () => {
       if (url.includes('/leases/')) reply(response, 200, map);
       else if (held.push(response) === 50) allHeld.resolve();
     };
-    await kube.get(leases, at);
-    const others = Array.from({ length: 50 }, () => kube.get(configMaps, at));
+    await kube.get(leaseKind, at);
+    const others = Array.from({ length: 50 }, () => kube.get(configMapKind, at));
     await allHeld.promise;
     const before = connections;
-    await kube.patch(leases, at, {});
+    await kube.patch(leaseKind, at, {});
     for (const response of held) reply(response, 200, map);
     await Promise.all(others);
     expect(connections).toBe(before);

@@ -1,8 +1,8 @@
 // The queue's promises, one sentence a test, on a clock that stands still.
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { priorities, type Priority } from '../../../../src/kube/queue/lanes.ts';
-import { Queue, type PassReport, type QueueOptions } from '../../../../src/kube/queue/queue.ts';
-import { FakeClock, settle } from '../../../support/fakes/clock.ts';
+import { WorkQueue, type ReconcileReport, type QueueOptions } from '../../../../src/kube/queue/queue.ts';
+import { FakeClock, flushTasks } from '../../../support/fakes/clock.ts';
 
 interface Pass {
   readonly key: string;
@@ -12,17 +12,17 @@ interface Pass {
   fail(): void;
 }
 
-let queue: Queue | undefined;
+let queue: WorkQueue | undefined;
 let clock: FakeClock;
 let passes: Pass[];
-let reports: PassReport[];
+let reports: ReconcileReport[];
 
 /** Passes stay open until the test ends them, or fail at once. */
-function start(options: Partial<QueueOptions> = {}): Queue {
+function start(options: Partial<QueueOptions> = {}): WorkQueue {
   clock = new FakeClock(0);
   passes = [];
   reports = [];
-  queue = new Queue({
+  queue = new WorkQueue({
     clock,
     run: (key, signal) =>
       new Promise((resolve, reject) =>
@@ -54,27 +54,27 @@ describe('the queue', () => {
   test('gives a key one pass at a time, and one more for all changes during it', async () => {
     const queue = start();
     queue.enqueue('a');
-    await settle();
+    await flushTasks();
     queue.enqueue('a');
     queue.enqueue('a');
-    await settle();
+    await flushTasks();
     expect(keys()).toEqual(['a']);
     passes[0]?.end();
-    await settle();
+    await flushTasks();
     expect(keys()).toEqual(['a', 'a']);
     passes[1]?.end();
-    await settle();
+    await flushTasks();
     expect(keys()).toEqual(['a', 'a']);
   });
 
   test('runs no more passes than it has workers, and the others in the order they became due', async () => {
     const queue = start({ workers: () => 2 });
     for (const key of ['a', 'b', 'c', 'd']) queue.enqueue(key);
-    await settle();
+    await flushTasks();
     expect(keys()).toEqual(['a', 'b']);
     expect(queue.depth()).toBe(2);
     passes[1]?.end();
-    await settle();
+    await flushTasks();
     expect(keys()).toEqual(['a', 'b', 'c']);
     expect(queue.depth()).toBe(1);
   });
@@ -83,9 +83,9 @@ describe('the queue', () => {
     const queue = start({
       run: async (key, signal) => void passes.push({ key, at: clock.now(), signal, end() {}, fail() {} }),
     });
-    queue.later('a', 500);
-    queue.later('a', 200);
-    queue.later('a', 900);
+    queue.enqueueAfter('a', 500);
+    queue.enqueueAfter('a', 200);
+    queue.enqueueAfter('a', 900);
     await clock.advance(2_000);
     expect(times()).toEqual([200]);
   });
@@ -93,8 +93,8 @@ describe('the queue', () => {
   test('looks later from inside a pass', async () => {
     const queue = start();
     queue.enqueue('a');
-    await settle();
-    queue.later('a', 300);
+    await flushTasks();
+    queue.enqueueAfter('a', 300);
     passes[0]?.end();
     await clock.advance(299);
     expect(times()).toEqual([0]);
@@ -118,12 +118,12 @@ describe('the queue', () => {
   test('a success ends the back-off', async () => {
     const queue = start();
     queue.enqueue('a');
-    await settle();
+    await flushTasks();
     passes[0]?.fail();
     await clock.advance(250);
     queue.enqueue('a');
     passes[1]?.end();
-    await settle();
+    await flushTasks();
     expect(times()).toEqual([0, 250, 250]);
     passes[2]?.fail();
     await clock.advance(250);
@@ -137,7 +137,7 @@ describe('the queue', () => {
     passes.length = 0;
     await clock.advance(5_000);
     queue.enqueue('a');
-    await settle();
+    await flushTasks();
     expect(times()).toEqual([68_750]);
     for (let n = 0; n < 100; n += 1) {
       await clock.advance(100);
@@ -149,10 +149,10 @@ describe('the queue', () => {
   test('a change during a failing pass does not skip the back-off', async () => {
     const queue = start();
     queue.enqueue('a');
-    await settle();
+    await flushTasks();
     queue.enqueue('a');
     passes[0]?.fail();
-    await settle();
+    await flushTasks();
     expect(times()).toEqual([0]);
     await clock.advance(250);
     expect(times()).toEqual([0, 250]);
@@ -167,26 +167,26 @@ describe('the queue', () => {
   test('one failing key does not hold up another', async () => {
     const queue = start({ workers: () => 1 });
     queue.enqueue('a');
-    await settle();
+    await flushTasks();
     passes[0]?.fail();
-    await settle();
+    await flushTasks();
     queue.enqueue('b');
-    await settle();
+    await flushTasks();
     expect(keys()).toEqual(['a', 'b']);
   });
 
   test('tells how long a pass waited and ran', async () => {
     const queue = start({ workers: () => 1 });
     queue.enqueue('a');
-    await settle();
+    await flushTasks();
     await clock.advance(100);
     queue.enqueue('b');
     await clock.advance(400);
     passes[0]?.end();
-    await settle();
+    await flushTasks();
     await clock.advance(50);
     passes[1]?.end();
-    await settle();
+    await flushTasks();
     expect(reports).toEqual([
       { key: 'a', waitedMs: 0, ranMs: 500 },
       { key: 'b', waitedMs: 400, ranMs: 50 },
@@ -197,13 +197,13 @@ describe('the queue', () => {
     const queue = start({ workers: () => 1 });
     queue.enqueue('a');
     queue.enqueue('b');
-    queue.later('c', 100);
-    await settle();
+    queue.enqueueAfter('c', 100);
+    await flushTasks();
     let stopped = false;
     const stopping = queue.stop().then(() => (stopped = true));
     queue.enqueue('a');
     queue.enqueue('d');
-    await settle();
+    await flushTasks();
     expect(passes[0]?.signal.aborted).toBe(true);
     expect(stopped).toBe(false);
     passes[0]?.end();
@@ -221,10 +221,10 @@ describe('priorities', () => {
     const queue = start({ workers: () => 1, priorityOf: byName });
     for (const priority of ['low', 'urgent', 'usual'])
       for (let n = 0; n < 300; n += 1) queue.enqueue(`${priority}-${n}`);
-    await settle();
+    await flushTasks();
     expect(keys()).toEqual(['low-0', 'urgent-0', 'usual-0']);
     passes[0]?.end();
-    await settle();
+    await flushTasks();
     expect(keys().slice(3)).toEqual(['low-1']);
   });
 
@@ -232,17 +232,17 @@ describe('priorities', () => {
     const queue = start({ workers: () => 8, priorityOf: byName });
     queue.enqueue('urgent');
     for (let n = 0; n < 300; n += 1) queue.enqueue(`usual-${n}`);
-    await settle();
+    await flushTasks();
     expect(keys()).toEqual(['urgent', 'usual-0', 'usual-1']);
     passes[0]?.end();
-    await settle();
+    await flushTasks();
     expect(passes).toHaveLength(1 + 8);
   });
 
   test('an urgent pass that waits alone takes no workers from others', async () => {
     const queue = start({ workers: () => 8, priorityOf: byName, waitsAlone: () => true });
     for (const key of ['urgent', ...Array.from({ length: 300 }, (_, n) => `usual-${n}`)]) queue.enqueue(key);
-    await settle();
+    await flushTasks();
     expect(passes).toHaveLength(1 + 8);
   });
 
@@ -255,14 +255,14 @@ describe('priorities', () => {
     urgent.add('c');
     queue.enqueue('c');
     queue.enqueue('b');
-    await settle();
+    await flushTasks();
     expect(keys()).toEqual(['a', 'c']);
     expect([queue.depth(), queue.lagMs('usual')]).toEqual([1, 700]);
   });
 });
 
 describe('overload', () => {
-  const enqueueMany = (queue: Queue) => Array.from({ length: 100 }, (_, n) => queue.enqueue(String(n)));
+  const enqueueMany = (queue: WorkQueue) => Array.from({ length: 100 }, (_, n) => queue.enqueue(String(n)));
 
   test('passes that wait alone give up their workers after half a second, up to eight for each worker', async () => {
     enqueueMany(start({ workers: () => 2, waitsAlone: () => true }));

@@ -1,13 +1,13 @@
 // Replicas beside an older operator, which knows no shares. Each test also checks that no two are allowed to write in one namespace.
 import { beforeEach, expect, test } from '@jest/globals';
-import { leases } from '../../../../src/kube/objects.ts';
-import { ownerOf } from '../../../../src/kube/sharding/share-table.ts';
-import { counts, Installation, leaseAt, namespaces } from '../../../support/loop/replicas.ts';
+import { leaseKind } from '../../../../src/kube/objects.ts';
+import { replicaOwning } from '../../../../src/kube/sharding/share-table.ts';
+import { shardCounts, ReplicaSimulation, leaseAt, namespaces } from '../../../support/loop/replicas.ts';
 
-let ours: Installation;
+let ours: ReplicaSimulation;
 
 beforeEach(() => {
-  ours = new Installation();
+  ours = new ReplicaSimulation();
 });
 
 const note = { [`${namespaces[0] ?? ''}/etcd`]: { down: 7 } };
@@ -15,13 +15,13 @@ const note = { [`${namespaces[0] ?? ''}/etcd`]: { down: 7 } };
 test('new replicas write nothing while it leads, and continue what it has seen', async () => {
   const old = ours.startOlder('old');
   await ours.advance(100);
-  const [a, b] = await ours.two();
-  expect([counts(a, b), a.kube.writes, b.kube.writes]).toEqual([[0, 0], [], []]);
+  const [a, b] = await ours.startTwo();
+  expect([shardCounts(a, b), a.kube.writes, b.kube.writes]).toEqual([[0, 0], [], []]);
   await old.stop(note);
   await ours.advance(1_000);
-  expect([Math.max(...counts(a, b)), [...a.inherited, ...b.inherited]]).toEqual([240, [note]]);
+  expect([Math.max(...shardCounts(a, b)), [...a.inherited, ...b.inherited]]).toEqual([240, [note]]);
   await ours.advance(20_000);
-  expect(counts(a, b)).toEqual([120, 120]);
+  expect(shardCounts(a, b)).toEqual([120, 120]);
 });
 
 test('they follow one that is killed', async () => {
@@ -30,17 +30,17 @@ test('they follow one that is killed', async () => {
   const a = ours.start('a');
   old.kill();
   await ours.advance(16_000);
-  expect(counts(a)).toEqual([240]);
+  expect(shardCounts(a)).toEqual([240]);
 });
 
 test('it waits while any new replica works, and follows the last one at once', async () => {
-  const [a, b, c] = await ours.three();
+  const [a, b, c] = await ours.startThree();
   const old = ours.startOlder('old');
   a.stop();
   await ours.advance(20_000);
   b.freeze();
   await ours.advance(20_000);
-  expect([old.writes(), counts(c)]).toEqual([false, [240]]);
+  expect([old.writes(), shardCounts(c)]).toEqual([false, [240]]);
   c.note = note;
   c.stop();
   await ours.advance(2_100);
@@ -48,20 +48,20 @@ test('it waits while any new replica works, and follows the last one at once', a
 });
 
 test('the table is void after it has taken the Lease from silent replicas', async () => {
-  const [a, b] = await ours.two();
+  const [a, b] = await ours.startTwo();
   const old = ours.startOlder('old');
   a.freeze(30_000);
   b.freeze(30_000);
   await ours.advance(60_000);
-  expect([old.writes(), counts(a, b), ownerOf(await ours.lease(), 'any')]).toEqual([true, [0, 0], 'old']);
+  expect([old.writes(), shardCounts(a, b), replicaOwning(await ours.lease(), 'any')]).toEqual([true, [0, 0], 'old']);
 });
 
 test('a holder that asks for longer is given longer', async () => {
   const spec = { holderIdentity: 'gone', leaseDurationSeconds: 40 };
-  await ours.server.asOther().create(leases, { metadata: leaseAt, spec });
+  await ours.server.asOther().create(leaseKind, { metadata: leaseAt, spec });
   const a = ours.start('a');
   await ours.advance(39_000);
-  expect(counts(a)).toEqual([0]);
+  expect(shardCounts(a)).toEqual([0]);
   await ours.advance(2_000);
-  expect(counts(a)).toEqual([240]);
+  expect(shardCounts(a)).toEqual([240]);
 });

@@ -1,11 +1,15 @@
 // Two installations and the namespaces that they watch: never do both work in one, whatever each of them is for.
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../../src/errors.ts';
-import { everywhere, NamespaceLeases, namespaceLease } from '../../../../src/kube/sharding/namespace-leases.ts';
-import { leases } from '../../../../src/kube/objects.ts';
-import { allOpen, OwnShares, type ShareListener } from '../../../../src/kube/sharding/own-shares.ts';
-import { shareOf } from '../../../../src/kube/sharding/share-table.ts';
-import { FakeClock, settle } from '../../../support/fakes/clock.ts';
+import {
+  allNamespacesLease,
+  NamespaceLeases,
+  namespaceLeaseName,
+} from '../../../../src/kube/sharding/namespace-leases.ts';
+import { leaseKind } from '../../../../src/kube/objects.ts';
+import { unsharded, OwnedShards, type ShardListener } from '../../../../src/kube/sharding/own-shares.ts';
+import { shardOf } from '../../../../src/kube/sharding/share-table.ts';
+import { FakeClock, flushTasks } from '../../../support/fakes/clock.ts';
 import { FakeKube } from '../../../support/fakes/kube.ts';
 
 let clock: FakeClock;
@@ -20,7 +24,7 @@ beforeEach(() => {
 afterEach(() => stopping.abort());
 
 /** An installation that runs: `signal` stops it. */
-async function installed(name: string, namespaces: readonly string[], signal = stopping.signal, shares = allOpen) {
+async function installed(name: string, namespaces: readonly string[], signal = stopping.signal, shares = unsharded) {
   const others: string[] = [];
   const kube = server.again();
   const leased = new NamespaceLeases({
@@ -32,8 +36,8 @@ async function installed(name: string, namespaces: readonly string[], signal = s
     onOther: (why) => others.push(why),
     now: () => new Date(clock.now()),
   });
-  void leased.keep(signal);
-  await settle();
+  void leased.keepRenewing(signal);
+  await flushTasks();
   return Object.assign(leased, { others, kube });
 }
 
@@ -47,19 +51,19 @@ const wordsForAll = (name: string) =>
 
 describe('a user with edit in one namespace', () => {
   const forged = { holderIdentity: 'a/b', leaseDurationSeconds: 2_000_000_000 };
-  const forge = (at: typeof everywhere) =>
-    server.asOther().patch(leases, at, { spec: { ...forged, renewTime: new Date(clock.now()).toISOString() } });
+  const forge = (at: typeof allNamespacesLease) =>
+    server.asOther().patch(leaseKind, at, { spec: { ...forged, renewTime: new Date(clock.now()).toISOString() } });
 
   test('stops nothing elsewhere by renewing the Lease in default, also after a restart', async () => {
     const before = await installed('one', []);
     await before.holds('a');
-    await forge(everywhere);
+    await forge(allNamespacesLease);
     const after = await installed('one', []);
     for (let s = 0; s < 180; s += 5) {
       expect([await before.holds('a'), await after.holds('a')]).toEqual([true, true]);
-      expect([before.trouble(), after.trouble()]).toEqual([undefined, undefined]);
+      expect([before.unreadyReason(), after.unreadyReason()]).toEqual([undefined, undefined]);
       expect(after.mayWriteUntil('a')).toBeGreaterThan(clock.now() + 20_000);
-      await forge(everywhere);
+      await forge(allNamespacesLease);
       await clock.advance(5_000);
     }
     await after.holds('new');
@@ -68,10 +72,10 @@ describe('a user with edit in one namespace', () => {
   });
 
   test('does not make a replica without clusters unready', async () => {
-    for (const metadata of [everywhere, { namespace: 'default', name: namespaceLease }])
-      await server.asOther().create(leases, { metadata, spec: forged });
+    for (const metadata of [allNamespacesLease, { namespace: 'default', name: namespaceLeaseName }])
+      await server.asOther().create(leaseKind, { metadata, spec: forged });
     const leased = await installed('one', []);
-    expect([await leased.holds('default'), leased.trouble()]).toEqual([false, undefined]);
+    expect([await leased.holds('default'), leased.unreadyReason()]).toEqual([false, undefined]);
   });
 
   test('stops nothing elsewhere by using up the quota of default', async () => {
@@ -79,12 +83,12 @@ describe('a user with edit in one namespace', () => {
     await clock.advance(29_000);
     leased.kube.fail({ verb: 'patch', error: new KubeError('Forbidden', 'exceeded quota') });
     await clock.advance(1_000);
-    expect([leased.trouble(), await leased.holds('a')]).toEqual([undefined, true]);
+    expect([leased.unreadyReason(), await leased.holds('a')]).toEqual([undefined, true]);
   });
 
   test('holds a Lease without renewals for a minute in default, and for two hours in its namespace', async () => {
-    for (const metadata of [everywhere, { namespace: 'a', name: namespaceLease }])
-      await server.asOther().create(leases, { metadata, spec: forged });
+    for (const metadata of [allNamespacesLease, { namespace: 'a', name: namespaceLeaseName }])
+      await server.asOther().create(leaseKind, { metadata, spec: forged });
     const leased = await installed('one', []);
     for (let s = 0; s < 7_200; s += 60) {
       expect(await leased.holds('a')).toBe(false);
@@ -92,7 +96,7 @@ describe('a user with edit in one namespace', () => {
     }
     expect(leased.others.at(-1)).toContain('has stopped for 120 minutes');
     expect(await leased.holds('a')).toBe(true);
-    expect((await server.get(leases, everywhere)).spec?.holderIdentity).toBe('one/etcd-operator');
+    expect((await server.get(leaseKind, allNamespacesLease)).spec?.holderIdentity).toBe('one/etcd-operator');
   });
 });
 
@@ -104,7 +108,7 @@ describe('two installations', () => {
     expect(await first.holds('b')).toBe(true);
     await clock.advance(15_000);
     expect(await second.holds('b')).toBe(false);
-    expect([first.trouble(), second.trouble()]).toEqual([undefined, wordsForAll('one')]);
+    expect([first.unreadyReason(), second.unreadyReason()]).toEqual([undefined, wordsForAll('one')]);
     expect(second.others[0]).toBe(wordsForAll('one'));
     expect(second.mayWriteUntil('a')).toBe(-Infinity);
   });
@@ -122,7 +126,7 @@ describe('two installations', () => {
   test('in a namespace that is being deleted, only the last holder of its Lease works for five minutes', async () => {
     const [first, second] = [await installed('one', []), await installed('two', [])];
     expect([await first.holds('a'), await second.holds('a')]).toEqual([true, false]);
-    server.asOther().remove(leases, { namespace: 'a', name: namespaceLease });
+    server.asOther().remove(leaseKind, { namespace: 'a', name: namespaceLeaseName });
     const error = new KubeError('Forbidden', 'unable to create new content because it is being terminated');
     const both = async () => {
       await clock.advance(30_000);
@@ -138,7 +142,7 @@ describe('two installations', () => {
     const second = await installed('two', ['b', 'c']);
     expect([await first.holds('a'), await first.holds('b')]).toEqual([true, true]);
     expect([await second.holds('b'), await second.holds('c')]).toEqual([false, true]);
-    expect([first.trouble(), second.trouble()]).toEqual([undefined, undefined]);
+    expect([first.unreadyReason(), second.unreadyReason()]).toEqual([undefined, undefined]);
     expect(second.others).toEqual([words('the namespace b', 'one')]);
   });
 
@@ -146,7 +150,7 @@ describe('two installations', () => {
     await installed('some', ['a']);
     const all = await installed('all', []);
     expect([await all.holds('a'), await all.holds('b')]).toEqual([false, true]);
-    expect([all.trouble(), all.others]).toEqual([undefined, [words('the namespace a', 'some')]]);
+    expect([all.unreadyReason(), all.others]).toEqual([undefined, [words('the namespace a', 'some')]]);
   });
 
   test('for all, then for some: the second waits where the first has clusters', async () => {
@@ -155,7 +159,7 @@ describe('two installations', () => {
     const some = await installed('some', ['a', 'b']);
     expect([await some.holds('a'), await some.holds('b'), await all.holds('b')]).toEqual([false, true, false]);
     expect(some.others).toEqual([words('the namespace a', 'all')]);
-    expect((await installed('idle', ['a'])).trouble()).toBe(words('the namespace a', 'all'));
+    expect((await installed('idle', ['a'])).unreadyReason()).toBe(words('the namespace a', 'all'));
   });
 
   test('never write at the same time, and the second takes over a minute after the first has stopped', async () => {
@@ -170,7 +174,7 @@ describe('two installations', () => {
     expect(await second.holds('a')).toBe(true);
     expect(clock.now()).toBeGreaterThan(until);
     expect(clock.now() - until).toBeLessThan(20_000);
-    expect(second.trouble()).toBeUndefined();
+    expect(second.unreadyReason()).toBeUndefined();
     expect([await first.holds('a'), first.mayWriteUntil('a')]).toEqual([false, -Infinity]);
   });
 });
@@ -192,16 +196,16 @@ test('a Lease is renewed each 30 s, however many passes there are', async () => 
 
 test('replicas that begin together all work', async () => {
   const all = await Promise.all([installed('one', []), installed('one', []), installed('one', [])]);
-  expect(all.map((leased) => leased.trouble())).toEqual([undefined, undefined, undefined]);
+  expect(all.map((leased) => leased.unreadyReason())).toEqual([undefined, undefined, undefined]);
 });
 
 test('a replica holds only the namespaces of its shares, from the moment when it gets them', async () => {
-  const shares = new OwnShares(clock);
+  const shares = new OwnedShards(clock);
   const leased = await installed('one', ['a', 'b'], stopping.signal, shares);
   shares.keepUntil(clock.now() + 10_000);
-  shares.follow([shareOf('b')], () => true, {});
-  await settle();
-  expect(leased.kube.writes.map(({ name }) => name)).toEqual([`b/${namespaceLease}`]);
+  shares.applyTable([shardOf('b')], () => true, {});
+  await flushTasks();
+  expect(leased.kube.writes.map(({ name }) => name)).toEqual([`b/${namespaceLeaseName}`]);
 });
 
 test('with many namespaces, a replica renews five Leases a second, and others wait for two renewals', async () => {
@@ -212,16 +216,16 @@ test('with many namespaces, a replica renews five Leases a second, and others wa
       await Promise.all(all.map((namespace) => leased.holds(namespace)));
       await clock.advance(10_000);
     }
-    return leased.kube.writes.filter(({ name }) => name.endsWith(namespaceLease)).length;
+    return leased.kube.writes.filter(({ name }) => name.endsWith(namespaceLeaseName)).length;
   };
   expect(await passes(120)).toBe(600);
-  const { spec } = await server.get(leases, { namespace: 'n0', name: namespaceLease });
+  const { spec } = await server.get(leaseKind, { namespace: 'n0', name: namespaceLeaseName });
   expect(spec?.leaseDurationSeconds).toBe(120);
 });
 
 test('a renewal that shortens the Lease counts also without an answer', async () => {
-  const listeners: ShareListener[] = [];
-  const leased = await installed('one', [], stopping.signal, { ...allOpen, listen: (one) => listeners.push(one) });
+  const listeners: ShardListener[] = [];
+  const leased = await installed('one', [], stopping.signal, { ...unsharded, listen: (one) => listeners.push(one) });
   for (let n = 0; n < 600; n += 1) leased.mayWriteUntil(`n${String(n)}`);
   await leased.holds('a');
   for (const { left } of listeners) left?.((namespace) => namespace !== 'a');
@@ -238,9 +242,9 @@ test('without an answer the pass fails, and the next one asks again', async () =
   leased.kube.forbid('patch', 'Lease');
   await clock.advance(31_000);
   await expect(leased.holds('a')).rejects.toThrow('cannot patch resource "Lease"');
-  expect(leased.trouble()).toContain('the operator cannot hold the Lease for the namespace a: ');
+  expect(leased.unreadyReason()).toContain('the operator cannot hold the Lease for the namespace a: ');
   leased.kube.permit();
-  expect([await leased.holds('a'), leased.trouble()]).toEqual([true, undefined]);
+  expect([await leased.holds('a'), leased.unreadyReason()]).toEqual([true, undefined]);
 });
 
 test.each([
@@ -259,7 +263,9 @@ test.each([
 test('the Leases say which installation works where', async () => {
   const leased = await installed('one', []);
   await leased.holds('a');
-  const holders = [everywhere, { namespace: 'a', name: namespaceLease }].map((at) => server.get(leases, at));
+  const holders = [allNamespacesLease, { namespace: 'a', name: namespaceLeaseName }].map((at) =>
+    server.get(leaseKind, at),
+  );
   expect((await Promise.all(holders)).map(({ spec }) => spec?.holderIdentity)).toEqual([
     'one/etcd-operator',
     'one/etcd-operator',

@@ -1,17 +1,17 @@
 // Who should have which share, and how the Lease says it.
 import { describe, expect, test } from '@jest/globals';
-import { planShares, type Replica } from '../../../../src/kube/sharding/share-plan.ts';
+import { planShards, type Replica } from '../../../../src/kube/sharding/share-plan.ts';
 import {
-  allShares,
-  nobody,
-  shareOf,
-  sharesOf,
-  signsIn,
-  tableIn,
-  writtenSign,
-  writtenTable,
+  allShards,
+  noOwner,
+  shardOf,
+  shardsOwnedBy,
+  parseHeartbeats,
+  parseShardTable,
+  heartbeatAnnotations,
+  shardTableAnnotations,
 } from '../../../../src/kube/sharding/share-table.ts';
-import { drawing } from '../../../support/share.ts';
+import { seededRandom } from '../../../support/share.ts';
 
 const replica = (identity: string, more: Partial<Replica> = {}): Replica => ({
   identity,
@@ -21,10 +21,10 @@ const replica = (identity: string, more: Partial<Replica> = {}): Replica => ({
   ...more,
 });
 
-const among = (...identities: readonly string[]) => allShares.map((n) => identities[n % identities.length] ?? nobody);
+const among = (...identities: readonly string[]) => allShards.map((n) => identities[n % identities.length] ?? noOwner);
 
 const planned = (me: string, owners: readonly string[], replicas: readonly Replica[], clusters: number[] = []) =>
-  planShares({
+  planShards({
     me,
     table: { leader: 'a', owners },
     replicas,
@@ -45,7 +45,7 @@ function settled(before: readonly string[], identities: readonly string[], clust
 }
 
 const clustersOf = (owners: readonly string[], identity: string, clusters: number[]): number =>
-  sharesOf(owners, identity).reduce((sum, share) => sum + (clusters[share] ?? 0), 0);
+  shardsOwnedBy(owners, identity).reduce((sum, share) => sum + (clusters[share] ?? 0), 0);
 
 describe('a decides, and a, b and c have a third each', () => {
   const cases: readonly (readonly [string, Partial<Replica>, Partial<Replica>, Partial<Replica>, number[]])[] = [
@@ -63,7 +63,7 @@ describe('a decides, and a, b and c have a third each', () => {
   ];
   test.each(cases)('%s', (_, a, b, c, expected) => {
     const { owners } = planned('a', among('a', 'b', 'c'), [replica('a', a), replica('b', b), replica('c', c)]);
-    expect(['a', 'b', 'c'].map((identity) => sharesOf(owners, identity).length)).toEqual(expected);
+    expect(['a', 'b', 'c'].map((identity) => shardsOwnedBy(owners, identity).length)).toEqual(expected);
   });
 });
 
@@ -76,14 +76,14 @@ test('three namespaces with 100 clusters each get a replica each', () => {
 test('a second replica gets half of a few clusters, and the other half stays', () => {
   const clusters = Array.from({ length: 8 }, () => 1);
   const owners = settled(among('a'), ['a', 'b'], clusters);
-  expect([clustersOf(owners, 'a', clusters), sharesOf(owners, 'a').length]).toEqual([4, 120]);
+  expect([clustersOf(owners, 'a', clusters), shardsOwnedBy(owners, 'a').length]).toEqual([4, 120]);
 });
 
 test.each([
   [4, [904, 28, 28]],
   [10, [1_000, 700, 700]],
 ])('a replica with %d clusters in each share gives them away in steps, unless it has too many', (each, expected) => {
-  const [clusters, identities] = [allShares.map(() => each), ['a', 'b', 'c']];
+  const [clusters, identities] = [allShards.map(() => each), ['a', 'b', 'c']];
   const { owners } = planned(
     'a',
     among('a'),
@@ -100,7 +100,7 @@ test('ten new clusters move nothing', () => {
 test.each([2, 3, 7, 10, 20])('10,000 namespaces on %d replicas are even, and one more moves only its part', (n) => {
   const clusters: number[] = [];
   for (let i = 0; i < 10_000; i += 1) {
-    const share = shareOf(`tenant-${String(i)}`);
+    const share = shardOf(`tenant-${String(i)}`);
     clusters[share] = (clusters[share] ?? 0) + 1;
   }
   const identities = Array.from({ length: n }, (_, i) => `r${String(i)}`);
@@ -109,16 +109,16 @@ test.each([2, 3, 7, 10, 20])('10,000 namespaces on %d replicas are even, and one
   expect(most).toBeLessThan((1.2 * 10_000) / n);
   const after = settled(before, [...identities, 'new'], clusters);
   expect(clustersOf(after, 'new', clusters)).toBeGreaterThan((0.7 * 10_000) / (n + 1));
-  expect(allShares.filter((share) => before[share] !== after[share]).length).toBeLessThan((1.2 * 240) / (n + 1));
+  expect(allShards.filter((share) => before[share] !== after[share]).length).toBeLessThan((1.2 * 240) / (n + 1));
 });
 
 test('with any clusters and any table, shares come to rest, and each has a replica', () => {
-  const draw = drawing(1);
+  const draw = seededRandom(1);
   for (let run = 0; run < 100; run += 1) {
     const identities = ['a', 'b', 'c', 'd', 'e'].slice(0, 1 + Math.floor(draw() * 5));
-    const clusters = allShares.map(() => Math.floor(draw() ** 30 * 300));
-    const before = allShares.map(() => identities[Math.floor(draw() ** 2 * 6)] ?? nobody);
-    expect(settled(before, identities, clusters)).not.toContain(nobody);
+    const clusters = allShards.map(() => Math.floor(draw() ** 30 * 300));
+    const before = allShards.map(() => identities[Math.floor(draw() ** 2 * 6)] ?? noOwner);
+    expect(settled(before, identities, clusters)).not.toContain(noOwner);
   }
 });
 
@@ -127,34 +127,34 @@ describe('the Lease', () => {
     metadata: { annotations: Object.fromEntries(Object.entries(written).map(([name, text]) => [name, text ?? ''])) },
     spec: { holderIdentity },
   });
-  const table = { leader: 'a', owners: among('a', 'b', nobody), notes: { 'prod/shop': { down: 1 } } };
+  const table = { leader: 'a', owners: among('a', 'b', noOwner), notes: { 'prod/shop': { down: 1 } } };
   const sign = { identity: 'a'.repeat(260), count: 7, state: 'Working' } as const;
 
   test('has the same share for a namespace in each version', () => {
-    expect(['default', 'prod', 'tenant-1'].map(shareOf)).toEqual([44, 144, 150]);
+    expect(['default', 'prod', 'tenant-1'].map(shardOf)).toEqual([44, 144, 150]);
   });
 
   test('gives back what was written', () => {
-    const lease = leaseWith({ ...writtenTable(table), ...writtenSign(sign), other: '{}' });
-    expect([tableIn(lease), signsIn(lease)]).toEqual([table, [sign]]);
+    const lease = leaseWith({ ...shardTableAnnotations(table), ...heartbeatAnnotations(sign), other: '{}' });
+    expect([parseShardTable(lease), parseHeartbeats(lease)]).toEqual([table, [sign]]);
   });
 
   test.each(['old', ''])('has no table while "%s" holds it', (holder) => {
-    expect(tableIn(leaseWith(writtenTable(table), holder))).toBeUndefined();
+    expect(parseShardTable(leaseWith(shardTableAnnotations(table), holder))).toBeUndefined();
   });
 
   test('can be read after any damage', () => {
-    const draw = drawing(2);
+    const draw = seededRandom(2);
     const pieces = ['', 'null', '[]', '{}', '"', '7', ',', '"x"'];
     const damaged = (text: string | null): string =>
       (text ?? '').replaceAll(/\[[^\]]*]|"\w*"|\d+/g, (part) =>
         draw() < 0.15 ? (pieces[Math.floor(draw() * 8)] ?? '') : part,
       );
     for (let run = 0; run < 500; run += 1) {
-      const written = Object.entries({ ...writtenTable(table), ...writtenSign(sign) });
+      const written = Object.entries({ ...shardTableAnnotations(table), ...heartbeatAnnotations(sign) });
       const lease = leaseWith(Object.fromEntries(written.map(([name, text]) => [name, damaged(text)])));
-      expect(tableIn(lease)?.owners ?? allShares).toHaveLength(240);
-      expect(signsIn(lease).every(({ identity }) => identity === sign.identity)).toBe(true);
+      expect(parseShardTable(lease)?.owners ?? allShards).toHaveLength(240);
+      expect(parseHeartbeats(lease).every(({ identity }) => identity === sign.identity)).toBe(true);
     }
   });
 });

@@ -2,9 +2,13 @@
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import type { Installation } from '../../../../src/plugin/move-in/installation.ts';
-import { commentOn, manifestOf, yamlOf } from '../../../../src/plugin/move-in/manifest.ts';
-import { containerOf, settingsOf } from '../../../../src/plugin/move-in/settings.ts';
+import type { SourceInstallation } from '../../../../src/plugin/move-in/installation.ts';
+import {
+  formatManifestNotes,
+  buildMigrationManifest,
+  formatManifestYAML,
+} from '../../../../src/plugin/move-in/manifest.ts';
+import { findEtcdContainer, sourceSettingsOf } from '../../../../src/plugin/move-in/settings.ts';
 import {
   authority,
   client,
@@ -13,32 +17,32 @@ import {
   headless,
   installation,
   mounting,
-  pair,
+  tlsPair,
   password,
   secret,
   serverFor,
   service,
-  shapes,
-  type Shape,
+  installationShapes,
+  type InstallationShape,
 } from '../../../support/move-in/installations.ts';
-import { expectPrinted } from '../../../support/screens.ts';
+import { expectGolden } from '../../../support/screens.ts';
 
-function printed(found: Installation): string {
-  const container = containerOf(found.set);
+function printed(found: SourceInstallation): string {
+  const container = findEtcdContainer(found.set);
   if (container === undefined) throw new Error('no container');
-  const manifest = manifestOf(found, settingsOf(found, container), 'store');
-  return commentOn(manifest, found, 'store') + yamlOf(manifest);
+  const manifest = buildMigrationManifest(found, sourceSettingsOf(found, container), 'store');
+  return formatManifestNotes(manifest, found, 'store') + formatManifestYAML(manifest);
 }
 
-const specOf = (shape: Shape) => parse(printed(installation(shape))).spec;
-const saidOf = (shape: Shape) => printed(installation(shape)).replaceAll(/\n# +/g, ' ');
-const flagged = (...args: string[]): Shape => ({ container: { args } });
+const specOf = (shape: InstallationShape) => parse(printed(installation(shape))).spec;
+const saidOf = (shape: InstallationShape) => printed(installation(shape)).replaceAll(/\n# +/g, ' ');
+const flagged = (...args: string[]): InstallationShape => ({ container: { args } });
 
-describe.each(Object.entries<Shape>(shapes))('%s', (name, shape) => {
+describe.each(Object.entries<InstallationShape>(installationShapes))('%s', (name, shape) => {
   const text = printed(installation(shape));
 
   test('has its manifest', () =>
-    expectPrinted(join(import.meta.dirname, `../../../fixtures/move-in/${name}.txt`), text));
+    expectGolden(join(import.meta.dirname, `../../../fixtures/move-in/${name}.txt`), text));
 
   test('shows no password and no key', () => expect(text).not.toMatch(new RegExp(`${password}|BEGIN`)));
 
@@ -50,7 +54,7 @@ describe.each(Object.entries<Shape>(shapes))('%s', (name, shape) => {
 describe('a setting', () => {
   const [flag, variable] = ['--max-request-bytes', 'ETCD_MAX_REQUEST_BYTES'];
   const file = configMap('file', { 'own.yaml': 'max-request-bytes: 2048' });
-  const mount = (volumeMount: object, volume: object): Shape => ({
+  const mount = (volumeMount: object, volume: object): InstallationShape => ({
     container: {
       args: ['--config-file=/etc/etcd.yml'],
       volumeMounts: [{ name: 'v', mountPath: '/etc', ...volumeMount }],
@@ -60,7 +64,7 @@ describe('a setting', () => {
   });
   const items = [{ key: 'own.yaml', path: 'etcd.yml' }];
 
-  test.each<[string, Shape]>([
+  test.each<[string, InstallationShape]>([
     ['a flag with its value', flagged(`${flag}=2048`)],
     ['a flag before its value', flagged(flag, '2048')],
     ['a flag with one dash', flagged(flag.slice(1), '2048')],
@@ -106,7 +110,7 @@ describe('a setting', () => {
     ],
   ])('comes from %s', (_, shape) => expect(specOf(shape).etcd.maxRequestSize).toBe('2Ki'));
 
-  test.each<[string, Shape]>([
+  test.each<[string, InstallationShape]>([
     ['--quota-backend-bytes', { container: { command: ['sh', '-c', 'etcd --quota-backend-bytes $((8 * 1024))'] } }],
     ['--max-request-bytes', flagged(`${flag}=${password}`)],
     ['--max-txn-ops', flagged(`--max-txn-ops=${password}`)],
@@ -130,13 +134,15 @@ test('what etcd says goes before the image and the flags', () => {
   });
 });
 
-test.each<[string, Shape]>([
+test.each<[string, InstallationShape]>([
   ['run etcd 3.3.15', { container: { image: 'etcd:3.3.15' } }],
   ['has no replicas', { container: {}, replicas: 0 }],
 ])('no manifest: %s', (why, shape) => expect(() => specOf(shape)).toThrow(why));
 
 test('a StatefulSet without etcd has no container', () => {
-  expect(containerOf(installation({ container: { name: 'db', image: 'postgres', ports: [] } }).set)).toBeUndefined();
+  expect(
+    findEtcdContainer(installation({ container: { name: 'db', image: 'postgres', ports: [] } }).set),
+  ).toBeUndefined();
 });
 
 describe('Services', () => {
@@ -176,9 +182,9 @@ describe('Services', () => {
 
 describe('TLS', () => {
   const args = ['--cert-file=/t/tls.crt', '--key-file=/t/tls.key', '--trusted-ca-file=/t/ca.crt'];
-  const serving = (names: readonly string[], ...held: NonNullable<Shape['held']>) =>
+  const serving = (names: readonly string[], ...held: NonNullable<InstallationShape['held']>) =>
     mounting(
-      { '/t': secret('old', { ...pair(serverFor(...names)), 'ca.crt': authority.pem }) },
+      { '/t': secret('old', { ...tlsPair(serverFor(...names)), 'ca.crt': authority.pem }) },
       { container: { args }, held },
     );
 
@@ -192,7 +198,7 @@ describe('TLS', () => {
   });
 
   test('the feeder gets the certificate of root, before that of another client or of the members', () => {
-    const held = ['web', 'root'].map((name) => secret(name, { ...pair(client(name)), 'ca.crt': authority.pem }));
+    const held = ['web', 'root'].map((name) => secret(name, { ...tlsPair(client(name)), 'ca.crt': authority.pem }));
     expect(specOf(serving(['etcd'], ...held)).standby.endpoints.tlsSecret).toBe('root');
   });
 

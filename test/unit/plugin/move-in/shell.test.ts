@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
 import { readScript } from '../../../../src/plugin/move-in/shell.ts';
-import { numbersOf } from '../../../support/builders/histories.ts';
+import { seededIntegers } from '../../../support/builders/histories.ts';
 
 const pieces = [
   'a',
@@ -24,7 +24,7 @@ const ends = ['\n', '; ', ' && ', " # it's a comment\n"];
 
 test('made-up scripts have the words that sh finds', () => {
   const scripts = Array.from({ length: 300 }, (_, seed) => {
-    const next = numbersOf(seed);
+    const next = seededIntegers(seed);
     const one = (all: readonly string[]) => all[next(all.length)] ?? '';
     const some = (part: () => string) => Array.from({ length: 1 + next(3) }, part).join('');
     const word = () => `${one(gaps)}${some(() => one(pieces))}`;

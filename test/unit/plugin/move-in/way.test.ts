@@ -3,55 +3,55 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { configMaps, pods } from '../../../../src/kube/objects.ts';
-import { screen } from '../../../../src/plugin/screen.ts';
-import { createCopy, statusIn, untilReason } from '../../../support/loop/copies.ts';
+import { configMapKind, podKind } from '../../../../src/kube/objects.ts';
+import { statusScreen } from '../../../../src/plugin/screen.ts';
+import { createStandby, statusIn, untilReason } from '../../../support/loop/copies.ts';
 import { untilSettled } from '../../../support/loop/loop-end.ts';
-import { at, Operator, type Ground } from '../../../support/loop/loop.ts';
-import { askSwitch, ready } from '../../../support/loop/ready-copy.ts';
-import { expectPrinted } from '../../../support/screens.ts';
+import { at, TestOperator, type TestEnv } from '../../../support/loop/loop.ts';
+import { requestSwitch, readyStandbyTestEnv } from '../../../support/loop/ready-copy.ts';
+import { expectGolden } from '../../../support/screens.ts';
 import { statefulSet } from '../../../support/builders/switching.ts';
 
 /** Without the members, whose names are random. */
-async function shown(ground: Ground): Promise<string> {
+async function shown(ground: TestEnv): Promise<string> {
   const cluster = await ground.cluster();
   const { members = [], ...status } = await statusIn(ground);
-  const text = screen({ ...cluster, status }, { now: ground.now });
+  const text = statusScreen({ ...cluster, status }, { now: ground.now });
   return members.reduce((all, { name }) => all.replaceAll(name, 'shop-xxxxx'), text);
 }
 
 async function copying(): Promise<string> {
-  const ground = await createCopy();
-  await untilReason(ground, new Operator(ground), 'WaitingForMembers');
+  const ground = await createStandby();
+  await untilReason(ground, new TestOperator(ground), 'WaitingForMembers');
   return shown(ground);
 }
 
 async function fromFollowingOn(): Promise<Record<string, string>> {
-  const ground = await ready(async ({ others }) => {
+  const ground = await readyStandbyTestEnv(async ({ others }) => {
     // The fake collects objects whose owner does not exist.
-    const { metadata } = await others.create(configMaps, { metadata: { ...at, name: 'owner' } });
+    const { metadata } = await others.create(configMapKind, { metadata: { ...at, name: 'owner' } });
     return { ownerReferences: [{ ...statefulSet, uid: metadata?.uid ?? '', controller: true }] };
   });
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   const after = async (reason: string) => {
     await untilReason(ground, operator, reason);
     return shown(ground);
   };
   const owned = await shown(ground);
   for (const name of ['old-0', 'old-1'])
-    await ground.others.patch(pods, { ...at, name }, { metadata: { ownerReferences: [] } });
+    await ground.others.patch(podKind, { ...at, name }, { metadata: { ownerReferences: [] } });
   await operator.pass();
   const canSwitch = await shown(ground);
   const source = ground.feeders.switch;
   source.outcome = 'Fencing';
-  await askSwitch(ground, 'first');
+  await requestSwitch(ground, 'first');
   const [fencing, takingBack, takenBack] = [
     await after('Fencing'),
     await after('TakingBack'),
     await after('Following'),
   ];
   Object.assign(source, { outcome: 'Equal', outside: ['192.0.2.1'] });
-  await askSwitch(ground, 'second');
+  await requestSwitch(ground, 'second');
   const [takingOver, answers] = [await after('TakingOver'), await after('SourceStillAnswers')];
   source.outside = [];
   await untilSettled(ground, operator);
@@ -60,7 +60,7 @@ async function fromFollowingOn(): Promise<Record<string, string>> {
 
 test('each step has its screen, and the next command', async () => {
   const screens: Record<string, string> = { copying: await copying(), ...(await fromFollowingOn()) };
-  expectPrinted(
+  expectGolden(
     join(import.meta.dirname, '../../../fixtures/move-in/way.txt'),
     Object.values(screens).join(`\n${'='.repeat(96)}\n`),
   );
@@ -75,7 +75,7 @@ test('each step has its screen, and the next command', async () => {
   ]);
   const prompt = '$ kubectl etcdc status shop\n';
   const [before = '', example = ''] = readFileSync('docs/move-in.md', 'utf8').split(prompt);
-  expectPrinted(
+  expectGolden(
     'docs/move-in.md',
     `${before}${prompt}${example.replace(/^[^]*?(?=^```)/m, () => screens['canSwitch'] ?? '')}`,
   );

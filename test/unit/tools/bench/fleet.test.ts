@@ -2,10 +2,10 @@
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { createEtcd } from '../../../../src/etcd/client.ts';
 import { createMetrics } from '../../../../src/process/metrics.ts';
-import { addressOf, numbered, sampleOf } from '../../../../tools/bench/fleet/layout.ts';
-import { Members } from '../../../../tools/bench/fleet/members.ts';
-import { checkShares, requestsIn, shareOf } from '../../../../tools/bench/fleet/replicas.ts';
-import { cpuSeconds, growthOf, inWords } from '../../../../tools/bench/fleet/usage.ts';
+import { addressOf, numberedNames, sampleOf } from '../../../../tools/bench/fleet/layout.ts';
+import { FleetMembers } from '../../../../tools/bench/fleet/members.ts';
+import { assertAllOwned, parseRequestCounts, ownedNamespaces } from '../../../../tools/bench/fleet/replicas.ts';
+import { cpuSecondsByProgram, growthOf, formatCounts } from '../../../../tools/bench/fleet/usage.ts';
 import { FakeDisk } from '../../../support/fakes/raft.ts';
 
 const etcd = createEtcd();
@@ -19,7 +19,7 @@ const peerURLOf = (host: string) => `http://${host}:2380`;
 async function started() {
   const network = `127.${byte()}.${byte()}`;
   const [first, second, third, fourth] = [`${network}.1`, `${network}.2`, `${network}.3`, `${network}.4`];
-  const members = new Members();
+  const members = new FleetMembers();
   const start = (host: string, all: readonly string[], state: 'new' | 'existing') => {
     const initialCluster = all.map((each) => `${each}=${peerURLOf(each)}`).join();
     const fixed = { token: 't', disk: new FakeDisk(), version: '3.6.16' };
@@ -28,7 +28,7 @@ async function started() {
   for (const host of [first, second, third]) await start(host, [first, second, third], 'new');
   return {
     members,
-    fake: members.of('shop'),
+    fake: members.etcdOf('shop'),
     at: endpoint(first),
     hosts: { third, fourth },
     join: () => start(fourth, [first, second, third, fourth], 'existing'),
@@ -81,26 +81,26 @@ describe('a member of a fleet', () => {
 
 describe('the figures of a fleet', () => {
   test('come from clusters at even distances, or from all of a small fleet', () => {
-    expect(sampleOf(numbered('', 300), 3)).toEqual(['100', '200', '300']);
-    expect(sampleOf(numbered('', 2), 12)).toEqual(['1', '2']);
+    expect(sampleOf(numberedNames('', 300), 3)).toEqual(['100', '200', '300']);
+    expect(sampleOf(numberedNames('', 2), 12)).toEqual(['1', '2']);
   });
 
   test('read the metrics that the operator has', async () => {
     const metrics = createMetrics();
-    const requests = async () => requestsIn(new Map([['a', await metrics.registry.metrics()]]));
+    const requests = async () => parseRequestCounts(new Map([['a', await metrics.registry.metrics()]]));
     metrics.kubeRequest('get', 'Lease', 0.1, '200');
     const before = await requests();
     for (const kind of ['Pod', 'Service', 'Service']) metrics.kubeRequest('create', kind, 0.1, '201');
-    expect(inWords(growthOf(before, await requests()), 2)).toBe('create Service 201 1.0, create Pod 201 0.5');
+    expect(formatCounts(growthOf(before, await requests()), 2)).toBe('create Service 201 1.0, create Pod 201 0.5');
     const plan = { kind: 'Settled', reason: 'Settled', message: '', sinceTime: '2026-01-01T00:00:00Z' } as const;
     metrics.cluster('shop/etcd', { observedGeneration: 1, plan });
     const page = await metrics.registry.metrics();
-    expect(shareOf(page)).toEqual(['shop']);
-    expect(() => checkShares(new Map([['a', page]]), ['shop', 'bank'])).toThrow('no replica works on 1 of 2');
+    expect(ownedNamespaces(page)).toEqual(['shop']);
+    expect(() => assertAllOwned(new Map([['a', page]]), ['shop', 'bank'])).toThrow('no replica works on 1 of 2');
   });
 
   (process.platform === 'linux' ? test : test.skip)('count the CPU of the simulation apart', () => {
     const { user, system } = process.cpuUsage();
-    expect(cpuSeconds().get('simulation')).toBeGreaterThan((user + system) / 1e6 - 0.1);
+    expect(cpuSecondsByProgram().get('simulation')).toBeGreaterThan((user + system) / 1e6 - 0.1);
   });
 });

@@ -1,23 +1,23 @@
 // How figures become docs/benchmarks.md, and how Prometheus' text becomes figures.
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { bench, oneByOne } from '../../../../tools/bench/bench.ts';
+import { runBenchmarks, measureEach } from '../../../../tools/bench/bench.ts';
 import { rowsOf } from '../../../../tools/bench/compare.ts';
 import { goneBenchmarks } from '../../../../tools/bench/gone.mjs';
-import { replicasIn } from '../../../../tools/bench/idle.ts';
-import { benchmarks, parseBenchArguments } from '../../../../tools/bench/options.ts';
-import { pageWith, tablesOf } from '../../../../tools/bench/page.ts';
+import { allReplicaCosts } from '../../../../tools/bench/idle.ts';
+import { defaultBenchmarks, parseBenchArguments } from '../../../../tools/bench/options.ts';
+import { replaceFigures, formatTables } from '../../../../tools/bench/page.ts';
 import { helpOf } from '../../../../tools/help.mjs';
 
 describe('the page', () => {
   test('gets the figures of the last run, and keeps its method', () => {
     const page = readFileSync('docs/benchmarks.md', 'utf8');
-    const again = pageWith(pageWith(page, 'of yesterday'), 'new');
+    const again = replaceFigures(replaceFigures(page, 'of yesterday'), 'new');
     expect(again).toContain(`\n## Figures\n\nnew\n\n${page.slice(page.indexOf('## Method'))}`);
   });
 
   test('needs a place for the figures', () => {
-    expect(() => pageWith('# Benchmarks\n', 'new')).toThrow('"Figures"');
+    expect(() => replaceFigures('# Benchmarks\n', 'new')).toThrow('"Figures"');
   });
 });
 
@@ -30,7 +30,7 @@ describe('the figures', () => {
   ]);
   const replicas = [{ leads: true, rssMB: [80.4, 90, 84.1], cpuPercent: 0.5, requestsPerMinute: 30 }];
   const amounts = [{ title: 'recorder, MB', values: [110, 120, 100], most: 160 }];
-  const text = tablesOf([
+  const text = formatTables([
     { compared },
     { costs: [{ title: 'one cluster', replicas }] },
     { agentMB: [140] },
@@ -48,7 +48,7 @@ describe('the figures', () => {
   });
 
   test('have no table without rows', () => {
-    expect(tablesOf([{ compared }])).not.toContain('memory');
+    expect(formatTables([{ compared }])).not.toContain('memory');
   });
 });
 
@@ -67,7 +67,7 @@ describe('metrics', () => {
 
   test('become the costs of a replica per minute and per core', () => {
     const seen = [text(10, 1), text(50, 2), text(100, 2.8)].map((page) => new Map([['a', page]]));
-    const [replica] = replicasIn(seen, 3);
+    const [replica] = allReplicaCosts(seen, 3);
     expect(replica).toMatchObject({ leads: true, rssMB: [81, 85, 90] });
     expect(replica?.cpuPercent).toBeCloseTo(1);
     expect(replica?.requestsPerMinute).toBe(30);
@@ -75,14 +75,14 @@ describe('metrics', () => {
 
   test('are worth nothing where a replica was not there all the while', () => {
     const page = (name: string, started: number) => new Map([[name, text(1, 1, started)]]);
-    expect(() => replicasIn([page('a', 1), page('b', 1)], 3)).toThrow('the replicas were a, and then b');
-    expect(() => replicasIn([page('a', 1), page('a', 2)], 3)).toThrow('started anew');
+    expect(() => allReplicaCosts([page('a', 1), page('b', 1)], 3)).toThrow('the replicas were a, and then b');
+    expect(() => allReplicaCosts([page('a', 1), page('a', 2)], 3)).toThrow('started anew');
   });
 });
 
 describe('npm run bench', () => {
   test('measures everything unless told what, in its own order', () => {
-    expect(parseBenchArguments([])).toEqual({ names: benchmarks, gone: [] });
+    expect(parseBenchArguments([])).toEqual({ names: defaultBenchmarks, gone: [] });
     expect(parseBenchArguments(['--only', 'drain', '--runs', '20'])).toEqual({ names: ['drain'], gone: [], runs: 20 });
     expect(parseBenchArguments(['--only', 'fleet,idle', '--only=create']).names).toEqual(['create', 'idle', 'fleet']);
   });
@@ -106,7 +106,7 @@ describe('npm run bench', () => {
 
   test.each([...goneBenchmarks])('says that %s is gone, and names %s', async (word, covering) => {
     const said: string[] = [];
-    await bench(parseBenchArguments(['--only', word]), (line) => said.push(line));
+    await runBenchmarks(parseBenchArguments(['--only', word]), (line) => said.push(line));
     expect(said).toEqual([`The benchmark ${word} is gone: ${covering} covers its subject.`]);
     expect(existsSync(covering)).toBe(true);
   });
@@ -118,7 +118,7 @@ describe('npm run bench', () => {
   });
 
   test('knows of each what its help tells of', () => {
-    for (const name of benchmarks) expect(helpOf('bench')).toMatch(new RegExp(`^  ${name} {2,}\\S`, 'm'));
+    for (const name of defaultBenchmarks) expect(helpOf('bench')).toMatch(new RegExp(`^  ${name} {2,}\\S`, 'm'));
   });
 
   test('goes on where one can not be measured, and fails at the end', async () => {
@@ -127,7 +127,7 @@ describe('npm run bench', () => {
       if (name === 'scale') throw new Error('never settled');
       said.push(name);
     };
-    const all = oneByOne(['create', 'scale', 'drain'], () => undefined, measure);
+    const all = measureEach(['create', 'scale', 'drain'], () => undefined, measure);
     await expect(all).rejects.toThrow('not measured:\nscale: never settled');
     expect(said).toEqual(['create', 'drain']);
   });

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 
-import { ComponentError, Components, logFile, readComponents } from '../../../../tools/cluster/components.ts';
+import { ComponentError, ComponentSupervisor, logFile, readComponents } from '../../../../tools/cluster/components.ts';
 
 let folder: string;
 
@@ -17,7 +17,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 test('a component that dies while the cluster boots ends the boot, with its last words', async () => {
-  const components = new Components(folder);
+  const components = new ComponentSupervisor(folder);
   components.start({ name: 'kubelet-node1', command: ['sh', '-c', 'seq 1 20; echo no cgroups here >&2; exit 3'] });
   const error = await components.failure.catch((reason: unknown) => reason);
   expect(error).toBeInstanceOf(ComponentError);
@@ -25,13 +25,13 @@ test('a component that dies while the cluster boots ends the boot, with its last
 });
 
 test('a component with retries may die while the cluster boots, but not for ever', async () => {
-  const components = new Components(folder);
+  const components = new ComponentSupervisor(folder);
   components.start({ name: 'kubelet-node1', command: ['sh', '-c', 'echo in use; exit 1'], bootRetries: 1 });
   await expect(components.failure).rejects.toThrow('kubelet-node1 ended by itself (exit code 1)\nin use\nin use');
 });
 
 test('a component that cannot be started says so', async () => {
-  const components = new Components(folder);
+  const components = new ComponentSupervisor(folder);
   components.start({ name: 'etcd', command: ['/nonexistent/etcd'] });
   await expect(components.failure).rejects.toThrow("etcd can't be started: spawn /nonexistent/etcd ENOENT");
 });

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 
-import { giveImages, imageStorePath } from '../../../../tools/cluster/image-store.ts';
+import { linkImagesToNode, imageStorePath } from '../../../../tools/cluster/image-store.ts';
 import { nodeNamed } from '../../../../tools/cluster/layout.ts';
 
 describe('a store is found again as long as it holds the same', () => {
@@ -36,7 +36,7 @@ describe('giving images to a node', () => {
     mkdirSync(join(store, 'metadata'));
     writeFileSync(join(store, layer), 'layer');
     writeFileSync(join(store, database), 'database');
-    await giveImages({ folder, imageStore: store }, nodeNamed('node1'));
+    await linkImagesToNode({ folder, imageStore: store }, nodeNamed('node1'));
   });
 
   afterEach(() => rmSync(folder, { recursive: true }));

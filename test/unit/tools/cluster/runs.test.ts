@@ -7,12 +7,12 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import {
   claimRun,
   endRun,
-  folderOf,
+  runFolderOf,
   isAlive,
   processId,
   readRun,
-  startTimeOf,
-  sweep,
+  parseStartTime,
+  sweepDeadRuns,
   updateRun,
 } from '../../../../tools/cluster/runs.ts';
 
@@ -44,16 +44,16 @@ describe('claiming', () => {
 describe('sweeping', () => {
   test('removes a run whose owner is gone, with all that is in its folder', async () => {
     await claimRun('dead');
-    writeFileSync(join(folderOf('dead'), 'log', 'x.log'), 'x');
+    writeFileSync(join(runFolderOf('dead'), 'log', 'x.log'), 'x');
     await updateRun('dead', { owner: gone });
-    await expect(sweep()).resolves.toEqual(['dead']);
-    expect(existsSync(folderOf('dead'))).toBe(false);
+    await expect(sweepDeadRuns()).resolves.toEqual(['dead']);
+    expect(existsSync(runFolderOf('dead'))).toBe(false);
   });
 
   test('leaves a run whose owner lives', async () => {
     await claimRun('living');
-    await expect(sweep()).resolves.toEqual([]);
-    expect(existsSync(folderOf('living'))).toBe(true);
+    await expect(sweepDeadRuns()).resolves.toEqual([]);
+    expect(existsSync(runFolderOf('living'))).toBe(true);
   });
 
   test('leaves a run whose owner is gone while its first process is still ending', async () => {
@@ -61,13 +61,13 @@ describe('sweeping', () => {
     const init = processId(process.pid);
     if (init === undefined) throw new Error('/proc does not know this process');
     await updateRun('ending', { owner: gone, init });
-    await expect(sweep()).resolves.toEqual([]);
+    await expect(sweepDeadRuns()).resolves.toEqual([]);
   });
 
   test('does not trust a process number alone: numbers are used again', async () => {
     await claimRun('reused');
     await updateRun('reused', { owner: { pid: process.pid, startTime: '1' } });
-    await expect(sweep()).resolves.toEqual(['reused']);
+    await expect(sweepDeadRuns()).resolves.toEqual(['reused']);
   });
 });
 
@@ -81,10 +81,10 @@ describe('a process is told by its number and its start', () => {
   });
 
   test('a name with spaces and brackets does not shift the fields', () => {
-    expect(startTimeOf(`7 (a) (b c) S ${[...Array(18).keys()].join(' ')} 4711 rest`)).toBe('4711');
+    expect(parseStartTime(`7 (a) (b c) S ${[...Array(18).keys()].join(' ')} 4711 rest`)).toBe('4711');
   });
 
   test('a zombie has ended', () => {
-    expect(() => startTimeOf(`7 (x) Z ${[...Array(18).keys()].join(' ')} 4711`)).toThrow('has ended');
+    expect(() => parseStartTime(`7 (x) Z ${[...Array(18).keys()].join(' ')} 4711`)).toThrow('has ended');
   });
 });

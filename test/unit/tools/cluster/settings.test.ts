@@ -1,7 +1,7 @@
 // What kubelet, containerd and kube-proxy are told, for every machine there is.
 import { describe, expect, test } from '@jest/globals';
 
-import { holds } from '../../../../tools/cluster/host.ts';
+import { hasCapability } from '../../../../tools/cluster/host.ts';
 import { settingsFor } from '../../../../tools/cluster/settings.ts';
 
 const always = { cgroupDriver: 'cgroupfs', cgroupsPerQOS: true, enforceNodeAllocatable: [] };
@@ -42,14 +42,14 @@ describe('settings follow what is found', () => {
 
 describe('a capability is read from /proc/PID/status', () => {
   test('held', () => {
-    expect(holds('CapPrm:\t0\nCapEff:\t000001ffffffffff\nCapBnd:\t0\n', 24n)).toBe(true);
+    expect(hasCapability('CapPrm:\t0\nCapEff:\t000001ffffffffff\nCapBnd:\t0\n', 24n)).toBe(true);
   });
 
   test('not held, though every other one is', () => {
-    expect(holds('CapPrm:\t000001ffffffffff\nCapEff:\t000001fffeffffff\n', 24n)).toBe(false);
+    expect(hasCapability('CapPrm:\t000001ffffffffff\nCapEff:\t000001fffeffffff\n', 24n)).toBe(false);
   });
 
   test('no such line: not held', () => {
-    expect(holds('', 24n)).toBe(false);
+    expect(hasCapability('', 24n)).toBe(false);
   });
 });

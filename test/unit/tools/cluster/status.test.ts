@@ -1,8 +1,8 @@
 // What `status` says, and what is read from the apiserver for it.
 import { describe, expect, test } from '@jest/globals';
 
-import { readinessOf } from '../../../../tools/cluster/inside-api.ts';
-import { describeStatus, type ClusterStatus } from '../../../../tools/cluster/status.ts';
+import { parseNodeReadiness } from '../../../../tools/cluster/inside-api.ts';
+import { formatStatus, type ClusterStatus } from '../../../../tools/cluster/status.ts';
 
 const healthy: ClusterStatus = {
   name: 'default',
@@ -16,7 +16,7 @@ const healthy: ClusterStatus = {
 
 describe('in words', () => {
   test('all is well', () => {
-    expect(describeStatus('default', healthy)).toBe(`cluster default, running since 2026-11-21T08:00:00.000Z
+    expect(formatStatus('default', healthy)).toBe(`cluster default, running since 2026-11-21T08:00:00.000Z
   nodes       node1 Ready
   components  1 of 1 alive
   memory      900 MiB
@@ -30,19 +30,19 @@ describe('in words', () => {
       { name: 'kubelet-node1', alive: true, restarts: 2 },
     ];
     const nodes = [{ name: 'node1', ready: false }];
-    const text = describeStatus('default', { ...healthy, components, nodes });
+    const text = formatStatus('default', { ...healthy, components, nodes });
     expect(text).toContain('1 of 2 alive, etcd is down, kubelet-node1 started again: 2');
     expect(text).toContain('node1 not Ready');
   });
 
   test('an apiserver that does not answer is told instead of the nodes', () => {
-    expect(describeStatus('default', { ...healthy, nodes: 'Error: no answer' })).toContain(
+    expect(formatStatus('default', { ...healthy, nodes: 'Error: no answer' })).toContain(
       'nodes       Error: no answer',
     );
   });
 
   test('nothing runs', () => {
-    expect(describeStatus('default', undefined)).toMatch(/isn't running/);
+    expect(formatStatus('default', undefined)).toMatch(/isn't running/);
   });
 });
 
@@ -55,7 +55,7 @@ describe('from the apiserver', () => {
       node('c', [{ type: 'DiskPressure', status: 'True' }]),
       node('d'),
     ];
-    expect(readinessOf(JSON.stringify({ items }))).toEqual([
+    expect(parseNodeReadiness(JSON.stringify({ items }))).toEqual([
       { name: 'a', ready: true },
       { name: 'b', ready: false },
       { name: 'c', ready: false },

@@ -1,7 +1,7 @@
 // Which changes of a status the demo tells, and in which words.
 import { describe, expect, test } from '@jest/globals';
 import type { EtcdClusterStatus, PlanStatus } from '../../../../src/crd/schema/etcdcluster.ts';
-import { linesBetween, repeated } from '../../../../tools/demo/story.ts';
+import { linesBetween, repeatInBackground } from '../../../../tools/demo/story.ts';
 
 const sinceTime = '2030-01-01T00:00:00Z';
 const waits = (message: string): PlanStatus => ({ kind: 'Wait', reason: 'WaitingForMembers', message, sinceTime });
@@ -39,7 +39,7 @@ test('a watch that fails begins again, and ends with the demo', async () => {
   const again = Promise.withResolvers<void>();
   const signals: AbortSignal[] = [];
   {
-    await using _ = repeated(async (ended) => {
+    await using _ = repeatInBackground(async (ended) => {
       if (signals.push(ended) === 1) throw new Error('the API server is busy');
       again.resolve();
     });

@@ -1,6 +1,6 @@
 // What the demo says at its end, how lines are wrapped, and which options it takes.
 import { describe, expect, test } from '@jest/globals';
-import { goOn, parseDemoOptions } from '../../../../tools/demo/demo.ts';
+import { keptClusterHelp, parseDemoOptions } from '../../../../tools/demo/demo.ts';
 import { wrap } from '../../../../tools/demo/screen.ts';
 
 describe('lines', () => {
@@ -17,7 +17,7 @@ describe('lines', () => {
 
 describe('the end of the demo', () => {
   test('says how to go on with the local cluster and how to end it', () => {
-    const words = goOn('demo', '/k', '/bin/kubectl');
+    const words = keptClusterHelp('demo', '/k', '/bin/kubectl');
     expect(words).toContain('export KUBECONFIG=/k');
     expect(words).toContain('alias kubectl=/bin/kubectl');
     expect(words).toContain('kubectl -n demo get etcdclusters.etcdoperator.dev -w');
@@ -25,14 +25,14 @@ describe('the end of the demo', () => {
   });
 
   test('says how to leave a cluster that is not ours as it was', () => {
-    const words = goOn('demo', '/k', undefined);
+    const words = keptClusterHelp('demo', '/k', undefined);
     expect(words).not.toContain('npm run cluster');
     expect(words).toContain('kubectl delete namespace demo');
     expect(words).toContain('kubectl delete -k manifests');
   });
 
   test('fits into a terminal of 120 columns', () => {
-    const lines = goOn('demo', '/k', undefined).split('\n');
+    const lines = keptClusterHelp('demo', '/k', undefined).split('\n');
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(120);
   });
 });

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { credentialsFor } from '../../../../tools/release/credentials.ts';
 import { pullManifest } from '../../../../tools/release/pull.ts';
 import { registryFiles, serveFiles } from '../../../support/environments/file-server.ts';
-import { smallBase } from '../../../support/environments/registry.ts';
+import { smallBaseImage } from '../../../support/environments/registry.ts';
 
 const { DOCKER_CONFIG: config, PATH: path } = process.env;
 let folder = '';
@@ -51,7 +51,7 @@ test.each([
 });
 
 test('if the helper fails, a public image is pulled without a login, and a private one names the helper', async () => {
-  const base = smallBase();
+  const base = smallBaseImage();
   await using server = await serveFiles(registryFiles('public', '1', base), 401);
   const registry = `127.0.0.1:${server.port}`;
   write({ credHelpers: { [registry]: 'test' } });

@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { entriesIn, writeSeaBlob } from '../../../../tools/build/plugin.ts';
+import { tarEntriesOf, writeSeaBlob } from '../../../../tools/build/plugin.ts';
 
 let folder = '';
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'plugin-test-'))));
@@ -24,7 +24,7 @@ test('files have the same modes with any umask', async () => {
     writeFileSync(join(folder, name), '');
     chmodSync(join(folder, name), mode);
   }
-  expect(await entriesIn(folder)).toMatchObject([
+  expect(await tarEntriesOf(folder)).toMatchObject([
     { path: 'program', mode: 0o755 },
     { path: 'text', mode: 0o644 },
   ]);

@@ -4,13 +4,13 @@ import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { operatorVersion } from '../../../../src/version.ts';
 import { contentOf, withLayer, type Image } from '../../../../tools/build/oci.ts';
-import { baseOfDockerfile, openBase, readBase } from '../../../../tools/release/base.ts';
+import { baseOfDockerfile, openBaseImage, readBaseImage } from '../../../../tools/release/base.ts';
 import { withAddresses, withImage } from '../../../../tools/release/chart.ts';
 import { krewManifest } from '../../../../tools/release/krew.ts';
 import { parseReleaseOptions } from '../../../../tools/release/options.ts';
-import { readReference } from '../../../../tools/release/reference.ts';
-import { billOfMaterials, restricted } from '../../../../tools/release/sbom.ts';
-import { smallBase } from '../../../support/environments/registry.ts';
+import { parseImageReference } from '../../../../tools/release/reference.ts';
+import { billOfMaterials, restrictToBundle } from '../../../../tools/release/sbom.ts';
+import { smallBaseImage } from '../../../support/environments/registry.ts';
 
 const digest = `sha256:${'0'.repeat(64)}`;
 
@@ -21,16 +21,16 @@ describe('the name of an image', () => {
     ['localhost/image', 'localhost', 'image', 'latest'],
     [`gcr.io/a/b-c:nonroot@${digest}`, 'gcr.io', 'a/b-c', digest],
   ])('%s is understood', (text, registry, repository, version) => {
-    expect(readReference(text)).toEqual({ registry, repository, version });
+    expect(parseImageReference(text)).toEqual({ registry, repository, version });
   });
 
   test.each(['image', 'team/image:1.0', 'https://registry.example.com/image', 'registry.example.com/Team/image'])(
     '%s is refused',
-    (text) => expect(() => readReference(text)).toThrow('no complete name'),
+    (text) => expect(() => parseImageReference(text)).toThrow('no complete name'),
   );
 
   test('of the base is that of the Dockerfile, with a digest', async () => {
-    expect(readReference(await baseOfDockerfile())).toMatchObject({
+    expect(parseImageReference(await baseOfDockerfile())).toMatchObject({
       registry: 'gcr.io',
       version: expect.stringMatching(/^sha256:/),
     });
@@ -65,7 +65,7 @@ describe('npm run release', () => {
 });
 
 describe('the base image', () => {
-  const { index, images } = smallBase(['amd64']);
+  const { index, images } = smallBaseImage(['amd64']);
   const contents = [index, ...images.flatMap(({ manifest, config, layers }) => [manifest, config, ...layers])];
   const read = (wanted: string) => {
     const found = contents.find((one) => one.digest === wanted);
@@ -81,20 +81,20 @@ describe('the base image', () => {
   test('is found behind another index, as in an OCI layout', async () => {
     const manifests = [{ mediaType: index.mediaType, digest: index.digest, size: index.size }];
     const outer = contentOf('', [Buffer.from(JSON.stringify({ manifests }))]);
-    const { platform, image } = await readBase({ ...base, index: outer }, 'amd64');
+    const { platform, image } = await readBaseImage({ ...base, index: outer }, 'amd64');
     expect([platform.architecture, image.layers.length]).toEqual(['amd64', 1]);
   });
 
   test('in a registry that does not answer: the error names the other way', async () => {
-    await expect(openBase('localhost:1/base')).rejects.toThrow('To use a mirror or a folder, add --base');
+    await expect(openBaseImage('localhost:1/base')).rejects.toThrow('To use a mirror or a folder, add --base');
   });
 
   test('without an image for a processor is refused', async () => {
-    await expect(readBase(base, 'arm64')).rejects.toThrow('small has no image for linux/arm64');
+    await expect(readBaseImage(base, 'arm64')).rejects.toThrow('small has no image for linux/arm64');
   });
 
   test('keeps what the operator does not set', async () => {
-    const { image } = await readBase(base, 'amd64');
+    const { image } = await readBaseImage(base, 'amd64');
     const settings = { entrypoint: ['/node'], environment: { NODE_ENV: 'production' }, user: '1:1' };
     const { config, layers }: Image = withLayer(image, contentOf('layer', [Buffer.from('x')]), settings);
     expect(config).toMatchObject({
@@ -171,7 +171,7 @@ test('the bill of materials has only what is in the image, and nothing that chan
     components: [component('pino'), component('only-types')],
     dependencies: [{ ref: 'etcd-operator@1.0.0', dependsOn: ['pino@1.0.0', 'only-types@1.0.0'] }],
   };
-  expect(restricted(bill, ['pino@1.0.0'], { name: 'gcr.io/base', digest })).toEqual({
+  expect(restrictToBundle(bill, ['pino@1.0.0'], { name: 'gcr.io/base', digest })).toEqual({
     bomFormat: 'CycloneDX',
     specVersion: '1.5',
     metadata: { component: { 'bom-ref': 'etcd-operator@1.0.0', name: 'etcd-operator', type: 'application' } },

@@ -11,7 +11,7 @@ import { tar } from '../../../../tools/build/tar.ts';
 import { verifyEtcdImages } from '../../../../tools/release/etcd-images.ts';
 import { officialFile, verifyNode } from '../../../../tools/release/official-node.ts';
 import { registryFiles, serveFiles } from '../../../support/environments/file-server.ts';
-import { smallBase } from '../../../support/environments/registry.ts';
+import { smallBaseImage } from '../../../support/environments/registry.ts';
 
 describe('the default images of etcd', () => {
   const both = ['amd64', 'arm64'];
@@ -20,7 +20,7 @@ describe('the default images of etcd', () => {
   async function verify(changes: Readonly<Record<string, readonly string[] | undefined>>): Promise<void> {
     const published: typeof changes = { '3.4': ['amd64'], '3.5': both, '3.6': both, '3.7': both, ...changes };
     const files = Object.entries(minors).flatMap(([minor, { newest }]) =>
-      published[minor] === undefined ? [] : [...registryFiles('etcd', `v${newest}`, smallBase(published[minor]))],
+      published[minor] === undefined ? [] : [...registryFiles('etcd', `v${newest}`, smallBaseImage(published[minor]))],
     );
     await using registry = await serveFiles(new Map(files));
     await verifyEtcdImages(`127.0.0.1:${registry.port}/etcd`, () => undefined);

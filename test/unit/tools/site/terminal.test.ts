@@ -1,15 +1,15 @@
 // How the output of a terminal becomes a picture. The picture docs/status.svg has a test in screen.test.ts.
 import { expect, test } from '@jest/globals';
-import { film, picture } from '../../../../tools/site/terminal.ts';
+import { renderAnimatedSvg, renderSvg } from '../../../../tools/site/terminal.ts';
 
 test('colours become styles, and other characters stay', () => {
-  expect(picture('a \u{1b}[32mWORKS\u{1b}[39m <b>\n\n  c')).toContain(
+  expect(renderSvg('a \u{1b}[32mWORKS\u{1b}[39m <b>\n\n  c')).toContain(
     'a <tspan style="fill:#7ee787">WORKS</tspan> &lt;b&gt;</text>\n\n<text x="16" y="71" xml:space="preserve">  c</text>',
   );
 });
 
 test('each frame of a film is shown for its time', () => {
-  const drawn = film([
+  const drawn = renderAnimatedSvg([
     { text: 'one', seconds: 1 },
     { text: 'two\nlines', seconds: 3 },
   ]);

@@ -1,8 +1,8 @@
 // Which tests a run takes, and which programs are built for them.
 import { describe, expect, test } from '@jest/globals';
 import { chosenKubernetes, minorOf } from '../../../../tools/build/kubernetes.mjs';
-import { choose, otherKubernetes } from '../../../../tools/testing/choice.ts';
-import { contractTests, needsIn, type ContractTest } from '../../../../tools/testing/contract.ts';
+import { selectTests, otherKubernetesVersions } from '../../../../tools/testing/choice.ts';
+import { contractTests, parseTestTags, type ContractTest } from '../../../../tools/testing/contract.ts';
 import { formatSkipped } from '../../../../tools/testing/requirements.ts';
 import { scenarios } from '../../../e2e/scenarios.ts';
 
@@ -15,7 +15,7 @@ const namesOf = (found: readonly { name: string }[]) => found.map(({ name }) => 
 
 describe('npm test', () => {
   test('takes the level core', () => {
-    const { files, scenarios: chosen } = choose({}, contract);
+    const { files, scenarios: chosen } = selectTests({}, contract);
     expect(files).toEqual(['test/contract/packaging/chart.test.ts']);
     expect(chosen).toEqual(scenarios.filter(({ level }) => level === 'core'));
   });
@@ -26,7 +26,7 @@ describe('npm test', () => {
     ['the test of the local cluster', 'local-cluster', true],
     ['a scenario', 'create-3-7', true],
   ])('asks for root only if nodes run: %s', async (_, only, localCluster) => {
-    expect(choose({ only }, await contractTests())).toMatchObject({ localCluster });
+    expect(selectTests({ only }, await contractTests())).toMatchObject({ localCluster });
   });
 
   test.each<[object, string[]]>([
@@ -35,36 +35,37 @@ describe('npm test', () => {
     [{ all: true }, ['1.30', '1.31', '1.32', '1.33', '1.36']],
     [{ only: 'crd', all: true }, ['1.30', '1.31', '1.32', '1.33', '1.36']],
   ])('with %j repeats contract tests on Kubernetes %j', (options, minors) => {
-    expect(otherKubernetes(options, chosenKubernetes('', true)).map(minorOf)).toEqual(minors);
+    expect(otherKubernetesVersions(options, chosenKubernetes('', true)).map(minorOf)).toEqual(minors);
   });
 
   test('repeats the tests of the API server on other versions, and those with @once only with --all', async () => {
     const tests = await contractTests();
     const [crd, once] = ['test/contract/crd/crd-changes.test.ts', 'test/contract/packaging/package.test.ts'];
-    const repeated = (all: boolean) => choose({ all }, tests).repeated.filter((file) => [crd, once].includes(file));
+    const repeated = (all: boolean) =>
+      selectTests({ all }, tests).repeated.filter((file) => [crd, once].includes(file));
     expect([repeated(false), repeated(true)]).toEqual([[crd], [crd, once]]);
   });
 
   test('takes everything with --all', () => {
-    const { files, scenarios: chosen } = choose({ all: true }, contract);
+    const { files, scenarios: chosen } = selectTests({ all: true }, contract);
     expect([files.length, chosen]).toEqual([2, scenarios]);
   });
 
   test('finds a name at any level', () => {
-    expect(choose({ only: 'etcd-3.4' }, contract).files).toEqual(['test/contract/etcd/etcd-3.4.test.ts']);
-    expect(namesOf(choose({ only: 'create-3-7' }, contract).scenarios)).toEqual(['create-3-7']);
+    expect(selectTests({ only: 'etcd-3.4' }, contract).files).toEqual(['test/contract/etcd/etcd-3.4.test.ts']);
+    expect(namesOf(selectTests({ only: 'create-3-7' }, contract).scenarios)).toEqual(['create-3-7']);
   });
 
   test('builds only what the chosen tests need', () => {
-    expect(choose({ only: 'etcd-3.4' }, contract).builds).toEqual(['etcd-3.4']);
-    expect(choose({ only: 'planner' }, contract).builds).toEqual([]);
-    const { builds } = choose({ only: 'create-3-7' }, contract);
+    expect(selectTests({ only: 'etcd-3.4' }, contract).builds).toEqual(['etcd-3.4']);
+    expect(selectTests({ only: 'planner' }, contract).builds).toEqual([]);
+    const { builds } = selectTests({ only: 'create-3-7' }, contract);
     expect(builds).toEqual(expect.arrayContaining(['kubernetes', 'etcd-3.6', 'etcd-3.7']));
     expect(builds).not.toContain('etcd-3.4');
   });
 
   test('lists what needs nodes or their processes as not run on a cluster that is not ours, and takes the others', () => {
-    const { scenarios: chosen, notRun, builds } = choose({ existing, all: true }, contract);
+    const { scenarios: chosen, notRun, builds } = selectTests({ existing, all: true }, contract);
     const ours = [
       'connect',
       'upgrade-one-down',
@@ -130,7 +131,7 @@ describe('npm test', () => {
   });
 
   test('needs no root on a cluster that is not ours, and lists the test of the local cluster as not run', async () => {
-    const { files, notRun, localCluster } = choose({ existing, all: true }, await contractTests());
+    const { files, notRun, localCluster } = selectTests({ existing, all: true }, await contractTests());
     const file = 'test/contract/packaging/local-cluster.test.ts';
     expect([localCluster, files.includes(file), notRun.includes(file)]).toEqual([false, false, true]);
   });
@@ -140,7 +141,7 @@ describe('a contract test', () => {
   test('says in its first comment which level it has and what it needs', async () => {
     expect((await contractTests()).length).toBeGreaterThan(0);
     const comment = '/**\n * Words.\n *\n * @level full\n * @builds helm, etcd-3.6\n */\n';
-    expect(needsIn(comment, 'a.test.ts')).toEqual({
+    expect(parseTestTags(comment, 'a.test.ts')).toEqual({
       level: 'full',
       builds: ['etcd-3.6', 'helm'],
       needs: [],
@@ -152,7 +153,7 @@ describe('a contract test', () => {
     ['/** Words. */', 'a.test.ts: its first comment needs a line "@level core" or "@level full"'],
     ['/**\n * @level core\n * @builds etcd-2.0\n */', 'a.test.ts: there is no build etcd-2.0'],
   ])('without that is refused: %j', (source, words) => {
-    expect(() => needsIn(source, 'a.test.ts')).toThrow(words);
+    expect(() => parseTestTags(source, 'a.test.ts')).toThrow(words);
   });
 });
 
@@ -170,12 +171,12 @@ describe('a machine that lacks something', () => {
     ['Go', { go: false, compiled: ['helm'] as const }, ['plain', 'mounts'], [/^skipped, needs Go: compiled/]],
     ['Linux', { linux: false }, [], [/^skipped, needs Linux: plain, compiled, mounts, /]],
   ])('without %s, runs what it can and names the rest', (_, lacking, files, lines) => {
-    const choice = choose({}, tests, { ...all, ...lacking });
+    const choice = selectTests({}, tests, { ...all, ...lacking });
     expect(choice.files).toEqual(files);
     expect(formatSkipped(choice.skipped)).toEqual(lines.map((line) => expect.stringMatching(line)));
   });
 
   test('without root, asks for no local cluster and builds nothing for it', () => {
-    expect(choose({}, tests, { ...all, root: false })).toMatchObject({ localCluster: false, builds: ['helm'] });
+    expect(selectTests({}, tests, { ...all, root: false })).toMatchObject({ localCluster: false, builds: ['helm'] });
   });
 });

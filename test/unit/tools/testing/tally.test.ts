@@ -1,6 +1,6 @@
 // What counts as passed and failed, and the one last line.
 import { describe, expect, test } from '@jest/globals';
-import { countOfJest, lastLine, namesOfJest, sum } from '../../../../tools/testing/tally.ts';
+import { countOfJest, formatSummary, failedJestTests, sum } from '../../../../tools/testing/tally.ts';
 
 const none = {
   numPassedTests: 0,
@@ -38,7 +38,7 @@ test('what did not pass is named, with its file', () => {
       assertionResults: [test('c x', 'passed'), test('c y', 'pending')],
     },
   ];
-  expect(namesOfJest({ testResults })).toEqual([
+  expect(failedJestTests({ testResults })).toEqual([
     'test/unit/a.test.ts: a y (failed)',
     'test/unit/b.test.ts: could not be run',
     'test/unit/c.test.ts: c y (pending)',
@@ -50,5 +50,5 @@ test('the last line counts all stages', () => {
     { passed: 4, failed: 0 },
     { passed: 1, failed: 2 },
   ]);
-  expect(lastLine(total)).toBe('5 passed, 2 failed');
+  expect(formatSummary(total)).toBe('5 passed, 2 failed');
 });

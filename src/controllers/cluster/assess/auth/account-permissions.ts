@@ -1,49 +1,57 @@
 // The permissions that the role of an account must have, and the changes that lead there. Pure.
-import { delegatedPrefixes, rangeOf, type Permission as Asked } from '../../../../crd/helpers/access.ts';
+import { delegatedPrefixes, permissionRangeOf, type UserPermission as Asked } from '../../../../crd/helpers/access.ts';
 import type { AuthChange, AuthEntry } from '../../../../etcd/auth.ts';
-import { isWithin } from '../../../../etcd/ranges.ts';
-import type { KnownAccount, Seen } from './accounts.ts';
+import { isRangeCovered } from '../../../../etcd/ranges.ts';
+import type { KnownAccount, AccountInputs } from './accounts.ts';
 
-export type Permission = Extract<AuthEntry, { readonly kind: 'Permission' }>;
+export type PermissionEntry = Extract<AuthEntry, { readonly kind: 'Permission' }>;
 
 /** The permissions that the role of the account has in etcd. */
-export const permissionsFound = ({ found = [] }: KnownAccount): readonly Permission[] =>
+export const permissionsFound = ({ found = [] }: KnownAccount): readonly PermissionEntry[] =>
   found.filter((entry) => entry.kind === 'Permission');
 
 /** The permissions that an account is entitled to. Without its EtcdUser, the spec of the cluster still says what an account can have at most. */
-export function permissionsAllowed({ cluster }: Seen, { asker, namespace, role }: KnownAccount): readonly Permission[] {
+export function permissionsAllowed(
+  { cluster }: AccountInputs,
+  { asker, namespace, role }: KnownAccount,
+): readonly PermissionEntry[] {
   if (asker === 'gone') return [];
   const prefixes = namespace === cluster.metadata?.namespace ? [''] : delegatedPrefixes(cluster, namespace);
   const asked =
     asker === 'unknown' ? prefixes.map((prefix): Asked => ({ access: 'ReadWrite', prefix })) : asker.access.permissions;
-  return merged(asked.map((each) => ({ kind: 'Permission', role, access: each.access, ...rangeOf(each) })));
+  return mergePermissions(
+    asked.map((each) => ({ kind: 'Permission', role, access: each.access, ...permissionRangeOf(each) })),
+  );
 }
 
 /** What the account has, as far as it is still allowed. */
-export function permissionsKept(o: Seen, account: KnownAccount): readonly Permission[] {
+export function permissionsKept(o: AccountInputs, account: KnownAccount): readonly PermissionEntry[] {
   const [allowed, found] = [permissionsAllowed(o, account), permissionsFound(account)];
   const staying = found.filter((each) => isCovered(each, allowed));
-  return merged([...staying, ...allowed.filter((each) => isCovered(each, found) && !isCovered(each, staying))]);
+  return mergePermissions([
+    ...staying,
+    ...allowed.filter((each) => isCovered(each, found) && !isCovered(each, staying)),
+  ]);
 }
 
 /** Whether the other permissions together allow all that this one does. */
-const isCovered = (permission: Permission, others: readonly Permission[]): boolean =>
+const isCovered = (permission: PermissionEntry, others: readonly PermissionEntry[]): boolean =>
   (permission.access === 'ReadWrite' ? ['Read', 'Write'] : [permission.access]).every((access) =>
-    isWithin(
+    isRangeCovered(
       permission,
       others.filter((other) => other.access === access || other.access === 'ReadWrite'),
     ),
   );
 
 /** Identifies the key range of a permission, whatever its access. */
-const placeOf = ({ key, rangeEnd }: Permission): string => `${String(key.length)} ${key}${rangeEnd}`;
+const keyRangeID = ({ key, rangeEnd }: PermissionEntry): string => `${String(key.length)} ${key}${rangeEnd}`;
 
 /** Merges permissions for the same key range into one. */
-function merged(all: readonly Permission[]): readonly Permission[] {
-  const byPlace = new Map<string, Permission>();
+function mergePermissions(all: readonly PermissionEntry[]): readonly PermissionEntry[] {
+  const byPlace = new Map<string, PermissionEntry>();
   for (const each of all) {
-    const { access } = byPlace.get(placeOf(each)) ?? each;
-    byPlace.set(placeOf(each), access === each.access ? each : { ...each, access: 'ReadWrite' });
+    const { access } = byPlace.get(keyRangeID(each)) ?? each;
+    byPlace.set(keyRangeID(each), access === each.access ? each : { ...each, access: 'ReadWrite' });
   }
   return [...byPlace.values()];
 }
@@ -52,14 +60,14 @@ function merged(all: readonly Permission[]): readonly Permission[] {
  * The grants and revocations that lead to the wanted permissions. New permissions come first, so keys that stay allowed never fail. If two ranges begin
  * with one key, etcd can keep the old access beside the new one. Only a removal ends both.
  */
-export function permissionChanges(account: KnownAccount, wanted: readonly Permission[]): readonly AuthChange[] {
+export function permissionChanges(account: KnownAccount, wanted: readonly PermissionEntry[]): readonly AuthChange[] {
   const found = permissionsFound(account);
   const added = wanted.flatMap((entry): AuthChange[] => {
-    const there = found.filter((each) => placeOf(each) === placeOf(entry));
+    const there = found.filter((each) => keyRangeID(each) === keyRangeID(entry));
     if (there.length === 1 && there[0]?.access === entry.access) return [];
     return [...(there.length > 1 ? [{ entry, isWanted: false }] : []), { entry, isWanted: true }];
   });
-  const places = new Set(wanted.map(placeOf));
-  const over = merged(found).filter((each) => !places.has(placeOf(each)));
+  const places = new Set(wanted.map(keyRangeID));
+  const over = mergePermissions(found).filter((each) => !places.has(keyRangeID(each)));
   return [...added, ...over.map((entry) => ({ entry, isWanted: false }))];
 }

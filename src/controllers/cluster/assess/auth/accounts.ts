@@ -1,49 +1,55 @@
 // The accounts of EtcdUsers that etcd has, that the notes name, or that objects ask for, and which account has which name. Pure.
 import {
-  accountOf,
-  limitReached,
-  reservedNames,
-  roleOf,
+  parseAccountRole,
+  accountLimitReached,
+  reservedUserNames,
+  accountRoleName,
   usernamesOf,
-  type Account,
+  type UserAccount,
 } from '../../../../crd/helpers/accounts.ts';
 import type { Grant } from '../../../../crd/helpers/grants.ts';
 import type { AuthEntry } from '../../../../etcd/auth.ts';
-import { oncePerObject } from '../../../../values/memo.ts';
-import type { AskingUser } from '../../observed/auth/grants.ts';
+import { memoizeByObject } from '../../../../values/memo.ts';
+import type { EtcdUserFacts } from '../../observed/auth/grants.ts';
 import type { Observed } from '../../observed/observed.ts';
 
 /** The fields of an observation that decisions about accounts use. */
-export type Seen = Pick<Observed, 'cluster' | 'members' | 'auth' | 'grants' | 'now' | 'earlier'>;
+export type AccountInputs = Pick<Observed, 'cluster' | 'members' | 'auth' | 'grants' | 'now' | 'earlier'>;
 
 /** The account of an EtcdUser, with what etcd, the notes and the EtcdUser say about it. */
-export interface KnownAccount extends Account {
+export interface KnownAccount extends UserAccount {
   readonly role: string;
   readonly isInEtcd: boolean;
   readonly note: Grant | undefined;
   /** `gone`: also if the EtcdUser now asks for another account. `unknown`: the operator cannot list its namespace. */
-  readonly asker: AskingUser | 'gone' | 'unknown';
+  readonly asker: EtcdUserFacts | 'gone' | 'unknown';
   /** Undefined: etcd has not answered. */
   readonly found: readonly AuthEntry[] | undefined;
 }
 
 /** The accounts whose role exists in etcd. */
-export const accountsInEtcd = ({ auth }: Pick<Observed, 'auth'>): readonly Account[] =>
-  (auth?.entries ?? []).flatMap((entry) => (entry.kind === 'Role' ? (accountOf(entry.role) ?? []) : []));
+export const accountsInEtcd = ({ auth }: Pick<Observed, 'auth'>): readonly UserAccount[] =>
+  (auth?.entries ?? []).flatMap((entry) => (entry.kind === 'Role' ? (parseAccountRole(entry.role) ?? []) : []));
 
-const askedBy = ({ namespace, uid, access: { login, user } }: AskingUser): Account => ({ namespace, uid, login, user });
+const accountRequestedBy = ({ namespace, uid, access: { login, user } }: EtcdUserFacts): UserAccount => ({
+  namespace,
+  uid,
+  login,
+  user,
+});
 
 /** All known accounts, in the order of their rights to a name: what etcd has, what is noted as free, and then the older EtcdUser. */
-export const accountsOf: (o: Seen) => readonly KnownAccount[] = oncePerObject((o) => {
+export const accountsOf: (o: AccountInputs) => readonly KnownAccount[] = memoizeByObject((o) => {
   if (o.grants === undefined) return [];
   const { users, listed, skipped = [], notes, found } = o.grants;
   const isListed = (namespace: string) =>
     (listed === 'all' || listed.includes(namespace)) && !skipped.includes(namespace);
-  const byRole = <T extends Account>(all: readonly T[]) => new Map(all.map((each) => [roleOf(each), each]));
+  const byRole = <T extends UserAccount>(all: readonly T[]) =>
+    new Map(all.map((each) => [accountRoleName(each), each]));
   const [inEtcd, noted] = [byRole(accountsInEtcd(o)), byRole(notes?.grants ?? [])];
-  const askers = new Map(users.map((user) => [roleOf(askedBy(user)), user]));
+  const askers = new Map(users.map((user) => [accountRoleName(accountRequestedBy(user)), user]));
   const free = [...noted.values()].filter(({ taken }) => taken === undefined);
-  const asked = admitted(users, [...inEtcd.values(), ...noted.values()]);
+  const asked = admittedAccounts(users, [...inEtcd.values(), ...noted.values()]);
   return [...byRole([...inEtcd.values(), ...free, ...asked, ...noted.values()])].map(
     ([role, { namespace, uid, login, user }]): KnownAccount => ({
       namespace,
@@ -60,32 +66,35 @@ export const accountsOf: (o: Seen) => readonly KnownAccount[] = oncePerObject((o
 });
 
 /** The requested accounts that fit into the limits. An EtcdUser that already has an account keeps it. */
-function admitted(users: readonly AskingUser[], before: readonly Account[]): readonly Account[] {
+function admittedAccounts(users: readonly EtcdUserFacts[], before: readonly UserAccount[]): readonly UserAccount[] {
   const placed = new Map(before.map((account) => [account.uid, account]));
   const all = [...placed.values()];
   return users
     .filter(({ access, isDeleting }) => access.refusal === undefined && isDeleting !== true)
-    .map(askedBy)
+    .map(accountRequestedBy)
     .filter(
       (account) =>
-        placed.has(account.uid) || (limitReached(all, account.namespace) === undefined && all.push(account) > 0),
+        placed.has(account.uid) || (accountLimitReached(all, account.namespace) === undefined && all.push(account) > 0),
     );
 }
 
 /** The EtcdUser that requests this account. Undefined if it is gone or unknown. */
-export const askerOf = ({ asker }: KnownAccount): AskingUser | undefined =>
+export const etcdUserOf = ({ asker }: KnownAccount): EtcdUserFacts | undefined =>
   typeof asker === 'string' ? undefined : asker;
 
 /** The user names that accounts hold, and that `spec.auth.users` therefore cannot have. */
 export function namesOfAccounts(o: Pick<Observed, 'auth' | 'grants'>): ReadonlySet<string> {
   const noted = (o.grants?.notes?.grants ?? []).filter(({ taken }) => taken === undefined);
-  return new Set([...accountsInEtcd(o), ...noted].flatMap(usernamesOf).filter((name) => !reservedNames.includes(name)));
+  return new Set(
+    [...accountsInEtcd(o), ...noted].flatMap(usernamesOf).filter((name) => !reservedUserNames.includes(name)),
+  );
 }
 
-export const rolesOf = ({ found = [] }: KnownAccount, user: string): readonly string[] =>
+export const rolesOfUser = ({ found = [] }: KnownAccount, user: string): readonly string[] =>
   found.flatMap((entry) => (entry.kind === 'UserRole' && entry.user === user ? entry.role : []));
 
-export const hasRole = (account: KnownAccount, user: string): boolean => rolesOf(account, user).includes(account.role);
+export const hasAccountRole = (account: KnownAccount, user: string): boolean =>
+  rolesOfUser(account, user).includes(account.role);
 
 /** Whether the role of the account exists in etcd. */
 export const isRoleFound = ({ found = [] }: KnownAccount): boolean => found.some(({ kind }) => kind === 'Role');
@@ -101,10 +110,10 @@ export const ownUsers = (account: KnownAccount): readonly string[] =>
   usersFound(account).filter(
     (user) =>
       isRoleFound(account) &&
-      !reservedNames.includes(user) &&
-      (hasRole(account, user) || rolesOf(account, user).length === 0),
+      !reservedUserNames.includes(user) &&
+      (hasAccountRole(account, user) || rolesOfUser(account, user).length === 0),
   );
 
 /** The etcd users that have a name of the account, and that somebody else has created. */
-export const strangersOf = (account: KnownAccount): readonly string[] =>
+export const conflictingUsersOf = (account: KnownAccount): readonly string[] =>
   usersFound(account).filter((user) => !ownUsers(account).includes(user));

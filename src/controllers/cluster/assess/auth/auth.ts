@@ -1,7 +1,7 @@
 // What differs between the users of etcd and those of the spec. The operator adds what is missing, and removes only what it has added. Pure.
 import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
 import {
-  accountRoles,
+  etcdUserRolePrefix,
   operatorUser,
   rangeOfKey,
   rangeOfPrefix,
@@ -9,35 +9,43 @@ import {
   type AuthNames,
 } from '../../../../etcd/auth.ts';
 import { minorOf } from '../../../../etcd/versions.ts';
-import { claims, type ConfigMap } from '../../../../kube/objects.ts';
-import { same } from '../../../../values/same.ts';
+import { claimKind, type ConfigMap } from '../../../../kube/objects.ts';
+import { deepEqual } from '../../../../values/same.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { authNotesName, clusterLabels, type ClusterName } from '../../desired/names.ts';
-import { ownedMetadata, ownerReferences } from '../../desired/user-fields.ts';
-import { nameOfPassword, notedVersion, type AuthNotes, type PasswordSecret } from '../../observed/auth/auth.ts';
+import { ownedObjectMetadata, ownerReferences } from '../../desired/user-fields.ts';
+import { nameOfPassword, notedPasswordVersion, type AuthNotes, type PasswordSecret } from '../../observed/auth/auth.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { namesOfAccounts } from './accounts.ts';
 import { latchedClusterID } from '../identity.ts';
-import { answerOf } from '../members.ts';
-import { faultOf, isResting, isTrimmed, staysTrimmed, trimmedIn, type Login } from './passwords.ts';
+import { reachableAnswerOf } from '../members.ts';
+import {
+  passwordFaultOf,
+  isPasswordBackingOff,
+  isPasswordTrimmed,
+  staysTrimmed,
+  trimmedUsersOf,
+  type UserWithSecret,
+} from './passwords.ts';
 
-type Seen = Pick<Observed, 'cluster' | 'members' | 'auth' | 'authNotes'>;
+type AuthStateInputs = Pick<Observed, 'cluster' | 'members' | 'auth' | 'authNotes'>;
 
-const on: AuthEntry = { kind: 'Enabled' };
-const has = (entries: readonly AuthEntry[], entry: AuthEntry): boolean => entries.some((each) => same(each, entry));
+const enabledEntry: AuthEntry = { kind: 'Enabled' };
+const includesEntry = (entries: readonly AuthEntry[], entry: AuthEntry): boolean =>
+  entries.some((each) => deepEqual(each, entry));
 
 /** Whether authentication is enabled in etcd. While etcd does not answer: as the status says. */
 export const isAuthOn = ({ auth, cluster }: Pick<Observed, 'auth' | 'cluster'>): boolean =>
-  auth === undefined ? cluster.status?.auth?.enabled === true : has(auth.entries, on);
+  auth === undefined ? cluster.status?.auth?.enabled === true : includesEntry(auth.entries, enabledEntry);
 
 /** The auth notes that hold for this etcd cluster. Those of another cluster ID are reset: the data of a snapshot can have older users and passwords. */
-export function notesOf(o: Seen): AuthNotes {
+export function currentAuthNotes(o: AuthStateInputs): AuthNotes {
   const clusterID = latchedClusterID(o) ?? '';
-  const trimmed = trimmedIn(o.authNotes);
+  const trimmed = trimmedUsersOf(o.authNotes);
   if (o.authNotes?.clusterID !== clusterID)
     return {
       clusterID,
-      made: madeBefore(o, clusterID),
+      made: inheritedEntries(o, clusterID),
       passwords: {},
       trimmed,
       ...(o.authNotes?.operator === undefined ? {} : { operator: '' }),
@@ -50,16 +58,16 @@ export function notesOf(o: Seen): AuthNotes {
  * The entries that the operator had added to the previous etcd cluster. After a restore in place or a loss of quorum, the new etcd cluster has users of
  * the old one, also some that the spec had removed.
  */
-function madeBefore({ cluster, authNotes }: Seen, clusterID: string): readonly AuthEntry[] {
+function inheritedEntries({ cluster, authNotes }: AuthStateInputs, clusterID: string): readonly AuthEntry[] {
   const last = cluster.status?.recoveries?.at(-1);
   const isSuccessor = last?.newClusterID === clusterID && authNotes?.clusterID === last.clusterID;
   return isSuccessor ? [...authNotes.made, ...(authNotes.former ?? [])] : [];
 }
 
 /** Which users and roles the operator asks etcd for. */
-export function authNames(o: Seen): AuthNames {
+export function authNames(o: AuthStateInputs): AuthNames {
   const { auth } = o.cluster.spec;
-  const { made, operator } = notesOf(o);
+  const { made, operator } = currentAuthNotes(o);
   const own = operator === undefined ? [] : [{ kind: 'User', user: operatorUser } as const];
   const all = [...(auth === undefined ? [] : wantedEntries(auth)), ...made, ...own];
   const namesOf = (entries: readonly string[]) => [...new Set(entries)].sort();
@@ -85,24 +93,24 @@ export interface AuthChanges {
 }
 
 /** What to do about users and roles. Whether authentication is on is a question of its own. */
-export function authChanges(o: Observed): AuthChanges {
+export function planAuthChanges(o: Observed): AuthChanges {
   const { auth } = o.cluster.spec;
   const found = o.auth?.entries ?? [];
   // While authentication is on, etcd needs the user root.
   const needed = isAuthOn(o) ? rootEntries : [];
   const isFree = isOfNoAccount(o);
   const wanted = auth === undefined ? needed : wantedEntries(auth).filter(isFree);
-  const added = auth === undefined ? [] : wanted.filter((entry) => !has(found, entry));
-  const { made } = notesOf(o);
+  const added = auth === undefined ? [] : wanted.filter((entry) => !includesEntry(found, entry));
+  const { made } = currentAuthNotes(o);
   const isOver = (entry: AuthEntry) =>
     entry.kind !== 'Enabled' &&
-    made.some((each) => isSamePlace(each, entry)) &&
-    !has(wanted, entry) &&
+    made.some((each) => isSameEntryIgnoringAccess(each, entry)) &&
+    !includesEntry(wanted, entry) &&
     // A permission for the same keys replaces this one.
-    !added.some((each) => isSamePlace(each, entry));
+    !added.some((each) => isSameEntryIgnoringAccess(each, entry));
   return {
     added,
-    removed: found.filter(isFree).filter(isOver).sort(wholeLast),
+    removed: found.filter(isFree).filter(isOver).sort(byRemovalOrder),
     passwords: passwordChanges(o, added).filter(({ user }) => isFree({ kind: 'User', user })),
   };
 }
@@ -111,55 +119,59 @@ export function authChanges(o: Observed): AuthChanges {
 function isOfNoAccount(o: Observed): (entry: AuthEntry) => boolean {
   const names = namesOfAccounts(o);
   return (entry) =>
-    !('user' in entry && names.has(entry.user)) && !('role' in entry && entry.role.startsWith(accountRoles));
+    !('user' in entry && names.has(entry.user)) && !('role' in entry && entry.role.startsWith(etcdUserRolePrefix));
 }
 
 /** Two permissions for the same keys of a role are one, whatever they allow. */
-const isSamePlace = (a: AuthEntry, b: AuthEntry): boolean =>
-  a.kind === 'Permission' && b.kind === 'Permission' ? same({ ...a, access: b.access }, b) : same(a, b);
+const isSameEntryIgnoringAccess = (a: AuthEntry, b: AuthEntry): boolean =>
+  a.kind === 'Permission' && b.kind === 'Permission' ? deepEqual({ ...a, access: b.access }, b) : deepEqual(a, b);
 
-const order = ['UserRole', 'User', 'Permission', 'Role', 'Enabled'] as const;
+const removalOrder = ['UserRole', 'User', 'Permission', 'Role', 'Enabled'] as const;
 /** Sorts a role binding before its user, and a permission before its role. */
-const wholeLast = (a: AuthEntry, b: AuthEntry): number => order.indexOf(a.kind) - order.indexOf(b.kind);
+const byRemovalOrder = (a: AuthEntry, b: AuthEntry): number =>
+  removalOrder.indexOf(a.kind) - removalOrder.indexOf(b.kind);
 
 function passwordChanges(o: Observed, added: readonly AuthEntry[]): readonly PasswordChange[] {
   const { auth } = o.cluster.spec;
   if (auth === undefined) return [];
-  const notes = notesOf(o);
-  return loginsOf(auth).flatMap(({ user, secret }): PasswordChange[] => {
-    const noted = notedVersion(notes, user);
+  const notes = currentAuthNotes(o);
+  return specUsersOf(auth).flatMap(({ user, secret }): PasswordChange[] => {
+    const noted = notedPasswordVersion(notes, user);
     if (secret === undefined) return noted === undefined ? [] : [{ user }];
     const version = o.auth?.passwords[nameOfPassword(secret)] ?? '';
-    const isSet = noted === version && !has(added, { kind: 'User', user });
-    if (isSet || faultOf(o, notes, { user, secret }) !== undefined || isResting(o, { user, secret })) return [];
-    return [{ user, secret: { ...secret, version }, isTrimmed: isTrimmed(notes, user) }];
+    const isSet = noted === version && !includesEntry(added, { kind: 'User', user });
+    if (isSet || passwordFaultOf(o, notes, { user, secret }) !== undefined || isPasswordBackingOff(o, { user, secret }))
+      return [];
+    return [{ user, secret: { ...secret, version }, isTrimmed: isPasswordTrimmed(notes, user) }];
   });
 }
 
 /** The notes once these changes are made. */
-export function notesAfter(o: Seen, { added, removed, passwords }: AuthChanges): AuthNotes {
-  const notes = notesOf(o);
+export function authNotesAfter(o: AuthStateInputs, { added, removed, passwords }: AuthChanges): AuthNotes {
+  const notes = currentAuthNotes(o);
   const isKept = (entry: AuthEntry) =>
-    !has(removed, entry) &&
-    (has(o.auth?.entries ?? [], entry) || has(added, entry) || (entry.kind === 'Enabled' && wantsAuth(o)));
-  const others = notes.made.filter((entry) => !added.some((each) => isSamePlace(each, entry)));
+    !includesEntry(removed, entry) &&
+    (includesEntry(o.auth?.entries ?? [], entry) ||
+      includesEntry(added, entry) ||
+      (entry.kind === 'Enabled' && wantsAuth(o)));
+  const others = notes.made.filter((entry) => !added.some((each) => isSameEntryIgnoringAccess(each, entry)));
   const made = [...others, ...added].filter(isKept);
-  const users = (o.cluster.spec.auth === undefined ? [] : loginsOf(o.cluster.spec.auth)).map(({ user }) => user);
+  const users = (o.cluster.spec.auth === undefined ? [] : specUsersOf(o.cluster.spec.auth)).map(({ user }) => user);
   const before = Object.entries(notes.passwords).filter(
     ([user]) => users.includes(user) && !passwords.some((each) => each.user === user),
   );
   const set = passwords.flatMap(({ user, secret }) => (secret === undefined ? [] : [[user, secret.version] as const]));
   const { switchedAt } = notes;
   const former = [...(notes.former ?? []), ...removed].filter(
-    (entry, i, all) => !has(made, entry) && !has(all.slice(0, i), entry),
+    (entry, i, all) => !includesEntry(made, entry) && !includesEntry(all.slice(0, i), entry),
   );
   return {
     clusterID: notes.clusterID,
     made,
     ...(former.length === 0 ? {} : { former }),
     passwords: Object.fromEntries([...before, ...set]),
-    trimmed: loginsWithSecret(o)
-      .filter((login) => isTrimmed(notes, login.user) && staysTrimmed(o, login))
+    trimmed: usersWithPasswordSecret(o)
+      .filter((login) => isPasswordTrimmed(notes, login.user) && staysTrimmed(o, login))
       .map(({ user }) => user),
     ...withoutUndefined({ operator: notes.operator }),
     ...(switchedAt === undefined || !wantsAuth(o) ? {} : { switchedAt }),
@@ -169,17 +181,19 @@ export function notesAfter(o: Seen, { added, removed, passwords }: AuthChanges):
 export const wantsAuth = ({ cluster }: Pick<Observed, 'cluster'>): boolean => cluster.spec.auth?.enabled === true;
 
 /** Whether to turn authentication off: the spec says so, or no longer asks for what the operator has turned on. If it was turned on by hand, it stays on. */
-export const isAuthOver = (o: Seen): boolean =>
-  isAuthOn(o) && !wantsAuth(o) && (o.cluster.spec.auth !== undefined || has(notesOf(o).made, on));
+export const shouldDisableAuth = (o: AuthStateInputs): boolean =>
+  isAuthOn(o) &&
+  !wantsAuth(o) &&
+  (o.cluster.spec.auth !== undefined || includesEntry(currentAuthNotes(o).made, enabledEntry));
 
-export const loginsWithSecret = ({ cluster: { spec } }: Pick<Observed, 'cluster'>): readonly Login[] =>
-  (spec.auth === undefined ? [] : loginsOf(spec.auth)).flatMap(({ user, secret }) =>
+export const usersWithPasswordSecret = ({ cluster: { spec } }: Pick<Observed, 'cluster'>): readonly UserWithSecret[] =>
+  (spec.auth === undefined ? [] : specUsersOf(spec.auth)).flatMap(({ user, secret }) =>
     secret === undefined ? [] : [{ user, secret }],
   );
 
 /** Whether members of 3.4 and of another minor version are mixed. With a password that a newer member writes, anybody can log in at members of etcd 3.4. */
 export function isBetween34And35(o: Pick<Observed, 'members'>): boolean {
-  const versions = o.members.flatMap((m) => [m.latch.version, answerOf(m)?.version]);
+  const versions = o.members.flatMap((m) => [m.latch.version, reachableAnswerOf(m)?.version]);
   const minors = new Set(versions.flatMap((version) => (version === undefined ? [] : [minorOf(version)])));
   return minors.has('3.4') && minors.size > 1;
 }
@@ -188,7 +202,7 @@ export function isBetween34And35(o: Pick<Observed, 'members'>): boolean {
  * Whether clients are kept out until authentication is on. Only in a new cluster that no client has ever reached, and not if members must first restart
  * with TLS.
  */
-export function awaitsAuth(o: Seen): boolean {
+export function awaitsAuth(o: AuthStateInputs): boolean {
   const { auth, history = [], plan } = o.cluster.status ?? {};
   const wasSettled = [plan, ...history].some((each) => each?.kind === 'Settled');
   const isOpen = wasSettled || auth !== undefined || o.members.some(({ pod }) => pod?.inQuorum === true);
@@ -197,12 +211,13 @@ export function awaitsAuth(o: Seen): boolean {
 }
 
 /** The spec has users, or the operator has added some earlier. */
-export const hasUsers = (o: Seen): boolean => o.cluster.spec.auth !== undefined || notesOf(o).made.length > 0;
+export const hasUsers = (o: AuthStateInputs): boolean =>
+  o.cluster.spec.auth !== undefined || currentAuthNotes(o).made.length > 0;
 
 // The users and roles that the spec asks for, and the ConfigMap with the notes about them.
 
-type Auth = NonNullable<EtcdClusterSpec['auth']>;
-type Role = NonNullable<Auth['roles']>[number];
+type AuthSpec = NonNullable<EtcdClusterSpec['auth']>;
+type RoleSpec = NonNullable<AuthSpec['roles']>[number];
 
 /** The user root and its role. etcd turns authentication on only with this user. Where members ask for certificates, the operator is this user. */
 export const rootEntries: readonly AuthEntry[] = [
@@ -212,7 +227,7 @@ export const rootEntries: readonly AuthEntry[] = [
 ];
 
 /** The users, roles and permissions of the spec, in the order in which etcd accepts them. Whether authentication is on is not among them. */
-const wantedEntries = ({ roles = [], users = [] }: Auth): readonly AuthEntry[] => [
+const wantedEntries = ({ roles = [], users = [] }: AuthSpec): readonly AuthEntry[] => [
   ...rootEntries,
   ...roles.flatMap(entriesOfRole),
   ...users.flatMap(({ name: user, roles: own = [] }): AuthEntry[] => [
@@ -221,20 +236,20 @@ const wantedEntries = ({ roles = [], users = [] }: Auth): readonly AuthEntry[] =
   ]),
 ];
 
-const entriesOfRole = ({ name: role, permissions = [] }: Role): AuthEntry[] => [
+const entriesOfRole = ({ name: role, permissions = [] }: RoleSpec): AuthEntry[] => [
   { kind: 'Role', role },
   ...permissions
     .map(({ access, key, rangeEnd, prefix }): Permission => {
       const range = key === undefined ? rangeOfPrefix(prefix ?? '') : rangeOfKey(key, rangeEnd);
       return { kind: 'Permission', role, access, ...range };
     })
-    .reduce<readonly Permission[]>(together, []),
+    .reduce<readonly Permission[]>(mergePermission, []),
 ];
 
 type Permission = Extract<AuthEntry, { readonly kind: 'Permission' }>;
 
 /** Adds a permission, or merges it with one for the same keys. etcd keeps one permission for the same keys of a role. */
-function together(all: readonly Permission[], next: Permission): readonly Permission[] {
+function mergePermission(all: readonly Permission[], next: Permission): readonly Permission[] {
   const same = all.findIndex(({ key, rangeEnd }) => key === next.key && rangeEnd === next.rangeEnd);
   const before = all[same];
   if (before === undefined) return [...all, next];
@@ -242,20 +257,24 @@ function together(all: readonly Permission[], next: Permission): readonly Permis
 }
 
 /** Each user of the spec, with the Secret that has the password. */
-const loginsOf = ({ rootPasswordSecret, users = [] }: Auth) => [
+const specUsersOf = ({ rootPasswordSecret, users = [] }: AuthSpec) => [
   { user: 'root', secret: rootPasswordSecret },
   ...users.map(({ name, passwordSecret }) => ({ user: name, secret: passwordSecret })),
 ];
 
-export interface PVC {
+export interface ClaimReference {
   readonly name: string;
   readonly uid: string;
 }
 
 /** The ConfigMap with the auth notes. The PVCs own the notes as well: a cluster that continues with their data has the same users. */
-export function authNotes(cluster: ClusterName, pvcs: readonly PVC[], data: NonNullable<ConfigMap['data']>): ConfigMap {
-  const metadata = ownedMetadata(cluster, authNotesName(cluster.name), clusterLabels(cluster));
-  const { apiVersion, kind } = claims;
+export function desiredAuthNotesConfigMap(
+  cluster: ClusterName,
+  pvcs: readonly ClaimReference[],
+  data: NonNullable<ConfigMap['data']>,
+): ConfigMap {
+  const metadata = ownedObjectMetadata(cluster, authNotesName(cluster.name), clusterLabels(cluster));
+  const { apiVersion, kind } = claimKind;
   const owners = pvcs.map(({ name, uid }) => ({ apiVersion, kind, name, uid }));
   return {
     apiVersion: 'v1',

@@ -3,91 +3,94 @@
 // Why a new Pod is the way back in: docs/decisions/0017-users.md
 import { operatorUser } from '../../../../etcd/auth.ts';
 import { wantedTLS } from '../../desired/tls.ts';
-import type { Member } from '../../observed/member.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { awaitsAuth, isAuthOn, isBetween34And35, notesOf, wantsAuth } from './auth.ts';
+import { awaitsAuth, isAuthOn, isBetween34And35, currentAuthNotes, wantsAuth } from './auth.ts';
 
-export type Seen = Pick<Observed, 'cluster' | 'members' | 'auth' | 'authNotes' | 'login'>;
+export type OperatorLoginInputs = Pick<Observed, 'cluster' | 'members' | 'auth' | 'authNotes' | 'login'>;
 
-const wantsNoCertificates = ({ cluster: { spec } }: Pick<Seen, 'cluster'>): boolean =>
+const wantsNoCertificates = ({ cluster: { spec } }: Pick<OperatorLoginInputs, 'cluster'>): boolean =>
   spec.tls?.client.requireCertificate === false;
 
 /** The spec asks for authentication with passwords alone. */
-export const wantsLogin = (o: Pick<Seen, 'cluster'>): boolean =>
+export const wantsPasswordAuth = (o: Pick<OperatorLoginInputs, 'cluster'>): boolean =>
   wantsAuth(o) && wantsNoCertificates(o) && wantedTLS(o.cluster.spec).client !== 'Off';
 
 /** The operator has created its user, or has begun to. */
-export const hasLogin = ({ authNotes }: Seen): boolean => authNotes?.operator !== undefined;
+export const hasOperatorUser = ({ authNotes }: OperatorLoginInputs): boolean => authNotes?.operator !== undefined;
 
 /** Whether the operator logs in with its own password. Otherwise somebody has turned authentication on by hand, and only a certificate lets the operator in. */
-const usesLogin = (o: Seen): boolean => wantsAuth(o) || hasLogin(o);
+const usesOperatorPassword = (o: OperatorLoginInputs): boolean => wantsAuth(o) || hasOperatorUser(o);
 
 /** This etcd cluster has got the password that the Secret has now, and no member has refused it since. */
-export const isLoginReady = (o: Seen): boolean =>
-  o.login !== undefined && o.login.version !== '' && o.login.version === notesOf(o).operator;
+export const isOperatorPasswordSet = (o: OperatorLoginInputs): boolean =>
+  o.login !== undefined && o.login.version !== '' && o.login.version === currentAuthNotes(o).operator;
 
 /** The member has https, and asks clients for no certificate. */
-export const lacksCertificates = ({ pod }: Member): boolean => pod?.withoutCertificates === true;
+export const runsWithoutClientCertAuth = ({ pod }: ObservedMember): boolean => pod?.withoutCertificates === true;
 
 /**
  * Whether the operator needs its own user with a password. Also after the spec has changed, until the last member asks for certificates or authentication
  * is off.
  */
-export const needsLogin = (o: Seen): boolean =>
-  wantsLogin(o) || (o.members.some(lacksCertificates) && (awaitsAuth(o) || (hasLogin(o) && isAuthOn(o))));
+export const needsOperatorPassword = (o: OperatorLoginInputs): boolean =>
+  wantsPasswordAuth(o) ||
+  (o.members.some(runsWithoutClientCertAuth) && (awaitsAuth(o) || (hasOperatorUser(o) && isAuthOn(o))));
 
 /**
  * Whether `spec.auth.users` has the name of the operator's user. An earlier CRD allowed this name. Such a user has a password that an application knows,
  * so it must never get the role root.
  */
-export const isNameTaken = ({ cluster }: Seen): boolean =>
+export const isOperatorNameTaken = ({ cluster }: OperatorLoginInputs): boolean =>
   cluster.spec.auth?.users?.some(({ name }) => name === operatorUser) === true;
 
 /** The spec asks for no certificates, but the next Pod of this member has to. A member that runs without them stays so: its clients have none. */
-export const mustAskForCertificate = (o: Seen, m: Member | undefined): boolean =>
-  !isOfCopy(m) && (awaitsUsers(o) || awaitsPassword(o, m));
+export const mustAskForCertificate = (o: OperatorLoginInputs, m: ObservedMember | undefined): boolean =>
+  !isStandbyMember(m) && (awaitsUsers(o) || awaitsPassword(o, m));
 
 /** Such a member never falls back to client certificates. Clients must get in right after the takeover. The operator then gets in with the password of root. */
-const isOfCopy = (m: Member | undefined): boolean => m?.latch.standby === 'Follows';
+const isStandbyMember = (m: ObservedMember | undefined): boolean => m?.latch.standby === 'Follows';
 
 /** Whether the member needs client certificates until etcd has the operator's password. */
-function awaitsPassword(o: Seen, m: Member | undefined): boolean {
-  if (!wantsNoCertificates(o) || isLoginReady(o) || keepsOldPassword(o)) return false;
-  if (m !== undefined && lacksCertificates(m) && usesLogin(o)) return false;
-  return isAuthOn(o) || hasLogin(o) || (wantsAuth(o) && hasEarlierUsers(o));
+function awaitsPassword(o: OperatorLoginInputs, m: ObservedMember | undefined): boolean {
+  if (!wantsNoCertificates(o) || isOperatorPasswordSet(o) || keepsOldPassword(o)) return false;
+  if (m !== undefined && runsWithoutClientCertAuth(m) && usesOperatorPassword(o)) return false;
+  return isAuthOn(o) || hasOperatorUser(o) || (wantsAuth(o) && hasEarlierUsers(o));
 }
 
 /**
  * Whether members need client certificates until authentication is on. Until authentication is on, only certificates protect the keys: those of a cluster
  * that has asked for them so far, or those of a snapshot.
  */
-function awaitsUsers(o: Seen): boolean {
-  if (!wantsLogin(o) || isAuthOn(o) || o.members.some(lacksCertificates)) return false;
+function awaitsUsers(o: OperatorLoginInputs): boolean {
+  if (!wantsPasswordAuth(o) || isAuthOn(o) || o.members.some(runsWithoutClientCertAuth)) return false;
   return isRestored(o) || o.members.some(({ pod }) => (pod?.tls?.client ?? 'Off') !== 'Off');
 }
 
-const isRestored = ({ members }: Seen): boolean => members.some(({ latch }) => latch.restored !== undefined);
+const isRestored = ({ members }: OperatorLoginInputs): boolean =>
+  members.some(({ latch }) => latch.restored !== undefined);
 
 /**
  * Whether the operator keeps its earlier password during the upgrade from 3.4. No password changes then, and the upgrade could not end while a member
  * waits for one.
  */
-const keepsOldPassword = (o: Seen): boolean => isBetween34And35(o) && (notesOf(o).operator ?? '') !== '';
+const keepsOldPassword = (o: OperatorLoginInputs): boolean =>
+  isBetween34And35(o) && (currentAuthNotes(o).operator ?? '') !== '';
 
 /**
  * Whether the data possibly has users: it was restored, or the operator has enabled authentication before. Before a member answers, nobody knows whether
  * its data has authentication on.
  */
-const hasEarlierUsers = (o: Seen): boolean =>
+const hasEarlierUsers = (o: OperatorLoginInputs): boolean =>
   isRestored(o) || o.authNotes?.made.some(({ kind }) => kind === 'Enabled') === true;
 
 /** The Pod asks for certificates only to let the operator in, while clients use other members without any. */
-export const isForOperatorOnly = (o: Seen, { pod }: Member): boolean =>
+export const isForOperatorOnly = (o: OperatorLoginInputs, { pod }: ObservedMember): boolean =>
   pod?.letsOperatorIn === true &&
-  wantsLogin(o) &&
+  wantsPasswordAuth(o) &&
   !awaitsUsers(o) &&
-  (isLoginReady(o) || (o.members.some(lacksCertificates) && !isBetween34And35(o)));
+  (isOperatorPasswordSet(o) || (o.members.some(runsWithoutClientCertAuth) && !isBetween34And35(o)));
 
 /** The member would know the operator by a password, and accepts none. */
-export const locksOut = (o: Seen, m: Member): boolean =>
-  m.answer.asksForUser === true && lacksCertificates(m) && usesLogin(o);
+export const locksOutOperator = (o: OperatorLoginInputs, m: ObservedMember): boolean =>
+  m.answer.asksForUser === true && runsWithoutClientCertAuth(m) && usesOperatorPassword(o);

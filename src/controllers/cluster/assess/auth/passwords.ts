@@ -3,17 +3,17 @@ import { minorOf } from '../../../../etcd/versions.ts';
 import type { PasswordFlaw } from '../../../../values/password.ts';
 import {
   nameOfPassword,
-  notedVersion,
+  notedPasswordVersion,
   type AuthNotes,
   type PasswordSecret,
   type RefusedPassword,
 } from '../../observed/auth/auth.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { answerOf } from '../members.ts';
+import { reachableAnswerOf } from '../members.ts';
 
-type Seen = Pick<Observed, 'members' | 'auth'>;
+type PasswordInputs = Pick<Observed, 'members' | 'auth'>;
 
-export interface Login {
+export interface UserWithSecret {
   readonly user: string;
   readonly secret: PasswordSecret;
 }
@@ -21,16 +21,21 @@ export interface Login {
 /** Why the password in a Secret cannot be set. */
 export type PasswordFault = 'NoSecret' | 'NoKey' | Exclude<PasswordFlaw, 'LineBreak'>;
 
-export const flawsIn = ({ auth }: Seen, secret: PasswordSecret): readonly PasswordFlaw[] =>
+export const observedPasswordFlaws = ({ auth }: PasswordInputs, secret: PasswordSecret): readonly PasswordFlaw[] =>
   auth?.flaws?.[nameOfPassword(secret)] ?? [];
 
 /** Why this password cannot be set, as far as the Secret alone shows. */
-export function faultOf(o: Seen, notes: AuthNotes, { user, secret }: Login): PasswordFault | undefined {
+export function passwordFaultOf(
+  o: PasswordInputs,
+  notes: AuthNotes,
+  { user, secret }: UserWithSecret,
+): PasswordFault | undefined {
   const version = o.auth?.passwords[nameOfPassword(secret)];
-  const flaws = flawsIn(o, secret);
+  const flaws = observedPasswordFlaws(o, secret);
   if (version === undefined) return 'NoSecret';
   if (version === '') return flaws.find((flaw) => flaw === 'Empty' || flaw === 'NoText') ?? 'NoKey';
-  const possiblyFits = notedVersion(notes, user) === version || isTrimmed(notes, user) || runsOnePatchOf34(o);
+  const possiblyFits =
+    notedPasswordVersion(notes, user) === version || isPasswordTrimmed(notes, user) || runsOnePatchOf34(o);
   return flaws.includes('TooLong') && !possiblyFits ? 'TooLong' : undefined;
 }
 
@@ -38,28 +43,33 @@ export function faultOf(o: Seen, notes: AuthNotes, { user, secret }: Login): Pas
  * Whether all members run the same patch of 3.4. Early patches of 3.4 take a long password, and later ones refuse it. Each member decides alone, so all
  * must run the same.
  */
-function runsOnePatchOf34({ members }: Seen): boolean {
-  const [version = '', ...others] = new Set(members.flatMap((m) => answerOf(m)?.version ?? m.latch.version ?? []));
+function runsOnePatchOf34({ members }: PasswordInputs): boolean {
+  const [version = '', ...others] = new Set(
+    members.flatMap((m) => reachableAnswerOf(m)?.version ?? m.latch.version ?? []),
+  );
   return minorOf(version) === '3.4' && others.length === 0;
 }
 
 /** The users whose password is set without its final line break. Notes without the list are from 0.1.0: then all users. */
-export const trimmedIn = (notes: AuthNotes | undefined): readonly string[] =>
+export const trimmedUsersOf = (notes: AuthNotes | undefined): readonly string[] =>
   notes?.trimmed ?? Object.keys(notes?.passwords ?? {});
 
-export const isTrimmed = (notes: AuthNotes, user: string): boolean => trimmedIn(notes).includes(user);
+export const isPasswordTrimmed = (notes: AuthNotes, user: string): boolean => trimmedUsersOf(notes).includes(user);
 
 /**
  * Whether trimming continues: the Secret has no password, or one with a line break. With a password that has no line break, the application no longer
  * depends on the difference.
  */
-export const staysTrimmed = (o: Seen, { secret }: Login): boolean =>
-  (o.auth?.passwords[nameOfPassword(secret)] ?? '') === '' || flawsIn(o, secret).includes('LineBreak');
+export const staysTrimmed = (o: PasswordInputs, { secret }: UserWithSecret): boolean =>
+  (o.auth?.passwords[nameOfPassword(secret)] ?? '') === '' || observedPasswordFlaws(o, secret).includes('LineBreak');
 
-type Remembered = Pick<Observed, 'auth' | 'earlier' | 'now'>;
+type RefusalInputs = Pick<Observed, 'auth' | 'earlier' | 'now'>;
 
 /** etcd has refused this version of the Secret. */
-export const refusalOf = ({ auth, earlier }: Remembered, { user, secret }: Login): RefusedPassword | undefined =>
+export const passwordRefusalOf = (
+  { auth, earlier }: RefusalInputs,
+  { user, secret }: UserWithSecret,
+): RefusedPassword | undefined =>
   earlier?.passwordsRefused?.find(
     (each) => each.user === user && each.version === auth?.passwords[nameOfPassword(secret)],
   );
@@ -68,9 +78,9 @@ export const refusalOf = ({ auth, earlier }: Remembered, { user, secret }: Login
  * Whether the retry of a refused password still waits. Each pause is as long as all before it: a short refusal ends soon, and a lasting one leaves the
  * status steady.
  */
-export function isResting(o: Remembered, login: Login): boolean {
-  const refusal = refusalOf(o, login);
-  return refusal !== undefined && o.now < refusal.at + Math.max(firstPauseMs, refusal.at - refusal.since);
+export function isPasswordBackingOff(o: RefusalInputs, login: UserWithSecret): boolean {
+  const refusal = passwordRefusalOf(o, login);
+  return refusal !== undefined && o.now < refusal.at + Math.max(firstRetryDelayMs, refusal.at - refusal.since);
 }
 
-const firstPauseMs = 10_000;
+const firstRetryDelayMs = 10_000;

@@ -1,6 +1,6 @@
 // Whether EtcdUsers of other namespaces have credentials, or had a certificate from a CA that members still trust. Pure.
 import type { EtcdClusterStatus } from '../../../../crd/schema/etcdcluster.ts';
-import { milliseconds, rfc3339 } from '../../../../values/time.ts';
+import { parseTimeMs, rfc3339 } from '../../../../values/time.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { accountsInEtcd } from './accounts.ts';
 
@@ -18,5 +18,5 @@ export function tenantsStatus(o: Observed): EtcdClusterStatus['tenants'] {
   const present = namespacesOfTenants(o).length > 0;
   if (present !== (before?.present ?? false)) return { present, sinceTime: rfc3339(o.now) };
   if (before === undefined || present) return before;
-  return (o.certificates?.trustingSince ?? 0) > milliseconds(before.sinceTime) ? undefined : before;
+  return (o.certificates?.trustingSince ?? 0) > parseTimeMs(before.sinceTime) ? undefined : before;
 }

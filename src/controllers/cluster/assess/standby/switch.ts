@@ -2,47 +2,47 @@
 import type { SwitchState } from '../../../../agent/protocol/feed-task.ts';
 import type { SwitchStatus } from '../../../../crd/schema/switch.ts';
 import type { Observed } from '../../observed/observed.ts';
-import type { OldPod } from '../../observed/standby/source-objects.ts';
+import type { SourcePod } from '../../observed/standby/source-objects.ts';
 
-type Noted = Pick<Observed, 'cluster'>;
+type SwitchInputs = Pick<Observed, 'cluster'>;
 
 /** The note of a switch that has begun, and is neither complete nor rolled back. */
-export function openSwitch({ cluster: { status } }: Noted): SwitchStatus | undefined {
+export function openSwitch({ cluster: { status } }: SwitchInputs): SwitchStatus | undefined {
   return status?.switch?.completionTime === undefined ? status?.switch : undefined;
 }
 
-export const isSwitchOpen = (o: Noted): boolean => openSwitch(o) !== undefined;
+export const isSwitchOpen = (o: SwitchInputs): boolean => openSwitch(o) !== undefined;
 
 /** Identifies a switch for the feeder. It includes the time, because a later EtcdOperation can have the same name. */
 export const switchID = ({ operation, askedTime }: SwitchStatus): string => `${operation}@${askedTime}`;
 
 /** The feeder's progress on this switch. Undefined if the feeder does not answer, or has had no order for this switch since its start. */
-export function feederOn(o: Observed, note: SwitchStatus): SwitchState | undefined {
+export function feederSwitchState(o: Observed, note: SwitchStatus): SwitchState | undefined {
   const state = o.standby?.state?.switch;
   return state?.operation === switchID(note) ? state : undefined;
 }
 
 /** The addresses that answer with the cluster ID of the source. */
-export const answering = (o: Observed): readonly string[] => [
+export const sourceAddresses = (o: Observed): readonly string[] => [
   ...new Set((o.standby?.state?.answering ?? []).map(({ address }) => address)),
 ];
 
 /** The Pods that answer as the source. Not those with the address of their node: it says nothing about which of its Pods has answered. */
-export const answeringPods = (o: Observed): readonly OldPod[] =>
+export const answeringSourcePods = (o: Observed): readonly SourcePod[] =>
   (o.old?.pods ?? []).filter(
-    ({ hasNodeAddress, addresses }) => !hasNodeAddress && answering(o).some((each) => addresses.includes(each)),
+    ({ hasNodeAddress, addresses }) => !hasNodeAddress && sourceAddresses(o).some((each) => addresses.includes(each)),
   );
 
 /** Addresses of members of the source that have no Pod in this namespace. A member also answers at the address of its Service. */
-export function answeringElsewhere(o: Observed): readonly string[] {
+export function externalSourceAddresses(o: Observed): readonly string[] {
   const all = o.standby?.state?.answering ?? [];
-  const ofPods = answeringPods(o).flatMap(({ addresses }) => addresses);
+  const ofPods = answeringSourcePods(o).flatMap(({ addresses }) => addresses);
   const inPods = all.filter(({ address }) => ofPods.includes(address)).map(({ memberID }) => memberID);
   return [...new Set(all.filter(({ memberID }) => !inPods.includes(memberID)).map(({ address }) => address))];
 }
 
 /** The owner that would recreate this Pod. A paused EtcdCluster creates nothing. */
-export function activeOwner({ old }: Observed, { owner }: OldPod): OldPod['owner'] {
+export function activeOwner({ old }: Observed, { owner }: SourcePod): SourcePod['owner'] {
   return owner?.uid === old?.cluster?.uid && old?.cluster?.isPaused === true ? undefined : owner;
 }
 
@@ -50,10 +50,10 @@ export function activeOwner({ old }: Observed, { owner }: OldPod): OldPod['owner
  * Whether a source Pod has a PVC and no active owner. Without a PVC, the data ends with the Pod. With an owner, the next Pod can start empty, or with the
  * data of an old snapshot.
  */
-export const canBeDeleted = (o: Observed, pod: OldPod): boolean => pod.hasPVC && activeOwner(o, pod) === undefined;
+export const isSafeToDelete = (o: Observed, pod: SourcePod): boolean => pod.hasPVC && activeOwner(o, pod) === undefined;
 
 /** The revision of the source, if that has accepted writes after the last one that the standby has. */
-export function lateRevision(o: Observed, last: number | undefined): number | undefined {
+export function revisionAfterLateWrites(o: Observed, last: number | undefined): number | undefined {
   const source = o.standby?.state?.source;
   if (last === undefined || source === undefined) return undefined;
   const isSource = source.clusterID === o.cluster.status?.standby?.sourceClusterID;

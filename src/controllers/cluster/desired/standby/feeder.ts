@@ -4,15 +4,20 @@ import { feederFolders, feederPort, sourcePasswordFile, type FeedTask } from '..
 import { agentContainer, memberFolder } from '../../../../agent/protocol/task.ts';
 import type { EtcdClusterSpec, Standby } from '../../../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../../../crd/labels.ts';
-import { sizes } from '../../../../crd/schema/patterns.ts';
+import { allowedClusterSizes } from '../../../../crd/schema/patterns.ts';
 import { tlsNames } from '../../../../crd/tls-names.ts';
 import { peerScheme, type MemberTLS } from '../../../../etcd/tls-arguments.ts';
 import type { Raw, Service } from '../../../../kube/objects.ts';
 import { hash } from '../../../../values/hash.ts';
-import { agentContainerOf, secret, type Mounted, type Program } from '../../../agent-pod/container.ts';
-import { agentPod, leavingDeadNodes, variantsOf, type PodVariants } from '../../../agent-pod/pod.ts';
+import {
+  agentContainerOf,
+  secretMount,
+  type VolumeWithMount,
+  type AgentProgram,
+} from '../../../agent-pod/container.ts';
+import { buildAgentPod, withFastDeadNodeEviction, podVariantsOf, type PodVariants } from '../../../agent-pod/pod.ts';
 import { feederName, type ClusterName } from '../names.ts';
-import { ownedMetadata, ownerReferences } from '../user-fields.ts';
+import { ownedObjectMetadata, ownerReferences } from '../user-fields.ts';
 
 type Endpoints = NonNullable<Standby['endpoints']>;
 
@@ -22,7 +27,7 @@ export interface FeederInput {
   readonly endpoints: Endpoints;
   /** Of the members. */
   readonly tls: MemberTLS;
-  readonly program: Program;
+  readonly program: AgentProgram;
   readonly number: number;
   /** Of the Secret with the key. The kubelet would bring a new key into a running Pod only after a minute. */
   readonly secretUID: string;
@@ -42,19 +47,21 @@ export const feederLabels = ({ name }: ClusterName): Record<string, string> => (
  */
 export function feederPods(input: FeederInput): PodVariants {
   const { cluster, spec, endpoints, program, number, secretUID } = input;
-  const work = workOf(input);
+  const work = feederPodSpec(input);
   const metadata = {
     name: `${feederName(cluster.name)}-${String(number)}`,
     namespace: cluster.namespace,
     labels: { ...feederLabels(cluster), [labels.feeder]: String(number) },
-    annotations: { [annotations.podHash]: hash([sourceOf(endpoints), clientNames(input), secretUID]) },
+    annotations: { [annotations.podHash]: hash([feedSourceOf(endpoints), clientNames(input), secretUID]) },
     ownerReferences: ownerReferences(cluster),
   };
   const { pullSecrets } = program;
-  return variantsOf(spec, (stands) => leavingDeadNodes(agentPod({ spec, metadata, work, pullSecrets, stands })));
+  return podVariantsOf(spec, (stands) =>
+    withFastDeadNodeEviction(buildAgentPod({ spec, metadata, work, pullSecrets, stands })),
+  );
 }
 
-const sourceOf = ({ urls, username, passwordSecret, tlsSecret }: Endpoints): FeedTask['source'] => ({
+const feedSourceOf = ({ urls, username, passwordSecret, tlsSecret }: Endpoints): FeedTask['source'] => ({
   urls,
   ...(passwordSecret === undefined ? {} : { username }),
   ...(tlsSecret === undefined ? {} : { hasTLS: true }),
@@ -67,19 +74,19 @@ function clientNames({ cluster: { namespace, domain }, spec, endpoints }: Feeder
   return (spec.standby?.services ?? []).flatMap((name) => ends.map((end) => `${name}${end}`));
 }
 
-function workOf(input: FeederInput): Raw<V1PodSpec> {
+function feederPodSpec(input: FeederInput): Raw<V1PodSpec> {
   const { cluster, spec, endpoints, tls, program, number } = input;
   const names = tlsNames(cluster.name);
   const mounted = [
-    ...feederKey(cluster),
-    ...passwordOf(endpoints),
-    ...secret('source-tls', endpoints.tlsSecret, feederFolders.sourceTLS),
+    ...feederKeyMounts(cluster),
+    ...sourcePasswordMounts(endpoints),
+    ...secretMount('source-tls', endpoints.tlsSecret, feederFolders.sourceTLS),
     // The certificate of the members has the name of each Service in the namespace.
-    ...secret('peer', tls.peer === 'Off' ? undefined : names.peer, feederFolders.peer, false),
-    ...secret('member', tls.client === 'Off' ? undefined : names.operator, memberFolder, false),
+    ...secretMount('peer', tls.peer === 'Off' ? undefined : names.peer, feederFolders.peer, false),
+    ...secretMount('member', tls.client === 'Off' ? undefined : names.operator, memberFolder, false),
     { volume: { name: 'work', emptyDir: {} }, mount: { name: 'work', mountPath: feederFolders.work } },
   ];
-  const task: FeedTask = { kind: 'Feed', number, source: sourceOf(endpoints), clientNames: clientNames(input) };
+  const task: FeedTask = { kind: 'Feed', number, source: feedSourceOf(endpoints), clientNames: clientNames(input) };
   const mounts = mounted.map(({ mount }) => mount);
   return {
     volumes: mounted.map(({ volume }) => volume),
@@ -88,12 +95,14 @@ function workOf(input: FeederInput): Raw<V1PodSpec> {
 }
 
 /** The volume and mount of the Secret with the key of the feeder. */
-export const feederKey = ({ name }: ClusterName): readonly Mounted[] =>
-  secret('feeder', feederName(name), feederFolders.key, false);
+export const feederKeyMounts = ({ name }: ClusterName): readonly VolumeWithMount[] =>
+  secretMount('feeder', feederName(name), feederFolders.key, false);
 
 /** Mounts the password of the source. Only this key: the Secret of another chart has more. */
-const passwordOf = ({ passwordSecret: { name, key } = { name: '', key: '' } }: Endpoints): readonly Mounted[] =>
-  secret('source-password', name === '' ? undefined : name, feederFolders.password).map(({ volume, mount }) => ({
+const sourcePasswordMounts = ({
+  passwordSecret: { name, key } = { name: '', key: '' },
+}: Endpoints): readonly VolumeWithMount[] =>
+  secretMount('source-password', name === '' ? undefined : name, feederFolders.password).map(({ volume, mount }) => ({
     volume: { ...volume, secret: { ...volume.secret, items: [{ key, path: sourcePasswordFile }] } },
     mount,
   }));
@@ -102,13 +111,13 @@ export const feederHost = ({ name, namespace, domain }: ClusterName): string =>
   `${feederName(name)}.${namespace}.svc.${domain}`;
 
 /** One port for each vote that the feeder holds in the standby's raft group. Equal URLs would give the votes equal IDs. */
-export const votePorts = Array.from({ length: Math.max(...sizes) }, (_, i) => ({
+export const votePorts = Array.from({ length: Math.max(...allowedClusterSizes) }, (_, i) => ({
   name: `feeder-${String(i + 1)}`,
   port: feederPort + i + 1,
 }));
 
 /** The voters that the feeder stands for, as many as the standby has members. So the members alone are no quorum: they elect no leader, and accept no write. */
-export const votesOf = (cluster: ClusterName, tls: MemberTLS, members: number) =>
+export const feederVotesOf = (cluster: ClusterName, tls: MemberTLS, members: number) =>
   votePorts
     .slice(0, members)
     .map(({ name, port }) => ({ name, peerURL: `${peerScheme(tls)}//${feederHost(cluster)}:${String(port)}` }));
@@ -117,7 +126,7 @@ export const votesOf = (cluster: ClusterName, tls: MemberTLS, members: number) =
 export const desiredFeederService = (cluster: ClusterName, number: number): Service => ({
   apiVersion: 'v1',
   kind: 'Service',
-  metadata: ownedMetadata(cluster, feederName(cluster.name), feederLabels(cluster)),
+  metadata: ownedObjectMetadata(cluster, feederName(cluster.name), feederLabels(cluster)),
   spec: {
     type: 'ClusterIP',
     publishNotReadyAddresses: true,

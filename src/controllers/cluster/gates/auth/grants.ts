@@ -1,38 +1,51 @@
 // Status warnings about the EtcdUsers of a cluster. These are only warnings: no EtcdUser stalls a cluster. Pure.
 import { maxUserBytes } from '../../../../crd/helpers/accounts.ts';
 import { delegatedPrefixes } from '../../../../crd/helpers/access.ts';
-import { seedName } from '../../../../crd/helpers/grants.ts';
+import { passwordSeedSecretName } from '../../../../crd/helpers/grants.ts';
 import type { Reason } from '../../../../crd/reasons.ts';
-import { accountRoles } from '../../../../etcd/auth.ts';
-import { listedShortly, quoted, withFullStop } from '../../../../values/sentence.ts';
-import { inMiB } from '../../../../values/size-of.ts';
-import { accountsOf, askerOf, namesOfAccounts, strangersOf, type KnownAccount } from '../../assess/auth/accounts.ts';
+import { etcdUserRolePrefix } from '../../../../etcd/auth.ts';
+import { formatShortList, quoteIfUnusual, withFullStop } from '../../../../values/sentence.ts';
+import { formatMiB } from '../../../../values/size-of.ts';
+import {
+  accountsOf,
+  etcdUserOf,
+  namesOfAccounts,
+  conflictingUsersOf,
+  type KnownAccount,
+} from '../../assess/auth/accounts.ts';
 import { clusterName } from '../../assess/identity.ts';
 import { isHibernated, isPaused } from '../../assess/wanted.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { kubectl } from '../commands.ts';
 
-interface Words {
+interface GrantWarning {
   readonly reason: Reason;
   readonly message: string;
   readonly action: string;
 }
 
 /** All status warnings about EtcdUsers and delegations. */
-export const grantWarnings = (o: Observed): readonly Words[] =>
-  [openGateway, keptAccess, refusedStep, unusableSeed, unknownUsers, sharedName, reservedRole, openPrefix].flatMap(
-    (check) => check(o) ?? [],
-  );
+export const grantWarnings = (o: Observed): readonly GrantWarning[] =>
+  [
+    gatewayRightsWarning,
+    keptAccessWarning,
+    refusedStepWarning,
+    unusableSeedWarning,
+    unlistableUsersWarning,
+    userNameConflictWarning,
+    reservedRoleWarning,
+    unterminatedPrefixWarning,
+  ].flatMap((check) => check(o) ?? []);
 
 /** Whether an EtcdUser has a user in etcd, or a recorded grant that was not revoked. */
 const hasAccess = ({ isInEtcd, note }: KnownAccount): boolean =>
   isInEtcd || (note !== undefined && note.taken === undefined);
 
 /** `namespace/name` of the EtcdUser, with the UID if the name is unknown. */
-const nameOf = (account: KnownAccount): string =>
-  `${account.namespace}/${askerOf(account)?.name ?? account.note?.name ?? account.uid}`;
+const etcdUserKey = (account: KnownAccount): string =>
+  `${account.namespace}/${etcdUserOf(account)?.name ?? account.note?.name ?? account.uid}`;
 
-const namesOf = (accounts: readonly KnownAccount[]): string => listedShortly(accounts.map(nameOf), 2);
+const formatEtcdUsers = (accounts: readonly KnownAccount[]): string => formatShortList(accounts.map(etcdUserKey), 2);
 
 /** Whether the EtcdUser should lose its access: it is deleted, or no delegation covers it. */
 function isRevoked({ cluster }: Observed, { asker, namespace }: KnownAccount): boolean {
@@ -42,13 +55,15 @@ function isRevoked({ cluster }: Observed, { asker, namespace }: KnownAccount): b
 }
 
 /** Warns that EtcdUsers keep their access while the cluster is paused or hibernated. */
-function keptAccess(o: Observed): Words | undefined {
+function keptAccessWarning(o: Observed): GrantWarning | undefined {
   const all = o.grants !== undefined && (isPaused(o) || isHibernated(o)) ? accountsOf(o).filter(hasAccess) : [];
   if (all.length === 0) return undefined;
   const [revoked, others] = [all.filter((each) => isRevoked(o, each)), all.filter((each) => !isRevoked(o, each))];
   const first =
-    revoked.length === 0 ? '' : `EtcdUsers that are deleted or not delegated still have access: ${namesOf(revoked)}. `;
-  const rest = others.length === 0 ? '' : `These EtcdUsers keep their access: ${namesOf(others)}.`;
+    revoked.length === 0
+      ? ''
+      : `EtcdUsers that are deleted or not delegated still have access: ${formatEtcdUsers(revoked)}. `;
+  const rest = others.length === 0 ? '' : `These EtcdUsers keep their access: ${formatEtcdUsers(others)}.`;
   const how = isPaused(o) ? 'end the pause' : 'set spec.size above 0';
   return {
     reason: 'UsersKeepAccess',
@@ -58,12 +73,12 @@ function keptAccess(o: Observed): Words | undefined {
 }
 
 /** Warns that a background step for EtcdUsers was refused. */
-function refusedStep({ grants, earlier }: Observed): Words | undefined {
+function refusedStepWarning({ grants, earlier }: Observed): GrantWarning | undefined {
   const [first] = grants === undefined ? [] : (earlier?.refusedAside ?? []);
   return (
     first && {
       reason: 'UsersNotUpdated',
-      message: `A change for EtcdUsers has failed (${quoted(first.target)}): ${withFullStop(first.message)}`,
+      message: `A change for EtcdUsers has failed (${quoteIfUnusual(first.target)}): ${withFullStop(first.message)}`,
       action:
         'Fix what the message names: a quota, a policy or a missing permission. The operator tries again every 30 s.',
     }
@@ -71,9 +86,9 @@ function refusedStep({ grants, earlier }: Observed): Words | undefined {
 }
 
 /** Warns that the Secret from which passwords of EtcdUsers are derived has no valid seed. */
-function unusableSeed(o: Observed): Words | undefined {
+function unusableSeedWarning(o: Observed): GrantWarning | undefined {
   if (typeof o.grants?.seed !== 'object' || o.grants.seed.isUsable) return undefined;
-  const name = seedName(clusterName(o).name);
+  const name = passwordSeedSecretName(clusterName(o).name);
   return {
     reason: 'UsersNotUpdated',
     message: `EtcdUsers get no new passwords: Secret ${name} has no seed of 32 bytes.`,
@@ -82,48 +97,48 @@ function unusableSeed(o: Observed): Words | undefined {
 }
 
 /** Warns of EtcdUsers that the operator cannot list: their deletion would go unnoticed. */
-function unknownUsers(o: Observed): Words | undefined {
+function unlistableUsersWarning(o: Observed): GrantWarning | undefined {
   const unknown = accountsOf(o).filter((account) => account.asker === 'unknown' && hasAccess(account));
   if (unknown.length === 0) return undefined;
   const remedy = unknown.some(({ namespace }) => o.grants?.skipped?.includes(namespace) === true)
-    ? `The EtcdUsers of one namespace must take at most ${inMiB(maxUserBytes)}: delete some, or their large annotations.`
+    ? `The EtcdUsers of one namespace must take at most ${formatMiB(maxUserBytes)}: delete some, or their large annotations.`
     : 'Let the operator watch their namespaces, and list EtcdUsers there.';
   return {
     reason: 'UsersNotUpdated',
-    message: `The operator cannot list these EtcdUsers, so they keep their access also after a deletion: ${namesOf(unknown)}.`,
+    message: `The operator cannot list these EtcdUsers, so they keep their access also after a deletion: ${formatEtcdUsers(unknown)}.`,
     action: `${remedy} Or remove the namespaces from spec.auth.delegations.`,
   };
 }
 
 /** Warns that an EtcdUser has the same user name as a user of the spec, or one that somebody else created. */
-function sharedName(o: Observed): Words | undefined {
+function userNameConflictWarning(o: Observed): GrantWarning | undefined {
   const held = namesOfAccounts(o);
   const ofSpec = o.cluster.spec.auth?.users?.find(({ name }) => held.has(name))?.name;
   if (ofSpec !== undefined)
     return {
       reason: 'UserNameTaken',
-      message: `User ${quoted(ofSpec)} of spec.auth.users gets no roles and no login: an EtcdUser has this name.`,
+      message: `User ${quoteIfUnusual(ofSpec)} of spec.auth.users gets no roles and no login: an EtcdUser has this name.`,
       action: 'Choose another name in spec.auth.users, or delete the EtcdUser.',
     };
   const hindered = accountsOf(o).find(
-    (account) => account.note?.given !== undefined && strangersOf(account).length > 0,
+    (account) => account.note?.given !== undefined && conflictingUsersOf(account).length > 0,
   );
   return (
     hindered && {
       reason: 'UserNameTaken',
-      message: `EtcdUser ${nameOf(hindered)} gets no new password: somebody else has created the user ${quoted(strangersOf(hindered).join())}.`,
+      message: `EtcdUser ${etcdUserKey(hindered)} gets no new password: somebody else has created the user ${quoteIfUnusual(conflictingUsersOf(hindered).join())}.`,
       action: 'Delete this user with etcdctl.',
     }
   );
 }
 
 /** Warns of a role in the spec whose name has the prefix that is reserved for EtcdUsers. */
-function reservedRole({ cluster }: Observed): Words | undefined {
-  const index = (cluster.spec.auth?.roles ?? []).findIndex(({ name }) => name.startsWith(accountRoles));
+function reservedRoleWarning({ cluster }: Observed): GrantWarning | undefined {
+  const index = (cluster.spec.auth?.roles ?? []).findIndex(({ name }) => name.startsWith(etcdUserRolePrefix));
   if (index < 0) return undefined;
   return {
     reason: 'UserNameTaken',
-    message: `The operator leaves a role of spec.auth.roles out: names that start with ${accountRoles} belong to EtcdUsers.`,
+    message: `The operator leaves a role of spec.auth.roles out: names that start with ${etcdUserRolePrefix} belong to EtcdUsers.`,
     action: `Choose another spec.auth.roles[${String(index)}].name.`,
   };
 }
@@ -137,7 +152,7 @@ const hasNamelessCertificates = (o: Observed): boolean =>
   (o.cluster.status?.tenants !== undefined || accountsOf(o).some(({ login }) => login === 'Password'));
 
 /** Warns that the user `server` has roles, which the JSON gateway of etcd lends to unauthenticated calls. */
-function openGateway(o: Observed): Words | undefined {
+function gatewayRightsWarning(o: Observed): GrantWarning | undefined {
   const users = o.cluster.spec.auth?.users ?? [];
   const index = users.findIndex(({ name, roles = [] }) => name === 'server' && roles.length > 0);
   if (index < 0 || !hasNamelessCertificates(o)) return undefined;
@@ -150,17 +165,17 @@ function openGateway(o: Observed): Words | undefined {
 }
 
 /** Matches a key prefix without a trailing separator. After `{namespace}`, any character of namespace names can belong to a longer name. */
-const hasNoEnd = /(?:[\p{L}\p{N}]|\{namespace\}[-a-z0-9]*)$/u;
+const unterminatedPrefixPattern = /(?:[\p{L}\p{N}]|\{namespace\}[-a-z0-9]*)$/u;
 
 /** Warns of a delegated prefix without a trailing separator: /shop also matches /shopping/. */
-function openPrefix({ cluster }: Observed): Words | undefined {
+function unterminatedPrefixWarning({ cluster }: Observed): GrantWarning | undefined {
   const delegations = cluster.spec.auth?.delegations ?? [];
-  const index = delegations.findIndex(({ prefix }) => hasNoEnd.test(prefix));
+  const index = delegations.findIndex(({ prefix }) => unterminatedPrefixPattern.test(prefix));
   const prefix = delegations[index]?.prefix;
   if (prefix === undefined) return undefined;
   return {
     reason: 'PrefixWithoutEnd',
-    message: `The delegated prefix ${quoted(prefix)} has no end, so it also opens longer names, as /shop opens /shopping/.`,
+    message: `The delegated prefix ${quoteIfUnusual(prefix)} has no end, so it also opens longer names, as /shop opens /shopping/.`,
     action: `End spec.auth.delegations[${String(index)}].prefix with a slash.`,
   };
 }

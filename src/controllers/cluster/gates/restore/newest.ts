@@ -1,18 +1,18 @@
 // A restore in place to the newest point in time of the cluster's own history. The history was read while the old members could still accept writes.
 // Danger avoided: the writes between that read and the end of the old members are lost. Pure.
 import type { RestoreStatus } from '../../../../crd/schema/etcdcluster.ts';
-import { availability, noticeMs } from '../../../../crd/helpers/recovery.ts';
+import { availableConditionOf, lossDetectionDelayMs } from '../../../../crd/helpers/recovery.ts';
 import type { ReachedStatus } from '../../../../crd/schema/restore.ts';
-import { quorum } from '../../../../etcd/quorum.ts';
+import { quorumSize } from '../../../../etcd/quorum.ts';
 import { durationMs } from '../../../../values/duration.ts';
-import { milliseconds } from '../../../../values/time.ts';
-import { isRaised } from '../../assess/alarms.ts';
+import { parseTimeMs } from '../../../../values/time.ts';
+import { isAlarmRaised } from '../../assess/alarms.ts';
 import { presumedVoters } from '../../assess/members.ts';
 import { dataLeft } from '../../assess/survivor.ts';
 import type { Observed } from '../../observed/observed.ts';
 
 /** Whether the restore targets the newest point of this cluster's own history. The data of any other recovery target or history is final. */
-export const isOwnNewest = (o: Observed, { bootstrap }: RestoreStatus, reached: ReachedStatus): boolean =>
+export const isRestoreToOwnNewest = (o: Observed, { bootstrap }: RestoreStatus, reached: ReachedStatus): boolean =>
   bootstrap.restore?.target === 'Newest' && reached.clusterID === o.cluster.status?.clusterID;
 
 /**
@@ -20,14 +20,16 @@ export const isOwnNewest = (o: Observed, { bootstrap }: RestoreStatus, reached: 
  * accepts none.
  */
 export function possiblyAcceptsWrites(o: Observed): boolean {
-  const hasQuorum = o.membership.known || availability(o.cluster.status)?.status === 'Unknown';
-  return hasQuorum && !isRaised(o, 'CORRUPT') && dataLeft(o).survivors.length >= quorum(presumedVoters(o).length);
+  const hasQuorum = o.membership.known || availableConditionOf(o.cluster.status)?.status === 'Unknown';
+  return (
+    hasQuorum && !isAlarmRaised(o, 'CORRUPT') && dataLeft(o).survivors.length >= quorumSize(presumedVoters(o).length)
+  );
 }
 
 /** When the store has the last writes of a cluster that accepts none any more. Undefined: it had them when the restore read it. */
 export function lastWritesStoredAt({ cluster, now }: Observed, { readTime }: ReachedStatus): number | undefined {
-  const { status, lastTransitionTime = '' } = availability(cluster.status) ?? {};
-  const endedAt = status === 'False' ? milliseconds(lastTransitionTime) : now;
-  const storedAt = endedAt + durationMs(cluster.spec.backup?.history?.interval ?? '2s') + noticeMs;
-  return milliseconds(readTime) < storedAt ? storedAt : undefined;
+  const { status, lastTransitionTime = '' } = availableConditionOf(cluster.status) ?? {};
+  const endedAt = status === 'False' ? parseTimeMs(lastTransitionTime) : now;
+  const storedAt = endedAt + durationMs(cluster.spec.backup?.history?.interval ?? '2s') + lossDetectionDelayMs;
+  return parseTimeMs(readTime) < storedAt ? storedAt : undefined;
 }

@@ -1,72 +1,76 @@
 // After a loss of quorum: who decides that the cluster continues without members that are lost, and the command for that. Pure.
 import type { EtcdOperationSpec } from '../../../../crd/schema/etcdoperation.ts';
 import { apiVersion, etcdOperations } from '../../../../crd/kinds.ts';
-import { noteFor, type OperationNote } from '../../../../crd/helpers/operation-note.ts';
+import { operationNoteFor, type OperationNote } from '../../../../crd/helpers/operation-note.ts';
 import {
   isLaterOutage,
-  overlooked,
-  whyNotRecovered,
-  type DataLeft,
-  type RecoveryAsked,
+  overlookedSurvivors,
+  recoveryObstacle,
+  type SurvivingData,
+  type RecoveryRequest,
 } from '../../../../crd/helpers/recovery.ts';
 import type { Restore } from '../../../../crd/schema/restore.ts';
 import { durationMs } from '../../../../values/duration.ts';
-import { same } from '../../../../values/same.ts';
-import { shellWord } from '../../../../values/shell-word.ts';
-import { milliseconds } from '../../../../values/time.ts';
+import { deepEqual } from '../../../../values/same.ts';
+import { shellQuote } from '../../../../values/shell-word.ts';
+import { parseTimeMs } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { clusterName } from '../../assess/identity.ts';
 import { presumedVoters } from '../../assess/members.ts';
 import { dataLeft, hasNewWrites, isLeaderless } from '../../assess/survivor.ts';
 import { acceptedTasks } from '../../assess/wanted.ts';
-import { isDoubted } from '../../observed/latch.ts';
+import { hasSuspectData } from '../../observed/latch.ts';
 import type { Observed } from '../../observed/observed.ts';
-import type { Task } from '../../observed/operation.ts';
+import type { OpenOperationTask } from '../../observed/operation.ts';
 
 /** The decision to recover from a quorum loss: from which survivor, without which members, and by which EtcdOperation, if any. */
-export type Decision = RecoveryAsked & OperationNote;
+export type RecoveryDecision = RecoveryRequest & OperationNote;
 
 /**
  * The decision to recover quorum, if there is one. A person decides with an EtcdOperation: the last one that can begin. The spec decides only where all
  * other members are lost for good.
  */
-export function decisionOf(o: Observed): Decision | undefined {
-  const task = acceptedTasks(o, 'RecoverQuorum').findLast((each) => canBegin(o, each));
-  if (task === undefined) return isDue(o) ? {} : undefined;
+export function recoveryDecisionOf(o: Observed): RecoveryDecision | undefined {
+  const task = acceptedTasks(o, 'RecoverQuorum').findLast((each) => canBeginRecovery(o, each));
+  if (task === undefined) return isAutoRecoveryDue(o) ? {} : undefined;
   const { survivor, givenUp } = task.spec;
-  return { ...noteFor(task), survivor, givenUp };
+  return { ...operationNoteFor(task), survivor, givenUp };
 }
 
 /** Whether a RecoverQuorum operation is valid for this etcd cluster, this outage and the present survivors. */
-function canBegin(o: Observed, { spec, acceptedAt = o.now }: Task): boolean {
+function canBeginRecovery(o: Observed, { spec, acceptedAt = o.now }: OpenOperationTask): boolean {
   const { status } = o.cluster;
   if (spec.clusterID !== status?.clusterID || isLaterOutage(status, acceptedAt)) return false;
   const left = dataLeft(o);
-  return whyNotRecovered(left, spec) === undefined && overlooked(left, spec, sinceOf(o, left), acceptedAt).length === 0;
+  return (
+    recoveryObstacle(left, spec) === undefined &&
+    overlookedSurvivors(left, spec, survivorsUnchangedSince(o, left), acceptedAt).length === 0
+  );
 }
 
 /** Since when these members are the survivors, with this data. The status is one observation behind. */
-function sinceOf(o: Observed, left: DataLeft): number {
+function survivorsUnchangedSince(o: Observed, left: SurvivingData): number {
   const { survivors = [], sinceTime = '' } = o.cluster.status?.quorumLoss ?? {};
   const reported = survivors.map(({ name }) => name);
-  return same(reported, left.survivors) && !hasNewWrites(o) ? milliseconds(sinceTime) : o.now;
+  return deepEqual(reported, left.survivors) && !hasNewWrites(o) ? parseTimeMs(sinceTime) : o.now;
 }
 
 /** When `spec.recovery.quorumLoss` starts a recovery by itself. Undefined: never. */
-export function dueAt(o: Observed): number | undefined {
+export function autoRecoveryDueAt(o: Observed): number | undefined {
   const { spec, status } = o.cluster;
   const { quorumLoss } = spec.recovery;
   const since = status?.quorumLoss?.sinceTime;
-  return quorumLoss === undefined || quorumLoss.policy === 'Manual' || since === undefined || isForPerson(o)
+  return quorumLoss === undefined || quorumLoss.policy === 'Manual' || since === undefined || needsManualRecovery(o)
     ? undefined
-    : milliseconds(since) + durationMs(quorumLoss.after);
+    : parseTimeMs(since) + durationMs(quorumLoss.after);
 }
 
-const isForPerson = (o: Observed): boolean => isOnlyLearnerLeft(o) || isLeaderless(o) || isDataInDoubt(o);
+const needsManualRecovery = (o: Observed): boolean =>
+  isOnlyLearnerLeft(o) || isLeaderless(o) || isSurvivorDataSuspect(o);
 
 /** Whether the data of a survivor is possibly corrupt. The right data can be in a shorter log than the wrong data. */
-const isDataInDoubt = (o: Observed): boolean =>
-  o.members.some(({ name, latch }) => isDoubted(latch) && dataLeft(o).survivors.includes(name));
+const isSurvivorDataSuspect = (o: Observed): boolean =>
+  o.members.some(({ name, latch }) => hasSuspectData(latch) && dataLeft(o).survivors.includes(name));
 
 /** Whether no survivor is a voter. A learner has perhaps received only a part of the data, so a person decides. */
 function isOnlyLearnerLeft(o: Observed): boolean {
@@ -74,43 +78,47 @@ function isOnlyLearnerLeft(o: Observed): boolean {
   return survivors.length > 0 && !presumedVoters(o).some(({ name }) => survivors.includes(name));
 }
 
-const isDue = (o: Observed): boolean => o.now >= (dueAt(o) ?? Infinity);
+const isAutoRecoveryDue = (o: Observed): boolean => o.now >= (autoRecoveryDueAt(o) ?? Infinity);
 
 /** Whether the policy Snapshot restores the last snapshot now: no member has data, so that is all that is left. */
-export function isSnapshotDue(o: Observed): boolean {
-  if (o.cluster.spec.recovery.quorumLoss?.policy !== 'Snapshot' || !isDue(o)) return false;
+export function isSnapshotRecoveryDue(o: Observed): boolean {
+  if (o.cluster.spec.recovery.quorumLoss?.policy !== 'Snapshot' || !isAutoRecoveryDue(o)) return false;
   const { survivors, away, lost } = dataLeft(o);
-  return lost.length > 0 && survivors.length + away.length === 0 && newestPVC(o) === undefined;
+  return lost.length > 0 && survivors.length + away.length === 0 && pvcNewerThanSnapshots(o) === undefined;
 }
 
 /** The old PVC, if no snapshot has newer data. Undefined also until the operator has read the snapshots. */
-export function newestPVC(o: Observed): string | undefined {
+export function pvcNewerThanSnapshots(o: Observed): string | undefined {
   const { lastResort, isLastResortOld = lastResort === 'None' } = o.restore ?? {};
   return isLastResortOld ? dataLeft(o).oldPVC : undefined;
 }
 
 /** The restore of the last snapshot, for a cluster without surviving data. Undefined if there is none. */
-export const lastSnapshot = ({ restore }: Observed): Restore | undefined =>
+export const lastResortSnapshot = ({ restore }: Observed): Restore | undefined =>
   restore?.lastResort === 'None' ? undefined : restore?.lastResort;
 
 /** The command that restores the cluster's last snapshot. */
-export function restoreCommand(o: Observed): string | undefined {
-  const [restore, clusterID] = [lastSnapshot(o), o.cluster.status?.clusterID];
+export function restoreLastSnapshotCommand(o: Observed): string | undefined {
+  const [restore, clusterID] = [lastResortSnapshot(o), o.cluster.status?.clusterID];
   if (restore === undefined || clusterID === undefined) return undefined;
-  return createOperation(o, { type: 'Restore', clusterID, restore });
+  return createOperationCommand(o, { type: 'Restore', clusterID, restore });
 }
 
 /** The command that creates a RecoverQuorum operation. Undefined where none helps. */
-export function recoverCommand(o: Observed, left: DataLeft, asked: RecoveryAsked = {}): string | undefined {
+export function recoverQuorumCommand(
+  o: Observed,
+  left: SurvivingData,
+  asked: RecoveryRequest = {},
+): string | undefined {
   const clusterID = o.cluster.status?.clusterID;
-  if (clusterID === undefined || whyNotRecovered(left, asked) !== undefined) return undefined;
+  if (clusterID === undefined || recoveryObstacle(left, asked) !== undefined) return undefined;
   const { survivor, givenUp } = asked;
   const named = withoutUndefined<Partial<EtcdOperationSpec>>({ survivor, givenUp: givenUp && [...givenUp] });
-  return createOperation(o, { type: 'RecoverQuorum', clusterID, ...named });
+  return createOperationCommand(o, { type: 'RecoverQuorum', clusterID, ...named });
 }
 
 /** Formats a shell command that creates an EtcdOperation for this cluster. */
-function createOperation(o: Observed, spec: Partial<EtcdOperationSpec>): string {
+function createOperationCommand(o: Observed, spec: Partial<EtcdOperationSpec>): string {
   const { name, namespace } = clusterName(o);
   const operation = {
     apiVersion,
@@ -121,5 +129,5 @@ function createOperation(o: Observed, spec: Partial<EtcdOperationSpec>): string 
   const json = JSON.stringify(operation);
   // The `echo` of zsh and dash interprets backslashes.
   const print = json.includes('\\') ? 'printf %s' : 'echo';
-  return `\`${print} ${shellWord(json)} | kubectl -n ${namespace} create -f -\``;
+  return `\`${print} ${shellQuote(json)} | kubectl -n ${namespace} create -f -\``;
 }

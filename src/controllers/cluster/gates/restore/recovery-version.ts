@@ -1,24 +1,24 @@
 // The etcd version for a recovery from quorum loss. Early patches of 3.4 cannot bump the revision, so a later patch recovers their data.
 // Dangers avoided: clients that watch keys miss changes, or the cluster stays down for an image that nobody has asked for. Pure.
-import { canJump } from '../../../../etcd/restore.ts';
-import { olderFirst } from '../../../../etcd/upgrade-path.ts';
+import { supportsRevisionJump } from '../../../../etcd/restore.ts';
+import { compareVersionStrings } from '../../../../etcd/upgrade-path.ts';
 import { minorOf, minors } from '../../../../etcd/versions.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { desiredImage } from '../../desired/container.ts';
 import { restorePodHash } from '../../desired/restore-pod.ts';
 import type { Latch } from '../../observed/latch.ts';
-import type { Member } from '../../observed/member.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
 import { restorePodInput } from './restore.ts';
-import { act, actIfAny, wait, type Verdict } from '../rule.ts';
+import { act, actIfAny, wait, type RuleVerdict } from '../rule.ts';
 
 /** The newest etcd version among the sources: during a version change, it reads the data of each member. */
 export const versionOfData = (sources: readonly { readonly latch: Latch }[]): string | undefined =>
   sources
     .flatMap(({ latch }) => latch.version ?? [])
-    .toSorted(olderFirst)
+    .toSorted(compareVersionStrings)
     .at(-1);
 
 /**
@@ -27,35 +27,41 @@ export const versionOfData = (sources: readonly { readonly latch: Latch }[]): st
  */
 export function versionToRecover({ cluster: { spec } }: Observed, own: string): string {
   const minor = minorOf(own);
-  if (minor === undefined || canJump(own)) return own;
-  if (spec.version !== undefined && minorOf(spec.version) === minor && canJump(spec.version)) return spec.version;
+  if (minor === undefined || supportsRevisionJump(own)) return own;
+  if (spec.version !== undefined && minorOf(spec.version) === minor && supportsRevisionJump(spec.version))
+    return spec.version;
   return spec.image.digest === undefined ? minors[minor].newest : own;
 }
 
 /** Adjusts the recovery version to the spec and the registry, until the PVC of the first member has its data. Undefined: nothing to do or to report. */
-export function followVersion(o: Observed, record: Bootstrap, m: Member): Verdict | undefined {
+export function reconcileRecoveryVersion(o: Observed, record: Bootstrap, m: ObservedMember): RuleVerdict | undefined {
   const own = versionOfData(o.retained.filter(({ name }) => record.survivors?.includes(name) === true));
-  const isEarly = own !== undefined && !canJump(own) && minorOf(own) === minorOf(record.version);
+  const isEarly = own !== undefined && !supportsRevisionJump(own) && minorOf(own) === minorOf(record.version);
   if (!isEarly || m.latch.restored !== 'No') return undefined;
   // Once the recovery has gone back to the version of the data, it stays there.
   const isOpen = record.version !== own && m.restorePod?.state !== 'done';
-  return (isOpen ? chooseAgain(o, record, m, own) : undefined) ?? noteVersion(o, record, m, own);
+  return (isOpen ? reviseRecoveryVersion(o, record, m, own) : undefined) ?? latchStartVersion(o, record, m, own);
 }
 
 /** How long a recovery waits for the image of the later patch. A kubelet tries about four times meanwhile. */
-const patienceMs = 120_000;
+const imagePullTimeoutMs = 120_000;
 
 /** Follows a changed spec, or falls back to the version of the data if the image is refused or cannot be pulled. */
-function chooseAgain(o: Observed, record: Bootstrap, m: Member, own: string): Verdict | undefined {
+function reviseRecoveryVersion(
+  o: Observed,
+  record: Bootstrap,
+  m: ObservedMember,
+  own: string,
+): RuleVerdict | undefined {
   const wanted = versionToRecover(o, own);
-  if (wanted !== record.version) return goOnWith(record, wanted, 'The spec has changed.');
+  if (wanted !== record.version) return recordRecoveryVersion(record, wanted, 'The spec has changed.');
   const image = desiredImage({ spec: o.cluster.spec, settings: o.settings, version: wanted });
   if (m.restorePod === undefined && o.refused?.message.includes(image) === true)
-    return goOnWith(record, own, `Kubernetes refuses the image ${image}.`);
+    return recordRecoveryVersion(record, own, `Kubernetes refuses the image ${image}.`);
   const since = lacksImageSince(o, record, m);
   if (since === undefined) return undefined;
-  const [why, until] = [`the image ${image} cannot be pulled`, since + patienceMs];
-  if (o.now >= until) return goOnWith(record, own, `The operator waits no longer: ${why}.`);
+  const [why, until] = [`the image ${image} cannot be pulled`, since + imagePullTimeoutMs];
+  if (o.now >= until) return recordRecoveryVersion(record, own, `The operator waits no longer: ${why}.`);
   return wait('RecoveringQuorum', `The cluster does not continue yet: ${why}.`, {
     next: `At ${rfc3339(until)} the operator goes on with etcd ${own}, which cannot skip revisions. You must then restart the clients that watch keys.`,
     action: `Add the tag v${wanted} to your registry, or set \`spec.version\` to a patch from ${minors['3.4'].revisionJumpFrom} on that the registry has.`,
@@ -65,13 +71,13 @@ function chooseAgain(o: Observed, record: Bootstrap, m: Member, own: string): Ve
 }
 
 /** Since when the restore Pod cannot pull its etcd image. Not for the Pod of an earlier spec: the next one can have another image, or other pull Secrets. */
-function lacksImageSince(o: Observed, record: Bootstrap, m: Member): number | undefined {
+function lacksImageSince(o: Observed, record: Bootstrap, m: ObservedMember): number | undefined {
   const [pod, input] = [m.restorePod, restorePodInput(o, record, m)];
   if (pod?.lacksEtcdImage !== true || pod.deleting || input === undefined) return undefined;
   return pod.podHash === restorePodHash(input) ? (pod.wait?.since ?? pod.createdAt) : undefined;
 }
 
-const goOnWith = (record: Bootstrap, version: string, why: string): Verdict =>
+const recordRecoveryVersion = (record: Bootstrap, version: string, why: string): RuleVerdict =>
   act('RecoveringQuorum', `${why} The recovery goes on with etcd ${version}.`, [
     { kind: 'RecordBootstrap', bootstrap: { ...record, version } },
   ]);
@@ -80,7 +86,12 @@ const goOnWith = (record: Bootstrap, version: string, why: string): Verdict =>
  * Records on the PVC with which version the recovered member starts. All patches of a minor run on the same data. So the member starts with the one that
  * the spec names, and no rollout follows the outage.
  */
-function noteVersion({ cluster: { spec } }: Observed, record: Bootstrap, m: Member, own: string): Verdict | undefined {
+function latchStartVersion(
+  { cluster: { spec } }: Observed,
+  record: Bootstrap,
+  m: ObservedMember,
+  own: string,
+): RuleVerdict | undefined {
   const { version: named = record.version } = spec;
   const version = record.version !== own && minorOf(named) === minorOf(own) ? named : record.version;
   const steps = m.latch.version === version ? [] : latchStep(m, { version });

@@ -2,34 +2,34 @@
 // creation on, so no member starts there before the data is complete.
 import { annotations } from '../../../../crd/labels.ts';
 import { natureOf, type Reason } from '../../../../crd/reasons.ts';
-import { dataAskedBy } from '../../../../crd/helpers/restored-data.ts';
+import { describeRequestedData } from '../../../../crd/helpers/restored-data.ts';
 import { needsAuthInData } from '../../../../crd/helpers/tenants.ts';
 import { withJumpWarning } from '../../../../etcd/restore.ts';
 import type { MemberTLS } from '../../../../etcd/tls-arguments.ts';
 import type { Pod } from '../../../../kube/objects.ts';
-import { retrying, withFullStop } from '../../../../values/sentence.ts';
-import { isMadeSince, milliseconds, rfc3339, togetherMs } from '../../../../values/time.ts';
-import { isCorrected, isLate, troubleOfWait } from '../../../agent-pod/state.ts';
-import { editAdvice } from '../../../../crd/helpers/same-store.ts';
+import { retryingMessage, withFullStop } from '../../../../values/sentence.ts';
+import { isCreatedAfter, parseTimeMs, rfc3339, creationGraceMs } from '../../../../values/time.ts';
+import { shouldReplaceWaitingPod, isStartOverdue, describeWaitProblem } from '../../../agent-pod/state.ts';
+import { editDestinationAdvice } from '../../../../crd/helpers/same-store.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { survivorOf } from '../../assess/survivor.ts';
 import { hasCertificates } from '../../assess/tls.ts';
 import { specForMember } from '../../assess/volumes.ts';
 import { desiredRestorePod, type RestorePodInput } from '../../desired/restore-pod.ts';
 import type { Latch } from '../../observed/latch.ts';
-import type { Member } from '../../observed/member.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { warnedOfJump } from '../../observed/restore/reached.ts';
-import type { Awaited, RestorePodFacts, RestoreSource } from '../../observed/restore/restore.ts';
+import { withRevisionJumpWarning } from '../../observed/restore/reached.ts';
+import type { AwaitedSnapshot, RestorePodFacts, RestoreSource } from '../../observed/restore/restore.ts';
 import { latchStep } from '../../steps/claim.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
 import { deleteRestorePod } from '../../steps/other-pods.ts';
 import { kubectl } from '../commands.ts';
-import { act, actIfAny, stalled, wait, waitUntil, type Held, type Lacks, type Verdict } from '../rule.ts';
-import { whyPodsStay } from '../terminating.ts';
+import { act, actIfAny, stalled, wait, waitUntil, type Held, type UnmetNeeds, type RuleVerdict } from '../rule.ts';
+import { explainStuckPods } from '../terminating.ts';
 
 /** What a restore is for: its bootstrap record, and the texts and needs for its verdicts. */
-export interface Purpose {
+export interface RestoreContext {
   /** How the restored member starts. */
   readonly record: Bootstrap;
   /** The impact while the restore fails, for status messages. */
@@ -39,25 +39,25 @@ export interface Purpose {
   /** Advice on how to name another snapshot. */
   readonly correct: string;
   /** What other rules wait for meanwhile. */
-  readonly lacks: Lacks;
+  readonly lacks: UnmetNeeds;
 }
 
 /** The job of a restore Pod, which runs beside the members: its messages, its Pod, and how its result is recorded. */
-export interface Work {
+export interface RestorePodJob {
   readonly doing: string;
   readonly done: string;
-  readonly isDone: (m: Member) => boolean;
+  readonly isDone: (m: ObservedMember) => boolean;
   /** Undefined while the operator does not know where the data is, or its own image. */
-  readonly podFor: (m: Member) => Pod | undefined;
+  readonly podFor: (m: ObservedMember) => Pod | undefined;
   /** The result of the Pod, as a latch for the PVC. */
   readonly notes: (pod: RestorePodFacts) => Latch;
 }
 
 /** Restores the data to the member's PVC with a restore Pod. Undefined when the PVC has the data, and the Pod that restored it is deleted. */
-export const restoreData = (o: Observed, purpose: Purpose, m: Member): Verdict | undefined =>
-  doWork(o, purpose, m, {
-    doing: withJumpWarning(`The PVC ${m.name} gets ${dataIn(purpose.record)}.`, purpose.record),
-    done: `The PVC ${m.name} has ${dataIn(purpose.record)}.`,
+export const restoreData = (o: Observed, purpose: RestoreContext, m: ObservedMember): RuleVerdict | undefined =>
+  runRestorePodJob(o, purpose, m, {
+    doing: withJumpWarning(`The PVC ${m.name} gets ${describeRestoredData(purpose.record)}.`, purpose.record),
+    done: `The PVC ${m.name} has ${describeRestoredData(purpose.record)}.`,
     isDone: ({ latch }) => latch.restored !== undefined && latch.restored !== 'No',
     podFor(member) {
       const input = restorePodInput(o, purpose.record, member);
@@ -68,7 +68,10 @@ export const restoreData = (o: Observed, purpose: Purpose, m: Member): Verdict |
       ...(reached === undefined
         ? {}
         : {
-            reached: JSON.stringify({ ...warnedOfJump(reached, purpose.record.restore), readTime: rfc3339(createdAt) }),
+            reached: JSON.stringify({
+              ...withRevisionJumpWarning(reached, purpose.record.restore),
+              readTime: rfc3339(createdAt),
+            }),
           }),
       ...(lastEntry === undefined ? {} : { copiedEntry: lastEntry }),
     }),
@@ -78,73 +81,88 @@ export const restoreData = (o: Observed, purpose: Purpose, m: Member): Verdict |
  * Whether the EtcdSnapshot was recreated after the PVC. The operator creates the PVC only when the EtcdSnapshot exists, so a younger one only shares the
  * name of the one whose data the PVC gets.
  */
-export const isOfDeletedSnapshot = ({ restore }: Observed, m: Member | undefined): boolean =>
-  isMadeSince(restore?.snapshotCreatedAt ?? -Infinity, m?.claim?.createdAt ?? Infinity);
+export const isOfDeletedSnapshot = ({ restore }: Observed, m: ObservedMember | undefined): boolean =>
+  isCreatedAfter(restore?.snapshotCreatedAt ?? -Infinity, m?.claim?.createdAt ?? Infinity);
 
-export const snapshotRecreated = 'The EtcdSnapshot was deleted and created again, so the restore begins again.';
+export const snapshotRecreatedMessage = 'The EtcdSnapshot was deleted and created again, so the restore begins again.';
 
 /** Creates, monitors and finally deletes the Pod of a job. Undefined when the job is done, and its Pod is deleted. */
-export function doWork(o: Observed, purpose: Purpose, m: Member, work: Work): Verdict | undefined {
+export function runRestorePodJob(
+  o: Observed,
+  purpose: RestoreContext,
+  m: ObservedMember,
+  work: RestorePodJob,
+): RuleVerdict | undefined {
   const { restorePod: pod } = m;
-  if (work.isDone(m)) return pod === undefined ? undefined : deleteWorker(purpose, m);
+  if (work.isDone(m)) return pod === undefined ? undefined : deleteFinishedRestorePod(purpose, m);
   const wanted = work.podFor(m);
   if (pod !== undefined)
-    return withLastError(m, wanted, watch(o, purpose, { ...m, restorePod: pod }, { ...work, wanted }));
+    return withLastError(m, wanted, monitorRestorePod(o, purpose, { ...m, restorePod: pod }, { ...work, wanted }));
   return wanted === undefined
-    ? whatIsMissing(o, purpose)
-    : withLastError(m, wanted, createPod(purpose, m, wanted, work));
+    ? waitForRestorePrerequisites(o, purpose)
+    : withLastError(m, wanted, createRestorePod(purpose, m, wanted, work));
 }
 
 /** Adds the last failure to the verdict while the same job is retried: its cause is probably still there. */
-function withLastError(m: Member, wanted: Pod | undefined, verdict: Verdict | undefined): Verdict | undefined {
+function withLastError(
+  m: ObservedMember,
+  wanted: Pod | undefined,
+  verdict: RuleVerdict | undefined,
+): RuleVerdict | undefined {
   const { failedRestore, restorePod: { state = 'working', deleting = false } = {} } = m;
   if (verdict === undefined || failedRestore === undefined || (state !== 'working' && !deleting)) return verdict;
-  return failedRestore.podHash === hashOf(wanted) ? { ...verdict, next: retrying(failedRestore.message) } : verdict;
+  return failedRestore.podHash === podHashAnnotationOf(wanted)
+    ? { ...verdict, next: retryingMessage(failedRestore.message) }
+    : verdict;
 }
 
-const hashOf = (pod: Pod | undefined): string | undefined => pod?.metadata?.annotations?.[annotations.podHash];
+const podHashAnnotationOf = (pod: Pod | undefined): string | undefined =>
+  pod?.metadata?.annotations?.[annotations.podHash];
 
 /** The verdict for an existing restore Pod: record its result, replace it, retry, or wait. */
-function watch(
+function monitorRestorePod(
   o: Observed,
-  purpose: Purpose,
-  m: Member & { readonly restorePod: RestorePodFacts },
-  work: Work & { readonly wanted: Pod | undefined },
-): Verdict | undefined {
+  purpose: RestoreContext,
+  m: ObservedMember & { readonly restorePod: RestorePodFacts },
+  work: RestorePodJob & { readonly wanted: Pod | undefined },
+): RuleVerdict | undefined {
   const { restorePod: pod, name } = m;
   if (pod.deleting) {
     const message = `An earlier Pod that restored to the PVC ${name} is terminating.`;
-    return { ...waitForData(purpose, message), ...whyPodsStay(o, [{ pod }]) };
+    return { ...waitForData(purpose, message), ...explainStuckPods(o, [{ pod }]) };
   }
-  if (pod.state === 'done') return actIfAny(reasonOf(purpose), work.done, latchStep(m, work.notes(pod)));
-  if (isOutdated(o, pod, work.wanted)) {
+  if (pod.state === 'done') return actIfAny(progressReasonOf(purpose), work.done, latchStep(m, work.notes(pod)));
+  if (isRestorePodOutdated(o, pod, work.wanted)) {
     // Not always after an edit of the spec: a recovery can go back to an earlier patch by itself.
     const message = 'The restore begins again, because its Pod needs another image or other settings.';
-    return actIfAny(reasonOf(purpose), message, deleteRestorePod(m));
+    return actIfAny(progressReasonOf(purpose), message, deleteRestorePod(m));
   }
-  return pod.state === 'failed' ? tryAgain(o, purpose, m, pod) : working(o, purpose, m, { ...pod, doing: work.doing });
+  return pod.state === 'failed'
+    ? retryFailedRestore(o, purpose, m, pod)
+    : waitForRestorePod(o, purpose, m, { ...pod, doing: work.doing });
 }
 
 /** Whether the restore Pod must be replaced by the wanted one. If that is unknown, the existing one goes on. */
-function isOutdated({ now }: Observed, pod: RestorePodFacts, wanted: Pod | undefined): boolean {
+function isRestorePodOutdated({ now }: Observed, pod: RestorePodFacts, wanted: Pod | undefined): boolean {
   if (wanted === undefined) return false;
-  const isOtherWork = hashOf(wanted) !== pod.podHash;
-  return isOtherWork || (pod.wait !== undefined && isCorrected(pod.wait, wanted, now));
+  const isOtherWork = podHashAnnotationOf(wanted) !== pod.podHash;
+  return isOtherWork || (pod.wait !== undefined && shouldReplaceWaitingPod(pod.wait, wanted, now));
 }
 
-const isRecovery = ({ record }: Purpose): boolean => record.survivors !== undefined;
+const isRecoveryFromSurvivors = ({ record }: RestoreContext): boolean => record.survivors !== undefined;
 /** The status reason while the restore or recovery is in progress. */
-const reasonOf = (purpose: Purpose): Reason => (isRecovery(purpose) ? 'RecoveringQuorum' : 'RestoringSnapshot');
-export const dataIn = ({ survivors, restore }: Bootstrap): string =>
-  survivors === undefined ? dataAskedBy(restore) : 'the data that was left';
+const progressReasonOf = (purpose: RestoreContext): Reason =>
+  isRecoveryFromSurvivors(purpose) ? 'RecoveringQuorum' : 'RestoringSnapshot';
+export const describeRestoredData = ({ survivors, restore }: Bootstrap): string =>
+  survivors === undefined ? describeRequestedData(restore) : 'the data that was left';
 
-function deleteWorker(purpose: Purpose, m: Member): Verdict {
+function deleteFinishedRestorePod(purpose: RestoreContext, m: ObservedMember): RuleVerdict {
   const message = 'The operator deletes the Pod that has read or restored the data.';
-  return actIfAny(reasonOf(purpose), message, deleteRestorePod(m)) ?? waitForData(purpose, message);
+  return actIfAny(progressReasonOf(purpose), message, deleteRestorePod(m)) ?? waitForData(purpose, message);
 }
 
 /** All that the restore Pod of the member is built from. Undefined while the operator does not know where the data is, or its own image. */
-export function restorePodInput(o: Observed, record: Bootstrap, m: Member): RestorePodInput | undefined {
+export function restorePodInput(o: Observed, record: Bootstrap, m: ObservedMember): RestorePodInput | undefined {
   const { location, program } = o.restore ?? {};
   const { restore, token, version } = record;
   if (program === undefined) return undefined;
@@ -157,14 +175,14 @@ export function restorePodInput(o: Observed, record: Bootstrap, m: Member): Rest
   // After a loss of quorum, the list already has this recovery.
   if (survivor !== undefined)
     return { ...input, survivor, ...(restore && { restore }), replaced: Math.max(0, replaced - 1) };
-  return location && restore && { ...input, restore, location, terms: termsOf(o) };
+  return location && restore && { ...input, restore, location, terms: restoreTermsOf(o) };
 }
 
 /**
  * The terms of a restore in place: when its EtcdOperation was created, or `orLess` without one. The spec asks for such a restore only where no member
  * has data.
  */
-function termsOf({ cluster, restoreAsked }: Observed): { readonly orLess?: true; readonly askedTime?: string } {
+function restoreTermsOf({ cluster, restoreAsked }: Observed): { readonly orLess?: true; readonly askedTime?: string } {
   const { restore } = cluster.status ?? {};
   if (restore === undefined) return {};
   if (restore.operation === undefined) return { orLess: true };
@@ -172,60 +190,73 @@ function termsOf({ cluster, restoreAsked }: Observed): { readonly orLess?: true;
 }
 
 /** A wait while the restore is in progress. */
-export const waitForData = (purpose: Purpose, message: string): Held =>
-  wait(reasonOf(purpose), message, { next: purpose.next, lacks: purpose.lacks });
+export const waitForData = (purpose: RestoreContext, message: string): Held =>
+  wait(progressReasonOf(purpose), message, { next: purpose.next, lacks: purpose.lacks });
 
-type Details = Pick<Held, 'next' | 'action'>;
+type RestoreAdvice = Pick<Held, 'next' | 'action'>;
 
 /** A wait for a restore that cannot go on; a stall if the reason needs a person. */
-function cannotRestore({ impact, lacks }: Purpose, reason: Reason, why: string, details: Details): Held {
+function cannotRestore({ impact, lacks }: RestoreContext, reason: Reason, why: string, details: RestoreAdvice): Held {
   const hold = natureOf(reason) === 'person' ? stalled : wait;
   return hold(reason, `${impact}: ${why}.`, { ...details, lacks });
 }
 
 /** Why the restore cannot begin: the snapshot or the operator's own image is unknown. */
-export function whatIsMissing(o: Observed, purpose: Purpose): Held | undefined {
+export function waitForRestorePrerequisites(o: Observed, purpose: RestoreContext): Held | undefined {
   const { restore: source = {} } = o;
-  if (source.location === undefined && !isRecovery(purpose)) return noSnapshot(o, purpose, source);
-  return source.program === undefined ? unknownImage(purpose.impact, purpose.lacks) : undefined;
+  if (source.location === undefined && !isRecoveryFromSurvivors(purpose))
+    return waitForSnapshotLocation(o, purpose, source);
+  return source.program === undefined ? stallOnUnknownAgentImage(purpose.impact, purpose.lacks) : undefined;
 }
 
 /** Why the operator does not know where the snapshot is: it is restricted, ambiguous, missing or incomplete. */
-function noSnapshot(o: Observed, purpose: Purpose, { unclear, awaited, restricted }: RestoreSource): Held {
+function waitForSnapshotLocation(
+  o: Observed,
+  purpose: RestoreContext,
+  { unclear, awaited, restricted }: RestoreSource,
+): Held {
   if (restricted !== undefined)
-    return cannotRestore(purpose, 'DestinationRestricted', restricted, { action: liftRestriction });
+    return cannotRestore(purpose, 'DestinationRestricted', restricted, { action: liftRestrictionAdvice });
   if (unclear !== undefined)
     return cannotRestore(purpose, 'SnapshotUnclear', unclear, {
       action: `${purpose.correct} There, set \`source\` to Snapshot, and \`snapshotName\` to the one that you want.`,
     });
   // Nobody wants to go back to what the cluster has at the next run, possibly in the night.
   const isOfLater = purpose.record.restore?.source === 'Schedule' && awaited?.clusterName === clusterName(o).name;
-  return awaited === undefined || isOfLater ? notThere(o, purpose) : notComplete(o, purpose, awaited);
+  return awaited === undefined || isOfLater
+    ? waitForMissingSnapshot(o, purpose)
+    : waitForIncompleteSnapshot(o, purpose, awaited);
 }
 
-const liftRestriction = 'Delete the EtcdOperation, or set spec.backup.restrictDestination to false until it is over.';
+const liftRestrictionAdvice =
+  'Delete the EtcdOperation, or set spec.backup.restrictDestination to false until it is over.';
 
-const withoutObject = ({ correct }: Purpose): string =>
+const restoreByLocationAdvice = ({ correct }: RestoreContext): string =>
   `${correct} To restore a snapshot without its EtcdSnapshot, set \`source\` to Location.`;
 
 /** Waits briefly for a missing snapshot, then reports it as not found: only time tells a wrong name from an object that is still to be created. */
-function notThere(o: Observed, purpose: Purpose): Held {
+function waitForMissingSnapshot(o: Observed, purpose: RestoreContext): Held {
   const { snapshotName, scheduleName = '' } = purpose.record.restore ?? {};
   const missing =
     snapshotName === undefined
       ? `EtcdSnapshotSchedule ${scheduleName} (scheduleName) has no good snapshot`
       : `the operator finds no EtcdSnapshot ${snapshotName} (snapshotName)`;
-  const until = (o.restoreAsked?.createdAt ?? milliseconds(o.cluster.metadata?.creationTimestamp ?? '')) + togetherMs;
+  const until =
+    (o.restoreAsked?.createdAt ?? parseTimeMs(o.cluster.metadata?.creationTimestamp ?? '')) + creationGraceMs;
   const next = 'The restore begins by itself when the snapshot exists and is complete.';
   return o.now < until
     ? wait('SnapshotNotFound', `${purpose.impact}: ${missing} yet.`, { next, until, lacks: purpose.lacks })
-    : cannotRestore(purpose, 'SnapshotNotFound', missing, { next, action: withoutObject(purpose) });
+    : cannotRestore(purpose, 'SnapshotNotFound', missing, { next, action: restoreByLocationAdvice(purpose) });
 }
 
-function notComplete(o: Observed, purpose: Purpose, { object, clusterName: saved, trouble }: Awaited): Held {
+function waitForIncompleteSnapshot(
+  o: Observed,
+  purpose: RestoreContext,
+  { object, clusterName: saved, trouble }: AwaitedSnapshot,
+): Held {
   if (saved === clusterName(o).name && latchedClusterID(o) === undefined)
     return cannotRestore(purpose, 'RestoreFailed', `${object} waits for this very cluster`, {
-      action: withoutObject(purpose),
+      action: restoreByLocationAdvice(purpose),
     });
   const next = 'The restore begins by itself when the snapshot is complete.';
   const why = `${object} is not complete`;
@@ -238,7 +269,7 @@ function notComplete(o: Observed, purpose: Purpose, { object, clusterName: saved
 }
 
 /** Stalls because the operator does not know its own image, in which the agents run. */
-export const unknownImage = (impact: string, lacks: Lacks): Held =>
+export const stallOnUnknownAgentImage = (impact: string, lacks: UnmetNeeds): Held =>
   stalled('UnknownImage', `${impact}: the operator does not know its own image, and cannot restore data.`, {
     action:
       'Run the operator with the variables POD_NAME and POD_NAMESPACE, and allow it to read its Pod. Outside of a Pod, set --agent-image.',
@@ -257,57 +288,73 @@ export const waitForCertificates = (o: Observed, tls: MemberTLS, impact: string)
         lacks: [],
       });
 
-const createPod = (purpose: Purpose, { name }: Member, pod: Pod, { doing }: Work): Verdict =>
-  act(reasonOf(purpose), doing, [{ kind: 'CreateRestorePod', member: name, pod }]);
+const createRestorePod = (
+  purpose: RestoreContext,
+  { name }: ObservedMember,
+  pod: Pod,
+  { doing }: RestorePodJob,
+): RuleVerdict => act(progressReasonOf(purpose), doing, [{ kind: 'CreateRestorePod', member: name, pod }]);
 
 /** How long a failed restore Pod stays, so that users can read its logs. */
-const pauseMs = 60_000;
+const restoreRetryDelayMs = 60_000;
 
 /** Reports the failure, and deletes the failed Pod after `restoreRetryDelayMs`. */
-function tryAgain(o: Observed, purpose: Purpose, m: Member, pod: RestorePodFacts): Verdict | undefined {
-  const until = (pod.endedAt ?? pod.createdAt) + pauseMs;
-  if (o.now < until) return waitUntil(until, failed(o, purpose, m, pod));
+function retryFailedRestore(
+  o: Observed,
+  purpose: RestoreContext,
+  m: ObservedMember,
+  pod: RestorePodFacts,
+): RuleVerdict | undefined {
+  const until = (pod.endedAt ?? pod.createdAt) + restoreRetryDelayMs;
+  if (o.now < until) return waitUntil(until, reportRestoreFailure(o, purpose, m, pod));
   return actIfAny(
-    reasonOf(purpose),
-    `The restore begins again. The last one failed: ${whyFailed(pod)}.`,
+    progressReasonOf(purpose),
+    `The restore begins again. The last one failed: ${restoreFailureMessage(pod)}.`,
     deleteRestorePod(m),
   );
 }
 
-const failed = (o: Observed, purpose: Purpose, m: Member, pod: RestorePodFacts): Held =>
-  cannotRestore(purpose, pod.reason ?? 'RestoreFailed', whyFailed(pod), {
+const reportRestoreFailure = (o: Observed, purpose: RestoreContext, m: ObservedMember, pod: RestorePodFacts): Held =>
+  cannotRestore(purpose, pod.reason ?? 'RestoreFailed', restoreFailureMessage(pod), {
     next: 'The operator tries again every minute.',
-    action: `${[whatToFix(o, pod.reason, purpose.record), purpose.correct].join(' ').trim()} For details run ${kubectl(o, `describe pod ${m.name}-restore`)}.`,
+    action: `${[restoreFailureAdvice(o, pod.reason, purpose.record), purpose.correct].join(' ').trim()} For details run ${kubectl(o, `describe pod ${m.name}-restore`)}.`,
   });
 
 /** The Pod's message, without the last full stop. */
-const whyFailed = ({ message }: RestorePodFacts): string => message.replace(/[\s.]+$/, '');
+const restoreFailureMessage = ({ message }: RestorePodFacts): string => message.replace(/[\s.]+$/, '');
 
-function whatToFix(o: Observed, reason: Reason | undefined, { restore }: Bootstrap): string {
+function restoreFailureAdvice(o: Observed, reason: Reason | undefined, { restore }: Bootstrap): string {
   if (reason === 'SnapshotUnclear') return 'Name the snapshot that you want: set `location.manifest`.';
   if (reason === 'MomentNotCovered') return 'Set `time` or `revision` to a moment that the history has.';
   if (reason === 'SnapshotLacksAuth')
     return 'Use a later snapshot, or restore into a new cluster without `auth.delegations`.';
   const isOfStore = reason === 'StoreRefused' || reason === 'StoreUnreachable';
-  return `Fix what the message names. ${isOfStore && restore?.source !== 'Location' ? adviceOnEdit(o) : ''}`.trim();
+  return `Fix what the message names. ${isOfStore && restore?.source !== 'Location' ? destinationEditAdvice(o) : ''}`.trim();
 }
 
 /** Tells whether editing `destination` in the EtcdSnapshot can fix a store error. */
-const adviceOnEdit = ({ restore: { restricted } = {} }: Observed): string =>
-  restricted === undefined ? editAdvice : `The operator ignores \`destination\` in the EtcdSnapshot: ${restricted}.`;
+const destinationEditAdvice = ({ restore: { restricted } = {} }: Observed): string =>
+  restricted === undefined
+    ? editDestinationAdvice
+    : `The operator ignores \`destination\` in the EtcdSnapshot: ${restricted}.`;
 
 /** The wait for an unfinished restore Pod, with the reason if it does not start or its node is down. */
-function working(o: Observed, purpose: Purpose, m: Member, pod: RestorePodFacts & Pick<Work, 'doing'>): Held {
+function waitForRestorePod(
+  o: Observed,
+  purpose: RestoreContext,
+  m: ObservedMember,
+  pod: RestorePodFacts & Pick<RestorePodJob, 'doing'>,
+): Held {
   const { node = '' } = pod;
   if (o.nodes[node]?.ready === false) {
     const message = `The restore to the PVC ${m.name} waits for node ${node}, which does not answer.`;
-    return { ...waitForData(purpose, message), ...whyPodsStay(o, [{ pod }]) };
+    return { ...waitForData(purpose, message), ...explainStuckPods(o, [{ pod }]) };
   }
-  const message = pod.message === '' && pod.wait !== undefined ? troubleOfWait(pod.wait, o.now) : pod.message;
+  const message = pod.message === '' && pod.wait !== undefined ? describeWaitProblem(pod.wait, o.now) : pod.message;
   if (message === '') return waitForData(purpose, pod.doing);
-  if (isLate(pod.wait ?? { since: pod.createdAt }, o.now)) {
+  if (isStartOverdue(pod.wait ?? { since: pod.createdAt }, o.now)) {
     const next = 'Kubernetes goes on trying. After a change of its settings, the operator replaces the Pod.';
-    return { ...failed(o, purpose, m, { ...pod, message }), next };
+    return { ...reportRestoreFailure(o, purpose, m, { ...pod, message }), next };
   }
   return waitForData(purpose, `The Pod that restores the data does not run yet: ${message}.`);
 }

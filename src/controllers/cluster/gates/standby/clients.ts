@@ -1,26 +1,26 @@
 // The steps that move the clients of the source to the members, after the takeover. Pure.
 import { replacementNote } from '../../../../crd/helpers/replacement.ts';
 import { labels } from '../../../../crd/labels.ts';
-import { same } from '../../../../values/same.ts';
+import { deepEqual } from '../../../../values/same.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
-import { copyMembers } from '../../assess/standby/standby.ts';
-import { answeringPods, canBeDeleted } from '../../assess/standby/switch.ts';
+import { standbyMembers } from '../../assess/standby/standby.ts';
+import { answeringSourcePods, isSafeToDelete } from '../../assess/standby/switch.ts';
 import type { ClusterName } from '../../desired/names.ts';
 import { memberSelector } from '../../desired/services.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { isEtcdCluster, type OldPod } from '../../observed/standby/source-objects.ts';
+import { isEtcdClusterOwner, type SourcePod } from '../../observed/standby/source-objects.ts';
 import type { SwitchStatus } from '../../../../crd/schema/switch.ts';
 import type { Step } from '../../steps/step.ts';
 import type { MoveService } from '../../steps/standby/switch.ts';
-import { whyUnfit } from './source-objects.ts';
+import { unmovableServiceObstacle } from './source-objects.ts';
 
 /**
  * Labels the running members as voters and opens their readiness gates. The rule `roles` would first ask each member for its connections, but the feeder
  * has just compared all of them.
  */
-export const letClientsIn = (o: Observed): readonly Step[] =>
-  copyMembers(o).flatMap(({ name: member, pod }): Step[] => {
+export const admitClients = (o: Observed): readonly Step[] =>
+  standbyMembers(o).flatMap(({ name: member, pod }): Step[] => {
     if (pod === undefined || pod.deleting || pod.container.state !== 'running') return [];
     const { uid } = pod;
     const gate = { inQuorum: true, reason: 'Voter', message: 'The member has taken over.', at: rfc3339(o.now) };
@@ -42,47 +42,51 @@ export function movedSelector(cluster: ClusterName): Readonly<Record<string, str
 /** The steps that point the eligible Services of the source at the members. */
 export function moveServices(o: Observed, how: MoveService['how'] = 'Usual'): readonly Step[] {
   const wanted = movedSelector(clusterName(o));
-  const fit = (o.old?.services ?? []).filter((service) => whyUnfit(o, service) === undefined);
+  const fit = (o.old?.services ?? []).filter((service) => unmovableServiceObstacle(o, service) === undefined);
   return fit.flatMap(({ name, uid, selector, owners, isEarly }): Step[] => {
-    const isOfCluster = owners.some(isEtcdCluster);
-    if (same(selector, wanted) && !isOfCluster && isEarly === undefined) return [];
+    const isOfCluster = owners.some(isEtcdClusterOwner);
+    if (deepEqual(selector, wanted) && !isOfCluster && isEarly === undefined) return [];
     const removed = Object.fromEntries(Object.keys(selector).map((label) => [label, null]));
-    const staying = isOfCluster ? { owners: owners.filter((owner) => !isEtcdCluster(owner)) } : {};
+    const staying = isOfCluster ? { owners: owners.filter((owner) => !isEtcdClusterOwner(owner)) } : {};
     return [{ kind: 'MoveService', name, uid, selector: { ...removed, ...wanted }, how, ...staying }];
   });
 }
 
 /** The Pods that answered as the source when the switch began, and still exist. */
-export const notedPods = ({ old }: Observed, { pods = [] }: SwitchStatus): readonly OldPod[] =>
+export const recordedSourcePods = ({ old }: Observed, { pods = [] }: SwitchStatus): readonly SourcePod[] =>
   (old?.pods ?? []).filter(({ uid }) => pods.some((noted) => noted.uid === uid));
 
 /** The steps that mark the source as replaced and delete its Pods. Open connections stay at the source members until these end. */
 export const stopSource = (o: Observed, note: SwitchStatus): readonly Step[] => [
-  ...noteReplaced(o),
-  ...deleteOldPods(o, notedPods(o, note)),
+  ...markSourceReplaced(o),
+  ...deleteSourcePods(o, recordedSourcePods(o, note)),
 ];
 
 /** Dry runs of what a takeover does to the objects of the source. */
-export const tryTakeover = (o: Observed): readonly Step[] => [
+export const dryRunTakeover = (o: Observed): readonly Step[] => [
   ...moveServices(o, 'Try'),
-  ...deleteOldPods(o, answeringPods(o), { dryRun: true }),
+  ...deleteSourcePods(o, answeringSourcePods(o), { dryRun: true }),
 ];
 
-const deleteOldPods = (o: Observed, pods: readonly OldPod[], how: { readonly dryRun?: true } = {}): readonly Step[] =>
+const deleteSourcePods = (
+  o: Observed,
+  pods: readonly SourcePod[],
+  how: { readonly dryRun?: true } = {},
+): readonly Step[] =>
   pods
-    .filter((pod) => !pod.deleting && canBeDeleted(o, pod))
+    .filter((pod) => !pod.deleting && isSafeToDelete(o, pod))
     .map(({ name, uid }): Step => ({ kind: 'DeleteOldPod', name, uid, ...how }));
 
 /** Annotates the source EtcdCluster as replaced. This comes before its Pods go: without them, the operator of the source cannot see the fence. */
-function noteReplaced(o: Observed): readonly Step[] {
+function markSourceReplaced(o: Observed): readonly Step[] {
   const source = o.old?.cluster;
   // Anybody can run an etcd that claims to be a cluster of another namespace. So there, a person sets the annotation.
   if (source?.namespace !== clusterName(o).namespace || source.isNoted) return [];
-  return [{ kind: 'NoteReplaced', name: source.name, uid: source.uid, note: noteForSource(o) }];
+  return [{ kind: 'NoteReplaced', name: source.name, uid: source.uid, note: replacedByAnnotation(o) }];
 }
 
 /** The value of the annotation that tells the source which cluster has replaced it. */
-export function noteForSource(o: Observed): string {
+export function replacedByAnnotation(o: Observed): string {
   const sourceID = o.cluster.status?.standby?.sourceClusterID ?? '';
   return replacementNote(sourceID, { clusterID: latchedClusterID(o) ?? '', name: clusterName(o).name });
 }
@@ -91,5 +95,5 @@ export function noteForSource(o: Observed): string {
  * Whether no source member answers the feeder, and all recorded Pods are terminating or gone. The Pods count too: DNS can forget the name of a Pod that
  * is not ready, and the feeder then misses it.
  */
-export const isSourceSilent = (o: Observed, note: SwitchStatus): boolean =>
-  o.standby?.state?.answering?.length === 0 && notedPods(o, note).every(({ deleting }) => deleting);
+export const isSourceStopped = (o: Observed, note: SwitchStatus): boolean =>
+  o.standby?.state?.answering?.length === 0 && recordedSourcePods(o, note).every(({ deleting }) => deleting);

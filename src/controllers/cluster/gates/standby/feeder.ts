@@ -4,11 +4,11 @@ import { feederPort, type FeederState } from '../../../../agent/protocol/feed-ta
 import { panicsOnAuthStatus } from '../../../../etcd/rpc-versions.ts';
 import type { Service } from '../../../../kube/objects.ts';
 import { withFullStop } from '../../../../values/sentence.ts';
-import { milliseconds } from '../../../../values/time.ts';
+import { parseTimeMs } from '../../../../values/time.ts';
 import type { PodVariants } from '../../../agent-pod/pod.ts';
-import { isLate, troubleOfWait } from '../../../agent-pod/state.ts';
+import { isStartOverdue, describeWaitProblem } from '../../../agent-pod/state.ts';
 import { clusterName } from '../../assess/identity.ts';
-import { copyMembers, delayOf, isCopy, isSwitching } from '../../assess/standby/standby.ts';
+import { standbyMembers, replicationLagMs, isStandbyCluster, isSwitching } from '../../assess/standby/standby.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { desiredFeederService, feederPods } from '../../desired/standby/feeder.ts';
 import { feederName } from '../../desired/names.ts';
@@ -16,103 +16,110 @@ import { addedSelectors } from '../../desired/services.ts';
 import { notedTLS, wantedTLS } from '../../desired/tls.ts';
 import { fieldNamesOn, isAsDesired, removedFields, withInherited } from '../../desired/user-fields.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { hasSameTask, madeFrom, type FeederPod, type StandbyFacts } from '../../observed/standby/standby.ts';
+import { hasSameTask, feederPodHashes, type FeederPod, type StandbyFacts } from '../../observed/standby/standby.ts';
 import type { Step } from '../../steps/step.ts';
 import { kubectl } from '../commands.ts';
-import { unknownImage } from '../restore/restore.ts';
-import { act, actIfAny, stalled, wait, type Verdict } from '../rule.ts';
+import { stallOnUnknownAgentImage } from '../restore/restore.ts';
+import { act, actIfAny, stalled, wait, type RuleVerdict } from '../rule.ts';
 
 /** Creates, replaces or removes the feeder. Undefined if a feeder answers, or if none is needed and none exists. */
-export function keepFeeder(o: Observed): Verdict | undefined {
+export function reconcileFeeder(o: Observed): RuleVerdict | undefined {
   const { standby } = o;
   if (standby === undefined) return undefined;
   if (!needsFeeder(o)) return removeFeeder(o, standby);
-  return keepSecret(o, standby) ?? keepPod(o, standby) ?? keepService(o, standby) ?? waitForAnswer(o, standby);
+  return (
+    reconcileFeederSecret(o, standby) ??
+    reconcileFeederPod(o, standby) ??
+    reconcileFeederService(o, standby) ??
+    waitForFeederAnswer(o, standby)
+  );
 }
 
 /** Whether a feeder must run. After the takeover, the feeder watches the source until the switch is complete. */
 export function needsFeeder(o: Observed): boolean {
   const { spec, status } = o.cluster;
-  if (spec.standby === undefined) return (o.standby?.pods ?? []).length > 0 && isOpen(status?.switch);
-  return isSwitching(o) || (isCopy(o) ? !isHibernated(o) : isOpen(status?.switch));
+  if (spec.standby === undefined) return (o.standby?.pods ?? []).length > 0 && isSwitchUnfinished(status?.switch);
+  return isSwitching(o) || (isStandbyCluster(o) ? !isHibernated(o) : isSwitchUnfinished(status?.switch));
 }
 
-const isOpen = (noted: { readonly completionTime?: string } | undefined): boolean =>
+const isSwitchUnfinished = (noted: { readonly completionTime?: string } | undefined): boolean =>
   noted !== undefined && noted.completionTime === undefined;
 
-const nameOf = (o: Observed): string => feederName(clusterName(o).name);
-const serviceOf = (o: Observed): Service | undefined => o.services.find(({ metadata }) => metadata?.name === nameOf(o));
+const feederNameOf = (o: Observed): string => feederName(clusterName(o).name);
+const feederServiceOf = (o: Observed): Service | undefined =>
+  o.services.find(({ metadata }) => metadata?.name === feederNameOf(o));
 
 export const deleteFeeder = ({ name, uid, deleting }: FeederPod): Step[] =>
   deleting ? [] : [{ kind: 'DeleteFeeder', name, uid }];
 
 /** The steps that delete what is left of the feeder: Pods, Service and Secret. */
-export function feederRemains(o: Observed, { pods, secret }: StandbyFacts): readonly Step[] {
-  const { uid, ownerReferences = [] } = serviceOf(o)?.metadata ?? {};
+export function deleteFeederObjects(o: Observed, { pods, secret }: StandbyFacts): readonly Step[] {
+  const { uid, ownerReferences = [] } = feederServiceOf(o)?.metadata ?? {};
   const isOurs = uid !== undefined && ownerReferences.some((owner) => owner.uid === clusterName(o).uid);
   return [
     ...pods.flatMap(deleteFeeder),
-    ...(isOurs ? [{ kind: 'DeleteService', member: nameOf(o), uid } as const] : []),
+    ...(isOurs ? [{ kind: 'DeleteService', member: feederNameOf(o), uid } as const] : []),
     ...(secret?.isOurs === true ? [{ kind: 'DeleteFeederKey', uid: secret.uid } as const] : []),
   ];
 }
 
-function removeFeeder(o: Observed, standby: StandbyFacts): Verdict | undefined {
+function removeFeeder(o: Observed, standby: StandbyFacts): RuleVerdict | undefined {
   const message = 'The operator deletes the feeder, with its Service and its Secret.';
-  const doing = actIfAny('DeletingFeeder', message, feederRemains(o, standby));
+  const doing = actIfAny('DeletingFeeder', message, deleteFeederObjects(o, standby));
   return doing && { ...doing, yields: true };
 }
 
 /** How status messages begin while no feeder works. */
-const impact = 'The copy gets no data';
+const noDataImpact = 'The copy gets no data';
 
-function keepSecret(o: Observed, { secret }: StandbyFacts): Verdict | undefined {
-  const message = `The operator creates Secret ${nameOf(o)} with a random key for the feeder.`;
+function reconcileFeederSecret(o: Observed, { secret }: StandbyFacts): RuleVerdict | undefined {
+  const message = `The operator creates Secret ${feederNameOf(o)} with a random key for the feeder.`;
   if (secret === undefined) return act('StartingFeeder', message, [{ kind: 'CreateFeederKey' }]);
   if (secret.isOurs)
     return secret.isUsable ? undefined : act('StartingFeeder', message, [{ kind: 'DeleteFeederKey', uid: secret.uid }]);
-  return stalled('NameTaken', `${impact}: Secret ${nameOf(o)} does not belong to this cluster.`, {
-    action: `If nothing needs the Secret, run ${kubectl(o, `delete secret ${nameOf(o)}`)}. Otherwise give the EtcdCluster another name.`,
+  return stalled('NameTaken', `${noDataImpact}: Secret ${feederNameOf(o)} does not belong to this cluster.`, {
+    action: `If nothing needs the Secret, run ${kubectl(o, `delete secret ${feederNameOf(o)}`)}. Otherwise give the EtcdCluster another name.`,
   });
 }
 
 /** The variants of the feeder Pod with this number. Undefined without the operator's image or the source's endpoints. */
-function wantedPods(o: Observed, { program, secret }: StandbyFacts, number: number): PodVariants | undefined {
+function desiredFeederPods(o: Observed, { program, secret }: StandbyFacts, number: number): PodVariants | undefined {
   const { spec } = o.cluster;
   const endpoints = spec.standby?.endpoints;
   if (program === undefined || endpoints === undefined) return undefined;
-  const first = copyMembers(o).find(({ claim }) => claim !== undefined);
+  const first = standbyMembers(o).find(({ claim }) => claim !== undefined);
   const tls = first === undefined ? wantedTLS(spec) : notedTLS(first.latch);
   return feederPods({ cluster: clusterName(o), spec, endpoints, tls, program, number, secretUID: secret?.uid ?? '' });
 }
 
 /** The minimum time between two Pods of a feeder that fails at once. */
-const pauseMs = 10_000;
+const feederRestartDelayMs = 10_000;
 
 /** The highest feeder number so far, from both the status and the Pod: the Pod can be deleted, and the status can be lost. */
-const lastNumber = ({ cluster }: Observed, pod: FeederPod | undefined): number =>
+const lastFeederNumber = ({ cluster }: Observed, pod: FeederPod | undefined): number =>
   Math.max(cluster.status?.standby?.feeder ?? 0, pod?.number ?? 0);
 
-function keepPod(o: Observed, standby: StandbyFacts): Verdict | undefined {
+function reconcileFeederPod(o: Observed, standby: StandbyFacts): RuleVerdict | undefined {
   const [pod, ...earlier] = standby.pods;
-  const number = lastNumber(o, pod) + 1;
-  const pods = wantedPods(o, standby, number);
-  if (pods === undefined) return pod === undefined ? unknownImage(impact, []) : undefined;
-  const why = pod === undefined ? '' : whyReplaced(o, pod, pods);
+  const number = lastFeederNumber(o, pod) + 1;
+  const pods = desiredFeederPods(o, standby, number);
+  if (pods === undefined) return pod === undefined ? stallOnUnknownAgentImage(noDataImpact, []) : undefined;
+  const why = pod === undefined ? '' : feederReplacementCause(o, pod, pods);
   if (why === undefined)
     return actIfAny('StartingFeeder', 'The operator deletes an earlier feeder.', earlier.flatMap(deleteFeeder));
   const message = `${why}The operator creates feeder ${String(number)}, which copies the source to the members.`;
   const steps: Step[] = [...standby.pods.flatMap(deleteFeeder), { kind: 'CreateFeeder', number, pods }];
-  return pauseAfter(o, pod) ?? actIfAny('StartingFeeder', message, steps);
+  return waitBeforeFeederRestart(o, pod) ?? actIfAny('StartingFeeder', message, steps);
 }
 
 /** Delays the successor of a feeder that ended soon after its creation, except during a switch. */
-function pauseAfter(o: Observed, pod: FeederPod | undefined): Verdict | undefined {
-  if (pod?.end === undefined || pod.deleting || isSwitching(o) || o.now >= pod.createdAt + pauseMs) return undefined;
-  return wait('WaitingForFeeder', `${impact}: the feeder has ended: ${withFullStop(pod.end)}`, {
+function waitBeforeFeederRestart(o: Observed, pod: FeederPod | undefined): RuleVerdict | undefined {
+  if (pod?.end === undefined || pod.deleting || isSwitching(o) || o.now >= pod.createdAt + feederRestartDelayMs)
+    return undefined;
+  return wait('WaitingForFeeder', `${noDataImpact}: the feeder has ended: ${withFullStop(pod.end)}`, {
     next: 'The operator starts another feeder.',
     action: `If this repeats, run ${kubectl(o, `logs ${pod.name}`)}. spec.backup.agent.resources has the limits of the feeder.`,
-    until: pod.createdAt + pauseMs,
+    until: pod.createdAt + feederRestartDelayMs,
   });
 }
 
@@ -120,11 +127,12 @@ function pauseAfter(o: Observed, pod: FeederPod | undefined): Verdict | undefine
  * Why the feeder Pod is replaced, as the start of a message; undefined if it stays. The next feeder has higher terms, so the members ignore one that
  * still runs on a dead node.
  */
-function whyReplaced(o: Observed, pod: FeederPod, wanted: PodVariants): string | undefined {
+function feederReplacementCause(o: Observed, pod: FeederPod, wanted: PodVariants): string | undefined {
   if (pod.deleting) return '';
   if (pod.end !== undefined) return `The feeder has ended: ${withFullStop(pod.end.slice(0, 80))} `;
   if (o.nodes[pod.node ?? '']?.ready === false) return `Node ${pod.node ?? ''} of the feeder is not ready. `;
-  const isKept = pod.madeFrom === madeFrom(wanted.pod) || (hasSameTask(pod, wanted.pod) && isIrreplaceable(o));
+  const isKept =
+    pod.madeFrom === feederPodHashes(wanted.pod) || (hasSameTask(pod, wanted.pod) && isFeederIrreplaceable(o));
   return isKept ? undefined : 'The settings of the feeder have changed. ';
 }
 
@@ -132,31 +140,31 @@ function whyReplaced(o: Observed, pod: FeederPod, wanted: PodVariants): string |
  * The feeder works, and has what its successor would lack: the snapshot that the members are restored from, the writes since, or the connection to a fenced
  * source. So another image, as after an upgrade of the operator, waits.
  */
-function isIrreplaceable(o: Observed): boolean {
+function isFeederIrreplaceable(o: Observed): boolean {
   const state = o.standby?.state;
   if (state === undefined || state.halt !== undefined) return false;
-  if (isOpen(o.cluster.status?.switch)) return state.switch?.failure === undefined;
-  return !endangersSource(state) && hasUnfedData(state, delayOf(o));
+  if (isSwitchUnfinished(o.cluster.status?.switch)) return state.switch?.failure === undefined;
+  return !endangersSource(state) && hasUnreplicatedData(state, replicationLagMs(o));
 }
 
 /** Whether the feeder holds a snapshot or writes that the members do not have yet. */
-function hasUnfedData({ base, trouble }: FeederState, delayMs = Infinity): boolean {
+function hasUnreplicatedData({ base, trouble }: FeederState, delayMs = Infinity): boolean {
   // The members of a new standby are unreachable until they have started.
   if (base !== undefined) return [undefined, 'MembersUnreachable'].includes(trouble?.cause);
-  return trouble === undefined && delayMs > caughtUpMs;
+  return trouble === undefined && delayMs > maxCaughtUpLagMs;
 }
 
 /** With more lag than this, the source has possibly compacted the missing writes, so only the spool of this feeder has them. */
-const caughtUpMs = 10_000;
+const maxCaughtUpLagMs = 10_000;
 
 /** Whether the source has a version that panics on AuthStatus. A feeder of an earlier release crashes it as soon as its owner upgrades one member to 3.5. */
 const endangersSource = ({ source }: FeederState): boolean =>
   source !== undefined && panicsOnAuthStatus(source.version);
 
-function keepService(o: Observed, { pods: [pod] }: StandbyFacts): Verdict | undefined {
+function reconcileFeederService(o: Observed, { pods: [pod] }: StandbyFacts): RuleVerdict | undefined {
   const service = desiredFeederService(clusterName(o), pod?.number ?? 0);
-  const live = serviceOf(o);
-  const message = `The operator points Service ${nameOf(o)} at the feeder.`;
+  const live = feederServiceOf(o);
+  const message = `The operator points Service ${feederNameOf(o)} at the feeder.`;
   if (live === undefined) return act('StartingFeeder', message, [{ kind: 'ApplyService', service }]);
   const added = addedSelectors(live, service);
   if (isAsDesired(live, service) && added.length === 0) return undefined;
@@ -166,29 +174,32 @@ function keepService(o: Observed, { pods: [pod] }: StandbyFacts): Verdict | unde
 }
 
 /** How long a running feeder may fail to answer before the plan stalls. Node.js needs some seconds on a busy node. */
-const startMs = 60_000;
+const feederAnswerTimeoutMs = 60_000;
 
 /** Since when the feeder has not answered, according to the status. One late answer needs no person. */
-function silentSince({ cluster: { status }, now }: Observed): number {
+function feederSilentSince({ cluster: { status }, now }: Observed): number {
   const { reason, sinceTime = '' } = status?.plan ?? {};
   if (reason === 'FeederStuck') return 0;
-  return reason === 'WaitingForFeeder' ? milliseconds(sinceTime) : now;
+  return reason === 'WaitingForFeeder' ? parseTimeMs(sinceTime) : now;
 }
 
-function waitForAnswer(o: Observed, { pods: [pod], state, silence = 'no answer' }: StandbyFacts): Verdict | undefined {
+function waitForFeederAnswer(
+  o: Observed,
+  { pods: [pod], state, silence = 'no answer' }: StandbyFacts,
+): RuleVerdict | undefined {
   if (state !== undefined || pod === undefined) return undefined;
-  if (pod.running === undefined) return waitForStart(o, pod);
-  if (o.now - Math.max(pod.running.since, silentSince(o)) < startMs)
-    return wait('WaitingForFeeder', `${impact} until the feeder answers.`);
+  if (pod.running === undefined) return waitForFeederStart(o, pod);
+  if (o.now - Math.max(pod.running.since, feederSilentSince(o)) < feederAnswerTimeoutMs)
+    return wait('WaitingForFeeder', `${noDataImpact} until the feeder answers.`);
   return stalled('FeederStuck', `The operator cannot ask the feeder how far the copy is: ${withFullStop(silence)}`, {
     action: `Look for a NetworkPolicy that blocks port ${String(feederPort)} of the Pod. For another feeder, run ${kubectl(o, `delete pod ${pod.name}`)}.`,
   });
 }
 
-function waitForStart(o: Observed, { name, wait: waiting }: FeederPod): Verdict {
-  const trouble = waiting === undefined ? '' : troubleOfWait(waiting, o.now);
-  const message = `${impact} until the Pod ${name} runs${trouble === '' ? '.' : `: ${withFullStop(trouble)}`}`;
-  if (waiting === undefined || !isLate(waiting, o.now)) return wait('WaitingForFeeder', message);
+function waitForFeederStart(o: Observed, { name, wait: waiting }: FeederPod): RuleVerdict {
+  const trouble = waiting === undefined ? '' : describeWaitProblem(waiting, o.now);
+  const message = `${noDataImpact} until the Pod ${name} runs${trouble === '' ? '.' : `: ${withFullStop(trouble)}`}`;
+  if (waiting === undefined || !isStartOverdue(waiting, o.now)) return wait('WaitingForFeeder', message);
   return stalled('FeederStuck', message, {
     action: `Run ${kubectl(o, `describe pod ${name}`)}. spec.backup.agent has the settings of this Pod.`,
   });

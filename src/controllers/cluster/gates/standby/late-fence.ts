@@ -2,38 +2,43 @@
 // Danger avoided: neither cluster accepts writes, and no switch is at work.
 import type { SourceState } from '../../../../agent/protocol/feed-task.ts';
 import { isAttemptAlarm, isFenceAlarm } from '../../../../etcd/fence-alarms.ts';
-import { milliseconds } from '../../../../values/time.ts';
+import { parseTimeMs } from '../../../../values/time.ts';
 import { latchedClusterID } from '../../assess/identity.ts';
-import { isCopy } from '../../assess/standby/standby.ts';
+import { isStandbyCluster } from '../../assess/standby/standby.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { orderFeeder } from '../../steps/standby/standby.ts';
-import { actIfAny, yielding, type Verdict } from '../rule.ts';
+import { actIfAny, withLowPriority, type RuleVerdict } from '../rule.ts';
 import { endFenceCommands } from './switch-waits.ts';
 
 /**
  * Orders the feeder to lift a late fence, only while no switch is open. The order names the alarms that were observed then, so it cannot lift the fence
  * of a later attempt.
  */
-export function endLateFence(o: Observed): Verdict | undefined {
+export function endLateFence(o: Observed): RuleVerdict | undefined {
   const clusterID = latchedClusterID(o);
-  const { corruptAlarms, fencedFor = [] } = currentSource(o) ?? {};
+  const { corruptAlarms, fencedFor = [] } = freshSourceState(o) ?? {};
   // A feeder of an earlier release lists no alarms, and does not know the order.
-  if (!wasTakenBack(o) || clusterID === undefined || corruptAlarms === undefined) return undefined;
+  if (!wasSwitchRolledBack(o) || clusterID === undefined || corruptAlarms === undefined) return undefined;
   if (!fencedFor.includes(clusterID) && !corruptAlarms.some((id) => isFenceAlarm(clusterID, id))) return undefined;
   const alarms = corruptAlarms.filter((id) => isAttemptAlarm(clusterID, id));
   const message =
     'The source possibly accepts no writes: it has the fence of a switch that was taken back. The operator ends this fence.';
   const action = `If this stays, run ${endFenceCommands(o)} at the source.`;
-  return yielding(actIfAny('TakingBack', message, orderFeeder(o, { kind: 'EndFence', clusterID, alarms }), { action }));
+  return withLowPriority(
+    actIfAny('TakingBack', message, orderFeeder(o, { kind: 'EndFence', clusterID, alarms }), { action }),
+  );
 }
 
-const wasTakenBack = (o: Observed): boolean => isCopy(o) && o.cluster.status?.switch?.cause !== undefined;
+const wasSwitchRolledBack = (o: Observed): boolean =>
+  isStandbyCluster(o) && o.cluster.status?.switch?.cause !== undefined;
 
 /** An older state of the source is stale. The feeder polls once a second, and keeps the last answer of a source that is gone. */
-const currentMs = 5_000;
+const maxSourceStateAgeMs = 5_000;
 
 /** The state of the source as the feeder reports it, unless it is stale. */
-function currentSource({ standby }: Observed): SourceState | undefined {
+function freshSourceState({ standby }: Observed): SourceState | undefined {
   const { source, time = '' } = standby?.state ?? {};
-  return source !== undefined && milliseconds(time) - milliseconds(source.time) < currentMs ? source : undefined;
+  return source !== undefined && parseTimeMs(time) - parseTimeMs(source.time) < maxSourceStateAgeMs
+    ? source
+    : undefined;
 }

@@ -1,66 +1,81 @@
 // The preflight checks of a switch, each with its remedy. The condition ReadyToSwitch lists all obstacles, and a switch begins only without any.
 import type { FeederState, SourceState } from '../../../../agent/protocol/feed-task.ts';
-import { fenceRoles } from '../../../../etcd/auth.ts';
+import { fenceRolePrefix } from '../../../../etcd/auth.ts';
 import { checksRightsWhileCorruptFrom } from '../../../../etcd/vulnerabilities.ts';
-import { exactBytes } from '../../../../values/quantity.ts';
-import { listedShortly, quoted, withFullStop } from '../../../../values/sentence.ts';
-import { shellWord } from '../../../../values/shell-word.ts';
-import { isUnchecked } from '../../assess/comparison.ts';
-import { lostNames } from '../../assess/standby/copy-losses.ts';
+import { formatExactBytes } from '../../../../values/quantity.ts';
+import { formatShortList, quoteIfUnusual, withFullStop } from '../../../../values/sentence.ts';
+import { shellQuote } from '../../../../values/shell-word.ts';
+import { lacksBootCheck } from '../../assess/comparison.ts';
+import { lostStandbyMemberNames } from '../../assess/standby/copy-losses.ts';
 import { isLatched, latchedClusterID } from '../../assess/identity.ts';
-import { differs } from '../../assess/outdated.ts';
-import { copyMembers, copyState, delayOf, followAll } from '../../assess/standby/standby.ts';
-import { answeringElsewhere, answeringPods } from '../../assess/standby/switch.ts';
+import { differsFromSpecAt } from '../../assess/outdated.ts';
+import {
+  standbyMembers,
+  replicationStateOf,
+  replicationLagMs,
+  areAllReplicating,
+} from '../../assess/standby/standby.ts';
+import { externalSourceAddresses, answeringSourcePods } from '../../assess/standby/switch.ts';
 import { currentTLS } from '../../assess/tls.ts';
-import { isBeingDeleted, isPaused, specProblems } from '../../assess/wanted.ts';
+import { isClusterBeingDeleted, isPaused, specProblems } from '../../assess/wanted.ts';
 import { quotaOf } from '../../desired/arguments.ts';
 import { wantedTLS } from '../../desired/tls.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { copySpace } from '../copy-space.ts';
+import { standbySpaceObstacles } from '../copy-space.ts';
 import {
-  howToStop,
-  leftBehind,
-  ownedPods,
-  podNames,
+  stopPodsAdvice,
+  strandedClientNotes,
+  ownedPodObstacles,
+  formatPodNames,
   serviceObstacles,
-  strangers,
-  unpausedSource,
-  type Obstacle,
+  unknownPodObstacles,
+  unpausedSourceObstacles,
+  type ReadyToSwitchObstacle,
 } from './source-objects.ts';
-import { howToRaiseQuota } from './source.ts';
+import { raiseQuotaAdvice } from './source.ts';
 
 /** All that prevents a switch now. What the user must change comes first, and what ends by itself last. */
-export function obstaclesOf(o: Observed): readonly Obstacle[] {
+export function switchObstaclesOf(o: Observed): readonly ReadyToSwitchObstacle[] {
   const { state } = o.standby ?? {};
   const source = state?.source;
   return [
-    ...interruptions(o),
-    ...troubles(state),
-    ...schemes(o),
+    ...switchInterruptions(o),
+    ...feederErrorObstacles(state),
+    ...urlSchemeObstacles(o),
     ...(source === undefined
       ? []
-      : [...findings(source), ...alarms(o, source), ...quota(o, source), ...users(o, source), ...rootPassword(o)]),
+      : [
+          ...sourceFindingObstacles(source),
+          ...sourceAlarmObstacles(o, source),
+          ...quotaObstacles(o, source),
+          ...authObstacles(o, source),
+          ...rootPasswordObstacles(o),
+        ]),
     ...serviceObstacles(o),
-    ...strangers(o),
-    ...unpausedSource(o),
-    ...ownedPods(o),
-    ...copySpace(o),
-    ...progress(o, state),
+    ...unknownPodObstacles(o),
+    ...unpausedSourceObstacles(o),
+    ...ownedPodObstacles(o),
+    ...standbySpaceObstacles(o),
+    ...replicationObstacles(o, state),
   ];
 }
 
-const when = (isSo: boolean, reason: string, message: string, action: string): readonly Obstacle[] =>
-  isSo ? [{ reason, message, action }] : [];
+const obstacleIf = (
+  isSo: boolean,
+  reason: string,
+  message: string,
+  action: string,
+): readonly ReadyToSwitchObstacle[] => (isSo ? [{ reason, message, action }] : []);
 
 /** The obstacles that also roll back a switch that has begun: deletion, pause, size 0 and an invalid spec. */
-export const interruptions = (o: Observed): readonly Obstacle[] => [
-  ...when(isBeingDeleted(o), 'Deleting', 'This cluster is being deleted.', ''),
-  ...when(isPaused(o), 'Paused', 'This cluster is paused.', 'End the pause.'),
-  ...when(o.cluster.spec.size === 0, 'Hibernated', 'This cluster has the size 0.', 'Set spec.size.'),
-  ...when(specProblems(o).length > 0, 'InvalidSpec', 'The spec is invalid.', 'The condition Stalled says why.'),
+export const switchInterruptions = (o: Observed): readonly ReadyToSwitchObstacle[] => [
+  ...obstacleIf(isClusterBeingDeleted(o), 'Deleting', 'This cluster is being deleted.', ''),
+  ...obstacleIf(isPaused(o), 'Paused', 'This cluster is paused.', 'End the pause.'),
+  ...obstacleIf(o.cluster.spec.size === 0, 'Hibernated', 'This cluster has the size 0.', 'Set spec.size.'),
+  ...obstacleIf(specProblems(o).length > 0, 'InvalidSpec', 'The spec is invalid.', 'The condition Stalled says why.'),
 ];
 
-const troubles = (state: FeederState | undefined): readonly Obstacle[] =>
+const feederErrorObstacles = (state: FeederState | undefined): readonly ReadyToSwitchObstacle[] =>
   [state?.halt, state?.trouble]
     .filter((each) => each !== undefined)
     .map(({ message }) => ({ reason: 'NotFollowing', message: withFullStop(message), action: 'See status.plan.' }));
@@ -69,18 +84,18 @@ const troubles = (state: FeederState | undefined): readonly Obstacle[] =>
 const movesClients = ({ cluster: { spec } }: Observed): boolean => (spec.standby?.services ?? []).length > 0;
 
 /** Checks that the members serve the source's scheme, http or https, now and after the next rollout. Clients behind a Service that moves keep their URL. */
-function schemes(o: Observed): readonly Obstacle[] {
+function urlSchemeObstacles(o: Observed): readonly ReadyToSwitchObstacle[] {
   const { spec } = o.cluster;
   if (!movesClients(o)) return [];
-  const modes = [wantedTLS(spec), ...copyMembers(o).map(currentTLS)].map(({ client }) => client);
+  const modes = [wantedTLS(spec), ...standbyMembers(o).map(currentTLS)].map(({ client }) => client);
   return spec.standby?.endpoints?.urls[0]?.startsWith('https:') === true
-    ? when(
+    ? obstacleIf(
         modes.includes('Off'),
         'SchemeDiffers',
         'Clients of the source use https, and the members have only http.',
         'Set spec.tls.client.mode to Require.',
       )
-    : when(
+    : obstacleIf(
         modes.includes('Require'),
         'SchemeDiffers',
         'Clients of the source use http, and the members refuse that.',
@@ -89,7 +104,7 @@ function schemes(o: Observed): readonly Obstacle[] {
 }
 
 /** What the feeder's checks of the source have found. */
-const findings = ({ findings: all = [] }: SourceState): readonly Obstacle[] =>
+const sourceFindingObstacles = ({ findings: all = [] }: SourceState): readonly ReadyToSwitchObstacle[] =>
   all.map(({ cause, message }) => ({
     reason: cause,
     message,
@@ -97,22 +112,25 @@ const findings = ({ findings: all = [] }: SourceState): readonly Obstacle[] =>
   }));
 
 /** Checks that the source has no alarm, and no fence of another cluster. */
-function alarms(o: Observed, { alarms: raised, fencedFor }: SourceState): readonly Obstacle[] {
+function sourceAlarmObstacles(
+  o: Observed,
+  { alarms: raised, fencedFor }: SourceState,
+): readonly ReadyToSwitchObstacle[] {
   const others = fencedFor.filter((id) => id !== latchedClusterID(o));
   return [
-    ...when(
+    ...obstacleIf(
       others.length > 0,
       'SourceHasAlarm',
-      `The etcd cluster ${listedShortly(others.map(quoted))} takes over from the source, or has taken over.`,
-      `Follow that cluster instead. Only if it has never accepted a write, run \`etcdctl alarm disarm\` and \`etcdctl role delete ${shellWord(`${fenceRoles}${others[0] ?? ''}`)}\` at the source.`,
+      `The etcd cluster ${formatShortList(others.map(quoteIfUnusual))} takes over from the source, or has taken over.`,
+      `Follow that cluster instead. Only if it has never accepted a write, run \`etcdctl alarm disarm\` and \`etcdctl role delete ${shellQuote(`${fenceRolePrefix}${others[0] ?? ''}`)}\` at the source.`,
     ),
-    ...when(
+    ...obstacleIf(
       raised.includes('Corrupt'),
       'SourceHasAlarm',
       'The source has the alarm CORRUPT: its members have different data.',
       'Replace the damaged member there, and run `etcdctl alarm disarm`.',
     ),
-    ...when(
+    ...obstacleIf(
       raised.includes('NoSpace'),
       'SourceHasAlarm',
       'The source has the alarm NOSPACE.',
@@ -122,26 +140,29 @@ function alarms(o: Observed, { alarms: raised, fencedFor }: SourceState): readon
 }
 
 /** Checks that the backend quota is at least that of the source. */
-function quota({ cluster: { spec } }: Observed, { quota: needed = 0 }: SourceState): readonly Obstacle[] {
-  return when(
+function quotaObstacles(
+  { cluster: { spec } }: Observed,
+  { quota: needed = 0 }: SourceState,
+): readonly ReadyToSwitchObstacle[] {
+  return obstacleIf(
     (quotaOf(spec) ?? Infinity) < needed,
     'QuotaTooSmall',
-    `The source has a quota of ${exactBytes(needed)}, and this cluster would stop writes earlier.`,
-    howToRaiseQuota(needed),
+    `The source has a quota of ${formatExactBytes(needed)}, and this cluster would stop writes earlier.`,
+    raiseQuotaAdvice(needed),
   );
 }
 
 /** Checks that `spec.auth` fits the source and its clients: after the takeover, the operator applies it. */
-function users(o: Observed, { hasAuth }: SourceState): readonly Obstacle[] {
+function authObstacles(o: Observed, { hasAuth }: SourceState): readonly ReadyToSwitchObstacle[] {
   const enabled = o.cluster.spec.auth?.enabled;
   return hasAuth
-    ? when(
+    ? obstacleIf(
         enabled === false,
         'AuthDiffers',
         'The source asks clients for a user, and this cluster would let everybody in.',
         'Set spec.auth.enabled to true.',
       )
-    : when(
+    : obstacleIf(
         enabled === true && movesClients(o),
         'AuthDiffers',
         'Clients of the source have no user, and this cluster would refuse them.',
@@ -150,7 +171,7 @@ function users(o: Observed, { hasAuth }: SourceState): readonly Obstacle[] {
 }
 
 /** The Secret of root's password after the takeover (`wanted`), and the only one that is known to be right, because the feeder logs in with it (`proven`). */
-function rootSecrets({ cluster: { spec }, standby }: Observed) {
+function rootPasswordSecrets({ cluster: { spec }, standby }: Observed) {
   const { username, passwordSecret } = spec.standby?.endpoints ?? {};
   const { enabled, rootPasswordSecret } = spec.auth ?? {};
   const hasAuth = standby?.state?.source?.hasAuth;
@@ -161,9 +182,9 @@ function rootSecrets({ cluster: { spec }, standby }: Observed) {
 }
 
 /** Checks that the takeover does not give root the password of another Secret. */
-function rootPassword(o: Observed): readonly Obstacle[] {
-  const { wanted, proven } = rootSecrets(o);
-  return when(
+function rootPasswordObstacles(o: Observed): readonly ReadyToSwitchObstacle[] {
+  const { wanted, proven } = rootPasswordSecrets(o);
+  return obstacleIf(
     wanted !== undefined && proven !== undefined && (wanted.name !== proven.name || wanted.key !== proven.key),
     'AuthDiffers',
     'After the takeover, root would get the password of another Secret, and its clients could be locked out.',
@@ -172,8 +193,8 @@ function rootPassword(o: Observed): readonly Obstacle[] {
 }
 
 /** A note for the user if root gets a password that the feeder has not verified. */
-function uncheckedPassword(o: Observed): readonly string[] {
-  const { wanted, proven } = rootSecrets(o);
+function unverifiedPasswordNotes(o: Observed): readonly string[] {
+  const { wanted, proven } = rootPasswordSecrets(o);
   return wanted === undefined || proven !== undefined
     ? []
     : [
@@ -185,58 +206,63 @@ function uncheckedPassword(o: Observed): readonly string[] {
  * The most replication lag with which a switch begins: the members must catch up while the source accepts no writes. The feeder polls the source once a
  * second.
  */
-const mostBehindMs = 3_000;
+const maxSwitchLagMs = 3_000;
 
 /** Checks that the members follow the source closely, are compared with it, are ready, and have the current spec. */
-function progress(o: Observed, state: FeederState | undefined): readonly Obstacle[] {
+function replicationObstacles(o: Observed, state: FeederState | undefined): readonly ReadyToSwitchObstacle[] {
   const wait = 'Wait: status.plan says what the operator does.';
-  const { compared, hasUsers } = copyState(o) ?? {};
-  if (o.standby?.phase !== 'Following' || !followAll(o))
-    return when(true, 'NotFollowing', 'The members do not follow the source yet.', wait);
+  const { compared, hasUsers } = replicationStateOf(o) ?? {};
+  if (o.standby?.phase !== 'Following' || !areAllReplicating(o))
+    return obstacleIf(true, 'NotFollowing', 'The members do not follow the source yet.', wait);
   return [
-    ...when(
-      (delayOf(o) ?? Infinity) > mostBehindMs,
+    ...obstacleIf(
+      (replicationLagMs(o) ?? Infinity) > maxSwitchLagMs,
       'Behind',
       'The members are more than 3 s behind the source.',
       'Wait. If status.standby.behind grows, give them more CPU or faster disks.',
     ),
-    ...when(!isSourceSeen(state), 'CheckingSource', 'The feeder has not finished its checks of the source.', 'Wait.'),
-    ...when(
+    ...obstacleIf(
+      !isSourceChecked(state),
+      'CheckingSource',
+      'The feeder has not finished its checks of the source.',
+      'Wait.',
+    ),
+    ...obstacleIf(
       compared === undefined,
       'NotCompared',
       'The data was not compared with that of the source yet.',
       'Wait. If this stays, let the source compact less often.',
     ),
-    ...when(hasUsers !== true, 'UsersDiffer', 'The members lack the last changes of users and roles.', 'Wait.'),
-    ...unreadyMembers(o),
-    ...when(!hasSpec(o), 'MembersOutdated', 'The members do not have the current spec yet.', wait),
+    ...obstacleIf(hasUsers !== true, 'UsersDiffer', 'The members lack the last changes of users and roles.', 'Wait.'),
+    ...unreadyMemberObstacles(o),
+    ...obstacleIf(!areMembersUpToDate(o), 'MembersOutdated', 'The members do not have the current spec yet.', wait),
   ];
 }
 
 /** Whether the feeder has finished its checks of the source, and gets answers from it. */
-const isSourceSeen = (state: FeederState | undefined): boolean =>
+const isSourceChecked = (state: FeederState | undefined): boolean =>
   state?.source?.findings !== undefined && (state.answering ?? []).length > 0;
 
 /**
  * Whether all members are latched, checked and on the current spec. Otherwise the operator would restart members right after the takeover, or keep
  * clients away from them.
  */
-function hasSpec(o: Observed): boolean {
+function areMembersUpToDate(o: Observed): boolean {
   const { size, version } = o.cluster.spec;
-  const done = copyMembers(o).filter(
-    (m) => isLatched(m) && !isUnchecked(o, m) && !differs(o, m, version ?? m.latch.version),
+  const done = standbyMembers(o).filter(
+    (m) => isLatched(m) && !lacksBootCheck(o, m) && !differsFromSpecAt(o, m, version ?? m.latch.version),
   );
   return done.length === size;
 }
 
 /** Checks that no member is unready or lost: Services lead only to Pods whose probes succeed. */
-export function unreadyMembers(o: Observed): readonly Obstacle[] {
-  const unready = copyMembers(o).filter(({ pod }) => pod?.containersReady !== true || pod.deleting);
-  const names = [...new Set([...unready.map(({ name }) => name), ...lostNames(o)])];
-  return when(
+export function unreadyMemberObstacles(o: Observed): readonly ReadyToSwitchObstacle[] {
+  const unready = standbyMembers(o).filter(({ pod }) => pod?.containersReady !== true || pod.deleting);
+  const names = [...new Set([...unready.map(({ name }) => name), ...lostStandbyMemberNames(o)])];
+  return obstacleIf(
     names.length > 0,
     'MembersNotReady',
-    `Clients could not use ${listedShortly(names)}.`,
+    `Clients could not use ${formatShortList(names)}.`,
     'Wait: status.members says why.',
   );
 }
@@ -253,16 +279,16 @@ const uncheckedNotes = {
  * A note if the feeder reaches the source at only one URL, possibly a load balancer. No obstacle: the feeder keeps its connection, and an address does
  * not tell whether a health check is behind it.
  */
-function sharedAddress(o: Observed): readonly string[] {
+function singleAddressNotes(o: Observed): readonly string[] {
   const [url, ...others] = new Set((o.standby?.state?.answering ?? []).map((each) => each.url));
-  if (url === undefined || others.length > 0 || answeringPods(o).length > 0) return [];
+  if (url === undefined || others.length > 0 || answeringSourcePods(o).length > 0) return [];
   return [
     `The feeder reaches the source only at ${url}. If a load balancer there checks /health, a feeder cannot reconnect during a switch. Add the members' URLs to spec.standby.endpoints.urls.`,
   ];
 }
 
 /** A note if the source's etcd version checks no permissions while it is fenced. */
-function uncheckedRights({ standby }: Observed): readonly string[] {
+function uncheckedPermissionNotes({ standby }: Observed): readonly string[] {
   const { hasAuth, skipsRightsBehindFence } = standby?.state?.source ?? {};
   if (hasAuth !== true || skipsRightsBehindFence !== true) return [];
   return [
@@ -274,7 +300,7 @@ function uncheckedRights({ standby }: Observed): readonly string[] {
  * A note if the source protects its data with users or TLS, and the standby has no peer TLS. The members and the votes of the feeder then accept raft
  * messages from anybody.
  */
-function openPeerPorts({ cluster: { spec }, standby }: Observed): readonly string[] {
+function openPeerPortNotes({ cluster: { spec }, standby }: Observed): readonly string[] {
   const hasTLS = spec.standby?.endpoints?.urls.some((url) => url.startsWith('https:')) === true;
   if (wantedTLS(spec).peer === 'On' || !(hasTLS || standby?.state?.source?.hasAuth === true)) return [];
   return [
@@ -283,26 +309,26 @@ function openPeerPorts({ cluster: { spec }, standby }: Observed): readonly strin
 }
 
 /** Notes on what blocks no switch, but is left to the user. */
-export function tasksAfterwards(o: Observed): readonly string[] {
-  const kept = answeringPods(o).filter(({ hasPVC }) => !hasPVC);
-  const elsewhere = answeringElsewhere(o);
+export function manualSwitchTasks(o: Observed): readonly string[] {
+  const kept = answeringSourcePods(o).filter(({ hasPVC }) => !hasPVC);
+  const elsewhere = externalSourceAddresses(o);
   return [
     ...(kept.length === 0
       ? []
       : [
-          `The operator does not delete ${podNames(kept)}: without a PVC, the data ends with the Pod. Right after the takeover, ${howToStop(o, kept)}.`,
+          `The operator does not delete ${formatPodNames(kept)}: without a PVC, the data ends with the Pod. Right after the takeover, ${stopPodsAdvice(o, kept)}.`,
         ]),
     ...(elsewhere.length === 0
       ? []
       : [
-          `The operator cannot stop the source at ${listedShortly(elsewhere.toSorted())}. Stop it right after the takeover.`,
+          `The operator cannot stop the source at ${formatShortList(elsewhere.toSorted())}. Stop it right after the takeover.`,
         ]),
-    ...uncheckedPassword(o),
-    ...uncheckedRights(o),
-    ...openPeerPorts(o),
+    ...unverifiedPasswordNotes(o),
+    ...uncheckedPermissionNotes(o),
+    ...openPeerPortNotes(o),
     ...(o.standby?.state?.source?.unchecked ?? []).map((what) => uncheckedNotes[what]),
-    ...sharedAddress(o),
-    ...leftBehind(o),
+    ...singleAddressNotes(o),
+    ...strandedClientNotes(o),
     ...(movesClients(o)
       ? []
       : ['No client moves by itself (spec.standby.services): give them the address in status.endpoint.']),

@@ -3,30 +3,35 @@ import { etcdClusters, group } from '../../../../crd/kinds.ts';
 import { annotations } from '../../../../crd/labels.ts';
 import { isObjectName } from '../../../../crd/schema/patterns.ts';
 import { clientPort, metricsPort, peerPort } from '../../../../etcd/arguments.ts';
-import { listedShortly, quoted } from '../../../../values/sentence.ts';
+import { formatShortList, quoteIfUnusual } from '../../../../values/sentence.ts';
 import { clusterName } from '../../assess/identity.ts';
-import { activeOwner, answering, answeringPods } from '../../assess/standby/switch.ts';
+import { activeOwner, sourceAddresses, answeringSourcePods } from '../../assess/standby/switch.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { isEtcdCluster, type OldPod, type OldService, type Owner } from '../../observed/standby/source-objects.ts';
+import {
+  isEtcdClusterOwner,
+  type SourcePod,
+  type SourceService,
+  type ObjectOwner,
+} from '../../observed/standby/source-objects.ts';
 import { kubectl } from '../commands.ts';
 
 /** Something that prevents a switch, with its remedy. `reason`: of the condition ReadyToSwitch. */
-export interface Obstacle {
+export interface ReadyToSwitchObstacle {
   readonly reason: string;
   readonly message: string;
   readonly action: string;
 }
 
 /** The names and numbers of the ports that member Pods have. */
-const ourPorts = ['client', 'peer', 'metrics', ...[clientPort, peerPort, metricsPort].map(String)];
-const leaveOut = 'Remove it from spec.standby.services, and give its clients the address in status.endpoint.';
+const memberPorts = ['client', 'peer', 'metrics', ...[clientPort, peerPort, metricsPort].map(String)];
+const omitServiceAdvice = 'Remove it from spec.standby.services, and give its clients the address in status.endpoint.';
 
 /** Checks that each Service in `spec.standby.services` exists and can be moved. */
-export const serviceObstacles = (o: Observed): readonly Obstacle[] =>
+export const serviceObstacles = (o: Observed): readonly ReadyToSwitchObstacle[] =>
   [...new Set(o.cluster.spec.standby?.services)].flatMap((name) => {
     const service = o.old?.services.find((each) => each.name === name);
     const action = 'Correct spec.standby.services.';
-    if (service !== undefined) return whyUnfit(o, service) ?? [];
+    if (service !== undefined) return unmovableServiceObstacle(o, service) ?? [];
     return {
       reason: 'ServiceNotFound',
       message: `Namespace ${clusterName(o).namespace} has no Service ${name}.`,
@@ -35,7 +40,10 @@ export const serviceObstacles = (o: Observed): readonly Obstacle[] =>
   });
 
 /** Why this Service cannot be pointed at the members; undefined if it can. */
-export function whyUnfit(o: Observed, { name, type, targets, owners }: OldService): Obstacle | undefined {
+export function unmovableServiceObstacle(
+  o: Observed,
+  { name, type, targets, owners }: SourceService,
+): ReadyToSwitchObstacle | undefined {
   const unfit = (why: string, action: string) => ({
     reason: 'ServiceUnfit',
     message: `Service ${name} ${why}.`,
@@ -43,12 +51,13 @@ export function whyUnfit(o: Observed, { name, type, targets, owners }: OldServic
   });
   if (owners.some(({ uid }) => uid === clusterName(o).uid))
     return unfit('belongs to this cluster', 'Name the Service of the source in spec.standby.services.');
-  if (type === 'Headless') return unfit('is headless, so its clients use the names or addresses of old Pods', leaveOut);
-  if (type === 'ExternalName') return unfit('has the type ExternalName, and so no selector', leaveOut);
-  const lacking = targets.filter((target) => !ourPorts.includes(target));
+  if (type === 'Headless')
+    return unfit('is headless, so its clients use the names or addresses of old Pods', omitServiceAdvice);
+  if (type === 'ExternalName') return unfit('has the type ExternalName, and so no selector', omitServiceAdvice);
+  const lacking = targets.filter((target) => !memberPorts.includes(target));
   if (lacking.length === 0) return undefined;
   return unfit(
-    `leads to a port that the new members lack: ${listedShortly(lacking)}`,
+    `leads to a port that the new members lack: ${formatShortList(lacking)}`,
     `The targetPort for clients must be client or ${String(clientPort)} at the old and the new Pods. Remove other ports: ${kubectl(o, `edit service ${name}`)}.`,
   );
 }
@@ -57,17 +66,18 @@ export function whyUnfit(o: Observed, { name, type, targets, owners }: OldServic
  * Checks that the Services select only Pods that answer as the source. Others belong to another application, or are source members that the feeder does
  * not find, and whose end nobody would see.
  */
-export function strangers(o: Observed): readonly Obstacle[] {
-  if (answering(o).length === 0) return [];
+export function unknownPodObstacles(o: Observed): readonly ReadyToSwitchObstacle[] {
+  if (sourceAddresses(o).length === 0) return [];
   const others = (o.old?.pods ?? []).filter(
-    ({ ready, deleting, addresses }) => ready && !deleting && !answering(o).some((each) => addresses.includes(each)),
+    ({ ready, deleting, addresses }) =>
+      ready && !deleting && !sourceAddresses(o).some((each) => addresses.includes(each)),
   );
   return (o.old?.services ?? []).flatMap(({ name }) => {
     const selected = others.filter(({ behind }) => behind.includes(name));
     if (selected.length === 0) return [];
     return {
       reason: 'ServiceUnfit',
-      message: `Service ${name} selects Pods that have not answered as the source: ${podNames(selected)}.`,
+      message: `Service ${name} selects Pods that have not answered as the source: ${formatPodNames(selected)}.`,
       action:
         'If this stays, correct spec.standby.services, or add a URL of each old member to spec.standby.endpoints.urls.',
     };
@@ -75,7 +85,7 @@ export function strangers(o: Observed): readonly Obstacle[] {
 }
 
 /** Notes on Services and EndpointSlices whose clients would stay with the source. */
-export const leftBehind = ({ old }: Observed): readonly string[] => [
+export const strandedClientNotes = ({ old }: Observed): readonly string[] => [
   ...(old?.unnamed ?? []).map(
     (name) =>
       `Service ${name} selects the old Pods, and does not move. If clients use it, add it to spec.standby.services.`,
@@ -85,10 +95,10 @@ export const leftBehind = ({ old }: Observed): readonly string[] => [
     .map(({ name }) => `If you have made EndpointSlices for Service ${name}, delete them right after the takeover.`),
 ];
 
-export const podNames = (pods: readonly OldPod[]): string => listedShortly(pods.map(({ name }) => name));
+export const formatPodNames = (pods: readonly SourcePod[]): string => formatShortList(pods.map(({ name }) => name));
 
 /** Checks that a source EtcdCluster is paused. Earlier operators take the fence for a false alarm, and end it. Each operator creates deleted Pods again. */
-export function unpausedSource({ old }: Observed): readonly Obstacle[] {
+export function unpausedSourceObstacles({ old }: Observed): readonly ReadyToSwitchObstacle[] {
   if (old?.cluster === undefined || old.cluster.isPaused) return [];
   const { namespace, name } = old.cluster;
   return [
@@ -101,21 +111,22 @@ export function unpausedSource({ old }: Observed): readonly Obstacle[] {
 }
 
 /** The owner as a kubectl argument, with the API group: other operators also have a kind EtcdCluster. */
-export function ownerName({ apiVersion, kind, name }: Owner): string {
+export function ownerResourceRef({ apiVersion, kind, name }: ObjectOwner): string {
   const [itsGroup, version] = apiVersion.split('/');
   return `${kind.toLowerCase()}${version === undefined || itsGroup === 'apps' ? '' : `.${itsGroup ?? ''}`}/${name}`;
 }
 
 /** The owners that would create these Pods again, as kubectl arguments. */
-export const ownersOf = (o: Observed, pods: readonly OldPod[]): readonly string[] => [
-  ...new Set(pods.flatMap((pod) => activeOwner(o, pod) ?? []).map(ownerName)),
+export const activeOwnerRefs = (o: Observed, pods: readonly SourcePod[]): readonly string[] => [
+  ...new Set(pods.flatMap((pod) => activeOwner(o, pod) ?? []).map(ownerResourceRef)),
 ];
 
 /**
  * Whether the owner is safe to put in a command. Kubernetes accepts any text as the kind and the name of an owner. Other text than this can be an option
  * of kubectl, or a second command.
  */
-const canExist = (owner: string): boolean => /^[^/]+\/[^/]+$/.test(owner) && owner.split('/').every(isObjectName);
+const isValidOwnerRef = (owner: string): boolean =>
+  /^[^/]+\/[^/]+$/.test(owner) && owner.split('/').every(isObjectName);
 
 /**
  * The command that deletes these owners and orphans their Pods. It includes the Deployment of a ReplicaSet, which would create that again. Their names
@@ -128,22 +139,22 @@ function orphanCommand(o: Observed, owners: readonly string[]): string {
 }
 
 /** Checks that no owner would create the deleted source Pods again. The operator never deletes a Pod without a PVC, so its owner is no obstacle. */
-export function ownedPods(o: Observed): readonly Obstacle[] {
-  const isSourceCluster = ({ owner }: OldPod) =>
-    owner !== undefined && isEtcdCluster(owner) && owner.uid === o.old?.cluster?.uid;
-  const deletable = answeringPods(o).filter((pod) => pod.hasPVC && !isSourceCluster(pod));
-  return ownersOf(o, deletable).map((owner) => ({
+export function ownedPodObstacles(o: Observed): readonly ReadyToSwitchObstacle[] {
+  const isSourceCluster = ({ owner }: SourcePod) =>
+    owner !== undefined && isEtcdClusterOwner(owner) && owner.uid === o.old?.cluster?.uid;
+  const deletable = answeringSourcePods(o).filter((pod) => pod.hasPVC && !isSourceCluster(pod));
+  return activeOwnerRefs(o, deletable).map((owner) => ({
     reason: 'OldPodsHaveOwner',
-    message: `${quoted(owner)} would create the old Pods again.`,
-    action: canExist(owner)
+    message: `${quoteIfUnusual(owner)} would create the old Pods again.`,
+    action: isValidOwnerRef(owner)
       ? `Just before the switch, stop Helm, Argo CD, Flux or an operator from creating it again, and run ${orphanCommand(o, [owner])}.`
       : 'This owner has an invalid kind or name. Remove it from metadata.ownerReferences of the old Pods.',
   }));
 }
 
 /** What the user runs to stop these Pods for good. */
-export function howToStop(o: Observed, pods: readonly OldPod[]): string {
-  const owners = ownersOf(o, pods).filter(canExist);
+export function stopPodsAdvice(o: Observed, pods: readonly SourcePod[]): string {
+  const owners = activeOwnerRefs(o, pods).filter(isValidOwnerRef);
   const orphan = owners.length === 0 ? '' : `${orphanCommand(o, owners)}, then `;
   const names = pods.map(({ name }) => name).join(' ');
   return `run ${orphan}${kubectl(o, `delete pod ${names} --grace-period=1`)}`;

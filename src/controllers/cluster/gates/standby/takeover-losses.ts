@@ -3,53 +3,53 @@
 // Why: docs/decisions/0035-the-switch.md
 import { labels, switchFinalizer } from '../../../../crd/labels.ts';
 import type { SwitchStatus } from '../../../../crd/schema/switch.ts';
-import { listedShortly } from '../../../../values/sentence.ts';
+import { formatShortList } from '../../../../values/sentence.ts';
 import { rfc3339 } from '../../../../values/time.ts';
-import { isMajorityWithout, lostNames } from '../../assess/standby/copy-losses.ts';
+import { isMajorityWithout, lostStandbyMemberNames } from '../../assess/standby/copy-losses.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
-import { copyMembers } from '../../assess/standby/standby.ts';
-import { feederOn } from '../../assess/standby/switch.ts';
+import { standbyMembers } from '../../assess/standby/standby.ts';
+import { feederSwitchState } from '../../assess/standby/switch.ts';
 import { finalizersOf } from '../../assess/wanted.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { kubectl, thisCluster } from '../commands.ts';
+import { kubectl, clusterResourceRef } from '../commands.ts';
 import { deleteFeeder } from './feeder.ts';
-import { act, actIfAny, stalled, type Verdict } from '../rule.ts';
+import { act, actIfAny, stalled, type RuleVerdict } from '../rule.ts';
 import { endFenceCommands } from './switch-waits.ts';
 
 /** Deals with members that lose their data during the takeover. Undefined where the order TakeOver can go on. */
-export function afterLosses(o: Observed, note: SwitchStatus): Verdict | undefined {
-  const lost = lostNames(o);
+export function handleTakeoverLosses(o: Observed, note: SwitchStatus): RuleVerdict | undefined {
+  const lost = lostStandbyMemberNames(o);
   if (lost.length === 0) return undefined;
-  const what = `the data of ${listedShortly(lost)} is lost`;
+  const what = `the data of ${formatShortList(lost)} is lost`;
   const message = `No cluster accepts writes: ${what}. The operator replaces the feeder, which waits for all members.`;
-  const isFed = feederOn(o, note) !== undefined;
+  const isFed = feederSwitchState(o, note) !== undefined;
   const replacing = isFed ? actIfAny('TakingOver', message, (o.standby?.pods ?? []).flatMap(deleteFeeder)) : undefined;
-  if (isMajorityWithout(o, lost.length)) return isAwaited(o, lost) ? replacing : undefined;
+  if (isMajorityWithout(o, lost.length)) return feederAwaitsLostMember(o, lost) ? replacing : undefined;
   // A feeder without an order raises no fence that a person ends.
-  return hasClients(o) ? asOrdinary(o, note, what) : (replacing ?? leftToPerson(o, note, what));
+  return hasClients(o) ? recordTakenOver(o, note, what) : (replacing ?? stallOnFailedTakeover(o, note, what));
 }
 
-const isAwaited = ({ standby }: Observed, lost: readonly string[]): boolean =>
+const feederAwaitsLostMember = ({ standby }: Observed, lost: readonly string[]): boolean =>
   (standby?.state?.copy?.members ?? []).some(({ name }) => lost.includes(name));
 
 /** Whether clients can have reached the members. The operator opens a readiness gate and moves a Service only after a member has led. */
 const hasClients = (o: Observed): boolean =>
-  copyMembers(o).some(({ pod }) => pod?.inQuorum === true) ||
+  standbyMembers(o).some(({ pod }) => pod?.inQuorum === true) ||
   (o.old?.services ?? []).some(({ selector }) => selector[labels.cluster] === clusterName(o).name);
 
 /**
  * Records the takeover as done, because the source lacks the writes of clients that reached the members. The rules for quorum loss know what is left of
  * them.
  */
-const asOrdinary = (o: Observed, note: SwitchStatus, what: string): Verdict =>
+const recordTakenOver = (o: Observed, note: SwitchStatus, what: string): RuleVerdict =>
   act('TakingOver', `The members had taken over, and now ${what}.`, [
     { kind: 'SetPhase', phase: 'TakenOver' },
     { kind: 'RecordSwitch', note: { ...note, takeoverTime: rfc3339(o.now) } },
   ]);
 
 /** Leaves a failed takeover to a person. Once the source accepts writes again, first removes the switch finalizer. */
-function leftToPerson(o: Observed, { revision }: SwitchStatus, what: string): Verdict {
-  if (!isSourceOpen(o))
+function stallOnFailedTakeover(o: Observed, { revision }: SwitchStatus, what: string): RuleVerdict {
+  if (!isSourceUnfenced(o))
     return stalled('TakeoverFailed', `No cluster accepts writes, and this one cannot take over: ${what}.`, {
       next: `The source has all writes up to revision ${String(revision)}. The operator sees no sign that a client has used this cluster.`,
       action: `To go back to the source, run ${endFenceCommands(o)} there. Then delete this EtcdCluster.`,
@@ -59,11 +59,11 @@ function leftToPerson(o: Observed, { revision }: SwitchStatus, what: string): Ve
   return finalizersOf(o).includes(switchFinalizer)
     ? act('RemovingFinalizer', message, [{ kind: 'SetFinalizer', present: false, finalizer: switchFinalizer }])
     : stalled('TakeoverFailed', message, {
-        action: `Run ${kubectl(o, `delete ${thisCluster(o)}`)}. To move again, create the cluster under another name.`,
+        action: `Run ${kubectl(o, `delete ${clusterResourceRef(o)}`)}. To move again, create the cluster under another name.`,
       });
 }
 
-function isSourceOpen(o: Observed): boolean {
+function isSourceUnfenced(o: Observed): boolean {
   const source = o.standby?.state?.source;
   if (source === undefined || source.clusterID !== o.cluster.status?.standby?.sourceClusterID) return false;
   return !source.fencedFor.includes(latchedClusterID(o) ?? '') && !source.alarms.includes('Corrupt');

@@ -1,29 +1,29 @@
 // Lists of EtcdSnapshots for a restore. A cluster that waits is observed several times in a second, and a list of 10,000 takes longer than that.
 // So the answer from a long list is used again. At worst a restore begins later, or fails once on a snapshot that was deleted meanwhile.
-import { briefSnapshot } from '../../../../crd/helpers/brief-snapshot.ts';
+import { trimSnapshotForList } from '../../../../crd/helpers/brief-snapshot.ts';
 import type { EtcdSnapshot } from '../../../../crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots } from '../../../../crd/kinds.ts';
-import { orUnknown } from '../../../../kube/absent.ts';
+import { orAbsentOrForbidden } from '../../../../kube/absent.ts';
 import type { Kube, Scope } from '../../../../kube/kube.ts';
-import { oncePerObject } from '../../../../values/memo.ts';
+import { memoizeByObject } from '../../../../values/memo.ts';
 import type { RestoreSource } from '../../observed/restore/restore.ts';
 
-interface Kept {
+interface CachedAnswer {
   readonly answer: RestoreSource;
   /** Milliseconds since the epoch. */
   readonly from: number;
   readonly until: number;
 }
 
-const keptOf = oncePerObject<Kube, Map<string, Kept>>(() => new Map());
+const answerCacheOf = memoizeByObject<Kube, Map<string, CachedAnswer>>(() => new Map());
 
 /** The answer from a list of at most this size (one page) is not cached. */
-const fewest = 500;
+const maxUncachedSnapshots = 500;
 /** The cache time for each listed snapshot: 10,000 are read twice in a minute. */
-const msForEach = 3;
+const cacheMsPerSnapshot = 3;
 
 /** Which EtcdSnapshots to list, and how to derive the source of a restore from them. */
-export interface Question {
+export interface SnapshotQuery {
   readonly scope: Scope;
   /** All else that the answer depends on. */
   readonly about: unknown;
@@ -31,19 +31,19 @@ export interface Question {
 }
 
 /** Answers the query from a list or from the cache. Empty if the operator is not allowed to list EtcdSnapshots. */
-export async function fromSnapshots(
+export async function querySnapshots(
   kube: Kube,
   now: number,
-  { scope, about, answer }: Question,
+  { scope, about, answer }: SnapshotQuery,
 ): Promise<RestoreSource> {
-  const [all, key] = [keptOf(kube), JSON.stringify([scope, about])];
+  const [all, key] = [answerCacheOf(kube), JSON.stringify([scope, about])];
   for (const [each, { from, until }] of all) if (now < from || now >= until) all.delete(each);
   const kept = all.get(key);
   if (kept !== undefined) return kept.answer;
-  const found = await orUnknown(kube.list(etcdSnapshots, { ...scope, brief: briefSnapshot }));
+  const found = await orAbsentOrForbidden(kube.list(etcdSnapshots, { ...scope, brief: trimSnapshotForList }));
   if (found === undefined) return {};
   const fresh = answer(found.items);
-  if (found.items.length > fewest)
-    all.set(key, { answer: fresh, from: now, until: now + found.items.length * msForEach });
+  if (found.items.length > maxUncachedSnapshots)
+    all.set(key, { answer: fresh, from: now, until: now + found.items.length * cacheMsPerSnapshot });
   return fresh;
 }

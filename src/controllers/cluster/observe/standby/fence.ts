@@ -1,30 +1,32 @@
 // Asks etcd whether its alarm CORRUPT is the fence of a switch. A switch adds its role before the alarm, so the roles are read after the alarm.
-import { fenceRoles } from '../../../../etcd/auth.ts';
-import { endpointOf, type Asked } from '../../../../etcd/endpoint.ts';
+import { fenceRolePrefix } from '../../../../etcd/auth.ts';
+import { toEtcdEndpoint, type MemberTarget } from '../../../../etcd/endpoint.ts';
 import type { Etcd } from '../../../../etcd/etcd.ts';
 import { isFenceAlarm } from '../../../../etcd/fence-alarms.ts';
-import { answerOf } from '../../assess/members.ts';
+import { reachableAnswerOf } from '../../assess/members.ts';
 import type { Observed } from '../../observed/observed.ts';
 
 export async function observeFence(
   etcd: Etcd,
-  asked: readonly Asked[],
+  asked: readonly MemberTarget[],
   o: Pick<Observed, 'members'>,
 ): Promise<Pick<Observed, 'fence'>> {
   // The alarm of a fence names the other cluster, or nobody. One that names a member is real corruption.
   const named = o.members
-    .flatMap((m) => answerOf(m)?.alarms ?? [])
+    .flatMap((m) => reachableAnswerOf(m)?.alarms ?? [])
     .filter(({ type, memberID }) => type === 'CORRUPT' && !isMember(o, memberID))
     .map(({ memberID }) => memberID);
   if (named.length === 0) return {};
-  const serving = asked.filter(({ name }) => o.members.some((m) => m.name === name && answerOf(m)?.linearizable));
+  const serving = asked.filter(({ name }) =>
+    o.members.some((m) => m.name === name && reachableAnswerOf(m)?.linearizable),
+  );
   const via = serving.find(({ tls }) => tls !== undefined) ?? serving[0];
-  const names = { users: [], roles: [fenceRoles] };
-  const entries = via && (await etcd.authentication(endpointOf(via), names).catch(() => undefined));
+  const names = { users: [], roles: [fenceRolePrefix] };
+  const entries = via && (await etcd.authentication(toEtcdEndpoint(via), names).catch(() => undefined));
   if (entries === undefined) return { fence: 'unknown' };
   const [clusterID] = entries
-    .flatMap((entry) => (entry.kind === 'Role' && entry.role.startsWith(fenceRoles) ? [entry.role] : []))
-    .map((role) => role.slice(fenceRoles.length))
+    .flatMap((entry) => (entry.kind === 'Role' && entry.role.startsWith(fenceRolePrefix) ? [entry.role] : []))
+    .map((role) => role.slice(fenceRolePrefix.length))
     .filter(
       (id) => /^[0-9a-f]{1,16}$/.test(id) && named.some((alarm) => alarm === undefined || isFenceAlarm(id, alarm)),
     );

@@ -4,24 +4,24 @@ import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../../crd/kinds.ts';
 import { labels } from '../../../../crd/labels.ts';
 import { clientPort } from '../../../../etcd/arguments.ts';
-import { orAbsent, orUnknown } from '../../../../kube/absent.ts';
+import { orAbsent, orAbsentOrForbidden } from '../../../../kube/absent.ts';
 import type { Kube } from '../../../../kube/kube.ts';
-import { pods, services, type KubeObject, type Pod } from '../../../../kube/objects.ts';
+import { podKind, serviceKind, type KubeObject, type Pod } from '../../../../kube/objects.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { isSwitchOpen } from '../../assess/standby/switch.ts';
 import type { Observed } from '../../observed/observed.ts';
 import {
-  oldCluster,
-  oldPod,
-  oldService,
-  type OldCluster,
-  type OldObjects,
-  type OldPod,
-  type OldService,
+  toSourceCluster,
+  toSourcePod,
+  toSourceService,
+  type SourceClusterFacts,
+  type SourceObjects,
+  type SourcePod,
+  type SourceService,
 } from '../../observed/standby/source-objects.ts';
 
 /** Reads the Services, Pods and EtcdCluster of the source. Nothing without `spec.standby`. After a complete switch, only the Services. */
-export async function observeOld(
+export async function observeSourceObjects(
   kube: Kube,
   { cluster, standby }: Pick<Observed, 'cluster' | 'standby'>,
 ): Promise<Pick<Observed, 'old'>> {
@@ -29,31 +29,34 @@ export async function observeOld(
   const { phase, state: feeder } = standby;
   const isOver = phase === 'TakenOver' && !isSwitchOpen({ cluster });
   const [found, every, all, source] = await Promise.all([
-    namedServices(kube, cluster),
-    phase === 'Following' ? allServices(kube, cluster) : [],
-    isOver ? [] : (phase === 'Fencing' ? notedPods : otherPods)(kube, cluster),
-    isOver ? undefined : sourceCluster(kube, cluster, feeder),
+    readNamedServices(kube, cluster),
+    phase === 'Following' ? listAllServices(kube, cluster) : [],
+    isOver ? [] : (phase === 'Fencing' ? readRecordedPods : listOtherPods)(kube, cluster),
+    isOver ? undefined : findSourceCluster(kube, cluster, feeder),
   ]);
-  const old = found.filter((service) => service !== undefined).map(oldService);
-  const seen = all.map((pod) => oldPod(pod, old)).filter(isOfSource(cluster, feeder));
-  const others = every.map(oldService).filter(isUnnamed(cluster));
+  const old = found.filter((service) => service !== undefined).map(toSourceService);
+  const seen = all.map((pod) => toSourcePod(pod, old)).filter(isSourcePod(cluster, feeder));
+  const others = every.map(toSourceService).filter(isUnlistedClientService(cluster));
   const ofSource = all.filter(({ metadata }) => seen.some(({ uid }) => uid === metadata?.uid));
-  const unnamed = [...new Set(ofSource.flatMap((pod) => oldPod(pod, others).behind))];
-  return { old: withoutUndefined<OldObjects>({ services: old, pods: seen, unnamed, cluster: source }) };
+  const unnamed = [...new Set(ofSource.flatMap((pod) => toSourcePod(pod, others).behind))];
+  return { old: withoutUndefined<SourceObjects>({ services: old, pods: seen, unnamed, cluster: source }) };
 }
 
 /** Reads only the source Pods that `status.switch` records. Clients wait during the cutover, and a namespace can have thousands of Pods. */
-async function notedPods(kube: Kube, { metadata: { namespace = '' } = {}, status }: EtcdCluster): Promise<Pod[]> {
+async function readRecordedPods(
+  kube: Kube,
+  { metadata: { namespace = '' } = {}, status }: EtcdCluster,
+): Promise<Pod[]> {
   const noted = status?.switch?.pods ?? [];
-  const found = await Promise.all(noted.map(({ name }) => orAbsent(kube.get(pods, { namespace, name }))));
+  const found = await Promise.all(noted.map(({ name }) => orAbsent(kube.get(podKind, { namespace, name }))));
   return found.filter((pod) => pod !== undefined);
 }
 
-const namedServices = (kube: Kube, { metadata: { namespace = '' } = {}, spec }: EtcdCluster) =>
-  Promise.all([...new Set(spec.standby?.services)].map((name) => orAbsent(kube.get(services, { namespace, name }))));
+const readNamedServices = (kube: Kube, { metadata: { namespace = '' } = {}, spec }: EtcdCluster) =>
+  Promise.all([...new Set(spec.standby?.services)].map((name) => orAbsent(kube.get(serviceKind, { namespace, name }))));
 
-const allServices = async (kube: Kube, { metadata: { namespace = '' } = {} }: EtcdCluster) =>
-  (await kube.list(services, { namespace, cached: true, brief: withoutAnnotations })).items;
+const listAllServices = async (kube: Kube, { metadata: { namespace = '' } = {} }: EtcdCluster) =>
+  (await kube.list(serviceKind, { namespace, cached: true, brief: withoutAnnotations })).items;
 
 /** Drops the annotations to save memory: a namespace can have thousands of objects of others. */
 const withoutAnnotations = <T extends KubeObject>(object: T): T => ({
@@ -73,48 +76,50 @@ function briefPod({ metadata = {}, spec, status = {} }: Pod): Pod {
 }
 
 /** Matches Services that lead to a client port and are not in `standby.services`. Those of the members of an EtcdCluster have only the port for peers. */
-const isUnnamed =
+const isUnlistedClientService =
   ({ spec }: EtcdCluster) =>
-  ({ name, type, targets }: OldService): boolean =>
+  ({ name, type, targets }: SourceService): boolean =>
     type === 'Address' &&
     targets.some((target) => ['client', String(clientPort)].includes(target)) &&
     spec.standby?.services?.includes(name) !== true;
 
 /** Lists the Pods of the namespace, without those of this cluster and terminated ones: these still show an address that another Pod can have now. */
-async function otherPods(kube: Kube, { metadata: { namespace = '', uid } = {} }: EtcdCluster): Promise<Pod[]> {
-  const { items } = await kube.list(pods, { namespace, cached: true, brief: briefPod });
+async function listOtherPods(kube: Kube, { metadata: { namespace = '', uid } = {} }: EtcdCluster): Promise<Pod[]> {
+  const { items } = await kube.list(podKind, { namespace, cached: true, brief: briefPod });
   return items.filter(
     ({ metadata, status }) =>
       metadata?.labels?.[labels.clusterUID] !== uid && !['Succeeded', 'Failed'].includes(status?.phase ?? ''),
   );
 }
 
-const isOfSource =
+const isSourcePod =
   ({ status }: EtcdCluster, feeder: FeederState | undefined) =>
-  ({ uid, addresses, behind }: OldPod): boolean =>
+  ({ uid, addresses, behind }: SourcePod): boolean =>
     behind.length > 0 ||
     (status?.switch?.pods ?? []).some((noted) => noted.uid === uid) ||
     (feeder?.answering ?? []).some(({ address }) => addresses.includes(address));
 
 /** Finds the EtcdCluster with the cluster ID of the source: in this namespace, or in one that the URLs of the source's members name. */
-async function sourceCluster(
+async function findSourceCluster(
   kube: Kube,
   { metadata = {}, status }: EtcdCluster,
   feeder: FeederState | undefined,
-): Promise<OldCluster | undefined> {
+): Promise<SourceClusterFacts | undefined> {
   const id = status?.standby?.sourceClusterID ?? feeder?.source?.clusterID;
   if (id === undefined) return undefined;
   const lists = await Promise.all(
-    [...new Set([metadata.namespace ?? '', ...namespacesOf(feeder)])].map((namespace) =>
-      orUnknown(kube.list(etcdClusters, { namespace, cached: true, where: (each) => each.status?.clusterID === id })),
+    [...new Set([metadata.namespace ?? '', ...sourceNamespacesOf(feeder)])].map((namespace) =>
+      orAbsentOrForbidden(
+        kube.list(etcdClusters, { namespace, cached: true, where: (each) => each.status?.clusterID === id }),
+      ),
     ),
   );
   const [found] = lists.flatMap((list) => list?.items ?? []);
-  return found && oldCluster(found);
+  return found && toSourceCluster(found);
 }
 
 /** The first namespace that the client URLs of the source name, as a list. */
-const namespacesOf = (feeder: FeederState | undefined): readonly string[] =>
+const sourceNamespacesOf = (feeder: FeederState | undefined): readonly string[] =>
   (feeder?.source?.members ?? [])
     .flatMap(({ clientURLs }) => clientURLs)
     .flatMap((url) => /\.([a-z0-9][-a-z0-9]*)\.svc[.:]/.exec(url)?.[1] ?? [])

@@ -1,54 +1,62 @@
 // Reads the feeder of a standby. The key of the feeder stays here. A cluster without `standby` is not asked.
-import type { Feeders } from '../../../../agent/protocol/ask-feeder.ts';
+import type { FeederClient } from '../../../../agent/protocol/ask-feeder.ts';
 import { feederKeyFile } from '../../../../agent/protocol/feed-task.ts';
 import type { StandbyPhase } from '../../../../crd/schema/etcdcluster.ts';
 import { EtcdError } from '../../../../errors.ts';
 import { orAbsent } from '../../../../kube/absent.ts';
-import { secrets, type Secret } from '../../../../kube/objects.ts';
+import { secretKind, type Secret } from '../../../../kube/objects.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
-import { programOf } from '../../../agent-pod/program.ts';
+import { resolveAgentProgram } from '../../../agent-pod/program.ts';
 import { feederName, type ClusterName } from '../../desired/names.ts';
 import { latchOf } from '../../observed/latch.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { feederPodFacts, standbyPhase, type FeederPod, type StandbyFacts } from '../../observed/standby/standby.ts';
-import { isForeign, isOf, isOwned } from '../join.ts';
-import type { Labelled } from '../kube.ts';
-import type { Remembered, Sources } from '../observe.ts';
+import { isForeign, hasClusterUID, isOwned } from '../join.ts';
+import type { LabelledObjects } from '../kube.ts';
+import type { ObservationContext, Sources } from '../observe.ts';
 
 /** Undefined for a cluster without `standby`. After its removal, the status has the field until the feeder is deleted. */
-export function phaseIn(name: ClusterName, { cluster, claims }: Labelled): StandbyPhase | undefined {
+export function observedStandbyPhase(
+  name: ClusterName,
+  { cluster, claims }: LabelledObjects,
+): StandbyPhase | undefined {
   if (cluster.spec.standby === undefined && cluster.status?.standby === undefined) return undefined;
-  return standbyPhase(cluster, claims.filter(isOf(name)).map(latchOf));
+  return standbyPhase(cluster, claims.filter(hasClusterUID(name)).map(latchOf));
 }
 
 export async function observeStandby(
   { kube, agents, feeders }: Sources,
   cluster: ClusterName,
-  labelled: Labelled,
-  { last }: Remembered,
+  labelled: LabelledObjects,
+  { last }: ObservationContext,
 ): Promise<Pick<Observed, 'standby'>> {
-  const phase = phaseIn(cluster, labelled);
+  const phase = observedStandbyPhase(cluster, labelled);
   if (phase === undefined) return {};
   const own = (labelled.feederPods ?? []).filter((pod) => !isForeign(cluster, pod));
   const pods = own.map(feederPodFacts).sort((a, b) => b.number - a.number);
   const [secret, program] = await Promise.all([
-    orAbsent(kube.get(secrets, { namespace: cluster.namespace, name: feederName(cluster.name) })),
-    last?.standby?.program ?? programOf(kube, agents),
+    orAbsent(kube.get(secretKind, { namespace: cluster.namespace, name: feederName(cluster.name) })),
+    last?.standby?.program ?? resolveAgentProgram(kube, agents),
   ]);
   const known = { phase, pods, program, secret: secret && secretFacts(cluster, secret) };
-  return { standby: withoutUndefined<StandbyFacts>({ ...known, ...(await ask(feeders, pods[0], keyIn(secret))) }) };
+  return {
+    standby: withoutUndefined<StandbyFacts>({
+      ...known,
+      ...(await queryFeeder(feeders, pods[0], feederKeyOf(secret))),
+    }),
+  };
 }
 
-const keyIn = (secret: Secret | undefined): string => atob(secret?.data?.[feederKeyFile] ?? '');
+const feederKeyOf = (secret: Secret | undefined): string => atob(secret?.data?.[feederKeyFile] ?? '');
 
 const secretFacts = (cluster: ClusterName, secret: Secret): StandbyFacts['secret'] => ({
   uid: secret.metadata?.uid ?? '',
   isOurs: !isForeign(cluster, secret),
-  isUsable: isOwned(cluster, secret) && keyIn(secret) !== '',
+  isUsable: isOwned(cluster, secret) && feederKeyOf(secret) !== '',
 });
 
-async function ask(
-  feeders: Feeders,
+async function queryFeeder(
+  feeders: FeederClient,
   pod: FeederPod | undefined,
   key: string,
 ): Promise<Pick<StandbyFacts, 'state' | 'silence'>> {

@@ -1,10 +1,10 @@
 // Authentication in etcd, the passwords that Secrets have, and what the operator has noted about both. Pure.
 // Passwords never get in here: only which Secret has one, in which version, and what is odd about it.
 import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
-import type { PasswordRefused } from '../../../../errors.ts';
+import type { PasswordRefusedError } from '../../../../errors.ts';
 import type { AuthEntry } from '../../../../etcd/auth.ts';
 import type { ConfigMap, Secret } from '../../../../kube/objects.ts';
-import { passwordIn, type PasswordFlaw } from '../../../../values/password.ts';
+import { decodePassword, type PasswordFlaw } from '../../../../values/password.ts';
 import { isRecord } from '../../../../values/same.ts';
 import { authNotesName, type ClusterName } from '../../desired/names.ts';
 
@@ -42,7 +42,7 @@ export interface AuthNotes {
 }
 
 /** The notes, with the identity of the ConfigMap that stores them. */
-export interface StoredNotes extends AuthNotes {
+export interface StoredAuthNotes extends AuthNotes {
   /** Of the ConfigMap. */
   readonly uid: string;
   /** The UIDs of its owners. */
@@ -59,9 +59,9 @@ export interface RefusedPassword {
 }
 
 /** Replaces the entry of this user. Keeps `since` if the same version was refused before. */
-export function withRefusal(
+export function withRefusedPassword(
   all: readonly RefusedPassword[],
-  { user, version, message }: PasswordRefused,
+  { user, version, message }: PasswordRefusedError,
   at: number,
 ): readonly RefusedPassword[] {
   const since = all.find((each) => each.user === user && each.version === version)?.since ?? at;
@@ -69,11 +69,11 @@ export function withRefusal(
 }
 
 /** The version of the Secret whose password was last set for this user. Own properties only: a user can have the name `constructor`. */
-export const notedVersion = ({ passwords }: AuthNotes, user: string): string | undefined =>
+export const notedPasswordVersion = ({ passwords }: AuthNotes, user: string): string | undefined =>
   Object.hasOwn(passwords, user) ? passwords[user] : undefined;
 
 /** The value of a key of a Secret, in base64. */
-export const valueIn = ({ data = {} }: Secret, key: string): string | undefined =>
+export const secretValue = ({ data = {} }: Secret, key: string): string | undefined =>
   Object.hasOwn(data, key) ? data[key] : undefined;
 
 export const nameOfPassword = ({ name, key }: PasswordSecret): string => `${name}/${key}`;
@@ -83,34 +83,34 @@ export const nameOfPassword = ({ name, key }: PasswordSecret): string => `${name
  * the password.
  */
 export const passwordVersion = (secret: Secret, key: string): string =>
-  passwordIn(valueIn(secret, key) ?? '') === undefined
+  decodePassword(secretValue(secret, key) ?? '') === undefined
     ? ''
     : `${secret.metadata?.uid ?? ''}/${secret.metadata?.resourceVersion ?? ''}`;
 
 /** The key of the notes in their ConfigMap. */
-export const notesKey = 'notes';
+export const authNotesKey = 'notes';
 
 /** Reads the notes from their ConfigMap. Damaged notes count as empty. */
-export function authNotesIn({ name }: ClusterName, configMaps: readonly ConfigMap[]): StoredNotes | undefined {
+export function findAuthNotes({ name }: ClusterName, configMaps: readonly ConfigMap[]): StoredAuthNotes | undefined {
   const found = configMaps.find(({ metadata }) => metadata?.name === authNotesName(name));
   if (found === undefined) return undefined;
-  const notes = parsed(found.data?.[notesKey] ?? '');
+  const notes = parseAuthNotes(found.data?.[authNotesKey] ?? '');
   const { uid = '', ownerReferences = [] } = found.metadata ?? {};
   const owners = ownerReferences.map((owner) => owner.uid);
   return { ...(notes ?? { clusterID: '', made: [], passwords: {} }), uid, owners };
 }
 
 /** Undefined after somebody has damaged the text. */
-function parsed(text: string): AuthNotes | undefined {
+function parseAuthNotes(text: string): AuthNotes | undefined {
   try {
     const notes: unknown = JSON.parse(text);
-    return areNotes(notes) ? notes : undefined;
+    return isAuthNotes(notes) ? notes : undefined;
   } catch {
     return undefined;
   }
 }
 
-const areNotes = (value: unknown): value is AuthNotes =>
+const isAuthNotes = (value: unknown): value is AuthNotes =>
   isRecord(value) &&
   typeof value['clusterID'] === 'string' &&
   Array.isArray(value['made']) &&

@@ -1,8 +1,8 @@
 // The EtcdUsers of a cluster, what etcd has of them, and the notes about them. The seed of their passwords never gets in here. Pure.
-import { accessOf, type Access } from '../../../../crd/helpers/access.ts';
+import { resolveUserAccess, type UserAccess } from '../../../../crd/helpers/access.ts';
 import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../../../crd/schema/etcduser.ts';
-import { grantsName, readGrants, seedKey, type Grants } from '../../../../crd/helpers/grants.ts';
+import { grantsConfigMapName, readGrants, passwordSeedKey, type Grants } from '../../../../crd/helpers/grants.ts';
 import type { AuthEntry } from '../../../../etcd/auth.ts';
 import type { ConfigMap, KubeObject, Secret } from '../../../../kube/objects.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
@@ -11,7 +11,7 @@ import { withoutUndefined } from '../../../../values/without-undefined.ts';
 export interface GrantFacts extends ListedUsers {
   readonly notes?: StoredGrants;
   /** Undefined while no EtcdUser has a password, or Kubernetes does not answer. */
-  readonly seed?: Seed | 'absent';
+  readonly seed?: SeedFacts | 'absent';
   /** By role. An account that is missing here is unknown. */
   readonly found: Readonly<Record<string, FoundAccount>>;
   /** The UIDs of EtcdUsers whose namespace is being deleted. */
@@ -21,7 +21,7 @@ export interface GrantFacts extends ListedUsers {
 /** The EtcdUsers that name a cluster, and the namespaces that the list covers. */
 export interface ListedUsers {
   /** The oldest first. */
-  readonly users: readonly AskingUser[];
+  readonly users: readonly EtcdUserFacts[];
   /** The namespaces whose EtcdUsers are known. */
   readonly listed: readonly string[] | 'all';
   /** Except these: their EtcdUsers take too many bytes. */
@@ -29,12 +29,12 @@ export interface ListedUsers {
 }
 
 /** An EtcdUser, and the access that it requests. */
-export interface AskingUser {
+export interface EtcdUserFacts {
   readonly uid: string;
   readonly namespace: string;
   readonly name: string;
   readonly generation: number;
-  readonly access: Access;
+  readonly access: UserAccess;
   readonly replacements: number;
   /** As the Secret of the application has it. */
   readonly username?: string;
@@ -50,17 +50,17 @@ export interface FoundAccount {
 }
 
 /** The UID of a Kubernetes object, and its owners. */
-export interface Owned {
+export interface OwnedObject {
   readonly uid: string;
   /** The UIDs of its owners. */
   readonly owners: readonly string[];
 }
 
 /** The notes about grants, with the identity of their ConfigMap. */
-export interface StoredGrants extends Grants, Owned {}
+export interface StoredGrants extends Grants, OwnedObject {}
 
 /** The Secret with the seed from which the passwords of EtcdUsers are derived. */
-export interface Seed extends Owned {
+export interface SeedFacts extends OwnedObject {
   readonly isUsable: boolean;
 }
 
@@ -71,29 +71,38 @@ export interface RefusedStep {
   readonly at: number;
 }
 
-export function askingUser(user: EtcdUser, cluster: EtcdCluster): AskingUser {
+export function etcdUserFacts(user: EtcdUser, cluster: EtcdCluster): EtcdUserFacts {
   const { uid = '', namespace = '', name = '', generation = 0, deletionTimestamp } = user.metadata ?? {};
   const { replacements = 0, username } = user.status ?? {};
   const isDeleting = deletionTimestamp === undefined ? undefined : true;
-  const access = accessOf(user, cluster);
-  return withoutUndefined<AskingUser>({ uid, namespace, name, generation, access, replacements, username, isDeleting });
+  const access = resolveUserAccess(user, cluster);
+  return withoutUndefined<EtcdUserFacts>({
+    uid,
+    namespace,
+    name,
+    generation,
+    access,
+    replacements,
+    username,
+    isDeleting,
+  });
 }
 
-const ownedOf = ({ metadata }: KubeObject): Owned => ({
+const ownershipOf = ({ metadata }: KubeObject): OwnedObject => ({
   uid: metadata?.uid ?? '',
   owners: (metadata?.ownerReferences ?? []).map(({ uid }) => uid),
 });
 
 /** 32 bytes in base64. Anybody could guess the passwords that follow from an empty seed. */
-const shortestSeed = 44;
+const minSeedLength = 44;
 
-export const seedOf = (secret: Secret): Seed => ({
-  ...ownedOf(secret),
-  isUsable: (secret.data?.[seedKey] ?? '').length >= shortestSeed,
+export const seedFacts = (secret: Secret): SeedFacts => ({
+  ...ownershipOf(secret),
+  isUsable: (secret.data?.[passwordSeedKey] ?? '').length >= minSeedLength,
 });
 
-export function grantsIn(cluster: string, configMaps: readonly ConfigMap[]): StoredGrants | undefined {
-  const found = configMaps.find(({ metadata }) => metadata?.name === grantsName(cluster));
+export function findStoredGrants(cluster: string, configMaps: readonly ConfigMap[]): StoredGrants | undefined {
+  const found = configMaps.find(({ metadata }) => metadata?.name === grantsConfigMapName(cluster));
   if (found === undefined) return undefined;
-  return { ...readGrants(found), ...ownedOf(found) };
+  return { ...readGrants(found), ...ownershipOf(found) };
 }

@@ -1,12 +1,12 @@
 // The Secret with the password of the operator. The password never gets in here. Pure.
 import { etcdClusters } from '../../../../crd/kinds.ts';
-import { loginKey } from '../../../../crd/tls-names.ts';
+import { operatorPasswordKey } from '../../../../crd/tls-names.ts';
 import type { Secret } from '../../../../kube/objects.ts';
-import { flawsOf } from '../../../../values/password.ts';
-import { passwordVersion, valueIn } from './auth.ts';
+import { passwordFlawsOf } from '../../../../values/password.ts';
+import { passwordVersion, secretValue } from './auth.ts';
 
 /** The state of the Secret with the operator's own etcd password. */
-export interface LoginFacts {
+export interface OperatorSecretFacts {
   /** When the operator read the Secret; milliseconds since the epoch. */
   readonly at: number;
   readonly uid: string;
@@ -16,14 +16,14 @@ export interface LoginFacts {
   readonly isOurs: boolean;
 }
 
-export function loginFacts(secret: Secret, at: number): LoginFacts {
+export function operatorSecretFacts(secret: Secret, at: number): OperatorSecretFacts {
   const { uid = '', ownerReferences: owners = [] } = secret.metadata ?? {};
   const isOfOthers = owners.some(({ kind }) => kind !== etcdClusters.kind);
-  const isUsable = !isOfOthers && !flawsOf(valueIn(secret, loginKey) ?? '').includes('TooLong');
+  const isUsable = !isOfOthers && !passwordFlawsOf(secretValue(secret, operatorPasswordKey) ?? '').includes('TooLong');
   return {
     at,
     uid,
-    version: isUsable ? passwordVersion(secret, loginKey) : '',
+    version: isUsable ? passwordVersion(secret, operatorPasswordKey) : '',
     isOurs: owners.length > 0 && !isOfOthers,
   };
 }

@@ -2,32 +2,34 @@
 import type { Destination } from '../../../../crd/schema/destination.ts';
 import type { BootstrapStatus, EtcdClusterStatus } from '../../../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../../crd/schema/etcdsnapshot.ts';
-import { isMoment } from '../../../../crd/helpers/recovery.ts';
+import { isPointInTimeRestore } from '../../../../crd/helpers/recovery.ts';
 import type { Restore } from '../../../../crd/schema/restore.ts';
 import { isSameStore } from '../../../../crd/helpers/same-store.ts';
-import { milliseconds } from '../../../../values/time.ts';
+import { parseTimeMs } from '../../../../values/time.ts';
 
 /**
  * A restore to the newest point in time of the history. A snapshot leads the agent to the history beside it. `best`: what the cluster would take without a
  * history. `own`: all good snapshots of its data, the newest first. Undefined if the history has nothing more than `best`.
  */
-export function newestMoment(
+export function restoreToNewestPoint(
   best: EtcdSnapshot,
   own: readonly EtcdSnapshot[],
   { clusterID, backup }: Partial<Pick<EtcdClusterStatus, 'clusterID' | 'backup'>>,
   history: Destination | undefined,
 ): Restore | undefined {
   if (history === undefined) return undefined;
-  const beside = [best, ...(isOlder(best, backup?.until) ? own : [])].filter((each) => isBeside(each, history));
+  const beside = [best, ...(startedBefore(best, backup?.until) ? own : [])].filter((each) =>
+    isStoredWithHistory(each, history),
+  );
   const chosen = beside.find(({ status }) => status?.clusterID === clusterID) ?? beside[0];
   return chosen && { source: 'Snapshot', snapshotName: chosen.metadata?.name ?? '', target: 'Newest' };
 }
 
-const isOlder = ({ status }: EtcdSnapshot, time = ''): boolean =>
-  milliseconds(status?.startTime ?? '') < milliseconds(time);
+const startedBefore = ({ status }: EtcdSnapshot, time = ''): boolean =>
+  parseTimeMs(status?.startTime ?? '') < parseTimeMs(time);
 
 /** Whether the snapshot is in the same store and under the same prefix as the history. */
-function isBeside({ status }: EtcdSnapshot, history: Destination): boolean {
+function isStoredWithHistory({ status }: EtcdSnapshot, history: Destination): boolean {
   const { destination } = status?.location ?? {};
   return destination !== undefined && isSameStore(destination, history) && destination.prefix === history.prefix;
 }
@@ -36,13 +38,13 @@ function isBeside({ status }: EtcdSnapshot, history: Destination): boolean {
  * The restore that created the cluster, with the target `Newest` pinned to the revision that it reached. The history that a cluster has started with can
  * have gone on since then, with writes that this cluster never had.
  */
-export function sameDataAgain({
+export function repeatInitialRestore({
   restore: first,
   reached,
   restoredSnapshot,
   survivors,
 }: BootstrapStatus): Restore | undefined {
-  const restore = first && withOwnJump(first);
+  const restore = first && withDefaultRevisionJump(first);
   if (restore?.target !== 'Newest' || reached === undefined || survivors !== undefined) return restore;
   const { destination } = restore.location ?? {};
   const location = destination && restoredSnapshot !== undefined && { destination, manifest: restoredSnapshot };
@@ -50,7 +52,7 @@ export function sameDataAgain({
 }
 
 /** Resets `revisionJump` of a point-in-time restore. A new cluster can do without the jump, but one that has served has clients that watch. */
-function withOwnJump(restore: Restore): Restore {
+function withDefaultRevisionJump(restore: Restore): Restore {
   const { revisionJump: _, ...rest } = restore;
-  return isMoment(restore) ? rest : restore;
+  return isPointInTimeRestore(restore) ? rest : restore;
 }

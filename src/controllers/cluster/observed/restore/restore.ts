@@ -1,38 +1,54 @@
 // The Pod that restores a snapshot to the volume of the first member, and where the snapshot is. Pure.
-import type { Reached } from '../../../../agent/protocol/replay-task.ts';
-import type { Answer, FailureReason, LastEntry } from '../../../../agent/protocol/task.ts';
-import { isCorrupt, withMoreHistory } from '../../../../agent/protocol/wanted.ts';
+import type { RestoredPoint } from '../../../../agent/protocol/replay-task.ts';
+import type { AgentAnswer, FailureReason, LastRaftEntry } from '../../../../agent/protocol/task.ts';
+import { hasCorruptAlarm, olderWithHigherRevision } from '../../../../agent/protocol/wanted.ts';
 import type { Destination } from '../../../../crd/schema/destination.ts';
 import type { EtcdCluster, EtcdClusterStatus } from '../../../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../../crd/schema/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../../../crd/schema/etcdsnapshotschedule.ts';
 import { annotations } from '../../../../crd/labels.ts';
 import type { OperationIdentity } from '../../../../crd/helpers/operation-note.ts';
-import { isJustBack, isNotedAsSought, isSought, isUnseen } from '../../../../crd/helpers/origin.ts';
+import {
+  isRecentlyRestored,
+  isMarkedForRediscovery,
+  needsRediscovery,
+  isNeverReconciled,
+} from '../../../../crd/helpers/origin.ts';
 import type { Restore } from '../../../../crd/schema/restore.ts';
-import { condition, type Pod } from '../../../../kube/objects.ts';
-import { milliseconds } from '../../../../values/time.ts';
+import { findPodCondition, type Pod } from '../../../../kube/objects.ts';
+import { parseTimeMs } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
-import { answerIn } from '../../../agent-pod/answer.ts';
-import type { Program } from '../../../agent-pod/container.ts';
-import { explained, isOver, troubleOfOthers, waitOf, type Wait } from '../../../agent-pod/state.ts';
+import { parseAgentAnswer } from '../../../agent-pod/answer.ts';
+import type { AgentProgram } from '../../../agent-pod/container.ts';
+import {
+  withSidecarHint,
+  hasAgentEnded,
+  foreignContainerProblem,
+  agentWaitOf,
+  type AgentWait,
+} from '../../../agent-pod/state.ts';
 import { restrictionsOf, violationOfRestore } from '../../../../crd/helpers/destination-policy.ts';
-import { copyContainer, readingStep, restoreSteps, type SnapshotLocation } from '../../desired/restore-pod.ts';
-import { hasEnded, lacksImage, stateOf, troubleOfOnce } from '../container.ts';
-import { newestMoment, sameDataAgain } from './last-moment.ts';
-import type { Task } from '../operation.ts';
-import { troubleOf, type Trouble } from '../snapshots.ts';
+import {
+  sidecarEtcdName,
+  logReaderContainerName,
+  restoreContainerNames,
+  type SnapshotLocation,
+} from '../../desired/restore-pod.ts';
+import { hasEnded, lacksImage, containerStateOf, oneShotContainerProblem } from '../container.ts';
+import { restoreToNewestPoint, repeatInitialRestore } from './last-moment.ts';
+import type { OpenOperationTask } from '../operation.ts';
+import { snapshotProblemOf, type SnapshotProblem } from '../snapshots.ts';
 
 /** What the operator needs to create the restore Pod. Only until the first member starts. */
 export interface RestoreSource {
   /** Absent if the operator does not know its own image. */
-  readonly program?: Program;
+  readonly program?: AgentProgram;
   /** Absent if the EtcdSnapshot does not exist or is not complete, and after a loss of quorum. */
   readonly location?: SnapshotLocation;
   /** Of the EtcdSnapshot that `snapshotName` names, in milliseconds since the epoch. */
   readonly snapshotCreatedAt?: number;
   /** What exists instead of a location. */
-  readonly awaited?: Awaited;
+  readonly awaited?: AwaitedSnapshot;
   /** Why the operator does not choose a snapshot of the schedule by itself. */
   readonly unclear?: string;
   /** Why `restrictDestination` allows no location. With a location: why the edited destination of the EtcdSnapshot is not used. */
@@ -44,21 +60,24 @@ export interface RestoreSource {
 }
 
 /** What a restore waits for: an incomplete EtcdSnapshot, a schedule before its first snapshot, or EtcdSnapshots that are still coming back from a backup. */
-export interface Awaited {
+export interface AwaitedSnapshot {
   /** Its description, for messages. */
   readonly object: string;
   /** The cluster that has to give the data. Absent if the store possibly has the data already. */
   readonly clusterName?: string;
-  readonly trouble?: Trouble;
+  readonly trouble?: SnapshotProblem;
 }
 
 /** The restore in place that an EtcdOperation asks for. */
-export interface RestoreAsked extends OperationIdentity {
+export interface RestoreRequest extends OperationIdentity {
   readonly restore: Restore;
 }
 
 /** The oldest open operation for this very etcd cluster, with a destination that the cluster allows. Undefined if there is none. */
-export function restoreAsked(tasks: readonly Task[], cluster: EtcdCluster): RestoreAsked | undefined {
+export function requestedRestore(
+  tasks: readonly OpenOperationTask[],
+  cluster: EtcdCluster,
+): RestoreRequest | undefined {
   const first = tasks
     .filter(({ spec }) => spec.type === 'Restore' && spec.clusterID === cluster.status?.clusterID)
     .find(({ spec }) => violationOfRestore(restrictionsOf(cluster), spec.restore) === undefined);
@@ -69,26 +88,27 @@ export function restoreAsked(tasks: readonly Task[], cluster: EtcdCluster): Rest
 }
 
 /** Where the snapshot to restore is, or why that is not known yet. */
-export type Source = Pick<RestoreSource, 'location' | 'awaited' | 'unclear'> & {
+export type SnapshotSource = Pick<RestoreSource, 'location' | 'awaited' | 'unclear'> & {
   /** The EtcdSnapshot that has the location. */
   readonly snapshot?: EtcdSnapshot;
 };
 
-function dataOf(snapshot: EtcdSnapshot | undefined): Source {
+function storedSourceOf(snapshot: EtcdSnapshot | undefined): SnapshotSource {
   const location = snapshot?.status?.location;
   return snapshot === undefined || location === undefined ? {} : { location, snapshot };
 }
 
 /** The location of a complete EtcdSnapshot, or the wait for an incomplete one. */
-export function sourceOfSnapshot(snapshot: EtcdSnapshot | undefined): Source {
+export function sourceOfSnapshot(snapshot: EtcdSnapshot | undefined): SnapshotSource {
   if (snapshot === undefined) return {};
-  return snapshot.status?.result === 'Succeeded' ? dataOf(snapshot) : { awaited: awaitedOf(snapshot) };
+  return snapshot.status?.result === 'Succeeded' ? storedSourceOf(snapshot) : { awaited: awaitedSnapshotOf(snapshot) };
 }
 
-function awaitedOf(snapshot: EtcdSnapshot): Awaited {
+function awaitedSnapshotOf(snapshot: EtcdSnapshot): AwaitedSnapshot {
   const { metadata, spec, status = { observedGeneration: -1 } } = snapshot;
-  const clusterName = isUnseen(snapshot) || isNotedAsSought(snapshot) ? undefined : spec.clusterName;
-  const trouble = status.result === 'Failed' ? { words: status.message ?? '', needsPerson: true } : troubleOf(status);
+  const clusterName = isNeverReconciled(snapshot) || isMarkedForRediscovery(snapshot) ? undefined : spec.clusterName;
+  const trouble =
+    status.result === 'Failed' ? { words: status.message ?? '', needsPerson: true } : snapshotProblemOf(status);
   return withoutUndefined({ object: `EtcdSnapshot ${metadata?.name ?? ''}`, clusterName, trouble });
 }
 
@@ -97,40 +117,40 @@ export function sourceOfSchedule(
   snapshots: readonly EtcdSnapshot[],
   schedule: EtcdSnapshotSchedule | undefined,
   now: number,
-): Source {
+): SnapshotSource {
   const open = snapshots.filter(
     ({ metadata, status }) => (status?.result ?? metadata?.deletionTimestamp) === undefined,
   );
   // Names have the time of the run. Otherwise the cluster would start with the first snapshot that an agent has found again.
-  const newest = goodOnes(snapshots)[0]?.metadata?.name ?? '';
-  const newer = open.find((each) => (each.metadata?.name ?? '') > newest && isSought(each, { schedule }));
-  if (newer !== undefined) return { awaited: awaitedOf(newer) };
-  if (snapshots.some((each) => isJustBack(each, now))) return { awaited: { object: comingBack } };
-  const best = newestGood(snapshots);
+  const newest = restorableSnapshots(snapshots)[0]?.metadata?.name ?? '';
+  const newer = open.find((each) => (each.metadata?.name ?? '') > newest && needsRediscovery(each, { schedule }));
+  if (newer !== undefined) return { awaited: awaitedSnapshotOf(newer) };
+  if (snapshots.some((each) => isRecentlyRestored(each, now))) return { awaited: { object: awaitedReturnText } };
+  const best = newestRestorableSource(snapshots);
   if ((best.location ?? best.unclear) !== undefined) return best;
   const [running] = open;
-  return running === undefined ? nextRunOf(schedule) : { awaited: awaitedOf(running) };
+  return running === undefined ? awaitFirstRun(schedule) : { awaited: awaitedSnapshotOf(running) };
 }
 
-const comingBack = 'the return of the EtcdSnapshots from a backup';
+const awaitedReturnText = 'the return of the EtcdSnapshots from a backup';
 
 /** The wait for the first snapshot of a schedule. Empty if no run is scheduled. */
-function nextRunOf(schedule: EtcdSnapshotSchedule | undefined): Source {
+function awaitFirstRun(schedule: EtcdSnapshotSchedule | undefined): SnapshotSource {
   const isScheduled = schedule?.status?.conditions?.some(({ reason }) => reason === 'Scheduled') === true;
   const object = `the first snapshot of EtcdSnapshotSchedule ${schedule?.metadata?.name ?? ''}`;
   return isScheduled ? { awaited: { object, clusterName: schedule.spec.clusterName } } : {};
 }
 
 /** The newest restorable snapshot of a schedule. `unclear` instead if a snapshot of another etcd cluster has a higher revision. */
-export function newestGood(snapshots: readonly EtcdSnapshot[]): Source {
-  const sorted = goodOnes(snapshots);
+export function newestRestorableSource(snapshots: readonly EtcdSnapshot[]): SnapshotSource {
+  const sorted = restorableSnapshots(snapshots);
   const good = sorted.map(({ metadata: { name = '' } = {}, status = {} }) => {
     const { clusterID = '', revision = '0' } = status;
     return { name, clusterID, revision };
   });
   const [newest] = good;
-  const other = withMoreHistory(good);
-  if (other === undefined) return dataOf(sorted[0]);
+  const other = olderWithHigherRevision(good);
+  if (other === undefined) return storedSourceOf(sorted[0]);
   return {
     unclear: `the newest snapshot, ${newest?.name ?? ''}, has revision ${newest?.revision ?? ''}, but ${other.name} of another etcd cluster has revision ${other.revision}`,
   };
@@ -140,28 +160,34 @@ export function newestGood(snapshots: readonly EtcdSnapshot[]): Source {
  * Chooses what an automatic restore uses: the newest verified snapshot of this data, else the newest unverified one, else the one that the cluster started
  * from. `history`: where the cluster stores its history, if it has one.
  */
-export function lastResort(
+export function chooseLastResort(
   snapshots: readonly EtcdSnapshot[],
-  status: Continued = {},
+  status: DataLineage = {},
   history?: Destination,
 ): Restore | 'None' {
-  const clusterIDs = clustersOf(status);
-  const good = goodOnes(snapshots);
+  const clusterIDs = lineageClusterIDs(status);
+  const good = restorableSnapshots(snapshots);
   const own = good.filter(({ status: { clusterID = '' } = {} }) => clusterIDs.includes(clusterID));
   const verified = own.find(({ status }) => (status?.verified ?? 'None') !== 'None');
   const best = verified ?? own[0];
-  if (best === undefined) return originIn(good, status);
-  return newestMoment(best, own, status, history) ?? { source: 'Snapshot', snapshotName: best.metadata?.name ?? '' };
+  if (best === undefined) return initialRestoreOf(good, status);
+  return (
+    restoreToNewestPoint(best, own, status, history) ?? { source: 'Snapshot', snapshotName: best.metadata?.name ?? '' }
+  );
 }
 
 /** Whether the snapshot to restore is not of this very etcd cluster. After a recovery of quorum, the old PVC then has newer data. */
-export const isOld = (snapshots: readonly EtcdSnapshot[], restore: Restore, { clusterID }: Continued): boolean =>
+export const isFromEarlierClusterID = (
+  snapshots: readonly EtcdSnapshot[],
+  restore: Restore,
+  { clusterID }: DataLineage,
+): boolean =>
   !snapshots.some((each) => each.metadata?.name === restore.snapshotName && each.status?.clusterID === clusterID);
 
 /** The restore that created the cluster, if it can be repeated. It can need a key, so all its details stay. */
-function originIn(good: readonly EtcdSnapshot[], { bootstrap }: Continued): Restore | 'None' {
+function initialRestoreOf(good: readonly EtcdSnapshot[], { bootstrap }: DataLineage): Restore | 'None' {
   const { restoredSnapshot } = bootstrap ?? {};
-  const restore = bootstrap && sameDataAgain(bootstrap);
+  const restore = bootstrap && repeatInitialRestore(bootstrap);
   if (restore === undefined || restoredSnapshot === undefined) return 'None';
   if (restore.source === 'Location') return restore;
   const snapshotName = good.find(({ status }) => status?.location?.manifest === restoredSnapshot)?.metadata?.name;
@@ -170,24 +196,24 @@ function originIn(good: readonly EtcdSnapshot[], { bootstrap }: Continued): Rest
 }
 
 /** The fields of the status that say where the data of the cluster comes from. */
-type Continued = Partial<Pick<EtcdClusterStatus, 'clusterID' | 'recoveries' | 'bootstrap' | 'backup'>>;
+type DataLineage = Partial<Pick<EtcdClusterStatus, 'clusterID' | 'recoveries' | 'bootstrap' | 'backup'>>;
 
 /** This etcd cluster, and those whose data it has continued after a loss of quorum. A restore brought other data. */
-function clustersOf({ clusterID, recoveries = [] }: Continued): readonly string[] {
+function lineageClusterIDs({ clusterID, recoveries = [] }: DataLineage): readonly string[] {
   const lastRestore = recoveries.findLastIndex(({ survivor }) => survivor === undefined);
   const continued = recoveries.slice(lastRestore + 1).map((each) => each.clusterID);
   return clusterID === undefined ? [] : [clusterID, ...continued];
 }
 
 /** The succeeded snapshots, the newest first. Without those of a corrupt cluster, and those whose data is possibly being deleted. */
-function goodOnes(snapshots: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] {
+function restorableSnapshots(snapshots: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] {
   const good = snapshots.filter(
     (snapshot) =>
       snapshot.metadata?.deletionTimestamp === undefined &&
       snapshot.status?.result === 'Succeeded' &&
-      !isCorrupt(snapshot.status?.contains),
+      !hasCorruptAlarm(snapshot.status?.contains),
   );
-  const startOf = ({ status }: EtcdSnapshot): number => milliseconds(status?.startTime ?? '');
+  const startOf = ({ status }: EtcdSnapshot): number => parseTimeMs(status?.startTime ?? '');
   return good.toSorted((a, b) => startOf(b) - startOf(a));
 }
 
@@ -205,7 +231,7 @@ export interface RestorePodFacts {
   /** Why the Pod does not start, or why it failed. Empty while all is well. */
   readonly message: string;
   /** Absent while one of our containers runs, and after the end. */
-  readonly wait?: Wait;
+  readonly wait?: AgentWait;
   /** The node does not get the image of etcd. */
   readonly lacksEtcdImage?: true;
   /** The reason of the agent that failed. */
@@ -216,76 +242,84 @@ export interface RestorePodFacts {
   readonly manifest?: string;
   /** The last log entry of an old member, such as `2/399`. */
   readonly lastEntry?: string;
-  readonly reached?: Reached;
+  readonly reached?: RestoredPoint;
 }
 
 /** Our containers that run one after another. */
-const stepsOf = ({ spec }: Pod): readonly string[] =>
-  spec?.containers.some(({ name }) => name === readingStep) === true ? [readingStep] : restoreSteps;
+const sequentialContainerNames = ({ spec }: Pod): readonly string[] =>
+  spec?.containers.some(({ name }) => name === logReaderContainerName) === true
+    ? [logReaderContainerName]
+    : restoreContainerNames;
 
-const ours = [...restoreSteps, readingStep, copyContainer];
+const ownContainerNames = [...restoreContainerNames, logReaderContainerName, sidecarEtcdName];
 
 export function restorePodFacts(pod: Pod): RestorePodFacts {
-  const answers = ours.flatMap((name) => answerIn(stateOf(pod, name).terminated?.message) ?? []);
+  const answers = ownContainerNames.flatMap(
+    (name) => parseAgentAnswer(containerStateOf(pod, name).terminated?.message) ?? [],
+  );
   const good = answers.filter((answer) => answer.ok);
-  const known = withoutUndefined({ ...identityOf(pod), node: pod.spec?.nodeName, ...sourceIn(good) });
-  if (isRead(pod) || good.some((answer) => answer.isRestored === true)) return { ...known, state: 'done', message: '' };
+  const known = withoutUndefined({ ...podIdentityOf(pod), node: pod.spec?.nodeName, ...dataOriginOf(good) });
+  if (hasReadLog(pod) || good.some((answer) => answer.isRestored === true))
+    return { ...known, state: 'done', message: '' };
   const failure = answers.find((answer) => !answer.ok);
   // A Pod that ended without an answer of the agent has restored nothing that counts.
-  const hasFailed = failure !== undefined || isOver(pod, stepsOf(pod));
+  const hasFailed = failure !== undefined || hasAgentEnded(pod, sequentialContainerNames(pod));
   return withoutUndefined<RestorePodFacts>({
     ...known,
     state: hasFailed ? 'failed' : 'working',
-    message: failure === undefined ? troubleOfPod(pod) : explained(pod, ours, failure),
-    wait: waitOf(pod, stepsOf(pod)),
+    message: failure === undefined ? podProblem(pod) : withSidecarHint(pod, ownContainerNames, failure),
+    wait: agentWaitOf(pod, sequentialContainerNames(pod)),
     lacksEtcdImage: lacksEtcdImage(pod),
     reason: failure?.reason,
-    endedAt: hasFailed ? endOf(pod) : undefined,
+    endedAt: hasFailed ? finishedAtOf(pod) : undefined,
   });
 }
 
 const lacksEtcdImage = (pod: Pod): true | undefined =>
-  [copyContainer, 'prepare', 'restore'].some((name) => lacksImage(pod, name)) ? true : undefined;
+  [sidecarEtcdName, 'prepare', 'restore'].some((name) => lacksImage(pod, name)) ? true : undefined;
 
 /** Whether the Pod has read the raft log of an old member. */
-const isRead = (pod: Pod): boolean => answerIn(stateOf(pod, readingStep).terminated?.message)?.ok === true;
+const hasReadLog = (pod: Pod): boolean =>
+  parseAgentAnswer(containerStateOf(pod, logReaderContainerName).terminated?.message)?.ok === true;
 
-type Good = Extract<Answer, { readonly ok: true }>;
+type SuccessfulAnswer = Extract<AgentAnswer, { readonly ok: true }>;
 
 /** Where the data comes from. */
-function sourceIn(good: readonly Good[]) {
+function dataOriginOf(good: readonly SuccessfulAnswer[]) {
   const [reached] = good.flatMap((answer) => answer.reached ?? []);
   const [lastEntry] = good.flatMap((answer) => answer.lastEntry ?? []);
   const [manifest] = good.flatMap((answer) => answer.manifestName ?? []);
-  return { manifest, reached, lastEntry: lastEntry && entryInWords(lastEntry) };
+  return { manifest, reached, lastEntry: lastEntry && formatLastEntry(lastEntry) };
 }
 
-const entryInWords = ({ term, index }: LastEntry): string => `${String(term)}/${String(index)}`;
+const formatLastEntry = ({ term, index }: LastRaftEntry): string => `${String(term)}/${String(index)}`;
 
-const identityOf = ({ metadata }: Pod): Pick<RestorePodFacts, 'uid' | 'deleting' | 'podHash' | 'createdAt'> => ({
+const podIdentityOf = ({ metadata }: Pod): Pick<RestorePodFacts, 'uid' | 'deleting' | 'podHash' | 'createdAt'> => ({
   uid: metadata?.uid ?? '',
   deleting: metadata?.deletionTimestamp !== undefined,
   podHash: metadata?.annotations?.[annotations.podHash] ?? '',
-  createdAt: milliseconds(metadata?.creationTimestamp ?? ''),
+  createdAt: parseTimeMs(metadata?.creationTimestamp ?? ''),
 });
 
 /** When the last of our containers terminated; milliseconds since the epoch. */
-function endOf(pod: Pod): number | undefined {
-  const ends = ours.flatMap((name) => stateOf(pod, name).terminated?.finishedAt ?? []);
-  return ends.length === 0 ? undefined : Math.max(...ends.map(milliseconds));
+function finishedAtOf(pod: Pod): number | undefined {
+  const ends = ownContainerNames.flatMap((name) => containerStateOf(pod, name).terminated?.finishedAt ?? []);
+  return ends.length === 0 ? undefined : Math.max(...ends.map(parseTimeMs));
 }
 
-function troubleOfPod(pod: Pod): string {
+function podProblem(pod: Pod): string {
   const { reason, message } = pod.status ?? {};
   if (hasEnded(pod) && reason !== undefined) return [reason, message].filter((part) => part !== undefined).join(': ');
-  const scheduled = condition(pod, 'PodScheduled');
+  const scheduled = findPodCondition(pod, 'PodScheduled');
   if (scheduled?.status === 'False') return scheduled.message ?? 'no node has room for the Pod';
-  return troubleOfContainers(pod);
+  return containerProblem(pod);
 }
 
 /** The problem of the first container that has one. The etcd on the cloned data comes first: if it does not run, that is why the next container fails. */
-function troubleOfContainers(pod: Pod): string {
-  const [own] = [copyContainer, ...stepsOf(pod)].flatMap((name) => troubleOfOnce(pod, name, name) ?? []);
-  const isAtWork = stepsOf(pod).some((name) => stateOf(pod, name).running !== undefined);
-  return own ?? (isAtWork ? undefined : troubleOfOthers(pod, stepsOf(pod))) ?? '';
+function containerProblem(pod: Pod): string {
+  const [own] = [sidecarEtcdName, ...sequentialContainerNames(pod)].flatMap(
+    (name) => oneShotContainerProblem(pod, name, name) ?? [],
+  );
+  const isAtWork = sequentialContainerNames(pod).some((name) => containerStateOf(pod, name).running !== undefined);
+  return own ?? (isAtWork ? undefined : foreignContainerProblem(pod, sequentialContainerNames(pod))) ?? '';
 }

@@ -1,17 +1,17 @@
 // With which destinations a cluster can read the stored data of an EtcdSnapshot. Pure.
 import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../../crd/schema/etcdsnapshot.ts';
-import { otherWay } from '../../../../crd/helpers/same-store.ts';
-import { milliseconds } from '../../../../values/time.ts';
+import { alternativeDestination } from '../../../../crd/helpers/same-store.ts';
+import { parseTimeMs } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { isStoredFor, restrictionsOf, violationOf } from '../../../../crd/helpers/destination-policy.ts';
 import type { SnapshotLocation } from '../../desired/restore-pod.ts';
 
 /** The access paths to a snapshot: the destination that stored it, then that of the cluster. Only the first has the ServiceAccount of that time. */
-export function storedWays({ spec }: EtcdCluster, { status }: EtcdSnapshot): readonly SnapshotLocation[] {
+export function storedSnapshotLocations({ spec }: EtcdCluster, { status }: EtcdSnapshot): readonly SnapshotLocation[] {
   if (status?.location === undefined) return [];
   const { destination: known, manifest } = status.location;
-  const destination = otherWay(known, spec.backup?.destination);
+  const destination = alternativeDestination(known, spec.backup?.destination);
   return destination === undefined ? [status.location] : [status.location, { destination, manifest }];
 }
 
@@ -19,8 +19,8 @@ export function storedWays({ spec }: EtcdCluster, { status }: EtcdSnapshot): rea
  * The access paths that the cluster is allowed to use. With `restrictDestination`, a cluster reads the snapshot of another one only with its own
  * destination and ServiceAccount.
  */
-export function allowedWays(cluster: EtcdCluster, snapshot: EtcdSnapshot): readonly SnapshotLocation[] {
-  const [ways, restrictions] = [storedWays(cluster, snapshot), restrictionsOf(cluster)];
+export function allowedSnapshotLocations(cluster: EtcdCluster, snapshot: EtcdSnapshot): readonly SnapshotLocation[] {
+  const [ways, restrictions] = [storedSnapshotLocations(cluster, snapshot), restrictionsOf(cluster)];
   if (restrictions.length === 0 || isStoredFor(cluster.metadata?.name ?? '', snapshot)) return ways;
   return ways
     .filter(({ destination }) => violationOf(restrictions, { destination }) === undefined)
@@ -32,7 +32,7 @@ export function allowedWays(cluster: EtcdCluster, snapshot: EtcdSnapshot): reado
  * possibly started from an EtcdSnapshot that is older than its data.
  */
 export function isLastResortCandidate(cluster: EtcdCluster, snapshot: EtcdSnapshot): boolean {
-  const startedAt = milliseconds(cluster.status?.bootstrap?.startTime ?? '');
-  const isOlder = milliseconds(snapshot.metadata?.creationTimestamp ?? '') <= startedAt;
-  return restrictionsOf(cluster).length === 0 || isOlder || allowedWays(cluster, snapshot).length > 0;
+  const startedAt = parseTimeMs(cluster.status?.bootstrap?.startTime ?? '');
+  const isOlder = parseTimeMs(snapshot.metadata?.creationTimestamp ?? '') <= startedAt;
+  return restrictionsOf(cluster).length === 0 || isOlder || allowedSnapshotLocations(cluster, snapshot).length > 0;
 }

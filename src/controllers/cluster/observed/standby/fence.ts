@@ -1,24 +1,24 @@
 // The fence of another cluster that takes over from this one: the alarm CORRUPT together with a role that names the other cluster. Pure.
 import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
 import type { HistoryNote } from '../../../../crd/helpers/history-note.ts';
-import { notedSuccessor, successorIn, type Successor } from '../../../../crd/helpers/replacement.ts';
+import { annotatedSuccessorOf, parseSuccessor, type Successor } from '../../../../crd/helpers/replacement.ts';
 
 /** The cluster that takes over from this one. The name is known only after the takeover. */
 export type Replacement = Pick<Successor, 'clusterID'> & Partial<Successor>;
 
 /** The cluster that has fenced this one. `unknown`: the alarm is raised, and etcd has not answered the question about roles. */
-export type Fence = Replacement | 'unknown';
+export type ObservedFence = Replacement | 'unknown';
 
-interface Seen {
+interface ReplacementInputs {
   readonly cluster: EtcdCluster;
-  readonly fence?: Fence;
+  readonly fence?: ObservedFence;
   readonly history?: HistoryNote;
 }
 
 /** The successor that the history records. It has it also after Git or a backup has brought the EtcdCluster back without its annotation. */
-export const storedSuccessor = ({ cluster, history }: Seen): Successor | undefined =>
-  successorIn(history?.replacedBy, cluster.status?.clusterID);
+export const storedSuccessor = ({ cluster, history }: ReplacementInputs): Successor | undefined =>
+  parseSuccessor(history?.replacedBy, cluster.status?.clusterID);
 
 /** The cluster that replaces this one: from the annotation, else from the history, else from the fence in etcd. */
-export const replacementOf = (o: Seen): Replacement | undefined =>
-  notedSuccessor(o.cluster) ?? storedSuccessor(o) ?? (o.fence === 'unknown' ? undefined : o.fence);
+export const replacementOf = (o: ReplacementInputs): Replacement | undefined =>
+  annotatedSuccessorOf(o.cluster) ?? storedSuccessor(o) ?? (o.fence === 'unknown' ? undefined : o.fence);

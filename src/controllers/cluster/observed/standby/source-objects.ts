@@ -2,26 +2,26 @@
 import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../../crd/kinds.ts';
 import { isPausedByAnnotation } from '../../../../crd/labels.ts';
-import { notedSuccessor } from '../../../../crd/helpers/replacement.ts';
-import { condition, type ObjectMeta, type Pod, type Service } from '../../../../kube/objects.ts';
+import { annotatedSuccessorOf } from '../../../../crd/helpers/replacement.ts';
+import { findPodCondition, type ObjectMeta, type Pod, type Service } from '../../../../kube/objects.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 
 /** The Kubernetes objects of the etcd that a standby replicates. */
-export interface OldObjects {
+export interface SourceObjects {
   /** Those of `standby.services` that exist. */
-  readonly services: readonly OldService[];
+  readonly services: readonly SourceService[];
   /** Pods in this namespace that answer as the source, that `status.switch` names, or that one of these Services selects. */
-  readonly pods: readonly OldPod[];
+  readonly pods: readonly SourcePod[];
   /** Services that could move, select one of these Pods, and are not in `standby.services`. */
   readonly unnamed?: readonly string[];
   /** The EtcdCluster with the cluster ID of the source. */
-  readonly cluster?: OldCluster;
+  readonly cluster?: SourceClusterFacts;
 }
 
-export type Owner = NonNullable<ObjectMeta['ownerReferences']>[number];
+export type ObjectOwner = NonNullable<ObjectMeta['ownerReferences']>[number];
 
 /** A Service through which clients reach the source. */
-export interface OldService {
+export interface SourceService {
   readonly name: string;
   readonly uid: string;
   /** `Address`: clients use an address that stays, whatever the selector is. */
@@ -31,11 +31,11 @@ export interface OldService {
   readonly isEarly?: true;
   /** The ports of Pods that the Service leads to: names or numbers. */
   readonly targets: readonly string[];
-  readonly owners: readonly Owner[];
+  readonly owners: readonly ObjectOwner[];
 }
 
 /** A Pod of the source. */
-export interface OldPod {
+export interface SourcePod {
   readonly name: string;
   readonly uid: string;
   readonly addresses: readonly string[];
@@ -46,11 +46,11 @@ export interface OldPod {
   readonly hasPVC: boolean;
   /** Names of the Services of `standby.services` that select the Pod. */
   readonly behind: readonly string[];
-  readonly owner?: Owner;
+  readonly owner?: ObjectOwner;
 }
 
 /** The EtcdCluster of the source, if this operator manages it. */
-export interface OldCluster {
+export interface SourceClusterFacts {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
@@ -59,13 +59,13 @@ export interface OldCluster {
   readonly isNoted: boolean;
 }
 
-export const isEtcdCluster = ({ apiVersion, kind }: Owner): boolean =>
+export const isEtcdClusterOwner = ({ apiVersion, kind }: ObjectOwner): boolean =>
   apiVersion === etcdClusters.apiVersion && kind === etcdClusters.kind;
 
-const identityOf = ({ name = '', uid = '' }: ObjectMeta = {}) => ({ name, uid });
+const nameAndUID = ({ name = '', uid = '' }: ObjectMeta = {}) => ({ name, uid });
 
-export const oldService = ({ metadata, spec = {} }: Service): OldService => ({
-  ...identityOf(metadata),
+export const toSourceService = ({ metadata, spec = {} }: Service): SourceService => ({
+  ...nameAndUID(metadata),
   type: spec.type === 'ExternalName' ? 'ExternalName' : spec.clusterIP === 'None' ? 'Headless' : 'Address',
   selector: spec.selector ?? {},
   ...(spec.publishNotReadyAddresses === true ? { isEarly: true } : {}),
@@ -73,14 +73,14 @@ export const oldService = ({ metadata, spec = {} }: Service): OldService => ({
   owners: metadata?.ownerReferences ?? [],
 });
 
-export function oldPod(pod: Pod, services: readonly OldService[]): OldPod {
+export function toSourcePod(pod: Pod, services: readonly SourceService[]): SourcePod {
   const { metadata = {}, spec, status = {} } = pod;
   const addresses = [status.podIP, ...(status.podIPs ?? []).map(({ ip }) => ip)].filter((ip) => ip !== undefined);
-  return withoutUndefined<OldPod>({
-    ...identityOf(metadata),
+  return withoutUndefined<SourcePod>({
+    ...nameAndUID(metadata),
     addresses: [...new Set(addresses)],
     hasNodeAddress: spec?.hostNetwork === true,
-    ready: condition(pod, 'Ready')?.status === 'True',
+    ready: findPodCondition(pod, 'Ready')?.status === 'True',
     deleting: metadata.deletionTimestamp !== undefined,
     hasPVC: hasPVC(pod),
     behind: services.filter(({ selector }) => selects(selector, metadata)).map(({ name }) => name),
@@ -92,14 +92,14 @@ export function oldPod(pod: Pod, services: readonly OldService[]): OldPod {
 const hasPVC = ({ spec }: Pod): boolean =>
   spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined) === true;
 
-function selects(selector: OldService['selector'], { labels = {} }: ObjectMeta): boolean {
+function selects(selector: SourceService['selector'], { labels = {} }: ObjectMeta): boolean {
   const wanted = Object.entries(selector);
   return wanted.length > 0 && wanted.every(([name, value]) => labels[name] === value);
 }
 
-export const oldCluster = (cluster: EtcdCluster): OldCluster => ({
+export const toSourceCluster = (cluster: EtcdCluster): SourceClusterFacts => ({
   namespace: cluster.metadata?.namespace ?? '',
-  ...identityOf(cluster.metadata),
+  ...nameAndUID(cluster.metadata),
   isPaused: cluster.spec.paused || isPausedByAnnotation(cluster),
-  isNoted: notedSuccessor(cluster) !== undefined,
+  isNoted: annotatedSuccessorOf(cluster) !== undefined,
 });

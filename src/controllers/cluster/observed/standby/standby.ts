@@ -5,12 +5,12 @@ import type { EtcdCluster, StandbyPhase } from '../../../../crd/schema/etcdclust
 import { annotations, labels } from '../../../../crd/labels.ts';
 import type { Pod } from '../../../../kube/objects.ts';
 import { isRecord } from '../../../../values/same.ts';
-import { milliseconds } from '../../../../values/time.ts';
+import { parseTimeMs } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
-import { parsed } from '../../../agent-pod/answer.ts';
-import type { Program } from '../../../agent-pod/container.ts';
-import { isOver, waitOf, type Wait } from '../../../agent-pod/state.ts';
-import { stateOf } from '../container.ts';
+import { parseJsonAs } from '../../../agent-pod/answer.ts';
+import type { AgentProgram } from '../../../agent-pod/container.ts';
+import { hasAgentEnded, agentWaitOf, type AgentWait } from '../../../agent-pod/state.ts';
+import { containerStateOf } from '../container.ts';
 import type { Latch } from '../latch.ts';
 
 /** The phase of a standby, and the state of its feeder (the replication agent). */
@@ -21,7 +21,7 @@ export interface StandbyFacts {
   /** The Secret with the key of the feeder. Absent if it does not exist. One that a deleted cluster has left is ours, and not usable. */
   readonly secret?: { readonly uid: string; readonly isOurs: boolean; readonly isUsable: boolean };
   /** Absent if the operator does not know its own image. */
-  readonly program?: Program;
+  readonly program?: AgentProgram;
   /** The answer of the first Pod. Absent if it does not run, or does not answer. */
   readonly state?: FeederState;
   /** Why a feeder that runs does not answer. */
@@ -40,13 +40,13 @@ export interface FeederPod {
   readonly node?: string;
   /** Absent unless the feeder runs. `since`: milliseconds since the epoch. */
   readonly running?: { readonly ip: string; readonly since: number };
-  readonly wait?: Wait;
+  readonly wait?: AgentWait;
   /** Why the feeder has ended, as Kubernetes reports it. */
   readonly end?: string;
 }
 
 /** The hashes of the task and of the settings that a feeder Pod was made from, joined by a comma. */
-export const madeFrom = ({ metadata }: Pod): string =>
+export const feederPodHashes = ({ metadata }: Pod): string =>
   [annotations.podHash, annotations.settingsHash].map((name) => metadata?.annotations?.[name]).join();
 
 /** Whether the feeder has the wanted source, Services and key. The image and the settings of the Pod can differ. */
@@ -60,22 +60,22 @@ export function feederPodFacts(pod: Pod): FeederPod {
     uid,
     number: Number(its[labels.feeder]) || 0,
     deleting: deletionTimestamp !== undefined,
-    createdAt: milliseconds(creationTimestamp),
-    madeFrom: madeFrom(pod),
+    createdAt: parseTimeMs(creationTimestamp),
+    madeFrom: feederPodHashes(pod),
     node: pod.spec?.nodeName,
-    running: runningOf(pod),
-    wait: waitOf(pod, [agentContainer]),
-    end: isOver(pod, [agentContainer]) ? endOf(pod) : undefined,
+    running: runningFactsOf(pod),
+    wait: agentWaitOf(pod, [agentContainer]),
+    end: hasAgentEnded(pod, [agentContainer]) ? terminationMessage(pod) : undefined,
   });
 }
 
-function runningOf(pod: Pod): FeederPod['running'] {
-  const [{ running }, ip] = [stateOf(pod, agentContainer), pod.status?.podIP];
-  return running === undefined || ip === undefined ? undefined : { ip, since: milliseconds(running.startedAt ?? '') };
+function runningFactsOf(pod: Pod): FeederPod['running'] {
+  const [{ running }, ip] = [containerStateOf(pod, agentContainer), pod.status?.podIP];
+  return running === undefined || ip === undefined ? undefined : { ip, since: parseTimeMs(running.startedAt ?? '') };
 }
 
-function endOf(pod: Pod): string {
-  const { reason = 'Error', exitCode = 0 } = stateOf(pod, agentContainer).terminated ?? {};
+function terminationMessage(pod: Pod): string {
+  const { reason = 'Error', exitCode = 0 } = containerStateOf(pod, agentContainer).terminated ?? {};
   return pod.status?.message ?? pod.status?.reason ?? `${reason}, exit code ${String(exitCode)}`;
 }
 
@@ -91,7 +91,7 @@ export function standbyPhase({ status }: EtcdCluster, latches: readonly Latch[])
 }
 
 /** The cluster ID of the source, and the revision and term that it had reached. */
-export interface Extent {
+export interface ReplicatedPosition {
   /** Hex. */
   readonly clusterID: string;
   readonly revision: number;
@@ -99,14 +99,15 @@ export interface Extent {
 }
 
 /** The note `copyOf` of a latch. It has the revision of the base, and the last one when the replication starts over. */
-export interface CopyOf extends Extent {
+export interface ReplicationNote extends ReplicatedPosition {
   /** The ID of the snapshot that the volume begins with. */
   readonly base: string;
 }
 
-export const copyOf = ({ copyOf: note }: Latch): CopyOf | undefined => parsed(note, isCopyOf);
+export const parseReplicationNote = ({ copyOf: note }: Latch): ReplicationNote | undefined =>
+  parseJsonAs(note, isReplicationNote);
 
-const isCopyOf = (value: unknown): value is CopyOf =>
+const isReplicationNote = (value: unknown): value is ReplicationNote =>
   isRecord(value) &&
   ['base', 'clusterID'].every((field) => typeof value[field] === 'string') &&
   ['revision', 'term'].every((field) => Number.isSafeInteger(value[field]));

@@ -1,44 +1,44 @@
 // `status.switch`, the condition ReadyToSwitch, and the warning about writes that the source has accepted too late. Pure.
-import type { Verdict } from '../../../../crd/conditions.ts';
+import type { ConditionState } from '../../../../crd/conditions.ts';
 import type { SwitchStatus } from '../../../../crd/schema/switch.ts';
-import { lateWrites } from '../../../../crd/helpers/switching.ts';
+import { lateWritesMessage } from '../../../../crd/helpers/switching.ts';
 import { printable } from '../../../../values/printable.ts';
-import { isCopy } from '../../assess/standby/standby.ts';
-import { isSwitchOpen, lateRevision } from '../../assess/standby/switch.ts';
+import { isStandbyCluster } from '../../assess/standby/standby.ts';
+import { isSwitchOpen, revisionAfterLateWrites } from '../../assess/standby/switch.ts';
 import { serviceObstacles } from '../../gates/standby/source-objects.ts';
-import { obstaclesOf, tasksAfterwards } from '../../gates/standby/ready-to-switch.ts';
+import { switchObstaclesOf, manualSwitchTasks } from '../../gates/standby/ready-to-switch.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Plan } from '../../plan.ts';
 import type { Step } from '../../steps/step.ts';
 
-const stepsOf = (plan: Plan): readonly Step[] => (plan.kind === 'act' ? plan.steps : []);
-const recordedSwitch = (plan: Plan) => stepsOf(plan).find((step) => step.kind === 'RecordSwitch');
+const plannedSteps = (plan: Plan): readonly Step[] => (plan.kind === 'act' ? plan.steps : []);
+const plannedSwitchRecord = (plan: Plan) => plannedSteps(plan).find((step) => step.kind === 'RecordSwitch');
 
 /** `status.switch`: the planned or present record, with the source's revision if it has accepted writes after the takeover. */
-export function switchStatus(o: Observed, plan: Plan): SwitchStatus | undefined {
-  const note = recordedSwitch(plan)?.note ?? o.cluster.status?.switch;
+export function switchStatusOf(o: Observed, plan: Plan): SwitchStatus | undefined {
+  const note = plannedSwitchRecord(plan)?.note ?? o.cluster.status?.switch;
   if (note?.takeoverTime === undefined) return note;
-  const late = lateRevision(o, note.lateRevision ?? note.revision);
+  const late = revisionAfterLateWrites(o, note.lateRevision ?? note.revision);
   return late === undefined ? note : { ...note, lateRevision: late };
 }
 
 /** The condition ReadyToSwitch, with all obstacles and manual tasks. Absent for a cluster that is no standby, or has taken over. */
-export function readyToSwitch(o: Observed, plan: Plan): { ReadyToSwitch?: Verdict } {
-  if (!isCopy(o)) return {};
-  if (isSwitchOpen(o) || recordedSwitch(plan) !== undefined)
+export function readyToSwitchCondition(o: Observed, plan: Plan): { ReadyToSwitch?: ConditionState } {
+  if (!isStandbyCluster(o)) return {};
+  if (isSwitchOpen(o) || plannedSwitchRecord(plan) !== undefined)
     return { ReadyToSwitch: { status: 'False', reason: 'Switching', message: 'A switch has begun.' } };
-  const obstacles = obstaclesOf(o);
+  const obstacles = switchObstaclesOf(o);
   const missing = obstacles.map(({ message, action }) => `${message} ${action}`.trimEnd());
   const [first] = obstacles;
   const ready = 'The members have the data of the source. An EtcdOperation of type Switch can take over.';
-  const message = [...(first === undefined ? [ready] : missing), ...tasksAfterwards(o)].map(printable).join('\n');
+  const message = [...(first === undefined ? [ready] : missing), ...manualSwitchTasks(o)].map(printable).join('\n');
   return {
     ReadyToSwitch: { status: first === undefined ? 'True' : 'False', reason: first?.reason ?? 'Ready', message },
   };
 }
 
 /** Warns of Services that cannot be moved after the takeover, when no condition ReadyToSwitch says so any more. */
-export const servicesNotMoved = (o: Observed) =>
+export const unmovedServiceWarnings = (o: Observed) =>
   (o.standby?.phase === 'TakenOver' && o.old !== undefined ? serviceObstacles(o) : []).map(({ message, action }) => ({
     reason: 'ServiceNotMoved' as const,
     message,
@@ -46,9 +46,9 @@ export const servicesNotMoved = (o: Observed) =>
   }));
 
 /** Warns that the source has accepted writes after the takeover, which this cluster lacks. */
-export function sourceWroteOn({ cluster: { spec, status } }: Observed) {
+export function lateSourceWritesWarning({ cluster: { spec, status } }: Observed) {
   const note = spec.standby && status?.switch;
-  const message = note && lateWrites(note);
+  const message = note && lateWritesMessage(note);
   if (message === undefined) return undefined;
   const from = String((note?.revision ?? 0) + 1);
   const action = `To see them, run \`etcdctl watch --prefix "" --rev ${from}\` at the source. Write them again here, then remove spec.standby.`;

@@ -1,20 +1,20 @@
 // An admission policy, which is installed beside the operator, enforces `deletionProtection`. The operator only says where it is missing.
 import { protectionPolicy } from '../../../../crd/labels.ts';
-import { wait, type Rule, type Verdict } from '../../gates/rule.ts';
+import { wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import type { Observed } from '../../observed/observed.ts';
 
-export const protection: Rule = {
+export const protectionRule: Rule = {
   name: 'protection',
   does: 'Says where `deletionProtection` is true and nothing enforces it.',
   avoids: 'A user believes that a cluster is protected.',
-  decide(o: Observed): Verdict | undefined {
+  decide(o: Observed): RuleVerdict | undefined {
     if (!o.cluster.spec.deletionProtection || o.protection === 'enforced') return undefined;
-    return o.protection === 'absent' ? absent : unknown;
+    return o.protection === 'absent' ? protectionMissing : protectionUnknown;
   },
 };
 
 /** The wait while the admission policy for deletion protection is not installed. */
-const absent = wait(
+const protectionMissing = wait(
   'ProtectionMissing',
   'The cluster is not protected against deletion: the ValidatingAdmissionPolicy of the operator or its binding is not installed.',
   {
@@ -23,13 +23,13 @@ const absent = wait(
   },
 );
 
-const selector = Object.entries(protectionPolicy).map((label) => label.join('='));
+const policyLabelSelectors = Object.entries(protectionPolicy).map((label) => label.join('='));
 
 /** The wait while the operator is not allowed to read admission policies. */
-const unknown = wait(
+const protectionUnknown = wait(
   'ProtectionUnknown',
   'Deletion protection is unknown: the operator is not allowed to read ValidatingAdmissionPolicies.',
   {
-    action: `Check it: \`kubectl get validatingadmissionpolicy,validatingadmissionpolicybinding -l ${selector.join()}\`.`,
+    action: `Check it: \`kubectl get validatingadmissionpolicy,validatingadmissionpolicybinding -l ${policyLabelSelectors.join()}\`.`,
   },
 );

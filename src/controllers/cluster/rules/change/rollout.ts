@@ -17,10 +17,10 @@
 import { failuresTolerated } from '../../../../etcd/quorum.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { disconnectedWithout } from '../../assess/connections.ts';
-import { caughtUp, isDown, isRestarting, specFailsToStart } from '../../assess/down.ts';
+import { caughtUpLagEntries, isDown, isRestarting, specFailsToStart } from '../../assess/down.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import {
-  answerOf,
+  reachableAnswerOf,
   healthyVoters,
   isHealthy,
   isLearner,
@@ -28,203 +28,223 @@ import {
   isVoter,
   lagOf,
   leaderOf,
-  namesOf,
+  formatMemberNames,
   voterCount,
 } from '../../assess/members.ts';
 import { newMembers } from '../../assess/new-members.ts';
-import { isBehind, isOutdated, needsNewPod } from '../../assess/outdated.ts';
-import { isResizable, whyNotResized } from '../../assess/resize.ts';
-import { isAskedToRestart, whoAsks, whyRestart as whyRestartAnyway } from '../../assess/restart.ts';
-import { downTimer, seenFor, unwellTimer } from '../../assess/timers.ts';
-import { changedFields, trialOf } from '../../assess/trial.ts';
-import { fullTroubleOf } from '../../assess/troubles.ts';
+import { isBehindSpec, isOutdated, needsNewPod } from '../../assess/outdated.ts';
+import { isResizable, resizeImpossibleReason } from '../../assess/resize.ts';
+import {
+  isRestartRequested,
+  formatRestartRequester,
+  formatRestartReason as whyRestartAnyway,
+} from '../../assess/restart.ts';
+import { downTimer, hasTimerLasted, unhealthyTimer } from '../../assess/timers.ts';
+import { formatChangedFields, trialOf } from '../../assess/trial.ts';
+import { detailedMemberProblem } from '../../assess/troubles.ts';
 import { downgradeTo, nextVersionOf } from '../../assess/upgrade-path.ts';
 import { awaitsNewPod } from '../../assess/volumes.ts';
 import { wantedSize } from '../../assess/wanted.ts';
-import { handOverBefore } from '../../gates/handover.ts';
-import { imageGate, trialInWords } from '../../gates/images.ts';
+import { transferLeadershipBefore } from '../../gates/handover.ts';
+import { imageGate, formatImageTrial } from '../../gates/images.ts';
 import { isReplacedForSpec, leavingMembers } from '../../gates/leaving.ts';
-import { finishResize, resizeHarmlessly, resizeSpared } from '../../gates/resize.ts';
+import { finishResize, startSafeResize, startDisruptiveResize } from '../../gates/resize.ts';
 import {
-  budgetAllows,
-  endWithinBudget,
-  isCounted,
-  isHeldByNode,
-  outsideWindows,
-  waitForNode,
-  wrongImage,
-  wrongVersionOf,
+  waitForBudget,
+  endPodWithinBudget,
+  isOnlyDisruptedPod,
+  isRestartBlockedByCordon,
+  waitForMaintenanceWindow,
+  waitForUncordon,
+  diagnoseWrongImage,
+  describeVersionMismatch,
 } from '../../gates/restart.ts';
-import { actIfAny, stalled, wait, type Rule, type Verdict } from '../../gates/rule.ts';
+import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import { snapshotGate, versionAllowedNow, versionGate } from '../../gates/version-gate.ts';
-import type { Member } from '../../observed/member.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { stepsToUpdate, type EndPod } from '../../steps/member.ts';
 import { deletePod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 
-export const rollout: Rule = {
+export const rolloutRule: Rule = {
   name: 'rollout',
   does: 'Brings members to the spec and version, one at a time, the leader last.',
   avoids: 'A wrong change, or one restart too many, costs quorum.',
   decide(o) {
     const voters = o.members.filter(isVoter);
     const behind = voters.filter((m) => isOutdated(o, m));
-    if (behind.length === 0) return waitForLast(o, voters);
+    if (behind.length === 0) return waitForLastRestart(o, voters);
     // The rules `departures` and `scale` report a replacement.
     if (behind.some((m) => isReplacedForSpec(o, m))) return undefined;
-    const inPlace = finishResize(o, behind) ?? paused(o, behind) ?? resizeHarmlessly(o, behind);
-    return inPlace ?? waitForMembers(o, behind) ?? waitForVoters(o, behind) ?? next(o, behind);
+    const inPlace = finishResize(o, behind) ?? waitIfRolloutPaused(o, behind) ?? startSafeResize(o, behind);
+    return inPlace ?? waitForMembershipChanges(o, behind) ?? waitForVoters(o, behind) ?? advanceRollout(o, behind);
   },
 };
 
 /** Passes the remaining gates in order, and then updates the next member. */
-const next = (o: Observed, behind: readonly Member[]): Verdict | undefined =>
-  triedInVain(o, behind) ??
-  closed(o, behind) ??
+const advanceRollout = (o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined =>
+  stallOnFailedTrial(o, behind) ??
+  waitIfWindowClosed(o, behind) ??
   versionGate(o) ??
   imageGate(o) ??
   snapshotGate(o) ??
-  restart(o, behind);
+  updateNextMember(o, behind);
 
 /** Stalls if the trial member did not start with the new spec, and was replaced. All members run, but the next one would fail too. */
-function triedInVain(o: Observed, behind: readonly Member[]): Verdict | undefined {
+function stallOnFailedTrial(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
   const trial = trialOf(o);
   if (trial === undefined || o.members.some((m) => isVoter(m) && m.name === trial.member)) return undefined;
   const message = `The new spec did not work: ${trial.member} did not start with it, and was replaced.`;
-  return stalled('RolloutStalled', message, untilEdited(o, behind));
+  return stalled('RolloutStalled', message, revertSpecAdvice(o, behind));
 }
 
-const untilEdited = (o: Observed, behind: readonly Member[]) => ({
-  next: `${namesOf(behind)} ${behind.length === 1 ? 'keeps' : 'keep'} running with the old spec.`,
-  action: `Fix or revert ${changedFields(o)}. The rollout then continues.`,
+const revertSpecAdvice = (o: Observed, behind: readonly ObservedMember[]) => ({
+  next: `${formatMemberNames(behind)} ${behind.length === 1 ? 'keeps' : 'keep'} running with the old spec.`,
+  action: `Fix or revert ${formatChangedFields(o)}. The rollout then continues.`,
 });
 
 /** Why members have to restart, as a sentence. */
-function whyRestart(o: Observed, members: readonly Member[]): string {
-  if (!members.some((m) => isBehind(o, m))) return whyRestartAnyway(o, members);
-  return `${namesOf(members)} still ${members.length === 1 ? 'runs' : 'run'} the old spec.`;
+function describeRestartCause(o: Observed, members: readonly ObservedMember[]): string {
+  if (!members.some((m) => isBehindSpec(o, m))) return whyRestartAnyway(o, members);
+  return `${formatMemberNames(members)} still ${members.length === 1 ? 'runs' : 'run'} the old spec.`;
 }
 
-function paused(o: Observed, behind: readonly Member[]): Verdict | undefined {
+function waitIfRolloutPaused(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
   if (!o.cluster.spec.rollout.paused) return undefined;
-  return wait('RolloutPaused', `${whyRestart(o, behind)} No member restarts, because the rollout is paused.`, {
-    action: 'To continue, set `spec.rollout.paused` to false.',
-  });
+  return wait(
+    'RolloutPaused',
+    `${describeRestartCause(o, behind)} No member restarts, because the rollout is paused.`,
+    {
+      action: 'To continue, set `spec.rollout.paused` to false.',
+    },
+  );
 }
 
 /** Waits for a maintenance window. Checked before each member, so a rollout can stop between two members. */
-function closed(o: Observed, behind: readonly Member[]): Verdict | undefined {
+function waitIfWindowClosed(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
   const waiting = behind.every((m) => isResizable(o, m))
     ? 'A lower `resources.limits.memory` can kill etcd, so it waits for a maintenance window.'
     : 'No member restarts outside maintenance windows.';
   const to = downgradeTo(o);
   const meanwhile = to === undefined ? '' : ` Until then no member can join, because a downgrade to ${to} is enabled.`;
-  return outsideWindows(o, `${whyRestart(o, behind)} ${waiting}`, meanwhile);
+  return waitForMaintenanceWindow(o, `${describeRestartCause(o, behind)} ${waiting}`, meanwhile);
 }
 
 /** Waits for the last restart, which can still fail although all members have the current spec. Stalls if a member runs a wrong version. */
-function waitForLast(o: Observed, voters: readonly Member[]): Verdict | undefined {
-  const wrong = voters.filter((m) => wrongVersionOf(o, m) !== undefined);
+function waitForLastRestart(o: Observed, voters: readonly ObservedMember[]): RuleVerdict | undefined {
+  const wrong = voters.filter((m) => describeVersionMismatch(o, m) !== undefined);
   if (wrong.length > 0) {
-    const { why, action } = wrongImage(o, wrong);
-    return stalled('RolloutStalled', `${why} ${whoAndWhy(o, wrong)}.`, { action });
+    const { why, action } = diagnoseWrongImage(o, wrong);
+    return stalled('RolloutStalled', `${why} ${formatUnreadyMembers(o, wrong)}.`, { action });
   }
-  const last = voters.filter((m) => isChanging(m) || isRestarting(o, m));
+  const last = voters.filter((m) => isPodChanging(m) || isRestarting(o, m));
   if (last.length === 0) return undefined;
-  return wait('RollingOut', `All members have the new spec. The rollout waits for ${whoAndWhy(o, last)}.`);
+  return wait('RollingOut', `All members have the new spec. The rollout waits for ${formatUnreadyMembers(o, last)}.`);
 }
 
 /** Holds back restarts while members join or leave: those that are about to leave need no restart. Other rules report who joins and who leaves. */
-function waitForMembers(o: Observed, behind: readonly Member[]): Verdict | undefined {
+function waitForMembershipChanges(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
   const isMoving = o.members.some(isLearner) || newMembers(o).length > 0 || leavingMembers(o).size > 0;
   if (!isMoving && voterCount(o) === wantedSize(o)) return undefined;
-  return wait('WaitingToRestart', whyRestart(o, behind), {
+  return wait('WaitingToRestart', describeRestartCause(o, behind), {
     next: 'Members restart when new members have joined and old members have left.',
   });
 }
 
 /** Holds back the next restart until all voters are well. Only one member can be down at a time, and that must be the member that restarts. */
-function waitForVoters(o: Observed, behind: readonly Member[]): Verdict | undefined {
-  const unready = o.members.filter((m) => isVoter(m) && !(isWell(o, m) && (isReady(m) || isFollowing(o, m))));
+function waitForVoters(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
+  const unready = o.members.filter(
+    (m) => isVoter(m) && !(isServingAndCaughtUp(o, m) && (areContainersReady(m) || canSkipReadyWait(o, m))),
+  );
   if (unready.length === 0) return undefined;
   const stuck = unready.filter(
-    (m) => !isOutdated(o, m) && (specFailsToStart(o, m) || wrongVersionOf(o, m) !== undefined),
+    (m) => !isOutdated(o, m) && (specFailsToStart(o, m) || describeVersionMismatch(o, m) !== undefined),
   );
   if (stuck.length > 0)
-    return stalled('RolloutStalled', `The rollout has stopped at ${whoAndWhy(o, stuck)}.`, untilEdited(o, behind));
+    return stalled(
+      'RolloutStalled',
+      `The rollout has stopped at ${formatUnreadyMembers(o, stuck)}.`,
+      revertSpecAdvice(o, behind),
+    );
   // The EtcdOperation reports how many members have restarted for it.
   const all = voterCount(o);
-  const progress = behind.some((m) => isBehind(o, m))
+  const progress = behind.some((m) => isBehindSpec(o, m))
     ? `The new spec has reached ${String(all - behind.length)} of ${String(all)} members. `
     : '';
-  const message = `${progress}The next restart waits for ${whoAndWhy(o, unready)}.`;
+  const message = `${progress}The next restart waits for ${formatUnreadyMembers(o, unready)}.`;
   const isUnderWay = unready.every((m) => isHealthy(m) || isRestarting(o, m));
-  const trial = withoutUndefined({ next: trialInWords(o, behind) });
-  return restartUnwell(o, unready) ?? wait(isUnderWay ? 'RollingOut' : 'WaitingForVoters', message, trial);
+  const trial = withoutUndefined({ next: formatImageTrial(o, behind) });
+  return restartUnhealthyFirst(o, unready) ?? wait(isUnderWay ? 'RollingOut' : 'WaitingForVoters', message, trial);
 }
 
 /** The names of the members, with the cause if there is only one. For several, `status.members` has the causes. */
-function whoAndWhy(o: Observed, members: readonly Member[]): string {
+function formatUnreadyMembers(o: Observed, members: readonly ObservedMember[]): string {
   const [first] = members;
-  return first === undefined || members.length > 1 ? namesOf(members) : `${first.name}: ${whatIsMissing(o, first)}`;
+  return first === undefined || members.length > 1
+    ? formatMemberNames(members)
+    : `${first.name}: ${describeUnreadiness(o, first)}`;
 }
 
-function whatIsMissing(o: Observed, m: Member): string {
-  const wrongVersion = wrongVersionOf(o, m);
-  if (wrongVersion !== undefined || !isHealthy(m)) return wrongVersion ?? fullTroubleOf(o, m);
-  return isChanging(m) ? 'it is about to restart' : 'it is not ready yet';
+function describeUnreadiness(o: Observed, m: ObservedMember): string {
+  const wrongVersion = describeVersionMismatch(o, m);
+  if (wrongVersion !== undefined || !isHealthy(m)) return wrongVersion ?? detailedMemberProblem(o, m);
+  return isPodChanging(m) ? 'it is about to restart' : 'it is not ready yet';
 }
 
 /** Whether the Pod has a new image, and the kubelet has not ended the old container yet. */
-const isChanging = (m: Member): boolean => m.pod?.changing === true;
+const isPodChanging = (m: ObservedMember): boolean => m.pod?.changing === true;
 
 /** Whether the Pod's containers are ready. With the readiness gate, which `isServingAndCaughtUp` checks, the kubelet reports Ready a second later. */
-const isReady = (m: Member): boolean => m.pod?.containersReady === true;
+const areContainersReady = (m: ObservedMember): boolean => m.pod?.containersReady === true;
 
 /** Whether the member is healthy, in quorum, caught up and on the right version, as etcd reports it. The kubelet can still say that the Pod is not ready. */
-const isWell = (o: Observed, m: Member): boolean =>
+const isServingAndCaughtUp = (o: Observed, m: ObservedMember): boolean =>
   isHealthy(m) &&
   m.pod?.inQuorum === true &&
   !m.pod.deleting &&
-  !isChanging(m) &&
-  wrongVersionOf(o, m) === undefined &&
-  (lagOf(o, m) ?? Infinity) <= caughtUp;
+  !isPodChanging(m) &&
+  describeVersionMismatch(o, m) === undefined &&
+  (lagOf(o, m) ?? Infinity) <= caughtUpLagEntries;
 
 /**
  * Whether the rollout may go on before this updated member's Pod is Ready. A kubelet reports Ready a second or two after etcd answers. The operator does
  * not wait for that if clients still reach another member. But the first member with the new spec must prove that the kubelet will report it as Ready.
  */
-function isFollowing(o: Observed, m: Member): boolean {
+function canSkipReadyWait(o: Observed, m: ObservedMember): boolean {
   const others = o.members.filter((other) => isVoter(other) && other !== m);
   return (
     !isOutdated(o, m) &&
     others.length > 1 &&
-    others.every(isReady) &&
+    others.every(areContainersReady) &&
     (answersProbes(m) || others.some((other) => !isOutdated(o, other) && other.pod?.staleProbes !== true))
   );
 }
 
 /** Whether this observation has read metrics from the port that the kubelet probes. */
-const answersProbes = (m: Member): boolean => answerOf(m)?.activePeers !== undefined && m.pod?.needsProbes !== true;
+const answersProbes = (m: ObservedMember): boolean =>
+  reachableAnswerOf(m)?.activePeers !== undefined && m.pod?.needsProbes !== true;
 
 /** Updates the only unhealthy member first: it loses nothing by a restart, and the new spec perhaps repairs it. */
-function restartUnwell(o: Observed, unready: readonly Member[]): Verdict | undefined {
-  const [m] = unready.filter((each) => isOutdated(o, each) && (isSeenUnwell(o, each) || isRestartable(o, each)));
+function restartUnhealthyFirst(o: Observed, unready: readonly ObservedMember[]): RuleVerdict | undefined {
+  const [m] = unready.filter(
+    (each) => isOutdated(o, each) && (isReachableButUnhealthy(o, each) || isDownAndNeedsNewPod(o, each)),
+  );
   if (m === undefined || unready.length > 1 || trialOf(o) !== undefined) return undefined;
   const why = m.answer.reachable ? 'it does not serve clients' : 'it is down';
-  const message = `The operator restarts ${m.name} first ${how(o, m)}, because ${why}.`;
-  return actIfAny('RestartingMember', message, update(o, m, deletePod)) ?? snapshotGate(o);
+  const message = `The operator restarts ${m.name} first ${describeRestartPurpose(o, m)}, because ${why}.`;
+  return actIfAny('RestartingMember', message, memberUpdateSteps(o, m, deletePod)) ?? snapshotGate(o);
 }
 
 /** Whether the member answers, and has been unhealthy for 30 s. */
-const isSeenUnwell = (o: Observed, m: Member): boolean => m.answer.reachable && seenFor(o, unwellTimer(m), unwellMs);
+const isReachableButUnhealthy = (o: Observed, m: ObservedMember): boolean =>
+  m.answer.reachable && hasTimerLasted(o, unhealthyTimer(m), unhealthyBeforeRestartMs);
 
 /**
  * Whether the member has been down for 30 s on a live node, and needs a new Pod. That is created at once, and its age then shows that the member was
  * down before.
  */
-function isRestartable(o: Observed, m: Member): boolean {
+function isDownAndNeedsNewPod(o: Observed, m: ObservedMember): boolean {
   const version = versionAllowedNow(o, m);
   const hasEnded = m.pod !== undefined && m.pod.container.state !== 'running' && !isOnDeadNode(o, m);
   return (
@@ -232,7 +252,7 @@ function isRestartable(o: Observed, m: Member): boolean {
     version !== undefined &&
     needsNewPod(o, m, version) &&
     isDown(o, m) &&
-    seenFor(o, downTimer(m), unwellMs)
+    hasTimerLasted(o, downTimer(m), unhealthyBeforeRestartMs)
   );
 }
 
@@ -240,27 +260,27 @@ function isRestartable(o: Observed, m: Member): boolean {
  * The steps that update the member. None while it has to wait for its next version, and none if a new Pod would lose data in memory: another member
  * replaces this one.
  */
-function update(o: Observed, m: Member, end: EndPod): readonly Step[] {
+function memberUpdateSteps(o: Observed, m: ObservedMember, end: EndPod): readonly Step[] {
   const version = versionAllowedNow(o, m);
   if (version === undefined || nextVersionOf(o, m) !== version) return [];
   return isInMemory(o, m) && needsNewPod(o, m, version) ? [] : stepsToUpdate(o, m, version, end);
 }
 
 /** How long a member must be unhealthy before the rollout restarts it out of order. */
-const unwellMs = 30_000;
+const unhealthyBeforeRestartMs = 30_000;
 
 /** Chooses the next member, and updates it if the others keep a connected quorum. */
-function restart(o: Observed, behind: readonly Member[]): Verdict | undefined {
+function updateNextMember(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
   const leader = leaderOf(o);
   // First a member that the budget has counted: for two minutes, Kubernetes allows no other one.
   // Then a member whose file system grows with its new Pod: the next volume waits for that.
   // Resizes are last: the kubelet can still apply a lower limit that the operator has given up.
-  const turnOf = (each: Member) =>
+  const turnOf = (each: ObservedMember) =>
     16 * Number(isResizable(o, each)) +
     Number(each === leader) -
-    4 * Number(isCounted(o, each)) -
+    4 * Number(isOnlyDisruptedPod(o, each)) -
     2 * Number(awaitsNewPod(each)) +
-    4 * Number(isHeldByNode(o, each));
+    4 * Number(isRestartBlockedByCordon(o, each));
   const [m] = [...behind].sort((a, b) => turnOf(a) - turnOf(b));
   if (m === undefined) return undefined;
   const count = { voters: voterCount(o), healthy: healthyVoters(o).length };
@@ -268,38 +288,42 @@ function restart(o: Observed, behind: readonly Member[]): Verdict | undefined {
   if (count.voters > 1 && failuresTolerated(count.voters, count.healthy) < 1)
     return wait(
       'WaitingForVoters',
-      `${whyRestart(o, behind)} No member can restart, because quorum needs every healthy member.`,
+      `${describeRestartCause(o, behind)} No member can restart, because quorum needs every healthy member.`,
     );
   const disconnected = disconnectedWithout(o, m);
   if (disconnected.length > 0)
     return wait(
       'WaitingForConnections',
-      `The restart of ${m.name} waits until ${namesOf(disconnected)} ${disconnected.length === 1 ? 'is' : 'are'} connected to the other members.`,
+      `The restart of ${m.name} waits until ${formatMemberNames(disconnected)} ${disconnected.length === 1 ? 'is' : 'are'} connected to the other members.`,
     );
-  return change(o, m, behind);
+  return resizeOrRestart(o, m, behind);
 }
 
 /** Resizes the member in place or restarts it, once node, PodDisruptionBudget and leadership allow it. */
-const change = (o: Observed, m: Member, behind: readonly Member[]): Verdict | undefined =>
+const resizeOrRestart = (o: Observed, m: ObservedMember, behind: readonly ObservedMember[]): RuleVerdict | undefined =>
   isResizable(o, m)
-    ? (budgetAllows(o, m) ?? resizeSpared(o, m, behind))
-    : (waitForNode(o, m) ?? budgetAllows(o, m) ?? handOverBefore(o, m, 'is restarted') ?? restartNow(o, m, behind));
+    ? (waitForBudget(o, m) ?? startDisruptiveResize(o, m, behind))
+    : (waitForUncordon(o, m) ??
+      waitForBudget(o, m) ??
+      transferLeadershipBefore(o, m, 'is restarted') ??
+      restartNow(o, m, behind));
 
 /** With what the member restarts, or for whom, as the end of a sentence. */
-const how = (o: Observed, m: Member): string => {
-  if (!isBehind(o, m)) return isAskedToRestart(o, m) ? `as ${whoAsks(o)}` : 'to defragment its database';
+const describeRestartPurpose = (o: Observed, m: ObservedMember): string => {
+  if (!isBehindSpec(o, m))
+    return isRestartRequested(o, m) ? `as ${formatRestartRequester(o)}` : 'to defragment its database';
   const version = nextVersionOf(o, m);
   return version === m.latch.version ? 'with the new spec' : `with etcd ${version ?? ''}`;
 };
 
-function restartNow(o: Observed, m: Member, behind: readonly Member[]): Verdict | undefined {
+function restartNow(o: Observed, m: ObservedMember, behind: readonly ObservedMember[]): RuleVerdict | undefined {
   const nth = `${String(voterCount(o) - behind.length + 1)} of ${String(voterCount(o))}`;
-  const why = whyNotResized(o, [m]);
-  const message = `The operator restarts ${m.name} (${nth})${why === undefined ? ` ${how(o, m)}` : `, because ${why}`}.`;
+  const why = resizeImpossibleReason(o, [m]);
+  const message = `The operator restarts ${m.name} (${nth})${why === undefined ? ` ${describeRestartPurpose(o, m)}` : `, because ${why}`}.`;
   return actIfAny(
     'RestartingMember',
     message,
-    update(o, m, endWithinBudget(o)),
-    withoutUndefined({ next: trialInWords(o, [m]) }),
+    memberUpdateSteps(o, m, endPodWithinBudget(o)),
+    withoutUndefined({ next: formatImageTrial(o, [m]) }),
   );
 }

@@ -1,77 +1,82 @@
 // Grows volumes to the size in the spec, one at a time, while their members run. Volumes that cannot grow are reported,
 // or their members replaced.
 // Danger avoided: a faulty storage driver damages more than one volume, or a volume whose member is needed for quorum.
-import { bytes } from '../../../../values/quantity.ts';
-import { whyVolumeLost } from '../../assess/data.ts';
-import { isFormer } from '../../assess/identity.ts';
-import { whyOtherMedium } from '../../assess/medium.ts';
-import { isHealthy, isVoter, leaderOf, namesOf, presumedVoters } from '../../assess/members.ts';
+import { formatBytes } from '../../../../values/quantity.ts';
+import { volumeLossReason } from '../../assess/data.ts';
+import { isFormerMember } from '../../assess/identity.ts';
+import { mediumMismatchReason } from '../../assess/medium.ts';
+import { isHealthy, isVoter, leaderOf, formatMemberNames, presumedVoters } from '../../assess/members.ts';
 import { growsWithRestart } from '../../assess/outdated.ts';
 import { isDowngrading } from '../../assess/upgrade-path.ts';
 import {
   awaitsKubelet,
   awaitsNewPod,
-  growthInWords,
+  formatNeededExpansion,
   isSizeRequested,
-  isTooSmall,
+  isVolumeTooSmall,
   volumeShortfall,
-  whyCannotGrow,
-  whyMoved,
-  type OnVolume,
+  volumeMismatchReason,
+  storageReplacementReason,
+  type MemberWithClaim,
 } from '../../assess/volumes.ts';
 import { isReplacedForSpec, leavingMembers } from '../../gates/leaving.ts';
-import { outsideWindows } from '../../gates/restart.ts';
-import { act, stalled, wait, yielding, type Rule, type Verdict } from '../../gates/rule.ts';
-import type { Member } from '../../observed/member.ts';
+import { waitForMaintenanceWindow } from '../../gates/restart.ts';
+import { act, stalled, wait, withLowPriority, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 
-export const storage: Rule = {
+export const storageRule: Rule = {
   name: 'storage',
   does: 'Grows volumes to the size in the spec, one at a time.',
   avoids: 'A faulty storage driver damages more than one volume.',
   decide(o) {
-    const leaving = o.members.filter((m) => isVoter(m) && whyOtherMedium(o, m) !== undefined);
-    const all = o.members.filter((m): m is OnVolume => hasVolume(o, m) && !leaving.includes(m));
-    const fixed = all.filter((m) => whyCannotGrow(o, m) !== undefined);
-    if (leaving.length + fixed.length > 0) return reportFixed(o, [...leaving, ...fixed]);
-    const small = all.filter(({ claim }) => isTooSmall(o.cluster.spec, claim));
-    return waitForGrowth(o, small) ?? grow(o, small, all.length);
+    const leaving = o.members.filter((m) => isVoter(m) && mediumMismatchReason(o, m) !== undefined);
+    const all = o.members.filter((m): m is MemberWithClaim => hasRelevantVolume(o, m) && !leaving.includes(m));
+    const fixed = all.filter((m) => volumeMismatchReason(o, m) !== undefined);
+    if (leaving.length + fixed.length > 0) return reportUnchangeableVolumes(o, [...leaving, ...fixed]);
+    const small = all.filter(({ claim }) => isVolumeTooSmall(o.cluster.spec, claim));
+    return waitForVolumeExpansion(o, small) ?? expandNextVolume(o, small, all.length);
   },
 };
 
 /** Whether the member keeps its volume, or is to be replaced because of the volume. */
-function hasVolume(o: Observed, m: Member): boolean {
+function hasRelevantVolume(o: Observed, m: ObservedMember): boolean {
   const { claim, latch } = m;
-  if (claim === undefined || claim.deleting || latch.removed !== undefined || isFormer(o, m)) return false;
-  return whyVolumeLost(m, claim) === undefined && (!leavingMembers(o).has(m) || whyMoved(o, m) !== undefined);
+  if (claim === undefined || claim.deleting || latch.removed !== undefined || isFormerMember(o, m)) return false;
+  return (
+    volumeLossReason(m, claim) === undefined &&
+    (!leavingMembers(o).has(m) || storageReplacementReason(o, m) !== undefined)
+  );
 }
 
 /**
  * Reports members whose storage differs from the spec, and cannot be changed in place. The rules `departures` and `scale` report members that are being
  * replaced. No other volume grows meanwhile: the driver could fail there as well.
  */
-function reportFixed(o: Observed, fixed: readonly Member[]): Verdict | undefined {
-  const why = shortfalls(o, fixed);
-  if (fixed.some((m) => whyMoved(o, m) === undefined))
+function reportUnchangeableVolumes(o: Observed, fixed: readonly ObservedMember[]): RuleVerdict | undefined {
+  const why = describeStorageMismatch(o, fixed);
+  if (fixed.some((m) => storageReplacementReason(o, m) === undefined))
     return stalled('VolumesCannotChange', why, {
       next: 'All members keep running on the volumes that they have.',
       action:
         'Set `spec.storage.updatePolicy: Replace`, and members on new volumes replace the old ones. Or set the spec back.',
     });
-  return fixed.some((m) => isReplacedForSpec(o, m)) ? undefined : whyNotReplaced(o, why);
+  return fixed.some((m) => isReplacedForSpec(o, m)) ? undefined : waitForVolumeReplacement(o, why);
 }
 
 /** How the storage differs from the spec. The cause of the first member stands for all: most often it is the same. */
-function shortfalls(o: Observed, members: readonly Member[]): string {
+function describeStorageMismatch(o: Observed, members: readonly ObservedMember[]): string {
   const first = members.flatMap((m) => volumeShortfall(o, m) ?? [])[0] ?? '';
-  return members.length === 1 ? `${first}.` : `The storage of ${namesOf(members)} differs from the spec. ${first}.`;
+  return members.length === 1
+    ? `${first}.`
+    : `The storage of ${formatMemberNames(members)} differs from the spec. ${first}.`;
 }
 
 /**
  * Reports a replacement that waits for a pause, a downgrade or a maintenance window. Other rules report one that waits for a version, an image, or
  * another member.
  */
-function whyNotReplaced(o: Observed, why: string): Verdict | undefined {
+function waitForVolumeReplacement(o: Observed, why: string): RuleVerdict | undefined {
   if (o.cluster.spec.rollout.paused)
     return wait('RolloutPaused', why, {
       next: 'The operator replaces no member while the rollout is paused.',
@@ -81,27 +86,28 @@ function whyNotReplaced(o: Observed, why: string): Verdict | undefined {
     return wait('WaitingForDowngrade', why, {
       next: 'The operator replaces members after the downgrade: no member can join during a downgrade.',
     });
-  return outsideWindows(o, why);
+  return waitForMaintenanceWindow(o, why);
 }
 
 /**
  * Waits for volume expansions in progress. No member restarts until its volume has grown, or it would restart twice. Exception: a file system that grows
  * with a new Pod, which the rule `rollout` creates.
  */
-function waitForGrowth(o: Observed, small: readonly OnVolume[]): Verdict | undefined {
+function waitForVolumeExpansion(o: Observed, small: readonly MemberWithClaim[]): RuleVerdict | undefined {
   const asked = small.filter(({ claim }) => isSizeRequested(o.cluster.spec, claim));
   const underWay = asked.filter((m) => !awaitsNewPod(m) || awaitsKubelet(o, m));
   if (underWay.length === 0) return undefined;
   const lacks = underWay.every((m) => growsWithRestart(o, m)) ? [] : (['storage'] as const);
-  return wait('WaitingForVolume', `${underWay.map((m) => progressOf(o, m)).join('. ')}.`, {
+  return wait('WaitingForVolume', `${underWay.map((m) => describeExpansionProgress(o, m)).join('. ')}.`, {
     next: 'If a volume does not grow within ten minutes, the status says what you can do.',
     lacks,
   });
 }
 
-function progressOf(o: Observed, m: OnVolume): string {
+function describeExpansionProgress(o: Observed, m: MemberWithClaim): string {
   const { error, fileSystemSince } = m.claim.growth ?? {};
-  if (error !== undefined) return `${m.name}: ${growthInWords(o, m.claim)}, but the storage driver reports: ${error}`;
+  if (error !== undefined)
+    return `${m.name}: ${formatNeededExpansion(o, m.claim)}, but the storage driver reports: ${error}`;
   const { size } = o.cluster.spec.storage;
   if (fileSystemSince === undefined) return `The storage driver grows the volume of ${m.name} to ${size}`;
   if (growsWithRestart(o, m)) return `The file system of ${m.name} grows to ${size} with the next Pod`;
@@ -109,18 +115,18 @@ function progressOf(o: Observed, m: OnVolume): string {
 }
 
 /** Expands one volume, that of the leader last. While a member is down, only its own volume grows: it is perhaps full, and the reason. */
-function grow(o: Observed, small: readonly OnVolume[], count: number): Verdict | undefined {
+function expandNextVolume(o: Observed, small: readonly MemberWithClaim[], count: number): RuleVerdict | undefined {
   const toAsk = small.filter(({ claim }) => !isSizeRequested(o.cluster.spec, claim));
   const down = presumedVoters(o).filter((m) => !isHealthy(m));
   // The leader is last: its file system perhaps needs a new Pod, and the next volume waits for that.
   const leader = leaderOf(o);
   const allowed = down.length === 0 ? toAsk : toAsk.filter((m) => down.includes(m));
   const first = allowed.find((m) => m !== leader) ?? allowed[0];
-  if (first !== undefined) return ask(o, first, `${String(count - toAsk.length + 1)} of ${String(count)}`);
+  if (first !== undefined) return requestExpansion(o, first, `${String(count - toAsk.length + 1)} of ${String(count)}`);
   if (toAsk.length === 0) return undefined;
   return wait(
     'WaitingForVoters',
-    `The volumes of ${namesOf(toAsk)} wait until ${namesOf(down)} ${down.length === 1 ? 'is' : 'are'} healthy.`,
+    `The volumes of ${formatMemberNames(toAsk)} wait until ${formatMemberNames(down)} ${down.length === 1 ? 'is' : 'are'} healthy.`,
     {
       next: 'The volumes then grow one after another.',
       lacks: ['storage'],
@@ -129,13 +135,13 @@ function grow(o: Observed, small: readonly OnVolume[], count: number): Verdict |
 }
 
 /** Raises the storage request of the member's PVC to the size in the spec. */
-function ask(o: Observed, { name, claim }: OnVolume, nth: string): Verdict | undefined {
+function requestExpansion(o: Observed, { name, claim }: MemberWithClaim, nth: string): RuleVerdict | undefined {
   const { size } = o.cluster.spec.storage;
   const isKnown = o.classes?.[claim.storageClassName ?? ''] !== undefined;
-  const message = `The operator requests ${size} instead of ${bytes(claim.capacity ?? 0)} for the volume of ${name} (${nth}).`;
+  const message = `The operator requests ${size} instead of ${formatBytes(claim.capacity ?? 0)} for the volume of ${name} (${nth}).`;
   const step = { kind: 'GrowClaim', member: name, uid: claim.uid, size } as const;
-  return yielding(act('GrowingVolume', message, [step], isKnown ? {} : { action: orReplace }));
+  return withLowPriority(act('GrowingVolume', message, [step], isKnown ? {} : { action: replacePolicyAdvice }));
 }
 
 /** The advice if the operator cannot read the StorageClass, and so does not know whether volumes can grow. */
-const orReplace = 'If Kubernetes refuses the request, set `spec.storage.updatePolicy: Replace`.';
+const replacePolicyAdvice = 'If Kubernetes refuses the request, set `spec.storage.updatePolicy: Replace`.';

@@ -1,8 +1,8 @@
 // Removes voters. Those that never come back leave when a replacement is ready. Those that still serve leave when enough others vote.
 // Each removal changes quorum, so all checks are about the cluster after it.
 import { failuresTolerated, mayRemoveVoter } from '../../../../etcd/quorum.ts';
-import { isRaised } from '../../assess/alarms.ts';
-import { unwellBeside } from '../../assess/comparison.ts';
+import { isAlarmRaised } from '../../assess/alarms.ts';
+import { otherUnhealthyVoters } from '../../assess/comparison.ts';
 import { disconnectedWithout, isDisconnected } from '../../assess/connections.ts';
 import {
   healthyVoters,
@@ -11,67 +11,95 @@ import {
   isOnDeadNode,
   isVoter,
   leaderOf,
-  namesOf,
+  formatMemberNames,
   voterCount,
-  whyNoLeader,
+  noLeaderMessage,
 } from '../../assess/members.ts';
-import { heldNewMembers, learnerOf, mayAdd, mayVote, newMembers, replacements } from '../../assess/new-members.ts';
-import { leadsTimer, seenSince } from '../../assess/timers.ts';
-import { whoIsNot } from '../../assess/troubles.ts';
+import {
+  newMembersAwaitingTicket,
+  learnerOf,
+  mayAddLearnerNow,
+  mayPromoteNow,
+  newMembers,
+  availableReplacements,
+} from '../../assess/new-members.ts';
+import { leadsTimer, timerStartedAt } from '../../assess/timers.ts';
+import { formatMembersNotInState } from '../../assess/troubles.ts';
 import { wantedSize } from '../../assess/wanted.ts';
-import { corruptVoters, isCopyInDoubt, isWithoutRoom, leavesFirst } from '../../gates/corrupt.ts';
-import { handOverBefore } from '../../gates/handover.ts';
-import { becauseOf, leavingMembers, leavingOf, neverReturns, removalOf, stayingVoters } from '../../gates/leaving.ts';
-import { act, actIfAny, wait, type Rule, type Verdict } from '../../gates/rule.ts';
-import { isSetAside } from '../../observed/latch.ts';
-import type { Member } from '../../observed/member.ts';
+import {
+  corruptVoters,
+  isLearnerDataSuspect,
+  areNewMembersUnschedulable,
+  isRemovedBeforeReplacement,
+} from '../../gates/corrupt.ts';
+import { transferLeadershipBefore } from '../../gates/handover.ts';
+import {
+  departureClause,
+  leavingMembers,
+  departureOf,
+  isPermanentlyLost,
+  removalNoteOf,
+  stayingVoters,
+} from '../../gates/leaving.ts';
+import { act, actIfAny, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import { isQuarantined } from '../../observed/latch.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
 import type { Step } from '../../steps/step.ts';
 
-export const departures: Rule = {
+export const departuresRule: Rule = {
   name: 'departures',
   does: 'Removes voters that are lost, replaced or not needed, when quorum is safe without them.',
   avoids: 'A removal costs quorum, or data is given up before its replacement has it.',
   decide(o) {
     if (!o.membership.known) return undefined;
-    return keepMembers(o) ?? removeLost(o) ?? (corruptVoters(o).length > 0 ? removeCorrupt(o) : removeServing(o));
+    return (
+      cancelRemovals(o) ??
+      removeLostVoter(o) ??
+      (corruptVoters(o).length > 0 ? removeCorruptVoter(o) : removeServingVoter(o))
+    );
   },
 };
 
 /** Clears the removal note of members that no longer have to leave. Otherwise a later removal by hand would look like one by the operator. */
-function keepMembers(o: Observed): Verdict | undefined {
+function cancelRemovals(o: Observed): RuleVerdict | undefined {
   const kept = o.members.filter(
     (m) => m.listed !== undefined && m.latch.removed !== undefined && !leavingMembers(o).has(m),
   );
   const steps = kept.flatMap((m) => latchStep(m, {}).map((step) => ({ ...step, keep: true as const })));
   return actIfAny(
     'KeepingMembers',
-    `The operator keeps ${namesOf(kept)}, because the reason for the removal has ended.`,
+    `The operator keeps ${formatMemberNames(kept)}, because the reason for the removal has ended.`,
     steps,
   );
 }
 
 /** Removes a voter that never comes back, once its replacement is ready and quorum does not need it. */
-function removeLost(o: Observed): Verdict | undefined {
-  const lost = o.members.filter((m) => isVoter(m) && neverReturns(o, m));
+function removeLostVoter(o: Observed): RuleVerdict | undefined {
+  const lost = o.members.filter((m) => isVoter(m) && isPermanentlyLost(o, m));
   const [first, ...others] = lost;
   if (first === undefined) return undefined;
-  if (canLeaveFirst(o)) {
-    const spared = lost.find((m) => isQuorumWithout(o, m));
-    return spared === undefined ? waitForQuorum(o, first) : remove(o, spared);
+  if (canRemoveLostNow(o)) {
+    const spared = lost.find((m) => hasQuorumWithout(o, m));
+    return spared === undefined ? waitForQuorum(o, first) : removeVoter(o, spared);
   }
-  if (replacements(o).length > 0) return undefined;
+  if (availableReplacements(o).length > 0) return undefined;
   return waitForReplacement(o, first, others, `The operator removes ${first.name} when the replacement is ready.`);
 }
 
 /** Waits for the replacement of `first`, and names the cause for that member only. The others get this text when they are next. */
-function waitForReplacement(o: Observed, first: Member, others: readonly Member[], next: string): Verdict {
-  const ready = heldNewMembers(o);
+function waitForReplacement(
+  o: Observed,
+  first: ObservedMember,
+  others: readonly ObservedMember[],
+  next: string,
+): RuleVerdict {
+  const ready = newMembersAwaitingTicket(o);
   const coming = newMembers(o).filter((m) => !ready.includes(m));
-  const lacks = coming.length === 0 ? '' : ` ${whoIsNot('ready', o, coming)}.`;
-  return wait('WaitingForReplacement', `${first.name} must be replaced${becauseOf(o, first)}.${lacks}`, {
-    next: others.length === 0 ? next : `${next} Then the operator replaces ${namesOf(others)}.`,
+  const lacks = coming.length === 0 ? '' : ` ${formatMembersNotInState('ready', o, coming)}.`;
+  return wait('WaitingForReplacement', `${first.name} must be replaced${departureClause(o, first)}.${lacks}`, {
+    next: others.length === 0 ? next : `${next} Then the operator replaces ${formatMemberNames(others)}.`,
   });
 }
 
@@ -79,7 +107,7 @@ function waitForReplacement(o: Observed, first: Member, others: readonly Member[
  * Whether the other voters are a quorum. Only those that are seen to run count: a member without a PVC that the operator cannot reach possibly still
  * runs, and the others need it.
  */
-function isQuorumWithout(o: Observed, m: Member): boolean {
+function hasQuorumWithout(o: Observed, m: ObservedMember): boolean {
   const rest = o.members.filter((other) => isVoter(other) && other !== m);
   return failuresTolerated(rest.length, rest.filter((other) => isSeenToRun(o, other)).length) >= 0;
 }
@@ -88,116 +116,131 @@ function isQuorumWithout(o: Observed, m: Member): boolean {
  * Whether the member is healthy, or a healthy voter reports a connection to it. A voter still reports a peer on a lost node as connected, so that does
  * not count.
  */
-const isSeenToRun = (o: Observed, m: Member): boolean =>
+const isSeenToRun = (o: Observed, m: ObservedMember): boolean =>
   isHealthy(m) || (!isOnDeadNode(o, m) && healthyVoters(o).some((v) => isDisconnected(o, v, m) === false));
 
 /** Postpones the removal while quorum possibly needs the member. */
-function waitForQuorum(o: Observed, m: Member): Verdict {
+function waitForQuorum(o: Observed, m: ObservedMember): RuleVerdict {
   const down = o.members.filter((other) => isVoter(other) && other !== m && !isSeenToRun(o, other));
-  const message = `Quorum possibly still needs ${m.name}, because ${whoIsNot('healthy', o, down)}.`;
-  return wait('WaitingForVoters', message, { next: removedWhen(o, m, 'enough other voters are healthy') });
+  const message = `Quorum possibly still needs ${m.name}, because ${formatMembersNotInState('healthy', o, down)}.`;
+  return wait('WaitingForVoters', message, { next: describePendingRemoval(o, m, 'enough other voters are healthy') });
 }
 
 /**
  * Whether a lost voter may be removed now: its replacement is ready, or none is needed. If voters are missing anyway, ready members fill these places
  * first. But not if etcd accepts no member, because too many are down: then the lost member must leave first.
  */
-function canLeaveFirst(o: Observed): boolean {
+function canRemoveLostNow(o: Observed): boolean {
   if (voterCount(o) > wantedSize(o)) return true;
-  const ready = replacements(o).length;
+  const ready = availableReplacements(o).length;
   if (ready === 0) return false;
   const places = Math.max(0, wantedSize(o) - voterCount(o));
   if (ready > places) return true;
-  return learnerOf(o) === undefined ? !mayAdd(o) : !mayVote(o);
+  return learnerOf(o) === undefined ? !mayAddLearnerNow(o) : !mayPromoteNow(o);
 }
 
 /** Removes a voter with wrong data when that is safe. It goes before members that leave for other reasons. */
-function removeCorrupt(o: Observed): Verdict | undefined {
-  const [first, ...others] = [...corruptVoters(o)].sort(sooner(o));
+function removeCorruptVoter(o: Observed): RuleVerdict | undefined {
+  const [first, ...others] = [...corruptVoters(o)].sort(byRemovalOrder(o));
   // The rules for learners first remove a learner that received wrong data. Later, nothing would show that its data is wrong.
-  const hasCopy = o.members.some(isLearner) && isCopyInDoubt(o);
+  const hasCopy = o.members.some(isLearner) && isLearnerDataSuspect(o);
   if (first === undefined || hasCopy) return undefined;
-  const unwell = unwellBeside(o, corruptVoters(o));
+  const unwell = otherUnhealthyVoters(o, corruptVoters(o));
   if (unwell.length > 0)
     return wait(
       'WaitingForVoters',
-      `The cluster still needs ${first.name}, because ${whoIsNot('healthy', o, unwell)}.`,
+      `The cluster still needs ${first.name}, because ${formatMembersNotInState('healthy', o, unwell)}.`,
       {
-        next: removedWhen(o, first, 'the others are healthy'),
+        next: describePendingRemoval(o, first, 'the others are healthy'),
       },
     );
-  if (!isReplaceable(o, first))
-    return waitForReplacement(o, first, others, `${first.name} leaves when the new member ${whenReady(o, first)}.`);
-  return notSafe(o, first) ?? handOverBefore(o, first, 'is removed') ?? waitForNewLeader(o, first) ?? remove(o, first);
+  if (!isReplacementReady(o, first))
+    return waitForReplacement(
+      o,
+      first,
+      others,
+      `${first.name} leaves when the new member ${replacementConditionClause(o, first)}.`,
+    );
+  return (
+    waitIfRemovalUnsafe(o, first) ??
+    transferLeadershipBefore(o, first, 'is removed') ??
+    waitForNewLeader(o, first) ??
+    removeVoter(o, first)
+  );
 }
 
 /** Whether the replacement of a corrupt voter is far enough for its removal, or cannot be waited for. */
-function isReplaceable(o: Observed, m: Member): boolean {
+function isReplacementReady(o: Observed, m: ObservedMember): boolean {
   if (voterCount(o) > wantedSize(o)) return true;
   // Until the wrong member has left, the alarm stops all writes.
-  if (leavesFirst(o, m)) return replacements(o).length > 0 || isWithoutRoom(o) || isRaised(o, 'CORRUPT');
+  if (isRemovedBeforeReplacement(o, m))
+    return availableReplacements(o).length > 0 || areNewMembersUnschedulable(o) || isAlarmRaised(o, 'CORRUPT');
   // The cluster grows: its successor votes already if three others do.
   return voterCount(o) < wantedSize(o) && stayingVoters(o).length >= 3;
 }
 
 /** What the replacement must be before the corrupt voter leaves, as the end of a sentence. */
-const whenReady = (o: Observed, m: Member): string => (leavesFirst(o, m) ? 'is ready' : 'is a voter');
+const replacementConditionClause = (o: Observed, m: ObservedMember): string =>
+  isRemovedBeforeReplacement(o, m) ? 'is ready' : 'is a voter';
 
 /** Waits for one more observation after a leader change: a write can still be on its way to the old leader. */
-function waitForNewLeader(o: Observed, m: Member): Verdict | undefined {
+function waitForNewLeader(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const leader = leaderOf(o);
-  if (leader === undefined || seenSince(o, leadsTimer(leader)) !== undefined) return undefined;
+  if (leader === undefined || timerStartedAt(o, leadsTimer(leader)) !== undefined) return undefined;
   return wait('WaitingForLeader', `${leader.name} has just become the leader.`, {
-    next: removedWhen(o, m, 'the others have seen that'),
+    next: describePendingRemoval(o, m, 'the others have seen that'),
   });
 }
 
 /** Removes a leaving voter that still serves, once there are more voters than wanted. */
-function removeServing(o: Observed): Verdict | undefined {
-  const serving = [...leavingMembers(o).keys()].filter((m) => isVoter(m) && !neverReturns(o, m)).sort(sooner(o));
+function removeServingVoter(o: Observed): RuleVerdict | undefined {
+  const serving = [...leavingMembers(o).keys()]
+    .filter((m) => isVoter(m) && !isPermanentlyLost(o, m))
+    .sort(byRemovalOrder(o));
   const [first, ...others] = serving;
   if (first === undefined) return undefined;
   if (voterCount(o) <= wantedSize(o))
     return waitForReplacement(o, first, others, `${first.name} stays a member until the replacement is a voter.`);
-  return notSafe(o, first) ?? handOverBefore(o, first, 'is removed') ?? remove(o, first);
+  return waitIfRemovalUnsafe(o, first) ?? transferLeadershipBefore(o, first, 'is removed') ?? removeVoter(o, first);
 }
 
-const removedWhen = (o: Observed, m: Member, when: string): string =>
-  `${m.name} must leave${becauseOf(o, m)}. The operator removes it when ${when}.`;
+const describePendingRemoval = (o: Observed, m: ObservedMember, when: string): string =>
+  `${m.name} must leave${departureClause(o, m)}. The operator removes it when ${when}.`;
 
 /** Comparator for removals: unhealthy members first, the leader last. */
-const sooner = (o: Observed) => (a: Member, b: Member) => rank(o, a) - rank(o, b);
-const rank = (o: Observed, m: Member): number => Number(isHealthy(m)) + 2 * Number(leaderOf(o) === m);
+const byRemovalOrder = (o: Observed) => (a: ObservedMember, b: ObservedMember) =>
+  removalOrderOf(o, a) - removalOrderOf(o, b);
+const removalOrderOf = (o: Observed, m: ObservedMember): number => Number(isHealthy(m)) + 2 * Number(leaderOf(o) === m);
 
 /** Waits if the remaining voters would lack a healthy, connected quorum. */
-function notSafe(o: Observed, m: Member): Verdict | undefined {
+function waitIfRemovalUnsafe(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const count = { voters: voterCount(o), healthy: healthyVoters(o).length };
   if (!mayRemoveVoter(count, isHealthy(m))) {
     const sick = o.members.filter((each) => each !== m && isVoter(each) && !isHealthy(each));
-    const message = `Quorum still needs ${m.name}, because ${whoIsNot('healthy', o, sick)}.`;
-    return wait('WaitingForVoters', message, { next: removedWhen(o, m, 'more voters are healthy') });
+    const message = `Quorum still needs ${m.name}, because ${formatMembersNotInState('healthy', o, sick)}.`;
+    return wait('WaitingForVoters', message, { next: describePendingRemoval(o, m, 'more voters are healthy') });
   }
   const apart = isHealthy(m) ? disconnectedWithout(o, m) : [];
   if (apart.length === 0) return undefined;
-  const message = `Without ${m.name}, ${namesOf(apart)} would have no connection to a quorum.`;
-  return wait('WaitingForConnections', message, { next: removedWhen(o, m, 'the others are connected') });
+  const message = `Without ${m.name}, ${formatMemberNames(apart)} would have no connection to a quorum.`;
+  return wait('WaitingForConnections', message, { next: describePendingRemoval(o, m, 'the others are connected') });
 }
 
 /** Removes the voter from etcd. The reason is noted on the PVC first: it decides later whether the PVC is deleted. */
-function remove(o: Observed, m: Member): Verdict {
+function removeVoter(o: Observed, m: ObservedMember): RuleVerdict {
   const via = leaderOf(o)?.name;
-  const leaving = leavingOf(o, m);
+  const leaving = departureOf(o, m);
   if (via === undefined || m.listed === undefined || leaving === undefined)
-    return wait('WaitingForLeader', `The operator cannot remove ${m.name} yet, because ${whyNoLeader(o)}.`);
-  const removed = removalOf(leaving);
-  const note = [...(m.latch.removed === removed ? [] : latchStep(m, { removed })), ...relabel(m)];
+    return wait('WaitingForLeader', `The operator cannot remove ${m.name} yet, because ${noLeaderMessage(o)}.`);
+  const removed = removalNoteOf(leaving);
+  const note = [...(m.latch.removed === removed ? [] : latchStep(m, { removed })), ...relabelAsLearner(m)];
   const left = voterCount(o) - 1;
   const remain = left === 1 ? '1 voter remains' : `${String(left)} voters remain`;
   return act(
     'RemovingVoter',
-    `The operator removes ${m.name}${becauseOf(o, m)}. ${remain}.`,
+    `The operator removes ${m.name}${departureClause(o, m)}. ${remain}.`,
     [...note, { kind: 'RemoveVoter', member: m.name, memberID: m.listed.id, via }],
-    isSetAside({ removed }) ? { next: `The PVC ${m.name} stays.` } : {},
+    isQuarantined({ removed }) ? { next: `The PVC ${m.name} stays.` } : {},
   );
 }
 
@@ -206,7 +249,7 @@ function remove(o: Observed, m: Member): Verdict {
  * budget would count it as a ready voter, and allow one eviction too many. If etcd refuses the
  * removal, the member stays out until the operator keeps it.
  */
-function relabel(m: Member): Step[] {
+function relabelAsLearner(m: ObservedMember): Step[] {
   if (m.pod === undefined || m.pod.deleting || m.pod.role !== 'voter' || !isHealthy(m)) return [];
   return [{ kind: 'SetRole', member: m.name, uid: m.pod.uid, role: 'learner' }];
 }

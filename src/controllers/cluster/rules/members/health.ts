@@ -1,20 +1,27 @@
 import { replaceAfterMs } from '../../../../crd/helpers/recovery.ts';
 import { metricsPort } from '../../../../etcd/arguments.ts';
 import { failuresTolerated } from '../../../../etcd/quorum.ts';
-import { isDisconnected, isUndecided } from '../../assess/connections.ts';
-import { isInconsistent } from '../../assess/data.ts';
-import { isBlamedOnSpec, isDown, isPreparing, isRestarting, isVisiblyDown } from '../../assess/down.ts';
+import { isDisconnected, isConnectionUndecided } from '../../assess/connections.ts';
+import { exitedOnInconsistentData } from '../../assess/data.ts';
+import { isBlamedOnSpec, isDown, mayBeDefragmentingAtStart, isRestarting, isVisiblyDown } from '../../assess/down.ts';
 import { clusterName } from '../../assess/identity.ts';
-import { healthyVoters, isHealthy, isOnDeadNode, isVoter, namesOf, voterCount } from '../../assess/members.ts';
+import {
+  healthyVoters,
+  isHealthy,
+  isOnDeadNode,
+  isVoter,
+  formatMemberNames,
+  voterCount,
+} from '../../assess/members.ts';
 import { isDefragmenting } from '../../assess/space.ts';
-import { changedFields } from '../../assess/trial.ts';
-import { isDiskFull, whoIsNot } from '../../assess/troubles.ts';
-import { deadAt, leavingOf } from '../../gates/leaving.ts';
+import { formatChangedFields } from '../../assess/trial.ts';
+import { isDiskFull, formatMembersNotInState } from '../../assess/troubles.ts';
+import { replacementDueAt, departureOf } from '../../gates/leaving.ts';
 import { wait, waitUntil, type Held, type Rule } from '../../gates/rule.ts';
-import type { Member } from '../../observed/member.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 
-export const health: Rule = {
+export const healthRule: Rule = {
   name: 'health',
   does: 'Says which member is down, how many more the cluster can lose, and when the member is replaced.',
   avoids: 'The status looks fine while a member is down.',
@@ -22,59 +29,68 @@ export const health: Rule = {
     // Other rules report members that leave, restart or defragment.
     const sick = o.members.filter((m) => isVoter(m) && !isHealthy(m) && !isReportedElsewhere(o, m));
     if (sick.length === 0) return undefined;
-    const held = wait('MemberDown', `${impact(o)} ${whoIsNot('healthy', o, sick)}.`, outlookOf(o, sick));
-    const dead = sick.flatMap((m) => deadAt(o, m) ?? []);
+    const held = wait(
+      'MemberDown',
+      `${describeFaultTolerance(o)} ${formatMembersNotInState('healthy', o, sick)}.`,
+      outlookOf(o, sick),
+    );
+    const dead = sick.flatMap((m) => replacementDueAt(o, m) ?? []);
     return dead.length === 0 ? held : waitUntil(Math.min(...dead), held);
   },
 };
 
 /** Whether another rule reports this member, because it leaves, restarts or defragments. */
-const isReportedElsewhere = (o: Observed, m: Member): boolean =>
-  leavingOf(o, m) !== undefined || isRestarting(o, m) || isDefragmenting(m);
+const isReportedElsewhere = (o: Observed, m: ObservedMember): boolean =>
+  departureOf(o, m) !== undefined || isRestarting(o, m) || isDefragmenting(m);
 
 /** Says how many more members the cluster can lose. */
-function impact(o: Observed): string {
+function describeFaultTolerance(o: Observed): string {
   const more = failuresTolerated(voterCount(o), healthyVoters(o).length);
   if (more <= 0) return 'The cluster works, but cannot lose another member.';
   return `The cluster works, and can lose ${String(more)} more ${more === 1 ? 'member' : 'members'}.`;
 }
 
 /** What happens next to the unhealthy members, and what the user can do. The time of a replacement is in `untilTime`, so the text stays the same. */
-function outlookOf(o: Observed, sick: readonly Member[]): Pick<Held, 'next' | 'action'> {
+function outlookOf(o: Observed, sick: readonly ObservedMember[]): Pick<Held, 'next' | 'action'> {
   const all = outlooks.flatMap((outlook) => {
     const members = sick.filter((m) => outlooks.find(({ is }) => is(o, m)) === outlook);
     return members.length === 0 ? [] : [outlook.words(o, members)];
   });
   const full = sick.filter(isDiskFull);
-  const grow = full.length === 0 ? [] : [`Raise storage.size: the volume of ${namesOf(full)} is full.`];
+  const grow = full.length === 0 ? [] : [`Raise storage.size: the volume of ${formatMemberNames(full)} is full.`];
   const action = [...grow, ...all.flatMap((words) => words.action ?? [])].join(' ');
   return { next: all.map(({ next }) => next).join(' '), ...(action === '' ? {} : { action }) };
 }
 
 /** One case of an unhealthy member: a predicate, and the texts on what happens next. */
 interface Outlook {
-  readonly is: (o: Observed, m: Member) => boolean;
-  readonly words: (o: Observed, members: readonly Member[]) => { readonly next: string; readonly action?: string };
+  readonly is: (o: Observed, m: ObservedMember) => boolean;
+  readonly words: (
+    o: Observed,
+    members: readonly ObservedMember[],
+  ) => { readonly next: string; readonly action?: string };
 }
 
 /** The cases of unhealthy members. The first that applies to a member counts. */
 const outlooks: readonly Outlook[] = [
   {
-    is: (_, m) => isInconsistent(m),
-    words: (_, members) => ({ next: `${notReplaced(members)}, because a person must decide which data is right.` }),
+    is: (_, m) => exitedOnInconsistentData(m),
+    words: (_, members) => ({
+      next: `${notReplacedMessage(members)}, because a person must decide which data is right.`,
+    }),
   },
   {
     is: (_, m) => m.answer.reachable,
-    words: (_, members) => ({ next: `${notReplaced(members)}, because etcd still answers.` }),
+    words: (_, members) => ({ next: `${notReplacedMessage(members)}, because etcd still answers.` }),
   },
   {
     is: (_, m) => m.pod === undefined && m.claim?.deleting === true,
     words: (_, members) => ({
-      next: `When Kubernetes has deleted the PVC, the operator replaces ${namesOf(members)}.`,
+      next: `When Kubernetes has deleted the PVC, the operator replaces ${formatMemberNames(members)}.`,
     }),
   },
   {
-    is: isPreparing,
+    is: mayBeDefragmentingAtStart,
     words: () => ({
       next: 'etcd starts. Possibly the member defragments its database first, which can take some minutes.',
     }),
@@ -82,33 +98,33 @@ const outlooks: readonly Outlook[] = [
   {
     is: isBlamedOnSpec,
     words: (o, members) => ({
-      next: `${notReplaced(members)}, because no healthy member has the same spec: a new member would fail too.`,
-      action: `Fix or revert ${changedFields(o)}.`,
+      next: `${notReplacedMessage(members)}, because no healthy member has the same spec: a new member would fail too.`,
+      action: `Fix or revert ${formatChangedFields(o)}.`,
     }),
   },
   {
     is: (o, m) => isDown(o, m) && replaceAfterMs(o.cluster.spec) !== undefined,
     words: (o, members) => ({
-      next: `After ${o.cluster.spec.recovery.replaceAfter} of downtime, the operator replaces ${namesOf(members)}.`,
+      next: `After ${o.cluster.spec.recovery.replaceAfter} of downtime, the operator replaces ${formatMemberNames(members)}.`,
     }),
   },
   {
     is: isDown,
     words: (_, members) => ({
-      next: `${notReplaced(members)}, because recovery.replaceAfter is Never.`,
+      next: `${notReplacedMessage(members)}, because recovery.replaceAfter is Never.`,
       action: 'Repair the member, or set recovery.replaceAfter, for example to 5m.',
     }),
   },
   {
-    is: (o, m) => healthyVoters(o).some((voter) => isUndecided(o, voter, m)),
+    is: (o, m) => healthyVoters(o).some((voter) => isConnectionUndecided(o, voter, m)),
     words: (_, members) => ({
-      next: `Other members are possibly still connected to ${namesOf(members)}. The operator knows that within two minutes.`,
+      next: `Other members are possibly still connected to ${formatMemberNames(members)}. The operator knows that within two minutes.`,
     }),
   },
   {
-    is: (o, m) => connections(o, m).includes(true),
+    is: (o, m) => peerConnectionReports(o, m).includes(true),
     words: (o, members) => ({
-      next: `${notReplaced(members)}, because other members report working connections.`,
+      next: `${notReplacedMessage(members)}, because other members report working connections.`,
       ...(members.some((m) => isRunning(o, m)) && {
         action: 'If this lasts, look for a NetworkPolicy that blocks the operator, or a missing route to the Pod.',
       }),
@@ -121,14 +137,14 @@ const outlooks: readonly Outlook[] = [
   {
     is: (o, m) => !isVisiblyDown(o, m) && o.nodes[m.pod?.node ?? ''] === undefined,
     words: (_, members) => ({
-      next: `${notReplaced(members)}, because the last report of the kubelet was good.`,
+      next: `${notReplacedMessage(members)}, because the last report of the kubelet was good.`,
       action: 'Check the node yourself. To let the operator read Nodes, set rbac.clusterRead=true in the Helm chart.',
     }),
   },
   {
     is: (o, m) => !isVisiblyDown(o, m),
     words: (o, members) => ({
-      next: `The operator replaces ${namesOf(members)} only if the probes of the kubelet fail too.`,
+      next: `The operator replaces ${formatMemberNames(members)} only if the probes of the kubelet fail too.`,
       action:
         'If this lasts, look for a NetworkPolicy that blocks the member. If etcd hangs, restart it: ' +
         `\`kubectl -n ${clusterName(o).namespace} delete pod ${members.map(({ name }) => name).join(' ')}\`.`,
@@ -137,20 +153,21 @@ const outlooks: readonly Outlook[] = [
   {
     is: () => true,
     words: (_, members) => ({
-      next: `${notReplaced(members)}, because no healthy member reports its connections.`,
+      next: `${notReplacedMessage(members)}, because no healthy member reports its connections.`,
       action: `Look for a NetworkPolicy that blocks port ${String(metricsPort)} between the operator and the members.`,
     }),
   },
 ];
 
-const notReplaced = (members: readonly Member[]): string => `The operator does not replace ${namesOf(members)}`;
+const notReplacedMessage = (members: readonly ObservedMember[]): string =>
+  `The operator does not replace ${formatMemberNames(members)}`;
 
 /** Whether the container runs on a live node. If not, connections that other members report are some seconds old. */
-const isRunning = (o: Observed, m: Member): boolean =>
+const isRunning = (o: Observed, m: ObservedMember): boolean =>
   m.pod?.container.state === 'running' && !m.pod.deleting && !isOnDeadNode(o, m);
 
 /** For each healthy voter that reports its connections: whether it is connected to this member. */
-const connections = (o: Observed, m: Member): readonly boolean[] =>
+const peerConnectionReports = (o: Observed, m: ObservedMember): readonly boolean[] =>
   healthyVoters(o).flatMap((voter) => {
     const left = isDisconnected(o, voter, m);
     return left === undefined ? [] : [!left];

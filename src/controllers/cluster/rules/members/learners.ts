@@ -3,7 +3,7 @@
 import { replaceAfterMs } from '../../../../crd/helpers/recovery.ts';
 import { peerPort } from '../../../../etcd/arguments.ts';
 import { isConnected } from '../../assess/connections.ts';
-import { announcingMs, caughtUp, isAnnouncing } from '../../assess/down.ts';
+import { announcementRetryMs, caughtUpLagEntries, isAnnouncing } from '../../assess/down.ts';
 import { isLatched } from '../../assess/identity.ts';
 import {
   healthyVoters,
@@ -14,54 +14,60 @@ import {
   neverJoined,
   raftIndexOf,
   voterCount,
-  whyNoLeader,
+  noLeaderMessage,
 } from '../../assess/members.ts';
-import { heldNewMembers, mayVote, newMembers } from '../../assess/new-members.ts';
-import { quietTimer, seenFor, seenSince, silentTimer, stuckTimer } from '../../assess/timers.ts';
-import { fullTroubleOf, whoIsNot } from '../../assess/troubles.ts';
+import { newMembersAwaitingTicket, mayPromoteNow, newMembers } from '../../assess/new-members.ts';
+import { quietTimer, hasTimerLasted, timerStartedAt, silentTimer, stuckTimer } from '../../assess/timers.ts';
+import { detailedMemberProblem, formatMembersNotInState } from '../../assess/troubles.ts';
 import { wantedSize } from '../../assess/wanted.ts';
-import { becauseOf, leavingOf, type Leaving } from '../../gates/leaving.ts';
-import { act, wait, waitUntil, type Held, type Rule, type Verdict } from '../../gates/rule.ts';
-import type { Member } from '../../observed/member.ts';
+import { departureClause, departureOf, type Departure } from '../../gates/leaving.ts';
+import { act, wait, waitUntil, type Held, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
 
-export const learners: Rule = {
+export const learnersRule: Rule = {
   name: 'learners',
   does: 'Promotes a learner that has caught up, and removes one that makes no progress.',
   avoids: 'A voter that is far behind puts quorum at risk.',
   decide(o) {
     const learner = o.members.find((m) => isLearner(m) && !neverJoined(m));
     if (learner === undefined) return undefined;
-    const leaving = leavingOf(o, learner);
-    if (leaving !== undefined) return remove(o, learner, leaving);
+    const leaving = departureOf(o, learner);
+    if (leaving !== undefined) return removeLearner(o, learner, leaving);
     return (
-      waitForLearner(o, learner) ?? waitForOthers(o, learner) ?? waitForConnection(o, learner) ?? promote(o, learner)
+      waitForCatchUp(o, learner) ??
+      waitForSafePromotion(o, learner) ??
+      waitForConnection(o, learner) ??
+      promoteLearner(o, learner)
     );
   },
 };
 
 /** Removes the learner, which is safe because it has no vote. Another one is created if the cluster needs it. */
-function remove(o: Observed, m: Member, leaving: Leaving): Verdict {
+function removeLearner(o: Observed, m: ObservedMember, leaving: Departure): RuleVerdict {
   const via = leaderOf(o)?.name;
   if (via === undefined || m.listed === undefined)
-    return wait('WaitingForLeader', `The operator cannot remove the learner ${m.name} yet, because ${whyNoLeader(o)}.`);
+    return wait(
+      'WaitingForLeader',
+      `The operator cannot remove the learner ${m.name} yet, because ${noLeaderMessage(o)}.`,
+    );
   // Its PVC is deleted at once, also while voters are unhealthy: otherwise learners that fail one after another leave
   // many PVCs.
   const removed = leaving.kind === 'Surplus' ? 'Scaled' : 'NeverVoted';
-  return act('RemovingLearner', `The operator removes the learner ${m.name}${becauseOf(o, m)}.`, [
+  return act('RemovingLearner', `The operator removes the learner ${m.name}${departureClause(o, m)}.`, [
     ...(m.latch.removed === removed ? [] : latchStep(m, { removed })),
     { kind: 'RemoveLearner', member: m.name, memberID: m.listed.id, via },
   ]);
 }
 
 /** Waits until the learner is healthy and latched, and was seen caught up twice. */
-function waitForLearner(o: Observed, m: Member): Verdict | undefined {
+function waitForCatchUp(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const lag = lagOf(o, m);
   // A learner that is cut off knows no new entries, so its lag looks like zero.
-  if (lag === undefined || !isHealthy(m)) return writeEntry(o, m) ?? waitForAnswer(o, m);
-  if (lag > caughtUp) {
-    const message = `The learner ${m.name} copies the data: about ${roughly(lag)} log entries are left.`;
+  if (lag === undefined || !isHealthy(m)) return writeEntryToUnblockLearner(o, m) ?? waitForLearnerToServe(o, m);
+  if (lag > caughtUpLagEntries) {
+    const message = `The learner ${m.name} copies the data: about ${formatApproximateCount(lag)} log entries are left.`;
     return wait('LearnerCatchingUp', message, { next: 'Then the learner becomes a voter.' });
   }
   if (wasCaughtUp(o, m) && isLatched(m)) return undefined;
@@ -74,20 +80,21 @@ function waitForLearner(o: Observed, m: Member): Verdict | undefined {
  * Waits for a learner that does not serve yet. A learner announces its address, and serves clients when it finds that in the raft log. For about half of
  * those that get a raft snapshot, the announcement is part of the snapshot. They announce again, by default after 7 s.
  */
-function waitForAnswer(o: Observed, m: Member): Verdict {
-  const message = `The learner ${m.name} cannot become a voter yet: ${fullTroubleOf(o, m)}.`;
-  const usual = `This usually takes about ${String(Math.round(announcingMs(o) / 1000))} s.`;
+function waitForLearnerToServe(o: Observed, m: ObservedMember): RuleVerdict {
+  const message = `The learner ${m.name} cannot become a voter yet: ${detailedMemberProblem(o, m)}.`;
+  const usual = `This usually takes about ${String(Math.round(announcementRetryMs(o) / 1000))} s.`;
   if (isAnnouncing(o, m)) return wait('WaitingForLearner', message, { next: usual });
-  return untilReplaced(o, m, wait('WaitingForLearner', message, { next: outlook(o) }));
+  return withReplacementDeadline(o, m, wait('WaitingForLearner', message, { next: describeLearnerOutlook(o) }));
 }
 
 /**
  * Writes a log entry for a silent learner. From 3.6 on, etcd can refuse its second announcement until the log has another entry. In an idle cluster none
  * follows.
  */
-function writeEntry(o: Observed, m: Member): Verdict | undefined {
+function writeEntryToUnblockLearner(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const [leader, after] = [leaderOf(o), raftIndexOf(o)];
-  const isDue = seenFor(o, quietTimer(m, after), quietMs) && !seenFor(o, silentTimer(m), otherCauseMs);
+  const isDue =
+    hasTimerLasted(o, quietTimer(m, after), idleLogMs) && !hasTimerLasted(o, silentTimer(m), unblockLearnerTimeoutMs);
   if (leader === undefined || !isDue) return undefined;
   return act(
     'WritingEntries',
@@ -97,16 +104,16 @@ function writeEntry(o: Observed, m: Member): Verdict | undefined {
 }
 
 /** How long the raft log must stand still before the operator writes an entry. The log of a busy cluster grows sooner. */
-const quietMs = 3_000;
+const idleLogMs = 3_000;
 
 /**
  * No entry is written for a learner that has been silent for this long. One entry is enough. If it did not help, the learner has another problem. On a
  * busy machine, and while the plan waits for a person, ten seconds can pass between two observations. So a shorter time would leave out the entry.
  */
-const otherCauseMs = 30_000;
+const unblockLearnerTimeoutMs = 30_000;
 
 /** Says whether and when a learner without progress is replaced. */
-function outlook({ cluster: { spec } }: Observed): string {
+function describeLearnerOutlook({ cluster: { spec } }: Observed): string {
   const { replaceAfter } = spec.recovery;
   return replaceAfterMs(spec) === undefined
     ? 'The operator does not replace this learner, because recovery.replaceAfter is Never.'
@@ -114,51 +121,51 @@ function outlook({ cluster: { spec } }: Observed): string {
 }
 
 /** Adds the time at which the stuck learner is replaced. At the first observation without an answer, that is not known yet. */
-function untilReplaced(o: Observed, m: Member, held: Held): Held {
-  const [since, after] = [seenSince(o, stuckTimer(m)), replaceAfterMs(o.cluster.spec)];
+function withReplacementDeadline(o: Observed, m: ObservedMember, held: Held): Held {
+  const [since, after] = [timerStartedAt(o, stuckTimer(m)), replaceAfterMs(o.cluster.spec)];
   return since === undefined || after === undefined ? held : waitUntil(since + after, held);
 }
 
 /** Rounds to one significant digit: the exact number changes at every observation, and each change would be another write of the status. */
-const roughly = (entries: number): string => String(Number(entries.toPrecision(1)));
+const formatApproximateCount = (entries: number): string => String(Number(entries.toPrecision(1)));
 
 /** Whether the learner was already caught up at the previous observation. */
-function wasCaughtUp(o: Observed, m: Member): boolean {
+function wasCaughtUp(o: Observed, m: ObservedMember): boolean {
   const before = o.earlier?.learners[m.listed?.id ?? ''];
-  return before !== undefined && before <= caughtUp;
+  return before !== undefined && before <= caughtUpLagEntries;
 }
 
 /** Postpones the promotion while too few voters are healthy, or while a second voter would have no third member ready. */
-function waitForOthers(o: Observed, m: Member): Verdict | undefined {
+function waitForSafePromotion(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const voters = voterCount(o);
   const healthy = healthyVoters(o).length;
-  if (!mayVote(o)) {
+  if (!mayPromoteNow(o)) {
     const count = `only ${String(healthy)} of ${String(voters)} voters are healthy`;
     return wait('WaitingForVoters', `The learner ${m.name} has caught up, but ${count}.`, {
       next: 'The learner becomes a voter when more voters are healthy. Now it would put quorum at risk.',
     });
   }
   // Two voters tolerate no failure, so the third member must be ready to follow at once.
-  const third = voters > 1 || wantedSize(o) < 3 || heldNewMembers(o).length > 0;
+  const third = voters > 1 || wantedSize(o) < 3 || newMembersAwaitingTicket(o).length > 0;
   if (third) return undefined;
   return wait(
     'WaitingForThirdMember',
-    `The learner ${m.name} has caught up, and waits for a third member.${whatThirdLacks(o)}`,
+    `The learner ${m.name} has caught up, and waits for a third member.${describeThirdMember(o)}`,
     { next: 'Both become voters shortly after each other, because two voters tolerate no failure.' },
   );
 }
 
 /** Says why the new members are not ready, if there are any. */
-function whatThirdLacks(o: Observed): string {
+function describeThirdMember(o: Observed): string {
   const coming = newMembers(o);
-  return coming.length === 0 ? '' : ` ${whoIsNot('ready', o, coming)}.`;
+  return coming.length === 0 ? '' : ` ${formatMembersNotInState('ready', o, coming)}.`;
 }
 
 /**
  * Promotes a second voter only when the leader reports a connection to it. In an idle cluster, a learner that is cut off looks caught up. As one of two
  * voters it would stop all writes at once.
  */
-function waitForConnection(o: Observed, m: Member): Verdict | undefined {
+function waitForConnection(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const leader = leaderOf(o);
   if (voterCount(o) > 1 || leader === undefined || isConnected(o, leader, m)) return undefined;
   return wait(
@@ -171,10 +178,10 @@ function waitForConnection(o: Observed, m: Member): Verdict | undefined {
   );
 }
 
-function promote(o: Observed, m: Member): Verdict | undefined {
+function promoteLearner(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const via = leaderOf(o)?.name;
   if (via === undefined || m.listed === undefined)
-    return wait('WaitingForLeader', `The learner ${m.name} cannot become a voter yet, because ${whyNoLeader(o)}.`);
+    return wait('WaitingForLeader', `The learner ${m.name} cannot become a voter yet, because ${noLeaderMessage(o)}.`);
   return act(
     'PromotingLearner',
     `The operator makes ${m.name} a voter. The cluster then has ${String(voterCount(o) + 1)} voters.`,

@@ -1,21 +1,35 @@
 // New members are prepared side by side, and join etcd one after another. The rule `departures` removes voters.
-import { listedShortly } from '../../../../values/sentence.ts';
+import { formatShortList } from '../../../../values/sentence.ts';
 import { isNewMember } from '../../assess/identity.ts';
-import { isHealthy, isReadyToStart, isVoter, leaderOf, namesOf, whyNoLeader } from '../../assess/members.ts';
-import { hasOtherStorage, heldNewMembers, isOverdue, learnerOf, mayAdd, newMembers } from '../../assess/new-members.ts';
-import { whoIsNot } from '../../assess/troubles.ts';
+import {
+  isHealthy,
+  isReadyToStart,
+  isVoter,
+  leaderOf,
+  formatMemberNames,
+  noLeaderMessage,
+} from '../../assess/members.ts';
+import {
+  hasOtherStorage,
+  newMembersAwaitingTicket,
+  isNewMemberOverdue,
+  learnerOf,
+  mayAddLearnerNow,
+  newMembers,
+} from '../../assess/new-members.ts';
+import { formatMembersNotInState } from '../../assess/troubles.ts';
 import { downgradeTo } from '../../assess/upgrade-path.ts';
 import { wantedSize } from '../../assess/wanted.ts';
 import { kubectl } from '../../gates/commands.ts';
-import { mayJoin } from '../../gates/corrupt.ts';
-import { leavingOf, stayingLearner, stayingVoters } from '../../gates/leaving.ts';
-import { versionOfNew, withoutPlace } from '../../gates/new-members.ts';
-import { act, actIfAny, stalled, wait, type Rule, type Verdict } from '../../gates/rule.ts';
-import type { Member } from '../../observed/member.ts';
+import { mayJoinDespiteCorruption } from '../../gates/corrupt.ts';
+import { departureOf, stayingLearner, stayingVoters } from '../../gates/leaving.ts';
+import { versionForNewMember, unschedulableMembers } from '../../gates/new-members.ts';
+import { act, actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { freshNames, makeMember, unmakeMember } from '../../steps/member.ts';
+import { unusedMemberNames, createMemberSteps, deleteMemberSteps } from '../../steps/member.ts';
 
-export const scale: Rule = {
+export const scaleRule: Rule = {
   name: 'scale',
   does: 'Prepares new members, and adds them to etcd one after another.',
   avoids: "A member with a broken image, volume or node is part of etcd's membership.",
@@ -24,91 +38,98 @@ export const scale: Rule = {
     const settled = stayingVoters(o).length + (stayingLearner(o) === undefined ? 0 : 1);
     const places = wantedSize(o) - settled;
     const missing = places - newMembers(o).length;
-    return removeSpare(o, -missing) ?? (places > 0 ? grow(o, missing) : undefined);
+    return removeSpareMembers(o, -missing) ?? (places > 0 ? scaleUp(o, missing) : undefined);
   },
 };
 
-const grow = (o: Observed, missing: number): Verdict | undefined =>
-  waitForDowngrade(o) ?? create(o, missing) ?? addLearner(o);
+const scaleUp = (o: Observed, missing: number): RuleVerdict | undefined =>
+  waitForDowngrade(o) ?? createNewMembers(o, missing) ?? addLearner(o);
 
 /**
  * Deletes new members that are unfit or spare. They become spare when the size is lowered, or when the member that they replace is healthy again. Those
  * that are not ready go first.
  */
-function removeSpare(o: Observed, count: number): Verdict | undefined {
+function removeSpareMembers(o: Observed, count: number): RuleVerdict | undefined {
   const unwanted = [...newMembers(o)]
     .sort((a, b) => Number(isReadyToStart(a)) - Number(isReadyToStart(b)))
     .slice(0, Math.max(0, count));
   const unfit = o.members.filter((m) => isNewMember(o, m) && !newMembers(o).includes(m));
   return (
-    deleteNew('that are no longer needed', unwanted) ??
-    deleteNew(
+    deleteNewMembers('that are no longer needed', unwanted) ??
+    deleteNewMembers(
       'that do not have the storage of the current spec',
       unfit.filter((m) => hasOtherStorage(o, m)),
     ) ??
-    deleteNew('that cannot start, because their PVC, volume or node is lost', unfit)
+    deleteNewMembers('that cannot start, because their PVC, volume or node is lost', unfit)
   );
 }
 
-function deleteNew(which: string, members: readonly Member[]): Verdict | undefined {
-  const spare = members.filter((m) => unmakeMember(m).length > 0);
-  const message = `The operator deletes new members ${which}: ${namesOf(spare)}.`;
-  return actIfAny('RemovingSpareMembers', message, spare.flatMap(unmakeMember));
+function deleteNewMembers(which: string, members: readonly ObservedMember[]): RuleVerdict | undefined {
+  const spare = members.filter((m) => deleteMemberSteps(m).length > 0);
+  const message = `The operator deletes new members ${which}: ${formatMemberNames(spare)}.`;
+  return actIfAny('RemovingSpareMembers', message, spare.flatMap(deleteMemberSteps));
 }
 
 /** Waits while a downgrade is enabled: etcd accepts no empty member then. */
-function waitForDowngrade(o: Observed): Verdict | undefined {
+function waitForDowngrade(o: Observed): RuleVerdict | undefined {
   const to = downgradeTo(o);
   if (to === undefined) return undefined;
   return wait(
     'WaitingForDowngrade',
-    `The operator cannot ${purpose(o)} yet, because no member can join during the downgrade to ${to}.`,
+    `The operator cannot ${describeScalingGoal(o)} yet, because no member can join during the downgrade to ${to}.`,
   );
 }
 
 /** Creates the objects of the missing members, unless an established member lacks room for its Pod. */
-function create(o: Observed, missing: number): Verdict | undefined {
-  if (missing <= 0 || joinsFirst(o)) return undefined;
-  const waiting = withoutPlace(o);
+function createNewMembers(o: Observed, missing: number): RuleVerdict | undefined {
+  if (missing <= 0 || shouldJoinBeforeCreating(o)) return undefined;
+  const waiting = unschedulableMembers(o);
   if (waiting.length > 0)
     return wait(
       'WaitingForVoters',
-      `The operator cannot ${purpose(o)} yet, because ${whoIsNot('healthy', o, waiting)}.`,
+      `The operator cannot ${describeScalingGoal(o)} yet, because ${formatMembersNotInState('healthy', o, waiting)}.`,
       {
         next: 'New members would possibly take the place that a known member needs.',
       },
     );
-  const names = freshNames(o, missing);
-  const version = versionOfNew(o);
+  const names = unusedMemberNames(o, missing);
+  const version = versionForNewMember(o);
   if (version === undefined)
     return wait(
       'WaitingForVersion',
       'The operator cannot create members yet, because no voter reports its etcd version.',
     );
-  const steps = names.flatMap((member) => makeMember(o, { member, version, role: 'learner' }));
-  return actIfAny('CreatingMembers', `The operator creates ${listedShortly(names)} to ${purpose(o)}.`, steps);
+  const steps = names.flatMap((member) => createMemberSteps(o, { member, version, role: 'learner' }));
+  return actIfAny(
+    'CreatingMembers',
+    `The operator creates ${formatShortList(names)} to ${describeScalingGoal(o)}.`,
+    steps,
+  );
 }
 
 /** Whether a ready member joins first, because Kubernetes refuses more new members, for example because of a quota. */
-const joinsFirst = (o: Observed): boolean => o.refused?.plan === 'CreatingMembers' && addLearner(o)?.kind === 'act';
+const shouldJoinBeforeCreating = (o: Observed): boolean =>
+  o.refused?.plan === 'CreatingMembers' && addLearner(o)?.kind === 'act';
 
 /** Why members are added: to grow, or to replace others. Completes "to …". */
-function purpose(o: Observed): string {
+function describeScalingGoal(o: Observed): string {
   const leaving = o.members.filter((m) => isVoter(m) && !stayingVoters(o).includes(m));
-  return leaving.length === 0 ? `grow the cluster to ${String(wantedSize(o))} members` : `replace ${namesOf(leaving)}`;
+  return leaving.length === 0
+    ? `grow the cluster to ${String(wantedSize(o))} members`
+    : `replace ${formatMemberNames(leaving)}`;
 }
 
 /** Adds a new member that is ready to etcd as a learner, one at a time. */
-function addLearner(o: Observed): Verdict | undefined {
+function addLearner(o: Observed): RuleVerdict | undefined {
   const coming = newMembers(o);
   // The rule `departures` says when a member with wrong data leaves.
-  if (coming.length === 0 || learnerOf(o) !== undefined || !mayJoin(o)) return undefined;
-  const [ready] = heldNewMembers(o);
-  if (ready === undefined) return waitForReady(o, coming);
+  if (coming.length === 0 || learnerOf(o) !== undefined || !mayJoinDespiteCorruption(o)) return undefined;
+  const [ready] = newMembersAwaitingTicket(o);
+  if (ready === undefined) return waitForNewMembers(o, coming);
   const via = leaderOf(o)?.name;
-  if (via === undefined || !mayAdd(o)) {
+  if (via === undefined || !mayAddLearnerNow(o)) {
     const sick = o.members.filter((m) => isVoter(m) && !isHealthy(m));
-    const why = sick.length === 0 ? whyNoLeader(o) : whoIsNot('healthy', o, sick);
+    const why = sick.length === 0 ? noLeaderMessage(o) : formatMembersNotInState('healthy', o, sick);
     return wait('WaitingForVoters', `${ready.name} cannot join yet, because ${why}.`, {
       next: 'etcd accepts a new member when enough voters are healthy.',
     });
@@ -119,13 +140,13 @@ function addLearner(o: Observed): Verdict | undefined {
 }
 
 /** Waits for a new member to get ready, and stalls after minutes, because something is wrong then. New members follow each change of the spec. */
-function waitForReady(o: Observed, coming: readonly Member[]): Verdict {
-  const message = `The operator cannot ${purpose(o)} yet, because ${whoIsNot('ready', o, coming)}.`;
-  if (!coming.every((m) => isOverdue(o, m))) return wait('WaitingForMembers', message);
+function waitForNewMembers(o: Observed, coming: readonly ObservedMember[]): RuleVerdict {
+  const message = `The operator cannot ${describeScalingGoal(o)} yet, because ${formatMembersNotInState('ready', o, coming)}.`;
+  if (!coming.every((m) => isNewMemberOverdue(o, m))) return wait('WaitingForMembers', message);
   const bound = coming.find(
     ({ pod, claim }) => pod !== undefined && pod.node === undefined && claim?.phase === 'Bound',
   );
-  const isReplacing = o.members.some((m) => leavingOf(o, m)?.kind === 'Outdated');
+  const isReplacing = o.members.some((m) => departureOf(o, m)?.kind === 'Outdated');
   const restart = ' Or set `rollout.onlyMember: Restart`, which needs no second Pod.';
   return stalled('NewMemberStuck', message, {
     next: 'The other members keep running.',

@@ -2,23 +2,23 @@
 // With the name of the Pod as peer URL, DNS would return the old address for up to 30 s, and a second new Pod in that time would cost quorum.
 // The peer URL is the name of the Service and not its address, so that a member can get another one. Clients use the names of the Pods: some
 // networks do not let a member call itself through its Service.
-import { listedShortly } from '../../../../values/sentence.ts';
+import { formatShortList } from '../../../../values/sentence.ts';
 import { mayHavePod } from '../../assess/data.ts';
-import { isFormer } from '../../assess/identity.ts';
-import { actIfAny, yielding, type Rule } from '../../gates/rule.ts';
-import type { Member } from '../../observed/member.ts';
+import { isFormerMember } from '../../assess/identity.ts';
+import { actIfAny, withLowPriority, type Rule } from '../../gates/rule.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { applyMemberService } from '../../steps/objects.ts';
-import { targetOf } from '../../steps/step.ts';
+import { stepTargetOf } from '../../steps/step.ts';
 
-export const addresses: Rule = {
+export const addressesRule: Rule = {
   name: 'addresses',
   does: 'Keeps the Service of each member, which gives the member a fixed address.',
   avoids: 'Members do not find a new Pod for half a minute, because DNS remembers the address of the old Pod.',
   decide(o) {
-    const steps = o.members.filter((m) => needsAddress(o, m)).flatMap((m) => applyMemberService(o, m));
-    const names = listedShortly(steps.map(targetOf));
-    return yielding(
+    const steps = o.members.filter((m) => needsMemberService(o, m)).flatMap((m) => applyMemberService(o, m));
+    const names = formatShortList(steps.map(stepTargetOf));
+    return withLowPriority(
       actIfAny('ApplyingMemberServices', `The operator creates or updates the Services of members: ${names}.`, steps, {
         next: 'Members that are connected stay connected.',
       }),
@@ -27,5 +27,6 @@ export const addresses: Rule = {
 };
 
 /** Whether the member needs its Service: not after it has left, and not while the operator deletes a member that never joined. */
-const needsAddress = (o: Observed, m: Member): boolean =>
-  m.listed !== undefined || (m.claim === undefined ? m.pod?.deleting === false && !isFormer(o, m) : mayHavePod(o, m));
+const needsMemberService = (o: Observed, m: ObservedMember): boolean =>
+  m.listed !== undefined ||
+  (m.claim === undefined ? m.pod?.deleting === false && !isFormerMember(o, m) : mayHavePod(o, m));

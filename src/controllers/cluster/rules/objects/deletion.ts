@@ -1,30 +1,30 @@
 // The deletion of a cluster: the operator deletes or keeps the PVCs, as the spec says at this moment. Kubernetes deletes the rest.
 import { labels } from '../../../../crd/labels.ts';
-import { listedShortly } from '../../../../values/sentence.ts';
+import { formatShortList } from '../../../../values/sentence.ts';
 import { clusterName } from '../../assess/identity.ts';
 import { isOnDeadNode } from '../../assess/members.ts';
-import { deletesPVCs, finalizersOf, hasFinalizer, isBeingDeleted } from '../../assess/wanted.ts';
+import { deletesPVCs, finalizersOf, hasRetentionFinalizer, isClusterBeingDeleted } from '../../assess/wanted.ts';
 import { kubectl } from '../../gates/commands.ts';
-import { act, actIfAny, wait, type Act, type Rule, type Verdict } from '../../gates/rule.ts';
-import { whyPodsStay } from '../../gates/terminating.ts';
-import { isSetAside } from '../../observed/latch.ts';
+import { act, actIfAny, wait, type Act, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import { explainStuckPods } from '../../gates/terminating.ts';
+import { isQuarantined } from '../../observed/latch.ts';
 import { hasNoOwner } from '../../observed/metadata.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { deleteClaim } from '../../steps/claim.ts';
-import { targetOf } from '../../steps/step.ts';
+import { stepTargetOf } from '../../steps/step.ts';
 
-export const deletion: Rule = {
+export const clusterDeletionRule: Rule = {
   name: 'deletion',
   does: 'Deletes the PVCs of a deleted cluster where `storage.retention.whenDeleted` is Delete, then removes the finalizer.',
   avoids: 'Data is deleted that was to be kept, or Pods are created again in a cluster that is being deleted.',
   decide(o) {
-    if (!isBeingDeleted(o)) return o.isNamespaceEnding && waitForNamespace(o);
-    if (!hasFinalizer(o)) return waitForKubernetes(o);
-    return (deletesPVCs(o) && !isOrphaned(o) ? deleteClaims(o) : undefined) ?? removeFinalizer(o);
+    if (!isClusterBeingDeleted(o)) return o.isNamespaceEnding && waitForNamespaceDeletion(o);
+    if (!hasRetentionFinalizer(o)) return waitForKubernetes(o);
+    return (deletesPVCs(o) && !isOrphanDeletion(o) ? deleteClaims(o) : undefined) ?? removeFinalizer(o);
   },
 };
 
-const waitForNamespace = (o: Observed): Verdict =>
+const waitForNamespaceDeletion = (o: Observed): RuleVerdict =>
   wait(
     'NamespaceDeleting',
     `Namespace ${clusterName(o).namespace} is being deleted, so the operator creates no Pods.`,
@@ -38,7 +38,7 @@ const waitForNamespace = (o: Observed): Verdict =>
  * Whether the cluster is deleted with cascade=orphan, so that members and data stay. Kubernetes marks such a deletion with a finalizer of its own, and
  * removes that as soon as our objects have lost their owner. So either of the two counts.
  */
-function isOrphaned(o: Observed): boolean {
+function isOrphanDeletion(o: Observed): boolean {
   if (finalizersOf(o).includes('orphan')) return true;
   const { uid } = clusterName(o);
   const named = [...o.services, ...(o.budget === undefined ? [] : [o.budget])];
@@ -47,54 +47,54 @@ function isOrphaned(o: Observed): boolean {
 }
 
 /** Skips all other rules while this act is refused: the operator must not create Pods again that Kubernetes has deleted. */
-const holdingAll = (doing: Act): Act => ({ ...doing, lacks: 'everything' });
+const blockingAllRules = (doing: Act): Act => ({ ...doing, lacks: 'everything' });
 
-function deleteClaims(o: Observed): Verdict | undefined {
-  const current = o.members.filter(({ latch }) => !isSetAside(latch) || latch.standby === 'Follows');
+function deleteClaims(o: Observed): RuleVerdict | undefined {
+  const current = o.members.filter(({ latch }) => !isQuarantined(latch) || latch.standby === 'Follows');
   const steps = [...current, ...(o.successor === undefined ? [] : [o.successor])].flatMap(deleteClaim);
-  const names = listedShortly(steps.map(targetOf));
+  const names = formatShortList(steps.map(stepTargetOf));
   const message = `The cluster is being deleted with whenDeleted: Delete. The operator deletes PVCs and their data: ${names}.`;
   const doing = actIfAny('DeletingPVCs', message, steps);
-  return doing === undefined ? undefined : holdingAll(doing);
+  return doing === undefined ? undefined : blockingAllRules(doing);
 }
 
-function removeFinalizer(o: Observed): Verdict {
-  const claims = isOrphaned(o) ? 'Its Pods and PVCs stay (cascade=orphan).' : claimsInWords(o);
+function removeFinalizer(o: Observed): RuleVerdict {
+  const claims = isOrphanDeletion(o) ? 'Its Pods and PVCs stay (cascade=orphan).' : describeClaimOutcome(o);
   const message = `The operator removes its finalizer from the deleted cluster. ${claims === '' ? 'No PVC is left.' : claims}`;
-  return holdingAll(act('FinishingDeletion', message, [{ kind: 'SetFinalizer', present: false }]));
+  return blockingAllRules(act('FinishingDeletion', message, [{ kind: 'SetFinalizer', present: false }]));
 }
 
 /** Says which PVCs stay, and which are being deleted. */
-function claimsInWords(o: Observed): string {
-  const kept = keptClaims(o);
+function describeClaimOutcome(o: Observed): string {
+  const kept = keptClaimNames(o);
   const deleted = o.members.filter((m) => m.claim?.deleting === true).map(({ name }) => name);
   return [
-    ...(kept.length === 0 ? [] : [`These PVCs stay: ${listedShortly(kept)}.`]),
-    ...(deleted.length === 0 ? [] : [`These PVCs are being deleted: ${listedShortly(deleted)}.`]),
+    ...(kept.length === 0 ? [] : [`These PVCs stay: ${formatShortList(kept)}.`]),
+    ...(deleted.length === 0 ? [] : [`These PVCs are being deleted: ${formatShortList(deleted)}.`]),
   ].join(' ');
 }
 
-const keptClaims = ({ members }: Observed): readonly string[] =>
+const keptClaimNames = ({ members }: Observed): readonly string[] =>
   members.filter((m) => m.claim?.deleting === false).map(({ name }) => name);
 
 /** Waits for Kubernetes to finish the deletion. Our finalizer was never set, or has done its work. */
-function waitForKubernetes(o: Observed): Verdict {
+function waitForKubernetes(o: Observed): RuleVerdict {
   const stuck = o.members.filter((m) => m.pod?.deleting === true && isOnDeadNode(o, m));
-  const next = finalizersOf(o).map(whatFinalizerWaitsFor).join(' ');
-  return wait('Deleting', whatIsDeleted(o), {
+  const next = finalizersOf(o).map(describeFinalizer).join(' ');
+  return wait('Deleting', describeDeletion(o), {
     ...(next === '' ? {} : { next }),
-    ...deleteKeptClaims(o),
-    ...whyPodsStay(o, stuck),
+    ...lateDeletePolicyAdvice(o),
+    ...explainStuckPods(o, stuck),
     lacks: 'everything',
   });
 }
 
-const whatIsDeleted = (o: Observed): string =>
-  isOrphaned(o)
+const describeDeletion = (o: Observed): string =>
+  isOrphanDeletion(o)
     ? 'The cluster is being deleted with cascade=orphan: its Pods and PVCs stay.'
-    : `The cluster is being deleted, with its Pods and Services. ${claimsInWords(o)}`.trimEnd();
+    : `The cluster is being deleted, with its Pods and Services. ${describeClaimOutcome(o)}`.trimEnd();
 
-function whatFinalizerWaitsFor(finalizer: string): string {
+function describeFinalizer(finalizer: string): string {
   if (finalizer === 'foregroundDeletion') return 'Kubernetes deletes the Pods and Services first.';
   if (finalizer === 'orphan') return 'Kubernetes first removes the cluster as the owner of its objects.';
   return `The cluster stays until another tool removes the finalizer ${finalizer}.`;
@@ -104,9 +104,9 @@ function whatFinalizerWaitsFor(finalizer: string): string {
  * The command to delete the PVCs by hand, if Delete was set after the deletion had begun. Kubernetes accepts no new finalizer then, so the operator
  * cannot follow.
  */
-function deleteKeptClaims(o: Observed): { action?: string } {
-  const kept = keptClaims(o);
-  if (!deletesPVCs(o) || isOrphaned(o) || kept.length === 0) return {};
+function lateDeletePolicyAdvice(o: Observed): { action?: string } {
+  const kept = keptClaimNames(o);
+  if (!deletesPVCs(o) || isOrphanDeletion(o) || kept.length === 0) return {};
   return {
     action: `whenDeleted: Delete was set too late. To delete the data, run ${kubectl(o, `delete pvc ${kept.join(' ')}`)}.`,
   };

@@ -1,16 +1,16 @@
 // Our finalizer is on the EtcdCluster exactly while its PVCs are to be deleted with it. It is set before there is any PVC.
-import { deletesPVCs, hasFinalizer, isBeingDeleted } from '../../assess/wanted.ts';
-import { act, type Rule, type Verdict } from '../../gates/rule.ts';
+import { deletesPVCs, hasRetentionFinalizer, isClusterBeingDeleted } from '../../assess/wanted.ts';
+import { act, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import type { Observed } from '../../observed/observed.ts';
 
-export const finalizer: Rule = {
+export const finalizerRule: Rule = {
   name: 'finalizer',
   does: 'Sets the finalizer where PVCs are to be deleted with the cluster, and removes it where they stay.',
   avoids: 'The cluster is deleted before its PVCs are, or its deletion hangs.',
-  decide(o: Observed): Verdict | undefined {
+  decide(o: Observed): RuleVerdict | undefined {
     const present = deletesPVCs(o);
     // Kubernetes accepts no new finalizer after the deletion has begun, and the rule `deletion` removes ours.
-    if (isBeingDeleted(o) || present === hasFinalizer(o)) return undefined;
+    if (isClusterBeingDeleted(o) || present === hasRetentionFinalizer(o)) return undefined;
     return present
       ? act(
           'SettingFinalizer',

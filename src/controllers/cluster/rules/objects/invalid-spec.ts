@@ -3,7 +3,7 @@ import { areFirstMembersFinal } from '../../assess/identity.ts';
 import { specProblems } from '../../assess/wanted.ts';
 import { stalled, type Rule } from '../../gates/rule.ts';
 
-export const invalidSpec: Rule = {
+export const invalidSpecRule: Rule = {
   name: 'invalid-spec',
   does: 'Checks what the CRD cannot check, such as the spec against what the members run.',
   avoids: 'An edit in two steps, or a value that the CRD cannot read, harms the members.',
@@ -13,7 +13,7 @@ export const invalidSpec: Rule = {
     const next = areFirstMembersFinal(o)
       ? 'The operator keeps the members running and repairs them, but applies no change of the spec.'
       : 'The new cluster does not start until you correct the spec.';
-    return stalled('InvalidSpec', inOneMessage(found), { next, action: found.join(' '), lacks: ['valid spec'] });
+    return stalled('InvalidSpec', summarizeProblems(found), { next, action: found.join(' '), lacks: ['valid spec'] });
   },
 };
 
@@ -21,13 +21,13 @@ export const invalidSpec: Rule = {
  * Joins as many problems as fit into one message, by their first sentence, which names the field and the mistake. `action` has all problems, with their
  * advice.
  */
-function inOneMessage(found: readonly string[]): string {
+function summarizeProblems(found: readonly string[]): string {
   const mistakes = found.map((problem) => problem.replace(/(?<=\.) [A-Z].*$/s, ''));
   const withFirst = (count: number): string => {
     const more = count < found.length ? [`And ${String(found.length - count)} more.`] : [];
     return ['The spec is invalid:', ...mistakes.slice(0, count), ...more].join(' ');
   };
-  return mistakes.map((_, i) => withFirst(i + 1)).findLast(({ length }) => length <= longest) ?? withFirst(1);
+  return mistakes.map((_, i) => withFirst(i + 1)).findLast(({ length }) => length <= maxMessageLength) ?? withFirst(1);
 }
 
-const longest = 200;
+const maxMessageLength = 200;

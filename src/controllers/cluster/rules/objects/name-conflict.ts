@@ -1,11 +1,11 @@
 // Objects that the operator did not create, with a name that this cluster needs. Members keep running.
-import { listedShortly } from '../../../../values/sentence.ts';
+import { formatShortList } from '../../../../values/sentence.ts';
 import { clusterName } from '../../assess/identity.ts';
 import { kubectl } from '../../gates/commands.ts';
 import { stalled, type Rule } from '../../gates/rule.ts';
 import { waitForOldCluster } from '../../gates/terminating.ts';
 
-export const nameConflict: Rule = {
+export const nameConflictRule: Rule = {
   name: 'name-conflict',
   does: 'Finds objects that the operator did not create, with a name that the cluster needs.',
   avoids: 'The operator takes over or deletes an object that another tool needs.',
@@ -16,7 +16,7 @@ export const nameConflict: Rule = {
       return waitForOldCluster(o, objects, ['names']);
     return stalled(
       'NameTaken',
-      `Another object has a name that this cluster needs: ${listedShortly(o.taken.map((t) => `${t.object} (${t.owner})`))}.`,
+      `Another object has a name that this cluster needs: ${formatShortList(o.taken.map((t) => `${t.object} (${t.owner})`))}.`,
       {
         action: `If the object is not needed, run ${kubectl(o, `delete ${objects.join(' ')}`)}. A new cluster can get another name instead.`,
         lacks: ['names'],

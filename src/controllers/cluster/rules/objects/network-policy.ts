@@ -1,33 +1,38 @@
 // Keeps the NetworkPolicy as `spec.networkPolicy` asks. A new cluster gets no Pod without it. Any other cluster is repaired without it.
 import { clusterName } from '../../assess/identity.ts';
-import { isBeforeFirstPod, isPolicyRefused, policyDifference, wantsPolicy } from '../../assess/network-policy.ts';
+import {
+  isBeforeFirstPod,
+  isPolicyRefused,
+  policyDifference,
+  wantsNetworkPolicy,
+} from '../../assess/network-policy.ts';
 import { isSwitching } from '../../assess/standby/standby.ts';
 import { policyNameOf, policyObstacle } from '../../gates/network-policy.ts';
 import { act, stalled, type Act, type Held, type Rule } from '../../gates/rule.ts';
 import { waitForOldCluster } from '../../gates/terminating.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { applyPolicy } from '../../steps/network-policy.ts';
+import { applyNetworkPolicyStep } from '../../steps/network-policy.ts';
 
-export const networkPolicy: Rule = {
+export const networkPolicyRule: Rule = {
   name: 'network-policy',
   does: 'Creates the NetworkPolicy before the first Pod, repairs it, and deletes it when the spec no longer enables it.',
   avoids: 'Members start unprotected, or a policy that Kubernetes refuses delays a repair.',
   decide(o) {
-    if (!wantsPolicy(o)) return remove(o);
+    if (!wantsNetworkPolicy(o)) return removeNetworkPolicy(o);
     const obstacle = policyObstacle(o);
-    if (obstacle === undefined) return policyDifference(o) === 'Other' ? apply(o) : undefined;
+    if (obstacle === undefined) return policyDifference(o) === 'Other' ? applyNetworkPolicy(o) : undefined;
     return isBeforeFirstPod(o) ? holdNewCluster(o, obstacle.cause, obstacle.action) : undefined;
   },
 };
 
-function apply(o: Observed): Act | undefined {
+function applyNetworkPolicy(o: Observed): Act | undefined {
   const isMissing = o.networkPolicy?.live === undefined;
   const message = `The operator ${isMissing ? 'creates' : 'updates'} the NetworkPolicy ${policyNameOf(o)}. No member restarts.`;
-  const doing = act('ApplyingNetworkPolicy', message, [applyPolicy(o)]);
+  const doing = act('ApplyingNetworkPolicy', message, [applyNetworkPolicyStep(o)]);
   return isMissing && isBeforeFirstPod(o) ? { ...doing, lacks: 'everything' } : yieldingIfRefused(o, doing);
 }
 
-function remove(o: Observed): Act | undefined {
+function removeNetworkPolicy(o: Observed): Act | undefined {
   const uid = o.networkPolicy?.live?.metadata?.uid;
   if (uid === undefined) return undefined;
   const name = policyNameOf(o);
@@ -36,14 +41,14 @@ function remove(o: Observed): Act | undefined {
 }
 
 /** How long after a refusal of the policy its acts keep yielding. */
-const refusalCountsMs = 60_000;
+const recentRefusalMs = 60_000;
 
 /**
  * Lets the act yield only after the policy was refused, and drops it then during a switch. An act that always yields would wait for as long as
  * Kubernetes refuses anything else, and the members would stay unprotected.
  */
 function yieldingIfRefused(o: Observed, doing: Act): Act | undefined {
-  const isRefused = isPolicyRefused(o) || o.now - (o.networkPolicy?.refusedAt ?? -Infinity) < refusalCountsMs;
+  const isRefused = isPolicyRefused(o) || o.now - (o.networkPolicy?.refusedAt ?? -Infinity) < recentRefusalMs;
   if (!isRefused) return doing;
   // Each refusal makes the queue back off, and clients wait during a cutover.
   return isSwitching(o) ? undefined : { ...doing, yields: true };

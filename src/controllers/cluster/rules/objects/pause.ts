@@ -1,21 +1,21 @@
 // While a cluster is paused, the operator changes nothing and repairs nothing.
 import { annotations, isPausedByAnnotation } from '../../../../crd/labels.ts';
 import { latchedClusterID } from '../../assess/identity.ts';
-import { isCopy } from '../../assess/standby/standby.ts';
+import { isStandbyCluster } from '../../assess/standby/standby.ts';
 import { isHibernated, isPaused } from '../../assess/wanted.ts';
-import { kubectl, thisCluster } from '../../gates/commands.ts';
+import { kubectl, clusterResourceRef } from '../../gates/commands.ts';
 import { wait, type Rule } from '../../gates/rule.ts';
 
-export const pause: Rule = {
+export const pauseRule: Rule = {
   name: 'pause',
   does: 'Stops all changes while `spec.paused` or the annotation is true.',
   avoids: 'Two parties change one cluster at the same time.',
   decide(o) {
     if (!isPaused(o)) return undefined;
     const how = isPausedByAnnotation(o.cluster)
-      ? `run ${kubectl(o, `annotate ${thisCluster(o)} ${annotations.paused}-`)}`
+      ? `run ${kubectl(o, `annotate ${clusterResourceRef(o)} ${annotations.paused}-`)}`
       : 'set spec.paused to false';
-    const isOut = !o.membership.known && latchedClusterID(o) !== undefined && !isHibernated(o) && !isCopy(o);
+    const isOut = !o.membership.known && latchedClusterID(o) !== undefined && !isHibernated(o) && !isStandbyCluster(o);
     const message = isOut
       ? 'The cluster accepts no writes, and the operator does not repair it, because the cluster is paused.'
       : 'The cluster is paused: the operator changes nothing and repairs nothing.';

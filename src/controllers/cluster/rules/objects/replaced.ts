@@ -1,15 +1,15 @@
 // This cluster is the source of a switch: another cluster has stopped its writes, and takes over. Only that cluster can take this back.
 // Why the fence is an alarm and a role: docs/decisions/0035-the-switch.md
 import { labels } from '../../../../crd/labels.ts';
-import { isRaised } from '../../assess/alarms.ts';
+import { isAlarmRaised } from '../../assess/alarms.ts';
 import { clusterName } from '../../assess/identity.ts';
 import { isHibernated } from '../../assess/wanted.ts';
-import { kubectl, thisCluster } from '../../gates/commands.ts';
+import { kubectl, clusterResourceRef } from '../../gates/commands.ts';
 import { stalled, type Rule } from '../../gates/rule.ts';
 import { replacementOf, storedSuccessor } from '../../observed/standby/fence.ts';
 import type { Observed } from '../../observed/observed.ts';
 
-export const replaced: Rule = {
+export const replacedRule: Rule = {
   name: 'replaced',
   does: 'Stops all changes in a cluster from which another one has taken over, and says which one.',
   avoids: 'The old cluster starts again, or accepts writes again, beside the new one.',
@@ -22,20 +22,20 @@ export const replaced: Rule = {
         ? `the etcd cluster ${by.clusterID} takes over, or has taken over`
         : `EtcdCluster ${by.name} (cluster ID ${by.clusterID}) has taken over`;
     const [impact, action] =
-      o.membership.known && o.fence === undefined && !isRaised(o, 'CORRUPT')
-        ? ['This cluster still accepts writes, but', `Stop its members now: run ${stopMembers(o)}.`]
-        : ['This cluster accepts no writes:', afterwards(o)];
+      o.membership.known && o.fence === undefined && !isAlarmRaised(o, 'CORRUPT')
+        ? ['This cluster still accepts writes, but', `Stop its members now: run ${stopMembersCommand(o)}.`]
+        : ['This cluster accepts no writes:', deleteSourceAdvice(o)];
     const next = 'The operator changes nothing here, and starts no member.';
     return stalled('Replaced', `${impact} ${who}.`, { next, action, lacks: 'everything' });
   },
 };
 
-const stopMembers = (o: Observed): string =>
+const stopMembersCommand = (o: Observed): string =>
   kubectl(o, `delete pod -l ${labels.cluster}=${clusterName(o).name} --grace-period=1`);
 
 /** Says when and how to delete the replaced cluster. The recorder ends with the EtcdCluster, so it must first store who the successor is. */
-function afterwards(o: Observed): string {
+function deleteSourceAdvice(o: Observed): string {
   const isToStore = o.cluster.spec.backup?.history !== undefined && storedSuccessor(o) === undefined;
   const when = isToStore ? 'the condition BackedUp has the reason Replaced' : 'the switch is complete';
-  return `When ${when} and you no longer need the old data, run ${kubectl(o, `delete ${thisCluster(o)}`)}.`;
+  return `When ${when} and you no longer need the old data, run ${kubectl(o, `delete ${clusterResourceRef(o)}`)}.`;
 }

@@ -2,124 +2,143 @@
 // Then they end, and only then the restored member starts. Their PVCs stay, and only a person deletes them.
 // Why in this order: docs/decisions/0023-restores.md
 import type { RestoreStatus } from '../../../../crd/schema/etcdcluster.ts';
-import { isOwnRestore, noteFor } from '../../../../crd/helpers/operation-note.ts';
+import { isOwnRestore, operationNoteFor } from '../../../../crd/helpers/operation-note.ts';
 import type { Reason } from '../../../../crd/reasons.ts';
 import type { Restore } from '../../../../crd/schema/restore.ts';
 import { needsAuthInData } from '../../../../crd/helpers/tenants.ts';
-import { olderFirst } from '../../../../etcd/upgrade-path.ts';
+import { compareVersionStrings } from '../../../../etcd/upgrade-path.ts';
 import type { Pod } from '../../../../kube/objects.ts';
-import { same } from '../../../../values/same.ts';
+import { deepEqual } from '../../../../values/same.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { clusterName, latchedClusterID, wasKnown } from '../../assess/identity.ts';
-import { namesOf, presumedVoters } from '../../assess/members.ts';
+import { formatMemberNames, presumedVoters } from '../../assess/members.ts';
 import { possiblyRuns } from '../../assess/survivor.ts';
 import { isHibernated, specProblems } from '../../assess/wanted.ts';
 import { memberLabels } from '../../desired/names.ts';
-import { desiredReadingPod } from '../../desired/restore-pod.ts';
+import { desiredLogReaderPod } from '../../desired/restore-pod.ts';
 import { notedTLS } from '../../desired/tls.ts';
-import { continueWithData } from '../../gates/restore/continue-with-data.ts';
-import { firstMembersOf, type Choice } from '../../gates/new-members.ts';
-import { isOwnNewest, lastWritesStoredAt, possiblyAcceptsWrites } from '../../gates/restore/newest.ts';
-import { isSnapshotDue, lastSnapshot } from '../../gates/restore/quorum-loss.ts';
+import { recoverFromSurvivors } from '../../gates/restore/continue-with-data.ts';
+import { bootstrapSettingsOf, type BootstrapSettings } from '../../gates/new-members.ts';
+import { isRestoreToOwnNewest, lastWritesStoredAt, possiblyAcceptsWrites } from '../../gates/restore/newest.ts';
+import { isSnapshotRecoveryDue, lastResortSnapshot } from '../../gates/restore/quorum-loss.ts';
 import {
-  doWork,
+  runRestorePodJob,
   isOfDeletedSnapshot,
   restoreData,
-  snapshotRecreated,
+  snapshotRecreatedMessage,
   waitForCertificates,
   waitForData,
-  whatIsMissing,
-  type Purpose,
+  waitForRestorePrerequisites,
+  type RestoreContext,
 } from '../../gates/restore/restore.ts';
-import { act, actIfAny, wait, waitUntil, yielding, type Act, type Rule, type Verdict } from '../../gates/rule.ts';
-import { whyPodsStay } from '../../gates/terminating.ts';
-import { isSetAside } from '../../observed/latch.ts';
-import type { Member } from '../../observed/member.ts';
+import {
+  act,
+  actIfAny,
+  wait,
+  waitUntil,
+  withLowPriority,
+  type Act,
+  type Rule,
+  type RuleVerdict,
+} from '../../gates/rule.ts';
+import { explainStuckPods } from '../../gates/terminating.ts';
+import { isQuarantined } from '../../observed/latch.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { reachedIn, restoredIn } from '../../observed/restore/reached.ts';
+import { parseReachedNote, restoreResultOf } from '../../observed/restore/reached.ts';
 import { deleteClaim, latchStep } from '../../steps/claim.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
-import { freshNames, makeSeparateClaim, unmakeMember } from '../../steps/member.ts';
+import { unusedMemberNames, createDetachedClaimStep, deleteMemberSteps } from '../../steps/member.ts';
 import { deleteService } from '../../steps/objects.ts';
 import { deleteRestorePod } from '../../steps/other-pods.ts';
 import { deletePod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { deleteTicket } from '../../steps/ticket.ts';
 
-export const restoreInPlace: Rule = {
+export const restoreInPlaceRule: Rule = {
   name: 'restore-in-place',
   does: 'Replaces the data of the cluster with that of a snapshot, if an EtcdOperation asks for that. Ends the old members, also after a loss of quorum.',
   avoids: 'Old members serve beside the restored one, or the old data ends before the new data is complete.',
   decide(o) {
-    if (isReplacing(o)) return endOldMembers(o) ?? takeOver(o);
+    if (isReplacingData(o)) return stopOldMembers(o) ?? adoptRestoredClaim(o);
     const { clusterID, restore } = o.cluster.status ?? {};
     // With an invalid spec, the old members would end, and the new one would not start.
     if (clusterID === undefined || specProblems(o).length > 0) return undefined;
-    return restore === undefined ? begin(o) : proceed(o, clusterID, restore);
+    return restore === undefined ? beginRestore(o) : continueRestore(o, clusterID, restore);
   },
 };
 
 /** Whether the old etcd cluster is being stopped, and the new one has no ID yet. */
-const isReplacing = (o: Observed): boolean =>
+const isReplacingData = (o: Observed): boolean =>
   (o.cluster.status?.recoveries ?? []).length > 0 && latchedClusterID(o) === undefined;
 
 /** Records a requested restore in the status. */
-function begin(o: Observed): Verdict | undefined {
-  const restore = askedFor(o);
+function beginRestore(o: Observed): RuleVerdict | undefined {
+  const restore = requestedRestore(o);
   if (restore === undefined || isHibernated(o) || o.cluster.spec.storage.medium === 'Memory') return undefined;
-  const by = noteFor(o.restoreAsked);
-  const bootstrap = { token: o.freshToken, ...restoredMemberOf(o, restore), members: [...freshNames(o, 1)] };
+  const by = operationNoteFor(o.restoreAsked);
+  const bootstrap = {
+    token: o.freshToken,
+    ...restoredMemberSettings(o, restore),
+    members: [...unusedMemberNames(o, 1)],
+  };
   const message =
     by.operation === undefined
       ? 'No member has data. The operator restores the last snapshot, as recovery.quorumLoss says.'
       : `EtcdOperation ${by.operation} asks for a restore. The members serve until the new data is complete.`;
-  return act('RestoringSnapshot', message, [{ kind: 'RecordRestore', restore: { ...by, ...authOf(o), bootstrap } }]);
+  return act('RestoringSnapshot', message, [
+    { kind: 'RecordRestore', restore: { ...by, ...authRequirementOf(o), bootstrap } },
+  ]);
 }
 
 /** `needsAuth` for the restore record, if the restored data must have authentication on. */
-const authOf = ({ cluster }: Observed) => (needsAuthInData(cluster) ? { needsAuth: true } : {});
+const authRequirementOf = ({ cluster }: Observed) => (needsAuthInData(cluster) ? { needsAuth: true } : {});
 
 /**
  * The bootstrap settings of the restored member. Without a version in the spec, the cluster keeps its own: the default of the operator changes from
  * release to release.
  */
-function restoredMemberOf(o: Observed, restore?: Restore): Choice {
+function restoredMemberSettings(o: Observed, restore?: Restore): BootstrapSettings {
   const { spec, status } = o.cluster;
-  const choice = firstMembersOf(o, restore);
+  const choice = bootstrapSettingsOf(o, restore);
   const noted = presumedVoters(o).flatMap(({ latch }) => latch.version ?? []);
-  return { ...choice, version: spec.version ?? noted.sort(olderFirst).at(-1) ?? status?.version ?? choice.version };
+  return {
+    ...choice,
+    version: spec.version ?? noted.sort(compareVersionStrings).at(-1) ?? status?.version ?? choice.version,
+  };
 }
 
 /** The restore that an EtcdOperation requests, or else the one that `spec.recovery.quorumLoss` makes due. */
-const askedFor = (o: Observed): Restore | undefined =>
-  o.restoreAsked?.restore ?? (isSnapshotDue(o) ? lastSnapshot(o) : undefined);
+const requestedRestore = (o: Observed): Restore | undefined =>
+  o.restoreAsked?.restore ?? (isSnapshotRecoveryDue(o) ? lastResortSnapshot(o) : undefined);
 
 /** Whether the recorded restore is still requested. The operator does not need to find the snapshot again for that. */
-const isAsked = (o: Observed, note: RestoreStatus): boolean =>
+const isStillRequested = (o: Observed, note: RestoreStatus): boolean =>
   o.restoreAsked === undefined
-    ? note.operation === undefined && isSnapshotDue(o)
+    ? note.operation === undefined && isSnapshotRecoveryDue(o)
     : isOwnRestore(note, o.restoreAsked, o.successor?.claim?.createdAt);
 
 /** Cancels or advances the recorded restore. */
-function proceed(o: Observed, clusterID: string, restore: RestoreStatus): Verdict | undefined {
-  const why = whyCancelled(o, restore);
-  if (why !== undefined) return cancel(o, why);
+function continueRestore(o: Observed, clusterID: string, restore: RestoreStatus): RuleVerdict | undefined {
+  const why = cancellationCause(o, restore);
+  if (why !== undefined) return cancelRestore(o, why);
   if (isHibernated(o)) return undefined;
-  return (restore.bootstrap.reached === undefined ? fromStore : withLastWrites)(o, clusterID, restore);
+  return (restore.bootstrap.reached === undefined ? restoreFromStore : restoreFromMemberVolumes)(o, clusterID, restore);
 }
 
 /** Restores from the backup store to a new PVC, and then replaces the cluster's data with it. */
-function fromStore(o: Observed, clusterID: string, restore: RestoreStatus): Verdict | undefined {
-  const purpose = inPlace(restore);
+function restoreFromStore(o: Observed, clusterID: string, restore: RestoreStatus): RuleVerdict | undefined {
+  const purpose = inPlaceRestoreContext(restore);
   const { successor } = o;
-  if (successor?.claim === undefined) return whatIsMissing(o, purpose) ?? createClaim(o, restore);
+  if (successor?.claim === undefined)
+    return waitForRestorePrerequisites(o, purpose) ?? createSuccessorClaim(o, restore);
   if (successor.claim.deleting) return waitForData(purpose, `The PVC ${successor.name} is being deleted.`);
   const verdict = restoreData(o, purpose, successor);
-  if (verdict !== undefined) return verdict.kind === 'act' ? yielding(verdict) : verdict;
+  if (verdict !== undefined) return verdict.kind === 'act' ? withLowPriority(verdict) : verdict;
   return (
-    whyNotNewest(o, restore, successor) ??
+    ensureNewestWrites(o, restore, successor) ??
     waitForCertificates(o, notedTLS(successor.latch), purpose.impact) ??
-    replaceData(o, clusterID, restore, successor)
+    commitDataReplacement(o, clusterID, restore, successor)
   );
 }
 
@@ -127,48 +146,56 @@ function fromStore(o: Observed, clusterID: string, restore: RestoreStatus): Verd
  * For a restore to the newest point in time: changes to the members' volumes, or begins again, if the old members have possibly accepted writes since
  * the history was read.
  */
-function whyNotNewest(o: Observed, restore: RestoreStatus, { latch }: Member): Verdict | undefined {
-  const reached = reachedIn(latch);
-  if (reached === undefined || !isOwnNewest(o, restore, reached)) return undefined;
+function ensureNewestWrites(o: Observed, restore: RestoreStatus, { latch }: ObservedMember): RuleVerdict | undefined {
+  const reached = parseReachedNote(latch);
+  if (reached === undefined || !isRestoreToOwnNewest(o, restore, reached)) return undefined;
   if (possiblyAcceptsWrites(o)) {
     const noted = { ...restore, bootstrap: { ...restore.bootstrap, reached } };
-    return act('RestoringSnapshot', stillWriting, [{ kind: 'RecordRestore', restore: noted }]);
+    return act('RestoringSnapshot', stillWritingMessage, [{ kind: 'RecordRestore', restore: noted }]);
   }
   const until = lastWritesStoredAt(o, reached);
   if (until === undefined) return undefined;
   const message = 'The history possibly lacked the last writes of the cluster, so the restore begins again.';
-  return o.now < until ? waitUntil(until, waitForData(inPlace(restore), message)) : cancel(o, message);
+  return o.now < until
+    ? waitUntil(until, waitForData(inPlaceRestoreContext(restore), message))
+    : cancelRestore(o, message);
 }
 
-const stillWriting =
+const stillWritingMessage =
   'The history can be restored, but the members still accept writes. So the operator takes the newest moment from their volumes.';
 
 /** Stops the old members, and gives the new one the data of the member with the longest log, as after a loss of quorum. */
-function withLastWrites(o: Observed, clusterID: string, { bootstrap }: RestoreStatus): Verdict {
-  if (!possiblyAcceptsWrites(o)) return cancel(o, 'The members no longer accept writes, so the restore begins again.');
-  return discard(o, stillWriting) ?? continueWithData(o, clusterID, noteFor(o.restoreAsked), bootstrap.restore);
+function restoreFromMemberVolumes(o: Observed, clusterID: string, { bootstrap }: RestoreStatus): RuleVerdict {
+  if (!possiblyAcceptsWrites(o))
+    return cancelRestore(o, 'The members no longer accept writes, so the restore begins again.');
+  return (
+    discardRestoredData(o, stillWritingMessage) ??
+    recoverFromSurvivors(o, clusterID, operationNoteFor(o.restoreAsked), bootstrap.restore)
+  );
 }
 
 /** Why the recorded restore is cancelled or must begin again; undefined if it goes on. */
-function whyCancelled(o: Observed, restore: RestoreStatus): string | undefined {
-  if (!isAsked(o, restore))
+function cancellationCause(o: Observed, restore: RestoreStatus): string | undefined {
+  if (!isStillRequested(o, restore))
     return 'No EtcdOperation asks for the restore any more. The operator deletes what it has prepared.';
-  if (isOfDeletedSnapshot(o, o.successor)) return snapshotRecreated;
-  return isHibernated(o) || !isCorrected(o, restore) ? undefined : 'The spec has changed, so the restore begins again.';
+  if (isOfDeletedSnapshot(o, o.successor)) return snapshotRecreatedMessage;
+  return isHibernated(o) || !hasRestoreSpecChanged(o, restore)
+    ? undefined
+    : 'The spec has changed, so the restore begins again.';
 }
 
 /**
  * Whether the spec has changed in a way that restarts the restore. The snapshot possibly needs another version or a larger volume, and both are fixed
  * from the creation of the PVC on.
  */
-function isCorrected(o: Observed, { bootstrap, needsAuth }: RestoreStatus): boolean {
+function hasRestoreSpecChanged(o: Observed, { bootstrap, needsAuth }: RestoreStatus): boolean {
   // Delegations have come since then, and nobody has checked the data that is already restored.
   if (needsAuth !== true && needsAuthInData(o.cluster)) return true;
-  const { version, storage } = restoredMemberOf(o);
-  return !same({ version, storage }, { version: bootstrap.version, storage: bootstrap.storage });
+  const { version, storage } = restoredMemberSettings(o);
+  return !deepEqual({ version, storage }, { version: bootstrap.version, storage: bootstrap.storage });
 }
 
-const inPlace = ({ bootstrap, operation }: RestoreStatus): Purpose => ({
+const inPlaceRestoreContext = ({ bootstrap, operation }: RestoreStatus): RestoreContext => ({
   record: bootstrap,
   impact: 'The data of the snapshot does not replace the old data yet',
   next: 'The old members serve until the new data is complete.',
@@ -180,36 +207,41 @@ const inPlace = ({ bootstrap, operation }: RestoreStatus): Purpose => ({
 });
 
 /** Creates the PVC that gets the restored data. */
-function createClaim(o: Observed, { bootstrap }: RestoreStatus): Act | undefined {
+function createSuccessorClaim(o: Observed, { bootstrap }: RestoreStatus): Act | undefined {
   const [member = ''] = bootstrap.members;
-  const step = makeSeparateClaim(o, { member, version: bootstrap.version });
-  return yielding(
+  const step = createDetachedClaimStep(o, { member, version: bootstrap.version });
+  return withLowPriority(
     act('RestoringSnapshot', `The operator creates the PVC ${member} for the data of the snapshot.`, [step]),
   );
 }
 
 /** Deletes the restore Pod and the new PVC. No client has written to its data. */
-function discard({ successor }: Observed, message: string): Verdict | undefined {
+function discardRestoredData({ successor }: Observed, message: string): RuleVerdict | undefined {
   const steps = successor === undefined ? [] : [...deleteRestorePod(successor), ...deleteClaim(successor)];
   return actIfAny('RestoringSnapshot', message, steps);
 }
 
 /** Deletes what was prepared, and then clears the restore from the status. */
-const cancel = (o: Observed, message: string): Verdict =>
-  discard(o, message) ?? act('RestoringSnapshot', message, [{ kind: 'RecordRestore' }]);
+const cancelRestore = (o: Observed, message: string): RuleVerdict =>
+  discardRestoredData(o, message) ?? act('RestoringSnapshot', message, [{ kind: 'RecordRestore' }]);
 
 /** Records in the status that the restored data replaces the old, before anything is stopped. From then on, it cannot be undone. */
-function replaceData(o: Observed, clusterID: string, restore: RestoreStatus, successor: Member): Verdict {
+function commitDataReplacement(
+  o: Observed,
+  clusterID: string,
+  restore: RestoreStatus,
+  successor: ObservedMember,
+): RuleVerdict {
   const time = rfc3339(o.now);
-  const bootstrap = { ...restore.bootstrap, ...restoredIn(successor.latch), startTime: time };
-  const recovery = { clusterID, time, ...noteFor(o.restoreAsked) };
+  const bootstrap = { ...restore.bootstrap, ...restoreResultOf(successor.latch), startTime: time };
+  const recovery = { clusterID, time, ...operationNoteFor(o.restoreAsked) };
   const { warning = 'The data of the snapshot is complete. The operator now stops the old members.' } =
     bootstrap.reached ?? {};
   return act('ReplacingData', warning, [{ kind: 'ReplaceData', bootstrap, recovery }]);
 }
 
 /** Makes the restored PVC that of the first member. The rule `restore` then starts the member. */
-function takeOver(o: Observed): Verdict | undefined {
+function adoptRestoredClaim(o: Observed): RuleVerdict | undefined {
   const { name = '', claim } = o.successor ?? {};
   if (claim === undefined) return undefined;
   const metadata = { labels: memberLabels(clusterName(o), name) };
@@ -221,94 +253,96 @@ function takeOver(o: Observed): Verdict | undefined {
 // Other data replaces that of the whole cluster. The old members end before the first new one starts, and their PVCs stay.
 
 /** Stops the old members, and compares the logs of survivors. Undefined when no old member is left. */
-function endOldMembers(o: Observed): Verdict | undefined {
+function stopOldMembers(o: Observed): RuleVerdict | undefined {
   const record = o.cluster.status?.bootstrap;
   const old = o.members.filter(({ name }) => name !== record?.members[0]);
-  const { reason, message, next } = wordsFor(record, old);
-  const ending = old.filter((m) => m.pod !== undefined && !isReleased(o, m));
+  const { reason, message, next } = shutdownMessagesFor(record, old);
+  const ending = old.filter((m) => m.pod !== undefined && !isGivenUpAndUnreachable(o, m));
   // Otherwise a refused step lets the rule `pods` create the Pods again.
-  const end = (steps: readonly Step[]): Verdict | undefined => {
+  const end = (steps: readonly Step[]): RuleVerdict | undefined => {
     const doing = actIfAny(reason, message, steps, { next });
     return doing && { ...doing, lacks: 'everything' };
   };
   return (
-    end(old.flatMap(endMember)) ??
-    (ending.length > 0 ? wait(reason, message, { next, ...whyPodsStay(o, ending), lacks: 'everything' }) : undefined) ??
-    (record && compareLogs(o, record, old)) ??
-    end(old.flatMap(releaseMember))
+    end(old.flatMap(stopMemberSteps)) ??
+    (ending.length > 0
+      ? wait(reason, message, { next, ...explainStuckPods(o, ending), lacks: 'everything' })
+      : undefined) ??
+    (record && readSurvivorLogs(o, record, old)) ??
+    end(old.flatMap(releaseMemberSteps))
   );
 }
 
 /** Reason and texts while the old members are stopped. */
-interface Words {
+interface ShutdownMessages {
   readonly reason: Reason;
   readonly message: string;
   readonly next: string;
 }
 
-const wordsFor = (record: Bootstrap | undefined, old: readonly Member[]): Words =>
+const shutdownMessagesFor = (record: Bootstrap | undefined, old: readonly ObservedMember[]): ShutdownMessages =>
   record?.survivors === undefined
     ? {
         reason: 'ReplacingData',
-        message: `Clients cannot use the cluster: the data of a snapshot replaces that of ${namesOf(old)}.`,
+        message: `Clients cannot use the cluster: the data of a snapshot replaces that of ${formatMemberNames(old)}.`,
         next: 'The cluster then starts with the data of the snapshot. The old PVCs stay.',
       }
     : {
         reason: 'RecoveringQuorum',
-        message: `Clients cannot use the cluster: the operator stops the members that are left of ${namesOf(old)}.`,
+        message: `Clients cannot use the cluster: the operator stops the members that are left of ${formatMemberNames(old)}.`,
         next: 'A new etcd cluster then starts with the data that is left. The old PVCs stay.',
       };
 
 /** The steps that mark an old member's PVC as superseded, and delete its other objects. Without the note, the PVC could become part of a cluster again. */
-function endMember(m: Member): Step[] {
-  if (isUnused(m)) return unmakeMember(m);
-  const isNoted = m.claim === undefined || isSetAside(m.latch);
+function stopMemberSteps(m: ObservedMember): Step[] {
+  if (isUnusedReplacement(m)) return deleteMemberSteps(m);
+  const isNoted = m.claim === undefined || isQuarantined(m.latch);
   const noted = isNoted ? [] : latchStep(m, { removed: 'Superseded' });
   return [...noted, ...deletePod(m), ...deleteTicket(m), ...deleteService(m)];
 }
 
 /** Whether this is a replacement that was prepared, and that etcd never knew. No member ever ran on its PVC. */
-const isUnused = (m: Member): boolean =>
+const isUnusedReplacement = (m: ObservedMember): boolean =>
   m.latch.version !== undefined && m.latch.restored === undefined && !wasKnown(m);
 
 /** Whether a person gave this member up, and its node does not answer or cannot be read. The operator then does not wait for its Pod to end. */
-const isReleased = (o: Observed, m: Member): boolean =>
+const isGivenUpAndUnreachable = (o: Observed, m: ObservedMember): boolean =>
   (possiblyRuns(o, m) || (!m.answer.reachable && o.nodes[m.pod?.node ?? ''] === undefined)) &&
   o.cluster.status?.recoveries?.at(-1)?.givenUp?.includes(m.name) === true;
 
 /** The steps that detach the Pod and PVC of a given-up member from the cluster. */
-const releaseMember = ({ name, claim, pod }: Member): Step[] => [
+const releaseMemberSteps = ({ name, claim, pod }: ObservedMember): Step[] => [
   ...(pod === undefined ? [] : [{ kind: 'ReleasePod', member: name, uid: pod.uid } as const]),
   ...(claim === undefined ? [] : [{ kind: 'ReleaseClaim', member: name, uid: claim.uid } as const]),
 ];
 
 /** Finds the last log entry of each survivor, if there are several: the one with the longest log has all that the others have. */
-function compareLogs(o: Observed, record: Bootstrap, old: readonly Member[]): Verdict | undefined {
+function readSurvivorLogs(o: Observed, record: Bootstrap, old: readonly ObservedMember[]): RuleVerdict | undefined {
   const { survivors = [] } = record;
   if (survivors.length < 2) return undefined;
-  const verdicts = old.filter(({ name }) => survivors.includes(name)).map((m) => readLog(o, record, m));
+  const verdicts = old.filter(({ name }) => survivors.includes(name)).map((m) => readLastLogEntry(o, record, m));
   return verdicts.find((verdict) => verdict?.kind === 'act') ?? verdicts.find((verdict) => verdict !== undefined);
 }
 
 /** Runs a Pod that reads the member's last log entry, and records that on the PVC. */
-function readLog(o: Observed, record: Bootstrap, m: Member): Verdict | undefined {
+function readLastLogEntry(o: Observed, record: Bootstrap, m: ObservedMember): RuleVerdict | undefined {
   const { name, latch, restorePod } = m;
   const doing = `The operator reads how much data ${name} has.`;
   if (latch.lastEntry === undefined && restorePod?.reason === 'DataDamaged')
-    return actIfAny('RecoveringQuorum', `The data of ${name} is damaged.`, latchStep(m, { lastEntry: noEntry }));
-  return doWork(o, purposeOf(record), m, {
+    return actIfAny('RecoveringQuorum', `The data of ${name} is damaged.`, latchStep(m, { lastEntry: noLogEntry }));
+  return runRestorePodJob(o, logReadingContext(record), m, {
     doing,
     done: `The operator notes how much data ${name} has.`,
     isDone: ({ latch }) => latch.lastEntry !== undefined,
-    podFor: () => readingPod(o, record, m),
-    notes: ({ lastEntry = noEntry }) => ({ lastEntry }),
+    podFor: () => logReadingPod(o, record, m),
+    notes: ({ lastEntry = noLogEntry }) => ({ lastEntry }),
   });
 }
 
 /** The last entry that is recorded for damaged data: any other data is better. */
-const noEntry = '0/0';
+const noLogEntry = '0/0';
 
-const purposeOf = (record: Bootstrap): Purpose => ({
+const logReadingContext = (record: Bootstrap): RestoreContext => ({
   record,
   impact: 'The cluster does not continue yet',
   next: 'The cluster then continues with the data of the member that has most.',
@@ -317,9 +351,9 @@ const purposeOf = (record: Bootstrap): Purpose => ({
 });
 
 /** The Pod that reads the last log entry on a member's volume. Undefined while the operator does not know its own image. */
-export function readingPod(o: Observed, { token, version }: Bootstrap, m: Member): Pod | undefined {
+export function logReadingPod(o: Observed, { token, version }: Bootstrap, m: ObservedMember): Pod | undefined {
   const program = o.restore?.program;
   const { cluster, settings } = o;
   const input = { cluster: clusterName(o), spec: cluster.spec, settings, member: m.name, version, token };
-  return program && desiredReadingPod({ ...input, program });
+  return program && desiredLogReaderPod({ ...input, program });
 }

@@ -2,7 +2,7 @@
 // because of a quota of load balancers, all other rules continue.
 import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
 import type { Service } from '../../../../kube/objects.ts';
-import { listed } from '../../../../values/sentence.ts';
+import { formatList } from '../../../../values/sentence.ts';
 import { clusterName } from '../../assess/identity.ts';
 import {
   addedSelectors,
@@ -17,49 +17,49 @@ import {
   withInherited,
   type RemovedFields,
 } from '../../desired/user-fields.ts';
-import { actIfAny, yielding, type Rule } from '../../gates/rule.ts';
+import { actIfAny, withLowPriority, type Rule } from '../../gates/rule.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Step } from '../../steps/step.ts';
 
-type Wanted = EtcdClusterSpec['service'];
+type ClientServiceSpec = EtcdClusterSpec['service'];
 
-export const services: Rule = {
+export const clusterServicesRule: Rule = {
   name: 'services',
   does: 'Creates and updates the two Services of the cluster, before any Pod.',
   avoids: 'Members look each other up before their names exist, and DNS remembers that for half a minute.',
   decide(o) {
-    const peers = applyPeers(o);
-    const client = applyClient(o);
+    const peers = peersServiceSteps(o);
+    const client = clientServiceSteps(o);
     const which = [...peers, ...client].map((s) => (s.kind === 'ApplyService' ? (s.service.metadata?.name ?? '') : ''));
-    const act = actIfAny('ApplyingServices', `The operator creates or updates Services: ${listed(which)}.`, [
+    const act = actIfAny('ApplyingServices', `The operator creates or updates Services: ${formatList(which)}.`, [
       ...peers,
       ...client,
     ]);
-    return peers.length > 0 ? act : yielding(act);
+    return peers.length > 0 ? act : withLowPriority(act);
   },
 };
 
-function applyPeers(o: Observed): Step[] {
+function peersServiceSteps(o: Observed): Step[] {
   const service = desiredPeersService(clusterName(o));
-  const live = liveOf(o, service);
-  if (live === undefined) return [applyStep(service, live)];
+  const live = liveServiceOf(o, service);
+  if (live === undefined) return [applyServiceStep(service, live)];
   const without = removedFields(fieldNamesOn(live), withInherited(clusterName(o)));
-  return isAsDesired(live, service) ? [] : [applyStep(service, live, without)];
+  return isAsDesired(live, service) ? [] : [applyServiceStep(service, live, without)];
 }
 
-function applyClient(o: Observed): Step[] {
+function clientServiceSteps(o: Observed): Step[] {
   const wanted = o.cluster.spec.service;
   const desired = desiredClientService(clusterName(o), wanted);
-  const live = liveOf(o, desired);
-  if (live === undefined) return [applyStep(desired, live)];
-  if (isOtherClass(live, desired)) return [change(o, live, withoutLoadBalancer(wanted))];
-  return isAsDesired(live, withoutUnknown(desired, live)) ? [] : [change(o, live, wanted)];
+  const live = liveServiceOf(o, desired);
+  if (live === undefined) return [applyServiceStep(desired, live)];
+  if (hasOtherLoadBalancerClass(live, desired)) return [updateClientServiceStep(o, live, withoutLoadBalancer(wanted))];
+  return isAsDesired(live, withoutUnsupportedFields(desired, live)) ? [] : [updateClientServiceStep(o, live, wanted)];
 }
 
-const liveOf = (o: Observed, { metadata }: Service): Service | undefined =>
+const liveServiceOf = (o: Observed, { metadata }: Service): Service | undefined =>
   o.services.find((s) => s.metadata?.name === metadata?.name);
 
-function applyStep(service: Service, live: Service | undefined, without?: RemovedFields): Step {
+function applyServiceStep(service: Service, live: Service | undefined, without?: RemovedFields): Step {
   const uid = live?.metadata?.uid;
   return {
     kind: 'ApplyService',
@@ -73,14 +73,14 @@ function applyStep(service: Service, live: Service | undefined, without?: Remove
  * Updates the client Service. Removes fields that the spec no longer has, where Kubernetes allows it. A class can be removed only together with its load
  * balancer. An IP family policy can only be replaced by another one.
  */
-function change(o: Observed, live: Service, wanted: Wanted): Step {
+function updateClientServiceStep(o: Observed, live: Service, wanted: ClientServiceSpec): Step {
   const desired = desiredClientService(clusterName(o), wanted);
   const without = removedFields(fieldNamesOn(live), userFieldsOfService(clusterName(o), wanted));
   const isKept = (name: string) =>
     name === 'ipFamilyPolicy' || (name === 'loadBalancerClass' && isLoadBalancer(desired));
   const families = without.fields.includes('ipFamilyPolicy') ? { ipFamilyPolicy: 'SingleStack' } : {};
   const service = { ...desired, spec: { ...desired.spec, ...families } };
-  return applyStep(service, live, { ...without, fields: without.fields.filter((name) => !isKept(name)) });
+  return applyServiceStep(service, live, { ...without, fields: without.fields.filter((name) => !isKept(name)) });
 }
 
 const isLoadBalancer = ({ spec }: Service): boolean => spec?.type === 'LoadBalancer';
@@ -89,20 +89,20 @@ const isLoadBalancer = ({ spec }: Service): boolean => spec?.type === 'LoadBalan
  * Whether the load balancer has another class than wanted, which Kubernetes never changes in place. Where the spec has no class, another tool is allowed
  * to set one.
  */
-const isOtherClass = (live: Service, desired: Service): boolean =>
+const hasOtherLoadBalancerClass = (live: Service, desired: Service): boolean =>
   isLoadBalancer(live) &&
   isLoadBalancer(desired) &&
   desired.spec?.loadBalancerClass !== undefined &&
   desired.spec.loadBalancerClass !== live.spec?.loadBalancerClass;
 
 /** The Service as a ClusterIP: the intermediate step between two load balancer classes. Admission asks the same of a user. */
-function withoutLoadBalancer(wanted: Wanted): Wanted {
+function withoutLoadBalancer(wanted: ClientServiceSpec): ClientServiceSpec {
   const { loadBalancerClass: _, loadBalancerSourceRanges: __, externalTrafficPolicy: ___, ...rest } = wanted;
   return { ...rest, type: 'ClusterIP' };
 }
 
 /** Omits trafficDistribution if the live Service lacks it. An older Kubernetes silently drops the field, and the operator would set it again and again. */
-function withoutUnknown(desired: Service, live: Service): Service {
+function withoutUnsupportedFields(desired: Service, live: Service): Service {
   if (live.spec?.trafficDistribution !== undefined) return desired;
   const { trafficDistribution: _, ...spec } = desired.spec ?? {};
   return { ...desired, spec };

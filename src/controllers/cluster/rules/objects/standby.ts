@@ -1,14 +1,14 @@
 // A standby has no leader of its own, by design. This rule comes first, and holds back all rules that need one.
-import { isCopy, namesOfCopy } from '../../assess/standby/standby.ts';
+import { isStandbyCluster, standbyMemberNames } from '../../assess/standby/standby.ts';
 import { wait, type Rule } from '../../gates/rule.ts';
 
-export const standby: Rule = {
+export const standbyRule: Rule = {
   name: 'standby',
   does: 'Holds back the rules about quorum, recovery, restores, space, users and members while the cluster is a copy.',
   avoids: 'The operator takes a copy for a cluster that has lost its quorum, or lets clients read old data there.',
   decide(o) {
-    if (!isCopy(o)) return undefined;
-    const { length } = namesOfCopy(o);
+    if (!isStandbyCluster(o)) return undefined;
+    const { length } = standbyMemberNames(o);
     const who = length === 1 ? 'The only member follows' : `${String(length)} of ${String(length)} members follow`;
     // The message also stands beside other plans, for example while the members have no Pod.
     const now = o.standby?.phase === 'Following' ? `${who} the source` : 'This cluster is a copy';

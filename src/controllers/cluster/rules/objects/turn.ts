@@ -2,7 +2,7 @@
 import { isHibernated } from '../../assess/wanted.ts';
 import { wait, type Rule } from '../../gates/rule.ts';
 
-export const turn: Rule = {
+export const turnRule: Rule = {
   name: 'turn',
   does: 'Lets a new cluster wait while many others are being created.',
   avoids: 'The PVC and the Pod of a repair wait behind those of hundreds of new clusters.',

@@ -4,44 +4,46 @@
 import { tlsNames } from '../../../../crd/tls-names.ts';
 import { operatorUser } from '../../../../etcd/auth.ts';
 import { failuresTolerated } from '../../../../etcd/quorum.ts';
-import { notesOf, wantsAuth } from '../../assess/auth/auth.ts';
+import { currentAuthNotes, wantsAuth } from '../../assess/auth/auth.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
-import { isNameTaken, locksOut } from '../../assess/auth/login.ts';
+import { isOperatorNameTaken, locksOutOperator } from '../../assess/auth/login.ts';
 import { isInMemory } from '../../assess/medium.ts';
-import { answerOf, isOnCordonedNode, leaderOf, presumedVoters } from '../../assess/members.ts';
+import { reachableAnswerOf, isOnCordonedNode, leaderOf, presumedVoters } from '../../assess/members.ts';
 import { kubectl } from '../../gates/commands.ts';
-import { actIfAny, stalled, type Rule, type Verdict } from '../../gates/rule.ts';
-import type { Member } from '../../observed/member.ts';
+import { actIfAny, stalled, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { noteOperator } from '../../steps/auth/auth.ts';
+import { recordOperatorPassword } from '../../steps/auth/auth.ts';
 import { evictPod } from '../../steps/pod.ts';
 
-export const lockout: Rule = {
+export const lockoutRule: Rule = {
   name: 'lockout',
   does: 'Gets the operator back into etcd after etcd has refused its password.',
   avoids: 'The operator stays without access, or a restart for that costs quorum.',
   decide(o) {
     if (latchedClusterID(o) === undefined) return undefined;
     const voters = presumedVoters(o);
-    const refusing = voters.filter((m) => locksOut(o, m));
-    const isStandIn = voters.some((m) => answerOf(m)?.isStandIn === true);
+    const refusing = voters.filter((m) => locksOutOperator(o, m));
+    const isStandIn = voters.some((m) => reachableAnswerOf(m)?.isStandIn === true);
     if (refusing.length === 0 && !isStandIn) return undefined;
-    return noteRefusal(o) ?? restartOne(o, voters, refusing) ?? askPerson(o, refusing);
+    return recordPasswordRefusal(o) ?? restartForCertificateAccess(o, voters, refusing) ?? stallOnLockout(o, refusing);
   },
 };
 
-const refused = `etcd refuses the password of the user ${operatorUser}.`;
+const passwordRefusedMessage = `etcd refuses the password of the user ${operatorUser}.`;
 
 /** Records in the notes that the operator's password must be set again. */
-function noteRefusal(o: Observed): Verdict | undefined {
-  const { operator } = notesOf(o);
-  const isNews = operator === undefined ? wantsAuth(o) && !isNameTaken(o) : operator !== '';
-  return isNews ? actIfAny('ChangingUsers', `${refused} The operator sets it again.`, noteOperator(o, '')) : undefined;
+function recordPasswordRefusal(o: Observed): RuleVerdict | undefined {
+  const { operator } = currentAuthNotes(o);
+  const isNews = operator === undefined ? wantsAuth(o) && !isOperatorNameTaken(o) : operator !== '';
+  return isNews
+    ? actIfAny('ChangingUsers', `${passwordRefusedMessage} The operator sets it again.`, recordOperatorPassword(o, ''))
+    : undefined;
 }
 
 /** The best member to restart: on a volume, and preferably a follower whose node takes the new Pod. */
-function firstToRestart(o: Observed, refusing: readonly Member[]): Member | undefined {
-  const cost = (m: Member) => 2 * Number(isOnCordonedNode(o, m)) + Number(m === leaderOf(o));
+function firstToRestart(o: Observed, refusing: readonly ObservedMember[]): ObservedMember | undefined {
+  const cost = (m: ObservedMember) => 2 * Number(isOnCordonedNode(o, m)) + Number(m === leaderOf(o));
   return refusing.filter((m) => !isInMemory(o, m)).sort((a, b) => cost(a) - cost(b))[0];
 }
 
@@ -49,7 +51,11 @@ function firstToRestart(o: Observed, refusing: readonly Member[]): Member | unde
  * Restarts one member so that it accepts the operator's certificate. Only if all voters refuse the password: a member that refuses has a leader, so all
  * work, and no other one restarts for this.
  */
-function restartOne(o: Observed, voters: readonly Member[], refusing: readonly Member[]): Verdict | undefined {
+function restartForCertificateAccess(
+  o: Observed,
+  voters: readonly ObservedMember[],
+  refusing: readonly ObservedMember[],
+): RuleVerdict | undefined {
   const m = firstToRestart(o, refusing);
   const isSpare = failuresTolerated(voters.length, voters.length) > 0;
   const allWork = voters.every((each) => refusing.includes(each) && each.pod?.ready === true && !each.pod.deleting);
@@ -57,7 +63,7 @@ function restartOne(o: Observed, voters: readonly Member[], refusing: readonly M
     return undefined;
   return actIfAny(
     'RestartingMember',
-    `${refused} The operator restarts ${m.name}, to get in by its certificate.`,
+    `${passwordRefusedMessage} The operator restarts ${m.name}, to get in by its certificate.`,
     evictPod(m),
     {
       next: `The operator then sets the password, and restarts ${m.name} once more. Clients use the other members meanwhile.`,
@@ -66,10 +72,10 @@ function restartOne(o: Observed, voters: readonly Member[], refusing: readonly M
 }
 
 /** Stalls, and tells the user how to let the operator in again. */
-function askPerson(o: Observed, refusing: readonly Member[]): Verdict | undefined {
+function stallOnLockout(o: Observed, refusing: readonly ObservedMember[]): RuleVerdict | undefined {
   if (refusing.length === 0) return undefined;
   const m = firstToRestart(o, refusing);
-  const message = `The operator cannot manage members and users: ${refused} Clients are probably not affected.`;
+  const message = `The operator cannot manage members and users: ${passwordRefusedMessage} Clients are probably not affected.`;
   const lacks = ['user'] as const;
   if (m === undefined)
     return stalled('AuthenticationOn', message, {

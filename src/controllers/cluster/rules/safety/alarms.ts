@@ -1,44 +1,44 @@
 // Ends the alarm CORRUPT when all members that serve clients have the same data, and reports the other alarms of etcd.
-import { isRaised, raised } from '../../assess/alarms.ts';
-import { areAllEqual, isStoppedByCheck, unwellBeside } from '../../assess/comparison.ts';
+import { isAlarmRaised, raisedAlarms } from '../../assess/alarms.ts';
+import { haveAllSameData, isStoppedByBootCheck, otherUnhealthyVoters } from '../../assess/comparison.ts';
 import { isDown } from '../../assess/down.ts';
-import { leaderOf, whyNoLeader } from '../../assess/members.ts';
-import { whoIsNot } from '../../assess/troubles.ts';
+import { leaderOf, noLeaderMessage } from '../../assess/members.ts';
+import { formatMembersNotInState } from '../../assess/troubles.ts';
 import { etcdctl } from '../../gates/commands.ts';
-import { actIfAny, stalled, wait, type Rule, type Verdict } from '../../gates/rule.ts';
-import { isSetAside } from '../../observed/latch.ts';
-import type { Member } from '../../observed/member.ts';
+import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import { isQuarantined } from '../../observed/latch.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Step } from '../../steps/step.ts';
 
-export const alarms: Rule = {
+export const alarmsRule: Rule = {
   name: 'alarms',
   does: 'Disarms the alarm CORRUPT when all members have the same data, and reports the other alarms of etcd.',
   avoids: 'A false alarm stops writes for hours, or clients write while members have different data.',
-  decide: (o) => corrupt(o) ?? unknown(o),
+  decide: (o) => disarmCorruptAlarm(o) ?? stallOnUnknownAlarm(o),
 };
 
 /**
  * Disarms the alarm CORRUPT, which stops all writes, when no member serves other data: the alarm was false, or the wrong members have left. While
  * members have different data, the rule `integrity` says so.
  */
-function corrupt(o: Observed): Verdict | undefined {
-  if (!isRaised(o, 'CORRUPT') || !areAllEqual(o)) return undefined;
-  if (o.fence !== undefined) return possiblyFenced;
-  const unwell = unwellBeside(o, []);
-  const unknown = unwell.filter((m) => !isOutOfUse(o, m));
+function disarmCorruptAlarm(o: Observed): RuleVerdict | undefined {
+  if (!isAlarmRaised(o, 'CORRUPT') || !haveAllSameData(o)) return undefined;
+  if (o.fence !== undefined) return waitForFenceCheck;
+  const unwell = otherUnhealthyVoters(o, []);
+  const unknown = unwell.filter((m) => !isDownAndAwaitingComparison(o, m));
   const via = leaderOf(o)?.name;
   if (unknown.length > 0 || via === undefined)
     return wait(
       'ComparingData',
-      `etcd refuses writes (alarm CORRUPT). The alarm stays, because ${whyItStays(o, unknown)}.`,
+      `etcd refuses writes (alarm CORRUPT). The alarm stays, because ${describeDisarmBlocker(o, unknown)}.`,
       {
         next: 'The operator disarms the alarm when all members have the same data.',
         lacks: ['same data'],
       },
     );
-  const steps = raised(o, 'CORRUPT').map((alarm): Step => ({ kind: 'Disarm', member: via, ...alarm }));
-  const isFalse = unwell.length === 0 && !o.members.some(({ latch, pod }) => isSetAside(latch) && pod !== undefined);
+  const steps = raisedAlarms(o, 'CORRUPT').map((alarm): Step => ({ kind: 'Disarm', member: via, ...alarm }));
+  const isFalse = unwell.length === 0 && !o.members.some(({ latch, pod }) => isQuarantined(latch) && pod !== undefined);
   const [reason, who] = isFalse
     ? (['FalseAlarm', 'All members'] as const)
     : (['DisarmingAlarm', 'The members that clients can use'] as const);
@@ -47,7 +47,7 @@ function corrupt(o: Observed): Verdict | undefined {
 }
 
 /** The wait while the alarm CORRUPT is possibly the fence of a switch. */
-const possiblyFenced = wait(
+const waitForFenceCheck = wait(
   'ComparingData',
   'etcd refuses writes (alarm CORRUPT). The alarm stays, because it possibly belongs to a switch to another cluster.',
   {
@@ -57,14 +57,14 @@ const possiblyFenced = wait(
 );
 
 /** Whether the member is down, and its note says that clients use it only after a comparison. */
-const isOutOfUse = (o: Observed, m: Member): boolean =>
-  m.latch.data === 'Differs' && (isStoppedByCheck(m) || isDown(o, m));
+const isDownAndAwaitingComparison = (o: Observed, m: ObservedMember): boolean =>
+  m.latch.data === 'Differs' && (isStoppedByBootCheck(m) || isDown(o, m));
 
-const whyItStays = (o: Observed, unknown: readonly Member[]): string =>
-  unknown.length === 0 ? whyNoLeader(o) : whoIsNot('healthy', o, unknown);
+const describeDisarmBlocker = (o: Observed, unknown: readonly ObservedMember[]): string =>
+  unknown.length === 0 ? noLeaderMessage(o) : formatMembersNotInState('healthy', o, unknown);
 
-function unknown(o: Observed): Verdict | undefined {
-  if (!isRaised(o, 'UNKNOWN')) return undefined;
+function stallOnUnknownAlarm(o: Observed): RuleVerdict | undefined {
+  if (!isAlarmRaised(o, 'UNKNOWN')) return undefined;
   return stalled(
     'UnknownAlarm',
     'The operator adds, promotes and updates no member: etcd has raised an alarm that the operator does not know.',

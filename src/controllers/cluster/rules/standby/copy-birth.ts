@@ -1,100 +1,105 @@
 // The bootstrap of a standby: the feeder takes one snapshot of the source, restore Pods bring it to all PVCs, and all members start together.
 import type { FeederState } from '../../../../agent/protocol/feed-task.ts';
-import { withoutBootCheck, withoutDefragmentation } from '../../../../etcd/arguments.ts';
-import { listedShortly } from '../../../../values/sentence.ts';
+import { withoutInitialCorruptCheck, withoutBootstrapDefrag } from '../../../../etcd/arguments.ts';
+import { formatShortList } from '../../../../values/sentence.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { clusterName } from '../../assess/identity.ts';
-import { isReadyToStart, namesOf } from '../../assess/members.ts';
-import { isOverdue } from '../../assess/new-members.ts';
+import { isReadyToStart, formatMemberNames } from '../../assess/members.ts';
+import { isNewMemberOverdue } from '../../assess/new-members.ts';
 import {
-  acceptsUsers,
-  asExtent,
-  asOrigin,
-  baseOf,
+  acceptsSourceAuth,
+  toReplicatedPosition,
+  toOrigin,
+  standbyBaseOf,
   baseOfFeeder,
-  copyMembers,
+  standbyMembers,
   hasBase,
-  isToFollow,
-  keptExtent,
+  shouldReplicate,
+  highestKeptPosition,
 } from '../../assess/standby/standby.ts';
 import { haveAllCertificates } from '../../assess/tls.ts';
-import { whoIsNot } from '../../assess/troubles.ts';
+import { formatMembersNotInState } from '../../assess/troubles.ts';
 import { specForMember } from '../../assess/volumes.ts';
 import { desiredBasePod } from '../../desired/standby/base-pod.ts';
-import { votesOf } from '../../desired/standby/feeder.ts';
-import { voidedTicket } from '../../desired/ticket.ts';
+import { feederVotesOf } from '../../desired/standby/feeder.ts';
+import { desiredVoidedTicket } from '../../desired/ticket.ts';
 import { notedTLS } from '../../desired/tls.ts';
-import { doWork, type Purpose } from '../../gates/restore/restore.ts';
-import { actIfAny, stalled, wait, type Rule, type Verdict } from '../../gates/rule.ts';
-import { whyNoBase } from '../../gates/standby/source.ts';
-import type { Member } from '../../observed/member.ts';
+import { runRestorePodJob, type RestoreContext } from '../../gates/restore/restore.ts';
+import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import { waitForUsableSource } from '../../gates/standby/source.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import type { CopyOf } from '../../observed/standby/standby.ts';
-import { placeLatch } from '../../steps/claim.ts';
+import type { ReplicationNote } from '../../observed/standby/standby.ts';
+import { latchStorageUIDs } from '../../steps/claim.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
-import { makeMemberToRestore } from '../../steps/member.ts';
-import { touch } from '../../steps/pod.ts';
+import { createMemberToRestoreSteps } from '../../steps/member.ts';
+import { touchPod } from '../../steps/pod.ts';
 import { orderFeeder } from '../../steps/standby/standby.ts';
 import type { Step } from '../../steps/step.ts';
 import { ticketOptions, writeTicket } from '../../steps/ticket.ts';
 
-export const copyBirth: Rule = {
+export const standbyBootstrapRule: Rule = {
   name: 'copy-birth',
   does: 'Restores one snapshot of the source to the PVCs of all members of a copy, and starts them together.',
   avoids: 'Members of a copy begin with different data, start empty, or elect a leader.',
   decide(o) {
     const record = o.cluster.status?.bootstrap;
     // Without certificates, the rule `certificates` says why.
-    if (!isToFollow(o) || record === undefined || !haveAllCertificates(o)) return undefined;
-    return record.startTime === undefined ? bringBase(o, record) : start(o, record);
+    if (!shouldReplicate(o) || record === undefined || !haveAllCertificates(o)) return undefined;
+    return record.startTime === undefined ? distributeBase(o, record) : startStandbyMembers(o, record);
   },
 };
 
 /** Gets a base snapshot from the feeder, restores it to all PVCs, and starts the members. */
-function bringBase(o: Observed, record: Bootstrap): Verdict | undefined {
-  const base = baseOf(o) ?? offeredBase(o);
-  if (base !== undefined) return createClaims(o, record, base) ?? restoreAll(o, record, base) ?? start(o, record);
+function distributeBase(o: Observed, record: Bootstrap): RuleVerdict | undefined {
+  const base = standbyBaseOf(o) ?? offeredBase(o);
+  if (base !== undefined)
+    return createStandbyClaims(o, record, base) ?? restoreBaseToAll(o, record, base) ?? startStandbyMembers(o, record);
   const { state } = o.standby ?? {};
   // Without an answer, the rule `feeder` says why.
-  return state && (whyNoBase(o) ?? waitForBase(state) ?? askForBase(o, state));
+  return state && (waitForUsableSource(o) ?? waitForBase(state) ?? requestBase(o, state));
 }
 
 /** The feeder's base snapshot, if new members can start from it. One that other members have followed is used up. */
-function offeredBase(o: Observed): CopyOf | undefined {
+function offeredBase(o: Observed): ReplicationNote | undefined {
   const [base, { copy, halt } = {}] = [baseOfFeeder(o), o.standby?.state];
-  if (base === undefined || (copy ?? halt ?? whyNoBase(o)) !== undefined) return undefined;
-  return { base: base.id, ...asExtent(base.origin) };
+  if (base === undefined || (copy ?? halt ?? waitForUsableSource(o)) !== undefined) return undefined;
+  return { base: base.id, ...toReplicatedPosition(base.origin) };
 }
 
 /** Waits while the feeder takes the base snapshot. */
-function waitForBase({ base, halt }: FeederState): Verdict | undefined {
+function waitForBase({ base, halt }: FeederState): RuleVerdict | undefined {
   if (base === undefined || 'id' in base || halt !== undefined) return undefined;
   return wait('Copying', `The feeder takes a snapshot of the source: ${String(Math.floor(base.progressPercent))} %.`);
 }
 
 /** Orders the feeder to take a base snapshot of the source. */
-function askForBase(o: Observed, { copy }: FeederState): Verdict | undefined {
-  const kept = keptExtent(o);
-  const terms = withoutUndefined({ instead: copy?.base ?? baseOfFeeder(o)?.id, origin: kept && asOrigin(kept) });
+function requestBase(o: Observed, { copy }: FeederState): RuleVerdict | undefined {
+  const kept = highestKeptPosition(o);
+  const terms = withoutUndefined({ instead: copy?.base ?? baseOfFeeder(o)?.id, origin: kept && toOrigin(kept) });
   const message = 'The operator asks the feeder for a snapshot of the source.';
   return actIfAny('Copying', message, orderFeeder(o, { kind: 'Begin', ...terms }));
 }
 
 /** Creates the missing PVCs, each with its standby notes from its creation on. */
-function createClaims(o: Observed, { members, version }: Bootstrap, base: CopyOf): Verdict | undefined {
+function createStandbyClaims(
+  o: Observed,
+  { members, version }: Bootstrap,
+  base: ReplicationNote,
+): RuleVerdict | undefined {
   const missing = members.filter((name) => !o.members.some((m) => m.name === name && m.claim !== undefined));
   const notes = { standby: 'Follows', copyOf: JSON.stringify(base) } as const;
   return actIfAny(
     'CreatingMembers',
-    `The operator creates the PVCs of the copy: ${listedShortly(missing)}.`,
-    missing.flatMap((member) => makeMemberToRestore(o, { member, version, notes })),
+    `The operator creates the PVCs of the copy: ${formatShortList(missing)}.`,
+    missing.flatMap((member) => createMemberToRestoreSteps(o, { member, version, notes })),
   );
 }
 
 /** Restores the base to all PVCs in parallel. Acts go first, and stalls are reported before waits. */
-function restoreAll(o: Observed, record: Bootstrap, base: CopyOf): Verdict | undefined {
-  const verdicts = copyMembers(o).flatMap((m) => restoreOne(o, record, base, m) ?? []);
+function restoreBaseToAll(o: Observed, record: Bootstrap, base: ReplicationNote): RuleVerdict | undefined {
+  const verdicts = standbyMembers(o).flatMap((m) => restoreBaseToMember(o, record, base, m) ?? []);
   const first = ['act', 'stalled', 'wait'].flatMap((kind) => verdicts.filter((each) => each.kind === kind))[0];
   if (first === undefined) return undefined;
   const steps = verdicts.flatMap((each) => (each.kind === 'act' ? each.steps : []));
@@ -102,38 +107,43 @@ function restoreAll(o: Observed, record: Bootstrap, base: CopyOf): Verdict | und
   return actIfAny(reason, first.message, steps) ?? { ...first, reason };
 }
 
-function restoreOne(o: Observed, record: Bootstrap, { base }: CopyOf, m: Member): Verdict | undefined {
-  const purpose: Purpose = {
+function restoreBaseToMember(
+  o: Observed,
+  record: Bootstrap,
+  { base }: ReplicationNote,
+  m: ObservedMember,
+): RuleVerdict | undefined {
+  const purpose: RestoreContext = {
     record,
     impact: 'The copy does not start',
     next: 'The members then start together.',
     correct: 'An edit of the spec corrects the Pod.',
     lacks: [],
   };
-  const [cluster, members, program] = [clusterName(o), copyMembers(o), o.standby?.program];
+  const [cluster, members, program] = [clusterName(o), standbyMembers(o), o.standby?.program];
   const own = members.map(({ name, peerURL }) => ({ name, peerURL }));
-  const voters = [...own, ...votesOf(cluster, notedTLS(m.latch), members.length)];
+  const voters = [...own, ...feederVotesOf(cluster, notedTLS(m.latch), members.length)];
   const { version, token } = record;
   const ofAll = { cluster, settings: o.settings, version, token, base, voters };
   const ofMember = { member: m.name, peerURL: m.peerURL, spec: specForMember(o, m) };
-  return doWork(o, purpose, m, {
-    doing: `The snapshot of the source goes to the PVCs of ${namesOf(members.filter((each) => !hasBase(each)))}.`,
+  return runRestorePodJob(o, purpose, m, {
+    doing: `The snapshot of the source goes to the PVCs of ${formatMemberNames(members.filter((each) => !hasBase(each)))}.`,
     done: `The PVC ${m.name} has the snapshot of the source.`,
     isDone: hasBase,
     podFor: () =>
-      program && desiredBasePod({ ...ofAll, ...ofMember, program, acceptsAuth: acceptsUsers(o.cluster.spec) }),
+      program && desiredBasePod({ ...ofAll, ...ofMember, program, acceptsAuth: acceptsSourceAuth(o.cluster.spec) }),
     notes: () => ({ restored: 'Yes' }),
   });
 }
 
 /** Starts all members together once all are ready. */
-function start(o: Observed, record: Bootstrap): Verdict | undefined {
-  const waiting = copyMembers(o).filter((m) => m.ticket === undefined && m.latch.started === undefined);
+function startStandbyMembers(o: Observed, record: Bootstrap): RuleVerdict | undefined {
+  const waiting = standbyMembers(o).filter((m) => m.ticket === undefined && m.latch.started === undefined);
   const notReady = waiting.filter((m) => !isReadyToStart(m));
   if (notReady.length > 0) {
-    const message = `The copy does not start yet, because ${whoIsNot('ready', o, notReady)}.`;
+    const message = `The copy does not start yet, because ${formatMembersNotInState('ready', o, notReady)}.`;
     const action = 'Fix what `status.members` says, or correct the spec.';
-    return notReady.some((m) => isOverdue(o, m))
+    return notReady.some((m) => isNewMemberOverdue(o, m))
       ? stalled('NewMemberStuck', message, { action })
       : wait('WaitingForMembers', message);
   }
@@ -143,17 +153,21 @@ function start(o: Observed, record: Bootstrap): Verdict | undefined {
       : [];
   const steps = [
     ...noted,
-    ...waiting.flatMap(placeLatch),
-    ...waiting.flatMap((m) => [firstTicket(o, m), ...touch(o, m)]),
+    ...waiting.flatMap(latchStorageUIDs),
+    ...waiting.flatMap((m) => [firstTicket(o, m), ...touchPod(o, m)]),
   ];
-  return actIfAny('StartingMembers', `The operator starts the members of the copy: ${namesOf(waiting)}.`, steps);
+  return actIfAny(
+    'StartingMembers',
+    `The operator starts the members of the copy: ${formatMemberNames(waiting)}.`,
+    steps,
+  );
 }
 
 /**
  * The first ticket of a standby member: voided from the start, and without the corruption check at boot, with which members that start together wait 15
  * s for each other. The feeder compares them instead.
  */
-function firstTicket(o: Observed, m: Member): Step {
-  const options = withoutDefragmentation(withoutBootCheck(ticketOptions(o, m)));
-  return writeTicket(m, voidedTicket({ cluster: clusterName(o), member: m.name, options }));
+function firstTicket(o: Observed, m: ObservedMember): Step {
+  const options = withoutBootstrapDefrag(withoutInitialCorruptCheck(ticketOptions(o, m)));
+  return writeTicket(m, desiredVoidedTicket({ cluster: clusterName(o), member: m.name, options }));
 }

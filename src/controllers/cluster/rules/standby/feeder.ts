@@ -1,10 +1,10 @@
 // The feeder is the only one that connects to the source. It leads the members of the standby, and replicates each write of the source to them.
-import { keepFeeder } from '../../gates/standby/feeder.ts';
+import { reconcileFeeder } from '../../gates/standby/feeder.ts';
 import type { Rule } from '../../gates/rule.ts';
 
-export const feeder: Rule = {
+export const feederRule: Rule = {
   name: 'feeder',
   does: 'Keeps one feeder for a copy, with its Service and its Secret, and deletes them when the switch is complete.',
   avoids: 'Two feeders lead with the same term, or a feeder on a dead node stops the copy.',
-  decide: keepFeeder,
+  decide: reconcileFeeder,
 };

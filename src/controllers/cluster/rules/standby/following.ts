@@ -1,23 +1,23 @@
 // A standby that follows its source. Its members have all notes and the current spec before the takeover, so that then only their readiness gate is missing.
 import { rfc3339 } from '../../../../values/time.ts';
 import { hasStarted } from '../../assess/identity.ts';
-import { namesOf } from '../../assess/members.ts';
-import { differs } from '../../assess/outdated.ts';
+import { formatMemberNames } from '../../assess/members.ts';
+import { differsFromSpecAt } from '../../assess/outdated.ts';
 import {
-  copyMembers,
-  copyState,
-  delayOf,
-  fedCopy,
-  followAll,
-  follows,
-  isToFollow,
+  standbyMembers,
+  replicationStateOf,
+  replicationLagMs,
+  standbyForFeedOrder,
+  areAllReplicating,
+  isReplicating,
+  shouldReplicate,
 } from '../../assess/standby/standby.ts';
-import { whoIsNot } from '../../assess/troubles.ts';
+import { formatMembersNotInState } from '../../assess/troubles.ts';
 import { specProblems } from '../../assess/wanted.ts';
-import { copySpace } from '../../gates/copy-space.ts';
-import { actIfAny, wait, type Rule, type Verdict } from '../../gates/rule.ts';
-import { feedTrouble, interrupted, otherSource } from '../../gates/standby/source.ts';
-import type { Member } from '../../observed/member.ts';
+import { standbySpaceObstacles } from '../../gates/copy-space.ts';
+import { actIfAny, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import { reportFeederError, waitForReplication, stallIfSourceChanged } from '../../gates/standby/source.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
 import { deletePod } from '../../steps/pod.ts';
@@ -25,20 +25,26 @@ import { orderFeeder } from '../../steps/standby/standby.ts';
 import type { Step } from '../../steps/step.ts';
 import { restoreBootCheck } from '../../steps/ticket.ts';
 
-export const following: Rule = {
+export const followingRule: Rule = {
   name: 'following',
   does: 'Lets the feeder feed the members of a copy, keeps them as the spec asks for, and says why they are behind.',
   avoids: 'Clients use a member of a copy, or members must restart right after the takeover.',
   decide(o) {
-    if (!isToFollow(o)) return undefined;
+    if (!shouldReplicate(o)) return undefined;
     if (o.cluster.status?.bootstrap?.startTime === undefined) return undefined;
-    return closeGates(o) ?? restart(o) ?? follow(o) ?? record(o) ?? whyBehind(o);
+    return (
+      closeReadinessGates(o) ??
+      restartOutdatedMembers(o) ??
+      startReplication(o) ??
+      latchFollowingMembers(o) ??
+      reportReplicationState(o)
+    );
   },
 };
 
 /** Closes open readiness gates. The operator never opens one here, but a person can, and a standby answers reads with stale data. */
-function closeGates(o: Observed): Verdict | undefined {
-  const steps = copyMembers(o).flatMap(({ name: member, pod }): Step[] => {
+function closeReadinessGates(o: Observed): RuleVerdict | undefined {
+  const steps = standbyMembers(o).flatMap(({ name: member, pod }): Step[] => {
     if (pod === undefined || pod.deleting || !pod.inQuorum) return [];
     const words = { reason: 'Copy', message: 'The member belongs to a copy.' };
     return [{ kind: 'SetInQuorum', member, uid: pod.uid, inQuorum: false, ...words, at: rfc3339(o.now) }];
@@ -47,18 +53,20 @@ function closeGates(o: Observed): Verdict | undefined {
 }
 
 /** Restarts all outdated members at once, regardless of maintenance windows: no client uses them, and each member that is away stops replication. */
-function restart(o: Observed): Verdict | undefined {
+function restartOutdatedMembers(o: Observed): RuleVerdict | undefined {
   if (o.cluster.spec.rollout.paused || specProblems(o).length > 0) return undefined;
-  const outdated = copyMembers(o).filter((m) => m.pod?.deleting === false && differs(o, m, m.latch.version));
-  const message = `The operator restarts members of the copy with the current spec: ${namesOf(outdated)}.`;
+  const outdated = standbyMembers(o).filter(
+    (m) => m.pod?.deleting === false && differsFromSpecAt(o, m, m.latch.version),
+  );
+  const message = `The operator restarts members of the copy with the current spec: ${formatMemberNames(outdated)}.`;
   return actIfAny('RecreatingPods', message, outdated.flatMap(deletePod));
 }
 
 /** Orders the feeder to replicate to the members. Not before the Pods have addresses: DNS would remember for half a minute that their names do not exist. */
-function follow(o: Observed): Verdict | undefined {
-  const copy = fedCopy(o);
-  if (copy === undefined || copyState(o) !== undefined) return undefined;
-  if (copyMembers(o).some(({ pod }) => pod?.ip === undefined || pod.deleting)) return undefined;
+function startReplication(o: Observed): RuleVerdict | undefined {
+  const copy = standbyForFeedOrder(o);
+  if (copy === undefined || replicationStateOf(o) !== undefined) return undefined;
+  if (standbyMembers(o).some(({ pod }) => pod?.ip === undefined || pod.deleting)) return undefined;
   return actIfAny(
     'Copying',
     'The operator lets the feeder feed the members.',
@@ -67,53 +75,59 @@ function follow(o: Observed): Verdict | undefined {
 }
 
 /** Latches the members once all follow, and enables their check at boot. The feeder has compared the members before it names their revision. */
-function record(o: Observed): Verdict | undefined {
-  const steps = (m: Member): Step[] => [...latchStarted(o, m), ...restoreBootCheck(o, m)];
-  const members = followAll(o) ? copyMembers(o).filter((m) => steps(m).length > 0) : [];
-  const message = `The operator records that these members follow: ${namesOf(members)}.`;
+function latchFollowingMembers(o: Observed): RuleVerdict | undefined {
+  const steps = (m: ObservedMember): Step[] => [...latchStarted(o, m), ...restoreBootCheck(o, m)];
+  const members = areAllReplicating(o) ? standbyMembers(o).filter((m) => steps(m).length > 0) : [];
+  const message = `The operator records that these members follow: ${formatMemberNames(members)}.`;
   return actIfAny('RecordingMembers', message, members.flatMap(steps));
 }
 
 /** The step that records cluster ID and member ID on the PVC, as the feeder reports them. */
-function latchStarted(o: Observed, m: Member): Step[] {
-  const { clusterID, members = [] } = copyState(o) ?? {};
+function latchStarted(o: Observed, m: ObservedMember): Step[] {
+  const { clusterID, members = [] } = replicationStateOf(o) ?? {};
   const memberID = members.find(({ name }) => name === m.name)?.id;
   if (hasStarted(m) || clusterID === undefined || memberID === undefined) return [];
   return latchStep(m, { clusterID, memberID, started: rfc3339(o.now) });
 }
 
 /** A standby with at most this replication lag counts as current. */
-const mostDelayMs = 10_000;
+const maxLagMs = 10_000;
 
 /** Reports why the standby does not follow, or lags. Undefined if it is current. */
-function whyBehind(o: Observed): Verdict | undefined {
+function reportReplicationState(o: Observed): RuleVerdict | undefined {
   // The rule `feeder` says why.
   if (o.standby?.state === undefined) return undefined;
-  return otherSource(o) ?? waitForMembers(o) ?? feedTrouble(o) ?? makingRoom(o) ?? catchingUp(o);
+  return (
+    stallIfSourceChanged(o) ??
+    waitForDownMembers(o) ??
+    reportFeederError(o) ??
+    waitForDefragmentation(o) ??
+    waitForCatchUp(o)
+  );
 }
 
 /** Reports a defragmentation as the cause of lag: the members get no writes meanwhile, which is no lack of CPU. */
-function makingRoom(o: Observed): Verdict | undefined {
-  const obstacle = copySpace(o).find(({ reason }) => reason === 'Defragmenting');
+function waitForDefragmentation(o: Observed): RuleVerdict | undefined {
+  const obstacle = standbySpaceObstacles(o).find(({ reason }) => reason === 'Defragmenting');
   return obstacle && wait('Defragmenting', obstacle.message);
 }
 
-function waitForMembers(o: Observed): Verdict | undefined {
-  const down = copyMembers(o).filter(({ pod }) => pod?.container.state !== 'running' || pod.deleting);
+function waitForDownMembers(o: Observed): RuleVerdict | undefined {
+  const down = standbyMembers(o).filter(({ pod }) => pod?.container.state !== 'running' || pod.deleting);
   if (down.length === 0) return undefined;
-  return interrupted(o, `The copy does not follow, because ${whoIsNot('ready', o, down)}.`, {
+  return waitForReplication(o, `The copy does not follow, because ${formatMembersNotInState('ready', o, down)}.`, {
     next: 'The copy goes on when all members run.',
     action: 'If this stays, fix what `status.members` says. If you delete the PVC of a member, the copy begins again.',
   });
 }
 
-function catchingUp(o: Observed): Verdict | undefined {
-  if (!followAll(o)) {
-    const others = copyMembers(o).filter((m) => !follows(o, m));
-    const what = others.length === 0 ? 'compares the members' : `waits for ${namesOf(others)}`;
+function waitForCatchUp(o: Observed): RuleVerdict | undefined {
+  if (!areAllReplicating(o)) {
+    const others = standbyMembers(o).filter((m) => !isReplicating(o, m));
+    const what = others.length === 0 ? 'compares the members' : `waits for ${formatMemberNames(others)}`;
     return wait('CopyBehind', `The copy does not follow yet: the feeder ${what}.`);
   }
-  if ((delayOf(o) ?? Infinity) <= mostDelayMs) return undefined;
+  if ((replicationLagMs(o) ?? Infinity) <= maxLagMs) return undefined;
   return wait(
     'CopyBehind',
     'The copy is more than 10 s behind the source. `status.standby.behind` counts the revisions.',

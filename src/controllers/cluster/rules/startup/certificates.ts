@@ -2,9 +2,9 @@
 import { currentTLS, hasCertificates, haveAllCertificates } from '../../assess/tls.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { wait, type Rule } from '../../gates/rule.ts';
-import { wrongSecret } from '../../gates/tls.ts';
+import { reportCertificateProblem } from '../../gates/tls.ts';
 
-export const certificates: Rule = {
+export const certificatesRule: Rule = {
   name: 'certificates',
   does: 'Waits until the certificates for members with TLS exist.',
   avoids: 'A new Pod trusts no CA, so no other member can connect to it.',
@@ -14,7 +14,7 @@ export const certificates: Rule = {
     const isBlocking = o.members.length === 0 || o.members.some((m) => !hasCertificates(o, currentTLS(m)));
     const lacks = isBlocking ? (['certificates'] as const) : [];
     return (
-      wrongSecret(o, lacks) ??
+      reportCertificateProblem(o, lacks) ??
       wait('WaitingForCertificates', 'The certificates of the cluster do not exist yet.', { lacks })
     );
   },

@@ -1,32 +1,37 @@
 // The names of the first members. Until a first member can start, they follow the spec: what was wrong can be corrected by an edit.
 // A wrong image, flag or selector needs only a new Pod. Another version, size or volume needs other members. A member can serve clients before
 // the operator sees it, so all is final once `status.bootstrap.startTime` is written, before the first ticket.
-import { same } from '../../../../values/same.ts';
-import { listedShortly } from '../../../../values/sentence.ts';
+import { deepEqual } from '../../../../values/same.ts';
+import { formatShortList } from '../../../../values/sentence.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { areFirstMembersFinal } from '../../assess/identity.ts';
-import { isReadyToStart, namesOf } from '../../assess/members.ts';
-import { isWithoutNode } from '../../assess/new-members.ts';
+import { isReadyToStart, formatMemberNames } from '../../assess/members.ts';
+import { isUnschedulable } from '../../assess/new-members.ts';
 import { isHibernated } from '../../assess/wanted.ts';
-import { firstMembersOf, type Choice } from '../../gates/new-members.ts';
-import { act, actIfAny, wait, type Rule, type Verdict } from '../../gates/rule.ts';
-import type { Member } from '../../observed/member.ts';
+import { bootstrapSettingsOf, type BootstrapSettings } from '../../gates/new-members.ts';
+import { act, actIfAny, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
-import { freshNames, makeMember, unmakeMember } from '../../steps/member.ts';
+import { unusedMemberNames, createMemberSteps, deleteMemberSteps } from '../../steps/member.ts';
 import { deleteRestorePod } from '../../steps/other-pods.ts';
 import { deletePod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 
-export const firstMembers: Rule = {
+export const firstMembersRule: Rule = {
   name: 'first-members',
   does: 'Chooses the first members, and chooses others if the spec changes before any member starts.',
   avoids: 'Members that possibly have data are replaced by empty ones.',
   decide(o) {
     if (isHibernated(o) || areFirstMembersFinal(o)) return undefined;
     const bootstrap = o.cluster.status?.bootstrap;
-    if (bootstrap === undefined) return createAll(o);
-    return chooseAgain(o, bootstrap) ?? releaseClaims(o) ?? leaveOut(o, bootstrap) ?? removeOthers(o, bootstrap);
+    if (bootstrap === undefined) return createFirstMembers(o);
+    return (
+      rechooseAfterSpecChange(o, bootstrap) ??
+      deletePodsOfDeletedClaims(o) ??
+      leaveOutUnschedulable(o, bootstrap) ??
+      removeUnchosenMembers(o, bootstrap)
+    );
   },
 };
 
@@ -34,28 +39,28 @@ export const firstMembers: Rule = {
  * Chooses and creates the first members. The names are in the status before any object exists. If the operator stops in between, it continues with the
  * same names.
  */
-function createAll(o: Observed): Verdict {
+function createFirstMembers(o: Observed): RuleVerdict {
   const chosen = chooseMembers(o);
-  if (chosen === undefined) return chooseOtherNames;
+  if (chosen === undefined) return waitForFreeNames;
   // The rule `restore` creates the member that gets the data of a snapshot.
-  if (chosen.restore !== undefined) return record(chosen, '');
+  if (chosen.restore !== undefined) return recordBootstrap(chosen, '');
   const { version } = chosen;
-  const steps = chosen.members.flatMap((member) => makeMember(o, { member, version, role: 'voter' }));
-  return record(chosen, '', steps);
+  const steps = chosen.members.flatMap((member) => createMemberSteps(o, { member, version, role: 'voter' }));
+  return recordBootstrap(chosen, '', steps);
 }
 
 /** A bootstrap record with new names and a new token. Undefined if too few of the names are free. */
 function chooseMembers(o: Observed): Bootstrap | undefined {
-  const wanted = firstMembersOf(o, o.cluster.spec.bootstrap?.restore);
-  const members = freshNames(o, wanted.size);
+  const wanted = bootstrapSettingsOf(o, o.cluster.spec.bootstrap?.restore);
+  const members = unusedMemberNames(o, wanted.size);
   return members.length < wanted.size ? undefined : { token: o.freshToken, ...wanted, members: [...members] };
 }
 
 /** Writes the bootstrap record to the status, followed by these steps. */
-const record = (chosen: Bootstrap, why: string, steps: readonly Step[] = []): Verdict =>
+const recordBootstrap = (chosen: Bootstrap, why: string, steps: readonly Step[] = []): RuleVerdict =>
   act(
     'Bootstrapping',
-    `${why}The operator creates a new cluster with etcd ${chosen.version}. Members: ${listedShortly(chosen.members)}.`,
+    `${why}The operator creates a new cluster with etcd ${chosen.version}. Members: ${formatShortList(chosen.members)}.`,
     [{ kind: 'RecordBootstrap', bootstrap: chosen }, ...steps],
   );
 
@@ -63,25 +68,27 @@ const record = (chosen: Bootstrap, why: string, steps: readonly Step[] = []): Ve
  * Chooses other first members if the spec has changed. Other members get other names, and another token: none of them can meet an old member. They are
  * created after the old ones are deleted.
  */
-function chooseAgain(o: Observed, { version, size, storage, restore }: Bootstrap): Verdict | undefined {
+function rechooseAfterSpecChange(o: Observed, { version, size, storage, restore }: Bootstrap): RuleVerdict | undefined {
   if (
-    same(
-      withoutUndefined<Choice>({ version, size, storage, restore }),
-      firstMembersOf(o, o.cluster.spec.bootstrap?.restore),
+    deepEqual(
+      withoutUndefined<BootstrapSettings>({ version, size, storage, restore }),
+      bootstrapSettingsOf(o, o.cluster.spec.bootstrap?.restore),
     )
   )
     return undefined;
   const chosen = chooseMembers(o);
-  return chosen === undefined ? chooseOtherNames : record(chosen, 'The spec has changed before any member started. ');
+  return chosen === undefined
+    ? waitForFreeNames
+    : recordBootstrap(chosen, 'The spec has changed before any member started. ');
 }
 
 /** Deletes the Pods of PVCs that are being deleted: Kubernetes deletes a PVC only after its Pod. The rule `bootstrap` then creates both again. */
-function releaseClaims(o: Observed): Verdict | undefined {
-  const podsOf = (m: Member): Step[] => [...deletePod(m), ...deleteRestorePod(m)];
+function deletePodsOfDeletedClaims(o: Observed): RuleVerdict | undefined {
+  const podsOf = (m: ObservedMember): Step[] => [...deletePod(m), ...deleteRestorePod(m)];
   const members = o.members.filter((m) => m.claim?.deleting === true && podsOf(m).length > 0);
   return actIfAny(
     'CreatingMembers',
-    `Somebody deleted PVCs of the new cluster, so the operator creates these members again: ${namesOf(members)}.`,
+    `Somebody deleted PVCs of the new cluster, so the operator creates these members again: ${formatMemberNames(members)}.`,
     members.flatMap(podsOf),
   );
 }
@@ -90,34 +97,34 @@ function releaseClaims(o: Observed): Verdict | undefined {
  * Members without a node do not stop the others: the cluster starts with an odd number of members. The rule `scale` creates
  * the others again, and they join as learners.
  */
-function leaveOut(o: Observed, bootstrap: Bootstrap): Verdict | undefined {
+function leaveOutUnschedulable(o: Observed, bootstrap: Bootstrap): RuleVerdict | undefined {
   const all = o.members.filter((m) => bootstrap.members.includes(m.name));
   const ready = all.filter(isReadyToStart);
-  const withoutNode = all.filter((m) => isWithoutNode(o, m));
+  const withoutNode = all.filter((m) => isUnschedulable(o, m));
   if (withoutNode.length === 0 || ready.length + withoutNode.length < bootstrap.members.length) return undefined;
   const count = ready.length % 2 === 0 ? ready.length - 1 : ready.length;
   if (count < (bootstrap.size >= 3 ? 3 : 1)) return undefined;
   const members = ready.slice(0, count).map(({ name }) => name);
   return act(
     'Bootstrapping',
-    `No node has room for ${namesOf(withoutNode)}. The cluster starts with ${String(count)} of ${String(bootstrap.size)} members.`,
+    `No node has room for ${formatMemberNames(withoutNode)}. The cluster starts with ${String(count)} of ${String(bootstrap.size)} members.`,
     [{ kind: 'RecordBootstrap', bootstrap: { ...bootstrap, members } }],
     { next: 'The operator creates the other members again. They join when nodes have room for them.' },
   );
 }
 
 /** Deletes members of an earlier spec, and members without a node. None of them has started. */
-function removeOthers(o: Observed, bootstrap: Bootstrap): Verdict | undefined {
-  const others = o.members.filter((m) => !bootstrap.members.includes(m.name) && unmakeMember(m).length > 0);
+function removeUnchosenMembers(o: Observed, bootstrap: Bootstrap): RuleVerdict | undefined {
+  const others = o.members.filter((m) => !bootstrap.members.includes(m.name) && deleteMemberSteps(m).length > 0);
   return actIfAny(
     'RemovingSpareMembers',
-    `The operator deletes members that never started, and that are not part of the new cluster: ${namesOf(others)}.`,
-    others.flatMap(unmakeMember),
+    `The operator deletes members that never started, and that are not part of the new cluster: ${formatMemberNames(others)}.`,
+    others.flatMap(deleteMemberSteps),
   );
 }
 
 /** The wait if some of the new names are taken: a PVC that an old cluster left must not become part of the new one, only because the names are equal. */
-const chooseOtherNames = wait(
+const waitForFreeNames = wait(
   'Bootstrapping',
   'The operator chooses other names for the first members, because objects with some of the names exist.',
   { lacks: 'everything' },

@@ -1,36 +1,40 @@
 // Size 0: no member runs, and the PVCs stay. The members stay in the membership list of etcd, and continue with their data later.
-import { listedShortly } from '../../../../values/sentence.ts';
-import { areFirstMembersFinal, isFormer, latchedClusterID } from '../../assess/identity.ts';
-import { namesOf } from '../../assess/members.ts';
+import { formatShortList } from '../../../../values/sentence.ts';
+import { areFirstMembersFinal, isFormerMember, latchedClusterID } from '../../assess/identity.ts';
+import { formatMemberNames } from '../../assess/members.ts';
 import { isHibernated } from '../../assess/wanted.ts';
-import { kubectl, thisCluster } from '../../gates/commands.ts';
-import { actIfAny, stalled, wait, type Rule, type Verdict } from '../../gates/rule.ts';
-import { whyPodsStay } from '../../gates/terminating.ts';
-import type { Member } from '../../observed/member.ts';
+import { kubectl, clusterResourceRef } from '../../gates/commands.ts';
+import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import { explainStuckPods } from '../../gates/terminating.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { deletePod } from '../../steps/pod.ts';
-import { targetOf } from '../../steps/step.ts';
+import { stepTargetOf } from '../../steps/step.ts';
 
-export const hibernate: Rule = {
+export const hibernateRule: Rule = {
   name: 'hibernate',
   does: 'Deletes all Pods at size 0, and keeps members and PVCs.',
   avoids: 'The last Pod that protects a deleted PVC is stopped, and its data is lost.',
   decide: (o) =>
     isHibernated(o)
-      ? (deletePods(o) ?? reportDeletedClaims(o) ?? reportLostData(o) ?? waitForPods(o) ?? hibernated(o))
+      ? (deletePods(o) ??
+        reportDeletedClaims(o) ??
+        reportLostData(o) ??
+        waitForTerminatingPods(o) ??
+        reportHibernated(o))
       : undefined,
 };
 
-const lacksMembers = { lacks: ['running members'] } as const;
+const lacksRunningMembers = { lacks: ['running members'] } as const;
 
 /** Whether the PVC is being deleted. Kubernetes keeps it, and its data, only as long as the Pod exists. */
-const hasDeletedClaim = (m: Member): boolean => m.claim?.deleting === true;
+const hasDeletedClaim = (m: ObservedMember): boolean => m.claim?.deleting === true;
 
 /** Deletes all member Pods, except for those that keep a deleted PVC alive. */
-function deletePods(o: Observed): Verdict | undefined {
+function deletePods(o: Observed): RuleVerdict | undefined {
   const running = o.members.filter((m) => !hasDeletedClaim(m));
   const steps = running.flatMap(deletePod);
-  const names = listedShortly(steps.map(targetOf));
+  const names = formatShortList(steps.map(stepTargetOf));
   return actIfAny(
     'Hibernating',
     `The size is 0: the operator deletes the Pods of ${names}, and keeps the PVCs.`,
@@ -38,44 +42,45 @@ function deletePods(o: Observed): Verdict | undefined {
   );
 }
 
-function reportDeletedClaims(o: Observed): Verdict | undefined {
+function reportDeletedClaims(o: Observed): RuleVerdict | undefined {
   const pods = o.members.filter((m) => hasDeletedClaim(m) && m.pod?.deleting === false).map((m) => m.name);
   if (pods.length === 0) return undefined;
   return stalled(
     'PVCDeleted',
-    `The size is 0, but ${listedShortly(pods)} still runs: its PVC is being deleted. The data is lost when the Pod ends.`,
+    `The size is 0, but ${formatShortList(pods)} still runs: its PVC is being deleted. The data is lost when the Pod ends.`,
     {
       action: `To keep the data, set spec.size to its old value until the member is replaced. To discard the data, run ${kubectl(o, `delete pod ${pods.join(' ')}`)}.`,
-      ...lacksMembers,
+      ...lacksRunningMembers,
     },
   );
 }
 
 /** Whether the member has a PVC to start from again. PVCs of removed members do not count: these never start again. */
-const keepsData = (o: Observed, m: Member): boolean => m.claim !== undefined && !isFormer(o, m);
+const keepsData = (o: Observed, m: ObservedMember): boolean => m.claim !== undefined && !isFormerMember(o, m);
 
-function reportLostData(o: Observed): Verdict | undefined {
+function reportLostData(o: Observed): RuleVerdict | undefined {
   const hadData = latchedClusterID(o) !== undefined;
   if (!hadData || o.members.some((m) => keepsData(o, m))) return undefined;
   return stalled('DataLost', 'The data of this cluster is lost: the size is 0, and all PVCs are deleted.', {
-    action: `Run ${kubectl(o, `delete ${thisCluster(o)}`)}, and create the cluster again. The new cluster is empty.`,
-    ...lacksMembers,
+    action: `Run ${kubectl(o, `delete ${clusterResourceRef(o)}`)}, and create the cluster again. The new cluster is empty.`,
+    ...lacksRunningMembers,
   });
 }
 
-function waitForPods(o: Observed): Verdict | undefined {
+function waitForTerminatingPods(o: Observed): RuleVerdict | undefined {
   const ending = o.members.filter((m) => m.pod !== undefined);
   if (ending.length === 0) return undefined;
-  const names = namesOf(ending);
+  const names = formatMemberNames(ending);
   return wait('Hibernating', `The size is 0, and deleted Pods are still terminating: ${names}.`, {
-    ...whyPodsStay(o, ending),
-    ...lacksMembers,
+    ...explainStuckPods(o, ending),
+    ...lacksRunningMembers,
   });
 }
 
-const hibernated = (o: Observed): Verdict => wait('Hibernated', whatIsKept(o), { ...lacksMembers, settles: true });
+const reportHibernated = (o: Observed): RuleVerdict =>
+  wait('Hibernated', describeHibernation(o), { ...lacksRunningMembers, settles: true });
 
-function whatIsKept(o: Observed): string {
+function describeHibernation(o: Observed): string {
   const claims = o.members.filter((m) => keepsData(o, m)).length;
   if (claims === 0) return 'The cluster is hibernated: no member exists. To create members, set spec.size.';
   if (!areFirstMembersFinal(o))

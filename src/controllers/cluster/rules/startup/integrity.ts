@@ -1,111 +1,122 @@
 // Finds members whose data differs, and keeps clients away from them. The rule `departures` replaces a member with other data than most voters.
 // Why members can start without their check at boot: docs/decisions/0013-the-check-at-boot-in-a-cold-start.md
-import { isRaised } from '../../assess/alarms.ts';
+import { isAlarmRaised } from '../../assess/alarms.ts';
 import {
-  areAllEqual,
+  haveAllSameData,
   awaitsComparison,
-  doubts,
+  integrityDoubts,
   groupsByData,
-  hasFailedCheck,
-  isUndecided,
-  outvoted,
+  hasFailedBootCheck,
+  hasNoDataMajority,
+  outvotedVoters,
   votersWithRightData,
 } from '../../assess/comparison.ts';
 import { isDown } from '../../assess/down.ts';
-import { healthyVoters, namesOf, voterCount, voters } from '../../assess/members.ts';
+import { healthyVoters, formatMemberNames, voterCount, voters } from '../../assess/members.ts';
 import { corruptVoters } from '../../gates/corrupt.ts';
-import { actIfAny, stalled, wait, type Held, type Rule, type Verdict } from '../../gates/rule.ts';
-import type { Member } from '../../observed/member.ts';
+import { actIfAny, stalled, wait, type Held, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
 import { restoreBootCheck } from '../../steps/ticket.ts';
 
-export const integrity: Rule = {
+export const integrityRule: Rule = {
   name: 'integrity',
   does: 'Compares the data of members, and notes which ones have other data than most voters.',
   avoids: 'Clients read wrong data, or a member is replaced while it is unknown whose data is right.',
-  decide: (o) => noteFailedChecks(o) ?? acceptEqual(o) ?? noteDifferent(o) ?? noteSuspects(o) ?? reportDifferentData(o),
+  decide: (o) =>
+    noteFailedChecks(o) ??
+    acceptMatchingMembers(o) ??
+    markOutvotedMembers(o) ??
+    markSuspectMembers(o) ??
+    reportDifferentData(o),
 };
 
 /**
  * Records on the PVC that etcd's corruption check has failed, before any rule deletes the Pod, which has the only proof. After the next compaction the
  * member would start, and serve wrong data.
  */
-function noteFailedChecks(o: Observed): Verdict | undefined {
-  const failed = o.members.filter(hasFailedCheck);
-  const message = `etcd has found other data on ${namesOf(failed)} than on another member. The operator notes this on the PVC.`;
-  return actIfAny('ComparingData', message, failed.flatMap(noteOther));
+function noteFailedChecks(o: Observed): RuleVerdict | undefined {
+  const failed = o.members.filter(hasFailedBootCheck);
+  const message = `etcd has found other data on ${formatMemberNames(failed)} than on another member. The operator notes this on the PVC.`;
+  return actIfAny('ComparingData', message, failed.flatMap(markDataDiffers));
 }
 
-const noteOther = (m: Member) => latchStep(m, { data: 'Differs' });
+const markDataDiffers = (m: ObservedMember) => latchStep(m, { data: 'Differs' });
 
 /** Clears members that awaited a comparison and have the data of the majority, and enables their check at boot again. */
-function acceptEqual(o: Observed): Verdict | undefined {
+function acceptMatchingMembers(o: Observed): RuleVerdict | undefined {
   const equal = votersWithRightData(o).filter((m) => awaitsComparison(o, m));
   const steps = equal.flatMap((m) => [
     ...(m.latch.data === 'Differs' ? latchStep(m, { data: 'Same' }) : []),
     ...restoreBootCheck(o, m),
   ]);
-  return actIfAny('ComparingData', `Clients can use ${namesOf(equal)}: most voters have the same data.`, steps);
+  return actIfAny(
+    'ComparingData',
+    `Clients can use ${formatMemberNames(equal)}: most voters have the same data.`,
+    steps,
+  );
 }
 
 /** Records on the PVC that a member has other data than most voters. */
-function noteDifferent(o: Observed): Verdict | undefined {
-  const wrong = outvoted(o).filter((m) => m.latch.data !== 'Differs');
-  const message = `Clients cannot use ${namesOf(wrong)}: most voters have other data. The operator notes this on the PVC.`;
-  return actIfAny('ComparingData', message, wrong.flatMap(noteOther));
+function markOutvotedMembers(o: Observed): RuleVerdict | undefined {
+  const wrong = outvotedVoters(o).filter((m) => m.latch.data !== 'Differs');
+  const message = `Clients cannot use ${formatMemberNames(wrong)}: most voters have other data. The operator notes this on the PVC.`;
+  return actIfAny('ComparingData', message, wrong.flatMap(markDataDiffers));
 }
 
 /** Marks members that are down as suspect: the alarm says that data differs, and all members that answer have the same. */
-function noteSuspects(o: Observed): Verdict | undefined {
-  if (!isRaised(o, 'CORRUPT') || !areAllEqual(o)) return undefined;
+function markSuspectMembers(o: Observed): RuleVerdict | undefined {
+  if (!isAlarmRaised(o, 'CORRUPT') || !haveAllSameData(o)) return undefined;
   const down = voters(o).filter((m) => isDown(o, m) && m.latch.data !== 'Differs');
-  const message = `etcd has found different data, and ${namesOf(down)} is down. The operator notes that this data must be compared.`;
-  return actIfAny('ComparingData', message, down.flatMap(noteOther));
+  const message = `etcd has found different data, and ${formatMemberNames(down)} is down. The operator notes that this data must be compared.`;
+  return actIfAny('ComparingData', message, down.flatMap(markDataDiffers));
 }
 
-function reportDifferentData(o: Observed): Verdict | undefined {
-  const wrong = outvoted(o);
+function reportDifferentData(o: Observed): RuleVerdict | undefined {
+  const wrong = outvotedVoters(o);
   if (wrong.length > 0) return reportOutvoted(o, wrong);
-  if (isUndecided(o)) return reportUndecided(o);
-  return isOpen(o) ? compare(o) : undefined;
+  if (hasNoDataMajority(o)) return reportUndecided(o);
+  return isComparisonPending(o) ? waitForComparison(o) : undefined;
 }
 
 /** Whether data is in doubt, and the members have not given equal answers yet. An EtcdOperation that asks for a comparison holds nothing back. */
-const isOpen = (o: Observed): boolean => doubts(o).length > 0 && healthyVoters(o).length > 0 && !areAllEqual(o);
+const isComparisonPending = (o: Observed): boolean =>
+  integrityDoubts(o).length > 0 && healthyVoters(o).length > 0 && !haveAllSameData(o);
 
 /** The first sentence of a message while the alarm CORRUPT is raised. */
-const alarmed = (o: Observed): string => (isRaised(o, 'CORRUPT') ? 'etcd refuses writes (alarm CORRUPT). ' : '');
+const corruptAlarmPrefix = (o: Observed): string =>
+  isAlarmRaised(o, 'CORRUPT') ? 'etcd refuses writes (alarm CORRUPT). ' : '';
 
-function compare(o: Observed): Held {
+function waitForComparison(o: Observed): Held {
   const waiting = healthyVoters(o).filter((m) => awaitsComparison(o, m));
-  const impact = waiting.length === 0 ? '' : `Clients cannot use ${namesOf(waiting)} yet. `;
-  return wait('ComparingData', `${alarmed(o)}${impact}The operator compares the data of the members.`, {
+  const impact = waiting.length === 0 ? '' : `Clients cannot use ${formatMemberNames(waiting)} yet. `;
+  return wait('ComparingData', `${corruptAlarmPrefix(o)}${impact}The operator compares the data of the members.`, {
     next: 'This takes about 3 s for each GB of data.',
     lacks: ['same data', 'right data'],
   });
 }
 
 /** The names of the members, grouped by equal data. */
-const groupsInWords = (o: Observed): string =>
+const formatDataGroups = (o: Observed): string =>
   groupsByData(o)
     .map((group) => group.map(({ name }) => name).join(', '))
     .join(' | ');
 
-const nothingChanges =
+const changesSuspendedMessage =
   'Until you have fixed this, the operator adds, replaces and removes no member, and deletes no PVC.';
 
 /** Reports members with other data than the majority. Stalls unless they are being replaced. */
-function reportOutvoted(o: Observed, wrong: readonly Member[]): Held {
+function reportOutvoted(o: Observed, wrong: readonly ObservedMember[]): Held {
   const right = votersWithRightData(o).length;
-  const message = `${alarmed(o)}Clients can use only ${String(right)} of ${String(voterCount(o))} members: ${namesOf(wrong)} ${wrong.length === 1 ? 'has' : 'have'} other data than most voters.`;
+  const message = `${corruptAlarmPrefix(o)}Clients can use only ${String(right)} of ${String(voterCount(o))} members: ${formatMemberNames(wrong)} ${wrong.length === 1 ? 'has' : 'have'} other data than most voters.`;
   if (corruptVoters(o).length > 0)
     return wait('ReplacingCorrupt', message, {
-      next: `The operator replaces ${namesOf(corruptVoters(o))}. The old PVC stays.`,
+      next: `The operator replaces ${formatMemberNames(corruptVoters(o))}. The old PVC stays.`,
       lacks: ['same data'],
     });
   return stalled('Corrupt', message, {
-    next: nothingChanges,
+    next: changesSuspendedMessage,
     action: `Set spec.integrity.onCorruption to Replace, or create an EtcdOperation of type ReplaceMember for ${wrong[0]?.name ?? ''}.`,
     lacks: ['same data', 'right data'],
   });
@@ -116,14 +127,14 @@ function reportUndecided(o: Observed): Held {
   const named = corruptVoters(o);
   const isServed = !healthyVoters(o).some((m) => awaitsComparison(o, m));
   const impact = isServed ? '' : 'Clients cannot use restarted members. ';
-  const message = `${alarmed(o)}${impact}No majority of the voters has the same data: ${groupsInWords(o)}.`;
+  const message = `${corruptAlarmPrefix(o)}${impact}No majority of the voters has the same data: ${formatDataGroups(o)}.`;
   if (named.length > 0)
     return wait('ReplacingCorrupt', message, {
-      next: `The operator removes ${namesOf(named)}. The old PVC stays.`,
+      next: `The operator removes ${formatMemberNames(named)}. The old PVC stays.`,
       lacks: ['same data'],
     });
   return stalled('Corrupt', message, {
-    next: nothingChanges,
+    next: changesSuspendedMessage,
     action:
       'Find out whose data is right. For each other member, create an EtcdOperation of type ReplaceMember. Or restore a snapshot: type Restore.',
     lacks: ['same data', 'right data'],

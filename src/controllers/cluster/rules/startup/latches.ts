@@ -1,25 +1,25 @@
 // The operator first notes on the PVC which member runs on it (the latch). Then it voids the ticket, so that etcd never starts there without data.
 import { rfc3339 } from '../../../../values/time.ts';
-import { hasStarted, isFormer, latchedClusterID } from '../../assess/identity.ts';
-import { awaitsTicket, namesOf } from '../../assess/members.ts';
+import { hasStarted, isFormerMember, latchedClusterID } from '../../assess/identity.ts';
+import { awaitsTicket, formatMemberNames } from '../../assess/members.ts';
 import { kubectl } from '../../gates/commands.ts';
-import { actIfAny, stalled, type Rule, type Verdict } from '../../gates/rule.ts';
+import { actIfAny, stalled, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import type { Latch } from '../../observed/latch.ts';
-import type { Member } from '../../observed/member.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
-import { touch } from '../../steps/pod.ts';
+import { touchPod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { voidTicket } from '../../steps/ticket.ts';
 
-export const latches: Rule = {
+export const latchesRule: Rule = {
   name: 'latches',
   does: 'Notes on each PVC which member runs on it. After that, the member can no longer start on another disk.',
   avoids: 'A container restarts on an empty disk and forgets writes that were acknowledged.',
-  decide: (o) => foreignCluster(o) ?? latchAndVoid(o) ?? askKubelets(o),
+  decide: (o) => stallOnForeignClusterID(o) ?? latchAndVoid(o) ?? notifyKubelets(o),
 };
 
-function foreignCluster(o: Observed): Verdict | undefined {
+function stallOnForeignClusterID(o: Observed): RuleVerdict | undefined {
   const expected = latchedClusterID(o);
   const other = o.members.find((m) => m.answer.reachable && expected !== undefined && m.answer.clusterID !== expected);
   if (other === undefined || !other.answer.reachable) return undefined;
@@ -34,11 +34,11 @@ function foreignCluster(o: Observed): Verdict | undefined {
 }
 
 /** Latches started members with the ID that the others confirm, and then voids their tickets, which could still start etcd on an empty disk. */
-function latchAndVoid(o: Observed): Verdict | undefined {
+function latchAndVoid(o: Observed): RuleVerdict | undefined {
   const latching = o.members.filter((m) => !hasStarted(m) && latchStarted(o, m).length > 0);
   const voiding = o.members.filter((m) => (hasStarted(m) || latching.includes(m)) && needsVoiding(o, m));
   const steps = [...latching.flatMap((m) => latchStarted(o, m)), ...voiding.map((m) => voidTicket(o, m))];
-  const names = namesOf([...new Set([...latching, ...voiding])]);
+  const names = formatMemberNames([...new Set([...latching, ...voiding])]);
   const message = `The operator records that these members have started, so that none restarts with an empty disk: ${names}.`;
   return actIfAny('RecordingMembers', message, steps);
 }
@@ -47,11 +47,11 @@ function latchAndVoid(o: Observed): Verdict | undefined {
  * Whether the member needs a voided ticket. A missing ticket is written again, except for a removed member: the operator deleted that ticket. The ticket
  * of an adopted member still belongs to the old cluster, so it is written again as well.
  */
-const needsVoiding = (o: Observed, m: Member): boolean =>
-  m.ticket === undefined ? !isFormer(o, m) : !m.ticket.voided || m.ticket.orphaned === true;
+const needsVoiding = (o: Observed, m: ObservedMember): boolean =>
+  m.ticket === undefined ? !isFormerMember(o, m) : !m.ticket.voided || m.ticket.orphaned === true;
 
 /** Cluster ID and member ID, if the member's answer and the membership list agree. Where only the operator cannot reach the member, the list is enough. */
-function identityOf(o: Observed, m: Member): Pick<Latch, 'clusterID' | 'memberID'> | undefined {
+function confirmedIdentityOf(o: Observed, m: ObservedMember): Pick<Latch, 'clusterID' | 'memberID'> | undefined {
   const expected = latchedClusterID(o);
   if (m.listed === undefined) return undefined;
   const { id: memberID, published } = m.listed;
@@ -63,27 +63,27 @@ function identityOf(o: Observed, m: Member): Pick<Latch, 'clusterID' | 'memberID
 }
 
 /** Whether the member ran on its present PVC. The operator notes the PVC before the member can start, so one without this note is another. */
-const ranOnClaim = ({ claim, latch }: Member): boolean => claim === undefined || latch.claimUID === claim.uid;
+const ranOnClaim = ({ claim, latch }: ObservedMember): boolean => claim === undefined || latch.claimUID === claim.uid;
 
 /** The step that records the member's identity and start time, once the identity is confirmed. */
-function latchStarted(o: Observed, m: Member): Step[] {
-  const identity = identityOf(o, m);
+function latchStarted(o: Observed, m: ObservedMember): Step[] {
+  const identity = confirmedIdentityOf(o, m);
   return identity === undefined ? [] : latchStep(m, { ...identity, started: rfc3339(o.now) });
 }
 
 /** Touches Pods that still wait for a ticket that exists, so that their kubelets read it. */
-export function askKubelets(o: Observed): Verdict | undefined {
+export function notifyKubelets(o: Observed): RuleVerdict | undefined {
   const due = o.members.filter((m) => awaitsTicket(m) && m.ticket !== undefined && isTouchDue(o, m));
-  const steps = due.flatMap((m) => touch(o, m));
+  const steps = due.flatMap((m) => touchPod(o, m));
   return actIfAny(
     'NotifyingKubelets',
-    `The operator asks the kubelet of each Pod to start etcd: ${namesOf(due)}.`,
+    `The operator asks the kubelet of each Pod to start etcd: ${formatMemberNames(due)}.`,
     steps,
   );
 }
 
 /** Whether to touch the Pod again. A kubelet needs less than a second. One that does not react is slow or failing, so the interval grows. */
-function isTouchDue(o: Observed, m: Member): boolean {
+function isTouchDue(o: Observed, m: ObservedMember): boolean {
   const { touched = 0 } = m.pod ?? {};
   const { madeAt = touched } = m.ticket ?? {};
   const every = Math.min(60_000, Math.max(2_000, preparationMs(o, m), 3 * (touched - madeAt)));
@@ -97,7 +97,7 @@ function isTouchDue(o: Observed, m: Member): boolean {
  * How long the Pod of a first member took to be prepared, at most 10 s. A kubelet that took long to prepare a first member also takes long to start it,
  * for example while hundreds of clusters are created. A repair never waits for that: its Pod can be older than its ticket for other causes.
  */
-function preparationMs(o: Observed, { pod, ticket }: Member): number {
+function preparationMs(o: Observed, { pod, ticket }: ObservedMember): number {
   if (latchedClusterID(o) !== undefined || pod?.createdAt === undefined || ticket?.madeAt === undefined) return 0;
   return Math.min(10_000, ticket.madeAt - pod.createdAt);
 }

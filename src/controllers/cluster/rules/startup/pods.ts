@@ -1,44 +1,53 @@
 // Each member that has a PVC gets a Pod: also after a cold start, an eviction or a deleted Pod. A new Pod cannot start a second cluster,
 // because the ticket decides how etcd starts.
-import { listedShortly } from '../../../../values/sentence.ts';
+import { formatShortList } from '../../../../values/sentence.ts';
 import { startsUnchecked } from '../../assess/comparison.ts';
 import { mayHavePod } from '../../assess/data.ts';
-import { hasStarted, isFormer, isNewMember, wasKnown } from '../../assess/identity.ts';
+import { hasStarted, isFormerMember, isNewMember, wasKnown } from '../../assess/identity.ts';
 import { isInMemory } from '../../assess/medium.ts';
-import { isReadyToStart, namesOf } from '../../assess/members.ts';
-import { differs, hasSameSpec, needsNewPod } from '../../assess/outdated.ts';
+import { isReadyToStart, formatMemberNames } from '../../assess/members.ts';
+import { differsFromSpecAt, hasSameSpec, needsNewPod } from '../../assess/outdated.ts';
 import { currentTLS, hasCertificates } from '../../assess/tls.ts';
 import { followsSpec } from '../../assess/trial.ts';
 import { isHibernated, specProblems } from '../../assess/wanted.ts';
 import type { Role } from '../../desired/names.ts';
-import { haveAllPlaces, isNew, versionOfNew, withoutPlace } from '../../gates/new-members.ts';
-import { act, actIfAny, wait, yielding, type Rule } from '../../gates/rule.ts';
-import { whyPodsStay } from '../../gates/terminating.ts';
+import {
+  areAllMembersScheduled,
+  isYetToJoin,
+  versionForNewMember,
+  unschedulableMembers,
+} from '../../gates/new-members.ts';
+import { act, actIfAny, wait, withLowPriority, type Rule } from '../../gates/rule.ts';
+import { explainStuckPods } from '../../gates/terminating.ts';
 import { versionAllowedNow } from '../../gates/version-gate.ts';
-import type { Member } from '../../observed/member.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { createPodStep, stepsToUpdate } from '../../steps/member.ts';
 import { deletePod } from '../../steps/pod.ts';
-import { targetOf, type Step } from '../../steps/step.ts';
+import { stepTargetOf, type Step } from '../../steps/step.ts';
 import { renewTicket } from '../../steps/ticket.ts';
 
-export const pods: Rule = {
+export const podsRule: Rule = {
   name: 'pods',
   does: 'Creates missing Pods, and replaces Pods that have ended or cannot run, also without quorum.',
   avoids: 'A cluster stays down because it is down, or a member runs on the disk of another one.',
   decide: (o) =>
     isHibernated(o)
       ? undefined
-      : (deleteEnded(o) ?? makeRoom(o) ?? recreateFailing(o) ?? createMissing(o) ?? waitForDeleted(o)),
+      : (deleteFinishedPod(o) ??
+        preemptNewMembers(o) ??
+        recreateFailingPods(o) ??
+        createMissingPods(o) ??
+        waitForTerminatingPods(o)),
 };
 
 /**
  * Deletes a Pod that has ended for good, for example by an eviction: it never restarts, and keeps its name. Where its PVC is being deleted, the Pod
  * stays: the data would be lost with it.
  */
-function deleteEnded(o: Observed) {
+function deleteFinishedPod(o: Observed) {
   const ended = o.members.find(
-    (m) => m.pod?.finished === true && !m.pod.deleting && m.claim?.deleting !== true && !isFormer(o, m),
+    (m) => m.pod?.finished === true && !m.pod.deleting && m.claim?.deleting !== true && !isFormerMember(o, m),
   );
   if (ended?.pod === undefined) return undefined;
   const { message } = ended.pod.container;
@@ -52,14 +61,14 @@ function deleteEnded(o: Observed) {
  * Deletes the Pods of new members while an established member lacks room, on a node or in a quota. A new member can have taken that room, and can never
  * join without the other. It keeps its PVC, and gets another Pod when every established member is scheduled.
  */
-function makeRoom(o: Observed) {
-  const waiting = withoutPlace(o);
+function preemptNewMembers(o: Observed) {
+  const waiting = unschedulableMembers(o);
   if (waiting.length === 0) return undefined;
-  const steps = o.members.filter((m) => isNew(o, m)).flatMap(deletePod);
-  const names = listedShortly(steps.map(targetOf));
+  const steps = o.members.filter((m) => isYetToJoin(o, m)).flatMap(deletePod);
+  const names = formatShortList(steps.map(stepTargetOf));
   return actIfAny(
     'MakingRoom',
-    `The operator deletes the Pods of new members, because ${namesOf(waiting)} possibly needs their place: ${names}.`,
+    `The operator deletes the Pods of new members, because ${formatMemberNames(waiting)} possibly needs their place: ${names}.`,
     steps,
   );
 }
@@ -69,11 +78,11 @@ function makeRoom(o: Observed) {
  * request, a removed flag. Replacing such Pods costs nothing, because none of them works, and it needs no quorum. If another member runs the same spec,
  * the spec is not the cause, and the Pod keeps it: a failing Pod of the new spec would look like a fault of the new spec.
  */
-function recreateFailing(o: Observed) {
+function recreateFailingPods(o: Observed) {
   if (specProblems(o).length > 0) return undefined;
-  const failing = o.members.filter((m) => isFailing(m) && (isUnready(o, m) || runsNowhere(o, m)));
-  const steps = failing.flatMap((m) => withCurrentSpec(o, m));
-  const names = listedShortly([...new Set(steps.map(targetOf))]);
+  const failing = o.members.filter((m) => isFailing(m) && (isUnreadyNewMember(o, m) || isSpecRunningNowhere(o, m)));
+  const steps = failing.flatMap((m) => updateFailingPodSteps(o, m));
+  const names = formatShortList([...new Set(steps.map(stepTargetOf))]);
   return actIfAny(
     'RecreatingPods',
     `The spec has changed, so the operator replaces Pods that do not run: ${names}.`,
@@ -82,37 +91,37 @@ function recreateFailing(o: Observed) {
 }
 
 /** Whether no member runs with the spec of this Pod, so that the spec can be the cause of its failure. */
-const runsNowhere = (o: Observed, m: Member): boolean =>
-  (mayHavePod(o, m) || isInMemory(o, m)) && !o.members.some((other) => runsTheSame(other, m));
+const isSpecRunningNowhere = (o: Observed, m: ObservedMember): boolean =>
+  (mayHavePod(o, m) || isInMemory(o, m)) && !o.members.some((other) => runsWithSameSpec(other, m));
 
 /** The steps that give a failing Pod the current spec and version, unless that would lose data in memory. */
-function withCurrentSpec(o: Observed, m: Member): Step[] {
+function updateFailingPodSteps(o: Observed, m: ObservedMember): Step[] {
   if (!followsSpec(o, m.name)) return [];
-  const version = isNewMember(o, m) ? versionOfNew(o) : (versionBefore(o, m) ?? versionAllowedNow(o, m));
+  const version = isNewMember(o, m) ? versionForNewMember(o) : (rollbackVersionOf(o, m) ?? versionAllowedNow(o, m));
   // Another image keeps the Pod, and with it the data in memory.
   if (version === undefined || (isInMemory(o, m) && !isNewMember(o, m) && needsNewPod(o, m, version))) return [];
-  return differs(o, m, version) ? stepsToUpdate(o, m, version, deletePod) : [];
+  return differsFromSpecAt(o, m, version) ? stepsToUpdate(o, m, version, deletePod) : [];
 }
 
 /**
  * The version to go back to without quorum: the member never answered with the version that is noted for it, and the spec names the earlier one again.
  * If the member did run, etcd refuses to start with the earlier version, and changes no data.
  */
-function versionBefore(o: Observed, m: Member): string | undefined {
+function rollbackVersionOf(o: Observed, m: ObservedMember): string | undefined {
   const { spec, status } = o.cluster;
   const isBack = !o.membership.known && m.latch.version !== spec.version && status?.version === spec.version;
   return isBack ? spec.version : undefined;
 }
 
 /** Whether a new member lacks a node, a volume or an image. That others run with the same spec proves nothing: they run elsewhere. */
-const isUnready = (o: Observed, m: Member): boolean =>
+const isUnreadyNewMember = (o: Observed, m: ObservedMember): boolean =>
   isNewMember(o, m) && !isReadyToStart(m) && (mayHavePod(o, m) || isInMemory(o, m));
 
-const runsTheSame = (other: Member, m: Member): boolean =>
+const runsWithSameSpec = (other: ObservedMember, m: ObservedMember): boolean =>
   other.pod?.container.state === 'running' && hasSameSpec(other, m);
 
 /** Whether the Pod is pending, has exited, or waits for a ticket that does not exist, and so has never run. */
-const isFailing = ({ pod, ticket }: Member): boolean =>
+const isFailing = ({ pod, ticket }: ObservedMember): boolean =>
   pod !== undefined &&
   !pod.deleting &&
   (['pending', 'exited'].includes(pod.container.state) ||
@@ -122,13 +131,13 @@ const isFailing = ({ pod, ticket }: Member): boolean =>
  * Creates the missing Pods of members. If all Pods are missing, they are sometimes created one after another. The first ones then start without the
  * check at boot as well.
  */
-function createMissing(o: Observed) {
+function createMissingPods(o: Observed) {
   const missing = o.members.filter(
     (m) =>
       m.pod === undefined &&
       mayHavePod(o, m) &&
       hasCertificates(o, currentTLS(m)) &&
-      (haveAllPlaces(o) || !isNew(o, m)),
+      (areAllMembersScheduled(o) || !isYetToJoin(o, m)),
   );
   const starting = o.members.filter((m) => m.pod?.container.state === 'pending' && startsUnchecked(o, m));
   const steps = [
@@ -136,31 +145,34 @@ function createMissing(o: Observed) {
     ...missing.flatMap((m): Step[] =>
       m.latch.version === undefined
         ? []
-        : [...renewTicket(o, m), createPodStep(o, { member: m.name, version: m.latch.version, role: roleOf(m) })],
+        : [
+            ...renewTicket(o, m),
+            createPodStep(o, { member: m.name, version: m.latch.version, role: initialRoleOf(m) }),
+          ],
     ),
   ];
-  const names = listedShortly([...new Set(steps.map(targetOf))]);
+  const names = formatShortList([...new Set(steps.map(stepTargetOf))]);
   const which =
     steps.length > 0 && missing.every((m) => !wasKnown(m))
       ? 'Pods of new members'
       : 'missing Pods, with the same PVCs as before';
   const doing = actIfAny('CreatingPods', `The operator creates ${which}: ${names}.`, steps);
   // If a quota refuses them, other new members that are ready join meanwhile. First members start together.
-  return missing.length > 0 && missing.every((m) => isNew(o, m)) ? yielding(doing) : doing;
+  return missing.length > 0 && missing.every((m) => isYetToJoin(o, m)) ? withLowPriority(doing) : doing;
 }
 
 /** The role label of a new Pod. The members of a standby are voters from the start. */
-const roleOf = (m: Member): Role =>
+const initialRoleOf = (m: ObservedMember): Role =>
   m.listed?.isLearner === false || (m.listed === undefined && (hasStarted(m) || m.latch.standby !== undefined))
     ? 'voter'
     : 'learner';
 
-function waitForDeleted(o: Observed) {
+function waitForTerminatingPods(o: Observed) {
   const ending = o.members.filter((m) => m.pod?.deleting === true && (m.listed !== undefined || mayHavePod(o, m)));
   if (ending.length === 0) return undefined;
-  const names = namesOf(ending);
+  const names = formatMemberNames(ending);
   return wait('WaitingForDeletedPods', `Deleted Pods are still terminating: ${names}.`, {
     ...(ending.some((m) => mayHavePod(o, m)) ? { next: 'The operator then creates new Pods.' } : {}),
-    ...whyPodsStay(o, ending),
+    ...explainStuckPods(o, ending),
   });
 }

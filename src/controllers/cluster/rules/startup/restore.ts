@@ -6,34 +6,34 @@ import { clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { isReadyToStart } from '../../assess/members.ts';
 import { hasOtherClaim } from '../../assess/new-members.ts';
 import { survivorOf } from '../../assess/survivor.ts';
-import { troubleOf } from '../../assess/troubles.ts';
+import { memberProblem } from '../../assess/troubles.ts';
 import { canGrow } from '../../assess/volumes.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { kubectl } from '../../gates/commands.ts';
 import { startsEmpty } from '../../gates/new-members.ts';
-import { followVersion } from '../../gates/restore/recovery-version.ts';
+import { reconcileRecoveryVersion } from '../../gates/restore/recovery-version.ts';
 import {
-  dataIn,
+  describeRestoredData,
   isOfDeletedSnapshot,
   restoreData,
-  snapshotRecreated,
+  snapshotRecreatedMessage,
   waitForData,
-  whatIsMissing,
-  type Purpose,
+  waitForRestorePrerequisites,
+  type RestoreContext,
 } from '../../gates/restore/restore.ts';
-import { act, actIfAny, stalled, wait, type Held, type Rule, type Verdict } from '../../gates/rule.ts';
-import type { Member } from '../../observed/member.ts';
+import { act, actIfAny, stalled, wait, type Held, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { restoredIn } from '../../observed/restore/reached.ts';
-import { deleteClaim, placeLatch } from '../../steps/claim.ts';
+import { restoreResultOf } from '../../observed/restore/reached.ts';
+import { deleteClaim, latchStorageUIDs } from '../../steps/claim.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
-import { makeMemberToRestore } from '../../steps/member.ts';
+import { createMemberToRestoreSteps } from '../../steps/member.ts';
 import { deleteRestorePod } from '../../steps/other-pods.ts';
-import { deletePod, touch } from '../../steps/pod.ts';
+import { deletePod, touchPod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { voidTicket } from '../../steps/ticket.ts';
 
-export const restore: Rule = {
+export const restoreRule: Rule = {
   name: 'restore',
   does: 'Restores data to the volume of the first member, and then starts this member alone. The data comes from a snapshot, or from an old member after a loss of quorum.',
   avoids: 'A cluster starts empty, or with a part of the data.',
@@ -46,19 +46,19 @@ export const restore: Rule = {
 };
 
 /** Creates the PVC of the first member, restores the data to it, and starts the member. */
-function restoreFirstMember(o: Observed, record: Bootstrap): Verdict | undefined {
-  const purpose = newCluster(o, record);
+function restoreFirstMember(o: Observed, record: Bootstrap): RuleVerdict | undefined {
+  const purpose = newClusterRestoreContext(o, record);
   const [name = ''] = record.members;
   const first = o.members.find((m) => m.name === name);
-  if (first?.claim === undefined) return createClaim(o, purpose, { name, ticket: first?.ticket });
+  if (first?.claim === undefined) return createFirstMemberClaim(o, purpose, { name, ticket: first?.ticket });
   if (first.claim.deleting)
     return waitForData(purpose, `The PVC ${name} is being deleted. The operator then creates another one.`);
   return (
     replaceClaim(o, first) ??
     growVolume(o, record, first) ??
-    followVersion(o, record, first) ??
+    reconcileRecoveryVersion(o, record, first) ??
     restoreData(o, purpose, first) ??
-    start(o, record, first)
+    startRestoredMember(o, record, first)
   );
 }
 
@@ -66,10 +66,10 @@ function restoreFirstMember(o: Observed, record: Bootstrap): Verdict | undefined
  * Deletes the PVC if its EtcdSnapshot was recreated, or if it is still pending and the storage spec has changed. After a loss of quorum the member names
  * are final, but a PVC without a volume has no data, so a wrong class can be corrected.
  */
-function replaceClaim(o: Observed, m: Member): Verdict | undefined {
+function replaceClaim(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   // Only until the start of the member is noted: after that, the operator no longer reads the EtcdSnapshot.
   if (isOfDeletedSnapshot(o, m))
-    return actIfAny('RestoringSnapshot', snapshotRecreated, [
+    return actIfAny('RestoringSnapshot', snapshotRecreatedMessage, [
       ...deleteRestorePod(m),
       ...deleteClaim(m),
       ...deletePod(m),
@@ -83,18 +83,18 @@ function replaceClaim(o: Observed, m: Member): Verdict | undefined {
 }
 
 /** Expands the volume if the user has raised `storage.size` because the data needs more room. No member runs yet, so the rule `storage` is skipped. */
-function growVolume(o: Observed, record: Bootstrap, m: Member): Verdict | undefined {
+function growVolume(o: Observed, record: Bootstrap, m: ObservedMember): RuleVerdict | undefined {
   const { size } = o.cluster.spec.storage;
   if (m.claim === undefined || !canGrow(o, m)) return undefined;
   return act(
     'GrowingVolume',
-    `The operator requests ${size} for the volume of ${m.name}, which gets ${dataIn(record)}.`,
+    `The operator requests ${size} for the volume of ${m.name}, which gets ${describeRestoredData(record)}.`,
     [{ kind: 'GrowClaim', member: m.name, uid: m.claim.uid, size }],
   );
 }
 
 /** The advice for a recovery that always fails. Of the other survivors, the one with the longest log is next. */
-function otherSource(o: Observed, record: Bootstrap): string {
+function otherSourceAdvice(o: Observed, record: Bootstrap): string {
   const chosen = survivorOf(o, record) ?? '';
   const note = `annotate pvc ${chosen} --overwrite ${annotations.lastEntry}=0/0`;
   const other =
@@ -104,37 +104,43 @@ function otherSource(o: Observed, record: Bootstrap): string {
   return `Correct a wrong setting of the Pod in the spec, for example in \`backup.agent\` or \`pod\`. Only if nothing helps, ${other}.`;
 }
 
-const newCluster = (o: Observed, record: Bootstrap): Purpose => ({
+const newClusterRestoreContext = (o: Observed, record: Bootstrap): RestoreContext => ({
   record,
   impact: 'The new cluster does not start',
   next: 'The first member then starts.',
   correct:
-    record.survivors === undefined ? 'To change the restore, edit `spec.bootstrap.restore`.' : otherSource(o, record),
+    record.survivors === undefined
+      ? 'To change the restore, edit `spec.bootstrap.restore`.'
+      : otherSourceAdvice(o, record),
   lacks: ['running members'],
 });
 
-function createClaim(
+function createFirstMemberClaim(
   o: Observed,
-  purpose: Purpose,
-  { name, ticket }: Pick<Member, 'name'> & { readonly ticket: Member['ticket'] | undefined },
-): Verdict | undefined {
+  purpose: RestoreContext,
+  { name, ticket }: Pick<ObservedMember, 'name'> & { readonly ticket: ObservedMember['ticket'] | undefined },
+): RuleVerdict | undefined {
   const { version, startTime, survivors, storage } = purpose.record;
   // After a loss of quorum, the start is noted when the old members end. The new one starts with its ticket.
   const hasStarted = survivors === undefined ? startTime !== undefined : ticket !== undefined;
-  if (hasStarted) return interrupted(o, name);
+  if (hasStarted) return stallOnLostVolume(o, name);
   return (
-    whatIsMissing(o, purpose) ??
+    waitForRestorePrerequisites(o, purpose) ??
     actIfAny(
       'CreatingMembers',
       `The operator creates the PVC of the first member, ${name}.`,
-      makeMemberToRestore(o, { member: name, version, ...(survivors === undefined ? {} : { size: storage.size }) }),
-      { next: `The PVC then gets ${dataIn(purpose.record)}.` },
+      createMemberToRestoreSteps(o, {
+        member: name,
+        version,
+        ...(survivors === undefined ? {} : { size: storage.size }),
+      }),
+      { next: `The PVC then gets ${describeRestoredData(purpose.record)}.` },
     )
   );
 }
 
 /** Stalls if the first member lost its volume after its start. With another one, it would have to be restored again under its old identity. */
-const interrupted = (o: Observed, name: string): Held =>
+const stallOnLostVolume = (o: Observed, name: string): Held =>
   stalled(
     'BootstrapInterrupted',
     `The new cluster cannot start: ${name} lost the disk. The data still exists where it came from.`,
@@ -145,23 +151,27 @@ const interrupted = (o: Observed, name: string): Held =>
   );
 
 /** Starts the member with a ticket that is voided from the start, because it has its data. Without the data, etcd would refuse to start. */
-function start(o: Observed, record: Bootstrap, first: Member): Verdict | undefined {
+function startRestoredMember(o: Observed, record: Bootstrap, first: ObservedMember): RuleVerdict | undefined {
   if (first.ticket !== undefined) {
-    return wait('WaitingForStart', `The first member is starting: ${first.name} (${troubleOf(first)}).`, {
+    return wait('WaitingForStart', `The first member is starting: ${first.name} (${memberProblem(first)}).`, {
       lacks: ['started members'],
     });
   }
   if (!isReadyToStart(first)) {
-    return wait('WaitingForMembers', `The first member is not ready to start: ${first.name} (${troubleOf(first)}).`, {
-      lacks: ['running members'],
-    });
+    return wait(
+      'WaitingForMembers',
+      `The first member is not ready to start: ${first.name} (${memberProblem(first)}).`,
+      {
+        lacks: ['running members'],
+      },
+    );
   }
-  const bootstrap = { ...record, ...restoredIn(first.latch), startTime: rfc3339(o.now) };
+  const bootstrap = { ...record, ...restoreResultOf(first.latch), startTime: rfc3339(o.now) };
   const steps: readonly Step[] = [
     ...(record.startTime === undefined ? [{ kind: 'RecordBootstrap', bootstrap } as const] : []),
-    ...placeLatch(first),
+    ...latchStorageUIDs(first),
     voidTicket(o, first),
-    ...touch(o, first),
+    ...touchPod(o, first),
   ];
-  return actIfAny('StartingMembers', `The operator starts ${first.name} with ${dataIn(record)}.`, steps);
+  return actIfAny('StartingMembers', `The operator starts ${first.name} with ${describeRestoredData(record)}.`, steps);
 }

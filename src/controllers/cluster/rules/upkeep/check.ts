@@ -2,22 +2,22 @@
 // operator and the EtcdOperation.
 import { openChecks, runningCheck } from '../../assess/check.ts';
 import { leaderOf } from '../../assess/members.ts';
-import { act, wait, yielding, type Rule, type Verdict } from '../../gates/rule.ts';
+import { act, wait, withLowPriority, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import type { Observed } from '../../observed/observed.ts';
 
-export const check: Rule = {
+export const performanceCheckRule: Rule = {
   name: 'check',
   does: 'Lets one EtcdOperation of type CheckPerformance run at a time, and deletes its keys afterwards.',
   avoids: 'The keys of a test stay in etcd, or their deletion makes other writers wait.',
   decide(o) {
     const { operation } = o.cluster.status?.check ?? {};
-    if (operation === undefined) return begin(o);
-    return runningCheck(o) === undefined ? clean(o, operation) : undefined;
+    if (operation === undefined) return beginCheck(o);
+    return runningCheck(o) === undefined ? cleanUpCheck(o, operation) : undefined;
   },
 };
 
 /** Records the first open CheckPerformance in the status, which lets it run. */
-function begin(o: Observed): Verdict | undefined {
+function beginCheck(o: Observed): RuleVerdict | undefined {
   const [first] = openChecks(o);
   if (first?.check === undefined) return undefined;
   const note = { operation: first.operation, uid: first.check.uid };
@@ -25,7 +25,7 @@ function begin(o: Observed): Verdict | undefined {
 }
 
 /** Deletes the keys of a finished test once its agent has ended, and then clears it from the status. */
-function clean(o: Observed, operation: string): Verdict | undefined {
+function cleanUpCheck(o: Observed, operation: string): RuleVerdict | undefined {
   const [left, leader] = [o.leftByCheck, leaderOf(o)];
   const message = `The operator deletes the keys of the test ${operation}.`;
   if (left === undefined || leader === undefined)
@@ -33,7 +33,7 @@ function clean(o: Observed, operation: string): Verdict | undefined {
   if (left.hasAgent)
     return wait('DeletingCheckKeys', message, { next: 'The operator begins when the agent of the test has ended.' });
   if (left.keys === 0) return act('DeletingCheckKeys', message, [{ kind: 'RecordCheck' }]);
-  return yielding(
+  return withLowPriority(
     act('DeletingCheckKeys', message, [{ kind: 'DeleteCheckKeys', member: leader.name, left: left.keys }]),
   );
 }

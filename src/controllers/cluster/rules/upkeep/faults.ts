@@ -1,26 +1,26 @@
 // Fault injection: ends the Pod of the leader for a CheckPerformance. The usual rules repair. A fault that is not safe in its time is left out, and the verdict
 // says so.
-import { checkIn } from '../../../../crd/schema/check-asked.ts';
+import { checkRequestOf } from '../../../../crd/schema/check-asked.ts';
 import type { CheckNote, Fault } from '../../../../crd/schema/check.ts';
-import { milliseconds } from '../../../../values/time.ts';
+import { parseTimeMs } from '../../../../values/time.ts';
 import { runningCheck } from '../../assess/check.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import { healthyVoters, isOnCordonedNode, leaderOf, voterCount } from '../../assess/members.ts';
-import { membersBehind } from '../../assess/outdated.ts';
-import { closedNow } from '../../assess/wanted.ts';
-import { act, yielding, type Act, type Rule } from '../../gates/rule.ts';
-import type { Member } from '../../observed/member.ts';
+import { membersToUpdate } from '../../assess/outdated.ts';
+import { windowClosedNow } from '../../assess/wanted.ts';
+import { act, withLowPriority, type Act, type Rule } from '../../gates/rule.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import type { Task } from '../../observed/operation.ts';
+import type { OpenOperationTask } from '../../observed/operation.ts';
 
-export const faults: Rule = {
+export const faultsRule: Rule = {
   name: 'faults',
   does: 'Stops or kills the leader while a CheckPerformance writes.',
   avoids: 'A test costs the quorum or the data of a member, or ends a leader twice.',
   decide(o) {
     const [task, note] = [runningCheck(o), o.cluster.status?.check];
-    if (task === undefined || note === undefined || isPastWrites(o, task)) return undefined;
-    return noteEnd(o, note) ?? yielding(makeFault(o, task, note));
+    if (task === undefined || note === undefined || isWritePhaseOver(o, task)) return undefined;
+    return recordInjectedFault(o, note) ?? withLowPriority(injectFault(o, task, note));
   },
 };
 
@@ -28,14 +28,14 @@ export const faults: Rule = {
  * Whether the test has finished writing. A Pod that has gone by now has possibly gone after the last write. Then nobody has measured the fault, and it
  * must not count.
  */
-const isPastWrites = ({ now }: Observed, { spec, check }: Task): boolean =>
-  now - milliseconds(check?.writingTime ?? '') > checkIn(spec).durationMs;
+const isWritePhaseOver = ({ now }: Observed, { spec, check }: OpenOperationTask): boolean =>
+  now - parseTimeMs(check?.writingTime ?? '') > checkRequestOf(spec).durationMs;
 
 /**
  * Records a fault as done once its Pod is gone or terminating. The note names the Pod before its eviction, so a fault counts once, wherever the operator
  * is killed.
  */
-function noteEnd({ members }: Observed, { ending, ...note }: CheckNote): Act | undefined {
+function recordInjectedFault({ members }: Observed, { ending, ...note }: CheckNote): Act | undefined {
   if (ending === undefined || members.some(({ pod }) => pod?.uid === ending.podUID && !pod.deleting)) return undefined;
   const { type, member } = ending;
   const next = { ...note, faults: [...(note.faults ?? []), { type, member }] };
@@ -43,9 +43,9 @@ function noteEnd({ members }: Observed, { ending, ...note }: CheckNote): Act | u
 }
 
 /** Evicts or kills the leader's Pod, if a fault is due and safe. */
-function makeFault(o: Observed, task: Task, note: CheckNote): Act | undefined {
+function injectFault(o: Observed, task: OpenOperationTask, note: CheckNote): Act | undefined {
   const [type, leader] = [dueFault(o, task, note.faults?.length ?? 0), leaderOf(o)];
-  if (type === undefined || leader?.pod === undefined || !isSafe(o, leader, task)) return undefined;
+  if (type === undefined || leader?.pod === undefined || !isFaultSafe(o, leader, task)) return undefined;
   const [member, uid] = [leader.name, leader.pod.uid];
   return act('EndingLeader', `The test ${note.operation} ends the leader ${member}: ${type}.`, [
     { kind: 'RecordCheck', note: { ...note, ending: { type, member, podUID: uid } } },
@@ -57,23 +57,23 @@ function makeFault(o: Observed, task: Task, note: CheckNote): Act | undefined {
 const [firstMs, lastMs] = [3_000, 8_000];
 
 /** The next fault, if its time has come. Faults are spread evenly over the test. */
-function dueFault({ now }: Observed, { spec, check }: Task, happened: number): Fault | undefined {
-  const { faults: all, durationMs } = checkIn(spec);
-  const elapsedMs = now - milliseconds(check?.writingTime ?? '');
+function dueFault({ now }: Observed, { spec, check }: OpenOperationTask, happened: number): Fault | undefined {
+  const { faults: all, durationMs } = checkRequestOf(spec);
+  const elapsedMs = now - parseTimeMs(check?.writingTime ?? '');
   const dueMs = firstMs + (happened * (durationMs - firstMs - lastMs)) / all.length;
   return elapsedMs >= dueMs && elapsedMs <= durationMs - lastMs ? all[happened] : undefined;
 }
 
 /** Whether the leader may be stopped now. Not on a cordoned node: the new Pod gets no node if its volume belongs to that one. */
-const isSafe = (o: Observed, leader: Member, { spec }: Task): boolean =>
-  isWhole(o) &&
+const isFaultSafe = (o: Observed, leader: ObservedMember, { spec }: OpenOperationTask): boolean =>
+  isFullyHealthy(o) &&
   !isInMemory(o, leader) &&
   !isOnCordonedNode(o, leader) &&
-  (spec.ignoreWindow || closedNow(o) === undefined);
+  (spec.ignoreWindow || windowClosedNow(o) === undefined);
 
 /** Whether there are three voters or more, all ready and on the current spec, and the PodDisruptionBudget allows an eviction. */
-function isWhole(o: Observed): boolean {
+function isFullyHealthy(o: Observed): boolean {
   const serving = healthyVoters(o).filter(({ pod }) => pod?.ready === true && !pod.deleting);
-  const isCalm = membersBehind(o).length === 0 && o.budget?.status?.disruptionsAllowed !== 0;
+  const isCalm = membersToUpdate(o).length === 0 && o.budget?.status?.disruptionsAllowed !== 0;
   return serving.length >= 3 && serving.length === voterCount(o) && isCalm;
 }

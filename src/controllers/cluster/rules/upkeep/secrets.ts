@@ -2,11 +2,11 @@
 import { haveAllCertificates } from '../../assess/tls.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import type { Rule } from '../../gates/rule.ts';
-import { wrongSecret } from '../../gates/tls.ts';
+import { reportCertificateProblem } from '../../gates/tls.ts';
 
-export const secrets: Rule = {
+export const secretsRule: Rule = {
   name: 'secrets',
   does: 'Reports Secrets for TLS that members cannot use.',
   avoids: 'Certificates end, or an edit has no effect, and the status does not say so.',
-  decide: (o) => (isHibernated(o) || !haveAllCertificates(o) ? undefined : wrongSecret(o)),
+  decide: (o) => (isHibernated(o) || !haveAllCertificates(o) ? undefined : reportCertificateProblem(o)),
 };

@@ -1,15 +1,15 @@
 // Steps on the accounts of EtcdUsers. The seed of their passwords goes from its Secret to etcd's client, and never into a plan.
-import { seedKey, seedName, type Turn } from '../../../../crd/helpers/grants.ts';
+import { passwordSeedKey, passwordSeedSecretName, type PasswordGeneration } from '../../../../crd/helpers/grants.ts';
 import { KubeError } from '../../../../errors.ts';
-import { configMaps, secrets, type ConfigMap, type ObjectMeta } from '../../../../kube/objects.ts';
-import { quoted } from '../../../../values/sentence.ts';
+import { configMapKind, secretKind, type ConfigMap, type ObjectMeta } from '../../../../kube/objects.ts';
+import { quoteIfUnusual } from '../../../../values/sentence.ts';
 import type { AccountChange } from '../../assess/auth/account-logins.ts';
-import { isRemoval, targets } from '../../assess/auth/grants.ts';
+import { isRemovalChange, sharedStepTargets } from '../../assess/auth/grants.ts';
 import { clusterName } from '../../assess/identity.ts';
-import { seedOf } from '../../observed/auth/grants.ts';
+import { seedFacts } from '../../observed/auth/grants.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { at, withUID, type Clients, type Definitions } from '../definition.ts';
-import { endpoint } from '../etcd.ts';
+import { namespacedName, withUID, type StepClients, type StepDefinitions } from '../definition.ts';
+import { memberEndpoint } from '../etcd.ts';
 
 /** A step on the etcd account of an EtcdUser, the ConfigMap of grants, or the seed Secret. */
 export type GrantStep =
@@ -26,53 +26,54 @@ export type GrantStep =
   | { readonly kind: 'CreateSeed'; readonly metadata: ObjectMeta }
   | { readonly kind: 'OwnSeed'; readonly metadata: Pick<ObjectMeta, 'uid' | 'ownerReferences'> };
 
-export const grantSteps: Definitions<GrantStep> = {
+export const grantSteps: StepDefinitions<GrantStep> = {
   ChangeAccount: {
     execute: (clients, o, step) =>
       step.changes.reduce(
         (before: Promise<unknown>, change) =>
           before.then(() =>
             'entry' in change
-              ? clients.etcd.changeAuthentication(endpoint(o, step.via), change.entry, change.isWanted)
-              : setPassword(clients, o, step, change.password),
+              ? clients.etcd.changeAuthentication(memberEndpoint(o, step.via), change.entry, change.isWanted)
+              : setDerivedPassword(clients, o, step, change.password),
           ),
         Promise.resolve(),
       ),
-    words: ({ via, user }) => `asks ${via} to update the user ${quoted(user)} and its role`,
+    words: ({ via, user }) => `asks ${via} to update the user ${quoteIfUnusual(user)} and its role`,
     // Only a consistent list proves that an EtcdUser has gone.
-    isFinal: ({ changes }) => changes.some(isRemoval),
+    isFinal: ({ changes }) => changes.some(isRemovalChange),
     target: ({ user }) => `user ${user}`,
   },
   NoteGrants: {
     execute: ({ kube }, _, { notes, uid }) =>
-      uid === undefined ? kube.create(configMaps, notes) : kube.apply(configMaps, withUID(notes, uid)),
+      uid === undefined ? kube.create(configMapKind, notes) : kube.apply(configMapKind, withUID(notes, uid)),
     words: ({ notes }) => `notes in ConfigMap ${notes.metadata?.name ?? ''} what EtcdUsers have`,
-    target: () => targets.notes,
+    target: () => sharedStepTargets.notes,
   },
   CreateSeed: {
     execute: ({ kube, etcd }, _, { metadata }) =>
-      kube.create(secrets, { metadata, immutable: true, data: { [seedKey]: btoa(etcd.randomPassword()) } }),
+      kube.create(secretKind, { metadata, immutable: true, data: { [passwordSeedKey]: btoa(etcd.randomPassword()) } }),
     words: ({ metadata }) => `creates Secret ${metadata.name ?? ''}, from which the passwords of EtcdUsers follow`,
-    target: () => targets.seed,
+    target: () => sharedStepTargets.seed,
   },
   OwnSeed: {
-    execute: ({ kube }, o, { metadata }) => kube.patch(secrets, at(o, seedName(clusterName(o).name)), { metadata }),
+    execute: ({ kube }, o, { metadata }) =>
+      kube.patch(secretKind, namespacedName(o, passwordSeedSecretName(clusterName(o).name)), { metadata }),
     words: () => 'makes the PVCs owners of the Secret from which the passwords of EtcdUsers follow',
-    target: () => targets.seed,
+    target: () => sharedStepTargets.seed,
   },
 };
 
 /** Sets a password that is derived from the seed. Fails with Conflict if the seed Secret has changed since the plan. */
-function setPassword(
-  { kube, etcd }: Clients,
+function setDerivedPassword(
+  { kube, etcd }: StepClients,
   o: Observed,
   { via, uid }: Extract<GrantStep, { kind: 'ChangeAccount' }>,
-  { username, turn, seed }: Turn,
+  { username, turn, seed }: PasswordGeneration,
 ): Promise<void> {
-  const name = seedName(clusterName(o).name);
-  return kube.get(secrets, at(o, name)).then((found) => {
-    const now = seedOf(found);
+  const name = passwordSeedSecretName(clusterName(o).name);
+  return kube.get(secretKind, namespacedName(o, name)).then((found) => {
+    const now = seedFacts(found);
     if (now.uid !== seed || !now.isUsable) throw new KubeError('Conflict', `Secret ${name} has changed`);
-    return etcd.setPassword(endpoint(o, via), username, { seed: found.data?.[seedKey] ?? '', uid, turn });
+    return etcd.setPassword(memberEndpoint(o, via), username, { seed: found.data?.[passwordSeedKey] ?? '', uid, turn });
   });
 }

@@ -3,19 +3,19 @@ import {
   feederKeyFile,
   type AddressedOrder,
   type FeederState,
-  type Order,
+  type FeederOrder,
 } from '../../../../agent/protocol/feed-task.ts';
 import type { StandbyPhase } from '../../../../crd/schema/etcdcluster.ts';
 import { EtcdError } from '../../../../errors.ts';
-import { pods, secrets } from '../../../../kube/objects.ts';
-import { createOneOf } from '../../../agent-pod/create.ts';
+import { podKind, secretKind } from '../../../../kube/objects.ts';
+import { createFirstAcceptedPod } from '../../../agent-pod/create.ts';
 import type { PodVariants } from '../../../agent-pod/pod.ts';
 import { clusterName } from '../../assess/identity.ts';
 import { feederLabels } from '../../desired/standby/feeder.ts';
 import { feederName } from '../../desired/names.ts';
-import { ownedMetadata } from '../../desired/user-fields.ts';
+import { ownedObjectMetadata } from '../../desired/user-fields.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { at, type Clients, type Definitions } from '../definition.ts';
+import { namespacedName, type StepClients, type StepDefinitions } from '../definition.ts';
 
 export type StandbyStep =
   | { readonly kind: 'SetPhase'; readonly phase: StandbyPhase }
@@ -34,15 +34,19 @@ export interface OrderStep {
 }
 
 /** Namespace and name of the feeder's Secret. */
-const secretOf = (o: Observed) => at(o, feederName(clusterName(o).name));
+const feederSecretKey = (o: Observed) => namespacedName(o, feederName(clusterName(o).name));
 
 /** Sends an order to the feeder, with the key from its Secret, and returns the feeder's state. */
-export const giveOrder = ({ kube, feeders }: Clients, o: Observed, { host, order }: OrderStep): Promise<FeederState> =>
+export const sendFeederOrder = (
+  { kube, feeders }: StepClients,
+  o: Observed,
+  { host, order }: OrderStep,
+): Promise<FeederState> =>
   kube
-    .get(secrets, secretOf(o))
+    .get(secretKind, feederSecretKey(o))
     .then(({ data }) => feeders.order({ host, key: atob(data?.[feederKeyFile] ?? '') }, order));
 
-export const standbySteps: Definitions<StandbyStep> = {
+export const standbySteps: StepDefinitions<StandbyStep> = {
   SetPhase: {
     // Nothing to do: the operator has just written the status.
     execute: () => Promise.resolve(),
@@ -50,32 +54,32 @@ export const standbySteps: Definitions<StandbyStep> = {
     target: ({ phase }) => phase,
   },
   CreateFeeder: {
-    execute: ({ kube }, _, step) => createOneOf(kube, step.pods),
+    execute: ({ kube }, _, step) => createFirstAcceptedPod(kube, step.pods),
     words: (step) => `creates the Pod ${step.pods.pod.metadata?.name ?? ''}, which feeds the copy`,
     target: () => 'feeder',
   },
   DeleteFeeder: {
-    execute: ({ kube }, o, { name, uid }) => kube.delete(pods, at(o, name), uid),
+    execute: ({ kube }, o, { name, uid }) => kube.delete(podKind, namespacedName(o, name), uid),
     words: ({ name, uid }) => `deletes the Pod ${name} with UID ${uid}`,
     target: ({ name }) => name,
   },
   CreateFeederKey: {
     execute({ kube, etcd }, o) {
-      const metadata = ownedMetadata(clusterName(o), secretOf(o).name, feederLabels(clusterName(o)));
+      const metadata = ownedObjectMetadata(clusterName(o), feederSecretKey(o).name, feederLabels(clusterName(o)));
       const data = { [feederKeyFile]: btoa(etcd.randomPassword()) };
-      return kube.create(secrets, { apiVersion: 'v1', kind: 'Secret', metadata, data });
+      return kube.create(secretKind, { apiVersion: 'v1', kind: 'Secret', metadata, data });
     },
     words: () => 'creates the Secret of the feeder with a random key',
     target: () => 'feeder',
   },
   DeleteFeederKey: {
-    execute: ({ kube }, o, { uid }) => kube.delete(secrets, secretOf(o), uid),
+    execute: ({ kube }, o, { uid }) => kube.delete(secretKind, feederSecretKey(o), uid),
     words: ({ uid }) => `deletes the Secret of the feeder with UID ${uid}`,
     target: () => 'feeder',
   },
   OrderFeeder: {
     execute: (clients, o, step) =>
-      giveOrder(clients, o, step).then((state) => {
+      sendFeederOrder(clients, o, step).then((state) => {
         // The steps behind this order let clients in.
         if (step.order.kind === 'TakeOver' && (state.refused !== undefined || state.switch?.phase !== 'TakenOver'))
           throw new EtcdError('Unavailable', 'the members have not taken over yet');
@@ -87,7 +91,7 @@ export const standbySteps: Definitions<StandbyStep> = {
 };
 
 /** The step that gives the feeder an order. None while no feeder answers. */
-export function orderFeeder({ standby }: Observed, order: Order): OrderStep[] {
+export function orderFeeder({ standby }: Observed, order: FeederOrder): OrderStep[] {
   const host = standby?.pods[0]?.running?.ip;
   if (standby?.state === undefined || host === undefined) return [];
   return [{ kind: 'OrderFeeder', host, order: { ...order, run: standby.state.run, stateTime: standby.state.time } }];

@@ -2,13 +2,13 @@
 import { etcdClusters } from '../../../../crd/kinds.ts';
 import { annotations, labels } from '../../../../crd/labels.ts';
 import type { SwitchStatus } from '../../../../crd/schema/switch.ts';
-import { pods, services } from '../../../../kube/objects.ts';
-import { copyToSwitch } from '../../assess/standby/copy-losses.ts';
+import { podKind, serviceKind } from '../../../../kube/objects.ts';
+import { standbyForSwitchOrder } from '../../assess/standby/copy-losses.ts';
 import { latchedClusterID } from '../../assess/identity.ts';
 import { switchID } from '../../assess/standby/switch.ts';
 import type { Observed } from '../../observed/observed.ts';
-import type { Owner } from '../../observed/standby/source-objects.ts';
-import { at, pairs, type Definitions } from '../definition.ts';
+import type { ObjectOwner } from '../../observed/standby/source-objects.ts';
+import { namespacedName, formatKeyValues, type StepDefinitions } from '../definition.ts';
 import { orderFeeder, type StandbyStep } from './standby.ts';
 
 /** The step that points a Service of the source at the members. */
@@ -21,7 +21,7 @@ export interface MoveService {
   /** `Early`: the Service does not wait for the kubelets to call the members ready. `Try`: a dry run of that. */
   readonly how: 'Try' | 'Early' | 'Usual';
   /** Only for a Service of an EtcdCluster: the owners that stay. Otherwise Kubernetes would delete the Service with the source. */
-  readonly owners?: readonly Owner[];
+  readonly owners?: readonly ObjectOwner[];
 }
 
 export type SwitchStep =
@@ -32,9 +32,9 @@ export type SwitchStep =
   | { readonly kind: 'DeleteOldPod'; readonly name: string; readonly uid: string; readonly dryRun?: true };
 
 /** The grace period for source Pods. It is short, because an etcd that shuts down waits for the open watches of its clients. */
-const graceSeconds = 1;
+const sourcePodGraceSeconds = 1;
 
-export const switchSteps: Definitions<SwitchStep> = {
+export const switchSteps: StepDefinitions<SwitchStep> = {
   RecordSwitch: {
     execute: () => Promise.resolve(),
     words: () => 'writes status.switch',
@@ -45,24 +45,27 @@ export const switchSteps: Definitions<SwitchStep> = {
       const unlabelled = { [labels.managedBy]: null, [labels.cluster]: null, [labels.clusterUID]: null };
       const released = owners && { ownerReferences: [...owners], labels: unlabelled };
       const spec = { selector, publishNotReadyAddresses: how !== 'Usual' || null };
-      return kube.patch(services, at(o, name), {
+      return kube.patch(serviceKind, namespacedName(o, name), {
         metadata: { uid, ...released },
         spec,
         dryRun: how === 'Try' || undefined,
       });
     },
     words: ({ name, selector, how, owners }) =>
-      `${how === 'Try' ? 'as a dry run, ' : ''}${owners === undefined ? '' : 'separates the Service from its EtcdCluster, and '}sets the selector of the Service ${name}${pairs(selector)}${how === 'Usual' ? '' : ', also for Pods that are not ready'}`,
+      `${how === 'Try' ? 'as a dry run, ' : ''}${owners === undefined ? '' : 'separates the Service from its EtcdCluster, and '}sets the selector of the Service ${name}${formatKeyValues(selector)}${how === 'Usual' ? '' : ', also for Pods that are not ready'}`,
     target: ({ name }) => name,
   },
   NoteReplaced: {
     execute: ({ kube }, o, { name, uid, note }) =>
-      kube.patch(etcdClusters, at(o, name), { metadata: { uid, annotations: { [annotations.replacedBy]: note } } }),
+      kube.patch(etcdClusters, namespacedName(o, name), {
+        metadata: { uid, annotations: { [annotations.replacedBy]: note } },
+      }),
     words: ({ name }) => `notes on the EtcdCluster ${name} which cluster has taken over`,
     target: ({ name }) => name,
   },
   DeleteOldPod: {
-    execute: ({ kube }, o, { name, uid, dryRun }) => kube.delete(pods, at(o, name), uid, { graceSeconds, dryRun }),
+    execute: ({ kube }, o, { name, uid, dryRun }) =>
+      kube.delete(podKind, namespacedName(o, name), uid, { graceSeconds: sourcePodGraceSeconds, dryRun }),
     words: ({ name, uid, dryRun }) =>
       `${dryRun === true ? 'as a dry run, ' : ''}deletes the old Pod ${name} with UID ${uid}, with a grace period of 1 s`,
     target: ({ name }) => name,
@@ -71,7 +74,7 @@ export const switchSteps: Definitions<SwitchStep> = {
 
 /** The step that orders the feeder to fence the source, take over, or roll back. None while no feeder answers. */
 export function orderSwitch(o: Observed, note: SwitchStatus, kind: 'Fence' | 'TakeOver' | 'TakeBack'): StandbyStep[] {
-  const [copy, clusterID] = [copyToSwitch(o), latchedClusterID(o)];
+  const [copy, clusterID] = [standbyForSwitchOrder(o), latchedClusterID(o)];
   if (clusterID === undefined) return [];
   const terms = { operation: switchID(note), clusterID, copy, answered: note.answered ?? [] };
   return orderFeeder(

@@ -1,7 +1,7 @@
 // A small cluster to compute objects of, as the API server would answer it; each test says only what differs.
 import type { EtcdClusterSpec } from '../../../../../src/crd/schema/etcdcluster.ts';
 import type { ClusterName } from '../../../../../src/controllers/cluster/desired/names.ts';
-import type { Settings } from '../../../../../src/process/settings.ts';
+import type { OperatorSettings } from '../../../../../src/process/settings.ts';
 import type { PodInput } from '../../../../../src/controllers/cluster/desired/pod.ts';
 
 export const cluster: ClusterName = {
@@ -11,7 +11,7 @@ export const cluster: ClusterName = {
   domain: 'cluster.local',
 };
 
-export const settings: Settings = {
+export const settings: OperatorSettings = {
   clusterDomain: 'cluster.local',
   etcdImageRepository: 'gcr.io/etcd-development/etcd',
   etcdImagePullSecrets: [],

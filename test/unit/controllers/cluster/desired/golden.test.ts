@@ -11,8 +11,12 @@ import { clusterNameOf, peerURL } from '../../../../../src/controllers/cluster/d
 import { desiredPod, type PodInput } from '../../../../../src/controllers/cluster/desired/pod.ts';
 import { desiredMemberService, desiredServices } from '../../../../../src/controllers/cluster/desired/services.ts';
 import { withDefaults } from '../../../../../src/crd/defaults.ts';
-import { joinTicket, newTicket, voidedTicket } from '../../../../../src/controllers/cluster/desired/ticket.ts';
-import { expectPrinted } from '../../../../support/screens.ts';
+import {
+  joinTicket,
+  bootstrapTicket,
+  desiredVoidedTicket,
+} from '../../../../../src/controllers/cluster/desired/ticket.ts';
+import { expectGolden } from '../../../../support/screens.ts';
 
 interface Input extends PodInput {
   readonly members: readonly string[];
@@ -35,7 +39,7 @@ describe('the objects for', () => {
     const text = objectsOf(input)
       .map((object) => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false, singleQuote: true }))
       .join('---\n');
-    expectPrinted(path, text);
+    expectGolden(path, text);
   });
 
   test('each output has its input', () => {
@@ -51,9 +55,9 @@ function objectsOf(input: Input): readonly object[] {
   return [
     ...(spec.storage.medium === 'Memory' ? [] : [desiredClaim(input)]),
     desiredPod(input),
-    newTicket({ ...own, members: list, token }),
+    bootstrapTicket({ ...own, members: list, token }),
     joinTicket({ ...own, members: list, token }),
-    voidedTicket(own),
+    desiredVoidedTicket(own),
     ...desiredServices({ cluster, spec }),
     desiredMemberService(cluster, member),
     ...(budget === undefined ? [] : [budget]),

@@ -9,8 +9,8 @@ import { desiredServices } from '../../../../../src/controllers/cluster/desired/
 import {
   isVoided,
   joinTicket,
-  newTicket,
-  voidedTicket,
+  bootstrapTicket,
+  desiredVoidedTicket,
 } from '../../../../../src/controllers/cluster/desired/ticket.ts';
 import type { EtcdClusterSpec } from '../../../../../src/crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../../../../src/crd/labels.ts';
@@ -110,21 +110,21 @@ describe('the ticket', () => {
       });
       expect(versionVariables(neither, version)).toEqual({});
       for (const ticket of [
-        newTicket({ ...own, options, members: [listed(member)], token: 't' }),
-        voidedTicket({ ...own, options }),
+        bootstrapTicket({ ...own, options, members: [listed(member)], token: 't' }),
+        desiredVoidedTicket({ ...own, options }),
       ])
         expect(ticket.data).toMatchObject(variable);
     }
   });
 
   test('is voided when no member can start with it', () => {
-    expect(isVoided(own, voidedTicket(own))).toBe(true);
+    expect(isVoided(own, desiredVoidedTicket(own))).toBe(true);
   });
 
   test.each([
-    ['a new one', newTicket({ ...own, members: [listed(member)], token: 't' })],
+    ['a new one', bootstrapTicket({ ...own, members: [listed(member)], token: 't' })],
     ['a ticket for joining', joinTicket({ ...own, members: [listed('shop-fghij'), listed(member)], token: 't' })],
-    ["another member's", voidedTicket({ ...own, member: 'shop-fghij' })],
+    ["another member's", desiredVoidedTicket({ ...own, member: 'shop-fghij' })],
     ['an empty one', { data: {} }],
     ['one without data', {}],
   ])('is not voided: %s', (_, ticket) => {

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { versionVariables } from '../../../../../src/controllers/cluster/desired/arguments.ts';
 import { desiredContainer } from '../../../../../src/controllers/cluster/desired/container.ts';
-import { desiredPod, hashesOf } from '../../../../../src/controllers/cluster/desired/pod.ts';
+import { desiredPod, podHashesOf } from '../../../../../src/controllers/cluster/desired/pod.ts';
 import { clusterLabels, memberHost } from '../../../../../src/controllers/cluster/desired/names.ts';
 import type { EtcdClusterSpec } from '../../../../../src/crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../../../../src/crd/labels.ts';
@@ -182,7 +182,7 @@ describe('the Pod', () => {
 });
 
 describe('the hash of the Pod', () => {
-  const podHash = (spec: EtcdClusterSpec, version: string) => hashesOf(spec, settings, version).pod;
+  const podHash = (spec: EtcdClusterSpec, version: string) => podHashesOf(spec, settings, version).pod;
   const before = podHash(exampleSpec(), '3.6.16');
   const { etcd, integrity, storage, resources } = exampleSpec();
 
@@ -235,12 +235,12 @@ describe('the hash of the Pod', () => {
   });
 
   test('changes with settings of the operator that change the Pod, and not with those that change only the image', () => {
-    const hashes = hashesOf(exampleSpec(), settings, '3.6.16');
-    const pulling = hashesOf(exampleSpec(), { ...settings, etcdImagePullSecrets: ['x'] }, '3.6.16');
+    const hashes = podHashesOf(exampleSpec(), settings, '3.6.16');
+    const pulling = podHashesOf(exampleSpec(), { ...settings, etcdImagePullSecrets: ['x'] }, '3.6.16');
     expect(pulling).toEqual({ pod: expect.not.stringMatching(hashes.pod), image: hashes.image });
-    const moved = hashesOf(exampleSpec(), { ...settings, etcdImageRepository: 'elsewhere/etcd' }, '3.6.16');
+    const moved = podHashesOf(exampleSpec(), { ...settings, etcdImageRepository: 'elsewhere/etcd' }, '3.6.16');
     expect(moved).toEqual({ pod: hashes.pod, image: expect.not.stringMatching(hashes.image) });
-    const born = hashesOf(exampleSpec(), { ...settings, clusterDomain: 'corp', defaultVersion: '3.7.3' }, '3.6.16');
+    const born = podHashesOf(exampleSpec(), { ...settings, clusterDomain: 'corp', defaultVersion: '3.7.3' }, '3.6.16');
     expect(born).toEqual(hashes);
   });
 

@@ -4,7 +4,7 @@ import {
   userFields,
   withInherited,
   patchOf,
-  fieldNamesNote,
+  fieldNamesAnnotation,
   removedFields,
 } from '../../../../../src/controllers/cluster/desired/user-fields.ts';
 import { cluster } from './example.ts';
@@ -15,14 +15,14 @@ const memory = 'labels:example.com/tier,labels:team,annotations:note,fields:traf
 
 describe('fields of the spec', () => {
   test('are noted by name, in a fixed order', () => {
-    expect(fieldNamesNote(gift)).toEqual({ [annotations.given]: memory });
-    expect(fieldNamesNote(userFields({ 'example.com/tier': 'z', team: 'b' }))).toEqual({
+    expect(fieldNamesAnnotation(gift)).toEqual({ [annotations.given]: memory });
+    expect(fieldNamesAnnotation(userFields({ 'example.com/tier': 'z', team: 'b' }))).toEqual({
       [annotations.given]: 'labels:example.com/tier,labels:team',
     });
   });
 
   test('leave no note if there are none', () => {
-    expect(fieldNamesNote(userFields())).toEqual({});
+    expect(fieldNamesAnnotation(userFields())).toEqual({});
   });
 
   test('never replace the labels by which the operator finds its objects', () => {

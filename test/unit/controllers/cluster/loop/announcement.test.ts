@@ -1,30 +1,32 @@
 // A learner whose raft snapshot has its own announcement serves clients late: the whole loop against fakes.
 import { expect, test } from '@jest/globals';
-import { pods, type Pod } from '../../../../../src/kube/objects.ts';
-import { all, edit, settled } from '../../../../support/loop/lifecycle.ts';
-import { expectWhole, untilSettled, untilTrue } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
+import { podKind, type Pod } from '../../../../../src/kube/objects.ts';
+import { listAll, editSpec, createSettled } from '../../../../support/loop/lifecycle.ts';
+import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 
 /** The fake kubelet numbers the containers of a Pod. */
 const startsOf = ({ status }: Pod): number => Number(status?.containerStatuses?.[0]?.containerID?.split('-').at(-1));
 const imageOf = ({ spec }: Pod): string => spec?.containers[0]?.image ?? '';
-const versionsIn = async (ground: Ground) => (await ground.cluster()).status?.members?.map(({ version }) => version);
+const versionsIn = async (ground: TestEnv) => (await ground.cluster()).status?.members?.map(({ version }) => version);
 
 /** Three voters become five, until the status says that a learner waits for its announcement. */
 async function untilOneWaits(
-  ground: Ground,
-  operator: Operator,
+  ground: TestEnv,
+  operator: TestOperator,
   electionTimeout = '1s',
   waitsMs = 16_000,
 ): Promise<Pod> {
   const etcd = { electionTimeout, autoCompaction: { mode: 'Periodic', period: '5m' } } as const;
-  await settled(ground, { size: 3, version: '3.6.15', etcd, recovery: { replaceAfter: '10s' } });
-  ground.etcd.missAnnouncements(waitsMs / Ground.moveMs);
+  await createSettled(ground, { size: 3, version: '3.6.15', etcd, recovery: { replaceAfter: '10s' } });
+  ground.etcd.missAnnouncements(waitsMs / TestEnv.moveMs);
   await ground.resize(5);
   const message = async () => (await ground.cluster()).status?.plan?.message ?? '';
-  await untilTrue(ground, operator, async () => (await message()).includes('until etcd has confirmed its address'));
+  await reconcileUntil(ground, operator, async () =>
+    (await message()).includes('until etcd has confirmed its address'),
+  );
   const told = await message();
-  const learner = (await all(ground, pods)).find(({ metadata }) => told.includes(metadata?.name ?? ''));
+  const learner = (await listAll(ground, podKind)).find(({ metadata }) => told.includes(metadata?.name ?? ''));
   if (learner === undefined) throw new Error(`no Pod for: ${told}`);
   return learner;
 }
@@ -35,12 +37,12 @@ test.each([
 ])(
   'new members that miss their own announcement are neither restarted nor replaced: election timeout %s',
   async (election, waitsMs) => {
-    const ground = new Ground();
-    const operator = new Operator(ground);
+    const ground = new TestEnv();
+    const operator = new TestOperator(ground);
     const learner = await untilOneWaits(ground, operator, election, waitsMs);
     await untilSettled(ground, operator);
-    await expectWhole(ground, 5);
-    const after = await all(ground, pods);
+    await expectCompleteCluster(ground, 5);
+    const after = await listAll(ground, podKind);
     expect(after.map(({ metadata }) => metadata?.uid)).toContain(learner.metadata?.uid);
     expect(after.map(startsOf)).toEqual([1, 1, 1, 1, 1]);
     expect(operator.errors).toEqual([]);
@@ -48,7 +50,7 @@ test.each([
 );
 
 /** What the operator 0.1.0 wrote to restart such a learner: the same image with its digest, and the same hash. */
-async function addDigest(ground: Ground, pod: Pod): Promise<string> {
+async function addDigest(ground: TestEnv, pod: Pod): Promise<string> {
   const image = `${imageOf(pod)}@sha256:${'0'.repeat(64)}`;
   const annotations = {
     'etcdoperator.dev/images': `etcd=${image}`,
@@ -56,7 +58,7 @@ async function addDigest(ground: Ground, pod: Pod): Promise<string> {
   };
   const containers = pod.spec?.containers.map((container) => ({ ...container, image })) ?? [];
   const patch = { metadata: { annotations }, spec: { containers } };
-  await ground.others.patch(pods, { ...at, name: pod.metadata?.name ?? '' }, patch);
+  await ground.others.patch(podKind, { ...at, name: pod.metadata?.name ?? '' }, patch);
   return image;
 }
 
@@ -65,22 +67,22 @@ test.each([
   ['while the container starts again', 1],
   ['after the restart', 5],
 ])('a member with a digest from 0.1.0 keeps running, and gets the next version: taken over %s', async (_, moves) => {
-  const ground = new Ground();
-  const learner = await untilOneWaits(ground, new Operator(ground));
+  const ground = new TestEnv();
+  const learner = await untilOneWaits(ground, new TestOperator(ground));
   const image = await addDigest(ground, learner);
   for (let i = 0; i < moves; i += 1) await ground.moves();
   const itsPod = async () =>
-    (await all(ground, pods))
+    (await listAll(ground, podKind))
       .filter(({ metadata }) => metadata?.uid === learner.metadata?.uid)
       .map((pod) => [startsOf(pod), imageOf(pod)]);
 
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   await untilSettled(ground, operator);
-  await expectWhole(ground, 5);
+  await expectCompleteCluster(ground, 5);
   expect(await itsPod()).toEqual([[2, image]]);
   expect(await versionsIn(ground)).toEqual(Array.from({ length: 5 }, () => '3.6.15'));
 
-  await edit(ground, { version: '3.6.16' });
+  await editSpec(ground, { version: '3.6.16' });
   await untilSettled(ground, operator);
   expect(await itsPod()).toEqual([[3, imageOf(learner).replace('3.6.15', '3.6.16')]]);
   expect(await versionsIn(ground)).toEqual(Array.from({ length: 5 }, () => '3.6.16'));

@@ -1,34 +1,38 @@
 // The clock of the operator is behind that of the API server, which gives each EtcdOperation its time. No work is done twice for that.
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
-import { Certificates, tlsSpec, withCertificates } from '../../../../support/loop/certificates.ts';
-import { settled } from '../../../../support/loop/lifecycle.ts';
-import { untilSettled, untilTrue } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
-import { ask, isDone, Operations } from '../../../../support/loop/operations.ts';
+import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../../../support/loop/certificates.ts';
+import { createSettled } from '../../../../support/loop/lifecycle.ts';
+import { untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
+import { createOperation, isDone, OperationControllerHarness } from '../../../../support/loop/operations.ts';
 import { exampleSpec } from '../desired/example.ts';
 
 test.each([3_000, 60_000])('each member defragments once, with a clock %i ms behind', async (behind) => {
-  const ground = new Ground();
-  await settled(ground, { size: 3 });
-  await ask(ground, 'now', { type: 'Defragment' });
+  const ground = new TestEnv();
+  await createSettled(ground, { size: 3 });
+  await createOperation(ground, 'now', { type: 'Defragment' });
   ground.now -= behind;
-  const [operator, operations] = [new Operator(ground), new Operations(ground)];
+  const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
   const both = { isStopped: false, pass: () => operator.pass().then(() => operations.pass()) };
-  await untilTrue(ground, both, () => isDone(ground, 'now'));
+  await reconcileUntil(ground, both, () => isDone(ground, 'now'));
   expect(operator.writes.filter((write) => write === 'defragment')).toHaveLength(3);
 });
 
 test('each CA changes once', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   const spec = exampleSpec({ size: 1, tls: tlsSpec('Require', 'Require') });
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
-  const [operator, certificates, operations] = [new Operator(ground), new Certificates(ground), new Operations(ground)];
+  const [operator, certificates, operations] = [
+    new TestOperator(ground),
+    new CertificateControllerHarness(ground),
+    new OperationControllerHarness(ground),
+  ];
   const both = withCertificates(operator, certificates);
   await untilSettled(ground, both);
   ground.now += 60_000;
   certificates.events.length = 0;
-  await ask(ground, 'now', { type: 'RotateCertificates' });
+  await createOperation(ground, 'now', { type: 'RotateCertificates' });
   ground.now -= 1_500;
   for (let pass = 0; pass < 400 && !(await isDone(ground, 'now')); pass += 1) {
     await both.pass();

@@ -4,52 +4,61 @@ import { expect, test } from '@jest/globals';
 import type { EtcdClusterStatus } from '../../../../../src/crd/schema/etcdcluster.ts';
 import { KubeError } from '../../../../../src/errors.ts';
 import { minors } from '../../../../../src/etcd/versions.ts';
-import { claims, pods, type Pod } from '../../../../../src/kube/objects.ts';
-import { same } from '../../../../../src/values/same.ts';
+import { claimKind, podKind, type Pod } from '../../../../../src/kube/objects.ts';
+import { deepEqual } from '../../../../../src/values/same.ts';
 import { isRestorePod } from '../../../../support/fakes/restore.ts';
-import { leaving } from '../../../../support/loop/left.ts';
-import { edit, settled } from '../../../../support/loop/lifecycle.ts';
-import { untilTrue } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
-import { ask, both, operationOf, Operations } from '../../../../support/loop/operations.ts';
-import { addOperator } from '../../../../support/loop/restored.ts';
+import { captureInterruptions } from '../../../../support/loop/left.ts';
+import { editSpec, createSettled } from '../../../../support/loop/lifecycle.ts';
+import { reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
+import {
+  createOperation,
+  withOperations,
+  operationOf,
+  OperationControllerHarness,
+} from '../../../../support/loop/operations.ts';
+import { addOperatorPod } from '../../../../support/loop/restored.ts';
 
 const [early, { newest }] = ['3.4.16', minors['3.4']];
 const digest = `sha256:${'a'.repeat(64)}`;
 const repository = 'mirror.example/etcd';
 
 /** Two of three volumes are lost, and an EtcdOperation asks for the recovery. */
-async function lose(changes: object = {}, version = early): Promise<Ground> {
-  const ground = new Ground();
+async function lose(changes: object = {}, version = early): Promise<TestEnv> {
+  const ground = new TestEnv();
   ground.kubelet.nodes = 4;
-  await addOperator(ground);
-  await settled(ground, { size: 3, version, image: { repository, pullPolicy: 'IfNotPresent' } });
-  await edit(ground, changes);
+  await addOperatorPod(ground);
+  await createSettled(ground, { size: 3, version, image: { repository, pullPolicy: 'IfNotPresent' } });
+  await editSpec(ground, changes);
   const { members = [], clusterID = '' } = (await ground.cluster()).status ?? {};
   for (const { name } of members.slice(0, 2)) {
-    ground.others.remove(claims, { ...at, name });
-    ground.others.remove(pods, { ...at, name });
+    ground.others.remove(claimKind, { ...at, name });
+    ground.others.remove(podKind, { ...at, name });
   }
-  await untilTrue(ground, new Operator(ground), async () => (await ground.cluster()).status?.quorumLoss !== undefined);
-  await ask(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
+  await reconcileUntil(
+    ground,
+    new TestOperator(ground),
+    async () => (await ground.cluster()).status?.quorumLoss !== undefined,
+  );
+  await createOperation(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
   return ground;
 }
 
 const toolOf = ({ spec }: Pod) => spec?.initContainers?.find(({ name }) => name === 'restore');
-const podsOf = async (ground: Ground) => (await ground.others.list(pods, { namespace: at.namespace })).items;
+const podsOf = async (ground: TestEnv) => (await ground.others.list(podKind, { namespace: at.namespace })).items;
 
 /** The CRD refuses any other change of `bootstrap`, and the fake does not know its rules. */
 function expectAllowed(before: EtcdClusterStatus | undefined, now: EtcdClusterStatus | undefined): void {
-  if (same(now?.recoveries, before?.recoveries)) expect(now?.bootstrap).toEqual(before?.bootstrap);
+  if (deepEqual(now?.recoveries, before?.recoveries)) expect(now?.bootstrap).toEqual(before?.bootstrap);
 }
 
 /** `tool`: the image that has restored the data. `members`: each image that a new member ever had. */
-async function recovered(ground: Ground, operator = new Operator(ground)) {
+async function recovered(ground: TestEnv, operator = new TestOperator(ground)) {
   const old = new Set((await podsOf(ground)).map(({ metadata }) => metadata?.uid));
   const members = new Set<string | undefined>();
   let tool: ReturnType<typeof toolOf>;
   let before = (await ground.cluster()).status;
-  await untilTrue(ground, both(operator, new Operations(ground)), async () => {
+  await reconcileUntil(ground, withOperations(operator, new OperationControllerHarness(ground)), async () => {
     const { status } = await ground.cluster();
     expectAllowed(before, status);
     before = status;
@@ -89,11 +98,11 @@ test('a patch that can skip revisions recovers its own data', async () => {
 });
 
 /** Until the status names the image. */
-async function withoutNewest(changes: object = {}, reason = 'ImagePullBackOff'): Promise<Ground> {
+async function withoutNewest(changes: object = {}, reason = 'ImagePullBackOff'): Promise<TestEnv> {
   const ground = await lose(changes);
   ground.kubelet.images.is(image(newest), { reason, message: 'not found' });
-  const all = both(new Operator(ground), new Operations(ground));
-  await untilTrue(
+  const all = withOperations(new TestOperator(ground), new OperationControllerHarness(ground));
+  await reconcileUntil(
     ground,
     all,
     async () => (await ground.cluster()).status?.plan?.message.includes(image(newest)) === true,
@@ -114,16 +123,20 @@ test.each(['ImagePullBackOff', 'ErrImageNeverPull'])(
 test('on the way back to the early patch, the status blames no edit of the spec', async () => {
   const ground = await withoutNewest();
   const said = new Set<string | undefined>();
-  await untilTrue(ground, both(new Operator(ground), new Operations(ground)), async () => {
-    said.add((await ground.cluster()).status?.plan?.message);
-    return (await podsOf(ground)).some((pod) => isRestorePod(pod) && toolOf(pod)?.image === image(early));
-  });
+  await reconcileUntil(
+    ground,
+    withOperations(new TestOperator(ground), new OperationControllerHarness(ground)),
+    async () => {
+      said.add((await ground.cluster()).status?.plan?.message);
+      return (await podsOf(ground)).some((pod) => isRestorePod(pod) && toolOf(pod)?.image === image(early));
+    },
+  );
   expect([...said].join('\n')).not.toContain('spec has changed');
 });
 
 test('the way back to the early patch ends there, wherever the operator stops', async () => {
   const whole = await withoutNewest({ version: null });
-  const { operator, left } = leaving(whole, 'before');
+  const { operator, left } = captureInterruptions(whole, 'before');
   expect(await recovered(whole, operator)).toEqual(notJumped(early));
   for (const { ground } of left.slice(0, 8)) expect(await recovered(ground)).toEqual(notJumped(early));
 });
@@ -133,13 +146,13 @@ test.each([
   ['another registry', { image: { repository: 'other/etcd' } }, { tool: `other/etcd:v${newest}`, jumps: true }],
 ])('%s in the spec brings the jump while the image is missing', async (_, changes, expected) => {
   const ground = await withoutNewest();
-  await edit(ground, changes);
+  await editSpec(ground, changes);
   expect(await recovered(ground)).toMatchObject(expected);
 });
 
 test('a policy refuses the image, so the early patch does the work', async () => {
   const ground = await lose();
-  const operator = new Operator(ground, async (write, go) => {
+  const operator = new TestOperator(ground, async (write, go) => {
     const isNewest = (await ground.cluster()).status?.bootstrap?.version === newest;
     if (isNewest && write === 'create Pod') throw new KubeError('Forbidden', `${image(newest)} is not signed`);
     return go();

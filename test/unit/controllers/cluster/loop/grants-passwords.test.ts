@@ -1,29 +1,29 @@
 // The passwords of EtcdUsers, and an operator that is killed anywhere: the whole loop against fakes.
 import { beforeAll, beforeEach, expect, test } from '@jest/globals';
-import { overlapMs } from '../../../../../src/crd/helpers/grants.ts';
-import { claims, configMaps, pods, secrets } from '../../../../../src/kube/objects.ts';
+import { passwordOverlapMs } from '../../../../../src/crd/helpers/grants.ts';
+import { claimKind, configMapKind, podKind, secretKind } from '../../../../../src/kube/objects.ts';
 import {
   accountsIn,
   addUser,
   delegatingCluster,
   editUser,
   grantOf,
-  loginOf,
-  notesAt,
+  credentialsOf,
+  grantsRef,
   notesOf,
   removeUser,
-  rightsIn,
-  seedAt,
+  permissionsByUser,
+  seedRef,
   setStatus,
   untilQuiet,
   warningsOf,
 } from '../../../../support/loop/accounts.ts';
-import { Certificates, withCertificates } from '../../../../support/loop/certificates.ts';
-import { untilTrue } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, Operator, stopping } from '../../../../support/loop/loop.ts';
-import { ask, isDone, Operations } from '../../../../support/loop/operations.ts';
-import { addOperator } from '../../../../support/loop/restored.ts';
-import { secretsIn } from '../../../../support/secrets-in.ts';
+import { CertificateControllerHarness, withCertificates } from '../../../../support/loop/certificates.ts';
+import { reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator, stopAtWrite } from '../../../../support/loop/loop.ts';
+import { createOperation, isDone, OperationControllerHarness } from '../../../../support/loop/operations.ts';
+import { addOperatorPod } from '../../../../support/loop/restored.ts';
+import { findLeakedSecrets } from '../../../../support/secrets-in.ts';
 import { anyMember, passwordOf, putSecret } from '../../../../support/loop/users.ts';
 
 const key = 'prod/app';
@@ -31,24 +31,24 @@ const spec = { login: 'Password', permissions: [{ access: 'Read', prefix: '/x/' 
   typeof addUser
 >[2];
 
-let start: Ground;
-let ground: Ground;
-let operator: Operator;
+let start: TestEnv;
+let ground: TestEnv;
+let operator: TestOperator;
 
 beforeAll(async () => {
   start = await delegatingCluster();
 });
 
 beforeEach(() => {
-  ground = new Ground(start);
-  operator = new Operator(ground);
+  ground = new TestEnv(start);
+  operator = new TestOperator(ground);
 });
 
 const quiet = () => untilQuiet(ground, operator);
 
 /** The passwords with which the user gets its keys. */
 async function working(): Promise<readonly (string | undefined)[]> {
-  const users = Object.entries(await rightsIn(ground)).filter(([, rights]) => rights.join() === 'Read /x/');
+  const users = Object.entries(await permissionsByUser(ground)).filter(([, rights]) => rights.join() === 'Read /x/');
   return (await Promise.all(users.map(([user]) => passwordOf(ground, user)))).sort((a = '', b = '') =>
     a < b ? -1 : 1,
   );
@@ -57,7 +57,7 @@ async function working(): Promise<readonly (string | undefined)[]> {
 /** The Secret gets the login, and the status says so. */
 async function shown(): Promise<string> {
   await quiet();
-  const { username, password } = await loginOf(ground, key);
+  const { username, password } = await credentialsOf(ground, key);
   await setStatus(ground, key, { username, login: 'Password' });
   await quiet();
   return password;
@@ -69,11 +69,11 @@ const replaced = (replacements: number) => setStatus(ground, key, { replacements
 test('etcd has the password that follows from the seed, and no plan, status or note has either', async () => {
   const password = await first();
   expect(await working()).toEqual([password]);
-  const seed = await ground.others.get(secrets, seedAt);
+  const seed = await ground.others.get(secretKind, seedRef);
   const text = JSON.stringify([operator.memory.observed('prod/shop'), operator.events, await notesOf(ground)]);
-  expect([secretsIn(text, [seed]), text.includes(password)]).toEqual([[], false]);
+  expect([findLeakedSecrets(text, [seed]), text.includes(password)]).toEqual([[], false]);
   expect(seed.metadata?.ownerReferences).toEqual(
-    (await ground.others.get(configMaps, notesAt)).metadata?.ownerReferences,
+    (await ground.others.get(configMapKind, grantsRef)).metadata?.ownerReferences,
   );
 });
 
@@ -81,10 +81,10 @@ test('the old password works until an hour after the Secret has the new one', as
   const old = await first();
   await setStatus(ground, key, { replacements: 1 });
   await quiet();
-  ground.now += 2 * overlapMs;
+  ground.now += 2 * passwordOverlapMs;
   const next = await shown();
-  expect((await loginOf(ground, key)).username).toBe('app.alternate');
-  ground.now += overlapMs - 60_000;
+  expect((await credentialsOf(ground, key)).username).toBe('app.alternate');
+  ground.now += passwordOverlapMs - 60_000;
   await quiet();
   expect(await working()).toEqual([old, next].sort());
   ground.now += 60_000;
@@ -96,7 +96,7 @@ test('a further replacement ends the oldest password at once, but never the one 
   const oldest = await first();
   await setStatus(ground, key, { replacements: 1 });
   await quiet();
-  const second = await loginOf(ground, key);
+  const second = await credentialsOf(ground, key);
   await setStatus(ground, key, { replacements: 2 });
   await quiet();
   expect(await working()).toEqual([oldest, second.password].sort());
@@ -108,16 +108,19 @@ test('a further replacement ends the oldest password at once, but never the one 
 
 test('after the seed is deleted, the next turn begins', async () => {
   const old = await first();
-  ground.others.remove(secrets, seedAt);
+  ground.others.remove(secretKind, seedRef);
   const next = await shown();
   expect([await working(), next === old]).toEqual([[old, next].sort(), false]);
 });
 
 test('no password follows from a seed that is too short', async () => {
-  await putSecret(ground, seedAt.name, { seed: '' });
+  await putSecret(ground, seedRef.name, { seed: '' });
   await addUser(ground, key, spec);
   await quiet();
-  expect([await rightsIn(ground), await warningsOf(ground)]).toMatchObject([{}, [{ reason: 'UsersNotUpdated' }]]);
+  expect([await permissionsByUser(ground), await warningsOf(ground)]).toMatchObject([
+    {},
+    [{ reason: 'UsersNotUpdated' }],
+  ]);
   expect(await accountsIn(ground)).toEqual([]);
 });
 
@@ -126,33 +129,36 @@ test('a seed that Kubernetes refuses holds up no user with a certificate', async
   await addUser(ground, key, spec);
   await addUser(ground, 'team-a/web');
   await quiet();
-  expect(Object.keys(await rightsIn(ground))).toEqual(['team-a_web']);
+  expect(Object.keys(await permissionsByUser(ground))).toEqual(['team-a_web']);
 });
 
 test('without the notes, the password in the Secret stays, and a replaced one does not return', async () => {
   await first();
   const current = await replaced(1);
-  ground.others.remove(configMaps, notesAt);
+  ground.others.remove(configMapKind, grantsRef);
   expect([await shown(), await working()]).toEqual([current, [current]]);
 });
 
 async function recoverQuorum(): Promise<void> {
   const { clusterID = '', members = [] } = (await ground.cluster()).status ?? {};
   for (const { name } of members.slice(0, 2)) {
-    ground.others.remove(claims, { ...at, name });
-    ground.others.remove(pods, { ...at, name });
+    ground.others.remove(claimKind, { ...at, name });
+    ground.others.remove(podKind, { ...at, name });
   }
-  const [secure, operations] = [withCertificates(operator, new Certificates(ground)), new Operations(ground)];
-  await untilTrue(ground, secure, async () => (await ground.cluster()).status?.quorumLoss?.lost.length === 2);
-  await ask(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
-  await untilTrue(ground, { isStopped: false, pass: () => secure.pass().then(() => operations.pass()) }, () =>
+  const [secure, operations] = [
+    withCertificates(operator, new CertificateControllerHarness(ground)),
+    new OperationControllerHarness(ground),
+  ];
+  await reconcileUntil(ground, secure, async () => (await ground.cluster()).status?.quorumLoss?.lost.length === 2);
+  await createOperation(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
+  await reconcileUntil(ground, { isStopped: false, pass: () => secure.pass().then(() => operations.pass()) }, () =>
     isDone(ground, 'go-on'),
   );
 }
 
 test('in a new etcd cluster, the same passwords are set again', async () => {
   ground.kubelet.nodes = 4;
-  await addOperator(ground);
+  await addOperatorPod(ground);
   const both = [await first(), await replaced(1)].sort();
   for (const user of ['app', 'app.alternate'])
     await ground.etcd.setPassword(await anyMember(ground), user, btoa('of the snapshot'));
@@ -163,7 +169,7 @@ test('in a new etcd cluster, the same passwords are set again', async () => {
     both,
     (await ground.cluster()).status?.clusterID,
   ]);
-  const owners = (await ground.others.get(secrets, seedAt)).metadata?.ownerReferences?.map(({ name }) => name);
+  const owners = (await ground.others.get(secretKind, seedRef)).metadata?.ownerReferences?.map(({ name }) => name);
   expect(owners).toEqual(
     expect.arrayContaining(((await ground.cluster()).status?.members ?? []).map(({ name }) => name)),
   );
@@ -173,12 +179,12 @@ test('in a new etcd cluster, the same passwords are set again', async () => {
 async function killedAnywhere(check: () => Promise<void>, end: () => Promise<void>): Promise<void> {
   const before = ground;
   for (let n = 1, isStopped = true; isStopped; n += 1) {
-    ground = new Ground(before);
-    const killed = new Operator(ground, stopping(n, 'after'));
+    ground = new TestEnv(before);
+    const killed = new TestOperator(ground, stopAtWrite(n, 'after'));
     await untilQuiet(ground, killed);
     ({ isStopped } = killed);
     await check();
-    operator = new Operator(ground);
+    operator = new TestOperator(ground);
     await end();
     expect(ground.etcd.violations).toEqual([]);
   }
@@ -186,7 +192,7 @@ async function killedAnywhere(check: () => Promise<void>, end: () => Promise<voi
 
 async function expectGivenWorks(): Promise<void> {
   if ((await grantOf(ground, key))?.given !== undefined)
-    expect(await working()).toContain((await loginOf(ground, key)).password);
+    expect(await working()).toContain((await credentialsOf(ground, key)).password);
 }
 
 test('killed anywhere, the operator finishes a new user, and calls nothing given too early', async () => {
@@ -198,7 +204,8 @@ test('killed anywhere, the operator leaves nothing of an EtcdUser that is delete
   await addUser(ground, key, spec);
   await killedAnywhere(
     async () => removeUser(ground, key),
-    () => quiet().then(async () => expect([await rightsIn(ground), await accountsIn(ground)]).toEqual([{}, []])),
+    () =>
+      quiet().then(async () => expect([await permissionsByUser(ground), await accountsIn(ground)]).toEqual([{}, []])),
   );
 }, 60_000);
 
@@ -216,6 +223,6 @@ test('killed anywhere, the operator finishes a change of the name', async () => 
   await editUser(ground, key, { name: 'new' });
   await killedAnywhere(
     async () => expect((await notesOf(ground))?.grants).toHaveLength(1),
-    () => quiet().then(async () => expect(await rightsIn(ground)).toEqual({ new: ['Read /x/'] })),
+    () => quiet().then(async () => expect(await permissionsByUser(ground)).toEqual({ new: ['Read /x/'] })),
   );
 }, 60_000);

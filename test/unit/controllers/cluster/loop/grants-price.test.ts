@@ -1,10 +1,10 @@
 // What EtcdUsers cost in each pass: the whole loop against fakes.
 import { expect, test } from '@jest/globals';
 import { accountsIn, addUser, delegatingCluster, untilQuiet } from '../../../../support/loop/accounts.ts';
-import { Operator, type Ground } from '../../../../support/loop/loop.ts';
+import { TestOperator, type TestEnv } from '../../../../support/loop/loop.ts';
 
 /** The names in the questions to etcd, and the requests to Kubernetes, of ten passes that each read everything. */
-async function priceOfPasses(ground: Ground, operator: Operator) {
+async function priceOfPasses(ground: TestEnv, operator: TestOperator) {
   await untilQuiet(ground, operator);
   const { authentication } = ground.etcd;
   let names = 0;
@@ -22,7 +22,7 @@ async function priceOfPasses(ground: Ground, operator: Operator) {
 
 test('40 settled users cost one list in a pass, and without EtcdUsers there is none', async () => {
   const ground = await delegatingCluster();
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   const none = await priceOfPasses(ground, operator);
   expect(operator.memory.observed('prod/shop')).not.toHaveProperty('grants');
   for (let n = 0; n < 40; n += 1) await addUser(ground, `team-${String(n)}/web`);

@@ -1,11 +1,16 @@
 // EtcdUsers become users of etcd, and go again: the whole loop against fakes.
 import { beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { maxUserBytes, limitReached, mostAccounts, roleOf } from '../../../../../src/crd/helpers/accounts.ts';
+import {
+  maxUserBytes,
+  accountLimitReached,
+  maxAccounts,
+  accountRoleName,
+} from '../../../../../src/crd/helpers/accounts.ts';
 import { grantsKey } from '../../../../../src/crd/helpers/grants.ts';
 import { etcdUsers } from '../../../../../src/crd/kinds.ts';
 import { KubeError } from '../../../../../src/errors.ts';
 import { rangeOfPrefix, type AuthEntry } from '../../../../../src/etcd/auth.ts';
-import { configMaps, namespaces, pods } from '../../../../../src/kube/objects.ts';
+import { configMapKind, namespaceKind, podKind } from '../../../../../src/kube/objects.ts';
 import { WatchedSizes } from '../../../../../src/kube/watched-sizes.ts';
 import {
   accountsIn,
@@ -13,39 +18,39 @@ import {
   delegatingCluster,
   editUser,
   grantOf,
-  notesAt,
+  grantsRef,
   notesOf,
   removeUser,
-  rightsIn,
+  permissionsByUser,
   untilQuiet,
   warningsOf,
 } from '../../../../support/loop/accounts.ts';
-import { edit } from '../../../../support/loop/lifecycle.ts';
-import { untilTrue } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
-import { anyMember, byHand, passwordOf, putPassword } from '../../../../support/loop/users.ts';
+import { editSpec } from '../../../../support/loop/lifecycle.ts';
+import { reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
+import { anyMember, addAuthByHand, passwordOf, putPassword } from '../../../../support/loop/users.ts';
 
-let start: Ground;
-let ground: Ground;
-let operator: Operator;
+let start: TestEnv;
+let ground: TestEnv;
+let operator: TestOperator;
 
 beforeAll(async () => {
   start = await delegatingCluster();
 });
 
 beforeEach(() => {
-  ground = new Ground(start);
-  operator = new Operator(ground);
+  ground = new TestEnv(start);
+  operator = new TestOperator(ground);
 });
 
 const quiet = () => untilQuiet(ground, operator);
-const rights = () => quiet().then(() => rightsIn(ground));
+const rights = () => quiet().then(() => permissionsByUser(ground));
 const reasons = async () => (await warningsOf(ground)).map(({ reason }) => reason);
 const reads = (...prefixes: string[]) => ({
   permissions: prefixes.map((prefix) => ({ access: 'Read', prefix }) as const),
 });
 const ofTeam = { 'team-a_web': ['ReadWrite /apps/team-a/'] };
-const delegate = (prefix: string) => edit(ground, { auth: { delegations: [{ namespaces: ['team-*'], prefix }] } });
+const delegate = (prefix: string) => editSpec(ground, { auth: { delegations: [{ namespaces: ['team-*'], prefix }] } });
 
 async function tenant(): Promise<void> {
   await addUser(ground, 'team-a/web');
@@ -54,7 +59,7 @@ async function tenant(): Promise<void> {
 
 async function roleNow(key: string): Promise<string> {
   const grant = await grantOf(ground, key);
-  return grant === undefined ? '' : roleOf(grant);
+  return grant === undefined ? '' : accountRoleName(grant);
 }
 
 describe('a new EtcdUser', () => {
@@ -82,21 +87,24 @@ describe('a new EtcdUser', () => {
 
   test('gets nothing in a namespace that is being deleted', async () => {
     const metadata = { name: 'team-a', finalizers: ['example.com/hold'] };
-    const made = await ground.others.create(namespaces, { metadata });
+    const made = await ground.others.create(namespaceKind, { metadata });
     await addUser(ground, 'team-a/web');
-    await ground.others.delete(namespaces, metadata, made.metadata?.uid ?? '');
+    await ground.others.delete(namespaceKind, metadata, made.metadata?.uid ?? '');
     expect(await rights()).toEqual({});
     expect((await grantOf(ground, 'team-a/web'))?.given).toBeUndefined();
   });
 
   test('past the limit of its namespace gets no note, and others still get theirs', async () => {
-    for (let n = 0; n <= mostAccounts.inNamespace; n += 1)
+    for (let n = 0; n <= maxAccounts.inNamespace; n += 1)
       await addUser(ground, `team-a/u${String(1000 + n)}`, reads('/apps/team-a/'));
     await addUser(ground, 'team-b/web');
     await operator.pass();
     const { grants = [] } = (await notesOf(ground)) ?? {};
-    expect(grants).toHaveLength(mostAccounts.inNamespace + 1);
-    expect([limitReached(grants, 'team-a'), limitReached(grants, 'team-b')]).toEqual(['inNamespace', undefined]);
+    expect(grants).toHaveLength(maxAccounts.inNamespace + 1);
+    expect([accountLimitReached(grants, 'team-a'), accountLimitReached(grants, 'team-b')]).toEqual([
+      'inNamespace',
+      undefined,
+    ]);
   });
 });
 
@@ -104,14 +112,14 @@ describe('a name', () => {
   const handMade: AuthEntry = { kind: 'User', user: 'app' };
 
   test.each([
-    ['etcd has', 'app', () => byHand(ground, handMade), {}],
+    ['etcd has', 'app', () => addAuthByHand(ground, handMade), {}],
     [
       'etcd has as the second name',
       'app.alternate',
-      () => byHand(ground, { kind: 'User', user: 'app.alternate' }),
+      () => addAuthByHand(ground, { kind: 'User', user: 'app.alternate' }),
       { login: 'Password' },
     ],
-    ['auth.users has', 'app', () => edit(ground, { auth: { users: [{ name: 'app', certificate: true }] } }), {}],
+    ['auth.users has', 'app', () => editSpec(ground, { auth: { users: [{ name: 'app', certificate: true }] } }), {}],
   ] as const)('that %s is taken, and an edit heals it', async (_, taken, prepare, spec) => {
     await prepare();
     await addUser(ground, 'prod/app', { ...reads('/x/'), ...spec });
@@ -143,7 +151,7 @@ describe('a name', () => {
     await addUser(ground, 'prod/app', reads('/x/'));
     await quiet();
     await putPassword(ground, 'secret');
-    await edit(ground, {
+    await editSpec(ground, {
       auth: { users: [{ name: 'app', roles: ['root'], passwordSecret: { name: 'login', key: 'password' } }] },
     });
     expect(await rights()).toEqual({ app: ['Read /x/'] });
@@ -158,21 +166,22 @@ describe('the user goes', () => {
   test.each<[string, () => unknown]>([
     ['with its EtcdUser', () => removeUser(ground, 'team-a/web')],
     ['when the EtcdUser names another cluster', () => editUser(ground, 'team-a/web', { cluster: { name: 'other' } })],
-    ['with its delegation', () => edit(ground, { auth: { delegations: null } })],
+    ['with its delegation', () => editSpec(ground, { auth: { delegations: null } })],
   ])('%s, also while the operator was down', async (_, happen) => {
     await tenant();
     await happen();
-    operator = new Operator(ground);
+    operator = new TestOperator(ground);
     expect(await rights()).toEqual({});
     expect([await accountsIn(ground), (await notesOf(ground))?.grants]).toEqual([[], []]);
   });
 
   test.each<[string, () => unknown]>([
-    ['deleted', () => ground.others.remove(configMaps, notesAt)],
-    ['no JSON', () => ground.others.patch(configMaps, notesAt, { data: { [grantsKey]: '{' } })],
+    ['deleted', () => ground.others.remove(configMapKind, grantsRef)],
+    ['no JSON', () => ground.others.patch(configMapKind, grantsRef, { data: { [grantsKey]: '{' } })],
     [
       'other JSON',
-      () => ground.others.patch(configMaps, notesAt, { data: { [grantsKey]: '{"clusterID":"","grants":[null]}' } }),
+      () =>
+        ground.others.patch(configMapKind, grantsRef, { data: { [grantsKey]: '{"clusterID":"","grants":[null]}' } }),
     ],
   ])('also if the notes are %s, and the others stay', async (_, damage) => {
     await tenant();
@@ -180,31 +189,31 @@ describe('the user goes', () => {
     await quiet();
     await damage();
     removeUser(ground, 'team-b/web');
-    operator = new Operator(ground);
+    operator = new TestOperator(ground);
     expect(await rights()).toEqual(ofTeam);
     expect((await grantOf(ground, 'team-a/web'))?.given).toBeDefined();
   });
 
   test('if a snapshot of any cluster has brought it, and a new EtcdUser gets its name', async () => {
-    const role = roleOf({ namespace: 'elsewhere', uid: 'former', login: 'Certificate', user: 'app' });
+    const role = accountRoleName({ namespace: 'elsewhere', uid: 'former', login: 'Certificate', user: 'app' });
     const wide: AuthEntry = { kind: 'Permission', role, access: 'ReadWrite', ...rangeOfPrefix('') };
-    await byHand(
+    await addAuthByHand(
       ground,
       { kind: 'Role', role },
       wide,
       { kind: 'User', user: 'app' },
       { kind: 'UserRole', user: 'app', role },
     );
-    const other = new Ground(ground);
-    await untilQuiet(other, new Operator(other));
-    expect([await rightsIn(other), await notesOf(other)]).toEqual([{}, undefined]);
+    const other = new TestEnv(ground);
+    await untilQuiet(other, new TestOperator(other));
+    expect([await permissionsByUser(other), await notesOf(other)]).toEqual([{}, undefined]);
     await addUser(ground, 'prod/app', reads('/x/'));
     expect(await rights()).toEqual({ app: ['Read /x/'] });
   });
 
   test('while the spec is invalid, and another rule is stalled', async () => {
     await tenant();
-    await edit(ground, { version: '9.9.9' });
+    await editSpec(ground, { version: '9.9.9' });
     removeUser(ground, 'team-a/web');
     expect(await rights()).toEqual({});
     expect((await ground.cluster()).status?.plan?.kind).toBe('Stalled');
@@ -215,7 +224,7 @@ describe('the user goes', () => {
     ground.kube.forbid('create', 'PersistentVolumeClaim');
     await ground.resize(5);
     removeUser(ground, 'team-a/web');
-    await untilTrue(ground, operator, async () => (await accountsIn(ground)).length === 0);
+    await reconcileUntil(ground, operator, async () => (await accountsIn(ground)).length === 0);
     expect((await ground.cluster()).status?.plan?.kind).toBe('Act');
   });
 
@@ -253,7 +262,7 @@ describe('the permissions', () => {
     await tenant();
     const { user = '' } = (await grantOf(ground, 'team-a/web')) ?? {};
     const role = await roleNow('team-a/web');
-    await byHand(
+    await addAuthByHand(
       ground,
       { kind: 'Permission', role, access: 'Read', ...rangeOfPrefix('') },
       { kind: 'UserRole', user, role: 'root' },
@@ -270,16 +279,16 @@ describe('an EtcdUser that the operator cannot see', () => {
     ['a list is forbidden', () => ground.kube.forbid('list', 'EtcdUser')],
     [
       'its namespace is not watched',
-      () => (operator = new Operator(ground, undefined, { namespaces: [at.namespace] })),
+      () => (operator = new TestOperator(ground, undefined, { namespaces: [at.namespace] })),
     ],
-    ['its namespace has too large EtcdUsers', () => (operator = new Operator(ground, undefined, { sizes }))],
+    ['its namespace has too large EtcdUsers', () => (operator = new TestOperator(ground, undefined, { sizes }))],
   ])('stays if %s, within its delegation', async (_, blind) => {
     await tenant();
     blind();
     expect([await rights(), await reasons()]).toEqual([ofTeam, ['UsersNotUpdated']]);
     await delegate('/apps/{namespace}/inner/');
     expect(await rights()).toEqual({ 'team-a_web': ['ReadWrite /apps/team-a/inner/'] });
-    await edit(ground, { auth: { delegations: null } });
+    await editSpec(ground, { auth: { delegations: null } });
     expect([await rights(), await reasons()]).toEqual([{}, []]);
   });
 
@@ -299,27 +308,27 @@ test.each([
   await tenant();
   await addUser(ground, 'team-b/web');
   await quiet();
-  await edit(ground, stop);
-  await untilTrue(
+  await editSpec(ground, stop);
+  await reconcileUntil(
     ground,
     operator,
-    async () => 'paused' in stop || (await ground.others.list(pods, at)).items.length === 0,
+    async () => 'paused' in stop || (await ground.others.list(podKind, at)).items.length === 0,
   );
   removeUser(ground, 'team-b/web');
   await quiet();
   expect(await warningsOf(ground)).toMatchObject([
     { reason: 'UsersKeepAccess', message: expect.stringMatching(/team-b\/web.*team-a\/web/) },
   ]);
-  await edit(ground, go);
-  await untilTrue(ground, operator, async () => (await notesOf(ground))?.grants.length === 1);
-  expect(await rightsIn(ground)).toEqual(ofTeam);
+  await editSpec(ground, go);
+  await reconcileUntil(ground, operator, async () => (await notesOf(ground))?.grants.length === 1);
+  expect(await permissionsByUser(ground)).toEqual(ofTeam);
 });
 
 test('nothing is given while authentication is off', async () => {
   await tenant();
   await ground.etcd.changeAuthentication(await anyMember(ground), { kind: 'Enabled' }, false);
   await putPassword(ground, '');
-  await edit(ground, { auth: { rootPasswordSecret: { name: 'login', key: 'password' } } });
+  await editSpec(ground, { auth: { rootPasswordSecret: { name: 'login', key: 'password' } } });
   await addUser(ground, 'team-b/web');
   expect(await rights()).toEqual(ofTeam);
   expect((await notesOf(ground))?.grants.map(({ given }) => given)).toEqual([undefined, undefined]);

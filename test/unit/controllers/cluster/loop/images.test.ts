@@ -1,9 +1,9 @@
 // The operator checks new images before any member stops: the loop against fakes, with an image that cannot be pulled, or has another version.
 import { expect, test } from '@jest/globals';
-import { edit, identityOf, isSettled, settled } from '../../../../support/loop/lifecycle.ts';
-import { untilTrue } from '../../../../support/loop/loop-end.ts';
-import { Ground, Operator } from '../../../../support/loop/loop.ts';
-import { checked, wanted } from '../../../../support/loop/walks.ts';
+import { editSpec, identityOf, isSettled, createSettled } from '../../../../support/loop/lifecycle.ts';
+import { reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
+import { expectVersionChanged, specVersion } from '../../../../support/loop/walks.ts';
 
 const newest = 'gcr.io/etcd-development/etcd:v3.7.3';
 
@@ -15,13 +15,13 @@ const bad = [
 test.each(bad.flatMap((each) => [3, 1].map((size) => [...each, size] as const)))(
   'an upgrade does not start if its last image %s: %#',
   async (_, image, words, size) => {
-    const ground = new Ground();
-    await settled(ground, { size, version: '3.5.35' });
+    const ground = new TestEnv();
+    await createSettled(ground, { size, version: '3.5.35' });
     const before = await identityOf(ground);
     ground.kubelet.images.is(newest, image);
-    await edit(ground, { version: '3.7.3' });
-    const operator = new Operator(ground);
-    await untilTrue(ground, operator, async () => {
+    await editSpec(ground, { version: '3.7.3' });
+    const operator = new TestOperator(ground);
+    await reconcileUntil(ground, operator, async () => {
       const { status } = await ground.cluster();
       return status?.plan?.reason === 'RolloutStalled' && status.plan.message.includes(words);
     });
@@ -30,8 +30,12 @@ test.each(bad.flatMap((each) => [3, 1].map((size) => [...each, size] as const)))
       Array.from({ length: size }, () => '3.5.35'),
     );
     expect((await identityOf(ground)).claims).toEqual(before.claims);
-    await edit(ground, { version: '3.6.16' });
-    await untilTrue(ground, operator, async () => (await isSettled(ground)) && (await wanted(ground)) === '3.6.16');
-    await checked(ground, { title: '', size, from: '3.5.35', to: '3.6.16' }, 'with another');
+    await editSpec(ground, { version: '3.6.16' });
+    await reconcileUntil(
+      ground,
+      operator,
+      async () => (await isSettled(ground)) && (await specVersion(ground)) === '3.6.16',
+    );
+    await expectVersionChanged(ground, { title: '', size, from: '3.5.35', to: '3.6.16' }, 'with another');
   },
 );

@@ -1,12 +1,12 @@
 // A new member copies a large database for longer than `recovery.replaceAfter`: the whole loop against fakes.
 import { expect, jest, test } from '@jest/globals';
 import { EtcdError } from '../../../../../src/errors.ts';
-import { edit, settled } from '../../../../support/loop/lifecycle.ts';
-import { expectWhole, untilSettled } from '../../../../support/loop/loop-end.ts';
-import { Ground, Operator } from '../../../../support/loop/loop.ts';
+import { editSpec, createSettled } from '../../../../support/loop/lifecycle.ts';
+import { expectCompleteCluster, untilSettled } from '../../../../support/loop/loop-end.ts';
+import { TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 
 /** As real etcd: until a learner has applied the raft snapshot of the leader, it has no data and answers no client. */
-function copySlowly(ground: Ground, copyMs: number): void {
+function copySlowly(ground: TestEnv, copyMs: number): void {
   const { etcd } = ground;
   const since = new Map<string, number>();
   const isCopying = (host: string): boolean => ground.now - (since.get(host) ?? -Infinity) < copyMs;
@@ -22,11 +22,11 @@ function copySlowly(ground: Ground, copyMs: number): void {
 }
 
 test('the learner stays until it has the data', async () => {
-  const ground = new Ground();
-  await settled(ground, { size: 1 });
+  const ground = new TestEnv();
+  await createSettled(ground, { size: 1 });
   copySlowly(ground, 400_000);
-  await edit(ground, { size: 3 });
-  const operator = new Operator(ground);
+  await editSpec(ground, { size: 3 });
+  const operator = new TestOperator(ground);
   const told = new Set<string>();
   const isWhole = async (): Promise<boolean> => {
     const { status } = await ground.cluster();
@@ -39,5 +39,5 @@ test('the learner stays until it has the data', async () => {
   }
   expect([...told]).not.toContain('RemovingLearner');
   await untilSettled(ground, operator);
-  await expectWhole(ground, 3);
+  await expectCompleteCluster(ground, 3);
 });

@@ -1,50 +1,53 @@
 // A whole cluster is deleted, made again, put to sleep and woken: the loop against fakes, stopped after every single write and finished by
 // another operator that had looked before. Always the same end, and no member, Pod or claim too many or too few.
 import { expect, test } from '@jest/globals';
-import { claims, pods } from '../../../../../src/kube/objects.ts';
+import { claimKind, podKind } from '../../../../../src/kube/objects.ts';
 import {
-  all,
-  apply,
+  listAll,
+  createCluster,
   clusterOf,
-  edit,
+  editSpec,
   expectGone,
-  expectTaken,
-  follow,
+  expectAdopted,
+  runStory,
   identityOf,
   isGone,
   isSettled,
-  remove,
-  settled,
-  turn,
+  deleteCluster,
+  createSettled,
+  nextTick,
   uidsOf,
   whenDeleted,
-  type Course,
-  type Identity,
-  type Story,
+  type StoryScript,
+  type ClusterIdentity,
+  type LifecycleStory,
 } from '../../../../support/loop/lifecycle.ts';
-import { expectWhole } from '../../../../support/loop/loop-end.ts';
-import { heldSince, leaving } from '../../../../support/loop/left.ts';
-import { Ground } from '../../../../support/loop/loop.ts';
-import { shareOf } from '../../../../support/share.ts';
+import { expectCompleteCluster } from '../../../../support/loop/loop-end.ts';
+import { staleOperator, captureInterruptions } from '../../../../support/loop/left.ts';
+import { TestEnv } from '../../../../support/loop/loop.ts';
+import { sampleOf } from '../../../../support/share.ts';
 
 const adopt = { bootstrap: { retainedClaims: 'Adopt' } } as const;
 const ignore = { bootstrap: { retainedClaims: 'Ignore' } } as const;
 
 /** Taken over by a new object. With its Pods, where they were left running. */
-const taken = (before: Identity): Course => ({
+const taken = (before: ClusterIdentity): StoryScript => ({
   isOver: (ground) => isSettled(ground),
-  check: (ground, when) => expectTaken(ground, before, when),
+  check: (ground, when) => expectAdopted(ground, before, when),
 });
 
-async function deletedAndApplied(ground: Ground, changes: Parameters<typeof apply>[1]): Promise<Identity> {
-  await settled(ground, {});
+async function deletedAndApplied(
+  ground: TestEnv,
+  changes: Parameters<typeof createCluster>[1],
+): Promise<ClusterIdentity> {
+  await createSettled(ground, {});
   const before = await identityOf(ground);
-  await remove(ground, 'Background');
-  await apply(ground, changes);
+  await deleteCluster(ground, 'Background');
+  await createCluster(ground, changes);
   return before;
 }
 
-const adoptions: readonly Story[] = [
+const adoptions: readonly LifecycleStory[] = [
   {
     title: 'Retain, and a new object that adopts',
     begin: async (ground) => taken(await deletedAndApplied(ground, adopt)),
@@ -58,8 +61,8 @@ const adoptions: readonly Story[] = [
         async meanwhile(ground) {
           const { status, spec } = await ground.cluster();
           if (status?.plan?.reason !== 'RetainedPVCs' || spec.bootstrap !== undefined) return;
-          expect([await all(ground, pods), await uidsOf(ground, claims)]).toEqual([[], before.claims]);
-          await edit(ground, adopt);
+          expect([await listAll(ground, podKind), await uidsOf(ground, claimKind)]).toEqual([[], before.claims]);
+          await editSpec(ground, adopt);
         },
       };
     },
@@ -69,9 +72,9 @@ const adoptions: readonly Story[] = [
     async begin(ground) {
       const before = await deletedAndApplied(ground, { ...adopt, size: 1 });
       return {
-        isOver: async (ground) => (await isSettled(ground)) && (await all(ground, claims)).length === 1,
+        isOver: async (ground) => (await isSettled(ground)) && (await listAll(ground, claimKind)).length === 1,
         async check(ground, when) {
-          await expectWhole(ground, 1, when);
+          await expectCompleteCluster(ground, 1, when);
           const { clusterID, claims: left } = await identityOf(ground);
           expect({ when, clusterID }).toEqual({ when, clusterID: before.clusterID });
           expect(before.claims).toEqual(expect.arrayContaining([...left]));
@@ -81,17 +84,17 @@ const adoptions: readonly Story[] = [
   },
 ];
 
-const allGone: Course = {
-  isOver: async (ground) => (await isGone(ground)) && (await all(ground, claims)).length === 0,
+const allGone: StoryScript = {
+  isOver: async (ground) => (await isGone(ground)) && (await listAll(ground, claimKind)).length === 0,
   check: (ground, when) => expectGone(ground, [], when),
 };
 
-const goneBut = (kept: readonly string[]): Course => ({
+const goneBut = (kept: readonly string[]): StoryScript => ({
   isOver: isGone,
   check: (ground, when) => expectGone(ground, kept, when),
 });
 
-const others: readonly Story[] = [
+const others: readonly LifecycleStory[] = [
   {
     title: 'Retain, and a new object that ignores',
     async begin(ground) {
@@ -103,7 +106,7 @@ const others: readonly Story[] = [
           expect({ when, count: now.claims.length, pods: now.pods.length }).toEqual({ when, count: 6, pods: 3 });
           expect(now.claims).toEqual(expect.arrayContaining([...before.claims]));
           expect(now.clusterID).not.toBe(before.clusterID);
-          const names = (await all(ground, pods)).map(({ metadata }) => metadata?.name);
+          const names = (await listAll(ground, podKind)).map(({ metadata }) => metadata?.name);
           expect(new Set(names).size).toBe(3);
           expect({ when, violations: ground.etcd.violations }).toEqual({ when, violations: [] });
         },
@@ -112,68 +115,68 @@ const others: readonly Story[] = [
   },
   ...(['Background', 'Foreground'] as const).map((propagation) => ({
     title: `Delete, ${propagation}`,
-    async begin(ground: Ground): Promise<Course> {
-      await settled(ground, whenDeleted('Delete'));
-      await remove(ground, propagation);
+    async begin(ground: TestEnv): Promise<StoryScript> {
+      await createSettled(ground, whenDeleted('Delete'));
+      await deleteCluster(ground, propagation);
       return allGone;
     },
   })),
   {
     title: 'Delete, and Retain said before the first claim went',
     async begin(ground) {
-      await settled(ground, whenDeleted('Delete'));
+      await createSettled(ground, whenDeleted('Delete'));
       const before = await identityOf(ground);
-      await remove(ground, 'Background');
-      await edit(ground, whenDeleted('Retain'));
+      await deleteCluster(ground, 'Background');
+      await editSpec(ground, whenDeleted('Retain'));
       return goneBut(before.claims);
     },
   },
   {
     title: 'Retain, though Delete is said once it is being deleted in the foreground',
     async begin(ground) {
-      await settled(ground, {});
+      await createSettled(ground, {});
       const before = await identityOf(ground);
-      await remove(ground, 'Foreground');
-      await edit(ground, whenDeleted('Delete'));
+      await deleteCluster(ground, 'Foreground');
+      await editSpec(ground, whenDeleted('Delete'));
       return goneBut(before.claims);
     },
   },
   {
     title: 'a birth that is to end with its claims, deleted in the middle',
     async begin(ground) {
-      await apply(ground, whenDeleted('Delete'));
+      await createCluster(ground, whenDeleted('Delete'));
       return {
         ...allGone,
         async meanwhile(ground) {
           const found = await clusterOf(ground);
-          if (found?.metadata?.deletionTimestamp === undefined && (await all(ground, claims)).length > 1)
-            if (found !== undefined) await remove(ground, 'Background');
+          if (found?.metadata?.deletionTimestamp === undefined && (await listAll(ground, claimKind)).length > 1)
+            if (found !== undefined) await deleteCluster(ground, 'Background');
         },
       };
     },
   },
 ];
 
-const orphan = (is: 'Retain' | 'Delete', collector: 'is quick' | 'is behind'): Story => ({
+const orphan = (is: 'Retain' | 'Delete', collector: 'is quick' | 'is behind'): LifecycleStory => ({
   title: `cascade=orphan with whenDeleted ${is}, applied again, where the garbage collector ${collector}`,
   async begin(ground) {
-    await settled(ground, whenDeleted(is));
+    await createSettled(ground, whenDeleted(is));
     const before = await identityOf(ground);
     if (collector === 'is behind') ground.kube.holdCollector();
-    await remove(ground, 'Orphan');
+    await deleteCluster(ground, 'Orphan');
     const course = taken(before);
-    const threeLooksOn = ground.now + 3 * Ground.moveMs;
+    const threeLooksOn = ground.now + 3 * TestEnv.moveMs;
     return {
       ...course,
       /** As soon as it is gone, a user applies it again. */
       async meanwhile(ground) {
         if (ground.now === threeLooksOn) ground.kube.letCollectorGo();
-        await turn();
-        if ((await clusterOf(ground)) === undefined) await apply(ground, whenDeleted(is));
+        await nextTick();
+        if ((await clusterOf(ground)) === undefined) await createCluster(ground, whenDeleted(is));
       },
       async check(ground, when) {
         await course.check(ground, when);
-        expect({ when, pods: await uidsOf(ground, pods) }).toEqual({ when, pods: before.pods });
+        expect({ when, pods: await uidsOf(ground, podKind) }).toEqual({ when, pods: before.pods });
       },
     };
   },
@@ -181,44 +184,44 @@ const orphan = (is: 'Retain' | 'Delete', collector: 'is quick' | 'is behind'): S
 
 const orphans = [orphan('Retain', 'is quick'), orphan('Delete', 'is quick'), orphan('Delete', 'is behind')];
 
-async function asleep(ground: Ground): Promise<Identity> {
-  await settled(ground, {});
+async function asleep(ground: TestEnv): Promise<ClusterIdentity> {
+  await createSettled(ground, {});
   const before = await identityOf(ground);
-  await edit(ground, { size: 0 });
+  await editSpec(ground, { size: 0 });
   return before;
 }
 
-const sleeps: readonly Story[] = [
+const sleeps: readonly LifecycleStory[] = [
   {
     title: 'a cluster that is put to sleep while it is being born, and woken',
     async begin(ground) {
-      await apply(ground, { size: 3 });
+      await createCluster(ground, { size: 3 });
       return {
         async meanwhile(ground) {
           const isAsApplied = (await ground.cluster()).metadata?.generation === 1;
-          if (isAsApplied && (await all(ground, pods)).length > 1) await edit(ground, { size: 0 });
+          if (isAsApplied && (await listAll(ground, podKind)).length > 1) await editSpec(ground, { size: 0 });
           if (!(await isSettled(ground, 'Hibernated'))) return;
-          expect(await all(ground, pods)).toEqual([]);
-          await edit(ground, { size: 3 });
+          expect(await listAll(ground, podKind)).toEqual([]);
+          await editSpec(ground, { size: 3 });
         },
         isOver: (ground) => isSettled(ground),
-        check: (ground, when) => expectWhole(ground, 3, when),
+        check: (ground, when) => expectCompleteCluster(ground, 3, when),
       };
     },
   },
   ...[1, 3, 5].map((size) => ({
     title: `a cluster of three that is put to sleep and woken as ${size}`,
-    async begin(ground: Ground): Promise<Course> {
+    async begin(ground: TestEnv): Promise<StoryScript> {
       const before = await asleep(ground);
       return {
         async meanwhile(ground) {
           if (!(await isSettled(ground, 'Hibernated'))) return;
           expect(await identityOf(ground)).toEqual({ ...before, pods: [] });
-          await edit(ground, { size });
+          await editSpec(ground, { size });
         },
-        isOver: async (ground) => (await isSettled(ground)) && (await all(ground, claims)).length === size,
+        isOver: async (ground) => (await isSettled(ground)) && (await listAll(ground, claimKind)).length === size,
         async check(ground, when) {
-          await expectWhole(ground, size, when);
+          await expectCompleteCluster(ground, size, when);
           expect((await identityOf(ground)).clusterID).toBe(before.clusterID);
         },
       };
@@ -227,15 +230,15 @@ const sleeps: readonly Story[] = [
   {
     title: 'a cluster that is born asleep, and woken',
     async begin(ground) {
-      await apply(ground, { size: 0 });
+      await createCluster(ground, { size: 0 });
       return {
         async meanwhile(ground) {
           if (!(await isSettled(ground, 'Hibernated'))) return;
-          expect([await all(ground, pods), await all(ground, claims)]).toEqual([[], []]);
-          await edit(ground, { size: 3 });
+          expect([await listAll(ground, podKind), await listAll(ground, claimKind)]).toEqual([[], []]);
+          await editSpec(ground, { size: 3 });
         },
         isOver: (ground) => isSettled(ground),
-        check: (ground, when) => expectWhole(ground, 3, when),
+        check: (ground, when) => expectCompleteCluster(ground, 3, when),
       };
     },
   },
@@ -249,15 +252,15 @@ const slowMachine = 120_000;
 test.each([...adoptions, ...others, ...orphans, ...sleeps])(
   '$title: stopped after each write, it is finished by one that had looked two writes before',
   async (story) => {
-    const whole = new Ground();
+    const whole = new TestEnv();
     const course = await story.begin(whole);
-    const { operator, left } = leaving(whole, 'after');
-    await follow(whole, operator, course);
+    const { operator, left } = captureInterruptions(whole, 'after');
+    await runStory(whole, operator, course);
     await course.check(whole, 'in peace');
     expect(operator.errors).toEqual([]);
     const change = operator.writes.findIndex((write) => write === 'addLearner' || write === 'removeMember');
-    for (const { ground, looked, at } of shareOf(left.slice(0, change < 0 ? undefined : change))) {
-      await follow(ground, await heldSince(looked, ground), course);
+    for (const { ground, looked, at } of sampleOf(left.slice(0, change < 0 ? undefined : change))) {
+      await runStory(ground, await staleOperator(looked, ground), course);
       await course.check(ground, `stopped after write ${at}`);
     }
   },

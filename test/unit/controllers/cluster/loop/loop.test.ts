@@ -1,10 +1,10 @@
 // The whole loop against fakes, stopped at every single write, taken over by an operator that knows nothing, by one that had looked before,
 // or shared by two that act at once: always the same end, and nothing that etcd would lose data by.
 import { describe, expect, test } from '@jest/globals';
-import { expectWhole, untilSettled } from '../../../../support/loop/loop-end.ts';
-import { heldSince, leaving } from '../../../../support/loop/left.ts';
-import { Ground, Operator, Stopped, stopping } from '../../../../support/loop/loop.ts';
-import { shareOf } from '../../../../support/share.ts';
+import { expectCompleteCluster, untilSettled } from '../../../../support/loop/loop-end.ts';
+import { staleOperator, captureInterruptions } from '../../../../support/loop/left.ts';
+import { TestEnv, TestOperator, OperatorStopped, stopAtWrite } from '../../../../support/loop/loop.ts';
+import { sampleOf } from '../../../../support/share.ts';
 
 interface Story {
   readonly title: string;
@@ -22,38 +22,38 @@ const toThree: Story = { title: 'growth from one to three', before: 1, size: 3 }
 const toFive: Story = { title: 'growth from three to five', before: 3, size: 5 };
 
 /** Up to the story's own first write. */
-async function begin({ before, size }: Story): Promise<Ground> {
-  const ground = new Ground();
+async function begin({ before, size }: Story): Promise<TestEnv> {
+  const ground = new TestEnv();
   await ground.create(before ?? size);
   if (before !== undefined) {
-    await untilSettled(ground, new Operator(ground));
+    await untilSettled(ground, new TestOperator(ground));
     await ground.resize(size);
   }
   return ground;
 }
 
-async function inPeace(ground: Ground, operator: Operator, { size }: Story): Promise<void> {
+async function inPeace(ground: TestEnv, operator: TestOperator, { size }: Story): Promise<void> {
   await untilSettled(ground, operator);
-  await expectWhole(ground, size);
+  await expectCompleteCluster(ground, size);
   expect(operator.errors).toEqual([]);
 }
 
 /** Runs it once in peace, and then once for each write that this took. */
-async function forEachWrite(story: Story, run: (n: number, ground: Ground) => Promise<void>): Promise<void> {
+async function forEachWrite(story: Story, run: (n: number, ground: TestEnv) => Promise<void>): Promise<void> {
   const begun = await begin(story);
-  const whole = new Ground(begun);
-  const operator = new Operator(whole);
+  const whole = new TestEnv(begun);
+  const operator = new TestOperator(whole);
   await inPeace(whole, operator, story);
-  for (const n of shareOf(operator.writes.keys())) await run(n + 1, new Ground(begun));
+  for (const n of sampleOf(operator.writes.keys())) await run(n + 1, new TestEnv(begun));
 }
 
 async function finishedByAnother(story: Story, when: 'before' | 'after'): Promise<void> {
   const whole = await begin(story);
-  const { operator, left } = leaving(whole, when);
+  const { operator, left } = captureInterruptions(whole, when);
   await inPeace(whole, operator, story);
-  for (const { ground, at } of shareOf(left)) {
-    await untilSettled(ground, new Operator(ground));
-    await expectWhole(ground, story.size, `stopped ${when} write ${at}`);
+  for (const { ground, at } of sampleOf(left)) {
+    await untilSettled(ground, new TestOperator(ground));
+    await expectCompleteCluster(ground, story.size, `stopped ${when} write ${at}`);
   }
 }
 
@@ -77,22 +77,22 @@ describe('stopped', () => {
     'after each write of $title, it is finished by one that had looked two writes before',
     async (story) => {
       const whole = await begin(story);
-      const { operator, left } = leaving(whole, 'after');
+      const { operator, left } = captureInterruptions(whole, 'after');
       await inPeace(whole, operator, story);
-      for (const { ground, looked, at } of shareOf(left)) {
-        await untilSettled(ground, await heldSince(looked, ground));
-        await expectWhole(ground, story.size, `stopped after write ${at}`);
+      for (const { ground, looked, at } of sampleOf(left)) {
+        await untilSettled(ground, await staleOperator(looked, ground));
+        await expectCompleteCluster(ground, story.size, `stopped after write ${at}`);
       }
     },
     slowMachine,
   );
 
   test('it writes nothing any more', async () => {
-    const ground = new Ground();
+    const ground = new TestEnv();
     await ground.create(1);
-    const operator = new Operator(ground, stopping(2, 'before'));
+    const operator = new TestOperator(ground, stopAtWrite(2, 'before'));
     await untilSettled(ground, operator);
-    expect(operator.errors).toEqual([expect.any(Stopped)]);
+    expect(operator.errors).toEqual([expect.any(OperatorStopped)]);
     expect(ground.kube.writes).toHaveLength(1);
   });
 });
@@ -102,13 +102,17 @@ describe('two operators', () => {
     'of which one makes a whole pass before each write of the other, during $title',
     (story) =>
       forEachWrite(story, async (n, ground) => {
-        const second = new Operator(ground);
-        const first: Operator = new Operator(ground, async (_, go) => {
+        const second = new TestOperator(ground);
+        const first: TestOperator = new TestOperator(ground, async (_, go) => {
           if (first.writes.length === n) await second.pass();
           return go();
         });
         await untilSettled(ground, first);
-        await expectWhole(ground, story.size, `interrupted before write ${String(n)}, ${first.writes[n - 1] ?? ''}`);
+        await expectCompleteCluster(
+          ground,
+          story.size,
+          `interrupted before write ${String(n)}, ${first.writes[n - 1] ?? ''}`,
+        );
         expect([...first.errors, ...second.errors]).toEqual([]);
       }),
     slowMachine,
@@ -118,10 +122,10 @@ describe('two operators', () => {
     'that look and act at the same time, during $title',
     async (story) => {
       const ground = await begin(story);
-      const [first, second] = [new Operator(ground), new Operator(ground)];
+      const [first, second] = [new TestOperator(ground), new TestOperator(ground)];
       const both = { pass: async () => void (await Promise.all([first.pass(), second.pass()])), isStopped: false };
       await untilSettled(ground, both);
-      await expectWhole(ground, story.size);
+      await expectCompleteCluster(ground, story.size);
     },
     slowMachine,
   );
@@ -129,10 +133,10 @@ describe('two operators', () => {
 
 describe('growth that a slow operator began and another took over', () => {
   /** The first is held up before its n-th write, until the second has finished. */
-  async function takenOver(n: number, forgetsSteps: boolean): Promise<Ground> {
+  async function takenOver(n: number, forgetsSteps: boolean): Promise<TestEnv> {
     const ground = await begin(toThree);
-    const second = new Operator(ground, (_, go) => go(), { forgetsSteps });
-    const first: Operator = new Operator(ground, async (_, go) => {
+    const second = new TestOperator(ground, (_, go) => go(), { forgetsSteps });
+    const first: TestOperator = new TestOperator(ground, async (_, go) => {
       if (first.writes.length === n) await untilSettled(ground, second);
       return go();
     });
@@ -141,10 +145,10 @@ describe('growth that a slow operator began and another took over', () => {
   }
 
   test('ends the same, for both make the members that were named in the status', async () => {
-    await expectWhole(await takenOver(2, false), 3);
+    await expectCompleteCluster(await takenOver(2, false), 3);
   });
 
   test('would leave members too many if the second chose names of its own', async () => {
-    await expect(expectWhole(await takenOver(2, true), 3)).rejects.toThrow();
+    await expect(expectCompleteCluster(await takenOver(2, true), 3)).rejects.toThrow();
   });
 });

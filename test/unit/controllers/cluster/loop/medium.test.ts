@@ -1,12 +1,12 @@
 // Members that move from volumes into memory and back: the loop against fakes. After each write the operator stops and another one continues, or a
 // Pod or a volume is lost. The end is always the same. No member starts on another medium than its data, and no write is lost.
 import { expect, test } from '@jest/globals';
-import { claims, pods, type Kind, type KubeObject, type Pod } from '../../../../../src/kube/objects.ts';
-import { all, edit, isSettled, settled, uidsOf } from '../../../../support/loop/lifecycle.ts';
-import { expectWhole, untilTrue } from '../../../../support/loop/loop-end.ts';
-import { finishedByAnother } from '../../../../support/loop/left.ts';
-import { at, Ground, Operator, type Around } from '../../../../support/loop/loop.ts';
-import { isWhole } from '../../../../support/share.ts';
+import { claimKind, podKind, type Kind, type KubeObject, type Pod } from '../../../../../src/kube/objects.ts';
+import { listAll, editSpec, isSettled, createSettled, uidsOf } from '../../../../support/loop/lifecycle.ts';
+import { expectCompleteCluster, reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { expectAnotherFinishes } from '../../../../support/loop/left.ts';
+import { at, TestEnv, TestOperator, type WriteInterceptor } from '../../../../support/loop/loop.ts';
+import { runsAllCases } from '../../../../support/share.ts';
 
 type Medium = 'Disk' | 'Memory';
 
@@ -39,11 +39,11 @@ const moves: readonly Move[] = [
 
 const to = ({ from, turnAt }: Move): Medium => (turnAt === undefined ? other(from) : from);
 
-async function begun({ size, from }: Move): Promise<Ground> {
-  const ground = new Ground();
-  await settled(ground, { size, storage: { size: '1Gi', medium: from, updatePolicy: 'Replace' } });
+async function begun({ size, from }: Move): Promise<TestEnv> {
+  const ground = new TestEnv();
+  await createSettled(ground, { size, storage: { size: '1Gi', medium: from, updatePolicy: 'Replace' } });
   ground.etcd.tick(3);
-  await edit(ground, { storage: { medium: other(from) } });
+  await editSpec(ground, { storage: { medium: other(from) } });
   return ground;
 }
 
@@ -51,37 +51,37 @@ const mediumOf = ({ spec }: Pod): Medium =>
   spec?.volumes?.some(({ emptyDir }) => emptyDir !== undefined) === true ? 'Memory' : 'Disk';
 
 /** Each member keeps the medium of its first Pod. */
-async function expectSameMedium(ground: Ground, known: Map<string, Medium>): Promise<void> {
-  for (const pod of await all(ground, pods)) {
+async function expectSameMedium(ground: TestEnv, known: Map<string, Medium>): Promise<void> {
+  for (const pod of await listAll(ground, podKind)) {
     const name = pod.metadata?.name ?? '';
     expect({ name, medium: mediumOf(pod) }).toEqual({ name, medium: known.get(name) ?? mediumOf(pod) });
     known.set(name, mediumOf(pod));
   }
 }
 
-async function moved(ground: Ground, operator: Operator, move: Move): Promise<void> {
+async function moved(ground: TestEnv, operator: TestOperator, move: Move): Promise<void> {
   const known = new Map<string, Medium>();
   let hasTurned = move.turnAt === undefined || (await ground.cluster()).spec.storage.medium === move.from;
-  await untilTrue(ground, operator, async () => {
+  await reconcileUntil(ground, operator, async () => {
     await expectSameMedium(ground, known);
     const { status } = await ground.cluster();
     if (!hasTurned && (status?.plan?.reason === move.turnAt || (await isSettled(ground)))) {
-      await edit(ground, { storage: { medium: move.from } });
+      await editSpec(ground, { storage: { medium: move.from } });
       hasTurned = true;
     }
     return hasTurned && (await isSettled(ground));
   });
 }
 
-async function checked(ground: Ground, move: Move, when: string): Promise<void> {
-  await expectWhole(ground, move.size, when);
-  const media = (await all(ground, pods)).map(mediumOf);
+async function checked(ground: TestEnv, move: Move, when: string): Promise<void> {
+  await expectCompleteCluster(ground, move.size, when);
+  const media = (await listAll(ground, podKind)).map(mediumOf);
   expect({ when, media: [...new Set(media)] }).toEqual({ when, media: [to(move)] });
 }
 
 test.each(moves)('$title, without interruption', async (move) => {
   const ground = await begun(move);
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   await moved(ground, operator, move);
   await checked(ground, move, 'without interruption');
   expect(operator.errors).toEqual([]);
@@ -94,20 +94,20 @@ test.each<[string, Medium, string]>([
   ['downgrade', 'Memory', '3.5.35'],
 ])('together with a change of version: %s, from %s', async (_, from, version) => {
   const ground = await begun({ title: '', size: 3, from });
-  await edit(ground, { version });
-  const operator = new Operator(ground);
-  await untilTrue(ground, operator, () => isSettled(ground));
+  await editSpec(ground, { version });
+  const operator = new TestOperator(ground);
+  await reconcileUntil(ground, operator, () => isSettled(ground));
   await checked(ground, { title: '', size: 3, from }, version);
   expect((await ground.cluster()).status?.version).toBe(version);
   expect(operator.errors).toEqual([]);
 });
 
 /** Stopping after each write takes minutes, so only WORLDS=all does that. Otherwise the writes are a fixed selection. */
-const stride = ({ turnAt }: Move): number => (isWhole ? 1 : turnAt === undefined ? 13 : 41);
+const stride = ({ turnAt }: Move): number => (runsAllCases ? 1 : turnAt === undefined ? 13 : 41);
 
-async function writesOf(start: Ground, move: Move): Promise<number> {
-  const ground = new Ground(start);
-  const operator = new Operator(ground);
+async function writesOf(start: TestEnv, move: Move): Promise<number> {
+  const ground = new TestEnv(start);
+  const operator = new TestOperator(ground);
   await moved(ground, operator, move);
   return operator.writes.length;
 }
@@ -118,7 +118,7 @@ test.each(moves)(
   '$title, with a new operator after each write',
   async (move) => {
     const start = await begun(move);
-    await finishedByAnother(start, stride(move), {
+    await expectAnotherFinishes(start, stride(move), {
       go: (ground, operator) => moved(ground, operator, move),
       check: (ground, when) => checked(ground, move, when),
     });
@@ -126,8 +126,8 @@ test.each(moves)(
   slowMachine,
 );
 
-async function remove<T extends KubeObject>(ground: Ground, kind: Kind<T>, name: string): Promise<void> {
-  const found = (await all(ground, kind)).find(({ metadata }) => metadata?.name === name);
+async function remove<T extends KubeObject>(ground: TestEnv, kind: Kind<T>, name: string): Promise<void> {
+  const found = (await listAll(ground, kind)).find(({ metadata }) => metadata?.name === name);
   if (found !== undefined) await ground.others.delete(kind, { ...at, name }, found.metadata?.uid ?? '');
 }
 
@@ -135,42 +135,42 @@ test.each([
   ['etcdoperator.dev/cluster'],
   ['etcdoperator.dev/cluster', 'etcdoperator.dev/cluster-uid', 'etcdoperator.dev/member'],
 ])('a Pod in memory without the label %s is not a lost member', async (...taken) => {
-  const ground = new Ground();
-  await settled(ground, { size: 3, storage: { size: '1Gi', medium: 'Memory' } });
+  const ground = new TestEnv();
+  await createSettled(ground, { size: 3, storage: { size: '1Gi', medium: 'Memory' } });
   ground.etcd.tick(3);
-  const uids = await uidsOf(ground, pods);
-  const name = (await all(ground, pods))[0]?.metadata?.name ?? '';
+  const uids = await uidsOf(ground, podKind);
+  const name = (await listAll(ground, podKind))[0]?.metadata?.name ?? '';
   const labels = Object.fromEntries(taken.map((label) => [label, null]));
-  await ground.others.patch(pods, { ...at, name }, { metadata: { labels } });
-  const operator = new Operator(ground);
+  await ground.others.patch(podKind, { ...at, name }, { metadata: { labels } });
+  const operator = new TestOperator(ground);
   await operator.pass();
-  await untilTrue(ground, operator, () => isSettled(ground));
-  await expectWhole(ground, 3);
-  expect(await uidsOf(ground, pods)).toEqual(uids);
+  await reconcileUntil(ground, operator, () => isSettled(ground));
+  await expectCompleteCluster(ground, 3);
+  expect(await uidsOf(ground, podKind)).toEqual(uids);
   expect(operator.errors).toEqual([]);
 });
 
 type Which = 'leader' | 'moved' | 'waiting';
 
 /** The leader, a voter that has moved, or a voter that still has to move. */
-async function nameOf(ground: Ground, which: Which, { from }: Move): Promise<string> {
+async function nameOf(ground: TestEnv, which: Which, { from }: Move): Promise<string> {
   const { status } = await ground.cluster();
   const names = (status?.members ?? []).filter(({ role }) => role === 'voter').map(({ name }) => name);
   const leader = status?.leader ?? '';
   if (which === 'leader') return leader;
-  const voters = (await all(ground, pods)).filter(({ metadata }) => names.includes(metadata?.name ?? ''));
+  const voters = (await listAll(ground, podKind)).filter(({ metadata }) => names.includes(metadata?.name ?? ''));
   const found = voters.find((pod) => (mediumOf(pod) === from) === (which === 'waiting'));
   return found?.metadata?.name ?? leader;
 }
 
-function interrupted(ground: Ground, n: number, happens: () => Promise<void>): Operator {
-  const around: Around = async (_, go) => {
+function interrupted(ground: TestEnv, n: number, happens: () => Promise<void>): TestOperator {
+  const around: WriteInterceptor = async (_, go) => {
     const isNow = operator.writes.length === n;
     const result = await go();
     if (isNow) await happens();
     return result;
   };
-  const operator: Operator = new Operator(ground, around);
+  const operator: TestOperator = new TestOperator(ground, around);
   return operator;
 }
 
@@ -185,12 +185,12 @@ test.each(moves.filter(({ size, turnAt }) => size === 3 && turnAt === undefined)
     );
     for (let n = 1; n <= count; n += 1) {
       for (const [index, { which, withVolume }] of cases.entries()) {
-        if (!isWhole && (n * cases.length + index) % 61 !== 0) continue;
-        const ground = new Ground(start);
+        if (!runsAllCases && (n * cases.length + index) % 61 !== 0) continue;
+        const ground = new TestEnv(start);
         const operator = interrupted(ground, n, async () => {
           const name = await nameOf(ground, which, move);
-          if (withVolume) await remove(ground, claims, name);
-          await remove(ground, pods, name);
+          if (withVolume) await remove(ground, claimKind, name);
+          await remove(ground, podKind, name);
         });
         await moved(ground, operator, move);
         await moved(ground, operator, move);

@@ -1,39 +1,39 @@
 // A new operator process while a member is down: the loop against fakes. The last process passes on for how long it has seen that.
 import { expect, test } from '@jest/globals';
-import { settled } from '../../../../support/loop/lifecycle.ts';
-import { untilTrue } from '../../../../support/loop/loop-end.ts';
-import { Ground, Operator } from '../../../../support/loop/loop.ts';
+import { createSettled } from '../../../../support/loop/lifecycle.ts';
+import { reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 
-const members = async (ground: Ground): Promise<readonly string[]> =>
+const members = async (ground: TestEnv): Promise<readonly string[]> =>
   ((await ground.cluster()).status?.members ?? []).map(({ name }) => name);
 
 /** Which operator works on after the first one has seen for a minute that a member is down. */
-type Next = (first: Operator, ground: Ground) => Operator;
+type Next = (first: TestOperator, ground: TestEnv) => TestOperator;
 
 const withNote: Next = (first, ground) => {
-  const next = new Operator(ground);
-  next.memory.inherit(first.memory.note(ground.now), ground.now);
+  const next = new TestOperator(ground);
+  next.memory.inherit(first.memory.handoverNote(ground.now), ground.now);
   return next;
 };
 
 /** Returns after how many seconds the member is replaced. `worksAgain`: for a moment, when the next operator begins. */
 async function replacedAfter(next: Next, { worksAgain = false } = {}): Promise<number> {
-  const ground = new Ground();
-  await settled(ground, { size: 3, recovery: { replaceAfter: '2m' } });
+  const ground = new TestEnv();
+  await createSettled(ground, { size: 3, recovery: { replaceAfter: '2m' } });
   const { leader } = (await ground.cluster()).status ?? {};
   const [down = ''] = (await members(ground)).filter((name) => name !== leader);
   const crash = (): void => ground.kubelet.crash(down, { message: 'killed', exitCode: 137 });
   const since = ground.now;
   crash();
-  const first = new Operator(ground);
-  await untilTrue(ground, first, async () => ground.now - since >= 60_000);
+  const first = new TestOperator(ground);
+  await reconcileUntil(ground, first, async () => ground.now - since >= 60_000);
   const second = next(first, ground);
   if (worksAgain) {
     ground.kubelet.mend(down);
-    await untilTrue(ground, second, async () => (await ground.cluster()).status?.readyMembers === 3);
+    await reconcileUntil(ground, second, async () => (await ground.cluster()).status?.readyMembers === 3);
     crash();
   }
-  await untilTrue(ground, second, async () => !(await members(ground)).includes(down));
+  await reconcileUntil(ground, second, async () => !(await members(ground)).includes(down));
   expect(second.errors).toEqual([]);
   return (ground.now - since) / 1000;
 }
@@ -44,7 +44,7 @@ test('a new process replaces the member when the last one would have done it', a
 });
 
 test('without a note of the last process, the time begins again', async () => {
-  expect(await replacedAfter((_, ground) => new Operator(ground))).toBeGreaterThan(180);
+  expect(await replacedAfter((_, ground) => new TestOperator(ground))).toBeGreaterThan(180);
 });
 
 test('after the member has worked again, the time begins again', async () => {

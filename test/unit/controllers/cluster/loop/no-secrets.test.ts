@@ -2,24 +2,24 @@
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
 import { KubeError } from '../../../../../src/errors.ts';
-import { Certificates, tlsSpec, withCertificates } from '../../../../support/loop/certificates.ts';
-import { untilSettled, untilTrue } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
+import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../../../support/loop/certificates.ts';
+import { untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 import { exampleSpec } from '../desired/example.ts';
 
 test.each([
   ['a new cluster', true],
   ['a cluster that runs', false],
 ])('%s names the missing permission, and continues when it is there', async (_, isNew) => {
-  const ground = new Ground();
-  const certificates = new Certificates(ground);
-  const operator = withCertificates(new Operator(ground), certificates);
+  const ground = new TestEnv();
+  const certificates = new CertificateControllerHarness(ground);
+  const operator = withCertificates(new TestOperator(ground), certificates);
   const spec = exampleSpec({ size: 1, tls: tlsSpec('Disabled', 'Require') });
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
   if (!isNew) await untilSettled(ground, operator);
   for (const verb of ['get', 'create', 'patch', 'delete'] as const) ground.kube.forbid(verb, 'Secret');
   const statusNow = async () => (await ground.cluster()).status;
-  await untilTrue(ground, operator, async () => (await statusNow())?.plan?.reason === 'MissingPermission');
+  await reconcileUntil(ground, operator, async () => (await statusNow())?.plan?.reason === 'MissingPermission');
   expect(await statusNow()).toMatchObject({
     phase: 'ActionNeeded',
     plan: { message: expect.stringMatching(/certificates.*"Secret"/) },
@@ -30,15 +30,15 @@ test.each([
 });
 
 test('a quota on Secrets leads to the quota, and not to roles', async () => {
-  const ground = new Ground();
-  const operator = withCertificates(new Operator(ground), new Certificates(ground));
+  const ground = new TestEnv();
+  const operator = withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground));
   const spec = exampleSpec({ size: 1, tls: tlsSpec('Disabled', 'Require') });
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
   ground.admit = ({ kind }, object) => {
     if (kind === 'Secret') throw new KubeError('Forbidden', 'exceeded quota: few');
     return object;
   };
-  await untilTrue(ground, operator, async () => (await ground.cluster()).status?.phase === 'ActionNeeded');
+  await reconcileUntil(ground, operator, async () => (await ground.cluster()).status?.phase === 'ActionNeeded');
   expect((await ground.cluster()).status?.plan).toMatchObject({
     message: expect.stringContaining('certificates: exceeded quota: few'),
     action: expect.stringContaining('describe resourcequotas'),

@@ -2,21 +2,26 @@
 // are the only new Pods then.
 import { describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../../../src/errors.ts';
-import { pods, type Pod } from '../../../../../src/kube/objects.ts';
+import { podKind, type Pod } from '../../../../../src/kube/objects.ts';
 import { isImagePod } from '../../../../support/fakes/images.ts';
-import { all, edit, identityOf } from '../../../../support/loop/lifecycle.ts';
-import { expectWhole, untilTrue } from '../../../../support/loop/loop-end.ts';
-import { Operator, type Ground } from '../../../../support/loop/loop.ts';
-import { begun, checked, walked, type Walk } from '../../../../support/loop/walks.ts';
+import { listAll, editSpec, identityOf } from '../../../../support/loop/lifecycle.ts';
+import { expectCompleteCluster, reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { TestOperator, type TestEnv } from '../../../../support/loop/loop.ts';
+import {
+  beginVersionChange,
+  expectVersionChanged,
+  runVersionChange,
+  type VersionChange,
+} from '../../../../support/loop/walks.ts';
 
-const patch: Walk = { title: '', size: 3, from: '3.6.15', to: '3.6.16' };
+const patch: VersionChange = { title: '', size: 3, from: '3.6.15', to: '3.6.16' };
 const refuse = (why: string): never => {
   throw new KubeError('Forbidden', `pods "x" is forbidden: ${why}`);
 };
 
 /** Each Pod that is about to be created goes through `admit`. */
-async function under(walk: Walk, admit: (pod: Pod) => Pod): Promise<Ground> {
-  const ground = await begun(walk);
+async function under(walk: VersionChange, admit: (pod: Pod) => Pod): Promise<TestEnv> {
+  const ground = await beginVersionChange(walk);
   ground.admit = (kind, object) => {
     if (kind.kind !== 'Pod') return object;
     const pod: object = admit(JSON.parse(JSON.stringify(object)));
@@ -26,13 +31,13 @@ async function under(walk: Walk, admit: (pod: Pod) => Pod): Promise<Ground> {
 }
 
 /** What the status says next, at each observation. */
-async function toldUntilDone(ground: Ground, operator: Operator, walk: Walk): Promise<readonly string[]> {
+async function toldUntilDone(ground: TestEnv, operator: TestOperator, walk: VersionChange): Promise<readonly string[]> {
   const told: string[] = [];
   const pass = async () => {
     await operator.pass();
     told.push((await ground.cluster()).status?.plan?.next ?? '');
   };
-  await walked(ground, Object.assign(Object.create(operator), { pass }), walk);
+  await runVersionChange(ground, Object.assign(Object.create(operator), { pass }), walk);
   return told;
 }
 
@@ -44,14 +49,14 @@ test('a policy that refuses Pods without requests accepts the Pods that check im
     if (isImagePod(pod)) checks.push(pod.metadata?.name ?? '');
     return pod;
   });
-  const operator = new Operator(ground);
-  await walked(ground, operator, patch);
-  await checked(ground, patch, 'with a LimitRange');
+  const operator = new TestOperator(ground);
+  await runVersionChange(ground, operator, patch);
+  await expectVersionChanged(ground, patch, 'with a LimitRange');
   expect(checks).toHaveLength(3);
   expect(operator.errors).toEqual([]);
 });
 
-describe.each<Walk>([
+describe.each<VersionChange>([
   { title: 'the only voter', size: 1, from: '3.6.15', to: '3.6.16' },
   { title: 'a downgrade', size: 3, from: '3.6.16', to: '3.6.15' },
 ])('$title allows no trial', (walk) => {
@@ -59,27 +64,31 @@ describe.each<Walk>([
 
   test('and gets its version under a policy that refuses node names', async () => {
     const ground = await under(walk, noNodeName);
-    const operator = new Operator(ground);
-    await walked(ground, operator, walk);
+    const operator = new TestOperator(ground);
+    await runVersionChange(ground, operator, walk);
     expect(operator.errors).toEqual([]);
   });
 
   test('and gets its version if the anti-affinity of members keeps other Pods away', async () => {
-    const ground = await begun(walk);
+    const ground = await beginVersionChange(walk);
     ground.kubelet.images.areKeptApart = true;
-    await walked(ground, new Operator(ground), walk);
-    await checked(ground, walk, 'with an anti-affinity');
+    await runVersionChange(ground, new TestOperator(ground), walk);
+    await expectVersionChanged(ground, walk, 'with an anti-affinity');
   });
 
   test('so with both, the status leads to the field', async () => {
     const ground = await under(walk, noNodeName);
     ground.kubelet.images.areKeptApart = true;
-    const operator = new Operator(ground);
-    await untilTrue(ground, operator, async () => (await ground.cluster()).status?.plan?.reason === 'RolloutStalled');
+    const operator = new TestOperator(ground);
+    await reconcileUntil(
+      ground,
+      operator,
+      async () => (await ground.cluster()).status?.plan?.reason === 'RolloutStalled',
+    );
     const { message, action } = (await ground.cluster()).status?.plan ?? {};
     expect(`${message} ${action}`).toMatch(/0\/3 nodes are available.*spec\.pod\.affinity/);
     ground.kubelet.images.areKeptApart = false;
-    await walked(ground, operator, walk);
+    await runVersionChange(ground, operator, walk);
     expect(operator.errors).toEqual([]);
   });
 });
@@ -89,34 +98,42 @@ describe('without room for one more Pod', () => {
 
   test('the first follower is the trial, and the status says so', async () => {
     const ground = await under(patch, quota);
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     const told = await toldUntilDone(ground, operator, patch);
-    await checked(ground, patch, 'with a quota');
+    await expectVersionChanged(ground, patch, 'with a quota');
     expect(told.some((words) => words.includes('trial') && words.includes('exceeded quota'))).toBe(true);
     expect(operator.errors).toHaveLength(1);
   });
 
   test('on the nodes, the first follower is the trial after 30 s', async () => {
-    const ground = await begun(patch);
+    const ground = await beginVersionChange(patch);
     ground.kubelet.images.areNodesFull = true;
     const [start, before] = [ground.now, await identityOf(ground)];
-    const operator = new Operator(ground);
-    await untilTrue(ground, operator, async () => (await ground.cluster()).status?.plan?.reason === 'RestartingMember');
+    const operator = new TestOperator(ground);
+    await reconcileUntil(
+      ground,
+      operator,
+      async () => (await ground.cluster()).status?.plan?.reason === 'RestartingMember',
+    );
     expect(ground.now - start).toBeGreaterThanOrEqual(30_000);
-    await walked(ground, operator, patch);
-    await checked(ground, patch, 'on full nodes');
+    await runVersionChange(ground, operator, patch);
+    await expectVersionChanged(ground, patch, 'on full nodes');
     expect((await identityOf(ground)).pods).toEqual(before.pods);
   });
 
   test('the rollout stops at the trial if its image cannot be pulled', async () => {
     const ground = await under(patch, quota);
-    const operator = new Operator(ground, async (write, go) => {
+    const operator = new TestOperator(ground, async (write, go) => {
       const { status } = await ground.cluster();
       const pull = { reason: 'ErrImagePull', message: 'no such tag' };
       if (write === 'apply Pod') ground.kubelet.break(status?.step?.target ?? '', pull);
       return go();
     });
-    await untilTrue(ground, operator, async () => (await ground.cluster()).status?.plan?.reason === 'RolloutStalled');
+    await reconcileUntil(
+      ground,
+      operator,
+      async () => (await ground.cluster()).status?.plan?.reason === 'RolloutStalled',
+    );
     const { status } = await ground.cluster();
     expect(status?.members?.filter(({ healthy }) => healthy).map(({ version }) => version)).toEqual([
       '3.6.15',
@@ -124,14 +141,14 @@ describe('without room for one more Pod', () => {
     ]);
   });
 
-  test.each<Walk>([
+  test.each<VersionChange>([
     { title: 'a downgrade', size: 3, from: '3.7.3', to: '3.6.16' },
     { title: 'an older patch', size: 3, from: '3.6.16', to: '3.6.15' },
     { title: 'the only voter', size: 1, from: '3.6.15', to: '3.6.16' },
   ])('no member restarts: $title', async (walk) => {
     const ground = await under(walk, quota);
     const before = await identityOf(ground);
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     for (let i = 0; i < 40; i += 1) {
       await operator.pass();
       await ground.moves();
@@ -142,13 +159,13 @@ describe('without room for one more Pod', () => {
     expect(status?.plan?.message).toContain('exceeded quota');
     expect(status?.plan?.action).toContain('Degraded');
     ground.admit = (_, object) => object;
-    await walked(ground, operator, walk);
-    await checked(ground, walk, 'when the quota is raised');
+    await runVersionChange(ground, operator, walk);
+    await expectVersionChanged(ground, walk, 'when the quota is raised');
   });
 });
 
 test('image Pods of the operator 0.1.0 whose check of the data does not end are replaced', async () => {
-  const walk: Walk = { title: '', size: 3, from: '3.5.35', to: '3.6.16' };
+  const walk: VersionChange = { title: '', size: 3, from: '3.5.35', to: '3.6.16' };
   const check = { name: 'check-v2', image: 'etcd:v3.5.35' };
   let created = 0;
   const ground = await under(walk, (pod) => {
@@ -162,8 +179,8 @@ test('image Pods of the operator 0.1.0 whose check of the data does not end are 
     };
   });
   ground.kubelet.images.is(check.image, { reason: 'ErrImagePull', message: 'no such tag' });
-  await walked(ground, new Operator(ground), walk);
-  await checked(ground, walk, 'with new image Pods');
+  await runVersionChange(ground, new TestOperator(ground), walk);
+  await expectVersionChanged(ground, walk, 'with new image Pods');
   expect(created).toBe(2 * walk.size);
 });
 
@@ -175,17 +192,17 @@ test('a webhook that replaces images when Pods are created: each member gets a n
     const containers = pod.spec?.containers.map((container) => ({ ...container, image: mirrored(container.image) }));
     return { ...pod, spec: { ...pod.spec, containers: containers ?? [] } };
   });
-  const operator = new Operator(ground);
-  await walked(ground, operator, patch);
-  const images = async () => (await all(ground, pods)).map(({ spec }) => spec?.containers[0]?.image);
+  const operator = new TestOperator(ground);
+  await runVersionChange(ground, operator, patch);
+  const images = async () => (await listAll(ground, podKind)).map(({ spec }) => spec?.containers[0]?.image);
   const three = (version: string) =>
     Array.from({ length: 3 }, () => `mirror.example.com/etcd-development/etcd:v${version}`);
   expect(await images()).toEqual(three('3.6.16'));
   expect(checks).toBe(3);
-  await edit(ground, { version: '3.6.17' });
+  await editSpec(ground, { version: '3.6.17' });
   const next = { ...patch, from: '3.6.16', to: '3.6.17' };
-  await walked(ground, operator, next);
-  await expectWhole(ground, 3, 'behind a mirror');
+  await runVersionChange(ground, operator, next);
+  await expectCompleteCluster(ground, 3, 'behind a mirror');
   expect(await images()).toEqual(three('3.6.17'));
   expect(checks).toBe(6);
 });

@@ -2,44 +2,51 @@
 // it still removes users that the spec no longer lists.
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
-import { claims, pods } from '../../../../../src/kube/objects.ts';
-import { Certificates, tlsSpec, withCertificates } from '../../../../support/loop/certificates.ts';
-import { edit } from '../../../../support/loop/lifecycle.ts';
-import { untilSettled, untilTrue } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
-import { ask, isDone, Operations } from '../../../../support/loop/operations.ts';
-import { addOperator } from '../../../../support/loop/restored.ts';
-import { authSpec, entriesOfApp, inWords, passwordOf, putPassword, usersIn } from '../../../../support/loop/users.ts';
+import { claimKind, podKind } from '../../../../../src/kube/objects.ts';
+import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../../../support/loop/certificates.ts';
+import { editSpec } from '../../../../support/loop/lifecycle.ts';
+import { untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
+import { createOperation, isDone, OperationControllerHarness } from '../../../../support/loop/operations.ts';
+import { addOperatorPod } from '../../../../support/loop/restored.ts';
+import {
+  authSpec,
+  entriesOfApp,
+  formatAuthEntry,
+  passwordOf,
+  putPassword,
+  usersIn,
+} from '../../../../support/loop/users.ts';
 import { exampleSpec } from '../desired/example.ts';
 
 test('authentication stays on, and the operator still manages the users', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   ground.kubelet.nodes = 4;
-  await addOperator(ground);
+  await addOperatorPod(ground);
   await putPassword(ground, 'secret');
   const spec = exampleSpec({ size: 3, tls: tlsSpec('Require', 'Require'), auth: authSpec() });
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
-  const operator = withCertificates(new Operator(ground), new Certificates(ground));
+  const operator = withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground));
   await untilSettled(ground, operator);
 
   const { clusterID, members = [] } = (await ground.cluster()).status ?? {};
   for (const { name } of members.slice(0, 2)) {
-    ground.others.remove(claims, { ...at, name });
-    ground.others.remove(pods, { ...at, name });
+    ground.others.remove(claimKind, { ...at, name });
+    ground.others.remove(podKind, { ...at, name });
   }
-  await untilTrue(ground, operator, async () => (await ground.cluster()).status?.quorumLoss?.lost.length === 2);
-  await ask(ground, 'go-on', { type: 'RecoverQuorum', ...(clusterID === undefined ? {} : { clusterID }) });
-  const operations = new Operations(ground);
+  await reconcileUntil(ground, operator, async () => (await ground.cluster()).status?.quorumLoss?.lost.length === 2);
+  await createOperation(ground, 'go-on', { type: 'RecoverQuorum', ...(clusterID === undefined ? {} : { clusterID }) });
+  const operations = new OperationControllerHarness(ground);
   const all = { isStopped: false, pass: () => operator.pass().then(() => operations.pass()) };
-  await untilTrue(ground, all, () => isDone(ground, 'go-on'));
+  await reconcileUntil(ground, all, () => isDone(ground, 'go-on'));
 
   const { status } = await ground.cluster();
   expect(status?.clusterID).not.toBe(clusterID);
   expect(status?.auth).toEqual({ enabled: true });
-  expect(await usersIn(ground)).toEqual(['Enabled', ...entriesOfApp.map(inWords).sort()]);
+  expect(await usersIn(ground)).toEqual(['Enabled', ...entriesOfApp.map(formatAuthEntry).sort()]);
   expect(await passwordOf(ground, 'app')).toBe('secret');
 
-  await edit(ground, { auth: authSpec({ users: [] }) });
+  await editSpec(ground, { auth: authSpec({ users: [] }) });
   await untilSettled(ground, operator);
   expect(await usersIn(ground)).not.toContain('User app');
 });

@@ -4,37 +4,42 @@ import { expect, test } from '@jest/globals';
 import type { EtcdClusterStatus } from '../../../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdOperationSpec } from '../../../../../src/crd/schema/etcdoperation.ts';
 import { annotations, labels } from '../../../../../src/crd/labels.ts';
-import { claims, pods, storageClasses } from '../../../../../src/kube/objects.ts';
-import type { Entry } from '../../../../support/fakes/raft.ts';
-import { answered } from '../../../../support/fakes/restore.ts';
-import { leaving } from '../../../../support/loop/left.ts';
-import { edit, settled } from '../../../../support/loop/lifecycle.ts';
-import { untilSettled, untilTrue } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
-import { ask, both, operationOf, Operations } from '../../../../support/loop/operations.ts';
-import { addOperator } from '../../../../support/loop/restored.ts';
-import { shareOf } from '../../../../support/share.ts';
+import { claimKind, podKind, storageClassKind } from '../../../../../src/kube/objects.ts';
+import type { LogEntry } from '../../../../support/fakes/raft.ts';
+import { agentExitStatus } from '../../../../support/fakes/restore.ts';
+import { captureInterruptions } from '../../../../support/loop/left.ts';
+import { editSpec, createSettled } from '../../../../support/loop/lifecycle.ts';
+import { untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
+import {
+  createOperation,
+  withOperations,
+  operationOf,
+  OperationControllerHarness,
+} from '../../../../support/loop/operations.ts';
+import { addOperatorPod } from '../../../../support/loop/restored.ts';
+import { sampleOf } from '../../../../support/share.ts';
 
 const slowMachine = 120_000;
 
 interface Lost {
-  readonly ground: Ground;
+  readonly ground: TestEnv;
   readonly clusterID: string;
   readonly names: readonly string[];
   /** What each member had on its disk. */
-  readonly writes: readonly (readonly Entry[])[];
+  readonly writes: readonly (readonly LogEntry[])[];
 }
 
 /** A cluster that has lost the volumes of its first members. `node`: also the node of the next one does not answer. */
 async function lose(size: number, lost: number, node = 0): Promise<Lost> {
-  const ground = new Ground();
+  const ground = new TestEnv();
   // One for each member, and for the operator.
   ground.kubelet.nodes = size + 1;
-  await addOperator(ground);
+  await addOperatorPod(ground);
   const storageClass = { metadata: { name: 'grows' }, provisioner: 'test', allowVolumeExpansion: true };
-  await ground.others.create(storageClasses, storageClass);
-  await settled(ground, { size, storage: { storageClassName: 'grows' } });
-  const operator = new Operator(ground);
+  await ground.others.create(storageClassKind, storageClass);
+  await createSettled(ground, { size, storage: { storageClassName: 'grows' } });
+  const operator = new TestOperator(ground);
   for (let second = 0; second < 5; second += 1) await ground.moves();
   const { status } = await ground.cluster();
   const names = (status?.members ?? []).map(({ name }) => name);
@@ -42,21 +47,25 @@ async function lose(size: number, lost: number, node = 0): Promise<Lost> {
   const writes = disks.map(({ log }) => log.filter(({ type }) => type === 'write'));
   for (const name of names.slice(lost, lost + node)) await ground.kubelet.loseNode(ground.kubelet.nodeOf(name));
   for (const name of names.slice(0, lost)) removeObjects(ground, name);
-  await untilTrue(ground, operator, async () => (await ground.cluster()).status?.quorumLoss?.lost.length === lost);
+  await reconcileUntil(ground, operator, async () => (await ground.cluster()).status?.quorumLoss?.lost.length === lost);
   return { ground, clusterID: status?.clusterID ?? '', names, writes };
 }
 
-function removeObjects(ground: Ground, name: string): void {
-  ground.others.remove(claims, { ...at, name });
-  ground.others.remove(pods, { ...at, name });
+function removeObjects(ground: TestEnv, name: string): void {
+  ground.others.remove(claimKind, { ...at, name });
+  ground.others.remove(podKind, { ...at, name });
 }
 
 const recover = ({ ground, clusterID }: Lost, changes: Partial<EtcdOperationSpec> = {}): Promise<void> =>
-  ask(ground, 'go-on', { type: 'RecoverQuorum', clusterID, ...changes });
+  createOperation(ground, 'go-on', { type: 'RecoverQuorum', clusterID, ...changes });
 
-async function finish(ground: Ground, operator = new Operator(ground)): Promise<void> {
-  const all = both(operator, new Operations(ground));
-  await untilTrue(ground, all, async () => (await operationOf(ground, 'go-on'))?.status?.completionTime !== undefined);
+async function finish(ground: TestEnv, operator = new TestOperator(ground)): Promise<void> {
+  const all = withOperations(operator, new OperationControllerHarness(ground));
+  await reconcileUntil(
+    ground,
+    all,
+    async () => (await operationOf(ground, 'go-on'))?.status?.completionTime !== undefined,
+  );
 }
 
 async function expectRecovered({ ground, clusterID, names, writes }: Lost, survivor: string, when = ''): Promise<void> {
@@ -82,8 +91,8 @@ async function expectRecovered({ ground, clusterID, names, writes }: Lost, survi
 }
 
 /** After the next loss of quorum, the operator reads how much data each member has then. */
-async function expectNoOldEntry(ground: Ground, members: readonly string[]): Promise<void> {
-  const { items } = await ground.others.list(claims, { namespace: at.namespace });
+async function expectNoOldEntry(ground: TestEnv, members: readonly string[]): Promise<void> {
+  const { items } = await ground.others.list(claimKind, { namespace: at.namespace });
   const notes = items
     .filter(({ metadata }) => members.includes(metadata?.name ?? ''))
     .map(({ metadata }) => metadata?.annotations);
@@ -92,22 +101,22 @@ async function expectNoOldEntry(ground: Ground, members: readonly string[]): Pro
 }
 
 /** Only a person deletes the old PVC. */
-async function expectKept(ground: Ground, survivor: string, when: string): Promise<void> {
-  const { items } = await ground.others.list(claims, { namespace: at.namespace });
+async function expectKept(ground: TestEnv, survivor: string, when: string): Promise<void> {
+  const { items } = await ground.others.list(claimKind, { namespace: at.namespace });
   const old = items.find(({ metadata }) => metadata?.name === survivor);
   expect({ when, note: old?.metadata?.annotations?.[annotations.removed] }).toEqual({ when, note: 'Superseded' });
   expect(ground.etcd.violations).toEqual([]);
 }
 
 /** Until the status names this failure of the Pod that copies the data. Pods that read a log succeed. */
-async function failing({ ground, names }: Lost, operator: Operator, step: string, reason: string): Promise<void> {
-  const all = both(operator, new Operations(ground));
+async function failing({ ground, names }: Lost, operator: TestOperator, step: string, reason: string): Promise<void> {
+  const all = withOperations(operator, new OperationControllerHarness(ground));
   const survivors = names.slice(-Math.floor(names.length / 2));
-  await untilTrue(ground, all, async () => {
-    const { items } = await ground.others.list(claims, { namespace: at.namespace });
+  await reconcileUntil(ground, all, async () => {
+    const { items } = await ground.others.list(claimKind, { namespace: at.namespace });
     const read = items.filter(({ metadata }) => metadata?.annotations?.[annotations.lastEntry] !== undefined);
     if (survivors.length === 1 || read.length === survivors.length)
-      ground.kubelet.brokenRestore = answered(step, { ok: false, reason, message: 'No.' }, 'Failed');
+      ground.kubelet.brokenRestore = agentExitStatus(step, { ok: false, reason, message: 'No.' }, 'Failed');
     return (await ground.cluster()).status?.plan?.reason === reason;
   });
 }
@@ -120,7 +129,7 @@ test('two of three volumes are lost: the cluster continues with the data of the 
   expect(plan?.next).toContain(survivor);
   expect(plan?.action).toContain(`"type":"RecoverQuorum","clusterID":"${lost.clusterID}"`);
   await recover(lost);
-  const operator = new Operator(lost.ground);
+  const operator = new TestOperator(lost.ground);
   await finish(lost.ground, operator);
   expect((await operationOf(lost.ground, 'go-on'))?.status).toMatchObject({ result: 'Succeeded' });
   await expectRecovered(lost, survivor);
@@ -132,10 +141,10 @@ test.each(['before', 'after'] as const)(
   async (when) => {
     const lost = await lose(3, 2);
     await recover(lost);
-    const { operator, left } = leaving(lost.ground, when);
+    const { operator, left } = captureInterruptions(lost.ground, when);
     await finish(lost.ground, operator);
     expect(left.length).toBeGreaterThan(20);
-    for (const { ground, at: write } of shareOf(left)) {
+    for (const { ground, at: write } of sampleOf(left)) {
       await finish(ground);
       await expectRecovered({ ...lost, ground }, lost.names[2] ?? '', `stopped ${when} write ${write}`);
     }
@@ -158,14 +167,14 @@ test('the data needs more room: the new volume grows after an edit of storage.si
   const lost = await lose(3, 2);
   const { ground } = lost;
   await recover(lost);
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   await failing(lost, operator, 'copy', 'VolumeTooSmall');
-  await edit(ground, { storage: { size: '64Gi' } });
+  await editSpec(ground, { storage: { size: '64Gi' } });
   const sizeOfFirst = async (): Promise<unknown> => {
     const [name = ''] = (await ground.cluster()).status?.bootstrap?.members ?? [];
-    return (await ground.others.get(claims, { ...at, name })).status?.capacity?.['storage'];
+    return (await ground.others.get(claimKind, { ...at, name })).status?.capacity?.['storage'];
   };
-  await untilTrue(ground, operator, async () => (await sizeOfFirst()) === '64Gi');
+  await reconcileUntil(ground, operator, async () => (await sizeOfFirst()) === '64Gi');
   ground.kubelet.brokenRestore = undefined;
   await finish(ground, operator);
   await expectRecovered(lost, lost.names[2] ?? '');
@@ -175,11 +184,11 @@ test('the last error stays in the status while the recovery is tried again', asy
   const lost = await lose(3, 2);
   const { ground } = lost;
   await recover(lost);
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   await failing(lost, operator, 'copy', 'VolumeTooSmall');
   ground.kubelet.brokenRestore = { phase: 'Pending' };
   ground.now += 60_000;
-  await untilTrue(ground, operator, async () => (await ground.cluster()).status?.plan?.kind === 'Wait');
+  await reconcileUntil(ground, operator, async () => (await ground.cluster()).status?.plan?.kind === 'Wait');
   expect((await ground.cluster()).status?.plan?.next).toMatch(/failed.*: No\.$/);
 });
 
@@ -187,13 +196,13 @@ test('data that etcd cannot use: a person chooses another member', async () => {
   const lost = await lose(5, 3);
   const [, , , first = '', second = ''] = lost.names;
   await recover(lost);
-  const operator = new Operator(lost.ground);
+  const operator = new TestOperator(lost.ground);
   await failing(lost, operator, 'save', 'SnapshotInterrupted');
   const { action = '' } = (await lost.ground.cluster()).status?.plan ?? {};
   const [, chosen = ''] = /annotate pvc (\S+) --overwrite etcdoperator[.]dev\/last-entry=0\/0/.exec(action) ?? [];
   expect([first, second]).toContain(chosen);
   const metadata = { annotations: { [annotations.lastEntry]: '0/0' } };
-  await lost.ground.others.patch(claims, { ...at, name: chosen }, { metadata });
+  await lost.ground.others.patch(claimKind, { ...at, name: chosen }, { metadata });
   lost.ground.kubelet.brokenRestore = undefined;
   await finish(lost.ground, operator);
   await expectRecovered(lost, chosen === first ? second : first);
@@ -202,13 +211,13 @@ test('data that etcd cannot use: a person chooses another member', async () => {
 test('no old member has a Pod beside that of the new one', async () => {
   const lost = await lose(5, 3);
   await recover(lost);
-  const all = both(new Operator(lost.ground), new Operations(lost.ground));
+  const all = withOperations(new TestOperator(lost.ground), new OperationControllerHarness(lost.ground));
   const podsNow = async (): Promise<readonly (string | undefined)[]> => {
-    const { items } = await lost.ground.others.list(pods, { namespace: at.namespace });
+    const { items } = await lost.ground.others.list(podKind, { namespace: at.namespace });
     return items.filter(({ metadata }) => metadata?.labels?.[labels.role]).map(({ metadata }) => metadata?.name);
   };
   const old = await podsNow();
-  await untilTrue(lost.ground, all, async () => {
+  await reconcileUntil(lost.ground, all, async () => {
     const areOld = (await podsNow()).map((name) => old.includes(name));
     expect(new Set(areOld).size).toBeLessThan(2);
     return (await operationOf(lost.ground, 'go-on'))?.status?.completionTime !== undefined;
@@ -219,17 +228,17 @@ test('the new member gets another volume if it loses the first one before its st
   const lost = await lose(3, 2);
   const { ground } = lost;
   await recover(lost);
-  const operator = new Operator(ground);
-  const all = both(operator, new Operations(ground));
+  const operator = new TestOperator(ground);
+  const all = withOperations(operator, new OperationControllerHarness(ground));
   const firstOf = async () => (await ground.cluster()).status?.bootstrap?.members[0] ?? '';
-  await untilTrue(ground, all, async () => {
-    const { items } = await ground.others.list(pods, { namespace: at.namespace });
+  await reconcileUntil(ground, all, async () => {
+    const { items } = await ground.others.list(podKind, { namespace: at.namespace });
     return items.some(({ metadata }) => metadata?.labels?.[labels.restores] !== undefined);
   });
   const name = await firstOf();
   expect(lost.names).not.toContain(name);
-  ground.others.remove(pods, { ...at, name: `${name}-restore` });
-  ground.others.remove(claims, { ...at, name });
+  ground.others.remove(podKind, { ...at, name: `${name}-restore` });
+  ground.others.remove(claimKind, { ...at, name });
   await finish(ground, operator);
   await expectRecovered(lost, lost.names[2] ?? '');
 });
@@ -238,16 +247,16 @@ test('the first new member loses its data before another one has a copy: the old
   const lost = await lose(3, 2);
   const { ground, clusterID } = lost;
   await recover(lost);
-  const operator = new Operator(ground);
-  const all = both(operator, new Operations(ground));
+  const operator = new TestOperator(ground);
+  const all = withOperations(operator, new OperationControllerHarness(ground));
   const statusNow = async (): Promise<Partial<EtcdClusterStatus>> => (await ground.cluster()).status ?? {};
-  await untilTrue(ground, all, async () => ![undefined, clusterID].includes((await statusNow()).clusterID));
+  await reconcileUntil(ground, all, async () => ![undefined, clusterID].includes((await statusNow()).clusterID));
   const { members: [first = { name: '' }] = [], clusterID: second = '' } = await statusNow();
   removeObjects(ground, first.name);
 
   const [, , survivor = ''] = lost.names;
   const command = `"type":"RecoverQuorum","clusterID":"${second}","survivor":"${survivor}"`;
-  await untilTrue(ground, operator, async () => JSON.stringify((await statusNow()).plan).includes(survivor));
+  await reconcileUntil(ground, operator, async () => JSON.stringify((await statusNow()).plan).includes(survivor));
   const { quorumLoss, plan } = await statusNow();
   expect({ ...quorumLoss, action: plan?.action }).toMatchObject({
     survivors: [],
@@ -256,8 +265,8 @@ test('the first new member loses its data before another one has a copy: the old
     action: expect.stringContaining(command),
   });
 
-  await ask(ground, 'again', { type: 'RecoverQuorum', clusterID: second, survivor });
-  await untilTrue(ground, all, async () => (await operationOf(ground, 'again'))?.status?.result === 'Succeeded');
+  await createOperation(ground, 'again', { type: 'RecoverQuorum', clusterID: second, survivor });
+  await reconcileUntil(ground, all, async () => (await operationOf(ground, 'again'))?.status?.result === 'Succeeded');
   const { recoveries = [], members = [] } = await statusNow();
   expect(recoveries.map((each) => each.survivor)).toEqual([survivor, survivor]);
   expect(members).toHaveLength(3);
@@ -272,8 +281,8 @@ test('a node that does not answer is waited for, however long it takes, until a 
   const lost = await lose(3, 1, 1);
   const [, away = '', survivor = ''] = lost.names;
   const { ground } = lost;
-  await edit(ground, { recovery: { quorumLoss: { policy: 'Survivor', after: '1m' } } });
-  const operator = new Operator(ground);
+  await editSpec(ground, { recovery: { quorumLoss: { policy: 'Survivor', after: '1m' } } });
+  const operator = new TestOperator(ground);
   for (let pass = 0; pass < 100; pass += 1) {
     await operator.pass();
     await ground.moves();
@@ -287,10 +296,10 @@ test('a node that does not answer is waited for, however long it takes, until a 
 test('the spec decides after its time', async () => {
   const lost = await lose(3, 2);
   const { ground } = lost;
-  await edit(ground, { recovery: { quorumLoss: { policy: 'Survivor', after: '1m' } } });
-  const operator = new Operator(ground);
+  await editSpec(ground, { recovery: { quorumLoss: { policy: 'Survivor', after: '1m' } } });
+  const operator = new TestOperator(ground);
   const began = ground.now;
-  await untilTrue(ground, operator, async () => (await ground.cluster()).status?.recoveries !== undefined);
+  await reconcileUntil(ground, operator, async () => (await ground.cluster()).status?.recoveries !== undefined);
   expect(ground.now - began).toBeGreaterThan(40_000);
   await untilSettled(ground, operator);
   await expectRecovered(lost, lost.names[2] ?? '');

@@ -1,31 +1,37 @@
 // A RecoverQuorum that comes too early: the whole loop against fakes.
 import { expect, test } from '@jest/globals';
 import { KubeError } from '../../../../../src/errors.ts';
-import { claims, pods, volumes } from '../../../../../src/kube/objects.ts';
-import { settled } from '../../../../support/loop/lifecycle.ts';
-import { untilTrue } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
-import { ask, both, isDone, operationOf, Operations } from '../../../../support/loop/operations.ts';
-import { addOperator } from '../../../../support/loop/restored.ts';
+import { claimKind, podKind, volumeKind } from '../../../../../src/kube/objects.ts';
+import { createSettled } from '../../../../support/loop/lifecycle.ts';
+import { reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
+import {
+  createOperation,
+  withOperations,
+  isDone,
+  operationOf,
+  OperationControllerHarness,
+} from '../../../../support/loop/operations.ts';
+import { addOperatorPod } from '../../../../support/loop/restored.ts';
 
 async function healthy() {
-  const ground = new Ground();
-  await addOperator(ground);
-  await settled(ground, { size: 3 });
+  const ground = new TestEnv();
+  await addOperatorPod(ground);
+  await createSettled(ground, { size: 3 });
   const { clusterID = '', members = [] } = (await ground.cluster()).status ?? {};
-  const [operator, operations] = [new Operator(ground), new Operations(ground)];
+  const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
   const doomed = members.slice(0, 2).map(({ name }) => name);
-  return { ground, clusterID, doomed, operator, operations, all: both(operator, operations) };
+  return { ground, clusterID, doomed, operator, operations, all: withOperations(operator, operations) };
 }
 
-function lose(ground: Ground, names: readonly string[]): void {
+function lose(ground: TestEnv, names: readonly string[]): void {
   for (const name of names) {
-    ground.others.remove(claims, { ...at, name });
-    ground.others.remove(pods, { ...at, name });
+    ground.others.remove(claimKind, { ...at, name });
+    ground.others.remove(podKind, { ...at, name });
   }
 }
 
-async function forAMinute(ground: Ground, controller: { readonly pass: () => Promise<void> }): Promise<void> {
+async function forAMinute(ground: TestEnv, controller: { readonly pass: () => Promise<void> }): Promise<void> {
   const end = ground.now + 60_000;
   while (ground.now < end) {
     await controller.pass();
@@ -36,9 +42,9 @@ async function forAMinute(ground: Ground, controller: { readonly pass: () => Pro
 test('an operation that is faster than the status recovers the cluster', async () => {
   const { ground, clusterID, doomed, operations, all } = await healthy();
   lose(ground, doomed);
-  await ask(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
+  await createOperation(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
   await operations.pass();
-  await untilTrue(ground, all, () => isDone(ground, 'go-on'));
+  await reconcileUntil(ground, all, () => isDone(ground, 'go-on'));
   expect((await ground.cluster()).status?.recoveries).toMatchObject([{ clusterID, operation: 'go-on' }]);
 });
 
@@ -49,29 +55,29 @@ test('a policy that refuses requests of zero holds up no recovery', async () => 
     throw new KubeError('Forbidden', 'minimum memory usage per Container is 64Mi, but request is 0');
   };
   lose(ground, doomed);
-  await ask(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
-  await untilTrue(ground, all, () => isDone(ground, 'go-on'));
+  await createOperation(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
+  await reconcileUntil(ground, all, () => isDone(ground, 'go-on'));
   expect(operator.errors).toEqual([]);
 });
 
 test('a volume that still exists without its PVC is not lost, and the operation waits until it is', async () => {
   const { ground, clusterID, doomed, all } = await healthy();
-  const left = await Promise.all(doomed.map((name) => ground.others.get(claims, { ...at, name })));
+  const left = await Promise.all(doomed.map((name) => ground.others.get(claimKind, { ...at, name })));
   ground.driver.reclaims = 'Retain';
   lose(ground, doomed);
-  await ask(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
+  await createOperation(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
   await forAMinute(ground, all);
   const { status } = (await operationOf(ground, 'go-on')) ?? {};
   expect([status?.result, status?.message]).toEqual([undefined, expect.stringContaining(doomed.join(' and '))]);
   expect((await ground.cluster()).status?.clusterID).toBe(clusterID);
-  for (const { spec } of left) ground.others.remove(volumes, { name: spec?.volumeName ?? '' });
-  await untilTrue(ground, all, () => isDone(ground, 'go-on'));
+  for (const { spec } of left) ground.others.remove(volumeKind, { name: spec?.volumeName ?? '' });
+  await reconcileUntil(ground, all, () => isDone(ground, 'go-on'));
   expect(ground.etcd.violations).toEqual([]);
 });
 
 test('an operation from the time with a quorum never recovers, also if its controller has missed that time', async () => {
   const { ground, clusterID, doomed, operator, operations } = await healthy();
-  await ask(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
+  await createOperation(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
   await operations.pass();
   await forAMinute(ground, operator);
   lose(ground, doomed);

@@ -3,36 +3,42 @@ import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
 import { annotations } from '../../../../../src/crd/labels.ts';
 import { EtcdError } from '../../../../../src/errors.ts';
-import { fenceRoles } from '../../../../../src/etcd/auth.ts';
-import { pods } from '../../../../../src/kube/objects.ts';
-import { all, edit, settled } from '../../../../support/loop/lifecycle.ts';
-import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
+import { fenceRolePrefix } from '../../../../../src/etcd/auth.ts';
+import { podKind } from '../../../../../src/kube/objects.ts';
+import { listAll, editSpec, createSettled } from '../../../../support/loop/lifecycle.ts';
+import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 
-async function source(has: { role: boolean; alarm: boolean; names?: bigint }): Promise<Ground> {
-  const ground = new Ground();
-  await settled(ground, { size: 3 });
+async function source(has: { role: boolean; alarm: boolean; names?: bigint }): Promise<TestEnv> {
+  const ground = new TestEnv();
+  await createSettled(ground, { size: 3 });
   const [host = ''] = ground.etcd.truth().serving;
-  const role = { kind: 'Role', role: `${fenceRoles}beef` } as const;
+  const role = { kind: 'Role', role: `${fenceRolePrefix}beef` } as const;
   if (has.role) await ground.etcd.changeAuthentication({ host, serverName: host }, role, true);
   if (has.alarm) ground.etcd.raiseAlarm(host, { type: 'CORRUPT', memberID: has.names ?? 0xbeefn });
   return ground;
 }
 
-async function afterAWhile(ground: Ground, operator = new Operator(ground)) {
+async function afterAWhile(ground: TestEnv, operator = new TestOperator(ground)) {
   for (let passes = 0; passes < 12; passes += 1) {
     await ground.moves();
     await operator.pass();
   }
   const { plan, alarms, conditions } = (await ground.cluster()).status ?? {};
   const available = conditions?.find(({ type }) => type === 'Available')?.reason;
-  return { reason: plan?.reason, message: plan?.message, alarms, available, pods: (await all(ground, pods)).length };
+  return {
+    reason: plan?.reason,
+    message: plan?.message,
+    alarms,
+    available,
+    pods: (await listAll(ground, podKind)).length,
+  };
 }
 
 const fence = { role: true, alarm: true };
 
 test.each([false, true])('the operator never ends a fence, and says who takes over (paused: %s)', async (paused) => {
   const ground = await source(fence);
-  await edit(ground, { paused });
+  await editSpec(ground, { paused });
   const message = expect.stringContaining('beef');
   const said = { reason: 'Replaced', message, alarms: ['CORRUPT (beef)'], available: 'Replaced' };
   expect(await afterAWhile(ground)).toMatchObject(said);
@@ -54,8 +60,8 @@ test('the alarm stays while etcd does not list its roles', async () => {
 
 test('size 0 stops the members of a fenced cluster, and leaves the fence', async () => {
   const ground = await source(fence);
-  const operator = new Operator(ground);
-  await edit(ground, { size: 0 });
+  const operator = new TestOperator(ground);
+  await editSpec(ground, { size: 0 });
   expect(await afterAWhile(ground, operator)).toMatchObject({ pods: 0 });
   expect(operator.writes).not.toContain('disarm');
 });

@@ -3,11 +3,11 @@ import { describe, expect, test } from '@jest/globals';
 import type { Resources } from '../../../../../src/controllers/cluster/desired/amounts.ts';
 import { annotations } from '../../../../../src/crd/labels.ts';
 import { KubeError } from '../../../../../src/errors.ts';
-import { pods, type Pod } from '../../../../../src/kube/objects.ts';
-import { wire } from '../../../../support/fakes/fields.ts';
-import { all, apply, edit, isSettled, uidsOf } from '../../../../support/loop/lifecycle.ts';
-import { expectWhole, untilSettled, untilTrue } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, Operator, stopping } from '../../../../support/loop/loop.ts';
+import { podKind, type Pod } from '../../../../../src/kube/objects.ts';
+import { jsonClone } from '../../../../support/fakes/fields.ts';
+import { listAll, createCluster, editSpec, isSettled, uidsOf } from '../../../../support/loop/lifecycle.ts';
+import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator, stopAtWrite } from '../../../../support/loop/loop.ts';
 import type { SpecChanges } from '../desired/example.ts';
 
 const first = { requests: { cpu: '100m', memory: '256Mi' }, limits: { memory: '1Gi' } };
@@ -16,17 +16,17 @@ const limit = (memory: string | null) => ({ resources: { limits: { memory } } })
 const closed = { maintenance: { windows: [{ schedule: '0 2 * * *', duration: '1h' }] } };
 const inMemory = { storage: { medium: 'Memory', size: '512Mi' } } as const;
 
-async function running(spec: SpecChanges = {}, prepare: (ground: Ground) => unknown = () => undefined) {
-  const ground = new Ground();
+async function running(spec: SpecChanges = {}, prepare: (ground: TestEnv) => unknown = () => undefined) {
+  const ground = new TestEnv();
   prepare(ground);
-  await apply(ground, { resources: first, ...spec });
-  const operator = new Operator(ground);
+  await createCluster(ground, { resources: first, ...spec });
+  const operator = new TestOperator(ground);
   await untilSettled(ground, operator);
-  const before = await uidsOf(ground, pods);
+  const before = await uidsOf(ground, podKind);
   /** All messages of the condition UpToDate. */
   const said = new Set<string>();
   const until = (isSo: () => Promise<boolean>) =>
-    untilTrue(ground, operator, async () => {
+    reconcileUntil(ground, operator, async () => {
       const { status } = await ground.cluster();
       said.add(status?.conditions?.find(({ type }) => type === 'UpToDate')?.message ?? '');
       return isSo();
@@ -38,18 +38,18 @@ async function running(spec: SpecChanges = {}, prepare: (ground: Ground) => unkn
     said: () => [...said].join('\n'),
     planned: (reason: string) => until(async () => (await ground.cluster()).status?.plan?.reason === reason),
     settle: () => until(() => isSettled(ground)),
-    kept: async () => (await uidsOf(ground, pods)).filter((uid) => before.includes(uid)).length,
-    resources: async () => (await all(ground, pods)).map(({ spec: made }) => made?.containers[0]?.resources),
+    kept: async () => (await uidsOf(ground, podKind)).filter((uid) => before.includes(uid)).length,
+    resources: async () => (await listAll(ground, podKind)).map(({ spec: made }) => made?.containers[0]?.resources),
   };
 }
 
 const thrice = (resources: Resources) => [resources, resources, resources];
 const withCPU = (amount: string) => ({ ...first, requests: { ...first.requests, cpu: amount } });
 
-async function autoscale(ground: Ground, resources: Resources): Promise<void> {
-  for (const { metadata: { name = '' } = {} } of await all(ground, pods)) {
+async function autoscale(ground: TestEnv, resources: Resources): Promise<void> {
+  for (const { metadata: { name = '' } = {} } of await listAll(ground, podKind)) {
     const spec = { containers: [{ name: 'etcd', resources }] };
-    await ground.others.apply(pods, { metadata: { ...at, name }, spec }, 'resize');
+    await ground.others.apply(podKind, { metadata: { ...at, name }, spec }, 'resize');
   }
 }
 
@@ -71,18 +71,18 @@ describe('no member restarts', () => {
   ])('%s', async (_, spec, change, wanted) => {
     const { ground, operator, settle, kept, resources } = await running(spec);
     const size = spec.size ?? 3;
-    await edit(ground, change);
+    await editSpec(ground, change);
     await settle();
     expect([await kept(), operator.errors]).toEqual([size, []]);
     expect(await resources()).toMatchObject(thrice(wanted).slice(0, size));
-    await expectWhole(ground, size);
+    await expectCompleteCluster(ground, size);
   });
 
   test.each([1, 2, 3, 4, 5, 6])('if the operator is killed after write %i, and the spec is set back', async (n) => {
     const { ground, settle, kept, resources } = await running();
-    await edit(ground, cpu('1'));
-    await untilSettled(ground, new Operator(ground, stopping(n, 'after')));
-    await edit(ground, cpu('100m'));
+    await editSpec(ground, cpu('1'));
+    await untilSettled(ground, new TestOperator(ground, stopAtWrite(n, 'after')));
+    await editSpec(ground, cpu('100m'));
     await settle();
     expect([await kept(), await resources()]).toEqual([3, thrice(first)]);
   });
@@ -90,7 +90,7 @@ describe('no member restarts', () => {
   test('if a node has room only after a minute', async () => {
     const { ground, planned, until, settle, kept } = await running();
     ground.kubelet.resizing = 'Deferred';
-    await edit(ground, cpu('1'));
+    await editSpec(ground, cpu('1'));
     await planned('WaitingForResize');
     const later = ground.now + 60_000;
     await until(async () => ground.now > later);
@@ -100,15 +100,15 @@ describe('no member restarts', () => {
     expect(await kept()).toBe(3);
   });
 
-  test.each<[string, (ground: Ground) => void]>([
+  test.each<[string, (ground: TestEnv) => void]>([
     ['is too large for the nodes', (ground) => (ground.kubelet.resizing = 'Infeasible')],
     ['is refused', (ground) => ground.kube.forbid('apply', 'Pod/resize')],
   ])('if an edit corrects a resize that %s, before the window opens', async (_, hinder) => {
     const { ground, planned, settle, kept, resources } = await running(closed);
     hinder(ground);
-    await edit(ground, cpu('1000'));
+    await editSpec(ground, cpu('1000'));
     await planned('WaitingForWindow');
-    await edit(ground, cpu('100m'));
+    await editSpec(ground, cpu('100m'));
     await settle();
     expect([await kept(), await resources()]).toEqual([3, thrice(first)]);
   });
@@ -120,7 +120,7 @@ describe('no member restarts', () => {
     const { ground, planned, settle, kept } = await running({ size });
     const error = new KubeError('Forbidden', words);
     [1, 2].forEach(() => ground.kube.fail({ error, verb: 'apply', kind: 'Pod', subresource: 'resize' }));
-    await edit(ground, cpu('1'));
+    await editSpec(ground, cpu('1'));
     await planned('RolloutStalled');
     expect((await ground.cluster()).status?.plan?.message).toContain(words);
     await settle();
@@ -130,10 +130,10 @@ describe('no member restarts', () => {
   test('if the permission comes before the window opens, and the spec is edited', async () => {
     const { ground, planned, settle, kept } = await running(closed);
     ground.kube.forbid('apply', 'Pod/resize');
-    await edit(ground, cpu('1'));
+    await editSpec(ground, cpu('1'));
     await planned('WaitingForWindow');
     ground.kube.permit();
-    await edit(ground, { service: { type: 'NodePort' } });
+    await editSpec(ground, { service: { type: 'NodePort' } });
     await settle();
     expect(await kept()).toBe(3);
   });
@@ -141,11 +141,11 @@ describe('no member restarts', () => {
 
 describe('an autoscaler', () => {
   const scaled = { requests: { cpu: '300m', memory: '700Mi' }, limits: { memory: '3Gi' } };
-  const atAdmission = (ground: Ground): void => {
+  const atAdmission = (ground: TestEnv): void => {
     ground.admit = (kind, object) => {
       if (kind.kind !== 'Pod') return object;
-      const { spec }: Pod = wire(object);
-      return wire({ ...object, spec: { ...spec, containers: [{ ...spec?.containers[0], resources: scaled }] } });
+      const { spec }: Pod = jsonClone(object);
+      return jsonClone({ ...object, spec: { ...spec, containers: [{ ...spec?.containers[0], resources: scaled }] } });
     };
   };
 
@@ -165,13 +165,13 @@ describe('an autoscaler', () => {
     [', also if somebody has spoilt the note', '{"requests":7'],
   ])('keeps the amounts that an edit does not change%s', async (_, note) => {
     const { ground, settle, kept, resources } = await running({}, atAdmission);
-    for (const { metadata: { name = '' } = {} } of await all(ground, pods))
+    for (const { metadata: { name = '' } = {} } of await listAll(ground, podKind))
       await ground.others.patch(
-        pods,
+        podKind,
         { ...at, name },
         { metadata: { annotations: { [annotations.resources]: note } } },
       );
-    await edit(ground, cpu('1'));
+    await editSpec(ground, cpu('1'));
     await settle();
     const wanted = { ...scaled, requests: { ...scaled.requests, cpu: '1' } };
     expect([await kept(), await resources()]).toEqual([3, thrice(wanted)]);
@@ -179,19 +179,19 @@ describe('an autoscaler', () => {
 
   test('loses a request that is above the new limit', async () => {
     const { ground, settle, kept, resources } = await running({}, atAdmission);
-    await edit(ground, limit('512Mi'));
+    await editSpec(ground, limit('512Mi'));
     await settle();
     expect([await kept(), await resources()]).toEqual([3, thrice({ ...first, limits: { memory: '512Mi' } })]);
   });
 });
 
 describe('members get new Pods, and the status says why', () => {
-  const refuse = (error: KubeError) => (ground: Ground) =>
+  const refuse = (error: KubeError) => (ground: TestEnv) =>
     [1, 2, 3].forEach(() => ground.kube.fail({ error, verb: 'apply', kind: 'Pod', subresource: 'resize' }));
   const guaranteed = { cpu: '1', memory: '1Gi' };
   const nothing = () => undefined;
 
-  test.each<[string, SpecChanges, (ground: Ground) => void, object]>([
+  test.each<[string, SpecChanges, (ground: TestEnv) => void, object]>([
     ['1.33', {}, (ground) => (ground.kubelet.resizing = 'never'), cpu('1')],
     ['cannot apply resource "Pod/resize"', {}, (ground) => ground.kube.forbid('apply', 'Pod/resize'), cpu('1')],
     ['cannot be decreased', {}, refuse(new KubeError('Invalid', 'memory limits cannot be decreased')), limit('512Mi')],
@@ -208,11 +208,11 @@ describe('members get new Pods, and the status says why', () => {
     const { ground, operator, settle, kept, said } = await running(spec);
     hinder(ground);
     await ground.moves();
-    await edit(ground, change);
+    await editSpec(ground, change);
     await settle();
     expect([await kept(), operator.errors]).toEqual([0, []]);
     expect(said()).toContain(words);
-    await expectWhole(ground, spec.size ?? 3);
+    await expectCompleteCluster(ground, spec.size ?? 3);
   });
 });
 
@@ -221,14 +221,14 @@ test.each<[string, object]>([
   ['RolloutPaused', { rollout: { paused: true } }],
 ])('no Pod is resized while the plan is %s', async (reason, pause) => {
   const { ground, planned, resources } = await running();
-  await edit(ground, { ...cpu('1'), ...pause });
+  await editSpec(ground, { ...cpu('1'), ...pause });
   await planned(reason);
   expect(await resources()).toEqual(thrice(first));
 });
 
 test('the status names members whose Go limit is old, until their container restarts', async () => {
   const { ground, settle, until, said } = await running({ size: 1 });
-  await edit(ground, limit('2Gi'));
+  await editSpec(ground, limit('2Gi'));
   await settle();
   expect(said()).toContain('GOMEMLIMIT');
   ground.kubelet.kill((await ground.cluster()).status?.leader ?? '');
@@ -237,17 +237,17 @@ test('the status names members whose Go limit is old, until their container rest
 
 test('a member that a lower limit kills again and again stops the change, and an edit repairs it', async () => {
   const { ground, planned, settle, resources } = await running();
-  await edit(ground, limit('300Mi'));
+  await editSpec(ground, limit('300Mi'));
   await planned('WaitingForResize');
-  const lowered = (await all(ground, pods)).find(({ spec }) => JSON.stringify(spec).includes('300Mi'));
+  const lowered = (await listAll(ground, podKind)).find(({ spec }) => JSON.stringify(spec).includes('300Mi'));
   const name = lowered?.metadata?.name ?? '';
   ground.kubelet.crash(name, { message: '', exitCode: 137, reason: 'OOMKilled' });
   await planned('RolloutStalled');
   expect((await resources()).filter((each) => each?.limits?.['memory'] === '1Gi')).toHaveLength(2);
-  await edit(ground, limit('1Gi'));
+  await editSpec(ground, limit('1Gi'));
   await planned('RecreatingPods');
   ground.kubelet.mend(name);
   await settle();
   expect(await resources()).toEqual(thrice(first));
-  await expectWhole(ground, 3);
+  await expectCompleteCluster(ground, 3);
 });

@@ -3,37 +3,37 @@ import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
 import { EtcdError } from '../../../../../src/errors.ts';
 import type { Endpoint, Etcd } from '../../../../../src/etcd/etcd.ts';
-import { pods, services, type Kind, type KubeObject } from '../../../../../src/kube/objects.ts';
-import { trimmed } from '../../../../../src/kube/trimmed.ts';
-import { oncePerObject } from '../../../../../src/values/memo.ts';
-import { Certificates, tlsSpec, withCertificates } from '../../../../support/loop/certificates.ts';
-import { apply, edit } from '../../../../support/loop/lifecycle.ts';
+import { podKind, serviceKind, type Kind, type KubeObject } from '../../../../../src/kube/objects.ts';
+import { withoutManagedFields } from '../../../../../src/kube/trimmed.ts';
+import { memoizeByObject } from '../../../../../src/values/memo.ts';
+import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../../../support/loop/certificates.ts';
+import { createCluster, editSpec } from '../../../../support/loop/lifecycle.ts';
 import { untilSettled } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, guardedEtcd, Operator } from '../../../../support/loop/loop.ts';
+import { at, TestEnv, interceptedEtcd, TestOperator } from '../../../../support/loop/loop.ts';
 import { authSpec, passwordOf, putPassword } from '../../../../support/loop/users.ts';
 import type { SpecChanges } from '../desired/example.ts';
 
 const plain = { size: 3 };
 
-const settledOnce = oncePerObject(async (changes: SpecChanges): Promise<Ground> => {
-  const ground = new Ground();
+const settledOnce = memoizeByObject(async (changes: SpecChanges): Promise<TestEnv> => {
+  const ground = new TestEnv();
   await putPassword(ground, 'first-password');
-  await apply(ground, changes);
-  await untilSettled(ground, withCertificates(new Operator(ground), new Certificates(ground)));
+  await createCluster(ground, changes);
+  await untilSettled(ground, withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground)));
   return ground;
 });
 
 /** An operator that has looked after a settled cluster for minutes. */
 class Rest {
-  readonly ground: Ground;
+  readonly ground: TestEnv;
   /** Calls to these addresses last until their deadline. */
   readonly hanging = new Set<string>();
   readonly asked: string[] = [];
-  readonly operator: Operator;
+  readonly operator: TestOperator;
 
-  constructor(from: Ground) {
-    this.ground = new Ground(from);
-    this.operator = new Operator(this.ground, undefined, { hears: true, etcd: () => this.#etcd() });
+  constructor(from: TestEnv) {
+    this.ground = new TestEnv(from);
+    this.operator = new TestOperator(this.ground, undefined, { hears: true, etcd: () => this.#etcd() });
   }
 
   static async of(changes: SpecChanges = plain, pulses = 0): Promise<Rest> {
@@ -57,7 +57,7 @@ class Rest {
       throw new EtcdError('DeadlineExceeded', `${name} at ${host}: no answer within the deadline`);
     };
     return {
-      ...guardedEtcd(
+      ...interceptedEtcd(
         () => etcd,
         (_, go) => go(),
       ),
@@ -122,9 +122,9 @@ describe('a minute of rest', () => {
 
   test('keeps the Pods packed, and has them whole for the next observation', async () => {
     const { operator, ground } = await Rest.of();
-    const { reads } = operator.memory.recall('prod/shop', ground.now);
-    const { items } = await ground.kube.list(pods, { namespace: 'prod' });
-    expect(reads?.pods).toEqual(items.map(trimmed));
+    const { reads } = operator.memory.beginObservation('prod/shop', ground.now);
+    const { items } = await ground.kube.list(podKind, { namespace: 'prod' });
+    expect(reads?.pods).toEqual(items.map(withoutManagedFields));
     expect(reads?.pods).not.toBe(reads?.pods);
   });
 
@@ -152,7 +152,8 @@ describe('a minute of rest', () => {
 describe('on a replica with many clusters', () => {
   async function among(clusters: number, pulses = 1): Promise<Rest> {
     const rest = await Rest.of();
-    for (let n = 1; n < clusters; n += 1) rest.operator.memory.recall(`team-${String(n)}/etcd`, rest.ground.now);
+    for (let n = 1; n < clusters; n += 1)
+      rest.operator.memory.beginObservation(`team-${String(n)}/etcd`, rest.ground.now);
     for (let n = 0; n < pulses; n += 1) await rest.next();
     return rest;
   }
@@ -225,7 +226,7 @@ test('the status has a database that has grown after 5 s', async () => {
 
 test('an edit ends the rest', async () => {
   const rest = await Rest.of();
-  await edit(rest.ground, { size: 5 });
+  await editSpec(rest.ground, { size: 5 });
   await rest.operator.pass();
   expect((await rest.status())?.wantedSize).toBe(5);
 });
@@ -250,7 +251,7 @@ test('a new password reaches etcd within 30 s', async () => {
 test('a rollout that rests until its window begins on time', async () => {
   const rest = await Rest.of();
   const windows = [{ schedule: '0 1 * * *', duration: '1h' }];
-  await edit(rest.ground, { etcd: { snapshotCount: 20_000 }, maintenance: { windows } });
+  await editSpec(rest.ground, { etcd: { snapshotCount: 20_000 }, maintenance: { windows } });
   await rest.lasts(35);
   expect(await rest.lasts(120)).toBeLessThanOrEqual(4);
   await rest.secondsUntil(async () => (await rest.status())?.plan?.reason !== 'WaitingForWindow');
@@ -258,8 +259,8 @@ test('a rollout that rests until its window begins on time', async () => {
 });
 
 test.each<[string, Kind<KubeObject>]>([
-  ['Pod', pods],
-  ['Service', services],
+  ['Pod', podKind],
+  ['Service', serviceKind],
 ])('a paused cluster does not rest while no watch reports its %s', async (_, kind) => {
   const rest = await Rest.of();
   await rest.ground.others.patch(etcdClusters, at, { spec: { paused: true } });

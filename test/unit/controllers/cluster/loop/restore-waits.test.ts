@@ -5,16 +5,22 @@ import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../../../
 import { labels } from '../../../../../src/crd/labels.ts';
 import type { Restore } from '../../../../../src/crd/schema/restore.ts';
 import type { Condition } from '../../../../../src/crd/schema/status.ts';
-import { claims, pods } from '../../../../../src/kube/objects.ts';
-import { found } from '../../../../support/builders/from-snapshot.ts';
-import { settled } from '../../../../support/loop/lifecycle.ts';
-import { untilSettled, untilTrue } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
-import { ask, both, isDone, operationOf, Operations } from '../../../../support/loop/operations.ts';
-import { addOperator } from '../../../../support/loop/restored.ts';
+import { claimKind, podKind } from '../../../../../src/kube/objects.ts';
+import { foundSnapshot } from '../../../../support/builders/from-snapshot.ts';
+import { createSettled } from '../../../../support/loop/lifecycle.ts';
+import { untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
+import {
+  createOperation,
+  withOperations,
+  isDone,
+  operationOf,
+  OperationControllerHarness,
+} from '../../../../support/loop/operations.ts';
+import { addOperatorPod } from '../../../../support/loop/restored.ts';
 import { scheduleSpec } from '../../../../support/loop/schedules.ts';
 import { snapshotSpec } from '../../../../support/loop/snapshots.ts';
-import { faultsOf } from '../../../../support/wording.ts';
+import { lintMessages } from '../../../../support/wording.ts';
 import { exampleSpec } from '../desired/example.ts';
 
 const byName: Restore = { source: 'Snapshot', snapshotName: 'first' };
@@ -31,21 +37,21 @@ const is = (type: string, status: 'True' | 'False', reason: string): Condition =
 type Status = Partial<EtcdSnapshotStatus>;
 const taking: Status = { conditions: [is('Ready', 'False', 'TakingSnapshot')] };
 const retrying = (reason: string): Status => ({ ...taking, lastFailure: { attempt: 1, reason, message: 'No.', time } });
-const { manifest = '' } = found.location;
-const complete: Status = { result: 'Succeeded', location: { ...found.location, manifest } };
+const { manifest = '' } = foundSnapshot.location;
+const complete: Status = { result: 'Succeeded', location: { ...foundSnapshot.location, manifest } };
 
-async function createSnapshot(ground: Ground, status: Status, clusterName = 'old'): Promise<void> {
+async function createSnapshot(ground: TestEnv, status: Status, clusterName = 'old'): Promise<void> {
   const metadata = { ...at, name: 'first', labels: { [labels.schedule]: 'nightly' } };
   await ground.others.create(etcdSnapshots, { metadata, spec: snapshotSpec({ clusterName }) });
   await report(ground, status);
 }
 
-const report = (ground: Ground, status: Status) => {
+const report = (ground: TestEnv, status: Status) => {
   const patch = { metadata: {}, status };
   return ground.others.patch(etcdSnapshots, { ...at, name: 'first' }, patch, 'status');
 };
 
-async function createSchedule(ground: Ground, reason: string, clusterName: string): Promise<void> {
+async function createSchedule(ground: TestEnv, reason: string, clusterName: string): Promise<void> {
   const metadata = { ...at, name: 'nightly' };
   await ground.others.create(etcdSnapshotSchedules, { metadata, spec: scheduleSpec({ clusterName }) });
   const patch = { metadata: {}, status: { conditions: [is('Ready', 'True', reason)] } };
@@ -56,18 +62,18 @@ const isStalled = (conditions: readonly Condition[] = []): boolean =>
   conditions.some(({ type, status }) => type === 'Stalled' && status === 'True');
 
 /** The kind and the reason of the plan, these minutes later. */
-async function planAfter(ground: Ground, controller: { readonly pass: () => Promise<void> }, minutes: number) {
+async function planAfter(ground: TestEnv, controller: { readonly pass: () => Promise<void> }, minutes: number) {
   ground.now += minutes * 60_000;
   for (let pass = 0; pass < 6; pass += 1) await controller.pass();
   const { plan, conditions } = (await ground.cluster()).status ?? {};
-  expect([isStalled(conditions), faultsOf(plan)]).toEqual([plan?.kind === 'Stalled', []]);
+  expect([isStalled(conditions), lintMessages(plan)]).toEqual([plan?.kind === 'Stalled', []]);
   return `${plan?.kind ?? ''} ${plan?.reason ?? ''}`;
 }
 
 describe('a new cluster', () => {
-  async function created(restore: Restore): Promise<Ground> {
-    const ground = new Ground();
-    await addOperator(ground);
+  async function created(restore: Restore): Promise<TestEnv> {
+    const ground = new TestEnv();
+    await addOperatorPod(ground);
     await ground.others.create(etcdClusters, {
       metadata: { ...at },
       spec: exampleSpec({ size: 1, bootstrap: { restore } }),
@@ -77,11 +83,11 @@ describe('a new cluster', () => {
 
   test.each([byName, bySchedule])('waits for a $source that comes later, and starts with it', async (restore) => {
     const ground = await created(restore);
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     expect(await planAfter(ground, operator, 4)).toBe('Wait SnapshotNotFound');
     await createSnapshot(ground, taking);
     expect(await planAfter(ground, operator, 30)).toBe('Wait WaitingForSource');
-    expect((await ground.others.list(claims, {})).items).toEqual([]);
+    expect((await ground.others.list(claimKind, {})).items).toEqual([]);
     await report(ground, complete);
     await untilSettled(ground, operator);
     expect((await ground.cluster()).status?.bootstrap?.restoredSnapshot).toBe(manifest);
@@ -98,7 +104,7 @@ describe('a new cluster', () => {
   ])('whose snapshot %s', async (_, status, says, clusterName = 'old') => {
     const ground = await created(byName);
     if (status !== undefined) await createSnapshot(ground, status, clusterName);
-    expect(await planAfter(ground, new Operator(ground), 6)).toBe(says);
+    expect(await planAfter(ground, new TestOperator(ground), 6)).toBe(says);
   });
 
   test('waits until the newest snapshot of its schedule has found its data again', async () => {
@@ -109,38 +115,39 @@ describe('a new cluster', () => {
     await ground.others.patch(etcdSnapshots, older, patch, 'status');
     const conditions = [is('Ready', 'False', 'FindingSnapshot'), is('Complete', 'False', 'CameBack')];
     await createSnapshot(ground, { conditions }, at.name);
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     expect(await planAfter(ground, operator, 6)).toBe('Wait WaitingForSource');
     await report(ground, { result: 'Failed' });
     await untilSettled(ground, operator);
   });
 
   /** A run of the schedule with data from this time, whose EtcdSnapshot is created now. */
-  async function createRun(ground: Ground, name: string, startTime: string): Promise<void> {
+  async function createRun(ground: TestEnv, name: string, startTime: string): Promise<void> {
     const metadata = { ...at, name, labels: { [labels.schedule]: 'nightly' } };
     await ground.others.create(etcdSnapshots, { metadata, spec: snapshotSpec() });
-    const location = { ...found.location, manifest: name };
+    const location = { ...foundSnapshot.location, manifest: name };
     const patch = { metadata: {}, status: { ...complete, location, startTime, completionTime: startTime } };
     await ground.others.patch(etcdSnapshots, metadata, patch, 'status');
   }
 
   test('waits while a tool brings the snapshots of its schedule back, the oldest first', async () => {
     const ground = await created(bySchedule);
-    const operator = new Operator(ground);
+    const operator = new TestOperator(ground);
     for (const day of ['28', '29', '30']) {
       await createRun(ground, `nightly-202512${day}-0200`, `2025-12-${day}T02:00:00Z`);
       expect(await planAfter(ground, operator, 0.9)).toBe('Wait WaitingForSource');
     }
-    const restoring = async () => JSON.stringify((await ground.others.list(pods, { namespace: at.namespace })).items);
-    await untilTrue(ground, operator, async () => (await restoring()).includes('nightly-'));
+    const restoring = async () =>
+      JSON.stringify((await ground.others.list(podKind, { namespace: at.namespace })).items);
+    await reconcileUntil(ground, operator, async () => (await restoring()).includes('nightly-'));
     expect(await restoring()).toContain('nightly-20251230-0200');
   });
 
   test('does not wait after a snapshot that its schedule has just taken', async () => {
     const ground = await created(bySchedule);
     await createRun(ground, 'nightly-20260101-0000', time);
-    await planAfter(ground, new Operator(ground), 0);
-    expect((await ground.others.list(claims, {})).items).toHaveLength(1);
+    await planAfter(ground, new TestOperator(ground), 0);
+    expect((await ground.others.list(claimKind, {})).items).toHaveLength(1);
   });
 
   test.each([
@@ -149,19 +156,19 @@ describe('a new cluster', () => {
   ])('whose schedule is %s, and has no snapshot yet', async (reason, says) => {
     const ground = await created(bySchedule);
     await createSchedule(ground, reason, 'old');
-    expect(await planAfter(ground, new Operator(ground), 60)).toBe(says);
+    expect(await planAfter(ground, new TestOperator(ground), 60)).toBe(says);
   });
 });
 
 describe('a restore in place', () => {
   async function asked(restore = byName) {
-    const ground = new Ground();
-    await addOperator(ground);
-    await settled(ground, { size: 1 });
+    const ground = new TestEnv();
+    await addOperatorPod(ground);
+    await createSettled(ground, { size: 1 });
     ground.now += 3_600_000;
     const clusterID = (await ground.cluster()).status?.clusterID ?? '';
-    await ask(ground, 'back', { type: 'Restore', clusterID, restore });
-    const all = both(new Operator(ground), new Operations(ground));
+    await createOperation(ground, 'back', { type: 'Restore', clusterID, restore });
+    const all = withOperations(new TestOperator(ground), new OperationControllerHarness(ground));
     const after = async (minutes: number) => [
       await planAfter(ground, all, minutes),
       isStalled((await operationOf(ground, 'back'))?.status?.conditions),
@@ -175,7 +182,7 @@ describe('a restore in place', () => {
     await createSnapshot(ground, taking, at.name);
     expect(await after(30)).toEqual(['Wait WaitingForSource', false]);
     await report(ground, complete);
-    await untilTrue(ground, all, () => isDone(ground, 'back'));
+    await reconcileUntil(ground, all, () => isDone(ground, 'back'));
   });
 
   test('needs a person if it would go back to a later run of its own schedule', async () => {

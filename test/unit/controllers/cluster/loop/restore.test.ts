@@ -2,20 +2,20 @@
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
 import type { Restore } from '../../../../../src/crd/schema/restore.ts';
-import { claims } from '../../../../../src/kube/objects.ts';
+import { claimKind } from '../../../../../src/kube/objects.ts';
 import { exampleSpec } from '../desired/example.ts';
-import { inSnapshot } from '../../../../support/fakes/restore.ts';
-import { found, fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
-import { leaving } from '../../../../support/loop/left.ts';
-import { expectWhole, untilSettled, untilTrue } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
-import { addOperator, addSnapshot, failFetching } from '../../../../support/loop/restored.ts';
-import { shareOf } from '../../../../support/share.ts';
+import { snapshotEntries } from '../../../../support/fakes/restore.ts';
+import { foundSnapshot, fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
+import { captureInterruptions } from '../../../../support/loop/left.ts';
+import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
+import { addOperatorPod, addSnapshot, failFetching } from '../../../../support/loop/restored.ts';
+import { sampleOf } from '../../../../support/share.ts';
 import { textOf } from '../../../../support/wording.ts';
 
-async function begin(restore: Restore = fromSnapshot, size = 3): Promise<Ground> {
-  const ground = new Ground();
-  await addOperator(ground);
+async function begin(restore: Restore = fromSnapshot, size = 3): Promise<TestEnv> {
+  const ground = new TestEnv();
+  await addOperatorPod(ground);
   await addSnapshot(ground);
   await ground.others.create(etcdClusters, {
     metadata: { ...at },
@@ -24,22 +24,22 @@ async function begin(restore: Restore = fromSnapshot, size = 3): Promise<Ground>
   return ground;
 }
 
-async function expectRestored(ground: Ground, size: number, when = ''): Promise<void> {
-  await expectWhole(ground, size, when);
+async function expectRestored(ground: TestEnv, size: number, when = ''): Promise<void> {
+  await expectCompleteCluster(ground, size, when);
   const { status } = await ground.cluster();
-  expect(status?.bootstrap).toMatchObject({ restore: fromSnapshot, restoredSnapshot: found.location.manifest });
+  expect(status?.bootstrap).toMatchObject({ restore: fromSnapshot, restoredSnapshot: foundSnapshot.location.manifest });
   for (const { name } of status?.members ?? []) {
     const { log } = await ground.kubelet.diskOf(name);
-    expect({ when, name, log }).toEqual({ when, name, log: expect.arrayContaining([...inSnapshot]) });
+    expect({ when, name, log }).toEqual({ when, name, log: expect.arrayContaining([...snapshotEntries]) });
   }
 }
 
-const planOf = async (ground: Ground) => (await ground.cluster()).status?.plan;
+const planOf = async (ground: TestEnv) => (await ground.cluster()).status?.plan;
 const slowMachine = 60_000;
 
 test.each([1, 3])('a cluster of %s members has the data of the snapshot', async (size) => {
   const ground = await begin(fromSnapshot, size);
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   await untilSettled(ground, operator);
   await expectRestored(ground, size);
   expect(operator.errors).toEqual([]);
@@ -49,10 +49,10 @@ test.each(['before', 'after'] as const)(
   'also if the operator is stopped %s any write, and another one continues',
   async (when) => {
     const whole = await begin();
-    const { operator, left } = leaving(whole, when);
+    const { operator, left } = captureInterruptions(whole, when);
     await untilSettled(whole, operator);
-    for (const { ground, at: write } of shareOf(left)) {
-      await untilSettled(ground, new Operator(ground));
+    for (const { ground, at: write } of sampleOf(left)) {
+      await untilSettled(ground, new TestOperator(ground));
       await expectRestored(ground, 3, `stopped ${when} write ${write}`);
     }
   },
@@ -61,10 +61,10 @@ test.each(['before', 'after'] as const)(
 
 test('nothing starts without the snapshot, and an edit corrects its name', async () => {
   const ground = await begin({ source: 'Snapshot', snapshotName: 'nightyl' });
-  const operator = new Operator(ground);
-  await untilTrue(ground, operator, async () => (await planOf(ground))?.reason === 'SnapshotNotFound');
+  const operator = new TestOperator(ground);
+  await reconcileUntil(ground, operator, async () => (await planOf(ground))?.reason === 'SnapshotNotFound');
   for (let pass = 0; pass < 5; pass += 1) await operator.pass();
-  expect((await ground.others.list(claims, {})).items).toEqual([]);
+  expect((await ground.others.list(claimKind, {})).items).toEqual([]);
   const edit = { metadata: {}, spec: { bootstrap: { restore: fromSnapshot } } };
   await ground.others.patch(etcdClusters, at, edit);
   await untilSettled(ground, operator);
@@ -73,7 +73,7 @@ test('nothing starts without the snapshot, and an edit corrects its name', async
 
 test('a restore that fails is repeated, and no member starts before', async () => {
   const ground = await begin();
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   const message = 'No identity of the Secret opens the snapshot.';
   await failFetching(ground, operator, 'DecryptionFailed', message);
   expect((await planOf(ground))?.message).toContain('No identity of the Secret opens the snapshot');
@@ -84,7 +84,7 @@ test('a restore that fails is repeated, and no member starts before', async () =
 
 test('a person names the snapshot, if the store has those of two etcd clusters', async () => {
   const ground = await begin();
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   const message = 'The newest snapshot has revision 1.';
   await failFetching(ground, operator, 'SnapshotUnclear', message);
   expect((await planOf(ground))?.action).toContain('set `location.manifest`');
@@ -92,7 +92,7 @@ test('a person names the snapshot, if the store has those of two etcd clusters',
 
 test('the last error stays in the status while the restore is tried again', async () => {
   const ground = await begin();
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   await failFetching(ground, operator, 'StoreRefused', 'The key has ended.');
   ground.kubelet.brokenRestore = { phase: 'Pending' };
   ground.now += 60_000;

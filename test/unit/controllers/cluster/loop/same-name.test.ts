@@ -4,27 +4,33 @@ import type { EtcdClusterStatus } from '../../../../../src/crd/schema/etcdcluste
 import type { EtcdOperationSpec } from '../../../../../src/crd/schema/etcdoperation.ts';
 import { etcdClusters, etcdOperations } from '../../../../../src/crd/kinds.ts';
 import type { Restore } from '../../../../../src/crd/schema/restore.ts';
-import { claims, pods } from '../../../../../src/kube/objects.ts';
+import { claimKind, podKind } from '../../../../../src/kube/objects.ts';
 import { fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
-import { settled } from '../../../../support/loop/lifecycle.ts';
-import { untilSettled, untilTrue } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
-import { ask, both, operationOf, Operations } from '../../../../support/loop/operations.ts';
-import { addOperator, addSnapshot, failFetching } from '../../../../support/loop/restored.ts';
+import { createSettled } from '../../../../support/loop/lifecycle.ts';
+import { untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
+import {
+  createOperation,
+  withOperations,
+  operationOf,
+  OperationControllerHarness,
+} from '../../../../support/loop/operations.ts';
+import { addOperatorPod, addSnapshot, failFetching } from '../../../../support/loop/restored.ts';
 
 const corrected: Restore = { source: 'Snapshot', snapshotName: 'right' };
 const slowMachine = 60_000;
 
-const controllersOf = (ground: Ground) => both(new Operator(ground), new Operations(ground));
-const statusOf = async (ground: Ground): Promise<Partial<EtcdClusterStatus>> => (await ground.cluster()).status ?? {};
-const isReplaced = async (ground: Ground): Promise<boolean> => (await statusOf(ground)).recoveries !== undefined;
+const controllersOf = (ground: TestEnv) =>
+  withOperations(new TestOperator(ground), new OperationControllerHarness(ground));
+const statusOf = async (ground: TestEnv): Promise<Partial<EtcdClusterStatus>> => (await ground.cluster()).status ?? {};
+const isReplaced = async (ground: TestEnv): Promise<boolean> => (await statusOf(ground)).recoveries !== undefined;
 
 async function healthy(size: number) {
-  const ground = new Ground();
-  await addOperator(ground);
+  const ground = new TestEnv();
+  await addOperatorPod(ground);
   await addSnapshot(ground);
   await addSnapshot(ground, 'right');
-  await settled(ground, { size });
+  await createSettled(ground, { size });
   const { clusterID = '', members = [] } = await statusOf(ground);
   return { ground, clusterID, names: members.map(({ name }) => name) };
 }
@@ -32,35 +38,35 @@ async function healthy(size: number) {
 async function restoring() {
   const { ground, clusterID } = await healthy(1);
   const spec = { type: 'Restore', clusterID, restore: fromSnapshot } as const;
-  await ask(ground, 'back', spec);
+  await createOperation(ground, 'back', spec);
   return { ground, spec };
 }
 
-async function applyAgain(ground: Ground, spec: Partial<EtcdOperationSpec>): Promise<void> {
+async function applyAgain(ground: TestEnv, spec: Partial<EtcdOperationSpec>): Promise<void> {
   ground.others.remove(etcdOperations, { ...at, name: 'back' });
-  await ask(ground, 'back', spec);
+  await createOperation(ground, 'back', spec);
 }
 
 /** Resolves when the operation has ended, and the cluster has settled. */
-async function resultOf(ground: Ground): Promise<string | undefined> {
+async function resultOf(ground: TestEnv): Promise<string | undefined> {
   const result = async () => (await operationOf(ground, 'back'))?.status?.result;
-  await untilTrue(ground, controllersOf(ground), async () => (await result()) !== undefined);
-  await untilSettled(ground, new Operator(ground));
+  await reconcileUntil(ground, controllersOf(ground), async () => (await result()) !== undefined);
+  await untilSettled(ground, new TestOperator(ground));
   return result();
 }
 
-const claimUIDs = async (ground: Ground) =>
-  (await ground.others.list(claims, { namespace: at.namespace })).items.map(({ metadata }) => metadata?.uid);
+const claimUIDs = async (ground: TestEnv) =>
+  (await ground.others.list(claimKind, { namespace: at.namespace })).items.map(({ metadata }) => metadata?.uid);
 
 /** Resolves to the UID of the PVC that gets the data. */
-async function preparedClaim(ground: Ground): Promise<string | undefined> {
+async function preparedClaim(ground: TestEnv): Promise<string | undefined> {
   const { restore, bootstrap } = await statusOf(ground);
   const [name = ''] = (restore?.bootstrap ?? bootstrap)?.members ?? [];
-  return (await ground.others.get(claims, { ...at, name })).metadata?.uid;
+  return (await ground.others.get(claimKind, { ...at, name })).metadata?.uid;
 }
 
 /** Makes the notes those of an operator that wrote only names. */
-async function withoutUIDs(ground: Ground): Promise<void> {
+async function withoutUIDs(ground: TestEnv): Promise<void> {
   const { restore, recoveries } = await statusOf(ground);
   const status = {
     ...(restore && { restore: { operationUID: null } }),
@@ -72,10 +78,10 @@ async function withoutUIDs(ground: Ground): Promise<void> {
 }
 
 /** A copy of the ground after each pass of the operation. */
-async function* eachPhase(ground: Ground, isOlder: boolean): AsyncGenerator<Ground> {
+async function* eachPhase(ground: TestEnv, isOlder: boolean): AsyncGenerator<TestEnv> {
   const all = controllersOf(ground);
   for (await all.pass(); (await operationOf(ground, 'back'))?.status?.result === undefined; await all.pass()) {
-    const copy = new Ground(ground);
+    const copy = new TestEnv(ground);
     if (isOlder) await withoutUIDs(copy);
     yield copy;
     await ground.moves();
@@ -117,7 +123,7 @@ describe.each([
 
   test('does not leave its PVC to a later one with the same spec', async () => {
     const { ground, spec } = await restoring();
-    await failFetching(ground, new Operator(ground), 'StoreRefused');
+    await failFetching(ground, new TestOperator(ground), 'StoreRefused');
     const prepared = await preparedClaim(ground);
     if (isOlder) await withoutUIDs(ground);
     await applyAgain(ground, spec);
@@ -129,9 +135,9 @@ describe.each([
 
 test('a corrected Restore never reports the failure of the deleted one', async () => {
   const { ground, spec } = await restoring();
-  await failFetching(ground, new Operator(ground), 'StoreRefused');
+  await failFetching(ground, new TestOperator(ground), 'StoreRefused');
   await applyAgain(ground, { ...spec, restore: corrected });
-  await new Operations(ground).pass();
+  await new OperationControllerHarness(ground).pass();
   const { conditions = [] } = (await operationOf(ground, 'back'))?.status ?? {};
   expect(conditions.map(({ reason }) => reason)).not.toContain('StoreRefused');
 });
@@ -142,13 +148,13 @@ test.each([false, true])(
     const { ground, clusterID, names } = await healthy(3);
     const doomed = names.slice(0, 2);
     for (const name of doomed) {
-      ground.others.remove(claims, { ...at, name });
-      ground.others.remove(pods, { ...at, name });
+      ground.others.remove(claimKind, { ...at, name });
+      ground.others.remove(podKind, { ...at, name });
     }
-    await ask(ground, 'back', { type: 'RecoverQuorum', clusterID });
-    await untilTrue(ground, controllersOf(ground), () => isReplaced(ground));
+    await createOperation(ground, 'back', { type: 'RecoverQuorum', clusterID });
+    await reconcileUntil(ground, controllersOf(ground), () => isReplaced(ground));
     if (isOlder) await withoutUIDs(ground);
-    const untouched = new Ground(ground);
+    const untouched = new TestEnv(ground);
     await applyAgain(ground, { type: 'RecoverQuorum', clusterID, survivor: doomed[0] ?? '' });
     expect([await resultOf(untouched), await resultOf(ground)]).toEqual(['Succeeded', 'Refused']);
   },

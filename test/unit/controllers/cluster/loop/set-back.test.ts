@@ -1,9 +1,9 @@
 // A change that members cannot start with, and then the user sets the spec back: the whole loop against fakes. Nobody has to do more than that.
 import { expect, test } from '@jest/globals';
-import { pods, type Pod } from '../../../../../src/kube/objects.ts';
-import { all, edit, settled } from '../../../../support/loop/lifecycle.ts';
-import { expectWhole, untilSettled } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
+import { podKind, type Pod } from '../../../../../src/kube/objects.ts';
+import { listAll, editSpec, createSettled } from '../../../../support/loop/lifecycle.ts';
+import { expectCompleteCluster, untilSettled } from '../../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 import type { SpecChanges } from '../desired/example.ts';
 
 const containerOf = ({ spec }: Pod): string => JSON.stringify(spec?.containers[0]);
@@ -12,16 +12,16 @@ const isMember = ({ metadata }: Pod): boolean => metadata?.name?.endsWith('-imag
 /** Members whose container has these words end as soon as they start. */
 class Sick {
   readonly names = new Set<string>();
-  readonly #ground: Ground;
+  readonly #ground: TestEnv;
   readonly #words: string;
 
-  constructor(ground: Ground, words: string) {
+  constructor(ground: TestEnv, words: string) {
     this.#ground = ground;
     this.#words = words;
   }
 
   async look(): Promise<void> {
-    for (const pod of (await all(this.#ground, pods)).filter(isMember)) {
+    for (const pod of (await listAll(this.#ground, podKind)).filter(isMember)) {
       const name = pod.metadata?.name ?? '';
       const isSick = containerOf(pod).includes(this.#words);
       if (isSick && !this.names.has(name)) this.#ground.kubelet.crash(name, { message: 'panic', exitCode: 2 });
@@ -76,34 +76,34 @@ test.each<Mistake>([
     back: noFlag,
   },
 ])('$title', async ({ spec, edit: change, words, back }) => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   ground.kubelet.nodes = 3;
-  await settled(ground, spec);
+  await createSettled(ground, spec);
   ground.etcd.tick(3);
-  await edit(ground, change);
-  const [operator, sick] = [new Operator(ground), new Sick(ground, words)];
+  await editSpec(ground, change);
+  const [operator, sick] = [new TestOperator(ground), new Sick(ground, words)];
   const both = { isStopped: false, pass: () => operator.pass().then(() => sick.look()) };
   for (let since = 0; since < 30; since += sick.names.size > 0 ? 1 : 0) {
     await both.pass();
     await ground.moves();
   }
-  await edit(ground, back);
+  await editSpec(ground, back);
   for (let pass = 0; pass < 300; pass += 1) {
     await both.pass();
     await ground.moves();
   }
   await untilSettled(ground, both);
-  await expectWhole(ground, (await ground.cluster()).spec.size);
+  await expectCompleteCluster(ground, (await ground.cluster()).spec.size);
 });
 
 test('a spec that nobody ran reaches only the first member that loses its Pod', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   ground.kubelet.nodes = 3;
-  await settled(ground, { size: 3 });
-  await edit(ground, { ...flag, rollout: { paused: true } });
-  const [operator, sick] = [new Operator(ground), new Sick(ground, 'bad-flag')];
-  for (const { metadata } of (await all(ground, pods)).slice(0, 2)) {
-    await ground.others.delete(pods, { ...at, name: metadata?.name ?? '' }, metadata?.uid ?? '');
+  await createSettled(ground, { size: 3 });
+  await editSpec(ground, { ...flag, rollout: { paused: true } });
+  const [operator, sick] = [new TestOperator(ground), new Sick(ground, 'bad-flag')];
+  for (const { metadata } of (await listAll(ground, podKind)).slice(0, 2)) {
+    await ground.others.delete(podKind, { ...at, name: metadata?.name ?? '' }, metadata?.uid ?? '');
     for (let pass = 0; pass < 30; pass += 1) {
       await operator.pass();
       await sick.look();
@@ -115,11 +115,11 @@ test('a spec that nobody ran reaches only the first member that loses its Pod', 
 });
 
 test('the operator knows its own downgrade again after all Pods were lost', async () => {
-  const ground = new Ground();
-  await settled(ground, { size: 3, version: '3.6.16' });
+  const ground = new TestEnv();
+  await createSettled(ground, { size: 3, version: '3.6.16' });
   ground.etcd.tick(3);
-  await edit(ground, { version: '3.5.35' });
-  const operator = new Operator(ground);
+  await editSpec(ground, { version: '3.5.35' });
+  const operator = new TestOperator(ground);
   while ((await ground.cluster()).status?.plan?.reason !== 'EnablingDowngrade') {
     await operator.pass();
     await ground.moves();
@@ -127,7 +127,7 @@ test('the operator knows its own downgrade again after all Pods were lost', asyn
   await ground.deletePods();
   await operator.pass();
   await ground.moves();
-  await edit(ground, { version: '3.6.16' });
+  await editSpec(ground, { version: '3.6.16' });
   await untilSettled(ground, operator);
-  await expectWhole(ground, 3);
+  await expectCompleteCluster(ground, 3);
 });

@@ -1,12 +1,12 @@
 // A change of the spec that no member can start with stops at the first one. Meanwhile, repairs of the others continue.
 import { expect, test } from '@jest/globals';
-import { pods } from '../../../../../src/kube/objects.ts';
-import { all, edit, settled } from '../../../../support/loop/lifecycle.ts';
-import { untilTrue } from '../../../../support/loop/loop-end.ts';
-import { Ground, Operator, type Around } from '../../../../support/loop/loop.ts';
+import { podKind } from '../../../../../src/kube/objects.ts';
+import { listAll, editSpec, createSettled } from '../../../../support/loop/lifecycle.ts';
+import { reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { TestEnv, TestOperator, type WriteInterceptor } from '../../../../support/loop/loop.ts';
 
 /** Members that restart cannot start with their new spec. */
-function refusingNewPods(ground: Ground): Around {
+function refusingNewPods(ground: TestEnv): WriteInterceptor {
   const refused = { reason: 'CreateContainerConfigError', message: 'image will run as root' };
   return async (write, go) => {
     const { step, members = [] } = (await ground.cluster()).status ?? {};
@@ -17,19 +17,19 @@ function refusingNewPods(ground: Ground): Around {
 }
 
 test('a full database accepts writes again', async () => {
-  const ground = new Ground();
-  await settled(ground, { size: 3 });
+  const ground = new TestEnv();
+  await createSettled(ground, { size: 3 });
   const statusNow = async () => (await ground.cluster()).status;
   const reasonNow = async () => (await statusNow())?.plan?.reason;
-  const running = await all(ground, pods);
-  const operator = new Operator(ground, refusingNewPods(ground));
-  await edit(ground, { pod: { containerSecurityContext: { runAsUser: 0 } } });
-  await untilTrue(ground, operator, async () => (await reasonNow()) === 'RolloutStalled');
+  const running = await listAll(ground, podKind);
+  const operator = new TestOperator(ground, refusingNewPods(ground));
+  await editSpec(ground, { pod: { containerSecurityContext: { runAsUser: 0 } } });
+  await reconcileUntil(ground, operator, async () => (await reasonNow()) === 'RolloutStalled');
   const healthy = ((await statusNow())?.members ?? []).filter((member) => member.healthy).map(({ name }) => name);
   expect(healthy).toHaveLength(2);
   const serving = running.filter(({ metadata }) => healthy.includes(metadata?.name ?? ''));
   for (const { status } of serving) ground.etcd.bloat(status?.podIP ?? '');
-  await untilTrue(ground, operator, async () => (await statusNow())?.alarms !== undefined);
-  await untilTrue(ground, operator, async () => (await statusNow())?.alarms === undefined);
+  await reconcileUntil(ground, operator, async () => (await statusNow())?.alarms !== undefined);
+  await reconcileUntil(ground, operator, async () => (await statusNow())?.alarms === undefined);
   expect(await reasonNow()).toBe('RolloutStalled');
 });

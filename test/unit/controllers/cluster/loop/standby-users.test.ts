@@ -3,12 +3,12 @@ import { expect, test } from '@jest/globals';
 import { rootEntries } from '../../../../../src/controllers/cluster/assess/auth/auth.ts';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
 import { tlsSpec } from '../../../../support/loop/certificates.ts';
-import { namesIn, promote, standbySpec, statusIn } from '../../../../support/loop/copies.ts';
+import { namesIn, promoteStandby, standbySpec, statusIn } from '../../../../support/loop/copies.ts';
 import { authOf, passwordsOf, type AuthChange } from '../../../../support/fakes/auth.ts';
-import { untilSettled, untilTrue } from '../../../../support/loop/loop-end.ts';
+import { untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { at } from '../../../../support/loop/loop.ts';
-import { clientTLS, PasswordOnly } from '../../../../support/loop/password-only.ts';
-import { addOperator } from '../../../../support/loop/restored.ts';
+import { clientTLS, PasswordOnlyCluster } from '../../../../support/loop/password-only.ts';
+import { addOperatorPod } from '../../../../support/loop/restored.ts';
 import { entriesOfApp, putPassword } from '../../../../support/loop/users.ts';
 import { exampleSpec, type SpecChanges } from '../desired/example.ts';
 
@@ -25,10 +25,10 @@ test.each<[string, SpecChanges, true | undefined]>([
   ['over http, with spec.auth', { tls: tlsSpec('Allow', 'Disabled'), auth }, undefined],
   ['over https, without certificates', { tls: clientTLS(false), auth }, true],
 ])('clients that log in %s', async (_, spec, withoutCertificates) => {
-  const all = new PasswordOnly();
+  const all = new PasswordOnlyCluster();
   const { ground } = all;
   ground.feeders.source = { ...ground.feeders.source, hasAuth: true };
-  await addOperator(ground);
+  await addOperatorPod(ground);
   await putPassword(ground, 'of root', 'old');
   await ground.others.create(etcdClusters, {
     metadata: { ...at },
@@ -40,8 +40,8 @@ test.each<[string, SpecChanges, true | undefined]>([
   const disks = await Promise.all((await namesIn(ground)).map((name) => ground.kubelet.diskOf(name)));
   const users = ofSource.map((change) => ({ type: 'auth', change }) as const);
   for (const disk of disks) disk.log = [...disk.log, ...users];
-  await promote(ground);
-  await untilTrue(ground, all, async () => (await statusIn(ground)).phase === 'Healthy');
+  await promoteStandby(ground);
+  await reconcileUntil(ground, all, async () => (await statusIn(ground)).phase === 'Healthy');
   await all.settle();
   const after = (await members()).map((pod) => ({
     uid: pod.uid,

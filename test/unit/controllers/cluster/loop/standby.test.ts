@@ -2,40 +2,40 @@
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
 import { annotations, inQuorumGate } from '../../../../../src/crd/labels.ts';
-import { claims, pods, secrets, services } from '../../../../../src/kube/objects.ts';
+import { claimKind, podKind, secretKind, serviceKind } from '../../../../../src/kube/objects.ts';
 import {
   allIn,
-  createCopy,
+  createStandby,
   deleteNamed,
-  followingCopy,
+  followingStandby,
   memberPods,
   namesIn,
-  passes,
-  promote,
+  runReconciles,
+  promoteStandby,
   statusIn,
   untilReason,
 } from '../../../../support/loop/copies.ts';
 import { isFeederPod } from '../../../../support/fakes/feeder.ts';
-import { leaving } from '../../../../support/loop/left.ts';
-import { edit, remove } from '../../../../support/loop/lifecycle.ts';
-import { expectWhole, untilSettled, untilTrue } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
-import { shareOf } from '../../../../support/share.ts';
+import { captureInterruptions } from '../../../../support/loop/left.ts';
+import { editSpec, deleteCluster } from '../../../../support/loop/lifecycle.ts';
+import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
+import { sampleOf } from '../../../../support/share.ts';
 
-const conditionsIn = async (ground: Ground) =>
+const conditionsIn = async (ground: TestEnv) =>
   Object.fromEntries(((await statusIn(ground)).conditions ?? []).map(({ type, status }) => [type, status]));
 
-const feederNames = async (ground: Ground) =>
-  (await allIn(ground, pods)).filter(isFeederPod).map(({ metadata }) => metadata?.name);
+const feederNames = async (ground: TestEnv) =>
+  (await allIn(ground, podKind)).filter(isFeederPod).map(({ metadata }) => metadata?.name);
 
-const readyPods = async (ground: Ground) =>
+const readyPods = async (ground: TestEnv) =>
   (await memberPods(ground)).filter(({ status }) =>
     status?.conditions?.some((c) => c.type === 'Ready' && c.status === 'True'),
   );
 
-async function expectFollowing(ground: Ground, size: number, when = ''): Promise<void> {
+async function expectFollowing(ground: TestEnv, size: number, when = ''): Promise<void> {
   const { phase, standby, members = [], plan, leader } = await statusIn(ground);
-  const notes = (await allIn(ground, claims)).map(({ metadata }) => metadata?.annotations?.[annotations.standby]);
+  const notes = (await allIn(ground, claimKind)).map(({ metadata }) => metadata?.annotations?.[annotations.standby]);
   expect({ when, phase, standby, plan, notes, leader, ready: await readyPods(ground) }).toMatchObject({
     when,
     phase: 'Standby',
@@ -49,14 +49,14 @@ async function expectFollowing(ground: Ground, size: number, when = ''): Promise
   expect(ground.etcd.violations).toEqual([]);
 }
 
-async function untilOthers(ground: Ground, operator: Operator, before: readonly string[]): Promise<void> {
-  await untilTrue(ground, operator, async () => !(await namesIn(ground)).some((name) => before.includes(name)));
+async function untilOthers(ground: TestEnv, operator: TestOperator, before: readonly string[]): Promise<void> {
+  await reconcileUntil(ground, operator, async () => !(await namesIn(ground)).some((name) => before.includes(name)));
   await untilSettled(ground, operator);
 }
 
 test.each([1, 3])('a copy of %s members follows, elects no leader, and is in no Service for clients', async (size) => {
-  const { ground, operator } = await followingCopy({ size });
-  await passes(ground, operator, 10);
+  const { ground, operator } = await followingStandby({ size });
+  await runReconciles(ground, operator, 10);
   await expectFollowing(ground, size);
   expect(await conditionsIn(ground)).toMatchObject({
     Ready: 'True',
@@ -78,11 +78,11 @@ test.each([1, 3])('a copy of %s members follows, elects no leader, and is in no 
 test.each(['before', 'after'] as const)(
   'also if the operator is stopped %s any write, and another one continues',
   async (when) => {
-    const whole = await createCopy();
-    const { operator, left } = leaving(whole, when);
+    const whole = await createStandby();
+    const { operator, left } = captureInterruptions(whole, when);
     await untilSettled(whole, operator);
-    for (const { ground, at: write } of shareOf(left)) {
-      await untilSettled(ground, new Operator(ground));
+    for (const { ground, at: write } of sampleOf(left)) {
+      await untilSettled(ground, new TestOperator(ground));
       await expectFollowing(ground, 3, `stopped ${when} write ${write}`);
     }
   },
@@ -90,47 +90,47 @@ test.each(['before', 'after'] as const)(
 );
 
 test('a gate that somebody has opened is closed again', async () => {
-  const { ground, operator } = await followingCopy();
+  const { ground, operator } = await followingStandby();
   const [name = ''] = await namesIn(ground);
   const opened = { metadata: {}, status: { conditions: [{ type: inQuorumGate, status: 'True' }] } };
-  await ground.others.patch(pods, { ...at, name }, opened, 'status');
-  await passes(ground, operator, 3);
+  await ground.others.patch(podKind, { ...at, name }, opened, 'status');
+  await runReconciles(ground, operator, 3);
   await expectFollowing(ground, 3);
 });
 
 test('each feeder has a higher number, and goes on with the same members', async () => {
-  const { ground, operator } = await followingCopy();
+  const { ground, operator } = await followingStandby();
   const before = await namesIn(ground);
-  await deleteNamed(ground, pods, 'shop-feeder-1');
+  await deleteNamed(ground, podKind, 'shop-feeder-1');
   await ground.moves();
-  await passes(ground, operator, 8);
+  await runReconciles(ground, operator, 8);
   await ground.kubelet.loseNode(ground.kubelet.nodeOf('shop-feeder-2'));
-  await passes(ground, operator, 8);
+  await runReconciles(ground, operator, 8);
   expect(await feederNames(ground)).toEqual(['shop-feeder-2', 'shop-feeder-3']);
-  const service = await ground.others.get(services, { ...at, name: 'shop-feeder' });
+  const service = await ground.others.get(serviceKind, { ...at, name: 'shop-feeder' });
   expect(service.spec?.selector).toMatchObject({ 'etcdoperator.dev/feeder': '3' });
   expect([await namesIn(ground), ground.feeders.orders]).toEqual([before, ['Begin', 'Follow', 'Follow', 'Follow']]);
 });
 
 test('an edit corrects the URLs, and restarts no member', async () => {
-  const { ground, operator } = await followingCopy();
+  const { ground, operator } = await followingStandby();
   const before = await memberPods(ground);
-  await edit(ground, { standby: { endpoints: { urls: ['http://other:2379'] } } });
-  await passes(ground, operator, 10);
+  await editSpec(ground, { standby: { endpoints: { urls: ['http://other:2379'] } } });
+  await runReconciles(ground, operator, 10);
   await expectFollowing(ground, 3);
   expect([await feederNames(ground), await memberPods(ground)]).toEqual([['shop-feeder-2'], before]);
 });
 
-type Event = (ground: Ground, first: string) => unknown;
+type Event = (ground: TestEnv, first: string) => unknown;
 
 test.each<[string, Event, number]>([
   ['the source has compacted', (ground) => ground.feeders.halt('Compacted'), 3],
-  ['a PVC is deleted', (ground, first) => deleteNamed(ground, claims, first), 3],
+  ['a PVC is deleted', (ground, first) => deleteNamed(ground, claimKind, first), 3],
   ['a disk is empty', async (ground, first) => [await ground.kubelet.wipe(first), ground.kubelet.kill(first)], 3],
-  ['the size changes', (ground) => edit(ground, { size: 1 }), 1],
-  ['the version changes, also down by two minors', (ground) => edit(ground, { version: '3.5.35' }), 3],
+  ['the size changes', (ground) => editSpec(ground, { size: 1 }), 1],
+  ['the version changes, also down by two minors', (ground) => editSpec(ground, { version: '3.5.35' }), 3],
 ])('a copy begins again on new PVCs if %s', async (_, happen, size) => {
-  const { ground, operator } = await followingCopy({ version: '3.7.3' });
+  const { ground, operator } = await followingStandby({ version: '3.7.3' });
   const [before, { clusterID }] = [await namesIn(ground), await statusIn(ground)];
   ground.feeders.source = { ...ground.feeders.source, revision: '200' };
   await happen(ground, before[0] ?? '');
@@ -141,22 +141,22 @@ test.each<[string, Event, number]>([
 });
 
 test('also if a node is lost for recovery.replaceAfter', async () => {
-  const { ground, operator } = await followingCopy({ recovery: { replaceAfter: '40s' } });
+  const { ground, operator } = await followingStandby({ recovery: { replaceAfter: '40s' } });
   const before = await namesIn(ground);
   await ground.kubelet.loseNode(ground.kubelet.nodeOf(before[0] ?? ''));
-  await passes(ground, operator, 10);
+  await runReconciles(ground, operator, 10);
   expect([await namesIn(ground), (await statusIn(ground)).phase]).toEqual([before, 'Degraded']);
-  await untilTrue(ground, operator, async () => (await namesIn(ground)).length > 3);
+  await reconcileUntil(ground, operator, async () => (await namesIn(ground)).length > 3);
   await untilSettled(ground, operator);
   expect((await statusIn(ground)).members?.filter(({ name }) => !before.includes(name))).toHaveLength(3);
 });
 
 test('the old PVCs stay until the new copy has their revision', async () => {
-  const { ground, operator } = await followingCopy();
+  const { ground, operator } = await followingStandby();
   const before = await namesIn(ground);
   ground.kubelet.breakNew({ unschedulable: 'no room' });
   ground.feeders.halt('Compacted');
-  await passes(ground, operator, 40);
+  await runReconciles(ground, operator, 40);
   expect(await namesIn(ground)).toEqual(expect.arrayContaining([...before]));
   expect(await namesIn(ground)).toHaveLength(6);
 });
@@ -164,11 +164,11 @@ test('the old PVCs stay until the new copy has their revision', async () => {
 test.each([{ clusterID: 'def' }, { revision: '99' }, { term: '1' }])(
   'the copy keeps its data, and asks a person, if the source has %j',
   async (change) => {
-    const { ground, operator } = await followingCopy();
+    const { ground, operator } = await followingStandby();
     const [before, source] = [await namesIn(ground), ground.feeders.source];
     ground.feeders.source = { ...source, ...change };
-    await edit(ground, { size: 5 });
-    await passes(ground, operator, 30);
+    await editSpec(ground, { size: 5 });
+    await runReconciles(ground, operator, 30);
     expect((await statusIn(ground)).plan).toMatchObject({ kind: 'Stalled', reason: 'SourceChanged' });
     expect([await namesIn(ground), ground.feeders.orders]).toEqual([before, ['Begin', 'Follow']]);
     expect(await memberPods(ground)).toHaveLength(3);
@@ -179,45 +179,45 @@ test.each([{ clusterID: 'def' }, { revision: '99' }, { term: '1' }])(
 );
 
 test('the person can give the data up, by deleting the PVCs', async () => {
-  const { ground, operator } = await followingCopy();
+  const { ground, operator } = await followingStandby();
   const before = await namesIn(ground);
   ground.feeders.source = { ...ground.feeders.source, clusterID: 'def', revision: '5' };
   await untilReason(ground, operator, 'SourceChanged');
-  for (const name of before) await deleteNamed(ground, claims, name);
+  for (const name of before) await deleteNamed(ground, claimKind, name);
   await untilOthers(ground, operator, before);
   await expectFollowing(ground, 3);
 });
 
 test('a PVC without the note Follows is never given up', async () => {
-  const { ground, operator } = await followingCopy();
+  const { ground, operator } = await followingStandby();
   const before = await namesIn(ground);
   const patch = { metadata: { annotations: { [annotations.standby]: '' } } };
-  await ground.others.patch(claims, { ...at, name: before[0] ?? '' }, patch);
+  await ground.others.patch(claimKind, { ...at, name: before[0] ?? '' }, patch);
   ground.feeders.halt('Compacted');
-  await passes(ground, operator, 40);
+  await runReconciles(ground, operator, 40);
   expect([await namesIn(ground), (await statusIn(ground)).plan?.reason]).toEqual([before, 'NotOnlyCopy']);
 });
 
 test('a change of the spec reaches the members before the takeover, on the same PVCs', async () => {
-  const { ground, operator } = await followingCopy();
+  const { ground, operator } = await followingStandby();
   const before = await namesIn(ground);
-  await edit(ground, { resources: { requests: { memory: '1Gi' } } });
-  await passes(ground, operator, 12);
+  await editSpec(ground, { resources: { requests: { memory: '1Gi' } } });
+  await runReconciles(ground, operator, 12);
   await expectFollowing(ground, 3);
   const memory = (await memberPods(ground)).map(({ spec }) => spec?.containers[0]?.resources?.requests?.['memory']);
   expect([await namesIn(ground), memory]).toEqual([before, ['1Gi', '1Gi', '1Gi']]);
 });
 
 test('pause, size 0 and deletion give the feeder no order that changes the source', async () => {
-  const { ground, operator } = await followingCopy();
+  const { ground, operator } = await followingStandby();
   const before = await namesIn(ground);
-  await edit(ground, { paused: true });
+  await editSpec(ground, { paused: true });
   await untilReason(ground, operator, 'Paused');
   expect(await conditionsIn(ground)).toMatchObject({ Ready: 'True', Available: 'False' });
-  await edit(ground, { paused: false, size: 0 });
+  await editSpec(ground, { paused: false, size: 0 });
   await untilReason(ground, operator, 'Hibernated');
-  expect(await namesIn(ground, pods)).toEqual([]);
-  await edit(ground, { size: 3 });
+  expect(await namesIn(ground, podKind)).toEqual([]);
+  await editSpec(ground, { size: 3 });
   await untilSettled(ground, operator);
   await expectFollowing(ground, 3);
   expect(await namesIn(ground)).toEqual(before);
@@ -226,42 +226,44 @@ test('pause, size 0 and deletion give the feeder no order that changes the sourc
   expect(ground.feeders.orders).toEqual(['Begin', 'Follow', 'Follow']);
 });
 
-const uids = async (ground: Ground) => (await memberPods(ground)).map(({ metadata }) => metadata?.uid);
+const uids = async (ground: TestEnv) => (await memberPods(ground)).map(({ metadata }) => metadata?.uid);
 
 test('PVCs with the note TakenOver are an ordinary cluster, whatever spec and status say, and no member restarts', async () => {
-  const { ground, operator } = await followingCopy();
+  const { ground, operator } = await followingStandby();
   const before = await uids(ground);
-  await promote(ground);
+  await promoteStandby(ground);
   ground.feeders.halt('Compacted');
   await untilReason(ground, operator, 'Settled');
-  await expectWhole(ground, 3);
+  await expectCompleteCluster(ground, 3);
   expect([await uids(ground), (await readyPods(ground)).length]).toEqual([before, 3]);
   expect(await statusIn(ground)).toMatchObject({ phase: 'Healthy', standby: { phase: 'TakenOver' } });
-  expect([...(await namesIn(ground, services)), ...(await namesIn(ground, secrets))]).not.toContain('shop-feeder');
-  await edit(ground, { standby: null });
-  await passes(ground, operator, 2);
+  expect([...(await namesIn(ground, serviceKind)), ...(await namesIn(ground, secretKind))]).not.toContain(
+    'shop-feeder',
+  );
+  await editSpec(ground, { standby: null });
+  await runReconciles(ground, operator, 2);
   expect(await statusIn(ground)).not.toHaveProperty('standby');
   expect(await uids(ground)).toEqual(before);
 });
 
 test.each([
-  ['TakenOver', promote, 'Settled', true],
+  ['TakenOver', promoteStandby, 'Settled', true],
   ['Follows', () => Promise.resolve(), 'Following', false],
 ])('Git brings the old spec back beside PVCs with the note %s', async (_, prepare, reason, isKept) => {
-  const { ground, operator } = await followingCopy({ bootstrap: { retainedClaims: 'Adopt' } });
+  const { ground, operator } = await followingStandby({ bootstrap: { retainedClaims: 'Adopt' } });
   await prepare(ground);
   const [before, { spec }] = [await namesIn(ground), await ground.cluster()];
-  await remove(ground, 'Background');
+  await deleteCluster(ground, 'Background');
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
   await untilReason(ground, operator, reason);
-  await passes(ground, operator, 5);
+  await runReconciles(ground, operator, 5);
   expect((await namesIn(ground)).map((name) => before.includes(name))).toEqual([isKept, isKept, isKept]);
 });
 
 test('a copy that was deleted with cascade=orphan gets one feeder again', async () => {
-  const { ground, operator } = await followingCopy();
+  const { ground, operator } = await followingStandby();
   const [before, { spec }] = [await namesIn(ground), await ground.cluster()];
-  await remove(ground, 'Orphan');
+  await deleteCluster(ground, 'Orphan');
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
   await untilOthers(ground, operator, before);
   await expectFollowing(ground, 3);
@@ -269,10 +271,10 @@ test('a copy that was deleted with cascade=orphan gets one feeder again', async 
 });
 
 test('a cluster without standby has no feeder, and nobody asks for one', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   await ground.create(1);
-  await untilSettled(ground, new Operator(ground));
+  await untilSettled(ground, new TestOperator(ground));
   expect(await statusIn(ground)).not.toHaveProperty('standby');
   expect(await conditionsIn(ground)).not.toHaveProperty('ReadyToSwitch');
-  expect(await namesIn(ground, secrets)).toEqual([]);
+  expect(await namesIn(ground, secretKind)).toEqual([]);
 });

@@ -1,36 +1,36 @@
 // The Services and Pods of the source before a switch: the whole loop against fakes.
 import { expect, test } from '@jest/globals';
-import { services } from '../../../../../src/kube/objects.ts';
+import { serviceKind } from '../../../../../src/kube/objects.ts';
 import { statusIn } from '../../../../support/loop/copies.ts';
-import { oldLabels } from '../../../../support/fakes/switch.ts';
-import { at, Operator } from '../../../../support/loop/loop.ts';
-import { operationOf, Operations } from '../../../../support/loop/operations.ts';
-import { askSwitch, ready } from '../../../../support/loop/ready-copy.ts';
+import { sourceLabels } from '../../../../support/fakes/switch.ts';
+import { at, TestOperator } from '../../../../support/loop/loop.ts';
+import { operationOf, OperationControllerHarness } from '../../../../support/loop/operations.ts';
+import { requestSwitch, readyStandbyTestEnv } from '../../../../support/loop/ready-copy.ts';
 
 test.each([
   ['patch', 'Service'],
   ['delete', 'Pod'],
 ] as const)('a refusal to %s an old %s stops the switch before the fence', async (verb, kind) => {
-  const ground = await ready();
+  const ground = await readyStandbyTestEnv();
   ground.kube.forbid(verb, kind);
-  await askSwitch(ground);
-  const operator = new Operator(ground);
+  await requestSwitch(ground);
+  const operator = new TestOperator(ground);
   for (let count = 0; count < 4; count += 1) await operator.pass();
   const { standby, plan } = await statusIn(ground);
   expect([ground.feeders.switch.isFenced, standby?.phase]).toEqual([false, 'Following']);
   expect(plan?.message).toContain(`${verb} ${kind} prod/old`);
-  await new Operations(ground).pass();
+  await new OperationControllerHarness(ground).pass();
   expect((await operationOf(ground, 'go'))?.status?.conditions?.[0]?.message).toContain(`${verb} ${kind} prod/old`);
 });
 
 test('ReadyToSwitch names a Service for clients that would stay with the old Pods', async () => {
-  const ground = await ready();
+  const ground = await readyStandbyTestEnv();
   for (const [name, port] of Object.entries({ forgotten: 2379, peers: 2380 }))
-    await ground.others.create(services, {
+    await ground.others.create(serviceKind, {
       metadata: { ...at, name },
-      spec: { selector: oldLabels, ports: [{ port }] },
+      spec: { selector: sourceLabels, ports: [{ port }] },
     });
-  await new Operator(ground).pass();
+  await new TestOperator(ground).pass();
   const { message } = (await statusIn(ground)).conditions?.find(({ type }) => type === 'ReadyToSwitch') ?? {};
   expect(message?.match(/Service \w+/g)).toEqual(['Service forgotten']);
 });

@@ -1,31 +1,33 @@
 // `etcd.tracing` in the whole loop against fakes.
 import { expect, test } from '@jest/globals';
-import { configMaps, pods, secrets } from '../../../../../src/kube/objects.ts';
-import { root } from '../../../../support/builders/company.ts';
-import { all, edit, settled, uidsOf } from '../../../../support/loop/lifecycle.ts';
+import { configMapKind, podKind, secretKind } from '../../../../../src/kube/objects.ts';
+import { rootCA } from '../../../../support/builders/company.ts';
+import { listAll, editSpec, createSettled, uidsOf } from '../../../../support/loop/lifecycle.ts';
 import { untilSettled } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
+import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 
 const tracing = { endpoint: 'collector:4317', samplingRatePerMillion: 5 };
 
-async function edited(ground: Ground, spec: object): Promise<void> {
-  await edit(ground, spec);
-  await untilSettled(ground, new Operator(ground));
+async function edited(ground: TestEnv, spec: object): Promise<void> {
+  await editSpec(ground, spec);
+  await untilSettled(ground, new TestOperator(ground));
 }
 
-async function traced(version: string, more: object = {}): Promise<Ground> {
-  const ground = new Ground();
-  await settled(ground, { size: 3, version });
+async function traced(version: string, more: object = {}): Promise<TestEnv> {
+  const ground = new TestEnv();
+  await createSettled(ground, { size: 3, version });
   await edited(ground, { etcd: { tracing: { ...tracing, ...more } } });
   return ground;
 }
 
-const ticketsOf = async (ground: Ground) =>
-  (await all(ground, configMaps)).flatMap(({ data }) => (data?.['ETCD_INITIAL_CLUSTER'] === undefined ? [] : [data]));
+const ticketsOf = async (ground: TestEnv) =>
+  (await listAll(ground, configMapKind)).flatMap(({ data }) =>
+    data?.['ETCD_INITIAL_CLUSTER'] === undefined ? [] : [data],
+  );
 
 test('each member traces under its own name, and with the names of its version after an upgrade', async () => {
   const ground = await traced('3.5.35');
-  const names = (await all(ground, pods)).map(({ metadata }) => metadata?.name);
+  const names = (await listAll(ground, podKind)).map(({ metadata }) => metadata?.name);
   const expected = (prefix: string) =>
     names.map((name) => ({
       [`${prefix}ENABLE_DISTRIBUTED_TRACING`]: 'true',
@@ -42,9 +44,9 @@ test('each member traces under its own name, and with the names of its version a
 
 test.each([{ samplingRatePerMillion: 6 }, null])('the change %j restarts each member', async (change) => {
   const ground = await traced('3.6.16');
-  const before = await uidsOf(ground, pods);
+  const before = await uidsOf(ground, podKind);
   await edited(ground, { etcd: { tracing: change } });
-  expect((await uidsOf(ground, pods)).filter((uid) => before.includes(uid))).toEqual([]);
+  expect((await uidsOf(ground, podKind)).filter((uid) => before.includes(uid))).toEqual([]);
   expect(JSON.stringify(await ticketsOf(ground)).includes('TRACING')).toBe(change !== null);
 });
 
@@ -57,7 +59,7 @@ test('members of 3.4 get no flag, and the status says so', async () => {
 
 test('members start without the CA of the collector, and the status warns until the Secret has it', async () => {
   const ground = await traced('3.6.16', { caSecret: 'ca' });
-  const [pod] = await all(ground, pods);
+  const [pod] = await listAll(ground, podKind);
   const has = (item: object) => expect.arrayContaining([expect.objectContaining(item)]);
   expect(pod?.spec).toMatchObject({
     volumes: has({ name: 'collector-ca', secret: expect.objectContaining({ secretName: 'ca', optional: true }) }),
@@ -67,13 +69,13 @@ test('members start without the CA of the collector, and the status warns until 
     }),
   });
   const warnings = async () => {
-    await new Operator(ground).pass();
+    await new TestOperator(ground).pass();
     return (await ground.cluster()).status?.plan?.also?.map(({ reason }) => reason) ?? [];
   };
   expect(await warnings()).toEqual(['TracingWithoutCA']);
-  const [metadata, pem] = [{ ...at, name: 'ca' }, Buffer.from(root.pem).toString('base64')];
-  await ground.others.create(secrets, { metadata, data: { 'tls.crt': pem } });
+  const [metadata, pem] = [{ ...at, name: 'ca' }, Buffer.from(rootCA.pem).toString('base64')];
+  await ground.others.create(secretKind, { metadata, data: { 'tls.crt': pem } });
   expect(await warnings()).toEqual(['TracingWithoutCA']);
-  await ground.others.patch(secrets, metadata, { metadata: {}, data: { 'ca.crt': pem } });
+  await ground.others.patch(secretKind, metadata, { metadata: {}, data: { 'ca.crt': pem } });
   expect(await warnings()).toEqual([]);
 });

@@ -1,17 +1,24 @@
 // Failures at every point of every upgrade and downgrade: a Pod is lost, or a volume too, or the spec changes again. New Pods have the version that
 // the PVC notes. No member starts on data that it cannot read, and the upgrade ends.
 import { expect, test } from '@jest/globals';
-import { claims, pods, type Kind, type KubeObject } from '../../../../../src/kube/objects.ts';
-import { all, edit } from '../../../../support/loop/lifecycle.ts';
-import { untilTrue } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, Operator, type Around } from '../../../../support/loop/loop.ts';
-import { begun, checked, walked, walks, wanted, type Walk } from '../../../../support/loop/walks.ts';
-import { isWhole, shareOf } from '../../../../support/share.ts';
+import { claimKind, podKind, type Kind, type KubeObject } from '../../../../../src/kube/objects.ts';
+import { listAll, editSpec } from '../../../../support/loop/lifecycle.ts';
+import { reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator, type WriteInterceptor } from '../../../../support/loop/loop.ts';
+import {
+  beginVersionChange,
+  expectVersionChanged,
+  runVersionChange,
+  versionChanges,
+  specVersion,
+  type VersionChange,
+} from '../../../../support/loop/walks.ts';
+import { runsAllCases, sampleOf } from '../../../../support/share.ts';
 
 type Which = 'changed' | 'follower' | 'leader';
 const each: readonly Which[] = ['changed', 'follower', 'leader'];
 
-async function nameOf(ground: Ground, which: Which): Promise<string> {
+async function nameOf(ground: TestEnv, which: Which): Promise<string> {
   const { status } = await ground.cluster();
   const names = (status?.members ?? []).map(({ name }) => name);
   const leader = status?.leader ?? names[0] ?? '';
@@ -19,43 +26,43 @@ async function nameOf(ground: Ground, which: Which): Promise<string> {
   return { changed, leader, follower: names.find((name) => ![leader, changed].includes(name)) ?? leader }[which];
 }
 
-async function remove<T extends KubeObject>(ground: Ground, kind: Kind<T>, name: string): Promise<void> {
-  const found = (await all(ground, kind)).find(({ metadata }) => metadata?.name === name);
+async function remove<T extends KubeObject>(ground: TestEnv, kind: Kind<T>, name: string): Promise<void> {
+  const found = (await listAll(ground, kind)).find(({ metadata }) => metadata?.name === name);
   if (found !== undefined) await ground.others.delete(kind, { ...at, name }, found.metadata?.uid ?? '');
 }
 
 /** Something happens after the n-th write. Each new Pod must have the version that its PVC notes. */
-function interrupted(ground: Ground, n: number, happens: () => Promise<void>): Operator {
-  const around: Around = async (write, go) => {
+function interrupted(ground: TestEnv, n: number, happens: () => Promise<void>): TestOperator {
+  const around: WriteInterceptor = async (write, go) => {
     const isNow = operator.writes.length === n;
     const result = await go();
     if (write === 'create Pod') await expectNotedVersions(ground);
     if (isNow) await happens();
     return result;
   };
-  const operator: Operator = new Operator(ground, around);
+  const operator: TestOperator = new TestOperator(ground, around);
   return operator;
 }
 
 /** Checks new Pods only: those without a node. */
-async function expectNotedVersions(ground: Ground): Promise<void> {
+async function expectNotedVersions(ground: TestEnv): Promise<void> {
   const noted = new Map(
-    (await all(ground, claims)).map(({ metadata }) => [
+    (await listAll(ground, claimKind)).map(({ metadata }) => [
       metadata?.name,
       metadata?.annotations?.['etcdoperator.dev/version'],
     ]),
   );
-  for (const { metadata, spec } of await all(ground, pods)) {
+  for (const { metadata, spec } of await listAll(ground, podKind)) {
     if (spec?.nodeName !== undefined) continue;
     expect(spec?.containers[0]?.image).toBe(`gcr.io/etcd-development/etcd:v${noted.get(metadata?.name) ?? 'none'}`);
   }
 }
 
 /** Runs to the end twice: the failure can come after the last write. */
-async function ended(ground: Ground, operator: Operator, walk: Walk, when: string): Promise<void> {
-  await walked(ground, operator, walk);
-  await walked(ground, operator, walk);
-  await checked(ground, walk, when);
+async function ended(ground: TestEnv, operator: TestOperator, walk: VersionChange, when: string): Promise<void> {
+  await runVersionChange(ground, operator, walk);
+  await runVersionChange(ground, operator, walk);
+  await expectVersionChanged(ground, walk, when);
   const unfit = ground.etcd.failedStarts.filter((words) => /downgrade|unmarshal|incompatible/.test(words));
   expect({ when, unfit }).toEqual({ when, unfit: [] });
 }
@@ -65,30 +72,30 @@ function* points<T>(count: number, all: readonly T[]): Generator<readonly [n: nu
   let index = 0;
   for (let n = 1; n <= count; n += 1) {
     for (const what of all) {
-      if (isWhole || index % 23 === 0) yield [n, what];
+      if (runsAllCases || index % 23 === 0) yield [n, what];
       index += 1;
     }
   }
 }
 
 /** The number of writes without a failure. */
-async function writesOf(start: Ground, walk: Walk): Promise<number> {
-  const ground = new Ground(start);
-  const operator = new Operator(ground);
-  await walked(ground, operator, walk);
+async function writesOf(start: TestEnv, walk: VersionChange): Promise<number> {
+  const ground = new TestEnv(start);
+  const operator = new TestOperator(ground);
+  await runVersionChange(ground, operator, walk);
   return operator.writes.length;
 }
 
 const slowMachine = 600_000;
 
-test.each(walks)(
+test.each(versionChanges)(
   '$title, with the loss of a Pod after each write',
   async (walk) => {
-    const start = await begun(walk);
+    const start = await beginVersionChange(walk);
     const count = await writesOf(start, walk);
-    for (const [n, which] of shareOf(points(count, each))) {
-      const ground = new Ground(start);
-      const operator = interrupted(ground, n, async () => remove(ground, pods, await nameOf(ground, which)));
+    for (const [n, which] of sampleOf(points(count, each))) {
+      const ground = new TestEnv(start);
+      const operator = interrupted(ground, n, async () => remove(ground, podKind, await nameOf(ground, which)));
       await ended(
         ground,
         operator,
@@ -100,17 +107,17 @@ test.each(walks)(
   slowMachine,
 );
 
-test.each(walks.filter(({ size }) => size > 1))(
+test.each(versionChanges.filter(({ size }) => size > 1))(
   '$title, with the loss of a volume after each write',
   async (walk) => {
-    const start = await begun(walk);
+    const start = await beginVersionChange(walk);
     const count = await writesOf(start, walk);
-    for (const [n, which] of shareOf(points(count, each))) {
-      const ground = new Ground(start);
+    for (const [n, which] of sampleOf(points(count, each))) {
+      const ground = new TestEnv(start);
       const operator = interrupted(ground, n, async () => {
         const name = await nameOf(ground, which);
-        await remove(ground, claims, name);
-        await remove(ground, pods, name);
+        await remove(ground, claimKind, name);
+        await remove(ground, podKind, name);
       });
       await ended(
         ground,
@@ -126,21 +133,21 @@ test.each(walks.filter(({ size }) => size > 1))(
 /** The versions to which the spec changes in between. */
 const others = ['3.5.35', '3.6.15', '3.6.16', '3.7.3'];
 
-test.each(walks.filter(({ turn }) => turn === undefined))(
+test.each(versionChanges.filter(({ turn }) => turn === undefined))(
   '$title, with a new version in the spec after each write',
   async (walk) => {
-    const start = await begun(walk);
+    const start = await beginVersionChange(walk);
     const count = await writesOf(start, walk);
-    for (const [n, other] of shareOf(points(count, [...new Set([walk.from, ...others])]))) {
-      const ground = new Ground(start);
-      const operator = interrupted(ground, n, () => edit(ground, { version: other }));
+    for (const [n, other] of sampleOf(points(count, [...new Set([walk.from, ...others])]))) {
+      const ground = new TestEnv(start);
+      const operator = interrupted(ground, n, () => editSpec(ground, { version: other }));
       const when = `to ${other} after write ${String(n)}, ${operator.writes[n - 1] ?? ''}`;
-      await untilTrue(ground, operator, async () => {
+      await reconcileUntil(ground, operator, async () => {
         const { status, metadata } = await ground.cluster();
         if (status?.observedGeneration !== metadata?.generation) return false;
         // Two minors down, or down to 3.4, is invalid: the plan says so, and the spec can be set back.
-        if (status?.plan?.reason === 'InvalidSpec') await edit(ground, { version: walk.to });
-        return status?.plan?.kind === 'Settled' && status.version === (await wanted(ground));
+        if (status?.plan?.reason === 'InvalidSpec') await editSpec(ground, { version: walk.to });
+        return status?.plan?.kind === 'Settled' && status.version === (await specVersion(ground));
       });
       await ended(ground, operator, walk, when);
     }

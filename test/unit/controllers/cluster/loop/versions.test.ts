@@ -1,41 +1,48 @@
 // Upgrades and downgrades: the loop against fakes. After each write the operator stops, and another one continues with an older observation. The end is
 // always the same. No member starts on data that it cannot read, and no write is lost.
 import { expect, test } from '@jest/globals';
-import { edit, identityOf } from '../../../../support/loop/lifecycle.ts';
-import { finishedByAnother } from '../../../../support/loop/left.ts';
-import { untilSettled, untilTrue } from '../../../../support/loop/loop-end.ts';
-import { Ground, Operator } from '../../../../support/loop/loop.ts';
-import { begun, checked, walked, walks, wanted, type Walk } from '../../../../support/loop/walks.ts';
-import { isWhole } from '../../../../support/share.ts';
+import { editSpec, identityOf } from '../../../../support/loop/lifecycle.ts';
+import { expectAnotherFinishes } from '../../../../support/loop/left.ts';
+import { untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
+import {
+  beginVersionChange,
+  expectVersionChanged,
+  runVersionChange,
+  versionChanges,
+  specVersion,
+  type VersionChange,
+} from '../../../../support/loop/walks.ts';
+import { runsAllCases } from '../../../../support/share.ts';
 
-test.each(walks)('$title, without interruption', async (walk) => {
-  const ground = await begun(walk);
+test.each(versionChanges)('$title, without interruption', async (walk) => {
+  const ground = await beginVersionChange(walk);
   const before = await identityOf(ground);
-  const operator = new Operator(ground);
-  await walked(ground, operator, walk);
-  await checked(ground, walk, 'without interruption');
-  expect([operator.errors, await wanted(ground)]).toEqual([[], walk.turn?.to ?? walk.to]);
+  const operator = new TestOperator(ground);
+  await runVersionChange(ground, operator, walk);
+  await expectVersionChanged(ground, walk, 'without interruption');
+  expect([operator.errors, await specVersion(ground)]).toEqual([[], walk.turn?.to ?? walk.to]);
   if (walk.keepsPods !== false) expect(await identityOf(ground)).toEqual(before);
 });
 
 test('an upgrade to 3.7 waits for raft snapshots if the spec has a higher snapshotCount', async () => {
   const walk = { title: 'rare snapshots', size: 3, from: '3.5.35', to: '3.7.3', snapshotCount: 20_000 };
-  const ground = await begun(walk);
-  const operator = new Operator(ground);
-  await walked(ground, operator, walk);
-  await checked(ground, walk, 'without interruption');
+  const ground = await beginVersionChange(walk);
+  const operator = new TestOperator(ground);
+  await runVersionChange(ground, operator, walk);
+  await expectVersionChanged(ground, walk, 'without interruption');
   expect(operator.errors).toEqual([]);
 });
 
-const versionsIn = async (ground: Ground) =>
+const versionsIn = async (ground: TestEnv) =>
   ((await ground.cluster()).status?.members ?? []).flatMap(({ version }) => version ?? []);
 
 test('without a version in the spec, a newer default restarts no member, and new members get the old version', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   await ground.create(3);
-  await edit(ground, { version: null });
-  await untilSettled(ground, new Operator(ground));
-  const operator = new Operator(ground, undefined, { defaultVersion: '3.6.17' });
+  await editSpec(ground, { version: null });
+  await untilSettled(ground, new TestOperator(ground));
+  const operator = new TestOperator(ground, undefined, { defaultVersion: '3.6.17' });
   await operator.pass();
   expect(operator.writes).toEqual([]);
   await ground.resize(5);
@@ -45,31 +52,31 @@ test('without a version in the spec, a newer default restarts no member, and new
 
 test('a step of an upgrade ends with the patch that it began with, although the table has a newer one', async () => {
   const walk = { title: 'an older table', size: 3, from: '3.5.35', to: '3.6.15' };
-  const ground = await begun(walk);
-  await untilTrue(ground, new Operator(ground), async () => (await versionsIn(ground)).includes('3.6.15'));
+  const ground = await beginVersionChange(walk);
+  await reconcileUntil(ground, new TestOperator(ground), async () => (await versionsIn(ground)).includes('3.6.15'));
   // An operator with 3.6.15 in its table leaves the same state on its way to 3.7.
-  await edit(ground, { version: '3.7.3' });
+  await editSpec(ground, { version: '3.7.3' });
   const seen = new Set<string>();
-  const operator = new Operator(ground, async (_, go) => {
+  const operator = new TestOperator(ground, async (_, go) => {
     for (const version of await versionsIn(ground)) seen.add(version);
     return go();
   });
-  await walked(ground, operator, walk);
-  await checked(ground, walk, 'with a newer table');
+  await runVersionChange(ground, operator, walk);
+  await expectVersionChanged(ground, walk, 'with a newer table');
   expect([...seen].sort()).toEqual(['3.5.35', '3.6.15', '3.7.3']);
 });
 
 /** Stopping after each write takes minutes, so only WORLDS=all does that. Otherwise the writes are a fixed selection. */
-const stride = ({ title }: Walk): number =>
-  isWhole || title === 'one minor up' || title === 'from 3.6 down to 3.5' ? 1 : 9;
+const stride = ({ title }: VersionChange): number =>
+  runsAllCases || title === 'one minor up' || title === 'from 3.6 down to 3.5' ? 1 : 9;
 
-test.each(walks)(
+test.each(versionChanges)(
   '$title, with a new operator after each write',
   async (walk) => {
-    const start = await begun(walk);
-    await finishedByAnother(start, stride(walk), {
-      go: (ground, operator) => walked(ground, operator, walk),
-      check: (ground, when) => checked(ground, walk, when),
+    const start = await beginVersionChange(walk);
+    await expectAnotherFinishes(start, stride(walk), {
+      go: (ground, operator) => runVersionChange(ground, operator, walk),
+      check: (ground, when) => expectVersionChanged(ground, walk, when),
     });
   },
   300_000,

@@ -1,17 +1,23 @@
 // Volumes that grow, and members that move to new volumes: the loop against fakes. After each write the operator stops, and another one continues
 // with an older observation. The end is always the same. No quota is larger than its volume allows, and no write is lost.
 import { expect, test } from '@jest/globals';
-import { storageClasses } from '../../../../../src/kube/objects.ts';
+import { storageClassKind } from '../../../../../src/kube/objects.ts';
 import { quotaForVolume } from '../../../../../src/etcd/arguments.ts';
 import { wholeQuantity } from '../../../../../src/values/quantity.ts';
-import type { Manner } from '../../../../support/fakes/driver.ts';
-import { edit, identityOf, isSettled, settled, type Identity } from '../../../../support/loop/lifecycle.ts';
-import { expectWhole, untilSettled, untilTrue } from '../../../../support/loop/loop-end.ts';
-import { finishedByAnother } from '../../../../support/loop/left.ts';
-import { Ground, Operator } from '../../../../support/loop/loop.ts';
+import type { ExpansionBehavior } from '../../../../support/fakes/driver.ts';
+import {
+  editSpec,
+  identityOf,
+  isSettled,
+  createSettled,
+  type ClusterIdentity,
+} from '../../../../support/loop/lifecycle.ts';
+import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { expectAnotherFinishes } from '../../../../support/loop/left.ts';
+import { TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 import { quotasOf, volumesOf } from '../../../../support/loop/volumes-of.ts';
-import { same as isSame } from '../../../../support/fakes/fields.ts';
-import { isWhole } from '../../../../support/share.ts';
+import { jsonEquals as isSame } from '../../../../support/fakes/fields.ts';
+import { runsAllCases } from '../../../../support/share.ts';
 import type { SpecChanges } from '../desired/example.ts';
 
 type Storage = NonNullable<SpecChanges['storage']>;
@@ -24,7 +30,7 @@ interface Move {
   readonly etcd?: typeof given;
   /** The spec changes again when the plan has this reason. */
   readonly turn?: { readonly at: string; readonly to: Storage };
-  readonly driver?: Manner;
+  readonly driver?: ExpansionBehavior;
   /** What stays the same. If the spec changes again, this holds only without interruption. */
   readonly keeps: readonly ('claims' | 'pods')[];
 }
@@ -125,30 +131,30 @@ const moves: readonly Move[] = [
   },
 ];
 
-const classesOf = async (ground: Ground): Promise<void> => {
+const classesOf = async (ground: TestEnv): Promise<void> => {
   for (const [name, allowVolumeExpansion] of [
     ['grows', true],
     ['fixed', false],
   ] as const)
-    await ground.others.create(storageClasses, { metadata: { name }, provisioner: 'test', allowVolumeExpansion });
+    await ground.others.create(storageClassKind, { metadata: { name }, provisioner: 'test', allowVolumeExpansion });
 };
 
-async function begun({ size, from, to, etcd, driver = 'Online' }: Move): Promise<Ground> {
-  const ground = new Ground();
+async function begun({ size, from, to, etcd, driver = 'Online' }: Move): Promise<TestEnv> {
+  const ground = new TestEnv();
   await classesOf(ground);
   const autoCompaction = { mode: 'Periodic', period: '5m' } as const;
-  await settled(ground, { size, storage: from, etcd: { autoCompaction, ...etcd } });
+  await createSettled(ground, { size, storage: from, etcd: { autoCompaction, ...etcd } });
   ground.etcd.tick(3);
   ground.driver.manner = driver;
-  await edit(ground, { storage: to });
+  await editSpec(ground, { storage: to });
   return ground;
 }
 
 /** The last edit counts. */
 const wanted = ({ from, to, turn }: Move): Storage => ({ ...from, ...to, ...turn?.to });
 
-async function moved(ground: Ground, operator: Operator, move: Move): Promise<void> {
-  await untilTrue(ground, operator, async () => {
+async function moved(ground: TestEnv, operator: TestOperator, move: Move): Promise<void> {
+  await reconcileUntil(ground, operator, async () => {
     await expectFittingQuotas(ground);
     await expectOneToGrow(ground, move);
     const { status, spec } = await ground.cluster();
@@ -156,7 +162,7 @@ async function moved(ground: Ground, operator: Operator, move: Move): Promise<vo
     // Minutes pass while nothing else happens.
     if (reason === 'WaitingForVolume') ground.now += 28_000;
     const isEdited = isSame({ ...spec.storage, ...wanted(move) }, spec.storage);
-    if (!isEdited && reason === move.turn?.at) await edit(ground, { storage: move.turn?.to });
+    if (!isEdited && reason === move.turn?.at) await editSpec(ground, { storage: move.turn?.to });
     return isEdited && (await isSettled(ground));
   });
 }
@@ -164,21 +170,21 @@ async function moved(ground: Ground, operator: Operator, move: Move): Promise<vo
 const undisturbed = 'without interruption';
 
 /** A quota never grows before its volume. */
-async function expectFittingQuotas(ground: Ground): Promise<void> {
+async function expectFittingQuotas(ground: TestEnv): Promise<void> {
   const quotas = await quotasOf(ground);
   for (const { member, bytes } of await volumesOf(ground))
     expect(quotas.get(member) ?? 0).toBeLessThanOrEqual(quotaForVolume(bytes));
 }
 
 /** One volume at a time, with its file system. Exception: a file system that needs a new Pod, which comes later. */
-async function expectOneToGrow(ground: Ground, { etcd, driver }: Move): Promise<void> {
+async function expectOneToGrow(ground: TestEnv, { etcd, driver }: Move): Promise<void> {
   if (etcd !== undefined && driver === 'NewPod') return;
   const growing = (await volumesOf(ground)).filter(({ requested, capacity }) => requested !== capacity);
   expect(growing.length).toBeLessThanOrEqual(1);
 }
 
-async function checked(ground: Ground, move: Move, before: Identity, when: string): Promise<void> {
-  await expectWhole(ground, move.size, when);
+async function checked(ground: TestEnv, move: Move, before: ClusterIdentity, when: string): Promise<void> {
+  await expectCompleteCluster(ground, move.size, when);
   const { size = '', storageClassName: className } = wanted(move);
   const now = await identityOf(ground);
   const keeps = move.turn === undefined || when === undisturbed ? move.keeps : [];
@@ -192,7 +198,7 @@ async function checked(ground: Ground, move: Move, before: Identity, when: strin
 test.each(moves)('$title, without interruption', async (move) => {
   const ground = await begun(move);
   const before = await identityOf(ground);
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   await moved(ground, operator, move);
   await checked(ground, move, before, undisturbed);
   expect(operator.errors).toEqual([]);
@@ -200,14 +206,14 @@ test.each(moves)('$title, without interruption', async (move) => {
 
 /** Stopping after each write takes minutes, so only WORLDS=all does that. Otherwise the writes are a fixed selection. */
 const stride = ({ title }: Move): number =>
-  isWhole || title === 'growth' || title === 'another class of the only voter' ? 1 : 13;
+  runsAllCases || title === 'growth' || title === 'another class of the only voter' ? 1 : 13;
 
 test.each(moves)(
   '$title, with a new operator after each write',
   async (move) => {
     const start = await begun(move);
     const before = await identityOf(start);
-    await finishedByAnother(start, stride(move), {
+    await expectAnotherFinishes(start, stride(move), {
       go: (ground, operator) => moved(ground, operator, move),
       check: (ground, when) => checked(ground, move, before, when),
     });
@@ -217,7 +223,7 @@ test.each(moves)(
 
 test('the volume of the only voter does not grow if the voter is replaced for its quota', async () => {
   const ground = await begun({ title: '', size: 1, from: grows, to: sixteen, keeps: [] });
-  const operator = new Operator(ground);
+  const operator = new TestOperator(ground);
   await untilSettled(ground, operator);
   const { status } = await ground.cluster();
   const reasons = (status?.history ?? []).map(({ reason }) => reason);
@@ -226,15 +232,15 @@ test('the volume of the only voter does not grow if the voter is replaced for it
 });
 
 test('members whose volumes are bound to a wrong zone are replaced', async () => {
-  const ground = new Ground();
+  const ground = new TestEnv();
   ground.kubelet.nodes = 3;
   ground.kubelet.zones = { 'node-1': 'z1', 'node-2': 'z2', 'node-3': 'z2' };
-  await settled(ground, { size: 3, storage: { updatePolicy: 'Replace' } });
+  await createSettled(ground, { size: 3, storage: { updatePolicy: 'Replace' } });
   const before = (await volumesOf(ground)).map(({ member }) => member);
-  await edit(ground, { pod: { nodeSelector: { zone: 'z2' } } });
-  const operator = new Operator(ground);
+  await editSpec(ground, { pod: { nodeSelector: { zone: 'z2' } } });
+  const operator = new TestOperator(ground);
   await untilSettled(ground, operator);
-  await expectWhole(ground, 3);
+  await expectCompleteCluster(ground, 3);
   const now = (await volumesOf(ground)).map(({ member }) => member);
   expect(now.map((member) => ground.kubelet.nodeOf(member)).filter((node) => node === 'node-1')).toEqual([]);
   // The other members only restart.

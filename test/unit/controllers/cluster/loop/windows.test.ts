@@ -1,10 +1,10 @@
 // A rollout waits for a maintenance window: the loop against fakes. It starts when a window opens, and stops between two members when the window
 // closes. Repairs never wait.
 import { expect, test } from '@jest/globals';
-import { pods } from '../../../../../src/kube/objects.ts';
-import { all, edit, isSettled, settled } from '../../../../support/loop/lifecycle.ts';
-import { expectWhole, untilTrue } from '../../../../support/loop/loop-end.ts';
-import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
+import { podKind } from '../../../../../src/kube/objects.ts';
+import { listAll, editSpec, isSettled, createSettled } from '../../../../support/loop/lifecycle.ts';
+import { expectCompleteCluster, reconcileUntil } from '../../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 
 const time = (text: string): number => Date.parse(`2026-01-${text}:00Z`);
 const changed = {
@@ -12,27 +12,28 @@ const changed = {
   maintenance: { windows: [{ schedule: '0 2 * * *', duration: '1h' }] },
 };
 
-const statusOf = async (ground: Ground) => (await ground.cluster()).status;
-const planOf = async (ground: Ground) => (await statusOf(ground))?.plan;
-const isHeld = async (ground: Ground): Promise<boolean> => (await planOf(ground))?.reason === 'WaitingForWindow';
+const statusOf = async (ground: TestEnv) => (await ground.cluster()).status;
+const planOf = async (ground: TestEnv) => (await statusOf(ground))?.plan;
+const isHeld = async (ground: TestEnv): Promise<boolean> => (await planOf(ground))?.reason === 'WaitingForWindow';
 
 /** Pods with the changed spec. */
-const renewed = async (ground: Ground): Promise<number> =>
-  (await all(ground, pods)).filter(({ spec }) => spec?.containers[0]?.args?.includes('--snapshot-count=20000') === true)
-    .length;
+const renewed = async (ground: TestEnv): Promise<number> =>
+  (await listAll(ground, podKind)).filter(
+    ({ spec }) => spec?.containers[0]?.args?.includes('--snapshot-count=20000') === true,
+  ).length;
 
-async function looks(ground: Ground, operator: Operator, count: number): Promise<void> {
+async function looks(ground: TestEnv, operator: TestOperator, count: number): Promise<void> {
   for (let i = 0; i < count; i += 1) {
     await operator.pass();
     await ground.moves();
   }
 }
 
-async function begun(size: number): Promise<{ ground: Ground; operator: Operator }> {
-  const ground = new Ground();
-  await settled(ground, { size });
-  await edit(ground, changed);
-  return { ground, operator: new Operator(ground) };
+async function begun(size: number): Promise<{ ground: TestEnv; operator: TestOperator }> {
+  const ground = new TestEnv();
+  await createSettled(ground, { size });
+  await editSpec(ground, changed);
+  return { ground, operator: new TestOperator(ground) };
 }
 
 test('the rollout starts in a window, stops between two members when it closes, and continues in the next window', async () => {
@@ -44,40 +45,40 @@ test('the rollout starts in a window, stops between two members when it closes, 
   ]);
 
   ground.now = time('01T02:00');
-  await untilTrue(ground, operator, async () => (await renewed(ground)) === 1);
+  await reconcileUntil(ground, operator, async () => (await renewed(ground)) === 1);
   ground.now = time('01T03:00');
-  await untilTrue(ground, operator, () => isHeld(ground));
+  await reconcileUntil(ground, operator, () => isHeld(ground));
   await looks(ground, operator, 5);
   expect([await renewed(ground), await planOf(ground)]).toMatchObject([1, { untilTime: '2026-01-02T02:00:00Z' }]);
   expect(await statusOf(ground)).toMatchObject({ readyMembers: 3, rollout: { updated: 1 } });
 
   ground.now = time('02T02:00');
-  await untilTrue(ground, operator, () => isSettled(ground));
+  await reconcileUntil(ground, operator, () => isSettled(ground));
   expect([await renewed(ground), operator.errors]).toEqual([3, []]);
-  await expectWhole(ground, 3);
+  await expectCompleteCluster(ground, 3);
 });
 
 test('a replacement of the only voter starts in a window, and does not stop when it closes', async () => {
   const { ground, operator } = await begun(1);
   await looks(ground, operator, 5);
-  expect([(await all(ground, pods)).length, (await planOf(ground))?.reason]).toEqual([1, 'WaitingForWindow']);
+  expect([(await listAll(ground, podKind)).length, (await planOf(ground))?.reason]).toEqual([1, 'WaitingForWindow']);
 
   ground.now = time('01T02:00');
-  await untilTrue(ground, operator, async () => (await all(ground, pods)).length === 2);
+  await reconcileUntil(ground, operator, async () => (await listAll(ground, podKind)).length === 2);
   ground.now = time('01T03:00');
-  await untilTrue(ground, operator, () => isSettled(ground));
+  await reconcileUntil(ground, operator, () => isSettled(ground));
   expect([await renewed(ground), operator.errors]).toEqual([1, []]);
-  await expectWhole(ground, 1);
+  await expectCompleteCluster(ground, 1);
 });
 
 test('a lost Pod is replaced at once', async () => {
   const { ground, operator } = await begun(3);
   await looks(ground, operator, 2);
   await ground.deletePods();
-  await untilTrue(ground, operator, async () => (await statusOf(ground))?.readyMembers === 3);
+  await reconcileUntil(ground, operator, async () => (await statusOf(ground))?.readyMembers === 3);
   expect(ground.now).toBeLessThan(time('01T02:00'));
-  await untilTrue(ground, operator, () => isSettled(ground));
-  await expectWhole(ground, 3);
+  await reconcileUntil(ground, operator, () => isSettled(ground));
+  await expectCompleteCluster(ground, 3);
 });
 
 test('the operator looks again when the window opens', async () => {
@@ -91,12 +92,13 @@ test('the operator looks again when the window opens', async () => {
 test('changes of maintenance windows and rollout.paused apply at once', async () => {
   const { ground, operator } = await begun(3);
   await looks(ground, operator, 3);
-  await edit(ground, { maintenance: null, rollout: { paused: true } });
+  await editSpec(ground, { maintenance: null, rollout: { paused: true } });
   await looks(ground, operator, 2);
   expect((await planOf(ground))?.reason).toBe('RolloutPaused');
-  await edit(ground, { rollout: { paused: false } });
-  await untilTrue(ground, operator, () => isSettled(ground));
-  expect([await renewed(ground), (await ground.others.list(pods, { namespace: at.namespace })).items.length]).toEqual([
-    3, 3,
-  ]);
+  await editSpec(ground, { rollout: { paused: false } });
+  await reconcileUntil(ground, operator, () => isSettled(ground));
+  expect([
+    await renewed(ground),
+    (await ground.others.list(podKind, { namespace: at.namespace })).items.length,
+  ]).toEqual([3, 3]);
 });

@@ -1,9 +1,9 @@
 // Each member has a Service, which gives it a fixed address.
 import { expect, test } from '@jest/globals';
-import { addresses } from '../../../../../src/controllers/cluster/rules/objects/addresses.ts';
+import { addressesRule } from '../../../../../src/controllers/cluster/rules/objects/addresses.ts';
 import {
   claim,
-  held,
+  awaitingTicket,
   latch,
   latched,
   member,
@@ -17,7 +17,7 @@ import {
   withoutQuorum,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const deleted = noService();
 const none = { labels: [], annotations: [], fields: [] };
@@ -31,13 +31,13 @@ const says = { kind: 'act', reason: 'ApplyingMemberServices', steps: ['ApplyServ
 const withThird = (...is: readonly MemberModifier[]) =>
   members(member('a', voter()), member('b', voter()), member('c', ...is));
 
-table(addresses, {
+testRuleTable(addressesRule, {
   'each member has its Service': { given: observed() },
   'the Service of a voter is deleted': { given: observed(withThird(voter(), deleted)), says },
   'also without quorum': { given: observed(withThird(voter(), deleted), withoutQuorum), says },
   'another client has changed the Service': { given: observed(withThird(voter(), changed)), says },
   'a new member has a PVC only': { given: observed(withThird(noPod(), deleted)), says },
-  'a new member waits for its ticket': { given: observed(withThird(held(), deleted)), says },
+  'a new member waits for its ticket': { given: observed(withThird(awaitingTicket(), deleted)), says },
   'the operator deletes a member that never joined': {
     given: observed(withThird(pod({ deleting: true }), claim({ deleting: true }), deleted)),
   },
@@ -49,7 +49,7 @@ table(addresses, {
 });
 
 const stepsOf = (...is: readonly MemberModifier[]) => {
-  const verdict = addresses.decide(observed(withThird(voter(), deleted, ...is)));
+  const verdict = addressesRule.decide(observed(withThird(voter(), deleted, ...is)));
   return verdict?.kind === 'act' ? verdict.steps : [];
 };
 
@@ -61,6 +61,6 @@ test('a deleted Service gets its old address back', () => {
 test('after a refusal, a deleted Service gets any address', () => {
   const refused = { plan: 'ApplyingMemberServices', message: 'provided IP is already allocated' } as const;
   const third = withThird(voter(), deleted, (m) => ({ ...m, formerClusterIP: '10.96.0.7' }));
-  const verdict = addresses.decide(observed(third, (o) => ({ ...o, refused })));
+  const verdict = addressesRule.decide(observed(third, (o) => ({ ...o, refused })));
   expect(verdict).not.toHaveProperty('steps.0.service.spec.clusterIP');
 });

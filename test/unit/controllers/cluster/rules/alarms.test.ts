@@ -1,11 +1,11 @@
 // Alarms of etcd: the impact, which rules wait, and what the user does.
 import { expect, test } from '@jest/globals';
-import { rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
-import { alarms } from '../../../../../src/controllers/cluster/rules/safety/alarms.ts';
-import { alarmsInWords } from '../../../../../src/controllers/cluster/assess/alarms.ts';
+import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
+import { alarmsRule } from '../../../../../src/controllers/cluster/rules/safety/alarms.ts';
+import { formatAlarms } from '../../../../../src/controllers/cluster/assess/alarms.ts';
 import type { AlarmFacts } from '../../../../../src/controllers/cluster/observed/answer.ts';
 import {
-  compared,
+  withComparedHashes,
   down,
   latched,
   member,
@@ -17,7 +17,7 @@ import {
   withoutQuorum,
   withStatus,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const gibi = 1024 ** 3;
 const raising = (...all: readonly AlarmFacts[]) => members(...['a', 'b', 'c'].map((short) => full(short, all)));
@@ -32,15 +32,15 @@ const noted = latched({ data: 'Differs' });
 
 const disarming = { kind: 'act', reason: 'DisarmingAlarm', steps: ['Disarm alarm CORRUPT'] } as const;
 
-table(alarms, {
+testRuleTable(alarmsRule, {
   'no alarm is on': { given: observed() },
   'the rule `space` ends the alarm NOSPACE': { given: observed(raising({ type: 'NOSPACE', memberID: 'a1' })) },
   'CORRUPT, and members that were not compared yet: the rule `integrity` says so': { given: observed(corrupt()) },
-  'CORRUPT, and different data': { given: observed(corrupt(), compared({ a: 'x', b: 'x', c: 'y' })) },
+  'CORRUPT, and different data': { given: observed(corrupt(), withComparedHashes({ a: 'x', b: 'x', c: 'y' })) },
   'CORRUPT, and all members have the same data: a false alarm, and each alarm ends': {
     given: observed(
       corrupt({ type: 'CORRUPT', memberID: 'b1' }, { type: 'CORRUPT' }),
-      compared({ a: 'x', b: 'x', c: 'x' }),
+      withComparedHashes({ a: 'x', b: 'x', c: 'x' }),
     ),
     says: { kind: 'act', reason: 'FalseAlarm', steps: ['Disarm alarm CORRUPT b1', 'Disarm alarm CORRUPT'] },
   },
@@ -51,14 +51,14 @@ table(alarms, {
         member('b', voter(), alarmed()),
         member('c', latched({ removed: 'Corrupt' })),
       ),
-      compared({ a: 'x', b: 'x', c: 'y' }),
+      withComparedHashes({ a: 'x', b: 'x', c: 'y' }),
     ),
     says: disarming,
   },
   'CORRUPT, and etcd does not start on the member with other data': {
     given: observed(
       members(member('a', voter(), alarmed()), member('b', voter(), alarmed()), member('c', voter(), stopped, noted)),
-      compared({ a: 'x', b: 'x' }),
+      withComparedHashes({ a: 'x', b: 'x' }),
     ),
     says: disarming,
   },
@@ -69,9 +69,9 @@ table(alarms, {
         member('b', voter(), alarmed()),
         member('c', voter(), unreachable('no answer'), noted),
       ),
-      compared({ a: 'x', b: 'x' }),
+      withComparedHashes({ a: 'x', b: 'x' }),
     ),
-    says: { kind: 'wait', reason: 'ComparingData', holds: rulesWithout(['same data']) },
+    says: { kind: 'wait', reason: 'ComparingData', holds: rulesBlockedBy(['same data']) },
     names: ['shop-ccccc'],
   },
   'CORRUPT, and the only voter': {
@@ -95,12 +95,12 @@ table(alarms, {
 
 test('with authentication, the command needs a password, which etcdctl cannot ask for', () => {
   const o = observed(raising({ type: 'UNKNOWN', memberID: 'b1' }), withStatus({ auth: { enabled: true } }));
-  expect(alarms.decide(o)).toMatchObject({
+  expect(alarmsRule.decide(o)).toMatchObject({
     action: expect.stringContaining('-- etcdctl --user root:PASSWORD alarm list'),
   });
 });
 
 test('the status has each alarm once, with the member that etcd names', () => {
   const all = [{ type: 'NOSPACE', memberID: 'b1' }, { type: 'NOSPACE', memberID: 'f00' }, { type: 'CORRUPT' }] as const;
-  expect(alarmsInWords(observed(raising(...all)))).toEqual(['CORRUPT', 'NOSPACE (f00)', 'NOSPACE (shop-bbbbb)']);
+  expect(formatAlarms(observed(raising(...all)))).toEqual(['CORRUPT', 'NOSPACE (f00)', 'NOSPACE (shop-bbbbb)']);
 });

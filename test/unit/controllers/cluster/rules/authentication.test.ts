@@ -1,7 +1,7 @@
 // What the operator says about users and authentication.
 import { expect, test } from '@jest/globals';
 import { rootEntries } from '../../../../../src/controllers/cluster/assess/auth/auth.ts';
-import { authentication } from '../../../../../src/controllers/cluster/rules/change/authentication.ts';
+import { authenticationRule } from '../../../../../src/controllers/cluster/rules/change/authentication.ts';
 import type { AuthEntry } from '../../../../../src/etcd/auth.ts';
 import {
   latched,
@@ -16,7 +16,7 @@ import {
   type Modifier,
 } from '../../../../support/builders/observed.ts';
 import { tlsSpec } from '../../../../support/loop/certificates.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 import { authSpec, entriesOfApp } from '../../../../support/loop/users.ts';
 
 const secure = pod({ tls: { peer: 'Off', client: 'Require', trust: '' } });
@@ -58,11 +58,13 @@ test('a password that 0.1.0 has set without its line break is set so again after
       flaws: { 'login/password': ['LineBreak'] },
     },
   });
-  const verdict = authentication.decide(observed(wanted, https, withLineBreak, restored(all, [], { app: 'uid/1' })));
+  const verdict = authenticationRule.decide(
+    observed(wanted, https, withLineBreak, restored(all, [], { app: 'uid/1' })),
+  );
   expect(verdict).toMatchObject({ steps: [{ kind: 'SetPassword', isTrimmed: true }, { kind: 'NoteAuth' }] });
 });
 
-table(authentication, {
+testRuleTable(authenticationRule, {
   'a cluster without users': { given: observed() },
   'users that others made': { given: observed(inEtcd([...all, { kind: 'Enabled' }])) },
   'etcd does not answer': {

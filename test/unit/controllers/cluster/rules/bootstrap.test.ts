@@ -1,13 +1,13 @@
 // The creation of a cluster: PVCs and Pods of the first members, then all tickets together.
-import { bootstrap } from '../../../../../src/controllers/cluster/rules/startup/bootstrap.ts';
-import { rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
+import { bootstrapRule } from '../../../../../src/controllers/cluster/rules/startup/bootstrap.ts';
+import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
 import type { Latch } from '../../../../../src/controllers/cluster/observed/latch.ts';
 import {
   withStatus,
-  firstMembers,
-  beingBorn,
+  bootstrapStatus,
+  bootstrapping,
   down,
-  held,
+  awaitingTicket,
   latch,
   listedAs,
   member,
@@ -25,20 +25,20 @@ import {
   voter,
   withSpec,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
-const all = rulesWithout('everything');
+const all = rulesBlockedBy('everything');
 
 const placed = (short: string): Latch => ({ version: '3.6.16', claimUID: `claim-${short}` });
 
-const started = { ...firstMembers, size: 3, members: ['a', 'b', 'c'].map(nameOf) };
+const started = { ...bootstrapStatus, size: 3, members: ['a', 'b', 'c'].map(nameOf) };
 const inMemory = { ...started, storage: { medium: 'Memory', size: '1Gi' } };
 
 const noNode = pending('Unschedulable');
 
-table(bootstrap, {
+testRuleTable(bootstrapRule, {
   'the operator creates PVCs and Pods with the recorded names': {
-    given: observed(beingBorn()),
+    given: observed(bootstrapping()),
     says: {
       kind: 'act',
       reason: 'CreatingMembers',
@@ -56,7 +56,7 @@ table(bootstrap, {
     },
   },
   'after an interruption, the operator creates only what is missing': {
-    given: observed(beingBorn(member('a', held()), member('c', held()))),
+    given: observed(bootstrapping(member('a', awaitingTicket()), member('c', awaitingTicket()))),
     says: {
       kind: 'act',
       reason: 'CreatingMembers',
@@ -65,42 +65,54 @@ table(bootstrap, {
   },
   'no member starts while another one is not ready': {
     given: observed(
-      beingBorn(
-        member('a', held()),
-        member('b', held()),
+      bootstrapping(
+        member('a', awaitingTicket()),
+        member('b', awaitingTicket()),
         member('c', pending('Unschedulable: 0/3 nodes are available')),
       ),
     ),
-    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesWithout(['running members']) },
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesBlockedBy(['running members']) },
     names: ['shop-ccccc'],
     mentions: ['Unschedulable'],
   },
   'a cluster of five possibly starts without the member that finds no node': {
     given: observed(
-      beingBorn(member('a', held()), member('b', held()), member('c', pod({ unschedulableSince: now }), noNode)),
+      bootstrapping(
+        member('a', awaitingTicket()),
+        member('b', awaitingTicket()),
+        member('c', pod({ unschedulableSince: now }), noNode),
+      ),
       withStatus({ bootstrap: { ...started, size: 5 } }),
     ),
-    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesWithout(['running members']) },
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesBlockedBy(['running members']) },
     printed: true,
   },
   'the scheduler does not say that the PVC has no StorageClass': {
     given: observed(
-      beingBorn(
-        member('a', held()),
-        member('b', held()),
+      bootstrapping(
+        member('a', awaitingTicket()),
+        member('b', awaitingTicket()),
         member('c', pending('Unschedulable: pod has unbound immediate PersistentVolumeClaims')),
       ),
     ),
-    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesWithout(['running members']) },
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesBlockedBy(['running members']) },
     mentions: ['storage.storageClassName'],
   },
   'no member starts while another one has no Service': {
-    given: observed(beingBorn(member('a', held()), member('b', held()), member('c', held(), noService()))),
-    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesWithout(['running members']) },
+    given: observed(
+      bootstrapping(
+        member('a', awaitingTicket()),
+        member('b', awaitingTicket()),
+        member('c', awaitingTicket(), noService()),
+      ),
+    ),
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesBlockedBy(['running members']) },
     printed: true,
   },
   'all members are ready: the operator notes their PVCs and writes all tickets': {
-    given: observed(beingBorn(member('a', held()), member('b', held()), member('c', held()))),
+    given: observed(
+      bootstrapping(member('a', awaitingTicket()), member('b', awaitingTicket()), member('c', awaitingTicket())),
+    ),
     says: {
       kind: 'act',
       reason: 'StartingMembers',
@@ -120,10 +132,10 @@ table(bootstrap, {
   },
   'after an interruption, the operator writes the missing tickets': {
     given: observed(
-      beingBorn(
-        member('a', held(), latch(placed('a')), ticket('new')),
-        member('b', held(), latch(placed('b'))),
-        member('c', held(), latch(placed('c'))),
+      bootstrapping(
+        member('a', awaitingTicket(), latch(placed('a')), ticket('new')),
+        member('b', awaitingTicket(), latch(placed('b'))),
+        member('c', awaitingTicket(), latch(placed('c'))),
       ),
     ),
     says: {
@@ -140,9 +152,9 @@ table(bootstrap, {
   },
   'all members have tickets: the rule waits, and the rule latches can act': {
     given: observed(
-      beingBorn(
+      bootstrapping(
         member('a', running(), ticket('new')),
-        member('b', held(), ticket('new')),
+        member('b', awaitingTicket(), ticket('new')),
         member('c', down('etcd ended with code 2 (Error): panic'), ticket('new')),
       ),
     ),
@@ -169,9 +181,9 @@ table(bootstrap, {
   },
   'a member lost its disk after its ticket was written: the user must create the cluster again': {
     given: observed(
-      beingBorn(
-        member('a', held(), ticket('new')),
-        member('b', held(), ticket('new')),
+      bootstrapping(
+        member('a', awaitingTicket(), ticket('new')),
+        member('b', awaitingTicket(), ticket('new')),
         member('c', noClaim(), noPod(), ticket('new')),
       ),
     ),
@@ -180,7 +192,9 @@ table(bootstrap, {
     commands: ['kubectl -n prod delete etcdclusters.etcdoperator.dev/shop pvc/shop-aaaaa pvc/shop-bbbbb'],
   },
   'a first member without a ticket joins the others, which already run': {
-    given: observed(members(member('a', voter()), member('b', voter()), member('c', listedAs('voter'), held()))),
+    given: observed(
+      members(member('a', voter()), member('b', voter()), member('c', listedAs('voter'), awaitingTicket())),
+    ),
     says: {
       kind: 'act',
       reason: 'StartingMembers',
@@ -194,7 +208,7 @@ table(bootstrap, {
   },
   'with storage in memory, there is no PVC': {
     given: observed(
-      beingBorn(),
+      bootstrapping(),
       withSpec({ size: 3, storage: { size: '1Gi', medium: 'Memory' } }),
       withStatus({ bootstrap: inMemory }),
     ),

@@ -1,5 +1,5 @@
 // The PodDisruptionBudget follows the existing voters.
-import { budget } from '../../../../../src/controllers/cluster/rules/members/budget.ts';
+import { budgetRule } from '../../../../../src/controllers/cluster/rules/members/budget.ts';
 import {
   added,
   budgetOf,
@@ -13,11 +13,11 @@ import {
   withSpec,
   withoutQuorum,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const three = [member('a', voter()), member('b', voter()), member('c', voter())];
 
-table(budget, {
+testRuleTable(budgetRule, {
   'a correct budget stays': {
     given: observed(),
   },

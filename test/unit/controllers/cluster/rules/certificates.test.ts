@@ -1,6 +1,6 @@
 // Members with TLS wait for their certificates. Other members never wait for them.
-import type { Member } from '../../../../../src/controllers/cluster/observed/member.ts';
-import { certificates } from '../../../../../src/controllers/cluster/rules/startup/certificates.ts';
+import type { ObservedMember } from '../../../../../src/controllers/cluster/observed/member.ts';
+import { certificatesRule } from '../../../../../src/controllers/cluster/rules/startup/certificates.ts';
 import { tlsSpec } from '../../../../support/loop/certificates.ts';
 import {
   latch,
@@ -8,12 +8,12 @@ import {
   members,
   noPod,
   observed,
-  unborn,
+  beforeBootstrap,
   voter,
   withSpec,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const tls = tlsSpec('Require', 'Require');
 const issued: Modifier = (o) => ({ ...o, certificates: { peer: 'a CA', client: 'a CA' } });
@@ -28,16 +28,20 @@ const withProblem =
   };
 const byCertManager = tlsSpec('Require', 'Disabled', { issuer: { type: 'CertManager' } });
 
-const secure = (m: Member): Member => latch({ peerTLS: 'On', clientTLS: 'Require' })(noPod()(m));
+const secure = (m: ObservedMember): ObservedMember => latch({ peerTLS: 'On', clientTLS: 'Require' })(noPod()(m));
 const lost = members(member('a', voter()), member('b', voter()), member('c', voter(), secure));
 
 const says = { kind: 'wait', reason: 'WaitingForCertificates' } as const;
 const ofNewPods = ['first-members', 'bootstrap', 'scale', 'rollout', 'faults'];
 
-table(certificates, {
+testRuleTable(certificatesRule, {
   'a cluster without TLS needs none': { given: observed() },
   'they exist': { given: observed(withSpec({ tls }), issued) },
-  'a new cluster': { given: observed(withSpec({ tls }), unborn), says: { ...says, holds: ofNewPods }, printed: true },
+  'a new cluster': {
+    given: observed(withSpec({ tls }), beforeBootstrap),
+    says: { ...says, holds: ofNewPods },
+    printed: true,
+  },
   'a running cluster without TLS until now: repairs continue': {
     given: observed(withSpec({ tls })),
     says: { ...says, holds: [] },
@@ -50,7 +54,7 @@ table(certificates, {
   'a new cluster needs a Secret that is wrong': {
     given: observed(
       withSpec({ tls }),
-      unborn,
+      beforeBootstrap,
       withProblem((o) => o),
     ),
     says: { kind: 'stalled', reason: 'WrongSecret', holds: ofNewPods },
@@ -58,7 +62,7 @@ table(certificates, {
   'cert-manager has not written its Secret yet': {
     given: observed(
       withSpec({ tls: byCertManager }),
-      unborn,
+      beforeBootstrap,
       withProblem((o) => o),
     ),
     says: { kind: 'wait', reason: 'WaitingForCertificates', holds: ofNewPods },

@@ -1,12 +1,12 @@
 // The note about a CheckPerformance comes before its agent, and goes after its keys.
-import { check } from '../../../../../src/controllers/cluster/rules/upkeep/check.ts';
-import { asking } from '../../../../support/builders/full.ts';
+import { performanceCheckRule } from '../../../../../src/controllers/cluster/rules/upkeep/check.ts';
+import { withOperation } from '../../../../support/builders/full.ts';
 import { observed, withStatus, type Modifier } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const type = 'CheckPerformance';
-const running = asking({ type }, { accepted: true, check: { uid: 'u' } });
-const judged = asking({ type }, { accepted: true, check: { uid: 'u', verdict: 'Good' } });
+const running = withOperation({ type }, { accepted: true, check: { uid: 'u' } });
+const judged = withOperation({ type }, { accepted: true, check: { uid: 'u', verdict: 'Good' } });
 const noted = (uid = 'u') => withStatus({ check: { operation: 'now', uid } });
 const left =
   (keys: number, hasAgent = false): Modifier =>
@@ -14,9 +14,9 @@ const left =
 const deletes = (step: string) => ({ kind: 'act', reason: 'DeletingCheckKeys', steps: [step] }) as const;
 const waits = { kind: 'wait', reason: 'DeletingCheckKeys', holds: [] } as const;
 
-table(check, {
+testRuleTable(performanceCheckRule, {
   'no test': { given: observed() },
-  'a test that is not accepted': { given: observed(asking({ type }, { check: { uid: 'u' } })) },
+  'a test that is not accepted': { given: observed(withOperation({ type }, { check: { uid: 'u' } })) },
   'an accepted test': {
     given: observed(running),
     says: { kind: 'act', reason: 'StartingCheck', steps: ['RecordCheck now'] },

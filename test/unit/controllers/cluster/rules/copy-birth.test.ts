@@ -1,11 +1,11 @@
 // All members of a copy begin with one snapshot of the source.
 import { expect, test } from '@jest/globals';
-import { copyBirth } from '../../../../../src/controllers/cluster/rules/standby/copy-birth.ts';
-import { observationsOfBirth, withSource, withState } from '../../../../support/loop/copies.ts';
+import { standbyBootstrapRule } from '../../../../../src/controllers/cluster/rules/standby/copy-birth.ts';
+import { bootstrapObservations, withSource, withState } from '../../../../support/loop/copies.ts';
 import { observed } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
-const birth = await observationsOfBirth();
+const birth = await bootstrapObservations();
 const [first, offered] = [
   withState(birth('CreatingMembers', 'CreateClaim'), { base: undefined }),
   birth('CreatingMembers', 'CreateClaim'),
@@ -13,7 +13,7 @@ const [first, offered] = [
 const begins = { kind: 'act', reason: 'Copying', steps: ['OrderFeeder Begin'] } as const;
 const unfit = { kind: 'stalled', reason: 'SourceUnfit', holds: [] } as const;
 
-table(copyBirth, {
+testRuleTable(standbyBootstrapRule, {
   'a cluster without standby': { given: observed() },
   'a copy that follows': { given: birth('Following') },
   'the feeder takes a snapshot first': { given: first, says: begins },
@@ -45,7 +45,7 @@ table(copyBirth, {
 });
 
 function stepsAt(reason: string, step: string) {
-  const verdict = copyBirth.decide(birth(reason, step));
+  const verdict = standbyBootstrapRule.decide(birth(reason, step));
   return verdict?.kind === 'act' ? verdict.steps : [];
 }
 

@@ -1,12 +1,12 @@
 // When a copy begins again, and which PVCs stay.
 import type { Latch } from '../../../../../src/controllers/cluster/observed/latch.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
-import { copyMembersRule } from '../../../../../src/controllers/cluster/rules/standby/copy-members.ts';
-import { later, observationsOfBirth, withSource, withStandby, withState } from '../../../../support/loop/copies.ts';
+import { standbyMembersRule } from '../../../../../src/controllers/cluster/rules/standby/copy-members.ts';
+import { later, bootstrapObservations, withSource, withStandby, withState } from '../../../../support/loop/copies.ts';
 import { observed } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
-const birth = await observationsOfBirth({ size: 1 });
+const birth = await bootstrapObservations({ size: 1 });
 const follows = birth('Following');
 const [name = '', next = ''] = [follows.members[0]?.name, follows.freshNames[0]];
 const halt = { cause: 'Compacted', message: 'The source has compacted revision 101.' } as const;
@@ -32,7 +32,7 @@ function besideEarlier(revision: number, latch: Latch = {}, clusterID = 'abc'): 
   return { ...follows, members: [...follows.members, ...earlier] };
 }
 
-table(copyMembersRule, {
+testRuleTable(standbyMembersRule, {
   'a cluster without standby': { given: observed() },
   'a copy that follows': { given: follows },
   'the PVCs get their revision first': { given: halted, says: noting, mentions: ['compacted revision 101'] },

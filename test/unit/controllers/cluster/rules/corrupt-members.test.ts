@@ -1,16 +1,16 @@
 // How a member with other data than most voters leaves, and who joins meanwhile.
 import { describe } from '@jest/globals';
-import { departures } from '../../../../../src/controllers/cluster/rules/members/departures.ts';
-import { leadership } from '../../../../../src/controllers/cluster/rules/members/leadership.ts';
-import { learners } from '../../../../../src/controllers/cluster/rules/members/learners.ts';
-import { scale } from '../../../../../src/controllers/cluster/rules/members/scale.ts';
-import type { Reachable } from '../../../../../src/controllers/cluster/assess/members.ts';
+import { departuresRule } from '../../../../../src/controllers/cluster/rules/members/departures.ts';
+import { leadershipRule } from '../../../../../src/controllers/cluster/rules/members/leadership.ts';
+import { learnersRule } from '../../../../../src/controllers/cluster/rules/members/learners.ts';
+import { scaleRule } from '../../../../../src/controllers/cluster/rules/members/scale.ts';
+import type { ReachableMemberAnswer } from '../../../../../src/controllers/cluster/assess/members.ts';
 import { replacing } from '../../../../support/builders/different-data.ts';
-import { since } from '../../../../support/builders/fates.ts';
+import { timerRunningFor } from '../../../../support/builders/fates.ts';
 import {
-  compared,
+  withComparedHashes,
   down,
-  held,
+  awaitingTicket,
   latched,
   learner,
   member,
@@ -18,7 +18,7 @@ import {
   observed,
   pod,
   running,
-  seenBefore,
+  previousLearnerLag,
   ticket,
   unreachable,
   voter,
@@ -26,23 +26,23 @@ import {
   type MemberModifier,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const mebi = 1024 * 1024;
 const all = ['a', 'b', 'c', 'd', 'e'];
 const noted = latched({ data: 'Differs' });
 const stopped = down('etcd ended with code 1: found data inconsistency with peers', 'DataDiffers');
-const ready = member('z', held());
+const ready = member('z', awaitingTicket());
 
 /** A voter that is connected to all others. */
-const well = (short: string, is: Partial<Reachable> = {}, ...more: readonly MemberModifier[]) =>
+const well = (short: string, is: Partial<ReachableMemberAnswer> = {}, ...more: readonly MemberModifier[]) =>
   member(short, voter(), running({ activePeers: all.map((each) => `${each}1`), ...is }), ...more);
-const corrupt = (short: string, is: Partial<Reachable> = {}) => well(short, is, noted);
+const corrupt = (short: string, is: Partial<ReachableMemberAnswer> = {}) => well(short, is, noted);
 const [a, b, c] = [well('a'), well('b'), corrupt('c')];
-const differ = compared({ a: 'x', b: 'x', c: 'y' });
+const differ = withComparedHashes({ a: 'x', b: 'x', c: 'y' });
 
 /** The last observation has seen the same leader. */
-const ledBy = (short: string) => since(`leads ${short}1`, 250);
+const ledBy = (short: string) => timerRunningFor(`leads ${short}1`, 250);
 const apart = { activePeers: ['a1', 'b1'] };
 const large = { dbSize: 101 * mebi };
 const [largeA, largeB, largeC] = [well('a', large), well('b', large), corrupt('c', large)];
@@ -57,7 +57,7 @@ const removed = (short: string) =>
 const waits = { kind: 'wait', reason: 'WaitingForReplacement', holds: [] } as const;
 
 describe('the member leaves', () => {
-  table(departures, {
+  testRuleTable(departuresRule, {
     'when its successor is ready': {
       given: observed(members(a, b, c), differ),
       says: waits,
@@ -77,7 +77,7 @@ describe('the member leaves', () => {
       given: observed(
         withSpec({ size: 5 }),
         members(a, b, c, well('d'), well('e', { linearizable: false, linearizableError: 'no leader' }), ready),
-        compared({ a: 'x', b: 'x', c: 'y', d: 'x' }),
+        withComparedHashes({ a: 'x', b: 'x', c: 'y', d: 'x' }),
         ledBy('a'),
       ),
       says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
@@ -87,7 +87,7 @@ describe('the member leaves', () => {
       given: observed(
         withSpec({ size: 5 }),
         members(a, b, member('c', voter(), noted, stopped), well('d'), well('e', { linearizable: false }), ready),
-        compared({ a: 'x', b: 'x', c: 'y', d: 'x' }),
+        withComparedHashes({ a: 'x', b: 'x', c: 'y', d: 'x' }),
         ledBy('a'),
       ),
       says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
@@ -104,7 +104,7 @@ describe('the member leaves', () => {
     'then with a large database too': {
       given: observed(
         members(largeA, largeB, largeC, well('d', large)),
-        compared({ a: 'x', b: 'x', c: 'y', d: 'x' }),
+        withComparedHashes({ a: 'x', b: 'x', c: 'y', d: 'x' }),
         ledBy('a'),
       ),
       says: removed('c'),
@@ -113,7 +113,7 @@ describe('the member leaves', () => {
       given: observed(
         withSpec({ size: 5 }),
         members(largeA, largeB, largeC, well('d', large), ready),
-        compared({ a: 'x', b: 'x', c: 'y', d: 'x' }),
+        withComparedHashes({ a: 'x', b: 'x', c: 'y', d: 'x' }),
         ledBy('a'),
       ),
       says: removed('c'),
@@ -121,7 +121,7 @@ describe('the member leaves', () => {
     'also with a large database, if etcd does not start there: no successor could join beside it': {
       given: observed(
         members(largeA, largeB, member('c', voter(), stopped, noted), ready),
-        compared({ a: 'x', b: 'x' }),
+        withComparedHashes({ a: 'x', b: 'x' }),
         ledBy('a'),
       ),
       says: { ...removed('c'), steps: ['Latch shop-ccccc', 'RemoveVoter shop-ccccc'] },
@@ -142,19 +142,23 @@ describe('the member leaves', () => {
       given: observed(
         withSpec({ integrity: { checkAtBoot: true, onCorruption: 'Report' } }),
         members(well('a', apart), well('b', apart), member('c', voter(), stopped, noted), ready),
-        since('down c1', 3_600_000),
+        timerRunningFor('down c1', 3_600_000),
       ),
     },
     'never by the word of an alarm alone': {
       given: observed(members(well('a'), well('b'), well('c', { alarms: [{ type: 'CORRUPT', memberID: 'c1' }] }))),
     },
     'never by itself if no majority has the same data': {
-      given: observed(members(a, b, well('c'), ready), compared({ a: 'x', b: 'z', c: 'y' }, 30_000), ledBy('a')),
+      given: observed(
+        members(a, b, well('c'), ready),
+        withComparedHashes({ a: 'x', b: 'z', c: 'y' }, 30_000),
+        ledBy('a'),
+      ),
     },
     'if no majority has the same data, only after a person has named it': {
       given: observed(
         members(a, b, well('c'), ready),
-        compared({ a: 'x', b: 'z', c: 'y' }, 30_000),
+        withComparedHashes({ a: 'x', b: 'z', c: 'y' }, 30_000),
         replacing('b'),
         ledBy('a'),
       ),
@@ -164,9 +168,9 @@ describe('the member leaves', () => {
 });
 
 describe('leadership moves', () => {
-  const c1: Partial<Reachable> = { leader: 'c1' };
+  const c1: Partial<ReachableMemberAnswer> = { leader: 'c1' };
   const ledWrongly: Modifier = members(well('a', c1), well('b', c1), corrupt('c', c1));
-  table(leadership, {
+  testRuleTable(leadershipRule, {
     'away from wrong data': {
       given: observed(ledWrongly, differ),
       says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-aaaaa'] },
@@ -179,7 +183,7 @@ describe('leadership moves', () => {
 
 describe('a new member joins', () => {
   const adding = { kind: 'act', reason: 'AddingLearner', steps: ['AddLearner shop-zzzzz'] } as const;
-  table(scale, {
+  testRuleTable(scaleRule, {
     'only after the member with wrong data has left': { given: observed(members(a, b, c, ready), differ, ledBy('a')) },
     'before that with a large database, from a leader with the right data': {
       given: observed(members(largeA, largeB, largeC, ready), differ),
@@ -200,7 +204,7 @@ describe('a new member joins', () => {
       given: observed(
         withSpec({ size: 5 }),
         members(largeA, largeB, largeC, well('d', large), member('e', voter(), unreachable()), ready),
-        compared({ a: 'x', b: 'x', c: 'y', d: 'x' }),
+        withComparedHashes({ a: 'x', b: 'x', c: 'y', d: 'x' }),
       ),
     },
   });
@@ -213,17 +217,17 @@ describe('a learner', () => {
     steps: ['Latch shop-ddddd', 'RemoveLearner shop-ddddd'],
   } as const;
   const d = member('d', learner(), ticket('voided'));
-  table(learners, {
+  testRuleTable(learnersRule, {
     'leaves if it has possibly copied wrong data': { given: observed(members(a, b, c, d), differ), says: leaves },
     'of a large database stays, if the leader has the right data': {
-      given: observed(members(largeA, largeB, largeC, d), differ, seenBefore('d', 0)),
+      given: observed(members(largeA, largeB, largeC, d), differ, previousLearnerLag('d', 0)),
       says: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ddddd'] },
     },
   });
 });
 
 describe('an EtcdOperation asks for another member', () => {
-  table(departures, {
+  testRuleTable(departuresRule, {
     'a healthy one stays until its successor is a voter': {
       given: observed(members(a, b, well('c'), ready), replacing('c')),
       says: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },

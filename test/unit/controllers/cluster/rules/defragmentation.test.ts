@@ -2,11 +2,11 @@
 import { describe, expect, test } from '@jest/globals';
 import { isOutdated } from '../../../../../src/controllers/cluster/assess/outdated.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
-import { defragmentation } from '../../../../../src/controllers/cluster/rules/upkeep/defragmentation.ts';
-import { rollout } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
-import { conditions } from '../../../../../src/controllers/cluster/report/conditions.ts';
+import { defragmentationRule } from '../../../../../src/controllers/cluster/rules/upkeep/defragmentation.ts';
+import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { clusterConditions } from '../../../../../src/controllers/cluster/report/conditions.ts';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
-import { asking, filled, noSpace } from '../../../../support/builders/full.ts';
+import { withOperation, filled, noSpaceAlarms } from '../../../../support/builders/full.ts';
 import {
   down,
   latched,
@@ -22,8 +22,8 @@ import {
   type Modifier,
 } from '../../../../support/builders/observed.ts';
 import { inMemory } from '../../../../support/builders/observed.ts';
-import { quotaGiven } from '../../../../support/builders/on-volumes.ts';
-import { said, table } from '../../../../support/rule-table.ts';
+import { withFixedQuota } from '../../../../support/builders/on-volumes.ts';
+import { summarizeVerdict, testRuleTable } from '../../../../support/rule-table.ts';
 
 const hour = 3_600_000;
 const three = (...is: readonly MemberModifier[]): Modifier =>
@@ -35,7 +35,7 @@ const closed = withSpec({ maintenance: { windows: [{ schedule: '0 12 * * *', dur
 const version = (is: string): MemberModifier => latched({ version: is });
 const defragmented = (ms: number) => latched({ defragmented: new Date(now - ms).toISOString() });
 
-table(defragmentation, {
+testRuleTable(defragmentationRule, {
   'all databases have room': { given: observed() },
   'members that can restart are left to the rule `rollout`': { given: observed(three(...wasteful)) },
   '3.4 cannot defragment at its start, so its members do that while they run': {
@@ -64,7 +64,7 @@ table(defragmentation, {
   },
 
   'an EtcdOperation asks for all members, also where little comes back': {
-    given: observed(three(), asking({ type: 'Defragment' })),
+    given: observed(three(), withOperation({ type: 'Defragment' })),
     says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
     printed: true,
   },
@@ -75,12 +75,15 @@ table(defragmentation, {
         member('b', voter(), defragmented(59_000)),
         member('c', voter(), defragmented(30_000)),
       ),
-      asking({ type: 'Defragment' }),
+      withOperation({ type: 'Defragment' }),
     ),
     says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
   },
   'an EtcdOperation asks for one member, and gives old values up': {
-    given: observed(three(filled(0.5, 0.5)), asking({ type: 'Defragment', member: 'shop-ccccc', compact: true })),
+    given: observed(
+      three(filled(0.5, 0.5)),
+      withOperation({ type: 'Defragment', member: 'shop-ccccc', compact: true }),
+    ),
     says: {
       kind: 'act',
       reason: 'Defragmenting',
@@ -88,23 +91,23 @@ table(defragmentation, {
     },
   },
   'an EtcdOperation that is complete asks for nothing': {
-    given: observed(three(defragmented(59_000)), asking({ type: 'Defragment' })),
+    given: observed(three(defragmented(59_000)), withOperation({ type: 'Defragment' })),
   },
   'a note of the second in which the EtcdOperation was created can be that of a deleted one': {
-    given: observed(three(defragmented(60_000)), asking({ type: 'Defragment' })),
+    given: observed(three(defragmented(60_000)), withOperation({ type: 'Defragment' })),
     says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
   },
   'an EtcdOperation that is possibly refused asks for nothing yet': {
-    given: observed(three(), asking({ type: 'Defragment' }, {})),
+    given: observed(three(), withOperation({ type: 'Defragment' }, {})),
   },
   'an EtcdOperation waits for a maintenance window': {
-    given: observed(closed, three(), asking({ type: 'Defragment' })),
+    given: observed(closed, three(), withOperation({ type: 'Defragment' })),
     says: { kind: 'wait', reason: 'WaitingForWindow', holds: [] },
     mentions: ['2026-01-01T12:00:00Z'],
     waitsMs: 43_200_000,
   },
   'an EtcdOperation ignores maintenance windows': {
-    given: observed(closed, three(), asking({ type: 'Defragment', ignoreWindow: true })),
+    given: observed(closed, three(), withOperation({ type: 'Defragment', ignoreWindow: true })),
     says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
   },
 
@@ -114,7 +117,7 @@ table(defragmentation, {
     mentions: ['12Gi'],
   },
   'the data fills most of a quota in the spec': {
-    given: observed(quotaGiven, three(filled(0.85, 0.82))),
+    given: observed(withFixedQuota, three(filled(0.85, 0.82))),
     says: { kind: 'wait', reason: 'AlmostFull', holds: [] },
     printed: true,
   },
@@ -133,14 +136,14 @@ describe('a restart gives space back', () => {
 
   test('the followers first, with all that protects the quorum', () => {
     const o = observed(three(...wasteful));
-    expect(said(rollout, o)).toEqual({
+    expect(summarizeVerdict(rolloutRule, o)).toEqual({
       kind: 'act',
       reason: 'RestartingMember',
       steps: ['EvictPod shop-bbbbb'],
     });
-    const verdicts = conditions(o, planCluster(o)).filter(({ type }) => type === 'UpToDate');
+    const verdicts = clusterConditions(o, planCluster(o)).filter(({ type }) => type === 'UpToDate');
     expect(verdicts).toMatchObject([{ status: 'False' }]);
-    expect([rollout.decide(o)?.message, verdicts[0]?.message]).toMatchSnapshot();
+    expect([rolloutRule.decide(o)?.message, verdicts[0]?.message]).toMatchSnapshot();
   });
 
   test.each<[string, boolean, readonly Modifier[]]>([
@@ -164,7 +167,11 @@ describe('a restart gives space back', () => {
     ['the member was defragmented a moment ago', false, [three(...wasteful, defragmented(60_000))]],
     ['maintenance windows are closed', false, [three(...wasteful), closed]],
     ['the rollout is paused', false, [three(...wasteful), withSpec({ rollout: { paused: true } })]],
-    ['a database is full, and the rule `space` works', false, [three(filled(1, 0.3, { alarms: noSpace('a1') }), old)]],
+    [
+      'a database is full, and the rule `space` works',
+      false,
+      [three(filled(1, 0.3, { alarms: noSpaceAlarms('a1') }), old)],
+    ],
   ])('%s: %s', (_, is, given) => {
     expect(isDue(observed(...given))).toBe(is);
   });

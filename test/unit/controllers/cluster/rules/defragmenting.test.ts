@@ -1,8 +1,8 @@
 // A member that defragments its database answers no client. The operator waits for it.
 import { describe, expect, test } from '@jest/globals';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
-import { defragmenting } from '../../../../../src/controllers/cluster/rules/safety/defragmenting.ts';
-import { defragments } from '../../../../support/builders/full.ts';
+import { defragmentingRule } from '../../../../../src/controllers/cluster/rules/safety/defragmenting.ts';
+import { whileDefragmenting } from '../../../../support/builders/full.ts';
 import {
   member,
   members,
@@ -11,16 +11,16 @@ import {
   voter,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 /** Of a, b and c; a leads. */
 const three = (a: MemberModifier, b: MemberModifier, c: MemberModifier) =>
   members(member('a', voter(), a), member('b', voter(), b), member('c', voter(), c));
 
-table(defragmenting, {
+testRuleTable(defragmentingRule, {
   'all members answer': { given: observed() },
   'meanwhile no member joins, leaves or restarts': {
-    given: observed(three(running(), running(), defragments())),
+    given: observed(three(running(), running(), whileDefragmenting())),
     says: {
       kind: 'wait',
       reason: 'Defragmenting',
@@ -43,7 +43,7 @@ table(defragmenting, {
 });
 
 describe('a member that defragments its database', () => {
-  const o = observed(three(running({ activePeers: ['b1'] }), running({ activePeers: ['a1'] }), defragments()));
+  const o = observed(three(running({ activePeers: ['b1'] }), running({ activePeers: ['a1'] }), whileDefragmenting()));
 
   test('is neither down nor replaced', () => {
     const long = { now: o.now, numbersAt: 0, learners: {}, since: { 'down c1': 0 } };
@@ -51,7 +51,7 @@ describe('a member that defragments its database', () => {
   });
 
   test('is the reason why an only member answers no client', () => {
-    const only = observed(members(member('a', voter(), defragments())), (all) => ({
+    const only = observed(members(member('a', voter(), whileDefragmenting())), (all) => ({
       ...all,
       membership: { known: false, why: 'no member answers a linearizable read' },
     }));

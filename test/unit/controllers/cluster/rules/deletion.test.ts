@@ -1,7 +1,7 @@
 // The deletion of a cluster: which PVCs are deleted or stay, and when the operator removes its finalizer.
 import { describe, expect, test } from '@jest/globals';
-import { planCluster, rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
-import { deletion } from '../../../../../src/controllers/cluster/rules/objects/deletion.ts';
+import { planCluster, rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
+import { clusterDeletionRule } from '../../../../../src/controllers/cluster/rules/objects/deletion.ts';
 import { deleting, ourFinalizer as ours, whenDeleted, withFinalizers } from '../../../../support/builders/deletion.ts';
 import { nodeIs } from '../../../../support/builders/fates.ts';
 import {
@@ -18,9 +18,9 @@ import {
   type MemberModifier,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
-const all = rulesWithout('everything');
+const all = rulesBlockedBy('everything');
 
 const deletes = whenDeleted('Delete');
 const deletedClaim = (): MemberModifier => claim({ deleting: true });
@@ -41,7 +41,7 @@ const withoutOwner: Modifier = (o) => ({
 const podsWithoutOwner: Modifier = (o) => ({ ...o, members: o.members.map(pod({ orphaned: true })) });
 
 describe('deletion', () => {
-  table(deletion, {
+  testRuleTable(clusterDeletionRule, {
     'the cluster is not being deleted': {
       given: observed(deletes, withFinalizers(ours)),
     },

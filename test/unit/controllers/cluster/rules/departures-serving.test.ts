@@ -1,10 +1,16 @@
 // Voters that must leave and still serve: which one leaves first, when, and which member leads then.
-import { departures } from '../../../../../src/controllers/cluster/rules/members/departures.ts';
-import { connectedTo, downVoter, goingVoter, movedAway, nodeIs } from '../../../../support/builders/fates.ts';
+import { departuresRule } from '../../../../../src/controllers/cluster/rules/members/departures.ts';
+import {
+  connectedTo,
+  downVoter,
+  voterOnDeletedClaim,
+  leadershipMovedFrom,
+  nodeIs,
+} from '../../../../support/builders/fates.ts';
 import {
   claim,
-  held,
-  imagesSeen,
+  awaitingTicket,
+  imagesVerified,
   latched,
   member,
   members,
@@ -14,17 +20,17 @@ import {
   voter,
   withSpec,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
-import { at } from '../../../../support/builders/versions.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
+import { voterAt } from '../../../../support/builders/versions.ts';
 
 const leading = (short: string) => member(short, voter());
 const [a, b] = [member('a', voter(), connectedTo('b')), member('b', voter(), connectedTo('a'))];
 const meshed = (...all: readonly string[]) =>
   all.map((short) => member(short, voter(), connectedTo(...all.filter((other) => other !== short))));
 
-table(departures, {
+testRuleTable(departuresRule, {
   'a voter whose PVC is being deleted stays until its replacement is a voter': {
-    given: observed(members(a, b, goingVoter('c'), member('d', held()))),
+    given: observed(members(a, b, voterOnDeletedClaim('c'), member('d', awaitingTicket()))),
     says: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
     names: ['shop-ccccc'],
   },
@@ -37,7 +43,7 @@ table(departures, {
     },
   },
   'a voter whose PVC is being deleted leaves when its replacement is a voter': {
-    given: observed(members(...meshed('a', 'b', 'd'), goingVoter('c'))),
+    given: observed(members(...meshed('a', 'b', 'd'), voterOnDeletedClaim('c'))),
     says: {
       kind: 'act',
       reason: 'RemovingVoter',
@@ -47,7 +53,7 @@ table(departures, {
   'a voter stays while the others are not connected to each other': {
     given: observed(
       members(
-        goingVoter('a', connectedTo('b', 'c', 'd')),
+        voterOnDeletedClaim('a', connectedTo('b', 'c', 'd')),
         member('b', voter(), connectedTo('a', 'c')),
         member('c', voter(), connectedTo('a', 'b')),
         member('d', voter(), connectedTo('a')),
@@ -62,7 +68,7 @@ table(departures, {
         member('a', voter(), connectedTo('b', 'c')),
         member('b', voter(), connectedTo('a', 'c')),
         member('d', voter(), connectedTo('c')),
-        goingVoter('c'),
+        voterOnDeletedClaim('c'),
       ),
     ),
     says: {
@@ -72,13 +78,18 @@ table(departures, {
     },
   },
   'a voter that must leave stays while another one is down': {
-    given: observed(members(...meshed('a', 'b'), downVoter('d'), goingVoter('c'))),
+    given: observed(members(...meshed('a', 'b'), downVoter('d'), voterOnDeletedClaim('c'))),
     says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
     names: ['shop-ccccc', 'shop-ddddd'],
   },
 
   'the follower whose PVC is being deleted leaves, and the leader stays': {
-    given: observed(withSpec({ size: 1 }), members(a), nodeIs('a', {}), members(leading('a'), goingVoter('b'))),
+    given: observed(
+      withSpec({ size: 1 }),
+      members(a),
+      nodeIs('a', {}),
+      members(leading('a'), voterOnDeletedClaim('b')),
+    ),
     says: {
       kind: 'act',
       reason: 'RemovingVoter',
@@ -86,7 +97,7 @@ table(departures, {
     },
   },
   'a leader that must leave hands over first': {
-    given: observed(members(...meshed('b', 'c', 'd'), goingVoter('a', connectedTo('b')))),
+    given: observed(members(...meshed('b', 'c', 'd'), voterOnDeletedClaim('a', connectedTo('b')))),
     says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
   },
   'a voter that is behind does not become the leader': {
@@ -95,13 +106,13 @@ table(departures, {
         member('b', voter(), running({ activePeers: ['c1', 'd1'], raftAppliedIndex: 1000 - 301 })),
         member('c', voter(), connectedTo('b', 'd')),
         member('d', voter(), connectedTo('b', 'c')),
-        goingVoter('a'),
+        voterOnDeletedClaim('a'),
       ),
     ),
     says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-ccccc'] },
   },
   'after three failed transfers the leader leaves without one': {
-    given: observed(members(...meshed('b', 'c', 'd'), goingVoter('a')), movedAway('a', 3)),
+    given: observed(members(...meshed('b', 'c', 'd'), voterOnDeletedClaim('a')), leadershipMovedFrom('a', 3)),
     says: {
       kind: 'act',
       reason: 'RemovingVoter',
@@ -185,9 +196,9 @@ table(departures, {
   'the replacement becomes the leader, though it must change its version too': {
     given: observed(
       withSpec({ size: 1, version: '3.6.16' }),
-      members(at('3.6.15', 'a', { activePeers: ['b1'] }), at('3.6.15', 'b', { activePeers: ['a1'] })),
+      members(voterAt('3.6.15', 'a', { activePeers: ['b1'] }), voterAt('3.6.15', 'b', { activePeers: ['a1'] })),
       nodeIs('a', { cordoned: true }),
-      imagesSeen,
+      imagesVerified,
     ),
     says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
   },

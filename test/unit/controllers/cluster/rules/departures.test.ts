@@ -1,10 +1,10 @@
 // When lost and dead voters leave, and in which order.
-import type { Member } from '../../../../../src/controllers/cluster/observed/member.ts';
-import { departures } from '../../../../../src/controllers/cluster/rules/members/departures.ts';
+import type { ObservedMember } from '../../../../../src/controllers/cluster/observed/member.ts';
+import { departuresRule } from '../../../../../src/controllers/cluster/rules/members/departures.ts';
 import { connectedTo, downFor, downVoter, lostVoter, nodeIs } from '../../../../support/builders/fates.ts';
 import {
   exited,
-  held,
+  awaitingTicket,
   learner,
   member,
   members,
@@ -12,17 +12,17 @@ import {
   noPod,
   observed,
   pending,
-  seenBefore,
+  previousLearnerLag,
   unreachable,
   voter,
   withSpec,
   withoutQuorum,
 } from '../../../../support/builders/observed.ts';
-import { made, madeSince, specChanged } from '../../../../support/builders/rollouts.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { podCreatedIn, podWithChange, specChanged } from '../../../../support/builders/rollouts.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const minutes = 60_000;
-const old = (m: Member): Member => ({
+const old = (m: ObservedMember): ObservedMember => ({
   ...m,
   answer: m.answer.reachable ? { ...m.answer, version: '3.4.31' } : m.answer,
 });
@@ -31,7 +31,7 @@ const [a, b] = [member('a', voter(), connectedTo('b')), member('b', voter(), con
 const meshed = (...all: readonly string[]) =>
   all.map((short) => member(short, voter(), connectedTo(...all.filter((other) => other !== short))));
 
-table(departures, {
+testRuleTable(departuresRule, {
   'no voter must leave': { given: observed() },
   'without a membership list no voter leaves': { given: observed(withSpec({ size: 1 }), withoutQuorum) },
 
@@ -41,12 +41,12 @@ table(departures, {
     names: ['shop-ccccc', 'shop-ddddd'],
   },
   'a lost voter leaves when its replacement is ready': {
-    given: observed(members(a, b, lostVoter('c'), member('d', held()))),
+    given: observed(members(a, b, lostVoter('c'), member('d', awaitingTicket()))),
     says: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ccccc'] },
   },
   'a lost voter that possibly still runs stays while quorum needs it': {
     given: observed(
-      members(member('a', voter(), connectedTo('c')), downVoter('b'), lostVoter('c'), member('d', held())),
+      members(member('a', voter(), connectedTo('c')), downVoter('b'), lostVoter('c'), member('d', awaitingTicket())),
     ),
     says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
     names: ['shop-bbbbb', 'shop-ccccc'],
@@ -58,7 +58,7 @@ table(departures, {
         member('a', voter(), connectedTo('b', 'c')),
         member('b', voter(), unreachable()),
         lostVoter('c'),
-        member('d', held()),
+        member('d', awaitingTicket()),
       ),
       nodeIs('b', { ready: false }),
     ),
@@ -71,36 +71,39 @@ table(departures, {
         member('a', voter(), connectedTo('b')),
         member('b', voter(), unreachable()),
         lostVoter('c'),
-        member('d', held()),
+        member('d', awaitingTicket()),
       ),
     ),
     says: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ccccc'] },
   },
   'a voter whose PVC is only missing in a list stays': {
-    given: observed(members(a, b, member('c', voter(), noPod(), noClaim()), member('d', held()))),
+    given: observed(members(a, b, member('c', voter(), noPod(), noClaim()), member('d', awaitingTicket()))),
   },
   'a dead voter leaves, and the reason is noted on its PVC first': {
-    given: observed(members(a, b, downVoter('c'), member('d', held())), downFor('c', 5 * minutes)),
+    given: observed(members(a, b, downVoter('c'), member('d', awaitingTicket())), downFor('c', 5 * minutes)),
     says: { kind: 'act', reason: 'RemovingVoter', steps: ['Latch shop-ccccc', 'RemoveVoter shop-ccccc'] },
   },
   'a voter that is down for less than replaceAfter stays': {
-    given: observed(members(a, b, downVoter('c'), member('d', held())), downFor('c', 5 * minutes - 1)),
+    given: observed(members(a, b, downVoter('c'), member('d', awaitingTicket())), downFor('c', 5 * minutes - 1)),
   },
   'a voter that is seen down for the first time stays': {
-    given: observed(members(a, b, downVoter('c'), member('d', held()))),
+    given: observed(members(a, b, downVoter('c'), member('d', awaitingTicket()))),
   },
   'a voter that only the operator cannot reach stays': {
-    given: observed(members(a, b, member('c', voter(), unreachable()), member('d', held())), downFor('c', 5 * minutes)),
+    given: observed(
+      members(a, b, member('c', voter(), unreachable()), member('d', awaitingTicket())),
+      downFor('c', 5 * minutes),
+    ),
   },
   'a voter that another voter is connected to stays': {
     given: observed(
-      members(member('a', voter(), connectedTo('b', 'c')), b, downVoter('c'), member('d', held())),
+      members(member('a', voter(), connectedTo('b', 'c')), b, downVoter('c'), member('d', awaitingTicket())),
       downFor('c', 5 * minutes),
     ),
   },
   'a voter stays where no voter reports its connections': {
     given: observed(
-      members(member('a', voter()), member('b', voter()), downVoter('c'), member('d', held())),
+      members(member('a', voter()), member('b', voter()), downVoter('c'), member('d', awaitingTicket())),
       downFor('c', 5 * minutes),
     ),
   },
@@ -109,8 +112,8 @@ table(departures, {
       members(
         a,
         b,
-        member('c', voter(), unreachable(), pending('its image cannot be pulled'), madeSince, made(-300)),
-        member('d', held()),
+        member('c', voter(), unreachable(), pending('its image cannot be pulled'), podWithChange, podCreatedIn(-300)),
+        member('d', awaitingTicket()),
       ),
       specChanged,
       downFor('c', 5 * minutes),
@@ -118,39 +121,54 @@ table(departures, {
   },
   'a voter whose data differs stays': {
     given: observed(
-      members(a, b, downVoter('c', exited('etcd ended with code 1', 'DataDiffers')), member('d', held())),
+      members(a, b, downVoter('c', exited('etcd ended with code 1', 'DataDiffers')), member('d', awaitingTicket())),
       downFor('c', 5 * minutes),
     ),
   },
   'with replaceAfter Never no voter is replaced': {
     given: observed(
       withSpec({ recovery: { replaceAfter: 'Never' } }),
-      members(a, b, downVoter('c'), member('d', held())),
+      members(a, b, downVoter('c'), member('d', awaitingTicket())),
       downFor('c', 500 * minutes),
     ),
   },
   'two lost voters of five leave one after the other when both replacements are ready': {
     given: observed(
       withSpec({ size: 5 }),
-      members(...meshed('a', 'b', 'c'), lostVoter('d'), lostVoter('e'), member('f', held()), member('g', held())),
+      members(
+        ...meshed('a', 'b', 'c'),
+        lostVoter('d'),
+        lostVoter('e'),
+        member('f', awaitingTicket()),
+        member('g', awaitingTicket()),
+      ),
     ),
     says: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ddddd'] },
   },
   'with one replacement ready the second lost voter stays': {
     given: observed(
       withSpec({ size: 5 }),
-      members(...meshed('a', 'b', 'c'), lostVoter('e'), member('f', held()), member('g', pending('no node'))),
+      members(...meshed('a', 'b', 'c'), lostVoter('e'), member('f', awaitingTicket()), member('g', pending('no node'))),
     ),
   },
   'the second lost voter leaves where etcd accepts no learner beside it': {
     given: observed(
       withSpec({ size: 5 }),
-      members(...meshed('a', 'b', 'c').map(old), lostVoter('e'), member('f', held()), member('g', pending('no node'))),
+      members(
+        ...meshed('a', 'b', 'c').map(old),
+        lostVoter('e'),
+        member('f', awaitingTicket()),
+        member('g', pending('no node')),
+      ),
     ),
     says: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-eeeee'] },
   },
   'a lost voter leaves first where a learner cannot become a voter because of it': {
-    given: observed(withSpec({ size: 5 }), members(a, b, lostVoter('c'), member('d', learner())), seenBefore('d', 0)),
+    given: observed(
+      withSpec({ size: 5 }),
+      members(a, b, lostVoter('c'), member('d', learner())),
+      previousLearnerLag('d', 0),
+    ),
     says: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ccccc'] },
   },
 });

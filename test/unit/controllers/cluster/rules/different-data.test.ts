@@ -1,9 +1,9 @@
 // The data of members differs: what the status says, which rules wait, and who decides.
-import { rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
-import { integrity } from '../../../../../src/controllers/cluster/rules/startup/integrity.ts';
-import { asking, differing, replacing } from '../../../../support/builders/different-data.ts';
+import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
+import { integrityRule } from '../../../../../src/controllers/cluster/rules/startup/integrity.ts';
+import { withOperation, withHashMismatch, replacing } from '../../../../support/builders/different-data.ts';
 import {
-  compared,
+  withComparedHashes,
   down,
   latched,
   member,
@@ -11,38 +11,38 @@ import {
   observed,
   pod,
   running,
-  unchecked,
+  withoutInitialCheck,
   voter,
   withSpec,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const started = (short: string, ...modifiers: readonly MemberModifier[]) =>
-  member(short, voter(), pod({ inQuorum: false }), unchecked(), ...modifiers);
+  member(short, voter(), pod({ inQuorum: false }), withoutInitialCheck(), ...modifiers);
 const noted = latched({ data: 'Differs' });
 const alarmed = running({ alarms: [{ type: 'CORRUPT' }] });
 /** The member is connected to no other one. */
 const apart = running({ activePeers: [] });
 const reporting = withSpec({ integrity: { checkAtBoot: true, onCorruption: 'Report' } });
-const allThatNeedData = rulesWithout(['same data', 'right data']);
+const allThatNeedData = rulesBlockedBy(['same data', 'right data']);
 
-table(integrity, {
+testRuleTable(integrityRule, {
   'a member with other data than most voters: then the operator replaces it': {
     given: observed(
       members(member('a', voter()), member('b', voter()), started('c', noted)),
-      compared({ a: 'x', b: 'x', c: 'y' }),
+      withComparedHashes({ a: 'x', b: 'x', c: 'y' }),
     ),
-    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesWithout(['same data']) },
+    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesBlockedBy(['same data']) },
     names: ['shop-ccccc'],
     mentions: ['2 of 3'],
   },
   'the same while an alarm stops writes': {
     given: observed(
       members(member('a', voter(), alarmed), member('b', voter()), started('c', noted)),
-      compared({ a: 'x', b: 'x', c: 'y' }),
+      withComparedHashes({ a: 'x', b: 'x', c: 'y' }),
     ),
-    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesWithout(['same data']) },
+    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesBlockedBy(['same data']) },
     names: ['shop-ccccc'],
     mentions: ['2 of 3'],
   },
@@ -50,7 +50,7 @@ table(integrity, {
     given: observed(
       reporting,
       members(member('a', voter()), member('b', voter()), started('c', noted)),
-      compared({ a: 'x', b: 'x', c: 'y' }),
+      withComparedHashes({ a: 'x', b: 'x', c: 'y' }),
     ),
     says: { kind: 'stalled', reason: 'Corrupt', holds: allThatNeedData },
     names: ['shop-ccccc'],
@@ -61,39 +61,41 @@ table(integrity, {
       reporting,
       replacing('c'),
       members(member('a', voter()), member('b', voter()), started('c', noted)),
-      compared({ a: 'x', b: 'x', c: 'y' }),
+      withComparedHashes({ a: 'x', b: 'x', c: 'y' }),
     ),
-    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesWithout(['same data']) },
+    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesBlockedBy(['same data']) },
     names: ['shop-ccccc'],
   },
   'no majority has the same data: first a false alarm is possible': {
-    given: observed(compared({ a: 'x', b: 'y', c: 'z' }, 29_999), differing),
+    given: observed(withComparedHashes({ a: 'x', b: 'y', c: 'z' }, 29_999), withHashMismatch),
     says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
   },
   'after 30 s the operator notes nothing, and asks': {
-    given: observed(compared({ a: 'x', b: 'y', c: 'z' }, 30_000), differing),
+    given: observed(withComparedHashes({ a: 'x', b: 'y', c: 'z' }, 30_000), withHashMismatch),
     says: { kind: 'stalled', reason: 'Corrupt', holds: allThatNeedData },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'a person has named a member whose data is wrong': {
-    given: observed(compared({ a: 'x', b: 'y', c: 'z' }, 30_000), differing, replacing('b')),
-    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesWithout(['same data']) },
+    given: observed(withComparedHashes({ a: 'x', b: 'y', c: 'z' }, 30_000), withHashMismatch, replacing('b')),
+    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesBlockedBy(['same data']) },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'running members whose kept hashes of a compaction differ are compared': {
-    given: observed(differing),
+    given: observed(withHashMismatch),
     says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
   },
-  'nothing is wrong if their data is the same': { given: observed(differing, compared({ a: 'x', b: 'x', c: 'x' }, 0)) },
+  'nothing is wrong if their data is the same': {
+    given: observed(withHashMismatch, withComparedHashes({ a: 'x', b: 'x', c: 'x' }, 0)),
+  },
   'two of five have other data, and each of them is noted': {
     given: observed(
       members(...['a', 'b', 'c', 'd', 'e'].map((short) => member(short, voter()))),
-      compared({ a: 'y', b: 'x', c: 'x', d: 'z', e: 'x' }),
+      withComparedHashes({ a: 'y', b: 'x', c: 'x', d: 'z', e: 'x' }),
     ),
     says: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-aaaaa', 'Latch shop-ddddd'] },
   },
   'an EtcdOperation that asks for a comparison holds nothing': {
-    given: observed(asking({ type: 'CheckIntegrity' })),
+    given: observed(withOperation({ type: 'CheckIntegrity' })),
   },
   'an alarm, and a member that is down: it possibly has other data': {
     given: observed(
@@ -102,7 +104,7 @@ table(integrity, {
         member('b', voter(), apart),
         member('c', voter(), down()),
       ),
-      compared({ a: 'x', b: 'x' }),
+      withComparedHashes({ a: 'x', b: 'x' }),
     ),
     says: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
   },

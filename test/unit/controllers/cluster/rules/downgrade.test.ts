@@ -1,9 +1,9 @@
 // A downgrade that is enabled in etcd: when the operator cancels it. No member can join during a downgrade.
 import { expect, test } from '@jest/globals';
-import { downgrade } from '../../../../../src/controllers/cluster/rules/members/downgrade.ts';
-import { scale } from '../../../../../src/controllers/cluster/rules/members/scale.ts';
+import { downgradeRule } from '../../../../../src/controllers/cluster/rules/members/downgrade.ts';
+import { scaleRule } from '../../../../../src/controllers/cluster/rules/members/scale.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
-import type { Member } from '../../../../../src/controllers/cluster/observed/member.ts';
+import type { ObservedMember } from '../../../../../src/controllers/cluster/observed/member.ts';
 import {
   exited,
   latched,
@@ -13,28 +13,28 @@ import {
   withSpec,
   withStatus,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
-import { all, at, wants } from '../../../../support/builders/versions.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
+import { allAt, voterAt, wantsVersion } from '../../../../support/builders/versions.ts';
 
 const cancels = { kind: 'act', reason: 'CancellingDowngrade', steps: ['CancelDowngrade shop-aaaaa'] } as const;
 
 const under = { downgradeTo: '3.6', clusterVersion: '3.6' } as const;
 
-table(downgrade, {
+testRuleTable(downgradeRule, {
   'no downgrade is enabled': { given: observed() },
-  'the spec asks for the downgrade': { given: observed(all('3.7.3', under), wants('3.6.16')) },
+  'the spec asks for the downgrade': { given: observed(allAt('3.7.3', under), wantsVersion('3.6.16')) },
   'all members have the older version': {
-    given: observed(all('3.6.16', { downgradeTo: '3.6' }), wants('3.6.16')),
+    given: observed(allAt('3.6.16', { downgradeTo: '3.6' }), wantsVersion('3.6.16')),
     says: { kind: 'wait', reason: 'WaitingForDowngrade', holds: [] },
     mentions: ['3.6'],
   },
   'the spec no longer asks for the downgrade': {
-    given: observed(all('3.7.3', under), wants('3.7.3'), withStatus({ downgrade: '3.6' })),
+    given: observed(allAt('3.7.3', under), wantsVersion('3.7.3'), withStatus({ downgrade: '3.6' })),
     says: cancels,
     printed: true,
   },
   'another tool enabled the downgrade': {
-    given: observed(all('3.7.3', under), wants('3.7.3')),
+    given: observed(allAt('3.7.3', under), wantsVersion('3.7.3')),
     says: { kind: 'wait', reason: 'ForeignDowngrade', holds: ['departures', 'learners', 'scale', 'rollout', 'faults'] },
     mentions: ['3.6'],
     commands: ['kubectl -n prod exec svc/shop-client -- etcdctl downgrade cancel'],
@@ -42,11 +42,11 @@ table(downgrade, {
   'a member that lost its volume must be replaced first': {
     given: observed(
       members(
-        at('3.7.3', 'a', under),
-        at('3.7.3', 'b', under),
-        lost(at('3.7.3', 'c', {}, unreachable(), exited('gone'))),
+        voterAt('3.7.3', 'a', under),
+        voterAt('3.7.3', 'b', under),
+        lost(voterAt('3.7.3', 'c', {}, unreachable(), exited('gone'))),
       ),
-      wants('3.6.16'),
+      wantsVersion('3.6.16'),
       withStatus({ downgrade: '3.6' }),
     ),
     says: cancels,
@@ -56,47 +56,47 @@ table(downgrade, {
   'a lost member after all others have the older version: etcd does not end the downgrade without it': {
     given: observed(
       members(
-        at('3.6.16', 'a', { downgradeTo: '3.6' }),
-        at('3.6.16', 'b', { downgradeTo: '3.6' }),
-        lost(at('3.6.16', 'c', {}, unreachable(), exited('gone'))),
+        voterAt('3.6.16', 'a', { downgradeTo: '3.6' }),
+        voterAt('3.6.16', 'b', { downgradeTo: '3.6' }),
+        lost(voterAt('3.6.16', 'c', {}, unreachable(), exited('gone'))),
       ),
-      wants('3.6.16'),
+      wantsVersion('3.6.16'),
       withStatus({ downgrade: '3.6' }),
     ),
     says: cancels,
     names: ['shop-ccccc'],
   },
   'new members must join first': {
-    given: observed(all('3.7.3', under), withSpec({ version: '3.6.16', size: 5 }), withStatus({ downgrade: '3.6' })),
+    given: observed(allAt('3.7.3', under), withSpec({ version: '3.6.16', size: 5 }), withStatus({ downgrade: '3.6' })),
     says: cancels,
     printed: true,
   },
   'the downgrade of another tool stays, even if a member is lost': {
     given: observed(
       members(
-        at('3.7.3', 'a', under),
-        at('3.7.3', 'b', under),
-        lost(at('3.7.3', 'c', {}, unreachable(), exited('gone'))),
+        voterAt('3.7.3', 'a', under),
+        voterAt('3.7.3', 'b', under),
+        lost(voterAt('3.7.3', 'c', {}, unreachable(), exited('gone'))),
       ),
-      wants('3.7.3'),
+      wantsVersion('3.7.3'),
     ),
     says: { kind: 'wait', reason: 'ForeignDowngrade', holds: ['departures', 'learners', 'scale', 'rollout', 'faults'] },
   },
 });
 
-function lost(m: Member): Member {
+function lost(m: ObservedMember): ObservedMember {
   const { claim: _, ...rest } = m;
   return { ...rest, claimGone: true };
 }
 
-table(scale, {
+testRuleTable(scaleRule, {
   'no member is created during a downgrade': {
-    given: observed(all('3.7.3', under), withSpec({ version: '3.6.16', size: 5 })),
+    given: observed(allAt('3.7.3', under), withSpec({ version: '3.6.16', size: 5 })),
     says: { kind: 'wait', reason: 'WaitingForDowngrade', holds: [] },
   },
   'members that join during an upgrade': {
     given: observed(
-      members(at('3.6.16', 'a', { clusterVersion: '3.5' }), at('3.5.35', 'b'), at('3.5.35', 'c')),
+      members(voterAt('3.6.16', 'a', { clusterVersion: '3.5' }), voterAt('3.5.35', 'b'), voterAt('3.5.35', 'c')),
       withSpec({ version: '3.6.16', size: 5 }),
     ),
     says: {
@@ -116,7 +116,7 @@ table(scale, {
 
 test('members that join during an upgrade get the version of the oldest voter', () => {
   const middle = observed(
-    members(at('3.6.16', 'a', { clusterVersion: '3.5' }), at('3.5.35', 'b'), at('3.5.35', 'c')),
+    members(voterAt('3.6.16', 'a', { clusterVersion: '3.5' }), voterAt('3.5.35', 'b'), voterAt('3.5.35', 'c')),
     withSpec({ version: '3.6.16', size: 5 }),
   );
   expect(imagesMade(middle)).toEqual(Array.from({ length: 2 }, () => 'gcr.io/etcd-development/etcd:v3.5.35'));
@@ -125,25 +125,25 @@ test('members that join during an upgrade get the version of the oldest voter', 
 test('a replacement for the last old member gets the newer version: the cluster version rises when the old member leaves', () => {
   const last = observed(
     members(
-      at('3.6.16', 'a', { clusterVersion: '3.5' }),
-      at('3.6.16', 'b'),
-      lost(at('3.5.35', 'c', {}, unreachable())),
+      voterAt('3.6.16', 'a', { clusterVersion: '3.5' }),
+      voterAt('3.6.16', 'b'),
+      lost(voterAt('3.5.35', 'c', {}, unreachable())),
     ),
-    wants('3.6.16'),
+    wantsVersion('3.6.16'),
   );
   expect(imagesMade(last)).toEqual(['gcr.io/etcd-development/etcd:v3.6.16']);
 });
 
 test('while the only member changes its version, new members get the newer version', () => {
   const noted = latched({ version: '3.5.35' });
-  const one = at('3.6.16', 'a', { clusterVersion: '3.5' }, noted);
+  const one = voterAt('3.6.16', 'a', { clusterVersion: '3.5' }, noted);
   expect(imagesMade(observed(members(one), withSpec({ size: 3, version: '3.6.16' })))).toEqual(
     Array.from({ length: 2 }, () => 'gcr.io/etcd-development/etcd:v3.6.16'),
   );
 });
 
 function imagesMade(o: Observed): readonly (string | undefined)[] {
-  const decided = scale.decide(o);
+  const decided = scaleRule.decide(o);
   const steps = decided?.kind === 'act' ? decided.steps : [];
   return steps.flatMap((step) => (step.kind === 'CreatePod' ? [step.pod.spec?.containers[0]?.image] : []));
 }

@@ -1,7 +1,7 @@
 // The leader ends for a CheckPerformance, where that endangers nothing.
-import { faults } from '../../../../../src/controllers/cluster/rules/upkeep/faults.ts';
+import { faultsRule } from '../../../../../src/controllers/cluster/rules/upkeep/faults.ts';
 import type { CheckNote, Fault } from '../../../../../src/crd/schema/check.ts';
-import { asking } from '../../../../support/builders/full.ts';
+import { withOperation } from '../../../../support/builders/full.ts';
 import {
   down,
   inMemory,
@@ -15,7 +15,7 @@ import {
   withStatus,
 } from '../../../../support/builders/observed.ts';
 import type { MemberModifier, Modifier } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const all: Fault[] = ['StopLeader', 'KillLeader'];
 
@@ -27,7 +27,7 @@ const writingFor = (seconds: number, note: Partial<CheckNote> = {}, ignoreWindow
   } as const;
   const check = { uid: 'u', writingTime: new Date(now - seconds * 1000).toISOString() };
   return (o) =>
-    withStatus({ check: { operation: 'now', uid: 'u', ...note } })(asking(spec, { accepted: true, check })(o));
+    withStatus({ check: { operation: 'now', uid: 'u', ...note } })(withOperation(spec, { accepted: true, check })(o));
 };
 
 const three = (...last: readonly MemberModifier[]) =>
@@ -45,7 +45,7 @@ const cordoned: Modifier = (o) => ({
   nodes: { n: { gone: false, ready: true, cordoned: true } },
 });
 
-table(faults, {
+testRuleTable(faultsRule, {
   'no test runs': { given: observed() },
   'the agent has just begun': { given: observed(writingFor(1)) },
   'the first fault is due': { given: observed(writingFor(5)), says: acts('EvictPod shop-aaaaa'), printed: true },

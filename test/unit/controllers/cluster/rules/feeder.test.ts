@@ -2,20 +2,20 @@
 import { expect, test } from '@jest/globals';
 import type { FeederState } from '../../../../../src/agent/protocol/feed-task.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
-import { feeder } from '../../../../../src/controllers/cluster/rules/standby/feeder.ts';
+import { feederRule } from '../../../../../src/controllers/cluster/rules/standby/feeder.ts';
 import { rfc3339 } from '../../../../../src/values/time.ts';
 import {
   later,
-  observationsOfBirth,
+  bootstrapObservations,
   standbySpec,
   withFeederPod,
   withStandby,
 } from '../../../../support/loop/copies.ts';
 import { observed, withSpec, withStatus } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 import { sourceIs } from '../../../../support/builders/switching.ts';
 
-const follows = (await observationsOfBirth())('Following');
+const follows = (await bootstrapObservations())('Following');
 const starts = (...steps: string[]) => ({ kind: 'act', reason: 'StartingFeeder', steps }) as const;
 const replaced = starts('DeleteFeeder shop-feeder-1', 'CreateFeeder feeder');
 const steps = ['DeleteFeeder shop-feeder-1', 'DeleteService shop-feeder', 'DeleteFeederKey feeder'];
@@ -42,7 +42,7 @@ const base = { progressPercent: 50 };
 const failure = { cause: 'SourceFailed', message: 'No answer.' } as const;
 const takingBack = { operation: 'go', phase: 'TakingBack', raisedAgain: 0 } as const;
 
-table(feeder, {
+testRuleTable(feederRule, {
   'a cluster without standby': { given: observed() },
   'a feeder that answers': { given: follows },
   'the key comes first': { given: withStandby(follows, { secret: undefined }), says: starts('CreateFeederKey feeder') },
@@ -106,7 +106,7 @@ table(feeder, {
 });
 
 function created(o: Observed) {
-  const verdict = feeder.decide(withStandby(o, { pods: [] }));
+  const verdict = feederRule.decide(withStandby(o, { pods: [] }));
   return verdict?.kind === 'act' ? verdict.steps.find((step) => step.kind === 'CreateFeeder') : undefined;
 }
 
@@ -118,7 +118,7 @@ test('the number rises also if the Pod is gone, and no container restarts with i
 test('only the feeder has the Secrets of the source, and only the key that the spec names', async () => {
   const secured = { urls: ['https://old:2379'], username: 'root', tlsSecret: 'old-tls' };
   const endpoints = { ...secured, passwordSecret: { name: 'old', key: 'root-password' } };
-  const birth = await observationsOfBirth({ standby: { ...standbySpec, endpoints } });
+  const birth = await bootstrapObservations({ standby: { ...standbySpec, endpoints } });
   const { spec } = created(birth('Following'))?.pods.pod ?? {};
   expect(spec?.automountServiceAccountToken).toBe(false);
   expect(spec?.volumes?.flatMap(({ secret }) => secret ?? [])).toMatchObject([

@@ -1,20 +1,28 @@
 // The finalizer is on the cluster exactly while PVCs are to be deleted with it.
 import { expect, test } from '@jest/globals';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
-import { finalizer } from '../../../../../src/controllers/cluster/rules/objects/finalizer.ts';
+import { finalizerRule } from '../../../../../src/controllers/cluster/rules/objects/finalizer.ts';
 import { deleting, ourFinalizer as ours, whenDeleted, withFinalizers } from '../../../../support/builders/deletion.ts';
-import { member, members, noClaim, observed, unborn, voter, withSpec } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import {
+  member,
+  members,
+  noClaim,
+  observed,
+  beforeBootstrap,
+  voter,
+  withSpec,
+} from '../../../../support/builders/observed.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const deletes = whenDeleted('Delete');
 const inMemory = withSpec({ storage: { medium: 'Memory' } });
 
-table(finalizer, {
+testRuleTable(finalizerRule, {
   'PVCs stay: no finalizer is needed': {
     given: observed(),
   },
   'whenDeleted is Delete: the finalizer is set before the first PVC exists': {
-    given: observed(unborn, deletes),
+    given: observed(beforeBootstrap, deletes),
     says: { kind: 'act', reason: 'SettingFinalizer', steps: ['SetFinalizer set'] },
   },
   'the finalizer is set already, beside that of another tool': {
@@ -36,5 +44,5 @@ table(finalizer, {
 });
 
 test('the finalizer is set before the names of the first members are chosen', () => {
-  expect(planCluster(observed(unborn, deletes))).toMatchObject({ reason: 'SettingFinalizer' });
+  expect(planCluster(observed(beforeBootstrap, deletes))).toMatchObject({ reason: 'SettingFinalizer' });
 });

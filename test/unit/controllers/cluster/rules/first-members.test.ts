@@ -1,28 +1,28 @@
 // Which members a new cluster starts with. Until the first one can start, they follow the spec.
-import { firstMembers as rule } from '../../../../../src/controllers/cluster/rules/startup/first-members.ts';
-import { rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
-import type { Member } from '../../../../../src/controllers/cluster/observed/member.ts';
+import { firstMembersRule as rule } from '../../../../../src/controllers/cluster/rules/startup/first-members.ts';
+import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
+import type { ObservedMember } from '../../../../../src/controllers/cluster/observed/member.ts';
 import type { EtcdClusterSpec } from '../../../../../src/crd/schema/etcdcluster.ts';
 import {
-  beingBorn,
+  bootstrapping,
   claim,
-  firstMembers,
-  held,
+  bootstrapStatus,
+  awaitingTicket,
   member,
   nameOf,
   observed,
   pending,
   pod,
   ticket,
-  unborn,
+  beforeBootstrap,
   withSpec,
   withStatus,
   type MemberModifier,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
-const all = rulesWithout('everything');
+const all = rulesBlockedBy('everything');
 
 /** An old cluster left this PVC. */
 const leaves =
@@ -45,18 +45,18 @@ const withoutNode = (seconds: number): MemberModifier =>
   });
 
 /** The spec asks for five members, and their names are recorded. */
-const fiveBorn = (...all: readonly Member[]) =>
+const fiveBorn = (...all: readonly ObservedMember[]) =>
   observed(
-    beingBorn(...all),
+    bootstrapping(...all),
     withSpec({ size: 5 }),
-    withStatus({ bootstrap: { ...firstMembers, size: 5, members: ['a', 'b', 'c', 'd', 'e'].map(nameOf) } }),
+    withStatus({ bootstrap: { ...bootstrapStatus, size: 5, members: ['a', 'b', 'c', 'd', 'e'].map(nameOf) } }),
   );
 
-const started = { ...firstMembers, size: 3, members: ['a', 'b', 'c'].map(nameOf) };
+const started = { ...bootstrapStatus, size: 3, members: ['a', 'b', 'c'].map(nameOf) };
 
-table(rule, {
+testRuleTable(rule, {
   'the operator records the names of the first members before it creates any object': {
-    given: observed(unborn),
+    given: observed(beforeBootstrap),
     says: {
       kind: 'act',
       reason: 'Bootstrapping',
@@ -76,7 +76,7 @@ table(rule, {
     mentions: ['3.6.16'],
   },
   'one member, with the version of the spec': {
-    given: observed(unborn, withSpec({ size: 1, version: '3.5.35' })),
+    given: observed(beforeBootstrap, withSpec({ size: 1, version: '3.5.35' })),
     says: {
       kind: 'act',
       reason: 'Bootstrapping',
@@ -90,7 +90,10 @@ table(rule, {
     mentions: ['3.5.35'],
   },
   'without a version in the spec, the default of the operator counts': {
-    given: observed(unborn, (o) => ({ ...o, cluster: { ...o.cluster, spec: withoutVersion(o.cluster.spec) } })),
+    given: observed(beforeBootstrap, (o) => ({
+      ...o,
+      cluster: { ...o.cluster, spec: withoutVersion(o.cluster.spec) },
+    })),
     says: {
       kind: 'act',
       reason: 'Bootstrapping',
@@ -109,7 +112,7 @@ table(rule, {
     },
   },
   'a name that an old PVC has is not used again': {
-    given: observed(unborn, leaves('v'), withSpec({ size: 1 })),
+    given: observed(beforeBootstrap, leaves('v'), withSpec({ size: 1 })),
     says: {
       kind: 'act',
       reason: 'Bootstrapping',
@@ -123,11 +126,11 @@ table(rule, {
     mentions: ['3.6.16'],
   },
   'with too few free names, the operator chooses again': {
-    given: observed(unborn, leaves('v'), withSpec({ size: 5 })),
+    given: observed(beforeBootstrap, leaves('v'), withSpec({ size: 5 })),
     says: { kind: 'wait', reason: 'Bootstrapping', holds: all },
   },
   'the spec has changed before any member started: others are chosen': {
-    given: observed(beingBorn(member('a', held()), member('b', held())), withSpec({ size: 5 })),
+    given: observed(bootstrapping(member('a', awaitingTicket()), member('b', awaitingTicket())), withSpec({ size: 5 })),
     says: {
       kind: 'act',
       reason: 'Bootstrapping',
@@ -136,7 +139,7 @@ table(rule, {
     mentions: ['3.6.16'],
   },
   'members for an earlier spec are deleted': {
-    given: observed(beingBorn(member('a', held()), member('d', held()))),
+    given: observed(bootstrapping(member('a', awaitingTicket()), member('d', awaitingTicket()))),
     says: {
       kind: 'act',
       reason: 'RemovingSpareMembers',
@@ -145,34 +148,38 @@ table(rule, {
   },
   'somebody deleted the PVC of a member: its Pod is deleted, so that the PVC can end': {
     given: observed(
-      beingBorn(member('a', held(), claim({ deleting: true })), member('b', held()), member('c', held())),
+      bootstrapping(
+        member('a', awaitingTicket(), claim({ deleting: true })),
+        member('b', awaitingTicket()),
+        member('c', awaitingTicket()),
+      ),
     ),
     says: { kind: 'act', reason: 'CreatingMembers', steps: ['DeletePod shop-aaaaa'] },
   },
   'three of five find a node: they start without the others': {
     given: fiveBorn(
-      member('a', held()),
+      member('a', awaitingTicket()),
       member('b', withoutNode(30)),
-      member('c', held()),
+      member('c', awaitingTicket()),
       member('d', withoutNode(60)),
-      member('e', held()),
+      member('e', awaitingTicket()),
     ),
     says: { kind: 'act', reason: 'Bootstrapping', steps: ['RecordBootstrap shop-aaaaa,shop-ccccc,shop-eeeee'] },
   },
   'four of five find a node: an odd number starts': {
     given: fiveBorn(
-      member('a', held()),
-      member('b', held()),
-      member('c', held()),
-      member('d', held()),
+      member('a', awaitingTicket()),
+      member('b', awaitingTicket()),
+      member('c', awaitingTicket()),
+      member('d', awaitingTicket()),
       member('e', withoutNode(30)),
     ),
     says: { kind: 'act', reason: 'Bootstrapping', steps: ['RecordBootstrap shop-aaaaa,shop-bbbbb,shop-ccccc'] },
   },
   'two of five find a node: the cluster waits for a third': {
     given: fiveBorn(
-      member('a', held()),
-      member('b', held()),
+      member('a', awaitingTicket()),
+      member('b', awaitingTicket()),
       member('c', withoutNode(60)),
       member('d', withoutNode(60)),
       member('e', withoutNode(60)),
@@ -180,31 +187,35 @@ table(rule, {
   },
   'one of five still pulls its image: the cluster waits for it': {
     given: fiveBorn(
-      member('a', held()),
-      member('b', held()),
-      member('c', held()),
+      member('a', awaitingTicket()),
+      member('b', awaitingTicket()),
+      member('c', awaitingTicket()),
       member('d', pending('its image is being pulled')),
       member('e', withoutNode(60)),
     ),
   },
   'the scheduler has had only some seconds to find a node': {
     given: fiveBorn(
-      member('a', held()),
-      member('b', held()),
-      member('c', held()),
+      member('a', awaitingTicket()),
+      member('b', awaitingTicket()),
+      member('c', awaitingTicket()),
       member('d', withoutNode(29)),
       member('e', withoutNode(60)),
     ),
   },
   'a first member possibly runs: the others are as they were': {
     given: observed(
-      beingBorn(member('a', held(), ticket('new')), member('b', held()), member('c', held())),
+      bootstrapping(
+        member('a', awaitingTicket(), ticket('new')),
+        member('b', awaitingTicket()),
+        member('c', awaitingTicket()),
+      ),
       withSpec({ size: 5, version: '3.5.35' }),
     ),
   },
   'the status says that a first member possibly runs, and its ticket is lost': {
     given: observed(
-      beingBorn(member('a', held()), member('b', held()), member('c', held())),
+      bootstrapping(member('a', awaitingTicket()), member('b', awaitingTicket()), member('c', awaitingTicket())),
       withStatus({ bootstrap: { ...started, startTime: '2026-01-01T00:00:00Z' } }),
       withSpec({ size: 5 }),
     ),

@@ -1,16 +1,16 @@
 // Why a copy does not follow, and which field corrects that.
 import { expect, test } from '@jest/globals';
-import type { FeedTrouble } from '../../../../../src/agent/protocol/feed-task.ts';
+import type { FeederErrorCause } from '../../../../../src/agent/protocol/feed-task.ts';
 import { warningsOf } from '../../../../../src/controllers/cluster/report/warnings.ts';
-import { following } from '../../../../../src/controllers/cluster/rules/standby/following.ts';
+import { followingRule } from '../../../../../src/controllers/cluster/rules/standby/following.ts';
 import { rfc3339 } from '../../../../../src/values/time.ts';
-import { later, observationsOfBirth, withSource, withStandby, withState } from '../../../../support/loop/copies.ts';
+import { later, bootstrapObservations, withSource, withStandby, withState } from '../../../../support/loop/copies.ts';
 import { observed } from '../../../../support/builders/observed.ts';
-import { table, type Case } from '../../../../support/rule-table.ts';
+import { testRuleTable, type RuleCase } from '../../../../support/rule-table.ts';
 
-const follows = (await observationsOfBirth())('Following');
+const follows = (await bootstrapObservations())('Following');
 const held = (kind: 'wait' | 'stalled', reason: string) => ({ kind, reason, holds: [] });
-const troubled = (cause: FeedTrouble) =>
+const troubled = (cause: FeederErrorCause) =>
   withState(follows, { trouble: { cause, message: 'The words of the feeder.' } });
 const newFeeder = withState(follows, { copy: undefined });
 const withoutPod = {
@@ -18,7 +18,7 @@ const withoutPod = {
   members: follows.members.map(({ pod, ...m }, i) => (i === 0 || !pod ? m : { ...m, pod })),
 };
 
-const fields: readonly (readonly [FeedTrouble, string])[] = [
+const fields: readonly (readonly [FeederErrorCause, string])[] = [
   ['NotEtcd', 'endpoints.urls'],
   ['NeedsHTTPS', 'endpoints.urls'],
   ['NeedsHTTP', 'endpoints.urls'],
@@ -34,12 +34,12 @@ const fields: readonly (readonly [FeedTrouble, string])[] = [
   ['DiskFull', 'spec.backup.agent'],
 ];
 
-const ofField = ([cause, field]: (typeof fields)[number]): [string, Case] => [
+const ofField = ([cause, field]: (typeof fields)[number]): [string, RuleCase] => [
   `${cause} leads to ${field}`,
   { given: troubled(cause), says: held('stalled', 'CannotFollow'), mentions: [field, 'words of the feeder'] },
 ];
 
-table(following, {
+testRuleTable(followingRule, {
   'a cluster without standby': { given: observed() },
   'a copy that follows': { given: follows },
   'a new feeder learns the members': {

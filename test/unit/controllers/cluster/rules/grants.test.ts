@@ -2,14 +2,14 @@
 import { describe, expect, test } from '@jest/globals';
 import { rootEntries } from '../../../../../src/controllers/cluster/assess/auth/auth.ts';
 import type { GrantFacts } from '../../../../../src/controllers/cluster/observed/auth/grants.ts';
-import { planAside, planCluster } from '../../../../../src/controllers/cluster/plan.ts';
+import { planBackgroundAct, planCluster } from '../../../../../src/controllers/cluster/plan.ts';
 import { warningsOf } from '../../../../../src/controllers/cluster/report/warnings.ts';
-import { grants } from '../../../../../src/controllers/cluster/rules/aside/grants.ts';
+import { grantsRule } from '../../../../../src/controllers/cluster/rules/aside/grants.ts';
 import { WatchedUsers } from '../../../../../src/controllers/cluster/users-watch.ts';
-import { accountOf, mostAccounts, roleOf } from '../../../../../src/crd/helpers/accounts.ts';
+import { parseAccountRole, maxAccounts, accountRoleName } from '../../../../../src/crd/helpers/accounts.ts';
 import type { Grant } from '../../../../../src/crd/helpers/grants.ts';
 import { rangeOfPrefix, type AuthEntry } from '../../../../../src/etcd/auth.ts';
-import { delegating } from '../../../../support/loop/accounts.ts';
+import { delegatingAuth } from '../../../../support/loop/accounts.ts';
 import { tlsSpec } from '../../../../support/loop/certificates.ts';
 import {
   latch,
@@ -25,11 +25,11 @@ import {
   type MemberModifier,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const note: Grant = { uid: 'u1', namespace: 'team-a', name: 'web', user: 'web', login: 'Certificate' };
 const given: Grant = { ...note, given: { generation: 1, replacements: 0 } };
-const role = roleOf(note);
+const role = accountRoleName(note);
 const permission: AuthEntry = { kind: 'Permission', role, access: 'Read', ...rangeOfPrefix('/apps/team-a/') };
 const whole: readonly AuthEntry[] = [
   { kind: 'Role', role },
@@ -54,7 +54,7 @@ function seen(
   more: Partial<GrantFacts> = {},
   ...modifiers: Modifier[]
 ) {
-  const o = observed(withSpec({ tls: tlsSpec('Require', 'Disabled'), auth: delegating }), three(), ...modifiers);
+  const o = observed(withSpec({ tls: tlsSpec('Require', 'Disabled'), auth: delegatingAuth }), three(), ...modifiers);
   const owners = [o.cluster.metadata?.uid ?? '', ...o.members.flatMap(({ claim }) => claim?.uid ?? [])];
   const notes = noted === undefined ? {} : { notes: { uid: 'n', owners, clusterID: 'c1', grants: [noted] } };
   const all = [{ kind: 'Enabled' } as const, ...rootEntries, ...entries.filter(({ kind }) => kind === 'Role')];
@@ -73,7 +73,7 @@ const acts = (...steps: string[]) => ({ kind: 'act', reason: 'ChangingUsers', st
 const changes = acts('ChangeAccount user web', 'NoteGrants notes');
 const http = members(...['a', 'b', 'c'].map((short) => member(short, voter())));
 
-table(grants, {
+testRuleTable(grantsRule, {
   'a cluster without EtcdUsers': { given: observed() },
   'a new EtcdUser is noted first': { given: seen(undefined, []), says: acts('NoteGrants notes') },
   'one step creates the whole user': { given: seen(note, []), says: changes },
@@ -98,7 +98,7 @@ table(grants, {
 });
 
 test('a user with a certificate has no password, and gets its role last', () => {
-  expect(grants.decide(seen(note, []))).toMatchObject({
+  expect(grantsRule.decide(seen(note, []))).toMatchObject({
     steps: [
       { changes: whole.with(2, { kind: 'User', user: 'web', hasNoPassword: true }).map((entry) => ({ entry })) },
       {},
@@ -109,7 +109,7 @@ test('a user with a certificate has no password, and gets its role last', () => 
 test('a wider access that etcd keeps for the same keys is removed', () => {
   const doubled = [...whole, { ...permission, access: 'ReadWrite' } as const];
   const expected = [false, true].map((isWanted) => ({ entry: permission, isWanted }));
-  expect(grants.decide(seen(given, doubled))).toMatchObject({ steps: [{ changes: expected }] });
+  expect(grantsRule.decide(seen(given, doubled))).toMatchObject({ steps: [{ changes: expected }] });
 });
 
 test.each([
@@ -117,7 +117,7 @@ test.each([
   ['a lost quorum', withoutQuorum],
 ])('the rule is not asked during %s', (_, modifier) => {
   const o = seen(note, [], {}, modifier);
-  expect(planAside(o, planCluster(o))).toBeUndefined();
+  expect(planBackgroundAct(o, planCluster(o))).toBeUndefined();
 });
 
 describe('warnings', () => {
@@ -179,7 +179,7 @@ describe('warnings', () => {
 
 test.each(['web', 'a/b', '/', 'Password/ü\n'])('the name of a role gives back the account of the user %j', (user) => {
   const account = { namespace: 'team-a', uid: 'u1', login: 'Password', user } as const;
-  expect(accountOf(roleOf(account))).toEqual(account);
+  expect(parseAccountRole(accountRoleName(account))).toEqual(account);
 });
 
 test('the notes about as many EtcdUsers as are allowed fit into a ConfigMap', () => {
@@ -189,7 +189,7 @@ test('the notes about as many EtcdUsers as are allowed fit into a ConfigMap', ()
     const longest = { generation: 9999, replacements: 9999, password: turn, former: turn, shownAt: now };
     return JSON.stringify({ uid, namespace: label, name: label, user, login: 'Password', earlier: longest }).length + 1;
   };
-  const { inCluster, inNamespace } = mostAccounts;
+  const { inCluster, inNamespace } = maxAccounts;
   expect(inNamespace * size('n'.repeat(253)) + (inCluster - inNamespace) * size('n'.repeat(133))).toBeLessThan(2 ** 20);
 });
 
@@ -202,6 +202,6 @@ test('the watch reports both clusters of an EtcdUser that moves, and no write of
   expect(watched.note(user('one', 1), 'ADDED')).toEqual(['a/one']);
   expect(watched.note(user('one', 1), 'MODIFIED')).toEqual([]);
   expect(watched.note(user('two', 2), 'MODIFIED')).toEqual(['a/one', 'a/two']);
-  expect([watched.name('a/one'), watched.name('a/two')]).toEqual([false, true]);
-  expect([watched.note(user('two', 2), 'DELETED'), watched.name('a/two')]).toEqual([['a/two'], false]);
+  expect([watched.refersTo('a/one'), watched.refersTo('a/two')]).toEqual([false, true]);
+  expect([watched.note(user('two', 2), 'DELETED'), watched.refersTo('a/two')]).toEqual([['a/two'], false]);
 });

@@ -1,16 +1,16 @@
 // Which member is down, how many more the cluster can lose, and when the member is replaced.
 import { expect, test } from '@jest/globals';
 import { isDown } from '../../../../../src/controllers/cluster/assess/down.ts';
-import { health } from '../../../../../src/controllers/cluster/rules/members/health.ts';
+import { healthRule } from '../../../../../src/controllers/cluster/rules/members/health.ts';
 import {
   connectedTo,
   downFor,
   downVoter,
-  goingVoter,
+  voterOnDeletedClaim,
   lostVoter,
   nodeIs,
   probing,
-  since,
+  timerRunningFor,
 } from '../../../../support/builders/fates.ts';
 import {
   claim,
@@ -30,8 +30,8 @@ import {
   type Modifier,
   withStatus,
 } from '../../../../support/builders/observed.ts';
-import { madeSince, specChanged } from '../../../../support/builders/rollouts.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { podWithChange, specChanged } from '../../../../support/builders/rollouts.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 /** a and b are healthy, and report only their connection to each other. */
 const two = [member('a', voter(), connectedTo('b')), member('b', voter(), connectedTo('a'))];
@@ -48,7 +48,7 @@ const minutes = 60_000;
 
 const unreachableC = member('c', voter(), unreachable());
 
-table(health, {
+testRuleTable(healthRule, {
   'all members are healthy': { given: observed() },
   'one of three voters is down': {
     given: observed(withC(down('OOMKilled'))),
@@ -159,7 +159,7 @@ table(health, {
   'a member that others report as connected is down when their probes fail for long': {
     given: observed(
       members(member('a', voter(), probing({ c1: 9 }, 'b', 'c')), downVoter('c'), member('b', voter())),
-      since('unproven a1 c1', 45_000),
+      timerRunningFor('unproven a1 c1', 45_000),
     ),
     says,
     names: ['shop-ccccc'],
@@ -169,7 +169,7 @@ table(health, {
   'until the probes decide, the member is not replaced': {
     given: observed(
       members(member('a', voter(), probing({ c1: 9 }, 'b', 'c')), downVoter('c'), member('b', voter())),
-      since('unproven a1 c1', 44_999),
+      timerRunningFor('unproven a1 c1', 44_999),
     ),
     says,
     printed: true,
@@ -177,7 +177,7 @@ table(health, {
   'a member that others report as disconnected, but whose probes succeed, is not replaced': {
     given: observed(
       members(member('a', voter(), probing({ c1: 9 }, 'b')), downVoter('c'), member('b', voter())),
-      since('probes a1 c1 9', 10_000),
+      timerRunningFor('probes a1 c1 9', 10_000),
     ),
     says,
     names: ['shop-ccccc'],
@@ -189,9 +189,9 @@ table(health, {
   },
   'a member that cannot run because of the spec is not replaced': {
     given: observed(
-      withC(pending('its image etcd:v9 cannot be pulled'), unreachable(), madeSince),
+      withC(pending('its image etcd:v9 cannot be pulled'), unreachable(), podWithChange),
       specChanged,
-      since('unstarted shop-ccccc', 20_000),
+      timerRunningFor('unstarted shop-ccccc', 20_000),
     ),
     says,
     printed: true,
@@ -209,7 +209,7 @@ table(health, {
         member('b', voter()),
         member('c', voter(), pending('its container is being created'), unreachable()),
       ),
-      since('unstarted shop-ccccc', 19_999),
+      timerRunningFor('unstarted shop-ccccc', 19_999),
     ),
   },
   'a member whose data differs is not replaced': {
@@ -234,7 +234,7 @@ table(health, {
   'members that leave are reported by the rule `departures`': {
     given: observed(
       withSpec({ size: 5 }),
-      members(...two, lostVoter('c'), downVoter('d'), goingVoter('e')),
+      members(...two, lostVoter('c'), downVoter('d'), voterOnDeletedClaim('e')),
       downFor('d', 5 * minutes),
     ),
   },
@@ -258,9 +258,9 @@ test.each([
     undefined,
   ],
 ])('the status says when the member is replaced: %s', (_, o, until) => {
-  expect(health.decide(o)).toMatchObject(until === undefined ? {} : { until });
-  expect(health.decide(o)).toHaveProperty('kind', 'wait');
-  if (until === undefined) expect(health.decide(o)).not.toHaveProperty('until');
+  expect(healthRule.decide(o)).toMatchObject(until === undefined ? {} : { until });
+  expect(healthRule.decide(o)).toHaveProperty('kind', 'wait');
+  if (until === undefined) expect(healthRule.decide(o)).not.toHaveProperty('until');
 });
 
 test.each([

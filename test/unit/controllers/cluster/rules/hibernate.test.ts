@@ -2,14 +2,14 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
-import { bootstrap } from '../../../../../src/controllers/cluster/rules/startup/bootstrap.ts';
-import { hibernate } from '../../../../../src/controllers/cluster/rules/startup/hibernate.ts';
-import { pods } from '../../../../../src/controllers/cluster/rules/startup/pods.ts';
+import { bootstrapRule } from '../../../../../src/controllers/cluster/rules/startup/bootstrap.ts';
+import { hibernateRule } from '../../../../../src/controllers/cluster/rules/startup/hibernate.ts';
+import { podsRule } from '../../../../../src/controllers/cluster/rules/startup/pods.ts';
 import {
-  beingBorn,
+  bootstrapping,
   claim,
   down,
-  held,
+  awaitingTicket,
   latched,
   member,
   members,
@@ -20,13 +20,13 @@ import {
   ticket,
   type MemberModifier,
   type Modifier,
-  unborn,
+  beforeBootstrap,
   voter,
   withoutQuorum,
   withSpec,
   withStatus,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const sizeZero = withSpec({ size: 0 });
 
@@ -70,12 +70,12 @@ const needsMembers = [
 ];
 
 describe('hibernate', () => {
-  table(hibernate, {
+  testRuleTable(hibernateRule, {
     'the size is not 0': {
       given: observed(),
     },
     'all Pods are deleted, and all PVCs stay': {
-      given: observed(sizeZero, members(member('a', voter()), member('b', voter()), member('c', held()))),
+      given: observed(sizeZero, members(member('a', voter()), member('b', voter()), member('c', awaitingTicket()))),
       says: {
         kind: 'act',
         reason: 'Hibernating',
@@ -132,12 +132,12 @@ describe('hibernate', () => {
       says: { kind: 'wait', reason: 'Hibernated', holds: needsMembers },
     },
     'the PVCs of members that never ran have no data': {
-      given: observed(beingBorn(member('a', noPod())), sizeZero),
+      given: observed(bootstrapping(member('a', noPod())), sizeZero),
       says: { kind: 'wait', reason: 'Hibernated', holds: needsMembers },
       printed: true,
     },
     'a new cluster with size 0 has no members': {
-      given: observed(unborn, sizeZero),
+      given: observed(beforeBootstrap, sizeZero),
       says: { kind: 'wait', reason: 'Hibernated', holds: needsMembers },
       printed: true,
     },
@@ -180,14 +180,14 @@ describe('at size 0', () => {
   });
 
   test('no member is created', () => {
-    expect(bootstrap.decide(observed(unborn, sizeZero))).toBeUndefined();
-    expect(bootstrap.decide(observed(sizeZero, beingBorn()))).toBeUndefined();
-    expect(reasonOf(observed(unborn, sizeZero))).toBe('act ApplyingServices');
+    expect(bootstrapRule.decide(observed(beforeBootstrap, sizeZero))).toBeUndefined();
+    expect(bootstrapRule.decide(observed(sizeZero, bootstrapping()))).toBeUndefined();
+    expect(reasonOf(observed(beforeBootstrap, sizeZero))).toBe('act ApplyingServices');
   });
 
   test('no Pod is created, and no ended Pod is replaced', () => {
-    expect(pods.decide(observed(allStopped))).toBeUndefined();
-    expect(pods.decide(observed(sizeZero, members(member('a', voter(), pod({ finished: true })))))).toBeUndefined();
+    expect(podsRule.decide(observed(allStopped))).toBeUndefined();
+    expect(podsRule.decide(observed(sizeZero, members(member('a', voter(), pod({ finished: true })))))).toBeUndefined();
   });
 
   test('a member that has just started is recorded before its Pod is deleted', () => {

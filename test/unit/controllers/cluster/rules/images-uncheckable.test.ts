@@ -2,8 +2,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { imageGate } from '../../../../../src/controllers/cluster/gates/images.ts';
 import type { ImagePodFacts } from '../../../../../src/controllers/cluster/observed/image-pod.ts';
-import { images } from '../../../../../src/controllers/cluster/rules/change/images.ts';
-import { rollout } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { imagesRule } from '../../../../../src/controllers/cluster/rules/change/images.ts';
+import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
 import {
   members,
   nameOf,
@@ -13,8 +13,8 @@ import {
   withSpec,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
-import { all, at, wants } from '../../../../support/builders/versions.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
+import { allAt, voterAt, wantsVersion } from '../../../../support/builders/versions.ts';
 
 const to = (version: string) => withSpec({ version });
 
@@ -53,20 +53,20 @@ const refusedPods: Modifier = (o) => ({
 });
 
 describe('the operator tries again', () => {
-  table(images, {
+  testRuleTable(imagesRule, {
     'an image Pod that the kubelet refused stays for 10 s': {
-      given: observed(all('3.5.35'), wants('3.6.16'), noRoom('c', 9_000)),
+      given: observed(allAt('3.5.35'), wantsVersion('3.6.16'), noRoom('c', 9_000)),
     },
     'then the operator creates another one': {
-      given: observed(all('3.5.35'), wants('3.6.16'), noRoom('c', 10_000)),
+      given: observed(allAt('3.5.35'), wantsVersion('3.6.16'), noRoom('c', 10_000)),
       says: { kind: 'act', reason: 'PullingImages', steps: ['DeleteImagePod shop-ccccc', 'CreateImagePod shop-ccccc'] },
     },
     'after 30 s without room, only every five minutes': {
-      given: observed(all('3.5.35'), wants('3.6.16'), noRoom('c', 290_000)),
+      given: observed(allAt('3.5.35'), wantsVersion('3.6.16'), noRoom('c', 290_000)),
     },
-    'no image Pod while Kubernetes refuses them': { given: observed(all('3.6.15'), to('3.6.16'), refusedPods) },
+    'no image Pod while Kubernetes refuses them': { given: observed(allAt('3.6.15'), to('3.6.16'), refusedPods) },
     'an edit of the spec is a new chance': {
-      given: observed(all('3.6.15'), to('3.6.16'), refusedPods, (o) => ({
+      given: observed(allAt('3.6.15'), to('3.6.16'), refusedPods, (o) => ({
         ...o,
         cluster: { ...o.cluster, metadata: { ...o.cluster.metadata, generation: 2 } },
       })),
@@ -80,9 +80,9 @@ describe('the operator tries again', () => {
 });
 
 describe('no member restarts', () => {
-  table(rollout, {
+  testRuleTable(rolloutRule, {
     'while the node has no room for the check': {
-      given: observed(all('3.6.15'), wants('3.6.16'), noRoom('b', 29_000)),
+      given: observed(allAt('3.6.15'), wantsVersion('3.6.16'), noRoom('b', 29_000)),
       says: { kind: 'wait', reason: 'PullingImages', holds: [] },
     },
   });
@@ -94,23 +94,23 @@ describe('a member is the trial of its image', () => {
     reason: 'RestartingMember',
     steps: ['Latch shop-bbbbb', 'ChangeImage shop-bbbbb'],
   } as const;
-  table(rollout, {
+  testRuleTable(rolloutRule, {
     'if Kubernetes refuses the Pods that check images': {
-      given: observed(all('3.6.15'), to('3.6.16'), refusedPods),
+      given: observed(allAt('3.6.15'), to('3.6.16'), refusedPods),
       says: trial,
       mentions: ['3.6.16', 'exceeded quota'],
     },
     'if its node has had no room for 30 s': {
-      given: observed(all('3.6.15'), wants('3.6.16'), noRoom('b', 30_000)),
+      given: observed(allAt('3.6.15'), wantsVersion('3.6.16'), noRoom('b', 30_000)),
       says: trial,
       printed: true,
     },
   });
 
   test('but not while a voter is unwell', () => {
-    const sick = at('3.6.15', 'c', {}, running({ version: '3.6.15', linearizable: false }));
-    const three = members(at('3.6.15', 'a'), at('3.6.15', 'b'), sick);
+    const sick = voterAt('3.6.15', 'c', {}, running({ version: '3.6.15', linearizable: false }));
+    const three = members(voterAt('3.6.15', 'a'), voterAt('3.6.15', 'b'), sick);
     expect(imageGate(observed(three, to('3.6.16'), refusedPods))?.kind).toBe('wait');
-    expect(imageGate(observed(all('3.6.15'), to('3.6.16'), refusedPods))).toBeUndefined();
+    expect(imageGate(observed(allAt('3.6.15'), to('3.6.16'), refusedPods))).toBeUndefined();
   });
 });

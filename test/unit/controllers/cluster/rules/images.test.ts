@@ -1,11 +1,11 @@
 // The operator pulls and checks new images on the nodes of the members, before any member restarts.
 import { describe } from '@jest/globals';
 import type { ImageFacts, ImagePodFacts } from '../../../../../src/controllers/cluster/observed/image-pod.ts';
-import { images } from '../../../../../src/controllers/cluster/rules/change/images.ts';
-import { rollout } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { imagesRule } from '../../../../../src/controllers/cluster/rules/change/images.ts';
+import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
 import { minors } from '../../../../../src/etcd/versions.ts';
 import {
-  imagesSeen,
+  imagesVerified,
   latched,
   members,
   observed,
@@ -13,8 +13,8 @@ import {
   withSpec,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
-import { all, at, wants } from '../../../../support/builders/versions.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
+import { allAt, voterAt, wantsVersion } from '../../../../support/builders/versions.ts';
 
 const to = (version: string) => withSpec({ version });
 const paused = withSpec({ rollout: { paused: true } });
@@ -40,13 +40,13 @@ const deletes = (...names: readonly string[]) =>
   ({ kind: 'act', reason: 'DeletingImagePods', steps: names.map((name) => `DeleteImagePod ${name}`) }) as const;
 
 describe('images', () => {
-  table(images, {
-    'no new image': { given: observed(all('3.6.16'), to('3.6.16')) },
+  testRuleTable(imagesRule, {
+    'no new image': { given: observed(allAt('3.6.16'), to('3.6.16')) },
     'no check of a version that a newer operator chose': {
-      given: observed(all('3.99.0', {}, pod({ imageHash: 'its own' }))),
+      given: observed(allAt('3.99.0', {}, pod({ imageHash: 'its own' }))),
     },
     'each node gets the images that its member is about to run': {
-      given: observed(all('3.5.35'), to('3.7.3')),
+      given: observed(allAt('3.5.35'), to('3.7.3')),
       says: {
         kind: 'act',
         reason: 'PullingImages',
@@ -55,55 +55,59 @@ describe('images', () => {
     },
     'no check where the Pod is being deleted or has no node': {
       given: observed(
-        members(at('3.5.35', 'a', {}, pod({ deleting: true })), at('3.5.35', 'b'), at('3.6.16', 'c')),
+        members(voterAt('3.5.35', 'a', {}, pod({ deleting: true })), voterAt('3.5.35', 'b'), voterAt('3.6.16', 'c')),
         to('3.6.16'),
       ),
       says: { kind: 'act', reason: 'PullingImages', steps: ['CreateImagePod shop-bbbbb'] },
     },
-    'no check while the rollout is paused': { given: observed(all('3.5.35'), to('3.6.16'), paused) },
+    'no check while the rollout is paused': { given: observed(allAt('3.5.35'), to('3.6.16'), paused) },
     'no check for a change that keeps the image': {
       given: observed(
-        all('3.6.16'),
+        allAt('3.6.16'),
         (o) => members(...o.members.map(pod({ podHash: 'earlier' })))(o),
         withSpec({ version: '3.6.16' }),
       ),
     },
-    'image Pods stay until they have checked all images': { given: observed(all('3.5.35'), wants('3.7.3')) },
+    'image Pods stay until they have checked all images': { given: observed(allAt('3.5.35'), wantsVersion('3.7.3')) },
     'a sidecar is stopped after the check': {
-      given: observed(all('3.5.35'), wants('3.6.16'), shows({ lingers: true }, 'a')),
+      given: observed(allAt('3.5.35'), wantsVersion('3.6.16'), shows({ lingers: true }, 'a')),
       says: { kind: 'act', reason: 'DeletingImagePods', steps: ['StopImagePod shop-aaaaa'] },
     },
     'but not before the operator knows the result': {
-      given: observed(all('3.5.35'), wants('3.6.16'), shows({ lingers: true, ...image({}) }, 'a')),
+      given: observed(allAt('3.5.35'), wantsVersion('3.6.16'), shows({ lingers: true, ...image({}) }, 'a')),
     },
     'other annotations reach the image Pods': {
-      given: observed(all('3.5.35'), wants('3.6.16'), withSpec({ backup: { agent: { annotations: { mesh: 'no' } } } })),
+      given: observed(
+        allAt('3.5.35'),
+        wantsVersion('3.6.16'),
+        withSpec({ backup: { agent: { annotations: { mesh: 'no' } } } }),
+      ),
       says: deletes('shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'),
     },
     'image Pods stay in the middle of an upgrade': {
-      given: observed(all('3.5.35'), wants('3.7.3'), (o) =>
+      given: observed(allAt('3.5.35'), wantsVersion('3.7.3'), (o) =>
         members(
           ...o.members.map((m) => {
             const { imagePod } = m;
-            return imagePod === undefined ? m : { ...at('3.6.16', m.name.at(-1) ?? ''), imagePod };
+            return imagePod === undefined ? m : { ...voterAt('3.6.16', m.name.at(-1) ?? ''), imagePod };
           }),
         )(o),
       ),
     },
     'image Pods for an old spec are deleted': {
-      given: observed(all('3.5.35'), wants('3.6.16'), shows({ podHash: 'earlier' }, 'a', 'b')),
+      given: observed(allAt('3.5.35'), wantsVersion('3.6.16'), shows({ podHash: 'earlier' }, 'a', 'b')),
       says: deletes('shop-aaaaa', 'shop-bbbbb'),
     },
     'image Pods without a needed image are deleted': {
-      given: observed(all('3.5.35'), wants('3.6.16'), shows({ images: [] }, 'b')),
+      given: observed(allAt('3.5.35'), wantsVersion('3.6.16'), shows({ images: [] }, 'b')),
       says: deletes('shop-bbbbb'),
     },
     'an image Pod that is being deleted needs no step': {
-      given: observed(all('3.5.35'), wants('3.6.16'), shows({ podHash: 'earlier', deleting: true }, 'a')),
+      given: observed(allAt('3.5.35'), wantsVersion('3.6.16'), shows({ podHash: 'earlier', deleting: true }, 'a')),
     },
     'image Pods are deleted after the upgrade': {
-      given: observed(all('3.5.35'), wants('3.6.16'), (o) =>
-        members(...o.members.map((m) => ({ ...m, ...at('3.6.16', m.name.at(-1) ?? '') })))(o),
+      given: observed(allAt('3.5.35'), wantsVersion('3.6.16'), (o) =>
+        members(...o.members.map((m) => ({ ...m, ...voterAt('3.6.16', m.name.at(-1) ?? '') })))(o),
       ),
       says: { ...deletes('shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'), reason: 'DeletingImagePods' },
     },
@@ -114,27 +118,27 @@ describe('no member restarts', () => {
   const proven = latched({ version: '3.5.35', raftSnapshot: '3.5' });
   const stops = { kind: 'stalled', reason: 'RolloutStalled', holds: [] } as const;
   const pulls = { kind: 'wait', reason: 'PullingImages', holds: [] } as const;
-  table(rollout, {
+  testRuleTable(rolloutRule, {
     'before the images are pulled': {
-      given: observed(all('3.5.35', {}, proven), to('3.6.16')),
+      given: observed(allAt('3.5.35', {}, proven), to('3.6.16')),
       says: pulls,
       names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     },
     'while the version of an image is unknown': {
-      given: observed(all('3.5.35', {}, proven), wants('3.6.16'), shows(image({}), 'a')),
+      given: observed(allAt('3.5.35', {}, proven), wantsVersion('3.6.16'), shows(image({}), 'a')),
       says: pulls,
       names: ['shop-aaaaa'],
     },
     'for an image with another etcd version': {
-      given: observed(all('3.5.35', {}, proven), wants('3.6.16'), shows(image({ says: '3.5.9' }), 'c')),
+      given: observed(allAt('3.5.35', {}, proven), wantsVersion('3.6.16'), shows(image({ says: '3.5.9' }), 'c')),
       says: stops,
       commands: [],
       printed: true,
     },
     'for members on the same node, and the status names the node once': {
       given: observed(
-        all('3.5.35', {}, proven, pod({ node: 'node-x' })),
-        wants('3.6.16'),
+        allAt('3.5.35', {}, proven, pod({ node: 'node-x' })),
+        wantsVersion('3.6.16'),
         shows(image({ says: '3.5.9' }), 'a', 'c'),
       ),
       says: stops,
@@ -142,21 +146,25 @@ describe('no member restarts', () => {
       commands: [],
     },
     'for an image without etcd': {
-      given: observed(all('3.5.35', {}, proven), wants('3.6.16'), shows(image({ says: '' }), 'c')),
+      given: observed(allAt('3.5.35', {}, proven), wantsVersion('3.6.16'), shows(image({ says: '' }), 'c')),
       says: stops,
       commands: [],
       printed: true,
     },
     'for an image that cannot be pulled': {
-      given: observed(all('3.5.35', {}, proven), wants('3.6.16'), shows(image({ trouble: 'no such image' }), 'b')),
+      given: observed(
+        allAt('3.5.35', {}, proven),
+        wantsVersion('3.6.16'),
+        shows(image({ trouble: 'no such image' }), 'b'),
+      ),
       says: stops,
       mentions: ['node-b', '3.6.16', 'no such image', 'spec.image'],
       commands: [],
     },
     'for the first of two versions, if the second image cannot be pulled': {
       given: observed(
-        all('3.5.35', {}, proven),
-        wants('3.7.3'),
+        allAt('3.5.35', {}, proven),
+        wantsVersion('3.7.3'),
         shows(
           {
             images: [
@@ -172,17 +180,17 @@ describe('no member restarts', () => {
       commands: [],
     },
     'and no downgrade starts before the images are checked': {
-      given: observed(all('3.7.3'), to('3.6.16')),
+      given: observed(allAt('3.7.3'), to('3.6.16')),
       says: pulls,
       names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     },
     'after a check for an old spec': {
-      given: observed(all('3.5.35', {}, proven), wants('3.6.16'), shows({ podHash: 'earlier' }, 'b')),
+      given: observed(allAt('3.5.35', {}, proven), wantsVersion('3.6.16'), shows({ podHash: 'earlier' }, 'b')),
       says: pulls,
       names: ['shop-bbbbb'],
     },
     'until all images are checked': {
-      given: observed(all('3.5.35', {}, proven), to('3.6.16'), imagesSeen),
+      given: observed(allAt('3.5.35', {}, proven), to('3.6.16'), imagesVerified),
       says: {
         kind: 'act',
         reason: 'RestartingMember',

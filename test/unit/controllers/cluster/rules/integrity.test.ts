@@ -1,36 +1,36 @@
 // Members that started without etcd's check at boot are compared before clients use them.
 import { expect, test } from '@jest/globals';
-import { rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
-import { integrity } from '../../../../../src/controllers/cluster/rules/startup/integrity.ts';
+import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
+import { integrityRule } from '../../../../../src/controllers/cluster/rules/startup/integrity.ts';
 import {
-  compared,
+  withComparedHashes,
   down,
-  endedFor,
+  containerEndFor,
   exited,
   latched,
   member,
   members,
   observed,
   pod,
-  unchecked,
+  withoutInitialCheck,
   unreachable,
   voter,
   withSpec,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 /** Serves after a cold start, and was not compared yet. */
 const started = (short: string, ...modifiers: readonly MemberModifier[]) =>
-  member(short, voter(), pod({ inQuorum: false }), unchecked(), ...modifiers);
+  member(short, voter(), pod({ inQuorum: false }), withoutInitialCheck(), ...modifiers);
 const starting = (short: string) => started(short, unreachable('no answer', { refused: true }));
 const noted = latched({ data: 'Differs' });
 const failed = exited('found data inconsistency with peers', 'DataDiffers');
-const restarted = pod({ container: { state: 'running', message: '', end: endedFor('DataDiffers') } });
+const restarted = pod({ container: { state: 'running', message: '', end: containerEndFor('DataDiffers') } });
 
-const allThatNeedData = rulesWithout(['same data', 'right data']);
+const allThatNeedData = rulesBlockedBy(['same data', 'right data']);
 
-table(integrity, {
+testRuleTable(integrityRule, {
   'members whose tickets have the check need no comparison': {
     given: observed(),
   },
@@ -41,7 +41,7 @@ table(integrity, {
     ),
   },
   'members with the same data get the check back': {
-    given: observed(members(started('a'), started('b'), started('c')), compared({ a: 'x', b: 'x', c: 'x' })),
+    given: observed(members(started('a'), started('b'), started('c')), withComparedHashes({ a: 'x', b: 'x', c: 'x' })),
     says: {
       kind: 'act',
       reason: 'ComparingData',
@@ -49,26 +49,26 @@ table(integrity, {
     },
   },
   'a majority does not wait for the last member': {
-    given: observed(members(started('a'), started('b'), starting('c')), compared({ a: 'x', b: 'x' })),
+    given: observed(members(started('a'), started('b'), starting('c')), withComparedHashes({ a: 'x', b: 'x' })),
     says: { kind: 'act', reason: 'ComparingData', steps: ['WriteTicket shop-aaaaa', 'WriteTicket shop-bbbbb'] },
   },
   'a member that comes later is compared with the others': {
     given: observed(
       members(member('a', voter()), member('b', voter()), started('c')),
-      compared({ a: 'x', b: 'x', c: 'x' }),
+      withComparedHashes({ a: 'x', b: 'x', c: 'x' }),
     ),
     says: { kind: 'act', reason: 'ComparingData', steps: ['WriteTicket shop-ccccc'] },
   },
   'two of five members are no majority': {
     given: observed(
       members(started('a'), started('b'), starting('c'), starting('d'), starting('e')),
-      compared({ a: 'x', b: 'x' }),
+      withComparedHashes({ a: 'x', b: 'x' }),
     ),
     says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
     names: ['shop-aaaaa', 'shop-bbbbb'],
   },
   'hashes that are not comparable say nothing': {
-    given: observed(members(started('a'), started('b'), started('c')), compared({ a: '', b: '', c: '' })),
+    given: observed(members(started('a'), started('b'), started('c')), withComparedHashes({ a: '', b: '', c: '' })),
     says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
@@ -77,21 +77,24 @@ table(integrity, {
     says: { kind: 'act', reason: 'ComparingData', steps: ['WriteTicket shop-aaaaa'] },
   },
   'hashes that have differed for less than 3 s: a false alarm is possible': {
-    given: observed(members(started('a'), started('b'), started('c')), compared({ a: 'y', b: 'x', c: 'z' }, 2_999)),
+    given: observed(
+      members(started('a'), started('b'), started('c')),
+      withComparedHashes({ a: 'y', b: 'x', c: 'z' }, 2_999),
+    ),
     says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'a member with other data than most voters: first a note on its PVC': {
     given: observed(
       members(member('a', voter()), member('b', voter()), started('c')),
-      compared({ a: 'x', b: 'x', c: 'y' }),
+      withComparedHashes({ a: 'x', b: 'x', c: 'y' }),
     ),
     says: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
   },
   'not after less than 3 s': {
     given: observed(
       members(member('a', voter()), member('b', voter()), started('c')),
-      compared({ a: 'x', b: 'x', c: 'y' }, 2_999),
+      withComparedHashes({ a: 'x', b: 'x', c: 'y' }, 2_999),
     ),
     says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
     names: ['shop-ccccc'],
@@ -113,9 +116,9 @@ table(integrity, {
   'if all others have the same data, the stopped member is the wrong one': {
     given: observed(
       members(member('a', voter()), member('b', voter()), member('c', voter(), down(), failed, noted)),
-      compared({ a: 'x', b: 'x' }, 0),
+      withComparedHashes({ a: 'x', b: 'x' }, 0),
     ),
-    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesWithout(['same data']) },
+    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesBlockedBy(['same data']) },
     names: ['shop-ccccc'],
   },
   'a member that passes a later check is still compared': {
@@ -126,7 +129,7 @@ table(integrity, {
   'the note is removed when its data is the same': {
     given: observed(
       members(member('a', voter()), member('b', voter()), member('c', voter(), restarted, noted)),
-      compared({ a: 'x', b: 'x', c: 'x' }),
+      withComparedHashes({ a: 'x', b: 'x', c: 'x' }),
     ),
     says: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
   },
@@ -148,8 +151,8 @@ table(integrity, {
 });
 
 test('the check is written into the ticket, and nothing else changes there', () => {
-  const o = observed(members(started('a'), started('b'), started('c')), compared({ a: 'x', b: 'x', c: 'x' }));
-  const verdict = integrity.decide(o);
+  const o = observed(members(started('a'), started('b'), started('c')), withComparedHashes({ a: 'x', b: 'x', c: 'x' }));
+  const verdict = integrityRule.decide(o);
   const written = (verdict?.kind === 'act' ? verdict.steps : []).flatMap((step) =>
     step.kind === 'WriteTicket' ? [step.ticket.data] : [],
   );

@@ -1,7 +1,7 @@
 // An invalid spec that admission did not refuse.
-import { invalidSpec } from '../../../../../src/controllers/cluster/rules/objects/invalid-spec.ts';
-import { observed, unborn, withSpec } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { invalidSpecRule } from '../../../../../src/controllers/cluster/rules/objects/invalid-spec.ts';
+import { observed, beforeBootstrap, withSpec } from '../../../../support/builders/observed.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const says = {
   kind: 'stalled' as const,
@@ -21,7 +21,7 @@ const says = {
   ],
 } as const;
 
-table(invalidSpec, {
+testRuleTable(invalidSpecRule, {
   'the spec is valid': {
     given: observed(),
   },
@@ -30,7 +30,7 @@ table(invalidSpec, {
     says,
   },
   'a new cluster has no members yet': {
-    given: observed(unborn, withSpec({ size: 2 })),
+    given: observed(beforeBootstrap, withSpec({ size: 2 })),
     says,
     printed: true,
   },

@@ -1,10 +1,10 @@
 // The latch comes first, then the voided ticket. So a started member never restarts with an empty disk.
-import { latches } from '../../../../../src/controllers/cluster/rules/startup/latches.ts';
+import { latchesRule } from '../../../../../src/controllers/cluster/rules/startup/latches.ts';
 import {
   added,
-  beingBorn,
+  bootstrapping,
   down,
-  held,
+  awaitingTicket,
   latch,
   latched,
   listedAs,
@@ -21,7 +21,7 @@ import {
   withoutQuorum,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 /** The PVC was noted before the ticket was written. */
 const placed: MemberModifier = (m) => ({ ...m, latch: { version: '3.6.16', claimUID: m.claim?.uid ?? '' } });
@@ -30,7 +30,7 @@ const placed: MemberModifier = (m) => ({ ...m, latch: { version: '3.6.16', claim
 const orphanedTicket = (): MemberModifier => (m) =>
   m.ticket === undefined ? m : { ...m, ticket: { ...m.ticket, orphaned: true } };
 
-table(latches, {
+testRuleTable(latchesRule, {
   'all members are latched': {
     given: observed(),
   },
@@ -66,7 +66,7 @@ table(latches, {
     ),
   },
   'without a membership list, no member is latched': {
-    given: observed(beingBorn(member('a', running({ linearizable: false }), ticket('new')))),
+    given: observed(bootstrapping(member('a', running({ linearizable: false }), ticket('new')))),
   },
   'a started member without a ticket gets a voided ticket': {
     given: observed(members(member('a', voter(), ticket('none')), member('b', voter()))),
@@ -84,7 +84,7 @@ table(latches, {
     given: observed(
       members(
         member('a', voter()),
-        member('b', added(), held(), ticket({ joins: ['a', 'b'] }), latch({ memberID: 'b1' })),
+        member('b', added(), awaitingTicket(), ticket({ joins: ['a', 'b'] }), latch({ memberID: 'b1' })),
       ),
     ),
     says: { kind: 'act', reason: 'NotifyingKubelets', steps: ['TouchPod shop-bbbbb'] },
@@ -96,7 +96,7 @@ table(latches, {
         member(
           'b',
           added(),
-          held(),
+          awaitingTicket(),
           pod({ touched: now - 1_999 }),
           ticket({ joins: ['a', 'b'] }),
           latch({ memberID: 'b1' }),

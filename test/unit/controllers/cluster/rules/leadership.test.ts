@@ -1,6 +1,13 @@
 // Leadership moves before a node is drained, and away from a leader that misjudges its connections.
-import { leadership } from '../../../../../src/controllers/cluster/rules/members/leadership.ts';
-import { connectedTo, downVoter, goingVoter, movedAway, nodeIs, since } from '../../../../support/builders/fates.ts';
+import { leadershipRule } from '../../../../../src/controllers/cluster/rules/members/leadership.ts';
+import {
+  connectedTo,
+  downVoter,
+  voterOnDeletedClaim,
+  leadershipMovedFrom,
+  nodeIs,
+  timerRunningFor,
+} from '../../../../support/builders/fates.ts';
 import {
   latched,
   learner,
@@ -14,8 +21,8 @@ import {
   withSpec,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
-import { asking } from '../../../../support/builders/full.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { withOperation } from '../../../../support/builders/full.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const allConnected = (...all: readonly string[]) =>
   all.map((short) => member(short, voter(), connectedTo(...all.filter((other) => other !== short))));
@@ -27,15 +34,15 @@ const [a, b, c] = [
   member('c', voter(), connectedTo('a', 'b')),
 ];
 
-const asksFor = (short: string) => asking({ type: 'MoveLeader', member: `shop-${short.repeat(5)}` });
+const asksFor = (short: string) => withOperation({ type: 'MoveLeader', member: `shop-${short.repeat(5)}` });
 const asked = { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-ccccc'] } as const;
 
-table(leadership, {
+testRuleTable(leadershipRule, {
   'an EtcdOperation names the next leader': { given: observed(asksFor('c')), says: asked, printed: true },
   'an EtcdOperation names the leader': { given: observed(asksFor('a')) },
   'an EtcdOperation names a member whose node is cordoned': { given: observed(asksFor('c'), ...cordoned('c')) },
   'an EtcdOperation is possibly refused': {
-    given: observed(asking({ type: 'MoveLeader', member: 'shop-ccccc' }, {})),
+    given: observed(withOperation({ type: 'MoveLeader', member: 'shop-ccccc' }, {})),
   },
   'a healthy leader stays the leader': { given: observed(members(...allConnected('a', 'b', 'c'))) },
   'a leader on a cordoned node hands over': {
@@ -57,7 +64,7 @@ table(leadership, {
         ...allConnected('a'),
         member('d', learner()),
         member('e', voter(), running({ raftAppliedIndex: 1000 - 301 })),
-        goingVoter('f'),
+        voterOnDeletedClaim('f'),
         member('g', voter(), pod({ inQuorum: false })),
         member('h', voter(), latched({ removed: 'Scaled' })),
         member('i', voter()),
@@ -73,32 +80,32 @@ table(leadership, {
   'a leader whose Pod is being deleted hands over by itself': {
     given: observed(members(member('a', voter(), pod({ deleting: true })), b, c), ...cordoned('a')),
   },
-  'after three failed transfers the leader stays': { given: observed(...cordoned('a'), movedAway('a', 3)) },
+  'after three failed transfers the leader stays': { given: observed(...cordoned('a'), leadershipMovedFrom('a', 3)) },
   'failed transfers of another leader do not count': {
-    given: observed(...cordoned('a'), movedAway('b', 3)),
+    given: observed(...cordoned('a'), leadershipMovedFrom('b', 3)),
     says: moved('shop-bbbbb'),
   },
   'a leader that wrongly reports a voter as disconnected for two seconds hands over': {
-    given: observed(members(a, b, c), since('apart a1 c1', 2_000)),
+    given: observed(members(a, b, c), timerRunningFor('apart a1 c1', 2_000)),
     says: moved('shop-bbbbb'),
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'before two seconds the leader stays: a voter has possibly just started': {
-    given: observed(members(a, b, c), since('apart a1 c1', 1_999)),
+    given: observed(members(a, b, c), timerRunningFor('apart a1 c1', 1_999)),
   },
   'a voter that is not connected to all others does not become the leader': {
-    given: observed(members(a, member('b', voter(), connectedTo('a')), c), since('apart a1 c1', 2_000)),
+    given: observed(members(a, member('b', voter(), connectedTo('a')), c), timerRunningFor('apart a1 c1', 2_000)),
     says: moved('shop-ccccc'),
     printed: true,
   },
   'where no voter is connected to all others, the leader stays': {
     given: observed(
       members(a, member('b', voter(), connectedTo('a')), member('c', voter(), connectedTo('b'))),
-      since('apart a1 c1', 2_000),
+      timerRunningFor('apart a1 c1', 2_000),
     ),
   },
   'what an earlier leader reported does not count': {
-    given: observed(members(a, b, c), since('apart b1 c1', 2_000)),
+    given: observed(members(a, b, c), timerRunningFor('apart b1 c1', 2_000)),
   },
   ...bothMisjudge(),
 });
@@ -108,13 +115,15 @@ function bothMisjudge() {
   const refused: Modifier = (o) => ({ ...o, refused: { plan: 'AddingLearner', message: 'unhealthy cluster' } });
   const both = members(member('a', voter(), connectedTo()), member('b', voter(), connectedTo()));
   const knows = members(member('a', voter(), connectedTo()), member('b', voter(), connectedTo('a')));
-  const long = since('apart a1 b1', 30_000);
+  const long = timerRunningFor('apart a1 b1', 30_000);
   return {
     'two voters that report each other as disconnected, while etcd refuses new members: one restarts': {
       given: observed(both, refused, long),
       says: { kind: 'act', reason: 'ReconnectingMember', steps: ['DeletePod shop-bbbbb'] },
     },
-    'no restart within the first half minute': { given: observed(both, refused, since('apart a1 b1', 29_000)) },
+    'no restart within the first half minute': {
+      given: observed(both, refused, timerRunningFor('apart a1 b1', 29_000)),
+    },
     'no restart while etcd refuses nothing': { given: observed(both, long) },
     'no restart where the other voter reports the connection: it becomes the leader': {
       given: observed(knows, refused, long),

@@ -1,24 +1,24 @@
 // A learner becomes a voter when it was seen caught up twice, and quorum survives its failure.
 import { expect, test } from '@jest/globals';
-import { learners } from '../../../../../src/controllers/cluster/rules/members/learners.ts';
+import { learnersRule } from '../../../../../src/controllers/cluster/rules/members/learners.ts';
 import {
   claim,
   down,
-  held,
+  awaitingTicket,
   learner,
   member,
   members,
   observed,
   published,
   running,
-  seenBefore,
+  previousLearnerLag,
   ticket,
   unreachable,
   voter,
   withSpec,
 } from '../../../../support/builders/observed.ts';
-import { connectedTo, since } from '../../../../support/builders/fates.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { connectedTo, timerRunningFor } from '../../../../support/builders/fates.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const silent = members(member('a', voter()), member('b', learner(), published(), unreachable()));
 
@@ -28,7 +28,7 @@ const announcing = members(
 );
 const impatient = withSpec({ recovery: { replaceAfter: '10s' } });
 
-table(learners, {
+testRuleTable(learnersRule, {
   'no learner': {
     given: observed(),
   },
@@ -39,28 +39,28 @@ table(learners, {
     mentions: ['no answer within 3 s'],
   },
   'a learner that waits for its own announcement stays, also for longer than replaceAfter': {
-    given: observed(announcing, impatient, since('stuck b1', 29_000)),
+    given: observed(announcing, impatient, timerRunningFor('stuck b1', 29_000)),
     says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
     printed: true,
   },
   'a learner whose announcement never comes is removed': {
-    given: observed(announcing, impatient, since('stuck b1', 32_000)),
+    given: observed(announcing, impatient, timerRunningFor('stuck b1', 32_000)),
     says: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-bbbbb', 'RemoveLearner shop-bbbbb'] },
   },
   'in an idle cluster, a learner that serves no clients gets the log entry that it possibly waits for': {
-    given: observed(silent, since('silent b1', 3_000), since('quiet b1 1000', 3_000)),
+    given: observed(silent, timerRunningFor('silent b1', 3_000), timerRunningFor('quiet b1 1000', 3_000)),
     says: { kind: 'act', reason: 'WritingEntries', steps: ['WriteEntries behind 1000'] },
   },
   'the learner gets the entry also if the operator could not look for ten seconds': {
-    given: observed(silent, since('silent b1', 12_000), since('quiet b1 1000', 12_000)),
+    given: observed(silent, timerRunningFor('silent b1', 12_000), timerRunningFor('quiet b1 1000', 12_000)),
     says: { kind: 'act', reason: 'WritingEntries', steps: ['WriteEntries behind 1000'] },
   },
   'while clients write, the learner needs no entry of the operator': {
-    given: observed(silent, since('silent b1', 3_000), since('quiet b1 999', 3_000)),
+    given: observed(silent, timerRunningFor('silent b1', 3_000), timerRunningFor('quiet b1 999', 3_000)),
     says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
   },
   'if an entry did not help, the operator soon writes no more': {
-    given: observed(silent, since('silent b1', 30_000), since('quiet b1 1000', 3_000)),
+    given: observed(silent, timerRunningFor('silent b1', 30_000), timerRunningFor('quiet b1 1000', 3_000)),
     says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
   },
   'a learner that is far behind: the status says how far': {
@@ -74,30 +74,40 @@ table(learners, {
     printed: true,
   },
   'a learner that was behind at the last look is checked once more': {
-    given: observed(members(member('a', voter()), member('b', learner()), member('c', held())), seenBefore('b', 301)),
+    given: observed(
+      members(member('a', voter()), member('b', learner()), member('c', awaitingTicket())),
+      previousLearnerLag('b', 301),
+    ),
     says: { kind: 'wait', reason: 'LearnerCatchingUp', holds: [] },
   },
   'a learner that is not recorded on its PVC does not become a voter': {
     given: observed(
-      members(member('a', voter()), member('b', learner(), ticket({ joins: ['a', 'b'] })), member('c', held())),
-      seenBefore('b', 0),
+      members(
+        member('a', voter()),
+        member('b', learner(), ticket({ joins: ['a', 'b'] })),
+        member('c', awaitingTicket()),
+      ),
+      previousLearnerLag('b', 0),
     ),
     says: { kind: 'wait', reason: 'LearnerCatchingUp', holds: [] },
   },
   'a second voter waits until a third member is ready': {
-    given: observed(members(member('a', voter()), member('b', learner())), seenBefore('b', 0)),
+    given: observed(members(member('a', voter()), member('b', learner())), previousLearnerLag('b', 0)),
     says: { kind: 'wait', reason: 'WaitingForThirdMember', holds: [] },
     names: ['shop-bbbbb'],
   },
   'a learner without a connection to the only voter does not become the second voter': {
-    given: observed(members(member('a', voter()), member('b', learner()), member('c', held())), seenBefore('b', 0)),
+    given: observed(
+      members(member('a', voter()), member('b', learner()), member('c', awaitingTicket())),
+      previousLearnerLag('b', 0),
+    ),
     says: { kind: 'wait', reason: 'WaitingForConnections', holds: [] },
     names: ['shop-aaaaa', 'shop-bbbbb'],
   },
   'a second voter is added when the third member is ready': {
     given: observed(
-      members(member('a', voter(), connectedTo('b')), member('b', learner()), member('c', held())),
-      seenBefore('b', 0),
+      members(member('a', voter(), connectedTo('b')), member('b', learner()), member('c', awaitingTicket())),
+      previousLearnerLag('b', 0),
     ),
     says: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-bbbbb'] },
   },
@@ -105,7 +115,7 @@ table(learners, {
     given: observed(
       withSpec({ size: 5 }),
       members(member('a', voter()), member('b', voter()), member('c', voter(), down()), member('d', learner())),
-      seenBefore('d', 0),
+      previousLearnerLag('d', 0),
     ),
     says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
     names: ['shop-ddddd'],
@@ -113,12 +123,15 @@ table(learners, {
   'a learner whose PVC is being deleted is removed: as a voter it would be replaced at once': {
     given: observed(
       members(member('a', voter()), member('b', voter()), member('c', learner(), claim({ deleting: true }))),
-      seenBefore('c', 0),
+      previousLearnerLag('c', 0),
     ),
     says: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-ccccc', 'RemoveLearner shop-ccccc'] },
   },
   'a third voter is added at once, because two voters tolerate no failure': {
-    given: observed(members(member('a', voter()), member('b', voter()), member('c', learner())), seenBefore('c', 0)),
+    given: observed(
+      members(member('a', voter()), member('b', voter()), member('c', learner())),
+      previousLearnerLag('c', 0),
+    ),
     says: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ccccc'] },
   },
   'a fourth voter is added when all three are healthy': {
@@ -130,7 +143,7 @@ table(learners, {
         member('c', voter()),
         member('d', learner(), running({ raftAppliedIndex: 1000 - 300 })),
       ),
-      seenBefore('d', 300),
+      previousLearnerLag('d', 300),
     ),
     says: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ddddd'] },
   },
@@ -138,6 +151,6 @@ table(learners, {
 
 test('the PVC of a removed learner has the note that it never voted, so the PVC is deleted at once', () => {
   const going = member('c', learner(), claim({ deleting: true }));
-  const verdict = learners.decide(observed(members(member('a', voter()), member('b', voter()), going)));
+  const verdict = learnersRule.decide(observed(members(member('a', voter()), member('b', voter()), going)));
   expect(verdict).toMatchObject({ steps: [{ kind: 'Latch', latch: { removed: 'NeverVoted' } }, {}] });
 });

@@ -1,12 +1,12 @@
 // What happens to Pod, ticket and PVC of members that have left.
-import { leftovers } from '../../../../../src/controllers/cluster/rules/members/leftovers.ts';
-import type { Member } from '../../../../../src/controllers/cluster/observed/member.ts';
+import { leftoversRule } from '../../../../../src/controllers/cluster/rules/members/leftovers.ts';
+import type { ObservedMember } from '../../../../../src/controllers/cluster/observed/member.ts';
 import type { Latch } from '../../../../../src/controllers/cluster/observed/latch.ts';
 import { disagreeing, nodeIs } from '../../../../support/builders/fates.ts';
 import {
   claim,
   down,
-  held,
+  awaitingTicket,
   latch,
   latched,
   member,
@@ -23,12 +23,12 @@ import {
   withoutQuorum,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const three = [member('a', voter()), member('b', voter()), member('c', voter())];
-const former = (removed: Latch['removed'], ...modifiers: readonly MemberModifier[]): Member =>
+const former = (removed: Latch['removed'], ...modifiers: readonly MemberModifier[]): ObservedMember =>
   member('d', latched(removed === undefined ? {} : { removed }), ticket('voided'), running(), ...modifiers);
-const claimOnly = (removed: Latch['removed'], ...modifiers: readonly MemberModifier[]): Member =>
+const claimOnly = (removed: Latch['removed'], ...modifiers: readonly MemberModifier[]): ObservedMember =>
   former(removed, noPod(), noService(), ticket('none'), ...modifiers);
 const going = pod({ deleting: true });
 const neverJoined = latch({ memberID: 'd1', claimUID: 'claim-d', removed: 'NeverJoined' });
@@ -36,9 +36,9 @@ const keep = withSpec({
   storage: { retention: { whenDeleted: 'Retain', whenScaled: 'Retain', whenReplaced: 'Retain' } },
 });
 
-table(leftovers, {
+testRuleTable(leftoversRule, {
   'no member has left': { given: observed() },
-  'a new member is not cleaned up': { given: observed(members(...three, member('d', held()))) },
+  'a new member is not cleaned up': { given: observed(members(...three, member('d', awaitingTicket()))) },
 
   'a member that another tool removed: the removal is noted first, and the PVC stays': {
     given: observed(members(...three, former(undefined))),
@@ -95,7 +95,7 @@ table(leftovers, {
     given: observed(keep, members(...three, claimOnly('Replaced'))),
   },
   'the PVC of a member that never joined is deleted, whatever the spec retains': {
-    given: observed(keep, members(...three, member('d', neverJoined, held(), ticket({ joins: ['a', 'd'] })))),
+    given: observed(keep, members(...three, member('d', neverJoined, awaitingTicket(), ticket({ joins: ['a', 'd'] })))),
     says: {
       kind: 'act',
       reason: 'CleaningUpMember',
@@ -113,13 +113,13 @@ table(leftovers, {
     commands: ['kubectl taint node node-d node.kubernetes.io/out-of-service=nodeshutdown:NoExecute'],
   },
   'the Pod of a deleted new member is reported in the same way': {
-    given: observed(members(...three, member('d', held(), going, claim({ deleting: true }))), nodeIs('d')),
+    given: observed(members(...three, member('d', awaitingTicket(), going, claim({ deleting: true }))), nodeIs('d')),
     says: { kind: 'wait', reason: 'WaitingForRemovedPod', holds: [] },
     commands: [],
     printed: true,
   },
   'a new member whose Pod was deleted gets another Pod, from the rule `pods`': {
-    given: observed(members(...three, member('d', held(), going))),
+    given: observed(members(...three, member('d', awaitingTicket(), going))),
   },
   'a ticket without a member is deleted': {
     given: observed(members(...three, member('d', noPod(), noClaim(), ticket('voided')))),
@@ -133,7 +133,10 @@ table(leftovers, {
   },
   'a Pod whose PVC is only missing in a list stays': { given: observed(members(...three, member('d', noClaim()))) },
   'with data in memory a new member has no PVC, and stays': {
-    given: observed(withSpec({ storage: { medium: 'Memory' } }), members(...three, member('d', noClaim(), held()))),
+    given: observed(
+      withSpec({ storage: { medium: 'Memory' } }),
+      members(...three, member('d', noClaim(), awaitingTicket())),
+    ),
   },
 
   'after scaling down, the PVC is deleted when as many voters as wanted have the data': {

@@ -1,5 +1,5 @@
 // What the operator does when etcd refuses its password.
-import { lockout } from '../../../../../src/controllers/cluster/rules/quorum/lockout.ts';
+import { lockoutRule } from '../../../../../src/controllers/cluster/rules/quorum/lockout.ts';
 import { passwordOnly, withCertificates, withoutCertificates } from '../../../../support/builders/logins.ts';
 import {
   inMemory,
@@ -11,7 +11,7 @@ import {
   voter,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const refusing = (short: string, ...more: readonly MemberModifier[]) =>
   member(short, voter(), withoutCertificates, running({ asksForUser: true }), ...more);
@@ -31,7 +31,7 @@ const holds = [
 const says = { kind: 'stalled', reason: 'AuthenticationOn', holds } as const;
 const notes = { kind: 'act', reason: 'ChangingUsers', steps: ['NoteAuth authentication'] } as const;
 
-table(lockout, {
+testRuleTable(lockoutRule, {
   'no member refuses': { given: observed(passwordOnly('uid/1')) },
   'somebody else has turned authentication on': { given: observed(all) },
   'the refusal is noted first': { given: observed(all, passwordOnly('uid/1')), says: notes },

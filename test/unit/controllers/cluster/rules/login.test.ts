@@ -1,5 +1,5 @@
 // What the operator does about its own user.
-import { login } from '../../../../../src/controllers/cluster/rules/members/login.ts';
+import { loginRule } from '../../../../../src/controllers/cluster/rules/members/login.ts';
 import { operatorUser } from '../../../../../src/etcd/auth.ts';
 import { passwordOnly, withCertificates, withoutCertificates } from '../../../../support/builders/logins.ts';
 import {
@@ -15,7 +15,7 @@ import {
   type MemberModifier,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 /** Modifiers for the members b and c. */
 const three = (b: readonly MemberModifier[] = [], c: readonly MemberModifier[] = []) =>
@@ -34,7 +34,7 @@ const refused: Modifier = (o) => {
   return { ...o, earlier: { now, numbersAt: now, learners: {}, since: {}, passwordsRefused } };
 };
 
-table(login, {
+testRuleTable(loginRule, {
   'a cluster with client certificates': { given: observed() },
   'the operator has its user': { given: observed(three(), passwordOnly('uid/1')) },
   'the Secret has changed': {

@@ -1,8 +1,8 @@
 // When the operator can rely on the membership list.
 import { expect, test } from '@jest/globals';
-import { membership } from '../../../../../src/controllers/cluster/rules/members/membership.ts';
+import { membershipRule } from '../../../../../src/controllers/cluster/rules/members/membership.ts';
 import type { ListedMember } from '../../../../../src/controllers/cluster/observed/answer.ts';
-import { disagreeing, since } from '../../../../support/builders/fates.ts';
+import { disagreeing, timerRunningFor } from '../../../../support/builders/fates.ts';
 import {
   member,
   members,
@@ -12,7 +12,7 @@ import {
   voter,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const foreign =
   (...all: readonly Partial<ListedMember>[]): Modifier =>
@@ -20,7 +20,7 @@ const foreign =
     ...o,
     foreign: all.map((m) => ({ id: 'f00', name: '', peerURLs: ['http://10.1.2.3:2380'], isLearner: true, ...m })),
   });
-const strayFor = (ms: number) => since('stray f00', ms);
+const strayFor = (ms: number) => timerRunningFor('stray f00', ms);
 const needsOneList = [
   'peer-urls',
   'login',
@@ -37,7 +37,7 @@ const needsOneList = [
 ];
 const leaderless = members(member('a', voter(), running({ leader: 'unknown' })));
 
-table(membership, {
+testRuleTable(membershipRule, {
   'all members agree, and the operator created all of them': {
     given: observed(),
   },
@@ -47,7 +47,7 @@ table(membership, {
     names: ['shop-aaaaa', 'shop-bbbbb'],
   },
   'members that disagree twice stop all changes of the membership': {
-    given: observed(disagreeing('shop-bbbbb lists shop-aaaaa (a1)'), since('diverged', 250)),
+    given: observed(disagreeing('shop-bbbbb lists shop-aaaaa (a1)'), timerRunningFor('diverged', 250)),
     says: { kind: 'stalled', reason: 'MembershipDiverged', holds: needsOneList },
     names: ['shop-aaaaa', 'shop-bbbbb'],
     commands: ['kubectl -n prod exec POD -c etcd -- etcdctl member list'],
@@ -97,5 +97,5 @@ test.each([
   ['from now on, at the first look', observed(foreign({})), now + 30_000],
   ['from the first look on, at later looks', observed(foreign({}), strayFor(10_000)), now + 20_000],
 ])('a learner of another tool gets its time %s', (_, o, until) => {
-  expect(membership.decide(o)).toMatchObject({ until });
+  expect(membershipRule.decide(o)).toMatchObject({ until });
 });

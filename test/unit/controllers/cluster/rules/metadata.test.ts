@@ -4,10 +4,10 @@ import { latchAnnotations } from '../../../../../src/controllers/cluster/observe
 import { claimFacts } from '../../../../../src/controllers/cluster/observed/claim.ts';
 import { memberLabels } from '../../../../../src/controllers/cluster/desired/names.ts';
 import { annotations } from '../../../../../src/crd/labels.ts';
-import { metadata } from '../../../../../src/controllers/cluster/rules/objects/metadata.ts';
+import { metadataRule } from '../../../../../src/controllers/cluster/rules/objects/metadata.ts';
 import {
   claim,
-  held,
+  awaitingTicket,
   latched,
   member,
   members,
@@ -21,7 +21,7 @@ import {
   type Modifier,
 } from '../../../../support/builders/observed.ts';
 import { cluster } from '../desired/example.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const teamA = withSpec({ storage: { claimLabels: { team: 'a' }, claimAnnotations: { note: 'x' } } });
 const fieldNames = 'labels:team,annotations:note';
@@ -51,7 +51,7 @@ const others = (...targets: readonly string[]) => ({
   steps: targets.map((name) => `ApplyMetadata ${name}`),
 });
 
-table(metadata, {
+testRuleTable(metadataRule, {
   'the spec has no labels and no annotations': {
     given: observed(),
   },
@@ -120,7 +120,7 @@ table(metadata, {
     says: { kind: 'act', reason: 'LabelingPods', steps: ['ApplyMetadata shop-aaaaa'] },
   },
   'ConfigMaps and the PodDisruptionBudget get the labels of all objects, after the Pods': {
-    given: observed(inherited, members(member('a', voter(), pod(inheritedNotes)), member('b', held()))),
+    given: observed(inherited, members(member('a', voter(), pod(inheritedNotes)), member('b', awaitingTicket()))),
     says: { kind: 'act', reason: 'LabelingPods', steps: ['ApplyMetadata shop-bbbbb'] },
   },
   'ConfigMaps and the PodDisruptionBudget get the labels of all objects': {
@@ -148,7 +148,7 @@ table(metadata, {
 
 describe('the step', () => {
   const step = (...modifiers: readonly Modifier[]) => {
-    const verdict = metadata.decide(observed(...modifiers));
+    const verdict = metadataRule.decide(observed(...modifiers));
     return verdict?.kind === 'act' ? verdict.steps[0] : undefined;
   };
 
@@ -165,7 +165,7 @@ describe('the step', () => {
   });
 
   test('is overtaken by all other rules while Kubernetes refuses it', () => {
-    expect(metadata.decide(observed(teamA))).toMatchObject({ yields: true });
+    expect(metadataRule.decide(observed(teamA))).toMatchObject({ yields: true });
   });
 });
 
@@ -180,7 +180,7 @@ test('the record of a PVC leaves out the labels and notes of the operator', () =
 
 test('a Pod that lost its labels gets them back', () => {
   const o = observed(members(member('a', voter(), pod({ unlabelled: true })), member('b', voter())));
-  const verdict = metadata.decide(o);
+  const verdict = metadataRule.decide(o);
   expect(verdict?.kind === 'act' ? verdict.steps : []).toMatchObject([
     { on: 'Pod', name: nameOf('a'), metadata: { labels: memberLabels(cluster, nameOf('a')) } },
   ]);

@@ -1,7 +1,7 @@
 // Names that this cluster needs, and that other objects have.
-import { nameConflict } from '../../../../../src/controllers/cluster/rules/objects/name-conflict.ts';
+import { nameConflictRule } from '../../../../../src/controllers/cluster/rules/objects/name-conflict.ts';
 import { observed, type Modifier } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const taken =
   (...owners: readonly string[]): Modifier =>
@@ -28,7 +28,7 @@ const holds = [
   'scale',
 ];
 
-table(nameConflict, {
+testRuleTable(nameConflictRule, {
   'all names are free': {
     given: observed(),
   },

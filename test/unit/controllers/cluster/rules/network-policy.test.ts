@@ -1,21 +1,32 @@
 // Which of the two rules writes the NetworkPolicy, and what holds a new cluster back.
 import { describe } from '@jest/globals';
 import { wantedPolicy } from '../../../../../src/controllers/cluster/assess/network-policy.ts';
-import type { PolicyFacts } from '../../../../../src/controllers/cluster/observed/network-policy.ts';
-import { rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
-import { tenantNamespaces } from '../../../../../src/controllers/cluster/rules/aside/tenant-namespaces.ts';
-import { networkPolicy } from '../../../../../src/controllers/cluster/rules/objects/network-policy.ts';
-import { delegating } from '../../../../support/loop/accounts.ts';
+import type { NetworkPolicyFacts } from '../../../../../src/controllers/cluster/observed/network-policy.ts';
+import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
+import { tenantNamespacesRule } from '../../../../../src/controllers/cluster/rules/aside/tenant-namespaces.ts';
+import { networkPolicyRule } from '../../../../../src/controllers/cluster/rules/objects/network-policy.ts';
+import { delegatingAuth } from '../../../../support/loop/accounts.ts';
 import { tlsSpec } from '../../../../support/loop/certificates.ts';
-import { now, observed, unborn, withSpec, withStatus, type Modifier } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import {
+  now,
+  observed,
+  beforeBootstrap,
+  withSpec,
+  withStatus,
+  type Modifier,
+} from '../../../../support/builders/observed.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
-const enabled = withSpec({ networkPolicy: { enabled: true }, tls: tlsSpec('Require', 'Require'), auth: delegating });
+const enabled = withSpec({
+  networkPolicy: { enabled: true },
+  tls: tlsSpec('Require', 'Require'),
+  auth: delegatingAuth,
+});
 const disabled = withSpec({ networkPolicy: { enabled: false } });
 const withClient = withSpec({ networkPolicy: { enabled: true, clients: [{ podSelector: {} }] } });
 
 const found =
-  (facts: Omit<PolicyFacts, 'at'>): Modifier =>
+  (facts: Omit<NetworkPolicyFacts, 'at'>): Modifier =>
   (o) => ({ ...o, networkPolicy: { at: now, ...facts } });
 
 const stored: Modifier = (o) => {
@@ -36,11 +47,11 @@ const withTenant = tenantIn('team-a');
 const fencing: Modifier = (o) => ({ ...o, standby: { phase: 'Fencing', pods: [] } });
 
 const applies = { kind: 'act', reason: 'ApplyingNetworkPolicy', steps: ['ApplyNetworkPolicy shop-members'] } as const;
-const holds = rulesWithout('everything');
+const holds = rulesBlockedBy('everything');
 const unreadable = found({ unreadable: 'forbidden' });
 
 describe('network-policy', () =>
-  table(networkPolicy, {
+  testRuleTable(networkPolicyRule, {
     'nothing without the field': { given: observed() },
     'a missing policy is created': { given: observed(enabled, found({})), says: applies },
     'a refused policy is tried again': { given: observed(enabled, found({ refusedAt: now })), says: applies },
@@ -54,26 +65,26 @@ describe('network-policy', () =>
     },
     'a foreign policy is not deleted': { given: observed(disabled, found({ foreign: {} })) },
     'a foreign policy holds a new cluster back': {
-      given: observed(unborn, enabled, found({ foreign: {} })),
+      given: observed(beforeBootstrap, enabled, found({ foreign: {} })),
       says: { kind: 'stalled', reason: 'NetworkPolicyMissing', holds },
       commands: ['kubectl -n prod delete networkpolicy shop-members'],
     },
     'a new cluster waits until the policy of the deleted one is gone': {
-      given: observed(unborn, enabled, found({ foreign: { owner: 'EtcdCluster/shop' } })),
+      given: observed(beforeBootstrap, enabled, found({ foreign: { owner: 'EtcdCluster/shop' } })),
       says: { kind: 'wait', reason: 'WaitingForOldCluster', holds },
     },
     'a missing permission holds a new cluster back': {
-      given: observed(unborn, enabled, unreadable),
+      given: observed(beforeBootstrap, enabled, unreadable),
       says: { kind: 'stalled', reason: 'NetworkPolicyMissing', holds },
       commands: ['kubectl apply --server-side -k manifests/rbac'],
     },
     'a missing permission does not hold back a cluster that has lost all members': {
-      given: observed(unborn, withStatus({ clusterID: 'c1' }), enabled, unreadable),
+      given: observed(beforeBootstrap, withStatus({ clusterID: 'c1' }), enabled, unreadable),
     },
   }));
 
 describe('tenant-namespaces', () =>
-  table(tenantNamespaces, {
+  testRuleTable(tenantNamespacesRule, {
     'a new tenant is admitted': { given: observed(enabled, stored, withTenant), says: applies },
     'an admitted tenant stays': { given: observed(enabled, withTenant, stored) },
     'a tenant with an invalid namespace is left out': { given: observed(enabled, stored, tenantIn('team-a b')) },

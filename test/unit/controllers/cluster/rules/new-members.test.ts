@@ -1,12 +1,12 @@
 // New members that wait for something: they follow the spec, and the status says when a person must act.
 import { expect, test } from '@jest/globals';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
-import { pods } from '../../../../../src/controllers/cluster/rules/startup/pods.ts';
-import { scale } from '../../../../../src/controllers/cluster/rules/members/scale.ts';
+import { podsRule } from '../../../../../src/controllers/cluster/rules/startup/pods.ts';
+import { scaleRule } from '../../../../../src/controllers/cluster/rules/members/scale.ts';
 import { storageHash } from '../../../../../src/controllers/cluster/desired/pod.ts';
 import {
   claim,
-  held,
+  awaitingTicket,
   latch,
   member,
   members,
@@ -20,7 +20,7 @@ import {
   withSpec,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 import { exampleSpec, type SpecChanges } from '../desired/example.ts';
 
 const three = [member('a', voter()), member('b', voter()), member('c', voter())];
@@ -42,7 +42,7 @@ const replaced = {
   },
 };
 
-table(scale, {
+testRuleTable(scaleRule, {
   'a learner that was removed before it started is no new member': {
     given: observed(
       five,
@@ -85,7 +85,7 @@ table(scale, {
     ...replaced,
   },
   'a size was corrected, and the PVC is bound already': {
-    given: observed(five, members(...three, member('d', held(), askedFor({ size: '800Gi' })))),
+    given: observed(five, members(...three, member('d', awaitingTicket(), askedFor({ size: '800Gi' })))),
     ...replaced,
   },
   'another unit is no change': {
@@ -103,7 +103,7 @@ table(scale, {
   },
 });
 
-table(pods, {
+testRuleTable(podsRule, {
   'a new member without a node follows the spec, though others run with the old one': {
     given: observed(
       withSpec({ size: 5, resources: { requests: { cpu: '1' } } }),
@@ -114,7 +114,7 @@ table(pods, {
   'a new member that is ready joins with the spec of the others': {
     given: observed(
       withSpec({ size: 5, resources: { requests: { cpu: '1' } } }),
-      members(...three, member('d', held())),
+      members(...three, member('d', awaitingTicket())),
     ),
   },
 });
@@ -123,7 +123,7 @@ test.each([
   ['PVCs', 'CreatingMembers', []],
   ['Pods', 'CreatingPods', [member('e', noPod())]],
 ])('a quota refuses %s of more members: a member that is ready joins meanwhile', (_, reason, others) => {
-  const o = observed(five, members(...three, member('d', held()), ...others));
+  const o = observed(five, members(...three, member('d', awaitingTicket()), ...others));
   expect(planCluster(o).reason).toBe(reason);
   const refused = { plan: reason, message: 'exceeded quota' };
   expect(planCluster({ ...o, refused }).reason).toBe('AddingLearner');

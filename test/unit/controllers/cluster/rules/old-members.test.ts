@@ -1,14 +1,14 @@
 // After a loss of quorum, the old members end before the new etcd cluster starts. A Pod on a node that does not answer never ends: the operator
 // waits for it, unless a person gave its member up.
 import { expect, test } from '@jest/globals';
-import { restoreInPlace } from '../../../../../src/controllers/cluster/rules/objects/restore-in-place.ts';
+import { restoreInPlaceRule } from '../../../../../src/controllers/cluster/rules/objects/restore-in-place.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
 import { rfc3339 } from '../../../../../src/values/time.ts';
 import { nodeIs } from '../../../../support/builders/fates.ts';
 import {
-  beingBorn,
+  bootstrapping,
   clusterID,
-  firstMembers,
+  bootstrapStatus,
   latched,
   member,
   nameOf,
@@ -22,7 +22,7 @@ import {
   voter,
   withStatus,
 } from '../../../../support/builders/observed.ts';
-import { said } from '../../../../support/rule-table.ts';
+import { summarizeVerdict } from '../../../../support/rule-table.ts';
 
 const setAside = latched({ removed: 'Superseded' });
 const left = member('a', voter(), noPod(), setAside, ticket('none'), noService());
@@ -30,28 +30,30 @@ const silent = member('b', voter(), unreachable(), pod({ deleting: true }), setA
 
 const ending = (givenUp: readonly string[]): Observed =>
   observed(
-    beingBorn(left, silent),
+    bootstrapping(left, silent),
     nodeIs('b', { ready: false }),
     withStatus({
-      bootstrap: { ...firstMembers, size: 1, members: [nameOf('v')], survivors: [nameOf('a')] },
+      bootstrap: { ...bootstrapStatus, size: 1, members: [nameOf('v')], survivors: [nameOf('a')] },
       recoveries: [{ clusterID, time: rfc3339(now), givenUp: givenUp.map(nameOf) }],
     }),
   );
 
 test('the operator waits for the Pod, and nothing else happens', () => {
-  expect(said(restoreInPlace, ending([]))).toMatchObject({ kind: 'wait', reason: 'RecoveringQuorum' });
+  expect(summarizeVerdict(restoreInPlaceRule, ending([]))).toMatchObject({ kind: 'wait', reason: 'RecoveringQuorum' });
 });
 
 test('while a step is refused, no rule creates a Pod again', () => {
-  expect(restoreInPlace.decide(ending(['b']))).toMatchObject({ kind: 'act', lacks: 'everything' });
+  expect(restoreInPlaceRule.decide(ending(['b']))).toMatchObject({ kind: 'act', lacks: 'everything' });
 });
 
 test('a person has given the member up, and the operator cannot read Nodes', () => {
-  expect(said(restoreInPlace, { ...ending(['b']), nodes: {} })?.steps).toContain(`ReleasePod ${nameOf('b')}`);
+  expect(summarizeVerdict(restoreInPlaceRule, { ...ending(['b']), nodes: {} })?.steps).toContain(
+    `ReleasePod ${nameOf('b')}`,
+  );
 });
 
 test('a person has given the member up: the Pod belongs to the cluster no longer', () => {
-  expect(said(restoreInPlace, ending(['b']))?.steps).toEqual([
+  expect(summarizeVerdict(restoreInPlaceRule, ending(['b']))?.steps).toEqual([
     `ReleaseClaim ${nameOf('a')}`,
     `ReleasePod ${nameOf('b')}`,
     `ReleaseClaim ${nameOf('b')}`,

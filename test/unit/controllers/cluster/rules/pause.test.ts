@@ -1,17 +1,17 @@
 // A paused cluster: the operator changes nothing, and says how the user continues.
 import type { ObjectMeta } from '../../../../../src/kube/objects.ts';
-import { rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
-import { pause } from '../../../../../src/controllers/cluster/rules/objects/pause.ts';
+import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
+import { pauseRule } from '../../../../../src/controllers/cluster/rules/objects/pause.ts';
 import { observed, withoutQuorum, withSpec, type Modifier } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
-const all = rulesWithout('everything');
+const all = rulesBlockedBy('everything');
 
 const withMetadata =
   (metadata: ObjectMeta): Modifier =>
   (o) => ({ ...o, cluster: { ...o.cluster, metadata: { ...o.cluster.metadata, ...metadata } } });
 
-table(pause, {
+testRuleTable(pauseRule, {
   'a cluster that is not paused': {
     given: observed(),
   },

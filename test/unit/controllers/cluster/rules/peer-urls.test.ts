@@ -1,5 +1,5 @@
 // The membership list has the URL at which a member listens.
-import { peerURLs } from '../../../../../src/controllers/cluster/rules/members/peer-urls.ts';
+import { peerURLsRule } from '../../../../../src/controllers/cluster/rules/members/peer-urls.ts';
 import {
   learner,
   member,
@@ -9,14 +9,14 @@ import {
   voter,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const secure: MemberModifier = (m) => ({
   ...pod({ tls: { peer: 'On', client: 'Off', trust: '' } })(m),
   peerURL: m.peerURL.replace('http:', 'https:'),
 });
 
-table(peerURLs, {
+testRuleTable(peerURLsRule, {
   'all listen where they are listed': { given: observed() },
   'a member has restarted with https': {
     given: observed(members(member('a', voter()), member('b', voter()), member('c', voter(), secure))),

@@ -1,11 +1,11 @@
 // A new member never keeps a known member from its node or from its quota, also without quorum.
 import { expect, test } from '@jest/globals';
 import { isDown } from '../../../../../src/controllers/cluster/assess/down.ts';
-import { pods } from '../../../../../src/controllers/cluster/rules/startup/pods.ts';
-import { scale } from '../../../../../src/controllers/cluster/rules/members/scale.ts';
+import { podsRule } from '../../../../../src/controllers/cluster/rules/startup/pods.ts';
+import { scaleRule } from '../../../../../src/controllers/cluster/rules/members/scale.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
 import {
-  held,
+  awaitingTicket,
   latch,
   member,
   members,
@@ -18,11 +18,11 @@ import {
   withoutQuorum,
   withSpec,
   withStatus,
-  firstMembers,
+  bootstrapStatus,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
 import { connectedTo } from '../../../../support/builders/fates.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const noNode: MemberModifier = (m) => {
   if (m.pod === undefined) return m;
@@ -31,14 +31,17 @@ const noNode: MemberModifier = (m) => {
 };
 
 const refused = (plan: string) => (o: Observed) => ({ ...o, refused: { plan, message: 'exceeded quota' } });
-const one = [withSpec({ size: 1 }), withStatus({ bootstrap: { ...firstMembers, size: 1, members: ['shop-aaaaa'] } })];
+const one = [
+  withSpec({ size: 1 }),
+  withStatus({ bootstrap: { ...bootstrapStatus, size: 1, members: ['shop-aaaaa'] } }),
+];
 const making = (steps: readonly string[]) => ({
   says: { kind: 'act' as const, reason: 'MakingRoom', steps },
 });
 
-table(pods, {
+testRuleTable(podsRule, {
   'the only member finds no node, and a new member is on its node: only the Pod of the new member is deleted': {
-    given: observed(...one, members(member('a', voter(), noNode), member('b', held())), withoutQuorum),
+    given: observed(...one, members(member('a', voter(), noNode), member('b', awaitingTicket())), withoutQuorum),
     ...making(['DeletePod shop-bbbbb']),
   },
   'a new member that has no node yet would be next': {
@@ -47,7 +50,7 @@ table(pods, {
   },
   'the quota has no room for the Pod of a known member': {
     given: observed(
-      members(member('a', voter(), noPod()), member('b', voter()), member('c', voter()), member('d', held())),
+      members(member('a', voter(), noPod()), member('b', voter()), member('c', voter()), member('d', awaitingTicket())),
       refused('CreatingPods'),
     ),
     ...making(['DeletePod shop-ddddd']),
@@ -63,26 +66,29 @@ table(pods, {
   'a member with a ticket has possibly started, so it keeps its Pod': {
     given: observed(
       ...one,
-      members(member('a', voter(), noNode), member('b', held(), ticket({ joins: ['a', 'b'] }))),
+      members(member('a', voter(), noNode), member('b', awaitingTicket(), ticket({ joins: ['a', 'b'] }))),
       withoutQuorum,
     ),
   },
   'so does a member whose PVC is noted as used': {
     given: observed(
       ...one,
-      members(member('a', voter(), noNode), member('b', held(), latch({ version: '3.6.16', claimUID: 'claim-b' }))),
+      members(
+        member('a', voter(), noNode),
+        member('b', awaitingTicket(), latch({ version: '3.6.16', claimUID: 'claim-b' })),
+      ),
       withoutQuorum,
     ),
   },
   'so does a first member that starts late': {
     given: observed(
-      members(member('a', voter(), noNode), member('b', held()), member('c', voter()), member('d', voter())),
+      members(member('a', voter(), noNode), member('b', awaitingTicket()), member('c', voter()), member('d', voter())),
       withoutQuorum,
     ),
   },
 });
 
-table(scale, {
+testRuleTable(scaleRule, {
   'no new member is created while a known member finds no node': {
     given: observed(
       withSpec({ size: 5 }),

@@ -1,11 +1,11 @@
 // Pods of members that have a PVC: created, replaced, or still terminating.
 import { expect, test } from '@jest/globals';
-import { pods } from '../../../../../src/controllers/cluster/rules/startup/pods.ts';
+import { podsRule } from '../../../../../src/controllers/cluster/rules/startup/pods.ts';
 import { nodeIs } from '../../../../support/builders/fates.ts';
 import {
   claim,
   down,
-  held,
+  awaitingTicket,
   latch,
   latched,
   member,
@@ -19,11 +19,11 @@ import {
   withoutQuorum,
   withSpec,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const terminating = (short: string) => member(short, voter(), pod({ deleting: true }));
 
-table(pods, {
+testRuleTable(podsRule, {
   'all members have their Pods': {
     given: observed(),
   },
@@ -142,7 +142,7 @@ table(pods, {
       members(
         member('a', voter()),
         member('b', voter(), down(), pod({ podHash: 'earlier' })),
-        member('d', held(), pod({ podHash: 'earlier' })),
+        member('d', awaitingTicket(), pod({ podHash: 'earlier' })),
       ),
     ),
     says: { kind: 'act', reason: 'RecreatingPods', steps: ['DeletePod shop-bbbbb', 'DeletePod shop-ddddd'] },
@@ -187,7 +187,7 @@ test('a Pod that is lost during an upgrade gets the version that is noted on the
     withSpec({ version: '3.7.3' }),
     members(member('a', voter(), latched({ version: '3.5.35' }), noPod())),
   );
-  const verdict = pods.decide(o);
+  const verdict = podsRule.decide(o);
   const steps = verdict?.kind === 'act' ? verdict.steps : [];
   const images = steps.flatMap((step) => (step.kind === 'CreatePod' ? step.pod.spec?.containers : []));
   expect(images.map((container) => container?.image)).toEqual(['gcr.io/etcd-development/etcd:v3.5.35']);

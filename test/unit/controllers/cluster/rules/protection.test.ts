@@ -1,15 +1,15 @@
 // Deletion protection that nothing enforces is reported. It holds back no other rule.
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
-import { protection } from '../../../../../src/controllers/cluster/rules/change/protection.ts';
+import { protectionRule } from '../../../../../src/controllers/cluster/rules/change/protection.ts';
 import { observed, withSpec, type Modifier } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const asked = withSpec({ deletionProtection: true });
 const is =
   (found: NonNullable<Observed['protection']>): Modifier =>
   (o) => ({ ...o, protection: found });
 
-table(protection, {
+testRuleTable(protectionRule, {
   'deletionProtection is false': {
     given: observed(is('absent')),
   },

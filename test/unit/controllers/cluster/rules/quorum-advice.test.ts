@@ -1,5 +1,5 @@
 // Without quorum: what a person can do at once.
-import { quorum } from '../../../../../src/controllers/cluster/rules/quorum/quorum.ts';
+import { quorumRule } from '../../../../../src/controllers/cluster/rules/quorum/quorum.ts';
 import {
   member,
   members,
@@ -10,14 +10,14 @@ import {
   voter,
   withoutQuorum,
 } from '../../../../support/builders/observed.ts';
-import { needsQuorum } from '../../../../support/builders/quorum-lost.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { rulesNeedingQuorum } from '../../../../support/builders/quorum-lost.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const blocked = pod({ container: { state: 'pending', message: 'its image cannot be pulled', blocked: true } });
 const uses = pod({ tls: { peer: 'On', client: 'Require', trust: '' } });
 const locked = unreachable('Secret shop-operator-tls does not exist', { withoutCertificate: true });
 
-table(quorum, {
+testRuleTable(quorumRule, {
   'some members cannot start by themselves': {
     given: observed(
       members(
@@ -27,12 +27,12 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: needsQuorum },
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: rulesNeedingQuorum },
     printed: true,
   },
   'the operator has no certificate': {
     given: observed(members(...['a', 'b', 'c'].map((short) => member(short, voter(), uses, locked))), withoutQuorum),
-    says: { kind: 'stalled', reason: 'Unreachable', holds: needsQuorum },
+    says: { kind: 'stalled', reason: 'Unreachable', holds: rulesNeedingQuorum },
     mentions: ['shop-operator-tls'],
   },
 });

@@ -1,5 +1,5 @@
 // What the user reads when the data of too many members is lost.
-import { quorum } from '../../../../../src/controllers/cluster/rules/quorum/quorum.ts';
+import { quorumRule } from '../../../../../src/controllers/cluster/rules/quorum/quorum.ts';
 import type { Restore } from '../../../../../src/crd/schema/restore.ts';
 import { rfc3339 } from '../../../../../src/values/time.ts';
 import { lostVoter } from '../../../../support/builders/fates.ts';
@@ -22,9 +22,14 @@ import {
   withStatus,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
-import { continueWith, continueWithPVC, goBackTo, needsQuorum } from '../../../../support/builders/quorum-lost.ts';
-import { leaves, left } from '../../../../support/builders/retained.ts';
-import { table } from '../../../../support/rule-table.ts';
+import {
+  recoverQuorumCommand,
+  recoverFromPVCCommand,
+  restoreCommand,
+  rulesNeedingQuorum,
+} from '../../../../support/builders/quorum-lost.ts';
+import { withRetained, retainedObject } from '../../../../support/builders/retained.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const lostVolume = claim({ volumeGone: true });
 const snapshotsAre =
@@ -38,9 +43,9 @@ const waitsSince = (seconds: number): Modifier =>
     plan: { kind: 'Wait', reason: 'WaitingForLeader', message: '', sinceTime: rfc3339(now - seconds * 1_000) },
   });
 
-const allLost = { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum } as const;
+const allLost = { kind: 'stalled', reason: 'QuorumLost', holds: rulesNeedingQuorum } as const;
 
-table(quorum, {
+testRuleTable(quorumRule, {
   'two of three volumes are lost: how to continue with the data that is left': {
     given: observed(
       members(
@@ -50,9 +55,9 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: rulesNeedingQuorum },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
-    commands: [continueWith()],
+    commands: [recoverQuorumCommand()],
   },
   'all data is lost, and the operator has not read the snapshots yet': {
     given: observed(members(member('a', voter(), noPod(), lostVolume)), withoutQuorum),
@@ -64,12 +69,12 @@ table(quorum, {
     given: observed(
       members(member('a', voter(), noPod(), lostVolume)),
       withoutQuorum,
-      leaves(left('Claim', 'x', { latch: { removed: 'Superseded' } })),
+      withRetained(retainedObject('Claim', 'x', { latch: { removed: 'Superseded' } })),
       withStatus({ recoveries: [{ clusterID: 'c0', time: rfc3339(now), survivor: nameOf('x') }] }),
     ),
     says: allLost,
     names: ['shop-aaaaa'],
-    commands: ['kubectl -n prod get etcdsnapshots.etcdoperator.dev', continueWithPVC('x')],
+    commands: ['kubectl -n prod get etcdsnapshots.etcdoperator.dev', recoverFromPVCCommand('x')],
   },
   'all data was in memory, and there is a snapshot': {
     given: observed(
@@ -92,7 +97,7 @@ table(quorum, {
     given: observed(members(member('a', voter(), noPod(), lostVolume)), withoutQuorum, snapshotsAre(fromSnapshot)),
     says: allLost,
     names: ['shop-aaaaa'],
-    commands: [goBackTo('nightly')],
+    commands: [restoreCommand('nightly')],
   },
   'all data is lost since the last recovery, and the old PVC is left': {
     given: observed(
@@ -100,28 +105,28 @@ table(quorum, {
       withoutQuorum,
       snapshotsAre('None'),
       withStatus({ recoveries: [{ clusterID: 'c0', time: '2026-01-01T00:00:00Z', survivor: nameOf('x') }] }),
-      leaves(left('Claim', 'x', { latch: { removed: 'Superseded' } })),
+      withRetained(retainedObject('Claim', 'x', { latch: { removed: 'Superseded' } })),
     ),
     says: allLost,
     names: ['shop-aaaaa', 'shop-xxxxx'],
     mentions: ['2026-01-01T00:00:00Z'],
-    commands: [continueWithPVC('x')],
+    commands: [recoverFromPVCCommand('x')],
   },
   'all members run, and find no leader for a minute': {
     given: observed(members(waits('a'), waits('b')), withoutQuorum, waitsSince(60)),
-    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: rulesNeedingQuorum },
     names: ['shop-aaaaa', 'shop-bbbbb'],
-    commands: ['kubectl -n prod get networkpolicies', continueWith()],
+    commands: ['kubectl -n prod get networkpolicies', recoverQuorumCommand()],
   },
   'the only member of a cluster that was created again runs, and finds no leader for a minute': {
     given: observed(members(waits('a')), withoutQuorum, waitsSince(60)),
-    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
-    commands: [continueWith()],
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: rulesNeedingQuorum },
+    commands: [recoverQuorumCommand()],
     printed: true,
   },
   'members run and have no leader: usually an election': {
     given: observed(members(waits('a')), withoutQuorum, waitsSince(59)),
-    says: { kind: 'wait', reason: 'WaitingForLeader', holds: needsQuorum },
+    says: { kind: 'wait', reason: 'WaitingForLeader', holds: rulesNeedingQuorum },
     commands: ['kubectl -n prod get networkpolicies'],
   },
   'two of three had their data in memory: what to save of the third': {
@@ -134,7 +139,7 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: rulesNeedingQuorum },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     commands: ['kubectl -n prod exec shop-aaaaa -- etcdctl get "" --prefix --consistency=s -w json'],
   },
@@ -147,8 +152,8 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: rulesNeedingQuorum },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
-    commands: [continueWith('b')],
+    commands: [recoverQuorumCommand('b')],
   },
 });

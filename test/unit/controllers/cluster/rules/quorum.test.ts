@@ -1,10 +1,10 @@
 // Why the operator cannot read the membership list.
-import { quorum } from '../../../../../src/controllers/cluster/rules/quorum/quorum.ts';
+import { quorumRule } from '../../../../../src/controllers/cluster/rules/quorum/quorum.ts';
 import {
-  beingBorn,
+  bootstrapping,
   claim,
   down,
-  held,
+  awaitingTicket,
   latched,
   member,
   members,
@@ -21,15 +21,15 @@ import {
   withoutQuorum,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
-import type { Member } from '../../../../../src/controllers/cluster/observed/member.ts';
+import type { ObservedMember } from '../../../../../src/controllers/cluster/observed/member.ts';
 import { nodeIs } from '../../../../support/builders/fates.ts';
-import { continueWith, needsQuorum } from '../../../../support/builders/quorum-lost.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { recoverQuorumCommand, rulesNeedingQuorum } from '../../../../support/builders/quorum-lost.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const lostVolume = claim({ volumeGone: true });
 const asksForUser = running({ linearizable: false, asksForUser: true });
 
-const asksForUserEverywhere = { kind: 'stalled', reason: 'AuthenticationOn', holds: needsQuorum } as const;
+const asksForUserEverywhere = { kind: 'stalled', reason: 'AuthenticationOn', holds: rulesNeedingQuorum } as const;
 
 const refused = (): MemberModifier => (m) => ({
   ...m,
@@ -44,15 +44,15 @@ const waitsForNode = (short: string) =>
     pod({ createdAt: now - 300_000, container: { state: 'pending', message: 'no node has room' } }),
   );
 
-const threeWith = (c: Member) =>
+const threeWith = (c: ObservedMember) =>
   observed(members(member('a', voter(), down()), member('b', voter(), down()), c), withoutQuorum);
 
-table(quorum, {
+testRuleTable(quorumRule, {
   'no report while the membership list is known': {
     given: observed(),
   },
   'no report before bootstrap': {
-    given: observed(beingBorn(member('a', held()))),
+    given: observed(bootstrapping(member('a', awaitingTicket()))),
   },
   'waits for members that start': {
     given: observed(
@@ -63,13 +63,13 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: needsQuorum },
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: rulesNeedingQuorum },
     names: ['shop-bbbbb', 'shop-ccccc'],
     mentions: ['2 of 3'],
   },
   'quorum is lost when no node takes the Pods for five minutes': {
     given: observed(members(member('a', voter()), waitsForNode('b'), waitsForNode('c')), withoutQuorum),
-    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: rulesNeedingQuorum },
     names: ['shop-bbbbb', 'shop-ccccc'],
     mentions: ['2 of 3'],
     commands: [],
@@ -83,7 +83,7 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: rulesNeedingQuorum },
     names: ['shop-bbbbb', 'shop-ccccc'],
     commands: [],
   },
@@ -96,7 +96,7 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: { kind: 'wait', reason: 'WaitingForLeader', holds: needsQuorum },
+    says: { kind: 'wait', reason: 'WaitingForLeader', holds: rulesNeedingQuorum },
     commands: ['kubectl -n prod get networkpolicies'],
   },
   'with storage in memory, the message warns not to delete Pods': {
@@ -109,7 +109,7 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: rulesNeedingQuorum },
     commands: [],
     printed: true,
   },
@@ -122,7 +122,7 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: { kind: 'stalled', reason: 'Unreachable', holds: needsQuorum },
+    says: { kind: 'stalled', reason: 'Unreachable', holds: rulesNeedingQuorum },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'members that end the connection because of TLS: clients have the same problem': {
@@ -139,7 +139,7 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: { kind: 'stalled', reason: 'TLSFailed', holds: needsQuorum },
+    says: { kind: 'stalled', reason: 'TLSFailed', holds: rulesNeedingQuorum },
     names: ['shop-aaaaa'],
     commands: ['kubectl -n prod logs shop-aaaaa'],
   },
@@ -166,10 +166,10 @@ table(quorum, {
       nodeIs('a', { ready: false }),
       nodeIs('b', { gone: true, ready: false }),
     ),
-    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: rulesNeedingQuorum },
     names: ['shop-aaaaa', 'shop-bbbbb'],
     mentions: ['2 of 3'],
-    commands: [continueWith('a', 'b')],
+    commands: [recoverQuorumCommand('a', 'b')],
   },
   'members with failing probes do not count as running': {
     given: observed(
@@ -179,24 +179,24 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: needsQuorum },
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: rulesNeedingQuorum },
     names: ['shop-aaaaa', 'shop-bbbbb'],
     mentions: ['2 of 2'],
   },
   'a member that refuses connections is starting or stopping': {
     given: observed(members(member('a', voter(), refused())), withoutQuorum),
-    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: needsQuorum },
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: rulesNeedingQuorum },
     names: ['shop-aaaaa'],
   },
   'a Pod that is being deleted is replaced': {
     given: threeWith(member('c', voter(), pod({ deleting: true }))),
-    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: needsQuorum },
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: rulesNeedingQuorum },
     names: ['shop-ccccc'],
     mentions: ['2 of 3'],
   },
   'a Pod that is being deleted on a dead node is not replaced': {
     given: nodeIs('c', { ready: false })(threeWith(member('c', voter(), unreachable(), pod({ deleting: true })))),
-    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: rulesNeedingQuorum },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     mentions: ['3 of 3', '2 of 3'],
     commands: [],
@@ -206,7 +206,7 @@ table(quorum, {
       members(member('a', voter(), noPod()), member('b', voter(), down()), member('c', voter(), noPod(), lostVolume)),
       withoutQuorum,
     ),
-    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: needsQuorum },
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: rulesNeedingQuorum },
     names: ['shop-aaaaa'],
     mentions: ['2 of 3'],
   },
@@ -215,7 +215,7 @@ table(quorum, {
       members(member('a', voter(), down()), member('d', latched({ removed: 'Scaled' }), noPod())),
       withoutQuorum,
     ),
-    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: rulesNeedingQuorum },
     names: ['shop-aaaaa'],
     mentions: ['etcd ended with code 1'],
     commands: [],

@@ -1,12 +1,12 @@
 // Which EtcdOperation recovers a cluster, if operations have waited.
 import { describe, expect, test } from '@jest/globals';
-import type { Task } from '../../../../../src/controllers/cluster/observed/operation.ts';
-import { quorumLoss } from '../../../../../src/controllers/cluster/report/quorum-loss.ts';
-import { recoverQuorum } from '../../../../../src/controllers/cluster/rules/quorum/recover-quorum.ts';
+import type { OpenOperationTask } from '../../../../../src/controllers/cluster/observed/operation.ts';
+import { quorumLossStatusOf } from '../../../../../src/controllers/cluster/report/quorum-loss.ts';
+import { recoverQuorumRule } from '../../../../../src/controllers/cluster/rules/quorum/recover-quorum.ts';
 import type { EtcdOperationSpec } from '../../../../../src/crd/schema/etcdoperation.ts';
 import { rfc3339 } from '../../../../../src/values/time.ts';
 import { lostVoter, nodeIs } from '../../../../support/builders/fates.ts';
-import { found } from '../../../../support/builders/from-snapshot.ts';
+import { foundSnapshot } from '../../../../support/builders/from-snapshot.ts';
 import {
   clusterID,
   down,
@@ -26,7 +26,7 @@ import { restartSpec } from '../../../../support/loop/operations.ts';
 
 const ago = (minutes: number): number => now - minutes * 60_000;
 
-const task = (operation: string, minutes: number, changes: Partial<EtcdOperationSpec> = {}): Task => ({
+const task = (operation: string, minutes: number, changes: Partial<EtcdOperationSpec> = {}): OpenOperationTask => ({
   operation,
   createdAt: ago(minutes),
   accepted: true,
@@ -49,9 +49,9 @@ const reported = (minutes: number, ...survivors: readonly string[]): Modifier =>
   });
 
 /** The name of the operation that begins. */
-function begins(tasks: readonly Task[], ...modifiers: readonly Modifier[]): string | undefined {
-  const given = { ...observed(...modifiers, withoutQuorum), tasks, restore: { program: found.program } };
-  const verdict = recoverQuorum.decide(given);
+function begins(tasks: readonly OpenOperationTask[], ...modifiers: readonly Modifier[]): string | undefined {
+  const given = { ...observed(...modifiers, withoutQuorum), tasks, restore: { program: foundSnapshot.program } };
+  const verdict = recoverQuorumRule.decide(given);
   const step = verdict?.kind === 'act' ? verdict.steps[0] : undefined;
   return step?.kind === 'ReplaceData' ? step.recovery.operation : undefined;
 }
@@ -79,7 +79,7 @@ test('an operation that waits for a member holds up no other one', () => {
 const twoOfFive = members(lostVoter('a'), lostVoter('b'), survivor('c'), survivor('d'), lostVoter('e'));
 const chosen = task('chosen', 30, { survivor: nameOf('c') });
 
-test.each<[string, Task, Modifier, string | undefined]>([
+test.each<[string, OpenOperationTask, Modifier, string | undefined]>([
   ['counts if the person knew the other one', chosen, reported(40, 'c', 'd'), 'chosen'],
   ['does not count if another one has come back since', chosen, reported(20, 'c', 'd'), undefined],
   ['does not count if another one comes back now', chosen, reported(40, 'c'), undefined],
@@ -115,6 +115,6 @@ describe('members that elect no leader, before and after an outage of the operat
       withStatus({ quorumLoss: before }),
     ];
     expect([begins([chosen], ...facts), begins([task('longest', 30)], ...facts)]).toEqual([operation, 'longest']);
-    expect(quorumLoss(observed(...facts, withoutQuorum))?.sinceTime).toBe(rfc3339(since));
+    expect(quorumLossStatusOf(observed(...facts, withoutQuorum))?.sinceTime).toBe(rfc3339(since));
   });
 });

@@ -1,21 +1,21 @@
 // When a cluster continues with the data that is left: for every set of members that are up, down, away and lost.
 import { describe, expect, test } from '@jest/globals';
-import type { Task } from '../../../../../src/controllers/cluster/observed/operation.ts';
-import type { Member } from '../../../../../src/controllers/cluster/observed/member.ts';
+import type { OpenOperationTask } from '../../../../../src/controllers/cluster/observed/operation.ts';
+import type { ObservedMember } from '../../../../../src/controllers/cluster/observed/member.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
-import { restoreInPlace } from '../../../../../src/controllers/cluster/rules/objects/restore-in-place.ts';
-import { recoverQuorum } from '../../../../../src/controllers/cluster/rules/quorum/recover-quorum.ts';
+import { restoreInPlaceRule } from '../../../../../src/controllers/cluster/rules/objects/restore-in-place.ts';
+import { recoverQuorumRule } from '../../../../../src/controllers/cluster/rules/quorum/recover-quorum.ts';
 import type { EtcdOperationSpec } from '../../../../../src/crd/schema/etcdoperation.ts';
-import { quorum } from '../../../../../src/etcd/quorum.ts';
+import { quorumSize } from '../../../../../src/etcd/quorum.ts';
 import { rfc3339 } from '../../../../../src/values/time.ts';
 import { tlsSpec } from '../../../../support/loop/certificates.ts';
 import { lostVoter, nodeIs } from '../../../../support/builders/fates.ts';
-import { found, fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
+import { foundSnapshot, fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
 import {
   claim,
   clusterID,
   down,
-  firstMembers,
+  bootstrapStatus,
   latch,
   latched,
   member,
@@ -34,15 +34,15 @@ import {
   type Modifier,
 } from '../../../../support/builders/observed.ts';
 import { restartSpec } from '../../../../support/loop/operations.ts';
-import { leaves, left } from '../../../../support/builders/retained.ts';
-import { said, table } from '../../../../support/rule-table.ts';
+import { withRetained, retainedObject } from '../../../../support/builders/retained.ts';
+import { summarizeVerdict, testRuleTable } from '../../../../support/rule-table.ts';
 
 const states = ['up', 'down', 'away', 'lost'] as const;
 type State = (typeof states)[number];
 
 const shorts = ['a', 'b', 'c', 'd', 'e'] as const;
 
-const inState: Readonly<Record<State, (short: string) => Member>> = {
+const inState: Readonly<Record<State, (short: string) => ObservedMember>> = {
   up: (short) => member(short, voter(), running({ linearizable: false, linearizableError: 'no leader' })),
   down: (short) => member(short, voter(), down()),
   away: (short) => member(short, voter(), unreachable()),
@@ -62,7 +62,7 @@ const notReported: Modifier = (o) => {
 const decides = (after: string, policy: 'Survivor' | 'Snapshot' = 'Survivor'): Modifier =>
   withSpec({ recovery: { replaceAfter: '5m', quorumLoss: { policy, after } } });
 
-const program: Modifier = (o) => ({ ...o, restore: { program: found.program } });
+const program: Modifier = (o) => ({ ...o, restore: { program: foundSnapshot.program } });
 
 function cluster(all: readonly State[], ...modifiers: readonly Modifier[]): Observed {
   const nodes = all.flatMap((state, at) => (state === 'away' ? [nodeIs(shorts[at] ?? '', { ready: false })] : []));
@@ -71,7 +71,7 @@ function cluster(all: readonly State[], ...modifiers: readonly Modifier[]): Obse
 }
 
 const asked =
-  (changes: Partial<EtcdOperationSpec> = {}, is: Partial<Task> = { accepted: true }): Modifier =>
+  (changes: Partial<EtcdOperationSpec> = {}, is: Partial<OpenOperationTask> = { accepted: true }): Modifier =>
   (o) => ({
     ...o,
     tasks: [
@@ -86,7 +86,7 @@ const asked =
 
 /** The members that the cluster continues with. */
 function continuesWith(o: Observed): readonly string[] | undefined {
-  const verdict = recoverQuorum.decide(o);
+  const verdict = recoverQuorumRule.decide(o);
   if (verdict?.kind !== 'act') return undefined;
   expect(verdict.steps).toHaveLength(1);
   const [step] = verdict.steps;
@@ -108,8 +108,8 @@ describe.each([1, 3, 5])('%s members', (size) => {
       const left = kept.filter(({ state }) => state === 'up' || state === 'down').map(({ name }) => name);
       const isLost =
         kept.every(({ state }) => state !== 'away') &&
-        left.length < quorum(size) &&
-        all.filter((state) => state === 'up').length < quorum(size);
+        left.length < quorumSize(size) &&
+        all.filter((state) => state === 'up').length < quorumSize(size);
       const given = cluster(all, asked({ givenUp: named.map(nameOf) }));
       expect({ all, left: continuesWith(given) }).toEqual({
         all,
@@ -120,7 +120,7 @@ describe.each([1, 3, 5])('%s members', (size) => {
 });
 
 const twoLost = ['lost', 'up', 'lost'] as const;
-const bootstrap = { ...firstMembers, size: 1, members: [nameOf('v')], restore: fromSnapshot };
+const bootstrap = { ...bootstrapStatus, size: 1, members: [nameOf('v')], restore: fromSnapshot };
 
 test.each<[string, Observed]>([
   ['with a quorum', observed(reported, program, asked())],
@@ -140,7 +140,7 @@ test.each<[string, Observed]>([
   ['without a decision', cluster(twoLost)],
   ['before its time', cluster(twoLost, decides('2h'))],
 ])('nothing happens %s', (_, o) => {
-  expect(recoverQuorum.decide(o)).toBeUndefined();
+  expect(recoverQuorumRule.decide(o)).toBeUndefined();
 });
 
 test('a person chooses among the members that are left', () => {
@@ -148,7 +148,7 @@ test('a person chooses among the members that are left', () => {
   expect(continuesWith(cluster(all, asked({ survivor: nameOf('d') })))).toEqual([nameOf('d')]);
 });
 
-const labeledLearner = (isLearner: boolean): Member =>
+const labeledLearner = (isLearner: boolean): ObservedMember =>
   member('b', voter(), pod({ role: 'learner' }), running({ linearizable: false, isLearner }));
 
 test('a member that says that it votes counts as a voter, also before its label says so', () => {
@@ -158,10 +158,10 @@ test('a member that says that it votes counts as a voter, also before its label 
 
 test('if only a learner has data, a person decides: it has perhaps only a part of the data', () => {
   const left = members(lostVoter('a'), labeledLearner(true));
-  const lastResort: Modifier = (o) => ({ ...o, restore: { program: found.program, lastResort: fromSnapshot } });
+  const lastResort: Modifier = (o) => ({ ...o, restore: { program: foundSnapshot.program, lastResort: fromSnapshot } });
   const o = observed(left, withoutQuorum, reported, lastResort, decides('30m', 'Snapshot'));
-  expect(recoverQuorum.decide(o)).toBeUndefined();
-  expect(restoreInPlace.decide(o)).toBeUndefined();
+  expect(recoverQuorumRule.decide(o)).toBeUndefined();
+  expect(restoreInPlaceRule.decide(o)).toBeUndefined();
   expect(continuesWith(asked()(o))).toEqual([nameOf('b')]);
 });
 
@@ -174,19 +174,19 @@ describe('members that run and find no leader', () => {
     observed(both, withoutQuorum, reported, program, since(ms), ...modifiers);
 
   test('are recovered after a minute, if a person asks for that', () => {
-    expect(recoverQuorum.decide(leaderless(59_000, asked()))).toBeUndefined();
+    expect(recoverQuorumRule.decide(leaderless(59_000, asked()))).toBeUndefined();
     expect(continuesWith(leaderless(60_000, asked()))).toEqual([nameOf('a'), nameOf('b')]);
   });
 
   test('are never recovered by the spec: perhaps only the network is broken', () => {
-    expect(recoverQuorum.decide(leaderless(60_000, decides('30m')))).toBeUndefined();
+    expect(recoverQuorumRule.decide(leaderless(60_000, decides('30m')))).toBeUndefined();
   });
 });
 
 describe('a member whose data other members do not have', () => {
   const doubted = latched({ data: 'Differs' });
   const three = [lostVoter('a'), lostVoter('b'), lostVoter('c')];
-  const of = (left: readonly Member[], ...modifiers: readonly Modifier[]): Observed =>
+  const of = (left: readonly ObservedMember[], ...modifiers: readonly Modifier[]): Observed =>
     observed(members(...three, ...left), withoutQuorum, reported, program, ...modifiers);
 
   test('is the last choice of an operation, however long its log is', () => {
@@ -197,7 +197,7 @@ describe('a member whose data other members do not have', () => {
 
   test('is never chosen by the spec', () => {
     for (const others of [[], [inState.up('e')]])
-      expect(recoverQuorum.decide(of([doubted(inState.up('d')), ...others], decides('30m')))).toBeUndefined();
+      expect(recoverQuorumRule.decide(of([doubted(inState.up('d')), ...others], decides('30m')))).toBeUndefined();
   });
 });
 
@@ -212,7 +212,7 @@ test('the new volume has room for the copy, its snapshot, and the new database',
   const sizeFor = (dbSize: number): string | undefined => {
     const left = member('b', voter(), claim({ capacity: 8 * gib }), running({ linearizable: false, dbSize }));
     const o = observed(members(lostVoter('a'), left, lostVoter('c')), withoutQuorum, reported, program, asked());
-    const verdict = recoverQuorum.decide(withSpec({ storage: { ...o.cluster.spec.storage, size: '8Gi' } })(o));
+    const verdict = recoverQuorumRule.decide(withSpec({ storage: { ...o.cluster.spec.storage, size: '8Gi' } })(o));
     const [step] = verdict?.kind === 'act' ? verdict.steps : [];
     return step?.kind === 'ReplaceData' ? step.bootstrap.storage.size : undefined;
   };
@@ -222,14 +222,14 @@ test('the new volume has room for the copy, its snapshot, and the new database',
 test('a PVC that is being deleted is no data that is left: it disappears with its Pod', () => {
   const o = cluster(twoLost, asked());
   const going = { ...o, members: o.members.map((m) => (m.name === nameOf('b') ? claim({ deleting: true })(m) : m)) };
-  expect(recoverQuorum.decide(going)).toBeUndefined();
+  expect(recoverQuorumRule.decide(going)).toBeUndefined();
 });
 
 test('a member without its volume possibly still serves on a node that does not answer', () => {
   const { claim: _, ...unreachableVoter } = member('c', voter(), unreachable());
   const all = [lostVoter('a'), inState.up('b'), { ...unreachableVoter, claimGone: true as const }];
   const o = observed(members(...all), withoutQuorum, nodeIs('c', { ready: false }), reported, program, asked());
-  expect(recoverQuorum.decide(o)).toBeUndefined();
+  expect(recoverQuorumRule.decide(o)).toBeUndefined();
   // A person has tainted the node: the machine is off.
   expect(continuesWith(nodeIs('c', { ready: false, outOfService: true })(o))).toEqual([nameOf('b')]);
 });
@@ -238,7 +238,7 @@ test('the new member has the version of the data, and as much room', () => {
   const o = cluster(twoLost, asked(), withSpec({ version: '3.7.3' }));
   const large = claim({ capacity: 16 * 2 ** 30 });
   const all = o.members.map((m) => (m.name === nameOf('b') ? large(latched({ version: '3.6.16' })(m)) : m));
-  const verdict = recoverQuorum.decide({ ...o, members: all });
+  const verdict = recoverQuorumRule.decide({ ...o, members: all });
   const [step] = verdict?.kind === 'act' ? verdict.steps : [];
   expect(step).toMatchObject({
     kind: 'ReplaceData',
@@ -249,7 +249,7 @@ test('the new member has the version of the data, and as much room', () => {
 
 test('an operator that does not know its own image says so before anything ends', () => {
   const { restore: _, ...o } = cluster(twoLost, asked());
-  expect(said(recoverQuorum, o)).toMatchObject({ kind: 'stalled', reason: 'UnknownImage' });
+  expect(summarizeVerdict(recoverQuorumRule, o)).toMatchObject({ kind: 'stalled', reason: 'UnknownImage' });
 });
 
 const secured = withSpec({ tls: tlsSpec('Require', 'Require') });
@@ -257,14 +257,14 @@ const issued: Modifier = (o) => ({ ...o, certificates: { peer: 'a CA', client: '
 
 test('old members end only when the certificates of the new one exist', () => {
   const o = cluster(twoLost, asked(), secured);
-  expect(said(recoverQuorum, o)).toMatchObject({ kind: 'wait', reason: 'WaitingForCertificates' });
+  expect(summarizeVerdict(recoverQuorumRule, o)).toMatchObject({ kind: 'wait', reason: 'WaitingForCertificates' });
   expect(continuesWith(issued(o))).toEqual([nameOf('b')]);
 });
 
 describe('the last snapshot', () => {
-  const saved: Modifier = (o) => ({ ...o, restore: { program: found.program, lastResort: fromSnapshot } });
+  const saved: Modifier = (o) => ({ ...o, restore: { program: foundSnapshot.program, lastResort: fromSnapshot } });
   const restores = (all: readonly State[], after: string, policy: 'Survivor' | 'Snapshot'): string | undefined =>
-    said(restoreInPlace, cluster(all, saved, decides(after, policy)))?.reason;
+    summarizeVerdict(restoreInPlaceRule, cluster(all, saved, decides(after, policy)))?.reason;
 
   test('comes back only if no member has data, and the spec asks for that', () => {
     expect(restores(['lost', 'lost', 'lost'], '30m', 'Snapshot')).toBe('RestoringSnapshot');
@@ -275,20 +275,20 @@ describe('the last snapshot', () => {
   });
 
   test('is older than the data of the last recovery: a person decides', () => {
-    const kept = [left('Claim', 'x', { latch: { removed: 'Superseded' }, capacity: 16 * 2 ** 30 })];
+    const kept = [retainedObject('Claim', 'x', { latch: { removed: 'Superseded' }, capacity: 16 * 2 ** 30 })];
     const recoveries = [{ clusterID: 'c0', time: rfc3339(now - 7_200_000), survivor: nameOf('x') }];
     const older: Modifier = (o) => ({ ...o, restore: { ...o.restore, isLastResortOld: true } });
-    const all = [saved, older, leaves(...kept), withStatus({ recoveries }), decides('30m', 'Snapshot')];
+    const all = [saved, older, withRetained(...kept), withStatus({ recoveries }), decides('30m', 'Snapshot')];
     const o = cluster(['lost', 'lost', 'lost'], ...all);
-    expect(restoreInPlace.decide(o)).toBeUndefined();
-    expect(recoverQuorum.decide(o)).toBeUndefined();
-    const verdict = recoverQuorum.decide(asked({ survivor: nameOf('x') })(o));
+    expect(restoreInPlaceRule.decide(o)).toBeUndefined();
+    expect(recoverQuorumRule.decide(o)).toBeUndefined();
+    const verdict = recoverQuorumRule.decide(asked({ survivor: nameOf('x') })(o));
     const [step] = verdict?.kind === 'act' ? verdict.steps : [];
     expect(step).toMatchObject({ bootstrap: { survivors: [nameOf('x')], storage: { size: '16Gi' } } });
   });
 
   const begun = (...modifiers: readonly Modifier[]) =>
-    restoreInPlace.decide(
+    restoreInPlaceRule.decide(
       cluster(
         ['lost', 'lost', 'lost'],
         withStatus({ restore: { bootstrap } }),
@@ -317,7 +317,7 @@ describe('the last snapshot', () => {
   });
 });
 
-table(recoverQuorum, {
+testRuleTable(recoverQuorumRule, {
   'the spec decides where all others are lost for good': {
     given: cluster(twoLost, decides('30m')),
     says: { kind: 'act', reason: 'RecoveringQuorum', steps: ['ReplaceData shop-vvvvv'] },

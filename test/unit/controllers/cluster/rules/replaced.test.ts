@@ -1,9 +1,9 @@
 // The rule replaced: what the source of a switch says.
-import { rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
-import { replaced } from '../../../../../src/controllers/cluster/rules/objects/replaced.ts';
+import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
+import { replacedRule } from '../../../../../src/controllers/cluster/rules/objects/replaced.ts';
 import { annotations } from '../../../../../src/crd/labels.ts';
 import { clusterID, observed, withSpec, type Modifier } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const fenced: Modifier = (o) => ({ ...o, fence: { clusterID: 'beef' } });
 const noted =
@@ -19,9 +19,9 @@ const stored =
     return { ...o, history: { at: o.now, backup: {}, verdict, replacedBy } };
   };
 const recorded = withSpec({ backup: { history: { interval: '2s', keep: '72h' } } });
-const says = { kind: 'stalled', reason: 'Replaced', holds: rulesWithout('everything') } as const;
+const says = { kind: 'stalled', reason: 'Replaced', holds: rulesBlockedBy('everything') } as const;
 
-table(replaced, {
+testRuleTable(replacedRule, {
   'an ordinary cluster': { given: observed() },
   'a fence': { given: observed(fenced), says, mentions: ['beef'] },
   'an alarm whose roles are unknown': { given: observed((o) => ({ ...o, fence: 'unknown' })) },

@@ -7,44 +7,49 @@ import {
 } from '../../../../../src/controllers/cluster/desired/restore-pod.ts';
 import { restorePodInput } from '../../../../../src/controllers/cluster/gates/restore/restore.ts';
 import type { RestorePodFacts } from '../../../../../src/controllers/cluster/observed/restore/restore.ts';
-import type { Member } from '../../../../../src/controllers/cluster/observed/member.ts';
+import type { ObservedMember } from '../../../../../src/controllers/cluster/observed/member.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
-import { rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
-import { restore as rule } from '../../../../../src/controllers/cluster/rules/startup/restore.ts';
-import { retained } from '../../../../../src/controllers/cluster/rules/objects/retained.ts';
+import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
+import { restoreRule as rule } from '../../../../../src/controllers/cluster/rules/startup/restore.ts';
+import { retainedRule } from '../../../../../src/controllers/cluster/rules/objects/retained.ts';
 import { annotations } from '../../../../../src/crd/labels.ts';
 import { tlsSpec } from '../../../../support/loop/certificates.ts';
-import { found, fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
+import { foundSnapshot, fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
 import {
-  beingBorn,
+  bootstrapping,
   claim,
-  firstMembers,
-  held,
+  bootstrapStatus,
+  awaitingTicket,
   latch,
   member,
   nameOf,
   noPod,
   now,
   observed,
-  unborn,
+  beforeBootstrap,
   withSpec,
   withStatus,
 } from '../../../../support/builders/observed.ts';
-import { claims, leaves, left } from '../../../../support/builders/retained.ts';
-import { said, table } from '../../../../support/rule-table.ts';
+import { retainedClaimsOf, withRetained, retainedObject } from '../../../../support/builders/retained.ts';
+import { summarizeVerdict, testRuleTable } from '../../../../support/rule-table.ts';
 
-const bootstrap = { ...firstMembers, size: 1, members: [nameOf('a')], restore: fromSnapshot };
+const bootstrap = { ...bootstrapStatus, size: 1, members: [nameOf('a')], restore: fromSnapshot };
 
-const born = (...all: readonly Member[]): Observed =>
-  observed(beingBorn(...all), withSpec({ bootstrap: { restore: fromSnapshot } }), withStatus({ bootstrap }), (o) => ({
-    ...o,
-    restore: found,
-  }));
+const born = (...all: readonly ObservedMember[]): Observed =>
+  observed(
+    bootstrapping(...all),
+    withSpec({ bootstrap: { restore: fromSnapshot } }),
+    withStatus({ bootstrap }),
+    (o) => ({
+      ...o,
+      restore: foundSnapshot,
+    }),
+  );
 
 const waiting = member('a', noPod(), latch({ version: '3.6.16', restored: 'No' }));
 const restored = latch({ version: '3.6.16', restored: 'nightly.json' });
 
-function inputOf(o: Observed, m: Member): RestorePodInput {
+function inputOf(o: Observed, m: ObservedMember): RestorePodInput {
   const input = restorePodInput(o, bootstrap, m);
   if (input === undefined) throw new Error('the source is not known');
   return input;
@@ -52,7 +57,7 @@ function inputOf(o: Observed, m: Member): RestorePodInput {
 
 const podHash = restorePodHash(inputOf(born(waiting), waiting));
 
-const withPod = (m: Member, changes: Partial<RestorePodFacts> = {}): Member => ({
+const withPod = (m: ObservedMember, changes: Partial<RestorePodFacts> = {}): ObservedMember => ({
   ...m,
   restorePod: { uid: 'r', deleting: false, podHash, createdAt: now, state: 'working', message: '', ...changes },
 });
@@ -60,10 +65,10 @@ const withPod = (m: Member, changes: Partial<RestorePodFacts> = {}): Member => (
 const settings = desiredRestorePod(inputOf(born(waiting), waiting)).metadata?.annotations?.[annotations.settingsHash];
 const starting = { since: now, hasBegun: false, words: '', settings: settings ?? '' };
 
-const holds = rulesWithout(['running members']);
+const holds = rulesBlockedBy(['running members']);
 
-table(rule, {
-  'a cluster without a snapshot starts in another way': { given: observed(beingBorn(member('a'))) },
+testRuleTable(rule, {
+  'a cluster without a snapshot starts in another way': { given: observed(bootstrapping(member('a'))) },
   'first the PVC, with a note that keeps the member from starting': {
     given: born(),
     says: { kind: 'act', reason: 'CreatingMembers', steps: ['CreateClaim shop-aaaaa', 'ApplyService shop-aaaaa'] },
@@ -114,7 +119,7 @@ table(rule, {
     says: { kind: 'act', reason: 'RestoringSnapshot', steps: ['Latch shop-aaaaa'] },
   },
   'the member starts alone, and with a ticket that never starts it empty': {
-    given: born(member('a', held(), restored)),
+    given: born(member('a', awaitingTicket(), restored)),
     says: {
       kind: 'act',
       reason: 'StartingMembers',
@@ -127,7 +132,7 @@ test.each([[['shop-x']], [['shop-x', 'shop-y']]])(
   'a failed copy of %j asks for a correction before any loss',
   (survivors) => {
     const failed = withPod(waiting, { state: 'failed', message: 'copy ended with code 128' });
-    const record = { ...firstMembers, size: 1, members: [nameOf('a')], survivors };
+    const record = { ...bootstrapStatus, size: 1, members: [nameOf('a')], survivors };
     const o = withStatus({ bootstrap: record })(born(failed));
     const input = restorePodInput(o, record, failed);
     const current = withPod(waiting, {
@@ -159,18 +164,24 @@ describe('while the node of the Pod that restores does not answer', () => {
 });
 
 test('a PVC that got the data of a snapshot is never deleted as unused', () => {
-  const noted = left('Claim', 'q', { latch: { version: '3.6.16', restored: 'nightly.json' } });
-  expect(said(retained, observed(unborn, leaves(noted)))?.reason).toBe('RetainedPVCs');
+  const noted = retainedObject('Claim', 'q', { latch: { version: '3.6.16', restored: 'nightly.json' } });
+  expect(summarizeVerdict(retainedRule, observed(beforeBootstrap, withRetained(noted)))?.reason).toBe('RetainedPVCs');
 });
 
 test('a PVC that got only a part of the data is deleted: no member can use it', () => {
-  const half = left('Claim', 'q', { latch: { version: '3.6.16', restored: 'No' } });
-  expect(said(retained, observed(unborn, leaves(half)))?.reason).toBe('DeletingUnusedPVCs');
+  const half = retainedObject('Claim', 'q', { latch: { version: '3.6.16', restored: 'No' } });
+  expect(summarizeVerdict(retainedRule, observed(beforeBootstrap, withRetained(half)))?.reason).toBe(
+    'DeletingUnusedPVCs',
+  );
 });
 
 test('beside old PVCs, the action says how to start with the snapshot', () => {
-  const asked = retained.decide(
-    observed(unborn, leaves(...claims('q')), withSpec({ bootstrap: { restore: fromSnapshot } })),
+  const asked = retainedRule.decide(
+    observed(
+      beforeBootstrap,
+      withRetained(...retainedClaimsOf('q')),
+      withSpec({ bootstrap: { restore: fromSnapshot } }),
+    ),
   );
   expect(asked?.action).toContain('spec.bootstrap.restore');
 });

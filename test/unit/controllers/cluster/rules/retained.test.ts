@@ -1,102 +1,123 @@
 // PVCs and Pods that an old cluster with the same name left: taken over, ignored, or reported to the user.
 import { describe, expect, test } from '@jest/globals';
-import { retained } from '../../../../../src/controllers/cluster/rules/objects/retained.ts';
-import { rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
+import { retainedRule } from '../../../../../src/controllers/cluster/rules/objects/retained.ts';
+import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
 import {
-  firstMembers,
+  bootstrapStatus,
   latch,
   member,
   members,
   nameOf,
   noPod,
   observed,
-  unborn,
+  beforeBootstrap,
   voter,
   withStatus,
 } from '../../../../support/builders/observed.ts';
-import { claims, leaves, left, owned, ran, says } from '../../../../support/builders/retained.ts';
-import { table } from '../../../../support/rule-table.ts';
+import {
+  retainedClaimsOf,
+  withRetained,
+  retainedObject,
+  ownedPod,
+  startedLatch,
+  withRetainedClaimsPolicy,
+} from '../../../../support/builders/retained.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
-const all = rulesWithout('everything');
+const all = rulesBlockedBy('everything');
 
-const unused = (short: string) => left('Claim', short, { latch: { version: '3.6.16' } });
+const unused = (short: string) => retainedObject('Claim', short, { latch: { version: '3.6.16' } });
 
 describe('without bootstrap.retainedClaims', () => {
-  table(retained, {
+  testRuleTable(retainedRule, {
     'PVCs that no member ever used are deleted': {
-      given: observed(unborn, leaves(unused('q'), ...claims('r'))),
+      given: observed(beforeBootstrap, withRetained(unused('q'), ...retainedClaimsOf('r'))),
       says: { kind: 'act', reason: 'DeletingUnusedPVCs', steps: ['DeleteClaim shop-qqqqq'] },
     },
     'a PVC that another tool created, or that still has a Pod, is not deleted': {
-      given: observed(unborn, leaves(left('Claim', 'q', { latch: {} }), unused('r'), owned('r'))),
+      given: observed(
+        beforeBootstrap,
+        withRetained(retainedObject('Claim', 'q', { latch: {} }), unused('r'), ownedPod('r')),
+      ),
       says: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
       names: ['shop-rrrrr'],
       commands: ['kubectl -n prod delete pod/shop-rrrrr'],
     },
     'there was no old cluster': {
-      given: observed(unborn),
+      given: observed(beforeBootstrap),
     },
     'PVCs of an old cluster stop the creation: the user must choose': {
-      given: observed(unborn, leaves(...claims('q'))),
+      given: observed(beforeBootstrap, withRetained(...retainedClaimsOf('q'))),
       says: { kind: 'stalled', reason: 'RetainedPVCs', holds: all },
       names: ['shop-qqqqq'],
       commands: [],
     },
     'a creation that has begun continues': {
       given: observed(
-        unborn,
-        leaves(...claims('q')),
-        withStatus({ bootstrap: { ...firstMembers, size: 1, members: [nameOf('a')] } }),
+        beforeBootstrap,
+        withRetained(...retainedClaimsOf('q')),
+        withStatus({ bootstrap: { ...bootstrapStatus, size: 1, members: [nameOf('a')] } }),
       ),
     },
     'after the creation, PVCs of another etcd cluster are ignored': {
-      given: observed(leaves(left('Claim', 'q', { latch: ran('c9') }))),
+      given: observed(withRetained(retainedObject('Claim', 'q', { latch: startedLatch('c9') }))),
     },
     'Pods of the old cluster: Kubernetes deletes them first': {
-      given: observed(unborn, leaves(owned('q'), owned('r', { deleting: true }))),
+      given: observed(beforeBootstrap, withRetained(ownedPod('q'), ownedPod('r', { deleting: true }))),
       says: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
       names: ['shop-qqqqq', 'shop-rrrrr'],
       commands: ['kubectl -n prod delete pod/shop-qqqqq pod/shop-rrrrr'],
     },
     'PVCs that are being deleted: the new cluster waits': {
-      given: observed(unborn, leaves(left('Claim', 'q', { deleting: true }), ...claims('r'))),
+      given: observed(
+        beforeBootstrap,
+        withRetained(retainedObject('Claim', 'q', { deleting: true }), ...retainedClaimsOf('r')),
+      ),
       says: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
       names: ['shop-qqqqq'],
       commands: ['kubectl -n prod delete pvc/shop-qqqqq'],
     },
     'the status was lost during the creation: the user must create the cluster again': {
-      given: observed(unborn, members({ ...member('a', noPod()), latch: { version: '3.6.16' } })),
+      given: observed(beforeBootstrap, members({ ...member('a', noPod()), latch: { version: '3.6.16' } })),
       says: { kind: 'stalled', reason: 'StatusLost', holds: all },
       commands: ['kubectl -n prod delete etcdclusters.etcdoperator.dev/shop pvc/shop-aaaaa'],
     },
     'the status was lost after the creation: the PVCs have the cluster ID': {
       given: observed(
-        unborn,
+        beforeBootstrap,
         members(member('a', noPod(), latch({ version: '3.6.16', clusterID: 'c1' }))),
-        leaves(left('Claim', 'q', { latch: ran('c9') })),
+        withRetained(retainedObject('Claim', 'q', { latch: startedLatch('c9') })),
       ),
     },
   });
 });
 
 describe('bootstrap.retainedClaims: Ignore', () => {
-  table(retained, {
+  testRuleTable(retainedRule, {
     'the new cluster starts beside the PVCs': {
-      given: observed(unborn, says('Ignore'), leaves(...claims('q', 'r'))),
+      given: observed(beforeBootstrap, withRetainedClaimsPolicy('Ignore'), withRetained(...retainedClaimsOf('q', 'r'))),
     },
     'the new cluster starts beside Pods that are being deleted': {
-      given: observed(unborn, says('Ignore'), leaves(...claims('q'), owned('q', { deleting: true }))),
+      given: observed(
+        beforeBootstrap,
+        withRetainedClaimsPolicy('Ignore'),
+        withRetained(...retainedClaimsOf('q'), ownedPod('q', { deleting: true })),
+      ),
     },
   });
 });
 
 describe('bootstrap.retainedClaims: Adopt', () => {
-  table(retained, {
+  testRuleTable(retainedRule, {
     'there is nothing to take over': {
-      given: observed(unborn, says('Adopt')),
+      given: observed(beforeBootstrap, withRetainedClaimsPolicy('Adopt')),
     },
     'the PVCs of one etcd cluster are taken over': {
-      given: observed(unborn, says('Adopt'), leaves(...claims('p', 'q', 'r'))),
+      given: observed(
+        beforeBootstrap,
+        withRetainedClaimsPolicy('Adopt'),
+        withRetained(...retainedClaimsOf('p', 'q', 'r')),
+      ),
       says: {
         kind: 'act',
         reason: 'Adopting',
@@ -105,9 +126,9 @@ describe('bootstrap.retainedClaims: Adopt', () => {
     },
     'only the data from before a recovery is left: how to continue with it': {
       given: observed(
-        unborn,
-        says('Adopt'),
-        leaves(left('Claim', 'p', { latch: { ...ran('c1'), removed: 'Superseded' } })),
+        beforeBootstrap,
+        withRetainedClaimsPolicy('Adopt'),
+        withRetained(retainedObject('Claim', 'p', { latch: { ...startedLatch('c1'), removed: 'Superseded' } })),
       ),
       says: { kind: 'stalled', reason: 'RetainedPVCs', holds: all },
       names: ['shop-ppppp'],
@@ -115,12 +136,12 @@ describe('bootstrap.retainedClaims: Adopt', () => {
     },
     'members that never started or were removed are not taken over': {
       given: observed(
-        unborn,
-        says('Adopt'),
-        leaves(
-          ...claims('p'),
-          left('Claim', 'q', { latch: { version: '3.6.16', claimUID: 'claim-q' } }),
-          left('Claim', 'r', { latch: { ...ran('c1'), removed: 'Scaled' } }),
+        beforeBootstrap,
+        withRetainedClaimsPolicy('Adopt'),
+        withRetained(
+          ...retainedClaimsOf('p'),
+          retainedObject('Claim', 'q', { latch: { version: '3.6.16', claimUID: 'claim-q' } }),
+          retainedObject('Claim', 'r', { latch: { ...startedLatch('c1'), removed: 'Scaled' } }),
         ),
       ),
       says: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-ppppp'] },
@@ -128,27 +149,34 @@ describe('bootstrap.retainedClaims: Adopt', () => {
     },
     'copies of PVCs are not taken over: their members would never start, and count against quorum': {
       given: observed(
-        unborn,
-        says('Adopt'),
-        leaves(
-          left('Claim', 'p', { latch: { ...ran('c1'), claimUID: 'claim-p' } }),
-          left('Claim', 'q', { latch: { ...ran('c1'), claimUID: 'claim-p' } }),
+        beforeBootstrap,
+        withRetainedClaimsPolicy('Adopt'),
+        withRetained(
+          retainedObject('Claim', 'p', { latch: { ...startedLatch('c1'), claimUID: 'claim-p' } }),
+          retainedObject('Claim', 'q', { latch: { ...startedLatch('c1'), claimUID: 'claim-p' } }),
         ),
       ),
       says: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-ppppp'] },
       printed: true,
     },
     'Pods of the old cluster are still being deleted: the new cluster waits': {
-      given: observed(unborn, says('Adopt'), leaves(...claims('p', 'q'), owned('q', { deleting: true }))),
+      given: observed(
+        beforeBootstrap,
+        withRetainedClaimsPolicy('Adopt'),
+        withRetained(...retainedClaimsOf('p', 'q'), ownedPod('q', { deleting: true })),
+      ),
       says: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
       names: ['shop-qqqqq'],
       commands: ['kubectl -n prod delete pod/shop-qqqqq'],
     },
     'PVCs of two etcd clusters: none is taken over': {
       given: observed(
-        unborn,
-        says('Adopt'),
-        leaves(...claims('p', 'q'), left('Claim', 'r', { latch: ran('c9'), clusterUID: 'still earlier' })),
+        beforeBootstrap,
+        withRetainedClaimsPolicy('Adopt'),
+        withRetained(
+          ...retainedClaimsOf('p', 'q'),
+          retainedObject('Claim', 'r', { latch: startedLatch('c9'), clusterUID: 'still earlier' }),
+        ),
       ),
       says: { kind: 'stalled', reason: 'SeveralOldClusters', holds: all },
       names: ['shop-ppppp', 'shop-qqqqq', 'shop-rrrrr'],
@@ -156,18 +184,21 @@ describe('bootstrap.retainedClaims: Adopt', () => {
     },
     'a removed member of another etcd cluster does not count as a second cluster': {
       given: observed(
-        unborn,
-        says('Adopt'),
-        leaves(...claims('p'), left('Claim', 'r', { latch: { ...ran('c9'), removed: 'Replaced' } })),
+        beforeBootstrap,
+        withRetainedClaimsPolicy('Adopt'),
+        withRetained(
+          ...retainedClaimsOf('p'),
+          retainedObject('Claim', 'r', { latch: { ...startedLatch('c9'), removed: 'Replaced' } }),
+        ),
       ),
       says: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-ppppp'] },
       names: ['shop-ppppp', 'shop-rrrrr'],
     },
     'no empty cluster starts where the user expects data': {
       given: observed(
-        unborn,
-        says('Adopt'),
-        leaves(left('Claim', 'q', { latch: { version: '3.6.16', claimUID: 'claim-q' } })),
+        beforeBootstrap,
+        withRetainedClaimsPolicy('Adopt'),
+        withRetained(retainedObject('Claim', 'q', { latch: { version: '3.6.16', claimUID: 'claim-q' } })),
       ),
       says: { kind: 'stalled', reason: 'RetainedPVCs', holds: all },
       commands: [],
@@ -175,20 +206,20 @@ describe('bootstrap.retainedClaims: Adopt', () => {
     },
     'an interrupted adoption continues, also with Ignore': {
       given: observed(
-        unborn,
-        says('Ignore'),
-        members(member('p', noPod(), latch(ran('c1')))),
-        leaves(...claims('q', 'r')),
+        beforeBootstrap,
+        withRetainedClaimsPolicy('Ignore'),
+        members(member('p', noPod(), latch(startedLatch('c1')))),
+        withRetained(...retainedClaimsOf('q', 'r')),
       ),
       says: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-qqqqq', 'AdoptClaim shop-rrrrr'] },
     },
     'an interrupted adoption continues by the cluster ID in the status': {
-      given: observed(unborn, withStatus({ clusterID: 'c1' }), leaves(...claims('q'))),
+      given: observed(beforeBootstrap, withStatus({ clusterID: 'c1' }), withRetained(...retainedClaimsOf('q'))),
       says: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-qqqqq'] },
     },
   });
 });
 
 test('voters of this cluster are not taken over', () => {
-  expect(retained.decide(observed(members(member('a', voter()))))).toBeUndefined();
+  expect(retainedRule.decide(observed(members(member('a', voter()))))).toBeUndefined();
 });

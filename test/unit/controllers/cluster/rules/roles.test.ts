@@ -1,5 +1,5 @@
 // The role label and the readiness gate of Pods follow etcd.
-import { roles } from '../../../../../src/controllers/cluster/rules/members/roles.ts';
+import { rolesRule } from '../../../../../src/controllers/cluster/rules/members/roles.ts';
 import {
   down,
   latched,
@@ -13,8 +13,8 @@ import {
   voter,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
-import { connectedTo, probing, since } from '../../../../support/builders/fates.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { connectedTo, probing, timerRunningFor } from '../../../../support/builders/fates.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 /** Ready, and connected to these members. */
 const serving = (short: string, ...peers: readonly string[]) => member(short, voter(), connectedTo(...peers));
@@ -30,7 +30,7 @@ const removing = latched({ removed: 'Scaled' });
 const notConnected = { kind: 'wait', reason: 'WaitingForConnections', holds: [] } as const;
 const gateOnly = { kind: 'act', reason: 'UpdatingPods', steps: ['SetInQuorum shop-bbbbb'] } as const;
 
-table(roles, {
+testRuleTable(rolesRule, {
   'correct labels and gates stay': {
     given: observed(),
   },
@@ -70,14 +70,14 @@ table(roles, {
   'a peer that is reported as inactive, but whose probes succeed, is connected': {
     given: observed(
       members(serving('a', 'b', 'c'), back('b', probing({ c1: 4 }, 'a')), serving('c', 'a', 'b')),
-      since('probes b1 c1 4', 10_000),
+      timerRunningFor('probes b1 c1 4', 10_000),
     ),
     says: gateOnly,
   },
   'probes count as successful only after the time in which a failed one is repeated': {
     given: observed(
       members(serving('a', 'b', 'c'), back('b', probing({ c1: 4 }, 'a')), serving('c', 'a', 'b')),
-      since('probes b1 c1 4', 9_999),
+      timerRunningFor('probes b1 c1 4', 9_999),
     ),
     says: notConnected,
     names: ['shop-bbbbb', 'shop-ccccc'],
@@ -85,7 +85,7 @@ table(roles, {
   'probes do not count as successful while new results keep coming': {
     given: observed(
       members(serving('a', 'b', 'c'), back('b', probing({ c1: 6 }, 'a')), serving('c', 'a', 'b')),
-      since('probes b1 c1 4', 10_000),
+      timerRunningFor('probes b1 c1 4', 10_000),
     ),
     says: notConnected,
     names: ['shop-bbbbb', 'shop-ccccc'],

@@ -1,8 +1,8 @@
 // A member that is down gets a changed spec first: perhaps that repairs it. If not, the member is replaced as usual.
 import { expect, test } from '@jest/globals';
-import { leavingOf } from '../../../../../src/controllers/cluster/gates/leaving.ts';
+import { departureOf } from '../../../../../src/controllers/cluster/gates/leaving.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
-import { rollout } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
 import { connectedTo, downFor, nodeIs } from '../../../../support/builders/fates.ts';
 import {
   down,
@@ -19,21 +19,21 @@ import {
   type MemberModifier,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
-import { closedUntil2, earlier, waits } from '../../../../support/builders/rollouts.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { closedUntil2, outdatedPod, waits } from '../../../../support/builders/rollouts.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const killed = 'etcd ended with code 137 (OOMKilled)';
 
 /** The other members are connected to each other, and have the old spec. */
 const withC = (...c: readonly MemberModifier[]): Modifier =>
   members(
-    member('a', voter(), connectedTo('b'), earlier),
-    member('b', voter(), connectedTo('a'), earlier),
-    member('c', voter(), earlier, down(killed), ...c),
+    member('a', voter(), connectedTo('b'), outdatedPod),
+    member('b', voter(), connectedTo('a'), outdatedPod),
+    member('c', voter(), outdatedPod, down(killed), ...c),
   );
 const first = { kind: 'act', reason: 'RestartingMember', steps: ['DeletePod shop-ccccc'] } as const;
 
-table(rollout, {
+testRuleTable(rolloutRule, {
   'a member that is down restarts first': { given: observed(withC(), downFor('c', 30_000)), says: first },
   'a member without a node restarts first': {
     given: observed(withC(pending('Unschedulable: 3 Insufficient memory')), downFor('c', 30_000)),
@@ -65,9 +65,9 @@ table(rollout, {
   'no early restart while another member is connected to it': {
     given: observed(
       members(
-        member('a', voter(), connectedTo('b', 'c'), earlier),
-        member('b', voter(), connectedTo('a'), earlier),
-        member('c', voter(), earlier, down(killed)),
+        member('a', voter(), connectedTo('b', 'c'), outdatedPod),
+        member('b', voter(), connectedTo('a'), outdatedPod),
+        member('c', voter(), outdatedPod, down(killed)),
       ),
       downFor('c', 30_000),
     ),
@@ -82,7 +82,7 @@ table(rollout, {
 
 const today = pod({ podHash: observed().members[0]?.pod?.podHash ?? '' });
 const madeAt = (ago: number): MemberModifier => pod({ createdAt: moment - ago });
-const fateIn = (o: Observed) => o.members.flatMap((m) => leavingOf(o, m)?.kind ?? [])[0];
+const fateIn = (o: Observed) => o.members.flatMap((m) => departureOf(o, m)?.kind ?? [])[0];
 
 test.each([
   { title: 'that was down before its new Pod', since: 300_000, made: 285_000, fate: 'Dead' },

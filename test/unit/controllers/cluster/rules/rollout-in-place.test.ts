@@ -1,6 +1,6 @@
 // A new image in the same Pod: when the next member restarts before the kubelet reports Ready.
 import type { V1PodDisruptionBudgetStatus } from '@kubernetes/client-node';
-import { rollout } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
 import type { Raw } from '../../../../../src/kube/objects.ts';
 import { nodeIs } from '../../../../support/builders/fates.ts';
 import {
@@ -13,14 +13,14 @@ import {
   type Modifier,
 } from '../../../../support/builders/observed.ts';
 import { waits } from '../../../../support/builders/rollouts.ts';
-import { table } from '../../../../support/rule-table.ts';
-import { at, wants } from '../../../../support/builders/versions.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
+import { voterAt, wantsVersion } from '../../../../support/builders/versions.ts';
 
 const led = { leader: 'c1' };
-const old = (short: string, ...modifiers: readonly MemberModifier[]) => at('3.6.15', short, led, ...modifiers);
-const now = (short: string, ...modifiers: readonly MemberModifier[]) => at('3.6.16', short, led, ...modifiers);
+const old = (short: string, ...modifiers: readonly MemberModifier[]) => voterAt('3.6.15', short, led, ...modifiers);
+const now = (short: string, ...modifiers: readonly MemberModifier[]) => voterAt('3.6.16', short, led, ...modifiers);
 const notReady = pod({ ready: false, containersReady: false, needsProbes: true });
-const patch = wants('3.6.16');
+const patch = wantsVersion('3.6.16');
 
 type Counts = Partial<Raw<V1PodDisruptionBudgetStatus>>;
 const budget =
@@ -38,7 +38,7 @@ const restarts = {
 
 const frozen = waits('WaitingForBudget');
 
-table(rollout, {
+testRuleTable(rolloutRule, {
   'the first member with the new image must be Ready': {
     given: observed(members(old('a'), now('b', notReady), old('c')), patch),
     says: waits('RollingOut'),

@@ -1,11 +1,11 @@
 // A change that needs new Pods: the next member restarts before the kubelet reports Ready.
 import type { V1PodDisruptionBudgetStatus } from '@kubernetes/client-node';
-import { rollout } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
 import type { Raw } from '../../../../../src/kube/objects.ts';
 import { nodeIs } from '../../../../support/builders/fates.ts';
 import { members, observed, pod, running, withSpec, type Modifier } from '../../../../support/builders/observed.ts';
-import { now, old, restarts, waits } from '../../../../support/builders/rollouts.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { upToDate, outdated, restarts, waits } from '../../../../support/builders/rollouts.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const probed = pod({ ready: false });
 const notReady = pod({ ready: false, containersReady: false });
@@ -26,49 +26,62 @@ const disrupted = (...names: readonly string[]): Counts => ({
 
 const frozen = waits('WaitingForBudget');
 const third = (...steps: readonly string[]) => ({ ...restarts('shop-bbbbb'), steps });
-const last = members(old('b'), now('a', notReady), now('c'));
+const last = members(outdated('b'), upToDate('a', notReady), upToDate('c'));
 
 const waitsForFirst = waits('RollingOut');
 
 const cordoned = { cordoned: true };
 
-table(rollout, {
+testRuleTable(rolloutRule, {
   'a member on a cordoned node is last': {
-    given: observed(members(old('a'), old('b'), old('c')), nodeIs('b', cordoned)),
+    given: observed(members(outdated('a'), outdated('b'), outdated('c')), nodeIs('b', cordoned)),
     says: restarts('shop-ccccc'),
   },
   'a member on a cordoned node does not restart: its new Pod finds no node': {
-    given: observed(members(now('c'), old('a'), now('b')), nodeIs('a', cordoned)),
+    given: observed(members(upToDate('c'), outdated('a'), upToDate('b')), nodeIs('a', cordoned)),
     says: waits('WaitingForNode'),
     names: ['shop-aaaaa'],
     commands: ['kubectl uncordon node-a'],
   },
   'the first member with the new spec answers at the port of the probes, so the next one restarts': {
-    given: observed(members(old('b'), now('a', notReady), old('c')), budget()),
+    given: observed(members(outdated('b'), upToDate('a', notReady), outdated('c')), budget()),
     says: { ...restarts('shop-bbbbb'), steps: ['CountDisruption shop-bbbbb'] },
     mentions: ['2 of 3'],
   },
   'without an answer there, its probes must succeed': {
-    given: observed(members(old('b'), now('a', notReady, running({ raftAppliedIndex: 1000 })), old('c')), budget()),
+    given: observed(
+      members(outdated('b'), upToDate('a', notReady, running({ raftAppliedIndex: 1000 })), outdated('c')),
+      budget(),
+    ),
     says: waitsForFirst,
     names: ['shop-aaaaa'],
     mentions: ['1 of 3'],
   },
   'its probes must succeed if others have added containers': {
-    given: observed(members(old('b'), now('a', notReady, pod({ needsProbes: true })), old('c')), budget()),
+    given: observed(
+      members(outdated('b'), upToDate('a', notReady, pod({ needsProbes: true })), outdated('c')),
+      budget(),
+    ),
     says: waitsForFirst,
   },
   'one of two members restarts only while the other one is Ready': {
-    given: observed(members(old('b'), now('a', notReady)), withSpec({ size: 2 }), budget({ currentHealthy: 1 })),
+    given: observed(
+      members(outdated('b'), upToDate('a', notReady)),
+      withSpec({ size: 2 }),
+      budget({ currentHealthy: 1 }),
+    ),
     says: waits('RollingOut'),
     mentions: ['1 of 2'],
   },
   'the operator does not wait until the kubelet reports Ready': {
-    given: observed(members(now('a', probed), old('b'), old('c')), budget()),
+    given: observed(members(upToDate('a', probed), outdated('b'), outdated('c')), budget()),
     says: { ...restarts('shop-bbbbb'), steps: ['CountDisruption shop-bbbbb'] },
   },
   'no restart while clients reach no other member': {
-    given: observed(members(now('a', notReady), old('b'), now('c', probed)), budget({ currentHealthy: 1 })),
+    given: observed(
+      members(upToDate('a', notReady), outdated('b'), upToDate('c', probed)),
+      budget({ currentHealthy: 1 }),
+    ),
     says: frozen,
     names: ['shop-bbbbb'],
   },
@@ -82,16 +95,19 @@ table(rollout, {
     says: third('DeletePod shop-bbbbb'),
   },
   'a counted Pod is deleted also if the others are Ready meanwhile': {
-    given: observed(members(old('b'), now('a'), now('c')), budget({ ...disrupted('shop-bbbbb'), currentHealthy: 2 })),
+    given: observed(
+      members(outdated('b'), upToDate('a'), upToDate('c')),
+      budget({ ...disrupted('shop-bbbbb'), currentHealthy: 2 }),
+    ),
     says: third('DeletePod shop-bbbbb'),
   },
   'a counted Pod goes first, also if the order of the members has changed since': {
-    given: observed(members(now('a', probed), old('b'), old('c')), budget(disrupted('shop-ccccc'))),
+    given: observed(members(upToDate('a', probed), outdated('b'), outdated('c')), budget(disrupted('shop-ccccc'))),
     says: { ...restarts('shop-ccccc'), steps: ['DeletePod shop-ccccc'] },
   },
   'a counted Pod stays while another member is not well': {
     given: observed(
-      members(old('b'), now('a', notReady, pod({ deleting: true })), now('c')),
+      members(outdated('b'), upToDate('a', notReady, pod({ deleting: true })), upToDate('c')),
       budget(disrupted('shop-bbbbb')),
     ),
     says: waits('RollingOut'),

@@ -1,7 +1,7 @@
 // When a member gets other resources in its running Pod. A lower memory limit can kill etcd, so it waits like a restart.
-import { hashesOf } from '../../../../../src/controllers/cluster/desired/pod.ts';
+import { podHashesOf } from '../../../../../src/controllers/cluster/desired/pod.ts';
 import type { ResourceFacts } from '../../../../../src/controllers/cluster/observed/resources.ts';
-import { rollout } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
 import { connectedTo } from '../../../../support/builders/fates.ts';
 import {
   down,
@@ -13,8 +13,8 @@ import {
   withSpec,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
-import { closedUntil2, now, restarts, waits } from '../../../../support/builders/rollouts.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { closedUntil2, upToDate, restarts, waits } from '../../../../support/builders/rollouts.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 import { exampleSpec, settings } from '../desired/example.ts';
 
 const limited = (memory: string) => ({ requests: { cpu: '100m', memory: '256Mi' }, limits: { memory } });
@@ -23,10 +23,10 @@ const [lower, higher] = [withSpec({ resources: limited('512Mi') }), withSpec({ r
 /** Without a note, as older operators made Pods. */
 const has = (memory: string, facts: Partial<ResourceFacts> = {}): MemberModifier => {
   const resources = limited(memory);
-  const podHash = hashesOf(exampleSpec({ resources }), settings, '3.6.16').pod;
+  const podHash = podHashesOf(exampleSpec({ resources }), settings, '3.6.16').pod;
   return pod({ podHash, resources: { asked: resources, actual: resources, ...facts } });
 };
-const old = (short: string, ...modifiers: readonly MemberModifier[]) => now(short, has('1Gi'), ...modifiers);
+const old = (short: string, ...modifiers: readonly MemberModifier[]) => upToDate(short, has('1Gi'), ...modifiers);
 const lowered = (seconds: number, facts: Partial<ResourceFacts> = {}) =>
   has('512Mi', { resized: { at: moment - seconds * 1000, container: 'container-b' }, ...facts });
 const withB = (...modifiers: readonly MemberModifier[]) => members(old('a'), old('b', ...modifiers), old('c'));
@@ -39,7 +39,7 @@ const resizes = (name: string) =>
     steps: [`NoteResize ${name}`, `ResizePod ${name}`, `NoteResize ${name}`],
   }) as const;
 
-table(rollout, {
+testRuleTable(rolloutRule, {
   'a follower is first': { given: observed(lower, withB()), says: resizes('shop-bbbbb') },
   'a higher limit needs no window': { given: observed(higher, closedUntil2, withB()), says: resizes('shop-bbbbb') },
   'a lower limit waits for a window': {
@@ -62,7 +62,7 @@ table(rollout, {
   'a lower limit waits until the others are connected': {
     given: observed(
       lower,
-      members(old('a'), now('b', lowered(90), connectedTo('a')), now('c', lowered(90), connectedTo('a'))),
+      members(old('a'), upToDate('b', lowered(90), connectedTo('a')), upToDate('c', lowered(90), connectedTo('a'))),
     ),
     says: waits('WaitingForConnections'),
   },
@@ -78,7 +78,7 @@ table(rollout, {
   },
   'and then follows': { given: observed(lower, withB(lowered(30))), says: resizes('shop-ccccc') },
   'the leader hands over first': {
-    given: observed(lower, members(old('a'), now('b', lowered(90)), now('c', lowered(30)))),
+    given: observed(lower, members(old('a'), upToDate('b', lowered(90)), upToDate('c', lowered(30)))),
     says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
   },
   'after the kernel has killed a resized member, the others restart': {

@@ -1,8 +1,8 @@
 // Changes wait for a maintenance window before each member. Repairs do not wait.
-import { rollout } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
-import { connectedTo, since } from '../../../../support/builders/fates.ts';
+import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { connectedTo, timerRunningFor } from '../../../../support/builders/fates.ts';
 import {
-  held,
+  awaitingTicket,
   latched,
   learner,
   member,
@@ -17,17 +17,17 @@ import {
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
 import {
-  others,
-  earlier,
-  now,
-  old,
-  all,
+  otherVoters,
+  outdatedPod,
+  upToDate,
+  outdated,
+  allOutdated,
   restarts,
   waits,
-  windows,
+  withWindow,
   closedUntil2,
 } from '../../../../support/builders/rollouts.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const inMemory = (short: string, ...modifiers: readonly MemberModifier[]) =>
   member(
@@ -35,59 +35,63 @@ const inMemory = (short: string, ...modifiers: readonly MemberModifier[]) =>
     noClaim(),
     voter(),
     latched({ version: '3.6.16' }),
-    connectedTo(...others(short)),
-    earlier,
+    connectedTo(...otherVoters(short)),
+    outdatedPod,
     ...modifiers,
   );
 
-table(rollout, {
+testRuleTable(rolloutRule, {
   'no restart outside maintenance windows': {
-    given: observed(closedUntil2, all),
+    given: observed(closedUntil2, allOutdated),
     says: waits('WaitingForWindow'),
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     mentions: ['2026-01-01T02:00:00Z'],
     waitsMs: 7_200_000,
   },
   'the rollout stops between two members when the window closes': {
-    given: observed(closedUntil2, members(old('a'), now('b'), old('c'))),
+    given: observed(closedUntil2, members(outdated('a'), upToDate('b'), outdated('c'))),
     says: waits('WaitingForWindow'),
     names: ['shop-aaaaa', 'shop-ccccc'],
     mentions: ['2026-01-01T02:00:00Z'],
     waitsMs: 7_200_000,
   },
   'waits for the last restarted member, not for the window': {
-    given: observed(closedUntil2, members(old('a'), now('b', unreachable()), old('c'))),
+    given: observed(closedUntil2, members(outdated('a'), upToDate('b', unreachable()), outdated('c'))),
     says: waits('RollingOut'),
     names: ['shop-bbbbb'],
   },
   'members restart while a window is open': {
-    given: observed(windows('0 0 * * *'), all),
+    given: observed(withWindow('0 0 * * *'), allOutdated),
     says: restarts('shop-bbbbb'),
   },
   'a member that does not work restarts at once': {
     given: observed(
       closedUntil2,
-      members(old('a'), old('b'), old('c', running({ linearizable: false, linearizableError: 'it hangs' }))),
-      since('unwell c1', 30_000),
+      members(
+        outdated('a'),
+        outdated('b'),
+        outdated('c', running({ linearizable: false, linearizableError: 'it hangs' })),
+      ),
+      timerRunningFor('unwell c1', 30_000),
     ),
     says: { kind: 'act', reason: 'RestartingMember', steps: ['DeletePod shop-ccccc'] },
   },
   'a window that never opens': {
-    given: observed(windows('0 0 30 2 *'), all),
+    given: observed(withWindow('0 0 30 2 *'), allOutdated),
     says: waits('WaitingForWindow'),
     printed: true,
   },
   'an unfinished downgrade stops new members until the window opens': {
     given: observed(
       closedUntil2,
-      members(old('a', running({ downgradeTo: '3.5', activePeers: ['b1', 'c1'] })), old('b'), old('c')),
+      members(outdated('a', running({ downgradeTo: '3.5', activePeers: ['b1', 'c1'] })), outdated('b'), outdated('c')),
     ),
     says: waits('WaitingForWindow'),
     waitsMs: 7_200_000,
     printed: true,
   },
   'the only voter waits for a window': {
-    given: observed(withSpec({ size: 1 }), closedUntil2, members(member('a', voter(), earlier))),
+    given: observed(withSpec({ size: 1 }), closedUntil2, members(member('a', voter(), outdatedPod))),
     says: waits('WaitingForWindow'),
     names: ['shop-aaaaa'],
     mentions: ['2026-01-01T02:00:00Z'],
@@ -97,7 +101,7 @@ table(rollout, {
     given: observed(
       withSpec({ size: 1 }),
       closedUntil2,
-      members(member('a', voter(), earlier), member('d', learner())),
+      members(member('a', voter(), outdatedPod), member('d', learner())),
     ),
   },
   'the replacement of a lost member does not start a rollout': {
@@ -108,7 +112,7 @@ table(rollout, {
         inMemory('a'),
         inMemory('b'),
         { ...inMemory('c', noPod()), claimGone: true, podGone: true },
-        member('d', noClaim(), held()),
+        member('d', noClaim(), awaitingTicket()),
       ),
     ),
     says: waits('WaitingToRestart'),

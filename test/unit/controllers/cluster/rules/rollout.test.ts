@@ -1,12 +1,12 @@
 // A changed spec reaches the members one at a time, and stops where it does harm.
-import { rollout } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
-import { goingVoter, movedAway, since } from '../../../../support/builders/fates.ts';
-import { noSpace } from '../../../../support/builders/full.ts';
+import { voterOnDeletedClaim, leadershipMovedFrom, timerRunningFor } from '../../../../support/builders/fates.ts';
+import { noSpaceAlarms } from '../../../../support/builders/full.ts';
 import {
   exited,
-  held,
-  imagesSeen,
+  awaitingTicket,
+  imagesVerified,
   latched,
   learner,
   member,
@@ -22,8 +22,15 @@ import {
   type MemberModifier,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
-import { earlier, now, old, all, restarts, waits } from '../../../../support/builders/rollouts.ts';
-import { table } from '../../../../support/rule-table.ts';
+import {
+  outdatedPod,
+  upToDate,
+  outdated,
+  allOutdated,
+  restarts,
+  waits,
+} from '../../../../support/builders/rollouts.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const budgetAllows =
   (disruptionsAllowed: number): Modifier =>
@@ -40,26 +47,30 @@ const budgetCounted = (generation: number, observedGeneration: number): Modifier
 };
 
 const filled: MemberModifier = (m) =>
-  m.answer.reachable ? { ...m, answer: { ...m.answer, alarms: noSpace('b1') } } : m;
-const full = (short: string) => now(short, filled);
+  m.answer.reachable ? { ...m, answer: { ...m.answer, alarms: noSpaceAlarms('b1') } } : m;
+const full = (short: string) => upToDate(short, filled);
 
-const allNow = members(now('a'), now('b'), now('c'));
+const allNow = members(upToDate('a'), upToDate('b'), upToDate('c'));
 const operatorHas =
   (changes: Partial<Observed['settings']>): Modifier =>
   (o) => ({ ...o, settings: { ...o.settings, ...changes } });
-table(rollout, {
+testRuleTable(rolloutRule, {
   'all members have the current spec': { given: observed() },
   'a changed setting of the operator reaches members one at a time': {
     given: observed(allNow, operatorHas({ etcdImagePullSecrets: ['registry'] })),
     says: restarts('shop-bbbbb'),
   },
   'a setting that changes only the image keeps the Pods': {
-    given: observed(allNow, operatorHas({ etcdImageRepository: 'registry.corp/etcd' }), imagesSeen),
+    given: observed(allNow, operatorHas({ etcdImageRepository: 'registry.corp/etcd' }), imagesVerified),
     says: { ...restarts('shop-bbbbb'), steps: ['ChangeImage shop-bbbbb'] },
   },
   'a member with a version that only a newer operator knows stays as it is': {
     given: observed(
-      members(now('a'), now('b'), now('c', latched({ version: '3.99.0' }), running({ version: '3.99.0' }))),
+      members(
+        upToDate('a'),
+        upToDate('b'),
+        upToDate('c', latched({ version: '3.99.0' }), running({ version: '3.99.0' })),
+      ),
     ),
   },
   'a new default version changes no member': { given: observed(operatorHas({ defaultVersion: '3.7.3' })) },
@@ -67,63 +78,78 @@ table(rollout, {
     given: observed(withSpec({ version: '3.7.3' }), members(full('a'), full('b'), full('c'))),
   },
   'but members restart with their version for a larger quota': {
-    given: observed(withSpec({ version: '3.7.3' }), members(old('a', filled), old('b', filled), old('c', filled))),
+    given: observed(
+      withSpec({ version: '3.7.3' }),
+      members(outdated('a', filled), outdated('b', filled), outdated('c', filled)),
+    ),
     says: restarts('shop-bbbbb'),
   },
-  'a follower restarts first': { given: observed(all), says: restarts('shop-bbbbb') },
+  'a follower restarts first': { given: observed(allOutdated), says: restarts('shop-bbbbb') },
   'the next member restarts when the first is back': {
-    given: observed(members(old('a'), now('b'), old('c'))),
+    given: observed(members(outdated('a'), upToDate('b'), outdated('c'))),
     says: restarts('shop-ccccc'),
   },
   'no restart before the first member answers': {
-    given: observed(members(old('a'), now('b', unreachable()), old('c'))),
+    given: observed(members(outdated('a'), upToDate('b', unreachable()), outdated('c'))),
     says: waits('RollingOut'),
     names: ['shop-bbbbb'],
     mentions: ['1 of 3', 'no answer within 3 s'],
   },
   'no restart before the first member has caught up': {
     given: observed(
-      members(old('a'), now('b', running({ raftAppliedIndex: 1000 - 301, activePeers: ['a1', 'c1'] })), old('c')),
+      members(
+        outdated('a'),
+        upToDate('b', running({ raftAppliedIndex: 1000 - 301, activePeers: ['a1', 'c1'] })),
+        outdated('c'),
+      ),
     ),
     says: waits('RollingOut'),
     printed: true,
   },
   'no restart before the first member serves clients': {
-    given: observed(members(old('a'), now('b', pod({ inQuorum: false })), old('c'))),
+    given: observed(members(outdated('a'), upToDate('b', pod({ inQuorum: false })), outdated('c'))),
     says: waits('RollingOut'),
     names: ['shop-bbbbb'],
   },
   'no restart before the probes of the first member pass, if only they can prove the change': {
     given: observed(
-      members(old('a'), now('b', pod({ ready: false, containersReady: false, needsProbes: true })), old('c')),
+      members(
+        outdated('a'),
+        upToDate('b', pod({ ready: false, containersReady: false, needsProbes: true })),
+        outdated('c'),
+      ),
     ),
     says: waits('RollingOut'),
     names: ['shop-bbbbb'],
   },
   'no restart while a member with the old spec is down': {
-    given: observed(members(old('a'), old('b'), old('c', unreachable()))),
+    given: observed(members(outdated('a'), outdated('b'), outdated('c', unreachable()))),
     says: waits('WaitingForVoters'),
     names: ['shop-ccccc'],
     mentions: ['0 of 3', 'no answer within 3 s'],
   },
   'no restart before the other members are connected': {
     given: observed(
-      members(old('a'), now('b', running({ activePeers: ['a1'] })), now('c', running({ activePeers: ['a1'] }))),
+      members(
+        outdated('a'),
+        upToDate('b', running({ activePeers: ['a1'] })),
+        upToDate('c', running({ activePeers: ['a1'] })),
+      ),
     ),
     says: waits('WaitingForConnections'),
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'the leader hands over before its restart': {
-    given: observed(members(old('a'), now('b'), now('c'))),
+    given: observed(members(outdated('a'), upToDate('b'), upToDate('c'))),
     says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
   },
   'the leader restarts after three failed transfers': {
-    given: observed(members(old('a'), now('b'), now('c')), movedAway('a', 3)),
+    given: observed(members(outdated('a'), upToDate('b'), upToDate('c')), leadershipMovedFrom('a', 3)),
     says: restarts('shop-aaaaa'),
   },
   'waits for the last member, which the status names': {
     given: observed(
-      members(now('a'), now('b'), now('c', unreachable())),
+      members(upToDate('a'), upToDate('b'), upToDate('c', unreachable())),
       withStatus({ rollout: { updated: 3, member: 'shop-ccccc' } }),
     ),
     says: waits('RollingOut'),
@@ -132,11 +158,11 @@ table(rollout, {
   'the spec is not to blame while the kubelet delays a restart': {
     given: observed(
       members(
-        old('a'),
-        now('b', unreachable(), pod({ container: { state: 'exited', message: 'it waits', end: { code: 0 } } })),
-        old('c'),
+        outdated('a'),
+        upToDate('b', unreachable(), pod({ container: { state: 'exited', message: 'it waits', end: { code: 0 } } })),
+        outdated('c'),
       ),
-      since('unstarted shop-bbbbb', 20_000),
+      timerRunningFor('unstarted shop-bbbbb', 20_000),
     ),
     says: waits('WaitingForVoters'),
     names: ['shop-bbbbb'],
@@ -145,24 +171,24 @@ table(rollout, {
   'a spec that does not work stops at the first member': {
     given: observed(
       members(
-        old('a'),
-        now(
+        outdated('a'),
+        upToDate(
           'b',
           unreachable(),
           exited('etcd ended with code 2: flag provided but not defined: -x'),
-          pod({ podHash: now('b').pod?.podHash ?? '' }),
+          pod({ podHash: upToDate('b').pod?.podHash ?? '' }),
         ),
-        old('c'),
+        outdated('c'),
       ),
-      since('unstarted shop-bbbbb', 20_000),
+      timerRunningFor('unstarted shop-bbbbb', 20_000),
     ),
     says: { kind: 'stalled', reason: 'RolloutStalled', holds: [] },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'a slow start is a wait': {
     given: observed(
-      members(old('a'), now('b', unreachable(), pending('its container is being created')), old('c')),
-      since('unstarted shop-bbbbb', 19_999),
+      members(outdated('a'), upToDate('b', unreachable(), pending('its container is being created')), outdated('c')),
+      timerRunningFor('unstarted shop-bbbbb', 19_999),
     ),
     says: waits('RollingOut'),
     names: ['shop-bbbbb'],
@@ -170,8 +196,8 @@ table(rollout, {
   },
   'the spec is not to blame if it works on another member': {
     given: observed(
-      members(old('a'), now('b', unreachable(), exited('etcd ended with code 1')), now('c')),
-      since('unstarted shop-bbbbb', 20_000),
+      members(outdated('a'), upToDate('b', unreachable(), exited('etcd ended with code 1')), upToDate('c')),
+      timerRunningFor('unstarted shop-bbbbb', 20_000),
     ),
     says: waits('WaitingForVoters'),
     names: ['shop-bbbbb'],
@@ -179,60 +205,71 @@ table(rollout, {
   },
   'a member that does not work restarts first: perhaps the new spec repairs it': {
     given: observed(
-      members(old('a'), old('b'), old('c', running({ linearizable: false, linearizableError: 'it hangs' }))),
-      since('unwell c1', 30_000),
+      members(
+        outdated('a'),
+        outdated('b'),
+        outdated('c', running({ linearizable: false, linearizableError: 'it hangs' })),
+      ),
+      timerRunningFor('unwell c1', 30_000),
     ),
     says: { kind: 'act', reason: 'RestartingMember', steps: ['DeletePod shop-ccccc'] },
   },
   'no early restart during an election': {
     given: observed(
-      members(old('a'), old('b'), old('c', running({ linearizable: false, linearizableError: 'it hangs' }))),
-      since('unwell c1', 29_999),
+      members(
+        outdated('a'),
+        outdated('b'),
+        outdated('c', running({ linearizable: false, linearizableError: 'it hangs' })),
+      ),
+      timerRunningFor('unwell c1', 29_999),
     ),
     says: waits('WaitingForVoters'),
     printed: true,
   },
   'no restart while a member joins': {
-    given: observed(members(old('a'), old('b'), old('c'), member('d', learner()))),
+    given: observed(members(outdated('a'), outdated('b'), outdated('c'), member('d', learner()))),
     says: waits('WaitingToRestart'),
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'no restart while the operator prepares a new member': {
-    given: observed(members(old('a'), old('b'), old('c'), member('d', held()))),
+    given: observed(members(outdated('a'), outdated('b'), outdated('c'), member('d', awaitingTicket()))),
     says: waits('WaitingToRestart'),
   },
   'no restart while a member is about to leave': {
-    given: observed(members(old('a'), old('b'), goingVoter('c', earlier))),
+    given: observed(members(outdated('a'), outdated('b'), voterOnDeletedClaim('c', outdatedPod))),
     says: waits('WaitingToRestart'),
   },
   'no restart while the cluster grows': {
-    given: observed(withSpec({ size: 5 }), all),
+    given: observed(withSpec({ size: 5 }), allOutdated),
     says: waits('WaitingToRestart'),
   },
   'no restart while the rollout is paused': {
-    given: observed(withSpec({ rollout: { paused: true } }), all),
+    given: observed(withSpec({ rollout: { paused: true } }), allOutdated),
     says: waits('RolloutPaused'),
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'no restart while the budget allows no eviction': {
-    given: observed(all, budgetAllows(0)),
+    given: observed(allOutdated, budgetAllows(0)),
     says: waits('WaitingForBudget'),
     printed: true,
   },
   'no restart before Kubernetes has applied a changed budget': {
-    given: observed(all, budgetCounted(2, 1)),
+    given: observed(allOutdated, budgetCounted(2, 1)),
     says: waits('WaitingForBudget'),
     printed: true,
   },
   'a restart after Kubernetes has applied the budget': {
-    given: observed(all, budgetCounted(2, 2)),
+    given: observed(allOutdated, budgetCounted(2, 2)),
     says: restarts('shop-bbbbb'),
   },
-  'a restart when the budget allows it': { given: observed(all, budgetAllows(1)), says: restarts('shop-bbbbb') },
+  'a restart when the budget allows it': {
+    given: observed(allOutdated, budgetAllows(1)),
+    says: restarts('shop-bbbbb'),
+  },
   'the only voter is replaced, not restarted': {
-    given: observed(withSpec({ size: 1 }), members(member('a', voter(), earlier))),
+    given: observed(withSpec({ size: 1 }), members(member('a', voter(), outdatedPod))),
   },
   'no restart during the replacement of the only voter': {
-    given: observed(withSpec({ size: 1 }), members(old('a'), old('b'))),
+    given: observed(withSpec({ size: 1 }), members(outdated('a'), outdated('b'))),
   },
 });

@@ -1,9 +1,9 @@
 // New members are prepared side by side, and join etcd one after another.
-import { scale } from '../../../../../src/controllers/cluster/rules/members/scale.ts';
+import { scaleRule } from '../../../../../src/controllers/cluster/rules/members/scale.ts';
 import {
   claim,
   down,
-  held,
+  awaitingTicket,
   latched,
   learner,
   member,
@@ -20,8 +20,8 @@ import {
   withStatus,
   withoutQuorum,
 } from '../../../../support/builders/observed.ts';
-import { claimOfNamesake, lostVoter, nodeIs, since } from '../../../../support/builders/fates.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { claimOfEarlierCluster, lostVoter, nodeIs, timerRunningFor } from '../../../../support/builders/fates.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const two = [member('a', voter()), member('b', voter())];
 const three = [member('a', voter()), member('b', voter()), member('c', voter())];
@@ -30,7 +30,7 @@ const three = [member('a', voter()), member('b', voter()), member('c', voter())]
 const creationOf = (...shorts: readonly string[]): readonly string[] =>
   shorts.flatMap((short) => ['CreateClaim', 'ApplyService', 'CreatePod'].map((kind) => `${kind} ${nameOf(short)}`));
 
-table(scale, {
+testRuleTable(scaleRule, {
   'as many members as wanted': {
     given: observed(),
   },
@@ -68,12 +68,12 @@ table(scale, {
   'a ready member joins while another one is not ready': {
     given: observed(
       withSpec({ size: 5 }),
-      members(...three, member('d', pending('ErrImagePull')), member('e', held())),
+      members(...three, member('d', pending('ErrImagePull')), member('e', awaitingTicket())),
     ),
     says: { kind: 'act', reason: 'AddingLearner', steps: ['AddLearner shop-eeeee'] },
   },
   'no member joins while there is a learner': {
-    given: observed(withSpec({ size: 5 }), members(...three, member('d', learner()), member('e', held()))),
+    given: observed(withSpec({ size: 5 }), members(...three, member('d', learner()), member('e', awaitingTicket()))),
   },
   'no member joins while a voter is down': {
     given: observed(
@@ -82,15 +82,15 @@ table(scale, {
         member('a', voter()),
         member('b', voter()),
         member('c', voter(), down()),
-        member('d', held()),
-        member('e', held()),
+        member('d', awaitingTicket()),
+        member('e', awaitingTicket()),
       ),
     ),
     says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
     names: ['shop-ccccc', 'shop-ddddd'],
   },
   'a new member beyond the wanted size is deleted': {
-    given: observed(members(...three, member('d', held()))),
+    given: observed(members(...three, member('d', awaitingTicket()))),
     says: {
       kind: 'act',
       reason: 'RemovingSpareMembers',
@@ -101,7 +101,7 @@ table(scale, {
   'of two new members the one that is not ready is deleted': {
     given: observed(
       withSpec({ size: 5 }),
-      members(...three, member('d', voter()), member('e', held()), member('f', pending('no node'))),
+      members(...three, member('d', voter()), member('e', awaitingTicket()), member('f', pending('no node'))),
     ),
     says: {
       kind: 'act',
@@ -110,7 +110,9 @@ table(scale, {
     },
   },
   'a learner that becomes a voter counts, so a new member beside it is deleted': {
-    given: observed(members(member('a', voter()), member('b', voter()), member('c', learner()), member('d', held()))),
+    given: observed(
+      members(member('a', voter()), member('b', voter()), member('c', learner()), member('d', awaitingTicket())),
+    ),
     says: {
       kind: 'act',
       reason: 'RemovingSpareMembers',
@@ -120,9 +122,9 @@ table(scale, {
   'a new member on a dead node is deleted': {
     given: observed(
       withSpec({ size: 5 }),
-      members(...three, member('d', held()), member('e', held())),
+      members(...three, member('d', awaitingTicket()), member('e', awaitingTicket())),
       nodeIs('d', { ready: false }),
-      since(`stranded ${nameOf('d')}`, 30_000),
+      timerRunningFor(`stranded ${nameOf('d')}`, 30_000),
     ),
     says: {
       kind: 'act',
@@ -134,9 +136,9 @@ table(scale, {
   'a new member on a dead node stays for half a minute': {
     given: observed(
       withSpec({ size: 5 }),
-      members(...three, member('d', held()), member('e', pending('no node'))),
+      members(...three, member('d', awaitingTicket()), member('e', pending('no node'))),
       nodeIs('d', { ready: false }),
-      since(`stranded ${nameOf('d')}`, 29_999),
+      timerRunningFor(`stranded ${nameOf('d')}`, 29_999),
     ),
     says: { kind: 'wait', reason: 'WaitingForMembers', holds: [] },
   },
@@ -150,17 +152,23 @@ table(scale, {
     says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
   },
   'the replacement joins as a learner beside it': {
-    given: observed(members(...two, member('c', voter(), claim({ deleting: true })), member('d', held()))),
+    given: observed(members(...two, member('c', voter(), claim({ deleting: true })), member('d', awaitingTicket()))),
     says: { kind: 'act', reason: 'AddingLearner', steps: ['AddLearner shop-ddddd'] },
   },
   'names of an earlier cluster are not used again': {
-    given: observed(withSpec({ size: 5 }), (o) => ({ ...o, retained: [claimOfNamesake(nameOf('v'))] })),
+    given: observed(withSpec({ size: 5 }), (o) => ({ ...o, retained: [claimOfEarlierCluster(nameOf('v'))] })),
     says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('w', 'x') },
   },
   'with one of five voters down, a recent etcd accepts a learner': {
     given: observed(
       withSpec({ size: 7 }),
-      members(...three, member('d', voter()), member('e', voter(), down()), member('f', held()), member('g', held())),
+      members(
+        ...three,
+        member('d', voter()),
+        member('e', voter(), down()),
+        member('f', awaitingTicket()),
+        member('g', awaitingTicket()),
+      ),
     ),
     says: { kind: 'act', reason: 'AddingLearner', steps: ['AddLearner shop-fffff'] },
   },
@@ -171,8 +179,8 @@ table(scale, {
         ...three,
         member('d', voter(), running({ version: '3.5.29' })),
         member('e', voter(), down()),
-        member('f', held()),
-        member('g', held()),
+        member('f', awaitingTicket()),
+        member('g', awaitingTicket()),
       ),
     ),
     says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
@@ -188,7 +196,7 @@ table(scale, {
   'a new member whose PVC is being deleted is deleted': {
     given: observed(
       withSpec({ size: 5 }),
-      members(...three, member('d', held(), claim({ deleting: true })), member('e', held())),
+      members(...three, member('d', awaitingTicket(), claim({ deleting: true })), member('e', awaitingTicket())),
     ),
     says: { kind: 'act', reason: 'RemovingSpareMembers', steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd'] },
   },
@@ -197,14 +205,17 @@ table(scale, {
       withSpec({ size: 5 }),
       members(
         ...three,
-        member('d', held(), pod({ deleting: true }), claim({ deleting: true }), noService()),
-        member('e', held()),
+        member('d', awaitingTicket(), pod({ deleting: true }), claim({ deleting: true }), noService()),
+        member('e', awaitingTicket()),
       ),
     ),
     says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
   },
   'a member that was removed by hand does not join again': {
-    given: observed(withSpec({ size: 5 }), members(...three, member('d', latched(), held()), member('e', held()))),
+    given: observed(
+      withSpec({ size: 5 }),
+      members(...three, member('d', latched(), awaitingTicket()), member('e', awaitingTicket())),
+    ),
     says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
   },
   'without a membership list nothing is scaled': {

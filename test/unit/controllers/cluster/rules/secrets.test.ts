@@ -1,8 +1,8 @@
 // Secrets for TLS that are wrong while the members still have good certificates.
-import { secrets } from '../../../../../src/controllers/cluster/rules/upkeep/secrets.ts';
+import { secretsRule } from '../../../../../src/controllers/cluster/rules/upkeep/secrets.ts';
 import { tlsSpec } from '../../../../support/loop/certificates.ts';
 import { observed, withSpec, type Modifier } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const tls = tlsSpec('Require', 'Require');
 const problem = 'Members cannot use Secret theirs: ca.crt has no CA.';
@@ -13,7 +13,7 @@ const certificates =
     certificates: { peer: authority, client: authority, ...(problems.length === 0 ? {} : { problems }) },
   });
 
-table(secrets, {
+testRuleTable(secretsRule, {
   'all is well': { given: observed(withSpec({ tls }), certificates('a CA')) },
   'a Secret of others is wrong': {
     given: observed(withSpec({ tls }), certificates('a CA', problem)),

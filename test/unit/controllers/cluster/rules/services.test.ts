@@ -2,12 +2,12 @@
 import { describe, expect, test } from '@jest/globals';
 import { desiredServices } from '../../../../../src/controllers/cluster/desired/services.ts';
 import { annotations } from '../../../../../src/crd/labels.ts';
-import { services } from '../../../../../src/controllers/cluster/rules/objects/services.ts';
+import { clusterServicesRule } from '../../../../../src/controllers/cluster/rules/objects/services.ts';
 import type { EtcdClusterSpec } from '../../../../../src/crd/schema/etcdcluster.ts';
 import type { Service } from '../../../../../src/kube/objects.ts';
 import { cluster, exampleSpec } from '../desired/example.ts';
-import { observed, unborn, withSpec, type Modifier } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { observed, beforeBootstrap, withSpec, type Modifier } from '../../../../support/builders/observed.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 type Wanted = EtcdClusterSpec['service'];
 
@@ -32,12 +32,12 @@ const both = {
   steps: ['ApplyService shop-peers', 'ApplyService shop-client'],
 } as const;
 
-table(services, {
+testRuleTable(clusterServicesRule, {
   'both Services exist': {
     given: observed(),
   },
   'both Services are created, first the peers Service, which members need': {
-    given: observed(unborn),
+    given: observed(beforeBootstrap),
     says: both,
   },
   'a changed Service is set right': {
@@ -89,7 +89,7 @@ table(services, {
 
 describe('the step', () => {
   const steps = (wanted: Wanted, is: Modifier) => {
-    const verdict = services.decide(observed(withSpec({ service: wanted }), is));
+    const verdict = clusterServicesRule.decide(observed(withSpec({ service: wanted }), is));
     return verdict?.kind === 'act' ? verdict.steps : [];
   };
   const removed = (names: readonly string[]) => ({ labels: [], annotations: [], fields: names });
@@ -136,8 +136,8 @@ describe('the step', () => {
   });
 
   test('is overtaken by all other rules while Kubernetes refuses the client Service, but not for the peers Service', () => {
-    const yields = (...modifiers: Modifier[]) => services.decide(observed(...modifiers));
+    const yields = (...modifiers: Modifier[]) => clusterServicesRule.decide(observed(...modifiers));
     expect(yields(withSpec({ service: loadBalancer }))).toMatchObject({ yields: true });
-    expect(yields(unborn)).not.toHaveProperty('yields');
+    expect(yields(beforeBootstrap)).not.toHaveProperty('yields');
   });
 });

@@ -1,11 +1,11 @@
 // The snapshot before a change of the version: when the operator takes it, what it waits for, and how a person continues without.
-import { rollout } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
 import type { VersionSnapshot } from '../../../../../src/controllers/cluster/observed/snapshots.ts';
 import type { Destination } from '../../../../../src/crd/schema/destination.ts';
 import { members, now, observed, withSpec, withStatus, type Modifier } from '../../../../support/builders/observed.ts';
-import { since } from '../../../../support/builders/fates.ts';
-import { table } from '../../../../support/rule-table.ts';
-import { all, at, wants } from '../../../../support/builders/versions.ts';
+import { timerRunningFor } from '../../../../support/builders/fates.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
+import { allAt, voterAt, wantsVersion } from '../../../../support/builders/versions.ts';
 
 const destination: Destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } };
 const toVolume = withSpec({ backup: { destination } });
@@ -26,9 +26,9 @@ const restarts = {
   steps: ['Latch shop-bbbbb', 'ChangeImage shop-bbbbb'],
 } as const;
 
-const upgrade = [all('3.6.15'), wants('3.6.16')] as const;
+const upgrade = [allAt('3.6.15'), wantsVersion('3.6.16')] as const;
 
-table(rollout, {
+testRuleTable(rolloutRule, {
   'with a destination, a snapshot is the first step': {
     given: observed(...upgrade, toVolume),
     says: creates('shop-before-62234'),
@@ -40,7 +40,7 @@ table(rollout, {
     says: creates('shop-before-62234'),
   },
   'the spec asks for no snapshot': { given: observed(...upgrade, toVolume, asks('Never')), says: restarts },
-  'other changes of the spec need no snapshot': { given: observed(all('3.6.16'), wants('3.6.16'), toVolume) },
+  'other changes of the spec need no snapshot': { given: observed(allAt('3.6.16'), wantsVersion('3.6.16'), toVolume) },
   'the operator stopped before it created the snapshot': {
     given: observed(...upgrade, toVolume, noted),
     says: creates(name),
@@ -70,7 +70,7 @@ table(rollout, {
     says: restarts,
   },
   'the store is down, and the change is taken back': {
-    given: observed(all('3.6.15'), wants('3.6.15'), toVolume, taken()),
+    given: observed(allAt('3.6.15'), wantsVersion('3.6.15'), toVolume, taken()),
   },
   'the snapshot is complete': {
     given: observed(...upgrade, toVolume, taken({ state: 'complete', completedAt: now - dayMs })),
@@ -86,19 +86,23 @@ table(rollout, {
     says: creates('shop-before-52a2c'),
   },
   'a member has changed: the others never wait for a store': {
-    given: observed(members(at('3.6.15', 'a'), at('3.6.16', 'b'), at('3.6.15', 'c')), wants('3.6.16'), toVolume),
+    given: observed(
+      members(voterAt('3.6.15', 'a'), voterAt('3.6.16', 'b'), voterAt('3.6.15', 'c')),
+      wantsVersion('3.6.16'),
+      toVolume,
+    ),
     says: { ...restarts, steps: ['Latch shop-ccccc', 'ChangeImage shop-ccccc'] },
     mentions: ['3.6.16'],
   },
   'before a downgrade is enabled': {
-    given: observed(all('3.7.3'), wants('3.6.16'), toVolume),
+    given: observed(allAt('3.7.3'), wantsVersion('3.6.16'), toVolume),
     says: creates('shop-before-62234'),
     mentions: ['3.7.3'],
   },
   'a downgrade is enabled, and no member has changed': {
     given: observed(
-      all('3.7.3', { clusterVersion: '3.6', downgradeTo: '3.6', storageVersion: '3.6.0' }),
-      wants('3.6.16'),
+      allAt('3.7.3', { clusterVersion: '3.6', downgradeTo: '3.6', storageVersion: '3.6.0' }),
+      wantsVersion('3.6.16'),
       toVolume,
     ),
     says: restarts,
@@ -106,12 +110,12 @@ table(rollout, {
   'a member does not work, and perhaps the new version repairs it': {
     given: observed(
       members(
-        at('3.6.15', 'a'),
-        at('3.6.15', 'b'),
-        at('3.6.15', 'c', { linearizable: false, linearizableError: 'it hangs' }),
+        voterAt('3.6.15', 'a'),
+        voterAt('3.6.15', 'b'),
+        voterAt('3.6.15', 'c', { linearizable: false, linearizableError: 'it hangs' }),
       ),
-      wants('3.6.16'),
-      since('unwell c1', 30_000),
+      wantsVersion('3.6.16'),
+      timerRunningFor('unwell c1', 30_000),
       toVolume,
     ),
     says: creates('shop-before-62234'),

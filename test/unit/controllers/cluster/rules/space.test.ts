@@ -1,8 +1,8 @@
 // A database has reached its quota: how etcd accepts writes again.
 import { describe, expect, test } from '@jest/globals';
-import { space } from '../../../../../src/controllers/cluster/rules/safety/space.ts';
+import { spaceRule } from '../../../../../src/controllers/cluster/rules/safety/space.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
-import { asking, filled, gibi, noSpace } from '../../../../support/builders/full.ts';
+import { withOperation, filled, gibi, noSpaceAlarms } from '../../../../support/builders/full.ts';
 import {
   down,
   learner,
@@ -17,11 +17,11 @@ import {
   type MemberModifier,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
-import { quotaGiven } from '../../../../support/builders/on-volumes.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { withFixedQuota } from '../../../../support/builders/on-volumes.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 import { exampleSpec } from '../desired/example.ts';
 
-const alarms = noSpace('b1');
+const alarms = noSpaceAlarms('b1');
 const full = (more: Parameters<typeof filled>[2] = {}) => filled(1, 0.3, { alarms, ...more });
 const roomy = () => filled(0.3, 0.3, { alarms });
 const crowded = (more: Parameters<typeof filled>[2] = {}) => filled(1, 0.95, { alarms, ...more });
@@ -37,7 +37,7 @@ const keeping = (period: string) =>
 const planned = (kind: string, reason: string, ago: number): Modifier =>
   withStatus({ plan: { kind: 'Stalled', reason, message: kind, sinceTime: new Date(ago).toISOString() } });
 
-table(space, {
+testRuleTable(spaceRule, {
   'without the alarm, other rules look after the space': {
     given: observed(three(filled(1, 0.3), filled(1, 0.3), filled(1, 0.3))),
   },
@@ -78,7 +78,7 @@ table(space, {
     },
   },
   'the alarm of each member ends when all have room': {
-    given: observed(three(filled(0.3, 0.3, { alarms: noSpace('a1', 'b1', 'f00') }), roomy(), roomy())),
+    given: observed(three(filled(0.3, 0.3, { alarms: noSpaceAlarms('a1', 'b1', 'f00') }), roomy(), roomy())),
     says: {
       kind: 'act',
       reason: 'FreeingSpace',
@@ -133,7 +133,7 @@ table(space, {
     mentions: ['3.8Gi', '4Gi', 'spec.storage.size', '14Gi'],
   },
   'with a quota in the spec, the status names a quota too': {
-    given: observed(quotaGiven, three(crowded(compacted), crowded(compacted), crowded(compacted))),
+    given: observed(withFixedQuota, three(crowded(compacted), crowded(compacted), crowded(compacted))),
     says: { kind: 'stalled', reason: 'NoSpace', holds: [] },
     printed: true,
   },
@@ -146,7 +146,7 @@ table(space, {
     given: observed(
       keeping('12h'),
       three(crowded(), crowded(), crowded()),
-      asking({ type: 'Defragment', compact: true }),
+      withOperation({ type: 'Defragment', compact: true }),
     ),
     says: {
       kind: 'act',
@@ -172,13 +172,16 @@ table(space, {
 test('with the policy Never, the operator asks for a defragmentation only if it gives space back', () => {
   const never = withSpec({ maintenance: { defragment: { policy: 'Never' } } });
   const o = observed(never, three(crowded(compacted), crowded(compacted), crowded(compacted)));
-  expect(space.decide(o)).toMatchObject({ reason: 'NoSpace', action: expect.stringContaining('`spec.storage.size`') });
+  expect(spaceRule.decide(o)).toMatchObject({
+    reason: 'NoSpace',
+    action: expect.stringContaining('`spec.storage.size`'),
+  });
 });
 
 describe('which old values the operator deletes', () => {
   const { etcd } = exampleSpec();
   const revisionOf = (o: Observed) => {
-    const verdict = space.decide(o);
+    const verdict = spaceRule.decide(o);
     const steps = verdict?.kind === 'act' ? verdict.steps : [];
     return steps.flatMap((step) => (step.kind === 'Compact' ? step.revision : []))[0];
   };
@@ -195,7 +198,7 @@ describe('which old values the operator deletes', () => {
 
 test('while clients delete keys, the operator looks only now and then what they free', () => {
   const o = observed(three(crowded(), crowded(), crowded()));
-  const after = (...is: readonly Modifier[]) => space.decide(is.reduce((all, modify) => modify(all), o))?.kind;
+  const after = (...is: readonly Modifier[]) => spaceRule.decide(is.reduce((all, modify) => modify(all), o))?.kind;
   const step = { kind: 'Compact', target: 'shop-aaaaa', sinceTime: '2026-01-01T00:00:00Z' };
   expect(after()).toBe('act');
   expect(after(withStatus({ step }))).toBe('stalled');
@@ -207,7 +210,7 @@ test('the message changes as rarely as the sizes in the status', () => {
   const messageAfter = (dbSizeInUse: string) => {
     const status = withStatus({ members: [{ name: 'shop-aaaaa', role: 'voter', healthy: true, dbSizeInUse }] });
     const is = filled(1, 0.97, { alarms, ...compacted });
-    return space.decide(observed(status, three(is, is, is)))?.message;
+    return spaceRule.decide(observed(status, three(is, is, is)))?.message;
   };
   expect(messageAfter('3.8Gi')).toContain('3.8Gi');
   // The database was filled within a minute, and the status does not show that yet.

@@ -1,15 +1,15 @@
 // While a cluster is a copy, no rule is asked that needs a leader of its own.
 import { expect, test } from '@jest/globals';
-import { planAside, planCluster, rules, rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
-import { standby } from '../../../../../src/controllers/cluster/rules/objects/standby.ts';
-import { observationsOfBirth, withStandby } from '../../../../support/loop/copies.ts';
+import { planBackgroundAct, planCluster, rules, rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
+import { standbyRule } from '../../../../../src/controllers/cluster/rules/objects/standby.ts';
+import { bootstrapObservations, withStandby } from '../../../../support/loop/copies.ts';
 import { observed } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
-const follows = (await observationsOfBirth())('Following');
-const holding = { kind: 'wait', reason: 'Following', holds: rulesWithout(['own leader']) } as const;
+const follows = (await bootstrapObservations())('Following');
+const holding = { kind: 'wait', reason: 'Following', holds: rulesBlockedBy(['own leader']) } as const;
 
-table(standby, {
+testRuleTable(standbyRule, {
   'a cluster without standby': { given: observed() },
   'a copy': { given: follows, says: holding, printed: true },
   'until the members have taken over': { given: withStandby(follows, { phase: 'TakingOver' }), says: holding },
@@ -22,5 +22,5 @@ test('the rules about quorum, recovery, restores, space, users and members are n
   const more = ['recover-quorum', 'alarms', 'space', 'login', 'roles', 'scale', 'departures', 'authentication'];
   expect(asked.filter((name) => [...dangerous, ...more, 'rollout', 'leftovers'].includes(name))).toEqual([]);
   expect(planCluster(follows)).toMatchObject({ kind: 'settled', reason: 'Following' });
-  expect(planAside(follows, planCluster(follows))).toBeUndefined();
+  expect(planBackgroundAct(follows, planCluster(follows))).toBeUndefined();
 });

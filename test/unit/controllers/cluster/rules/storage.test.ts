@@ -1,10 +1,10 @@
 // Volumes grow one at a time while all members are healthy. Volumes that cannot grow are reported, or their members replaced.
-import { storage } from '../../../../../src/controllers/cluster/rules/change/storage.ts';
-import { goingVoter, lostVoter, since } from '../../../../support/builders/fates.ts';
+import { storageRule } from '../../../../../src/controllers/cluster/rules/change/storage.ts';
+import { voterOnDeletedClaim, lostVoter, timerRunningFor } from '../../../../support/builders/fates.ts';
 import {
   claim,
   down,
-  held,
+  awaitingTicket,
   latched,
   member,
   members,
@@ -14,8 +14,15 @@ import {
   withoutQuorum,
   withSpec,
 } from '../../../../support/builders/observed.ts';
-import { asked, classesAre, madeFor, onVolume, sized, wants } from '../../../../support/builders/on-volumes.ts';
-import { table } from '../../../../support/rule-table.ts';
+import {
+  expandingTo,
+  classesAre,
+  podMadeForSize,
+  onVolume,
+  sized,
+  wantsSize,
+} from '../../../../support/builders/on-volumes.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const expandable = classesAre({ standard: true });
 const all = members(onVolume('a'), onVolume('b'), onVolume('c'));
@@ -23,19 +30,19 @@ const grows = (name: string) => ({ kind: 'act', reason: 'GrowingVolume', steps: 
 const waits = { kind: 'wait', reason: 'WaitingForVolume', holds: ['rollout', 'faults'] } as const;
 const fixed = { kind: 'stalled', reason: 'VolumesCannotChange', holds: [] } as const;
 const pendingSince = { fileSystemSince: 5_000 };
-const pending = asked('16Gi', pendingSince);
+const pending = expandingTo('16Gi', pendingSince);
 
-table(storage, {
+testRuleTable(storageRule, {
   'all volumes have the size in the spec': { given: observed(expandable, all) },
-  'volumes can be larger, for example if the driver rounds up': { given: observed(wants('4Gi'), expandable, all) },
+  'volumes can be larger, for example if the driver rounds up': { given: observed(wantsSize('4Gi'), expandable, all) },
   'the volume of a follower grows first': {
-    given: observed(wants('16Gi'), expandable, all),
+    given: observed(wantsSize('16Gi'), expandable, all),
     says: grows('shop-bbbbb'),
     mentions: ['16Gi', '8Gi', '1 of 3'],
   },
   'the volume of the leader grows last': {
     given: observed(
-      wants('16Gi'),
+      wantsSize('16Gi'),
       expandable,
       members(onVolume('a'), onVolume('b', sized('16Gi')), onVolume('c', sized('16Gi'))),
     ),
@@ -43,19 +50,23 @@ table(storage, {
     mentions: ['16Gi', '8Gi', '3 of 3'],
   },
   'the next volume waits until the first has grown': {
-    given: observed(wants('16Gi'), expandable, members(onVolume('a', asked('16Gi')), onVolume('b'), onVolume('c'))),
+    given: observed(
+      wantsSize('16Gi'),
+      expandable,
+      members(onVolume('a', expandingTo('16Gi')), onVolume('b'), onVolume('c')),
+    ),
     says: waits,
     names: ['shop-aaaaa'],
     mentions: ['16Gi'],
   },
   'the next volume grows when the first has grown': {
-    given: observed(wants('16Gi'), expandable, members(onVolume('a', sized('16Gi')), onVolume('b'), onVolume('c'))),
+    given: observed(wantsSize('16Gi'), expandable, members(onVolume('a', sized('16Gi')), onVolume('b'), onVolume('c'))),
     says: grows('shop-bbbbb'),
     mentions: ['2 of 3'],
   },
   'a volume that is larger than its request needs no request': {
     given: observed(
-      wants('16Gi'),
+      wantsSize('16Gi'),
       expandable,
       members(onVolume('a', claim({ capacity: 20 * 2 ** 30 })), onVolume('b', sized('16Gi')), onVolume('c')),
     ),
@@ -64,16 +75,16 @@ table(storage, {
   },
   'the message has the error of the storage driver': {
     given: observed(
-      wants('16Gi'),
+      wantsSize('16Gi'),
       expandable,
-      members(onVolume('a', asked('16Gi', { error: 'the backend is busy' })), onVolume('b'), onVolume('c')),
+      members(onVolume('a', expandingTo('16Gi', { error: 'the backend is busy' })), onVolume('b'), onVolume('c')),
     ),
     says: waits,
     printed: true,
   },
   'while a member is down, only its volume grows: perhaps it is full': {
     given: observed(
-      wants('16Gi'),
+      wantsSize('16Gi'),
       expandable,
       members(onVolume('a'), onVolume('b'), onVolume('c', down('no space left on device', 'DiskFull'))),
     ),
@@ -82,7 +93,7 @@ table(storage, {
   },
   'no other volume grows while a member is down': {
     given: observed(
-      wants('16Gi'),
+      wantsSize('16Gi'),
       expandable,
       members(onVolume('a'), onVolume('b'), onVolume('c', sized('16Gi'), unreachable())),
     ),
@@ -91,7 +102,7 @@ table(storage, {
   },
   'volumes grow without quorum: perhaps they are full': {
     given: observed(
-      wants('16Gi'),
+      wantsSize('16Gi'),
       expandable,
       members(...['a', 'b', 'c'].map((short) => onVolume(short, down('no space left on device', 'DiskFull')))),
       withoutQuorum,
@@ -102,16 +113,19 @@ table(storage, {
   'the volume of a new member grows too': {
     given: observed(
       withSpec({ size: 5 }),
-      wants('16Gi'),
+      wantsSize('16Gi'),
       expandable,
-      members(...['a', 'b', 'c'].map((short) => onVolume(short, sized('16Gi'))), member('d', sized('8Gi'), held())),
+      members(
+        ...['a', 'b', 'c'].map((short) => onVolume(short, sized('16Gi'))),
+        member('d', sized('8Gi'), awaitingTicket()),
+      ),
     ),
     says: { kind: 'act', reason: 'GrowingVolume', steps: ['GrowClaim shop-ddddd'] },
     mentions: ['16Gi', '8Gi'],
   },
   'a PVC that is not bound yet needs no request': {
     given: observed(
-      wants('16Gi'),
+      wantsSize('16Gi'),
       expandable,
       members(
         ...['a', 'b', 'c'].map((short) => onVolume(short, sized('16Gi'))),
@@ -121,10 +135,10 @@ table(storage, {
   },
   'volumes of members that leave do not grow': {
     given: observed(
-      wants('16Gi'),
+      wantsSize('16Gi'),
       expandable,
       members(
-        goingVoter('a', sized('8Gi')),
+        voterOnDeletedClaim('a', sized('8Gi')),
         onVolume('b', latched({ removed: 'Scaled' })),
         lostVoter('c'),
         onVolume('d', claim({ volumeGone: true }), unreachable()),
@@ -133,25 +147,25 @@ table(storage, {
   },
   'a volume on which the member has never run does not grow': {
     given: observed(
-      wants('16Gi'),
+      wantsSize('16Gi'),
       expandable,
       members(...['a', 'b', 'c'].map((short) => onVolume(short, latched({ claimUID: 'another' }), down()))),
       withoutQuorum,
     ),
   },
   'with too many voters, only the volumes of voters that stay grow': {
-    given: observed(withSpec({ size: 1 }), wants('16Gi'), expandable, all),
+    given: observed(withSpec({ size: 1 }), wantsSize('16Gi'), expandable, all),
     says: { kind: 'act', reason: 'GrowingVolume', steps: ['GrowClaim shop-aaaaa'] },
     mentions: ['1 of 1'],
   },
   'the operator tries to grow a volume if it cannot read the StorageClass': {
-    given: observed(wants('16Gi'), all),
+    given: observed(wantsSize('16Gi'), all),
     says: grows('shop-bbbbb'),
     mentions: ['1 of 3', 'spec.storage.updatePolicy'],
   },
   'the StorageClass does not allow growth': {
     given: observed(
-      wants('16Gi'),
+      wantsSize('16Gi'),
       classesAre({ standard: false }),
       members(onVolume('a'), onVolume('b', sized('16Gi')), onVolume('c', sized('16Gi'))),
     ),
@@ -160,7 +174,7 @@ table(storage, {
   },
   'a volume without StorageClass cannot grow': {
     given: observed(
-      wants('16Gi'),
+      wantsSize('16Gi'),
       members(onVolume('a', sized('8Gi', '')), onVolume('b', sized('16Gi')), onVolume('c', sized('16Gi'))),
     ),
     says: fixed,
@@ -168,56 +182,60 @@ table(storage, {
   },
   'after a refusal of the driver, no other volume grows': {
     given: observed(
-      wants('16Gi'),
+      wantsSize('16Gi'),
       expandable,
-      members(onVolume('a', asked('16Gi', { infeasible: true, error: 'at most 10Gi' })), onVolume('b'), onVolume('c')),
+      members(
+        onVolume('a', expandingTo('16Gi', { infeasible: true, error: 'at most 10Gi' })),
+        onVolume('b'),
+        onVolume('c'),
+      ),
     ),
     says: fixed,
     mentions: ['8Gi', '16Gi', '10Gi'],
   },
   'growth that takes ten minutes has failed': {
     given: observed(
-      wants('16Gi'),
+      wantsSize('16Gi'),
       expandable,
-      members(onVolume('a', asked('16Gi')), onVolume('b'), onVolume('c')),
-      since('growing shop-aaaaa', 600_000),
+      members(onVolume('a', expandingTo('16Gi')), onVolume('b'), onVolume('c')),
+      timerRunningFor('growing shop-aaaaa', 600_000),
     ),
     says: fixed,
     printed: true,
   },
   'growth of a file system with a new Pod can fail too': {
     given: observed(
-      wants('16Gi'),
+      wantsSize('16Gi'),
       expandable,
       members(onVolume('a', pending, pod({ createdAt: 6_000 })), onVolume('b'), onVolume('c')),
-      since('growing shop-aaaaa', 600_000),
+      timerRunningFor('growing shop-aaaaa', 600_000),
     ),
     says: fixed,
   },
   'growth that takes less than ten minutes is a wait': {
     given: observed(
-      wants('16Gi'),
+      wantsSize('16Gi'),
       expandable,
-      members(onVolume('a', asked('16Gi')), onVolume('b'), onVolume('c')),
-      since('growing shop-aaaaa', 599_999),
+      members(onVolume('a', expandingTo('16Gi')), onVolume('b'), onVolume('c')),
+      timerRunningFor('growing shop-aaaaa', 599_999),
     ),
     says: waits,
   },
   'another StorageClass, without permission to replace members': {
     given: observed(
-      wants('8Gi', { storageClassName: 'fast' }),
+      wantsSize('8Gi', { storageClassName: 'fast' }),
       members(onVolume('a'), onVolume('b', sized('8Gi', 'fast')), onVolume('c', sized('8Gi', 'fast'))),
     ),
     says: fixed,
     printed: true,
   },
-  'without a StorageClass in the spec, the volumes keep theirs': { given: observed(wants('8Gi'), all) },
+  'without a StorageClass in the spec, the volumes keep theirs': { given: observed(wantsSize('8Gi'), all) },
   'other rules report members that are being replaced': {
-    given: observed(wants('16Gi', { updatePolicy: 'Replace' }), classesAre({ standard: false }), all),
+    given: observed(wantsSize('16Gi', { updatePolicy: 'Replace' }), classesAre({ standard: false }), all),
   },
   'a pause of the rollout stops replacements': {
     given: observed(
-      wants('8Gi', { updatePolicy: 'Replace', storageClassName: 'fast' }),
+      wantsSize('8Gi', { updatePolicy: 'Replace', storageClassName: 'fast' }),
       withSpec({ rollout: { paused: true } }),
       members(onVolume('a'), onVolume('b', sized('8Gi', 'fast')), onVolume('c', sized('8Gi', 'fast'))),
     ),
@@ -225,18 +243,18 @@ table(storage, {
     names: ['shop-aaaaa'],
   },
   'a pause of the rollout does not stop growth': {
-    given: observed(wants('16Gi'), withSpec({ rollout: { paused: true } }), expandable, all),
+    given: observed(wantsSize('16Gi'), withSpec({ rollout: { paused: true } }), expandable, all),
     says: grows('shop-bbbbb'),
   },
   'with updatePolicy Replace, volumes grow if they can': {
-    given: observed(wants('16Gi', { updatePolicy: 'Replace' }), expandable, all),
+    given: observed(wantsSize('16Gi', { updatePolicy: 'Replace' }), expandable, all),
     says: grows('shop-bbbbb'),
   },
   'a Pod with the old quota needs no step of this rule': {
     given: observed(
-      wants('16Gi'),
+      wantsSize('16Gi'),
       expandable,
-      members(...['a', 'b', 'c'].map((short) => onVolume(short, sized('16Gi'), madeFor('8Gi')))),
+      members(...['a', 'b', 'c'].map((short) => onVolume(short, sized('16Gi'), podMadeForSize('8Gi')))),
     ),
   },
 });

@@ -1,11 +1,11 @@
 // A new cluster that does not start: the status says when a person must act, and what to do.
-import { bootstrap } from '../../../../../src/controllers/cluster/rules/startup/bootstrap.ts';
-import { rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
+import { bootstrapRule } from '../../../../../src/controllers/cluster/rules/startup/bootstrap.ts';
+import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
 import {
-  beingBorn,
+  bootstrapping,
   down,
-  firstMembers,
-  held,
+  bootstrapStatus,
+  awaitingTicket,
   member,
   nameOf,
   now,
@@ -18,9 +18,9 @@ import {
   withStatus,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
-const started = { ...firstMembers, size: 3, members: ['a', 'b', 'c'].map(nameOf) };
+const started = { ...bootstrapStatus, size: 3, members: ['a', 'b', 'c'].map(nameOf) };
 
 const noImage = pending('its image cannot be pulled');
 const isTyping = down('etcd ended with code 2: flag provided but not defined: -no-such-flag');
@@ -30,39 +30,39 @@ const startedBefore = (ms: number) =>
   withStatus({ bootstrap: { ...started, startTime: new Date(now - ms).toISOString() } });
 
 const withTickets = (...modifiers: readonly MemberModifier[]) =>
-  beingBorn(
+  bootstrapping(
     member('a', ...modifiers, ticket('new')),
     member('b', ...modifiers, ticket('new')),
     member('c', ...modifiers, ticket('new')),
   );
 
-table(bootstrap, {
+testRuleTable(bootstrapRule, {
   'a member is not ready after five minutes: a person must act': {
     given: observed(
-      beingBorn(
-        member('a', held()),
+      bootstrapping(
+        member('a', awaitingTicket()),
         member('b', noImage, pod({ createdAt: now - 10_000 })),
         member('c', noImage, pod({ createdAt: now - 300_000 })),
       ),
     ),
-    says: { kind: 'stalled', reason: 'NewMemberStuck', holds: rulesWithout(['running members']) },
+    says: { kind: 'stalled', reason: 'NewMemberStuck', holds: rulesBlockedBy(['running members']) },
     names: ['shop-bbbbb', 'shop-ccccc'],
     commands: ['kubectl -n prod edit etcdclusters.etcdoperator.dev/shop'],
   },
   'etcd refuses a flag at the first start: a person must act': {
     given: observed(withTickets(isTyping), startedBefore(60_000)),
-    says: { kind: 'stalled', reason: 'NewMemberStuck', holds: rulesWithout(['started members']) },
+    says: { kind: 'stalled', reason: 'NewMemberStuck', holds: rulesBlockedBy(['started members']) },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'in the first minute, etcd can end while it looks for the other members': {
     given: observed(withTickets(isTyping), startedBefore(59_999)),
-    says: { kind: 'wait', reason: 'WaitingForStart', holds: rulesWithout(['started members']) },
+    says: { kind: 'wait', reason: 'WaitingForStart', holds: rulesBlockedBy(['started members']) },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     mentions: ['etcd ended with code 2'],
   },
   'a member was killed at its first start, before it had any data: the user must create the cluster again': {
     given: observed(withTickets(running(), unreachable('no answer', { hasEmptyLog: true })), startedBefore(60_000)),
-    says: { kind: 'stalled', reason: 'BootstrapInterrupted', holds: rulesWithout('everything') },
+    says: { kind: 'stalled', reason: 'BootstrapInterrupted', holds: rulesBlockedBy('everything') },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     commands: [
       'kubectl -n prod delete etcdclusters.etcdoperator.dev/shop pvc/shop-aaaaa pvc/shop-bbbbb pvc/shop-ccccc',
@@ -70,19 +70,19 @@ table(bootstrap, {
   },
   'one member possibly has data: nothing says that the cluster can be deleted': {
     given: observed(
-      beingBorn(
+      bootstrapping(
         member('a', running(), unreachable('no answer', { hasEmptyLog: true }), ticket('new')),
         member('b', running(), unreachable('no answer'), ticket('new')),
         member('c', running(), unreachable('no answer'), ticket('new')),
       ),
       startedBefore(60_000),
     ),
-    says: { kind: 'stalled', reason: 'Unreachable', holds: rulesWithout(['started members']) },
+    says: { kind: 'stalled', reason: 'Unreachable', holds: rulesBlockedBy(['started members']) },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     commands: ['kubectl -n prod get networkpolicies'],
   },
   'the spec was corrected, and the members have new Pods': {
     given: observed(withTickets(pending('its container is being created')), startedBefore(600_000)),
-    says: { kind: 'wait', reason: 'WaitingForStart', holds: rulesWithout(['started members']) },
+    says: { kind: 'wait', reason: 'WaitingForStart', holds: rulesBlockedBy(['started members']) },
   },
 });

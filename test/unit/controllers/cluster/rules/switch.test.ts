@@ -1,25 +1,25 @@
 // The rule switch: when a switch begins, when it is taken back, and in which order the members take over.
 import { describe, expect, test } from '@jest/globals';
-import { rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
-import { switching } from '../../../../../src/controllers/cluster/rules/objects/switch.ts';
+import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
+import { switchRule } from '../../../../../src/controllers/cluster/rules/objects/switch.ts';
 import { switchFinalizer } from '../../../../../src/crd/labels.ts';
-import { attemptAlarm } from '../../../../../src/etcd/fence-alarms.ts';
+import { attemptAlarmID } from '../../../../../src/etcd/fence-alarms.ts';
 import { nameOf, observed, pod, withSpec, withStatus, type Modifier } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 import {
   after,
-  asked,
+  switchRequested,
   eachMember,
   feederSays,
   inPhase,
-  moved,
+  serviceMoved,
   noFeeder,
-  note,
-  ofOurs,
-  oldAre,
-  oldPods,
-  oldService,
-  readyCopy,
+  switchStatus,
+  sourceIsEtcdCluster,
+  withSourceObjects,
+  withSourcePods,
+  withSourceService,
+  readyStandby,
   sourceIs,
   statefulSet,
   takenOver,
@@ -32,27 +32,30 @@ const holds = ['deletion', 'pause'];
 const waits = (reason: string) => ({ kind: 'wait', reason, holds }) as const;
 const forAll = (step: string) => ['a', 'b', 'c'].map((short) => `${step} ${nameOf(short)}`);
 const guarded = withMetadata({ finalizers: [switchFinalizer] });
-const deleted = withMetadata({ deletionTimestamp: note.startTime });
+const deleted = withMetadata({ deletionTimestamp: switchStatus.startTime });
 const equal = inPhase('Fencing', { phase: 'Equal', revision: '70' });
 
 describe('the beginning', () => {
   const removes = acts('RemovingFinalizer', 'SetFinalizer removed');
-  const failed = withStatus({ switch: { ...note, cause: 'No.', completionTime: note.startTime } });
-  table(switching, {
-    'an ordinary cluster': { given: observed(asked()) },
-    'a copy that nobody has asked': { given: readyCopy() },
+  const failed = withStatus({ switch: { ...switchStatus, cause: 'No.', completionTime: switchStatus.startTime } });
+  testRuleTable(switchRule, {
+    'an ordinary cluster': { given: observed(switchRequested()) },
+    'a copy that nobody has asked': { given: readyStandby() },
     'the finalizer comes first': {
-      given: readyCopy(asked()),
+      given: readyStandby(switchRequested()),
       says: acts('SettingFinalizer', 'MoveService old', 'DeleteOldPod old-0', 'DeleteOldPod old-1', 'SetFinalizer set'),
     },
     'then the note, then the fence': {
-      given: readyCopy(asked(), guarded),
+      given: readyStandby(switchRequested(), guarded),
       says: acts('Fencing', 'SetPhase Fencing', 'RecordSwitch go', 'OrderFeeder Fence'),
     },
-    'a copy that is not ready': { given: readyCopy(asked(), guarded, oldPods({ owner: statefulSet })), says: removes },
-    'an operation for another cluster ID': { given: readyCopy(asked('beef')) },
-    'an operation that has waited for a minute': { given: readyCopy(asked(), after(60)) },
-    'an operation that was taken back': { given: readyCopy(asked(), guarded, failed), says: removes },
+    'a copy that is not ready': {
+      given: readyStandby(switchRequested(), guarded, withSourcePods({ owner: statefulSet })),
+      says: removes,
+    },
+    'an operation for another cluster ID': { given: readyStandby(switchRequested('beef')) },
+    'an operation that has waited for a minute': { given: readyStandby(switchRequested(), after(60)) },
+    'an operation that was taken back': { given: readyStandby(switchRequested(), guarded, failed), says: removes },
   });
 });
 
@@ -63,34 +66,37 @@ describe('while the source is fenced', () => {
     '10 s have passed': after(10),
     'the operation is deleted': (o) => ({ ...o, tasks: [] }),
     'the operation is applied again in the second of its creation': withStatus({
-      switch: { ...note, operationUID: 'deleted' },
+      switch: { ...switchStatus, operationUID: 'deleted' },
     }),
     'the cluster is paused': withSpec({ paused: true }),
     'the size is 0': withSpec({ size: 0 }),
     'the cluster is deleted': deleted,
-    'a Service is deleted': oldAre(() => ({ services: [] })),
-    'the source is no longer paused': ofOurs({ isPaused: false }),
+    'a Service is deleted': withSourceObjects(() => ({ services: [] })),
+    'the source is no longer paused': sourceIsEtcdCluster({ isPaused: false }),
     'the members are not ready': eachMember(pod({ containersReady: false })),
     'the source has accepted another write': sourceIs({ revision: '71' }),
     'somebody has ended the alarm': inPhase('Fencing', { phase: 'Equal', revision: '70', raisedAgain: 1 }),
     'the feeder gives up': inPhase('Fencing', { phase: 'Failed', failure }),
   };
-  table(switching, {
-    'the feeder compares': { given: readyCopy(inPhase('Fencing', {})), says: waits('Fencing'), waitsMs: 10_000 },
+  testRuleTable(switchRule, {
+    'the feeder compares': { given: readyStandby(inPhase('Fencing', {})), says: waits('Fencing'), waitsMs: 10_000 },
     'a new feeder gets the order again': {
-      given: readyCopy(inPhase('Fencing')),
+      given: readyStandby(inPhase('Fencing')),
       says: acts('Fencing', 'OrderFeeder Fence'),
     },
     'the result of an earlier operation with this name does not count': {
-      given: readyCopy(inPhase('Fencing', { operation: 'go@earlier', phase: 'Equal', revision: '70' })),
+      given: readyStandby(inPhase('Fencing', { operation: 'go@earlier', phase: 'Equal', revision: '70' })),
       says: acts('Fencing', 'OrderFeeder Fence'),
     },
     'no feeder answers for 10 s': {
-      given: readyCopy(inPhase('Fencing'), noFeeder, after(10)),
+      given: readyStandby(inPhase('Fencing'), noFeeder, after(10)),
       says: acts('TakingBack', 'SetPhase TakingBack', 'RecordSwitch go'),
     },
     ...Object.fromEntries(
-      Object.entries(reasons).map(([why, so]) => [`taken back: ${why}`, { given: readyCopy(equal, so), says: back }]),
+      Object.entries(reasons).map(([why, so]) => [
+        `taken back: ${why}`,
+        { given: readyStandby(equal, so), says: back },
+      ]),
     ),
   });
 });
@@ -100,26 +106,26 @@ describe('the takeover', () => {
   const first = ['SetPhase TakingOver', 'RecordSwitch go', ...promotion];
   const both = ['DeleteOldPod old-0', 'DeleteOldPod old-1'];
   const takingOver = (feeder?: Parameters<typeof inPhase>[1]) => inPhase('TakingOver', feeder, { revision: 70 });
-  table(switching, {
+  testRuleTable(switchRule, {
     'phase, notes, promotion, selectors, gates, old Pods': {
-      given: readyCopy(equal),
+      given: readyStandby(equal),
       says: acts('TakingOver', ...first, ...both),
     },
     'one of our clusters learns who takes over before its Pods go': {
-      given: readyCopy(equal, ofOurs()),
+      given: readyStandby(equal, sourceIsEtcdCluster()),
       says: acts('TakingOver', ...first, 'NoteReplaced old', ...both),
     },
     'there is only forward, also late, paused, and without the operation': {
-      given: readyCopy(takingOver(), after(600), withSpec({ paused: true }), (o) => ({ ...o, tasks: [] })),
+      given: readyStandby(takingOver(), after(600), withSpec({ paused: true }), (o) => ({ ...o, tasks: [] })),
       says: acts('TakingOver', ...promotion, ...both),
     },
-    'no gate opens without a feeder': { given: readyCopy(takingOver(), noFeeder), says: waits('TakingOver') },
+    'no gate opens without a feeder': { given: readyStandby(takingOver(), noFeeder), says: waits('TakingOver') },
     'no gate opens before a member leads': {
-      given: readyCopy(takingOver({ phase: 'TakingOver' })),
+      given: readyStandby(takingOver({ phase: 'TakingOver' })),
       says: waits('TakingOver'),
     },
     'a feeder that has given up says why': {
-      given: readyCopy(
+      given: readyStandby(
         takingOver({ phase: 'TakingOver' }),
         feederSays(() => ({ halt: { cause: 'CopyDiffers', message: 'A member lacks entries.' } })),
       ),
@@ -127,97 +133,101 @@ describe('the takeover', () => {
       mentions: ['A member lacks entries.'],
     },
     'gates that a crash has left closed': {
-      given: readyCopy(takingOver({ phase: 'TakenOver' })),
+      given: readyStandby(takingOver({ phase: 'TakenOver' })),
       says: acts('TakingOver', ...forAll('SetInQuorum')),
     },
     'the members lead': {
-      given: readyCopy(takingOver({ phase: 'TakenOver' }), eachMember(pod({ inQuorum: true }))),
+      given: readyStandby(takingOver({ phase: 'TakenOver' }), eachMember(pod({ inQuorum: true }))),
       says: acts('MovingClients', 'SetPhase TakenOver', 'RecordSwitch go'),
     },
   });
 });
 
 describe('the way back', () => {
-  table(switching, {
+  testRuleTable(switchRule, {
     'there is only back, also with equal data': {
-      given: readyCopy(inPhase('TakingBack', { phase: 'Equal', revision: '70' })),
+      given: readyStandby(inPhase('TakingBack', { phase: 'Equal', revision: '70' })),
       says: acts('TakingBack', 'OrderFeeder TakeBack'),
     },
     'the feeder ends the fence': {
-      given: readyCopy(inPhase('TakingBack', { phase: 'TakingBack' })),
+      given: readyStandby(inPhase('TakingBack', { phase: 'TakingBack' })),
       says: waits('TakingBack'),
     },
     'without a feeder, a person gets the commands': {
-      given: readyCopy(inPhase('TakingBack'), noFeeder, deleted, after(20)),
+      given: readyStandby(inPhase('TakingBack'), noFeeder, deleted, after(20)),
       says: { kind: 'stalled', reason: 'TakingBack', holds },
       commands: endFenceCommands,
     },
     'the source accepts writes again': {
-      given: readyCopy(inPhase('TakingBack', { phase: 'TakenBack' })),
+      given: readyStandby(inPhase('TakingBack', { phase: 'TakenBack' })),
       says: acts('FinishingSwitch', 'SetPhase Following', 'RecordSwitch go'),
     },
   });
 });
 
 describe('a fence that arrives after the take-back', () => {
-  const takenBack = withStatus({ switch: { ...note, cause: 'No.', completionTime: note.startTime } });
-  const alarm = attemptAlarm('c1', 'earlier');
+  const takenBack = withStatus({ switch: { ...switchStatus, cause: 'No.', completionTime: switchStatus.startTime } });
+  const alarm = attemptAlarmID('c1', 'earlier');
   const ends = acts('TakingBack', 'OrderFeeder EndFence');
   const fenced = sourceIs({ corruptAlarms: ['c1', 'beef', alarm] });
-  table(switching, {
-    'its alarms': { given: readyCopy(takenBack, fenced), says: ends, commands: endFenceCommands },
+  testRuleTable(switchRule, {
+    'its alarms': { given: readyStandby(takenBack, fenced), says: ends, commands: endFenceCommands },
     'only its role': {
-      given: readyCopy(takenBack, sourceIs({ corruptAlarms: [], fencedFor: ['c1'] })),
+      given: readyStandby(takenBack, sourceIs({ corruptAlarms: [], fencedFor: ['c1'] })),
       says: ends,
       commands: endFenceCommands,
     },
     'alarms of others stay': {
-      given: readyCopy(takenBack, sourceIs({ corruptAlarms: ['0', 'beef', attemptAlarm('beef', 'earlier')] })),
+      given: readyStandby(takenBack, sourceIs({ corruptAlarms: ['0', 'beef', attemptAlarmID('beef', 'earlier')] })),
     },
-    'a feeder of an earlier release gets no order': { given: readyCopy(takenBack, sourceIs({ fencedFor: ['c1'] })) },
+    'a feeder of an earlier release gets no order': { given: readyStandby(takenBack, sourceIs({ fencedFor: ['c1'] })) },
     'nor one that has lost the source': {
-      given: readyCopy(takenBack, fenced, sourceIs({ time: '2020-01-01T00:00:00Z' })),
+      given: readyStandby(takenBack, fenced, sourceIs({ time: '2020-01-01T00:00:00Z' })),
     },
     'the fence of a takeover stays': {
-      given: readyCopy(takenOver({ completionTime: note.startTime }), withMetadata({ finalizers: [] }), fenced),
+      given: readyStandby(
+        takenOver({ completionTime: switchStatus.startTime }),
+        withMetadata({ finalizers: [] }),
+        fenced,
+      ),
     },
   });
   test('the order names only the alarms of attempts of this copy, and the time of the state', () => {
-    const order = { alarms: [alarm], stateTime: note.startTime };
-    expect(switching.decide(readyCopy(takenBack, fenced))).toMatchObject({ steps: [{ order }] });
+    const order = { alarms: [alarm], stateTime: switchStatus.startTime };
+    expect(switchRule.decide(readyStandby(takenBack, fenced))).toMatchObject({ steps: [{ order }] });
   });
 });
 
 describe('until the source is silent', () => {
   const says = { kind: 'stalled', reason: 'SourceStillAnswers', holds } as const;
   const failure = { cause: 'SourceFailed', message: 'The source refuses the password.' } as const;
-  const outside = [takenOver({ pods: [] }), moved, oldAre(() => ({ pods: [] }))];
-  table(switching, {
+  const outside = [takenOver({ pods: [] }), serviceMoved, withSourceObjects(() => ({ pods: [] }))];
+  testRuleTable(switchRule, {
     'the old Pods end': {
-      given: readyCopy(takenOver(), oldPods({ deleting: true })),
+      given: readyStandby(takenOver(), withSourcePods({ deleting: true })),
       says: waits('WaitingForOldMembers'),
     },
     'an old Pod without a PVC': {
-      given: readyCopy(takenOver(), oldPods({ hasPVC: false }, 'old-1')),
+      given: readyStandby(takenOver(), withSourcePods({ hasPVC: false }, 'old-1')),
       says,
       commands: ['kubectl -n prod delete pod old-1 --grace-period=1'],
     },
     'old Pods that the operator could not delete': {
-      given: readyCopy(takenOver(), after(20)),
+      given: readyStandby(takenOver(), after(20)),
       says,
       commands: ['kubectl -n prod delete pod old-0 old-1 --grace-period=1'],
     },
     'a StatefulSet has taken its Pods back': {
-      given: readyCopy(takenOver(), oldPods({ owner: statefulSet })),
+      given: readyStandby(takenOver(), withSourcePods({ owner: statefulSet })),
       says,
       commands: [
         'kubectl -n prod delete statefulset/old --cascade=orphan',
         'kubectl -n prod delete pod old-0 old-1 --grace-period=1',
       ],
     },
-    'a source outside of Kubernetes': { given: readyCopy(...outside), says, mentions: ['10.9.0.0 and 10.9.0.1'] },
+    'a source outside of Kubernetes': { given: readyStandby(...outside), says, mentions: ['10.9.0.0 and 10.9.0.1'] },
     'a fence that the feeder cannot keep': {
-      given: readyCopy(
+      given: readyStandby(
         ...outside,
         feederSays((state) => (state.switch ? { switch: { ...state.switch, failure } } : {})),
       ),
@@ -225,27 +235,27 @@ describe('until the source is silent', () => {
       mentions: [failure.message],
     },
     'one of our clusters in another namespace first gets the annotation': {
-      given: readyCopy(ofOurs({ namespace: 'other' }), ...outside),
+      given: readyStandby(sourceIsEtcdCluster({ namespace: 'other' }), ...outside),
       says,
       commands: [
         'kubectl -n other annotate --overwrite etcdclusters.etcdoperator.dev/old etcdoperator.dev/replaced-by=a0/c1/shop',
       ],
     },
     'and then loses its Pods': {
-      given: readyCopy(ofOurs({ namespace: 'other', isNoted: true }), ...outside),
+      given: readyStandby(sourceIsEtcdCluster({ namespace: 'other', isNoted: true }), ...outside),
       says,
       commands: ['kubectl -n other delete pod -l etcdoperator.dev/cluster=old --grace-period=1'],
     },
     'a deletion waits for it, and nothing else changes': {
-      given: readyCopy(...outside, deleted),
-      says: { ...says, holds: rulesWithout('everything') },
+      given: readyStandby(...outside, deleted),
+      says: { ...says, holds: rulesBlockedBy('everything') },
     },
     'a deletion does not keep a Service from moving': {
-      given: readyCopy(...outside, oldService({ selector: {} }), deleted),
+      given: readyStandby(...outside, withSourceService({ selector: {} }), deleted),
       says,
     },
     'a deletion does not keep the switch from its end': {
-      given: readyCopy(
+      given: readyStandby(
         ...outside,
         feederSays(() => ({ answering: [] })),
         deleted,
@@ -253,7 +263,7 @@ describe('until the source is silent', () => {
       says: waits('WaitingForOldMembers'),
     },
     'the finalizer goes last': {
-      given: readyCopy(takenOver({ completionTime: note.startTime })),
+      given: readyStandby(takenOver({ completionTime: switchStatus.startTime })),
       says: acts('RemovingFinalizer', 'SetFinalizer removed'),
     },
   });

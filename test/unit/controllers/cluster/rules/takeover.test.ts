@@ -1,18 +1,18 @@
 // The rule takeover: which Services move, which old Pods go, and when a switch is complete.
-import { takeover } from '../../../../../src/controllers/cluster/rules/objects/takeover.ts';
+import { takeoverRule } from '../../../../../src/controllers/cluster/rules/objects/takeover.ts';
 import { observed, withStatus, type Modifier } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 import {
   feederSays,
   inPhase,
-  moved,
+  serviceMoved,
   noFeeder,
-  note,
-  ofOurs,
-  oldAre,
-  oldPods,
-  oldService,
-  readyCopy,
+  switchStatus,
+  sourceIsEtcdCluster,
+  withSourceObjects,
+  withSourcePods,
+  withSourceService,
+  readyStandby,
   statefulSet,
   takenOver,
 } from '../../../../support/builders/switching.ts';
@@ -23,55 +23,55 @@ const stopsOne = acts('StoppingSource', 'DeleteOldPod old-0');
 const stopsBoth = acts('StoppingSource', 'DeleteOldPod old-0', 'DeleteOldPod old-1');
 const completes = acts('FinishingSwitch', 'RecordSwitch go');
 const silent = feederSays(() => ({ answering: [] }));
-const gone = oldAre(() => ({ pods: [] }));
-const over = takenOver({ completionTime: note.startTime });
+const gone = withSourceObjects(() => ({ pods: [] }));
+const over = takenOver({ completionTime: switchStatus.startTime });
 const refused: Modifier = (o) => ({ ...o, refused: { plan: 'MovingClients', message: 'a policy' } });
-const released = oldService({ owners: [] });
+const released = withSourceService({ owners: [] });
 
-table(takeover, {
+testRuleTable(takeoverRule, {
   'an ordinary cluster': { given: observed() },
-  'no Service moves to a copy': { given: readyCopy() },
-  'no Service moves before a member leads': { given: readyCopy(inPhase('TakingOver')) },
-  'the Services come first': { given: readyCopy(takenOver()), says: moves },
+  'no Service moves to a copy': { given: readyStandby() },
+  'no Service moves before a member leads': { given: readyStandby(inPhase('TakingOver')) },
+  'the Services come first': { given: readyStandby(takenOver()), says: moves },
   'a Service stops leading to Pods that are not ready': {
-    given: readyCopy(takenOver(), moved, oldService({ isEarly: true }), gone, silent),
+    given: readyStandby(takenOver(), serviceMoved, withSourceService({ isEarly: true }), gone, silent),
     says: moves,
   },
-  'then the old Pods': { given: readyCopy(takenOver(), moved), says: stopsBoth },
-  'a Service that cannot move keeps no old Pod alive': { given: readyCopy(takenOver(), refused), says: stopsBoth },
+  'then the old Pods': { given: readyStandby(takenOver(), serviceMoved), says: stopsBoth },
+  'a Service that cannot move keeps no old Pod alive': { given: readyStandby(takenOver(), refused), says: stopsBoth },
   'a Pod without a PVC stays': {
-    given: readyCopy(takenOver(), moved, oldPods({ hasPVC: false }, 'old-1')),
+    given: readyStandby(takenOver(), serviceMoved, withSourcePods({ hasPVC: false }, 'old-1')),
     says: stopsOne,
   },
   'a Pod with an owner stays': {
-    given: readyCopy(takenOver(), moved, oldPods({ owner: statefulSet }, 'old-1')),
+    given: readyStandby(takenOver(), serviceMoved, withSourcePods({ owner: statefulSet }, 'old-1')),
     says: stopsOne,
   },
   'another Pod with the same name and address stays': {
-    given: readyCopy(takenOver(), moved, oldPods({ uid: 'other' }, 'old-1')),
+    given: readyStandby(takenOver(), serviceMoved, withSourcePods({ uid: 'other' }, 'old-1')),
     says: stopsOne,
   },
   'the Pods of a paused EtcdCluster go': {
-    given: readyCopy(takenOver(), ofOurs({ isNoted: true }), moved, released),
+    given: readyStandby(takenOver(), sourceIsEtcdCluster({ isNoted: true }), serviceMoved, released),
     says: stopsBoth,
   },
   'those of one that is not paused stay': {
-    given: readyCopy(takenOver(), ofOurs({ isPaused: false }), moved, released),
+    given: readyStandby(takenOver(), sourceIsEtcdCluster({ isPaused: false }), serviceMoved, released),
     says: acts('StoppingSource', 'NoteReplaced old'),
   },
-  'a Service leaves its EtcdCluster': { given: readyCopy(over, ofOurs(), moved), says: moves },
-  'the source still answers': { given: readyCopy(takenOver(), moved, gone) },
-  'no feeder says whether it answers': { given: readyCopy(takenOver(), moved, gone, noFeeder) },
+  'a Service leaves its EtcdCluster': { given: readyStandby(over, sourceIsEtcdCluster(), serviceMoved), says: moves },
+  'the source still answers': { given: readyStandby(takenOver(), serviceMoved, gone) },
+  'no feeder says whether it answers': { given: readyStandby(takenOver(), serviceMoved, gone, noFeeder) },
   'the feeder misses a Pod that still runs': {
-    given: readyCopy(takenOver(), moved, oldPods({ hasPVC: false }), silent),
+    given: readyStandby(takenOver(), serviceMoved, withSourcePods({ hasPVC: false }), silent),
   },
   'a new feeder must first learn who the source is': {
-    given: readyCopy(inPhase('TakenOver'), moved, gone, silent),
+    given: readyStandby(inPhase('TakenOver'), serviceMoved, gone, silent),
     says: acts('FinishingSwitch', 'OrderFeeder TakeOver'),
   },
-  'the source is silent': { given: readyCopy(takenOver(), moved, gone, silent), says: completes },
-  'the user removes spec.standby': { given: observed(withStatus({ switch: note })), says: completes },
-  'afterwards no Pod is deleted': { given: readyCopy(over, moved) },
-  'Helm puts the old selector back': { given: readyCopy(over, gone), says: moves },
-  'a headless Service never moves': { given: readyCopy(over, oldService({ type: 'Headless' })) },
+  'the source is silent': { given: readyStandby(takenOver(), serviceMoved, gone, silent), says: completes },
+  'the user removes spec.standby': { given: observed(withStatus({ switch: switchStatus })), says: completes },
+  'afterwards no Pod is deleted': { given: readyStandby(over, serviceMoved) },
+  'Helm puts the old selector back': { given: readyStandby(over, gone), says: moves },
+  'a headless Service never moves': { given: readyStandby(over, withSourceService({ type: 'Headless' })) },
 });

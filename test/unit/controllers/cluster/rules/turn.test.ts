@@ -1,20 +1,20 @@
 // A new cluster that waits for its turn gets no object, and says why.
-import { rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
-import { turn } from '../../../../../src/controllers/cluster/rules/objects/turn.ts';
-import { observed, unborn, withSpec, type Modifier } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
+import { turnRule } from '../../../../../src/controllers/cluster/rules/objects/turn.ts';
+import { observed, beforeBootstrap, withSpec, type Modifier } from '../../../../support/builders/observed.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const withoutTurn: Modifier = (o) => ({ ...o, waitsForTurn: true });
 
-table(turn, {
+testRuleTable(turnRule, {
   'a new cluster that has its turn': {
-    given: observed(unborn),
+    given: observed(beforeBootstrap),
   },
   'a new cluster behind many others': {
-    given: observed(unborn, withoutTurn),
-    says: { kind: 'wait', reason: 'WaitingForTurn', holds: rulesWithout('everything') },
+    given: observed(beforeBootstrap, withoutTurn),
+    says: { kind: 'wait', reason: 'WaitingForTurn', holds: rulesBlockedBy('everything') },
   },
   'a new cluster of size 0 has nothing to wait for': {
-    given: observed(unborn, withoutTurn, withSpec({ size: 0 })),
+    given: observed(beforeBootstrap, withoutTurn, withSpec({ size: 0 })),
   },
 });

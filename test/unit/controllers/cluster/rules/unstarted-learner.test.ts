@@ -1,10 +1,10 @@
 // A learner that never joined: the operator starts it or removes it.
 import { expect, test } from '@jest/globals';
-import { unstartedLearner } from '../../../../../src/controllers/cluster/rules/members/unstarted-learner.ts';
+import { unstartedLearnerRule } from '../../../../../src/controllers/cluster/rules/members/unstarted-learner.ts';
 import {
   added,
   claim,
-  held,
+  awaitingTicket,
   latch,
   learner,
   member,
@@ -20,8 +20,8 @@ import {
   voter,
   withSpec,
 } from '../../../../support/builders/observed.ts';
-import { nodeIs, since } from '../../../../support/builders/fates.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { nodeIs, timerRunningFor } from '../../../../support/builders/fates.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const minutes = 60_000;
 const noted = latch({ memberID: 'b1', claimUID: 'claim-b' });
@@ -29,12 +29,12 @@ const noted = latch({ memberID: 'b1', claimUID: 'claim-b' });
 /** The ticket exists, and etcd runs without an answer. */
 const started = member('b', added(), running(), unreachable(), ticket({ joins: ['a', 'b'] }), noted);
 
-table(unstartedLearner, {
+testRuleTable(unstartedLearnerRule, {
   'all members have joined': {
     given: observed(),
   },
   'the operator notes ID and PVC, then writes a ticket with the membership list of etcd': {
-    given: observed(members(member('a', voter()), member('b', added(), held()))),
+    given: observed(members(member('a', voter()), member('b', added(), awaitingTicket()))),
     says: {
       kind: 'act',
       reason: 'StartingLearner',
@@ -45,7 +45,13 @@ table(unstartedLearner, {
     given: observed(
       members(
         member('a', voter()),
-        member('b', added(), held(), latch({ memberID: 'b1', claimUID: 'claim-b' }), ticket({ joins: ['a'] })),
+        member(
+          'b',
+          added(),
+          awaitingTicket(),
+          latch({ memberID: 'b1', claimUID: 'claim-b' }),
+          ticket({ joins: ['a'] }),
+        ),
       ),
     ),
     says: { kind: 'act', reason: 'StartingLearner', steps: ['WriteTicket shop-bbbbb', 'TouchPod shop-bbbbb'] },
@@ -89,13 +95,17 @@ table(unstartedLearner, {
     given: observed(
       members(member('a', voter()), started),
       nodeIs('b', { ready: false }),
-      since('stuck b1', minutes / 2),
+      timerRunningFor('stuck b1', minutes / 2),
     ),
     says: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-bbbbb', 'RemoveLearner shop-bbbbb'] },
     mentions: ['node-b'],
   },
   'the node is down for less than 30 s: the operator waits': {
-    given: observed(members(member('a', voter()), started), nodeIs('b', { ready: false }), since('stuck b1', 29_999)),
+    given: observed(
+      members(member('a', voter()), started),
+      nodeIs('b', { ready: false }),
+      timerRunningFor('stuck b1', 29_999),
+    ),
     says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
     commands: [],
     printed: true,
@@ -112,7 +122,7 @@ table(unstartedLearner, {
   'no progress within recovery.replaceAfter: the learner is removed': {
     given: observed(
       members(member('a', voter()), { ...started, latch: { ...started.latch, removed: 'NeverJoined' } }),
-      since('stuck b1', 5 * minutes),
+      timerRunningFor('stuck b1', 5 * minutes),
     ),
     says: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner shop-bbbbb'] },
   },
@@ -121,7 +131,7 @@ table(unstartedLearner, {
     says: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-bbbbb', 'RemoveLearner shop-bbbbb'] },
   },
   'after 30 s, the message says what to check, and when the learner is replaced': {
-    given: observed(members(member('a', voter()), started), since('stuck b1', minutes / 2)),
+    given: observed(members(member('a', voter()), started), timerRunningFor('stuck b1', minutes / 2)),
     says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
     mentions: ['no answer within 3 s'],
     commands: ['kubectl -n prod logs shop-bbbbb'],
@@ -131,7 +141,7 @@ table(unstartedLearner, {
     given: observed(
       withSpec({ recovery: { replaceAfter: 'Never' } }),
       members(member('a', voter()), started),
-      since('stuck b1', 60 * minutes),
+      timerRunningFor('stuck b1', 60 * minutes),
     ),
     says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
     mentions: ['no answer within 3 s', 'recovery.replaceAfter'],
@@ -143,6 +153,8 @@ table(unstartedLearner, {
 });
 
 test('the time of the replacement is the same at every look', () => {
-  const verdict = unstartedLearner.decide(observed(members(member('a', voter()), started), since('stuck b1', minutes)));
+  const verdict = unstartedLearnerRule.decide(
+    observed(members(member('a', voter()), started), timerRunningFor('stuck b1', minutes)),
+  );
   expect(verdict).toMatchObject({ until: now + 4 * minutes });
 });

@@ -1,8 +1,8 @@
 // Somebody has turned authentication on, and the operator has no user.
-import { user } from '../../../../../src/controllers/cluster/rules/quorum/user.ts';
+import { userRule } from '../../../../../src/controllers/cluster/rules/quorum/user.ts';
 import { tlsSpec } from '../../../../support/loop/certificates.ts';
 import { member, members, observed, running, voter, withSpec } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const asks = running({ asksForUser: true });
 const asking = members(member('a', voter()), member('b', voter(), asks), member('c', voter(), asks));
@@ -20,7 +20,7 @@ const holds = [
 
 const says = { kind: 'stalled', reason: 'AuthenticationOn', holds } as const;
 
-table(user, {
+testRuleTable(userRule, {
   'no member asks': { given: observed() },
   'without TLS': {
     given: observed(asking),

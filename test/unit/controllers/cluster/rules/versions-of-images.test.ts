@@ -1,23 +1,23 @@
 // Images that hold another version of etcd than the spec says.
-import { rollout } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
 import { members, observed, pod, type Modifier } from '../../../../support/builders/observed.ts';
-import { table } from '../../../../support/rule-table.ts';
-import { at, wants } from '../../../../support/builders/versions.ts';
+import { testRuleTable } from '../../../../support/rule-table.ts';
+import { voterAt, wantsVersion } from '../../../../support/builders/versions.ts';
 
 const withoutVersion: Modifier = (o) => {
   const { version: _, ...spec } = o.cluster.spec;
   return { ...o, cluster: { ...o.cluster, spec } };
 };
 
-table(rollout, {
+testRuleTable(rolloutRule, {
   'an image with another version than its tag stops the rollout': {
     given: observed(
       members(
-        at('3.5.35', 'a'),
-        at('3.6.16', 'b', { version: '3.5.34', clusterVersion: '3.5', storageVersion: undefined }),
-        at('3.5.35', 'c'),
+        voterAt('3.5.35', 'a'),
+        voterAt('3.6.16', 'b', { version: '3.5.34', clusterVersion: '3.5', storageVersion: undefined }),
+        voterAt('3.5.35', 'c'),
       ),
-      wants('3.6.16'),
+      wantsVersion('3.6.16'),
     ),
     says: { kind: 'stalled', reason: 'RolloutStalled', holds: [] },
     commands: [],
@@ -26,9 +26,9 @@ table(rollout, {
   'a changed image in one Pod changes no other member': {
     given: observed(
       members(
-        at('3.6.16', 'a'),
-        at('3.6.16', 'b', { version: '3.7.3', clusterVersion: '3.6' }, pod({ imageReplaced: true })),
-        at('3.6.16', 'c'),
+        voterAt('3.6.16', 'a'),
+        voterAt('3.6.16', 'b', { version: '3.7.3', clusterVersion: '3.6' }, pod({ imageReplaced: true })),
+        voterAt('3.6.16', 'c'),
       ),
       withoutVersion,
     ),
