@@ -1,6 +1,6 @@
 // The real Etcd, over gRPC; only metrics() uses HTTP. Each call has one deadline for all its requests, and is tried once.
 import { EtcdError, type EtcdCode } from '../errors.ts';
-import { toEtcdMember, toEtcdStatus } from './answers.ts';
+import { toEtcdMember, toEtcdStatus } from './responses.ts';
 import { operatorUser, type AuthEntry, type AuthNames, type SeededPassword } from './auth.ts';
 import { changeAuth, randomPassword, readAuth, setPassword } from './auth-calls.ts';
 import { MemberCall } from './call.ts';
@@ -19,7 +19,7 @@ import {
 import { toEtcdError } from './grpc-errors.ts';
 import { fetchMemberMetrics, fetchJoinProgress, fetchUnresponsiveCause } from './member-metrics.ts';
 import { minorOf, minors } from './versions.ts';
-import { fetchUnauthenticatedStatus, statusWithoutLeader } from './without-user.ts';
+import { fetchUnauthenticatedStatus, statusWithoutLeader } from './unauthenticated.ts';
 
 export interface EtcdClientOptions {
   /** For members that need TLS. */

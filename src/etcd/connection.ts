@@ -12,7 +12,7 @@ import {
 import type { Endpoint } from './etcd.ts';
 import { AuthSession, MemberSession, type Authenticator } from './login.ts';
 import { logIn } from './login-calls.ts';
-import { probeTLS, type TLSProbeResult } from './new-connection.ts';
+import { probeTLS, type TLSProbeResult } from './tls-probe.ts';
 
 /** The IDs and version of the member at the other end, from its Status. */
 export interface MemberIdentity {

@@ -8,7 +8,7 @@ import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import { printableParagraphs } from '../values/printable.ts';
 import { isRecord, deepEqual } from '../values/same.ts';
 import { formatList } from '../values/sentence.ts';
-import { forecastStandbyEdit } from './copy.ts';
+import { forecastStandbyEdit } from './standby.ts';
 import type { Dump } from './dump.ts';
 import { explainPlan } from './explain.ts';
 import { forecast, type Forecast } from './forecast.ts';

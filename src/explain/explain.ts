@@ -12,7 +12,7 @@ import { printableParagraphs } from '../values/printable.ts';
 import { formatMinutesSeconds, indented, formatTable } from '../values/table.ts';
 import { rfc3339 } from '../values/time.ts';
 import { operatorVersion } from '../version.ts';
-import { explainFeeder } from './copy.ts';
+import { explainFeeder } from './standby.ts';
 import type { Dump } from './dump.ts';
 import { explainMembers } from './members.ts';
 import { explainRules } from './rules.ts';

@@ -1,7 +1,7 @@
 // The members as a table, with the problems of each member below its row. Pure.
 import { reachableAnswerOf, isHealthy, lagOf, leaderOf } from '../controllers/cluster/assess/members.ts';
 import { isStandbyCluster } from '../controllers/cluster/assess/standby/standby.ts';
-import { memberProblem } from '../controllers/cluster/assess/troubles.ts';
+import { memberProblem } from '../controllers/cluster/assess/member-problems.ts';
 import { departureOf } from '../controllers/cluster/gates/leaving.ts';
 import type { Latch } from '../controllers/cluster/observed/latch.ts';
 import type { ObservedMember } from '../controllers/cluster/observed/member.ts';

@@ -18,9 +18,9 @@ import { unlimited, type NamespaceLimits as MemoryLimits } from './limits.ts';
 import { largeResponseBytes, ListReader } from './list-reader.ts';
 import { leaseKind, podKind, type Kind, type KubeObject } from './objects.ts';
 import { collectionPath, objectPath, labelSelectorOf, selectorQueryOf, type Query } from './paths.ts';
-import { Backpressure } from './pressure.ts';
+import { Backpressure } from './backpressure.ts';
 import { readAsText, ApiConnection, type ApiCall, type ConnectionOptions, type BodyReader } from './request.ts';
-import { countKubeRequest, currentReconcileMemory } from './spending.ts';
+import { countKubeRequest, currentReconcileMemory } from './request-counts.ts';
 import { readWatchEvents } from './watch-stream.ts';
 import { WatchedSizes } from './watched-sizes.ts';
 

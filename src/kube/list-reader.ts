@@ -7,7 +7,7 @@ import type { NamespaceLimits } from './limits.ts';
 import { ListSplitter } from './list-stream.ts';
 import type { Kind, KubeObject } from './objects.ts';
 import { collectionPath, labelSelectorOf, selectorQueryOf } from './paths.ts';
-import { currentReconcileMemory } from './spending.ts';
+import { currentReconcileMemory } from './request-counts.ts';
 import type { WatchedSizes } from './watched-sizes.ts';
 
 export interface ListMeta {

@@ -8,7 +8,7 @@ import { KubeError, ThrottledError } from '../errors.ts';
 import { rejectOnAbort } from '../values/aborted.ts';
 import { loadAccess, type ApiServerAccess, type HttpRequestOptions } from './access.ts';
 import { monotonicClock } from './clock.ts';
-import { retryAfterMs } from './pressure.ts';
+import { retryAfterMs } from './backpressure.ts';
 import { StartupDetector, type ProbeResponse } from './starting.ts';
 import { kubeErrorFromResponse, kubeErrorFromTransport } from './status.ts';
 

@@ -8,8 +8,8 @@ import { printableParagraphs } from '../values/printable.ts';
 import { quoteIfUnusual } from '../values/sentence.ts';
 import { indented, formatTable } from '../values/table.ts';
 import { pluginCommandFor, clusterDisplayKey } from './command.ts';
-import { delegatedKeysOf, userNotReadyMessage } from './connect/way.ts';
-import { formatPermission } from './keys.ts';
+import { delegatedKeysOf, userNotReadyMessage } from './connect/connection-info.ts';
+import { formatPermission } from './permission-text.ts';
 
 export interface VisibleUsers {
   /** Of this cluster. */

@@ -29,7 +29,7 @@ import { restartCommand, snapshotCommand } from './commands/tasks.ts';
 import { usersCommand } from './commands/users.ts';
 import { CliError, nameArgument, type Kubectl } from './kubectl.ts';
 import { fetchDebugPage, readOperatorHeartbeats } from './operator.ts';
-import { operatorAbsentMessage } from './screen.ts';
+import { operatorAbsentMessage } from './status-screen.ts';
 
 /** Runs etcdctl in the container of a member, where it finds its certificates. */
 const ctlCommand: Command = {

@@ -6,9 +6,9 @@ import { printableParagraphs } from '../values/printable.ts';
 import { formatTable } from '../values/table.ts';
 import { parseTimeMs } from '../values/time.ts';
 import { pluginCommandFor, clusterDisplayKey } from './command.ts';
-import { isStillRecording } from './covered.ts';
-import { formatLocalTime, formatLocalAndUTC, type LocalClock } from './moment.ts';
-import { formatAge, wrapText } from './words.ts';
+import { isStillRecording } from './history-coverage.ts';
+import { formatLocalTime, formatLocalAndUTC, type LocalClock } from './recovery-target.ts';
+import { formatAge, wrapText } from './text.ts';
 
 export function historyScreen(cluster: EtcdCluster, clock: LocalClock): string {
   const backup = cluster.status?.backup ?? {};

@@ -7,7 +7,7 @@ import { quoteIfUnusual } from '../values/sentence.ts';
 import { shellQuote } from '../values/shell-word.ts';
 import { indented, formatTable } from '../values/table.ts';
 import { parseTimeMs } from '../values/time.ts';
-import { formatLocalTime, type LocalClock } from './moment.ts';
+import { formatLocalTime, type LocalClock } from './recovery-target.ts';
 
 type KeySelection = Pick<RestoreKeys, 'prefix' | 'key' | 'overwrite'>;
 

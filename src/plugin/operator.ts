@@ -2,10 +2,10 @@
 import { isObjectName } from '../crd/schema/patterns.ts';
 import { leaseKind, type Lease } from '../kube/objects.ts';
 import { namespaceLeaseName } from '../kube/sharding/namespace-leases.ts';
-import { replicaOwning } from '../kube/sharding/share-table.ts';
+import { replicaOwning } from '../kube/sharding/shard-table.ts';
 import { quoteIfUnusual } from '../values/sentence.ts';
 import { CliError, KubectlError, nameArgument, type Kubectl } from './kubectl.ts';
-import { formatAge } from './words.ts';
+import { formatAge } from './text.ts';
 
 /** What the operator says on a debug page about this cluster, `namespace/name`. */
 export async function fetchDebugPage(

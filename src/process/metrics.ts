@@ -2,7 +2,7 @@
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { EtcdClusterStatus } from '../crd/schema/etcdcluster.ts';
 import type { ReconcileReport } from '../kube/queue/queue.ts';
-import { countEtcdCall, type RequestCounts } from '../kube/spending.ts';
+import { countEtcdCall, type RequestCounts } from '../kube/request-counts.ts';
 import { operatorVersion } from '../version.ts';
 import { clusterGauges } from './cluster-metrics.ts';
 import { historyGauges } from './history-metrics.ts';

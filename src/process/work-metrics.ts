@@ -1,7 +1,7 @@
 // Metrics on which cluster costs most, and whether the operator keeps up. A reconcile only adds numbers: the series are made when Prometheus scrapes.
 import { Counter, Gauge, type Registry } from 'prom-client';
-import { priorities, type Priority } from '../kube/queue/lanes.ts';
-import type { RequestCounts } from '../kube/spending.ts';
+import { priorities, type Priority } from '../kube/queue/priority-queues.ts';
+import type { RequestCounts } from '../kube/request-counts.ts';
 
 interface ReconcileCost {
   seconds: number;

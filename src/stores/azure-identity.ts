@@ -7,7 +7,7 @@ import {
   type TokenCredentialOptions,
 } from '@azure/identity';
 import type { StoreFailure } from './failures.ts';
-import type { RetryPolicy } from './patience.ts';
+import type { RetryPolicy } from './retry.ts';
 import { httpAgentFor } from './proxy.ts';
 import { isTransientStatus, tokenProvider, type TokenError } from './tokens.ts';
 

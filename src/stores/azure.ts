@@ -17,7 +17,7 @@ import { sasTokenProblem, readAzureSecret, type AzureSecret } from './azure-secr
 import { parseContentRange, type StoreClient, type Download } from './client.ts';
 import type { StoreFailure } from './failures.ts';
 import { partSizeFor, smallBodyBytes } from './parts.ts';
-import type { RetryRequest, RetryPolicy } from './patience.ts';
+import type { RetryRequest, RetryPolicy } from './retry.ts';
 import { httpAgentFor } from './proxy.ts';
 import type { StoredObject } from './store.ts';
 import { TokenError } from './tokens.ts';

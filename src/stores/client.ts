@@ -1,6 +1,6 @@
 // The interface that each storage backend implements. `RetryingStore` turns it into a `Store`: it adds timeouts and retries, and translates errors.
 import type { StoreFailure } from './failures.ts';
-import type { RetryRequest } from './patience.ts';
+import type { RetryRequest } from './retry.ts';
 import type { StoredObject } from './store.ts';
 
 /**

@@ -3,7 +3,7 @@ import { Agent } from 'node:http';
 import { gaxios, GoogleAuth, type JWTInput } from 'google-auth-library';
 import { StoreError } from '../errors.ts';
 import type { StoreFailure } from './failures.ts';
-import type { RetryPolicy } from './patience.ts';
+import type { RetryPolicy } from './retry.ts';
 import { readSecretKey } from './secret.ts';
 import { isTransientStatus, tokenProvider, type TokenError } from './tokens.ts';
 

@@ -4,7 +4,7 @@ import type { gaxios } from 'google-auth-library';
 import { StoreError } from '../errors.ts';
 import type { WriteOptions } from './client.ts';
 import { partSizeFor, splitIntoParts, bodyWithProgress } from './parts.ts';
-import type { RetryRequest } from './patience.ts';
+import type { RetryRequest } from './retry.ts';
 
 /** Sends a request once. Throws an error with its `status` if that is 400 or more. */
 export type SendGcsRequest = <T>(request: gaxios.GaxiosOptions) => Promise<gaxios.GaxiosResponse<T>>;

@@ -10,7 +10,7 @@ import { parseContentRange, type StoreClient } from './client.ts';
 import type { StoreFailure } from './failures.ts';
 import { authHeadersProvider, placeholderProjectId, readServiceAccountKey, gcsTokenFailure } from './gcs-identity.ts';
 import { uploadToGcs, type SendGcsRequest } from './gcs-upload.ts';
-import type { RetryRequest, RetryPolicy } from './patience.ts';
+import type { RetryRequest, RetryPolicy } from './retry.ts';
 import { httpAgentFor } from './proxy.ts';
 import type { StoredObject } from './store.ts';
 import { TokenError } from './tokens.ts';

@@ -2,8 +2,8 @@
 import type { Destination } from '../crd/schema/destination.ts';
 import { Bug } from '../errors.ts';
 import type { StoreClient } from './client.ts';
-import { defaultRetryPolicy, type RetryPolicy } from './patience.ts';
-import { RetryingStore } from './patient.ts';
+import { defaultRetryPolicy, type RetryPolicy } from './retry.ts';
+import { RetryingStore } from './retrying-store.ts';
 import type { Store } from './store.ts';
 
 export interface StoreFolders {

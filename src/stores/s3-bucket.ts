@@ -8,7 +8,7 @@ import type { ServiceInputTypes, ServiceOutputTypes } from '@aws-sdk/client-s3';
 import { NodeHttpHandler } from '@smithy/node-http-handler';
 import { StoreError } from '../errors.ts';
 import { bodyWithProgress } from './parts.ts';
-import type { RetryPolicy } from './patience.ts';
+import type { RetryPolicy } from './retry.ts';
 import { httpAgentFor } from './proxy.ts';
 import {
   parseS3Error,

@@ -15,7 +15,7 @@ import { StoreError } from '../errors.ts';
 import type { WriteOptions } from './client.ts';
 import { storeCodeOf } from './failures.ts';
 import { maxParts, partSizeFor, splitIntoParts, sendParts } from './parts.ts';
-import type { RetryRequest } from './patience.ts';
+import type { RetryRequest } from './retry.ts';
 import type { S3Bucket } from './s3-bucket.ts';
 import {
   parseS3Error,

@@ -12,7 +12,7 @@ import {
 } from '@aws-sdk/client-s3';
 import { StoreError } from '../errors.ts';
 import { parseContentRange, type StoreClient } from './client.ts';
-import type { RetryRequest, RetryPolicy } from './patience.ts';
+import type { RetryRequest, RetryPolicy } from './retry.ts';
 import { connectToBucket, type S3Bucket, type SecretFolders } from './s3-bucket.ts';
 import { parseS3Error, classifyS3Error, isNotImplemented, type S3Destination } from './s3-failures.ts';
 import { uploadToS3 } from './s3-upload.ts';

@@ -1,5 +1,5 @@
 // The tokens of a cloud identity. Another service than the store issues them, and a message says which of the two has failed.
-import type { RetryPolicy } from './patience.ts';
+import type { RetryPolicy } from './retry.ts';
 
 /** No token could be obtained. The cause is the error of the library. There is none after a timeout. */
 export class TokenError extends Error {

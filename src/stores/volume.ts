@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import type { StoreCode } from '../errors.ts';
 import type { StoreClient } from './client.ts';
 import type { StoreFailure } from './failures.ts';
-import type { RetryRequest } from './patience.ts';
+import type { RetryRequest } from './retry.ts';
 import type { StoredObject } from './store.ts';
 import {
   fileErrorCode,

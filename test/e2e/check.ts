@@ -10,7 +10,7 @@ import { createSecret } from '../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { until } from '../support/e2e/wait.ts';
 import { startWriter } from '../support/e2e/writer.ts';
-import { expectMatch, runShell } from '../support/tenants/trial.ts';
+import { expectMatch, runShell } from '../support/tenants/scenario.ts';
 
 export const checkPerformance: Scenario = {
   name: 'check-performance',

@@ -10,7 +10,7 @@ import { checkout } from '../../tools/build/catalog.mjs';
 import { imageReference } from '../../tools/build/images.ts';
 import { exec } from '../../tools/cluster/exec.ts';
 import { uninstallOperator } from '../../tools/install.ts';
-import { buildEarlierRelease, earlierChart, prepareEarlierRelease } from '../support/e2e/earlier.ts';
+import { buildEarlierRelease, earlierChart, prepareEarlierRelease } from '../support/e2e/earlier-release.ts';
 import { waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import {
@@ -24,7 +24,7 @@ import {
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
 import { expectStays, until } from '../support/e2e/wait.ts';
-import { changeVersion, v37 } from '../support/e2e/walks.ts';
+import { changeVersion, v37 } from '../support/e2e/version-changes.ts';
 
 interface Way {
   readonly recreate: boolean;

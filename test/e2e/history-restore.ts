@@ -11,7 +11,7 @@ import {
   restoreInPlace,
   secureSpec,
 } from '../support/e2e/histories.ts';
-import { expectNoSecretLeaks } from '../support/e2e/kept-secrets.ts';
+import { expectNoSecretLeaks } from '../support/e2e/secret-leaks.ts';
 import { createSecret } from '../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { waitForSnapshot, createBackupClaim, expectAllWrites, createSnapshot } from '../support/e2e/snapshots.ts';

@@ -7,7 +7,7 @@ import { expectServedThroughout } from '../support/e2e/under-writer.ts';
 import { until } from '../support/e2e/wait.ts';
 import { startWriter } from '../support/e2e/writer.ts';
 import { createManyUsers } from '../support/tenants/many.ts';
-import { asRoot, tenantClientOf, requireTLS, authDelegatingTo, expectCanWrite } from '../support/tenants/trial.ts';
+import { asRoot, tenantClientOf, requireTLS, authDelegatingTo, expectCanWrite } from '../support/tenants/scenario.ts';
 
 export const manyUsers: Scenario = {
   name: 'many-users',

@@ -18,7 +18,7 @@ import {
   authDelegatingTo,
   tenantNamespace,
   untilUser,
-} from '../support/tenants/trial.ts';
+} from '../support/tenants/scenario.ts';
 
 const app = (name: string) => ({ podSelector: { matchLabels: { [labels.name]: name } } });
 

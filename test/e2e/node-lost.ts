@@ -7,7 +7,7 @@ import { memberPods } from '../support/e2e/members.ts';
 import { expendableNode, loseNode, infrastructureNode } from '../support/e2e/nodes.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
-import { waitForVersion, waitForPartialRollout, v36, v37 } from '../support/e2e/walks.ts';
+import { waitForVersion, waitForPartialRollout, v36, v37 } from '../support/e2e/version-changes.ts';
 import type { Writer } from '../support/e2e/writer.ts';
 
 const impatient = { size: 3, recovery: { replaceAfter: '10s' } };

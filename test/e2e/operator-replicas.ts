@@ -2,7 +2,7 @@
 // The logs of the replicas show that they worked on each cluster one after the other, and each cluster is looked at after each fault.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lease } from '../../src/kube/objects.ts';
-import { replicaOwning, parseShardTable } from '../../src/kube/sharding/share-table.ts';
+import { replicaOwning, parseShardTable } from '../../src/kube/sharding/shard-table.ts';
 import { applyCluster, getCluster, waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import { etcdClusters, leaseKind, podKind } from '../support/e2e/kinds.ts';
@@ -18,7 +18,7 @@ import {
 } from '../support/e2e/operator.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { waitTimeoutSeconds, until } from '../support/e2e/wait.ts';
-import { findInterleavedWrites } from '../support/turns.ts';
+import { findInterleavedWrites } from '../support/write-order.ts';
 
 const ofOperator = ['--namespace', operatorNamespace];
 

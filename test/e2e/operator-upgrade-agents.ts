@@ -1,6 +1,6 @@
 // This version replaces the previous release while the agents of that release work: a recorder, a feeder, or the Pod of a restore.
 import { labels } from '../../src/crd/labels.ts';
-import { buildEarlierRelease } from '../support/e2e/earlier.ts';
+import { buildEarlierRelease } from '../support/e2e/earlier-release.ts';
 import { applyCluster, getCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import {
@@ -39,7 +39,7 @@ import {
   startClients,
   waitForSwitch,
 } from '../support/move-in/steps.ts';
-import { tenantClientOf, startPasswordWriter, tryWrite } from '../support/tenants/trial.ts';
+import { tenantClientOf, startPasswordWriter, tryWrite } from '../support/tenants/scenario.ts';
 
 const common = {
   lane: 'operator',

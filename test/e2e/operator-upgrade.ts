@@ -1,7 +1,7 @@
 // The first release creates clusters, certificates, users, a schedule and snapshots. This version takes over under a writer, with CRDs
 // and roles, and all of that works on. No member restarts, unless the changelog says so.
 import { labels } from '../../src/crd/labels.ts';
-import { buildEarlierRelease } from '../support/e2e/earlier.ts';
+import { buildEarlierRelease } from '../support/e2e/earlier-release.ts';
 import { applyCluster, getCluster, waitUntilSettled, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';

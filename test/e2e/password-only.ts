@@ -9,7 +9,7 @@ import {
 } from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
-import { expectNoSecretLeaks } from '../support/e2e/kept-secrets.ts';
+import { expectNoSecretLeaks } from '../support/e2e/secret-leaks.ts';
 import { etcdOperations, podKind, secretKind } from '../support/e2e/kinds.ts';
 import { remainingPods, memberPods } from '../support/e2e/members.ts';
 import { createSecret } from '../support/e2e/s3.ts';

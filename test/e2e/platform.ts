@@ -7,7 +7,7 @@ import { memberPods } from '../support/e2e/members.ts';
 import { applyPolicy, mutatingPolicyKinds, validatingPolicyKinds } from '../support/e2e/policies.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { waitForSnapshot, createBackupClaim, createSnapshot, volumeDestination } from '../support/e2e/snapshots.ts';
-import { waitForVersion, v36, v37 } from '../support/e2e/walks.ts';
+import { waitForVersion, v36, v37 } from '../support/e2e/version-changes.ts';
 import { platformUser, refuseOtherUsersPolicy, assignUsersPolicy } from '../support/fakes/openshift.ts';
 
 const pod = { securityProfile: 'Platform' } as const;

@@ -12,7 +12,7 @@ import { applyPolicy, mutatingPolicyKinds, validatingPolicyKinds } from '../supp
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { waitForSnapshot, createBackupClaim, createSnapshot, volumeDestination } from '../support/e2e/snapshots.ts';
 import { until } from '../support/e2e/wait.ts';
-import { waitForVersion, createSettledCluster, v36, v37 } from '../support/e2e/walks.ts';
+import { waitForVersion, createSettledCluster, v36, v37 } from '../support/e2e/version-changes.ts';
 
 const inheritedMetadata = { labels: { team: 'db' } };
 const wish: ClusterSpecInput = { size: 3, version: v36, inheritedMetadata, backup: { destination: volumeDestination } };

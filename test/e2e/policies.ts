@@ -5,7 +5,7 @@ import { memberPods } from '../support/e2e/members.ts';
 import { applyPolicy, mutatingPolicyKinds, validatingPolicyKinds, type AnyKind } from '../support/e2e/policies.ts';
 import type { Scenario } from '../support/e2e/scenario.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
-import { waitForVersion, changeVersion, v36, v37 } from '../support/e2e/walks.ts';
+import { waitForVersion, changeVersion, v36, v37 } from '../support/e2e/version-changes.ts';
 
 const core = (kind: string, plural: string): AnyKind => ({ apiVersion: 'v1', kind, plural, namespaced: true });
 const [limitRanges, quotas] = [core('LimitRange', 'limitranges'), core('ResourceQuota', 'resourcequotas')];

@@ -5,7 +5,7 @@ import { applyCluster, waitUntilSettled, type ClusterSpecInput } from '../suppor
 import { assertInvariant } from '../support/e2e/failures.ts';
 import { loseFollowers, requestQuorumRecovery, type Survivor } from '../support/e2e/lost-quorum.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
-import { waitForPartialRollout, v36, v37 } from '../support/e2e/walks.ts';
+import { waitForPartialRollout, v36, v37 } from '../support/e2e/version-changes.ts';
 import { startWriter } from '../support/e2e/writer.ts';
 
 export const quorumLost: Scenario = {

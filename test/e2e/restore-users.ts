@@ -7,7 +7,7 @@ import {
   type ClusterSpecInput,
 } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
-import { expectNoSecretLeaks } from '../support/e2e/kept-secrets.ts';
+import { expectNoSecretLeaks } from '../support/e2e/secret-leaks.ts';
 import { secretKind } from '../support/e2e/kinds.ts';
 import { createSecret } from '../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';

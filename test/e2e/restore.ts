@@ -17,7 +17,7 @@ import {
   snapshotUnderLoad,
 } from '../support/e2e/snapshots.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
-import { v34, v35, v37 } from '../support/e2e/walks.ts';
+import { v34, v35, v37 } from '../support/e2e/version-changes.ts';
 import type { Write } from '../support/e2e/writer.ts';
 
 export const restore: Scenario = {

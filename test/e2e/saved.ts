@@ -7,7 +7,7 @@ import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { createBackupClaim, volumeDestination } from '../support/e2e/snapshots.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
 import { until } from '../support/e2e/wait.ts';
-import { waitForVersion, v36, v37 } from '../support/e2e/walks.ts';
+import { waitForVersion, v36, v37 } from '../support/e2e/version-changes.ts';
 
 const backup = { destination: volumeDestination };
 

@@ -9,7 +9,7 @@ import { createS3Credentials, startS3, listStoredObjects } from '../support/e2e/
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { waitForSnapshot, createSnapshot } from '../support/e2e/snapshots.ts';
 import { until } from '../support/e2e/wait.ts';
-import { createSettledCluster } from '../support/e2e/walks.ts';
+import { createSettledCluster } from '../support/e2e/version-changes.ts';
 
 const names = ['first', 'second', 'third'];
 

@@ -17,7 +17,7 @@ import {
   untilUser,
   expectCanWrite,
   type ObjectRef,
-} from '../support/tenants/trial.ts';
+} from '../support/tenants/scenario.ts';
 
 interface Mistake extends ObjectRef {
   readonly wrong: object;

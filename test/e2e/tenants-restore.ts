@@ -16,7 +16,7 @@ import {
   untilUser,
   tryWrite,
   type TenantClient,
-} from '../support/tenants/trial.ts';
+} from '../support/tenants/scenario.ts';
 
 const open = { size: 1, tls: requireTLS, rollout: { onlyMember: 'Restart' } } as const;
 

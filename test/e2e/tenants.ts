@@ -23,7 +23,7 @@ import {
   tryWrite,
   expectCanWrite,
   type TenantClient,
-} from '../support/tenants/trial.ts';
+} from '../support/tenants/scenario.ts';
 
 export const tenants: Scenario = {
   name: 'tenants',

@@ -11,7 +11,7 @@ import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { expectServedThroughout } from '../support/e2e/under-writer.ts';
 import { until } from '../support/e2e/wait.ts';
 import { startWriter } from '../support/e2e/writer.ts';
-import { intermediateCA, serverCertificate } from '../support/builders/company.ts';
+import { intermediateCA, serverCertificate } from '../support/builders/company-pki.ts';
 
 export const tlsRenewed: Scenario = {
   name: 'tls-renewed',

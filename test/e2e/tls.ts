@@ -16,7 +16,7 @@ import { waitForSnapshot, createBackupClaim, createSnapshot } from '../support/e
 import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
 import { loseClaim } from '../support/e2e/volumes.ts';
 import { until, untilWatched } from '../support/e2e/wait.ts';
-import { waitForPartialRollout, v35, v37 } from '../support/e2e/walks.ts';
+import { waitForPartialRollout, v35, v37 } from '../support/e2e/version-changes.ts';
 import { startWriter } from '../support/e2e/writer.ts';
 
 const secure = { client: { mode: 'Require' }, peer: { mode: 'Require' } } as const;

@@ -19,9 +19,9 @@ import { createSecret } from '../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { createBackupClaim, expectAllWrites, volumeDestination } from '../support/e2e/snapshots.ts';
 import { until } from '../support/e2e/wait.ts';
-import { v34, v37 } from '../support/e2e/walks.ts';
+import { v34, v37 } from '../support/e2e/version-changes.ts';
 import { expectNoOutage, type Writer } from '../support/e2e/writer.ts';
-import { startPasswordWriter } from '../support/tenants/trial.ts';
+import { startPasswordWriter } from '../support/tenants/scenario.ts';
 
 const wish = { ...secureSpec, size: 3, backup: { destination: volumeDestination, history: {} } };
 

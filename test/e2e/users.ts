@@ -8,11 +8,11 @@ import {
 } from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
-import { expectNoSecretLeaks } from '../support/e2e/kept-secrets.ts';
+import { expectNoSecretLeaks } from '../support/e2e/secret-leaks.ts';
 import { createSecret } from '../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { expectServedThroughout } from '../support/e2e/under-writer.ts';
-import { v35, v37 } from '../support/e2e/walks.ts';
+import { v35, v37 } from '../support/e2e/version-changes.ts';
 import { startWriter } from '../support/e2e/writer.ts';
 
 const secure = {

@@ -9,7 +9,7 @@ import { waitForAct } from '../support/e2e/steps.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
 import { loseVolume } from '../support/e2e/volumes.ts';
 import { expectStays } from '../support/e2e/wait.ts';
-import { waitForVersion, waitForPartialRollout, v36, v37 } from '../support/e2e/walks.ts';
+import { waitForVersion, waitForPartialRollout, v36, v37 } from '../support/e2e/version-changes.ts';
 
 const imagesOf = async (trial: ScenarioRun, cluster: string): Promise<string> =>
   (await memberPods(trial, cluster)).map(({ spec }) => spec?.containers[0]?.image).join();

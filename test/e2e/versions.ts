@@ -5,7 +5,7 @@ import { applyCluster, getCluster, waitForPlan } from '../support/e2e/etcdcluste
 import { killOperator, waitForOtherOwner } from '../support/e2e/operator.ts';
 import type { Scenario } from '../support/e2e/scenario.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
-import { waitForVersion, changeVersion, v34, v35, v36, v37 } from '../support/e2e/walks.ts';
+import { waitForVersion, changeVersion, v34, v35, v36, v37 } from '../support/e2e/version-changes.ts';
 import { expectNoOutage } from '../support/e2e/writer.ts';
 
 /** Nobody writes: of itself no member would have the raft snapshot that 3.7 needs. */

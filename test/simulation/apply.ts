@@ -32,7 +32,7 @@ import {
   voters,
   type SimState,
   type SimMember,
-} from './world.ts';
+} from './state.ts';
 
 export function applyStep(w: SimState, step: Step): SimState {
   if (isClusterStep(step)) return applyClusterStep(w, step);

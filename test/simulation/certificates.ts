@@ -5,7 +5,7 @@ import { clientModes, peerModes, type MemberTLS } from '../../src/etcd/tls-argum
 import { nextCARotationStep, type CAState, type CARotationStep } from '../../src/pki/authority.ts';
 import { tlsSpec } from '../support/loop/certificates.ts';
 import { authorities, bundleOf, memberTLS, type ClusterTLS, type TLSModes } from './tls.ts';
-import { isListed, type SimState, type SimMember } from './world.ts';
+import { isListed, type SimState, type SimMember } from './state.ts';
 
 const authoritiesAfterStep: Readonly<Record<CARotationStep, ClusterTLS['authorities']>> = {
   Prepare: 'next',

@@ -3,7 +3,7 @@
 import { expect, test } from '@jest/globals';
 import { rolloutStates, outdatedStates } from './enumerate.ts';
 import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';
-import { specEdits, memberFailures, podDeletions, sizeChanges } from './turns.ts';
+import { specEdits, memberFailures, podDeletions, sizeChanges } from './disturbances.ts';
 
 test.each([
   { voters: 1, sizes: [0, 1, 3] },

@@ -1,5 +1,5 @@
 // Named faults of a member, and the stages of half-done membership changes, from which initial states are built.
-import { isListed, nameOf, newMember, noLatch, type SimMember } from './world.ts';
+import { isListed, nameOf, newMember, noLatch, type SimMember } from './state.ts';
 
 /** Changes to a member. `long`: the operator has seen the state for long enough to act on it. */
 type Changes = Partial<SimMember> & { readonly long?: true };

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { divergedDataStates } from './enumerate.ts';
 import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';
-import { memberFailures, podDeletions, sizeChanges } from './turns.ts';
+import { memberFailures, podDeletions, sizeChanges } from './disturbances.ts';
 
 test.each([2, 3, 4, 5])(
   '%i voters',

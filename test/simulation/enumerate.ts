@@ -14,9 +14,9 @@ import {
   type Condition,
   type Conditions,
 } from './conditions.ts';
-import { emptyState, hasQuorum, idOf, isUp, nameOf, noMemory, type SimState, type SimMember } from './world.ts';
+import { emptyState, hasQuorum, idOf, isUp, nameOf, noMemory, type SimState, type SimMember } from './state.ts';
 
-export { bootstrapStates, restoreStates } from './births.ts';
+export { bootstrapStates, restoreStates } from './bootstrap-states.ts';
 
 /** A member, and whether the operator has seen its fault for long. */
 interface ConditionedMember {

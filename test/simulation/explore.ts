@@ -13,11 +13,11 @@ import { runningTimers } from '../../src/controllers/cluster/assess/running-time
 import { effectiveSize } from '../../src/controllers/cluster/assess/wanted.ts';
 import { latchedClusterID } from '../../src/controllers/cluster/assess/identity.ts';
 import { applyStep } from './apply.ts';
-import { stepViolations } from './judge.ts';
-import { endStateViolations } from './judge-ends.ts';
-import { advanceCluster } from './moves.ts';
-import { observedOf } from './observed-of.ts';
-import { stateKey } from './key.ts';
+import { stepViolations } from './invariants.ts';
+import { endStateViolations } from './invariants-end.ts';
+import { advanceCluster } from './environment.ts';
+import { observedOf } from './observation.ts';
+import { stateKey } from './state-key.ts';
 import { afterLongTime } from './quorum-lost.ts';
 import {
   answersOperator,
@@ -27,7 +27,7 @@ import {
   type OperatorMemory,
   type SimState,
   type SimMember,
-} from './world.ts';
+} from './state.ts';
 
 /** A violated invariant, with the state and plan in which it was found. */
 export interface Finding {

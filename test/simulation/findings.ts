@@ -2,10 +2,10 @@
 import { afterAll } from '@jest/globals';
 import { rules } from '../../src/controllers/cluster/plan.ts';
 import { Explorer, type Disturbances } from './explore.ts';
-import { sampleOf } from '../support/share.ts';
+import { sampleOf } from '../support/sampling.ts';
 import { memoizedPlanner } from './planner.ts';
-import { formatFinding } from './words.ts';
-import type { SimState } from './world.ts';
+import { formatFinding } from './format.ts';
+import type { SimState } from './state.ts';
 
 export const slowMachineTimeoutMs = 300_000;
 

@@ -1,11 +1,11 @@
 // Members of several versions: every mid-point of a hop up, of one down and of one that was taken back, whatever the spec asks for, with one
 // thing the matter, or where the spec asks for another at any point. No forbidden call, no start that fails, quorum kept, and an end.
 import { expect, test } from '@jest/globals';
-import { sampleOneIn } from '../support/share.ts';
-import { versionChangeStates, faultyVersionChangeStates } from './hops.ts';
+import { sampleOneIn } from '../support/sampling.ts';
+import { versionChangeStates, faultyVersionChangeStates } from './version-states.ts';
 import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';
-import { versionChanges } from './turns.ts';
-import type { SimState } from './world.ts';
+import { versionChanges } from './disturbances.ts';
+import type { SimState } from './state.ts';
 
 test.each([
   { voters: 1, sizes: [1, 3] },

@@ -1,6 +1,6 @@
 // Clusters in which any number of voters is not well: every mixture of up to three voters, and some of those of up to seven.
 import { expect, test } from '@jest/globals';
-import { sampleOneIn } from '../support/share.ts';
+import { sampleOneIn } from '../support/sampling.ts';
 import { mixedFaultStates, oldEtcd } from './enumerate.ts';
 import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';
 

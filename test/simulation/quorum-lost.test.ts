@@ -1,12 +1,12 @@
 // Quorum is lost for good, in every way. A person or the spec decides that the cluster continues with the data that is left: whatever comes in
 // between, no data is given up that can come back, the last copy is never deleted, and it always comes to an end.
 import { expect, test } from '@jest/globals';
-import { sampleOneIn } from '../support/share.ts';
+import { sampleOneIn } from '../support/sampling.ts';
 import { quorumLossStates } from './enumerate.ts';
 import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';
 import { withQuorumLossDecision, newVolumeFailures } from './quorum-lost.ts';
 import { replacementDisturbances } from './replacement.ts';
-import { memberFailures, sizeChanges } from './turns.ts';
+import { memberFailures, sizeChanges } from './disturbances.ts';
 
 const everybody = ['nobody', 'operation', 'Survivor', 'Snapshot'] as const;
 

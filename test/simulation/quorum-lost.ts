@@ -11,8 +11,8 @@ import { quorumSize } from '../../src/etcd/quorum.ts';
 import { withoutUndefined } from '../../src/values/without-undefined.ts';
 import { foundSnapshot, fromSnapshot } from '../support/builders/from-snapshot.ts';
 import { cluster } from '../unit/controllers/cluster/desired/example.ts';
-import { clusterID, factsOf, now, oldClusterID } from './member-of.ts';
-import { isLost, voters, type LostQuorum, type SimState, type SimMember } from './world.ts';
+import { clusterID, factsOf, now, oldClusterID } from './member-facts.ts';
+import { isLost, voters, type LostQuorum, type SimState, type SimMember } from './state.ts';
 
 /** Sets who decides on the recovery. `away`: a person gives up the members whose nodes do not answer. */
 export const withQuorumLossDecision = (w: SimState, decides: LostQuorum['decides'], away = false): SimState => ({

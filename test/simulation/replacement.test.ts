@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 import { runningStates } from './enumerate.ts';
 import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';
 import { replacementDisturbances, withRestoreRequested } from './replacement.ts';
-import { memberFailures, sizeChanges } from './turns.ts';
+import { memberFailures, sizeChanges } from './disturbances.ts';
 
 test.each([1, 2, 3])(
   'of %i voters, with one thing the matter',

@@ -1,7 +1,7 @@
 // Simulates an in-place restore: an EtcdOperation replaces a cluster's data with a snapshot's. Its new member and the old members are detached from the
 // members of the cluster: no other rule may touch them.
 import type { Step, StepKind } from '../../src/controllers/cluster/steps/step.ts';
-import type { StepCase, StepInvariants } from './judge-versions.ts';
+import type { StepCase, StepInvariants } from './invariants-versions.ts';
 import { restoresFromLaggingMember, readsLog, afterRecovery, recoveryInvariants } from './quorum-lost.ts';
 import {
   upsertMember,
@@ -12,7 +12,7 @@ import {
   type Replacement,
   type SimState,
   type SimMember,
-} from './world.ts';
+} from './state.ts';
 
 const requestedReplacement: Replacement = {
   isAsked: true,

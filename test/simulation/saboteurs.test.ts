@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { rules } from '../../src/controllers/cluster/plan.ts';
 import { runMutant } from '../../tools/testing/mutants.ts';
 import { allMutants } from './mutants/all.ts';
-import { withoutRule } from './mutants/faults.ts';
+import { withoutRule } from './mutants/mutations.ts';
 
 test('each saboteur has a name of its own', () => {
   const names = allMutants.map(({ breaks }) => breaks);

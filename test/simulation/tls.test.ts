@@ -1,9 +1,9 @@
 // Members go from http to https and back, and get other CAs. At every point of that, all members can reach each other, and the change ends.
 import { expect, test } from '@jest/globals';
-import { sampleOneIn } from '../support/share.ts';
+import { sampleOneIn } from '../support/sampling.ts';
 import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';
-import { tlsBootstrapStates, stagesOfTLS, faultyTLSStages } from './stages.ts';
-import { allPodsLost, volumeLosses, sizeChanges, tlsChanges } from './turns.ts';
+import { tlsBootstrapStates, stagesOfTLS, faultyTLSStages } from './tls-states.ts';
+import { allPodsLost, volumeLosses, sizeChanges, tlsChanges } from './disturbances.ts';
 
 const changes = [1, 3].flatMap((size) => [...stagesOfTLS(size, size), ...stagesOfTLS(size, size, 'asked')]);
 

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { mixedFaultStates, runningStates } from './enumerate.ts';
 import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';
-import { memberFailures, manualRemovals, sizeChanges } from './turns.ts';
+import { memberFailures, manualRemovals, sizeChanges } from './disturbances.ts';
 
 const changes = [1, 3, 4, 5].flatMap((voters) => [...runningStates(voters, [1, 3, 5], 0)]);
 

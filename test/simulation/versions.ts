@@ -1,6 +1,6 @@
 // Models how etcd treats versions, as far as the simulation needs it. test/contract/etcd/etcd-versions.contract.ts checks most of it with real processes.
 import { minorNumber } from '../../src/etcd/upgrade-path.ts';
-import { hasQuorum, isListed, answersOperator, isUp, type SimState, type SimMember } from './world.ts';
+import { hasQuorum, isListed, answersOperator, isUp, type SimState, type SimMember } from './state.ts';
 
 const minorNumberCache = new Map<string, number>();
 

@@ -1,7 +1,7 @@
 // Every small world with one thing the matter, walked to its end with the real plan: no step endangers quorum or an identity, and
 // every end is an honest one.
 import { expect, test } from '@jest/globals';
-import { sampleOneIn } from '../support/share.ts';
+import { sampleOneIn } from '../support/sampling.ts';
 import { bootstrapStates, coldStartStates, noSpaceStates, restoreStates, runningStates } from './enumerate.ts';
 import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';
 

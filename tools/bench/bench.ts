@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { checkout, versions } from '../build/catalog.mjs';
 import { chosenKubernetes } from '../build/kubernetes.mjs';
 import { exec } from '../cluster/exec.ts';
-import { startLocalEnv } from '../ground.ts';
+import { startLocalEnv } from '../test-env.ts';
 import { measureCheck } from './check.ts';
 import { compare } from './compare.ts';
 import { measureFleet } from './fleet.ts';

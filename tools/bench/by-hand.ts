@@ -4,7 +4,7 @@ import type { Api } from '../../test/support/e2e/api.ts';
 import { disruptionBudgetKind, claimKind, podKind, serviceKind } from '../../test/support/e2e/kinds.ts';
 import type { MemberPod } from '../../test/support/e2e/members.ts';
 import { callGateway, isLeader, listMembers, retryUntilSuccess, readKey } from './gateway.ts';
-import { loseVolume } from './harm.ts';
+import { loseVolume } from './lose-volume.ts';
 import {
   budget,
   clientService,

@@ -3,7 +3,7 @@ import type { CheckStatus, Fault } from '../../src/crd/schema/check.ts';
 import { applyCluster, waitUntilSettled } from '../../test/support/e2e/etcdcluster.ts';
 import { etcdOperations } from '../../test/support/e2e/kinds.ts';
 import { until } from '../../test/support/e2e/wait.ts';
-import { requireTLS } from '../../test/support/tenants/trial.ts';
+import { requireTLS } from '../../test/support/tenants/scenario.ts';
 import { clusterName } from './manifests.ts';
 import type { Measurement } from './page.ts';
 import { inNamespace, type LocalEnv, type LocalTrial } from './trial.ts';

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { generateLoad } from '../../src/agent/check/generator.ts';
-import { PutConnection } from '../../src/agent/check/link.ts';
+import { PutConnection } from '../../src/agent/check/put-connection.ts';
 import { identitiesFolder } from '../../src/agent/protocol/task.ts';
 import { PutRequestSchema, PutResponseSchema } from '../../src/etcd/gen/rpc_pb.ts';
 import type { MemberSite } from '../../test/support/environments/etcd.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { replayPrepareCommand, replayCommand } from '../../src/etcd/replay.ts';
 import { realEtcd, type RealTestEnv } from '../../test/support/environments/etcd.ts';
-import { ManualHistory } from '../../test/support/environments/recorded.ts';
+import { ManualHistory } from '../../test/support/environments/manual-history.ts';
 import { runRestore, runTool, startStandaloneEtcd } from '../../test/support/environments/restores.ts';
 import { task } from '../../test/support/builders/snapshot-task.ts';
 import { runAgent } from './agent.ts';

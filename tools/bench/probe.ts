@@ -5,7 +5,7 @@ import { etcdClusters, podKind } from '../../test/support/e2e/kinds.ts';
 import { isReady, clusterSelector, uidsOf, type MemberPod } from '../../test/support/e2e/members.ts';
 import { runByHand } from './by-hand.ts';
 import { listMembers, retryUntilSuccess, readKey, isLeader } from './gateway.ts';
-import { loseVolume } from './harm.ts';
+import { loseVolume } from './lose-volume.ts';
 import { clusterName } from './manifests.ts';
 import type { Act, ProbeResult, ProbeTask, MemberRole } from './probing.ts';
 

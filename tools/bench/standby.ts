@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { MemberCall } from '../../src/etcd/call.ts';
 import { EtcdConnection } from '../../src/etcd/connection.ts';
 import { KV } from '../../src/etcd/gen/rpc_pb.ts';
-import { Migration } from '../../test/support/environments/moving.ts';
+import { Migration } from '../../test/support/environments/migration.ts';
 import { bundleOperator } from '../build/bundle.ts';
 import { operatorSettings } from '../build/operator-image.ts';
 import { cpuSeconds, peakMemoryMB } from './agent.ts';

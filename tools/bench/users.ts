@@ -2,7 +2,7 @@
 import { applyCluster, waitUntilSettled } from '../../test/support/e2e/etcdcluster.ts';
 import { startWriter } from '../../test/support/e2e/writer.ts';
 import { createManyUsers, manyUsersCount } from '../../test/support/tenants/many.ts';
-import { requireTLS, authDelegatingTo } from '../../test/support/tenants/trial.ts';
+import { requireTLS, authDelegatingTo } from '../../test/support/tenants/scenario.ts';
 import { clusterName } from './manifests.ts';
 import type { ComparisonRow, Timing } from './page.ts';
 import { gapSince, inNamespace, type LocalEnv, type LocalTrial } from './trial.ts';

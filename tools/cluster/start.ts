@@ -21,7 +21,7 @@ import {
   updateRun,
 } from './runs.ts';
 import { settingsFor } from './settings.ts';
-import { ensureArtifacts } from './supplies.ts';
+import { ensureArtifacts } from './artifacts.ts';
 import { until } from './wait.ts';
 
 export interface StartOptions {

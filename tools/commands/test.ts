@@ -7,7 +7,7 @@ import { kubernetesRecipe, needsGo, recipeOf } from '../build/recipe.mjs';
 import { checkMachine, machineCapabilities } from '../preflight/machine.mjs';
 import { orRefuse } from '../preflight/refusal.mjs';
 import { checkSteps } from '../testing/check.ts';
-import { selectTests, otherKubernetesVersions, type TestSelection } from '../testing/choice.ts';
+import { selectTests, otherKubernetesVersions, type TestSelection } from '../testing/selection.ts';
 import { contractTests } from '../testing/contract.ts';
 import { runE2e } from '../testing/e2e.ts';
 import { runMutants } from '../testing/mutants.ts';

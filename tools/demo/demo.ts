@@ -7,7 +7,7 @@ import { createNamespace, removeNamespace } from '../../test/support/e2e/namespa
 import type { ScenarioRun } from '../../test/support/e2e/scenario.ts';
 import { defaultName } from '../cluster/names.ts';
 import { existingImages, existingOptions, type Images } from '../existing-images.ts';
-import { openExistingEnv, startLocalEnv, type OwnedEnv } from '../ground.ts';
+import { openExistingEnv, startLocalEnv, type OwnedEnv } from '../test-env.ts';
 import { playActs } from './acts.ts';
 import { record } from './record.ts';
 import type { Screen } from './screen.ts';

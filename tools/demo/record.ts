@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { styleText } from 'node:util';
 import type { EtcdCluster } from '../../src/crd/schema/etcdcluster.ts';
-import { statusScreen as status, type Paint } from '../../src/plugin/screen.ts';
+import { statusScreen as status, type Paint } from '../../src/plugin/status-screen.ts';
 import { applyCluster, getCluster } from '../../test/support/e2e/etcdcluster.ts';
 import { memberPods } from '../../test/support/e2e/members.ts';
 import type { ScenarioRun } from '../../test/support/e2e/scenario.ts';

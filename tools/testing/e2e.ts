@@ -1,12 +1,12 @@
 // The end-to-end stage: starts the test environments, runs the scenarios in their lanes, and reports a line for each and the count.
 import { scenarioAttemptOn } from '../../test/support/e2e/attempt.ts';
-import { createThrottle } from '../../test/support/e2e/pace.ts';
+import { createThrottle } from '../../test/support/e2e/throttle.ts';
 import { calmFirst, runScenarios, disruptiveFirst, type ScenarioVerdict } from '../../test/support/e2e/runner.ts';
 import type { IsolationGroup, Scenario } from '../../test/support/e2e/scenario.ts';
 import { etcdBuilds } from '../build/catalog.mjs';
-import { openExistingEnv, startLocalEnv } from '../ground.ts';
+import { openExistingEnv, startLocalEnv } from '../test-env.ts';
 import { Refusal } from '../preflight/refusal.mjs';
-import type { TestSelection } from './choice.ts';
+import type { TestSelection } from './selection.ts';
 import type { TestOptions } from './options.ts';
 import { indent, type StepResult } from './stage.ts';
 

@@ -1,8 +1,8 @@
 // The stage `mutants`: each mutant runs in simulated clusters, and an invariant has to detect it.
 import { rules } from '../../src/controllers/cluster/plan.ts';
 import { allMutants } from '../../test/simulation/mutants/all.ts';
-import type { ScenarioName } from '../../test/simulation/mutants/places.ts';
-import { runScenario, type Mutant } from '../../test/simulation/mutants/saboteur.ts';
+import type { ScenarioName } from '../../test/simulation/mutants/scenarios.ts';
+import { runScenario, type Mutant } from '../../test/simulation/mutants/mutant.ts';
 import type { StepResult } from './stage.ts';
 
 export interface MutantOptions {

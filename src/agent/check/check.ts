@@ -14,9 +14,9 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 import { AgentError } from '../failure.ts';
 import type { AgentAnswer } from '../protocol/task.ts';
 import type { CheckProgressLine, CheckTask, MemberDiskLatency, CheckResult } from '../protocol/check-task.ts';
-import { writeStatisticsOf, p99Between, type WriteTimings } from './figures.ts';
+import { writeStatisticsOf, p99Between, type WriteTimings } from './statistics.ts';
 import { generateLoad } from './generator.ts';
-import { putTimeoutMs, withMemberConnection, PutConnection, type MemberAccess } from './link.ts';
+import { putTimeoutMs, withMemberConnection, PutConnection, type MemberAccess } from './put-connection.ts';
 
 export interface CheckTools {
   readonly identity: () => Promise<ClientIdentity>;

@@ -1,8 +1,8 @@
 // Sends writes by the clock, and never waits for an answer before the next one.
 // Danger avoided: while etcd hangs, a generator sends less, and its figures hide the wait.
 import { setTimeout as delay } from 'node:timers/promises';
-import type { PutConnection } from './link.ts';
-import type { WriteTimings } from './figures.ts';
+import type { PutConnection } from './put-connection.ts';
+import type { WriteTimings } from './statistics.ts';
 
 export interface LoadSettings {
   readonly links: readonly Pick<PutConnection, 'isOpen' | 'put'>[];

@@ -3,7 +3,7 @@
 import { createCipheriv, hkdfSync, randomBytes } from 'node:crypto';
 import { Encrypter } from 'age-encryption';
 import { AgentError } from '../failure.ts';
-import { shortenRecipient } from '../protocol/wanted.ts';
+import { shortenRecipient } from '../protocol/snapshot-match.ts';
 
 const chunkSize = 64 * 1024;
 

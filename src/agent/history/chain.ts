@@ -13,7 +13,7 @@ import {
 } from './names.ts';
 import { runOf, type SegmentRun } from './runs.ts';
 import { singleChunk, packSegment, type PackedSegment } from './segment.ts';
-import type { HistoryCatalog } from './shelf.ts';
+import type { HistoryCatalog } from './catalog.ts';
 
 /** The entries and metadata that become one segment. */
 export interface SegmentBatch extends Pick<Segment, 'after' | 'last' | 'time' | 'late' | 'member' | 'digest'> {

@@ -3,7 +3,7 @@ import type { TimeSpan } from './names.ts';
 import type { InterruptionCause } from '../protocol/record-task.ts';
 import { recoveryWindows, type RecoveryWindow } from './recovery-windows.ts';
 import { gapsBetween, spansOverlap, unionOfSpans, widenSpan } from './spans.ts';
-import { earliestRestorableTime, type ContinuousRange } from './stretches.ts';
+import { earliestRestorableTime, type ContinuousRange } from './continuous-ranges.ts';
 
 /** The restorable time range and its gaps. The ends of interruptions and late spans are the nearest times that can be restored. */
 export interface RecoveryOverview {

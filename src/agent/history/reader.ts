@@ -7,10 +7,10 @@ import { hourFolder, segmentName, type HourPartition } from './names.ts';
 import { recoveryWindows } from './recovery-windows.ts';
 import type { ListedSegment, SegmentRun } from './runs.ts';
 import { unpackSegment } from './segment.ts';
-import type { HistoryCatalog } from './shelf.ts';
+import type { HistoryCatalog } from './catalog.ts';
 import { spanContains } from './spans.ts';
-import type { ContinuousRange } from './stretches.ts';
-import type { RecoveryTarget } from './way.ts';
+import type { ContinuousRange } from './continuous-ranges.ts';
+import type { RecoveryTarget } from './restore-plan.ts';
 
 /** Which part of a history to read: from a revision up to a recovery target. */
 export interface HistoryRead {

@@ -6,7 +6,7 @@ import { observedSpansOf, type ClockPeriod } from './clock-periods.ts';
 import type { TimeSpan } from './names.ts';
 import { maxSegmentDistanceMs } from './runs.ts';
 import { subtractSpans, gapsBetween, intersectSpans, overlappingSpans, unionOfSpans, widenSpan } from './spans.ts';
-import { earliestRestorableTime, type ContinuousRange } from './stretches.ts';
+import { earliestRestorableTime, type ContinuousRange } from './continuous-ranges.ts';
 
 /** A time span in which each point can be restored from the continuous range `stretch`. */
 export interface RecoveryWindow extends TimeSpan {

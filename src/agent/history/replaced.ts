@@ -7,7 +7,7 @@ import { deepEqual } from '../../values/same.ts';
 import { readBounded } from '../formats/manifest.ts';
 import { historyFormat } from './names.ts';
 import { singleChunk } from './segment.ts';
-import type { HistoryCatalog } from './shelf.ts';
+import type { HistoryCatalog } from './catalog.ts';
 
 export const replacedFileName = ({ folder }: Pick<HistoryCatalog, 'folder'>, clusterID: string): string =>
   `${folder}${clusterID}/replaced.json`;

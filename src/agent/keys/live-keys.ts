@@ -5,7 +5,7 @@ import type { MemberCall } from '../../etcd/call.ts';
 import { Compare_CompareTarget as Target, KV, type KeyValue } from '../../etcd/gen/rpc_pb.ts';
 import { Lease } from '../../etcd/gen/stream_pb.ts';
 import type { KeySelection } from './key-range.ts';
-import type { HistoricalKey } from './old-keys.ts';
+import type { HistoricalKey } from './historical-keys.ts';
 
 export interface LiveValues {
   readonly revision: bigint;

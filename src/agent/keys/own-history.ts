@@ -6,15 +6,15 @@ import { clockSkewToleranceMs, parseTimeMs } from '../../values/time.ts';
 import { downloadVerifiedSnapshot, type FetchTools } from '../restore/download.ts';
 import { correctedTime } from '../history/clock-periods.ts';
 import { readHistoryEntries } from '../history/reader.ts';
-import { HistoryCatalog } from '../history/shelf.ts';
-import { continuousRangesOf, type HistoryListing } from '../history/stretches.ts';
+import { HistoryCatalog } from '../history/catalog.ts';
+import { continuousRangesOf, type HistoryListing } from '../history/continuous-ranges.ts';
 import { chooseRestore, futureTargetError, isLaterThanRequest } from '../replay/choose.ts';
 import type { ReplayTarget } from '../protocol/replay-task.ts';
 import { fetchFirstUsableBase } from '../replay/usable-base.ts';
 import { changesInBase } from './base-changes.ts';
 import type { KeySelection } from './key-range.ts';
 import type { HistoryTaskFields, RestoreKeysTask } from '../protocol/keys-task.ts';
-import type { HistoricalKeyStore } from './old-keys.ts';
+import type { HistoricalKeyStore } from './historical-keys.ts';
 
 /** The dependencies of the tasks that read keys from a history. */
 export interface KeysTools extends FetchTools {

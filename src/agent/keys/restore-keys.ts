@@ -22,11 +22,11 @@ import {
   writeKeysIfUnchanged,
   type ConditionalWrite,
 } from './live-keys.ts';
-import { HistoricalKeyStore, estimatedKeyBytes, type HistoricalKey } from './old-keys.ts';
+import { HistoricalKeyStore, estimatedKeyBytes, type HistoricalKey } from './historical-keys.ts';
 import { OutcomeTally, decideKey, type KeyDecision } from './outcome.ts';
 import { loadKeysAtTarget, type KeysTools } from './own-history.ts';
-import { quotaProblem } from './room.ts';
-import { ModificationTracker, type KeyRestoreContext } from './touches.ts';
+import { quotaProblem } from './quota-check.ts';
+import { ModificationTracker, type KeyRestoreContext } from './modification-tracker.ts';
 
 export interface RestoreKeysTools extends KeysTools {
   readonly identity: () => Promise<ClientIdentity>;

@@ -9,7 +9,7 @@ import {
   type HistoryListing,
   type ListedSnapshot,
   type ContinuousRange,
-} from '../history/stretches.ts';
+} from '../history/continuous-ranges.ts';
 import {
   restorableBounds,
   planRestore,
@@ -17,8 +17,8 @@ import {
   type RestorablePoint,
   type Unrestorable,
   type RestorePlan,
-} from '../history/way.ts';
-import { olderWithHigherRevision } from '../protocol/wanted.ts';
+} from '../history/restore-plan.ts';
+import { olderWithHigherRevision } from '../protocol/snapshot-match.ts';
 import type { ReplayOptions, ReplayTarget } from '../protocol/replay-task.ts';
 
 export interface RestoreChoice {

@@ -1,6 +1,6 @@
 // What a new feeder concludes from the answers of the members: who they are, and where their logs are the same. Pure.
 import { LeadershipError, lostEntriesError, takenOverError } from './lead-error.ts';
-import type { PeerMemberList } from './peer-port.ts';
+import type { PeerMemberList } from './raft-transport.ts';
 
 /** The index and term of a raft log entry. */
 export interface LogPosition {

@@ -7,11 +7,11 @@ import { MessageType, type RaftMessage } from '../../etcd/gen/raft_pb.ts';
 import { quorumSize } from '../../etcd/quorum.ts';
 import type { LogPosition } from './common-log.ts';
 import { entryAsRoot, emptyEntry, classifyProposal, memberRemovalEntry, type RaftEntryContent } from './entries.ts';
-import { findCommonEnd } from './first-steps.ts';
+import { findCommonEnd } from './log-discovery.ts';
 import type { RaftFollower } from './follower.ts';
 import { FollowerGroup, type LeaderSettings } from './followers.ts';
 import { LeadershipError, lostEntriesError, takenOverError } from './lead-error.ts';
-import { encodeRaftMessage } from './peer-port.ts';
+import { encodeRaftMessage } from './raft-transport.ts';
 import { handOverLeadership } from './takeover.ts';
 
 const heartbeatMs = 100;

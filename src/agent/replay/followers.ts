@@ -4,7 +4,7 @@ import { MessageType, type RaftMessage } from '../../etcd/gen/raft_pb.ts';
 import { agreedVoters, type VoterIDs } from './common-log.ts';
 import { RaftFollower } from './follower.ts';
 import { LeadershipError } from './lead-error.ts';
-import { RaftTransport, type OutgoingRaftMessage, type TransportSettings } from './peer-port.ts';
+import { RaftTransport, type OutgoingRaftMessage, type TransportSettings } from './raft-transport.ts';
 
 export interface LeaderSettings extends TransportSettings {
   /** The peer URLs of the members. Together with `lostURLs`, as many as `ownURLs`. */

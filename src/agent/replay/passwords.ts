@@ -7,8 +7,8 @@ import { leafEntries, inlineBucketPage, readBucket } from '../formats/bbolt.ts';
 import { readLeafPages, readRootBucketPages, readNewestMeta, type BoltPage } from '../formats/database-file.ts';
 import { downloadVerifiedSnapshot, type FetchTools } from '../restore/download.ts';
 import { AgentError } from '../failure.ts';
-import type { ListedSnapshot } from '../history/stretches.ts';
-import { appendSnapshotDigest } from '../formats/sealed-file.ts';
+import type { ListedSnapshot } from '../history/continuous-ranges.ts';
+import { appendSnapshotDigest } from '../formats/snapshot-digest.ts';
 
 /** The newest snapshot of the base's etcd cluster, or undefined if that is the base. `snapshots`: the newest first. */
 export function newestSnapshotAfter(

@@ -4,7 +4,7 @@ import { toEtcdError } from '../../etcd/grpc-errors.ts';
 import { AgentError } from '../failure.ts';
 import type { HistoryEntry } from '../history/entry.ts';
 import type { RaftRequestBuilder } from '../history/requests.ts';
-import type { ReplayEtcd } from './copy.ts';
+import type { ReplayEtcd } from './replay-etcd.ts';
 import type { RestoredPoint } from '../protocol/replay-task.ts';
 
 /** The size of one batch. Each costs a write to the disk and a status call. Larger ones gain nothing. */

@@ -1,7 +1,7 @@
 // Tries the bases of a recovery target one after the other. Each leads to the same data, so one that is of no use only costs time.
 import { AgentError } from '../failure.ts';
-import type { BaseSnapshot } from '../history/stretches.ts';
-import type { RestorePlan } from '../history/way.ts';
+import type { BaseSnapshot } from '../history/continuous-ranges.ts';
+import type { RestorePlan } from '../history/restore-plan.ts';
 
 /** The failures that concern one snapshot. An outage of the store would hit the next one too. */
 const snapshotSpecificReasons: ReadonlySet<AgentError['reason']> = new Set([

@@ -9,7 +9,7 @@ import { AgentError, catchStoreRefusal } from '../failure.ts';
 import { readManifest, writeManifest } from '../formats/manifest.ts';
 import { latestRevision } from '../snapshot/member.ts';
 import { rejectedManifestName } from '../protocol/names.ts';
-import { retryUntilEtcdStarts, type StartupWait } from './once-started.ts';
+import { retryUntilEtcdStarts, type StartupWait } from './wait-for-etcd.ts';
 import type { AgentAnswer, CompareTask, SnapshotManifest } from '../protocol/task.ts';
 
 export interface CompareTools extends StartupWait {

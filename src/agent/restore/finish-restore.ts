@@ -4,11 +4,11 @@ import { dirname, join } from 'node:path';
 import { restorePaths } from '../../etcd/restore.ts';
 import { fsyncPath } from '../../stores/volume-files.ts';
 import { AgentError } from '../failure.ts';
-import { raiseRaftIndex } from './lift-index.ts';
+import { raiseRaftIndex } from './raft-index.ts';
 import { assertAuthEnabled } from './require-auth.ts';
 import { listFolder, readRestoreSource, answerIfAlreadyRestored } from '../formats/restored-volume.ts';
 import type { AgentAnswer, FinishRestoreTask } from '../protocol/task.ts';
-import { clearBlockingState } from './turn-off.ts';
+import { clearBlockingState } from './edit-database.ts';
 
 export async function finishRestore(task: FinishRestoreTask, now: () => number = Date.now): Promise<AgentAnswer> {
   const before = await answerIfAlreadyRestored(task);

@@ -6,7 +6,7 @@ import { AgentError, catchStoreRefusal, errorClause } from '../failure.ts';
 import { readManifest, tryReadManifest, type FoundSnapshot } from '../formats/manifest.ts';
 import { possibleDataNames, dataObjectName, manifestsNewestFirst } from '../protocol/names.ts';
 import type { SnapshotManifest } from '../protocol/task.ts';
-import { hasCorruptAlarm, olderWithHigherRevision } from '../protocol/wanted.ts';
+import { hasCorruptAlarm, olderWithHigherRevision } from '../protocol/snapshot-match.ts';
 
 /** A snapshot whose manifest cannot be read, for example because a lifecycle rule has moved it to an archive tier. */
 interface UnreadableSnapshot {

@@ -12,7 +12,7 @@ import { AgentError, catchStoreError, errorClause } from '../failure.ts';
 import { missingDataError, assertRestorable, readRefusedError } from './find-snapshot.ts';
 import type { RestoredPoint } from '../protocol/replay-task.ts';
 import { writeRestoreSource, failIfDiskFull } from '../formats/restored-volume.ts';
-import { databaseSize, sha256OfFile, digestSize, appendSnapshotDigest } from '../formats/sealed-file.ts';
+import { databaseSize, sha256OfFile, digestSize, appendSnapshotDigest } from '../formats/snapshot-digest.ts';
 import type { AgentAnswer, FetchTask } from '../protocol/task.ts';
 import { readObject } from '../snapshot/transfer.ts';
 

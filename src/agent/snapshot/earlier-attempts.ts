@@ -9,7 +9,7 @@ import { tryReadManifest, type FoundSnapshot } from '../formats/manifest.ts';
 import { manifestsNewestFirst, snapshotObjectNames } from '../protocol/names.ts';
 import { removeObjects } from './remove-snapshot.ts';
 import type { SnapshotManifest, SnapshotTask } from '../protocol/task.ts';
-import { matchesSnapshotSettings } from '../protocol/wanted.ts';
+import { matchesSnapshotSettings } from '../protocol/snapshot-match.ts';
 
 interface EarlierAttempts {
   /** The complete snapshot of an agent that was stopped after it had written the manifest. */

@@ -13,7 +13,7 @@ import {
 import { snapshotObjectNames } from '../protocol/names.ts';
 import type { AgentAnswer, SnapshotManifest, SnapshotTask } from '../protocol/task.ts';
 import { uploadDatabase, verifyObject, type UploadedObject, type TransferTools } from './transfer.ts';
-import { mixedRecipientsWarning, shortenRecipient } from '../protocol/wanted.ts';
+import { mixedRecipientsWarning, shortenRecipient } from '../protocol/snapshot-match.ts';
 
 /** The dependencies of `takeSnapshot`. */
 export interface SnapshotTools extends TransferTools, MemberTools {

@@ -8,7 +8,7 @@ import type { Store } from '../../stores/store.ts';
 import { VerifyingSnapshotStream, type VerifiedDatabase } from '../formats/check-stream.ts';
 import { AgentError, catchStoreRefusal, catchStoreError, errorClause } from '../failure.ts';
 import type { ReadyMember } from './member.ts';
-import { withIdleTimeout } from '../silence.ts';
+import { withIdleTimeout } from '../idle-timeout.ts';
 import type { SnapshotManifest, SnapshotTask } from '../protocol/task.ts';
 
 /** The dependencies for reading an object from the store. */

@@ -8,7 +8,7 @@ import type { ClientIdentity } from '../../etcd/credentials.ts';
 import type { Endpoint } from '../../etcd/etcd.ts';
 import { fetchResponse } from '../../etcd/member-metrics.ts';
 import { errorClause } from '../failure.ts';
-import { endpointsField, RetryableError } from './trouble.ts';
+import { endpointsField, RetryableError } from './errors.ts';
 
 export interface ClientAddress extends Endpoint {
   readonly url: string;

@@ -1,9 +1,9 @@
 // The fence of one attempt to switch, raised and ended in order through the feeder's connection to the source.
 // Danger avoided: a feeder that was cut off or frozen fences a source that its successor has opened, or opens one that its successor has fenced.
 import { attemptAlarmID } from '../../etcd/fence-alarms.ts';
-import type { SourceClient } from './endpoints.ts';
+import type { SourceClient } from './source-client.ts';
 import { endFence, FenceRefusedError, keepFence, raiseFence } from '../history/fence.ts';
-import type { SourceConnection } from './source-line.ts';
+import type { SourceConnection } from './source-connection.ts';
 import type { Mutex } from './waiting.ts';
 
 export interface FenceTools {

@@ -4,10 +4,10 @@ import { randomBytes } from 'node:crypto';
 import { restoredRaftIndex } from '../../etcd/first-index.ts';
 import type { StandbyBase, FeederState, SourcePosition } from '../protocol/feed-task.ts';
 import type { BaseMetadata } from './fetch-base.ts';
-import { SourceWatch } from './reading.ts';
+import { SourceWatch } from './source-watch.ts';
 import { saveSnapshotFile, type SnapshotFile } from './snapshot-file.ts';
 import type { FeederContext } from './tools.ts';
-import { endpointsField, toSourceError, RetryableError, type FeederError } from './trouble.ts';
+import { endpointsField, toSourceError, RetryableError, type FeederError } from './errors.ts';
 import { isAuthEnabledIn } from './users.ts';
 import { abortableSleep } from './waiting.ts';
 

@@ -1,9 +1,9 @@
 // Defragments the members of a standby whose files are near their quota. No client uses them, so all of them work at once.
 // Danger avoided: the members take over, and refuse the first write.
 import { errorClause } from '../failure.ts';
-import type { SourceClient } from './endpoints.ts';
+import type { SourceClient } from './source-client.ts';
 import type { StandbyMembers } from './members.ts';
-import { isNearQuota, needsDefragmentation } from '../../etcd/copy-space.ts';
+import { isNearQuota, needsDefragmentation } from '../../etcd/standby-space.ts';
 import type { Mutex } from './waiting.ts';
 
 const backoffLimitsMs = { first: 2_000, longest: 600_000 };

@@ -6,10 +6,10 @@ import { Cluster } from '../../etcd/gen/rpc_pb.ts';
 import { isVersionAtLeast } from '../../etcd/versions.ts';
 import { checksRightsWhileCorruptFrom } from '../../etcd/vulnerabilities.ts';
 import { deepEqual } from '../../values/same.ts';
-import type { SourceClient } from './endpoints.ts';
+import type { SourceClient } from './source-client.ts';
 import { listCorruptAlarms } from '../history/fence.ts';
-import type { SourceConnection } from './source-line.ts';
-import { RetryableError } from './trouble.ts';
+import type { SourceConnection } from './source-connection.ts';
+import { RetryableError } from './errors.ts';
 import { changedPasswords, isAuthEnabledIn, type AuthData } from './users.ts';
 
 /**

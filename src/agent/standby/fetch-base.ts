@@ -8,13 +8,13 @@ import { restorePaths } from '../../etcd/restore.ts';
 import { recreateFolder } from '../restore/download.ts';
 import { AgentError, errorClause } from '../failure.ts';
 import { assertRestorable, type DatabaseSummary } from '../restore/find-snapshot.ts';
-import { saveFirstIndex } from '../restore/lift-index.ts';
+import { saveFirstIndex } from '../restore/raft-index.ts';
 import { writeRestoreSource, answerIfAlreadyRestored, failIfDiskFull } from '../formats/restored-volume.ts';
-import { withIdleTimeout } from '../silence.ts';
+import { withIdleTimeout } from '../idle-timeout.ts';
 import type { AgentAnswer } from '../protocol/task.ts';
 import { startProgressReports, type ReadTools } from '../snapshot/transfer.ts';
 import { feederKeyFile, type FetchBaseTask } from '../protocol/feed-task.ts';
-import { pskRequest } from '../protocol/secured.ts';
+import { pskRequest } from '../protocol/psk-tls.ts';
 
 /** What the feeder sends about a base, as JSON in the HTTP header `baseHeaderName`, with indexes in decimal digits. */
 export interface BaseMetadata extends DatabaseSummary {

@@ -9,8 +9,8 @@ import { KV, Maintenance, type StatusResponse } from '../../etcd/gen/rpc_pb.ts';
 import { toEtcdError } from '../../etcd/grpc-errors.ts';
 import { AuthSession } from '../../etcd/login.ts';
 import { databaseReadAllowanceMs } from '../../etcd/snapshot.ts';
-import { memberCallTimeoutMs } from '../history/follow/line.ts';
-import type { StoredLeasesAndAuth } from '../history/holdings.ts';
+import { memberCallTimeoutMs } from '../history/follow/member-connection.ts';
+import type { StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
 import { readClientIdentity } from '../identity.ts';
 import { RaftFeeder } from '../replay/feeder.ts';
 import { finishTakeover } from '../replay/takeover.ts';
@@ -20,11 +20,11 @@ import { feederFolders, type ReplicationState, type StandbyTarget } from '../pro
 import { hashAtRevision, type KeyspaceHash } from './hash.ts';
 import { metricLookup, QuotaReader } from './quota.ts';
 import { saveSnapshotFile } from './snapshot-file.ts';
-import { loginTimeoutMs, largeGrpcWindow } from './source-line.ts';
+import { loginTimeoutMs, largeGrpcWindow } from './source-connection.ts';
 import { readSourceCredentials } from './source-secrets.ts';
-import type { DatabaseSpace } from '../../etcd/copy-space.ts';
+import type { DatabaseSpace } from '../../etcd/standby-space.ts';
 import type { FeederContext } from './tools.ts';
-import { HaltError, toMemberError, RetryableError, type FeederError } from './trouble.ts';
+import { HaltError, toMemberError, RetryableError, type FeederError } from './errors.ts';
 import { abortableSleep } from './waiting.ts';
 
 type MemberURLs = StandbyTarget['members'][number];

@@ -8,9 +8,9 @@ import { Maintenance } from '../../etcd/gen/rpc_pb.ts';
 import { blobsOf } from '../../etcd/snapshot.ts';
 import { serverStream } from '../../etcd/wire.ts';
 import { VerifyingSnapshotStream, type VerifiedDatabase } from '../formats/check-stream.ts';
-import { readStoredLeasesAndAuth, type StoredLeasesAndAuth } from '../history/holdings.ts';
+import { readStoredLeasesAndAuth, type StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
 import { failIfDiskFull } from '../formats/restored-volume.ts';
-import { withIdleTimeout } from '../silence.ts';
+import { withIdleTimeout } from '../idle-timeout.ts';
 import { joinChunks } from '../snapshot/transfer.ts';
 
 export interface SnapshotProvider {

@@ -5,7 +5,7 @@ import { secureContextOf, type ClientIdentity, type EtcdCredentials } from '../.
 import { identityPaths } from '../../etcd/tls-arguments.ts';
 import { decodePassword } from '../../values/password.ts';
 import { feederFolders, sourcePasswordFile, type FeedTask } from '../protocol/feed-task.ts';
-import { endpointsField, RetryableError } from './trouble.ts';
+import { endpointsField, RetryableError } from './errors.ts';
 
 /** A Secret does not have to have each key, so a missing file is empty. */
 async function readFileOrEmpty(path: string, unreadable: (why: string) => RetryableError): Promise<Buffer> {

@@ -2,12 +2,12 @@
 // Danger avoided: a password that was changed while the standby followed does not work after the takeover, and the old one does.
 import { probeAuthByLogin, readAuthStatus } from '../../etcd/auth-calls.ts';
 import { Auth } from '../../etcd/gen/rpc_pb.ts';
-import type { StoredLeasesAndAuth } from '../history/holdings.ts';
-import type { SourceClient } from './endpoints.ts';
+import type { StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
+import type { SourceClient } from './source-client.ts';
 import { withoutFenceRoles } from '../history/fence.ts';
 import { saveSnapshotFile } from './snapshot-file.ts';
-import type { SourceConnection } from './source-line.ts';
-import { toSourceError } from './trouble.ts';
+import type { SourceConnection } from './source-connection.ts';
+import { toSourceError } from './errors.ts';
 import { isAuthEnabledIn, isFenceRole, type AuthData } from './users.ts';
 
 /** A summary of the source's authentication state, which shows a change of users without a snapshot. */

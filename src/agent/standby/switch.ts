@@ -3,12 +3,12 @@
 // Danger avoided: the source accepts a write that the standby does not get.
 import { errorClause } from '../failure.ts';
 import { AttemptFence, FenceOrderExpiredError, type FenceTools } from './attempt-fence.ts';
-import type { StandbySession } from './copying.ts';
+import type { StandbySession } from './session.ts';
 import type { SwitchFailure, SwitchState } from '../protocol/feed-task.ts';
-import type { Replicator } from './feeding.ts';
+import type { Replicator } from './replicator.ts';
 import { FenceRefusedError } from '../history/fence.ts';
 import type { FeederContext } from './tools.ts';
-import { HaltError, isWrongSourceHalt, toSourceError, toReportedError, RetryableError } from './trouble.ts';
+import { HaltError, isWrongSourceHalt, toSourceError, toReportedError, RetryableError } from './errors.ts';
 import { abortableSleep, raceWithAbort } from './waiting.ts';
 
 export interface SwitchTools extends FeederContext, FenceTools {

@@ -1,5 +1,5 @@
 // What the parts of the feeder share.
-import type { SourceClient } from './endpoints.ts';
+import type { SourceClient } from './source-client.ts';
 import type { FeedTask } from '../protocol/feed-task.ts';
 import type { SourceUsers } from './source-users.ts';
 import type { SpoolLimits } from './spool.ts';

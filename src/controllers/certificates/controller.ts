@@ -1,7 +1,7 @@
 // Starts the controller of certificates. It issues and renews them also while a cluster is paused, hibernated, or has an invalid spec.
 import { connect } from 'node:tls';
 import { etcdClusters, etcdOperations } from '../../crd/kinds.ts';
-import { probeTLS } from '../../etcd/new-connection.ts';
+import { probeTLS } from '../../etcd/tls-probe.ts';
 import type { KubeObject } from '../../kube/objects.ts';
 import {
   objectKeyOf,
@@ -12,8 +12,8 @@ import {
   type ControllerLoop,
 } from '../runtime/loop.ts';
 import { isRelevantOperationChange, OpenOperations } from '../shared/open-operations.ts';
-import { isObjectOfKind, createReconcilePorts } from '../runtime/passes.ts';
-import { createSecretPoller } from './glances.ts';
+import { isObjectOfKind, createReconcilePorts } from '../runtime/generic-controller.ts';
+import { createSecretPoller } from './secret-poller.ts';
 import { reconcileCertificates, type CertificatePorts } from './reconcile.ts';
 
 export interface CertificateOptions extends ControllerOptions {

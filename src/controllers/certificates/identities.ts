@@ -5,7 +5,7 @@ import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { secretKind } from '../../kube/objects.ts';
 import { secretFieldText } from '../../pki/secret-data.ts';
-import { readOperatorCredentials } from './logins.ts';
+import { readOperatorCredentials } from './credentials.ts';
 
 /** How long a read is reused: it serves all members that are asked at the same time. */
 const cacheTtlMs = 10_000;

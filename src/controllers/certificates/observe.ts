@@ -39,7 +39,7 @@ import {
   desiredCertificateSpec,
   type CertManagerCertificate,
 } from './cert-manager.ts';
-import { readUserProvidedTls, type UserProvidedTls, type SecretVersions } from './given.ts';
+import { readUserProvidedTls, type UserProvidedTls, type SecretVersions } from './user-provided.ts';
 import { readStoredCertificates } from './read-stored.ts';
 import { withUserSecrets } from './read-users.ts';
 import { nextServerCertificateStep } from './plan.ts';

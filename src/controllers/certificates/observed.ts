@@ -1,6 +1,6 @@
 // One observation of the certificates of a cluster: everything that a decision can use. Keys are not in it.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
-import type { TLSProbeResult } from '../../etcd/new-connection.ts';
+import type { TLSProbeResult } from '../../etcd/tls-probe.ts';
 import type { CAState } from '../../pki/authority.ts';
 import type { CertificateFacts } from '../../pki/certificate.ts';
 import type { LeafName, TlsSide } from './wanted.ts';

@@ -14,7 +14,7 @@ import { durationMs } from '../../values/duration.ts';
 import { deepEqual } from '../../values/same.ts';
 import { rfc3339 } from '../../values/time.ts';
 import type { ObservedLeaf, ObservedCertificates, PublishedTrust } from './observed.ts';
-import { haveClientsReloaded, nextPropagationEnd, secretPropagationMs } from './readers.ts';
+import { haveClientsReloaded, nextPropagationEnd, secretPropagationMs } from './propagation.ts';
 import { joinPemBundles } from './stored.ts';
 import { sortTrialsLast, withTrial, type CertificateTrialStep } from './trial.ts';
 import {

@@ -7,7 +7,7 @@ import type { Kube } from '../../kube/kube.ts';
 import { configMapKind } from '../../kube/objects.ts';
 import { userListOptions, type UserScopes } from '../shared/cluster-users.ts';
 import type { ObservedCertificates } from './observed.ts';
-import { userSecretStatesOf } from './readers.ts';
+import { userSecretStatesOf } from './propagation.ts';
 import { certificateUsers, userLeaf } from './wanted.ts';
 
 /** Adds the state of the EtcdUsers' Secrets while the CAs change. An operator that is not allowed to list them has written no Secret for them. */

@@ -6,7 +6,7 @@ import { tlsNames } from '../../crd/tls-names.ts';
 import { Bug, KubeError } from '../../errors.ts';
 import type { ClientIdentity } from '../../etcd/credentials.ts';
 import type { Endpoint } from '../../etcd/etcd.ts';
-import type { TLSProbeResult } from '../../etcd/new-connection.ts';
+import type { TLSProbeResult } from '../../etcd/tls-probe.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { podKind, secretKind, type Pod, type Secret } from '../../kube/objects.ts';

@@ -1,5 +1,5 @@
 // Starts the controller of EtcdClusters: which objects it watches, and how it reports to log, Events and metrics.
-import { feederClient } from '../../agent/protocol/ask-feeder.ts';
+import { feederClient } from '../../agent/protocol/feeder-client.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { etcdClusters, etcdOperations, etcdSnapshotSchedules, etcdUsers } from '../../crd/kinds.ts';
@@ -19,8 +19,8 @@ import {
   type KubeObject,
   type Pod,
 } from '../../kube/objects.ts';
-import { unsharded, type Shards } from '../../kube/sharding/own-shares.ts';
-import { namespaceOfKey } from '../../kube/sharding/share-table.ts';
+import { unsharded, type Shards } from '../../kube/sharding/owned-shards.ts';
+import { namespaceOfKey } from '../../kube/sharding/shard-table.ts';
 import type { WatchChangeType, WatchTarget } from '../../kube/watcher.ts';
 import type { OperatorMetrics } from '../../process/metrics.ts';
 import type { OperatorSettings } from '../../process/settings.ts';
@@ -35,21 +35,21 @@ import {
   type LoopOptions,
 } from '../runtime/loop.ts';
 import { isRelevantOperationChange } from '../shared/open-operations.ts';
-import { isObjectOfKind } from '../runtime/passes.ts';
+import { isObjectOfKind } from '../runtime/generic-controller.ts';
 import { ShardCensus } from './scheduling/census.ts';
 import { ClusterLimit, admissionRecheckMs } from './scheduling/cluster-limit.ts';
 import { InaccessibleClusters } from './inaccessible.ts';
 import { ClusterMemory } from './memory.ts';
 import { memberNameOfObject } from './observe/join.ts';
-import type { NodeCache } from './observe/shared-nodes.ts';
+import type { NodeCache } from './observe/node-cache.ts';
 import { nodeFacts, type NodeObject } from './observed/node.ts';
 import type { Observed } from './observed/observed.ts';
-import { ClusterPriorities } from './scheduling/precedence.ts';
+import { ClusterPriorities } from './scheduling/priorities.ts';
 import { forgetCluster, reconcileCluster, type Ports } from './reconcile.ts';
-import { alignToTick } from './scheduling/rest.ts';
+import { alignToTick } from './scheduling/idle.ts';
 import { stepTargetOf } from './steps/step.ts';
-import { CreationLimiter } from './scheduling/turns.ts';
-import { observeWithoutReconciling } from './visit.ts';
+import { CreationLimiter } from './scheduling/creation-limiter.ts';
+import { observeWithoutReconciling } from './observe-read-only.ts';
 
 export interface ClusterControllerOptions extends ControllerOptions {
   readonly etcd: Etcd;

@@ -7,22 +7,22 @@ import { dispositionOf, EtcdError, isKubeRejection, KubeError, PasswordRefusedEr
 import type { EventContent } from '../../kube/events.ts';
 import { deepEqual } from '../../values/same.ts';
 import { parseTimeMs } from '../../values/time.ts';
-import { observeAgainMs } from '../runtime/passes.ts';
+import { observeAgainMs } from '../runtime/generic-controller.ts';
 import { writeStatus } from '../runtime/status.ts';
-import { runBackgroundAct } from './aside.ts';
+import { runBackgroundAct } from './background.ts';
 import { clusterName } from './assess/identity.ts';
 import { decide } from './decide.ts';
 import type { Act } from './gates/rule.ts';
 import type { ClusterMemory } from './memory.ts';
 import type { DeniedObservation } from './observe/kube.ts';
 import { observeCluster, type Observation, type ObservationContext, type Sources } from './observe/observe.ts';
-import { probeIsUnchanged } from './observe/pulse.ts';
+import { probeIsUnchanged } from './observe/health-probe.ts';
 import type { Observed } from './observed/observed.ts';
 import type { Plan } from './plan.ts';
 import { statusChangeEvents } from './report/plan.ts';
 import { clusterStatusOf } from './report/status.ts';
 import { reportMissingPermission, reportTooManyObjects } from './report/unobserved.ts';
-import { healthProbeIntervalMs, idleUntil } from './scheduling/rest.ts';
+import { healthProbeIntervalMs, idleUntil } from './scheduling/idle.ts';
 import type { StepClients } from './steps/definition.ts';
 import { executeStep, isIrreversibleStep, type Step, type StepKind } from './steps/step.ts';
 

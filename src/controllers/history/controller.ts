@@ -4,7 +4,7 @@ import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/ki
 import { labels } from '../../crd/labels.ts';
 import type { Scope } from '../../kube/kube.ts';
 import { configMapKind, podKind, type KubeObject } from '../../kube/objects.ts';
-import { namespaceOfKey } from '../../kube/sharding/share-table.ts';
+import { namespaceOfKey } from '../../kube/sharding/shard-table.ts';
 import type { WatchTarget } from '../../kube/watcher.ts';
 import type { AgentImageSource } from '../agent-pod/program.ts';
 import {
@@ -15,7 +15,7 @@ import {
   type ControllerOptions,
   type ControllerLoop,
 } from '../runtime/loop.ts';
-import { createReconcilePorts } from '../runtime/passes.ts';
+import { createReconcilePorts } from '../runtime/generic-controller.ts';
 import type { HistoryMemory } from './observe.ts';
 import { historyAppName } from './recorder-pod.ts';
 import { reconcileHistory, type HistoryPorts } from './reconcile.ts';

@@ -20,7 +20,7 @@ import { colocationLabels } from '../agent-pod/node.ts';
 import { resolveAgentProgram, type AgentImageSource } from '../agent-pod/program.ts';
 import { currentContainer } from '../agent-pod/state.ts';
 import { listHealthyMembers } from '../shared/healthy-members.ts';
-import type { ReconcileSources } from '../runtime/passes.ts';
+import type { ReconcileSources } from '../runtime/generic-controller.ts';
 import { isBaseDue } from './bases.ts';
 import { clockSkewMs } from './clock-skew.ts';
 import { isMarkingDone } from './missing-data.ts';

@@ -9,7 +9,7 @@ import type { Kube, Name } from '../../kube/kube.ts';
 import { configMapKind, podKind, type KubeObject } from '../../kube/objects.ts';
 import type { HistoryMetricValues } from '../../process/history-metrics.ts';
 import { createFirstAcceptedPod } from '../agent-pod/create.ts';
-import type { ReconcilePorts } from '../runtime/passes.ts';
+import type { ReconcilePorts } from '../runtime/generic-controller.ts';
 import { baseSteps, type BaseStep } from './bases.ts';
 import { markDataSteps, type MarkDataStep } from './missing-data.ts';
 import { observeHistory, type HistorySources } from './observe.ts';

@@ -8,7 +8,7 @@ import type { Pod } from '../../kube/objects.ts';
 import { durationMs } from '../../values/duration.ts';
 import { withFullStop } from '../../values/sentence.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { observeAgentPod, type ObservedAgent } from '../agent-pod/seen.ts';
+import { observeAgentPod, type ObservedAgent } from '../agent-pod/observed.ts';
 import { isStartOverdue, describeWaitProblem } from '../agent-pod/state.ts';
 import { restoreTestContainers } from './trial-pod.ts';
 

@@ -2,7 +2,7 @@
 import type { V1Affinity, V1PodSpec } from '@kubernetes/client-node';
 import type { CheckTask } from '../../agent/protocol/check-task.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
-import { checkAgentName, checkRequestOf } from '../../crd/schema/check-asked.ts';
+import { checkAgentName, checkRequestOf } from '../../crd/schema/check-request.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { labels } from '../../crd/labels.ts';

@@ -1,6 +1,6 @@
 // Why a CheckPerformance does not begin. Pure.
 // Danger avoided: a test fills the database, or ends a leader that the cluster cannot do without.
-import { checkRequestOf, type CheckRequest } from '../../crd/schema/check-asked.ts';
+import { checkRequestOf, type CheckRequest } from '../../crd/schema/check-request.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { minorOf } from '../../etcd/versions.ts';

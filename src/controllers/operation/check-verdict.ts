@@ -1,6 +1,6 @@
 // The verdict of a CheckPerformance, its sentence, and what to change. Pure.
 import type { MemberDiskLatency, CheckResult } from '../../agent/protocol/check-task.ts';
-import type { CheckRequest } from '../../crd/schema/check-asked.ts';
+import type { CheckRequest } from '../../crd/schema/check-request.ts';
 import type { CheckNote, CheckStatus } from '../../crd/schema/check.ts';
 import { formatList } from '../../values/sentence.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';

@@ -3,7 +3,7 @@
 // Danger avoided: keys stay for ever. So no agent exists before the note, and the operation is complete only after it.
 import type { CheckProgressLine } from '../../agent/protocol/check-task.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
-import { checkRequestOf } from '../../crd/schema/check-asked.ts';
+import { checkRequestOf } from '../../crd/schema/check-request.ts';
 import type { CheckNote, CheckStatus } from '../../crd/schema/check.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { reasons } from '../../crd/reasons.ts';

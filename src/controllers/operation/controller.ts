@@ -10,7 +10,7 @@ import { podKind } from '../../kube/objects.ts';
 import { deepEqual } from '../../values/same.ts';
 import { createFirstAcceptedPod } from '../agent-pod/create.ts';
 import type { Controller, ControllerOptions } from '../runtime/loop.ts';
-import { startController, type ControllerDefinition } from '../runtime/passes.ts';
+import { startController, type ControllerDefinition } from '../runtime/generic-controller.ts';
 import { writeAnnotation, type GuardedWriter } from '../runtime/status.ts';
 import { agentNotStarted } from './agent.ts';
 import { observeOperation, type OperationSources } from './observe.ts';

@@ -11,7 +11,7 @@ import { findPodCondition, configMapKind, podKind, type Pod } from '../../kube/o
 import { parseTimeMs } from '../../values/time.ts';
 import { resolveAgentProgram, type AgentImageSource } from '../agent-pod/program.ts';
 import { currentContainer } from '../agent-pod/state.ts';
-import type { ReconcileSources } from '../runtime/passes.ts';
+import type { ReconcileSources } from '../runtime/generic-controller.ts';
 import type { ObservedOperation, MemberPodState } from './observed.ts';
 
 export interface OperationSources extends ReconcileSources {

@@ -13,7 +13,7 @@ import { durationMs } from '../../values/duration.ts';
 import { isJustCreated, isCreatedAfter, parseTimeMs } from '../../values/time.ts';
 import { keysProgress } from './keys.ts';
 import { checkProgress } from './check.ts';
-import { whyInvalidRecoveryTarget } from './moment.ts';
+import { whyInvalidRecoveryTarget } from './recovery-target.ts';
 import type { ObservedOperation } from './observed.ts';
 import {
   inProgress,

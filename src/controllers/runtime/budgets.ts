@@ -2,7 +2,7 @@
 import { CacheBudget } from '../../kube/cache-budget.ts';
 import { monotonicClock } from '../../kube/clock.ts';
 import { unlimited, type NamespaceLimits } from '../../kube/limits.ts';
-import { ReconcileMemoryBudget } from '../../kube/pass-budget.ts';
+import { ReconcileMemoryBudget } from '../../kube/reconcile-budget.ts';
 import { WatchedSizes } from '../../kube/watched-sizes.ts';
 
 /** The memory limits per namespace, and the accounting that all controllers share. */

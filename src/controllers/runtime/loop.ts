@@ -6,12 +6,12 @@ import { Watcher, type WatchTarget, type WatcherOptions } from '../../kube/watch
 import type { EventRecorder } from '../../kube/events.ts';
 import type { Kube, Scope } from '../../kube/kube.ts';
 import type { KubeObject } from '../../kube/objects.ts';
-import { workersFor, type Priority } from '../../kube/queue/lanes.ts';
-import { unsharded, type Shards } from '../../kube/sharding/own-shares.ts';
-import type { Backpressure } from '../../kube/pressure.ts';
+import { workersFor, type Priority } from '../../kube/queue/priority-queues.ts';
+import { unsharded, type Shards } from '../../kube/sharding/owned-shards.ts';
+import type { Backpressure } from '../../kube/backpressure.ts';
 import { WorkQueue } from '../../kube/queue/queue.ts';
-import { namespaceOfKey } from '../../kube/sharding/share-table.ts';
-import { runWithRequestCounts, newRequestCounts, type RequestCounts } from '../../kube/spending.ts';
+import { namespaceOfKey } from '../../kube/sharding/shard-table.ts';
+import { runWithRequestCounts, newRequestCounts, type RequestCounts } from '../../kube/request-counts.ts';
 import { createLogDeduplicator, errorLogFields, type Logger } from '../../process/log.ts';
 import type { OperatorMetrics } from '../../process/metrics.ts';
 import type { NamespaceBudgets } from './budgets.ts';

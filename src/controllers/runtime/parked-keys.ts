@@ -1,8 +1,8 @@
 // Each replica watches all namespaces, and reconciles only in its shards. Other keys are parked here until their shard opens.
 // So a replica that gets a shard lists nothing again, and knows at once which clusters are unhealthy.
 import type { Clock } from '../../kube/clock.ts';
-import type { NamespacePredicate, Shards } from '../../kube/sharding/own-shares.ts';
-import { namespaceOfKey } from '../../kube/sharding/share-table.ts';
+import type { NamespacePredicate, Shards } from '../../kube/sharding/owned-shards.ts';
+import { namespaceOfKey } from '../../kube/sharding/shard-table.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
 
 export interface ParkingOptions {

@@ -15,13 +15,18 @@ import {
   type ControllerOptions,
   type ControllerLoop,
 } from '../runtime/loop.ts';
-import { isObjectOfKind, createReconcilePorts, runReconcile, type ControllerDefinition } from '../runtime/passes.ts';
+import {
+  isObjectOfKind,
+  createReconcilePorts,
+  runReconcile,
+  type ControllerDefinition,
+} from '../runtime/generic-controller.ts';
 import type { GuardedWriter } from '../runtime/status.ts';
 import { observeSchedule } from './observe.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { planSchedule, type SchedulePlan, type ScheduleStep } from './plan.ts';
 import { reportSchedule } from './report.ts';
-import { IdleSchedules } from './rests.ts';
+import { IdleSchedules } from './idle.ts';
 import { buildScheduledSnapshot } from './snapshot-of.ts';
 
 export const scheduleController: ControllerDefinition<'schedule', ObservedSchedule, SchedulePlan> = {

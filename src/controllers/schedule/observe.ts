@@ -7,7 +7,7 @@ import { isNamespaceBeingDeleted, orAbsent } from '../../kube/absent.ts';
 import type { Name } from '../../kube/kube.ts';
 import type { KubeObject } from '../../kube/objects.ts';
 import { parseTimeMs } from '../../values/time.ts';
-import type { ReconcileSources } from '../runtime/passes.ts';
+import type { ReconcileSources } from '../runtime/generic-controller.ts';
 import { listSnapshotsBeingRestored } from '../shared/restored.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { snapshotsToDelete } from './snapshots.ts';

@@ -1,5 +1,5 @@
 // Questions about the EtcdSnapshots of a schedule. Pure.
-import { hasCorruptAlarm } from '../../agent/protocol/wanted.ts';
+import { hasCorruptAlarm } from '../../agent/protocol/snapshot-match.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { isDataMissing, labels } from '../../crd/labels.ts';
 import { isMarkedForRediscovery, needsRediscovery } from '../../crd/helpers/origin.ts';

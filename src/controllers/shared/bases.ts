@@ -1,6 +1,6 @@
 // Which EtcdSnapshots can be a base of the history of a cluster: a point-in-time recovery starts with one, and replays the writes after it. Pure.
 import { clusterPrefix } from '../../agent/protocol/names.ts';
-import { hasCorruptAlarm } from '../../agent/protocol/wanted.ts';
+import { hasCorruptAlarm } from '../../agent/protocol/snapshot-match.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { isDataMissing } from '../../crd/labels.ts';

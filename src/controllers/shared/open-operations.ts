@@ -4,7 +4,7 @@ import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { etcdOperations } from '../../crd/kinds.ts';
 import { orAbsentOrForbidden } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
-import { namespaceOfKey } from '../../kube/sharding/share-table.ts';
+import { namespaceOfKey } from '../../kube/sharding/shard-table.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
 
 interface NamespaceState {

@@ -7,7 +7,7 @@ import type { EventContent } from '../../kube/events.ts';
 import { podKind } from '../../kube/objects.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
 import { objectKeyOf, type Controller, type ControllerOptions } from '../runtime/loop.ts';
-import { startController, type ControllerDefinition } from '../runtime/passes.ts';
+import { startController, type ControllerDefinition } from '../runtime/generic-controller.ts';
 import { actOnSnapshot } from './act.ts';
 import { keepsSettingsWhenFinished } from './assess/state.ts';
 import { snapshotAppName } from './desired/agent-pod.ts';

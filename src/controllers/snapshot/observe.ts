@@ -12,8 +12,8 @@ import { configMapKind, crdKind, namespaceKind, podKind, type KubeObject, type P
 import { parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
-import type { ReconcileSources } from '../runtime/passes.ts';
-import { observeAgentPod } from '../agent-pod/seen.ts';
+import type { ReconcileSources } from '../runtime/generic-controller.ts';
+import { observeAgentPod } from '../agent-pod/observed.ts';
 import { resolveAgentProgram, type AgentImageSource } from '../agent-pod/program.ts';
 import { currentContainer } from '../agent-pod/state.ts';
 import { listHealthyMembers } from '../shared/healthy-members.ts';

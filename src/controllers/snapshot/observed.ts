@@ -3,7 +3,7 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
 import type { AgentProgram } from '../agent-pod/container.ts';
-import type { ObservedAgent } from '../agent-pod/seen.ts';
+import type { ObservedAgent } from '../agent-pod/observed.ts';
 import type { DestinationRestriction } from '../../crd/helpers/destination-policy.ts';
 import type { HealthyMember } from '../shared/healthy-members.ts';
 

@@ -23,9 +23,9 @@ import {
   runReconcile,
   type ReconcilePorts,
   type ControllerDefinition,
-} from '../runtime/passes.ts';
+} from '../runtime/generic-controller.ts';
 import { actOnUser } from './act.ts';
-import { UserIndex, isUserReady } from './concerned.ts';
+import { UserIndex, isUserReady } from './user-index.ts';
 import { observeUserDependencies, observeUser } from './observe.ts';
 import type { ObservedUser } from './observed.ts';
 import { createUserSources, type UserSources } from './offer.ts';

@@ -20,7 +20,7 @@ import { secretFieldText, keyPairOf } from '../../pki/secret-data.ts';
 import { memoizeByObjectAndKey, memoizeByObject } from '../../values/memo.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { createNamespaceBudgets, type NamespaceBudgets } from '../runtime/budgets.ts';
-import type { ReconcileSources } from '../runtime/passes.ts';
+import type { ReconcileSources } from '../runtime/generic-controller.ts';
 import type { ClusterOffer } from './observed.ts';
 import { createReadCache, type ReadCache } from './shared-reads.ts';
 

@@ -2,7 +2,7 @@
 // queue has only keys, and knows nothing about Kubernetes.
 import { backOffMs, type BackOff } from '../../values/backoff.ts';
 import type { Clock } from '../clock.ts';
-import { PriorityQueues, type Priority } from './lanes.ts';
+import { PriorityQueues, type Priority } from './priority-queues.ts';
 
 /** Timing and result of one reconcile, for logs and metrics. */
 export interface ReconcileReport {

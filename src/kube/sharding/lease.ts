@@ -6,12 +6,12 @@
 import { KubeError } from '../../errors.ts';
 import { deepEqual } from '../../values/same.ts';
 import { sleepOnClock, type Clock } from '../clock.ts';
-import { ReplicaTracker } from './heard-replicas.ts';
+import { ReplicaTracker } from './replica-tracker.ts';
 import { HeldLease, isWriteConflict } from './held-lease.ts';
 import type { Kube } from '../kube.ts';
 import type { Lease } from '../objects.ts';
-import type { OwnedShards } from './own-shares.ts';
-import { handoverBatchClusters, replicaGoneAfterMs, planShards, type Replica, type ShardPlan } from './share-plan.ts';
+import type { OwnedShards } from './owned-shards.ts';
+import { handoverBatchClusters, replicaGoneAfterMs, planShards, type Replica, type ShardPlan } from './shard-plan.ts';
 import {
   allShards,
   notesForShards,
@@ -25,7 +25,7 @@ import {
   type HandoverNotes,
   type ReplicaHeartbeat,
   type ShardTable,
-} from './share-table.ts';
+} from './shard-table.ts';
 
 export interface ShardingOptions {
   /** Its calls must end within about 4 s, so that there is time for another try. */

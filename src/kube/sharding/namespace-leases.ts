@@ -5,7 +5,7 @@ import { isTerminatingNamespaceError, KubeError } from '../../errors.ts';
 import { sleepOnClock, type Clock } from '../clock.ts';
 import { HeldLease, isWriteConflict } from './held-lease.ts';
 import type { Kube } from '../kube.ts';
-import type { Shards } from './own-shares.ts';
+import type { Shards } from './owned-shards.ts';
 
 export interface NamespaceLeasesOptions {
   readonly kube: Kube;

@@ -4,8 +4,8 @@ import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { printableLines } from '../../values/printable.ts';
 import { formatList, quoteIfUnusual } from '../../values/sentence.ts';
 import { clusterResource, userResource, type Invocation, type Command } from '../command.ts';
-import { podEnvSnippet, goSnippet, nodeSnippet, shellSnippet } from '../connect/forms.ts';
-import { clusterConnectionInfo, userConnectionInfo, type ConnectionInfo } from '../connect/way.ts';
+import { podEnvSnippet, goSnippet, nodeSnippet, shellSnippet } from '../connect/snippets.ts';
+import { clusterConnectionInfo, userConnectionInfo, type ConnectionInfo } from '../connect/connection-info.ts';
 import { CliError, nameArgument } from '../kubectl.ts';
 
 export const connectCommand: Command = {

@@ -1,9 +1,9 @@
 // The command `history`: the points in time to which a cluster can be restored.
 import { namedOrOnlyCluster, type Command } from '../command.ts';
-import { noHistoryMessage } from '../covered.ts';
+import { noHistoryMessage } from '../history-coverage.ts';
 import { historyScreen } from '../history-screen.ts';
 import { CliError } from '../kubectl.ts';
-import { localZone } from '../moment.ts';
+import { localZone } from '../recovery-target.ts';
 import { showKeyHistory } from './keys.ts';
 
 export const historyCommand: Command = {

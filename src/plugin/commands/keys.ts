@@ -5,7 +5,7 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { RestoreKeys } from '../../crd/schema/keys.ts';
 import { shellQuote } from '../../values/shell-word.ts';
 import { pluginCommandFor, clusterDisplayKey, namedOrOnlyCluster, printIfPaused, type Invocation } from '../command.ts';
-import { whyNotCovered } from '../covered.ts';
+import { whyNotCovered } from '../history-coverage.ts';
 import { changesScreen, outcomeScreen, countKeyWrites } from '../keys-screens.ts';
 import { CliError } from '../kubectl.ts';
 import {
@@ -14,7 +14,7 @@ import {
   formatRecoveryTarget,
   type LocalClock,
   type ParsedRecoveryTarget,
-} from '../moment.ts';
+} from '../recovery-target.ts';
 import { runOperation } from './follow.ts';
 import { requireDecryption, restoreTargetFields } from './restore-at.ts';
 import type { OperationRequest } from './tasks.ts';

@@ -19,9 +19,9 @@ import {
 } from '../command.ts';
 import { historyScreen } from '../history-screen.ts';
 import { CliError, KubectlError, nameArgument, type Kubectl } from '../kubectl.ts';
-import { localZone } from '../moment.ts';
+import { localZone } from '../recovery-target.ts';
 import { fetchDebugPage, findOwningReplica } from '../operator.ts';
-import { statusScreen } from '../screen.ts';
+import { statusScreen } from '../status-screen.ts';
 import { memberLogsArgs, recorderLogsArgs, recorderSelectorOf } from './logs.ts';
 import { listClusterUsers } from './users.ts';
 

@@ -4,7 +4,7 @@ import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots, group } from '../../crd/kinds.ts';
 import type { Restore } from '../../crd/schema/restore.ts';
 import { getNamedCluster, clusterDisplayKey, namedOrOnlyCluster, type Invocation } from '../command.ts';
-import { noHistoryMessage, whyNotCovered } from '../covered.ts';
+import { noHistoryMessage, whyNotCovered } from '../history-coverage.ts';
 import { CliError, nameArgument } from '../kubectl.ts';
 import {
   formatExactUTC,
@@ -13,7 +13,7 @@ import {
   formatRecoveryTarget,
   rejectUnquotedTime,
   type ParsedRecoveryTarget,
-} from '../moment.ts';
+} from '../recovery-target.ts';
 
 export interface CliRestoreSource {
   /** The cluster that was saved. */

@@ -4,7 +4,7 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { clusterResource, getNamedCluster, type Invocation, type Command } from '../command.ts';
 import { CliError, KubectlError } from '../kubectl.ts';
 import { readOperatorHeartbeats } from '../operator.ts';
-import { overviewScreen, statusScreen, type ScreenContext } from '../screen.ts';
+import { overviewScreen, statusScreen, type ScreenContext } from '../status-screen.ts';
 import { clearScreen, paint } from '../terminal.ts';
 
 export const statusCommand: Command = {

@@ -3,7 +3,7 @@ import { apiVersion, etcdClusters } from '../../crd/kinds.ts';
 import { allowedClusterSizes } from '../../crd/schema/patterns.ts';
 import { quoteIfUnusual } from '../../values/sentence.ts';
 import { CliError } from '../kubectl.ts';
-import { wrapText } from '../words.ts';
+import { wrapText } from '../text.ts';
 import { yamlComment, yamlDocument } from '../yaml.ts';
 import { clientTLSSpecOf, feederSecret, sourceTLSOf } from './certificates.ts';
 import {
@@ -15,7 +15,7 @@ import {
   type SourceInstallation,
   type MigrationNote,
 } from './installation.ts';
-import { findRootPassword } from './login.ts';
+import { findRootPassword } from './root-password.ts';
 import { hostsOf, movableServicesOf, sourceURLsOf } from './services.ts';
 import { clientListener, type SourceEtcdSettings } from './settings.ts';
 import { compactionOf, etcdLimitsOf, placementOf, storageAndQuotaFor, targetVersionFor } from './tuning.ts';

@@ -7,7 +7,7 @@
  */
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { cloneMemberData, saveCloneSnapshot } from '../../../src/agent/restore/copy-member.ts';
+import { cloneMemberData, saveCloneSnapshot } from '../../../src/agent/restore/clone-member.ts';
 import { finishRestore } from '../../../src/agent/restore/finish-restore.ts';
 import { createEtcd } from '../../../src/etcd/client.ts';
 import { toVoidedTicket } from '../../../src/etcd/ticket.ts';

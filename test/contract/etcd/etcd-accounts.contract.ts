@@ -1,6 +1,6 @@
 // The rule for EtcdUsers with its reads and steps, against the fake and every minor. The tests tell one story.
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { feederClient } from '../../../src/agent/protocol/ask-feeder.ts';
+import { feederClient } from '../../../src/agent/protocol/feeder-client.ts';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import { observeGrants } from '../../../src/controllers/cluster/observe/auth/grants.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';

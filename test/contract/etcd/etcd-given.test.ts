@@ -16,14 +16,14 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { answerOfFailure } from '../../../src/controllers/cluster/observed/answer.ts';
 import { createEtcd } from '../../../src/etcd/client.ts';
-import { probeTLS } from '../../../src/etcd/new-connection.ts';
+import { probeTLS } from '../../../src/etcd/tls-probe.ts';
 import { certificateFacts } from '../../../src/pki/certificate.ts';
 import { issueAuthority, issueLeaf } from '../../../src/pki/issue.ts';
 import { readServerFiles, type ServerFiles } from '../../../src/pki/server-files.ts';
 import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { realEtcd, type TestEnv, type MemberSite } from '../../support/environments/etcd.ts';
-import { intermediateCA, rootCA, serverCertificate, serviceName } from '../../support/builders/company.ts';
-import { acceptedTLSFiles, refusedTLSFiles } from '../../support/builders/given-files.ts';
+import { intermediateCA, rootCA, serverCertificate, serviceName } from '../../support/builders/company-pki.ts';
+import { acceptedTLSFiles, refusedTLSFiles } from '../../support/builders/user-tls-files.ts';
 import { lifetime } from '../../support/environments/secured-members.ts';
 
 jest.setTimeout(120_000);

@@ -17,7 +17,7 @@ import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import { versions } from '../../../tools/build/catalog.mjs';
 import { earlyPatchEtcd, type MemberSite } from '../../support/environments/etcd.ts';
 import { base64, gateway } from '../../support/environments/gateway.ts';
-import { Migration } from '../../support/environments/moving.ts';
+import { Migration } from '../../support/environments/migration.ts';
 import { Recording } from '../../support/environments/recording.ts';
 
 jest.setTimeout(180_000);

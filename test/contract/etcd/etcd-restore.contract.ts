@@ -7,7 +7,7 @@ import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { compareRestored } from '../../../src/agent/restore/compare-restored.ts';
 import { fetchSnapshot, type FetchTools } from '../../../src/agent/fetch-snapshot.ts';
 import { finishRestore } from '../../../src/agent/restore/finish-restore.ts';
-import { clearBlockingState } from '../../../src/agent/restore/turn-off.ts';
+import { clearBlockingState } from '../../../src/agent/restore/edit-database.ts';
 import { takeSnapshot } from '../../../src/agent/snapshot/take-snapshot.ts';
 import type { FetchTask, SnapshotManifest } from '../../../src/agent/protocol/task.ts';
 import { toHex } from '../../../src/etcd/endpoint.ts';

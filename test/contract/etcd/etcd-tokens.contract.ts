@@ -7,13 +7,13 @@ import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { base64, gateway } from '../../support/environments/gateway.ts';
-import { withTimeout } from '../../support/environments/moving-clients.ts';
+import { withTimeout } from '../../support/environments/migration-clients.ts';
 import {
   ManualHistory,
   restoreAsPod,
   waitUntilHealthy,
   type RestoreOptions,
-} from '../../support/environments/recorded.ts';
+} from '../../support/environments/manual-history.ts';
 import { recoverAsPod } from '../../support/environments/recovered.ts';
 import { task } from '../../support/builders/snapshot-task.ts';
 

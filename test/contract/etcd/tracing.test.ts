@@ -13,7 +13,7 @@ import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { collectorCAVariable, tracingVariables } from '../../../src/etcd/tracing.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { subjectAltNames, type BuiltCertificate } from '../../support/builders/any-certificate.ts';
-import { rootCA, serverCertificate } from '../../support/builders/company.ts';
+import { rootCA, serverCertificate } from '../../support/builders/company-pki.ts';
 import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
 
 jest.setTimeout(90_000);

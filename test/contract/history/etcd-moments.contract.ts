@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { writeSuccessor } from '../../../src/agent/history/replaced.ts';
-import { HistoryCatalog } from '../../../src/agent/history/shelf.ts';
+import { HistoryCatalog } from '../../../src/agent/history/catalog.ts';
 import { readManifest } from '../../../src/agent/formats/manifest.ts';
 import type { SnapshotManifest } from '../../../src/agent/protocol/task.ts';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
@@ -21,7 +21,7 @@ import { realEtcd, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { allKeys, base64, gateway } from '../../support/environments/gateway.ts';
 import { atSecond } from '../../support/builders/histories.ts';
 import { MemoryStore } from '../../support/fakes/memory-store.ts';
-import { ManualHistory, restoreAsPod, type RestoreOptions } from '../../support/environments/recorded.ts';
+import { ManualHistory, restoreAsPod, type RestoreOptions } from '../../support/environments/manual-history.ts';
 import { task } from '../../support/builders/snapshot-task.ts';
 
 const newest = { replay: { target: 'Newest' } } as const;

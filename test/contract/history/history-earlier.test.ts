@@ -7,7 +7,7 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { allKeys, gateway } from '../../support/environments/gateway.ts';
-import { restoreAsPod } from '../../support/environments/recorded.ts';
+import { restoreAsPod } from '../../support/environments/manual-history.ts';
 import { releasedHistory } from '../../support/released-histories.ts';
 
 jest.setTimeout(120_000);

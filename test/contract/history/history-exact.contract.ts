@@ -1,6 +1,6 @@
 // A copy that real etcd makes from a snapshot and the history has the same revisions, versions, leases and hash as the source.
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import type { RecoveryTarget } from '../../../src/agent/history/way.ts';
+import type { RecoveryTarget } from '../../../src/agent/history/restore-plan.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { base64, gateway } from '../../support/environments/gateway.ts';
 import { keysAt, Recording } from '../../support/environments/recording.ts';

@@ -6,7 +6,7 @@ import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { SourceCluster } from '../../../src/agent/history/follow/source.ts';
 import { KeySelection } from '../../../src/agent/keys/key-range.ts';
 import type { RestoreKeysTask } from '../../../src/agent/protocol/keys-task.ts';
-import { HistoricalKeyStore } from '../../../src/agent/keys/old-keys.ts';
+import { HistoricalKeyStore } from '../../../src/agent/keys/historical-keys.ts';
 import { loadKeysAtTarget } from '../../../src/agent/keys/own-history.ts';
 import { KeyRestorer } from '../../../src/agent/keys/restore-keys.ts';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';

@@ -6,7 +6,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, jest, test } from '@jest/globals';
-import { MemberConnection } from '../../../src/agent/history/follow/line.ts';
+import { MemberConnection } from '../../../src/agent/history/follow/member-connection.ts';
 import { EtcdConnection } from '../../../src/etcd/connection.ts';
 import { fromHex } from '../../../src/etcd/endpoint.ts';
 import { Recording } from '../../support/environments/recording.ts';

@@ -6,7 +6,7 @@
  */
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { realEtcd, type RealTestEnv } from '../../support/environments/etcd.ts';
-import { ManualHistory, restoreAsPod } from '../../support/environments/recorded.ts';
+import { ManualHistory, restoreAsPod } from '../../support/environments/manual-history.ts';
 
 jest.setTimeout(120_000);
 let ground: RealTestEnv;

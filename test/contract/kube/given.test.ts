@@ -6,7 +6,7 @@
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { feederClient } from '../../../src/agent/protocol/ask-feeder.ts';
+import { feederClient } from '../../../src/agent/protocol/feeder-client.ts';
 import { executeSteps, type Actors } from '../../../src/controllers/cluster/reconcile.ts';
 import { desiredClaim } from '../../../src/controllers/cluster/desired/claim.ts';
 import { latchOf } from '../../../src/controllers/cluster/observed/latch.ts';

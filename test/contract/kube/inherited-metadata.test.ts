@@ -6,7 +6,7 @@
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { feederClient } from '../../../src/agent/protocol/ask-feeder.ts';
+import { feederClient } from '../../../src/agent/protocol/feeder-client.ts';
 import { desiredBudget } from '../../../src/controllers/cluster/rules/members/budget.ts';
 import { desiredImagePod } from '../../../src/controllers/cluster/desired/image-pod.ts';
 import type { ClusterName } from '../../../src/controllers/cluster/desired/names.ts';

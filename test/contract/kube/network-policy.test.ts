@@ -5,7 +5,7 @@
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
-import { feederClient } from '../../../src/agent/protocol/ask-feeder.ts';
+import { feederClient } from '../../../src/agent/protocol/feeder-client.ts';
 import { policyDifference } from '../../../src/controllers/cluster/assess/network-policy.ts';
 import { trimOwnPolicy } from '../../../src/controllers/cluster/observed/network-policy.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
@@ -16,7 +16,7 @@ import { orAbsent } from '../../../src/kube/absent.ts';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
 import { networkPolicyKind } from '../../../src/kube/objects.ts';
 import { tlsSpec } from '../../support/loop/certificates.ts';
-import { standbySpec } from '../../support/loop/copies.ts';
+import { standbySpec } from '../../support/loop/standbys.ts';
 import { startCrdTestEnv, validationMessages, type CrdTestEnv } from '../../support/environments/crd.ts';
 import { FakeEtcd } from '../../support/fakes/etcd.ts';
 import { now, observed, withSpec } from '../../support/builders/observed.ts';

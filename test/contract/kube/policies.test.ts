@@ -5,7 +5,7 @@
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { feederClient } from '../../../src/agent/protocol/ask-feeder.ts';
+import { feederClient } from '../../../src/agent/protocol/feeder-client.ts';
 import { desiredPod } from '../../../src/controllers/cluster/desired/pod.ts';
 import { planCluster } from '../../../src/controllers/cluster/plan.ts';
 import { planStatus } from '../../../src/controllers/cluster/report/plan.ts';

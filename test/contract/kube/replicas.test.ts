@@ -14,17 +14,17 @@ import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
 import { leaseKind, namespaceKind, type Lease } from '../../../src/kube/objects.ts';
-import { replicaOwning } from '../../../src/kube/sharding/share-table.ts';
+import { replicaOwning } from '../../../src/kube/sharding/shard-table.ts';
 import * as crds from '../../../tools/generate/crds.ts';
 import { startApiProxy, type ApiProxy } from '../../support/environments/api-proxy.ts';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
 import { clustersPath, crdsPath, retryUntilStatus } from '../../support/environments/crd.ts';
-import { buildEarlierRelease } from '../../support/e2e/earlier.ts';
+import { buildEarlierRelease } from '../../support/e2e/earlier-release.ts';
 import { podOf } from '../../support/e2e/operator.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { freePorts } from '../../support/environments/local-etcd.ts';
 import { rawApi } from '../../support/environments/raw-api.ts';
-import { findInterleavedWrites } from '../../support/turns.ts';
+import { findInterleavedWrites } from '../../support/write-order.ts';
 
 interface Replica {
   readonly process: ChildProcess;

@@ -20,7 +20,7 @@ import {
 } from '../../../tools/generate/crds.ts';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
 import { clustersPath, crdsPath, retryUntilStatus } from '../../support/environments/crd.ts';
-import { buildEarlierRelease } from '../../support/e2e/earlier.ts';
+import { buildEarlierRelease } from '../../support/e2e/earlier-release.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { freePorts } from '../../support/environments/local-etcd.ts';
 import { rawApi, type RawApi } from '../../support/environments/raw-api.ts';

@@ -16,7 +16,7 @@ import { createMetrics } from '../../../src/process/metrics.ts';
 import { debianPrograms } from '../../../tools/build/debian.ts';
 import { alerts } from '../../../tools/monitoring/alerts.ts';
 import { rulesFile } from '../../../tools/monitoring/rules.ts';
-import { followingStandby, statusIn } from '../../support/loop/copies.ts';
+import { followingStandby, statusIn } from '../../support/loop/standbys.ts';
 import { sceneOf } from '../../support/describe/play.ts';
 
 const memberDown = ['EtcdMemberDown', 'EtcdClusterCannotLoseMember'];

@@ -15,7 +15,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createKube } from '../../../src/kube/client.ts';
 import { monotonicClock } from '../../../src/kube/clock.ts';
 import { NamespaceLeases } from '../../../src/kube/sharding/namespace-leases.ts';
-import { unsharded } from '../../../src/kube/sharding/own-shares.ts';
+import { unsharded } from '../../../src/kube/sharding/owned-shards.ts';
 import { ensureBinaries, type ProgramLocator } from '../../../tools/build/binaries.ts';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
 import { parseManifests, buildKustomization, type InstalledObject } from '../../support/install-objects.ts';

@@ -14,9 +14,9 @@ import type { V1PodSpec } from '@kubernetes/client-node';
 import { parse } from 'yaml';
 import { catalog } from '../../../tools/build/catalog.mjs';
 import { pinnedPackages } from '../../../tools/build/pinned-packages.ts';
-import { collectOutput, startProcess } from '../../support/tenants/answer.ts';
+import { collectOutput, startProcess } from '../../support/tenants/program-output.ts';
 import { rootPassword, startPlainEtcd, type PlainEtcd, type Transport } from '../../support/tenants/plain-etcd.ts';
-import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/plugin-ground.ts';
+import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/plugin-test-env.ts';
 
 let ground: PluginTestEnv;
 beforeAll(async () => {

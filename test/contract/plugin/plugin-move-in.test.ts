@@ -19,7 +19,7 @@ import {
   installationShapes,
   type InstallationShape,
 } from '../../support/move-in/installations.ts';
-import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/plugin-ground.ts';
+import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/plugin-test-env.ts';
 
 let ground: PluginTestEnv;
 

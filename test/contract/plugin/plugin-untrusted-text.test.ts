@@ -12,7 +12,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { namespaceLeaseName } from '../../../src/kube/sharding/namespace-leases.ts';
 import { yamlComment, yamlDocument, yamlString } from '../../../src/plugin/yaml.ts';
 import { installation } from '../../support/move-in/installations.ts';
-import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/plugin-ground.ts';
+import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/plugin-test-env.ts';
 import { controlCharacter } from '../../support/builders/untrusted-text.ts';
 import { yamlPairs as pairs, yamlTexts } from '../../support/builders/yaml-texts.ts';
 

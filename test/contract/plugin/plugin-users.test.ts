@@ -9,7 +9,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { grantsKey, grantsConfigMapName, type Grants } from '../../../src/crd/helpers/grants.ts';
-import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/plugin-ground.ts';
+import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/plugin-test-env.ts';
 
 let ground: PluginTestEnv;
 

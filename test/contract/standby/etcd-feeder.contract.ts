@@ -6,7 +6,7 @@ import { create, toBinary, type MessageInitShape } from '@bufbuild/protobuf';
 import { Metadata } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { readClientIdentity, writeTemporaryIdentity } from '../../../src/agent/identity.ts';
-import { ReplayEtcd } from '../../../src/agent/replay/copy.ts';
+import { ReplayEtcd } from '../../../src/agent/replay/replay-etcd.ts';
 import { createEtcd } from '../../../src/etcd/client.ts';
 import { EtcdConnection } from '../../../src/etcd/connection.ts';
 import { KV } from '../../../src/etcd/gen/rpc_pb.ts';

@@ -1,13 +1,13 @@
 // The fence at a source, and what the feeder finds out before it.
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { MemberConnection } from '../../../src/agent/history/follow/line.ts';
+import { MemberConnection } from '../../../src/agent/history/follow/member-connection.ts';
 import { endFence, FenceRefusedError, keepFence, raiseFence, readFence } from '../../../src/agent/history/fence.ts';
 import {
   compareSourceMembers,
   findSwitchObstacles,
   type ObstacleCheckInputs,
-} from '../../../src/agent/standby/findings.ts';
+} from '../../../src/agent/standby/switch-obstacles.ts';
 import { fenceRolePrefix } from '../../../src/etcd/auth.ts';
 import { MemberCall } from '../../../src/etcd/call.ts';
 import { EtcdConnection } from '../../../src/etcd/connection.ts';
@@ -17,7 +17,7 @@ import { Auth } from '../../../src/etcd/gen/rpc_pb.ts';
 import type { TLSOptions } from '../../../src/etcd/tls-arguments.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
-import { createIssuer, eventually, writeTLSFiles } from '../../support/environments/fed-copy.ts';
+import { createIssuer, eventually, writeTLSFiles } from '../../support/environments/standby-members.ts';
 import { base64, gateway } from '../../support/environments/gateway.ts';
 import { startStandaloneEtcd } from '../../support/environments/restores.ts';
 

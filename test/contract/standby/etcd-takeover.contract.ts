@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { emptyEntry, memberRemovalEntry, type RaftEntryContent } from '../../../src/agent/replay/entries.ts';
 import type { RaftFeeder } from '../../../src/agent/replay/feeder.ts';
-import { encodeRaftMessage, RaftTransport } from '../../../src/agent/replay/peer-port.ts';
+import { encodeRaftMessage, RaftTransport } from '../../../src/agent/replay/raft-transport.ts';
 import { finishTakeover } from '../../../src/agent/replay/takeover.ts';
 import type { DataHash } from '../../../src/etcd/etcd.ts';
 import { MessageType } from '../../../src/etcd/gen/raft_pb.ts';
@@ -18,7 +18,7 @@ import {
   putEntry,
   snapshotOf,
   type StandbyMembers,
-} from '../../support/environments/fed-copy.ts';
+} from '../../support/environments/standby-members.ts';
 import { allKeys, base64, gateway } from '../../support/environments/gateway.ts';
 
 let ground: RealTestEnv;

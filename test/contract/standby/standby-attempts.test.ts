@@ -5,11 +5,11 @@
  * @builds etcd-3.6
  */
 import { describe, expect, jest, test } from '@jest/globals';
-import { feederClient } from '../../../src/agent/protocol/ask-feeder.ts';
+import { feederClient } from '../../../src/agent/protocol/feeder-client.ts';
 import { fenceRolePrefix } from '../../../src/etcd/auth.ts';
 import { freeze } from '../../support/environments/freeze.ts';
-import { startServiceProxy } from '../../support/environments/moving-clients.ts';
-import { feederKey, Migration } from '../../support/environments/moving.ts';
+import { startServiceProxy } from '../../support/environments/migration-clients.ts';
+import { feederKey, Migration } from '../../support/environments/migration.ts';
 
 jest.setTimeout(180_000);
 

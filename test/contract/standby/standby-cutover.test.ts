@@ -7,12 +7,12 @@
 import { join } from 'node:path';
 import { describe, expect, jest, test } from '@jest/globals';
 import { feederFolders, type FeederState } from '../../../src/agent/protocol/feed-task.ts';
-import { isNearQuota } from '../../../src/etcd/copy-space.ts';
+import { isNearQuota } from '../../../src/etcd/standby-space.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { freeze } from '../../support/environments/freeze.ts';
 import { base64 } from '../../support/environments/gateway.ts';
-import { startServiceProxy } from '../../support/environments/moving-clients.ts';
-import { filesOf, Migration } from '../../support/environments/moving.ts';
+import { startServiceProxy } from '../../support/environments/migration-clients.ts';
+import { filesOf, Migration } from '../../support/environments/migration.ts';
 import { startStandaloneEtcd } from '../../support/environments/restores.ts';
 
 jest.setTimeout(180_000);

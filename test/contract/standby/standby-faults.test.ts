@@ -8,8 +8,8 @@ import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, jest, test } from '@jest/globals';
 import { base64 } from '../../support/environments/gateway.ts';
-import { startServiceProxy, MigrationWriters } from '../../support/environments/moving-clients.ts';
-import { Migration } from '../../support/environments/moving.ts';
+import { startServiceProxy, MigrationWriters } from '../../support/environments/migration-clients.ts';
+import { Migration } from '../../support/environments/migration.ts';
 
 jest.setTimeout(300_000);
 

@@ -6,8 +6,8 @@
  */
 import { expect, jest, test } from '@jest/globals';
 import { base64 } from '../../support/environments/gateway.ts';
-import { MigrationWriters } from '../../support/environments/moving-clients.ts';
-import { Migration } from '../../support/environments/moving.ts';
+import { MigrationWriters } from '../../support/environments/migration-clients.ts';
+import { Migration } from '../../support/environments/migration.ts';
 
 jest.setTimeout(180_000);
 

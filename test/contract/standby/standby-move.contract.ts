@@ -2,8 +2,8 @@
 import { expect, test } from '@jest/globals';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { base64, gateway } from '../../support/environments/gateway.ts';
-import { withTimeout, MigrationWriters } from '../../support/environments/moving-clients.ts';
-import { Migration } from '../../support/environments/moving.ts';
+import { withTimeout, MigrationWriters } from '../../support/environments/migration-clients.ts';
+import { Migration } from '../../support/environments/migration.ts';
 
 export function moveContract(from: Minor, to: Minor): void {
   test(`from ${from} to ${to}: no acknowledged write is lost, and leases, a lock, passwords and tokens go on`, async () => {

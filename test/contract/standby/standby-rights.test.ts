@@ -8,7 +8,7 @@ import { describe, expect, jest, test } from '@jest/globals';
 import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import { versions } from '../../../tools/build/catalog.mjs';
 import { gateway } from '../../support/environments/gateway.ts';
-import { Migration, type MigrationOptions } from '../../support/environments/moving.ts';
+import { Migration, type MigrationOptions } from '../../support/environments/migration.ts';
 
 jest.setTimeout(180_000);
 

@@ -13,11 +13,11 @@ import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { feederFolders, type FeederErrorCause } from '../../../src/agent/protocol/feed-task.ts';
 import { bundleOperator } from '../../../tools/build/bundle.ts';
-import { createIssuer } from '../../support/environments/fed-copy.ts';
+import { createIssuer } from '../../support/environments/standby-members.ts';
 import { freeze } from '../../support/environments/freeze.ts';
 import { gateway } from '../../support/environments/gateway.ts';
-import { startServiceProxy } from '../../support/environments/moving-clients.ts';
-import { filesOf, Migration } from '../../support/environments/moving.ts';
+import { startServiceProxy } from '../../support/environments/migration-clients.ts';
+import { filesOf, Migration } from '../../support/environments/migration.ts';
 
 jest.setTimeout(180_000);
 

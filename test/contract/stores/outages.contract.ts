@@ -1,6 +1,6 @@
 // What a store and the way to it can do to the agent: one suite for every kind that has a server. The faults come from a proxy in front of it.
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import type { RetryPolicy } from '../../../src/stores/patience.ts';
+import type { RetryPolicy } from '../../../src/stores/retry.ts';
 import type { Store } from '../../../src/stores/store.ts';
 import { anyRequest, nthRequests, faultTimes } from '../../support/environments/faulty-proxy.ts';
 import type { Tampering, Fault, FaultyProxy, RequestMatcher } from '../../support/environments/faulty-proxy.ts';

@@ -1,11 +1,11 @@
 // Every mutant that `npm run mutants` runs.
-import { bootstrapMutants } from './birth.ts';
-import { rolloutMutants } from './changes.ts';
+import { bootstrapMutants } from './bootstrap.ts';
+import { rolloutMutants } from './rollouts.ts';
 import { dataMutants } from './data.ts';
 import { departureMutants } from './departures.ts';
 import { growthMutants } from './growth.ts';
 import { membershipMutants } from './membership.ts';
-import type { Mutant } from './saboteur.ts';
+import type { Mutant } from './mutant.ts';
 
 export const allMutants: readonly Mutant[] = [
   ...bootstrapMutants,

@@ -11,7 +11,7 @@ import {
   nonBlocking,
   withoutRule,
   type StepFactory,
-} from './faults.ts';
+} from './mutations.ts';
 import {
   distortAnswers,
   databaseSizeIs,
@@ -22,8 +22,8 @@ import {
   distortPods,
   removedAsReplaced,
   type Distortion,
-} from './lies.ts';
-import type { Mutant } from './saboteur.ts';
+} from './distortions.ts';
+import type { Mutant } from './mutant.ts';
 import { podStep } from './steps.ts';
 
 const rightDataLeads = distortAnswers((_, o) => ({

@@ -8,7 +8,7 @@ import {
 } from '../../../src/controllers/cluster/assess/members.ts';
 import type { ObservedMember } from '../../../src/controllers/cluster/observed/member.ts';
 import { quorumSize } from '../../../src/etcd/quorum.ts';
-import { distortForAll, dropSteps, actInsteadOfWaiting, suppressReason, distortFor } from './faults.ts';
+import { distortForAll, dropSteps, actInsteadOfWaiting, suppressReason, distortFor } from './mutations.ts';
 import {
   distortAnswers,
   distortEarlier,
@@ -21,8 +21,8 @@ import {
   removedAsReplaced,
   distortSpec,
   type Distortion,
-} from './lies.ts';
-import type { Mutant } from './saboteur.ts';
+} from './distortions.ts';
+import type { Mutant } from './mutant.ts';
 import { removeVoter } from './steps.ts';
 
 const downIsForLong = distortEarlier((look) => ({

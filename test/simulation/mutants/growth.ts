@@ -11,7 +11,7 @@ import {
   distortFor,
   withoutRule,
   type StepFactory,
-} from './faults.ts';
+} from './mutations.ts';
 import {
   distortAnswers,
   previousObservation,
@@ -19,8 +19,8 @@ import {
   pendingPodsAreReady,
   distortSpec,
   type Distortion,
-} from './lies.ts';
-import type { Mutant } from './saboteur.ts';
+} from './distortions.ts';
+import type { Mutant } from './mutant.ts';
 import { addNewcomer, promoteLearner, removeLearner } from './steps.ts';
 
 const learnersWereCaughtUp: Distortion = (o) => {

@@ -8,9 +8,9 @@ import {
   distortFor,
   nonBlocking,
   withoutRule,
-} from './faults.ts';
-import { distortEarlier, omit, type Distortion } from './lies.ts';
-import type { Mutant } from './saboteur.ts';
+} from './mutations.ts';
+import { distortEarlier, omit, type Distortion } from './distortions.ts';
+import type { Mutant } from './mutant.ts';
 
 const noNodeIsCordoned: Distortion = (o) => ({
   ...o,

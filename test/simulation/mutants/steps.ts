@@ -3,7 +3,7 @@ import { isLearner, isVoter, leaderOf } from '../../../src/controllers/cluster/a
 import type { ObservedMember } from '../../../src/controllers/cluster/observed/member.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import type { Step } from '../../../src/controllers/cluster/steps/step.ts';
-import type { StepFactory } from './faults.ts';
+import type { StepFactory } from './mutations.ts';
 
 type MemberPredicate = (m: ObservedMember, o: Observed) => boolean;
 

@@ -3,9 +3,9 @@ import { SegmentChain, type SegmentBatch } from '../../../src/agent/history/chai
 import type { HistoryEntry } from '../../../src/agent/history/entry.ts';
 import type { Generation } from '../../../src/agent/history/names.ts';
 import { readHistoryEntries } from '../../../src/agent/history/reader.ts';
-import { HistoryCatalog } from '../../../src/agent/history/shelf.ts';
-import { continuousRangesOf } from '../../../src/agent/history/stretches.ts';
-import { planRestore, type RecoveryTarget } from '../../../src/agent/history/way.ts';
+import { HistoryCatalog } from '../../../src/agent/history/catalog.ts';
+import { continuousRangesOf } from '../../../src/agent/history/continuous-ranges.ts';
+import { planRestore, type RecoveryTarget } from '../../../src/agent/history/restore-plan.ts';
 import { snapshotObjectNames } from '../../../src/agent/protocol/names.ts';
 import type { SnapshotManifest } from '../../../src/agent/protocol/task.ts';
 import { rfc3339 } from '../../../src/values/time.ts';

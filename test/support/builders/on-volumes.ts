@@ -5,7 +5,7 @@ import type { ClaimFacts } from '../../../src/controllers/cluster/observed/claim
 import { podHashesOf } from '../../../src/controllers/cluster/desired/pod.ts';
 import { wholeQuantity } from '../../../src/values/quantity.ts';
 import { exampleSpec, settings } from '../../unit/controllers/cluster/desired/example.ts';
-import { connectedTo } from './fates.ts';
+import { connectedTo } from './leaving-members.ts';
 import { claim, member, pod, voter, withSpec, type MemberModifier, type Modifier } from './observed.ts';
 
 const bytes = (size: string): number => wholeQuantity(size) ?? 0;

@@ -2,7 +2,7 @@
 import { podHashesOf } from '../../../src/controllers/cluster/desired/pod.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { exampleSpec, settings } from '../../unit/controllers/cluster/desired/example.ts';
-import { connectedTo } from './fates.ts';
+import { connectedTo } from './leaving-members.ts';
 import {
   member,
   members,

@@ -1,5 +1,5 @@
 // Durations and schedules as people could type them, right and wrong, drawn by a seed.
-import { seededRandom } from '../share.ts';
+import { seededRandom } from '../sampling.ts';
 
 export type Choose = <T>(from: readonly [T, ...T[]]) => T;
 

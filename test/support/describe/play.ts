@@ -1,5 +1,5 @@
 // All situations, and how one is played.
-import { requestSituations } from './asked.ts';
+import { requestSituations } from './user-requests.ts';
 import { outageSituations } from './down.ts';
 import { etcdSituations } from './etcd.ts';
 import { permissionSituations } from './permissions.ts';

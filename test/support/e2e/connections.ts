@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { NetworkPolicy, Pod } from '../../../src/kube/objects.ts';
 import { nodes, type ClusterNode } from '../../../tools/cluster/layout.ts';
 import { isInRange } from '../network-policies.ts';
-import { collectOutput } from '../tenants/answer.ts';
+import { collectOutput } from '../tenants/program-output.ts';
 import { assertInvariant } from './failures.ts';
 import { networkPolicyKind, podKind } from './kinds.ts';
 import type { ScenarioRun } from './scenario.ts';

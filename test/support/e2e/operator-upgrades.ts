@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { checkout } from '../../../tools/build/catalog.mjs';
-import { prepareEarlierRelease, type PinnedRelease } from './earlier.ts';
+import { prepareEarlierRelease, type PinnedRelease } from './earlier-release.ts';
 import { assertInvariant } from './failures.ts';
 import { memberPods } from './members.ts';
 import { installOperatorVersion, lastDump, operatorPodNames } from './operator.ts';

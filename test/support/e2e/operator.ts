@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Lease } from '../../../src/kube/objects.ts';
-import { replicaOwning } from '../../../src/kube/sharding/share-table.ts';
+import { replicaOwning } from '../../../src/kube/sharding/shard-table.ts';
 import { imageReference } from '../../../tools/build/images.ts';
 import { installOperator, type Installation } from '../../../tools/install.ts';
 import { assertInvariant } from './failures.ts';

@@ -1,7 +1,7 @@
 // Runs scenarios by isolation group, and decides the verdict of each. The attempt itself (namespace, diagnostics) is injected, so that this logic is tested
 // without a cluster.
 import { DeadlineMissed, InvariantViolation } from './failures.ts';
-import type { AcquireSlot } from './pace.ts';
+import type { AcquireSlot } from './throttle.ts';
 import type { IsolationGroup, Scenario } from './scenario.ts';
 
 /** How many scenarios of a group run at the same time on one cluster. The groups run one after another. */

@@ -2,7 +2,7 @@
 import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { expect } from '@jest/globals';
-import { cloneMemberData, saveCloneSnapshot } from '../../../src/agent/restore/copy-member.ts';
+import { cloneMemberData, saveCloneSnapshot } from '../../../src/agent/restore/clone-member.ts';
 import { finishRestore } from '../../../src/agent/restore/finish-restore.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import type { MemberSite, RealTestEnv } from './etcd.ts';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Destination } from '../../../src/crd/schema/destination.ts';
 import { openStore } from '../../../src/stores/open.ts';
-import type { RetryPolicy } from '../../../src/stores/patience.ts';
+import type { RetryPolicy } from '../../../src/stores/retry.ts';
 import type { Store } from '../../../src/stores/store.ts';
 import { ensureBinaries } from '../../../tools/build/binaries.ts';
 

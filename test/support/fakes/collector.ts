@@ -1,6 +1,6 @@
 // What the garbage collector of Kubernetes does with what it sees: in the background, in the foreground, and with cascade=orphan. Pure.
 import type { ObjectMeta } from '../../../src/kube/objects.ts';
-import type { StoredObject } from './rules.ts';
+import type { StoredObject } from './apiserver-rules.ts';
 
 export interface GarbageCollection {
   /** Objects, and the owners that they are left with. */

@@ -1,6 +1,6 @@
 // What the apiserver does with an eviction, and what the disruption controller counts for it. Pure.
 import type { DisruptionBudgetObject, Pod } from '../../../src/kube/objects.ts';
-import { kubeRefusal } from './rules.ts';
+import { kubeRefusal } from './apiserver-rules.ts';
 
 export interface BudgetUpdate {
   /** The name of the budget. */

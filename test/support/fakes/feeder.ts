@@ -1,5 +1,5 @@
 // The feeders of a standby and their source, for the tests of the whole loop. Each feeder Pod is a process that starts without state.
-import type { FeederEndpoint, FeederClient } from '../../../src/agent/protocol/ask-feeder.ts';
+import type { FeederEndpoint, FeederClient } from '../../../src/agent/protocol/feeder-client.ts';
 import type {
   AddressedOrder,
   StandbyBase,

@@ -14,8 +14,8 @@ import type {
 } from '../../../src/kube/kube.ts';
 import { podKind, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
 import { deepFreeze, jsonClone } from './fields.ts';
-import type { WatchSignal } from './history.ts';
-import type { Propagation } from './rules.ts';
+import type { WatchSignal } from './watch-history.ts';
+import type { Propagation } from './apiserver-rules.ts';
 import { FakeServer, type ServerOptions } from './server.ts';
 
 export type Verb = 'get' | 'list' | 'watch' | 'log' | 'create' | 'apply' | 'patch' | 'delete' | 'evict';

@@ -1,5 +1,5 @@
 // FakeEtcd as one operator sees it where members ask for no certificate: they want a token. The operator's own code decides when it logs in.
-import { readOperatorCredentials } from '../../../src/controllers/certificates/logins.ts';
+import { readOperatorCredentials } from '../../../src/controllers/certificates/credentials.ts';
 import { podFacts, type PodFacts } from '../../../src/controllers/cluster/observed/pod.ts';
 import { EtcdError } from '../../../src/errors.ts';
 import { operatorUser } from '../../../src/etcd/auth.ts';

@@ -3,7 +3,7 @@ import type { V1PodCondition } from '@kubernetes/client-node';
 import { flattenResources, qosClassOf, type Resources } from '../../../src/controllers/cluster/desired/amounts.ts';
 import type { Pod, Raw } from '../../../src/kube/objects.ts';
 import { jsonEquals, jsonClone } from './fields.ts';
-import { kubeRefusal, type StoredObject } from './rules.ts';
+import { kubeRefusal, type StoredObject } from './apiserver-rules.ts';
 import type { Sandbox } from './sandbox.ts';
 
 const resourcesIn = ({ spec }: Pod): Resources => spec?.containers[0]?.resources ?? {};

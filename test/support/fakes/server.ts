@@ -13,7 +13,7 @@ import {
   type JsonObject,
   type FieldOwners,
 } from './fields.ts';
-import { FakeWatchHistory, type WatchSignal } from './history.ts';
+import { FakeWatchHistory, type WatchSignal } from './watch-history.ts';
 import { resized } from './resize.ts';
 import {
   allocateClusterIP,
@@ -34,7 +34,7 @@ import {
   type AnyKind,
   type StoredObject,
   type Propagation,
-} from './rules.ts';
+} from './apiserver-rules.ts';
 
 export interface ServerOptions {
   /** For timestamps. */

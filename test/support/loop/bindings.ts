@@ -25,7 +25,7 @@ import { exampleSpec, type SpecChanges } from '../../unit/controllers/cluster/de
 import { delegatingAuth } from './accounts.ts';
 import { CertificateControllerHarness, tlsSpec } from './certificates.ts';
 import { at, TestEnv, type WriteInterceptor } from './loop.ts';
-import { ControllerHarness } from './passes.ts';
+import { ControllerHarness } from './controller-harness.ts';
 
 export const tenant = { namespace: 'team-a', name: 'app' };
 export const tenantSecret = { namespace: 'team-a', name: 'app-etcd' };

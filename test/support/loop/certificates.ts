@@ -3,10 +3,10 @@ import type { CertificateSources } from '../../../src/controllers/certificates/o
 import { reconcileCertificates } from '../../../src/controllers/certificates/reconcile.ts';
 import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
 import type { Endpoint } from '../../../src/etcd/etcd.ts';
-import type { TLSProbeResult } from '../../../src/etcd/new-connection.ts';
+import type { TLSProbeResult } from '../../../src/etcd/tls-probe.ts';
 import type { Kube } from '../../../src/kube/kube.ts';
 import { at, type WriteInterceptor, type TestOperator } from './loop.ts';
-import { ControllerHarness } from './passes.ts';
+import { ControllerHarness } from './controller-harness.ts';
 
 export class CertificateControllerHarness extends ControllerHarness {
   /** The CA whose certificate each member shows. Undefined: no member answers. */

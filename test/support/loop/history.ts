@@ -13,7 +13,7 @@ import type { HistoryMetricValues } from '../../../src/process/history-metrics.t
 import { rfc3339 } from '../../../src/values/time.ts';
 import { agentSource } from '../builders/agents.ts';
 import type { WriteInterceptor } from './loop.ts';
-import { ControllerHarness } from './passes.ts';
+import { ControllerHarness } from './controller-harness.ts';
 import { destination, running, SnapshotTestEnv } from './snapshots.ts';
 
 export const at = { namespace: 'prod', name: 'shop' };

@@ -12,7 +12,7 @@ import {
   type KubeObject,
 } from '../../../src/kube/objects.ts';
 import { exampleSpec, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
-import type { Propagation } from '../fakes/rules.ts';
+import type { Propagation } from '../fakes/apiserver-rules.ts';
 import { expectCompleteCluster, untilSettled } from './loop-end.ts';
 import { at, TestOperator, type TestEnv } from './loop.ts';
 

@@ -1,5 +1,5 @@
 // One EtcdCluster with everything around it in memory, and operators that can be stopped at any write: for the tests of the whole loop.
-import type { FeederClient } from '../../../src/agent/protocol/ask-feeder.ts';
+import type { FeederClient } from '../../../src/agent/protocol/feeder-client.ts';
 import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import { etcdClusters, etcdUsers } from '../../../src/crd/kinds.ts';
 import { ClusterMemory } from '../../../src/controllers/cluster/memory.ts';

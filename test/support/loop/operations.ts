@@ -1,6 +1,6 @@
 // EtcdOperations in tests, and their controller for tests of the whole loop.
 import { expect } from '@jest/globals';
-import { runReconcile } from '../../../src/controllers/runtime/passes.ts';
+import { runReconcile } from '../../../src/controllers/runtime/generic-controller.ts';
 import type { EtcdOperation, EtcdOperationSpec } from '../../../src/crd/schema/etcdoperation.ts';
 import { etcdOperations } from '../../../src/crd/kinds.ts';
 import { KubeError } from '../../../src/errors.ts';
@@ -8,7 +8,7 @@ import { operationController } from '../../../src/controllers/operation/controll
 import type { OperationPlan } from '../../../src/controllers/operation/plan.ts';
 import { agentSource } from '../builders/agents.ts';
 import { at, type WriteInterceptor, type TestEnv, type TestOperator } from './loop.ts';
-import { ControllerHarness } from './passes.ts';
+import { ControllerHarness } from './controller-harness.ts';
 
 export const restartSpec = (changes: Partial<EtcdOperationSpec> = {}): EtcdOperationSpec => ({
   clusterName: at.name,

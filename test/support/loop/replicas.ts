@@ -6,8 +6,8 @@ import { HeldLease } from '../../../src/kube/sharding/held-lease.ts';
 import type { Kube } from '../../../src/kube/kube.ts';
 import { joinSharding, type ShardMembership } from '../../../src/kube/sharding/lease.ts';
 import { leaseKind, type Lease } from '../../../src/kube/objects.ts';
-import { OwnedShards } from '../../../src/kube/sharding/own-shares.ts';
-import { allShards, shardOf, type HandoverNotes } from '../../../src/kube/sharding/share-table.ts';
+import { OwnedShards } from '../../../src/kube/sharding/owned-shards.ts';
+import { allShards, shardOf, type HandoverNotes } from '../../../src/kube/sharding/shard-table.ts';
 import { FakeClock } from '../fakes/clock.ts';
 import { FakeKube, type FakeKubeOptions } from '../fakes/kube.ts';
 

@@ -1,5 +1,5 @@
 // EtcdSnapshotSchedules in tests: their controller, and a snapshot controller that does what a test says.
-import { runReconcile } from '../../../src/controllers/runtime/passes.ts';
+import { runReconcile } from '../../../src/controllers/runtime/generic-controller.ts';
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../src/crd/schema/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule, EtcdSnapshotScheduleSpec } from '../../../src/crd/schema/etcdsnapshotschedule.ts';
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../../src/crd/kinds.ts';
@@ -8,7 +8,7 @@ import { rfc3339 } from '../../../src/values/time.ts';
 import { exampleSpec } from '../../unit/controllers/cluster/desired/example.ts';
 import { FakeKube, type OtherClient } from '../fakes/kube.ts';
 import type { WriteInterceptor } from './loop.ts';
-import { ControllerHarness } from './passes.ts';
+import { ControllerHarness } from './controller-harness.ts';
 
 export const at = { namespace: 'prod', name: 'nightly' };
 export const clusterID = 'cafe';

@@ -2,10 +2,10 @@
 import { SegmentChain, type SegmentBatch } from '../../../src/agent/history/chain.ts';
 import { noDigest } from '../../../src/agent/history/follow/transactions.ts';
 import type { InterruptionCause, RecordTask } from '../../../src/agent/protocol/record-task.ts';
-import { SegmentBatcher } from '../../../src/agent/history/record/cutter.ts';
-import { deletionGraceMs, RetentionManager } from '../../../src/agent/history/record/keeper.ts';
+import { SegmentBatcher } from '../../../src/agent/history/record/segment-batcher.ts';
+import { deletionGraceMs, RetentionManager } from '../../../src/agent/history/record/retention-manager.ts';
 import { storedHistoryStateOf } from '../../../src/agent/history/record/state.ts';
-import { HistoryCatalog } from '../../../src/agent/history/shelf.ts';
+import { HistoryCatalog } from '../../../src/agent/history/catalog.ts';
 import { atSecond, HistoryBuilder } from '../builders/histories.ts';
 import { task as example } from '../builders/snapshot-task.ts';
 

@@ -1,6 +1,6 @@
 // EtcdSnapshots in tests: a cluster with three members, agents that answer as a test says, and operators that can be stopped at any write.
 import { taskVariable, type AgentAnswer, type SnapshotManifest } from '../../../src/agent/protocol/task.ts';
-import { runReconcile, type ReconcilePorts } from '../../../src/controllers/runtime/passes.ts';
+import { runReconcile, type ReconcilePorts } from '../../../src/controllers/runtime/generic-controller.ts';
 import type { SnapshotSources } from '../../../src/controllers/snapshot/observe.ts';
 import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot, EtcdSnapshotSpec } from '../../../src/crd/schema/etcdsnapshot.ts';

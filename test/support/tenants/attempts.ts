@@ -3,7 +3,7 @@
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { isVulnerable, type Vulnerability } from '../../../src/etcd/vulnerabilities.ts';
 import { versions } from '../../../tools/build/catalog.mjs';
-import type { RunOptions, Etcdctl } from './answer.ts';
+import type { RunOptions, Etcdctl } from './program-output.ts';
 
 export interface Tenant {
   readonly etcdctl: Etcdctl;

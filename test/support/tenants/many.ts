@@ -2,7 +2,7 @@
 import { etcdUsers } from '../../../src/crd/kinds.ts';
 import type { ScenarioRun } from '../e2e/scenario.ts';
 import { untilWatched } from '../e2e/wait.ts';
-import { applyUser, readyOf, tenantNamespace, type ObjectRef } from './trial.ts';
+import { applyUser, readyOf, tenantNamespace, type ObjectRef } from './scenario.ts';
 
 export const manyUsersCount = 200;
 

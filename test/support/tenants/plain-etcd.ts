@@ -8,7 +8,7 @@ import { issueAuthority, issueLeaf } from '../../../src/pki/issue.ts';
 import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { until } from '../e2e/wait.ts';
 import { freePorts } from '../environments/local-etcd.ts';
-import { collectOutput, startProcess, type Etcdctl } from './answer.ts';
+import { collectOutput, startProcess, type Etcdctl } from './program-output.ts';
 
 export type Transport = 'http' | 'https' | 'https with certificates';
 

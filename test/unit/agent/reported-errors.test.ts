@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterAll, expect, test } from '@jest/globals';
 import { decrypt } from '../../../src/agent/formats/decryption.ts';
-import { retryUntilEtcdStarts } from '../../../src/agent/restore/once-started.ts';
+import { retryUntilEtcdStarts } from '../../../src/agent/restore/wait-for-etcd.ts';
 import { resolveAddresses } from '../../../src/agent/standby/address.ts';
 import { feederFolders, sourcePasswordFile } from '../../../src/agent/protocol/feed-task.ts';
 import { readSourceIdentity, readSourceCredentials } from '../../../src/agent/standby/source-secrets.ts';

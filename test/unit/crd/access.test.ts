@@ -6,7 +6,7 @@ import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdUser, EtcdUserSpec } from '../../../src/crd/schema/etcduser.ts';
 import { rangeOfPrefix, type AuthKeyRange } from '../../../src/etcd/auth.ts';
 import { isRangeCovered } from '../../../src/etcd/ranges.ts';
-import { seededRandom } from '../../support/share.ts';
+import { seededRandom } from '../../support/sampling.ts';
 
 const tls = { client: { mode: 'Require', requireCertificate: true } };
 const clusterWith = (spec: object): EtcdCluster => Object({ metadata: { namespace: 'db', name: 'etcd' }, spec });

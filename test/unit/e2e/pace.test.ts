@@ -1,6 +1,6 @@
 // When a scenario can begin beside others.
 import { expect, test } from '@jest/globals';
-import { createThrottle } from '../../support/e2e/pace.ts';
+import { createThrottle } from '../../support/e2e/throttle.ts';
 
 test('two begin at once, the next one when there is room', async () => {
   const room = [false, false, true];

@@ -1,7 +1,7 @@
 // The rules by which scenarios are run and judged, without a cluster.
 import { describe, expect, test } from '@jest/globals';
 import { DeadlineMissed, InvariantViolation } from '../../support/e2e/failures.ts';
-import { createThrottle } from '../../support/e2e/pace.ts';
+import { createThrottle } from '../../support/e2e/throttle.ts';
 import {
   calmFirst,
   runScenarios,

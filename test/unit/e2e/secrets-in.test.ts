@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { issueAuthority } from '../../../src/pki/issue.ts';
 import { encodeSecretData } from '../../../src/pki/secret-data.ts';
-import { findLeakedSecrets } from '../../support/secrets-in.ts';
+import { findLeakedSecrets } from '../../support/leaked-secrets.ts';
 
 const { certificate, key } = await issueAuthority('CA', { startsAt: 0, endsAt: 1e12 });
 const data = encodeSecretData({ 'tls.crt': certificate, 'tls.key': key, 'next.key': '', password: 'open-sesame\n' });

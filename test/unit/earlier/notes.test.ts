@@ -5,7 +5,7 @@ import { latchAnnotations, latchOf } from '../../../src/controllers/cluster/obse
 import { parseHistoryNote } from '../../../src/crd/helpers/history-note.ts';
 import { annotations } from '../../../src/crd/labels.ts';
 import type { Lease } from '../../../src/kube/objects.ts';
-import { replicaOwning, parseHeartbeats } from '../../../src/kube/sharding/share-table.ts';
+import { replicaOwning, parseHeartbeats } from '../../../src/kube/sharding/shard-table.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
 import { recorderLines } from '../../fixtures/bc0428a2/agents.ts';
 import { historyJustEnabled } from '../../support/loop/history.ts';

@@ -2,14 +2,14 @@
 import { expect, test } from '@jest/globals';
 import { labels } from '../../../src/crd/labels.ts';
 import { serviceKind } from '../../../src/kube/objects.ts';
-import { statusIn } from '../../support/loop/copies.ts';
+import { statusIn } from '../../support/loop/standbys.ts';
 import { snapshotEntries } from '../../support/fakes/restore.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../support/loop/loop-end.ts';
 import { at, TestOperator, type TestEnv } from '../../support/loop/loop.ts';
 import { withOperations, operationOf, OperationControllerHarness } from '../../support/loop/operations.ts';
-import { sourceRef } from '../../support/loop/ready-copy.ts';
+import { sourceRef } from '../../support/loop/ready-standby.ts';
 import { interruptedOperations } from '../../support/released-operations.ts';
-import { sampleOf } from '../../support/share.ts';
+import { sampleOf } from '../../support/sampling.ts';
 
 const slowMachine = 240_000;
 

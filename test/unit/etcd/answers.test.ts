@@ -1,7 +1,7 @@
 // The alarms in a Status are debug text, which each etcd prints in its own way.
 import { create } from '@bufbuild/protobuf';
 import { expect, test } from '@jest/globals';
-import { toEtcdStatus } from '../../../src/etcd/answers.ts';
+import { toEtcdStatus } from '../../../src/etcd/responses.ts';
 import { StatusResponseSchema } from '../../../src/etcd/gen/rpc_pb.ts';
 
 const alarmsOf = (...errors: string[]) => toEtcdStatus(create(StatusResponseSchema, { errors })).alarms;

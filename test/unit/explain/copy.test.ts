@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { dumpOf } from '../../../src/explain/dump.ts';
 import { explainEdit } from '../../../src/explain/edit.ts';
 import { explain } from '../../../src/explain/explain.ts';
-import { followingStandby, memberPods, runReconciles } from '../../support/loop/copies.ts';
+import { followingStandby, memberPods, runReconciles } from '../../support/loop/standbys.ts';
 import { editSpec } from '../../support/loop/lifecycle.ts';
 import type { TestEnv, TestOperator } from '../../support/loop/loop.ts';
 import { feederSays, readyStandby } from '../../support/builders/switching.ts';

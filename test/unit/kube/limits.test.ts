@@ -2,11 +2,11 @@
 import { describe, expect, test } from '@jest/globals';
 import { CacheBudget } from '../../../src/kube/cache-budget.ts';
 import type { ListOptions } from '../../../src/kube/kube.ts';
-import { PriorityQueues } from '../../../src/kube/queue/lanes.ts';
+import { PriorityQueues } from '../../../src/kube/queue/priority-queues.ts';
 import { namespaceLimitsFor } from '../../../src/kube/limits.ts';
 import { ListReader } from '../../../src/kube/list-reader.ts';
 import { configMapKind, type ConfigMap } from '../../../src/kube/objects.ts';
-import { ReconcileMemoryBudget } from '../../../src/kube/pass-budget.ts';
+import { ReconcileMemoryBudget } from '../../../src/kube/reconcile-budget.ts';
 import { WatchedSizes } from '../../../src/kube/watched-sizes.ts';
 import { MiB } from '../../../src/values/size-of.ts';
 import { FakeClock, flushTasks } from '../../support/fakes/clock.ts';

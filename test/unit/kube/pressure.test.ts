@@ -1,6 +1,6 @@
 // How many workers a queue uses, by the answers of the API server.
 import { expect, test } from '@jest/globals';
-import { Backpressure, retryAfterMs } from '../../../src/kube/pressure.ts';
+import { Backpressure, retryAfterMs } from '../../../src/kube/backpressure.ts';
 import { FakeClock } from '../../support/fakes/clock.ts';
 
 function start() {

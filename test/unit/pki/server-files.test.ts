@@ -6,8 +6,8 @@ import { parseDER, oidOf } from '../../../src/pki/der.ts';
 import { pemAsGiven } from '../../../src/pki/files.ts';
 import { readGoCompatibleCertificates, readServerFiles, type ServerFiles } from '../../../src/pki/server-files.ts';
 import { der, objectIdentifier } from '../../support/builders/any-certificate.ts';
-import { intermediateCA, rootCA, serverCertificate, serviceName } from '../../support/builders/company.ts';
-import { acceptedTLSFiles, tlsFiles, refusedTLSFiles } from '../../support/builders/given-files.ts';
+import { intermediateCA, rootCA, serverCertificate, serviceName } from '../../support/builders/company-pki.ts';
+import { acceptedTLSFiles, tlsFiles, refusedTLSFiles } from '../../support/builders/user-tls-files.ts';
 
 const read = (given: ServerFiles<Buffer>, known = '') =>
   readServerFiles(given, { now: Date.now(), names: [serviceName], known });

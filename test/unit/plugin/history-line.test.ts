@@ -1,7 +1,7 @@
 // The range of the history on the screen of `kubectl etcdc status`.
 import { expect, test } from '@jest/globals';
 import type { BackupStatus } from '../../../src/crd/schema/history.ts';
-import { statusScreen } from '../../../src/plugin/screen.ts';
+import { statusScreen } from '../../../src/plugin/status-screen.ts';
 import { exampleSpec } from '../controllers/cluster/desired/example.ts';
 
 const [from, until] = ['2026-01-01T10:00:00Z', '2026-01-04T10:15:00Z'];

@@ -1,7 +1,12 @@
 // What people type after --at: one meaning, or a refusal that says what to write.
 import { describe, expect, test } from '@jest/globals';
 import { CliError } from '../../../src/plugin/kubectl.ts';
-import { formatExactUTC, formatLocalTime, parseRecoveryTarget, type LocalClock } from '../../../src/plugin/moment.ts';
+import {
+  formatExactUTC,
+  formatLocalTime,
+  parseRecoveryTarget,
+  type LocalClock,
+} from '../../../src/plugin/recovery-target.ts';
 import { utcOffsetResolver } from '../../../src/values/time.ts';
 import { seededIntegers } from '../../support/builders/histories.ts';
 

@@ -1,6 +1,6 @@
 // Which Pod of the operator the plugin asks.
 import { expect, test } from '@jest/globals';
-import { allShards, shardOf, shardTableAnnotations } from '../../../src/kube/sharding/share-table.ts';
+import { allShards, shardOf, shardTableAnnotations } from '../../../src/kube/sharding/shard-table.ts';
 import { Kubectl } from '../../../src/plugin/kubectl.ts';
 import { findOwningReplica } from '../../../src/plugin/operator.ts';
 

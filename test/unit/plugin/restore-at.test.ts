@@ -5,10 +5,10 @@ import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import type { BackupStatus } from '../../../src/crd/schema/history.ts';
 import type { Invocation } from '../../../src/plugin/command.ts';
 import { commands } from '../../../src/plugin/commands.ts';
-import { whyNotCovered } from '../../../src/plugin/covered.ts';
+import { whyNotCovered } from '../../../src/plugin/history-coverage.ts';
 import { historyScreen } from '../../../src/plugin/history-screen.ts';
 import { Kubectl, KubectlError } from '../../../src/plugin/kubectl.ts';
-import { parseRecoveryTarget } from '../../../src/plugin/moment.ts';
+import { parseRecoveryTarget } from '../../../src/plugin/recovery-target.ts';
 import { defaulted } from '../../support/builders/cluster-specs.ts';
 
 const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } } as const;

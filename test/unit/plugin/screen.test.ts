@@ -6,11 +6,11 @@ import { styleText } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
 import { annotations } from '../../../src/crd/labels.ts';
 import type { OperatorHeartbeat } from '../../../src/plugin/operator.ts';
-import { overviewScreen, statusScreen, type Paint } from '../../../src/plugin/screen.ts';
+import { overviewScreen, statusScreen, type Paint } from '../../../src/plugin/status-screen.ts';
 import { renderSvg } from '../../../tools/site/terminal.ts';
 import { sceneOf } from '../../support/describe/play.ts';
 import type { Scene } from '../../support/describe/scene.ts';
-import { expectGolden } from '../../support/screens.ts';
+import { expectGolden } from '../../support/golden-files.ts';
 
 const folder = join(import.meta.dirname, '../../fixtures/status');
 

@@ -1,7 +1,7 @@
 // Small texts of the plugin: times, wrapped lines, and lines of logs.
 import { describe, expect, test } from '@jest/globals';
 import { parseLogEntry, memberLogsArgs } from '../../../src/plugin/commands/logs.ts';
-import { formatAge, wrapText } from '../../../src/plugin/words.ts';
+import { formatAge, wrapText } from '../../../src/plugin/text.ts';
 import { defaulted } from '../../support/builders/cluster-specs.ts';
 
 test.each([

@@ -6,10 +6,10 @@ import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../../src/crd/schema/etcduser.ts';
 import { accessScreen, ownUsersScreen } from '../../../src/plugin/access-screen.ts';
 import { restoredClusterManifest } from '../../../src/plugin/commands/restore.ts';
-import { podEnvSnippet, shellSnippet } from '../../../src/plugin/connect/forms.ts';
-import { clusterConnectionInfo, userConnectionInfo } from '../../../src/plugin/connect/way.ts';
+import { podEnvSnippet, shellSnippet } from '../../../src/plugin/connect/snippets.ts';
+import { clusterConnectionInfo, userConnectionInfo } from '../../../src/plugin/connect/connection-info.ts';
 import { defaulted, type RawSpec } from '../../support/builders/cluster-specs.ts';
-import { expectGolden } from '../../support/screens.ts';
+import { expectGolden } from '../../support/golden-files.ts';
 import { seededChooser } from '../../support/builders/spellings.ts';
 
 const clusterWith = (auth: RawSpec, { requireCertificate = true, enabled = true } = {}): EtcdCluster => ({

@@ -1,6 +1,6 @@
 // When a replica counts as able to work.
 import { expect, test } from '@jest/globals';
-import { createCanWorkCheck, type ReplicaHealth } from '../../../src/process/ability.ts';
+import { createCanWorkCheck, type ReplicaHealth } from '../../../src/process/replica-health.ts';
 
 const blind = { isWatching: false };
 

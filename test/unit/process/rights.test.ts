@@ -17,7 +17,7 @@ import { createEventRecorder } from '../../../src/kube/events.ts';
 import { joinSharding } from '../../../src/kube/sharding/lease.ts';
 import { NamespaceLeases } from '../../../src/kube/sharding/namespace-leases.ts';
 import { claimKind, podKind, serviceKind, storageClassKind } from '../../../src/kube/objects.ts';
-import { OwnedShards } from '../../../src/kube/sharding/own-shares.ts';
+import { OwnedShards } from '../../../src/kube/sharding/owned-shards.ts';
 import { InstalledCRDs } from '../../../src/process/installed-crds.ts';
 import { createLog } from '../../../src/process/log.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';

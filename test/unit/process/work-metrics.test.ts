@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { createNamespaceBudgets } from '../../../src/controllers/runtime/budgets.ts';
 import { startLoop, type LoopOptions } from '../../../src/controllers/runtime/loop.ts';
-import { countKubeRequest } from '../../../src/kube/spending.ts';
+import { countKubeRequest } from '../../../src/kube/request-counts.ts';
 import { createLog } from '../../../src/process/log.ts';
 import { createMetrics, type OperatorMetrics } from '../../../src/process/metrics.ts';
 import { flushTasks } from '../../support/fakes/clock.ts';

@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { describe, expect, test } from '@jest/globals';
 import { parseContentRange, type StoreClient } from '../../../src/stores/client.ts';
-import { RetryingStore } from '../../../src/stores/patient.ts';
+import { RetryingStore } from '../../../src/stores/retrying-store.ts';
 import { bytesOf, storeErrorWith, textOf } from '../../support/builders/store-bodies.ts';
 
 const never = (): Promise<never> => new Promise(() => undefined);

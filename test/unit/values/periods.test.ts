@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { nextCronTime } from '../../../src/values/cron.ts';
 import { periodNames, periodResolver } from '../../../src/values/periods.ts';
-import { seededRandom } from '../../support/share.ts';
+import { seededRandom } from '../../support/sampling.ts';
 
 const schedules = { hourly: '0 * * * *', daily: '0 0 * * *', weekly: '0 0 * * 1', monthly: '0 0 1 * *' };
 

@@ -1,7 +1,7 @@
 // All clusters are created at once. Before and meanwhile, older clusters lose members.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createNamespace } from '../../../test/support/e2e/namespace.ts';
-import { loseVolume } from '../harm.ts';
+import { loseVolume } from '../lose-volume.ts';
 import { forEachConcurrently } from './api.ts';
 import type { Fleet } from './fleet.ts';
 import { numberedNames, clusterSize } from './layout.ts';

@@ -1,6 +1,6 @@
 // After a long idle time, members and a replica fail. The figures say how long the operator needs to notice, and to act.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseShardTable } from '../../../src/kube/sharding/share-table.ts';
+import { parseShardTable } from '../../../src/kube/sharding/shard-table.ts';
 import { podKind } from '../../../test/support/e2e/kinds.ts';
 import { operatorLease, operatorNamespace, podOf } from '../../../test/support/e2e/operator.ts';
 import { exec } from '../../cluster/exec.ts';

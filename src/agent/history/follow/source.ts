@@ -7,7 +7,7 @@ import type { Endpoint } from '../../../etcd/etcd.ts';
 import { Cluster } from '../../../etcd/gen/rpc_pb.ts';
 import { toEtcdError } from '../../../etcd/grpc-errors.ts';
 import { AuthSession } from '../../../etcd/login.ts';
-import { memberCallTimeoutMs, MemberConnection } from './line.ts';
+import { memberCallTimeoutMs, MemberConnection } from './member-connection.ts';
 
 export interface SourceSettings {
   readonly clusterID: bigint;

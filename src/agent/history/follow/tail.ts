@@ -5,7 +5,7 @@ import { EtcdError } from '../../../errors.ts';
 import { toHex } from '../../../etcd/endpoint.ts';
 import { Lease, type WatchResponse } from '../../../etcd/gen/stream_pb.ts';
 import type { HistoryEntryContent } from '../entry.ts';
-import type { MemberConnection } from './line.ts';
+import type { MemberConnection } from './member-connection.ts';
 import { DiscontinuityError, maxClockStepMs, type ChangeListener, type StreamPosition } from './listener.ts';
 import {
   transactionDigest,

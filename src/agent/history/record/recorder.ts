@@ -8,19 +8,19 @@ import { rejectOnAbort } from '../../../values/aborted.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { SegmentChain } from '../chain.ts';
-import { ChangeStream, type ChangeStreamIntervals } from '../follow/follower.ts';
+import { ChangeStream, type ChangeStreamIntervals } from '../follow/change-stream.ts';
 import type { ChangeListener, PauseFunction, StreamPosition } from '../follow/listener.ts';
 import { SourceCluster } from '../follow/source.ts';
 import type { Generation, Segment } from '../names.ts';
 import type { HistoryStateLine, HistoryState, RecordTask } from '../../protocol/record-task.ts';
-import { HistoryCatalog } from '../shelf.ts';
-import { completionUpperBound } from '../stretches.ts';
-import { SegmentBatcher } from './cutter.ts';
-import { RetentionManager } from './keeper.ts';
+import { HistoryCatalog } from '../catalog.ts';
+import { completionUpperBound } from '../continuous-ranges.ts';
+import { SegmentBatcher } from './segment-batcher.ts';
+import { RetentionManager } from './retention-manager.ts';
 import { formatTimeWithMs, storedHistoryStateOf } from './state.ts';
-import { TakeoverGuard } from './succession.ts';
-import { RecorderErrors } from './troubles.ts';
-import { UploadQueue } from './uploads.ts';
+import { TakeoverGuard } from './takeover-guard.ts';
+import { RecorderErrors } from './recorder-errors.ts';
+import { UploadQueue } from './upload-queue.ts';
 
 /** The intervals of the recorder, in milliseconds. */
 export interface RecorderIntervals extends ChangeStreamIntervals {

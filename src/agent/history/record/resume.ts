@@ -3,8 +3,8 @@
 // volumes went back in time.
 import type { HourPartition } from '../names.ts';
 import type { SegmentRun } from '../runs.ts';
-import type { HistoryCatalog } from '../shelf.ts';
-import { continuousRangesOf } from '../stretches.ts';
+import type { HistoryCatalog } from '../catalog.ts';
+import { continuousRangesOf } from '../continuous-ranges.ts';
 
 /** How many past hours are searched. Two, because the clock of a stale recorder can be in the next hour already. */
 const pastHoursToList = 2;

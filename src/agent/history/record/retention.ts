@@ -4,7 +4,7 @@ import { parseTimeMs } from '../../../values/time.ts';
 import { hourAt, hourFolder, generationName, type HourPartition } from '../names.ts';
 import { maxSegmentDistanceMs, type SegmentRun } from '../runs.ts';
 import { spanContains, intersectSpans, unionOfSpans, widenSpan } from '../spans.ts';
-import { filterBases, type BaseSnapshot, type ContinuousRange } from '../stretches.ts';
+import { filterBases, type BaseSnapshot, type ContinuousRange } from '../continuous-ranges.ts';
 
 /**
  * The hours that retention can delete, in the order in which they were written, whatever their names say. While nothing can be restored, nothing goes: a base

@@ -14,7 +14,7 @@ import {
   type BaseSnapshot,
   type HistoryListing,
   type ContinuousRange,
-} from '../stretches.ts';
+} from '../continuous-ranges.ts';
 import {
   isReadableBy,
   isUsableBase,

@@ -20,7 +20,7 @@ import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { latchStep } from '../steps/claim.ts';
 import type { Step } from '../steps/step.ts';
-import { transferLeadershipBefore } from './handover.ts';
+import { transferLeadershipBefore } from './leader-transfer.ts';
 import { actIfAny, wait, type RuleVerdict } from './rule.ts';
 
 interface DefragmentationRequest {

@@ -9,7 +9,7 @@ import { memoryLimitField, unflattenResources } from '../desired/amounts.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { ResourceFacts } from '../observed/resources.ts';
-import { transferLeadershipBefore } from './handover.ts';
+import { transferLeadershipBefore } from './leader-transfer.ts';
 import { act, stalled, wait, waitUntil, type RuleVerdict } from './rule.ts';
 
 /** An in-place resize, with its member. */

@@ -40,11 +40,11 @@ import {
   type RestoreSource,
   type SnapshotSource,
 } from '../observed/restore/restore.ts';
-import { isLastResortCandidate } from '../observed/restore/snapshot-ways.ts';
+import { isLastResortCandidate } from '../observed/restore/snapshot-locations.ts';
 import { scheduleFacts, versionSnapshotOf, type ScheduleFacts } from '../observed/snapshots.ts';
-import { NodeCache } from './shared-nodes.ts';
+import { NodeCache } from './node-cache.ts';
 import { querySnapshots } from './restore/snapshot-lists.ts';
-import { withUsableLocation } from './restore/way-to-snapshot.ts';
+import { withUsableLocation } from './restore/snapshot-access.ts';
 
 /** Objects that the cluster depends on, and that do not have its labels. */
 export interface RelatedObjects {

@@ -1,6 +1,6 @@
 // Reads what a CheckPerformance has left, once its agent has no more work.
 import { agentContainer } from '../../../agent/protocol/task.ts';
-import { checkAgentName } from '../../../crd/schema/check-asked.ts';
+import { checkAgentName } from '../../../crd/schema/check-request.ts';
 import { EtcdError } from '../../../errors.ts';
 import { toEtcdEndpoint, type MemberTarget } from '../../../etcd/endpoint.ts';
 import { orAbsent } from '../../../kube/absent.ts';

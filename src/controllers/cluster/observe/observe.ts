@@ -1,6 +1,6 @@
 // One observation of a cluster: all reads of a reconcile. An error of etcd is part of the observation. An error of Kubernetes ends the reconcile.
 import { randomBytes } from 'node:crypto';
-import type { FeederClient } from '../../../agent/protocol/ask-feeder.ts';
+import type { FeederClient } from '../../../agent/protocol/feeder-client.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import { parseHistoryNote, historyNoteName } from '../../../crd/helpers/history-note.ts';
 import type { MemberTarget } from '../../../etcd/endpoint.ts';
@@ -47,10 +47,10 @@ import {
 import { observeOperatorSecret } from './auth/login.ts';
 import { observeNetworkPolicy } from './network-policy.ts';
 import { observeSourceObjects } from './standby/source-objects.ts';
-import type { NodeCache } from './shared-nodes.ts';
+import type { NodeCache } from './node-cache.ts';
 import { observeStandby } from './standby/standby.ts';
 import { observeCollectorCA } from './tracing.ts';
-import { observeCreationSlot } from './turn.ts';
+import { observeCreationSlot } from './creation-slot.ts';
 import {
   relatedToRead,
   claimsToFind,

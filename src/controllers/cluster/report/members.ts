@@ -1,5 +1,5 @@
 // `status.members`. Pure.
-import type { DatabaseSpace } from '../../../etcd/copy-space.ts';
+import type { DatabaseSpace } from '../../../etcd/standby-space.ts';
 import type { MemberRole, MemberStatus } from '../../../crd/schema/etcdcluster.ts';
 import { formatBytes } from '../../../values/quantity.ts';
 import { rfc3339 } from '../../../values/time.ts';
@@ -7,7 +7,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { hasStarted, isFormerMember } from '../assess/identity.ts';
 import { reachableAnswerOf, isHealthy, leaderOf, presumedVoters } from '../assess/members.ts';
 import { throttledSize } from '../assess/space.ts';
-import { detailedMemberProblem } from '../assess/troubles.ts';
+import { detailedMemberProblem } from '../assess/member-problems.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 

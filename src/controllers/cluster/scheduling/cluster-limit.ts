@@ -3,7 +3,7 @@
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../crd/kinds.ts';
 import { orAbsent } from '../../../kube/absent.ts';
-import { namespaceOfKey } from '../../../kube/sharding/share-table.ts';
+import { namespaceOfKey } from '../../../kube/sharding/shard-table.ts';
 import type { WatchChangeType } from '../../../kube/watcher.ts';
 import { writeStatus } from '../../runtime/status.ts';
 import type { Ports } from '../reconcile.ts';

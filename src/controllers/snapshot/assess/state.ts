@@ -1,6 +1,6 @@
 // Questions about an EtcdSnapshot. Pure.
 import { snapshotPrefixOf } from '../../../agent/protocol/names.ts';
-import { hasCorruptAlarm } from '../../../agent/protocol/wanted.ts';
+import { hasCorruptAlarm } from '../../../agent/protocol/snapshot-match.ts';
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../crd/schema/etcdsnapshot.ts';
 import { labels, snapshotFinalizer } from '../../../crd/labels.ts';
 import { parseTimeMs } from '../../../values/time.ts';

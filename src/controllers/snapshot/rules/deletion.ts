@@ -8,7 +8,7 @@ import { isStoredFor, type Violation } from '../../../crd/helpers/destination-po
 import { restrictionViolationOf } from '../assess/destinations.ts';
 import { planAttempt, planStoreAgent, deleteAgentSteps, waitingPlan, type AgentJob } from './attempt.ts';
 import type { KeepDataReason, ObservedSnapshot } from '../observed.ts';
-import { chooseAccessPath, withEditAdvice } from './ways.ts';
+import { chooseAccessPath, withEditAdvice } from './access-paths.ts';
 import type { SnapshotPlan, StoredSnapshot } from '../progress.ts';
 import { deletedAt, hasDeletionBegun, agentTimeoutMinutes, possibleDataLocationOf } from '../assess/state.ts';
 

@@ -15,7 +15,7 @@ import type { ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, StoredSnapshot } from '../progress.ts';
 import { planAttempt, planStoreAgent, deleteAgentSteps, waitingPlan, type AgentJob } from './attempt.ts';
 import { planWithoutCluster } from './taking.ts';
-import { chooseAccessPath, withEditAdvice } from './ways.ts';
+import { chooseAccessPath, withEditAdvice } from './access-paths.ts';
 
 /** Plans the search for the data. Without the `timeout`: the Secret of the store, or the cluster, can come back much later. */
 export function planFindData(o: ObservedSnapshot): SnapshotPlan {

@@ -1,7 +1,7 @@
 // Takes a snapshot: an agent copies the database of a healthy follower into the store. Pure.
 import { encryptedSuffix, clusterPrefix, snapshotObjectNames } from '../../../agent/protocol/names.ts';
 import type { SnapshotTask } from '../../../agent/protocol/task.ts';
-import { matchesSnapshotSettings } from '../../../agent/protocol/wanted.ts';
+import { matchesSnapshotSettings } from '../../../agent/protocol/snapshot-match.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
 import { isStandbyBeforeTakeover } from '../../../crd/schema/phases.ts';

@@ -4,7 +4,7 @@ import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import { isolatedPeerURL } from '../../../etcd/restore.ts';
 import { hash } from '../../../values/hash.ts';
 import { snapshotAgentPods } from '../desired/agent-pod.ts';
-import { verificationPodSpec } from '../desired/proof-pod.ts';
+import { verificationPodSpec } from '../desired/verification-pod.ts';
 import type { ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, StoredSnapshot } from '../progress.ts';
 import { planAttempt, deleteAgentSteps, waitingPlan, workingPlan, type AgentJob } from './attempt.ts';

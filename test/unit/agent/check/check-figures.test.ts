@@ -1,6 +1,6 @@
 // The figures of a CheckPerformance.
 import { expect, test } from '@jest/globals';
-import { writeStatisticsOf, p99Between } from '../../../../src/agent/check/figures.ts';
+import { writeStatisticsOf, p99Between } from '../../../../src/agent/check/statistics.ts';
 
 /** A write every 10 ms. `took`: since each one was due. */
 function figures(took: readonly number[], lateMs = 0, intervalMs = 10) {

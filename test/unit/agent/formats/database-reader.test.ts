@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
 import { DatabaseReader, type SnapshotContents } from '../../../../src/agent/formats/database-reader.ts';
 import { databaseOf, databaseWithAuth } from '../../../support/builders/databases.ts';
-import { seededRandom } from '../../../support/share.ts';
+import { seededRandom } from '../../../support/sampling.ts';
 import { syntheticDatabase } from '../../../support/builders/synthetic-database.ts';
 
 function read(database: Buffer, pieceSize = 32 * 1024): SnapshotContents {

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { readManifest, tryReadManifest } from '../../../../src/agent/formats/manifest.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
-import { seededRandom } from '../../../support/share.ts';
+import { seededRandom } from '../../../support/sampling.ts';
 import { manifest } from '../../../support/loop/snapshots.ts';
 
 const storeWith = (content: string): MemoryStore => new MemoryStore(new Map([['m.json', Buffer.from(content)]]));

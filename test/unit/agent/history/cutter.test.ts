@@ -8,7 +8,7 @@ import {
   encodeTxnRequest,
   type Transaction,
 } from '../../../../src/agent/history/follow/transactions.ts';
-import { SegmentBatcher } from '../../../../src/agent/history/record/cutter.ts';
+import { SegmentBatcher } from '../../../../src/agent/history/record/segment-batcher.ts';
 import { EventSchema, InternalRaftRequestSchema } from '../../../../src/etcd/gen/stream_pb.ts';
 import { atSecond, seededIntegers } from '../../../support/builders/histories.ts';
 

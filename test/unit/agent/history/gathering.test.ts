@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { WatchBatching } from '../../../../src/agent/history/follow/gathering.ts';
+import { WatchBatching } from '../../../../src/agent/history/follow/watch-batching.ts';
 
 /** Each answer has its bytes, and the milliseconds that the watch has waited for it. */
 function pausesAfter(...answers: readonly (readonly [number, number])[]): readonly number[] {

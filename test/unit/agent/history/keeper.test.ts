@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import type { RecordTask } from '../../../../src/agent/protocol/record-task.ts';
-import { deletionGraceMs, RetentionManager } from '../../../../src/agent/history/record/keeper.ts';
+import { deletionGraceMs, RetentionManager } from '../../../../src/agent/history/record/retention-manager.ts';
 import { formatTimeWithMs, storedHistoryStateOf } from '../../../../src/agent/history/record/state.ts';
-import { HistoryCatalog } from '../../../../src/agent/history/shelf.ts';
+import { HistoryCatalog } from '../../../../src/agent/history/catalog.ts';
 import { atSecond, HistoryBuilder } from '../../../support/builders/histories.ts';
 import { task as example } from '../../../support/builders/snapshot-task.ts';
 

@@ -1,7 +1,7 @@
 // replaced.json: which files count, and what a store that refuses or is away says.
 import { expect, test } from '@jest/globals';
 import { readSuccessor, parseReplacedFile } from '../../../../src/agent/history/replaced.ts';
-import { HistoryCatalog } from '../../../../src/agent/history/shelf.ts';
+import { HistoryCatalog } from '../../../../src/agent/history/catalog.ts';
 import { StoreError, type StoreCode } from '../../../../src/errors.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
 import { task } from '../../../support/builders/snapshot-task.ts';

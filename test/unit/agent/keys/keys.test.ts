@@ -1,7 +1,7 @@
 // The decisions of the agent that brings keys back: which keys are meant, what becomes of each, and what the status learns.
 import { describe, expect, test } from '@jest/globals';
 import { KeySelection } from '../../../../src/agent/keys/key-range.ts';
-import { HistoricalKeyStore } from '../../../../src/agent/keys/old-keys.ts';
+import { HistoricalKeyStore } from '../../../../src/agent/keys/historical-keys.ts';
 import {
   printableKeyName,
   OutcomeTally,
@@ -9,7 +9,7 @@ import {
   type KeyFacts,
   type KeyOutcome,
 } from '../../../../src/agent/keys/outcome.ts';
-import { quotaProblem } from '../../../../src/agent/keys/room.ts';
+import { quotaProblem } from '../../../../src/agent/keys/quota-check.ts';
 import { seededIntegers } from '../../../support/builders/histories.ts';
 
 const other = { hasOldValue: false, isCreatedSincePreview: false };

@@ -3,7 +3,7 @@ import { EventEmitter, once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { expect, test } from '@jest/globals';
 import { FollowerGroup } from '../../../../src/agent/replay/followers.ts';
-import { encodeRaftMessage, type OutgoingRaftMessage } from '../../../../src/agent/replay/peer-port.ts';
+import { encodeRaftMessage, type OutgoingRaftMessage } from '../../../../src/agent/replay/raft-transport.ts';
 import { MessageType } from '../../../../src/etcd/gen/raft_pb.ts';
 import { freePorts } from '../../../support/environments/local-etcd.ts';
 

@@ -1,6 +1,6 @@
 // A restore to a time that the store does not have yet. All times are seconds after 03:00:00.
 import { expect, test } from '@jest/globals';
-import { listOnceTargetRecorded } from '../../../../src/agent/replay/last-minute.ts';
+import { listOnceTargetRecorded } from '../../../../src/agent/replay/wait-for-segment.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
 import { atSecond, HistoryBuilder } from '../../../support/builders/histories.ts';
 

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { expect, test } from '@jest/globals';
-import { RaftTransport } from '../../../../src/agent/replay/peer-port.ts';
+import { RaftTransport } from '../../../../src/agent/replay/raft-transport.ts';
 import type { ClientIdentity } from '../../../../src/etcd/credentials.ts';
-import { createIssuer, peerName } from '../../../support/environments/fed-copy.ts';
+import { createIssuer, peerName } from '../../../support/environments/standby-members.ts';
 
 async function freePort(): Promise<number> {
   await using server = createServer().listen(0, '127.0.0.1');

@@ -3,7 +3,7 @@ import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/pr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { cloneMemberData, readLastLogEntry } from '../../../../src/agent/restore/copy-member.ts';
+import { cloneMemberData, readLastLogEntry } from '../../../../src/agent/restore/clone-member.ts';
 import { finishRestore } from '../../../../src/agent/restore/finish-restore.ts';
 import { readWal } from '../../../../src/agent/formats/raft-log.ts';
 import type { CloneMemberTask } from '../../../../src/agent/protocol/task.ts';

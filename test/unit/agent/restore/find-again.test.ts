@@ -1,7 +1,7 @@
 // Which snapshot in the store belongs to an EtcdSnapshot that came back.
 import { expect, test } from '@jest/globals';
 import { failureAnswer } from '../../../../src/agent/failure.ts';
-import { rediscoverSnapshot } from '../../../../src/agent/restore/find-again.ts';
+import { rediscoverSnapshot } from '../../../../src/agent/restore/rediscover-snapshot.ts';
 import type { FindTask } from '../../../../src/agent/protocol/task.ts';
 import { StoreError } from '../../../../src/errors.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { DatabaseReader, type SnapshotContents } from '../../../../src/agent/formats/database-reader.ts';
-import { clearBlockingState } from '../../../../src/agent/restore/turn-off.ts';
+import { clearBlockingState } from '../../../../src/agent/restore/edit-database.ts';
 import { databaseOf, databaseWithAuth } from '../../../support/builders/databases.ts';
 
 let folder: string;

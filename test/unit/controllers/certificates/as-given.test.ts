@@ -1,7 +1,7 @@
 // Secrets as people and issuers write them, from the Secret to the status.
 import { beforeEach, expect, test } from '@jest/globals';
 import { certManagerCertificateKind } from '../../../../src/controllers/certificates/cert-manager.ts';
-import { createSecretPoller } from '../../../../src/controllers/certificates/glances.ts';
+import { createSecretPoller } from '../../../../src/controllers/certificates/secret-poller.ts';
 import { reconcileCertificates } from '../../../../src/controllers/certificates/reconcile.ts';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import { configMapKind, podKind, secretKind } from '../../../../src/kube/objects.ts';
@@ -15,7 +15,13 @@ import {
   type BuiltCertificate,
 } from '../../../support/builders/any-certificate.ts';
 import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../../support/loop/certificates.ts';
-import { buildCA, intermediateCA, rootCA, serverCertificate, serviceName } from '../../../support/builders/company.ts';
+import {
+  buildCA,
+  intermediateCA,
+  rootCA,
+  serverCertificate,
+  serviceName,
+} from '../../../support/builders/company-pki.ts';
 import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 import { putSecret } from '../../../support/loop/users.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';

@@ -1,10 +1,10 @@
 // What the operator makes of the Secrets that `tls.client` names.
 import { expect, test } from '@jest/globals';
-import { readUserProvidedTls } from '../../../../src/controllers/certificates/given.ts';
+import { readUserProvidedTls } from '../../../../src/controllers/certificates/user-provided.ts';
 import { issueAuthority, issueRevocationList } from '../../../../src/pki/issue.ts';
 import { encodeSecretData } from '../../../../src/pki/secret-data.ts';
 import { tlsSpec } from '../../../support/loop/certificates.ts';
-import { intermediateCA, rootCA } from '../../../support/builders/company.ts';
+import { intermediateCA, rootCA } from '../../../support/builders/company-pki.ts';
 import { at, TestEnv } from '../../../support/loop/loop.ts';
 import { pemOfList, revokedSerialsIn } from '../../../support/builders/revocation-lists.ts';
 import { putSecret } from '../../../support/loop/users.ts';

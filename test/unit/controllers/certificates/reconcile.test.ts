@@ -10,7 +10,7 @@ import { CertificateControllerHarness, tlsSpec } from '../../../support/loop/cer
 import { editSpec } from '../../../support/loop/lifecycle.ts';
 import { at, TestEnv } from '../../../support/loop/loop.ts';
 import { createOperation } from '../../../support/loop/operations.ts';
-import { findLeakedSecrets } from '../../../support/secrets-in.ts';
+import { findLeakedSecrets } from '../../../support/leaked-secrets.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
 const day = 24 * 3_600_000;

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../../src/errors.ts';
 import { podKind } from '../../../../src/kube/objects.ts';
 import { at, stopAtWrite } from '../../../support/loop/loop.ts';
-import { CertificateMembers } from '../../../support/loop/trying-members.ts';
+import { CertificateMembers } from '../../../support/loop/certificate-members.ts';
 
 const [minute, hour, day] = [60_000, 3_600_000, 86_400_000];
 const three = ['shop-a', 'shop-b', 'shop-c'];

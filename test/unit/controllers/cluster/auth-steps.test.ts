@@ -1,6 +1,6 @@
 // A password goes from its Secret to etcd, in the version that the plan has seen.
 import { expect, test } from '@jest/globals';
-import { feederClient } from '../../../../src/agent/protocol/ask-feeder.ts';
+import { feederClient } from '../../../../src/agent/protocol/feeder-client.ts';
 import { executeStep } from '../../../../src/controllers/cluster/steps/step.ts';
 import { passwordVersion } from '../../../../src/controllers/cluster/observed/auth/auth.ts';
 import { secretKind } from '../../../../src/kube/objects.ts';

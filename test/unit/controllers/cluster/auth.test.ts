@@ -8,7 +8,7 @@ import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../.
 import { clusterOf, editSpec, deleteCluster } from '../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator, stopAtWrite } from '../../../support/loop/loop.ts';
-import { findLeakedSecrets } from '../../../support/secrets-in.ts';
+import { findLeakedSecrets } from '../../../support/leaked-secrets.ts';
 import {
   authSpec,
   addAuthByHand,

@@ -5,7 +5,7 @@ import { planSchedule } from '../../../../src/controllers/schedule/plan.ts';
 import { clusterOutageOf } from '../../../../src/controllers/user/refusals.ts';
 import type { EtcdCluster } from '../../../../src/crd/schema/etcdcluster.ts';
 import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
-import { followingStandby, standbySpec } from '../../../support/loop/copies.ts';
+import { followingStandby, standbySpec } from '../../../support/loop/standbys.ts';
 import { historyJustEnabled } from '../../../support/loop/history.ts';
 import { at } from '../../../support/loop/loop.ts';
 import { restartSpec } from '../../../support/loop/operations.ts';

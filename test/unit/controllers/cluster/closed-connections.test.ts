@@ -1,6 +1,6 @@
 // The operator closes its connections to a member when its Pod is deleted, before etcd ends. Otherwise gRPC would reconnect for ever.
 import { expect, test } from '@jest/globals';
-import { feederClient } from '../../../../src/agent/protocol/ask-feeder.ts';
+import { feederClient } from '../../../../src/agent/protocol/feeder-client.ts';
 import { ClusterMemory } from '../../../../src/controllers/cluster/memory.ts';
 import { reconcileCluster, type Ports } from '../../../../src/controllers/cluster/reconcile.ts';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import type { ObservedMember } from '../../../../src/controllers/cluster/observed/member.ts';
 import { departuresRule } from '../../../../src/controllers/cluster/rules/members/departures.ts';
 import { learnersRule } from '../../../../src/controllers/cluster/rules/members/learners.ts';
-import { connectedTo, downFor, downVoter } from '../../../support/builders/fates.ts';
+import { connectedTo, downFor, downVoter } from '../../../support/builders/leaving-members.ts';
 import {
   awaitingTicket,
   learner,

@@ -9,7 +9,7 @@ import { playSituation, situations } from '../../../support/describe/play.ts';
 import type { Scene } from '../../../support/describe/scene.ts';
 import type { Situation } from '../../../support/describe/situation.ts';
 import { truncatedTexts } from '../../../support/describe/truth.ts';
-import { expectGolden, isUpdatingGolden } from '../../../support/screens.ts';
+import { expectGolden, isUpdatingGolden } from '../../../support/golden-files.ts';
 
 const folder = join(import.meta.dirname, '../../../fixtures/describe');
 const fileOf = ({ title }: Situation): string => `${title.toLowerCase().replace(/[^a-z]+/g, '-')}.txt`;

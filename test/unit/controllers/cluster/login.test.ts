@@ -7,7 +7,7 @@ import { editSpec } from '../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
 import { at, stopAtWrite, type TestEnv } from '../../../support/loop/loop.ts';
 import { clientTLS, loginSecret, PasswordOnlyCluster } from '../../../support/loop/password-only.ts';
-import { findLeakedSecrets } from '../../../support/secrets-in.ts';
+import { findLeakedSecrets } from '../../../support/leaked-secrets.ts';
 import {
   anyMember,
   authSpec,

@@ -7,7 +7,7 @@ import { labels } from '../../../../src/crd/labels.ts';
 import { KubeError } from '../../../../src/errors.ts';
 import type { Kube } from '../../../../src/kube/kube.ts';
 import { configMapKind } from '../../../../src/kube/objects.ts';
-import { Backpressure } from '../../../../src/kube/pressure.ts';
+import { Backpressure } from '../../../../src/kube/backpressure.ts';
 import { exampleSpec, settings } from './desired/example.ts';
 import { controllerOptions } from '../../../support/loop/controller-options.ts';
 import { agentSource } from '../../../support/builders/agents.ts';

@@ -9,7 +9,7 @@ import { leadershipRule } from '../../../../src/controllers/cluster/rules/member
 import { leftoversRule } from '../../../../src/controllers/cluster/rules/members/leftovers.ts';
 import { quorumRule } from '../../../../src/controllers/cluster/rules/quorum/quorum.ts';
 import { scaleRule } from '../../../../src/controllers/cluster/rules/members/scale.ts';
-import { connectedTo, timerRunningFor } from '../../../support/builders/fates.ts';
+import { connectedTo, timerRunningFor } from '../../../support/builders/leaving-members.ts';
 import {
   bootstrapStatus,
   added,

@@ -12,7 +12,7 @@ import { hibernateRule } from '../../../../src/controllers/cluster/rules/startup
 import { scaleRule } from '../../../../src/controllers/cluster/rules/members/scale.ts';
 import { podsRule } from '../../../../src/controllers/cluster/rules/startup/pods.ts';
 import { storageRule } from '../../../../src/controllers/cluster/rules/change/storage.ts';
-import { connectedTo, leavingMemberKinds, formatLeaveCauses } from '../../../support/builders/fates.ts';
+import { connectedTo, leavingMemberKinds, formatLeaveCauses } from '../../../support/builders/leaving-members.ts';
 import {
   down,
   member,

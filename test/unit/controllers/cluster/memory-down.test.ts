@@ -10,7 +10,7 @@ import { clusterStatusOf } from '../../../../src/controllers/cluster/report/stat
 import { downgradeRule } from '../../../../src/controllers/cluster/rules/members/downgrade.ts';
 import { rolloutRule } from '../../../../src/controllers/cluster/rules/change/rollout.ts';
 import { podKind } from '../../../../src/kube/objects.ts';
-import { timerRunningFor, leavingMemberKinds, formatLeaveCauses } from '../../../support/builders/fates.ts';
+import { timerRunningFor, leavingMemberKinds, formatLeaveCauses } from '../../../support/builders/leaving-members.ts';
 import { listAll, editSpec, isSettled, createSettled } from '../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, reconcileUntil } from '../../../support/loop/loop-end.ts';
 import { TestEnv, TestOperator } from '../../../support/loop/loop.ts';

@@ -25,7 +25,7 @@ import {
 } from '../../../support/loop/accounts.ts';
 import { podFor } from '../../../support/builders/agent-pods.ts';
 import { tlsSpec } from '../../../support/loop/certificates.ts';
-import { createStandby } from '../../../support/loop/copies.ts';
+import { createStandby } from '../../../support/loop/standbys.ts';
 import { isFeederPod } from '../../../support/fakes/feeder.ts';
 import { foundSnapshot } from '../../../support/builders/from-snapshot.ts';
 import { listAll, editSpec } from '../../../support/loop/lifecycle.ts';

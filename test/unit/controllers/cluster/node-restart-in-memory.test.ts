@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { dataLossReason } from '../../../../src/controllers/cluster/assess/data.ts';
 import { departuresRule } from '../../../../src/controllers/cluster/rules/members/departures.ts';
-import { connectedTo } from '../../../support/builders/fates.ts';
+import { connectedTo } from '../../../support/builders/leaving-members.ts';
 import {
   down,
   awaitingTicket,

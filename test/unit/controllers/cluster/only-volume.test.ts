@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import { planCluster } from '../../../../src/controllers/cluster/plan.ts';
 import { storageClassKind } from '../../../../src/kube/objects.ts';
-import { connectedTo, leavingMemberKinds, formatLeaveCauses } from '../../../support/builders/fates.ts';
+import { connectedTo, leavingMemberKinds, formatLeaveCauses } from '../../../support/builders/leaving-members.ts';
 import { editSpec, createSettled } from '../../../support/loop/lifecycle.ts';
 import { untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
 import { TestEnv, TestOperator } from '../../../support/loop/loop.ts';

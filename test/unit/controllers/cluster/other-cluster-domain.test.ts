@@ -1,6 +1,6 @@
 // An operator that is started with another cluster domain (outside of the cluster, say): its members are still its members.
 import { expect, test } from '@jest/globals';
-import { feederClient } from '../../../../src/agent/protocol/ask-feeder.ts';
+import { feederClient } from '../../../../src/agent/protocol/feeder-client.ts';
 import { ClusterMemory } from '../../../../src/controllers/cluster/memory.ts';
 import { inQuorumGate } from '../../../../src/crd/labels.ts';
 import { reconcileCluster, type Ports } from '../../../../src/controllers/cluster/reconcile.ts';

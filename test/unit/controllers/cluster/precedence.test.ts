@@ -1,6 +1,6 @@
 // Which clusters a replica looks at first when it has just started, and has seen each object once.
 import { expect, test } from '@jest/globals';
-import { ClusterPriorities } from '../../../../src/controllers/cluster/scheduling/precedence.ts';
+import { ClusterPriorities } from '../../../../src/controllers/cluster/scheduling/priorities.ts';
 import type { Phase } from '../../../../src/crd/schema/etcdcluster.ts';
 import { labels } from '../../../../src/crd/labels.ts';
 import { exampleSpec } from './desired/example.ts';

@@ -1,6 +1,6 @@
 // Refusals of Kubernetes or etcd: the status shows them steadily, and the operator tries again more and more rarely.
 import { describe, expect, test } from '@jest/globals';
-import { feederClient } from '../../../../src/agent/protocol/ask-feeder.ts';
+import { feederClient } from '../../../../src/agent/protocol/feeder-client.ts';
 import { ClusterMemory } from '../../../../src/controllers/cluster/memory.ts';
 import { reconcileCluster, type Ports } from '../../../../src/controllers/cluster/reconcile.ts';
 import { annotations as notes, labels } from '../../../../src/crd/labels.ts';

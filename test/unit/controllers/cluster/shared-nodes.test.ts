@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { NodeCache } from '../../../../src/controllers/cluster/observe/shared-nodes.ts';
+import { NodeCache } from '../../../../src/controllers/cluster/observe/node-cache.ts';
 import type { Node } from '../../../../src/kube/objects.ts';
 
 /** Each read finds the next version of the node. */

@@ -3,7 +3,12 @@ import { describe, expect, test } from '@jest/globals';
 import { ClusterMemory } from '../../../../src/controllers/cluster/memory.ts';
 import type { KubeReads } from '../../../../src/controllers/cluster/observe/kube.ts';
 import { runningTimers } from '../../../../src/controllers/cluster/assess/running-timers.ts';
-import { connectedTo, downVoter, probing, timerRunningFor as sinceWord } from '../../../support/builders/fates.ts';
+import {
+  connectedTo,
+  downVoter,
+  probing,
+  timerRunningFor as sinceWord,
+} from '../../../support/builders/leaving-members.ts';
 import {
   exited,
   learner,

@@ -9,7 +9,7 @@ import {
 } from '../../../../src/controllers/cluster/assess/trial.ts';
 import { podsRule } from '../../../../src/controllers/cluster/rules/startup/pods.ts';
 import { rolloutRule } from '../../../../src/controllers/cluster/rules/change/rollout.ts';
-import { lostVoter, nodeIs } from '../../../support/builders/fates.ts';
+import { lostVoter, nodeIs } from '../../../support/builders/leaving-members.ts';
 import {
   down,
   member,

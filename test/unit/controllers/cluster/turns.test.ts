@@ -1,6 +1,6 @@
 // Which new clusters the operator creates now, and which ones wait.
 import { expect, test } from '@jest/globals';
-import { CreationLimiter } from '../../../../src/controllers/cluster/scheduling/turns.ts';
+import { CreationLimiter } from '../../../../src/controllers/cluster/scheduling/creation-limiter.ts';
 import type { EtcdClusterStatus, Phase, PlanStatus } from '../../../../src/crd/schema/etcdcluster.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
 import { FakeClock } from '../../../support/fakes/clock.ts';

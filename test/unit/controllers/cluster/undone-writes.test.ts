@@ -1,6 +1,6 @@
 // Another tool undoes the same write again and again: the status says so, and the operator backs off.
 import { expect, test } from '@jest/globals';
-import { feederClient } from '../../../../src/agent/protocol/ask-feeder.ts';
+import { feederClient } from '../../../../src/agent/protocol/feeder-client.ts';
 import { reconcileCluster } from '../../../../src/controllers/cluster/reconcile.ts';
 import { ClusterMemory } from '../../../../src/controllers/cluster/memory.ts';
 import { serviceKind } from '../../../../src/kube/objects.ts';

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { departuresRule } from '../../../../src/controllers/cluster/rules/members/departures.ts';
 import { learnersRule } from '../../../../src/controllers/cluster/rules/members/learners.ts';
-import { connectedTo } from '../../../support/builders/fates.ts';
+import { connectedTo } from '../../../support/builders/leaving-members.ts';
 import {
   learner,
   member,

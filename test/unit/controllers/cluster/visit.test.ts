@@ -1,7 +1,7 @@
 // An observation for the debug pages, by a replica that does not work on the cluster.
 import { expect, test } from '@jest/globals';
 import { ClusterMemory } from '../../../../src/controllers/cluster/memory.ts';
-import { observeWithoutReconciling } from '../../../../src/controllers/cluster/visit.ts';
+import { observeWithoutReconciling } from '../../../../src/controllers/cluster/observe-read-only.ts';
 import { agentSource } from '../../../support/builders/agents.ts';
 import { membersOf } from '../../../support/loop/corrupt.ts';
 import { createSettled } from '../../../support/loop/lifecycle.ts';

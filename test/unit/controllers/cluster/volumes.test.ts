@@ -14,7 +14,7 @@ import {
   timerRunningFor,
   leavingMemberKinds,
   formatLeaveCauses,
-} from '../../../support/builders/fates.ts';
+} from '../../../support/builders/leaving-members.ts';
 import {
   claim,
   member,

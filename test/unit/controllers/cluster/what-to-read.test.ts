@@ -35,7 +35,7 @@ import {
   withoutQuorum,
   withSpec,
 } from '../../../support/builders/observed.ts';
-import { timerRunningFor } from '../../../support/builders/fates.ts';
+import { timerRunningFor } from '../../../support/builders/leaving-members.ts';
 import { memberLabels } from '../../../../src/controllers/cluster/desired/names.ts';
 import { labels } from '../../../../src/crd/labels.ts';
 import { toEtcdEndpoint } from '../../../../src/etcd/endpoint.ts';

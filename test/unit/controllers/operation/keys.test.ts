@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { KeysTask } from '../../../../src/agent/protocol/keys-task.ts';
 import { agentContainer, type AgentAnswer } from '../../../../src/agent/protocol/task.ts';
 import { operationController } from '../../../../src/controllers/operation/controller.ts';
-import { runReconcile } from '../../../../src/controllers/runtime/passes.ts';
+import { runReconcile } from '../../../../src/controllers/runtime/generic-controller.ts';
 import type { EtcdOperationSpec } from '../../../../src/crd/schema/etcdoperation.ts';
 import type { RestoreKeys } from '../../../../src/crd/schema/keys.ts';
 import { etcdOperations } from '../../../../src/crd/kinds.ts';
@@ -13,7 +13,7 @@ import { rfc3339 } from '../../../../src/values/time.ts';
 import { agentSource } from '../../../support/builders/agents.ts';
 import { historyJustEnabled, type HistoryTestEnv } from '../../../support/loop/history.ts';
 import { changes, restoreKeysOutcome } from '../../../support/builders/outcomes.ts';
-import { ControllerHarness } from '../../../support/loop/passes.ts';
+import { ControllerHarness } from '../../../support/loop/controller-harness.ts';
 import { failedAnswer } from '../../../support/loop/snapshots.ts';
 
 const at = { namespace: 'prod', name: 'back' };

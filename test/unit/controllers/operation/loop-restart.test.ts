@@ -6,7 +6,7 @@ import { etcdOperations } from '../../../../src/crd/kinds.ts';
 import { podKind } from '../../../../src/kube/objects.ts';
 import { editSpec, identityOf, isSettled, createSettled, uidsOf } from '../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, reconcileUntil } from '../../../support/loop/loop-end.ts';
-import { captureInterruptions } from '../../../support/loop/left.ts';
+import { captureInterruptions } from '../../../support/loop/interruptions.ts';
 import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 import {
   createOperation,
@@ -15,7 +15,7 @@ import {
   operationOf,
   OperationControllerHarness,
 } from '../../../support/loop/operations.ts';
-import { sampleOneIn, sampleOf } from '../../../support/share.ts';
+import { sampleOneIn, sampleOf } from '../../../support/sampling.ts';
 
 const planOf = async (ground: TestEnv) => (await ground.cluster()).status?.plan;
 const conditionsOf = (operation: EtcdOperation | undefined): string =>

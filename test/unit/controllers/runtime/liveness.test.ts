@@ -1,7 +1,7 @@
 // When the loop of a controller reports a pass as stuck, which fails the liveness probe.
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { startLoop, type ControllerLoop } from '../../../../src/controllers/runtime/loop.ts';
-import { countKubeRequest } from '../../../../src/kube/spending.ts';
+import { countKubeRequest } from '../../../../src/kube/request-counts.ts';
 import { createMetrics } from '../../../../src/process/metrics.ts';
 import { controllerOptions } from '../../../support/loop/controller-options.ts';
 import { flushTasks } from '../../../support/fakes/clock.ts';

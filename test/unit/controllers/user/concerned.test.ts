@@ -1,6 +1,6 @@
 // Which EtcdUsers get a pass after a change, and what a pass costs.
 import { expect, test } from '@jest/globals';
-import { UserIndex } from '../../../../src/controllers/user/concerned.ts';
+import { UserIndex } from '../../../../src/controllers/user/user-index.ts';
 import { reconcileUser } from '../../../../src/controllers/user/controller.ts';
 import { createUserSources } from '../../../../src/controllers/user/offer.ts';
 import type { EtcdCluster } from '../../../../src/crd/schema/etcdcluster.ts';

@@ -1,6 +1,6 @@
 // The queue's promises, one sentence a test, on a clock that stands still.
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { priorities, type Priority } from '../../../../src/kube/queue/lanes.ts';
+import { priorities, type Priority } from '../../../../src/kube/queue/priority-queues.ts';
 import { WorkQueue, type ReconcileReport, type QueueOptions } from '../../../../src/kube/queue/queue.ts';
 import { FakeClock, flushTasks } from '../../../support/fakes/clock.ts';
 

@@ -8,7 +8,7 @@ import {
   type Latency,
   type Replica,
 } from '../../../support/loop/replicas.ts';
-import { seededRandom } from '../../../support/share.ts';
+import { seededRandom } from '../../../support/sampling.ts';
 
 test.each(Array.from({ length: 8 }, (_, seed) => seed))(
   'seed %d',

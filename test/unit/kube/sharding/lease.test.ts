@@ -2,7 +2,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../../src/errors.ts';
 import { leaseKind } from '../../../../src/kube/objects.ts';
-import { replicaOwning, shardOf, parseHeartbeats, parseShardTable } from '../../../../src/kube/sharding/share-table.ts';
+import { replicaOwning, shardOf, parseHeartbeats, parseShardTable } from '../../../../src/kube/sharding/shard-table.ts';
 import {
   shardCounts,
   disconnected,

@@ -7,8 +7,8 @@ import {
   namespaceLeaseName,
 } from '../../../../src/kube/sharding/namespace-leases.ts';
 import { leaseKind } from '../../../../src/kube/objects.ts';
-import { unsharded, OwnedShards, type ShardListener } from '../../../../src/kube/sharding/own-shares.ts';
-import { shardOf } from '../../../../src/kube/sharding/share-table.ts';
+import { unsharded, OwnedShards, type ShardListener } from '../../../../src/kube/sharding/owned-shards.ts';
+import { shardOf } from '../../../../src/kube/sharding/shard-table.ts';
 import { FakeClock, flushTasks } from '../../../support/fakes/clock.ts';
 import { FakeKube } from '../../../support/fakes/kube.ts';
 

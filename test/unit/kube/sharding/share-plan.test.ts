@@ -1,6 +1,6 @@
 // Who should have which share, and how the Lease says it.
 import { describe, expect, test } from '@jest/globals';
-import { planShards, type Replica } from '../../../../src/kube/sharding/share-plan.ts';
+import { planShards, type Replica } from '../../../../src/kube/sharding/shard-plan.ts';
 import {
   allShards,
   noOwner,
@@ -10,8 +10,8 @@ import {
   parseShardTable,
   heartbeatAnnotations,
   shardTableAnnotations,
-} from '../../../../src/kube/sharding/share-table.ts';
-import { seededRandom } from '../../../support/share.ts';
+} from '../../../../src/kube/sharding/shard-table.ts';
+import { seededRandom } from '../../../support/sampling.ts';
 
 const replica = (identity: string, more: Partial<Replica> = {}): Replica => ({
   identity,

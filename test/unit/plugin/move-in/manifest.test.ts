@@ -25,7 +25,7 @@ import {
   installationShapes,
   type InstallationShape,
 } from '../../../support/move-in/installations.ts';
-import { expectGolden } from '../../../support/screens.ts';
+import { expectGolden } from '../../../support/golden-files.ts';
 
 function printed(found: SourceInstallation): string {
   const container = findEtcdContainer(found.set);

@@ -4,12 +4,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { configMapKind, podKind } from '../../../../src/kube/objects.ts';
-import { statusScreen } from '../../../../src/plugin/screen.ts';
-import { createStandby, statusIn, untilReason } from '../../../support/loop/copies.ts';
+import { statusScreen } from '../../../../src/plugin/status-screen.ts';
+import { createStandby, statusIn, untilReason } from '../../../support/loop/standbys.ts';
 import { untilSettled } from '../../../support/loop/loop-end.ts';
 import { at, TestOperator, type TestEnv } from '../../../support/loop/loop.ts';
-import { requestSwitch, readyStandbyTestEnv } from '../../../support/loop/ready-copy.ts';
-import { expectGolden } from '../../../support/screens.ts';
+import { requestSwitch, readyStandbyTestEnv } from '../../../support/loop/ready-standby.ts';
+import { expectGolden } from '../../../support/golden-files.ts';
 import { statefulSet } from '../../../support/builders/switching.ts';
 
 /** Without the members, whose names are random. */

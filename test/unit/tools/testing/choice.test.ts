@@ -1,7 +1,7 @@
 // Which tests a run takes, and which programs are built for them.
 import { describe, expect, test } from '@jest/globals';
 import { chosenKubernetes, minorOf } from '../../../../tools/build/kubernetes.mjs';
-import { selectTests, otherKubernetesVersions } from '../../../../tools/testing/choice.ts';
+import { selectTests, otherKubernetesVersions } from '../../../../tools/testing/selection.ts';
 import { contractTests, parseTestTags, type ContractTest } from '../../../../tools/testing/contract.ts';
 import { formatSkipped } from '../../../../tools/testing/requirements.ts';
 import { scenarios } from '../../../e2e/scenarios.ts';

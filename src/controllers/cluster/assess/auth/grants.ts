@@ -4,7 +4,7 @@ import type { GrantedState, Grant } from '../../../../crd/helpers/grants.ts';
 import { memoizeByObject } from '../../../../values/memo.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import type { GrantFacts } from '../../observed/auth/grants.ts';
-import { planCredentials, type AccountChange } from './account-logins.ts';
+import { planCredentials, type AccountChange } from './account-credentials.ts';
 import { permissionChanges, permissionsAllowed, permissionsFound, permissionsKept } from './account-permissions.ts';
 import {
   accountsOf,

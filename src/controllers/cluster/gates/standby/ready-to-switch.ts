@@ -6,7 +6,7 @@ import { formatExactBytes } from '../../../../values/quantity.ts';
 import { formatShortList, quoteIfUnusual, withFullStop } from '../../../../values/sentence.ts';
 import { shellQuote } from '../../../../values/shell-word.ts';
 import { lacksBootCheck } from '../../assess/comparison.ts';
-import { lostStandbyMemberNames } from '../../assess/standby/copy-losses.ts';
+import { lostStandbyMemberNames } from '../../assess/standby/lost-members.ts';
 import { isLatched, latchedClusterID } from '../../assess/identity.ts';
 import { differsFromSpecAt } from '../../assess/outdated.ts';
 import {
@@ -21,7 +21,7 @@ import { isClusterBeingDeleted, isPaused, specProblems } from '../../assess/want
 import { quotaOf } from '../../desired/arguments.ts';
 import { wantedTLS } from '../../desired/tls.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { standbySpaceObstacles } from '../copy-space.ts';
+import { standbySpaceObstacles } from '../standby-space.ts';
 import {
   stopPodsAdvice,
   strandedClientNotes,

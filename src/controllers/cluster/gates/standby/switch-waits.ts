@@ -10,7 +10,7 @@ import {
   unavailableStandbyMembers,
   isMajorityWithout,
   lostStandbyMemberNames,
-} from '../../assess/standby/copy-losses.ts';
+} from '../../assess/standby/lost-members.ts';
 import { latchedClusterID } from '../../assess/identity.ts';
 import { formatMemberNames } from '../../assess/members.ts';
 import {

@@ -5,7 +5,7 @@ import { labels, switchFinalizer } from '../../../../crd/labels.ts';
 import type { SwitchStatus } from '../../../../crd/schema/switch.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { rfc3339 } from '../../../../values/time.ts';
-import { isMajorityWithout, lostStandbyMemberNames } from '../../assess/standby/copy-losses.ts';
+import { isMajorityWithout, lostStandbyMemberNames } from '../../assess/standby/lost-members.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { standbyMembers } from '../../assess/standby/standby.ts';
 import { feederSwitchState } from '../../assess/standby/switch.ts';

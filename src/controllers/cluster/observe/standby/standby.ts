@@ -1,5 +1,5 @@
 // Reads the feeder of a standby. The key of the feeder stays here. A cluster without `standby` is not asked.
-import type { FeederClient } from '../../../../agent/protocol/ask-feeder.ts';
+import type { FeederClient } from '../../../../agent/protocol/feeder-client.ts';
 import { feederKeyFile } from '../../../../agent/protocol/feed-task.ts';
 import type { StandbyPhase } from '../../../../crd/schema/etcdcluster.ts';
 import { EtcdError } from '../../../../errors.ts';

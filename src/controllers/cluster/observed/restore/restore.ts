@@ -1,7 +1,7 @@
 // The Pod that restores a snapshot to the volume of the first member, and where the snapshot is. Pure.
 import type { RestoredPoint } from '../../../../agent/protocol/replay-task.ts';
 import type { AgentAnswer, FailureReason, LastRaftEntry } from '../../../../agent/protocol/task.ts';
-import { hasCorruptAlarm, olderWithHigherRevision } from '../../../../agent/protocol/wanted.ts';
+import { hasCorruptAlarm, olderWithHigherRevision } from '../../../../agent/protocol/snapshot-match.ts';
 import type { Destination } from '../../../../crd/schema/destination.ts';
 import type { EtcdCluster, EtcdClusterStatus } from '../../../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../../crd/schema/etcdsnapshot.ts';
@@ -35,7 +35,7 @@ import {
   type SnapshotLocation,
 } from '../../desired/restore-pod.ts';
 import { hasEnded, lacksImage, containerStateOf, oneShotContainerProblem } from '../container.ts';
-import { restoreToNewestPoint, repeatInitialRestore } from './last-moment.ts';
+import { restoreToNewestPoint, repeatInitialRestore } from './last-recovery-target.ts';
 import type { OpenOperationTask } from '../operation.ts';
 import { snapshotProblemOf, type SnapshotProblem } from '../snapshots.ts';
 

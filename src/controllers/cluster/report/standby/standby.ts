@@ -25,7 +25,7 @@ import {
   isSwitching,
   highestKeptPosition,
 } from '../../assess/standby/standby.ts';
-import { detailedMemberProblem, nodeProblem } from '../../assess/troubles.ts';
+import { detailedMemberProblem, nodeProblem } from '../../assess/member-problems.ts';
 import { isHibernated, wantedSize } from '../../assess/wanted.ts';
 import { deleteFeederObjects } from '../../gates/standby/feeder.ts';
 import type { ObservedMember } from '../../observed/member.ts';

@@ -41,11 +41,11 @@ import {
 } from '../../assess/restart.ts';
 import { downTimer, hasTimerLasted, unhealthyTimer } from '../../assess/timers.ts';
 import { formatChangedFields, trialOf } from '../../assess/trial.ts';
-import { detailedMemberProblem } from '../../assess/troubles.ts';
+import { detailedMemberProblem } from '../../assess/member-problems.ts';
 import { downgradeTo, nextVersionOf } from '../../assess/upgrade-path.ts';
 import { awaitsNewPod } from '../../assess/volumes.ts';
 import { wantedSize } from '../../assess/wanted.ts';
-import { transferLeadershipBefore } from '../../gates/handover.ts';
+import { transferLeadershipBefore } from '../../gates/leader-transfer.ts';
 import { imageGate, formatImageTrial } from '../../gates/images.ts';
 import { isReplacedForSpec, leavingMembers } from '../../gates/leaving.ts';
 import { finishResize, startSafeResize, startDisruptiveResize } from '../../gates/resize.ts';

@@ -24,7 +24,7 @@ import {
   availableReplacements,
 } from '../../assess/new-members.ts';
 import { leadsTimer, timerStartedAt } from '../../assess/timers.ts';
-import { formatMembersNotInState } from '../../assess/troubles.ts';
+import { formatMembersNotInState } from '../../assess/member-problems.ts';
 import { wantedSize } from '../../assess/wanted.ts';
 import {
   corruptVoters,
@@ -32,7 +32,7 @@ import {
   areNewMembersUnschedulable,
   isRemovedBeforeReplacement,
 } from '../../gates/corrupt.ts';
-import { transferLeadershipBefore } from '../../gates/handover.ts';
+import { transferLeadershipBefore } from '../../gates/leader-transfer.ts';
 import {
   departureClause,
   leavingMembers,

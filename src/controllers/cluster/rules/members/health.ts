@@ -15,7 +15,7 @@ import {
 } from '../../assess/members.ts';
 import { isDefragmenting } from '../../assess/space.ts';
 import { formatChangedFields } from '../../assess/trial.ts';
-import { isDiskFull, formatMembersNotInState } from '../../assess/troubles.ts';
+import { isDiskFull, formatMembersNotInState } from '../../assess/member-problems.ts';
 import { replacementDueAt, departureOf } from '../../gates/leaving.ts';
 import { wait, waitUntil, type Held, type Rule } from '../../gates/rule.ts';
 import type { ObservedMember } from '../../observed/member.ts';

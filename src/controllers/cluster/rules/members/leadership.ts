@@ -14,7 +14,7 @@ import {
 } from '../../assess/members.ts';
 import { acceptedTasks } from '../../assess/wanted.ts';
 import { corruptVoters } from '../../gates/corrupt.ts';
-import { leaderCandidates } from '../../gates/handover.ts';
+import { leaderCandidates } from '../../gates/leader-transfer.ts';
 import { act, actIfAny, withLowPriority, type Rule } from '../../gates/rule.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';

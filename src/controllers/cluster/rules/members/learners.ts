@@ -18,7 +18,7 @@ import {
 } from '../../assess/members.ts';
 import { newMembersAwaitingTicket, mayPromoteNow, newMembers } from '../../assess/new-members.ts';
 import { quietTimer, hasTimerLasted, timerStartedAt, silentTimer, stuckTimer } from '../../assess/timers.ts';
-import { detailedMemberProblem, formatMembersNotInState } from '../../assess/troubles.ts';
+import { detailedMemberProblem, formatMembersNotInState } from '../../assess/member-problems.ts';
 import { wantedSize } from '../../assess/wanted.ts';
 import { departureClause, departureOf, type Departure } from '../../gates/leaving.ts';
 import { act, wait, waitUntil, type Held, type Rule, type RuleVerdict } from '../../gates/rule.ts';

@@ -3,7 +3,7 @@ import { formatList } from '../../../../values/sentence.ts';
 import { mayHavePod } from '../../assess/data.ts';
 import { clusterName, hasStarted, isRemoved } from '../../assess/identity.ts';
 import { healthyVoters } from '../../assess/members.ts';
-import { formatDeletedPods, deadNodeAdvice } from '../../assess/troubles.ts';
+import { formatDeletedPods, deadNodeAdvice } from '../../assess/member-problems.ts';
 import { wantedSize } from '../../assess/wanted.ts';
 import { act, actIfAny, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import type { RemovalReason } from '../../observed/latch.ts';

@@ -19,7 +19,7 @@ import {
 import { healthyVoters, isHealthy, isOnCordonedNode, voters } from '../../assess/members.ts';
 import { currentTLS } from '../../assess/tls.ts';
 import { kubectl } from '../../gates/commands.ts';
-import { transferLeadershipBefore } from '../../gates/handover.ts';
+import { transferLeadershipBefore } from '../../gates/leader-transfer.ts';
 import { act, actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import type { OperatorSecretFacts } from '../../observed/auth/login.ts';
 import type { ObservedMember } from '../../observed/member.ts';

@@ -17,7 +17,7 @@ import {
   mayAddLearnerNow,
   newMembers,
 } from '../../assess/new-members.ts';
-import { formatMembersNotInState } from '../../assess/troubles.ts';
+import { formatMembersNotInState } from '../../assess/member-problems.ts';
 import { downgradeTo } from '../../assess/upgrade-path.ts';
 import { wantedSize } from '../../assess/wanted.ts';
 import { kubectl } from '../../gates/commands.ts';

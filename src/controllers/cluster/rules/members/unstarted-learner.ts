@@ -15,7 +15,7 @@ import {
 } from '../../assess/members.ts';
 import { hasTimerLasted, timerStartedAt, stuckTimer } from '../../assess/timers.ts';
 import { formatChangedFields } from '../../assess/trial.ts';
-import { detailedMemberProblem, nodeProblem } from '../../assess/troubles.ts';
+import { detailedMemberProblem, nodeProblem } from '../../assess/member-problems.ts';
 import { joinTicket } from '../../desired/ticket.ts';
 import { matchesDesired } from '../../desired/user-fields.ts';
 import { kubectl } from '../../gates/commands.ts';

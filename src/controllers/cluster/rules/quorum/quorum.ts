@@ -14,7 +14,7 @@ import { isOnDeadNode, formatMemberNames, presumedVoters } from '../../assess/me
 import { isBlocked, isNewMemberOverdue } from '../../assess/new-members.ts';
 import { isDefragmenting } from '../../assess/space.ts';
 import { awaitsLeader, dataLeft, isLeaderless } from '../../assess/survivor.ts';
-import { formatDetailedMemberProblems } from '../../assess/troubles.ts';
+import { formatDetailedMemberProblems } from '../../assess/member-problems.ts';
 import { kubectl, clusterResourceRef } from '../../gates/commands.ts';
 import {
   autoRecoveryDueAt,

@@ -3,7 +3,7 @@ import { isAlarmRaised, raisedAlarms } from '../../assess/alarms.ts';
 import { haveAllSameData, isStoppedByBootCheck, otherUnhealthyVoters } from '../../assess/comparison.ts';
 import { isDown } from '../../assess/down.ts';
 import { leaderOf, noLeaderMessage } from '../../assess/members.ts';
-import { formatMembersNotInState } from '../../assess/troubles.ts';
+import { formatMembersNotInState } from '../../assess/member-problems.ts';
 import { etcdctl } from '../../gates/commands.ts';
 import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import { isQuarantined } from '../../observed/latch.ts';

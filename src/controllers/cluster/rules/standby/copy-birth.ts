@@ -19,7 +19,7 @@ import {
   highestKeptPosition,
 } from '../../assess/standby/standby.ts';
 import { haveAllCertificates } from '../../assess/tls.ts';
-import { formatMembersNotInState } from '../../assess/troubles.ts';
+import { formatMembersNotInState } from '../../assess/member-problems.ts';
 import { specForMember } from '../../assess/volumes.ts';
 import { desiredBasePod } from '../../desired/standby/base-pod.ts';
 import { feederVotesOf } from '../../desired/standby/feeder.ts';

@@ -12,9 +12,9 @@ import {
   isReplicating,
   shouldReplicate,
 } from '../../assess/standby/standby.ts';
-import { formatMembersNotInState } from '../../assess/troubles.ts';
+import { formatMembersNotInState } from '../../assess/member-problems.ts';
 import { specProblems } from '../../assess/wanted.ts';
-import { standbySpaceObstacles } from '../../gates/copy-space.ts';
+import { standbySpaceObstacles } from '../../gates/standby-space.ts';
 import { actIfAny, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import { reportFeederError, waitForReplication, stallIfSourceChanged } from '../../gates/standby/source.ts';
 import type { ObservedMember } from '../../observed/member.ts';

@@ -5,7 +5,7 @@ import { clusterName, hasStarted, latchedClusterID } from '../../assess/identity
 import { isInMemory } from '../../assess/medium.ts';
 import { isReadyToStart, isVoter, listedPeers, formatMemberNames } from '../../assess/members.ts';
 import { isBlocked, isNewMemberOverdue } from '../../assess/new-members.ts';
-import { memberProblem } from '../../assess/troubles.ts';
+import { memberProblem } from '../../assess/member-problems.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { joinTicket, bootstrapTicket } from '../../desired/ticket.ts';
 import { kubectl, clusterResourceRef } from '../../gates/commands.ts';

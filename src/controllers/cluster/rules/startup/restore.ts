@@ -6,7 +6,7 @@ import { clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { isReadyToStart } from '../../assess/members.ts';
 import { hasOtherClaim } from '../../assess/new-members.ts';
 import { survivorOf } from '../../assess/survivor.ts';
-import { memberProblem } from '../../assess/troubles.ts';
+import { memberProblem } from '../../assess/member-problems.ts';
 import { canGrow } from '../../assess/volumes.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { kubectl } from '../../gates/commands.ts';

@@ -1,6 +1,6 @@
 // Fault injection: ends the Pod of the leader for a CheckPerformance. The usual rules repair. A fault that is not safe in its time is left out, and the verdict
 // says so.
-import { checkRequestOf } from '../../../../crd/schema/check-asked.ts';
+import { checkRequestOf } from '../../../../crd/schema/check-request.ts';
 import type { CheckNote, Fault } from '../../../../crd/schema/check.ts';
 import { parseTimeMs } from '../../../../values/time.ts';
 import { runningCheck } from '../../assess/check.ts';

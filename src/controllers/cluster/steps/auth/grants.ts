@@ -3,7 +3,7 @@ import { passwordSeedKey, passwordSeedSecretName, type PasswordGeneration } from
 import { KubeError } from '../../../../errors.ts';
 import { configMapKind, secretKind, type ConfigMap, type ObjectMeta } from '../../../../kube/objects.ts';
 import { quoteIfUnusual } from '../../../../values/sentence.ts';
-import type { AccountChange } from '../../assess/auth/account-logins.ts';
+import type { AccountChange } from '../../assess/auth/account-credentials.ts';
 import { isRemovalChange, sharedStepTargets } from '../../assess/auth/grants.ts';
 import { clusterName } from '../../assess/identity.ts';
 import { seedFacts } from '../../observed/auth/grants.ts';

@@ -3,7 +3,7 @@ import { etcdClusters } from '../../../../crd/kinds.ts';
 import { annotations, labels } from '../../../../crd/labels.ts';
 import type { SwitchStatus } from '../../../../crd/schema/switch.ts';
 import { podKind, serviceKind } from '../../../../kube/objects.ts';
-import { standbyForSwitchOrder } from '../../assess/standby/copy-losses.ts';
+import { standbyForSwitchOrder } from '../../assess/standby/lost-members.ts';
 import { latchedClusterID } from '../../assess/identity.ts';
 import { switchID } from '../../assess/standby/switch.ts';
 import type { Observed } from '../../observed/observed.ts';

@@ -16,7 +16,7 @@ import {
   bootstrapTicket,
   desiredVoidedTicket,
 } from '../../../../../src/controllers/cluster/desired/ticket.ts';
-import { expectGolden } from '../../../../support/screens.ts';
+import { expectGolden } from '../../../../support/golden-files.ts';
 
 interface Input extends PodInput {
   readonly members: readonly string[];

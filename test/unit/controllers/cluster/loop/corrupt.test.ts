@@ -9,7 +9,7 @@ import {
 } from '../../../../support/loop/operations.ts';
 import { compactTwice, corruptDisk, expectHealed, membersOf } from '../../../../support/loop/corrupt.ts';
 import { editSpec, isSettled, createSettled } from '../../../../support/loop/lifecycle.ts';
-import { captureInterruptions } from '../../../../support/loop/left.ts';
+import { captureInterruptions } from '../../../../support/loop/interruptions.ts';
 import { reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 

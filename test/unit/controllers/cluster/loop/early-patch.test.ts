@@ -7,7 +7,7 @@ import { minors } from '../../../../../src/etcd/versions.ts';
 import { claimKind, podKind, type Pod } from '../../../../../src/kube/objects.ts';
 import { deepEqual } from '../../../../../src/values/same.ts';
 import { isRestorePod } from '../../../../support/fakes/restore.ts';
-import { captureInterruptions } from '../../../../support/loop/left.ts';
+import { captureInterruptions } from '../../../../support/loop/interruptions.ts';
 import { editSpec, createSettled } from '../../../../support/loop/lifecycle.ts';
 import { reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';

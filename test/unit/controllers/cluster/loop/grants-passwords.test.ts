@@ -23,7 +23,7 @@ import { reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator, stopAtWrite } from '../../../../support/loop/loop.ts';
 import { createOperation, isDone, OperationControllerHarness } from '../../../../support/loop/operations.ts';
 import { addOperatorPod } from '../../../../support/loop/restored.ts';
-import { findLeakedSecrets } from '../../../../support/secrets-in.ts';
+import { findLeakedSecrets } from '../../../../support/leaked-secrets.ts';
 import { anyMember, passwordOf, putSecret } from '../../../../support/loop/users.ts';
 
 const key = 'prod/app';

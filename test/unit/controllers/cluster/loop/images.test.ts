@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { editSpec, identityOf, isSettled, createSettled } from '../../../../support/loop/lifecycle.ts';
 import { reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
-import { expectVersionChanged, specVersion } from '../../../../support/loop/walks.ts';
+import { expectVersionChanged, specVersion } from '../../../../support/loop/version-changes.ts';
 
 const newest = 'gcr.io/etcd-development/etcd:v3.7.3';
 

@@ -23,9 +23,9 @@ import {
   type LifecycleStory,
 } from '../../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster } from '../../../../support/loop/loop-end.ts';
-import { staleOperator, captureInterruptions } from '../../../../support/loop/left.ts';
+import { staleOperator, captureInterruptions } from '../../../../support/loop/interruptions.ts';
 import { TestEnv } from '../../../../support/loop/loop.ts';
-import { sampleOf } from '../../../../support/share.ts';
+import { sampleOf } from '../../../../support/sampling.ts';
 
 const adopt = { bootstrap: { retainedClaims: 'Adopt' } } as const;
 const ignore = { bootstrap: { retainedClaims: 'Ignore' } } as const;

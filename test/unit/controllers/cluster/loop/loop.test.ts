@@ -2,9 +2,9 @@
 // or shared by two that act at once: always the same end, and nothing that etcd would lose data by.
 import { describe, expect, test } from '@jest/globals';
 import { expectCompleteCluster, untilSettled } from '../../../../support/loop/loop-end.ts';
-import { staleOperator, captureInterruptions } from '../../../../support/loop/left.ts';
+import { staleOperator, captureInterruptions } from '../../../../support/loop/interruptions.ts';
 import { TestEnv, TestOperator, OperatorStopped, stopAtWrite } from '../../../../support/loop/loop.ts';
-import { sampleOf } from '../../../../support/share.ts';
+import { sampleOf } from '../../../../support/sampling.ts';
 
 interface Story {
   readonly title: string;

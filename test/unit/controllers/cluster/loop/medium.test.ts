@@ -4,9 +4,9 @@ import { expect, test } from '@jest/globals';
 import { claimKind, podKind, type Kind, type KubeObject, type Pod } from '../../../../../src/kube/objects.ts';
 import { listAll, editSpec, isSettled, createSettled, uidsOf } from '../../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, reconcileUntil } from '../../../../support/loop/loop-end.ts';
-import { expectAnotherFinishes } from '../../../../support/loop/left.ts';
+import { expectAnotherFinishes } from '../../../../support/loop/interruptions.ts';
 import { at, TestEnv, TestOperator, type WriteInterceptor } from '../../../../support/loop/loop.ts';
-import { runsAllCases } from '../../../../support/share.ts';
+import { runsAllCases } from '../../../../support/sampling.ts';
 
 type Medium = 'Disk' | 'Memory';
 

@@ -4,9 +4,9 @@ import { describe, expect, test } from '@jest/globals';
 import { claimKind, podKind, type KubeObject, type Kind } from '../../../../../src/kube/objects.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { editSpec } from '../../../../support/loop/lifecycle.ts';
-import { captureInterruptions } from '../../../../support/loop/left.ts';
+import { captureInterruptions } from '../../../../support/loop/interruptions.ts';
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
-import { sampleOf } from '../../../../support/share.ts';
+import { sampleOf } from '../../../../support/sampling.ts';
 
 const changedEtcd = { etcd: { snapshotCount: 20_000 } };
 

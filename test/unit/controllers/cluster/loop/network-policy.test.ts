@@ -6,7 +6,7 @@ import { networkPolicyKind, podKind } from '../../../../../src/kube/objects.ts';
 import { warningsOf } from '../../../../support/loop/accounts.ts';
 import { agentSource } from '../../../../support/builders/agents.ts';
 import { controllerOptions } from '../../../../support/loop/controller-options.ts';
-import { runReconciles, standbySpec, statusIn } from '../../../../support/loop/copies.ts';
+import { runReconciles, standbySpec, statusIn } from '../../../../support/loop/standbys.ts';
 import { flushTasks } from '../../../../support/fakes/clock.ts';
 import type { Verb } from '../../../../support/fakes/kube.ts';
 import { listAll, createCluster, editSpec, deleteCluster, uidsOf } from '../../../../support/loop/lifecycle.ts';

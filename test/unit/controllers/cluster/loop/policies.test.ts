@@ -12,7 +12,7 @@ import {
   expectVersionChanged,
   runVersionChange,
   type VersionChange,
-} from '../../../../support/loop/walks.ts';
+} from '../../../../support/loop/version-changes.ts';
 
 const patch: VersionChange = { title: '', size: 3, from: '3.6.15', to: '3.6.16' };
 const refuse = (why: string): never => {

@@ -6,7 +6,7 @@ import { annotations, labels } from '../../../../../src/crd/labels.ts';
 import { claimKind, podKind } from '../../../../../src/kube/objects.ts';
 import { snapshotEntries } from '../../../../support/fakes/restore.ts';
 import { fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
-import { captureInterruptions } from '../../../../support/loop/left.ts';
+import { captureInterruptions } from '../../../../support/loop/interruptions.ts';
 import { editSpec } from '../../../../support/loop/lifecycle.ts';
 import { untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
@@ -18,7 +18,7 @@ import {
   OperationControllerHarness,
 } from '../../../../support/loop/operations.ts';
 import { addOperatorPod, addSnapshot, failFetching } from '../../../../support/loop/restored.ts';
-import { sampleOf } from '../../../../support/share.ts';
+import { sampleOf } from '../../../../support/sampling.ts';
 
 const slowMachine = 120_000;
 

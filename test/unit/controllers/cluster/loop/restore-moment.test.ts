@@ -8,7 +8,7 @@ import { claimKind, podKind } from '../../../../../src/kube/objects.ts';
 import { parseTimeMs, rfc3339 } from '../../../../../src/values/time.ts';
 import { snapshotEntries } from '../../../../support/fakes/restore.ts';
 import { foundSnapshot, fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
-import { captureInterruptions } from '../../../../support/loop/left.ts';
+import { captureInterruptions } from '../../../../support/loop/interruptions.ts';
 import { editSpec, createSettled } from '../../../../support/loop/lifecycle.ts';
 import { untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
@@ -19,7 +19,7 @@ import {
   OperationControllerHarness,
 } from '../../../../support/loop/operations.ts';
 import { addOperatorPod, addSnapshot, failFetching } from '../../../../support/loop/restored.ts';
-import { sampleOf } from '../../../../support/share.ts';
+import { sampleOf } from '../../../../support/sampling.ts';
 
 const time = '2025-12-31T10:14:59Z';
 const ofTime: Restore = { ...fromSnapshot, target: 'Time', time };

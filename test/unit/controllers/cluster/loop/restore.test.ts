@@ -6,11 +6,11 @@ import { claimKind } from '../../../../../src/kube/objects.ts';
 import { exampleSpec } from '../desired/example.ts';
 import { snapshotEntries } from '../../../../support/fakes/restore.ts';
 import { foundSnapshot, fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
-import { captureInterruptions } from '../../../../support/loop/left.ts';
+import { captureInterruptions } from '../../../../support/loop/interruptions.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 import { addOperatorPod, addSnapshot, failFetching } from '../../../../support/loop/restored.ts';
-import { sampleOf } from '../../../../support/share.ts';
+import { sampleOf } from '../../../../support/sampling.ts';
 import { textOf } from '../../../../support/wording.ts';
 
 async function begin(restore: Restore = fromSnapshot, size = 3): Promise<TestEnv> {

@@ -2,7 +2,7 @@
 // snapshot for each change, also if the operator stops after any write.
 import { expect, test } from '@jest/globals';
 import { etcdSnapshots } from '../../../../../src/crd/kinds.ts';
-import { expectAnotherFinishes } from '../../../../support/loop/left.ts';
+import { expectAnotherFinishes } from '../../../../support/loop/interruptions.ts';
 import { listAll, editSpec, isSettled, createSettled } from '../../../../support/loop/lifecycle.ts';
 import { reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';

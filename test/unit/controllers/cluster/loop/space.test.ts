@@ -3,7 +3,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { podKind, storageClassKind } from '../../../../../src/kube/objects.ts';
 import { editSpec, isSettled, createSettled, uidsOf } from '../../../../support/loop/lifecycle.ts';
-import { expectAnotherFinishes } from '../../../../support/loop/left.ts';
+import { expectAnotherFinishes } from '../../../../support/loop/interruptions.ts';
 import { expectCompleteCluster, reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 import {

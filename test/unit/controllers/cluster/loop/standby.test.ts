@@ -14,13 +14,13 @@ import {
   promoteStandby,
   statusIn,
   untilReason,
-} from '../../../../support/loop/copies.ts';
+} from '../../../../support/loop/standbys.ts';
 import { isFeederPod } from '../../../../support/fakes/feeder.ts';
-import { captureInterruptions } from '../../../../support/loop/left.ts';
+import { captureInterruptions } from '../../../../support/loop/interruptions.ts';
 import { editSpec, deleteCluster } from '../../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
-import { sampleOf } from '../../../../support/share.ts';
+import { sampleOf } from '../../../../support/sampling.ts';
 
 const conditionsIn = async (ground: TestEnv) =>
   Object.fromEntries(((await statusIn(ground)).conditions ?? []).map(({ type, status }) => [type, status]));

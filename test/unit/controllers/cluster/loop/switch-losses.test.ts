@@ -2,12 +2,12 @@
 import { describe, expect, test } from '@jest/globals';
 import { fenceRolePrefix } from '../../../../../src/etcd/auth.ts';
 import { claimKind, podKind, serviceKind } from '../../../../../src/kube/objects.ts';
-import { deleteNamed, runReconciles, statusIn, untilReason } from '../../../../support/loop/copies.ts';
+import { deleteNamed, runReconciles, statusIn, untilReason } from '../../../../support/loop/standbys.ts';
 import { sourceLabels } from '../../../../support/fakes/switch.ts';
 import { clusterOf, deleteCluster } from '../../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { at, TestOperator, type TestEnv } from '../../../../support/loop/loop.ts';
-import { requestSwitch, sourceRef, readyStandbyTestEnv } from '../../../../support/loop/ready-copy.ts';
+import { requestSwitch, sourceRef, readyStandbyTestEnv } from '../../../../support/loop/ready-standby.ts';
 
 /** `Slow`: the feeder has the order TakeOver, and no member leads. `Promoted`: clients were let in. */
 async function switching(upTo: 'Fenced' | 'Slow' | 'Promoted') {

@@ -1,11 +1,11 @@
 // The Services and Pods of the source before a switch: the whole loop against fakes.
 import { expect, test } from '@jest/globals';
 import { serviceKind } from '../../../../../src/kube/objects.ts';
-import { statusIn } from '../../../../support/loop/copies.ts';
+import { statusIn } from '../../../../support/loop/standbys.ts';
 import { sourceLabels } from '../../../../support/fakes/switch.ts';
 import { at, TestOperator } from '../../../../support/loop/loop.ts';
 import { operationOf, OperationControllerHarness } from '../../../../support/loop/operations.ts';
-import { requestSwitch, readyStandbyTestEnv } from '../../../../support/loop/ready-copy.ts';
+import { requestSwitch, readyStandbyTestEnv } from '../../../../support/loop/ready-standby.ts';
 
 test.each([
   ['patch', 'Service'],

@@ -1,7 +1,7 @@
 // `etcd.tracing` in the whole loop against fakes.
 import { expect, test } from '@jest/globals';
 import { configMapKind, podKind, secretKind } from '../../../../../src/kube/objects.ts';
-import { rootCA } from '../../../../support/builders/company.ts';
+import { rootCA } from '../../../../support/builders/company-pki.ts';
 import { listAll, editSpec, createSettled, uidsOf } from '../../../../support/loop/lifecycle.ts';
 import { untilSettled } from '../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';

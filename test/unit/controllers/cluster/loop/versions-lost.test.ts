@@ -12,8 +12,8 @@ import {
   versionChanges,
   specVersion,
   type VersionChange,
-} from '../../../../support/loop/walks.ts';
-import { runsAllCases, sampleOf } from '../../../../support/share.ts';
+} from '../../../../support/loop/version-changes.ts';
+import { runsAllCases, sampleOf } from '../../../../support/sampling.ts';
 
 type Which = 'changed' | 'follower' | 'leader';
 const each: readonly Which[] = ['changed', 'follower', 'leader'];

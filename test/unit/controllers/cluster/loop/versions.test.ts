@@ -2,7 +2,7 @@
 // always the same. No member starts on data that it cannot read, and no write is lost.
 import { expect, test } from '@jest/globals';
 import { editSpec, identityOf } from '../../../../support/loop/lifecycle.ts';
-import { expectAnotherFinishes } from '../../../../support/loop/left.ts';
+import { expectAnotherFinishes } from '../../../../support/loop/interruptions.ts';
 import { untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 import {
@@ -12,8 +12,8 @@ import {
   versionChanges,
   specVersion,
   type VersionChange,
-} from '../../../../support/loop/walks.ts';
-import { runsAllCases } from '../../../../support/share.ts';
+} from '../../../../support/loop/version-changes.ts';
+import { runsAllCases } from '../../../../support/sampling.ts';
 
 test.each(versionChanges)('$title, without interruption', async (walk) => {
   const ground = await beginVersionChange(walk);

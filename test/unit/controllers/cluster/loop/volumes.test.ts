@@ -13,11 +13,11 @@ import {
   type ClusterIdentity,
 } from '../../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
-import { expectAnotherFinishes } from '../../../../support/loop/left.ts';
+import { expectAnotherFinishes } from '../../../../support/loop/interruptions.ts';
 import { TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 import { quotasOf, volumesOf } from '../../../../support/loop/volumes-of.ts';
 import { jsonEquals as isSame } from '../../../../support/fakes/fields.ts';
-import { runsAllCases } from '../../../../support/share.ts';
+import { runsAllCases } from '../../../../support/sampling.ts';
 import type { SpecChanges } from '../desired/example.ts';
 
 type Storage = NonNullable<SpecChanges['storage']>;

@@ -1,6 +1,6 @@
 // The note about a CheckPerformance comes before its agent, and goes after its keys.
 import { performanceCheckRule } from '../../../../../src/controllers/cluster/rules/upkeep/check.ts';
-import { withOperation } from '../../../../support/builders/full.ts';
+import { withOperation } from '../../../../support/builders/full-databases.ts';
 import { observed, withStatus, type Modifier } from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 

@@ -2,7 +2,7 @@
 import type { Latch } from '../../../../../src/controllers/cluster/observed/latch.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
 import { standbyMembersRule } from '../../../../../src/controllers/cluster/rules/standby/copy-members.ts';
-import { later, bootstrapObservations, withSource, withStandby, withState } from '../../../../support/loop/copies.ts';
+import { later, bootstrapObservations, withSource, withStandby, withState } from '../../../../support/loop/standbys.ts';
 import { observed } from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 

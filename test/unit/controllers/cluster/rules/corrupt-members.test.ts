@@ -6,7 +6,7 @@ import { learnersRule } from '../../../../../src/controllers/cluster/rules/membe
 import { scaleRule } from '../../../../../src/controllers/cluster/rules/members/scale.ts';
 import type { ReachableMemberAnswer } from '../../../../../src/controllers/cluster/assess/members.ts';
 import { replacing } from '../../../../support/builders/different-data.ts';
-import { timerRunningFor } from '../../../../support/builders/fates.ts';
+import { timerRunningFor } from '../../../../support/builders/leaving-members.ts';
 import {
   withComparedHashes,
   down,

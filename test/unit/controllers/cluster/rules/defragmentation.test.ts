@@ -6,7 +6,7 @@ import { defragmentationRule } from '../../../../../src/controllers/cluster/rule
 import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
 import { clusterConditions } from '../../../../../src/controllers/cluster/report/conditions.ts';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
-import { withOperation, filled, noSpaceAlarms } from '../../../../support/builders/full.ts';
+import { withOperation, filled, noSpaceAlarms } from '../../../../support/builders/full-databases.ts';
 import {
   down,
   latched,

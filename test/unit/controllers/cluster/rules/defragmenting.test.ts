@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
 import { defragmentingRule } from '../../../../../src/controllers/cluster/rules/safety/defragmenting.ts';
-import { whileDefragmenting } from '../../../../support/builders/full.ts';
+import { whileDefragmenting } from '../../../../support/builders/full-databases.ts';
 import {
   member,
   members,

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { planCluster, rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
 import { clusterDeletionRule } from '../../../../../src/controllers/cluster/rules/objects/deletion.ts';
 import { deleting, ourFinalizer as ours, whenDeleted, withFinalizers } from '../../../../support/builders/deletion.ts';
-import { nodeIs } from '../../../../support/builders/fates.ts';
+import { nodeIs } from '../../../../support/builders/leaving-members.ts';
 import {
   claim,
   latched,

@@ -6,7 +6,7 @@ import {
   voterOnDeletedClaim,
   leadershipMovedFrom,
   nodeIs,
-} from '../../../../support/builders/fates.ts';
+} from '../../../../support/builders/leaving-members.ts';
 import {
   claim,
   awaitingTicket,

@@ -1,7 +1,7 @@
 // When lost and dead voters leave, and in which order.
 import type { ObservedMember } from '../../../../../src/controllers/cluster/observed/member.ts';
 import { departuresRule } from '../../../../../src/controllers/cluster/rules/members/departures.ts';
-import { connectedTo, downFor, downVoter, lostVoter, nodeIs } from '../../../../support/builders/fates.ts';
+import { connectedTo, downFor, downVoter, lostVoter, nodeIs } from '../../../../support/builders/leaving-members.ts';
 import {
   exited,
   awaitingTicket,

@@ -1,7 +1,7 @@
 // The leader ends for a CheckPerformance, where that endangers nothing.
 import { faultsRule } from '../../../../../src/controllers/cluster/rules/upkeep/faults.ts';
 import type { CheckNote, Fault } from '../../../../../src/crd/schema/check.ts';
-import { withOperation } from '../../../../support/builders/full.ts';
+import { withOperation } from '../../../../support/builders/full-databases.ts';
 import {
   down,
   inMemory,

@@ -10,7 +10,7 @@ import {
   standbySpec,
   withFeederPod,
   withStandby,
-} from '../../../../support/loop/copies.ts';
+} from '../../../../support/loop/standbys.ts';
 import { observed, withSpec, withStatus } from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 import { sourceIs } from '../../../../support/builders/switching.ts';

@@ -4,7 +4,7 @@ import type { FeederErrorCause } from '../../../../../src/agent/protocol/feed-ta
 import { warningsOf } from '../../../../../src/controllers/cluster/report/warnings.ts';
 import { followingRule } from '../../../../../src/controllers/cluster/rules/standby/following.ts';
 import { rfc3339 } from '../../../../../src/values/time.ts';
-import { later, bootstrapObservations, withSource, withStandby, withState } from '../../../../support/loop/copies.ts';
+import { later, bootstrapObservations, withSource, withStandby, withState } from '../../../../support/loop/standbys.ts';
 import { observed } from '../../../../support/builders/observed.ts';
 import { testRuleTable, type RuleCase } from '../../../../support/rule-table.ts';
 

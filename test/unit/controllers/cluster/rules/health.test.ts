@@ -11,7 +11,7 @@ import {
   nodeIs,
   probing,
   timerRunningFor,
-} from '../../../../support/builders/fates.ts';
+} from '../../../../support/builders/leaving-members.ts';
 import {
   claim,
   down,

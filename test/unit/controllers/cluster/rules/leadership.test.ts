@@ -7,7 +7,7 @@ import {
   leadershipMovedFrom,
   nodeIs,
   timerRunningFor,
-} from '../../../../support/builders/fates.ts';
+} from '../../../../support/builders/leaving-members.ts';
 import {
   latched,
   learner,
@@ -21,7 +21,7 @@ import {
   withSpec,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
-import { withOperation } from '../../../../support/builders/full.ts';
+import { withOperation } from '../../../../support/builders/full-databases.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const allConnected = (...all: readonly string[]) =>

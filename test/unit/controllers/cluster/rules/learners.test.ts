@@ -17,7 +17,7 @@ import {
   voter,
   withSpec,
 } from '../../../../support/builders/observed.ts';
-import { connectedTo, timerRunningFor } from '../../../../support/builders/fates.ts';
+import { connectedTo, timerRunningFor } from '../../../../support/builders/leaving-members.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const silent = members(member('a', voter()), member('b', learner(), published(), unreachable()));

@@ -2,7 +2,7 @@
 import { leftoversRule } from '../../../../../src/controllers/cluster/rules/members/leftovers.ts';
 import type { ObservedMember } from '../../../../../src/controllers/cluster/observed/member.ts';
 import type { Latch } from '../../../../../src/controllers/cluster/observed/latch.ts';
-import { disagreeing, nodeIs } from '../../../../support/builders/fates.ts';
+import { disagreeing, nodeIs } from '../../../../support/builders/leaving-members.ts';
 import {
   claim,
   down,

@@ -1,6 +1,6 @@
 // What the operator does when etcd refuses its password.
 import { lockoutRule } from '../../../../../src/controllers/cluster/rules/quorum/lockout.ts';
-import { passwordOnly, withCertificates, withoutCertificates } from '../../../../support/builders/logins.ts';
+import { passwordOnly, withCertificates, withoutCertificates } from '../../../../support/builders/password-auth.ts';
 import {
   inMemory,
   member,

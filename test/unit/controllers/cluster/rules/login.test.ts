@@ -1,7 +1,7 @@
 // What the operator does about its own user.
 import { loginRule } from '../../../../../src/controllers/cluster/rules/members/login.ts';
 import { operatorUser } from '../../../../../src/etcd/auth.ts';
-import { passwordOnly, withCertificates, withoutCertificates } from '../../../../support/builders/logins.ts';
+import { passwordOnly, withCertificates, withoutCertificates } from '../../../../support/builders/password-auth.ts';
 import {
   latch,
   member,

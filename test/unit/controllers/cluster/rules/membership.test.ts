@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { membershipRule } from '../../../../../src/controllers/cluster/rules/members/membership.ts';
 import type { ListedMember } from '../../../../../src/controllers/cluster/observed/answer.ts';
-import { disagreeing, timerRunningFor } from '../../../../support/builders/fates.ts';
+import { disagreeing, timerRunningFor } from '../../../../support/builders/leaving-members.ts';
 import {
   member,
   members,

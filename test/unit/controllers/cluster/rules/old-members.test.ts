@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 import { restoreInPlaceRule } from '../../../../../src/controllers/cluster/rules/objects/restore-in-place.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
 import { rfc3339 } from '../../../../../src/values/time.ts';
-import { nodeIs } from '../../../../support/builders/fates.ts';
+import { nodeIs } from '../../../../support/builders/leaving-members.ts';
 import {
   bootstrapping,
   clusterID,

@@ -21,7 +21,7 @@ import {
   bootstrapStatus,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
-import { connectedTo } from '../../../../support/builders/fates.ts';
+import { connectedTo } from '../../../../support/builders/leaving-members.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const noNode: MemberModifier = (m) => {

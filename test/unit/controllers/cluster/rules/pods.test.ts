@@ -1,7 +1,7 @@
 // Pods of members that have a PVC: created, replaced, or still terminating.
 import { expect, test } from '@jest/globals';
 import { podsRule } from '../../../../../src/controllers/cluster/rules/startup/pods.ts';
-import { nodeIs } from '../../../../support/builders/fates.ts';
+import { nodeIs } from '../../../../support/builders/leaving-members.ts';
 import {
   claim,
   down,

@@ -2,7 +2,7 @@
 import { quorumRule } from '../../../../../src/controllers/cluster/rules/quorum/quorum.ts';
 import type { Restore } from '../../../../../src/crd/schema/restore.ts';
 import { rfc3339 } from '../../../../../src/values/time.ts';
-import { lostVoter } from '../../../../support/builders/fates.ts';
+import { lostVoter } from '../../../../support/builders/leaving-members.ts';
 import { fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
 import {
   claim,

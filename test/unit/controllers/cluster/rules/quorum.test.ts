@@ -22,7 +22,7 @@ import {
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
 import type { ObservedMember } from '../../../../../src/controllers/cluster/observed/member.ts';
-import { nodeIs } from '../../../../support/builders/fates.ts';
+import { nodeIs } from '../../../../support/builders/leaving-members.ts';
 import { recoverQuorumCommand, rulesNeedingQuorum } from '../../../../support/builders/quorum-lost.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 

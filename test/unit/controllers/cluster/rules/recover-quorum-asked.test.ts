@@ -5,7 +5,7 @@ import { quorumLossStatusOf } from '../../../../../src/controllers/cluster/repor
 import { recoverQuorumRule } from '../../../../../src/controllers/cluster/rules/quorum/recover-quorum.ts';
 import type { EtcdOperationSpec } from '../../../../../src/crd/schema/etcdoperation.ts';
 import { rfc3339 } from '../../../../../src/values/time.ts';
-import { lostVoter, nodeIs } from '../../../../support/builders/fates.ts';
+import { lostVoter, nodeIs } from '../../../../support/builders/leaving-members.ts';
 import { foundSnapshot } from '../../../../support/builders/from-snapshot.ts';
 import {
   clusterID,

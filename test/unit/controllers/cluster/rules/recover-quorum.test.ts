@@ -9,7 +9,7 @@ import type { EtcdOperationSpec } from '../../../../../src/crd/schema/etcdoperat
 import { quorumSize } from '../../../../../src/etcd/quorum.ts';
 import { rfc3339 } from '../../../../../src/values/time.ts';
 import { tlsSpec } from '../../../../support/loop/certificates.ts';
-import { lostVoter, nodeIs } from '../../../../support/builders/fates.ts';
+import { lostVoter, nodeIs } from '../../../../support/builders/leaving-members.ts';
 import { foundSnapshot, fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
 import {
   claim,

@@ -13,7 +13,7 @@ import {
   voter,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
-import { connectedTo, probing, timerRunningFor } from '../../../../support/builders/fates.ts';
+import { connectedTo, probing, timerRunningFor } from '../../../../support/builders/leaving-members.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
 /** Ready, and connected to these members. */

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { departureOf } from '../../../../../src/controllers/cluster/gates/leaving.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
 import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
-import { connectedTo, downFor, nodeIs } from '../../../../support/builders/fates.ts';
+import { connectedTo, downFor, nodeIs } from '../../../../support/builders/leaving-members.ts';
 import {
   down,
   member,

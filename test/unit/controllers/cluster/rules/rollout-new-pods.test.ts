@@ -2,7 +2,7 @@
 import type { V1PodDisruptionBudgetStatus } from '@kubernetes/client-node';
 import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
 import type { Raw } from '../../../../../src/kube/objects.ts';
-import { nodeIs } from '../../../../support/builders/fates.ts';
+import { nodeIs } from '../../../../support/builders/leaving-members.ts';
 import { members, observed, pod, running, withSpec, type Modifier } from '../../../../support/builders/observed.ts';
 import { upToDate, outdated, restarts, waits } from '../../../../support/builders/rollouts.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';

@@ -2,7 +2,7 @@
 import { podHashesOf } from '../../../../../src/controllers/cluster/desired/pod.ts';
 import type { ResourceFacts } from '../../../../../src/controllers/cluster/observed/resources.ts';
 import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
-import { connectedTo } from '../../../../support/builders/fates.ts';
+import { connectedTo } from '../../../../support/builders/leaving-members.ts';
 import {
   down,
   members,

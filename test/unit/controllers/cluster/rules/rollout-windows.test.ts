@@ -1,6 +1,6 @@
 // Changes wait for a maintenance window before each member. Repairs do not wait.
 import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
-import { connectedTo, timerRunningFor } from '../../../../support/builders/fates.ts';
+import { connectedTo, timerRunningFor } from '../../../../support/builders/leaving-members.ts';
 import {
   awaitingTicket,
   latched,

@@ -1,8 +1,12 @@
 // A changed spec reaches the members one at a time, and stops where it does harm.
 import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
-import { voterOnDeletedClaim, leadershipMovedFrom, timerRunningFor } from '../../../../support/builders/fates.ts';
-import { noSpaceAlarms } from '../../../../support/builders/full.ts';
+import {
+  voterOnDeletedClaim,
+  leadershipMovedFrom,
+  timerRunningFor,
+} from '../../../../support/builders/leaving-members.ts';
+import { noSpaceAlarms } from '../../../../support/builders/full-databases.ts';
 import {
   exited,
   awaitingTicket,

@@ -20,7 +20,12 @@ import {
   withStatus,
   withoutQuorum,
 } from '../../../../support/builders/observed.ts';
-import { claimOfEarlierCluster, lostVoter, nodeIs, timerRunningFor } from '../../../../support/builders/fates.ts';
+import {
+  claimOfEarlierCluster,
+  lostVoter,
+  nodeIs,
+  timerRunningFor,
+} from '../../../../support/builders/leaving-members.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const two = [member('a', voter()), member('b', voter())];

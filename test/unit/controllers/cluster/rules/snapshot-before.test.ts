@@ -3,7 +3,7 @@ import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change
 import type { VersionSnapshot } from '../../../../../src/controllers/cluster/observed/snapshots.ts';
 import type { Destination } from '../../../../../src/crd/schema/destination.ts';
 import { members, now, observed, withSpec, withStatus, type Modifier } from '../../../../support/builders/observed.ts';
-import { timerRunningFor } from '../../../../support/builders/fates.ts';
+import { timerRunningFor } from '../../../../support/builders/leaving-members.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 import { allAt, voterAt, wantsVersion } from '../../../../support/builders/versions.ts';
 

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { spaceRule } from '../../../../../src/controllers/cluster/rules/safety/space.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
-import { withOperation, filled, gibi, noSpaceAlarms } from '../../../../support/builders/full.ts';
+import { withOperation, filled, gibi, noSpaceAlarms } from '../../../../support/builders/full-databases.ts';
 import {
   down,
   learner,

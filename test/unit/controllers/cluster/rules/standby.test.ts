@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { planBackgroundAct, planCluster, rules, rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
 import { standbyRule } from '../../../../../src/controllers/cluster/rules/objects/standby.ts';
-import { bootstrapObservations, withStandby } from '../../../../support/loop/copies.ts';
+import { bootstrapObservations, withStandby } from '../../../../support/loop/standbys.ts';
 import { observed } from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
 import { storageRule } from '../../../../../src/controllers/cluster/rules/change/storage.ts';
-import { timerRunningFor } from '../../../../support/builders/fates.ts';
+import { timerRunningFor } from '../../../../support/builders/leaving-members.ts';
 import { members, nameOf, observed, pod, type MemberModifier } from '../../../../support/builders/observed.ts';
 import {
   expandingTo,

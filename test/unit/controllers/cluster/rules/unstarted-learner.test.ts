@@ -20,7 +20,7 @@ import {
   voter,
   withSpec,
 } from '../../../../support/builders/observed.ts';
-import { nodeIs, timerRunningFor } from '../../../../support/builders/fates.ts';
+import { nodeIs, timerRunningFor } from '../../../../support/builders/leaving-members.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const minutes = 60_000;

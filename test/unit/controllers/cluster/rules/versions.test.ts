@@ -12,7 +12,7 @@ import {
   unreachable,
   withStatus,
 } from '../../../../support/builders/observed.ts';
-import { timerRunningFor } from '../../../../support/builders/fates.ts';
+import { timerRunningFor } from '../../../../support/builders/leaving-members.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 import { allAt, voterAt, wantsVersion } from '../../../../support/builders/versions.ts';
 

@@ -1,0 +1,147 @@
+// Polls what a watch does not carry: leases without keys and their end, compactions, users and roles, and hashes. Each poll emits what has changed.
+import { readAuth, readAuthStatus } from '../../../etcd/auth-calls.ts';
+import type { AuthEntry } from '../../../etcd/auth.ts';
+import type { DataHash } from '../../../etcd/etcd.ts';
+import { Auth, Maintenance } from '../../../etcd/gen/rpc_pb.ts';
+import { Lease } from '../../../etcd/gen/stream_pb.ts';
+import { toEtcdError } from '../../../etcd/grpc-errors.ts';
+import { databaseReadAllowanceMs } from '../../../etcd/snapshot.ts';
+import { deepEqual } from '../../../values/same.ts';
+import { maxHashBytesOnLeader } from '../../snapshot/member.ts';
+import type { MemberConnection } from './member-connection.ts';
+import type { SourceCluster } from './source.ts';
+import type { WatchTail } from './tail.ts';
+
+/** So many polls pass between two entries that list all leases. */
+const pollsPerLeaseList = 60;
+
+/** How often users are read without AuthStatus, where no number tells a change. Reading all of them costs an entry in the raft log for each user and role. */
+const authPollWithoutStatusMs = 10_000;
+
+const authReadTimeoutMs = 30_000;
+
+export class MetadataPoller {
+  readonly #tail: WatchTail;
+  readonly #connection: MemberConnection;
+  #leasePolls = 0;
+  /** The last known compact revision. The first revision is never compacted away by itself. */
+  #compacted = 1n;
+  #auth: { readonly entries: readonly AuthEntry[]; readonly version: string | undefined } | undefined;
+  /** The log of etcd has nothing new about users up to here. */
+  #authIndex = 0n;
+  /** When all users were last read. */
+  #authReadAt = -Infinity;
+
+  constructor(tail: WatchTail) {
+    this.#tail = tail;
+    this.#connection = tail.line;
+  }
+
+  async pollLeases(): Promise<void> {
+    const tail = this.#tail;
+    const [known, since] = [[...tail.leases.keys()], tail.position.revision];
+    const listed = new Set(
+      (await this.#connection.call().sendUnary(Lease.method.leaseLeases, {})).leases.map(({ ID }) => ID),
+    );
+    const ttls = await tail.ttlsOf([...listed].filter((lease) => !tail.leases.has(lease)));
+    const isRestated = this.#leasePolls++ % pollsPerLeaseList === 0;
+    const absent = known.filter((lease) => !listed.has(lease));
+    if (ttls.size === 0 && absent.length === 0 && !isRestated) return;
+    // Then the keys of a lease that has ended are deleted, and revoking it makes no revision. Unless a client has granted the same ID again.
+    await tail.waitUntilCaughtUp();
+    const fresh = [...ttls].filter(([lease]) => !tail.leases.has(lease));
+    for (const [lease, ttl] of fresh) tail.leases.set(lease, { ttl, named: 0n });
+    tail.emitMetadata(fresh.map(([lease, ttl]) => ({ kind: 'Grant', lease, ttl })));
+    const ended = absent.filter((lease) => (tail.leases.get(lease)?.named ?? 0n) <= since);
+    for (const lease of ended) tail.leases.delete(lease);
+    tail.emitMetadata(ended.map((lease) => ({ kind: 'Revoke', lease })));
+    if (isRestated) tail.emitMetadata([{ kind: 'Leases', leases: [...tail.leases.keys()] }]);
+  }
+
+  /** Emits a new compaction. One call if nothing has changed, and otherwise a binary search. */
+  async pollCompaction(): Promise<void> {
+    if (!(await this.#connection.isCompacted(this.#compacted))) return;
+    let [low, high] = [this.#compacted, await this.#connection.call().linearizableRead()];
+    while (low < high) {
+      const middle = (low + high) / 2n;
+      if (await this.#connection.isCompacted(middle)) low = middle + 1n;
+      else high = middle;
+    }
+    await this.#tail.waitUntilCaughtUp();
+    this.#emitCompaction(low);
+  }
+
+  #emitCompaction(limit: bigint): void {
+    if (limit <= this.#compacted) return;
+    this.#compacted = limit;
+    this.#tail.emitMetadata([{ kind: 'Compaction', limit }]);
+  }
+
+  /** Emits a change of users and roles. Each request about them is an entry in the raft log, so an idle cluster gets none. `isLast`: the stream stops next. */
+  async pollAuth(isLast: boolean): Promise<void> {
+    const { raftIndex } = await this.#connection.call().status();
+    if (raftIndex <= this.#authIndex) return;
+    const version = await this.#authVersion();
+    if (version === undefined && !isLast && performance.now() - this.#authReadAt < authPollWithoutStatusMs) return;
+    const isUnchanged = version !== undefined && version === this.#auth?.version;
+    if (isUnchanged || (await this.#emitAuth(version))) this.#authIndex = raftIndex + 1n;
+  }
+
+  /** Reads all users, and emits a change. False: somebody is changing them. */
+  async #emitAuth(version: string | undefined): Promise<boolean> {
+    const entries = await this.#readStableAuth();
+    this.#authReadAt = performance.now();
+    if (entries === undefined) return false;
+    await this.#tail.waitUntilCaughtUp();
+    if (!deepEqual(entries, this.#auth?.entries)) this.#tail.emitMetadata([{ kind: 'Auth', auth: entries }]);
+    this.#auth = { entries, version };
+    return true;
+  }
+
+  async #authVersion(): Promise<string | undefined> {
+    const status = await readAuthStatus(this.#connection.call());
+    return status && `${status.enabled} ${status.authRevision}`;
+  }
+
+  /** Reads users and roles, twice if they have changed: no call reads them atomically. Undefined: somebody is changing them. */
+  async #readStableAuth(): Promise<readonly AuthEntry[] | undefined> {
+    const read = async () => {
+      const call = this.#connection.call(authReadTimeoutMs);
+      const [{ users }, { roles }] = [
+        await call.sendUnary(Auth.method.userList, {}),
+        await call.sendUnary(Auth.method.roleList, {}),
+      ];
+      return readAuth(call, { users, roles });
+    };
+    try {
+      const entries = await read();
+      return deepEqual(entries, this.#auth?.entries) || deepEqual(entries, await read()) ? entries : undefined;
+    } catch (error) {
+      if (/(?:user|role) (?:name )?not found/.test(toEtcdError('users', error).message)) return undefined;
+      throw error;
+    }
+  }
+
+  /** Emits a HashKV. A member answers no client while it reads all keys. So a follower does that, and a leader only if it is alone and small. */
+  async pollHash(source: Pick<SourceCluster, 'connectToFollower'>): Promise<void> {
+    const { leader, dbSize } = await this.#connection.call().status();
+    using follower = await source.connectToFollower(this.#connection, leader);
+    if (follower === undefined && dbSize > maxHashBytesOnLeader) return;
+    const call = (follower ?? this.#connection).call(120_000 + databaseReadAllowanceMs(Number(dbSize)));
+    await call.linearizableRead();
+    const { header, hash, compactRevision: compacted } = await call.sendUnary(Maintenance.method.hashKV, {});
+    // Etcd answers -1 if nothing was compacted.
+    const [revision, compactRevision] = [header?.revision ?? 0n, compacted < 0n ? 0n : compacted];
+    await this.#tail.waitForRevision(revision);
+    this.#emitHash({ hash, revision, compactRevision });
+  }
+
+  #emitHash(hash: DataHash): void {
+    const { revision, compactRevision } = hash;
+    this.#emitCompaction(compactRevision);
+    // A copy that has gone on cannot give the hash at a revision that it has compacted.
+    const isGone = revision === compactRevision && revision < this.#tail.position.revision;
+    if (isGone || (this.#compacted > 1n && this.#compacted > compactRevision)) return;
+    this.#tail.emitMetadata([{ kind: 'Hash', hash }]);
+  }
+}

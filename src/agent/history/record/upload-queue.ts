@@ -1,0 +1,61 @@
+// Brings segments into the store, in their order. While the store is away, they wait in memory, compressed. When that is full, the recorder
+// reads nothing more, and etcd keeps the rest.
+import { EventEmitter, once } from 'node:events';
+import type { SegmentBatch, SegmentChain } from '../chain.ts';
+import type { SegmentRun } from '../runs.ts';
+import type { RecorderErrors } from './recorder-errors.ts';
+
+/** Memory that a segment needs beside its bytes. */
+const segmentOverheadBytes = 1_000;
+
+export class UploadQueue {
+  readonly #errors: RecorderErrors;
+  readonly #maxBytes: number;
+  readonly #onStored: (run: SegmentRun) => void;
+  readonly #changes = new EventEmitter();
+  #packing: Promise<unknown> = Promise.resolve();
+  #putting: Promise<unknown> = Promise.resolve();
+  #bytes = 0;
+
+  constructor(troubles: RecorderErrors, mostBytes: number, stored: (run: SegmentRun) => void) {
+    this.#errors = troubles;
+    this.#maxBytes = mostBytes;
+    this.#onStored = stored;
+    // Each connection that has ended while it waited for room leaves a listener, until there is room.
+    this.#changes.setMaxListeners(0);
+  }
+
+  get isEmpty(): boolean {
+    return this.#bytes === 0;
+  }
+
+  add(chain: SegmentChain, batch: SegmentBatch): void {
+    this.#bytes += segmentOverheadBytes;
+    const packing = this.#packing.then(async () => {
+      const { segment, bytes } = await this.#errors.retryUntilSuccess('packing', () => chain.pack(batch));
+      this.#bytes += bytes.length;
+      // Zlib returns a part of a larger buffer.
+      return { segment, bytes: new Uint8Array(bytes) };
+    });
+    this.#packing = packing;
+    this.#putting = this.#put(chain, packing, this.#putting);
+  }
+
+  async #put(chain: SegmentChain, packing: ReturnType<SegmentChain['pack']>, earlier: Promise<unknown>): Promise<void> {
+    const [packed] = await Promise.all([packing, earlier]);
+    const run = await this.#errors.retryUntilSuccess('writing', () => chain.upload(packed));
+    this.#bytes -= segmentOverheadBytes + packed.bytes.length;
+    this.#onStored(run);
+    this.#changes.emit('stored');
+  }
+
+  async waitForCapacity(): Promise<void> {
+    await this.#packing;
+    while (this.#bytes >= this.#maxBytes) await once(this.#changes, 'stored');
+  }
+
+  /** Resolves when the store has all that was added. */
+  async drain(): Promise<void> {
+    await this.#putting;
+  }
+}

@@ -1,0 +1,85 @@
+// Learns which keys somebody has written or deleted since the preview. A deleted key has no revision that a transaction could compare.
+// Danger avoided: a client deletes a key on purpose after the preview, and the restore brings it back.
+import type { WatchResponse } from '../../etcd/gen/stream_pb.ts';
+import { AgentError } from '../failure.ts';
+import type { MemberConnection } from '../history/follow/member-connection.ts';
+import { readHistoryEntries } from '../history/reader.ts';
+import { continuousRangesOf } from '../history/continuous-ranges.ts';
+import { withIdleTimeout } from '../idle-timeout.ts';
+import type { KeySelection } from './key-range.ts';
+import type { RestoreKeysTask } from '../protocol/keys-task.ts';
+import type { HistoricalKeyStore } from './historical-keys.ts';
+import { listOwnHistory, historyCatalogOf, type KeysTools } from './own-history.ts';
+
+export interface KeyRestoreContext {
+  readonly task: RestoreKeysTask;
+  readonly tools: KeysTools;
+  readonly range: KeySelection;
+  readonly old: HistoricalKeyStore;
+  readonly line: MemberConnection;
+}
+
+const watchIdleTimeoutMs = 60_000;
+
+/** Marks the keys that were written or deleted since the preview, from a watch or from the history. */
+export class ModificationTracker {
+  readonly #context: KeyRestoreContext;
+  /** `old` knows all modifications up to this revision. */
+  #trackedRevision: bigint;
+  #watch: AsyncGenerator<WatchResponse> | undefined;
+
+  constructor(site: KeyRestoreContext, previewRevision: bigint) {
+    this.#context = site;
+    this.#trackedRevision = previewRevision;
+  }
+
+  /** Marks all keys that were modified up to this revision. Call it right after a linearizable read that had this revision. */
+  async trackUpTo(revision: bigint): Promise<void> {
+    if (revision < this.#trackedRevision)
+      throw stalePreviewError(
+        `The cluster has only revision ${revision}, and the preview had ${this.#trackedRevision}`,
+      );
+    while (this.#trackedRevision < revision) {
+      this.#watch ??= await this.#openWatch();
+      if (this.#trackedRevision < revision) this.#onWatchResponse((await this.#watch.next()).value);
+    }
+  }
+
+  /** Marks the keys of the events. The watch has all keys, so each revision has an event. */
+  #onWatchResponse({ canceled, events, fragment }: WatchResponse): void {
+    if (canceled) throw new AgentError('KeysInterrupted', 'Etcd has ended the watch of the agent.');
+    const { range, old } = this.#context;
+    for (const { kv } of events) if (kv !== undefined && range.has(kv.key)) old.markModified(kv.key);
+    if (!fragment) this.#trackedRevision = events.at(-1)?.kv?.modRevision ?? this.#trackedRevision;
+  }
+
+  async #openWatch(): Promise<AsyncGenerator<WatchResponse>> {
+    const { line } = this.#context;
+    if (await line.isCompacted(this.#trackedRevision)) await this.#readHistory();
+    if (await line.isCompacted(this.#trackedRevision))
+      throw stalePreviewError(`Neither etcd nor the history has the writes after revision ${this.#trackedRevision}`);
+    const silent = () => new AgentError('KeysInterrupted', `Etcd sent nothing for ${watchIdleTimeoutMs / 1000} s.`);
+    return withIdleTimeout(line.watch(this.#trackedRevision + 1n), watchIdleTimeoutMs, silent);
+  }
+
+  /** Reads modifications from the history instead: etcd keeps revisions for some minutes, and a person can think for longer. */
+  async #readHistory(): Promise<void> {
+    const { task, tools, range, old } = this.#context;
+    const shelf = historyCatalogOf(task, tools);
+    const own = continuousRangesOf(await listOwnHistory(shelf, task)).filter(
+      ({ part }) => part.clusterID === task.cluster.id,
+    );
+    const stretch = own.findLast(
+      ({ timeline, after }) => timeline === own.at(-1)?.timeline && after <= this.#trackedRevision,
+    );
+    if (stretch === undefined) return;
+    const reading = { stretch, after: this.#trackedRevision, identities: tools.identities };
+    for await (const entries of readHistoryEntries(shelf, { ...reading, moment: { target: 'Newest' } })) {
+      for (const { key } of entries.flatMap((entry) => range.changesIn(entry))) old.markModified(key);
+      this.#trackedRevision = entries.at(-1)?.revision ?? this.#trackedRevision;
+    }
+  }
+}
+
+const stalePreviewError = (why: string): AgentError =>
+  new AgentError('KeysHeldBack', `${why}. Delete this operation, and begin again with a new preview.`);

@@ -1,0 +1,154 @@
+// The etcd that replays a history, in the same Pod as the agent. The agent feeds it through the peer port, and asks it through the client port.
+// Danger avoided: an entry fails without a word, for example a put whose lease is unknown, and all later revisions are off by one.
+import { writeFile } from 'node:fs/promises';
+import { setTimeout as delay } from 'node:timers/promises';
+import { MemberCall } from '../../etcd/call.ts';
+import { EtcdConnection } from '../../etcd/connection.ts';
+import type { DataHash, Endpoint } from '../../etcd/etcd.ts';
+import { Maintenance, type StatusResponse } from '../../etcd/gen/rpc_pb.ts';
+import { replayURLs } from '../../etcd/replay.ts';
+import { isolatedServerName } from '../../etcd/restore.ts';
+import { blobsOf, databaseReadAllowanceMs } from '../../etcd/snapshot.ts';
+import { serverStream } from '../../etcd/wire.ts';
+import { formatBytes } from '../../values/quantity.ts';
+import { VerifyingSnapshotStream } from '../formats/check-stream.ts';
+import type { SaveCloneTools } from '../restore/clone-member.ts';
+import { AgentError } from '../failure.ts';
+import { encodeRaftRequest } from '../history/requests.ts';
+import { readClientIdentity } from '../identity.ts';
+import { retryUntilEtcdStarts } from '../restore/wait-for-etcd.ts';
+import { failIfDiskFull } from '../formats/restored-volume.ts';
+import { withIdleTimeout } from '../idle-timeout.ts';
+import { RaftFeeder } from './feeder.ts';
+
+/** The client for the temporary etcd in this Pod into which a history is replayed. */
+export class ReplayEtcd implements Disposable {
+  readonly #tools: SaveCloneTools;
+  readonly #at: Endpoint;
+  readonly #connection: EtcdConnection;
+  readonly #feeder: RaftFeeder;
+  /** The status of etcd when the last entry was applied. */
+  #status: StatusResponse | undefined;
+
+  private constructor(tools: SaveCloneTools, at: Endpoint, connection: EtcdConnection, feeder: RaftFeeder) {
+    this.#tools = tools;
+    this.#at = at;
+    this.#connection = connection;
+    this.#feeder = feeder;
+  }
+
+  /** Waits for etcd, and becomes its raft leader. `folder` has the certificate, by which etcd knows the agent as root. `size`: bytes of the database. */
+  static async open(folder: string, size: number, tools: SaveCloneTools): Promise<ReplayEtcd> {
+    const { host, stopping } = tools;
+    const identity = await readClientIdentity(folder);
+    const patienceMs = tools.patienceMs + databaseReadAllowanceMs(size);
+    const { peerURL, ownURL } = replayURLs(host);
+    const feeder = await RaftFeeder.open({ peerURLs: [peerURL], ownURLs: [ownURL], number: 0, stopping, patienceMs });
+    const at = { host, serverName: isolatedServerName, tls: folder };
+    const window = { 'grpc-node.flow_control_window': 1024 * 1024 };
+    const copy = new ReplayEtcd(tools, at, new EtcdConnection(at, identity, window), feeder);
+    try {
+      await feeder.lead();
+      await copy.#waitForApplied(await feeder.feed([]));
+      return copy;
+    } catch (error) {
+      copy[Symbol.dispose]();
+      throw error;
+    }
+  }
+
+  get revision(): bigint {
+    return this.#status?.header?.revision ?? 0n;
+  }
+
+  /** Resolves when etcd has applied the requests. Throws unless it has this revision then. */
+  async apply(requests: readonly Uint8Array[], revision: bigint): Promise<void> {
+    await this.#waitForApplied(await this.#feeder.feed(requests));
+    if (this.revision === revision) return;
+    const found = `its replay has led to revision ${this.revision} instead of ${revision}`;
+    throw new AgentError('VerificationFailed', `The history does not fit its snapshot: ${found}.`);
+  }
+
+  /** The HashKV of all keys up to this revision. */
+  async hash(revision: bigint): Promise<DataHash> {
+    // Asked for the last revision by its number, etcd refuses if that one is compacted.
+    const asked = { revision: revision === this.revision ? 0n : revision };
+    const { hash, compactRevision } = await this.#call().sendUnary(Maintenance.method.hashKV, asked);
+    return { hash, revision, compactRevision: compactRevision < 0n ? 0n : compactRevision };
+  }
+
+  /** Defragments at `most` bytes, and throws if that does not help. This etcd has no quota of its own, because it compacts later than the cluster did. */
+  async enforceSizeLimit(most: number, quota: number): Promise<void> {
+    if (this.#size < most) return;
+    await this.#defragment();
+    if (this.#size < most) return;
+    const has = `At revision ${this.revision}, the database has ${formatBytes(this.#size)}`;
+    throw new AgentError('VolumeTooSmall', `${has}, and the database quota of the member is ${formatBytes(quota)}.`);
+  }
+
+  /** Deletes all keys and defragments, to give the room back to the volume. The process cannot end before its Pod, and would keep a deleted file. */
+  async freeDiskSpace(): Promise<void> {
+    const all = { key: new Uint8Array([0]), rangeEnd: new Uint8Array([0]) };
+    await this.#waitForApplied(
+      await this.#feeder.feed([encodeRaftRequest({ txn: { success: [{ requestDeleteRange: all }] } })]),
+    );
+    await this.#waitForApplied(
+      await this.#feeder.feed([encodeRaftRequest({ compaction: { revision: this.revision } })]),
+    );
+    await this.#defragment();
+  }
+
+  /** Writes what `etcdctl snapshot save` would. That command and `snapshotOpener` need a leader that answers reads. */
+  async saveSnapshot(path: string): Promise<void> {
+    const { silenceMs } = this.#tools;
+    const stream = serverStream(this.#connection.client, Maintenance.method.snapshot, {});
+    const silent = () => new AgentError('SnapshotInterrupted', `Etcd sent nothing for ${silenceMs / 1000} s.`);
+    const checked = new VerifyingSnapshotStream(withIdleTimeout(blobsOf(stream), silenceMs, silent), 0n);
+    try {
+      await failIfDiskFull(writeFile(path, checked, { flag: 'wx', mode: 0o600 }), 'the replayed data');
+    } finally {
+      stream.cancel();
+    }
+    const { revision } = checked.database().contents;
+    if (revision !== this.revision)
+      throw new AgentError(
+        'VerificationFailed',
+        `The replayed data has revision ${revision} instead of ${this.revision}.`,
+      );
+  }
+
+  [Symbol.dispose](): void {
+    this.#feeder[Symbol.dispose]();
+    this.#connection.client.close();
+  }
+
+  get #size(): number {
+    return Number(this.#status?.dbSize ?? 0n);
+  }
+
+  #call(): MemberCall {
+    return new MemberCall(
+      this.#at,
+      this.#connection,
+      Date.now() + this.#tools.patienceMs + databaseReadAllowanceMs(this.#size),
+    );
+  }
+
+  async #waitForApplied(index: bigint): Promise<void> {
+    const { stopping } = this.#tools;
+    const ask = () => retryUntilEtcdStarts(() => this.#call().status(), this.#tools, this.#size);
+    while ((await ask()).raftAppliedIndex < index) await delay(5, undefined, { signal: stopping });
+    // In one answer, the revision can be older than the index.
+    this.#status = await ask();
+  }
+
+  async #defragment(): Promise<void> {
+    // Etcd deletes old values in the background, and no call waits for that without a write.
+    for (let before; before !== this.#status?.dbSizeInUse; await this.#waitForApplied(0n)) {
+      before = this.#status?.dbSizeInUse;
+      await delay(1_000, undefined, { signal: this.#tools.stopping });
+    }
+    await this.#call().sendUnary(Maintenance.method.defragment, {});
+    await this.#waitForApplied(0n);
+  }
+}

@@ -1,0 +1,68 @@
+// Copies the data of an old member whose cluster has lost its quorum. The old volume is mounted read-only, so that another attempt finds the same.
+// Danger avoided: etcd drops acknowledged writes if it starts alone on data whose last entries are not marked as committed.
+import { cp, mkdir, rm, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isolatedServerName, restorePaths } from '../../etcd/restore.ts';
+import { snapshotOpener } from '../../etcd/snapshot.ts';
+import { VerifyingSnapshotStream } from '../formats/check-stream.ts';
+import { AgentError } from '../failure.ts';
+import { writeTemporaryIdentity, readClientIdentity } from '../identity.ts';
+import { retryUntilEtcdStarts, type StartupWait } from './wait-for-etcd.ts';
+import { commitAllEntries, readWal } from '../formats/raft-log.ts';
+import { writeRestoreSource, answerIfAlreadyRestored, failIfDiskFull } from '../formats/restored-volume.ts';
+import { withIdleTimeout } from '../idle-timeout.ts';
+import type { AgentAnswer, CloneMemberTask, ReadLogTask, SaveCloneTask } from '../protocol/task.ts';
+
+export async function cloneMemberData(task: CloneMemberTask): Promise<AgentAnswer> {
+  const before = await answerIfAlreadyRestored(task);
+  if (before !== undefined) return before;
+  const { from, folder, copy } = task;
+  // What an earlier Pod has left is possibly cut short, or an etcd has changed it.
+  for (const left of [folder, copy]) await rm(left, { recursive: true, force: true });
+  // Fails if the volume is not mounted.
+  for (const own of [folder, copy]) await mkdir(own, { mode: 0o700 });
+  await failIfDiskFull(cp(join(from, memberDir), join(copy, memberDir), { recursive: true }), 'a copy of the old data');
+  const lastEntry = await commitAllEntries(join(copy, walDir));
+  await writeTemporaryIdentity(copy, isolatedServerName);
+  await writeRestoreSource(task, { lastEntry });
+  return { ok: true, lastEntry };
+}
+
+export const readLastLogEntry = async ({ from }: ReadLogTask): Promise<AgentAnswer> => ({
+  ok: true,
+  lastEntry: (await readWal(join(from, walDir))).last,
+});
+
+const memberDir = 'member';
+const walDir = `${memberDir}/wal`;
+
+export interface SaveCloneTools extends StartupWait {
+  /** How long etcd can be silent, in milliseconds. */
+  readonly silenceMs: number;
+  /** The address of the clone's etcd. */
+  readonly host: string;
+}
+
+/** Saves a snapshot of the cloned member. Its etcd runs alone, in the same Pod. */
+export async function saveCloneSnapshot({ folder, copy }: SaveCloneTask, tools: SaveCloneTools): Promise<AgentAnswer> {
+  const { host, silenceMs } = tools;
+  const openSnapshot = snapshotOpener(readClientIdentity);
+  const { size } = await stat(join(copy, memberDir, 'snap/db'));
+  // Etcd answers the read before the stream only when it has applied the whole log.
+  const stream = await retryUntilEtcdStarts(
+    () => openSnapshot({ host, serverName: isolatedServerName, tls: copy }),
+    tools,
+    size,
+  );
+  const silent = () => new AgentError('SnapshotInterrupted', `Etcd sent nothing for ${silenceMs / 1000} s.`);
+  const checked = new VerifyingSnapshotStream(withIdleTimeout(stream.pieces, silenceMs, silent), stream.revision);
+  try {
+    await failIfDiskFull(
+      writeFile(restorePaths(folder).snapshot, checked, { flag: 'wx', mode: 0o600 }),
+      'the snapshot',
+    );
+  } finally {
+    stream.cancel();
+  }
+  return { ok: true };
+}

@@ -1,0 +1,75 @@
+// Gives restored data its first raft index. Etcd's tool starts each log at the beginning, and src/etcd/first-index.ts says why that is too low.
+import { open, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { restoredRaftIndex } from '../../etcd/first-index.ts';
+import { restorePaths } from '../../etcd/restore.ts';
+import { leafEntries, inlineBucketPage, readBucket } from '../formats/bbolt.ts';
+import { readRootBucketPages, readNewestMeta, readPage } from '../formats/database-file.ts';
+import { updateCrc32c, decodeProtoFields, setWalSnapshotIndex, encodeProtoFields } from '../formats/raft-log.ts';
+import { listFolder } from '../formats/restored-volume.ts';
+import type { FinishRestoreTask } from '../protocol/task.ts';
+import { editBuckets, pageValue } from './edit-database.ts';
+
+/** Files in the folder of the restore, which an earlier container of the Pod leaves. */
+const indexFiles = { first: 'first-index', known: 'known-index' } as const;
+
+/** Saves the raft index that the restored data must start with. For members that start together: all need the same one. */
+export const saveFirstIndex = (folder: string, index: bigint): Promise<void> =>
+  writeFile(join(folder, indexFiles.first), String(index));
+
+/** Keeps the index of the download before a replay replaces that file. */
+export const saveSnapshotIndex = async (folder: string): Promise<void> =>
+  writeFile(join(folder, indexFiles.known), String(await readConsistentIndex(restorePaths(folder).snapshot)));
+
+/** Rewrites the raft index in the restored WAL, snap files and database. Runs after etcd's tool, while the download still exists. */
+export async function raiseRaftIndex(task: FinishRestoreTask, nowMs: number): Promise<void> {
+  const { folder } = task;
+  const index =
+    (await readIndexFile(folder, indexFiles.first)) ?? restoredRaftIndex(await highestKnownIndex(task), nowMs);
+  const member = join(restorePaths(folder).data, 'member');
+  const snap = join(member, 'snap');
+  await setWalSnapshotIndex(join(member, 'wal'), index);
+  for (const name of (await readdir(snap)).filter((each) => each.endsWith('.snap'))) {
+    const moved = name.replace(/-\w+/, `-${index.toString(16).padStart(16, '0')}`);
+    await writeFile(join(snap, moved), snapFileWithIndex(await readFile(join(snap, name)), index));
+    await rm(join(snap, name));
+  }
+  await editBuckets(join(snap, 'db'), { meta: (page) => pageValue(page, consistentIndexKey)?.writeBigUInt64BE(index) });
+  for (const note of Object.values(indexFiles)) await rm(join(folder, note), { force: true });
+}
+
+async function highestKnownIndex({ folder, replacedIndex = 0 }: FinishRestoreTask): Promise<bigint> {
+  const ofSnapshot =
+    (await readIndexFile(folder, indexFiles.known)) ?? (await readConsistentIndex(restorePaths(folder).snapshot));
+  return ofSnapshot > replacedIndex ? ofSnapshot : BigInt(replacedIndex);
+}
+
+const readIndexFile = async (folder: string, name: string): Promise<bigint | undefined> =>
+  (await listFolder(folder)).includes(name) ? BigInt(await readFile(join(folder, name), 'utf8')) : undefined;
+
+const consistentIndexKey = 'consistent_index';
+
+/** The last raft entry that a database has applied. Zero if the database names none. */
+async function readConsistentIndex(path: string): Promise<bigint> {
+  await using file = await open(path);
+  const meta = await readNewestMeta(file);
+  const buckets = (await readRootBucketPages(file, meta)).flatMap(({ bytes }) => leafEntries(bytes));
+  const [, bucket] = buckets.find(([name]) => String(name) === 'meta') ?? [];
+  if (bucket === undefined) return 0n;
+  const { root } = readBucket(bucket);
+  const page = root === 0 ? inlineBucketPage(bucket) : (await readPage(file, meta, root)).bytes;
+  return pageValue(page, consistentIndexKey)?.readBigUInt64BE() ?? 0n;
+}
+
+/** Re-encodes a .snap file with another index. The file has a checksum and a snapshot. That has data and metadata, and the metadata has the index. */
+function snapFileWithIndex(file: Uint8Array, index: bigint): Uint8Array {
+  const snapshot = decodeNestedMessage(decodeProtoFields(file)[2]);
+  const moved = encodeProtoFields({
+    ...snapshot,
+    2: encodeProtoFields({ ...decodeNestedMessage(snapshot[2]), 2: index }),
+  });
+  return encodeProtoFields({ 1: BigInt(updateCrc32c(0, moved)), 2: moved });
+}
+
+const decodeNestedMessage = (field: bigint | Uint8Array | undefined) =>
+  field instanceof Uint8Array ? decodeProtoFields(field) : {};

@@ -1,0 +1,182 @@
+// The feeder of a standby: what it is doing, and which orders it accepts. It remembers nothing over a restart, because the operator repeats its order.
+// Danger avoided: an order that arrives late fences the source after the switch was taken back, or drops a newer standby.
+// Why like this: docs/decisions/0036-the-feeder-obeys-orders.md
+import { randomUUID } from 'node:crypto';
+import { parseTimeMs } from '../../values/time.ts';
+import { withoutUndefined } from '../../values/without-undefined.ts';
+import { endAttemptFences } from './attempt-fence.ts';
+import { BaseSnapshotter, type TakenBase } from './base.ts';
+import { StandbySession } from './session.ts';
+import type { AddressedOrder, StandbyTarget, FeederState, FeederOrder } from '../protocol/feed-task.ts';
+import { SourceMonitor } from './source-monitor.ts';
+import { SwitchAttempt, type SwitchTools } from './switch.ts';
+import type { FeederContext } from './tools.ts';
+import {
+  incomparableHistoryError,
+  HaltError,
+  isWrongSourceHalt,
+  toReportedError,
+  RetryableError,
+  type FeederError,
+} from './errors.ts';
+import { Mutex } from './waiting.ts';
+
+const orderResponseTimeoutMs = 2_000;
+
+/** The timeout of the order EndFence: longer than a failed call and a new connection. */
+const endFenceTimeoutMs = 10_000;
+
+const orderAgeMs = ({ stateTime }: AddressedOrder): number =>
+  stateTime === undefined ? 0 : Math.max(0, Date.now() - parseTimeMs(stateTime));
+
+type SwitchOrder = Extract<FeederOrder, { readonly operation: string }>;
+
+/** Executes the operator's orders, and reports the state of base, replication and switch. */
+export class FeederService implements Disposable {
+  readonly #runID = randomUUID();
+  readonly #tools: SwitchTools;
+  readonly #monitor: SourceMonitor;
+  /** Bases that another one has replaced, and operations that were taken back. */
+  readonly #retired = new Set<string>();
+  #base: BaseSnapshotter | undefined;
+  #session: StandbySession | undefined;
+  #switch: SwitchAttempt | undefined;
+
+  constructor(tools: FeederContext, stopping: AbortSignal) {
+    this.#monitor = new SourceMonitor(tools, {
+      following: () =>
+        this.#session?.replicator?.hasBegun === true && !this.#isSwitching ? this.#session.copy : undefined,
+      isSwitching: () => this.#isSwitching,
+    });
+    this.#tools = { ...tools, atFence: new Mutex(), look: () => this.#monitor.poll(), stopping };
+    void this.#monitor.run(stopping);
+  }
+
+  /** The base snapshot that the restore Pods can fetch. */
+  get takenBase(): TakenBase | undefined {
+    return (this.#base ?? this.#session?.base)?.taken;
+  }
+
+  get state(): FeederState {
+    const problem = this.#problem;
+    return withoutUndefined<FeederState>({
+      number: this.#tools.task.number,
+      run: this.#runID,
+      time: new Date().toISOString(),
+      ...this.#monitor.state(this.#session?.copy.base),
+      base: (this.#base ?? this.#session?.base)?.state,
+      copy: this.#session?.state,
+      ...(problem instanceof HaltError ? { halt: toReportedError(problem) } : {}),
+      ...(problem instanceof RetryableError ? { trouble: toReportedError(problem) } : {}),
+      switch: this.#switch?.state,
+    });
+  }
+
+  async handleOrder(order: AddressedOrder): Promise<FeederState> {
+    const refused = order.run === this.#runID ? this.#refusalOf(order) : 'OtherRun';
+    if (refused !== undefined) return { ...this.state, refused };
+    if (order.kind === 'Begin') this.#begin(order);
+    else if (order.kind === 'Follow') this.#follow(order.copy);
+    else if (order.kind === 'EndFence') await this.#endFence(order);
+    else await this.#handleSwitchOrder(order, orderAgeMs(order));
+    return this.state;
+  }
+
+  [Symbol.dispose](): void {
+    this.#disposeBaseAndSession();
+  }
+
+  get #isSwitching(): boolean {
+    return this.#switch !== undefined && this.#switch.phase !== 'TakenBack';
+  }
+
+  get #problem(): FeederError | undefined {
+    // The source is meant to go away now.
+    if (this.#switch?.phase === 'TakenOver') return undefined;
+    const [ofSource, own] = [this.#monitor.problem, (this.#base ?? this.#session)?.problem];
+    if (!(own instanceof HaltError) || isWrongSourceHalt(ofSource)) return ofSource ?? own;
+    if (own.why !== 'Compacted' || !this.#tools.source.isInDoubt) return own;
+    return incomparableHistoryError();
+  }
+
+  #refusalOf(order: FeederOrder): FeederState['refused'] {
+    const running = this.#switch;
+    const isOwn = 'operation' in order && order.operation === running?.operation;
+    if (running?.isPastPointOfNoReturn === true) return order.kind === 'TakeOver' && isOwn ? undefined : 'TakingOver';
+    return 'operation' in order ? this.#refusalInSwitch(order, isOwn) : this.#refusalOfOther(order);
+  }
+
+  #refusalInSwitch(order: SwitchOrder, isOwn: boolean): FeederState['refused'] {
+    // A late TakeBack must not end the fence of a later switch.
+    if (this.#retired.has(order.operation)) return order.kind === 'TakeBack' && isOwn ? undefined : 'TakenBack';
+    if (order.kind === 'TakeBack') return undefined;
+    if (this.#retired.has(order.copy.base)) return 'OldBase';
+    return this.#isSwitching && !isOwn ? 'Fenced' : undefined;
+  }
+
+  #refusalOfOther(order: Exclude<FeederOrder, SwitchOrder>): FeederState['refused'] {
+    if (order.kind !== 'Follow') return this.#isSwitching ? 'Fenced' : undefined;
+    if (this.#retired.has(order.copy.base)) return 'OldBase';
+    return this.#isSwitching && order.copy.base !== this.#session?.copy.base ? 'Fenced' : undefined;
+  }
+
+  #begin({ instead, origin }: Extract<FeederOrder, { readonly kind: 'Begin' }>): void {
+    const held = this.#session?.copy.base ?? this.#base?.taken?.base.id;
+    // Without an origin, a person has decided for the source as it is now.
+    const isDecided = origin === undefined && this.#problem instanceof HaltError;
+    const isBusy = held === undefined ? this.#base !== undefined && !isDecided : held !== instead;
+    if (isBusy) return;
+    if (instead !== undefined) this.#retired.add(instead);
+    this.#disposeBaseAndSession();
+    this.#tools.source.setExpectedPosition(origin);
+    this.#monitor.reset();
+    this.#base = new BaseSnapshotter(this.#tools, origin);
+  }
+
+  #follow(copy: StandbyTarget): StandbySession {
+    const { source } = this.#tools;
+    if (this.#session?.copy.base === copy.base) return this.#session;
+    const base = this.#base?.taken?.base.id === copy.base ? this.#base : undefined;
+    if (base === undefined) {
+      this.#disposeBaseAndSession();
+      source.setExpectedPosition(copy.origin);
+      this.#monitor.reset();
+    }
+    this.#base = undefined;
+    this.#session = new StandbySession(copy, this.#tools, base);
+    return this.#session;
+  }
+
+  /** Executes the order EndFence. An error is the answer to the order. */
+  async #endFence({ clusterID, alarms }: Extract<FeederOrder, { readonly kind: 'EndFence' }>): Promise<void> {
+    await endAttemptFences(this.#tools, clusterID, alarms, AbortSignal.timeout(endFenceTimeoutMs));
+    await this.#tools.source.withConnection((line) => this.#tools.users.fingerprint(line, true));
+    await this.#monitor.poll();
+  }
+
+  async #handleSwitchOrder(order: SwitchOrder, ageMs: number): Promise<void> {
+    const { operation, clusterID } = order;
+    const copying = this.#retired.has(order.copy.base) ? undefined : this.#follow(order.copy);
+    this.#tools.source.rememberAddresses(order.answered ?? []);
+    if (this.#switch !== undefined && this.#switch.operation !== operation) {
+      this.#retired.add(this.#switch.operation);
+      this.#switch.end();
+      this.#switch = undefined;
+    }
+    const running = (this.#switch ??= new SwitchAttempt(operation, clusterID, this.#tools));
+    if (order.kind === 'TakeBack' || copying === undefined) {
+      this.#retired.add(operation);
+      running.takeBack();
+    } else if (order.kind === 'Fence') running.fence(copying, ageMs);
+    else running.takeOver(copying, BigInt(order.revision));
+    const isDone = () => !['Fencing', 'TakingOver', 'TakingBack'].includes(running.state.phase);
+    // After the timeout, the answer has the phase and the last failure.
+    await this.#tools.bell.waitUntil(isDone, AbortSignal.timeout(orderResponseTimeoutMs)).catch(() => undefined);
+  }
+
+  #disposeBaseAndSession(): void {
+    this.#base?.[Symbol.dispose]();
+    this.#session?.[Symbol.dispose]();
+    [this.#base, this.#session] = [undefined, undefined];
+  }
+}

@@ -1,0 +1,313 @@
+// Replicates the changes of the source to the members, keeps their users and passwords up to date, and compares both sides. It ends with the first error that
+// the standby cannot go on from.
+import { setTimeout as delay } from 'node:timers/promises';
+import { Lease } from '../../etcd/gen/stream_pb.ts';
+import { isVersionAtLeast } from '../../etcd/versions.ts';
+import { isNeededAtRevision, type HistoryEntryContent } from '../history/entry.ts';
+import type { StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
+import { encodeRaftRequest, RaftRequestBuilder } from '../history/requests.ts';
+import { Defragmenter } from './defragmenter.ts';
+import type { StandbyTarget } from '../protocol/feed-task.ts';
+import { assertUserChangeAuthorized } from './fence-rights.ts';
+import { hashAtRevision, compareKeyspaceHashes, type KeyspaceHash } from './hash.ts';
+import type { StandbyMembers } from './members.ts';
+import type { SourceWatch } from './source-watch.ts';
+import type { SourceConnection } from './source-connection.ts';
+import type { FeederContext } from './tools.ts';
+import {
+  incomparableHistoryError,
+  HaltError,
+  isWrongSourceHalt,
+  toSourceError,
+  RetryableError,
+  type FeederError,
+} from './errors.ts';
+import { changedPasswords, isAuthEnabledIn, userChangeRequests, type AuthData } from './users.ts';
+import { abortableSleep, Mutex } from './waiting.ts';
+
+/** How long entries are collected before they are sent. Each message costs each member a write to its disk. */
+const batchDelayMs = 20;
+
+const userSyncIntervalMs = 1_000;
+const spaceCheckIntervalMs = 1_000;
+const compareIntervalMs = 600_000;
+
+/**
+ * The largest database that is hashed again behind the fence, where the source accepts no writes. A hash takes about 3 s for each GB in memory, and far longer
+ * from the disk.
+ */
+const maxHashBytesWhileFenced = 16n << 20n;
+
+export interface ReplicatorInputs {
+  readonly copy: StandbyTarget;
+  readonly members: StandbyMembers;
+  readonly reading: SourceWatch;
+  /** The leases and users of the members, at the beginning. */
+  readonly holdings: StoredLeasesAndAuth;
+}
+
+export class Replicator {
+  /** The members were compared, and get entries. */
+  hasBegun = false;
+  hasUsers = false;
+  /** The standby has all writes that the source had acknowledged before this time, in milliseconds since the epoch. */
+  completeTime: number | undefined;
+  compared: { readonly revision: bigint; readonly time: number } | undefined;
+  readonly #inputs: ReplicatorInputs;
+  readonly #defragmenter: Defragmenter;
+  readonly #tools: FeederContext;
+  readonly #requests: RaftRequestBuilder;
+  readonly #mutexes = { members: new Mutex(), users: new Mutex(), hashes: new Mutex() };
+  readonly #problems = new Map<unknown, FeederError>();
+  #users: AuthData;
+  /** What `#users` was last found equal to. */
+  #syncedUsers: AuthData | undefined;
+  /** Until it is aborted, a switch runs. `isSealed`: the standby has all, and an entry that is still on its way is older than that. */
+  #switch: { readonly signal: AbortSignal; isSealed: boolean } | undefined;
+
+  constructor(fed: ReplicatorInputs, tools: FeederContext) {
+    this.#inputs = fed;
+    this.#tools = tools;
+    this.#requests = new RaftRequestBuilder(fed.holdings);
+    this.#users = fed.holdings;
+    this.#defragmenter = new Defragmenter(fed.members, tools.source, this.#mutexes.members);
+  }
+
+  get problem(): FeederError | undefined {
+    return [...this.#problems.values()][0] ?? this.#inputs.reading.problem;
+  }
+
+  get defragmentationFailure(): string | undefined {
+    return this.#defragmenter.failure;
+  }
+
+  get revision(): bigint {
+    return this.#inputs.members.revision ?? 0n;
+  }
+
+  /** Compares hashes before the first entry. Members of different snapshots can have equal logs, and a source can have got another history. */
+  async begin(signal: AbortSignal): Promise<void> {
+    await this.#retryUntilSuccess(() => this.compareHashes(), signal);
+    if (this.compared === undefined && this.#tools.source.isInDoubt) throw incomparableHistoryError();
+    this.hasBegun = true;
+    this.#tools.bell.notify();
+  }
+
+  /** Replicates, and periodically syncs users, compares and defragments. Ends only with an error. */
+  async run(signal: AbortSignal): Promise<void> {
+    const repeat = async (work: () => Promise<unknown>, pauseMs: (tookMs: number) => number, first = 0) => {
+      for (let next = first; ;) {
+        await abortableSleep(next, signal);
+        const start = performance.now();
+        await this.#retryUntilSuccess(work, signal);
+        next = pauseMs(Math.min(performance.now() - start, 60_000));
+      }
+    };
+    // A hash reads all keys, and new passwords need a snapshot. So both keep the source busy for a small part of the time.
+    const untilHash = (tookMs: number) =>
+      this.compared === undefined ? userSyncIntervalMs + 5 * tookMs : compareIntervalMs + 100 * tookMs;
+    await Promise.race([
+      this.#applySpooledEntries(signal),
+      repeat(
+        () => this.syncUsers('Routine'),
+        (tookMs) => userSyncIntervalMs + tookMs,
+      ),
+      repeat(() => this.compareHashes(), untilHash, untilHash(0)),
+      repeat(
+        () => this.#mutexes.hashes.runExclusive(() => this.#defragmenter.defragmentIfNeeded()),
+        () => spaceCheckIntervalMs,
+      ),
+    ]);
+  }
+
+  /** Suspends background work that would prolong the outage, until the signal. */
+  enterSwitch(signal: AbortSignal): void {
+    if (this.#switch?.signal !== signal) this.#switch = { signal, isSealed: false };
+  }
+
+  /** Resolves when what had begun in the background is done. */
+  async waitForBackgroundWork(): Promise<void> {
+    await Promise.all(
+      [this.#mutexes.users, this.#mutexes.hashes].map((turns) => turns.runExclusive(() => Promise.resolve())),
+    );
+  }
+
+  /** For a source that accepts no writes. Resolves when the standby has this revision, and exactly the leases of the source. */
+  async syncToFinalRevision(revision: bigint, signal: AbortSignal): Promise<void> {
+    const { source } = this.#tools;
+    const running = this.#switch;
+    await this.#waitForRevision(revision, signal);
+    await this.#mutexes.members.runExclusive(async () => {
+      const contents = await source.withConnection((line) => this.#leasesAt(line));
+      const at = { revision, time: 0 };
+      await this.#inputs.members.apply(
+        contents.flatMap((content) => this.#requests.requestsFor({ ...content, ...at })),
+      );
+      if (running !== undefined) running.isSealed = true;
+    });
+  }
+
+  /** For a source that has gone. Resolves when the standby has each write that the feeder has received. */
+  async flush(signal: AbortSignal): Promise<void> {
+    const { lastRevision: heard } = this.#inputs.reading;
+    if (heard > this.revision) await this.#waitForRevision(heard, signal);
+  }
+
+  /** Resolves to whether all members have the hash of the source. Throws a `HaltError` if they differ. False: compactions were in the way. */
+  compareHashes(): Promise<boolean> {
+    return this.#mutexes.hashes.runExclusive(async () => {
+      // While etcd deletes old values in the background, some can still count.
+      for (let left = 3; ; left -= 1) {
+        const { revision } = this;
+        const [own, theirs] = await this.#hashes(revision);
+        const verdict = compareKeyspaceHashes([...own, theirs]);
+        if (verdict === 'Equal') {
+          this.compared = { revision, time: Date.now() };
+          this.#tools.source.isInDoubt = false;
+          return true;
+        }
+        if (verdict === 'Unknown' && compareKeyspaceHashes(own) !== 'Different') return false;
+        if (left === 0) throw hashMismatchError(own, revision);
+        await delay(100);
+      }
+    });
+  }
+
+  /** The final comparison, behind the fence. For much data, the last equal hash counts: each member has confirmed each revision since. */
+  async compareWhileFenced(): Promise<boolean> {
+    const { dbSizeInUse } = await this.#tools.source.withConnection((line) => line.call().status());
+    return (dbSizeInUse > maxHashBytesWhileFenced && this.compared !== undefined) || this.compareHashes();
+  }
+
+  /**
+   * Gives the members the users, roles and passwords of the source. Only `Routine` can miss a recent change. Behind the fence, that change would be refused.
+   */
+  syncUsers(occasion: 'Routine' | 'BeforeFence' | 'BehindFence'): Promise<void> {
+    const { users } = this.#tools;
+    const isFenced = occasion === 'BehindFence';
+    return this.#mutexes.users.runExclusive(async () => {
+      const known = await users.cachedIfCurrent(occasion !== 'Routine');
+      this.hasUsers = known !== undefined && known === this.#syncedUsers;
+      if (this.hasUsers) return;
+      const wanted = known ?? (await users.readFromSnapshot(isFenced));
+      if (userChangeRequests(this.#users, wanted).length > 0) await this.#applyUserChanges(wanted, isFenced);
+      [this.#syncedUsers, this.hasUsers] = [wanted, true];
+    });
+  }
+
+  get #isSwitching(): boolean {
+    return this.#switch?.signal.aborted === false;
+  }
+
+  #waitForRevision(revision: bigint, signal: AbortSignal): Promise<void> {
+    if (this.#switch !== undefined) this.#switch.isSealed = false;
+    this.#tools.bell.notify();
+    return this.#tools.bell.waitUntil(() => this.revision >= revision, signal);
+  }
+
+  async #applySpooledEntries(signal: AbortSignal): Promise<void> {
+    const { members, reading } = this.#inputs;
+    const { spool } = reading;
+    const { bell } = this.#tools;
+    const isOpen = () => !(this.#isSwitching && this.#switch?.isSealed === true);
+    const next = async (): Promise<void> => {
+      if (!isOpen()) return;
+      const batch = spool.take();
+      if (batch === undefined) throw reading.end;
+      bell.notify();
+      const entries = batch.entries.filter((entry) => isNeededAtRevision(entry, this.revision));
+      await members.apply(
+        entries.flatMap((entry) => this.#requests.requestsFor(entry)),
+        entries.at(-1)?.revision,
+      );
+      this.completeTime = batch.completeTime ?? this.completeTime;
+    };
+    const hasWork = () => isOpen() && (spool.batchCount > 0 || reading.end !== undefined);
+    for (;;) {
+      await bell.waitUntil(() => hasWork() || members.fatalError !== undefined, signal);
+      if (members.fatalError !== undefined) throw members.fatalError;
+      if (!this.#isSwitching && spool.batchCount === 1) await abortableSleep(batchDelayMs, signal);
+      signal.throwIfAborted();
+      await this.#mutexes.members.runExclusive(next);
+    }
+  }
+
+  /** Repeats the work until it succeeds, but not during a switch. */
+  async #retryUntilSuccess(work: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
+    for (let pauseMs = 250; ; await abortableSleep((pauseMs = Math.min(2 * pauseMs, 4_000)), signal)) {
+      await this.#tools.bell.waitUntil(() => !this.#isSwitching, signal);
+      try {
+        await work();
+        return void this.#problems.delete(work);
+      } catch (error) {
+        if (!(error instanceof RetryableError) && !isWrongSourceHalt(error)) throw error;
+        this.#problems.set(work, error);
+      }
+    }
+  }
+
+  /** The hashes of the members and of the source. The members first get the compaction that the source has done. */
+  async #hashes(revision: bigint): Promise<readonly [readonly (KeyspaceHash | undefined)[], KeyspaceHash | undefined]> {
+    const { members } = this.#inputs;
+    const [own, theirs] = await Promise.all([members.hashes(revision), this.#hashOfSource(revision)]);
+    if (
+      theirs === undefined ||
+      !own.some((each) => each !== undefined && each.compactRevision < theirs.compactRevision)
+    )
+      return [own, theirs];
+    const compaction = encodeRaftRequest({ compaction: { revision: theirs.compactRevision } });
+    await this.#mutexes.members.runExclusive(() => members.apply([compaction]));
+    return [await members.hashes(revision), theirs];
+  }
+
+  async #hashOfSource(revision: bigint): Promise<KeyspaceHash | undefined> {
+    const { source } = this.#tools;
+    const at = async (line: SourceConnection) => (await line.call().linearizableRead(), hashAtRevision(line, revision));
+    if (this.#isSwitching) return source.withConnection(at);
+    using line = await source.connectToFollower();
+    return await at(line).catch((error: unknown) => Promise.reject(toSourceError(error)));
+  }
+
+  /** The entries that give the standby the source's current leases. The stream reports a lease without keys, and the end of a lease, up to a second late. */
+  async #leasesAt(line: SourceConnection): Promise<readonly HistoryEntryContent[]> {
+    await line.call().linearizableRead();
+    const leases = (await line.call().sendUnary(Lease.method.leaseLeases, {})).leases.map(({ ID }) => ID);
+    const grant = async (lease: bigint): Promise<HistoryEntryContent> => {
+      const { grantedTTL: ttl } = await line.call().sendUnary(Lease.method.leaseTimeToLive, { ID: lease });
+      return { kind: 'Grant', lease, ttl };
+    };
+    const grants = await Promise.all(leases.filter((lease) => !this.#requests.hasLease(lease)).map(grant));
+    // Otherwise the standby would delete the keys of a lease by itself.
+    if ((await line.call().linearizableRead()) !== this.revision)
+      throw new RetryableError('SourceRefused', 'The source accepts writes.');
+    return [...grants, { kind: 'Leases', leases }];
+  }
+
+  async #applyUserChanges(wanted: AuthData, isFenced: boolean): Promise<void> {
+    const { copy, members } = this.#inputs;
+    await assertUserChangeAuthorized(this.#tools.source, this.#users, wanted, isFenced);
+    if (isAuthEnabledIn(wanted) && !copy.members.every(({ clientURL }) => clientURL.startsWith('https:')))
+      throw new RetryableError(
+        'CopyNeedsTLS',
+        'The source has turned authentication on. The copy needs `tls.client.mode` Allow or Require for that.',
+      );
+    if (
+      changedPasswords(this.#users, wanted).length > 0 &&
+      !members.versions.every((each) => isVersionAtLeast(each, '3.5.0'))
+    )
+      throw new HaltError(
+        'PasswordChanged',
+        'The source has a new password, which members with etcd 3.4 get only with a new snapshot.',
+      );
+    await this.#mutexes.members.runExclusive(() => members.apply(userChangeRequests(this.#users, wanted)));
+    // An entry about users fails silently.
+    this.#users = await members.readLeasesAndAuth();
+    if (userChangeRequests(this.#users, wanted).length > 0)
+      throw new HaltError('CopyDiffers', 'The members have not accepted a change of users and roles.');
+  }
+}
+
+const hashMismatchError = (own: readonly (KeyspaceHash | undefined)[], revision: bigint): HaltError =>
+  compareKeyspaceHashes(own) === 'Different'
+    ? new HaltError('CopyDiffers', `At revision ${revision}, the members of the copy have different data.`)
+    : new HaltError('OtherHistory', `At revision ${revision}, the source has other data than all members of the copy.`);

@@ -1,0 +1,300 @@
+// The source of a standby, by the URLs in the spec. Each connection leads to a voter that has a leader, and that continues what was seen before.
+// Danger avoided: the standby follows another cluster, or one that went back in time, and loses data that only the standby has.
+import { setTimeout as delay } from 'node:timers/promises';
+import { EtcdError } from '../../errors.ts';
+import { fromHex, toHex } from '../../etcd/endpoint.ts';
+import { AuthSession } from '../../etcd/login.ts';
+import { isVersionAtLeast } from '../../etcd/versions.ts';
+import { resolveAddresses, parseClientURL, addressKey, diagnoseConnection, type ClientAddress } from './address.ts';
+import type { SourceEndpoint, FeedTask, SourcePosition } from '../protocol/feed-task.ts';
+import { SourceConnection } from './source-connection.ts';
+import { readSourceIdentity, readSourceCredentials } from './source-secrets.ts';
+import { endpointsField, HaltError, toSourceError, RetryableError, type FeederError } from './errors.ts';
+
+/** The delay before the next address is tried, in parallel to the earlier ones. A lost node answers nothing. */
+const connectStaggerMs = 200;
+
+/** How long an address is still tried after its last answer. A Service drops members that are not ready, as those behind a fence are. */
+const addressRetentionMs = 600_000;
+
+export interface ConnectOptions {
+  /** Accepts also a source with a lower revision or term. */
+  readonly ofAnyPast?: true;
+  readonly notLeader?: true;
+}
+
+interface EndpointSurvey {
+  /** Undefined until it is known which cluster is meant. After a takeover, the URLs can lead to the standby. */
+  readonly answering: readonly SourceEndpoint[] | undefined;
+  /** How many cluster IDs the URLs of the spec lead to. */
+  readonly clusters: number;
+}
+
+interface ResolvedAddresses {
+  readonly addresses: readonly ClientAddress[];
+  readonly problems: FeederError[];
+}
+
+/** Connects to the source of a standby, and checks that it is the same cluster and has not gone back in time. */
+export class SourceClient {
+  /** The source has had less than before, or other data. Until a hash is equal again, a new base could replace the last good data. */
+  isInDoubt = false;
+  /** The URLs have no https, so a password goes in plain text. */
+  readonly isPlain: boolean;
+  readonly #settings: FeedTask['source'];
+  readonly #root: string;
+  readonly #session = new AuthSession();
+  readonly #seen = new Map<string, { readonly address: ClientAddress; readonly time: number }>();
+  /** The most that is known of the source. Undefined: any cluster will do. */
+  #origin: SourcePosition | undefined;
+  /** The connection for `withConnection`. Undefined after a failure. */
+  #sharedConnection: Promise<SourceConnection> | undefined;
+  /** The last connection of `withConnection`. It stays open until another one works: behind the fence, a health check can turn new connections away. */
+  #lastConnection: SourceConnection | undefined;
+
+  /** `root`: has the mounted folders. */
+  constructor(given: FeedTask['source'], root: string) {
+    this.#settings = given;
+    this.#root = root;
+    this.isPlain = !given.urls.some((url) => /^https:/i.test(url));
+  }
+
+  setExpectedPosition(origin: SourcePosition | undefined): void {
+    this.#origin = origin;
+    this.isInDoubt = false;
+    this.#sharedConnection = undefined;
+  }
+
+  /** Adds addresses at which the source has answered. */
+  rememberAddresses(places: readonly Pick<SourceEndpoint, 'address' | 'url'>[]): void {
+    for (const { address: host, url } of places) {
+      const address = { ...parseClientURL(url), host };
+      if (!this.#seen.has(addressKey(address)))
+        this.#seen.set(addressKey(address), { address, time: performance.now() });
+    }
+  }
+
+  /** Raises the known revision and term of the source to those that were seen. */
+  advancePosition(seen: SourcePosition): void {
+    const known = this.#origin;
+    if (known?.clusterID !== seen.clusterID) return;
+    const more = (name: 'revision' | 'term') => (BigInt(seen[name]) > BigInt(known[name]) ? seen : known)[name];
+    this.#origin = { clusterID: known.clusterID, revision: more('revision'), term: more('term') };
+  }
+
+  /** Runs short calls on a shared connection that stays open. Throws a `FeederError`. */
+  async withConnection<T>(calls: (line: SourceConnection) => Promise<T>): Promise<T> {
+    const standing = (this.#sharedConnection ??= this.#reconnect());
+    try {
+      return await calls(await standing);
+    } catch (error) {
+      if (standing === this.#sharedConnection) this.#sharedConnection = undefined;
+      throw toSourceError(error);
+    }
+  }
+
+  /** Opens a new connection, which the caller owns. Throws a `FeederError`. */
+  async connect(wish: ConnectOptions = {}): Promise<SourceConnection> {
+    const { addresses: usable, problems } = await this.#usableAddresses();
+    const { promise: found, resolve } = Promise.withResolvers<SourceConnection | undefined>();
+    let first: SourceConnection | undefined;
+    const attempt = async (address: ClientAddress): Promise<void> => {
+      try {
+        const line = await this.#openAndCheck(address, wish);
+        if (first === undefined) resolve((first = line));
+        else line[Symbol.dispose]();
+      } catch (error) {
+        problems.push(toSourceError(error));
+      }
+    };
+    const attempts: Promise<void>[] = [];
+    for (const address of usable) {
+      if (first !== undefined) break;
+      attempts.push(attempt(address));
+      await Promise.race([attempts.at(-1), found, delay(connectStaggerMs)]);
+    }
+    await Promise.race([found, Promise.all(attempts)]);
+    if (first === undefined) throw mostSpecificError(problems);
+    return first;
+  }
+
+  /** Connects to a raft follower if there is one. For a hash, during which a member answers no client. */
+  connectToFollower(): Promise<SourceConnection> {
+    // Without a follower, the leader will do. The error of that attempt counts.
+    return this.connect({ notLeader: true }).catch(() => this.connect());
+  }
+
+  /** One connection to each voter that answers. */
+  async connectToEach(): Promise<readonly SourceConnection[]> {
+    const { addresses } = await this.#usableAddresses();
+    // A member that is down serves no client, so it stands in the way of no switch.
+    const lines = (await Promise.all(addresses.map((each) => this.#openAndCheck(each, {}).catch(() => [])))).flat();
+    const distinct = [...new Map(lines.map((line) => [line.memberID, line])).values()];
+    for (const line of lines) if (!distinct.includes(line)) line[Symbol.dispose]();
+    return distinct;
+  }
+
+  /** Whether the password in the Secret works now. */
+  async acceptsPassword(): Promise<boolean> {
+    // The caller reports the refusal of the members, and the next poll reports that of the source.
+    using line = await new SourceClient(this.#settings, this.#root).connect().catch(() => undefined);
+    return line?.connection.visit.token !== undefined;
+  }
+
+  /**
+   * Finds out which cluster answers at each known address. Sends no password. Also asks over the shared connection. `ofMembers`: the client URLs of the
+   * members.
+   */
+  async survey(ofMembers: readonly string[]): Promise<EndpointSurvey> {
+    const meant = this.#origin?.clusterID;
+    const [given, listed] = await Promise.all([this.#resolve(this.#settings.urls), this.#resolve(ofMembers)]);
+    // Their certificates can have only the name of the Service.
+    const serverName = given.addresses.find(({ isSecure }) => isSecure)?.serverName;
+    const others = listed.addresses.map((each) => ({ ...each, otherName: serverName }));
+    const all = new Map([...others, ...this.#remembered(), ...given.addresses].map((each) => [addressKey(each), each]));
+    const [held, ...glanced] = await Promise.all([
+      this.#heldIfAnswering(),
+      ...[...all.values()].map((each) => this.#probe(each)),
+    ]);
+    const lines = glanced.flat();
+    const keys = new Set(given.addresses.map(addressKey));
+    const ids = new Set(
+      lines.filter(({ address }) => keys.has(addressKey(address))).map((each) => toHex(each.clusterID)),
+    );
+    const meantLines = [...held, ...lines].filter(({ clusterID }) => toHex(clusterID) === meant);
+    const own = [...new Map(meantLines.map((line) => [addressKey(line.address), line])).values()];
+    for (const { address } of own) this.#seen.set(addressKey(address), { address, time: performance.now() });
+    const answering = own.map(({ address, memberID }) => ({
+      address: address.host,
+      url: address.url,
+      memberID: toHex(memberID),
+    }));
+    const isMeant = meant !== undefined && meant === this.#origin?.clusterID;
+    return { answering: isMeant ? answering : undefined, clusters: ids.size };
+  }
+
+  /** The source's revision and term, by a linearizable read. Throws a `HaltError` if they are lower than before. */
+  async checkPosition(line: SourceConnection): Promise<SourcePosition> {
+    const known = this.#origin;
+    const revision = await line.call().linearizableRead();
+    const { raftTerm } = await line.call().status();
+    const seen = { clusterID: toHex(line.clusterID), revision: String(revision), term: String(raftTerm) };
+    if (known === undefined) return seen;
+    this.#assertSameCluster(line);
+    this.isInDoubt ||= revision < BigInt(known.revision) || raftTerm < BigInt(known.term);
+    if (revision < BigInt(known.revision))
+      throw new HaltError('LowerRevision', `The source has revision ${revision}, but it had ${known.revision} before.`);
+    if (raftTerm < BigInt(known.term))
+      throw new HaltError('LowerTerm', `The source has the raft term ${raftTerm}, but it had ${known.term} before.`);
+    this.advancePosition(seen);
+    return seen;
+  }
+
+  async #reconnect(): Promise<SourceConnection> {
+    try {
+      const line = await this.connect();
+      const replaced = this.#lastConnection;
+      this.#lastConnection = line;
+      // Other calls are possibly under way.
+      setTimeout(() => replaced?.[Symbol.dispose](), 5_000).unref();
+      return line;
+    } catch (error) {
+      const held = this.#lastConnection;
+      if (held === undefined) throw error;
+      // The error of the new connection says more, because it is that of the most telling address.
+      await this.#check(held, {}).catch(() => Promise.reject(error));
+      return held;
+    }
+  }
+
+  async #heldIfAnswering(): Promise<SourceConnection[]> {
+    const held = this.#lastConnection;
+    return held !== undefined && (await held.isStillAnswering()) ? [held] : [];
+  }
+
+  async #usableAddresses(): Promise<ResolvedAddresses> {
+    const { addresses, problems } = await this.#resolve(this.#settings.urls);
+    const all = [...new Map([...addresses, ...this.#remembered()].map((each) => [addressKey(each), each])).values()];
+    // A password goes over https wherever the source has that.
+    const isUsable = ({ isSecure }: ClientAddress) => isSecure || this.isPlain || this.#settings.username === undefined;
+    return { addresses: all.filter(isUsable), problems };
+  }
+
+  #remembered(): readonly ClientAddress[] {
+    for (const [key, { time }] of this.#seen) if (performance.now() - time > addressRetentionMs) this.#seen.delete(key);
+    return [...this.#seen.values()].map(({ address }) => address);
+  }
+
+  async #resolve(urls: readonly string[]): Promise<ResolvedAddresses> {
+    const problems: FeederError[] = [];
+    const orNone = (url: string) =>
+      resolveAddresses(url).catch((error: unknown) => (problems.push(toSourceError(error)), []));
+    return { addresses: (await Promise.all([...new Set(urls)].map(orNone))).flat(), problems };
+  }
+
+  async #open(address: ClientAddress, explains: boolean): Promise<SourceConnection> {
+    const { username } = this.#settings;
+    const identity = address.isSecure ? await readSourceIdentity(this.#settings, this.#root) : undefined;
+    const logins = username === undefined ? undefined : () => readSourceCredentials(username, this.#root);
+    try {
+      return await SourceConnection.open(address, identity, { session: this.#session, logins });
+    } catch (error) {
+      throw explains ? await diagnoseConnection(address, identity) : error;
+    }
+  }
+
+  async #probe({
+    otherName,
+    ...address
+  }: ClientAddress & { otherName?: string | undefined }): Promise<SourceConnection[]> {
+    try {
+      using line = await this.#open(address, false);
+      return [line];
+    } catch {
+      // An address without an answer is a result of the survey. Where none works, `connect` says why.
+      const isWorthIt = address.isSecure && otherName !== undefined && otherName !== address.serverName;
+      return isWorthIt ? this.#probe({ ...address, serverName: otherName }) : [];
+    }
+  }
+
+  async #openAndCheck(address: ClientAddress, wish: ConnectOptions): Promise<SourceConnection> {
+    const line = await this.#open(address, true);
+    try {
+      await this.#check(line, wish);
+      return line;
+    } catch (error) {
+      line[Symbol.dispose]();
+      throw error;
+    }
+  }
+
+  async #check(line: SourceConnection, { ofAnyPast, notLeader }: ConnectOptions): Promise<void> {
+    this.#assertSameCluster(line);
+    await line.logIn();
+    const { version, isLearner, leader } = await line.call().status();
+    if (!isVersionAtLeast(version, '3.4.0'))
+      throw new RetryableError('SourceTooOld', `The source has etcd ${version}. Upgrade it to 3.4 first.`);
+    if (isLearner || leader === 0n || (notLeader === true && leader === line.memberID))
+      throw new EtcdError('NoLeader', 'the member is no voter with a leader');
+    if (ofAnyPast === undefined) await this.checkPosition(line);
+  }
+
+  #assertSameCluster({ clusterID, address }: SourceConnection): void {
+    const known = this.#origin?.clusterID;
+    if (known === undefined || fromHex(known) === clusterID) return;
+    const found = `Cluster ${toHex(clusterID)} answers at ${address.url}, but the copy is of ${known}.`;
+    throw new HaltError('OtherCluster', `${found} Check ${endpointsField('urls')}.`);
+  }
+}
+
+/** The causes that explain least, the least specific last: a member that is down. */
+const leastSpecificCauses: readonly FeederError['why'][] = [
+  'SourceHasNoLeader',
+  'OtherCluster',
+  'NameUnknown',
+  'SourceUnreachable',
+];
+
+const mostSpecificError = (problems: readonly FeederError[]): FeederError =>
+  problems.toSorted((a, b) => leastSpecificCauses.indexOf(a.why) - leastSpecificCauses.indexOf(b.why))[0] ??
+  new RetryableError('SourceUnreachable', `${endpointsField('urls')} has no URL.`);

@@ -1,0 +1,117 @@
+// One connection to whoever answers at an address. It learns the cluster ID before it sends a password or a token, and ends with its socket.
+// Danger avoided: the Service of the source leads to the standby after a takeover, and the feeder raises the alarm there.
+import { once } from 'node:events';
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
+import { connectivityState } from '@grpc/grpc-js';
+import { EtcdConnection, type SharedClusterState } from '../../etcd/connection.ts';
+import type { ClientIdentity } from '../../etcd/credentials.ts';
+import type { ResponseHeader } from '../../etcd/gen/rpc_pb.ts';
+import { Watch, WatchRequestSchema, WatchResponseSchema } from '../../etcd/gen/stream_pb.ts';
+import type { WatchRequest, WatchResponse } from '../../etcd/gen/stream_pb.ts';
+import { memberCallTimeoutMs, MemberConnection } from '../history/follow/member-connection.ts';
+import { httpGet, type ClientAddress, type HttpResponse } from './address.ts';
+import { metricLookup } from './quota.ts';
+
+/** A larger flow control window: the default of 64 KiB makes the member wait for us. */
+export const largeGrpcWindow = { 'grpc-node.flow_control_window': 1024 * 1024 };
+
+export class SourceConnection extends MemberConnection {
+  readonly address: ClientAddress;
+  readonly clusterID: bigint;
+  readonly connection: EtcdConnection;
+  readonly identity: ClientIdentity | undefined;
+
+  private constructor(
+    address: ClientAddress,
+    header: ResponseHeader,
+    connection: EtcdConnection,
+    identity?: ClientIdentity,
+  ) {
+    super({ ...address, clusterID: header.clusterId }, header.memberId, connection);
+    this.address = address;
+    this.clusterID = header.clusterId;
+    this.connection = connection;
+    this.identity = identity;
+  }
+
+  static async open(
+    address: ClientAddress,
+    identity: ClientIdentity | undefined,
+    shared: SharedClusterState,
+  ): Promise<SourceConnection> {
+    const connection = new EtcdConnection(address, identity, largeGrpcWindow, shared);
+    const { client } = connection;
+    try {
+      const header = await readResponseHeader(connection);
+      client.getChannel().watchConnectivityState(connectivityState.READY, Infinity, () => client.close());
+      return new SourceConnection(address, header, connection, identity);
+    } catch (error) {
+      client.close();
+      throw error;
+    }
+  }
+
+  /** Whether the same cluster still answers here. A proxy for gRPC keeps the connection open without it. */
+  async isStillAnswering(): Promise<boolean> {
+    // No answer is the result, whatever its cause.
+    const header = await readResponseHeader(this.connection).catch(() => undefined);
+    return header?.clusterId === this.clusterID;
+  }
+
+  /** Does nothing without a password, or if authentication is off. */
+  async logIn(): Promise<void> {
+    const door = this.connection.authenticator(
+      { ...this.address, clusterID: this.clusterID },
+      () => Date.now() + loginTimeoutMs,
+    );
+    if (door !== undefined) await this.connection.visit.logInEagerly(door);
+  }
+
+  get(path: string): Promise<HttpResponse> {
+    return httpGet(this.address, path, this.identity);
+  }
+
+  /** False for a client port that speaks only gRPC, as with `--listen-client-http-urls`. Throws if the source does not answer. */
+  async servesHTTP(): Promise<boolean> {
+    try {
+      await this.get('/version');
+      return true;
+    } catch (error) {
+      if (!/^(?:HPE_|ECONNRESET|EPIPE|ERR_SSL_.*NO_APPLICATION_PROTOCOL)/.test(String(Object(error).code))) throw error;
+      // A member that ends resets connections too.
+      await this.call().linearizableRead();
+      return false;
+    }
+  }
+
+  /** A number in the metrics, by its name. Behind a Service, they can be those of another member. Undefined where there are none. */
+  async metrics(): Promise<(name: string) => number | undefined> {
+    // A source does not have to serve them. The state then says that the quota is unchecked, and users are read from snapshots.
+    const page = await this.get('/metrics').catch(() => undefined);
+    return metricLookup(page?.text ?? '');
+  }
+}
+
+export const loginTimeoutMs = 5_000;
+
+/** Gets the cluster and member ID by opening a watch. Only that answer, accepted or not, has a header also without a user and without a leader. */
+async function readResponseHeader({ client }: EtcdConnection): Promise<ResponseHeader> {
+  const stream = client.makeBidiStreamRequest(
+    `/${Watch.typeName}/${Watch.method.watch.name}`,
+    (request: WatchRequest) => Buffer.from(toBinary(WatchRequestSchema, request)),
+    (bytes) => fromBinary(WatchResponseSchema, bytes),
+    { deadline: Date.now() + memberCallTimeoutMs },
+  );
+  const ended = new AbortController();
+  // `once` below gets the error. This listener takes the one that `cancel` causes.
+  stream.on('error', () => undefined).on('status', () => setImmediate(() => ended.abort()));
+  try {
+    stream.write(create(WatchRequestSchema, { createRequest: { key: new Uint8Array([0]) } }));
+    const answers: readonly WatchResponse[] = await once(stream, 'data', { signal: ended.signal });
+    const header = answers[0]?.header;
+    if (header === undefined) throw new Error('the answer names no cluster');
+    return header;
+  } finally {
+    stream.cancel();
+  }
+}

@@ -1,0 +1,215 @@
+// Polls the source all the time, for the state: what it has, who answers for it, and what stands in the way of a switch.
+import { toHex } from '../../etcd/endpoint.ts';
+import { Cluster } from '../../etcd/gen/rpc_pb.ts';
+import { fenceRolePrefix } from '../../etcd/auth.ts';
+import { isVersionAtLeast } from '../../etcd/versions.ts';
+import { errorClause } from '../failure.ts';
+import { severalClustersError } from './base.ts';
+import type { SourceEndpoint, StandbyTarget, FeederState, SwitchObstacle, SourceState } from '../protocol/feed-task.ts';
+import { listCorruptAlarms, readFence } from '../history/fence.ts';
+import { checksRightsBehindFence } from './fence-rights.ts';
+import { compareSourceMembers, findSwitchObstacles } from './switch-obstacles.ts';
+import { QuotaReader } from './quota.ts';
+import type { SourceConnection } from './source-connection.ts';
+import type { FeederContext } from './tools.ts';
+import { toSourceError, toReportedError, type FeederError } from './errors.ts';
+import { abortableSleep } from './waiting.ts';
+
+/** How often each check runs. Each survey opens a connection to each address, and each comparison makes each member read all its keys. */
+const intervalsMs = { look: 1_000, survey: 3_000, surveyInSwitch: 500, findings: 10_000, members: 3_600_000 };
+
+export interface MonitorContext {
+  /** The standby. Undefined unless its members follow, and no switch runs. */
+  readonly following: () => StandbyTarget | undefined;
+  readonly isSwitching: () => boolean;
+}
+
+interface ObstacleCheckResult {
+  readonly base: string;
+  readonly all: readonly SwitchObstacle[];
+  readonly isV2Unchecked?: boolean;
+  readonly checksRights?: boolean;
+  readonly hasFailed?: true;
+}
+
+function withFindings(source: SourceState, found: ObstacleCheckResult | undefined): SourceState {
+  if (found === undefined) return source;
+  const { unchecked = [] } = source;
+  return {
+    ...source,
+    findings: found.all,
+    ...(found.checksRights === false && { skipsRightsBehindFence: true }),
+    unchecked: found.isV2Unchecked === true ? ['V2Keys', ...unchecked] : unchecked,
+  };
+}
+
+/** Polls the source of a standby for its state, its endpoints and the obstacles to a switch. */
+export class SourceMonitor {
+  readonly #tools: FeederContext;
+  readonly #context: MonitorContext;
+  #source: SourceState | undefined;
+  #answering: readonly SourceEndpoint[] | undefined;
+  #clusters = 1;
+  #problem: FeederError | undefined;
+  #quota = new QuotaReader();
+  #findings: ObstacleCheckResult | undefined;
+  #differences: { readonly base: string; readonly until: number; readonly all: readonly SwitchObstacle[] } | undefined;
+  #pollCount = 0;
+
+  constructor(tools: FeederContext, around: MonitorContext) {
+    this.#tools = tools;
+    this.#context = around;
+  }
+
+  get problem(): FeederError | undefined {
+    return this.#problem ?? (this.#clusters > 1 && !this.#context.isSwitching() ? severalClustersError() : undefined);
+  }
+
+  /** The part of the feeder's state that is about the source. `base`: the base ID of the standby. */
+  state(base: string | undefined): Pick<FeederState, 'source' | 'answering'> {
+    const answering = this.#answering;
+    const found = this.#findings?.base === base ? this.#findings : undefined;
+    const source = this.#source && withFindings(this.#source, found);
+    return { ...(source && { source }), ...(answering && { answering }) };
+  }
+
+  /** Drops what is known, because another source is expected from now on. */
+  reset(): void {
+    this.#pollCount += 1;
+    this.#quota = new QuotaReader();
+    [this.#problem, this.#source, this.#answering] = [undefined, undefined, undefined];
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { bell } = this.#tools;
+    const repeat = async (look: () => Promise<void>, pauseMs: () => number): Promise<void> => {
+      while (!signal.aborted) {
+        await look();
+        const start = performance.now();
+        // Throws only when the feeder stops.
+        await bell.waitUntil(() => performance.now() - start >= pauseMs(), signal).catch(() => undefined);
+      }
+    };
+    // The notifier also tells all who wait that time has passed.
+    const tick = async () => {
+      while (!signal.aborted) await abortableSleep(100, signal).then(bell.notify);
+    };
+    await Promise.all([
+      tick(),
+      repeat(
+        () => this.poll(),
+        () => intervalsMs.look,
+      ),
+      repeat(
+        () => this.#survey(),
+        () =>
+          this.#context.isSwitching()
+            ? intervalsMs.surveyInSwitch
+            : this.#answering === undefined
+              ? intervalsMs.look
+              : intervalsMs.survey,
+      ),
+      repeat(
+        () => this.#checkObstacles(),
+        () => (this.#hasFindings ? intervalsMs.findings : intervalsMs.look),
+      ),
+    ]);
+  }
+
+  get #hasFindings(): boolean {
+    return this.#findings?.base === this.#context.following()?.base && this.#findings?.hasFailed === undefined;
+  }
+
+  async poll(): Promise<void> {
+    const number = (this.#pollCount += 1);
+    try {
+      const source = await this.#tools.source.withConnection((line) => this.#stateAt(line));
+      if (number === this.#pollCount) [this.#source, this.#problem] = [source, undefined];
+    } catch (error) {
+      if (number === this.#pollCount) this.#problem = toSourceError(error);
+    }
+  }
+
+  async #stateAt(line: SourceConnection): Promise<SourceState> {
+    const { source, users } = this.#tools;
+    const time = new Date().toISOString();
+    const origin = await source.checkPosition(line);
+    const status = await line.call().status();
+    const { version, dbSize, errors } = status;
+    const [{ members }, { isOn, fences }, { alarms }, corrupt] = await Promise.all([
+      line.call().sendUnary(Cluster.method.memberList, {}),
+      users.fingerprint(line),
+      errors.length === 0 ? { alarms: [] } : readFence(line, ''),
+      errors.length === 0 ? [] : listCorruptAlarms(line),
+    ]);
+    const quota = await this.#quota.read(status, () => line.metrics());
+    const isPasswordPlain = !line.address.isSecure && line.connection.visit.token !== undefined;
+    return {
+      ...origin,
+      time,
+      version,
+      size: Number(dbSize),
+      ...(quota === undefined || quota <= 0 ? {} : { quota }),
+      unchecked: quota === undefined ? ['Quota'] : [],
+      hasAuth: isOn,
+      ...(isPasswordPlain ? { isPasswordPlain } : {}),
+      alarms,
+      corruptAlarms: corrupt,
+      fencedFor: fences.map((role) => role.slice(fenceRolePrefix.length)),
+      members: members.map(({ ID, name, clientURLs }) => ({ id: toHex(ID), name, clientURLs })),
+    };
+  }
+
+  async #survey(): Promise<void> {
+    // Without the URLs of its members, a source could seem to be silent.
+    if (this.#source === undefined) await this.poll();
+    const urls = this.#source?.members.flatMap(({ clientURLs }) => clientURLs) ?? [];
+    const { answering, clusters } = await this.#tools.source.survey(urls);
+    [this.#answering, this.#clusters] = [answering, clusters];
+  }
+
+  async #checkObstacles(): Promise<void> {
+    const copy = this.#context.following();
+    if (copy === undefined) return;
+    try {
+      this.#findings = await this.#findingsOf(copy);
+    } catch (error) {
+      // Behind the fence, a health check can turn the connections of this check away.
+      if (this.#context.isSwitching()) return;
+      const failed = toReportedError({
+        why: 'CheckFailed' as const,
+        message: `The checks before a switch fail: ${errorClause(error)}.`,
+      });
+      this.#findings = { base: copy.base, all: [failed], hasFailed: true };
+    }
+  }
+
+  async #findingsOf({ base, members }: StandbyTarget): Promise<ObstacleCheckResult> {
+    const { source, task } = this.#tools;
+    const given = { urls: task.source.urls, clientNames: task.clientNames ?? [] };
+    using line = await source.connect();
+    const canHaveV2 = !isVersionAtLeast((await line.call().identity()).version, '3.6.0');
+    const get = canHaveV2 && (await line.servesHTTP()) ? (path: string) => line.get(path) : undefined;
+    const clientURLs = members.map(({ clientURL }) => clientURL);
+    const found = await findSwitchObstacles({ ...given, members: clientURLs, identity: line.identity, get });
+    const differences = await this.#differencesFor(base);
+    if (differences === undefined) throw new Error('the members of the source have compacted different revisions');
+    const checksRights = await checksRightsBehindFence(source, line);
+    return { base, all: [...found, ...differences], checksRights, isV2Unchecked: canHaveV2 && get === undefined };
+  }
+
+  async #differencesFor(base: string): Promise<readonly SwitchObstacle[] | undefined> {
+    const before = this.#differences?.base === base ? this.#differences : undefined;
+    if (before !== undefined && performance.now() < before.until) return before.all;
+    const lines = await this.#tools.source.connectToEach();
+    try {
+      const all = await compareSourceMembers(lines);
+      if (all === undefined) return before?.all;
+      // Somebody is possibly replacing the odd member.
+      this.#differences = { base, all, until: performance.now() + intervalsMs.members / (all.length === 0 ? 1 : 60) };
+      return all;
+    } finally {
+      for (const line of lines) line[Symbol.dispose]();
+    }
+  }
+}

@@ -1,0 +1,78 @@
+// The watch on the source, into a spool. It ends where the source cannot continue it.
+import { randomUUID } from 'node:crypto';
+import { ChangeStream } from '../history/follow/change-stream.ts';
+import type { ChangeListener } from '../history/follow/listener.ts';
+import { noDigest } from '../history/follow/transactions.ts';
+import type { InterruptionCause } from '../protocol/record-task.ts';
+import { Spool } from './spool.ts';
+import type { FeederContext } from './tools.ts';
+import { diskFullError, HaltError, toSourceError, type FeederError } from './errors.ts';
+
+/** The intervals of the change stream. It takes no hashes: the feeder compares them by itself. */
+const streamIntervals = { lookMs: 1_000, firstHashMs: Infinity, hashMs: Infinity };
+
+/** Streams the changes of the source into a spool. */
+export class SourceWatch implements Disposable {
+  readonly spool: Spool;
+  /** The watch runs: the spool gets each later write. */
+  isWatching = false;
+  /** The last revision that the spool has got. */
+  lastRevision = 0n;
+  /** Why the watch has ended for good. Nothing follows what the spool has. */
+  end: HaltError | undefined;
+  #problem: FeederError | undefined;
+  #hasBegun: boolean;
+  readonly #stopping = new AbortController();
+
+  /** Without a revision, it begins at the newest one. */
+  constructor({ source, folder, limits, bell }: FeederContext, after?: bigint) {
+    this.spool = new Spool(folder, limits);
+    this.#hasBegun = after !== undefined;
+    const stopping = this.#stopping.signal;
+    const ifRunning = (change: () => unknown): void => {
+      if (!stopping.aborted) change();
+      bell.notify();
+    };
+    const listener: ChangeListener = {
+      onBegin: (cause) => ifRunning(() => this.#begin(cause)),
+      onEntries: (entries, { revision }) => ifRunning(() => ((this.lastRevision = revision), this.spool.add(entries))),
+      onCaughtUp: (time) => ifRunning(() => ((this.isWatching = true), this.spool.markComplete(time))),
+      waitForCapacity: () => bell.waitUntil(() => !this.spool.isFull, stopping),
+      onError: (error) => ifRunning(() => (this.#problem = error && toSourceError(error))),
+    };
+    const following = {
+      source,
+      listener,
+      salt: randomUUID(),
+      pace: streamIntervals,
+      stopping,
+      withoutUsers: true,
+    } as const;
+    const position = after === undefined ? undefined : { revision: after, digest: () => noDigest, time: 0 };
+    void new ChangeStream(following, position).run();
+  }
+
+  get problem(): FeederError | undefined {
+    return this.spool.isFull ? diskFullError() : this.#problem;
+  }
+
+  [Symbol.dispose](): void {
+    this.#stopping.abort();
+    this.spool[Symbol.dispose]();
+  }
+
+  #begin(cause: InterruptionCause): void {
+    if (this.#hasBegun) {
+      this.end = haltErrorOf(cause);
+      this.#stopping.abort();
+    }
+    this.#hasBegun = true;
+  }
+}
+
+function haltErrorOf(cause: InterruptionCause): HaltError {
+  if (cause === 'Compacted')
+    return new HaltError(cause, 'The source has compacted revisions that the copy does not have.');
+  if (cause === 'RevisionSkipped') return new HaltError(cause, 'The source has left out a revision.');
+  return new HaltError('OtherHistory', 'At the last revision of the copy, the source has another write than the copy.');
+}

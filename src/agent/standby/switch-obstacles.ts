@@ -1,0 +1,152 @@
+// What only the feeder can see of the obstacles to a switch: data that no standby gets, members of the source that differ, and what the clients of the source
+// would meet at the members of the standby.
+// Danger avoided: the switch succeeds, and clients cannot connect or miss keys. There is no way back then.
+import type { X509Certificate } from 'node:crypto';
+import { get } from 'node:https';
+import { TLSSocket } from 'node:tls';
+import { secureContextOf, type ClientIdentity } from '../../etcd/credentials.ts';
+import { toEtcdError } from '../../etcd/grpc-errors.ts';
+import { memberCallTimeoutMs, type MemberConnection } from '../history/follow/member-connection.ts';
+import type { SwitchObstacle } from '../protocol/feed-task.ts';
+import { hashAtRevision, compareKeyspaceHashes } from './hash.ts';
+
+export interface ObstacleCheckInputs {
+  /** Those of the source. */
+  readonly urls: readonly string[];
+  /** Of `tlsSecret`: it stands for the clients of the source. Undefined with http. */
+  readonly identity: ClientIdentity | undefined;
+  /** The client URLs of the standby. */
+  readonly members: readonly string[];
+  /** All DNS names of the Services whose clients move. Without any, each client gets a new address, and new certificates with it. */
+  readonly clientNames: readonly string[];
+  /** At the client port of the source. Undefined where the v2 API cannot be asked. */
+  readonly get: ((path: string) => Promise<{ readonly status: number; readonly text: string }>) | undefined;
+}
+
+/** Checks for v2 keys and for certificates that clients would refuse. Throws if the source, or each member of the standby, does not answer. */
+export const findSwitchObstacles = async (looking: ObstacleCheckInputs): Promise<readonly SwitchObstacle[]> =>
+  (await Promise.all([checkV2Keys(looking), checkCertificates(looking)])).flat();
+
+/** Reports keys of the v2 API. Neither a watch nor a snapshot has them, and the fence does not stop their writes. */
+async function checkV2Keys(looking: ObstacleCheckInputs): Promise<readonly SwitchObstacle[]> {
+  if (looking.get === undefined) return [];
+  const { status, text } = await looking.get('/v2/keys/');
+  // 401: the v2 API has users of its own.
+  if (status !== 401 && !(status === 200 && /"nodes":\s*\[\s*\{/.test(text))) return [];
+  const message =
+    'The source has keys of the v2 API, which no copy gets. Delete these keys, or start the source without --enable-v2.';
+  return [{ cause: 'HasV2Keys', message }];
+}
+
+async function checkCertificates({
+  urls,
+  identity,
+  members,
+  clientNames,
+}: ObstacleCheckInputs): Promise<readonly SwitchObstacle[]> {
+  const [old, ours] = [urls.filter(isSecure), members.filter(isSecure)];
+  if (identity === undefined || [old, ours, clientNames].some(({ length }) => length === 0)) return [];
+  const [before, after] = await Promise.all([probeAll(old, identity, 'Handshake'), probeAll(ours, identity, 'Answer')]);
+  const has = (name: string) => (each: TLSProbeResult) =>
+    each.certificate?.checkHost(name, { subject: 'never' }) !== undefined;
+  // A client that works today uses a name that the source has.
+  const shown = after.filter(({ certificate }) => certificate !== undefined);
+  const [missing] = clientNames.filter((name) => before.some(has(name)) && !shown.every(has(name)));
+  return [
+    ...(after.some(({ isTrusted }) => isTrusted === false) ? [notTrustedObstacle] : []),
+    ...(after.some(({ isRefused }) => isRefused) ? [clientRefusedObstacle] : []),
+    ...(missing === undefined ? [] : [nameMissingObstacle(missing)]),
+  ];
+}
+
+const isSecure = (url: string): boolean => url.startsWith('https:');
+
+const notTrustedObstacle: SwitchObstacle = {
+  cause: 'CopyNotTrusted',
+  message:
+    'Clients that trust the CA in standby.endpoints.tlsSecret would refuse the members. Set tls.client.issuer to an issuer of that CA.',
+};
+
+const clientRefusedObstacle: SwitchObstacle = {
+  cause: 'ClientRefused',
+  message:
+    'The members would refuse a client with the certificate in standby.endpoints.tlsSecret, or without one. Add its CA to tls.client.trustedCAs, or turn tls.client.requireCertificate off.',
+};
+
+const nameMissingObstacle = (name: string): SwitchObstacle => ({
+  cause: 'NameMissing',
+  message: `Clients that connect to ${name} would refuse the members. Add this name to tls.client.extraNames.`,
+});
+
+/** What a client gets that connects now. */
+interface TLSProbeResult {
+  readonly certificate?: X509Certificate | undefined;
+  readonly isTrusted?: boolean;
+  /** The server refuses the client. */
+  readonly isRefused: boolean;
+}
+
+/** How far a probe must get. A client port without HTTP shows its certificate, and answers no request. */
+type ProbeDepth = 'Handshake' | 'Answer';
+
+/** The TLS probes of those URLs that answer: one member that is down is no obstacle. */
+async function probeAll(
+  urls: readonly string[],
+  identity: ClientIdentity,
+  needed: ProbeDepth,
+): Promise<readonly TLSProbeResult[]> {
+  const all = await Promise.allSettled(urls.map((url) => probeTLS(url, identity, needed)));
+  const answered = all.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
+  if (answered.length === 0) throw toEtcdError(urls.join(), all.find((each) => each.status === 'rejected')?.reason);
+  return answered;
+}
+
+/**
+ * Connects as a client would. Goes on with an untrusted server, to learn all at once, and sends no secret. In TLS 1.3, a refusal comes only after a request.
+ */
+function probeTLS(url: string, identity: ClientIdentity, needed: ProbeDepth): Promise<TLSProbeResult> {
+  const secured = {
+    secureContext: secureContextOf(identity),
+    rejectUnauthorized: false,
+    checkServerIdentity: () => undefined,
+  };
+  const options = { ...secured, agent: false, signal: AbortSignal.timeout(memberCallTimeoutMs) };
+  return new Promise((resolve, reject) => {
+    let seen: Omit<TLSProbeResult, 'isRefused'> = {};
+    get(new URL('/version', url), options, (answer) => {
+      resolve({ ...seen, isRefused: false });
+      answer.on('error', reject).resume();
+    })
+      .on('socket', (socket) =>
+        socket.once('secureConnect', () => {
+          if (socket instanceof TLSSocket)
+            seen = { certificate: socket.getPeerX509Certificate(), isTrusted: socket.authorized };
+        }),
+      )
+      .on('error', (error) => {
+        const isRefused = /\balert\b/.test(error.message);
+        if (isRefused || (needed === 'Handshake' && seen.certificate !== undefined)) resolve({ ...seen, isRefused });
+        else reject(error);
+      });
+  });
+}
+
+/**
+ * Compares the hashes of the source's members. `lines`: one connection to each that answers. A standby has the data of one member, so it must matter to nobody
+ * which one. Each member reads all its keys for this. Undefined if a compaction came in between.
+ */
+export async function compareSourceMembers(
+  lines: readonly MemberConnection[],
+): Promise<readonly SwitchObstacle[] | undefined> {
+  if (lines.length < 2) return [];
+  const revision = (await Promise.all(lines.map((line) => line.call().linearizableRead()))).reduce((a, b) =>
+    a < b ? a : b,
+  );
+  const hashes = [];
+  // One after the other: meanwhile, a member is slow.
+  for (const line of lines) hashes.push(await hashAtRevision(line, revision));
+  const verdict = compareKeyspaceHashes(hashes);
+  if (verdict !== 'Different') return verdict === 'Equal' ? [] : undefined;
+  const message = `The members of the source have different data at revision ${revision}. Find the odd one with "etcdctl endpoint hashkv --cluster", and replace it.`;
+  return [{ cause: 'MembersDiffer', message }];
+}

@@ -1,0 +1,78 @@
+// Chooses the destination and the Secrets with which a restore reads the data of an EtcdSnapshot. Those that stored it can be gone.
+import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
+import type { EtcdSnapshot } from '../../../../crd/schema/etcdsnapshot.ts';
+import { editedDestination } from '../../../../crd/helpers/same-store.ts';
+import { isKubeRejection } from '../../../../errors.ts';
+import { orAbsent } from '../../../../kube/absent.ts';
+import type { Kube } from '../../../../kube/kube.ts';
+import { secretKind } from '../../../../kube/objects.ts';
+import { withoutUndefined } from '../../../../values/without-undefined.ts';
+import { storeMountsOf } from '../../../agent-pod/container.ts';
+import { restrictionsOf, violationOf } from '../../../../crd/helpers/destination-policy.ts';
+import { readSnapshotRestrictions } from '../../../shared/restrictions.ts';
+import type { SnapshotLocation } from '../../desired/restore-pod.ts';
+import type { RestoreSource, SnapshotSource } from '../../observed/restore/restore.ts';
+import { allowedSnapshotLocations, storedSnapshotLocations } from '../../observed/restore/snapshot-locations.ts';
+
+/** Sets the location to the first allowed access path whose Secrets exist. */
+export async function withUsableLocation(
+  kube: Kube,
+  cluster: EtcdCluster,
+  source: SnapshotSource,
+): Promise<RestoreSource> {
+  const { snapshot, location } = source;
+  if (snapshot === undefined || location === undefined) return source;
+  const { edited, restricted } = await editedLocationOf(kube, cluster, snapshot, location);
+  // The author of the EtcdCluster has chosen the snapshot of any other restore.
+  const isOfOperation = cluster.status?.restore?.operation !== undefined;
+  const ways = [...edited, ...(isOfOperation ? allowedSnapshotLocations : storedSnapshotLocations)(cluster, snapshot)];
+  if (ways.length === 0) return { restricted: formatRestriction(cluster, snapshot, location) };
+  return withoutUndefined<RestoreSource>({ location: await firstWithSecrets(kube, cluster, ways), restricted });
+}
+
+/** The message for a snapshot to which `restrictDestination` allows no access path. */
+function formatRestriction(
+  cluster: EtcdCluster,
+  { metadata }: EtcdSnapshot,
+  { destination }: SnapshotLocation,
+): string {
+  const { cause = '' } = violationOf(restrictionsOf(cluster), { destination }) ?? {};
+  return `EtcdSnapshot ${metadata?.name ?? ''} is of another cluster, and ${cause}`;
+}
+
+/** The destination that a person has set in the EtcdSnapshot since then. Its cluster can restrict that, and so can the restored one. */
+async function editedLocationOf(
+  kube: Kube,
+  cluster: EtcdCluster,
+  snapshot: EtcdSnapshot,
+  location: SnapshotLocation,
+): Promise<{ readonly edited: readonly SnapshotLocation[]; readonly restricted?: string }> {
+  const { serviceAccountName: _, ...place } = location;
+  const destination = editedDestination(place.destination, snapshot);
+  if (destination === undefined) return { edited: [] };
+  const restrictions = [...restrictionsOf(cluster), ...(await readSnapshotRestrictions(kube, snapshot))];
+  const violation = violationOf(restrictions, { destination: snapshot.spec.destination });
+  return violation === undefined
+    ? { edited: [{ ...place, destination }] }
+    : { edited: [], restricted: violation.cause };
+}
+
+/** The first location whose Secrets exist, else the first one. */
+async function firstWithSecrets(kube: Kube, { metadata }: EtcdCluster, ways: readonly SnapshotLocation[]) {
+  if (ways.length === 1) return ways[0];
+  const lacks = await Promise.all(ways.map((way) => lacksSecret(kube, metadata?.namespace ?? '', way)));
+  return ways[Math.max(0, lacks.indexOf(false))];
+}
+
+/** Whether a Secret of the destination is missing. False also if the operator is not allowed to read Secrets. */
+async function lacksSecret(kube: Kube, namespace: string, { destination }: SnapshotLocation): Promise<boolean> {
+  const names = storeMountsOf(destination).flatMap(({ volume }) => volume.secret?.secretName ?? []);
+  try {
+    return (await Promise.all(names.map((name) => orAbsent(kube.get(secretKind, { namespace, name }))))).includes(
+      undefined,
+    );
+  } catch (error) {
+    if (isKubeRejection(error)) return false;
+    throw error;
+  }
+}

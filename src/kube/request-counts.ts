@@ -1,0 +1,52 @@
+// Counts the requests of one reconcile to Kubernetes and etcd. The clients count for the reconcile that they run in, so no read and no step needs to know of
+// it.
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { monotonicClock } from './clock.ts';
+import type { ReconcileMemory } from './reconcile-budget.ts';
+
+export interface RequestCounts {
+  kubeRequests: number;
+  /** Requests that wait for the API server now. */
+  openRequests: number;
+  etcdCalls: number;
+  /** When the reconcile began, or its last request or call ended, with any result. By the monotonic clock. */
+  progressAt: number;
+  /** Absent: the reconcile can hold any amount. */
+  memory?: ReconcileMemory | undefined;
+}
+
+const currentCounts = new AsyncLocalStorage<RequestCounts>();
+
+export const newRequestCounts = (): RequestCounts => ({
+  kubeRequests: 0,
+  openRequests: 0,
+  etcdCalls: 0,
+  progressAt: monotonicClock.now(),
+});
+
+export const runWithRequestCounts = <T>(spending: RequestCounts, pass: () => T): T => currentCounts.run(spending, pass);
+
+/** The memory accounting of the reconcile that the caller runs in. */
+export const currentReconcileMemory = (): ReconcileMemory | undefined => currentCounts.getStore()?.memory;
+
+/** Sends a request, and counts it for the current reconcile. `isForKubelet`: the API server only passes it on, and one node makes it slow. */
+export async function countKubeRequest<T>(send: () => Promise<T>, isForKubelet: boolean): Promise<T> {
+  const spending = currentCounts.getStore() ?? newRequestCounts();
+  spending.kubeRequests += 1;
+  const open = isForKubelet ? 0 : 1;
+  spending.openRequests += open;
+  try {
+    return await send();
+  } finally {
+    spending.openRequests -= open;
+    spending.progressAt = monotonicClock.now();
+  }
+}
+
+/** Counts an etcd call that has ended for the current reconcile. */
+export function countEtcdCall(): void {
+  const spending = currentCounts.getStore();
+  if (spending === undefined) return;
+  spending.etcdCalls += 1;
+  spending.progressAt = monotonicClock.now();
+}

@@ -1,0 +1,126 @@
+// The shards that this replica works in, until when it is allowed to write there, and which reconciles run in them.
+import type { Clock } from '../clock.ts';
+import { shardCount, shardOf, type HandoverNotes } from './shard-table.ts';
+
+/** Whether a namespace is in the shards that have opened or left. */
+export type NamespacePredicate = (namespace: string) => boolean;
+
+export interface ShardListener {
+  /** Reconciles can begin in these namespaces. `notes`: from the replica that worked there just before. */
+  readonly opened?: (among: NamespacePredicate, notes: HandoverNotes) => void;
+  /** Another replica can work in these namespaces. No reconcile runs there any more. */
+  readonly left?: (among: NamespacePredicate) => void;
+}
+
+/** A controller's view of the shards that this replica owns. */
+export interface Shards {
+  /** Whether this replica can start a reconcile in the namespace. */
+  isOpen(namespace: string): boolean;
+  /** The number of shards that this replica has. */
+  size(): number;
+  /** Runs a reconcile. Until it has ended, the shard of the namespace is not handed over, and does not open again. */
+  during(namespace: string, pass: () => Promise<void>): Promise<void>;
+  listen(listener: ShardListener): void;
+}
+
+/** Owns every shard. For controllers that work alone. */
+export const unsharded: Shards = {
+  isOpen: () => true,
+  size: () => shardCount,
+  during: (_, pass) => pass(),
+  listen: () => undefined,
+};
+
+/** `closing`: no reconcile begins, and those that run can still write. `lost`: they cannot. */
+type ShardState = 'open' | 'closing' | 'lost';
+
+export class OwnedShards implements Shards {
+  readonly #clock: Clock;
+  readonly #states = new Map<number, ShardState>();
+  /** The number of running reconciles, by shard. */
+  readonly #running = new Map<number, number>();
+  readonly #listeners: ShardListener[] = [];
+  #until = -Infinity;
+  #cancelDeadline: () => void = () => undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  isOpen(namespace: string): boolean {
+    return this.#states.get(shardOf(namespace)) === 'open' && this.isLeaseValid();
+  }
+
+  async during(namespace: string, pass: () => Promise<void>): Promise<void> {
+    const share = shardOf(namespace);
+    this.#running.set(share, (this.#running.get(share) ?? 0) + 1);
+    try {
+      await pass();
+    } finally {
+      const others = (this.#running.get(share) ?? 1) - 1;
+      if (others > 0) this.#running.set(share, others);
+      else this.#running.delete(share);
+      if (this.#states.get(share) === 'lost') this.#lose([share]);
+    }
+  }
+
+  listen(listener: ShardListener): void {
+    this.#listeners.push(listener);
+  }
+
+  /** On the clock: the time by which all writes in this namespace must have ended. If it has passed, start no write. */
+  mayWriteUntil(namespace: string): number {
+    const state = this.#states.get(shardOf(namespace));
+    return state === 'open' || state === 'closing' ? this.#until : -Infinity;
+  }
+
+  isLeaseValid(): boolean {
+    return this.#clock.now() < this.#until;
+  }
+
+  size(): number {
+    return this.#states.size;
+  }
+
+  isIdle(share: number): boolean {
+    return !this.#running.has(share);
+  }
+
+  /** Extends the ownership: no other replica takes a shard from this one before `until`. */
+  keepUntil(until: number): void {
+    // Not only by the timer, which fires late in a process that was frozen.
+    if (!this.isLeaseValid()) this.loseAll();
+    this.#cancelDeadline();
+    this.#until = until;
+    this.#cancelDeadline = this.#clock.after(until - this.#clock.now(), () => this.loseAll());
+  }
+
+  loseAll(): void {
+    this.#cancelDeadline();
+    this.#until = -Infinity;
+    this.#lose([...this.#states.keys()]);
+  }
+
+  /** Opens, closes and drops shards. `owned`: as the table says. `keeps`: the shard is not about to move. */
+  applyTable(owned: readonly number[], keeps: (share: number) => boolean, notes: HandoverNotes): void {
+    this.#lose([...this.#states.keys()].filter((share) => !owned.includes(share)));
+    const before = new Map(this.#states);
+    // A reconcile that began before its shard was lost has an old view, so it never writes again.
+    const usable = this.isLeaseValid() ? owned.filter((share) => before.get(share) !== 'lost') : [];
+    for (const share of usable) this.#states.set(share, keeps(share) ? 'open' : 'closing');
+    const opened = usable.filter((share) => keeps(share) && before.get(share) !== 'open');
+    if (opened.length > 0) for (const listener of this.#listeners) listener.opened?.(inShards(opened), notes);
+  }
+
+  #lose(shares: readonly number[]): void {
+    for (const share of shares) this.#states.set(share, 'lost');
+    const left = shares.filter((share) => this.isIdle(share));
+    for (const share of left) this.#states.delete(share);
+    if (left.length > 0) for (const listener of this.#listeners) listener.left?.(inShards(left));
+  }
+}
+
+function inShards(shares: readonly number[]): NamespacePredicate {
+  const set = new Set(shares);
+  return (namespace) => set.has(shardOf(namespace));
+}

@@ -1,0 +1,146 @@
+// Decides which replica should own which shard. A replica moves only its own shards, and those of replicas that are gone. Pure.
+// Why like this: docs/decisions/0040-shares.md
+import { allShards, noOwner, type ReplicaHeartbeat, type ShardTable } from './shard-table.ts';
+
+/** Without a heartbeat for this long, a replica is gone. With the second that others need to see a heartbeat, another has its shards within 15 s. */
+export const replicaGoneAfterMs = 13_000;
+
+/** After this silence a replica has missed a heartbeat, and is possibly gone soon. */
+const suspectAfterMs = 4_500;
+
+/**
+ * Until it has been known this long, a replica gets only the shards of one that gives up all. So in a rollout nothing else moves. Longer than
+ * `replicaGoneAfterMs`: a process that has just started needs seconds more for its first repairs than one that works already.
+ */
+const establishedAfterMs = 15_000;
+
+/** About how many clusters a replica gets at once from a healthy one. Nobody watches a cluster between its move and its first reconcile. */
+export const handoverBatchClusters = 25;
+
+/** What one core carries. A replica with more clusters is overloaded, and gives the rest away at once. */
+const maxClustersPerReplica = 1_000;
+
+/** An operator replica, with times measured by the replica that decides. */
+export interface Replica extends Pick<ReplicaHeartbeat, 'identity' | 'state'> {
+  /** Time since its heartbeat last changed. */
+  readonly silentMs: number;
+  readonly knownMs: number;
+}
+
+export interface ShardPlanInput {
+  readonly me: string;
+  readonly table: Pick<ShardTable, 'leader' | 'owners'>;
+  /** All that have a heartbeat or a shard. */
+  readonly replicas: readonly Replica[];
+  /** The number of clusters in a shard. */
+  readonly clustersIn: (share: number) => number;
+  /** Others are still busy with the clusters that this replica has given them. */
+  readonly hasJustGiven: boolean;
+}
+
+export interface ShardPlan extends Pick<ShardTable, 'leader' | 'owners'> {
+  readonly gone: readonly string[];
+}
+
+export function planShards({ me, table, replicas, clustersIn, hasJustGiven }: ShardPlanInput): ShardPlan {
+  const isGone = ({ identity, silentMs }: Replica): boolean => identity !== me && silentMs >= replicaGoneAfterMs;
+  const gone = replicas.filter(isGone).map(({ identity }) => identity);
+  const present = replicas.filter((replica) => !isGone(replica));
+  const takers = eligibleOwners(present);
+  const owners = [...table.owners];
+  // Empty shards are spread, too: namespaces that come later fall into them.
+  const isEmpty = (share: number): number => Number(clustersIn(share) === 0);
+  const kinds = [
+    new ShardBalancer(owners, clustersIn, handoverBatchClusters),
+    new ShardBalancer(owners, isEmpty, Infinity),
+  ];
+  const takes = takers.some(({ identity }) => identity === me);
+  const proven = takers.filter(({ identity, knownMs }) => identity === me || knownMs >= establishedAfterMs);
+  for (const loads of kinds) {
+    loads.spread((owner) => gone.includes(owner), proven.length > 0 ? proven : takers);
+    loads.spread((owner) => owner === noOwner || (owner === me && !takes), takers);
+  }
+  const evens = takes && !hasJustGiven && kinds.some((loads) => loads.isUneven(me, proven));
+  if (evens) for (const loads of kinds) loads.rebalance(me, proven);
+  return { leader: chooseLeader(present, table.leader, me), owners, gone };
+}
+
+/** The replicas that can get shards. If none is able to work, they still keep the shards: then the status of each cluster says what is missing. */
+function eligibleOwners(present: readonly Replica[]): readonly Replica[] {
+  const staying = present.filter(({ state }) => state !== 'Ending');
+  const heard = staying.filter(({ silentMs }) => silentMs < suspectAfterMs);
+  const working = heard.filter(({ state }) => state === 'Working');
+  return [working, heard].find((some) => some.length > 0) ?? staying;
+}
+
+function chooseLeader(present: readonly Replica[], leader: string, me: string): string {
+  const ends = present.some(({ identity, state }) => identity === me && state === 'Ending');
+  const others = present.filter(({ identity }) => identity !== me);
+  if (others.some(({ identity }) => identity === leader)) return leader;
+  return ends ? ([...eligibleOwners(others), ...others][0]?.identity ?? me) : me;
+}
+
+/** Tracks each replica's load of the shards that have a weight, and moves shards in `owners`. */
+class ShardBalancer {
+  readonly #owners: string[];
+  readonly #weight: (share: number) => number;
+  readonly #step: number;
+  /** The heaviest first. */
+  readonly #shares: readonly number[];
+  readonly #loads = new Map<string, number>();
+
+  /** `step`: the weight after which a replica gets no more from `rebalance`. */
+  constructor(owners: string[], weight: (share: number) => number, step: number) {
+    this.#step = step;
+    this.#owners = owners;
+    this.#weight = weight;
+    this.#shares = allShards.filter((share) => weight(share) > 0).toSorted((a, b) => weight(b) - weight(a));
+    owners.forEach((owner, share) => this.#add(owner, weight(share)));
+  }
+
+  spread(isFree: (owner: string) => boolean, among: readonly Replica[]): void {
+    for (const share of this.#shares) if (isFree(this.#owners[share] ?? noOwner)) this.#moveToLightest(share, among);
+  }
+
+  /** Whether this replica's load exceeds the lightest by more than ten, and by more than a fifth of the average. */
+  isUneven(me: string, among: readonly Replica[]): boolean {
+    return this.#excessLoad(me, among) > Math.max(10, this.#average(among) / 5);
+  }
+
+  /** Moves own shards to lighter replicas. Each move makes two replicas more even, so no shard moves back and forth. */
+  rebalance(me: string, among: readonly Replica[]): void {
+    const average = this.#average(among);
+    const before = new Map(this.#loads);
+    const hasRoom = ({ identity }: Replica): boolean =>
+      this.#loadOf(identity) - (before.get(identity) ?? 0) < this.#step;
+    for (const share of this.#shares.filter((each) => this.#owners[each] === me)) {
+      const open = this.#loadOf(me) > maxClustersPerReplica ? among : among.filter(hasRoom);
+      if (this.#loadOf(me) > average && this.#weight(share) <= 0.75 * this.#excessLoad(me, open))
+        this.#moveToLightest(share, open);
+    }
+  }
+
+  #moveToLightest(share: number, among: readonly Replica[]): void {
+    const to = this.#lightest(among);
+    this.#add(this.#owners[share] ?? noOwner, -this.#weight(share));
+    this.#add(to, this.#weight(share));
+    this.#owners[share] = to;
+  }
+
+  #lightest(among: readonly Replica[]): string {
+    const [lightest] = among.toSorted((a, b) => this.#loadOf(a.identity) - this.#loadOf(b.identity));
+    return lightest?.identity ?? noOwner;
+  }
+
+  #excessLoad = (me: string, among: readonly Replica[]): number =>
+    this.#loadOf(me) - this.#loadOf(this.#lightest(among));
+
+  #average = (among: readonly Replica[]): number =>
+    among.reduce((sum, { identity }) => sum + this.#loadOf(identity), 0) / among.length;
+
+  #loadOf = (identity: string): number => this.#loads.get(identity) ?? 0;
+
+  #add(identity: string, weight: number): void {
+    this.#loads.set(identity, this.#loadOf(identity) + weight);
+  }
+}

@@ -1,0 +1,142 @@
+// How one client connects to etcd: the address, and the Secrets with its credentials. Pure. The plugin itself reads none of these Secrets.
+import { clusterOfUser } from '../../crd/helpers/access.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdUser } from '../../crd/schema/etcduser.ts';
+import { isSecretKey, isSecretName } from '../../crd/schema/patterns.ts';
+import { tlsNames } from '../../crd/tls-names.ts';
+import { formatShortList, quoteIfUnusual } from '../../values/sentence.ts';
+import { pluginCommandFor, clusterDisplayKey } from '../command.ts';
+import { formatPermission } from '../permission-text.ts';
+import { CliError, nameArgument } from '../kubectl.ts';
+
+export interface SecretKeyLocation {
+  readonly secret: string;
+  readonly key: string;
+}
+
+export type LiteralOrSecret = string | SecretKeyLocation;
+
+export interface ConnectionInfo {
+  /** Who logs in where, as a sentence. */
+  readonly title: string;
+  /** Of the Secrets. */
+  readonly namespace: string;
+  readonly address: string;
+  /** Default: the address. */
+  readonly endpoints?: SecretKeyLocation;
+  /** Absent for http. The Secret has `ca.crt`, and with a certificate also `tls.crt` and `tls.key`. */
+  readonly tls?: { readonly secret: string; readonly hasCertificate: boolean };
+  readonly login?: { readonly user: LiteralOrSecret; readonly password: SecretKeyLocation };
+  /** What else the reader must know, as sentences. */
+  readonly notes: readonly string[];
+}
+
+/** How an EtcdUser connects. Reads only the EtcdUser: its owner often cannot read the cluster. */
+export function userConnectionInfo(user: EtcdUser): ConnectionInfo {
+  const { namespace = '', name = '' } = user.metadata ?? {};
+  const { binding, login, certificateExpiryTime } = { ...user.status };
+  const trouble = userNotReadyMessage(user);
+  const troubles = trouble === undefined ? [] : [trouble];
+  if (binding === undefined)
+    throw new CliError([`EtcdUser ${namespace}/${name} has no Secret yet.`, ...troubles].join(' '));
+  const cluster = clusterOfUser(user);
+  const secret = nameArgument(binding.name);
+  const at = (key: string): SecretKeyLocation => ({ secret, key });
+  const way: ConnectionInfo = {
+    title: `EtcdUser ${namespace}/${name} logs in at ${cluster.namespace}/${cluster.name} with a ${login === 'Password' ? 'password' : 'certificate'}.`,
+    namespace,
+    // Each certificate of the members has this name, whatever the domain of Kubernetes is.
+    address: `https://${cluster.name}-client.${cluster.namespace}.svc:2379`,
+    endpoints: at('endpoints'),
+    tls: { secret, hasCertificate: login !== 'Password' || certificateExpiryTime !== undefined },
+    notes: trouble === undefined ? keyNotes(user) : [`The EtcdUser is not ready. ${trouble}`],
+  };
+  if (login !== 'Password') return way;
+  const notes = [...way.notes, 'After a new password, restart the application within an hour.'];
+  return { ...way, login: { user: at('username'), password: at('password') }, notes };
+}
+
+function keyNotes(user: EtcdUser): readonly string[] {
+  const delegated = delegatedKeysOf(user);
+  return delegated === undefined
+    ? [`Keys: ${formatShortList((user.spec.permissions ?? []).map(formatPermission))}`]
+    : [delegated];
+}
+
+const readyConditionOf = ({ status }: EtcdUser) => status?.conditions?.find(({ type }) => type === 'Ready');
+
+/** The Ready message of a ready EtcdUser whose spec names no keys: a tenant finds the delegated keys only there. */
+export const delegatedKeysOf = (user: EtcdUser): string | undefined =>
+  user.spec.permissions === undefined ? (readyConditionOf(user)?.message ?? '') : undefined;
+
+/** Why the EtcdUser is not ready. Undefined if it is. */
+export function userNotReadyMessage(user: EtcdUser): string | undefined {
+  const ready = readyConditionOf(user);
+  if (ready === undefined) return 'The operator has not seen it yet.';
+  return ready.status === 'True' ? undefined : `${ready.reason}: ${ready.message}`;
+}
+
+/** How to connect to a cluster. `asked`: the name of a user of `auth`. */
+export function clusterConnectionInfo(cluster: EtcdCluster, asked?: string): ConnectionInfo {
+  const open = anonymousConnectionInfo(cluster);
+  const isOn = cluster.status?.auth?.enabled ?? cluster.spec.auth?.enabled === true;
+  if (isOn) return withUser(cluster, open, asked);
+  return asked === undefined ? open : { ...open, notes: ['Authentication is off, so the forms leave out the user.'] };
+}
+
+function withUser(cluster: EtcdCluster, open: ConnectionInfo, asked?: string): ConnectionInfo {
+  const logins = availableCredentialsOf(cluster);
+  const chosen = asked === undefined ? logins[0] : logins.find(({ name }) => name === asked);
+  const others = formatShortList(logins.filter((each) => each !== chosen).map(({ name }) => quoteIfUnusual(name)));
+  const offer = others === '' ? [] : [`With --user, you can choose: ${others}.`];
+  if (chosen === undefined) throw new CliError([...noCredentialsMessage(cluster, open, asked), ...offer]);
+  const { name, ...login } = chosen;
+  const title = `The user ${quoteIfUnusual(name)} logs in at ${clusterDisplayKey(cluster)} with a ${login.login === undefined ? 'certificate' : 'password'}.`;
+  return { ...open, ...login, title, notes: offer };
+}
+
+function anonymousConnectionInfo(cluster: EtcdCluster): ConnectionInfo {
+  const { namespace = '', name = '' } = cluster.metadata ?? {};
+  const address = cluster.status?.endpoint;
+  if (address === undefined)
+    throw new CliError(
+      `${clusterDisplayKey(cluster)} has no address yet. To see why: ${pluginCommandFor(cluster, 'status')}`,
+    );
+  const way = { namespace, address, notes: [] };
+  if (!address.startsWith('https:'))
+    return { ...way, title: `${clusterDisplayKey(cluster)} needs neither TLS nor a user.` };
+  const hasCertificate = asksForCertificate(cluster);
+  const title = `${clusterDisplayKey(cluster)} needs https${hasCertificate ? ' and a certificate, but' : ', and'} no user.`;
+  return { ...way, title, tls: { secret: tlsNames(name).client, hasCertificate } };
+}
+
+const asksForCertificate = ({ spec, status }: EtcdCluster): boolean =>
+  status?.endpoint?.startsWith('https:') === true && spec.tls?.client.requireCertificate !== false;
+
+type NamedCredentials = { readonly name: string } & Pick<ConnectionInfo, 'tls' | 'login'>;
+type SpecUser = NonNullable<NonNullable<EtcdCluster['spec']['auth']>['users']>[number];
+
+/** The users of the spec whose credentials are in a Secret. root comes last: nobody gets all rights by accident. */
+function availableCredentialsOf(cluster: EtcdCluster): readonly NamedCredentials[] {
+  const { users = [], rootPasswordSecret } = cluster.spec.auth ?? {};
+  const names = tlsNames(cluster.metadata?.name ?? '');
+  const ofUser = ({ name, certificate, passwordSecret }: SpecUser): readonly NamedCredentials[] => {
+    const secret = certificate ? names.user(name) : name === 'client' ? names.client : undefined;
+    return secret !== undefined && asksForCertificate(cluster)
+      ? [{ name, tls: { secret, hasCertificate: true } }]
+      : passwordCredentials(name, passwordSecret);
+  };
+  return [...users.flatMap(ofUser), ...passwordCredentials('root', rootPasswordSecret)];
+}
+
+/** The credentials of a user with a password. None for a name or key that no Secret can have, which the CRD accepts. */
+const passwordCredentials = (name: string, place: SpecUser['passwordSecret']): readonly NamedCredentials[] =>
+  place !== undefined && isSecretName(place.name) && isSecretKey(place.key)
+    ? [{ name, login: { user: name, password: { secret: place.name, key: place.key } } }]
+    : [];
+
+const noCredentialsMessage = (cluster: EtcdCluster, { address }: ConnectionInfo, asked?: string): readonly string[] => [
+  `${clusterDisplayKey(cluster)} has the address ${address}, and needs a user.`,
+  `spec.auth names no Secret with the login of ${asked === undefined ? 'a user' : quoteIfUnusual(asked)}.`,
+  'Create an EtcdUser, and run this command with its name. Or set passwordSecret in spec.auth.users.',
+];

@@ -1,0 +1,140 @@
+// Connection snippets for a shell, a Pod, Go and Node. Pure. The shell and the Pod set the variables of etcdctl, and the programs read only these. So names
+// stand in two snippets only, each with its own quotes, and no snippet has a password or a key.
+import { shellQuote } from '../../values/shell-word.ts';
+import { yamlString } from '../yaml.ts';
+import type { SecretKeyLocation, LiteralOrSecret, ConnectionInfo } from './connection-info.ts';
+
+/** Pairs of the name of a variable and its value. */
+type EnvEntries<T> = readonly (readonly [string, T])[];
+
+const valueVariablesOf = ({ address, endpoints, login }: ConnectionInfo): EnvEntries<LiteralOrSecret> => [
+  ['ETCDCTL_ENDPOINTS', endpoints ?? address],
+  ...(login === undefined
+    ? []
+    : ([
+        ['ETCDCTL_USER', login.user],
+        ['ETCDCTL_PASSWORD', login.password],
+      ] as const)),
+];
+
+const fileKeys = { ETCDCTL_CACERT: 'ca.crt', ETCDCTL_CERT: 'tls.crt', ETCDCTL_KEY: 'tls.key' };
+
+const fileVariablesOf = ({ tls }: ConnectionInfo): EnvEntries<SecretKeyLocation> =>
+  tls === undefined
+    ? []
+    : Object.entries(fileKeys)
+        .filter(([, key]) => tls.hasCertificate || key === 'ca.crt')
+        .map(([name, key]) => [name, { secret: tls.secret, key }]);
+
+const linesIf = (isNeeded: boolean, ...lines: readonly string[]): readonly string[] => (isNeeded ? lines : []);
+
+/** A shell function that runs etcdctl in a subshell: no password stays in a variable, and no key in a file. `place`: options of kubectl. */
+export function shellSnippet(way: ConnectionInfo, place: readonly string[]): readonly string[] {
+  const [values, files] = [valueVariablesOf(way), fileVariablesOf(way)];
+  const kubectl = ['kubectl', ...place, `--namespace=${way.namespace}`].map(shellQuote).join(' ');
+  const body = [
+    'set -ae',
+    ...linesIf(
+      files.length > 0 || way.login !== undefined,
+      `secret() { ${kubectl} get secret "$1" -o "go-template={{index .data \\"$2\\" | base64decode}}"; }`,
+    ),
+    ...linesIf(files.length > 0, `files=$(mktemp -d); trap 'rm -r "$files"' EXIT`),
+    ...values.map(([name, value]) => shellAssignment(name, value)),
+    ...files.map(([name, file]) => `${name}=$files/${file.key}; ${readSecretCommand(file)} > "$${name}"`),
+    'etcdctl "$@"',
+  ];
+  return ['ctl() (', ...body.map((line) => `  ${line}`), ')'];
+}
+
+const readSecretCommand = ({ secret, key }: SecretKeyLocation): string =>
+  `secret ${shellQuote(secret)} ${shellQuote(key)}`;
+
+function shellAssignment(name: string, value: LiteralOrSecret): string {
+  if (typeof value === 'string') return `${name}=${shellQuote(value)}`;
+  // A final line break belongs to a password, and $(…) would drop it.
+  return name === 'ETCDCTL_PASSWORD'
+    ? `${name}=$(${readSecretCommand(value)} && echo .); ${name}=\${${name}%.}`
+    : `${name}=$(${readSecretCommand(value)})`;
+}
+
+const mountPath = '/etc/etcd';
+
+/** The variables and volumes for the spec of a Pod. */
+export function podEnvSnippet(way: ConnectionInfo): readonly string[] {
+  const files = fileVariablesOf(way).map(([name, { key }]) => [name, `${mountPath}/${key}`] as const);
+  const secretName = yamlString(way.tls?.secret ?? '');
+  return [
+    'containers:',
+    '  - name: app',
+    '    env:',
+    ...[...valueVariablesOf(way), ...files].map(([name, value]) => `      - { name: ${name}, ${envSourceOf(value)} }`),
+    ...linesIf(
+      files.length > 0,
+      '    volumeMounts:',
+      `      - { name: etcd, mountPath: ${mountPath}, readOnly: true }`,
+      'volumes:',
+      `  - { name: etcd, secret: { secretName: ${secretName} } }`,
+    ),
+  ];
+}
+
+/** The `value` or `valueFrom` of a variable. `$` is doubled: Kubernetes replaces `$(NAME)` in a value, and makes one `$` of two. */
+const envSourceOf = (value: LiteralOrSecret): string =>
+  typeof value === 'string'
+    ? `value: ${yamlString(value.replaceAll('$', () => '$$'))}`
+    : `valueFrom: { secretKeyRef: { name: ${yamlString(value.secret)}, key: ${yamlString(value.key)} } }`;
+
+export const goSnippet = ({ tls, login }: ConnectionInfo): readonly string[] => [
+  'import (',
+  '\t"os"',
+  '\t"strings"',
+  '',
+  ...linesIf(tls !== undefined, '\t"go.etcd.io/etcd/client/pkg/v3/transport"'),
+  '\tclientv3 "go.etcd.io/etcd/client/v3"',
+  ')',
+  '',
+  'func connect() (*clientv3.Client, error) {',
+  '\tconfig := clientv3.Config{Endpoints: strings.Split(os.Getenv("ETCDCTL_ENDPOINTS"), ",")}',
+  ...linesIf(
+    login !== undefined,
+    '\tconfig.Username, config.Password = os.Getenv("ETCDCTL_USER"), os.Getenv("ETCDCTL_PASSWORD")',
+  ),
+  ...linesIf(
+    tls !== undefined,
+    '\tfiles := transport.TLSInfo{TrustedCAFile: os.Getenv("ETCDCTL_CACERT")}',
+    ...linesIf(
+      tls?.hasCertificate === true,
+      '\tfiles.CertFile, files.KeyFile = os.Getenv("ETCDCTL_CERT"), os.Getenv("ETCDCTL_KEY")',
+    ),
+    '\tvar err error',
+    '\tif config.TLS, err = files.ClientConfig(); err != nil {',
+    '\t\treturn nil, err',
+    '\t}',
+  ),
+  '\treturn clientv3.New(config)',
+  '}',
+];
+
+export const nodeSnippet = ({ tls, login }: ConnectionInfo): readonly string[] => [
+  ...linesIf(tls !== undefined, "import { readFileSync } from 'node:fs';"),
+  "import { Etcd3 } from 'etcd3';",
+  '',
+  'const client = new Etcd3({',
+  "  hosts: process.env.ETCDCTL_ENDPOINTS.split(','),",
+  ...linesIf(
+    login !== undefined,
+    '  auth: { username: process.env.ETCDCTL_USER, password: process.env.ETCDCTL_PASSWORD },',
+  ),
+  ...linesIf(
+    tls !== undefined,
+    '  credentials: {',
+    '    rootCertificate: readFileSync(process.env.ETCDCTL_CACERT),',
+    ...linesIf(
+      tls?.hasCertificate === true,
+      '    certChain: readFileSync(process.env.ETCDCTL_CERT),',
+      '    privateKey: readFileSync(process.env.ETCDCTL_KEY),',
+    ),
+    '  },',
+  ),
+  '});',
+];

@@ -1,0 +1,77 @@
+// Whether the history of a cluster covers a recovery target, as far as the status tells. The agent of the restore makes the final check. Pure.
+import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
+import { historyNoteIntervalMs } from '../crd/helpers/history-note.ts';
+import { durationMs } from '../values/duration.ts';
+import { clockSkewToleranceMs, parseTimeMs } from '../values/time.ts';
+import { pluginCommandFor, clusterDisplayKey } from './command.ts';
+import { formatLocalTime, type LocalClock, type ParsedRecoveryTarget } from './recovery-target.ts';
+
+export const noHistoryMessage = (cluster: EtcdCluster): string =>
+  `${clusterDisplayKey(cluster)} has no history. To get one from now on, set spec.backup.history. For older data, restore an EtcdSnapshot.`;
+
+/** Why the history does not cover the recovery target. Undefined if nothing speaks against it. The status has no revisions. */
+export function whyNotCovered(
+  cluster: EtcdCluster,
+  moment: ParsedRecoveryTarget,
+  clock: LocalClock,
+): string | undefined {
+  if (cluster.spec.backup?.history === undefined) return noHistoryMessage(cluster);
+  const tooNew = moment.target === 'Time' ? whyNewerVersion(cluster, moment.time) : undefined;
+  return tooNew ?? whyOutsideRange(cluster, moment, clock);
+}
+
+function whyNewerVersion({ status }: EtcdCluster, time: number): string | undefined {
+  const span = status?.backup?.newerVersions?.find((each) => isInSpan(each, time));
+  return (
+    span &&
+    `Only etcd ${span.version} or newer can restore this time, which is from before a downgrade. Raise spec.version and wait until the members run it, or create an EtcdCluster with that version and bootstrap.restore.`
+  );
+}
+
+function whyOutsideRange(cluster: EtcdCluster, moment: ParsedRecoveryTarget, clock: LocalClock): string | undefined {
+  const { from, until } = cluster.status?.backup ?? {};
+  if (from === undefined || until === undefined)
+    return `The history of ${clusterDisplayKey(cluster)} has no moment yet. To see why: ${pluginCommandFor(cluster, 'history')}`;
+  if (moment.target !== 'Time') return undefined;
+  if (moment.time < parseTimeMs(from)) return `The history begins later. ${formatNearestTimes([from], clock)}`;
+  return whyTooNew(cluster, moment.time, until, clock) ?? whyInGap(cluster, moment.time, clock);
+}
+
+const isInSpan = ({ from, until }: { readonly from: string; readonly until: string }, time: number): boolean =>
+  parseTimeMs(from) <= time && time <= parseTimeMs(until);
+
+const whyTooNew = (cluster: EtcdCluster, time: number, until: string, clock: LocalClock): string | undefined =>
+  time > parseTimeMs(until) && !isStillRecording(cluster, clock.now)
+    ? `The history ends earlier. ${formatNearestTimes([until], clock)}`
+    : undefined;
+
+/**
+ * Whether the history still grows: `until` is recent, and no interruption is open. `until` is written once a minute, and the recorder of a quiet cluster stores
+ * once a minute.
+ */
+export function isStillRecording({ spec, status }: EtcdCluster, now: number): boolean {
+  const { until = '', interruptions = [] } = status?.backup ?? {};
+  const mostMs = 2 * historyNoteIntervalMs + durationMs(spec.backup?.history?.interval ?? '') + clockSkewToleranceMs;
+  return now - parseTimeMs(until) <= mostMs && interruptions.every((each) => each.until !== undefined);
+}
+
+function whyInGap({ status }: EtcdCluster, time: number, clock: LocalClock): string | undefined {
+  const { interruptions = [], lateSpans = [] } = status?.backup ?? {};
+  const has = ({ from, until }: { readonly from: string; readonly until?: string }): boolean =>
+    parseTimeMs(from) < time && (until === undefined || time < parseTimeMs(until));
+  const gap = interruptions.find(has);
+  if (gap !== undefined)
+    return `The history is interrupted there (${gap.cause}). ${formatNearestTimes([gap.from, gap.until], clock)}`;
+  const late = lateSpans.find(has);
+  return (
+    late &&
+    `The recorder was late there or had a wrong clock, so only a revision names the moment. ${formatNearestTimes([late.from, late.until], clock)}`
+  );
+}
+
+function formatNearestTimes(times: readonly (string | undefined)[], clock: LocalClock): string {
+  const options = times.flatMap((time) =>
+    time === undefined ? [] : `--at '${formatLocalTime(parseTimeMs(time), clock)}'`,
+  );
+  return `Nearest: ${options.join(' or ')}`;
+}

@@ -1,0 +1,224 @@
+// The status of a cluster on one screen: can it serve, can it lose one more member, what happens, and what must the user do. Pure.
+import type { Condition, EtcdCluster, EtcdClusterStatus, MemberStatus } from '../crd/schema/etcdcluster.ts';
+import { isPausedByAnnotation } from '../crd/labels.ts';
+import { reasons, isReason } from '../crd/reasons.ts';
+import { printable } from '../values/printable.ts';
+import { indented, formatTable } from '../values/table.ts';
+import { parseTimeMs } from '../values/time.ts';
+import { pluginCommandFor, clusterDisplayKey } from './command.ts';
+import { historyLine } from './history-line.ts';
+import { standbyHeadline, nextMigrationActions, migrationProgressTable } from './move-in/migration-progress.ts';
+import type { OperatorHeartbeat } from './operator.ts';
+import { formatAge, wrapText } from './text.ts';
+
+export interface ScreenContext {
+  /** Milliseconds since the epoch. */
+  readonly now: number;
+  /** The operator's last heartbeat in the namespace. `never`: no operator works there. Absent: the user is not allowed to know. */
+  readonly operator?: OperatorHeartbeat | 'never' | undefined;
+  /** Gives a text a colour, where the terminal has colours. */
+  readonly paint?: Paint;
+  /** Of the terminal, in characters. Absent or 0: unknown. */
+  readonly width?: number | undefined;
+}
+
+export type Paint = (colour: Colour, text: string) => string;
+type Colour = 'red' | 'yellow' | 'green' | 'bold';
+
+/** Longer lines are hard to read, also in a wide terminal. */
+const maxLineWidth = 96;
+const widthOf = ({ width = 0 }: ScreenContext): number => (width === 0 ? maxLineWidth : Math.min(width, maxLineWidth));
+
+const noColour: Paint = (_, text) => text;
+
+export function statusScreen(cluster: EtcdCluster, seen: ScreenContext): string {
+  const { metadata, status } = cluster;
+  const { now, paint = noColour } = seen;
+  const title = `${paint('bold', clusterDisplayKey(cluster))}  ${headline(status, seen)}`;
+  if (status?.plan === undefined) return joinLines([title, '', ...formatLabelled([['NOW', notObservedMessage]], seen)]);
+  const isOld = operatorAbsentMessage(seen) !== undefined;
+  const actions = isOld ? [findOperatorAdvice] : userActionsOf(cluster);
+  const isEdited = status.observedGeneration !== metadata?.generation;
+  return joinLines([
+    title,
+    ...indented(
+      [summaryLine(status, now), ...optionalText(status.backup, historyLine)].flatMap((text) =>
+        wrapText(text, widthOf(seen) - 2),
+      ),
+    ),
+    '',
+    ...formatLabelled(
+      [
+        ...(isOld ? [['OLD', 'All that follows is from before.'] as const] : []),
+        ['NOW', `${status.plan.message} (for ${formatAge(now - parseTimeMs(status.plan.sinceTime))})`],
+        ...otherFindings(status).map((text) => ['ALSO', text] as const),
+        ...nextStepLines(status, now).map((text) => ['NEXT', text] as const),
+        ...(isEdited ? [['NEXT', 'The operator has not looked at the last change of the spec yet.'] as const] : []),
+        ...(actions.length === 0 ? [defaultAction(status)] : actions).map((text) => ['YOU', text] as const),
+      ],
+      seen,
+    ),
+    ...migrationLines(cluster, seen),
+    ...memberTable(status, seen),
+  ]);
+}
+
+/** A line for each cluster, and what the user must do there. */
+export function overviewScreen(clusters: readonly EtcdCluster[], seenIn: (namespace: string) => ScreenContext): string {
+  const longest = Math.max(...clusters.map((cluster) => clusterDisplayKey(cluster).length));
+  return joinLines(
+    clusters.flatMap((cluster) => {
+      const seen = seenIn(cluster.metadata?.namespace ?? '');
+      const width = widthOf(seen) - longest - 2;
+      const actions = userActionsOf(cluster).flatMap((text) => indented(wrapText(text, width), longest + 2));
+      return [overviewLine(cluster, longest, seen), ...actions];
+    }),
+  );
+}
+
+const overviewLine = (cluster: EtcdCluster, length: number, seen: ScreenContext): string =>
+  `${(seen.paint ?? noColour)('bold', clusterDisplayKey(cluster).padEnd(length))}  ${headline(cluster.status, seen)}`;
+
+const notObservedMessage = 'No operator has looked at this cluster yet. If this lasts, read the log of the operator.';
+
+const joinLines = (all: readonly string[]): string => `${all.join('\n')}\n`;
+
+/** Whether clients are served, in capital letters, and what the cluster can lose. */
+function headline(status: EtcdClusterStatus | undefined, seen: ScreenContext): string {
+  const { paint = noColour } = seen;
+  const silent = operatorAbsentMessage(seen);
+  if (silent !== undefined) return `${paint('red', 'UNKNOWN')}: ${silent}`;
+  const available = status?.conditions?.find(({ type }) => type === 'Available');
+  if (status === undefined || available === undefined) return paint('yellow', 'NEW');
+  return available.status === 'True' ? availableHeadline(status, paint) : unavailableHeadline(status, available, paint);
+}
+
+function unavailableHeadline(status: EtcdClusterStatus, available: Condition, paint: Paint): string {
+  const message = printable(available.message);
+  if (available.status === 'Unknown') return `${paint('yellow', 'UNKNOWN')}: ${message}`;
+  const asked = standbyHeadline(status) ?? intendedOutageHeadlines[available.reason];
+  return asked === undefined ? `${paint('red', 'NO WRITES')}: ${message}` : paint('yellow', asked);
+}
+
+const intendedOutageHeadlines: Readonly<Partial<Record<string, string>>> = {
+  NotBootstrapped: 'IS BEING CREATED',
+  Hibernated: 'HIBERNATED',
+  Deleting: 'IS BEING DELETED',
+};
+
+function availableHeadline({ failuresTolerated, size }: EtcdClusterStatus, paint: Paint): string {
+  if (failuresTolerated === undefined) return paint('green', 'WORKS');
+  if (failuresTolerated > 0) {
+    const members = failuresTolerated === 1 ? 'member' : 'members';
+    return `${paint('green', 'WORKS')}, can lose ${String(failuresTolerated)} more ${members}`;
+  }
+  return `${paint(size === 1 ? 'green' : 'yellow', 'WORKS')}, cannot lose ${size === 1 ? 'its only member' : 'another member'}`;
+}
+
+function summaryLine({ phase, size = 0, ...status }: EtcdClusterStatus, now: number): string {
+  const { rollout, quota } = status;
+  const [to, ofQuota] = [
+    rollout?.to === undefined ? '' : ` -> ${rollout.to}`,
+    quota === undefined ? '' : ` of ${quota}`,
+  ];
+  const found = [
+    ...(phase === 'Hibernated' ? [] : optionalText(status.membersReady, (ready) => `${ready} members ready`)),
+    ...optionalText(status.version, (version) => `etcd ${version}${to}`),
+    ...optionalText(rollout, ({ updated }) => `${String(updated)} of ${String(size)} updated`),
+    ...optionalText(status.dbSize, (dbSize) => `database ${dbSize}${ofQuota}`),
+    ...optionalText(status.lastSnapshot, ({ time }) => `last snapshot ${formatAge(now - parseTimeMs(time))} ago`),
+  ];
+  return found.join(', ');
+}
+
+const optionalText = <T>(value: T | undefined, inWords: (value: T) => string): readonly string[] =>
+  value === undefined ? [] : [inWords(value)];
+
+/** The message that no operator works in the namespace. Undefined while one does, and if the user is not allowed to know. */
+export function operatorAbsentMessage({ now, operator }: ScreenContext): string | undefined {
+  if (operator === 'never') return 'no operator works here.';
+  if (operator === undefined || now - operator.at <= operator.patienceMs) return undefined;
+  return `no operator has worked here for ${formatAge(now - operator.at)}.`;
+}
+
+const findOperatorAdvice =
+  'Find out why no operator runs: `kubectl get pods --all-namespaces --selector=app.kubernetes.io/name=etcd-operator`.';
+
+const otherFindings = (status: EtcdClusterStatus): readonly string[] =>
+  [...(status.plan?.also ?? []), ...backupProblems(status)].map(({ message }) => message);
+
+const backupProblems = ({ conditions = [] }: EtcdClusterStatus): readonly Condition[] =>
+  conditions.filter(({ type, status }) => type === 'BackedUp' && status === 'False');
+
+/** The YOU line if there is no action. The plan has none for backups, and they often need a person. */
+const defaultAction = (status: EtcdClusterStatus): string =>
+  backupProblems(status).length === 0 ? 'Nothing to do.' : 'If the backups stay behind, fix what ALSO names.';
+
+function nextStepLines({ plan }: EtcdClusterStatus, now: number): readonly string[] {
+  const until = plan?.untilTime === undefined ? undefined : parseTimeMs(plan.untilTime) - now;
+  const next = plan?.next ?? '';
+  if (until === undefined || until < 0) return next === '' ? [] : [next];
+  return [next === '' ? `The wait ends in ${formatAge(until)}.` : `${next} (in ${formatAge(until)})`];
+}
+
+/** What the user must do. If the operator needs a person and says no command, the table of reasons has the advice. */
+function userActionsOf(cluster: EtcdCluster): readonly string[] {
+  const { plan } = cluster.status ?? {};
+  const all = [plan, ...(plan?.also ?? [])].flatMap(
+    (each) => pluginActionFor(cluster, each?.reason) ?? each?.action ?? [],
+  );
+  const said = all.filter((text, index) => !all.slice(0, index).some((earlier) => earlier.startsWith(text)));
+  const isSilent = said.length === 0 && plan?.kind === 'Stalled';
+  return [
+    ...(isSilent && isReason(plan.reason) ? [reasons[plan.reason].action] : said),
+    ...nextMigrationActions(cluster),
+  ];
+}
+
+/** A short plugin command in place of the long one in the status, which also works without the plugin. */
+const pluginActionFor = (cluster: EtcdCluster, reason = ''): string | undefined =>
+  reason === 'Paused' && isPausedByAnnotation(cluster)
+    ? `To continue, run \`${pluginCommandFor(cluster, 'resume')}\`.`
+    : undefined;
+
+/** Each text beside its label, and the same label only once. */
+function formatLabelled(texts: readonly (readonly [string, string])[], seen: ScreenContext): readonly string[] {
+  const { paint = noColour } = seen;
+  return texts.flatMap(([label, text], index) => {
+    const shown = texts[index - 1]?.[0] === label ? '' : label;
+    return wrapText(text, widthOf(seen) - 6).map((line, i) =>
+      `${paint('bold', (i === 0 ? shown : '').padEnd(6))}${line}`.trimEnd(),
+    );
+  });
+}
+
+function migrationLines(cluster: EtcdCluster, { now, paint = noColour }: ScreenContext): readonly string[] {
+  const [heading, ...rows] = migrationProgressTable(cluster, now);
+  return heading === undefined ? [] : ['', paint('bold', heading), ...rows];
+}
+
+function memberTable({ members = [], phase }: EtcdClusterStatus, seen: ScreenContext): readonly string[] {
+  const { now, paint = noColour } = seen;
+  if (members.length === 0 || phase === 'Hibernated') return [];
+  const [heading = '', ...rows] = formatTable([columns, ...members.map((member) => memberRow(member, now))]);
+  const noted = rows.flatMap((row, index) => {
+    const { healthy, message = '' } = members[index] ?? { healthy: true };
+    return healthy ? [row] : [paint('yellow', row), ...indented(wrapText(message, widthOf(seen) - 4), 4)];
+  });
+  return ['', paint('bold', heading), ...noted];
+}
+
+const columns = ['MEMBER', 'ROLE', 'READY', 'NODE', 'VERSION', 'DB', 'SINCE'];
+
+const memberRow = (
+  { name, role, leader, healthy, node, version, dbSize, sinceTime }: MemberStatus,
+  now: number,
+): string[] => [
+  name,
+  leader === true ? 'leader' : role,
+  healthy ? 'yes' : 'NO',
+  node ?? '-',
+  version ?? '-',
+  dbSize ?? '-',
+  sinceTime === undefined ? '-' : formatAge(now - parseTimeMs(sinceTime)),
+];

@@ -1,0 +1,31 @@
+// A mutant is the real plan with one mutation. It proves that an invariant of the simulation detects that defect.
+import type { StagedRule } from '../../../src/controllers/cluster/plan.ts';
+import { Explorer } from '../explore.ts';
+import { memoizedPlanner } from '../planner.ts';
+import type { Mutation } from './mutations.ts';
+import { scenarios, type ScenarioName } from './scenarios.ts';
+
+export interface Mutant {
+  /** The safety rule that it breaks. This is its name. */
+  readonly breaks: string;
+  readonly by: Mutation;
+  readonly in: ScenarioName;
+  /** The beginning of the violation that an invariant must report. */
+  readonly found: string;
+}
+
+export interface ScenarioResult {
+  /** The reported violations, each once. */
+  readonly found: readonly string[];
+  readonly worlds: number;
+}
+
+/** Explores the states of a scenario, to their end or until a violation starts with `sentence`. */
+export function runScenario(place: ScenarioName, rules: readonly StagedRule[], sentence?: string): ScenarioResult {
+  const explorer = new Explorer(memoizedPlanner(rules), Infinity);
+  for (const world of scenarios[place]()) {
+    explorer.explore(world);
+    if (sentence !== undefined && explorer.findings.some(({ what }) => what.startsWith(sentence))) break;
+  }
+  return { found: [...new Set(explorer.findings.map(({ what }) => what))], worlds: explorer.worlds };
+}

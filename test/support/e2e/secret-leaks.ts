@@ -1,0 +1,33 @@
+// Passwords and private keys are in Secrets only: not in an object, an Event, a log or a dump.
+import { readdir, readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { findLeakedSecrets } from '../leaked-secrets.ts';
+import { saveDiagnostics } from './diagnostics.ts';
+import { assertInvariant } from './failures.ts';
+import { secretKind } from './kinds.ts';
+import type { ScenarioRun } from './scenario.ts';
+
+/** Each of these must name the cluster. Otherwise the search would prove nothing. */
+const requiredFiles = [
+  /^objects\.yaml$/,
+  /^describe\.txt$/,
+  /^dump-.*\.json$/,
+  /^explain-.*\.txt$/,
+  /^etcd-operator-.*\.log$/,
+];
+
+export async function expectNoSecretLeaks(trial: ScenarioRun): Promise<void> {
+  const found = await trial.api.list(secretKind, { namespace: trial.namespace });
+  const folder = await saveDiagnostics(trial, `secrets-of-${trial.namespace}`, 'no error');
+  const files = await readdir(folder);
+  const texts = await Promise.all(files.map((file) => readFile(join(folder, file), 'utf8')));
+  for (const [index, text] of texts.entries()) {
+    const leaked = findLeakedSecrets(text, found);
+    assertInvariant(leaked.length === 0, `${join(folder, files[index] ?? '')} has the secrets ${leaked.join()}`);
+  }
+  const whole = files.filter((_, index) => texts[index]?.includes(trial.namespace));
+  const missing = requiredFiles.filter((name) => !whole.some((file) => name.test(file)));
+  assertInvariant(missing.length === 0, `nothing about the cluster is in ${missing.join(', ')}`);
+  await rm(folder, { recursive: true });
+  trial.logProgress(`no password and no key of ${String(found.length)} Secrets is in ${String(files.length)} files`);
+}

@@ -1,0 +1,186 @@
+// A real member whose writes go into a history by hand, so that a test decides each time, and a restore of it as the containers of the Pod do.
+import { join } from 'node:path';
+import { fetchSnapshot } from '../../../src/agent/fetch-snapshot.ts';
+import { finishRestore } from '../../../src/agent/restore/finish-restore.ts';
+import { SegmentChain } from '../../../src/agent/history/chain.ts';
+import type { HistoryEntryContent, HistoryEntry } from '../../../src/agent/history/entry.ts';
+import { encodeRaftRequest } from '../../../src/agent/history/requests.ts';
+import { HistoryCatalog } from '../../../src/agent/history/catalog.ts';
+import { replayHistory } from '../../../src/agent/replay/replay.ts';
+import { takeSnapshot } from '../../../src/agent/snapshot/take-snapshot.ts';
+import type { AgentAnswer, FetchTask } from '../../../src/agent/protocol/task.ts';
+import { toHex } from '../../../src/etcd/endpoint.ts';
+import { replayPrepareCommand, replayCommand } from '../../../src/etcd/replay.ts';
+import { snapshotOpener } from '../../../src/etcd/snapshot.ts';
+import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
+import type { Minor } from '../../../src/etcd/versions.ts';
+import type { Store } from '../../../src/stores/store.ts';
+import { rfc3339 } from '../../../src/values/time.ts';
+import type { MemberSite, RealTestEnv } from './etcd.ts';
+import { base64, gateway } from './gateway.ts';
+import { atSecond } from '../builders/histories.ts';
+import { MemoryStore } from '../fakes/memory-store.ts';
+import { runRestore, runTool, startStandaloneEtcd } from './restores.ts';
+import { task } from '../builders/snapshot-task.ts';
+
+const quiet = { progress: () => undefined, stopping: new AbortController().signal, silenceMs: 20_000 };
+
+export async function waitUntilHealthy(ground: RealTestEnv, place: MemberSite): Promise<void> {
+  const answers = () =>
+    fetch(`http://${place.host}:2379/health`).then(
+      ({ ok }) => ok,
+      () => false,
+    );
+  while (!(await answers())) {
+    const words = ground.exitMessage(place);
+    if (words !== undefined) throw new Error(words);
+    await ground.tick();
+  }
+}
+
+export class ManualHistory {
+  readonly store = new MemoryStore();
+  place: MemberSite;
+  /** The clock of the history. */
+  second = 0;
+  revision = 1n;
+  readonly #ground: RealTestEnv;
+  readonly #recipients: readonly string[];
+  #chain: SegmentChain | undefined;
+  #entries: HistoryEntry[] = [];
+  #stored = 1n;
+
+  constructor(ground: RealTestEnv, name: string, recipients: readonly string[] = []) {
+    this.#ground = ground;
+    this.#recipients = recipients;
+    this.place = ground.place(name);
+  }
+
+  async start(): Promise<void> {
+    this.#ground.start(this.place, { state: 'new', members: [this.place], token: this.place.name });
+    await waitUntilHealthy(this.#ground, this.place);
+    await this.adopt(this.place);
+  }
+
+  /** Begins the history of a member that runs already. */
+  async adopt(place: MemberSite): Promise<void> {
+    const { header } = await this.#ground.etcd.status(place);
+    const clusterID = toHex(header.clusterID);
+    this.place = place;
+    this.revision = header.revision;
+    this.#stored = header.revision;
+    const shelf = new HistoryCatalog(this.store, task.destination, task.cluster);
+    this.#chain = new SegmentChain(shelf, this.#recipients, { clusterID, begin: atSecond(0), cause: 'NewCluster' });
+    await this.flushSegment();
+  }
+
+  /** Adds an entry to the history only, not to etcd. */
+  appendEntry(content: HistoryEntryContent): void {
+    if (content.kind === 'Transaction') this.revision += 1n;
+    this.#entries.push({ ...content, revision: this.revision, time: atSecond(this.second) });
+  }
+
+  appendPut(key: string, value: string, lease = 0n): void {
+    const requestPut = { key: Buffer.from(key), value: Buffer.from(value), lease };
+    this.appendEntry({ kind: 'Transaction', request: encodeRaftRequest({ txn: { success: [{ requestPut }] } }) });
+  }
+
+  async put(key: string, value = key, lease = 0n): Promise<void> {
+    await gateway(this.place, 'kv/put', { key: base64(key), value: base64(value), lease: String(lease) });
+    this.appendPut(key, value, lease);
+  }
+
+  async grant(lease: bigint, ttl: bigint): Promise<void> {
+    await gateway(this.place, 'lease/grant', { ID: String(lease), TTL: String(ttl) });
+    this.appendEntry({ kind: 'Grant', lease, ttl });
+  }
+
+  async compact(limit: bigint): Promise<void> {
+    await this.#ground.compact(this.place, limit);
+    this.appendEntry({ kind: 'Compaction', limit });
+  }
+
+  /** Adds the member's hash to the history. `error` is added to the true hash. */
+  async hash(error = 0): Promise<void> {
+    const { hash, revision, compactRevision } = await this.#ground.etcd.hashKV(this.place, this.revision);
+    const compacted = compactRevision < 0n ? 0n : compactRevision;
+    this.appendEntry({ kind: 'Hash', hash: { hash: (hash + error) >>> 0, revision, compactRevision: compacted } });
+  }
+
+  /** Stores the entries since the last one. Then ten seconds pass. */
+  async flushSegment(): Promise<void> {
+    const about = { after: this.#stored, last: this.revision, time: atSecond(this.second) };
+    await this.#chain?.add({ ...about, member: 'a', digest: '0'.repeat(16), entries: this.#entries });
+    [this.#entries, this.#stored] = [[], this.revision];
+    this.second += 10;
+  }
+
+  /** Resolves to the name of its manifest. */
+  async snapshot(): Promise<string> {
+    const { name, host, serverName } = this.place;
+    const { etcd } = this.#ground;
+    const { clusterID, memberID } = (await etcd.status(this.place)).header;
+    const startTime = rfc3339(atSecond(this.second));
+    const answer = await takeSnapshot(
+      {
+        ...task,
+        snapshot: { ...task.snapshot, uid: crypto.randomUUID() },
+        cluster: { ...task.cluster, id: toHex(clusterID) },
+        member: { name, host, serverName, id: toHex(memberID) },
+        recipients: this.#recipients,
+        startTime,
+        earliestTime: startTime,
+      },
+      {
+        ...quiet,
+        store: this.store,
+        etcd,
+        openSnapshot: snapshotOpener(),
+        now: () => atSecond(this.second),
+        connectMs: 0,
+      },
+    );
+    if (!answer.ok) throw new Error(answer.message);
+    await this.flushSegment();
+    return answer.manifestName ?? '';
+  }
+}
+
+type Without<T, K extends PropertyKey> = T extends unknown ? Omit<T, K> : never;
+
+export interface RestoreOptions extends Partial<Omit<FetchTask, 'replay'>> {
+  readonly replay?: Without<NonNullable<FetchTask['replay']>, 'copy'>;
+  readonly revisionJump?: number;
+  readonly identities?: string;
+  readonly replacedIndex?: number;
+  /** The clock of the node. */
+  readonly now?: () => number;
+}
+
+/** Resolves when the restored member serves. */
+export async function restoreAsPod(
+  ground: RealTestEnv,
+  minor: Minor,
+  store: Store,
+  { replay, revisionJump = 0, identities = '', replacedIndex = 0, now, ...asked }: RestoreOptions,
+): Promise<{ readonly place: MemberSite; readonly answer: AgentAnswer }> {
+  const place = ground.place(`restored-${crypto.randomUUID().slice(0, 8)}`);
+  const { name, host, peerURL } = place;
+  const inGround = (prefix: string) => join(ground.folder, `${prefix}${name}`);
+  const [folder, copy, dataDir] = [inGround('restore-'), inGround('copy-'), inGround('')];
+  const { version } = ground;
+  const where = { destination: task.destination, ...((asked.manifest ?? asked.file) ? {} : { cluster: task.cluster }) };
+  const fetch = { folder, dataDir, version, quota: 2 ** 31, acceptsAuth: true, ...where, ...asked };
+  const tools = { ...quiet, store, identities, host, patienceMs: 60_000 };
+  await fetchSnapshot({ ...fetch, kind: 'Fetch', ...(replay && { replay: { ...replay, copy } }) }, tools);
+  if (replay !== undefined) {
+    await runTool(minor, replayPrepareCommand({ version, folder, copy }), host);
+    await using _ = await startStandaloneEtcd(minor, replayCommand({ copy }), host);
+    await replayHistory({ ...fetch, kind: 'Replay', copy }, tools);
+  }
+  await runRestore(minor, { version, name, peerURL, folder, token: name, revisionJump });
+  const answer = await finishRestore({ kind: 'Finish', folder, dataDir, copy, auth: 'Keep', replacedIndex }, now);
+  ground.start(place, toVoidedTicket(place, { token: name }));
+  await waitUntilHealthy(ground, place);
+  return { place, answer };
+}

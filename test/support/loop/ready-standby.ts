@@ -1,0 +1,34 @@
+// A standby in the fake test environment that is ready to switch.
+import { podKind, serviceKind, type ObjectMeta } from '../../../src/kube/objects.ts';
+import { followingStandby, standbySpec, statusIn } from './standbys.ts';
+import { sourceLabels } from '../fakes/switch.ts';
+import { at, TestOperator, type TestEnv } from './loop.ts';
+import { createOperation, OperationControllerHarness } from './operations.ts';
+
+export const sourceRef = { ...at, name: 'old' };
+
+/** A standby that follows. Its source has the Pods old-0 and old-1 behind Service old. */
+export async function readyStandbyTestEnv(
+  of: (ground: TestEnv) => Promise<ObjectMeta> = () => Promise.resolve({}),
+): Promise<TestEnv> {
+  const { ground } = await followingStandby({ standby: { ...standbySpec, services: ['old'] } });
+  const metadata = { ...sourceRef, labels: sourceLabels, ...(await of(ground)) };
+  const ports = [{ port: 2379, targetPort: 'client' }];
+  await ground.others.create(serviceKind, { metadata, spec: { selector: sourceLabels, ports } });
+  for (const index of ['0', '1']) {
+    const name = `old-${index}`;
+    const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: name } }];
+    const spec = { nodeName: 'elsewhere', containers: [{ name: 'etcd', image: 'etcd' }], volumes };
+    ground.kubelet.break(name);
+    await ground.others.create(podKind, { metadata: { ...metadata, name }, spec });
+    const running = { metadata: {}, status: { phase: 'Running', podIP: `10.9.0.${index}` } };
+    await ground.others.patch(podKind, { ...at, name }, running, 'status');
+  }
+  await new TestOperator(ground).pass();
+  return ground;
+}
+
+export async function requestSwitch(ground: TestEnv, name = 'go'): Promise<void> {
+  await createOperation(ground, name, { type: 'Switch', clusterID: (await statusIn(ground)).clusterID ?? '' });
+  await new OperationControllerHarness(ground).pass();
+}

@@ -1,0 +1,157 @@
+// Tenants in a scenario: namespaces beside that of the cluster, their EtcdUsers, and etcdctl with nothing but what a Secret has.
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import type { EtcdUser } from '../../../src/crd/schema/etcduser.ts';
+import { etcdUsers } from '../../../src/crd/kinds.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
+import { checkout } from '../../../tools/build/catalog.mjs';
+import type { ClusterSpecInput } from '../e2e/etcdcluster.ts';
+import { assertInvariant } from '../e2e/failures.ts';
+import { namespaces, secretKind } from '../e2e/kinds.ts';
+import { createNamespace } from '../e2e/namespace.ts';
+import type { ScenarioRun } from '../e2e/scenario.ts';
+import { until } from '../e2e/wait.ts';
+import { startWriter, type Writer } from '../e2e/writer.ts';
+import { collectOutput, type RunOptions, type Etcdctl } from './program-output.ts';
+
+export interface ObjectRef {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export const prefixOf = (namespace: string): string => `/apps/${namespace}/`;
+
+export const requireTLS = { client: { mode: 'Require' }, peer: { mode: 'Require' } } as const;
+
+/** The writer is the user `client`. */
+export const authDelegatingTo = (...tenants: readonly string[]): NonNullable<ClusterSpecInput['auth']> => ({
+  enabled: true,
+  roles: [{ name: 'writer', permissions: [{ access: 'ReadWrite', prefix: '/writer/' }] }],
+  users: [{ name: 'client', roles: ['writer'] }],
+  delegations: tenants.length === 0 ? [] : [{ namespaces: tenants, prefix: prefixOf('{namespace}') }],
+});
+
+/** Resolves to its name. */
+export async function tenantNamespace(trial: ScenarioRun, suffix: string): Promise<string> {
+  const name = `${trial.namespace}-${suffix}`;
+  await createNamespace(trial.api, name);
+  trial.atEnd(() => trial.api.delete(namespaces, { name }));
+  return name;
+}
+
+/** Of the cluster `etcd` of the trial, unless the spec names another one. */
+export async function applyUser(trial: ScenarioRun, metadata: ObjectRef, spec: object = {}): Promise<void> {
+  const object: object = { metadata, spec: { cluster: { name: 'etcd', namespace: trial.namespace }, ...spec } };
+  await trial.api.apply(etcdUsers, object);
+}
+
+export const readyOf = ({ status }: EtcdUser) => status?.conditions?.find(({ type }) => type === 'Ready');
+
+/** Waits until the condition Ready has this reason, about this very spec. */
+export const untilUser = (trial: ScenarioRun, at: ObjectRef, reason = 'LoginWorks'): Promise<EtcdUser> =>
+  until(`EtcdUser ${at.namespace}/${at.name} to say ${reason}`, async () => {
+    const user = await trial.api.get(etcdUsers, at);
+    const isSaid = readyOf(user)?.reason === reason && user.status?.observedGeneration === user.metadata.generation;
+    return isSaid ? { is: user } : { seen: JSON.stringify(readyOf(user)) };
+  });
+
+export type SecretValues = Readonly<Partial<Record<string, string>>>;
+
+export async function secretAt({ api }: ScenarioRun, at: ObjectRef): Promise<SecretValues> {
+  const { data = {} } = await api.get(secretKind, at);
+  return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, Buffer.from(value, 'base64').toString()]));
+}
+
+export const secretOfUser = (trial: ScenarioRun, { namespace, name }: ObjectRef): Promise<SecretValues> =>
+  secretAt(trial, { namespace, name: `${name}-etcd` });
+
+/** Starts a writer with a new EtcdUser that has a password. Each of its clients connects and logs in once, as an application does. */
+export async function startPasswordWriter(trial: ScenarioRun): Promise<Writer> {
+  const at = { namespace: trial.namespace, name: 'shop' };
+  await applyUser(trial, at, { login: 'Password', permissions: [{ access: 'ReadWrite', prefix: '/writer/' }] });
+  await untilUser(trial, at);
+  const { username = '', password = '' } = await secretOfUser(trial, at);
+  return startWriter(trial, 'etcd', { secret: 'shop-etcd', user: `${username}:${password}`, connect: 'once' });
+}
+
+async function folderOf(trial: ScenarioRun): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'tenant-'));
+  trial.atEnd(() => rm(folder, { recursive: true }));
+  return folder;
+}
+
+/** On a busy machine, the check of a password takes longer than the 2 s that etcdctl waits by itself. */
+const longTimeouts = { ETCDCTL_DIAL_TIMEOUT: '30s', ETCDCTL_COMMAND_TIMEOUT: '30s' };
+
+/** Returns a function that runs commands where Services can be dialled, with etcdctl in the PATH. */
+async function inClusterRunner({ local }: ScenarioRun, cwd: string, variables: Readonly<Record<string, string>>) {
+  assertInvariant(local !== undefined, 'tenants run their programs inside of a local cluster');
+  const etcdctl = (await ensureBinaries(['etcd-3.6'], () => undefined))('etcd-3.6', 'etcdctl');
+  const PATH = [dirname(etcdctl), dirname(local.kubectlPath), process.env['PATH'] ?? ''].join(':');
+  const options = { stdio: 'pipe', cwd, env: { ...longTimeouts, ...variables, PATH } } as const;
+  return (command: readonly [string, ...string[]], asked?: RunOptions) =>
+    collectOutput(local.run(command, options), asked);
+}
+
+const fileVariables = { 'ca.crt': 'ETCDCTL_CACERT', 'tls.crt': 'ETCDCTL_CERT', 'tls.key': 'ETCDCTL_KEY' };
+
+/** With these values of a Secret, also after the Secret has changed or gone. */
+export async function etcdctlWith(trial: ScenarioRun, secret: SecretValues): Promise<Etcdctl> {
+  const folder = await folderOf(trial);
+  const files = Object.entries(fileVariables).filter(([key]) => secret[key] !== undefined);
+  for (const [key] of files) await writeFile(join(folder, key), secret[key] ?? '');
+  const { endpoints = '', username = '', password } = secret;
+  const run = await inClusterRunner(trial, folder, {
+    ETCDCTL_ENDPOINTS: endpoints,
+    ...Object.fromEntries(files.map(([key, variable]) => [variable, join(folder, key)])),
+    ...(password === undefined ? {} : { ETCDCTL_USER: username, ETCDCTL_PASSWORD: password }),
+  });
+  return (args, asked) => run(['etcdctl', ...args], asked);
+}
+
+/** With the certificate of the operator. */
+export async function asRoot(trial: ScenarioRun): Promise<Etcdctl> {
+  const { namespace } = trial;
+  const files = await secretAt(trial, { namespace, name: 'etcd-operator-tls' });
+  return etcdctlWith(trial, { ...files, endpoints: `https://etcd-client.${namespace}.svc:2379` });
+}
+
+export interface TenantClient extends ObjectRef {
+  readonly secret: SecretValues;
+  readonly etcdctl: Etcdctl;
+  readonly prefix: string;
+}
+
+/** Waits until the EtcdUser is ready, and returns its Secret and an etcdctl that uses it. */
+export async function tenantClientOf(trial: ScenarioRun, at: ObjectRef): Promise<TenantClient> {
+  await untilUser(trial, at);
+  const secret = await secretOfUser(trial, at);
+  const { namespace, name } = at;
+  return { namespace, name, secret, etcdctl: await etcdctlWith(trial, secret), prefix: prefixOf(namespace) };
+}
+
+export const tryWrite = ({ etcdctl, prefix }: Pick<TenantClient, 'etcdctl' | 'prefix'>): Promise<string> =>
+  etcdctl(['put', `${prefix}proof`, '1']);
+
+export async function expectCanWrite(login: TenantClient): Promise<void> {
+  const said = await tryWrite(login);
+  assertInvariant(said === 'OK', `${login.namespace}/${login.name} cannot write: ${said}`);
+}
+
+export const untilRefused = (login: TenantClient): Promise<boolean> =>
+  until(`etcd to refuse ${login.namespace}/${login.name}`, async () => {
+    const seen = await tryWrite(login);
+    return /permission denied|authentication failed/.test(seen) ? { is: true } : { seen };
+  });
+
+/** A script of bash, in which `etcdc` is the plugin. */
+export async function runShell(trial: ScenarioRun, script: string): Promise<string> {
+  const run = await inClusterRunner(trial, await folderOf(trial), { NODE: process.execPath, CHECKOUT: checkout });
+  const plugin = 'etcdc() { "$NODE" --disable-warning=ExperimentalWarning "$CHECKOUT/src/plugin/main.ts" "$@"; }';
+  return run(['bash', '-c', `${plugin}\n${script}`]);
+}
+
+export function expectMatch(text: string, words: RegExp): void {
+  assertInvariant(words.test(text), `${String(words)} is missing in: ${text}`);
+}
