@@ -123,7 +123,9 @@ function runOperator(replica: ProcessContext): RunningOperator {
   const { namespaces, clusters, all } = startControllers(replica, etcd, shares);
   const firstOf = (ask: (controller: Controller) => string | undefined) => all.map(ask).find(Boolean);
   const stuck = () => firstOf((controller) => controller.stuck());
-  const [trouble, isAble, stopping] = [leaseErrorTracker(log), createCanWorkCheck(), new AbortController()];
+  const trouble = leaseErrorTracker(log);
+  const isAble = createCanWorkCheck();
+  const stopping = new AbortController();
   const keeping = namespaces.keepRenewing(stopping.signal);
   const membership = joinSharding({
     kube: kube.within({ deadlineMs: writeDeadlineMs }),

@@ -31,10 +31,8 @@ export async function startLocalEnv({ keep = false, ...options }: LocalOptions):
   const wasRunning = isAlive((await readRun(name))?.owner);
   const cluster = await startCluster({ ...options, endWithCaller: !keep });
   try {
-    const [image, writerImage] = [
-      await loadImage(cluster, 'operator', report),
-      await loadImage(cluster, 'writer', report),
-    ];
+    const image = await loadImage(cluster, 'operator', report);
+    const writerImage = await loadImage(cluster, 'writer', report);
     await installOperator({ kubectl: (args, options) => cluster.kubectl(args, options), image, report });
     if (wasRunning) await restartOperator(cluster);
     return await localEnvOf(cluster, writerImage, keep);

@@ -10,7 +10,10 @@ import { switchReasons } from './reasons/switch.ts';
 import { warningReasons } from './reasons/warnings.ts';
 import { workReasons } from './reasons/work.ts';
 
-const [work, waiting, purpose, person] = [row('work'), row('waiting'), row('purpose'), row('person')];
+const work = row('work');
+const waiting = row('waiting');
+const purpose = row('purpose');
+const person = row('person');
 
 /** The reasons of EtcdSnapshotSchedules. They share some with EtcdSnapshots. */
 const scheduleReasons = {

@@ -39,7 +39,8 @@ interface GateArgument {
 }
 
 /** What Go reads as true and as false. */
-const [yes, no] = [/^(1|t|T|true|True|TRUE)$/, /^(0|f|F|false|False|FALSE)$/];
+const yes = /^(1|t|T|true|True|TRUE)$/;
+const no = /^(0|f|F|false|False|FALSE)$/;
 
 /** Converts arguments to feature gates, without those that etcd does not start with. One variable has all gates, so no other text gets there. */
 function toFeatureGates(gated: readonly GateArgument[]): {

@@ -23,7 +23,8 @@ export async function fetchMemberMetrics(
   const page = await fetchPage({ at, port: at.metricsPort ?? metricsPort, path: '/metrics' }, milliseconds);
   const { local, ...told } = parseMemberMetrics(page);
   if (at.memberID !== undefined && local !== undefined && local !== at.memberID) {
-    const [other, expected] = [local.toString(16), at.memberID.toString(16)];
+    const other = local.toString(16);
+    const expected = at.memberID.toString(16);
     throw new EtcdError('WrongMember', `metrics at ${at.host}: member ${other} answers, but ${expected} was expected`);
   }
   const clusterVersion = await version;

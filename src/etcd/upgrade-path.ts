@@ -67,6 +67,7 @@ export const isMinorAbove = (version: string, other: string): boolean =>
   (minorNumber(version) ?? 0) > (minorNumber(other) ?? 0);
 
 export function compareVersionStrings(a: string, b: string): number {
-  const [left, right] = [parseVersion(a), parseVersion(b)];
+  const left = parseVersion(a);
+  const right = parseVersion(b);
   return left === undefined || right === undefined ? 0 : compareVersions(left, right);
 }

@@ -116,7 +116,8 @@ export function learnerConnectionRule(version: string): ConnectionRule {
 
 /** Whether `version` is `floor` or newer. Both must be X.Y.Z: for any other text the answer is false. */
 export function isVersionAtLeast(version: string, floor: string): boolean {
-  const [a, b] = [parseVersion(version), parseVersion(floor)];
+  const a = parseVersion(version);
+  const b = parseVersion(floor);
   return a !== undefined && b !== undefined && compareVersions(a, b) >= 0;
 }
 

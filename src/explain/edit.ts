@@ -49,7 +49,8 @@ function withConnections(o: Observed, m: ObservedMember): ObservedMember {
 /** A row for each field that differs: its path, the old value, and the new one. */
 function changedFields(before: unknown, after: unknown, path = 'spec'): readonly (readonly string[])[] {
   if (deepEqual(before, after)) return [];
-  const [old, edited] = [before ?? {}, after ?? {}];
+  const old = before ?? {};
+  const edited = after ?? {};
   if (!isRecord(old) || !isRecord(edited)) return [[path, formatValue(before), '->', formatValue(after)]];
   const names = [...new Set([...Object.keys(old), ...Object.keys(edited)])];
   return names.flatMap((name) => changedFields(old[name], edited[name], `${path}.${name}`));

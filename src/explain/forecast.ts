@@ -85,7 +85,8 @@ const needsTLSChangeOrMove = (o: Observed, m: ObservedMember): boolean =>
 
 /** How often a member restarts until it uses TLS as the spec asks. `isOutdated` is false until the certificates exist. */
 function tlsRestartCount(o: Observed, m: ObservedMember): number {
-  const [now, wanted] = [currentTLS(m), wantedTLS(o.cluster.spec)];
+  const now = currentTLS(m);
+  const wanted = wantedTLS(o.cluster.spec);
   return Math.max(
     Math.abs(peerModes.indexOf(now.peer) - peerModes.indexOf(wanted.peer)),
     Math.abs(clientModes.indexOf(now.client) - clientModes.indexOf(wanted.client)),

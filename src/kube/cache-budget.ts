@@ -46,7 +46,8 @@ export class CacheBudget {
 
   /** Creates a cache of JSON values that counts against this budget. */
   createCache<V>(): Cache<V> {
-    const [values, account] = [new Map<string, V>(), this.createAccount()];
+    const values = new Map<string, V>();
+    const account = this.createAccount();
     return {
       get: (key) => values.get(key),
       set: (key, value) =>

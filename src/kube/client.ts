@@ -282,7 +282,8 @@ class Client implements Kube {
   }
 
   async #measure<R>(verb: Verb, { kind }: Kind<KubeObject>, run: (size: { bytes: number }) => Promise<R>): Promise<R> {
-    const [startedAt, size] = [performance.now(), { bytes: 0 }];
+    const startedAt = performance.now();
+    const size = { bytes: 0 };
     let code = 'OK';
     try {
       return await run(size);

@@ -46,7 +46,8 @@ export function certificateCommonName(certificate: string): string | undefined {
 
 /** Whether this CA has signed the certificate. */
 export function isSignedByCA(certificate: string, authority: string): boolean {
-  const [leaf, issuer] = [tryParseCertificate(certificate), tryParseCertificate(authority)];
+  const leaf = tryParseCertificate(certificate);
+  const issuer = tryParseCertificate(authority);
   return leaf !== undefined && issuer !== undefined && isIssuedBy(leaf, issuer);
 }
 

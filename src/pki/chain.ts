@@ -126,7 +126,8 @@ export function serverUsageProblem(certificate: X509Certificate): string | undef
 }
 
 /** The bits of the key usage. */
-const [signsOrExchangesKeys, signsCertificates] = [0b1010_1000, 0b0000_0100];
+const signsOrExchangesKeys = 0b1010_1000;
+const signsCertificates = 0b0000_0100;
 
 function hasUsage(certificate: X509Certificate, bits: number): boolean {
   const usage = findExtension(certificate, 'keyUsage');
@@ -178,7 +179,8 @@ function nameConstraintProblem(issuer: X509Certificate, [leaf]: CertificateChain
     ({ tag }) => tag === dnsName || tag === ipAddress,
   );
   const outside = names.find((name) => {
-    const [permitted, excluded] = [listed(0xa0, name), listed(0xa1, name)];
+    const permitted = listed(0xa0, name);
+    const excluded = listed(0xa1, name);
     const covers = (range: DERElement) => matchesNameConstraint(name, range.content);
     return excluded.some(covers) || (permitted.length > 0 && !permitted.some(covers));
   });
@@ -193,6 +195,7 @@ function matchesNameConstraint({ tag, content: name }: DERElement, range: Buffer
     const differs = (byte: number, i: number) => ((byte ^ range.readUInt8(i)) & range.readUInt8(name.length + i)) !== 0;
     return range.length === 2 * name.length && !name.some(differs);
   }
-  const [host, domain] = [name.toString().toLowerCase(), range.toString().toLowerCase()];
+  const host = name.toString().toLowerCase();
+  const domain = range.toString().toLowerCase();
   return domain === '' || host === domain || host.endsWith(domain.startsWith('.') ? domain : `.${domain}`);
 }

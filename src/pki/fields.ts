@@ -60,4 +60,5 @@ export const findExtension = (certificate: X509Certificate, name: keyof typeof e
   parseCertificateFields(certificate).extensions.find(({ id }) => id === extensionIDs[name])?.value;
 
 /** The DER tags of two kinds of subject alternative names. */
-export const [dnsName, ipAddress] = [0x82, 0x87];
+export const dnsName = 0x82;
+export const ipAddress = 0x87;

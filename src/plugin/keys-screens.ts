@@ -77,7 +77,8 @@ export function changesScreen(
     lease,
   ]);
   const about = (name: string, revision: number) => `${command(name)} --key=${shellQuote(key)} --at ${revision - 1}`;
-  const [oldest, undone] = [items.at(-1), newestUndoableRevision(items)];
+  const oldest = items.at(-1);
+  const undone = newestUndoableRevision(items);
   const overwrite = items[0]?.type === 'Put' ? ' --overwrite' : '';
   return printableLines([
     `Changes of ${quoteIfUnusual(key)} ${span}:`,

@@ -134,7 +134,9 @@ function midnightOf(day: string, wallNow: number): number {
 
 /** NaN for a time that no clock shows. */
 function msSinceMidnight({ hour = '', minute = '0', second = '0', fraction = '', half }: DateTimeParts): number {
-  const [h, m, s] = [to24Hour(Number(hour), half), Number(minute), Number(second)];
+  const h = to24Hour(Number(hour), half);
+  const m = Number(minute);
+  const s = Number(second);
   const ms = Number(fraction.padEnd(3, '0').slice(0, 3));
   return h < 24 && m < 60 && s < 60 ? ((h * 60 + m) * 60 + s) * 1000 + ms : Number.NaN;
 }

@@ -117,10 +117,8 @@ function availableHeadline({ failuresTolerated, size }: EtcdClusterStatus, paint
 
 function summaryLine({ phase, size = 0, ...status }: EtcdClusterStatus, now: number): string {
   const { rollout, quota } = status;
-  const [to, ofQuota] = [
-    rollout?.to === undefined ? '' : ` -> ${rollout.to}`,
-    quota === undefined ? '' : ` of ${quota}`,
-  ];
+  const to = rollout?.to === undefined ? '' : ` -> ${rollout.to}`;
+  const ofQuota = quota === undefined ? '' : ` of ${quota}`;
   const found = [
     ...(phase === 'Hibernated' ? [] : optionalText(status.membersReady, (ready) => `${ready} members ready`)),
     ...optionalText(status.version, (version) => `etcd ${version}${to}`),

@@ -32,7 +32,9 @@ function shardGauges(registers: Registry[]) {
   const of = metricConfigFactory(registers);
   const leading = new Gauge(of('leading', '1 while this replica holds the Lease. The others work, too.', []));
   const shares = new Gauge(of('shares', 'Number of shares of the namespaces that this replica works in, of 240.', []));
-  const [clusters, users, histories] = [clusterGauges(registers), userGauges(registers), historyGauges(registers)];
+  const clusters = clusterGauges(registers);
+  const users = userGauges(registers);
+  const histories = historyGauges(registers);
   const costs = costCounters(registers);
   const waiting = new Gauge(of('waiting_creations', 'Number of new clusters that wait for their turn.', []));
   return {

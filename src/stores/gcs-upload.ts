@@ -29,8 +29,10 @@ export async function uploadToGcs(
   const { headers } = await ask((signal) => send({ url: uploads, method: 'POST', params, data: {}, signal }));
   const url = headers.get('location');
   if (url === null) throw new StoreError('Unreachable', 'It has begun no upload');
-  const [session, crc] = [{ url, send, ask }, new CRC32C()];
-  let [start, sending] = [0, Promise.resolve()];
+  const session = { url, send, ask };
+  const crc = new CRC32C();
+  let start = 0;
+  let sending = Promise.resolve();
   let last: Uint8Array = new Uint8Array();
   try {
     // The store takes one part at a time. The next one is filled meanwhile.

@@ -28,10 +28,8 @@ export async function createGcsClient(
   const account = secret === undefined ? undefined : await readServiceAccountKey(credentials, secret);
   const agent = httpAgentCache();
   const send = authorizedSender(authHeadersProvider(account, agent, patience), agent);
-  const [{ apiEndpoint }, path] = [
-    new Storage({ projectId: placeholderProjectId }),
-    `/storage/v1/b/${encodeURIComponent(bucket)}/o`,
-  ];
+  const { apiEndpoint } = new Storage({ projectId: placeholderProjectId });
+  const path = `/storage/v1/b/${encodeURIComponent(bucket)}/o`;
   const objects = `${apiEndpoint}${path}`;
   const urlOf = (name: string): string => `${objects}/${encodeURIComponent(name)}`;
   return {

@@ -57,7 +57,8 @@ export const smallBodyBytes = 1 << 17;
 /** Splits a body into parts of this size, except the last. An empty body is one empty part. A part is overwritten `partBufferCount` parts later. */
 export async function* splitIntoParts(body: AsyncIterable<Uint8Array>, size: number): AsyncGenerator<Uint8Array> {
   const ring: Buffer[] = [];
-  let [count, filled] = [0, 0];
+  let count = 0;
+  let filled = 0;
   const buffer = (needed = filled): Buffer => {
     const old = ring[count % partBufferCount];
     if (old !== undefined && old.length >= needed) return old;

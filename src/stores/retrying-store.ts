@@ -55,7 +55,8 @@ export class RetryingStore implements Store {
   }
 
   async *#download(name: string): AsyncGenerator<Uint8Array> {
-    const [reading, tries] = [new ResumableRead(), new RetryState(this.#retryPolicy)];
+    const reading = new ResumableRead();
+    const tries = new RetryState(this.#retryPolicy);
     while (!reading.isComplete) {
       const watch = tries.beginAttempt();
       try {
@@ -139,8 +140,10 @@ class ResumableRead {
   /** Yields the bytes of this response that were not delivered yet. */
   async *resume(download: Download, watch: StallWatchdog): AsyncGenerator<Uint8Array> {
     this.#checkSameObject(download);
-    const [pieces, from] = [download.body[Symbol.asyncIterator](), this.offset];
-    let [place, isOver] = [download.start, false];
+    const pieces = download.body[Symbol.asyncIterator]();
+    const from = this.offset;
+    let place = download.start;
+    let isOver = false;
     try {
       for (let next = await watch.guard(pieces.next()); next.done !== true; next = await watch.guard(pieces.next())) {
         const fresh = next.value.subarray(this.offset - place);
@@ -162,7 +165,10 @@ class ResumableRead {
     if (start > this.offset) throw new StoreError('Refused', 'The answer has another range of bytes than the request');
     // Proxies mark an ETag as weak.
     const version = tag?.replace(/^W\/|"/g, '');
-    if (this.offset === 0) [this.#size, this.#version] = [size, version];
+    if (this.offset === 0) {
+      this.#size = size;
+      this.#version = version;
+    }
     if (knownToDiffer(size, this.#size) || knownToDiffer(version, this.#version))
       throw new StoreError('NotFound', 'Another object has replaced the one that the agent was reading');
     this.#size ??= size;

@@ -6,7 +6,9 @@ const amountPattern = '[0-9]{1,6}([.][0-9]{1,3})?';
 export const durationPattern = `^${amountPattern}[wdhms](${amountPattern}[hms])*$`;
 
 const durationRegex = new RegExp(`${durationPattern}|^[0-9]+ms$`);
-const [s, m, h] = [1000, 60_000, 3_600_000];
+const s = 1000;
+const m = 60_000;
+const h = 3_600_000;
 const unitsMs: Readonly<Record<string, number>> = { ms: 1, s, m, h, d: 24 * h, w: 168 * h };
 
 /** Parses a duration to whole milliseconds. Also accepts 100ms. NaN for any other text. */

@@ -2,7 +2,8 @@
 
 export function hash(value: unknown): string {
   // Two halves of 32 bits are faster than a bigint, and each reconcile needs hashes. The prime is 2^40 + 0x1b3.
-  let [high, low] = [0xcbf29ce4, 0x84222325];
+  let high = 0xcbf29ce4;
+  let low = 0x84222325;
   for (const byte of encoder.encode(canonicalJSON(value))) {
     low = (low ^ byte) >>> 0;
     const product = low * fnvPrimeLow;

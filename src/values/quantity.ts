@@ -20,7 +20,8 @@ export function wholeQuantity(quantity: string | number): number | undefined {
 
 /** Whether `amount` is less than `other`. False if one of them is no quantity. */
 export function isQuantityBelow(amount = '', other = ''): boolean {
-  const [a, b] = [parseQuantity(amount), parseQuantity(other)];
+  const a = parseQuantity(amount);
+  const b = parseQuantity(other);
   return a !== undefined && b !== undefined && a < b;
 }
 
@@ -52,15 +53,23 @@ const byteUnits = ['', 'Ki', 'Mi', 'Gi', 'Ti'] as const;
 
 /** Exactly this number of bytes, in the largest unit without a fraction: 1.5 GiB are `1536Mi`. */
 export function formatExactBytes(count: number): string {
-  let [value, unit] = [count, 0];
-  while (value > 0 && value % 1024 === 0 && unit < byteUnits.length - 1) [value, unit] = [value / 1024, unit + 1];
+  let value = count;
+  let unit = 0;
+  while (value > 0 && value % 1024 === 0 && unit < byteUnits.length - 1) {
+    value = value / 1024;
+    unit = unit + 1;
+  }
   return `${String(value)}${byteUnits[unit] ?? ''}`;
 }
 
 /** A quantity with three figures: 20480 is `20Ki`, and 3.5 GiB are `3.5Gi`. */
 export function formatBytes(count: number): string {
-  let [value, unit] = [count, 0];
-  while (value >= 1024 && unit < byteUnits.length - 1) [value, unit] = [value / 1024, unit + 1];
+  let value = count;
+  let unit = 0;
+  while (value >= 1024 && unit < byteUnits.length - 1) {
+    value = value / 1024;
+    unit = unit + 1;
+  }
   const digits = value >= 100 || unit === 0 ? 0 : 1;
   return `${String(Number(value.toFixed(digits)))}${byteUnits[unit] ?? ''}`;
 }

@@ -41,7 +41,8 @@ const ways: Readonly<Record<string, Way>> = {
 
 const release = 'etcd-operator';
 const command = 'kubectl apply --server-side --force-conflicts -k manifests/crd';
-const [metricsPort, healthPort] = [8080, 8081];
+const metricsPort = 8080;
+const healthPort = 8081;
 
 const common = {
   level: 'full',
@@ -91,7 +92,8 @@ async function helmUpgrade(trial: ScenarioRun): Promise<void> {
 
 async function newOperatorLeads(trial: ScenarioRun, old: readonly string[]): Promise<void> {
   await until('only new replicas to be left, and one to lead', async () => {
-    const [now, leading] = [await operatorPodNames(trial), await leadingPod(trial)];
+    const now = await operatorPodNames(trial);
+    const leading = await leadingPod(trial);
     const isNew = now.includes(leading) && !now.some((name) => old.includes(name));
     return isNew ? { is: true } : { seen: `"${leading}" leads, of ${now.join(', ')}` };
   });

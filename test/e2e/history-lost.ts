@@ -38,7 +38,8 @@ export const historyLost: Scenario = {
     const key = await generateX25519Identity();
     await createSecret(trial, 'age', { key });
     await Promise.all([createS3Credentials(trial), createSecret(trial, 'login', { password: 'the-password' })]);
-    const [destination, encryption] = [await startS3(trial), { recipients: [await identityToRecipient(key)] }];
+    const destination = await startS3(trial);
+    const encryption = { recipients: [await identityToRecipient(key)] };
     const backup = { destination, encryption, history: { interval: '1s' } };
     const wish: ClusterSpecInput = { ...secureSpec, backup, storage: { retention: { whenDeleted: 'Delete' } } };
     await applyCluster(trial, 'etcd', wish);

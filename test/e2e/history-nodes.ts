@@ -59,7 +59,8 @@ export const historyNodes: Scenario = {
     const { interruptions } = await waitUntilRecorded(trial, successor);
     assertInvariant(interruptions.length === 1, `the history has ${JSON.stringify(interruptions)}`);
 
-    const [original, { status: before }] = [await readLeasesAndAuth(trial, 'etcd'), await getCluster(trial, 'etcd')];
+    const original = await readLeasesAndAuth(trial, 'etcd');
+    const { status: before } = await getCluster(trial, 'etcd');
     await writer.waitForWrites(100);
     const all = [
       await containerSignaller(trial, successor, agentContainer),
@@ -90,7 +91,8 @@ async function allowAgents(trial: ScenarioRun, node: string): Promise<void> {
 /** The member then counts the same revisions again, with other writes. The recorder sees nothing until it has passed the old ones. */
 async function backInTime(trial: ScenarioRun, member: MemberPod): Promise<void> {
   const folder = await volumeFolderOf(trial, member);
-  const [data, old] = [join(folder, 'data'), join(folder, 'old')];
+  const data = join(folder, 'data');
+  const old = join(folder, 'old');
   const send = await containerSignaller(trial, member.metadata.name, 'etcd');
   send('SIGSTOP');
   await cp(data, old, { recursive: true });

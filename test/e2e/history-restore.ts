@@ -45,7 +45,8 @@ export const historyRestore: Scenario = {
 
 async function toTheMiddle(trial: ScenarioRun, writer: Writer): Promise<void> {
   const lease = await changeByHand(trial);
-  const [written, then] = [await writer.acknowledged(), await readLeasesAndAuth(trial, 'etcd')];
+  const written = await writer.acknowledged();
+  const then = await readLeasesAndAuth(trial, 'etcd');
   await writer.waitForWrites(100);
   const time = new Date().toISOString();
   await writer.waitForWrites(20);
@@ -57,7 +58,8 @@ async function toTheMiddle(trial: ScenarioRun, writer: Writer): Promise<void> {
   await applyCluster(trial, 'middle', { ...secureSpec, bootstrap: { restore } });
   const { reached } = (await waitUntilSettled(trial, 'middle')).status?.bootstrap ?? {};
   trial.logProgress(`middle: reached ${JSON.stringify(reached)}`);
-  const [original, restored] = [await hashOf(trial, 'etcd', reached?.revision), await hashOf(trial, 'middle')];
+  const original = await hashOf(trial, 'etcd', reached?.revision);
+  const restored = await hashOf(trial, 'middle');
   assertInvariant(original === restored, `the restored cluster has the hash ${restored} instead of ${original}`);
   const now = await readLeasesAndAuth(trial, 'middle');
   assertInvariant(now === then, `leases, users or roles differ: ${now}\ninstead of ${then}`);

@@ -112,7 +112,8 @@ const fromOurs: Scenario = {
 /** One watch stays open during the work, and gets each object that the kube-apiserver has acknowledged, in their order. */
 async function underWatch(trial: ScenarioRun, kubeconfig: string, work: () => Promise<void>): Promise<void> {
   await using api = await openApi(trial.local?.kubectlPath ?? 'kubectl', kubeconfig);
-  const [created, seen]: [string[], string[]] = [[], []];
+  const created: string[] = [];
+  const seen: string[] = [];
   const end = new AbortController();
   const watching = (async () => {
     for await (const { object } of api.watch(configMapKind, { namespace: 'default' }, end.signal))

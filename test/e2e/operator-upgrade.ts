@@ -55,7 +55,8 @@ export const operatorUpgrade: Scenario = {
     await installEarlierRelease(trial, 'first-release');
     await createClusters(trial);
     // Before the first snapshot: the Secret of an agent ends with its work.
-    const [starts, stored] = [await restartFingerprints(trial, names), await storedOf(trial)];
+    const starts = await restartFingerprints(trial, names);
+    const stored = await storedOf(trial);
     await createSchedule(trial);
     const writer = await startWriter(trial, 'etcd', { secret: 'etcd-user-robot' });
     const [written] = await Promise.all([snapshotUnderLoad(writer, trial), scheduleRuns(trial, [])]);

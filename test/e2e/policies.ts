@@ -8,7 +8,8 @@ import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/
 import { waitForVersion, changeVersion, v36, v37 } from '../support/e2e/version-changes.ts';
 
 const core = (kind: string, plural: string): AnyKind => ({ apiVersion: 'v1', kind, plural, namespaced: true });
-const [limitRanges, quotas] = [core('LimitRange', 'limitranges'), core('ResourceQuota', 'resourcequotas')];
+const limitRanges = core('LimitRange', 'limitranges');
+const quotas = core('ResourceQuota', 'resourcequotas');
 
 /** A minimum for each container, and a policy that wants a label and probes. */
 const strict: Scenario = {

@@ -82,7 +82,8 @@ export const tenantsMistakes: Scenario = {
   lane: 'calm',
   onlyLocal: true,
   run: async (trial) => {
-    const [shop, stranger] = [await tenantNamespace(trial, 'shop'), await tenantNamespace(trial, 'stranger')];
+    const shop = await tenantNamespace(trial, 'shop');
+    const stranger = await tenantNamespace(trial, 'stranger');
     await applyCluster(trial, 'etcd', { size: 1, tls: requireTLS, auth: withBilling(shop) });
     await applyCluster(trial, 'plain', { size: 1, paused: true });
     await waitUntilSettled(trial, 'etcd');

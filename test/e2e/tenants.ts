@@ -32,7 +32,8 @@ export const tenants: Scenario = {
   onlyLocal: true,
   run: async (trial) => {
     // The name of one namespace begins with that of the other.
-    const [shop, shopping] = [await tenantNamespace(trial, 'shop'), await tenantNamespace(trial, 'shopping')];
+    const shop = await tenantNamespace(trial, 'shop');
+    const shopping = await tenantNamespace(trial, 'shopping');
     const wish = { size: 3, tls: requireTLS, auth: authDelegatingTo(shop, shopping) };
     await applyCluster(trial, 'etcd', wish);
     const [certificate, password, otherCertificate, otherPassword] = await Promise.all([
@@ -66,7 +67,8 @@ export const tenantsWithPasswords: Scenario = {
   lane: 'calm',
   onlyLocal: true,
   run: async (trial) => {
-    const [shop, blog] = [await tenantNamespace(trial, 'shop'), await tenantNamespace(trial, 'blog')];
+    const shop = await tenantNamespace(trial, 'shop');
+    const blog = await tenantNamespace(trial, 'blog');
     const tls = { ...requireTLS, client: { mode: 'Require', requireCertificate: false } } as const;
     await applyCluster(trial, 'etcd', { size: 1, tls, auth: authDelegatingTo(shop, blog) });
     const [tenant, other] = await Promise.all([join(trial, shop), join(trial, blog)]);

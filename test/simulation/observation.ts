@@ -38,7 +38,9 @@ const shortAgoMs = 250;
 
 export function observedOf(w: SimState): Observed {
   const isKnown = w.leader !== undefined && healthyVoters(w).some(answersOperator);
-  const [members, cluster, nodes] = [membersOf(w, isKnown), clusterObjectOf(w), nodesOf(w)];
+  const members = membersOf(w, isKnown);
+  const cluster = clusterObjectOf(w);
+  const nodes = nodesOf(w);
   const membership = isKnown ? membershipOf(w) : ({ known: false, why: 'no member answers' } as const);
   const half = { now, settings, cluster, members, membership, nodes, ...certificatesOf(w), ...earlierOf(w) };
   const o = withHelperPods(w, {

@@ -46,7 +46,8 @@ const fakeCA = (digest: string): CertificateFacts => ({
   startsAt: 0,
   endsAt: Infinity,
 });
-const [first, second] = [fakeCA('first'), fakeCA('second')];
+const first = fakeCA('first');
+const second = fakeCA('second');
 
 /** `asked`: a person asks for another CA. `next` is trusted, `changed` issues certificates, and then the first one is forgotten. */
 export const authorities = {

@@ -46,10 +46,8 @@ function* mixedVersionStages(
   { count, size }: VoterCounts,
   also: Partial<SimMember>,
 ): Generator<MemberBaseline> {
-  const [before, after] = [
-    { ...versionFields(from), ...also },
-    { ...versionFields(to), ...also },
-  ];
+  const before = { ...versionFields(from), ...also };
+  const after = { ...versionFields(to), ...also };
   const between = { ...before, noted: to };
   for (let moved = 0; moved <= count; moved += 1) {
     // The only voter is replaced instead.
@@ -63,7 +61,8 @@ function* mixedVersionStages(
 
 /** The stages of an upgrade. The cluster version stays the older one until the last. */
 function* upgradeStages(hop: Hop, voters: VoterCounts): Generator<Stage> {
-  const [from, to] = [minorOf(hop.from), minorOf(hop.to)];
+  const from = minorOf(hop.from);
+  const to = minorOf(hop.to);
   const odd = { clusterVersion: from };
   // Nobody goes to 3.6 or 3.7 before a raft snapshot of each is noted.
   const also = { ...(minorNumberOf(to) < 7 && { hasOldEntries: true }), ...(minorNumberOf(to) > 5 && { proof: from }) };
@@ -85,7 +84,8 @@ function raftSnapshotStages(version: string): readonly MemberBaseline[] {
 
 /** The stages of a downgrade that is enabled in etcd. A member back on 3.5 again writes what 3.7 can't read; that is latched beforehand. */
 function* downgradeStages(hop: Hop, voters: VoterCounts): Generator<Stage> {
-  const [from, to] = [minorOf(hop.from), minorOf(hop.to)];
+  const from = minorOf(hop.from);
+  const to = minorOf(hop.to);
   const forgotten = { stored: to, proof: 'none', hasOldEntries: minorNumberOf(to) < 6 };
   for (const ordered of [to, undefined]) {
     const odd = { downgrade: to, ordered };

@@ -17,7 +17,8 @@ const formatMinor = (number: number): string => `3.${String(number)}`;
 
 /** Why a process of this version would not start on what this member has; undefined where it does. */
 export function startFailureReason(w: SimState, m: SimMember, version: string): string | undefined {
-  const [is, at] = [minorNumberOf(version), minorNumberOf(w.clusterVersion)];
+  const is = minorNumberOf(version);
+  const at = minorNumberOf(w.clusterVersion);
   if (is < at) return `below the cluster version`;
   if (is > at + 1) return `two minors above the cluster version`;
   if (is < minorNumberOf(m.stored)) return 'on data of a newer form';
@@ -62,7 +63,8 @@ export function negotiateClusterVersion(w: SimState): SimState {
 
 function nextClusterVersion(w: SimState, all: readonly number[], leader: number): SimState {
   const at = minorNumberOf(w.clusterVersion);
-  const [lowest, highest] = [Math.min(...all), Math.max(...all)];
+  const lowest = Math.min(...all);
+  const highest = Math.max(...all);
   if (w.downgrade === undefined) return lowest > at ? { ...w, clusterVersion: formatMinor(lowest) } : w;
   const to = minorNumberOf(w.downgrade);
   if (at > to) return highest === to + 1 ? { ...w, clusterVersion: w.downgrade } : w;

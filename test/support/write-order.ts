@@ -5,7 +5,8 @@ const withoutRepeats = (names: readonly string[]): readonly string[] =>
 
 /** `writers`: who made each write, in order. `owners`: whom the Lease named, in order. Undefined: all is well. */
 export function findInterleavedWrites(writers: readonly string[], owners: readonly string[]): string | undefined {
-  const [wrote, owned] = [withoutRepeats(writers), withoutRepeats(owners)];
+  const wrote = withoutRepeats(writers);
+  const owned = withoutRepeats(owners);
   const inTurn = owned.reduce((count, owner) => count + Number(owner === wrote[count]), 0);
   return inTurn === wrote.length ? undefined : `${wrote.join(', ')} wrote, and the Lease named ${owned.join(', ')}`;
 }

@@ -19,7 +19,8 @@ export interface Gap {
  */
 export function longestGap(record: string, { from, to }: Window): Gap {
   const ends = parseAcknowledgedTimes(record);
-  const [first, last] = [ends[0] ?? Infinity, ends.at(-1) ?? -Infinity];
+  const first = ends[0] ?? Infinity;
+  const last = ends.at(-1) ?? -Infinity;
   if (first > from || last < to) {
     throw new Error(`no write was acknowledged before ${time(from)} or after ${time(to)}, so nothing is known of it`);
   }

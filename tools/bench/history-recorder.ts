@@ -85,7 +85,8 @@ async function withRecorder<T>(around: HistoryBenchContext, recording: Recording
 /** Writes the load with the generator of a CheckPerformance, and records the acknowledged writes. */
 function startWrites({ members }: Recording, { perSecond, write: next }: WriteLoad) {
   const acknowledged: { readonly revision: bigint; readonly time: number }[] = [];
-  const [stack, ended] = [new DisposableStack(), new AbortController()];
+  const stack = new DisposableStack();
+  const ended = new AbortController();
   stack.defer(() => ended.abort());
   void generateLoad({
     links: members.map((at) => stack.use(new PutConnection({ at }))),

@@ -11,7 +11,8 @@ import { runAgent } from './agent.ts';
 import type { HistoryBenchContext } from './history.ts';
 
 /** Seconds. These are the defaults of a cluster. */
-const [interval, compaction] = [2, 300];
+const interval = 2;
+const compaction = 300;
 
 /** Resolves to the milliseconds that each restore of the hour took longer than one of the snapshot. */
 export async function measureReplay(around: HistoryBenchContext, runs: number): Promise<readonly number[]> {
@@ -53,7 +54,9 @@ async function timeRestore(
   const { version } = ground;
   const { name, host, peerURL } = ground.place('restored');
   const volume = join(ground.folder, name);
-  const [folder, copy, dataDir] = [join(volume, 'restore'), join(volume, 'copy'), join(volume, 'data')];
+  const folder = join(volume, 'restore');
+  const copy = join(volume, 'copy');
+  const dataDir = join(volume, 'data');
   const { destination } = around;
   const both = { destination, cluster: task.cluster, folder, dataDir, version, quota: 2 ** 31, acceptsAuth: true };
   await mkdir(volume);

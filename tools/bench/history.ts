@@ -65,11 +65,9 @@ export async function measureHistory(runs: number, report: (line: string) => voi
 }
 
 async function withEmptyStore<T>(app: string, measure: (around: HistoryBenchContext) => Promise<T>): Promise<T> {
-  const [s3, root, key] = [
-    await startS3TestEnv({}, 'direct'),
-    await mkdtemp(join(app, 'root-')),
-    await generateX25519Identity(),
-  ];
+  const s3 = await startS3TestEnv({}, 'direct');
+  const root = await mkdtemp(join(app, 'root-'));
+  const key = await generateX25519Identity();
   try {
     await mountSecret(root, credentialsFolder, s3.credentials);
     await mountSecret(root, identitiesFolder, { key });

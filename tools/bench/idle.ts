@@ -81,7 +81,8 @@ const requestsMetric = 'etcd_operator_kube_request_duration_seconds_count';
 const startTimeMetric = 'process_start_time_seconds';
 
 function replicaCostsOf(pages: readonly string[], inMinutes: number): ReplicaCosts {
-  const [before, after] = [pages[0] ?? '', pages.at(-1) ?? ''];
+  const before = pages[0] ?? '';
+  const after = pages.at(-1) ?? '';
   if (sumMetric(before, startTimeMetric) !== sumMetric(after, startTimeMetric))
     throw new Error('a replica was started anew meanwhile');
   const growth = (metric: string): number => sumMetric(after, metric) - sumMetric(before, metric);

@@ -106,6 +106,7 @@ function median(values: readonly number[]): number {
 function formatMedianAndRange(values: readonly number[], digits: number): string {
   if (values.length === 0) return '';
   if (values.length === 1) return `**${median(values).toFixed(digits)}**`;
-  const [least, most] = [Math.min(...values), Math.max(...values)];
+  const least = Math.min(...values);
+  const most = Math.max(...values);
   return `**${median(values).toFixed(digits)}** (${least.toFixed(digits)} to ${most.toFixed(digits)})`;
 }

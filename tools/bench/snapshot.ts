@@ -77,7 +77,8 @@ async function measure(
 ): Promise<SnapshotFigures> {
   const { clusterID, memberID } = (await etcd.status(place)).header;
   const etcdctl = (await ensureBinaries(['etcd-3.6'], () => undefined))('etcd-3.6', 'etcdctl');
-  const [agents, hands] = [[] as AgentCosts[], [] as { ms: number }[]];
+  const agents = [] as AgentCosts[];
+  const hands = [] as { ms: number }[];
   for (let run = 0; run < runs; run += 1) {
     const file = join(folder, 'by-hand.db');
     const startedAt = performance.now();

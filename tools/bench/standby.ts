@@ -29,7 +29,8 @@ export async function measureStandby(minutes: number, report: (line: string) => 
   await move.begin();
   const peakMB = peakMemoryMB(move.pid);
   using writer = startWrites(move);
-  const [began, cpuBefore] = [performance.now(), await cpuSeconds(move.pid)];
+  const began = performance.now();
+  const cpuBefore = await cpuSeconds(move.pid);
   const behindMs = await measureMaxLagMs(move, began + minutes * 60_000);
   const seconds = (performance.now() - began) / 1000;
   const cpuPercent = (((await cpuSeconds(move.pid)) - cpuBefore) / seconds) * 100;
@@ -69,7 +70,8 @@ function startWrites(move: Migration) {
   const acknowledged = { count: 0, revision: 0n, time: 0 };
   const connection = new EtcdConnection(move.source, undefined);
   const began = performance.now();
-  let [sent, waiting] = [0, 0];
+  let sent = 0;
+  let waiting = 0;
   async function put(number: number): Promise<void> {
     const key = Buffer.from(`/registry/leases/${number % keyCount}`);
     const value = Buffer.from(randomBytes(32).toString('hex').padEnd(330, 'x'));

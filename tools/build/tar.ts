@@ -75,7 +75,8 @@ function typeOf(content: TarEntry['content']): string {
 function splitPath(path: string): { name: string; prefix: string } {
   if (Buffer.byteLength(path) <= 100) return { name: path, prefix: '' };
   const cut = path.lastIndexOf('/', Math.min(155, path.length - 2));
-  const [prefix, name] = [path.slice(0, cut), path.slice(cut + 1)];
+  const prefix = path.slice(0, cut);
+  const name = path.slice(cut + 1);
   if (cut < 0 || Buffer.byteLength(name) > 100) throw new Error(`the path ${path} is too long for a tar archive`);
   return { name, prefix };
 }

@@ -75,7 +75,8 @@ export function processId(pid: number): ProcessId | undefined {
 /** From /proc/PID/stat, where the second field is the program's name and may hold anything, also spaces and brackets. */
 export function parseStartTime(stat: string): string {
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const [state, startTime] = [fields[0], fields[19]];
+  const state = fields[0];
+  const startTime = fields[19];
   if (startTime === undefined || state === 'Z' || state === 'X') throw new Error('the process has ended');
   return startTime;
 }

@@ -64,7 +64,8 @@ ${paint('bold', 'CLIENT')}  ${written}`;
 
 /** 30 seconds in all. The last picture stays longer, so that people can read it. */
 function framesOf(texts: readonly string[]): readonly Frame[] {
-  const [all, last] = [30, 5];
+  const all = 30;
+  const last = 5;
   const seconds = (all - last) / (texts.length - 1);
   return texts.map((text, index) => ({ text, seconds: index === texts.length - 1 ? last : seconds }));
 }

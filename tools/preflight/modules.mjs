@@ -59,7 +59,8 @@ export function isInstalled(wanted, installed) {
   const paths = new Set([...Object.keys(wanted.packages ?? {}), ...Object.keys(present)]);
   paths.delete('');
   return [...paths].every((path) => {
-    const [want, have] = [wanted.packages?.[path], present[path]];
+    const want = wanted.packages?.[path];
+    const have = present[path];
     // Optional packages are those of other processors.
     return want !== undefined && (have === undefined ? want.optional === true : have.version === want.version);
   });

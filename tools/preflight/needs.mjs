@@ -221,7 +221,8 @@ function goPlatform() {
  */
 function isOlder(version, than) {
   const numbers = (/** @type {string} */ text) => text.split(/[^0-9]+/).map(Number);
-  const [a, b] = [numbers(version), numbers(than)];
+  const a = numbers(version);
+  const b = numbers(than);
   for (const index of [0, 1]) {
     const difference = (a[index] ?? 0) - (b[index] ?? 0);
     if (difference !== 0) return difference < 0;

@@ -76,7 +76,8 @@ function spansOf(line: string): string {
   const [start = '', ...parts] = line.split('\u{1b}[');
   const spans = parts.map((part) => {
     const end = part.indexOf('m');
-    const [style, text] = [styles[part.slice(0, end)], escapeXml(part.slice(end + 1))];
+    const style = styles[part.slice(0, end)];
+    const text = escapeXml(part.slice(end + 1));
     return style === undefined || text === '' ? text : `<tspan style="${style}">${text}</tspan>`;
   });
   return escapeXml(start) + spans.join('');

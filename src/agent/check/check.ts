@@ -31,7 +31,8 @@ type KeyOfWrite = (count: number) => Buffer;
 export async function runPerformanceCheck(task: CheckTask, tools: CheckTools): Promise<AgentAnswer> {
   const { voters, serverName } = task;
   const identity = serverName === undefined ? undefined : await tools.identity();
-  const [clusterID, shared] = [fromHex(task.clusterID), { session: new AuthSession() }];
+  const clusterID = fromHex(task.clusterID);
+  const shared = { session: new AuthSession() };
   const ways = voters.map(({ host }) => ({
     at: { host, serverName: serverName ?? host, clusterID },
     identity,
@@ -65,7 +66,8 @@ async function runWriteLoad(
   using stack = new DisposableStack();
   const links = ways.map((way) => stack.use(new PutConnection(way, task.holdsMembers)));
   await waitForConnections(links, tools);
-  const [value, began] = [randomBytes(1024), performance.now()];
+  const value = randomBytes(1024);
+  const began = performance.now();
   let acknowledged = 0;
   const tell = () => tools.say({ check: { elapsedMs: Math.round(performance.now() - began), acknowledged } });
   stack.adopt(setInterval(tell, 1_000), clearInterval);

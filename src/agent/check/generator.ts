@@ -22,11 +22,13 @@ export async function generateLoad(load: LoadSettings): Promise<WriteTimings> {
   const { links, writesPerSecond, durationMs, patienceMs, stopping } = load;
   const intervalMs = 1000 / writesPerSecond;
   const all = Math.round(durationMs / intervalMs);
-  const [sent, answered] = [new Float64Array(all), new Float64Array(all).fill(NaN)];
+  const sent = new Float64Array(all);
+  const answered = new Float64Array(all).fill(NaN);
   const waiting = new Set<Promise<unknown>>();
   const began = performance.now();
   const now = (): number => performance.now() - began;
-  let [count, heardAt] = [0, 0];
+  let count = 0;
+  let heardAt = 0;
   const send = async (own: number): Promise<void> => {
     const open = links.filter(({ isOpen }) => isOpen);
     sent[own] = now();

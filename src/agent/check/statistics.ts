@@ -13,7 +13,9 @@ export interface WriteTimings {
 
 export function writeStatisticsOf({ intervalMs, sent, answered }: WriteTimings): WriteStatistics {
   const sinceDue = (times: Float64Array) => sortedWithoutNaN(times.map((time, count) => time - count * intervalMs));
-  const [took, late, times] = [sinceDue(answered), sinceDue(sent), sortedWithoutNaN(answered)];
+  const took = sinceDue(answered);
+  const late = sinceDue(sent);
+  const times = sortedWithoutNaN(answered);
   const end = sent.length * intervalMs;
   // The last answer can come after the end. The waits at both ends count too.
   const gaps = [...times, end].map((time, at) => time - (times[at - 1] ?? 0) - intervalMs);

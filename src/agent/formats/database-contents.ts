@@ -21,7 +21,8 @@ export async function inspectDatabaseFile(path: string): Promise<DatabaseFileInf
   const buckets = new Map(
     lists.flatMap(({ bytes }) => leafEntries(bytes)).map(([name, value]) => [String(name), value]),
   );
-  const [keys, cluster] = [buckets.get(keyBucket), buckets.get('cluster')];
+  const keys = buckets.get(keyBucket);
+  const cluster = buckets.get('cluster');
   if (keys === undefined || !buckets.has('meta')) throw new Error('it is a database of another program than etcd');
   const facts = mergeFacts([...buckets].map(([name, value]) => bucketFacts(name, value)));
   const lastRevision = facts.lastRevision ?? (await lastRevisionBelow(file, meta, readBucket(keys).root));

@@ -116,7 +116,8 @@ async function readFenceDetails(source: FenceTarget, copy: string): Promise<Fenc
 const parseAlarmID = (id: string): bigint => (/^(?!0+$)[0-9a-f]{1,16}$/.test(id) ? BigInt(`0x${id}`) : -1n);
 
 function assertNoForeignFence(found: FenceDetails): FenceDetails {
-  const [[other], [kind]] = [found.others, found.alarms];
+  const [other] = found.others;
+  const [kind] = found.alarms;
   if (other !== undefined)
     throw new FenceRefusedError(
       `Another copy replaces the source: the source has the role ${fenceRolePrefix}${other}.`,

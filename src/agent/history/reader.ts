@@ -67,7 +67,8 @@ const prefetchLimits = { segments: 16, bytes: 16 * 2 ** 20 };
 
 /** Yields the segments of these runs, all of one hour, in order and with prefetching. */
 async function* downloadHour(shelf: HistoryCatalog, runs: readonly SegmentRun[], after: bigint) {
-  const [first, last] = [runs[0], runs.at(-1)];
+  const first = runs[0];
+  const last = runs.at(-1);
   if (first === undefined || last === undefined) return;
   const segments = linkSegments(await shelf.listSegments(first), first, last).filter(
     (segment) => segment.last >= after,

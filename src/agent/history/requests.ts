@@ -59,7 +59,8 @@ export class RaftRequestBuilder {
    * of the base, and so its password. A user that the base lacks gets a password that nobody knows.
    */
   finalAuthRequests(): readonly Uint8Array[] {
-    const [have, wanted] = [this.#auth, this.#wantedAuth];
+    const have = this.#auth;
+    const wanted = this.#wantedAuth;
     this.#auth = wanted;
     return authChangeRequests(have, wanted);
   }

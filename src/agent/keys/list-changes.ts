@@ -20,7 +20,8 @@ const maxChanges = 25;
 export async function listKeyChanges(task: ListChangesTask, tools: KeysTools): Promise<AgentAnswer> {
   const shelf = historyCatalogOf(task, tools);
   const stretches = continuousRangesOf(await listOnceCaughtUp(shelf, task, { target: 'Newest' }, tools));
-  const [first, last] = [stretches[0], stretches.at(-1)];
+  const first = stretches[0];
+  const last = stretches.at(-1);
   if (first === undefined || last === undefined)
     throw new AgentError('MomentNotCovered', 'The store has no history of this cluster yet.');
   const found: ListedChange[] = [];
@@ -30,7 +31,8 @@ export async function listKeyChanges(task: ListChangesTask, tools: KeysTools): P
     if (found.length > maxChanges) break;
     found.push(...(await readChanges(shelf, hour, task, tools)).toReversed());
   }
-  const [items, hasOlder] = [found.slice(0, maxChanges), found.length > maxChanges];
+  const items = found.slice(0, maxChanges);
+  const hasOlder = found.length > maxChanges;
   const from = (hasOlder ? items.at(-1)?.time : undefined) ?? rfc3339(first.timeline.from);
   const until = rfc3339(Math.min(last.timeline.until, timeLimitOf(task)));
   return { ok: true, changes: { from, until, items, ...(hasOlder ? { hasOlder } : {}) } };

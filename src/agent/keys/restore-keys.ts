@@ -142,7 +142,8 @@ export class KeyRestorer {
 
   /** Halves the batch after etcd has refused its size, or counts a single key as too large. True: the keys are done with. */
   #handleRequestLimit(keys: readonly HistoricalKey[], error: unknown): boolean {
-    const [limit, [first]] = [exceededLimitOf(error), keys];
+    const limit = exceededLimitOf(error);
+    const [first] = keys;
     if (limit === undefined || first === undefined) throw error;
     if (keys.length === 1) this.#tally.add(first.key, 'tooLarge');
     else this.#limits[limit] = Math.floor((limit === 'keys' ? keys.length : totalBytes(keys)) / 2);

@@ -101,7 +101,8 @@ function chooseNewest(
 ): RestoreChoice {
   const { part, last, timeline } = way.stretch;
   const later = laterSnapshot(way.stretch, stretches, snapshots);
-  const [clusterID, revision] = [later?.manifest.cluster.id ?? part.clusterID, later?.manifest.revision ?? last];
+  const clusterID = later?.manifest.cluster.id ?? part.clusterID;
+  const revision = later?.manifest.revision ?? last;
   assertNewestUnambiguous({ clusterID, revision: String(revision) }, stretches);
   const end = formatPoint(endPointOf(way.stretch));
   if (later !== undefined) return snapshotOnlyChoice(later, stretches, end);

@@ -35,7 +35,8 @@ function votersInList(
 ): VoterIDs {
   const idsAt = (urls: readonly string[]) =>
     urls.flatMap((url) => listed.filter((each) => each.peerURLs.includes(url)).map(({ id }) => id));
-  const [members, votes] = [idsAt(peerURLs), idsAt(ownURLs)];
+  const members = idsAt(peerURLs);
+  const votes = idsAt(ownURLs);
   const expected = peerURLs.length + lostURLs.length + ownURLs.length;
   if (votes.length < ownURLs.length && listed.length < expected) throw takenOverError();
   if (listed.length !== expected || members.length + idsAt(lostURLs).length + votes.length !== expected)

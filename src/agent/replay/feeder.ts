@@ -163,7 +163,8 @@ export class RaftFeeder implements Disposable {
 
   /** Appends entries, and waits until `needed` members have confirmed them. */
   async #append(contents: readonly RaftEntryContent[], needed: () => number): Promise<LogPosition> {
-    const [followers, before] = [this.#followers, this.#end];
+    const followers = this.#followers;
+    const before = this.#end;
     if (before === undefined) throw new Error('the feeder does not lead');
     if (contents.length === 0) return before;
     const message = () => followers.message(MessageType.MSG_APP, { ...before, commit: before.index });
@@ -182,7 +183,8 @@ export class RaftFeeder implements Disposable {
 
   /** Sends an append without entries. Raft's own heartbeat would make a member panic that has lost its log. */
   #sendHeartbeats(): void {
-    const [followers, end] = [this.#followers, this.#end];
+    const followers = this.#followers;
+    const end = this.#end;
     followers.wake();
     if (end === undefined || followers.fatalError !== undefined) return;
     followers.recoverLeadIfNeeded();

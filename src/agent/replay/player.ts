@@ -61,7 +61,8 @@ export class HistoryPlayer {
 
   async #flush(): Promise<void> {
     const requests = this.#pending;
-    [this.#pending, this.#bytes] = [[], 0];
+    this.#pending = [];
+    this.#bytes = 0;
     await this.#applied;
     this.#applied = this.#etcd
       .apply(requests, this.revision)

@@ -68,7 +68,8 @@ export function assertRestorable(
   }
   if (contains.includes('Auth') && !acceptsAuth) throw snapshotHasAuthError();
   if (database.size >= quota) {
-    const [size, room] = [formatBytes(database.size), formatBytes(quota)];
+    const size = formatBytes(database.size);
+    const room = formatBytes(quota);
     throw new AgentError(
       'VolumeTooSmall',
       `The snapshot has ${size}, and the database quota of the member is ${room}.`,

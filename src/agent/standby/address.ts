@@ -81,7 +81,8 @@ const needsHTTPSError = ({ url }: ClientAddress): RetryableError =>
 
 async function diagnoseTLS(at: ClientAddress, code: string, words: string): Promise<RetryableError | undefined> {
   const { url, isSecure } = at;
-  const [urls, secret] = [endpointsField('urls'), endpointsField('tlsSecret')];
+  const urls = endpointsField('urls');
+  const secret = endpointsField('tlsSecret');
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
     return new RetryableError(
       'NameNotInCertificate',

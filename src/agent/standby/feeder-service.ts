@@ -93,7 +93,8 @@ export class FeederService implements Disposable {
   get #problem(): FeederError | undefined {
     // The source is meant to go away now.
     if (this.#switch?.phase === 'TakenOver') return undefined;
-    const [ofSource, own] = [this.#monitor.problem, (this.#base ?? this.#session)?.problem];
+    const ofSource = this.#monitor.problem;
+    const own = (this.#base ?? this.#session)?.problem;
     if (!(own instanceof HaltError) || isWrongSourceHalt(ofSource)) return ofSource ?? own;
     if (own.why !== 'Compacted' || !this.#tools.source.isInDoubt) return own;
     return incomparableHistoryError();
@@ -177,6 +178,7 @@ export class FeederService implements Disposable {
   #disposeBaseAndSession(): void {
     this.#base?.[Symbol.dispose]();
     this.#session?.[Symbol.dispose]();
-    [this.#base, this.#session] = [undefined, undefined];
+    this.#base = undefined;
+    this.#session = undefined;
   }
 }

@@ -210,11 +210,13 @@ export class StandbyMembers implements Disposable {
         if (status.raftAppliedIndex < index) continue;
         // In one answer, the revision can be older than the index.
         if (status.header?.revision !== expected) status = await ask();
-        [member.status, member.problem] = [status, undefined];
+        member.status = status;
+        member.problem = undefined;
         return status.header?.revision;
       } catch (error) {
         if (error instanceof HaltError) throw error;
-        [member.problem, pauseMs] = [toMemberError(error), 100];
+        member.problem = toMemberError(error);
+        pauseMs = 100;
       }
     }
   }

@@ -191,7 +191,8 @@ export class Replicator {
       if (this.hasUsers) return;
       const wanted = known ?? (await users.readFromSnapshot(isFenced));
       if (userChangeRequests(this.#users, wanted).length > 0) await this.#applyUserChanges(wanted, isFenced);
-      [this.#syncedUsers, this.hasUsers] = [wanted, true];
+      this.#syncedUsers = wanted;
+      this.hasUsers = true;
     });
   }
 

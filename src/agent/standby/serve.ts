@@ -34,7 +34,8 @@ export async function runFeeder(task: FeedTask, { root, say, stopping }: FeederS
   await mkdir(folder, { recursive: true });
   // What an earlier run has left.
   for (const name of await readdir(folder)) if (/^(?:snapshot|spool)-/.test(name)) await rm(join(folder, name));
-  const [source, bell] = [new SourceClient(task.source, root), new Notifier()];
+  const source = new SourceClient(task.source, root);
+  const bell = new Notifier();
   const users = new SourceUsers(source, folder);
   using feed = new FeederService({ task, root, folder, source, users, bell, limits: defaultSpoolLimits }, stopping);
   const server = createPskServer(

@@ -77,7 +77,9 @@ export class SourceMonitor {
   reset(): void {
     this.#pollCount += 1;
     this.#quota = new QuotaReader();
-    [this.#problem, this.#source, this.#answering] = [undefined, undefined, undefined];
+    this.#problem = undefined;
+    this.#source = undefined;
+    this.#answering = undefined;
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -124,7 +126,10 @@ export class SourceMonitor {
     const number = (this.#pollCount += 1);
     try {
       const source = await this.#tools.source.withConnection((line) => this.#stateAt(line));
-      if (number === this.#pollCount) [this.#source, this.#problem] = [source, undefined];
+      if (number === this.#pollCount) {
+        this.#source = source;
+        this.#problem = undefined;
+      }
     } catch (error) {
       if (number === this.#pollCount) this.#problem = toSourceError(error);
     }
@@ -165,7 +170,8 @@ export class SourceMonitor {
     if (this.#source === undefined) await this.poll();
     const urls = this.#source?.members.flatMap(({ clientURLs }) => clientURLs) ?? [];
     const { answering, clusters } = await this.#tools.source.survey(urls);
-    [this.#answering, this.#clusters] = [answering, clusters];
+    this.#answering = answering;
+    this.#clusters = clusters;
   }
 
   async #checkObstacles(): Promise<void> {

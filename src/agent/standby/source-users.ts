@@ -54,7 +54,8 @@ export class SourceUsers {
   /** Caches the users of a new snapshot of the source. Returns what a standby gets of them. */
   updateFromSnapshot(holdings: StoredLeasesAndAuth): AuthData {
     const users = { auth: withoutFenceRoles(holdings.auth), passwords: holdings.passwords };
-    [this.#stored, this.#cachedFingerprint] = [{ holdings, users, time: performance.now() }, undefined];
+    this.#stored = { holdings, users, time: performance.now() };
+    this.#cachedFingerprint = undefined;
     return users;
   }
 

@@ -94,7 +94,8 @@ export class Spool implements Disposable {
 
   /** Moves batches to the disk while the memory is over its limit. The newest go, because the oldest are needed first. */
   #spill(): void {
-    const [limits, bytes] = [this.#limits, this.#bytes];
+    const limits = this.#limits;
+    const bytes = this.#bytes;
     for (let at = this.#pieces.length - 1; bytes.memory > limits.memory && bytes.disk < limits.disk; at -= 1) {
       const piece = this.#pieces[at];
       if (piece === undefined) return;

@@ -44,7 +44,8 @@ async function checkCertificates({
   members,
   clientNames,
 }: ObstacleCheckInputs): Promise<readonly SwitchObstacle[]> {
-  const [old, ours] = [urls.filter(isSecure), members.filter(isSecure)];
+  const old = urls.filter(isSecure);
+  const ours = members.filter(isSecure);
   if (identity === undefined || [old, ours, clientNames].some(({ length }) => length === 0)) return [];
   const [before, after] = await Promise.all([probeAll(old, identity, 'Handshake'), probeAll(ours, identity, 'Answer')]);
   const has = (name: string) => (each: TLSProbeResult) =>

@@ -47,7 +47,9 @@ export class SwitchAttempt {
   }
 
   get state(): SwitchState {
-    const [{ operation, phase = 'Fencing' }, revision, failure] = [this, this.#revision, this.#failure];
+    const { operation, phase = 'Fencing' } = this;
+    const revision = this.#revision;
+    const failure = this.#failure;
     const reached = revision === undefined ? {} : { revision: String(revision) };
     return { operation, phase, ...reached, ...(failure && { failure }), raisedAgain: this.#raisedAgain };
   }
@@ -115,7 +117,8 @@ export class SwitchAttempt {
   }
 
   #setPhase(phase: SwitchState['phase'], failure: SwitchState['failure']): void {
-    [this.phase, this.#failure] = [phase, failure];
+    this.phase = phase;
+    this.#failure = failure;
     this.#tools.bell.notify();
   }
 
@@ -158,7 +161,8 @@ export class SwitchAttempt {
       if (reached < revision)
         throw new RetryableError('MembersUnreachable', `The members have revision ${reached} instead of ${revision}.`);
       await members.takeOver();
-      [this.#revision, copying.isTakenOver] = [reached, true];
+      this.#revision = reached;
+      copying.isTakenOver = true;
     }
     await members.completeTakeover();
   }

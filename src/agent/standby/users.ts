@@ -21,7 +21,8 @@ export const changedPasswords = (have: AuthData, wanted: AuthData): readonly (re
 
 /** The raft requests that turn the users, roles and passwords `have` into `wanted`. None if both are equal. */
 export function userChangeRequests(have: AuthData, wanted: AuthData): readonly Uint8Array[] {
-  const [before, after] = [authEntriesOf(have), authEntriesOf(wanted)];
+  const before = authEntriesOf(have);
+  const after = authEntriesOf(wanted);
   // No call gives a user without a password one. So it goes with all its roles, and root only while authentication is off.
   const replaced = new Set(
     before.flatMap((entry) =>

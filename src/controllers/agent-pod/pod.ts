@@ -65,7 +65,8 @@ export interface PodVariants {
 
 /** The variants of a Pod that can run on any node. */
 export function podVariantsOf({ backup }: AgentSpec, podThat: (stands: AgentPlacement) => Pod): PodVariants {
-  const [pod, ifRefused] = [podThat('Apart'), podThat('LikeMember')];
+  const pod = podThat('Apart');
+  const ifRefused = podThat('LikeMember');
   return withoutUndefined<PodVariants>({
     pod,
     ifRefused: deepEqual(pod, ifRefused) ? undefined : ifRefused,

@@ -285,7 +285,8 @@ function publishIfChanged(o: ObservedCertificates, published = nothingPublished)
 function publishable(o: ObservedCertificates, sides: readonly TlsSide[]): PublishedTrust | undefined {
   const bundleOf = (side: TlsSide) =>
     sides.includes(side) && !isIncomplete(o, side) ? (trustBundleOf(o, side) ?? o.published?.bundles[side]) : '';
-  const [peer, client] = [bundleOf('peer'), bundleOf('client')];
+  const peer = bundleOf('peer');
+  const client = bundleOf('client');
   if (peer === undefined || client === undefined) return undefined;
   if (peer === '' && client === '') return nothingPublished;
   const users = sides.includes('client') ? [...certificateUsers(o.cluster)].sort() : [];

@@ -38,7 +38,8 @@ export function haveClientsReloaded({
   if (client === undefined || now - client.writtenAt < secretPropagationMs) return false;
   // Without a key, some users can follow only after the next step.
   if (authorities.client.issuer === undefined || now - client.writtenAt >= maxUserWaitMs) return true;
-  const [bundle, issuer] = [hash(client.bundle), client.certificate?.issuer];
+  const bundle = hash(client.bundle);
+  const issuer = client.certificate?.issuer;
   return users.every(
     (user) =>
       user.authorities === bundle &&

@@ -16,7 +16,8 @@ export class WatchedUsers {
     const { login, username, replacements } = user.status ?? {};
     const { namespace, name } = clusterOfUser(user);
     const fields = hash([generation, deletionTimestamp, login, username, replacements]);
-    const [before, now] = [this.#users.get(uid), { cluster: `${namespace}/${name}`, fields }];
+    const before = this.#users.get(uid);
+    const now = { cluster: `${namespace}/${name}`, fields };
     if (change !== 'DELETED' && before?.fields === fields) return [];
     if (before !== undefined) this.#adjustCount(before.cluster, -1);
     if (change === 'DELETED') this.#users.delete(uid);

@@ -47,7 +47,8 @@ export function startHistoryController(options: HistoryOptions): Controller {
         return its[labels.name] === historyAppName
           ? loop.enqueue(`${namespace}/${its[labels.records] ?? ''}`)
           : undefined;
-      const [key, now] = [objectKeyOf(object), change === 'DELETED' ? undefined : clusterFingerprint(object)];
+      const key = objectKeyOf(object);
+      const now = change === 'DELETED' ? undefined : clusterFingerprint(object);
       if (seen.get(key) === now) return undefined;
       if (now === undefined) seen.delete(key);
       else seen.set(key, now);

@@ -174,7 +174,8 @@ async function readStoreVolume(kube: Kube, namespace: string, { spec }: EtcdClus
   const claim = spec.backup?.destination?.volumeClaim?.claimName;
   if (claim === undefined) return undefined;
   const found = await orAbsentOrForbidden(kube.get(claimKind, { namespace, name: claim }));
-  const [modes, isDeleted] = [found?.spec?.accessModes ?? [], isTerminating(found)];
+  const modes = found?.spec?.accessModes ?? [];
+  const isDeleted = isTerminating(found);
   if (modes.includes('ReadWriteMany')) return { claim, isDeleted, isFor: 'AllNodes', sharers: [] };
   const { items } = await kube.list(podKind, { namespace, labels: colocationLabels(claim), cached: true });
   return { claim, isDeleted, isFor: modes.includes('ReadWriteOncePod') ? 'OnePod' : 'OneNode', sharers: items };

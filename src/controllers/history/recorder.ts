@@ -107,7 +107,8 @@ export const stateForCurrentCluster = ({ heard, cluster }: ObservedHistory): His
 
 /** What the recorder says, if it has the store and the `keep` of the current spec. */
 export function stateForCurrentSpec(o: ObservedHistory): HistoryState | undefined {
-  const [live, wanted] = [currentRecorderOf(o), wantedRecorder(o)];
+  const live = currentRecorderOf(o);
+  const wanted = wantedRecorder(o);
   return live === undefined || wanted === undefined || isRecorderOutdated(live, wanted.pod)
     ? undefined
     : currentRecorderState(o);

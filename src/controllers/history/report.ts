@@ -21,7 +21,8 @@ import { historyLagMs, historyVerdictOf, type StepRefusals } from './verdict.ts'
 /** The note to write. Undefined: the published one is good enough. The recovery window moves once a minute. What changes its meaning is written at once. */
 export function nextHistoryNote(o: ObservedHistory, refused: StepRefusals): HistoryNote | undefined {
   const before = parseHistoryNote(o.published);
-  const [backup, verdict] = [backupOf(o, refused), historyVerdictOf(o, refused)];
+  const backup = backupOf(o, refused);
+  const verdict = historyVerdictOf(o, refused);
   const facts = { replacedBy: storedReplacement(o), hasOutdatedRecorder: hasOutdatedRecorder(o) };
   const note = withoutUndefined<HistoryNote>({ at: o.now, backup, verdict, ...facts });
   if (before === undefined || Math.abs(o.now - before.at) >= historyNoteIntervalMs) return note;

@@ -41,20 +41,16 @@ export interface RestoreTestInput {
 export function restoreTestPods(input: RestoreTestInput): PodVariants {
   const { cluster, name, program } = input;
   const { spec } = cluster;
-  const [metadata, work] = [
-    { ...historyObjectMetadata(cluster, name), labels: restoreTestLabels },
-    restoreTestPodSpec(input),
-  ];
+  const metadata = { ...historyObjectMetadata(cluster, name), labels: restoreTestLabels };
+  const work = restoreTestPodSpec(input);
   return podVariantsOf(spec, (stands) =>
     buildAgentPod({ spec, metadata, work, pullSecrets: program.pullSecrets, stands }),
   );
 }
 
-const [folder, copy, dataDir] = [
-  `${scratchDataMount.mountPath}/restore`,
-  `${scratchDataMount.mountPath}/copy`,
-  `${scratchDataMount.mountPath}/data`,
-];
+const folder = `${scratchDataMount.mountPath}/restore`;
+const copy = `${scratchDataMount.mountPath}/copy`;
+const dataDir = `${scratchDataMount.mountPath}/data`;
 
 function restoreTestPodSpec(input: RestoreTestInput): Raw<V1PodSpec> {
   const { cluster, destination, program, member, decryptionSecret } = input;

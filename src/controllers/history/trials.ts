@@ -26,7 +26,8 @@ export function trialSteps(o: ObservedHistory): readonly RestoreTestStep[] {
 
 function wantedPods(o: ObservedHistory): PodVariants | undefined {
   const { cluster, program, member } = o;
-  const [schedule, destination] = [scheduleDueForTrial(o), cluster.spec.backup?.destination];
+  const schedule = scheduleDueForTrial(o);
+  const destination = cluster.spec.backup?.destination;
   if (schedule === undefined || destination === undefined || lacksDecryptionKey(o, schedule)) return undefined;
   const { decryptionSecret } = schedule.spec.template.spec;
   return (
@@ -102,7 +103,9 @@ export function nextTrialStatus(o: ObservedHistory, refusal: string | undefined)
 }
 
 function outcomeNow(o: ObservedHistory): RestoreTestOutcome | undefined {
-  const [pod, [schedule], due] = [runningTrial(o), usableSchedules(o), scheduleDueForTrial(o)];
+  const pod = runningTrial(o);
+  const [schedule] = usableSchedules(o);
+  const due = scheduleDueForTrial(o);
   if (pod !== undefined) return schedule && trialOutcomeOf(pod, schedule, o.now);
   return due !== undefined && lacksDecryptionKey(o, due) ? missingKeyOutcome(due) : undefined;
 }

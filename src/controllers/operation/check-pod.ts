@@ -34,7 +34,8 @@ export function checkPods(operation: EtcdOperation, cluster: EtcdCluster, progra
   const { name = '', uid = '' } = operation.metadata ?? {};
   const metadata = operationPodMetadata(operation, checkAgentName({ operation: name, uid }), 'etcd-check');
   const { spec } = cluster;
-  const [task, mounted] = [checkTask(operation, cluster), operatorCredentialMounts(cluster)];
+  const task = checkTask(operation, cluster);
+  const mounted = operatorCredentialMounts(cluster);
   const mounts = mounted.map(({ mount }) => mount);
   const container = agentContainerOf({ name: agentContainer, program, spec, task, mounts });
   const work: Raw<V1PodSpec> = {

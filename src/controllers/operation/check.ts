@@ -22,7 +22,8 @@ import { hasOperationBegun } from './refusals.ts';
 const steps = [agentContainer];
 
 export function checkProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
-  const [soFar, note] = [o.operation.status?.check, ownNote(o, cluster)];
+  const soFar = o.operation.status?.check;
+  const note = ownNote(o, cluster);
   if (soFar?.verdict !== undefined)
     return note === undefined ? finalProgress(o, soFar) : cleanupProgress(o, cluster, soFar);
   if (note === undefined && soFar === undefined) return progressBeforeNote(o, cluster);
@@ -106,7 +107,8 @@ function writingProgress(
   const writingTime = operation.status?.check?.writingTime ?? (elapsedMs && rfc3339(now - elapsedMs));
   if (!writingTime) return undefined;
   const { writesPerSecond, durationMs } = checkRequestOf(operation.spec);
-  const [seconds, all] = [Math.floor((now - parseTimeMs(writingTime)) / 5_000) * 5, durationMs / 1000];
+  const seconds = Math.floor((now - parseTimeMs(writingTime)) / 5_000) * 5;
+  const all = durationMs / 1000;
   const does =
     seconds < all
       ? `writes ${String(writesPerSecond)} keys a second: ${String(seconds)} of ${String(all)} s`

@@ -53,7 +53,8 @@ function basesSinceOldest(bases: readonly EtcdSnapshot[], { from, oldestBase }: 
 function minimalChain(bases: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] {
   const chain: EtcdSnapshot[] = [];
   for (const [n, base] of bases.entries()) {
-    const [last, next] = [chain.at(-1), bases[n + 1]];
+    const last = chain.at(-1);
+    const next = bases[n + 1];
     if (last === undefined || next === undefined || !isWithinBaseInterval(last, next)) chain.push(base);
   }
   return chain;

@@ -60,7 +60,8 @@ export class IdleSchedules {
   }
 
   onClusterChange(cluster: EtcdCluster, change: WatchChangeType): readonly string[] {
-    const [key, fields] = [objectKeyOf(cluster), clusterFingerprint(cluster)];
+    const key = objectKeyOf(cluster);
+    const fields = clusterFingerprint(cluster);
     if (change === 'DELETED') this.#fields.delete(key);
     else if (this.#fields.get(key) === fields) return [];
     else this.#fields.set(key, fields);

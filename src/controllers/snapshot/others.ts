@@ -15,7 +15,8 @@ export async function hasMatchingSnapshot(
   about: string,
   fits: (snapshot: EtcdSnapshot) => boolean,
 ): Promise<boolean> {
-  const [answers, key] = [lastMatches(kube), `${namespace}/${about}`];
+  const answers = lastMatches(kube);
+  const key = `${namespace}/${about}`;
   const name = answers.get(key);
   const last = name === undefined ? undefined : await orAbsent(kube.get(etcdSnapshots, { namespace, name }));
   if (last !== undefined && fits(last)) return true;

@@ -58,7 +58,8 @@ function secretStatusOf(
   { uid, replacements: count, values, certificate }: ObservedUserSecret,
 ): SecretStatus {
   const before = user.status?.secret;
-  const [authorities, issuer] = [hash(values['ca.crt']), certificate?.issuer];
+  const authorities = hash(values['ca.crt']);
+  const issuer = certificate?.issuer;
   const isSame = before === undefined || (before.authorities === authorities && before.issuer === issuer);
   const caChangeTime = isSame ? before?.caChangeTime : rfc3339(now);
   return withoutUndefined<SecretStatus>({ uid, replacements: count, authorities, issuer, caChangeTime });

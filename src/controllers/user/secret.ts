@@ -20,7 +20,8 @@ export const userSecretLabels = ({ metadata }: EtcdUser): Record<string, string>
  */
 export function publicSecretValues(user: EtcdUser, username: string, authorities: string): Record<string, string> {
   const { namespace, name } = clusterOfUser(user);
-  const [host, port] = [`${name}-client.${namespace}.svc`, String(clientPort)];
+  const host = `${name}-client.${namespace}.svc`;
+  const port = String(clientPort);
   const uri = `https://${host}:${port}`;
   return { type: 'etcd', provider: 'etcd-operator', endpoints: uri, host, port, uri, username, 'ca.crt': authorities };
 }

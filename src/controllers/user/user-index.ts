@@ -57,7 +57,8 @@ export class UserIndex {
    * reconcile has possibly relied on the older cached object.
    */
   onUserChange(key: string, user: EtcdUser): readonly string[] {
-    const [before, after] = [this.#users.get(key), toKnownUser(user)];
+    const before = this.#users.get(key);
+    const after = toKnownUser(user);
     this.forget(key);
     this.#users.set(key, after);
     this.#usersOfCluster.set(after.cluster, (this.#usersOfCluster.get(after.cluster) ?? new Set<string>()).add(key));
@@ -91,7 +92,8 @@ export class UserIndex {
 
   /** The users whose grants have changed. `notes`: undefined if they were deleted. If the earlier notes did not fit into the budget, all in these count. */
   onNotesChange(key: string, notes: ConfigMap | undefined): readonly string[] {
-    const [before = {}, after] = [this.#notes.get(key), grantHashesOf(notes)];
+    const before = this.#notes.get(key) ?? {};
+    const after = grantHashesOf(notes);
     if (Object.keys(after).length === 0) this.#notes.delete(key);
     else this.#notes.set(key, after);
     return this.#usersOf(key.slice(0, -grantsConfigMapName('').length)).filter((user) => before[user] !== after[user]);

@@ -1,7 +1,9 @@
 // Reasons of a CheckPerformance.
 import { row } from './reason.ts';
 
-const [work, waiting, person] = [row('work'), row('waiting'), row('person')];
+const work = row('work');
+const waiting = row('waiting');
+const person = row('person');
 
 export const checkReasons = {
   WaitingForCheck: waiting('Another test of the cluster runs, or its keys are not deleted yet.'),

@@ -1,7 +1,9 @@
 // Reasons while a new cluster gets the data of a snapshot, and while single keys come from a history.
 import { row } from './reason.ts';
 
-const [work, waiting, person] = [row('work'), row('waiting'), row('person')];
+const work = row('work');
+const waiting = row('waiting');
+const person = row('person');
 
 export const restoreReasons = {
   RestoringSnapshot: work('The operator restores a snapshot to the volume of the first member.'),

@@ -1,7 +1,10 @@
 // Reasons of EtcdSnapshots.
 import { row } from './reason.ts';
 
-const [work, waiting, purpose, person] = [row('work'), row('waiting'), row('purpose'), row('person')];
+const work = row('work');
+const waiting = row('waiting');
+const purpose = row('purpose');
+const person = row('person');
 
 export const snapshotReasons = {
   TakingSnapshot: work('An agent copies the database of a member into the store.'),

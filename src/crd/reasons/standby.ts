@@ -1,7 +1,10 @@
 // Reasons while a cluster is the copy of another etcd.
 import { row } from './reason.ts';
 
-const [work, waiting, purpose, person] = [row('work'), row('waiting'), row('purpose'), row('person')];
+const work = row('work');
+const waiting = row('waiting');
+const purpose = row('purpose');
+const person = row('person');
 
 export const standbyReasons = {
   StartingFeeder: work('The operator starts the feeder, the Pod that copies the source to the members.'),

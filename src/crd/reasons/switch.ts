@@ -1,7 +1,9 @@
 // Reasons of a switch: in the cluster that takes over, and in its source.
 import { row } from './reason.ts';
 
-const [work, waiting, person] = [row('work'), row('waiting'), row('person')];
+const work = row('work');
+const waiting = row('waiting');
+const person = row('person');
 
 export const switchReasons = {
   Fencing: work(

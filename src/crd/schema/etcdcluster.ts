@@ -101,7 +101,8 @@ const inheritedMetadataSchema = object(
   },
 );
 
-const [quota, volume] = ['string(self.etcd.backendQuota)', 'string(self.storage.size)'];
+const quota = 'string(self.etcd.backendQuota)';
+const volume = 'string(self.storage.size)';
 
 const specRules: readonly CELRule[] = [
   {

@@ -14,7 +14,8 @@ const sizeRules: readonly CELRule[] = [
   }),
 ];
 
-const [now, before] = ['self.spec.storage', 'oldSelf.spec.storage'];
+const now = 'self.spec.storage';
+const before = 'oldSelf.spec.storage';
 
 /** CEL: the first member has not started. Until then everything can be corrected: nothing is on the volumes yet. */
 const notStartedCEL =
@@ -22,7 +23,8 @@ const notStartedCEL =
 
 const isSameClassCEL = `has(${now}.storageClassName) == has(${before}.storageClassName) && (!has(${now}.storageClassName) || ${now}.storageClassName == ${before}.storageClassName)`;
 
-const [sizeNow, sizeBefore] = [`string(${now}.size)`, `string(${before}.size)`];
+const sizeNow = `string(${now}.size)`;
+const sizeBefore = `string(${before}.size)`;
 const sizeAtLeastCEL = (size: string): string => `quantity(${sizeNow}).compareTo(quantity(${size})) >= 0`;
 
 /** CEL: the size is at least that of the volumes. So a size that they never got can be set back. */

@@ -110,7 +110,8 @@ export class NamespaceLeases {
 
   /** Another installation for all namespaces has proved that it exists, by a Lease outside of `default`, and has left none to this replica. */
   #isRedundant(): boolean {
-    const [rival, places] = [this.#rival(), [...this.#leases]];
+    const rival = this.#rival();
+    const places = [...this.#leases];
     const isProof = ([namespace, { lease }]: [string, LeaseState]): boolean =>
       namespace !== allNamespacesLease.namespace && lease.holder() === rival;
     return rival !== undefined && places.some(isProof) && places.every(([, { until }]) => until === -Infinity);

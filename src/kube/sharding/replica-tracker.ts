@@ -18,7 +18,8 @@ export class ReplicaTracker {
     identities.delete(noOwner);
     this.#lastHeartbeats = new Map(
       [...identities].map((identity) => {
-        const [before, sign] = [this.#lastHeartbeats.get(identity), signs.find((each) => each.identity === identity)];
+        const before = this.#lastHeartbeats.get(identity);
+        const sign = signs.find((each) => each.identity === identity);
         const isSame = before !== undefined && before.sign?.count === sign?.count;
         return [identity, isSame ? before : { sign, changedAt: now, knownAt: before?.knownAt ?? now }];
       }),

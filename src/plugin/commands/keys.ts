@@ -39,7 +39,8 @@ export async function showKeyHistory(call: Invocation, cluster: EtcdCluster, key
 
 export async function runKeyRestore(call: Invocation): Promise<number> {
   const clock = { now: Date.now(), zone: localZone };
-  const [keys, moment] = [parseKeySelection(call), requirePastTarget(call, clock)];
+  const keys = parseKeySelection(call);
+  const moment = requirePastTarget(call, clock);
   const cluster = await namedOrOnlyCluster(call);
   call.say(`Moment: ${formatRecoveryTarget(moment, clock)}, in the history of ${clusterDisplayKey(cluster)}.\n`);
   const why = whyNotCovered(cluster, moment, clock);

@@ -30,7 +30,8 @@ const linesIf = (isNeeded: boolean, ...lines: readonly string[]): readonly strin
 
 /** A shell function that runs etcdctl in a subshell: no password stays in a variable, and no key in a file. `place`: options of kubectl. */
 export function shellSnippet(way: ConnectionInfo, place: readonly string[]): readonly string[] {
-  const [values, files] = [valueVariablesOf(way), fileVariablesOf(way)];
+  const values = valueVariablesOf(way);
+  const files = fileVariablesOf(way);
   const kubectl = ['kubectl', ...place, `--namespace=${way.namespace}`].map(shellQuote).join(' ');
   const body = [
     'set -ae',

@@ -40,7 +40,8 @@ function hasIssued(
   authority: DataKeyRef | undefined,
   issued: DataKeyRef | undefined,
 ): boolean {
-  const [chain, authorities] = [parseCertificates(textAt(found, issued)), parseCertificates(textAt(found, authority))];
+  const chain = parseCertificates(textAt(found, issued));
+  const authorities = parseCertificates(textAt(found, authority));
   return chain.some((each) => authorities.some(({ publicKey }) => each.verify(publicKey)));
 }
 

@@ -37,7 +37,8 @@ export function standbyHeadline({ standby }: EtcdClusterStatus): string | undefi
 
 /** The steps as a table with a heading. No lines for a cluster that is not in a migration. */
 export function migrationProgressTable(cluster: EtcdCluster, now: number): readonly string[] {
-  const [step, { status }] = [currentMigrationStep(cluster), cluster];
+  const step = currentMigrationStep(cluster);
+  const { status } = cluster;
   if (step === undefined || status === undefined) return [];
   const current = migrationSteps.indexOf(step);
   const ago = (time: string) => `${formatAge(now - parseTimeMs(time))} ago`;

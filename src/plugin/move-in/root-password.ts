@@ -51,6 +51,7 @@ function passwordLocationsOf(
   { container, variables, places }: SourceEtcdSettings,
   name: string,
 ): readonly (DataKeyRef | undefined)[] {
-  const [value = '', file = ''] = [variables.get(name), variables.get(`${name}_FILE`)];
+  const value = variables.get(name) ?? '';
+  const file = variables.get(`${name}_FILE`) ?? '';
   return [...(file === '' ? [] : [keyRefOfFile(found, container, file)]), ...(value === '' ? [] : [places.get(name)])];
 }

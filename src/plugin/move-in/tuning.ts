@@ -114,7 +114,8 @@ function equivalentCompaction(mode: string | undefined, retention: string): Comp
 }
 
 /** Flags without a field of their own that clients notice, and the form of their values. */
-const [count, duration] = [/^\d+$/, /^(\d+(ms|s|m|h))+$/];
+const count = /^\d+$/;
+const duration = /^(\d+(ms|s|m|h))+$/;
 const clientVisibleFlags = {
   'max-txn-ops': count,
   'max-concurrent-streams': count,
@@ -159,7 +160,8 @@ export function etcdLimitsOf(settings: SourceEtcdSettings) {
 function raftTimersOf(settings: SourceEtcdSettings) {
   const heartbeat = parseNumberFlag(settings, 'heartbeat-interval', [10, 10_000], 'etcd.heartbeatInterval');
   const election = parseNumberFlag(settings, 'election-timeout', [50, 50_000], 'etcd.electionTimeout');
-  const [beat, timeout] = [heartbeat.value ?? 100, election.value ?? 1000];
+  const beat = heartbeat.value ?? 100;
+  const timeout = election.value ?? 1000;
   const isKept = timeout >= 5 * beat && (beat !== 100 || timeout !== 1000);
   const spec = isKept ? { heartbeatInterval: `${String(beat)}ms`, electionTimeout: `${String(timeout)}ms` } : {};
   return { spec, notes: [...heartbeat.notes, ...election.notes] };

@@ -52,7 +52,8 @@ test('a history needs a destination, also later', async () => {
 
 test('the status takes an open interruption, and a cause of a later operator', async () => {
   await ground.create({ backup: { destination, history: {} } });
-  const [from, until] = ['2026-01-01T10:00:00Z', '2026-01-01T11:00:00Z'];
+  const from = '2026-01-01T10:00:00Z';
+  const until = '2026-01-01T11:00:00Z';
   const backup = { from, until, interruptions: [{ from: until, cause: 'Novel' }], lateSpans: [{ from, until }] };
   expect((await ground.patchStatus({ backup })).status).toBe(200);
 });

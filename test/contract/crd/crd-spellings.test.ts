@@ -151,8 +151,10 @@ test('the answer to a word in the wrong case has the right one', async () => {
 test('the rules and the operator agree on the length of any duration', async () => {
   const choose = seededChooser(2);
   for (let round = 0; round < 300; round += 1) {
-    const [duration, renewBefore] = [randomDuration(choose), choose(['1h', '0.5d', '52w', randomDuration(choose)])];
-    const [whole, early] = [durationMs(duration) / 3_600_000, durationMs(renewBefore) / 3_600_000];
+    const duration = randomDuration(choose);
+    const renewBefore = choose(['1h', '0.5d', '52w', randomDuration(choose)]);
+    const whole = durationMs(duration) / 3_600_000;
+    const early = durationMs(renewBefore) / 3_600_000;
     const isRight = whole >= 24 && whole <= 17_520 && early >= 1 && 2 * early <= whole;
     const answer = await answerTo(cluster({ tls: { duration, renewBefore } }));
     expect([duration, renewBefore, answer.length === 0]).toEqual([duration, renewBefore, isRight]);

@@ -35,7 +35,9 @@ export function checkContract(minor: Minor): void {
     }
 
     async function start(one: MemberSite, ...others: readonly string[]): Promise<void> {
-      [first, all, acknowledged] = [one, [one, ...others.map((name) => ground.place(name))], 0];
+      first = one;
+      all = [one, ...others.map((name) => ground.place(name))];
+      acknowledged = 0;
       for (const place of all) ground.start(place, { state: 'new', members: all, token: 't' }, { checkAtBoot: false });
       for (const place of all) await until(() => ground.etcd.members(place));
       clusterID = toHex((await ground.etcd.status(first)).header.clusterID);

@@ -76,7 +76,8 @@ describe('an early patch of 3.4', () => {
       await ground.stop(old);
       const place = ground.place('new');
       const { name, peerURL, host } = place;
-      const [folder, copy] = [join(ground.folder, 'restore'), join(ground.folder, 'copy')];
+      const folder = join(ground.folder, 'restore');
+      const copy = join(ground.folder, 'copy');
       const volume = { folder, dataDir: join(ground.folder, name), copy };
       await cloneMemberData({ kind: 'Copy', ...volume, from: join(ground.folder, old.name) });
       {

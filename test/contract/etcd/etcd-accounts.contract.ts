@@ -131,7 +131,8 @@ export function accountsContract(name: string, prepare: () => ReturnType<typeof 
       // The fake reads its whole log for each call.
       const count = all.accepts === undefined ? 10 : 200;
       for (let n = 0; n < count; n += 1) await addUser(ground, `team-${String(n)}/web`);
-      const [began, answers] = [Date.now(), new Map<string, number>()];
+      const began = Date.now();
+      const answers = new Map<string, number>();
       const done = new AbortController();
       async function write(): Promise<void> {
         while (all.accepts !== undefined && !done.signal.aborted) {

@@ -10,11 +10,9 @@ import type { Minor } from '../../../src/etcd/versions.ts';
 import { issueAuthority } from '../../../src/pki/issue.ts';
 import { hourMs, lifetime, SecuredMembers } from '../../support/environments/secured-members.ts';
 
-const [first, second, stranger] = [
-  await issueAuthority('first', lifetime),
-  await issueAuthority('second', lifetime),
-  await issueAuthority('stranger', lifetime),
-];
+const first = await issueAuthority('first', lifetime);
+const second = await issueAuthority('second', lifetime);
+const stranger = await issueAuthority('stranger', lifetime);
 const secure = { peer: 'On', client: 'Require' } as const;
 
 /** The tests tell one story. The last member is always the one that is late. */

@@ -79,8 +79,10 @@ export function loginContract(minor: Minor): void {
       ground = await realEtcd(minor);
       secure = await secureMember(ground.place('a'));
       certificate = await secure.identityOf('root');
-      [a, b] = [secured(secure.place), secured(ground.place('b'))];
-      [etcd, admin] = [clientWith(() => logins), clientWith(() => [root])];
+      a = secured(secure.place);
+      b = secured(ground.place('b'));
+      etcd = clientWith(() => logins);
+      admin = clientWith(() => [root]);
       ground.start(a, { state: 'new', members: [a], token: 't' }, { snapshotCount: 100 });
       await until(() => etcd.members(at(a)));
       ids = { clusterID: (await etcd.status(at(a))).header.clusterID };
@@ -115,7 +117,8 @@ export function loginContract(minor: Minor): void {
     });
 
     test('a wrong password is sent once', async () => {
-      const [before, wrong] = [await loginsAt(a), clientWith(() => [own('wrong')])];
+      const before = await loginsAt(a);
+      const wrong = clientWith(() => [own('wrong')]);
       for (let n = 0; n < 5; n += 1) await expect(look(wrong, a)).rejects.toMatchObject({ code: 'UserRequired' });
       expect(await loginsAt(a)).toBe(before + 1);
     });

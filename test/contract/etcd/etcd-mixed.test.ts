@@ -22,7 +22,8 @@ import { Recording } from '../../support/environments/recording.ts';
 
 jest.setTimeout(180_000);
 
-const [early, upgraded] = [versions.prebuilt.etcd, versions.etcd['3.5']];
+const early = versions.prebuilt.etcd;
+const upgraded = versions.etcd['3.5'];
 const names = { users: ['machine'], roles: ['app'] };
 const account: readonly AuthEntry[] = [
   { kind: 'Role', role: 'app' },

@@ -13,7 +13,8 @@ export function newMemberContract(name: string, prepare: () => Promise<TestEnv>)
 
     beforeAll(async () => {
       ground = await prepare();
-      [a, b] = [ground.place('a'), ground.place('b')];
+      a = ground.place('a');
+      b = ground.place('b');
       ground.start(a, { state: 'new', members: [a], token });
       await until(async () => (await ground.etcd.members(a)).length === 1);
       // From 3.6 on, etcd brings a new member up to date by a raft snapshot after so many entries.

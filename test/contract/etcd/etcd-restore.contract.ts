@@ -154,7 +154,9 @@ export function restoreContract(minor: Minor): void {
     });
 
     test('the snapshot of a quiet cluster, which has compacted all its revisions, can be proven', async () => {
-      const [quiet, place, store] = [ground.place('quiet'), ground.place('quiet-again'), new MemoryStore()];
+      const quiet = ground.place('quiet');
+      const place = ground.place('quiet-again');
+      const store = new MemoryStore();
       ground.start(quiet, { state: 'new', members: [quiet], token: 'quiet' });
       await ready(quiet);
       for (const key of ['a', 'b', 'a']) await ground.write(quiet, key);

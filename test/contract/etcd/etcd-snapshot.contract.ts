@@ -122,7 +122,8 @@ export function snapshotContract(minor: Minor): void {
     });
 
     test('another member than the expected one gives no snapshot', async () => {
-      const [task, { member }] = [await taskFor(all[0]), await taskFor(all[1])];
+      const task = await taskFor(all[0]);
+      const { member } = await taskFor(all[1]);
       const answer = takeSnapshot({ ...task, member: { ...task.member, id: member.id } }, tools());
       await expect(answer.catch(failureAnswer)).resolves.toMatchObject({ reason: 'MemberChanged' });
     });

@@ -90,7 +90,8 @@ describe.each(['3.4', '3.5', '3.6', '3.7'] as const)('etcd %s', (minor) => {
   });
 
   test('the JSON gateway takes a password beside a certificate without a name, and refuses a name', async () => {
-    const [nameless, login] = [await secure.identityOf(undefined), { name: 'app', password: 'secret' }];
+    const nameless = await secure.identityOf(undefined);
+    const login = { name: 'app', password: 'secret' };
     const { token } = JSON.parse(await post(nameless, '/v3/auth/authenticate', login));
     const put = { key: base64('a'), value: base64('b') };
     expect(await post(nameless, '/v3/kv/put', put, token)).toContain('"revision"');

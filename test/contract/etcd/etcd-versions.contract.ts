@@ -175,7 +175,8 @@ export function versionsContract(name: string, prepare: () => Promise<TestEnv>):
     });
 
     test('a newer learner joins a single older voter, and takes its place', async () => {
-      const [a, b] = [first(all), all[1] ?? first(all)];
+      const a = first(all);
+      const b = all[1] ?? first(all);
       all = [a];
       await born(v36);
       await clusterVersionIs('3.6');

@@ -18,7 +18,10 @@ export function etcdContract(name: string, prepare: () => Promise<TestEnv>): voi
 
     beforeAll(async () => {
       ground = await prepare();
-      [a, b, c, d] = [ground.place('a'), ground.place('b'), ground.place('c'), ground.place('d')];
+      a = ground.place('a');
+      b = ground.place('b');
+      c = ground.place('c');
+      d = ground.place('d');
       first = [a, b, c];
       for (const place of first) ground.start(place, { state: 'new', members: first, token });
       for (const place of first) await eventually(ground, () => ground.etcd.members(place));
@@ -38,7 +41,8 @@ export function etcdContract(name: string, prepare: () => Promise<TestEnv>): voi
         first.map(async (place) => ({ place, status: await ground.etcd.status(place) })),
       );
       const leads = ({ status }: (typeof statuses)[number]) => status.leader === status.header.memberID;
-      const [leader, follower] = [statuses.find(leads), statuses.find((each) => !leads(each))];
+      const leader = statuses.find(leads);
+      const follower = statuses.find((each) => !leads(each));
       if (leader === undefined || follower === undefined) throw new Error('nobody leads');
       return [leader.place, follower.place];
     };
@@ -243,12 +247,14 @@ export function etcdContract(name: string, prepare: () => Promise<TestEnv>): voi
     });
 
     test('one that the others cannot call serves with any of them: what it calls carries what both say', async () => {
-      const [x, y] = [ground.place('x'), ground.place('y')];
+      const x = ground.place('x');
+      const y = ground.place('y');
       const z = { ...ground.place('z'), peerURL: 'http://127.0.0.1:1' };
       const all = [x, y, z];
       for (const place of all) ground.start(place, { state: 'new', members: all, token: 'one-way' });
       for (const place of all) await eventually(ground, () => ground.etcd.members(place));
-      const [ofX, ofZ] = [await known(x), await known(z)];
+      const ofX = await known(x);
+      const ofZ = await known(z);
       await eventually(ground, async () => expect((await ground.etcd.metrics(z)).active).toContain(ofX.memberID));
       await ground.stop(y);
       for (const place of [x, z]) await eventually(ground, () => ground.etcd.members(place));

@@ -22,7 +22,8 @@ let proxy: MemberSite;
 
 beforeEach(async () => {
   ground = await realEtcd('3.6');
-  [member, proxy] = [ground.place('a'), ground.place('proxy')];
+  member = ground.place('a');
+  proxy = ground.place('proxy');
   ground.start(member, { state: 'new', members: [member], token: 't' });
 });
 afterEach(() => ground.close());

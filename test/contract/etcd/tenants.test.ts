@@ -64,7 +64,8 @@ describe.each(minors)('etcd %s and the table of vulnerabilities agree on whether
   afterAll(async () => await etcd[Symbol.asyncDispose]());
 
   test('a nested transaction writes a key of another tenant', async () => {
-    const [client, key] = [await logIn(etcd.url, blog), `${shop.prefix}nested`];
+    const client = await logIn(etcd.url, blog);
+    const key = `${shop.prefix}nested`;
     expect(await client.post('kv/txn', { success: [put(key)] })).toContain(denied);
     const answer = await client.post('kv/txn', { success: [{ request_txn: { success: [put(key)] } }] });
     expect(answer).toContain(has('NestedTransaction') ? '"succeeded":true' : denied);

@@ -100,7 +100,8 @@ describe('verify objects', () => {
 
   test('to a revision that was acknowledged twice', async () => {
     const verdict = await verifyDoctored((acknowledged) => {
-      const [a, b] = [acknowledged.at(3), acknowledged.at(4)];
+      const a = acknowledged.at(3);
+      const b = acknowledged.at(4);
       if (a && b) a.revision = b.revision ?? 0;
     });
     expect(verdict.code).toBe(1);
@@ -109,7 +110,8 @@ describe('verify objects', () => {
 
   test('to a revision lower than one acknowledged before the attempt began', async () => {
     const verdict = await verifyDoctored((acknowledged) => {
-      const [first, last] = [acknowledged.at(0), acknowledged.at(-1)];
+      const first = acknowledged.at(0);
+      const last = acknowledged.at(-1);
       if (first && last) last.revision = (first.revision ?? 0) - 1;
     });
     expect(verdict.code).toBe(1);

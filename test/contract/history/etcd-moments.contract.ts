@@ -60,7 +60,8 @@ export function momentsContract(minor: Minor): void {
     }
 
     test('a time in the middle has the keys, revisions, leases and hash that the cluster had then, also encrypted', async () => {
-      const [identity, identities] = [await generateX25519Identity(), join(ground.folder, 'identities')];
+      const identity = await generateX25519Identity();
+      const identities = join(ground.folder, 'identities');
       await mkdir(identities);
       await writeFile(join(identities, 'key'), identity);
       const { source } = await recorded('middle', [await identityToRecipient(identity)]);
@@ -69,7 +70,8 @@ export function momentsContract(minor: Minor): void {
       await source.compact(20n);
       await source.hash();
       await source.put('last');
-      const [keys, hash] = [await allKeys(source.place), await ground.etcd.hashKV(source.place, 33n)];
+      const keys = await allKeys(source.place);
+      const hash = await ground.etcd.hashKV(source.place, 33n);
       source.second += 2;
       await writeSegment(source, 'key-1', 'mistake');
       await expect(restore(source.store, newest)).rejects.toMatchObject({ reason: 'DecryptionFailed' });

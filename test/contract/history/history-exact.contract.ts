@@ -130,7 +130,8 @@ export function exactContract(minor: Minor): void {
       await recording.snapshot();
       const revision = await recording.put('middle');
       await recording.waitUntilStored();
-      const [source, time] = [await sourceOf(recording), Date.now()];
+      const source = await sourceOf(recording);
+      const time = Date.now();
       await recording.waitUntilStored();
       await recording.put('middle', 'too late');
       await recording.until(() => Date.parse(recording.state?.until ?? '') > time);

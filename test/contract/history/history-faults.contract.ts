@@ -142,7 +142,8 @@ export function faultsContract(minor: Minor): void {
       ['a higher revision', 4],
     ])('never continues a history on a volume that went back in time: %s', async (_, writes) => {
       await using recording = await Recording.startWithBase(minor);
-      const [data, old] = [join(recording.ground.folder, 'a'), join(recording.ground.folder, 'old')];
+      const data = join(recording.ground.folder, 'a');
+      const old = join(recording.ground.folder, 'old');
       await restart(recording, recording.first, () => cp(data, old, { recursive: true }));
       for (const _ of [1, 2]) await recording.put('key', 'first');
       await recording.waitUntilStored();
@@ -186,7 +187,8 @@ export function faultsContract(minor: Minor): void {
       const { ground, first } = recording;
       const last = await recording.put('after the snapshot');
       await recording.waitUntilStored();
-      const [{ base }, folder] = [await recording.entries(), join(ground.folder, 'restoring')];
+      const { base } = await recording.entries();
+      const folder = join(ground.folder, 'restoring');
       await mkdir(folder);
       await writeFile(
         restorePaths(folder).snapshot,
@@ -214,7 +216,8 @@ export function faultsContract(minor: Minor): void {
     test('stops reading while its store is away and its memory is full, and loses nothing', async () => {
       await using recording = await Recording.startWithBase(minor);
       await recording.stop();
-      const [real, sizes] = [recording.store, [] as number[]];
+      const real = recording.store;
+      const sizes = [] as number[];
       let isAway = true;
       const store = writingBy(real, (name, body, size = 0) =>
         isAway ? Promise.reject(new StoreError('Unreachable', 'away')) : (sizes.push(size), real.write(name, body)),
@@ -233,7 +236,8 @@ export function faultsContract(minor: Minor): void {
     test('takes only a few answers of its watch ahead while its memory is full', async () => {
       await using recording = await Recording.startWithBase(minor);
       await recording.stop();
-      const [real, back] = [recording.store, Promise.withResolvers<void>()];
+      const real = recording.store;
+      const back = Promise.withResolvers<void>();
       const store = writingBy(real, (name, body) => back.promise.then(() => real.write(name, body)));
       recording.record({}, { store, waitingBytes: 1 });
       await recording.until(() => recording.state !== undefined);
@@ -247,7 +251,8 @@ export function faultsContract(minor: Minor): void {
     test('gives a slow store larger segments, and not more of them', async () => {
       await using recording = await Recording.startWithBase(minor);
       await recording.stop();
-      const [real, slow] = [recording.store, Promise.withResolvers<void>()];
+      const real = recording.store;
+      const slow = Promise.withResolvers<void>();
       const before = (await real.list('')).length;
       const store = writingBy(real, (name, body) => slow.promise.then(() => real.write(name, body)));
       recording.record({ intervalMs: 10 }, { store });

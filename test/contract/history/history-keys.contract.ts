@@ -37,7 +37,8 @@ async function putMany(recording: Recording, prefix: string, count: number, valu
 
 /** `meanwhile` runs between each read of the agent and its write. The agent asks for the size of the database there. */
 async function disturbed(recording: Recording, task: RestoreKeysTask, meanwhile: () => Promise<unknown>) {
-  const [tools, range] = [keysTools(recording), new KeySelection(task.keys)];
+  const tools = keysTools(recording);
+  const range = new KeySelection(task.keys);
   using old = new HistoricalKeyStore(':memory:');
   await loadKeysAtTarget(task, range, old, tools);
   using line = await new SourceCluster({
@@ -232,11 +233,13 @@ export function keysContract(minor: Minor): void {
   test(`keys come back with TLS, encryption, and a certificate or a password, ${minor}`, async () => {
     await using recording = await Recording.open(minor);
     const secure = await secureMember(recording.first);
-    const [identity, identities] = [await generateX25519Identity(), join(recording.ground.folder, 'identities')];
+    const identity = await generateX25519Identity();
+    const identities = join(recording.ground.folder, 'identities');
     await mkdir(identities);
     await writeFile(join(identities, 'key'), identity);
     const root = await secure.identityOf('root');
-    [recording.members, recording.identity] = [[secure.place], () => Promise.resolve(root)];
+    recording.members = [secure.place];
+    recording.identity = () => Promise.resolve(root);
     await recording.startMembers();
     recording.record({ recipients: [await identityToRecipient(identity)] });
     await recording.takeBase();

@@ -35,8 +35,10 @@ test('a recorder does not stand still while a segment waits for the store', asyn
   await using recording = await Recording.open('3.6');
   await recording.startMembers();
   const { store } = recording;
-  const [write, standStill] = [store.write.bind(store), jest.fn((milliseconds: number) => delay(milliseconds))];
-  const [begun, allowed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const write = store.write.bind(store);
+  const standStill = jest.fn((milliseconds: number) => delay(milliseconds));
+  const begun = Promise.withResolvers<void>();
+  const allowed = Promise.withResolvers<void>();
   store.write = async (...all) => (begun.resolve(), await allowed.promise, write(...all));
   const pace = { lookMs: 5_000, firstHashMs: Infinity, hashMs: Infinity, lineMs: 50, listMs: 100, againMs: 50 };
   recording.record({ intervalMs: 2_000 }, { standStill, pace });

@@ -116,13 +116,15 @@ export function usersContract(minor: Minor): void {
 
     test('the operator gets into a moment whose base has no user at all, and sets its password', async () => {
       await using other = await Recording.open(minor);
-      const [source, copy] = [await secureMember(other.first), await secureMember(other.ground.place('restored'))];
+      const source = await secureMember(other.first);
+      const copy = await secureMember(other.ground.place('restored'));
       const identities = { source: await source.identityOf('root'), copy: await copy.identityOf('root') };
       const etcd = createEtcd({
         findIdentity: async (name) => (name === 'copy' ? identities.copy : identities.source),
       });
       try {
-        [other.members, other.identity] = [[source.place], async () => identities.source];
+        other.members = [source.place];
+        other.identity = async () => identities.source;
         await other.startMembers();
         other.record();
         await other.takeBase();

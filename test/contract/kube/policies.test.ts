@@ -29,7 +29,8 @@ const kindOf = (kind: string, plural: string, namespaced = true): Any => ({
   plural,
   namespaced,
 });
-const [namespaces, limitRanges] = [kindOf('Namespace', 'namespaces', false), kindOf('LimitRange', 'limitranges')];
+const namespaces = kindOf('Namespace', 'namespaces', false);
+const limitRanges = kindOf('LimitRange', 'limitranges');
 const quotas = kindOf('ResourceQuota', 'resourcequotas');
 
 const { namespace } = cluster;

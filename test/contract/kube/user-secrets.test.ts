@@ -174,7 +174,8 @@ test('the metrics have the user while it exists', async () => {
 });
 
 test('200 users are Ready within 60 s, with few requests each, although the notes change for each one', async () => {
-  const [start, before] = [Date.now(), requests];
+  const start = Date.now();
+  const before = requests;
   const users: EtcdUser[] = [];
   for (let n = 0; n < 200; n += 1) {
     users.push(await create({ namespace: 'team-b', name: `app-${String(n)}` }));

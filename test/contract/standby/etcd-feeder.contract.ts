@@ -59,7 +59,8 @@ export function feederContract(minor: Minor): void {
     /** The snapshot has revision 2. */
     async function restored(name: string) {
       const { host } = ground.place(name);
-      const [folder, copy] = [join(ground.folder, `restore-${name}`), join(ground.folder, `copy-${name}`)];
+      const folder = join(ground.folder, `restore-${name}`);
+      const copy = join(ground.folder, `copy-${name}`);
       for (const own of [folder, copy]) await mkdir(own);
       await writeFile(restorePaths(folder).snapshot, snapshot);
       await writeTemporaryIdentity(copy, isolatedServerName);

@@ -22,7 +22,8 @@ import { base64, gateway } from '../../support/environments/gateway.ts';
 import { startStandaloneEtcd } from '../../support/environments/restores.ts';
 
 const copy = 'c0ffee';
-const [earlier, later] = [attemptAlarmID(copy, 'first'), attemptAlarmID(copy, 'second')];
+const earlier = attemptAlarmID(copy, 'first');
+const later = attemptAlarmID(copy, 'second');
 const none = { own: 'None', others: [], alarms: [] };
 
 let ground: RealTestEnv;
@@ -227,7 +228,8 @@ function findingTests(minor: Minor): void {
   });
 
   test('a client of the source is tried at the members: their CA, their names, and its certificate', async () => {
-    const [old, other] = [await createIssuer('old'), await createIssuer('other')];
+    const old = await createIssuer('old');
+    const other = await createIssuer('other');
     const identity = await old('client', []);
     const modes = { client: 'Require', requireCertificate: true } as const;
     const serve = async (name: string, own: ClientIdentity) => `https://${(await started(name, own, modes)).host}:2379`;
@@ -248,7 +250,8 @@ function findingTests(minor: Minor): void {
   });
 
   test('members of the source with different data are found', async () => {
-    const [first, second] = [ground.place('a'), ground.place('b')];
+    const first = ground.place('a');
+    const second = ground.place('b');
     for (const at of [first, second]) run(at, [first, second]);
     const both = [await lineTo(first), await lineTo(second)];
     await ground.write(first, 'key');

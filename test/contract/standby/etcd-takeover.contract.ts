@@ -150,7 +150,9 @@ export function takeoverContract(minor: Minor): void {
 
     test('nothing is committed while one member is away, and nothing is lost or doubled by kills', async () => {
       await using copy = await restored();
-      const [first, second, third] = [copy.member(0), copy.member(1), copy.member(2)];
+      const first = copy.member(0);
+      const second = copy.member(1);
+      const third = copy.member(2);
       {
         using feeder = await copy.open(1);
         await feeder.lead();
@@ -277,7 +279,8 @@ export function takeoverContract(minor: Minor): void {
     ])('the next feeder completes the takeover without a lost member when $when', async ({ have, know, leads }) => {
       await using copy = await restored();
       const { send, removals } = await afterFeeder(copy);
-      const [peerURLs, lost] = [copy.members.map(({ peerURL }) => peerURL), copy.member(2)];
+      const peerURLs = copy.members.map(({ peerURL }) => peerURL);
+      const lost = copy.member(2);
       const without = (count: number) => ({ peerURLs: peerURLs.slice(0, -count), lostURLs: peerURLs.slice(-count) });
       await send(have, removals);
       await send(know, [...removals, emptyEntry], 3);

@@ -266,7 +266,8 @@ describe('a source that does not continue the copy', () => {
 
   test('a lower term: the feeder goes on when the right source is back', async () => {
     await using move = await following();
-    const [data, kept] = [join(move.ground.folder, move.source.name), (name: string) => join(move.ground.folder, name)];
+    const data = join(move.ground.folder, move.source.name);
+    const kept = (name: string) => join(move.ground.folder, name);
     const restart = async (meanwhile: () => Promise<unknown>) => {
       await move.ground.quit(move.source);
       await meanwhile();

@@ -17,7 +17,8 @@ export function moveContract(from: Minor, to: Minor): void {
     await move.callAsRoot('auth/user/add', { name: 'person', password: 'old' });
     await using writers = new MigrationWriters(move);
     const lease = async () => (await move.callAsRoot('lease/grant', { TTL: 600 })).ID;
-    const [held, ended] = [await lease(), await lease()];
+    const held = await lease();
+    const ended = await lease();
     const { key: lock } = await move.callAsRoot('lock/lock', { name: base64('lock'), lease: held });
     await move.put('ended', { lease: ended });
     await move.startFeeder();

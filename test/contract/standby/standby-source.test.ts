@@ -42,7 +42,8 @@ test('each wrong URL gets its cause', async () => {
   await using move = await Migration.open({ from: '3.5' });
   await using other = await Migration.open({ from: '3.5', sourceTLS: { client: 'Require' } });
   await using third = await Migration.open({ from: '3.5' });
-  const [{ host }, free] = [move.source, move.ground.place('free').host];
+  const { host } = move.source;
+  const free = move.ground.place('free').host;
   await using web = createServer((_, answer) => answer.writeHead(404).end());
   await once(web.listen(8080, free), 'listening');
   await named(await withURLs(move, `http://${free}:2379`), 'SourceUnreachable', 'urls');
@@ -72,10 +73,8 @@ test('a name that DNS cannot have, and a source without quorum, get their causes
 
 test('each mistake in the Secret for TLS gets its cause, and its correction needs no new feeder', async () => {
   await using move = await Migration.open({ from: '3.5', sourceTLS: { client: 'Require', requireCertificate: true } });
-  const [right, stranger] = [
-    filesOf(await move.issue('root', [])),
-    filesOf(await (await createIssuer('other'))('root', [])),
-  ];
+  const right = filesOf(await move.issue('root', []));
+  const stranger = filesOf(await (await createIssuer('other'))('root', []));
   move.sourceSettings = { ...move.sourceSettings, hasTLS: true };
   await move.startFeeder();
   const mistakes: readonly (readonly [Readonly<Record<string, string>>, FeederErrorCause])[] = [

@@ -119,7 +119,8 @@ describe.each(Object.entries(identities))('the identity %s', (_, serve) => {
 
 describe('the first request of a workload, which asks where its tenant gives tokens', () => {
   test.each<Fault>([{ status: 503 }, 'reset'])('is repeated after %j', async (fault) => {
-    const [answer, faults] = [identities['of the workload']().fault, [fault, fault]];
+    const answer = identities['of the workload']().fault;
+    const faults = [fault, fault];
     authority.fault = (seen) => faults.pop() ?? answer(seen);
     await deleteAsIdentity();
     expect([faults.length, store.seen.length]).toEqual([0, 1]);

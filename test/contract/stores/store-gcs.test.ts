@@ -127,7 +127,8 @@ describe('Google Cloud Storage', () => {
   });
 
   test('the refusal to delete a retained object says until when, however long its name is', async () => {
-    const [name, until] = ['long/'.repeat(30), '2031-01-02T03:04:05.678901-08:00'];
+    const name = 'long/'.repeat(30);
+    const until = '2031-01-02T03:04:05.678901-08:00';
     const message = `Object '${bucket}/${name}' is subject to bucket's retention policy or object retention and cannot be deleted or overwritten until ${until}`;
     ground.proxy.fault = () => jsonResponse(403, { error: { message, errors: [{ reason: 'retentionPolicyNotMet' }] } });
     await expect((await open()).delete(name)).rejects.toMatchObject(saying('Refused', until));

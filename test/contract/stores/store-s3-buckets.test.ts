@@ -160,7 +160,8 @@ describe('a bucket', () => {
     ['a conflict', s3Error(409, 'ConditionalRequestConflict')],
   ])('that answers the last request with %s is asked again', async (_, answer) => {
     ground.proxy.fault = faultTimes(1, isCompletion, answer);
-    const [store, name] = [await open(), `${(count += 1)}.db`];
+    const store = await open();
+    const name = `${(count += 1)}.db`;
     await store.write(name, bodyOfSize(size));
     expect(await store.list(name)).toEqual([{ name, size }]);
   });
@@ -171,7 +172,8 @@ describe('a bucket', () => {
       ground.proxy.fault = all(faultTimes(1, isCompletion, 'lostAnswer'), (seen) =>
         isCompletion(seen) ? answer : undefined,
       );
-      const [store, name] = [await open(), `${(count += 1)}.db`];
+      const store = await open();
+      const name = `${(count += 1)}.db`;
       await store.write(name, bodyOfSize(size));
       expect(await store.list(name)).toEqual([{ name, size }]);
     },

@@ -37,7 +37,8 @@ let folder: string;
 beforeAll(async () => {
   const lifetime = { startsAt: Date.now() - 60_000, endsAt: Date.now() + 3_600_000 };
   const request = { ...lifetime, commonName: 'server', names: ['127.0.0.1', 'store.test'] };
-  const [own, common] = [await issueAuthority('own', lifetime), await issueAuthority('public', lifetime)];
+  const own = await issueAuthority('own', lifetime);
+  const common = await issueAuthority('public', lifetime);
   setDefaultCACertificates([common.certificate]);
   [ca, leaf] = [own.certificate, await issueLeaf(own, request)];
   ground = await startS3TestEnv();

@@ -80,7 +80,8 @@ describe.each<[string, Refused]>([
 });
 
 test('the half file of a killed agent is not listed on a share without links and renames, and cleaned', async () => {
-  const [volume, refused] = [await newVolume(), { link: 'EPERM', rename: 'ENOSYS' } as const];
+  const volume = await newVolume();
+  const refused = { link: 'EPERM', rename: 'ENOSYS' } as const;
   await results({ volume, steps: [['writeAndDie', 'etcd/half']] }, refused);
   expect(await readdir(join(volume, 'etcd'))).toHaveLength(1);
   const steps: Step[] = [

@@ -10,7 +10,8 @@ type MemberPredicate = (m: ObservedMember, o: Observed) => boolean;
 const stepViaLeader =
   (kind: 'Promote' | 'RemoveLearner' | 'RemoveVoter', isChosen: MemberPredicate): StepFactory =>
   (o) => {
-    const [m, via] = [o.members.find((each) => isChosen(each, o)), leaderOf(o)?.name];
+    const m = o.members.find((each) => isChosen(each, o));
+    const via = leaderOf(o)?.name;
     return m?.listed === undefined || via === undefined ? [] : [{ kind, member: m.name, memberID: m.listed.id, via }];
   };
 

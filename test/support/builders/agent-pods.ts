@@ -85,7 +85,9 @@ export async function onlyAgentPod({ ground, operator }: OperatorFixture): Promi
 async function podOfMember(kind: PodKind, { ground }: OperatorFixture): Promise<Pod> {
   const object = await ground.others.get(etcdClusters, shop);
   const program = (await resolveAgentProgram(ground.kube, agentSource)) ?? foundSnapshot.program;
-  const [cluster, member, version] = [clusterNameOf(object, 'cluster.local'), 'shop-aaaaa', '3.6.16'];
+  const cluster = clusterNameOf(object, 'cluster.local');
+  const member = 'shop-aaaaa';
+  const version = '3.6.16';
   const input = { cluster, spec: object.spec, settings, member, version, token: 't', peerURL: 'http://a', program };
   if (kind === 'restore')
     return desiredRestorePod({ ...input, restore: fromSnapshot, location: foundSnapshot.location });

@@ -95,7 +95,8 @@ export class TimelineBuilder {
 
   /** One segment with a transaction for each revision, all at this time. */
   appendUpTo(second: number, revision: number, more: Partial<SegmentBatch> = {}) {
-    const [after, time] = [BigInt(this.#last), atSecond(second)];
+    const after = BigInt(this.#last);
+    const time = atSecond(second);
     const entries = Array.from({ length: revision - this.#last }, (_, index): HistoryEntry => {
       return { kind: 'Transaction', revision: after + BigInt(index + 1), time, request: Buffer.from([index]) };
     });

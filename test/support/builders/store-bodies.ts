@@ -33,7 +33,8 @@ export async function* failingBody(size: number, failure: Error): AsyncGenerator
 
 /** A body that waits until the test lets it go on. With three parts and more, the store has the first by then. */
 export function pausedBody(size: number) {
-  const [near, end] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const near = Promise.withResolvers<void>();
+  const end = Promise.withResolvers<void>();
   async function* body(): AsyncGenerator<Uint8Array> {
     yield* bodyOfSize(size);
     near.resolve();

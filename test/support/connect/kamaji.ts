@@ -58,7 +58,8 @@ const rsa = { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256', modulusLength: 2048, p
 const ecdsa = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 
 async function issue(authorities: string, key: string): Promise<Files> {
-  const [first, signing] = [new X509Certificate(authorities), createPrivateKey(key)];
+  const first = new X509Certificate(authorities);
+  const signing = createPrivateKey(key);
   if (!first.checkPrivateKey(signing)) throw new Error('the key is not that of the first CA in the file');
   const keys = await webcrypto.subtle.generateKey(rsa, true, ['sign', 'verify']);
   const { clientAuth, serverAuth, codeSigning } = x509.ExtendedKeyUsage;

@@ -190,7 +190,8 @@ async function realTestEnv(version: string, programs: ReadonlyMap<string, string
     compact: (place, revision) => post(place, 'compaction', { revision: String(revision), physical: true }),
     async damage({ name }, key) {
       await using file = await open(join(folder, name, 'member/snap/db'), 'r+');
-      const [data, value] = [await file.readFile('latin1'), valueOf(key)];
+      const data = await file.readFile('latin1');
+      const value = valueOf(key);
       if (!data.includes(value)) throw new Error(`${name} has no value of ${key} on its disk`);
       for (let at = data.indexOf(value); at >= 0; at = data.indexOf(value, at + 1))
         await file.write(value.toUpperCase(), at, 'latin1');

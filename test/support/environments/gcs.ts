@@ -36,7 +36,9 @@ export async function startGoogleTestEnv(): Promise<GoogleTestEnv> {
     '-backend=filesystem',
     `-filesystem-root=${folder}`,
   ]);
-  [proxy.target, front.target, front.fault] = [front.port, server.port, ignoringKnownParts()];
+  proxy.target = front.port;
+  front.target = server.port;
+  front.fault = ignoringKnownParts();
   metadata.fault = () => podToken;
   Object.assign(process.env, {
     STORAGE_EMULATOR_HOST: `http://127.0.0.1:${proxy.port}`,

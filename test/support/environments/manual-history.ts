@@ -111,7 +111,8 @@ export class ManualHistory {
   async flushSegment(): Promise<void> {
     const about = { after: this.#stored, last: this.revision, time: atSecond(this.second) };
     await this.#chain?.add({ ...about, member: 'a', digest: '0'.repeat(16), entries: this.#entries });
-    [this.#entries, this.#stored] = [[], this.revision];
+    this.#entries = [];
+    this.#stored = this.revision;
     this.second += 10;
   }
 
@@ -167,7 +168,9 @@ export async function restoreAsPod(
   const place = ground.place(`restored-${crypto.randomUUID().slice(0, 8)}`);
   const { name, host, peerURL } = place;
   const inGround = (prefix: string) => join(ground.folder, `${prefix}${name}`);
-  const [folder, copy, dataDir] = [inGround('restore-'), inGround('copy-'), inGround('')];
+  const folder = inGround('restore-');
+  const copy = inGround('copy-');
+  const dataDir = inGround('');
   const { version } = ground;
   const where = { destination: task.destination, ...((asked.manifest ?? asked.file) ? {} : { cluster: task.cluster }) };
   const fetch = { folder, dataDir, version, quota: 2 ** 31, acceptsAuth: true, ...where, ...asked };

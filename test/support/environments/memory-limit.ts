@@ -18,7 +18,8 @@ const layouts = {
 };
 
 export async function memoryLimit(bytes: number): Promise<MemoryLimit> {
-  const [run, host] = [`limit-${String(process.pid)}`, detectHost()];
+  const run = `limit-${String(process.pid)}`;
+  const host = detectHost();
   const { mount, limit } = layouts[host.cgroup];
   const folder = join(mount, cgroupOf(run), 'program');
   await makeCgroups(run, host);

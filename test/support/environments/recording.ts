@@ -153,7 +153,8 @@ export class Recording implements AsyncDisposable {
 
   async snapshot(at = this.first): Promise<string> {
     const findIdentity = () => this.identity();
-    const [etcd, tls] = [createEtcd({ findIdentity }), at.secured === undefined ? {} : { tls: 'agent' }];
+    const etcd = createEtcd({ findIdentity });
+    const tls = at.secured === undefined ? {} : { tls: 'agent' };
     const id = toHex((await etcd.status({ ...at, ...tls })).header.memberID);
     const startTime = rfc3339(Date.now());
     const task = {
@@ -196,7 +197,8 @@ export class Recording implements AsyncDisposable {
   async replay(moment?: RecoveryTarget, identities?: string) {
     const { base, entries } = await this.entries(moment, identities);
     const { host } = this.ground.place('copy');
-    const [folder, data] = [join(this.ground.folder, `restore-${host}`), join(this.ground.folder, `copy-${host}`)];
+    const folder = join(this.ground.folder, `restore-${host}`);
+    const data = join(this.ground.folder, `copy-${host}`);
     for (const own of [folder, data]) await mkdir(own);
     const { snapshot } = restorePaths(folder);
     await writeFile(snapshot, await buffer(this.store.read(dataObjectName(base.manifestName, base.manifest))));

@@ -12,7 +12,8 @@ import { runRestore, startForceNewCluster } from './restores.ts';
 export async function recoverAsPod(ground: RealTestEnv, minor: Minor, from: string, attempts = 1): Promise<MemberSite> {
   const place = ground.place(`new-${basename(from)}`);
   const { name, peerURL, host } = place;
-  const [folder, copy] = [join(ground.folder, `restore-${name}`), join(ground.folder, `copy-${name}`)];
+  const folder = join(ground.folder, `restore-${name}`);
+  const copy = join(ground.folder, `copy-${name}`);
   const volume = { folder, dataDir: join(ground.folder, name) };
   const tools = { stopping: new AbortController().signal, patienceMs: 60_000, silenceMs: 20_000, host };
   for (let attempt = 0; attempt < attempts; attempt += 1) {

@@ -98,7 +98,8 @@ function validateImmutableFields(kind: AnyKind, live: StoredObject, next: Stored
 
 /** What admission says to a claim that asks for another size. `expandable`: names of the classes that allow it. */
 export function validateExpansion(live: StoredObject, next: StoredObject, expandable: readonly string[]): void {
-  const [before, after] = [requestOf(live), requestOf(next)];
+  const before = requestOf(live);
+  const after = requestOf(next);
   if (live.kind !== 'PersistentVolumeClaim' || before === after) return;
   if (live.status?.['phase'] !== 'Bound')
     throw kubeRefusal(

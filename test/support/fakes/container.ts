@@ -9,7 +9,8 @@ export function argumentsOf(pod: Pod) {
   const { args = [], image = '' } = pod.spec?.containers?.[0] ?? {};
   const value = (flag: string) => args.find((arg) => arg.startsWith(`--${flag}=`))?.slice(flag.length + 3) ?? '';
   const version = /:v([^@]+)/.exec(image)?.[1] ?? '';
-  const [count, quota] = [value('snapshot-count'), value('quota-backend-bytes')];
+  const count = value('snapshot-count');
+  const quota = value('quota-backend-bytes');
   const identity = { name: value('name'), peerURL: value('initial-advertise-peer-urls'), version };
   return {
     ...identity,

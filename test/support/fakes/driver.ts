@@ -44,7 +44,8 @@ export class FakeDriver {
     if (this.manner === 'Never') return {};
     if (this.manner === 'Online') return expandedStatus(claim);
     const uid = claim.metadata?.uid ?? '';
-    const [pod, before] = [await this.#podOn(claim), this.#mountedBy.get(uid)];
+    const pod = await this.#podOn(claim);
+    const before = this.#mountedBy.get(uid);
     if (before !== undefined) return pod === '' || pod === before ? {} : expandedStatus(claim);
     this.#mountedBy.set(uid, pod);
     const lastTransitionTime = new Date(now).toISOString();

@@ -40,7 +40,8 @@ export function jsonEquals(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (isArray(a)) return isArray(b) && a.length === b.length && a.every((each, i) => jsonEquals(each, b[i]));
   if (!isObject(a) || !isObject(b)) return false;
-  const [left, right] = [a, b];
+  const left = a;
+  const right = b;
   const fields = keysOf(left).filter((field) => left[field] !== undefined);
   const others = keysOf(right).filter((field) => right[field] !== undefined);
   return fields.length === others.length && fields.every((field) => jsonEquals(left[field], right[field]));

@@ -28,7 +28,8 @@ export function restoreTo(
 function writeRestoredDisk(disk: FakeDisk, pod: Pod, writes: readonly LogEntry[]): void {
   const args = pod.spec?.initContainers?.find(({ name }) => name === 'restore')?.args ?? [];
   const value = (flag: string) => args.find((arg) => arg.startsWith(`--${flag}=`))?.slice(flag.length + 3) ?? '';
-  const [name, peerURL] = [value('name'), value('initial-advertise-peer-urls')];
+  const name = value('name');
+  const peerURL = value('initial-advertise-peer-urls');
   const [id, clusterID] = [peerURL, 'the cluster'].map((of) => memberIDOf(of, value('initial-cluster-token')));
   if (id === undefined || clusterID === undefined) throw new Error('no token');
   disk.identity = { clusterID, memberID: id, name, peerURL };

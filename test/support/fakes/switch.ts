@@ -45,7 +45,8 @@ export class FakeSwitch {
   }
 
   async obey(run: string, order: SwitchOrder): Promise<void> {
-    const [ground, { kind, operation }] = [this.#ground, order];
+    const ground = this.#ground;
+    const { kind, operation } = order;
     await this.#check(order);
     const phase = {
       Fence: this.outcome,

@@ -15,7 +15,8 @@ export const downgradeOf = (log: readonly LogEntry[]): string | undefined =>
 /** What a leader writes when it knows the version of every member. */
 export function versionEntries({ log, version: by }: RunningMember, servers: readonly string[]): readonly LogEntry[] {
   const minors = servers.map(minorNumberOf);
-  const [lowest, highest] = [Math.min(...minors), Math.max(...minors)];
+  const lowest = Math.min(...minors);
+  const highest = Math.max(...minors);
   const to = downgradeOf(log);
   const now = clusterVersionOf(log);
   const is = (minor: number): readonly LogEntry[] => [{ type: 'clusterVersion', is: `3.${String(minor)}`, by }];

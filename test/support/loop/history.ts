@@ -17,7 +17,9 @@ import { ControllerHarness } from './controller-harness.ts';
 import { destination, running, SnapshotTestEnv } from './snapshots.ts';
 
 export const at = { namespace: 'prod', name: 'shop' };
-export const [minute, hour, day] = [60_000, 3_600_000, 86_400_000];
+export const minute = 60_000;
+export const hour = 3_600_000;
+export const day = 86_400_000;
 export const history = { interval: '2s', keep: '72h' };
 
 /** What a recorder says. Undefined removes a field. */
@@ -68,7 +70,9 @@ export class HistoryTestEnv extends SnapshotTestEnv {
 
   /** The recorder runs, and writes a line. By default the store is complete, with a base from the beginning. */
   async recorderReports(changes: RecorderReport = {}): Promise<void> {
-    const [time, from, manifest] = [rfc3339(this.now), rfc3339(this.begin), manifestOf('first', this.begin)];
+    const time = rfc3339(this.now);
+    const from = rfc3339(this.begin);
+    const manifest = manifestOf('first', this.begin);
     const newestBase = { manifest, time: from, transactions: 10, bytes: 100 };
     const whole = { time, from, until: time, completeTime: time, interruptions: [], late: [], bytes: 2048 };
     const line = JSON.stringify({ history: { ...whole, oldestBase: manifest, newestBase, ...changes } });

@@ -210,7 +210,8 @@ export class TestOperator {
       return around(write, go);
     };
     const seen = () => (forgetsSteps ? withoutSteps(this.#ground.kube) : this.#ground.kube);
-    const [kube, etcd] = [interceptedKube(seen, noted), interceptedEtcd(client, noted)];
+    const kube = interceptedKube(seen, noted);
+    const etcd = interceptedEtcd(client, noted);
     const feeders: FeederClient = {
       state: (to) => this.#ground.feeders.state(to),
       order: (to, order) => noted(`order ${order.kind}`, () => this.#ground.feeders.order(to, order)),

@@ -13,7 +13,8 @@ export interface VolumeSizes {
 }
 
 const volumeOf = ({ spec = {}, status = {} }: Claim): VolumeSizes => {
-  const [requested, capacity] = [spec.resources?.requests?.['storage'], status.capacity?.['storage']];
+  const requested = spec.resources?.requests?.['storage'];
+  const capacity = status.capacity?.['storage'];
   const isGrowing = status.conditions?.some(({ type }) => type === 'FileSystemResizePending') === true;
   const bytes = wholeQuantity((isGrowing ? requested : capacity) ?? '') ?? Infinity;
   return { className: spec.storageClassName, requested, capacity, bytes };

@@ -22,7 +22,8 @@ export async function startExternalEtcd(trial: ScenarioRun): Promise<Source & { 
   const { api, local, namespace } = trial;
   assertInvariant(local !== undefined, 'the network is not ours');
   const port = 23790;
-  const [url, peerURL] = [`http://${bridge.address}:${port}`, `http://127.0.0.1:${port + 1}`];
+  const url = `http://${bridge.address}:${port}`;
+  const peerURL = `http://127.0.0.1:${port + 1}`;
   const program = (await ensureBinaries(['etcd-3.4'], () => undefined))('etcd-3.4', 'etcd');
   const urls = [`--listen-client-urls=${url}`, `--advertise-client-urls=${url}`, `--listen-peer-urls=${peerURL}`];
   const etcd = local.run([program, `--data-dir=${runFolder}/${namespace}`, ...urls], { stdio: 'ignore' });

@@ -136,7 +136,8 @@ fi
 : >/bitnami/etcd/has-run
 exec etcd`;
 
-const [rootPassword, shop] = ['password-of-root', 'shop:password-of-shop'];
+const rootPassword = 'password-of-root';
+const shop = 'shop:password-of-shop';
 
 /** Names, users, tokens and probes are those of Bitnami's chart. */
 export async function installLikeBitnami(trial: ScenarioRun): Promise<Source> {

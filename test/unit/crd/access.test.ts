@@ -74,7 +74,8 @@ test('the login is what the cluster accepts, and stays once the status has it', 
 });
 
 const has = ({ key, rangeEnd }: AuthKeyRange, each: Buffer): boolean => {
-  const [first, end] = [Buffer.from(key, 'latin1'), Buffer.from(rangeEnd, 'latin1')];
+  const first = Buffer.from(key, 'latin1');
+  const end = Buffer.from(rangeEnd, 'latin1');
   if (rangeEnd === '') return each.equals(first);
   return each.compare(first) >= 0 && (rangeEnd === '\0' || each.compare(end) < 0);
 };
@@ -94,13 +95,15 @@ describe('by bytes', () => {
   test('a range is within others exactly if each of its keys is', () => {
     const choose = choosing(1);
     const bytes = ['\0', '\u0001', '\u00fe', '\u00ff'];
-    const [short, keys] = [textsOf(bytes, 2), textsOf(bytes, 3).map((key) => Buffer.from(key, 'latin1'))];
+    const short = textsOf(bytes, 2);
+    const keys = textsOf(bytes, 3).map((key) => Buffer.from(key, 'latin1'));
     const range = (): AuthKeyRange => ({
       key: choose(short),
       rangeEnd: choose([choose(short), choose(short), '', '\0']),
     });
     const cases = times(3000, () => {
-      const [asked, others] = [range(), times(choose([0, 1, 2, 3, 4]), range)];
+      const asked = range();
+      const others = times(choose([0, 1, 2, 3, 4]), range);
       const own = keys.filter((each) => has(asked, each));
       return { asked, others, isInside: own.length > 0 && own.every((each) => others.some((one) => has(one, each))) };
     });
@@ -121,7 +124,8 @@ describe('by bytes', () => {
   test('no permission that is allowed has a key outside of the delegation', () => {
     const choose = choosing(2);
     const granted = times(3000, () => {
-      const [prefix, key] = [choose(textsOf(letters, 2)), choose(texts)];
+      const prefix = choose(textsOf(letters, 2));
+      const key = choose(texts);
       const asked = choose<Omit<UserPermission, 'access'>>([
         { prefix: key },
         { key },

@@ -44,7 +44,8 @@ describe('the website', () => {
   });
 
   test('gets a page for a file outside of docs/, and links to it', () => {
-    const [files, sample] = [siteSources(), 'manifests/samples/networkpolicy.yaml'];
+    const files = siteSources();
+    const sample = 'manifests/samples/networkpolicy.yaml';
     expect(files.get('docs/alerts.md')).toContain(`](./../${sample}.md)`);
     expect(files.get(`${sample}.md`)).toContain(readFileSync(sample, 'utf8'));
   });

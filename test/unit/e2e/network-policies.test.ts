@@ -5,7 +5,9 @@ import { parseConntrack } from '../../support/e2e/connections.ts';
 import { admits, type Connection } from '../../support/network-policies.ts';
 
 const pod = (namespace: string, app: string) => ({ metadata: { namespace, labels: { app } } });
-const [db, web, elsewhere] = [pod('a', 'db'), pod('a', 'web'), pod('b', 'web')];
+const db = pod('a', 'db');
+const web = pod('a', 'web');
+const elsewhere = pod('b', 'web');
 const policy = (ingress: object[], more: object = {}): NetworkPolicy => ({
   metadata: { namespace: 'a' },
   spec: { podSelector: { matchLabels: { app: 'db' } }, ingress, ...more },
@@ -15,10 +17,8 @@ const onPorts = (...ports: object[]) => [policy([{ ports }])];
 const ofApp = (operator: string, ...values: string[]) => ({
   podSelector: { matchExpressions: [{ key: 'app', operator, values }] },
 });
-const [isWeb, inB] = [
-  ofApp('In', 'web'),
-  { namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'b' } } },
-];
+const isWeb = ofApp('In', 'web');
+const inB = { namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'b' } } };
 const block = { ipBlock: { cidr: '192.0.2.0/24', except: ['192.0.2.128/25'] } };
 
 test.each<[string, readonly NetworkPolicy[], Partial<Connection>, boolean]>([

@@ -33,7 +33,7 @@ describe('a scenario', () => {
 
   test('that broke a promise is never run again', async () => {
     const [verdict] = await verdictsOf({ a: [lost, {}] });
-    expect(verdict).toMatchObject({ passed: false, words: 'PromiseBroken: a write is gone' });
+    expect(verdict).toMatchObject({ passed: false, words: 'InvariantViolation: a write is gone' });
   });
 
   test('that fails in another way is not run again', async () => {

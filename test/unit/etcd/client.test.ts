@@ -97,7 +97,8 @@ test('an IPv6 address is dialled as one', async () => {
 });
 
 test('the answer to a defragmentation says nothing about the member', async () => {
-  const [clusterID, memberID] = [7n, 8n];
+  const clusterID = 7n;
+  const memberID = 8n;
   const { status, defragment } = Maintenance.method;
   const server = new GrpcServer();
   answer(

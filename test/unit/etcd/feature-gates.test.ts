@@ -35,7 +35,8 @@ test('gates change no argument, so a member keeps its Pod on the way up and down
 
 test('other gates are no check at boot, and stay when a member starts without that check', () => {
   const lease = { 'enable-lease-checkpoint': 'true' };
-  const [checked, unchecked] = [start('3.7.3', lease, true).variables, start('3.7.3', lease).variables];
+  const checked = start('3.7.3', lease, true).variables;
+  const unchecked = start('3.7.3', lease).variables;
   expect(checked).toEqual({ ETCD_FEATURE_GATES: 'InitialCorruptCheck=true,LeaseCheckpoint=true' });
   expect([checked, unchecked].map(hasInitialCorruptCheck)).toEqual([true, false]);
   expect(withoutInitialCorruptCheck(checked)).toEqual(unchecked);

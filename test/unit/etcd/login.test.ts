@@ -10,7 +10,8 @@ test.each([
   ['after the login', (token: string) => Promise.resolve(token)],
   ['during the login', refuse],
 ])('a member that refuses each token %s causes one login in ten seconds', async (_, end) => {
-  let [now, logins] = [0, 0];
+  let now = 0;
+  let logins = 0;
   const visit = new MemberSession(new AuthSession(() => now));
   const door: Authenticator = {
     clusterID: 1n,

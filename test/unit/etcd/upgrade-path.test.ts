@@ -2,7 +2,8 @@ import { describe, expect, test } from '@jest/globals';
 import { upgradePathTo, unreachableVersionMessage } from '../../../src/etcd/upgrade-path.ts';
 import { minors } from '../../../src/etcd/versions.ts';
 
-const [new35, new36] = [minors['3.5'].newest, minors['3.6'].newest];
+const new35 = minors['3.5'].newest;
+const new36 = minors['3.6'].newest;
 
 describe('the way to a version', () => {
   test.each<[string, readonly string[], string, readonly string[]]>([

@@ -32,7 +32,8 @@ describe('parseVersion', () => {
 
 test('versions are ordered by number, not by text', () => {
   const sorted = ['3.10.0', '3.6.9', '3.6.16', '3.4.31', '4.0.0'].sort((a, b) => {
-    const [x, y] = [parseVersion(a), parseVersion(b)];
+    const x = parseVersion(a);
+    const y = parseVersion(b);
     return x === undefined || y === undefined ? 0 : compareVersions(x, y);
   });
   expect(sorted).toEqual(['3.4.31', '3.6.9', '3.6.16', '3.10.0', '4.0.0']);

@@ -41,7 +41,8 @@ test.each([
   [{ recovery: { replaceAfter: '1h' } }, 'No member restarts', { names: 3, pods: 3 }],
 ])('the edit %j: %s', async (changes, words, kept) => {
   const { ground, operator } = await followingStandby();
-  const [dump, before] = [lastLook(operator), await podsOf(ground)];
+  const dump = lastLook(operator);
+  const before = await podsOf(ground);
   await editSpec(ground, changes);
   expect(explainEdit(dump, await ground.cluster()).split('What the operator does first')[0]).toContain(words);
   await runReconciles(ground, operator, 10);

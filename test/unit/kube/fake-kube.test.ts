@@ -52,7 +52,8 @@ describe('the fake', () => {
 
   test('collects what has lost its last owner, and keeps what has another', async () => {
     const kube = new FakeKube();
-    const [a, b] = [await makeWidget(kube, 'a'), await makeWidget(kube, 'b')];
+    const a = await makeWidget(kube, 'a');
+    const b = await makeWidget(kube, 'b');
     await kube.create(podKind, podNamed({ ...at('one'), ownerReferences: [ownerOf(a)] }));
     await kube.create(podKind, podNamed({ ...at('both'), ownerReferences: [ownerOf(a), ownerOf(b)] }));
     await kube.delete(widgets, at('a'), a.metadata?.uid ?? '');
@@ -78,7 +79,8 @@ describe('the fake', () => {
 
   test('with cascade=orphan what was owned stays, without an owner, before the owner goes', async () => {
     const kube = new FakeKube();
-    const [a, b] = [await makeWidget(kube, 'a'), await makeWidget(kube, 'b')];
+    const a = await makeWidget(kube, 'a');
+    const b = await makeWidget(kube, 'b');
     const ownerReferences = [ownerOf(a), ownerOf(b)];
     await kube.create(podKind, podNamed({ ...at('one'), ownerReferences }));
     kube.holdCollector();

@@ -16,7 +16,8 @@ describe('a list', () => {
   const item = Buffer.from(`${JSON.stringify({ data: { a: 'x'.repeat(MiB / 4) } })},`);
 
   function listing() {
-    const [clock, sent] = [new FakeClock(), { items: 0 }];
+    const clock = new FakeClock();
+    const sent = { items: 0 };
     const reader = new ListReader(limits, clock, (object) => object, new WatchedSizes());
     async function* answer(count: number): AsyncGenerator<Buffer> {
       yield Buffer.from('{"metadata":{"resourceVersion":"1"},"items":[');
@@ -72,9 +73,11 @@ describe('a list', () => {
 
 describe('the passes of a namespace above its budget', () => {
   async function above() {
-    const [clock, done] = [new FakeClock(), Array.of<string>()];
+    const clock = new FakeClock();
+    const done = Array.of<string>();
     const budget = new ReconcileMemoryBudget(MiB, clock);
-    const [first, second] = [budget.begin('a'), budget.begin('a')];
+    const first = budget.begin('a');
+    const second = budget.begin('a');
     await first.add(2 * MiB);
     const waiting = second.add(2 * MiB).then(() => done.push('second'));
     await flushTasks();
@@ -106,7 +109,9 @@ describe('the passes of a namespace above its budget', () => {
 
 test('the caches of a namespace share one budget, and drop a value that no longer fits', () => {
   const budget = new CacheBudget(1_000);
-  const [one, two, text] = [budget.createCache<string>(), budget.createCache<string>(), 'x'.repeat(600)];
+  const one = budget.createCache<string>();
+  const two = budget.createCache<string>();
+  const text = 'x'.repeat(600);
   one.set('a/1', text);
   two.set('a/2', 'small');
   for (const key of ['a/2', 'b/1']) two.set(key, text);

@@ -11,7 +11,9 @@ test('any list gives its items and its other fields, in any chunks, layout and o
   fc.assert(
     fc.property(fc.array(object), object, sizes, fc.boolean(), fc.nat(2), (items, metadata, steps, isFirst, indent) => {
       const json = JSON.stringify(isFirst ? { items, metadata } : { metadata, items }, undefined, indent);
-      const [bytes, splitter, found] = [Buffer.from(json), new ListSplitter(), Array.of<string>()];
+      const bytes = Buffer.from(json);
+      const splitter = new ListSplitter();
+      const found = Array.of<string>();
       for (let at = 0, n = 0; at < bytes.length; n += 1)
         found.push(...splitter.push(bytes.subarray(at, (at += steps[n % steps.length] ?? 1))));
       const whole = JSON.parse(json);

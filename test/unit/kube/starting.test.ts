@@ -13,7 +13,8 @@ const failing = (check: string): ProbeResponse => ({
 });
 
 function serverWith(api: ProbeResponse, ready: ProbeResponse) {
-  const [clock, asked] = [new FakeClock(), new Array<string>()];
+  const clock = new FakeClock();
+  const asked = new Array<string>();
   const get = (path: string): Promise<ProbeResponse> => {
     asked.push(path);
     return Promise.resolve(path === '/api' ? api : ready);

@@ -4,7 +4,8 @@ import type { BackupStatus } from '../../../src/crd/schema/history.ts';
 import { statusScreen } from '../../../src/plugin/status-screen.ts';
 import { exampleSpec } from '../controllers/cluster/desired/example.ts';
 
-const [from, until] = ['2026-01-01T10:00:00Z', '2026-01-04T10:15:00Z'];
+const from = '2026-01-01T10:00:00Z';
+const until = '2026-01-04T10:15:00Z';
 const gap = { from: '2026-01-02T10:00:00Z', cause: 'Compacted' };
 
 test.each<[BackupStatus, string]>([

@@ -104,12 +104,14 @@ function outcomeOf(text: string, clock: LocalClock): unknown {
 }
 
 test.each(zones)('in %s, each time reads back as it is shown. Without its offset, it never is another time', (zone) => {
-  const [next, clock] = [seededIntegers(zones.indexOf(zone)), clockIn(zone)];
+  const next = seededIntegers(zones.indexOf(zone));
+  const clock = clockIn(zone);
   // The days on which these zones change their clocks.
   const days = ['03-08', '03-29', '04-04', '09-06', '10-03', '10-25', '11-01'];
   for (let round = 0; round < 200; round += 1) {
     const time = Date.parse(`2026-${days[next(days.length)] ?? ''}T00:00:00Z`) + next(30 * 3_600_000);
-    const [text, moment] = [formatLocalTime(time, clock), { target: 'Time', time }];
+    const text = formatLocalTime(time, clock);
+    const moment = { target: 'Time', time };
     expect([parseRecoveryTarget(text, clock), parseRecoveryTarget(formatExactUTC(time), clock)]).toEqual([
       moment,
       moment,

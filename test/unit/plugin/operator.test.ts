@@ -4,7 +4,8 @@ import { allShards, shardOf, shardTableAnnotations } from '../../../src/kube/sha
 import { Kubectl } from '../../../src/plugin/kubectl.ts';
 import { findOwningReplica } from '../../../src/plugin/operator.ts';
 
-const [leader, other] = ['operator-a-0123abcd', 'operator-b-4567abcd'];
+const leader = 'operator-a-0123abcd';
+const other = 'operator-b-4567abcd';
 const owners = allShards.map((share) => (share === shardOf('prod') ? other : leader));
 
 class WithLeases extends Kubectl {

@@ -34,7 +34,7 @@ describe('refused', () => {
     [['ctl', 'etcd'], /Usage: kubectl etcdc ctl NAME -- ARGUMENTS/],
   ])('%j', async (args, sentence) => {
     await expect(runPlugin(args, () => undefined)).rejects.toMatchObject({
-      name: 'Complaint',
+      name: 'CliError',
       message: expect.stringMatching(sentence),
     });
   });

@@ -101,7 +101,8 @@ test.each(Object.keys(commands).filter((name) => name !== 'plan'))(
 
 describe('the holder of a Lease', () => {
   test.each(['x/--help', '--help/x', 'x/a/b', 'x/', hostileText])('%j is no argument of kubectl', async (holder) => {
-    const [status, explained] = [await run('status shop', {}, { holder }), await run('explain shop', {}, { holder })];
+    const status = await run('status shop', {}, { holder });
+    const explained = await run('explain shop', {}, { holder });
     expect(status.output).toContain('prod/shop');
     expect(explained.output).toContain('has the invalid holder');
     expect([...status.args, ...explained.args].filter((arg) => /--help|FORGED|=x$/.test(arg))).toEqual([]);

@@ -99,7 +99,8 @@ async function finishedOperations(ground: AnyGround, changes: Partial<EtcdOperat
 
 async function finishedSnapshots(ground: AnyGround, its: Record<string, string> = {}): Promise<void> {
   for (let n = 0; n < many; n += 1) {
-    const [name, time] = [`done-${String(n)}`, rfc3339(ground.now - 1000 * (n + 1))];
+    const name = `done-${String(n)}`;
+    const time = rfc3339(ground.now - 1000 * (n + 1));
     const metadata = { ...at, name, labels: its, finalizers: [snapshotFinalizer] };
     const status = {
       ...succeededStatus,
@@ -172,7 +173,8 @@ describe('a cluster with TLS', () => {
     ['that is created in a gap of its watch', expire],
   ])('carries out an operation %s', async (_, before) => {
     const { ground } = await running();
-    const [name, spec] = [{ ...at, name: 'new' }, restartSpec({ type: 'CheckIntegrity' })];
+    const name = { ...at, name: 'new' };
+    const spec = restartSpec({ type: 'CheckIntegrity' });
     await wait(ground, 30, () =>
       before(ground).then(() => ground.others.create(etcdOperations, { metadata: name, spec })),
     );

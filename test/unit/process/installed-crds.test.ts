@@ -18,13 +18,16 @@ function kind(plural: string, from = '', to = ''): CustomResourceDefinition {
   return JSON.parse(text.replaceAll(from, to));
 }
 
-const [clusters, operations] = [kind('etcdclusters'), kind('etcdoperations')];
+const clusters = kind('etcdclusters');
+const operations = kind('etcdoperations');
 
 /** The CRDs that are installed in every case. */
 const others = [kind('etcdsnapshots'), kind('etcdsnapshotschedules'), kind('etcdusers')];
 
 function ground(...installed: readonly CustomResourceDefinition[]) {
-  const [clock, kube, stopping] = [new FakeClock(), new FakeKube(), new AbortController()];
+  const clock = new FakeClock();
+  const kube = new FakeKube();
+  const stopping = new AbortController();
   const said: string[] = [];
   const counts: number[] = [];
   const say = (level: string, why: string) => said.push(`${level}: ${why}`);

@@ -238,7 +238,9 @@ async function lifeOfCertificates(): Promise<Iterable<string>> {
 
 /** All that the process does beside the passes. */
 async function beside(): Promise<{ readonly clusters: Iterable<string>; readonly home: Iterable<string> }> {
-  const [kube, home, clock] = [new FakeKube(), new FakeKube(), new FakeClock()];
+  const kube = new FakeKube();
+  const home = new FakeKube();
+  const clock = new FakeClock();
   const stopping = new AbortController();
   const events = createEventRecorder({ kube, clock, instance: 'a' });
   const shared = { kube, writer: kube, events, namespaces: [], log: createLog('silent'), metrics: createMetrics() };
@@ -257,7 +259,8 @@ async function beside(): Promise<{ readonly clusters: Iterable<string>; readonly
     startUserController(options),
     startCertificateController({ ...options, domain: 'cluster.local' }),
   ];
-  const [shares, nothing] = [new OwnedShards(clock), () => undefined];
+  const shares = new OwnedShards(clock);
+  const nothing = () => undefined;
   const leased = new NamespaceLeases({ kube, clock, namespaces: [], shares, installation: 'a/b', onOther: nothing });
   const asked = { isAble: () => true, clustersIn: () => 0, note: nothing, onLeading: nothing, onError: nothing };
   const leader = joinSharding({ kube: home, clock, namespace: 'a', name: 'b', identity: 'c', shares, ...asked });

@@ -64,7 +64,8 @@ test('the lag grows while no pass ends, and is 0 when nothing waits', async () =
   await using loop = loopOf(metrics, { subject: 'cluster', pass: () => released.promise, workers: 1 });
   const lags = () => valuesOf(metrics, 'queue_lag_seconds', 'priority');
   for (const key of ['n/a', 'n/b']) loop.enqueue(key);
-  const [first, second] = [await lags(), await lags()];
+  const first = await lags();
+  const second = await lags();
   released.resolve();
   await flushTasks();
   expect(second['usual']).toBeGreaterThan(first['usual'] ?? Infinity);

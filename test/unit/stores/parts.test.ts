@@ -4,7 +4,8 @@ import { Readable } from 'node:stream';
 import { expect, test } from '@jest/globals';
 import { maxParts, partSizeFor, splitIntoParts, smallBodyBytes } from '../../../src/stores/parts.ts';
 
-const [MiB, GiB] = [2 ** 20, 2 ** 30];
+const MiB = 2 ** 20;
+const GiB = 2 ** 30;
 const usualLimit = 256 * MiB;
 
 test.each([

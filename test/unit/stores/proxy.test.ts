@@ -61,11 +61,9 @@ describe('for 500 seeds', () => {
 
   test('a range has exactly the addresses that begin with its bits', () => {
     for (const bytes of seeds) {
-      const [first, bits, flipped] = [
-        Buffer.from([10, ...bytes.subarray(0, 3)]),
-        8 + (bytes.readUInt8(3) % 25),
-        8 + (bytes.readUInt8(4) % 24),
-      ];
+      const first = Buffer.from([10, ...bytes.subarray(0, 3)]);
+      const bits = 8 + (bytes.readUInt8(3) % 25);
+      const flipped = 8 + (bytes.readUInt8(4) % 24);
       const address = Buffer.alloc(4);
       address.writeUInt32BE(first.readUInt32BE() ^ (1 << (31 - flipped)));
       expect(isDirect(`https://${address.join('.')}`, `${first.join('.')}/${bits}`)).toBe(flipped >= bits);

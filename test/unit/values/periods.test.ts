@@ -7,7 +7,8 @@ import { seededRandom } from '../../support/sampling.ts';
 const schedules = { hourly: '0 * * * *', daily: '0 0 * * *', weekly: '0 0 * * 1', monthly: '0 0 1 * *' };
 
 test.each(['UTC', 'Europe/Berlin', 'America/St_Johns', 'Asia/Kathmandu', 'Pacific/Kiritimati'])('in %s', (zone) => {
-  const [periodsOf, draw] = [periodResolver(zone), seededRandom(1)];
+  const periodsOf = periodResolver(zone);
+  const draw = seededRandom(1);
   for (let round = 0; round < 25; round += 1) {
     const at = Date.parse('2026-01-01T00:00:00Z') + Math.floor(draw() * 3 * 365 * 86_400) * 1000;
     for (const name of periodNames) {

@@ -50,7 +50,8 @@ const local = await attachCluster(name);
 const api = directApi();
 const nodes = nodesFor(Number(count));
 const members = new FleetMembers();
-const [kubelet, clusters] = [new FakeKubelet(directApi(), members, nodes), new FleetClusters(api)];
+const kubelet = new FakeKubelet(directApi(), members, nodes);
+const clusters = new FleetClusters(api);
 const namespaces = numberedNames('fleet-', Number(count));
 const amounts: Measurement[] = [];
 

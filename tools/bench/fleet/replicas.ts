@@ -59,13 +59,19 @@ const stablePolls = 5;
 export async function measureRebalance(fleet: Fleet, replicas: number): Promise<void> {
   await scaleTo(fleet, replicas);
   const from = performance.now();
-  let [last, seconds, mostLeft] = ['', 0, 0];
+  let last = '';
+  let seconds = 0;
+  let mostLeft = 0;
   for (let quiet = 0; quiet < stablePolls; quiet += 1) {
     await sleep(pollIntervalMs);
     const pages = await scrapeReplicas(fleet.api);
     const counts = [...pages.values()].map((page) => ownedNamespaces(page).length).join();
     mostLeft = Math.max(mostLeft, countUnowned(pages, fleet.namespaces));
-    if (counts !== last) [last, seconds, quiet] = [counts, (performance.now() - from) / 1000, -1];
+    if (counts !== last) {
+      last = counts;
+      seconds = (performance.now() - from) / 1000;
+      quiet = -1;
+    }
   }
   fleet.note({ title: `the clusters are spread over ${replicas} replicas, s`, values: [seconds] });
   fleet.note({ title: 'meanwhile: most clusters that wait for their next replica', values: [mostLeft] });
@@ -80,7 +86,8 @@ const scrapeSeconds = 30;
 /** Measures the replicas' costs while nothing happens. `alone`: one replica carries all, which is what the targets are for. */
 export async function measureIdleFleet({ api, namespaces, note }: Fleet, title: string, alone: boolean): Promise<void> {
   if (alone) await sleep(settleMs);
-  const [from, cpu] = [performance.now(), cpuSecondsByProgram()];
+  const from = performance.now();
+  const cpu = cpuSecondsByProgram();
   const seen = [await scrapeReplicas(api)];
   for (let look = 0; look < (alone ? 2 : 1); look++) {
     await sleep(scrapeSeconds * 1000);

@@ -39,7 +39,8 @@ export class MetadataPoller {
 
   async pollLeases(): Promise<void> {
     const tail = this.#tail;
-    const [known, since] = [[...tail.leases.keys()], tail.position.revision];
+    const known = [...tail.leases.keys()];
+    const since = tail.position.revision;
     const listed = new Set(
       (await this.#connection.call().sendUnary(Lease.method.leaseLeases, {})).leases.map(({ ID }) => ID),
     );
@@ -61,7 +62,8 @@ export class MetadataPoller {
   /** Emits a new compaction. One call if nothing has changed, and otherwise a binary search. */
   async pollCompaction(): Promise<void> {
     if (!(await this.#connection.isCompacted(this.#compacted))) return;
-    let [low, high] = [this.#compacted, await this.#connection.call().linearizableRead()];
+    let low = this.#compacted;
+    let high = await this.#connection.call().linearizableRead();
     while (low < high) {
       const middle = (low + high) / 2n;
       if (await this.#connection.isCompacted(middle)) low = middle + 1n;
@@ -107,10 +109,8 @@ export class MetadataPoller {
   async #readStableAuth(): Promise<readonly AuthEntry[] | undefined> {
     const read = async () => {
       const call = this.#connection.call(authReadTimeoutMs);
-      const [{ users }, { roles }] = [
-        await call.sendUnary(Auth.method.userList, {}),
-        await call.sendUnary(Auth.method.roleList, {}),
-      ];
+      const { users } = await call.sendUnary(Auth.method.userList, {});
+      const { roles } = await call.sendUnary(Auth.method.roleList, {});
       return readAuth(call, { users, roles });
     };
     try {
@@ -131,7 +131,8 @@ export class MetadataPoller {
     await call.linearizableRead();
     const { header, hash, compactRevision: compacted } = await call.sendUnary(Maintenance.method.hashKV, {});
     // Etcd answers -1 if nothing was compacted.
-    const [revision, compactRevision] = [header?.revision ?? 0n, compacted < 0n ? 0n : compacted];
+    const revision = header?.revision ?? 0n;
+    const compactRevision = compacted < 0n ? 0n : compacted;
     await this.#tail.waitForRevision(revision);
     this.#emitHash({ hash, revision, compactRevision });
   }

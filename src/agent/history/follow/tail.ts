@@ -90,7 +90,8 @@ export class WatchTail {
 
   /** Looks up the granted TTLs of leases, which a watch does not carry. */
   async ttlsOf(leases: readonly bigint[]): Promise<ReadonlyMap<bigint, bigint>> {
-    const [ttls, all] = [new Map<bigint, bigint>(), [...new Set(leases)]];
+    const ttls = new Map<bigint, bigint>();
+    const all = [...new Set(leases)];
     const ask = async (ID: bigint): Promise<bigint> =>
       (await this.line.call().sendUnary(Lease.method.leaseTimeToLive, { ID })).grantedTTL;
     const find = async (lease: bigint) =>
@@ -115,7 +116,8 @@ export class WatchTail {
 
   async #verifyContinuity(first: Transaction | undefined): Promise<void> {
     if (first === undefined) return;
-    const [{ revision }, digest] = [this.position, this.position.digest()];
+    const { revision } = this.position;
+    const digest = this.position.digest();
     const found = first.revision === revision ? transactionDigest(first, this.#salt) : noDigest;
     const isSame =
       [found, noDigest].includes(digest) || (haveSameFinalValues(found, digest) && (await this.#isCompacted()));

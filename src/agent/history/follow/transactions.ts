@@ -16,7 +16,8 @@ const keyValueOf = ({ kv }: Event): KeyValue => kv ?? emptyKeyValue;
 /** Appends events to `transactions`, one transaction for each revision. Adds to the last one if that has the same revision. */
 export function groupByRevision(transactions: Transaction[], events: readonly Event[]): void {
   for (const event of events) {
-    const [last, revision] = [transactions.at(-1), keyValueOf(event).modRevision];
+    const last = transactions.at(-1);
+    const revision = keyValueOf(event).modRevision;
     if (last?.revision === revision) last.events.push(event);
     else transactions.push({ revision, events: [event] });
   }

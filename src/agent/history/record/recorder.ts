@@ -149,7 +149,8 @@ export class Recorder {
   }
 
   #createChangeStream(position: StreamPosition | undefined): ChangeStream {
-    const [{ cluster, salt, recipients }, { pace, stopping, standStill }] = [this.#task, this.#tools];
+    const { cluster, salt, recipients } = this.#task;
+    const { pace, stopping, standStill } = this.#tools;
     const listener: ChangeListener = {
       onBegin: (cause, position, member) => {
         this.#batcher?.flushRemaining();
@@ -185,7 +186,8 @@ export class Recorder {
 
   /** Lists the store and deletes expired hours, until the recorder ends. */
   async #runRetention(): Promise<void> {
-    const [keeper, { listMs, againMs }] = [this.#retention, this.#tools.pace];
+    const keeper = this.#retention;
+    const { listMs, againMs } = this.#tools.pace;
     for (let listedAt = -Infinity; ;) {
       const listsAll = performance.now() - listedAt >= listMs * (keeper.hourCount + 1);
       await this.#errors.retryUntilSuccess('listing', () => (listsAll ? keeper.listAll() : keeper.listSnapshots()));

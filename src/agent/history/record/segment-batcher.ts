@@ -56,7 +56,8 @@ export class SegmentBatcher {
   addEntries(entries: readonly HistoryEntry[], position: StreamPosition, member: string): void {
     this.#observeClock(position.time);
     if (member !== this.#member && this.#entries.length > 0) this.flush();
-    [this.#position, this.#member] = [position, member];
+    this.#position = position;
+    this.#member = member;
     for (const entry of entries) {
       this.#entries.push(entry);
       this.#bytes += entryMemoryBytes(entry);
@@ -109,9 +110,13 @@ export class SegmentBatcher {
   }
 
   flush(): void {
-    const [{ revision, digest }, time] = [this.#position, this.#completeTime];
+    const { revision, digest } = this.#position;
+    const time = this.#completeTime;
     const about = { after: this.#lastFlush.revision, last: revision, time, member: this.#member, digest: digest() };
     this.#onBatch({ ...about, ...(this.#late === undefined ? {} : { late: this.#late }), entries: this.#entries });
-    [this.#entries, this.#bytes, this.#late, this.#lastFlush] = [[], 0, undefined, { revision, time }];
+    this.#entries = [];
+    this.#bytes = 0;
+    this.#late = undefined;
+    this.#lastFlush = { revision, time };
   }
 }

@@ -46,7 +46,8 @@ export class TakeoverGuard {
   async #syncReplacedFile(): Promise<void> {
     if (this.#toWrite === undefined) return this.poll();
     await writeSuccessor(this.#catalog, this.#clusterID, this.#toWrite);
-    [this.successor, this.#toWrite] = [this.#toWrite, undefined];
+    this.successor = this.#toWrite;
+    this.#toWrite = undefined;
   }
 
   /** Fences the cluster if it has a successor. Each attempt reads the file again: a person can have deleted it while no member ran. */

@@ -111,7 +111,8 @@ export function throttledSize(o: Observed, before: string | undefined, next: str
 /** Keeps the number in the status until it is wrong by 5 %. */
 export function roughSize(before: string | undefined, next: string): string {
   if (before === undefined) return next;
-  const [old = 0, now = 0] = [wholeQuantity(before), wholeQuantity(next)];
+  const old = wholeQuantity(before) ?? 0;
+  const now = wholeQuantity(next) ?? 0;
   return isWithinFivePercent(old, now) ? before : next;
 }
 

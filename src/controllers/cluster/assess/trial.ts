@@ -72,7 +72,8 @@ const withLastGoodSpec = memoizeByObject((o: Observed): Observed => {
 
 /** The changed fields that a person edits if members fail with the new spec, for example "`spec.resources`". */
 export function formatChangedFields(o: Observed): string {
-  const [now, last] = [pickPodSpecFields(o.cluster.spec), parseLastGoodSpec(o)];
+  const now = pickPodSpecFields(o.cluster.spec);
+  const last = parseLastGoodSpec(o);
   const differs = (field: keyof LastGoodSpec): boolean => hash(now[field] ?? {}) !== hash(last[field] ?? {});
   const changed = podSpecFields.filter(differs).map((field) => `\`spec.${field}\``);
   return changed.length === 0 || Object.keys(last).length === 0 ? 'the spec' : formatShortList(changed);

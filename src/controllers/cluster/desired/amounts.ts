@@ -30,7 +30,8 @@ export function unflattenResources(amounts: ResourceAmounts): Resources {
         return amount === undefined ? [] : [[name, amount]];
       }),
     );
-  const [requests, limits] = [of('requests'), of('limits')];
+  const requests = of('requests');
+  const limits = of('limits');
   return Object.keys(limits).length === 0 ? { requests } : { requests, limits };
 }
 

@@ -8,7 +8,8 @@ import type { MountedVolume } from './tls.ts';
 
 export const collectorCAKey = 'ca.crt';
 
-const [name, folder] = ['collector-ca', '/etc/etcd/collector'];
+const name = 'collector-ca';
+const folder = '/etc/etcd/collector';
 
 export function ticketTracingVariables({
   cluster,

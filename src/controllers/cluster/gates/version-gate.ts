@@ -271,7 +271,8 @@ const needsNewSnapshot = ({ now }: Observed, { state, completedAt = now }: Versi
 const dayMs = 86_400_000;
 
 function createVersionSnapshot(o: Observed, path: UpgradePath): RuleVerdict {
-  const [cluster, last] = [clusterName(o), o.versionSnapshot];
+  const cluster = clusterName(o);
+  const last = o.versionSnapshot;
   const noted = last === undefined ? o.cluster.status?.rollout?.snapshot : undefined;
   const name = noted ?? versionSnapshotName(cluster, [o.cluster.metadata?.generation, last?.name]);
   const snapshot = desiredVersionSnapshot(cluster, name);

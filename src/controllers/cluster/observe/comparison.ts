@@ -24,7 +24,8 @@ export async function compareData(
   );
   const containers = voters.map(({ container }) => container);
   const found = Object.fromEntries(voters.map(({ name, container }) => [container, hashes[name] ?? '']));
-  const [before, now] = [agreementPattern(containers, last?.hashes ?? {}), agreementPattern(containers, found)];
+  const before = agreementPattern(containers, last?.hashes ?? {});
+  const now = agreementPattern(containers, found);
   // Answers that are not comparable prove nothing about an earlier difference.
   if (last !== undefined && now === '' && showsDifference(before)) return { ...last, reasons };
   return { since: last !== undefined && before === now ? last.since : o.now, at: o.now, reasons, hashes: found };

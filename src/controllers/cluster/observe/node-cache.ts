@@ -22,7 +22,8 @@ export class NodeCache {
 
   /** The cached Node, else the result of `read`. That a node is gone or cannot be read is not cached: each cluster finds that out by itself. */
   async getOrRead(name: string, read: () => Promise<Node | 'gone' | undefined>): Promise<Node | 'gone' | undefined> {
-    const [changes, askedAt] = [this.#changes, this.#now()];
+    const changes = this.#changes;
+    const askedAt = this.#now();
     for (const [each, answer] of this.#answers)
       if (askedAt - answer.askedAt >= nodeCacheTtlMs) this.#answers.delete(each);
     const known = this.#answers.get(name);

@@ -185,7 +185,8 @@ function upToDateCondition(o: Observed, plan: Plan): ConditionState {
     return hibernatedCondition('True', 'No member runs. Members start with this spec.');
   if (!o.membership.known && latchedClusterID(o) !== undefined)
     return { status: 'Unknown', reason: 'MembershipUnknown', message: 'The operator cannot read the membership list.' };
-  const [has, wants] = [voterCount(o), o.cluster.spec.size];
+  const has = voterCount(o);
+  const wants = o.cluster.spec.size;
   if (has !== wants)
     return falseCondition(
       'SizeDiffers',

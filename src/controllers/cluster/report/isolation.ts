@@ -66,7 +66,8 @@ function exposureWarning(
 ): Warning | undefined {
   const version = versions.find((each) => isVulnerable(each, vulnerability));
   if (version === undefined) return undefined;
-  const [fix, minor = '3.4'] = [fixedPatchOf(version, vulnerability), minorOf(version)];
+  const fix = fixedPatchOf(version, vulnerability);
+  const minor = minorOf(version) ?? '3.4';
   // Even the last patch of 3.4 has some of the vulnerabilities.
   const { newest } = minors[minor === '3.4' ? '3.5' : minor];
   return {

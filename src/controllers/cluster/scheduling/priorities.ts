@@ -56,7 +56,8 @@ export class ClusterPriorities {
 
   /** Records whether the Pod of a member is ready. */
   notePod(key: string, pod: Pod, change: WatchChangeType): void {
-    const [member, ready] = [memberNameOfObject(pod), this.#ready.get(key) ?? new Set<string>()];
+    const member = memberNameOfObject(pod);
+    const ready = this.#ready.get(key) ?? new Set<string>();
     const isReady = findPodCondition(pod, 'Ready')?.status === 'True';
     if (member !== '' && isReady && change !== 'DELETED' && pod.metadata?.deletionTimestamp === undefined)
       ready.add(member);

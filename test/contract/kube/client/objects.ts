@@ -46,7 +46,8 @@ export function objectCases(tools: Tools): void {
 
     test('completes generateName', async () => {
       const make = () => tools.kube.create(configMapKind, { metadata: { namespace, generateName: 'made-' } });
-      const [one, two] = [await make(), await make()];
+      const one = await make();
+      const two = await make();
       expect(nameOf(one)).toMatch(/^made-.{5}$/);
       expect(nameOf(two)).not.toBe(nameOf(one));
     });
@@ -114,7 +115,8 @@ export function objectCases(tools: Tools): void {
     });
 
     test('a list of all namespaces can leave some out', async () => {
-      const [labels, map] = [{ team: 'except' }, await tools.makeMap({}, { team: 'except' })];
+      const labels = { team: 'except' };
+      const map = await tools.makeMap({}, { team: 'except' });
       const without = async (...exceptNamespaces: string[]) =>
         (await tools.kube.list(configMapKind, { labels, exceptNamespaces })).items.map(nameOf);
       expect([await without('a', 'b'), await without('a', namespace)]).toEqual([[nameOf(map)], []]);

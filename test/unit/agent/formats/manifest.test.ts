@@ -22,7 +22,8 @@ test('a manifest that is cut short, or has a needed field of another type, is da
   const needed = ['cluster', 'id', 'etcdVersion', 'revision', 'contains', 'database', 'object', 'size', 'recipients'];
   const whole = JSON.stringify(manifest);
   for (let round = 0; round < 300; round += 1) {
-    const [field, wrong] = [oneOf(needed), oneOf([undefined, null, 1.5, true, {}])];
+    const field = oneOf(needed);
+    const wrong = oneOf([undefined, null, 1.5, true, {}]);
     const edited = JSON.stringify(manifest, (key, value: unknown) => (key === field ? wrong : value));
     for (const text of [edited, whole.slice(0, Math.floor(draw() * whole.length))]) {
       expect([text, await tryReadManifest('m.json', storeWith(text))]).toEqual([text, undefined]);

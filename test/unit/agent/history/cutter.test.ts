@@ -79,7 +79,8 @@ describe('transactions', () => {
         revision: BigInt(n),
         events: Array.from({ length: 1 + next(4) }, () => put(n)),
       }));
-      const [events, gathered] = [all.flatMap((each) => each.events), [] as Transaction[]];
+      const events = all.flatMap((each) => each.events);
+      const gathered = [] as Transaction[];
       while (events.length > 0) groupByRevision(gathered, events.splice(0, next(5)));
       expect(gathered).toEqual(all);
     }

@@ -38,7 +38,8 @@ function anyContent(next: Numbers): HistoryEntryContent {
 }
 
 function anyEntries(next: Numbers): readonly HistoryEntry[] {
-  let [revision, time] = [7n, atSecond(0)];
+  let revision = 7n;
+  let time = atSecond(0);
   return Array.from({ length: next(40) }, () => {
     const content = anyContent(next);
     revision += content.kind === 'Transaction' ? 1n : 0n;
@@ -59,19 +60,22 @@ describe.each([
 ] as const)('%s', (_, recipients, seeds) => {
   test('any sequence of entries, cut into segments anywhere, reads back whole', async () => {
     for (let seed = 0; seed < seeds; seed += 1) {
-      const [next, history] = [seededIntegers(seed), new HistoryBuilder()];
+      const next = seededIntegers(seed);
+      const history = new HistoryBuilder();
       const all = anyEntries(next);
       const chain = new SegmentChain(history.shelf, recipients, {
         clusterID: 'cafe',
         begin: atSecond(0),
         cause: 'NewCluster',
       });
-      let [rest, after] = [all, 7n];
+      let rest = all;
+      let after = 7n;
       do {
         const entries = rest.slice(0, next(8));
         const { revision: last = after, time = 0 } = entries.at(-1) ?? {};
         await chain.add({ ...about, after, last, time: Math.max(time, atSecond(0)), entries });
-        [rest, after] = [rest.slice(entries.length), last];
+        rest = rest.slice(entries.length);
+        after = last;
       } while (rest.length > 0);
       const read = (await history.recoveryWindows()).map((stretch) =>
         flattenBatches(

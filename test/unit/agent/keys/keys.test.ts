@@ -43,11 +43,9 @@ describe('for any bytes', () => {
   const few = [0, 0x2f, 0x30, 0x7f, 0x80, 0xc3, 0xbf, 0xc0, 0xff];
 
   test.each(['/', '/0', '\u007f', 'ÿ', '\0'])('a range has the keys that begin with %j, or only that key', (text) => {
-    const [bytes, prefix, key] = [
-      Buffer.from(text),
-      new KeySelection({ prefix: text }),
-      new KeySelection({ key: text }),
-    ];
+    const bytes = Buffer.from(text);
+    const prefix = new KeySelection({ prefix: text });
+    const key = new KeySelection({ key: text });
     for (const each of Array.from({ length: 2_000 }, () => bytesOf(3, few)))
       expect([prefix.has(each), key.has(each)]).toEqual([each.indexOf(bytes) === 0, each.equals(bytes)]);
   });
@@ -56,7 +54,8 @@ describe('for any bytes', () => {
     using old = new HistoricalKeyStore(':memory:');
     const keys = Array.from({ length: 500 }, () => bytesOf(3, few));
     old.apply(keys.map((key) => ({ key, put: { value: bytesOf(300), lease: -1n } })));
-    const [found, limits] = [new Array<Uint8Array>(), { keys: 4, bytes: 300 }];
+    const found = new Array<Uint8Array>();
+    const limits = { keys: 4, bytes: 300 };
     for (let some = old.nextBatch(undefined, limits); some.length > 0; some = old.nextBatch(found.at(-1), limits))
       found.push(...some.map(({ key }) => key));
     const hex = (key: Uint8Array) => Buffer.from(key).toString('hex');

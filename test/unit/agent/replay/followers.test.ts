@@ -7,7 +7,9 @@ import { encodeRaftMessage, type OutgoingRaftMessage } from '../../../../src/age
 import { MessageType } from '../../../../src/etcd/gen/raft_pb.ts';
 import { freePorts } from '../../../support/environments/local-etcd.ts';
 
-const [memberID, voteID, clusterID] = [1n, 2n, 'c1'];
+const memberID = 1n;
+const voteID = 2n;
+const clusterID = 'c1';
 const firstTerm = (1n << 24n) + 1n;
 const append = { type: MessageType.MSG_APP, term: firstTerm + 1n };
 const preVote = { type: MessageType.MSG_PRE_VOTE, term: 2n };

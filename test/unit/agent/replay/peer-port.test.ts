@@ -14,7 +14,8 @@ async function freePort(): Promise<number> {
 test('a port shows a renewed certificate, trusts a new CA, and keeps no large message', async () => {
   const url = `https://localhost:${await freePort()}`;
   const issued = async (name: string) => (await createIssuer(name))('peer', ['localhost', peerName]);
-  const [old, renewed] = [await issued('old'), await issued('new')];
+  const old = await issued('old');
+  const renewed = await issued('new');
   let own = old;
   const heard: bigint[] = [];
   const tls = { identity: async () => own, peerName };

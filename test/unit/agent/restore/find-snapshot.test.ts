@@ -146,7 +146,8 @@ test('of 10,000 snapshots, few are read at once, and the oldest one still counts
   for (let hour = 0; hour < 10_000; hour += 1) add(nameOf(hour));
   add(nameOf(0), { cluster: { ...example.cluster, id: 'beef' }, revision: '5000' });
   const read = store.read.bind(store);
-  let [open, most] = [0, 0];
+  let open = 0;
+  let most = 0;
   store.read = async function* (name) {
     most = Math.max(most, (open += 1));
     yield* read(name);

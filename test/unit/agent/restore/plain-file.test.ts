@@ -52,7 +52,8 @@ test.each<[string, Buffer]>([
 });
 
 test('a file with age needs its key', async () => {
-  const [identity, encrypter] = [await generateX25519Identity(), new Encrypter()];
+  const identity = await generateX25519Identity();
+  const encrypter = new Encrypter();
   encrypter.addRecipient(await identityToRecipient(identity));
   const content = await encrypter.encrypt(gzipSync(snapshot));
   expect(await fetched(content)).toMatchObject({ reason: 'DecryptionFailed' });

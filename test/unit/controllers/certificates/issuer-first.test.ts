@@ -34,12 +34,14 @@ test('bundle.crt has all CAs and fits tls.key, at each step of a replacement', a
     ground.now += days * day;
     for (let n = 0; n < 20; n += 1) await certificates.pass();
     const { data } = await ground.others.get(secretKind, { ...at, name: 'shop-client-ca' });
-    const [blocks, key] = [splitPEMCertificates(secretFieldText(data, 'bundle.crt')), secretFieldText(data, 'tls.key')];
+    const blocks = splitPEMCertificates(secretFieldText(data, 'bundle.crt'));
+    const key = secretFieldText(data, 'tls.key');
     expect(blocks.toSorted().join('')).toBe(caBundleOf(data));
     expect(keyMatchesCertificate({ certificate: blocks[0] ?? '', key })).toBe(true);
     seen.push([blocks.length, key]);
   }
-  const [first, last] = [seen[0]?.[1], seen[3]?.[1]];
+  const first = seen[0]?.[1];
+  const last = seen[3]?.[1];
   expect(last).not.toBe(first);
   expect(seen).toEqual([
     [1, first],

@@ -5,7 +5,9 @@ import { podKind } from '../../../../src/kube/objects.ts';
 import { at, stopAtWrite } from '../../../support/loop/loop.ts';
 import { CertificateMembers } from '../../../support/loop/certificate-members.ts';
 
-const [minute, hour, day] = [60_000, 3_600_000, 86_400_000];
+const minute = 60_000;
+const hour = 3_600_000;
+const day = 86_400_000;
 const three = ['shop-a', 'shop-b', 'shop-c'];
 
 describe.each([
@@ -25,7 +27,8 @@ describe.each([
 
   test('a bad one goes back, the status says why, and a correction needs no wait', async () => {
     const members = await CertificateMembers.create(names, { isOld });
-    const [old, bad] = [await members.digestIn(), await members.provideCertificate()];
+    const old = await members.digestIn();
+    const bad = await members.provideCertificate();
     members.bad.add(bad);
     await members.runReconciles();
     await members.advance(30 * minute);
@@ -44,7 +47,8 @@ describe.each([
     'an operator that stops after write %d leaves nothing behind (bad: %s)',
     async (n, isBad) => {
       const members = await CertificateMembers.create(names, { isOld });
-      const [old, next] = [await members.digestIn(), await members.provideCertificate()];
+      const old = await members.digestIn();
+      const next = await members.provideCertificate();
       if (isBad) members.bad.add(next);
       members.certificates = members.operator(stopAtWrite(n, 'after'));
       await members.runReconciles(4);
@@ -70,7 +74,8 @@ test('a certificate of the operator has a trial, too', async () => {
 
 test('a certificate that has failed gets another trial after an hour, and none reaches members that are down', async () => {
   const members = await CertificateMembers.create(three);
-  const [old, next] = [await members.digestIn(), await members.provideCertificate()];
+  const old = await members.digestIn();
+  const next = await members.provideCertificate();
   members.bad.add(next);
   await members.runReconciles();
   members.bad.clear();
@@ -86,7 +91,8 @@ describe('no certificate goes to all untried', () => {
   test('while members do not answer', async () => {
     const members = await CertificateMembers.create(three);
     for (const name of three) members.down.add(name);
-    const [old, bad] = [await members.digestIn(), await members.provideCertificate()];
+    const old = await members.digestIn();
+    const bad = await members.provideCertificate();
     members.bad.add(bad);
     await members.runReconciles();
     members.down.clear();
@@ -96,7 +102,8 @@ describe('no certificate goes to all untried', () => {
 
   test('if the Pod of the trial is deleted while the others are slow', async () => {
     const members = await CertificateMembers.create(three);
-    const [old, bad] = [await members.digestIn(), await members.provideCertificate()];
+    const old = await members.digestIn();
+    const bad = await members.provideCertificate();
     members.bad.add(bad);
     await members.runReconciles(1);
     const [name = ''] = members.membersThatHad(bad).join().split(' ');
@@ -192,7 +199,8 @@ describe('a good certificate is not kept away', () => {
   test('if no member ever shows it', async () => {
     const members = await CertificateMembers.create(['shop-a']);
     members.withoutKubelet.add('shop-a');
-    const [old, next] = [await members.digestIn(), await members.provideCertificate()];
+    const old = await members.digestIn();
+    const next = await members.provideCertificate();
     await members.runReconciles();
     await members.advance(day);
     expect(await members.digestIn()).toBe(old);

@@ -18,7 +18,10 @@ const list = (from: string, members: readonly ListedMember[], leads = false): Vo
   members,
 });
 
-const [a, b, c, d] = [m('a'), m('b'), m('c'), m('d')];
+const a = m('a');
+const b = m('b');
+const c = m('c');
+const d = m('d');
 const learner = m('d', { isLearner: true, name: '' });
 
 describe('the list', () => {

@@ -16,7 +16,8 @@ const schedule = (cron: string, lastAt?: string, timeZone = 'UTC'): ScheduleFact
   ...(lastAt === undefined ? {} : { lastSnapshot: { name: 'x', at: Date.parse(`2026-01-${lastAt}Z`) } }),
 });
 
-const [nightly, weekdays] = ['0 2 * * *', '0 2 * * 1-5'];
+const nightly = '0 2 * * *';
+const weekdays = '0 2 * * 1-5';
 
 describe('BackedUp', () => {
   test.each<[string, string, readonly ScheduleFacts[], string | undefined]>([

@@ -232,7 +232,8 @@ describe('why etcd ended is a fact for decisions', () => {
 });
 
 describe('words about an image', () => {
-  const [less, more] = ['its image x cannot be pulled', 'its image x cannot be pulled: not found'];
+  const less = 'its image x cannot be pulled';
+  const more = 'its image x cannot be pulled: not found';
   test.each([
     ['stay, when the kubelet only says less', less, more, more],
     ['are new, when they are about another image', less, 'its image y cannot be pulled: not found', less],

@@ -31,7 +31,8 @@ test('it does not become a voter, though it has all entries that it knows of', (
 });
 
 test('a dead voter stays a member meanwhile', () => {
-  const [a, b] = [member('a', voter(), connectedTo('b')), member('b', voter(), connectedTo('a'))];
+  const a = member('a', voter(), connectedTo('b'));
+  const b = member('b', voter(), connectedTo('a'));
   const given = members(a, b, downVoter('c'), member('d', learner(), cutOff));
   expect(departuresRule.decide(observed(given, downFor('c', 300_000)))).toMatchObject({
     kind: 'wait',

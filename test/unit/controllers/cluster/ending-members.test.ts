@@ -21,11 +21,9 @@ test('when all Pods are deleted, the operator stops waiting for answers, and rep
   const addresses = ((await ground.cluster()).status?.members ?? []).map((m) => ground.kubelet.addressOf(m.name));
   ground.now = Date.now();
   const { kube, etcd } = ground;
-  const [asked, reported, forgotten] = [
-    Promise.withResolvers<void>(),
-    Promise.withResolvers<void>(),
-    new Set<string>(),
-  ];
+  const asked = Promise.withResolvers<void>();
+  const reported = Promise.withResolvers<void>();
+  const forgotten = new Set<string>();
   etcd.members = () => {
     asked.resolve();
     return new Promise<readonly MemberListEntry[]>(() => undefined);

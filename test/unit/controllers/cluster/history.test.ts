@@ -19,8 +19,10 @@ const verdict = (status: ConditionState['status'], reason: string): ConditionSta
   reason,
   message: `${reason}.`,
 });
-const [onTime, late] = [verdict('True', 'HistoryOnTime'), verdict('False', 'StoreRefused')];
-const [scheduled, missed] = [verdict('True', 'SnapshotsOnTime'), verdict('False', 'SnapshotTooOld')];
+const onTime = verdict('True', 'HistoryOnTime');
+const late = verdict('False', 'StoreRefused');
+const scheduled = verdict('True', 'SnapshotsOnTime');
+const missed = verdict('False', 'SnapshotTooOld');
 
 function backedUp(own: ConditionState | undefined, ofSchedules: ConditionState | undefined, ageMs = 0): string {
   const o = observed();

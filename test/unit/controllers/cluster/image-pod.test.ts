@@ -53,7 +53,8 @@ const shown = (first: State, second: State, status: Pod['status'] = {}): Pod => 
 
 const facts = (shows: Pod, said: Parameters<typeof imagePodFacts>[2] = {}): ImagePodFacts =>
   imagePodFacts(shows, pod('a'), said);
-const [old, next] = ['gcr.io/etcd-development/etcd:v3.6.16', 'gcr.io/etcd-development/etcd:v3.7.3'];
+const old = 'gcr.io/etcd-development/etcd:v3.6.16';
+const next = 'gcr.io/etcd-development/etcd:v3.7.3';
 
 test('an image Pod runs each image once on the node of the member, and no Service or budget selects it', () => {
   expect(containersOf(made).map(({ image, command }) => [image, command?.join(' ')])).toEqual([

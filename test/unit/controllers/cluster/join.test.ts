@@ -139,7 +139,8 @@ describe('a member', () => {
 
   test('does not include copies of its objects, also with the same labels', () => {
     const copy = (metadata: ObjectMeta = {}) => ({ metadata: { ...metadata, name: 'a-copy', uid: 'copy' } });
-    const [real, its] = [pod('a'), ticket('a')];
+    const real = pod('a');
+    const its = ticket('a');
     const parts = {
       pods: [{ ...real, ...copy(real.metadata) }, real],
       tickets: [{ ...its, ...copy(its.metadata) }, its],

@@ -64,7 +64,8 @@ test('a refused cluster gets the room of a deleted one', async () => {
 });
 
 test('a cluster that the operator has worked on is never refused, also under a lower limit', async () => {
-  const [kube, keys] = [new FakeKube(), ['a/1', 'a/2', 'a/3']];
+  const kube = new FakeKube();
+  const keys = ['a/1', 'a/2', 'a/3'];
   start(kube, {});
   for (const key of keys) await create(kube, key);
   await controller.stop();

@@ -52,7 +52,8 @@ async function wait(passes: number): Promise<void> {
 describe('no member restarts', () => {
   test.each(Object.entries(ofSecret))('when the Secret %s', async (_, change) => {
     await all.createSettled();
-    const [before, password] = [await all.podUIDs(), await all.password()];
+    const before = await all.podUIDs();
+    const password = await all.password();
     await change();
     await all.settle();
     await all.expectLoggedIn();
@@ -110,7 +111,8 @@ describe('a person restarts a member', () => {
     ['while the rollout is paused', { rollout: { ...exampleSpec().rollout, paused: true } }],
   ])('%s, and the operator tries the password once a minute until then', async (_, changes) => {
     await all.createSettled(changes);
-    const [before, tried] = [await all.podUIDs(), all.logins.tried.length];
+    const before = await all.podUIDs();
+    const tried = all.logins.tried.length;
     await ofUser['gets another password']();
     await untilLockedOut();
     await wait(40);
@@ -135,7 +137,8 @@ describe('a person restarts a member', () => {
 
 test('a member in memory never restarts for the operator, and the earlier password heals', async () => {
   await all.createSettled({ storage: { ...exampleSpec().storage, medium: 'Memory' } });
-  const [before, password] = [await all.podUIDs(), await all.password()];
+  const before = await all.podUIDs();
+  const password = await all.password();
   await ofSecret['gets another password']();
   all.restartOperator();
   await untilLockedOut();

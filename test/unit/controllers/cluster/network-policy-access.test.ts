@@ -63,7 +63,8 @@ test('clients get only the client port, and metrics only the metrics port', asyn
 
 test('the peer port admits the members and each replica of this operator, and no Pod that only looks like them', async () => {
   const ground = await runningCluster();
-  const [member, ofOperator] = [await memberOf(ground), operatorPod.metadata.labels];
+  const member = await memberOf(ground);
+  const ofOperator = operatorPod.metadata.labels;
   const ofMember = { ...member.metadata?.labels };
   expect(await openPorts(ground, member)).toEqual([2379, 2380]);
   expect(await openPorts(ground, podIn('operators', { ...ofOperator, 'pod-template-hash': 'b' }))).toEqual([
@@ -100,7 +101,8 @@ async function agentsOf(stored: EtcdCluster): Promise<readonly Pod[]> {
   const { program } = foundSnapshot;
   const spec: EtcdOperation['spec'] = JSON.parse('{"clusterName": "shop", "check": {}, "listChanges": {"key": "a"}}');
   const operation = { metadata: { ...at, uid: 'u' }, spec };
-  const [record, keys] = [recordTask(cluster), keysTask(operation, cluster)];
+  const record = recordTask(cluster);
+  const keys = keysTask(operation, cluster);
   if (record === undefined || keys === undefined) throw new Error('the cluster has no history');
   return [
     await podFor('snapshot'),
@@ -209,7 +211,8 @@ test('the sample admits the operator to each port that it uses', async () => {
   const ground = await runningCluster({});
   const documents = parseAllDocuments(readFileSync('manifests/samples/networkpolicy.yaml', 'utf8'));
   const policies = documents.map((each): NetworkPolicy => ({ ...each.toJS(), metadata: at }));
-  const [from, to] = [podIn('etcd-operator-system', operatorPod.metadata.labels), await memberOf(ground)];
+  const from = podIn('etcd-operator-system', operatorPod.metadata.labels);
+  const to = await memberOf(ground);
   expect([2379, 2380, 2381].filter((port) => !admits(policies, { from, to, port }))).toEqual([]);
   expect(admits(policies, { from: podIn('etcd-operator-system'), to, port: 2380 })).toBe(false);
 });

@@ -17,7 +17,8 @@ import { summarizeVerdict } from '../../../support/rule-table.ts';
 
 const inMemory = withSpec({ storage: { size: '1Gi', medium: 'Memory' } });
 const emptied = down('etcd ended with code 1', 'EmptyDisk');
-const [a, b] = [member('a', noClaim(), voter(), connectedTo('b')), member('b', noClaim(), voter(), connectedTo('a'))];
+const a = member('a', noClaim(), voter(), connectedTo('b'));
+const b = member('b', noClaim(), voter(), connectedTo('a'));
 
 test('a voter in memory whose node was started anew is lost at once', () => {
   const lost = member('c', noClaim(), voter(), emptied);

@@ -51,10 +51,8 @@ test('of a member that answers no client, it has the reason', async () => {
     const etcd: Etcd = Object.assign(new FakeEtcd(), { whySilent: () => Promise.resolve(why) });
     return (await withMetrics(etcd, asked, { ...half, answers: { a: silent } })).answers['a'];
   };
-  const [silent, refused] = [
-    { reachable: false, why: 'no answer' } as const,
-    { reachable: false, why: '', refused: true } as const,
-  ];
+  const silent = { reachable: false, why: 'no answer' } as const;
+  const refused = { reachable: false, why: '', refused: true } as const;
   expect(await seen(silent, 'Defragmenting')).toEqual({ ...silent, defragmenting: true });
   expect(await seen(silent, undefined)).toEqual(silent);
   expect(await seen(refused, 'NoLeader')).toEqual({ ...refused, leaderless: true });

@@ -62,7 +62,9 @@ describe('the result of the probes', () => {
     const container = { name: 'etcd', image: '', imageID: '', ready: true, restartCount: 0, state };
     return podFacts(podWith({ conditions: [condition], containerStatuses: [container] }));
   };
-  const [before, at, after] = ['2026-01-01T00:00:01Z', '2026-01-01T00:00:02Z', '2026-01-01T00:00:03Z'];
+  const before = '2026-01-01T00:00:01Z';
+  const at = '2026-01-01T00:00:02Z';
+  const after = '2026-01-01T00:00:03Z';
 
   test.each<[string, Parameters<typeof factsOf>[0], object]>([
     ['is true for the current process', { ready: 'True', since: after, startedAt: at }, { ready: true }],
@@ -81,7 +83,8 @@ describe('the result of the probes', () => {
 });
 
 describe('only the kubelet knows whether the probes of a Pod succeed', () => {
-  const [etcd, proxy] = [{ name: 'etcd' }, { name: 'proxy' }];
+  const etcd = { name: 'etcd' };
+  const proxy = { name: 'proxy' };
   const needsProbes = (spec: NonNullable<Pod['spec']>, notes = {}) =>
     podFacts({ metadata: { annotations: notes }, spec }).needsProbes;
 

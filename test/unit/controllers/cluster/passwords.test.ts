@@ -136,7 +136,8 @@ describe('a password that cannot be used', () => {
     isRefusing = true;
     await putPassword(ground, 'new');
     await untilOpenAndStalled();
-    const [before, start] = [timesSet(), ground.now];
+    const before = timesSet();
+    const start = ground.now;
     while (ground.now < start + 100_000) {
       await passes(1);
       expect(JSON.stringify(await planNow())).toContain('not today');

@@ -213,7 +213,8 @@ describe('a refusal', () => {
   });
 
   test('is an Event, once', () => {
-    const [before, now] = [statusFor(o), statusFor(o, failure)];
+    const before = statusFor(o);
+    const now = statusFor(o, failure);
     expect([
       isNotableStatusChange(before, now),
       isNotableStatusChange(now, now),

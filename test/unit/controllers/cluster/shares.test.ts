@@ -27,7 +27,8 @@ const turns = async (): Promise<void> => {
 /** `answered`: each pass waits for it. */
 async function replica(kube: FakeKube, answered = Promise.resolve(true)) {
   const clock = new FakeClock();
-  const [shares, metrics] = [new OwnedShards(clock), createMetrics()];
+  const shares = new OwnedShards(clock);
+  const metrics = createMetrics();
   const passes: string[] = [];
   shares.keepUntil(clock.now() + 12_000);
   const options = {

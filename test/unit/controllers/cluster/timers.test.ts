@@ -174,6 +174,7 @@ test('the operator measures how long growth takes', () => {
       onVolume('c'),
     ),
   );
-  const [a, b] = [nameOf('a'), nameOf('b')];
+  const a = nameOf('a');
+  const b = nameOf('b');
   expect(runningTimers(o)).toEqual([`growing ${a}`, `growing ${b}`, `file system ${b}`]);
 });

@@ -166,7 +166,8 @@ test('a CA that was lost is replaced, and each member always trusts the certific
 test('an EtcdOperation gives the cluster new CAs', async () => {
   const ground = new TestEnv();
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
-  const [members, certificates] = [new TestOperator(ground), new CertificateControllerHarness(ground)];
+  const members = new TestOperator(ground);
+  const certificates = new CertificateControllerHarness(ground);
   const operator = withCertificates(members, certificates);
   await untilSettled(ground, operator);
   const issuer = async () => new X509Certificate(fieldOf(await secretOf(ground, 'server-tls'), 'tls.crt')).issuer;

@@ -18,7 +18,9 @@ const follower = (short: string, ...peers: readonly string[]) =>
   member(short, voter(), connectedTo(...peers), (m) =>
     m.answer.reachable ? { ...m, answer: { ...m.answer, leader: 'c1' } } : m,
   );
-const [a, b, c] = [follower('a', 'b', 'c'), follower('b', 'a', 'c'), member('c', voter(), unreachable())];
+const a = follower('a', 'b', 'c');
+const b = follower('b', 'a', 'c');
+const c = member('c', voter(), unreachable());
 
 test('the removal of a voter waits', () => {
   const o = observed(withSpec({ size: 1 }), members(a, b, c));

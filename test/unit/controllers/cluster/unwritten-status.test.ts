@@ -101,7 +101,8 @@ test.each(refusals)(
 );
 
 test('a deleted cluster waits for no Lease', async () => {
-  const [told, at] = [heardOf('LeaseRefused'), { namespace: 'prod', name: 'shop' }];
+  const told = heardOf('LeaseRefused');
+  const at = { namespace: 'prod', name: 'shop' };
   let asked = 0;
   start(() => {
     hear(`try ${String((asked += 1))}`);

@@ -41,10 +41,8 @@ async function objects(ground: TestEnv) {
     ...rest,
     metadata: { ...metadata, annotations: { ...metadata?.annotations }, resourceVersion: '' },
   });
-  const [{ items: ofClaims }, { items: ofServices }] = [
-    await ground.others.list(claimKind, {}),
-    await ground.others.list(serviceKind, {}),
-  ];
+  const { items: ofClaims } = await ground.others.list(claimKind, {});
+  const { items: ofServices } = await ground.others.list(serviceKind, {});
   return [...ofClaims, ...ofServices].map(clean);
 }
 
@@ -53,7 +51,8 @@ const uids = async (ground: TestEnv) =>
 
 test('labels change without a restart, and the notes about members stay', async () => {
   const { ground, operator } = await settledAt(3);
-  const [before, members] = [await objects(ground), await uids(ground)];
+  const before = await objects(ground);
+  const members = await uids(ground);
   await change(ground, given);
   await untilSettled(ground, operator);
   for (const claim of (await ground.others.list(claimKind, {})).items) {

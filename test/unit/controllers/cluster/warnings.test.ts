@@ -58,7 +58,9 @@ describe('a warning', () => {
 });
 
 describe('a version of etcd that does not enforce permissions', () => {
-  const [bypassed, reads, watches] = ['PermissionsBypassed', 'ReadsLeak', 'WatchesLeak'];
+  const bypassed = 'PermissionsBypassed';
+  const reads = 'ReadsLeak';
+  const watches = 'WatchesLeak';
 
   test.each([
     ['3.4.41', '3.5.37', [bypassed, watches]],

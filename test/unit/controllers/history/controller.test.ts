@@ -13,7 +13,9 @@ let controller: ReturnType<typeof startHistoryController> | undefined;
 afterEach(() => controller?.stop());
 
 function start({ kube }: HistoryTestEnv) {
-  const [metrics, asked, waiting] = [createMetrics(), new Set<string>(), new Map<string, () => void>()];
+  const metrics = createMetrics();
+  const asked = new Set<string>();
+  const waiting = new Map<string, () => void>();
   controller = startHistoryController({
     kube,
     writer: kube,

@@ -255,7 +255,8 @@ describe('a store on a volume', () => {
 
   test('on a ReadWriteOnce volume, other agents run on the node of the recorder', async () => {
     const { ground } = await withClaim('ReadWriteOnce');
-    const [created, recorder] = [await createAgentPod(ground.kube, agent('backups')), await ground.recorder()];
+    const created = await createAgentPod(ground.kube, agent('backups'));
+    const recorder = await ground.recorder();
     const selected = termOf(created)?.labelSelector?.matchLabels ?? { none: '' };
     for (const pod of [created, recorder]) expect(pod?.metadata?.labels).toMatchObject(selected);
     expect(termOf(recorder)).toEqual(termOf(created));

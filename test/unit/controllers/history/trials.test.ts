@@ -113,7 +113,8 @@ test('the result is told once, its Pod is deleted, and the next trial waits for 
   const { ground, histories, runs, answers, after, trial, trials, events } = await scheduled();
   await runs();
   await answers(replayed());
-  const [time, workedAt] = [rfc3339(ground.now), ground.now];
+  const time = rfc3339(ground.now);
+  const workedAt = ground.now;
   await after(hour);
   expect(await trial()).toMatchObject({
     result: 'Succeeded',

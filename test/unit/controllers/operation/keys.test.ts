@@ -144,7 +144,8 @@ describe('an agent that fails', () => {
   ])('and %s is followed by one with the same task, also while its Pod hangs', async (_, more, answer, says) => {
     const asked = await restoring(more);
     await asked.pass();
-    const [tasks, [first]] = [await asked.tasks(), await asked.agents()];
+    const tasks = await asked.tasks();
+    const [first] = await asked.agents();
     expect(await asked.agentEnds(answer)).toBe(says);
     asked.ground.now += 30_000;
     await asked.pass();

@@ -48,7 +48,8 @@ describe('a restart of three', () => {
     const { ground, before } = await begun(3);
     const { clusterID, claims } = await identityOf(ground);
     await createOperation(ground, 'now');
-    const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
+    const operator = new TestOperator(ground);
+    const operations = new OperationControllerHarness(ground);
     const told = new Set<string>();
     await reconcileUntil(ground, withOperations(operator, operations), async () => {
       told.add(/\d of \d/.exec((await operationOf(ground, 'now'))?.status?.message ?? '')?.[0] ?? '');
@@ -83,7 +84,8 @@ describe('a restart of three', () => {
     await createOperation(ground, 'now');
     const controllers = withOperations(new TestOperator(ground), new OperationControllerHarness(ground));
     await reconcileUntil(ground, controllers, isOver(ground, 'now'));
-    const [after, operation] = [await uidsOf(ground, podKind), await operationOf(ground, 'now')];
+    const after = await uidsOf(ground, podKind);
+    const operation = await operationOf(ground, 'now');
     await looks(ground, withOperations(new TestOperator(ground), new OperationControllerHarness(ground)), 10);
     expect([await uidsOf(ground, podKind), await operationOf(ground, 'now')]).toEqual([after, operation]);
   });
@@ -137,7 +139,8 @@ describe('a restart of the only member', () => {
     const { ground, before } = await begun(1);
     const members = (await ground.cluster()).status?.members?.map(({ name }) => name);
     await createOperation(ground, 'now');
-    const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
+    const operator = new TestOperator(ground);
+    const operations = new OperationControllerHarness(ground);
     await reconcileUntil(ground, withOperations(operator, operations), isOver(ground, 'now'));
     await expectCompleteCluster(ground, 1);
     expect([await renewed(ground, before), operator.errors]).toEqual([1, []]);
@@ -196,7 +199,8 @@ describe('a restart', () => {
     const { ground, before } = await begun(3);
     await editSpec(ground, { maintenance });
     await createOperation(ground, 'now');
-    const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
+    const operator = new TestOperator(ground);
+    const operations = new OperationControllerHarness(ground);
     await looks(ground, withOperations(operator, operations), 4);
     const { status } = await ground.cluster();
     expect(status?.plan).toMatchObject({ reason: 'WaitingForWindow', untilTime: '2026-01-01T02:00:00Z' });
@@ -257,7 +261,8 @@ describe('a restart', () => {
   test('waits for a cluster that does not exist yet', async () => {
     const ground = new TestEnv();
     await createOperation(ground, 'now');
-    const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
+    const operator = new TestOperator(ground);
+    const operations = new OperationControllerHarness(ground);
     await looks(ground, withOperations(operator, operations), 2);
     const operation = await operationOf(ground, 'now');
     expect(conditionsOf(operation)).toBe('Ready=False Reconciling=False Stalled=True Complete=False');
@@ -269,7 +274,8 @@ describe('a restart', () => {
   test('is deleted after `ttlAfterFinished`', async () => {
     const { ground } = await begun(1);
     await createOperation(ground, 'now', { ttlAfterFinished: '10m' });
-    const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
+    const operator = new TestOperator(ground);
+    const operations = new OperationControllerHarness(ground);
     await reconcileUntil(ground, withOperations(operator, operations), isOver(ground, 'now'));
     await operations.pass();
     expect(operations.nextMs).toBeLessThanOrEqual(600_000);
@@ -282,7 +288,8 @@ describe('a restart', () => {
   test('needs no more looks when it is complete', async () => {
     const { ground } = await begun(1);
     await createOperation(ground, 'now');
-    const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
+    const operator = new TestOperator(ground);
+    const operations = new OperationControllerHarness(ground);
     await reconcileUntil(ground, withOperations(operator, operations), isOver(ground, 'now'));
     await operations.pass();
     expect(operations.nextMs).toBeUndefined();
@@ -292,11 +299,9 @@ describe('a restart', () => {
 test('of two controllers that look at the same time, only one writes', async () => {
   const { ground } = await begun(1);
   await createOperation(ground, 'now');
-  const [operator, first, second] = [
-    new TestOperator(ground),
-    new OperationControllerHarness(ground),
-    new OperationControllerHarness(ground),
-  ];
+  const operator = new TestOperator(ground);
+  const first = new OperationControllerHarness(ground);
+  const second = new OperationControllerHarness(ground);
   await reconcileUntil(ground, { pass: () => operator.pass(), isStopped: false }, () => isSettled(ground));
   await Promise.all([first.pass(), second.pass()]);
   expect([first.errors, second.errors]).toEqual([[], []]);

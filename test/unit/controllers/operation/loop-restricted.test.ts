@@ -20,7 +20,8 @@ const fromLocation: Restore = { source: 'Location', location: { destination, man
 
 async function running() {
   const ground = new TestEnv();
-  const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
+  const operator = new TestOperator(ground);
+  const operations = new OperationControllerHarness(ground);
   await addOperatorPod(ground);
   await ground.create(1);
   await untilSettled(ground, operator);
@@ -54,7 +55,8 @@ test('the restriction restarts no member, and a restore from a foreign location 
 
 test('the snapshot of another cluster in a foreign store waits until the restriction is lifted', async () => {
   const { ground, operator, operations, restrict, restore, podUIDs, reasonOf } = await running();
-  const [before, all] = [await podUIDs(), withOperations(operator, operations)];
+  const before = await podUIDs();
+  const all = withOperations(operator, operations);
   await addSnapshot(ground, fromSnapshot.snapshotName, {}, 'other');
   await restrict(true);
   await restore(fromSnapshot);

@@ -15,7 +15,8 @@ test('a snapshot is taken by watching alone', async () => {
   await ground.createCluster();
   const told = new Map<string, () => void>();
   const heard = (reason: string) => new Promise<void>((resolve) => told.set(reason, resolve));
-  const [taking, complete] = [heard('TakingSnapshot'), heard('SnapshotComplete')];
+  const taking = heard('TakingSnapshot');
+  const complete = heard('SnapshotComplete');
   const controller = startSnapshotController({
     kube: ground.kube,
     writer: ground.kube,

@@ -34,7 +34,8 @@ beforeEach(async () => {
   ground = new SnapshotTestEnv();
   await ground.createSurroundings();
   await ground.createCluster();
-  [lists, read] = [0, []];
+  lists = 0;
+  read = [];
   const { kube, others } = ground;
   const counted: Pick<Kube, 'list' | 'get'> = {
     list(kind, scope) {

@@ -25,7 +25,8 @@ const store = (serviceURL: string, credentialsSecret: string): Destination => ({
   prefix: 'team',
   azure: { serviceURL, container: 'backups', credentialsSecret },
 });
-const [own, foreign] = [store('https://own.test', 'keys'), store('http://foreign.test', 'payments')];
+const own = store('https://own.test', 'keys');
+const foreign = store('http://foreign.test', 'payments');
 const manifestName = 'team/prod/shop/first_00000000_20260101T000000Z.json';
 const shop = { ...at, name: 'shop' };
 

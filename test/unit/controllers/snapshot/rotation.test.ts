@@ -27,7 +27,9 @@ const store = (credentialsSecret: string, endpoint = 'https://a.example.com', bu
   type: 'S3',
   s3: { bucket, endpoint, pathStyle: true, credentialsSecret },
 });
-const [old, rotated, moved] = [store('keys'), store('keys2'), store('keys2', 'https://b.example.com')];
+const old = store('keys');
+const rotated = store('keys2');
+const moved = store('keys2', 'https://b.example.com');
 const inStore: AgentAnswer = { ok: true, manifest, manifestName: 'prod/shop/first_00000000_20260101T000000Z.json' };
 const shop = { ...at, name: 'shop' };
 

@@ -16,7 +16,8 @@ const userIn = (namespace: string): EtcdUser => ({
   metadata: { namespace, name: 'app', uid: namespace },
   spec: { cluster: at },
 });
-const [a, b] = [userIn('team-a'), userIn('team-b')];
+const a = userIn('team-a');
+const b = userIn('team-b');
 const refused = {
   type: 'Ready',
   status: 'False',
@@ -70,7 +71,8 @@ test('at rest, a user costs one read, and all share the reads of the cluster', a
   const { kube, now } = bindings.ground;
   const sources = createUserSources({ kube, now: () => now, namespaces: [], onGone: () => undefined });
   const ports = { sources, kube, mayWrite: () => undefined, later: () => undefined, onNews: () => undefined };
-  const [before = 0, writes] = [kube.calls.get, kube.writes.length];
+  const before = kube.calls.get ?? 0;
+  const writes = kube.writes.length;
   for (let n = 0; n < 20; n += 1) await reconcileUser(ports, 'team-a/app', await bindings.user());
   expect([kube.calls.get, kube.writes.length]).toEqual([before + 20 + 4, writes]);
 });

@@ -14,7 +14,8 @@ import { UserControllerHarness, tenantSecret, seed, tenant } from '../../../supp
 import { editSpec } from '../../../support/loop/lifecycle.ts';
 import { at, stopAtWrite } from '../../../support/loop/loop.ts';
 
-const [hour, day] = [3_600_000, 24 * 3_600_000];
+const hour = 3_600_000;
+const day = 24 * 3_600_000;
 const works = 'Ready LoginWorks';
 let b: UserControllerHarness;
 
@@ -79,7 +80,8 @@ describe('with a certificate', () => {
     ['a deleted Secret', () => Promise.resolve(remove())],
     ['an annotation', () => ask('now')],
   ])('%s replaces the key once, and the status says until when the former one works', async (_, cause) => {
-    const [before, { certificateExpiryTime }] = [await b.secretValues(), await b.status()];
+    const before = await b.secretValues();
+    const { certificateExpiryTime } = await b.status();
     b.ground.now += day;
     await cause();
     expect(await b.settle()).toBe(works);

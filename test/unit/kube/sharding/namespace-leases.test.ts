@@ -114,7 +114,8 @@ describe('two installations', () => {
   });
 
   test('for all namespaces: a namespace that the first has not taken stays with the second', async () => {
-    const [first, second] = [await installed('one', []), await installed('two', [])];
+    const first = await installed('one', []);
+    const second = await installed('two', []);
     await second.holds('a');
     await clock.advance(15_000);
     for (let s = 0; s < 300; s += 5) {
@@ -124,7 +125,8 @@ describe('two installations', () => {
   });
 
   test('in a namespace that is being deleted, only the last holder of its Lease works for five minutes', async () => {
-    const [first, second] = [await installed('one', []), await installed('two', [])];
+    const first = await installed('one', []);
+    const second = await installed('two', []);
     expect([await first.holds('a'), await second.holds('a')]).toEqual([true, false]);
     server.asOther().remove(leaseKind, { namespace: 'a', name: namespaceLeaseName });
     const error = new KubeError('Forbidden', 'unable to create new content because it is being terminated');

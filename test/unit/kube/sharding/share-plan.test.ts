@@ -83,7 +83,8 @@ test.each([
   [4, [904, 28, 28]],
   [10, [1_000, 700, 700]],
 ])('a replica with %d clusters in each share gives them away in steps, unless it has too many', (each, expected) => {
-  const [clusters, identities] = [allShards.map(() => each), ['a', 'b', 'c']];
+  const clusters = allShards.map(() => each);
+  const identities = ['a', 'b', 'c'];
   const { owners } = planned(
     'a',
     among('a'),

@@ -52,7 +52,8 @@ describe.each(Object.entries<InstallationShape>(installationShapes))('%s', (name
 });
 
 describe('a setting', () => {
-  const [flag, variable] = ['--max-request-bytes', 'ETCD_MAX_REQUEST_BYTES'];
+  const flag = '--max-request-bytes';
+  const variable = 'ETCD_MAX_REQUEST_BYTES';
   const file = configMap('file', { 'own.yaml': 'max-request-bytes: 2048' });
   const mount = (volumeMount: object, volume: object): InstallationShape => ({
     container: {

@@ -45,14 +45,13 @@ async function fromFollowingOn(): Promise<Record<string, string>> {
   const source = ground.feeders.switch;
   source.outcome = 'Fencing';
   await requestSwitch(ground, 'first');
-  const [fencing, takingBack, takenBack] = [
-    await after('Fencing'),
-    await after('TakingBack'),
-    await after('Following'),
-  ];
+  const fencing = await after('Fencing');
+  const takingBack = await after('TakingBack');
+  const takenBack = await after('Following');
   Object.assign(source, { outcome: 'Equal', outside: ['192.0.2.1'] });
   await requestSwitch(ground, 'second');
-  const [takingOver, answers] = [await after('TakingOver'), await after('SourceStillAnswers')];
+  const takingOver = await after('TakingOver');
+  const answers = await after('SourceStillAnswers');
   source.outside = [];
   await untilSettled(ground, operator);
   return { owned, canSwitch, fencing, takingBack, takenBack, takingOver, answers, done: await shown(ground) };

@@ -18,7 +18,10 @@ const peerURLOf = (host: string) => `http://${host}:2380`;
 /** Three members that have just started, at addresses of no other test that runs side by side. */
 async function started() {
   const network = `127.${byte()}.${byte()}`;
-  const [first, second, third, fourth] = [`${network}.1`, `${network}.2`, `${network}.3`, `${network}.4`];
+  const first = `${network}.1`;
+  const second = `${network}.2`;
+  const third = `${network}.3`;
+  const fourth = `${network}.4`;
   const members = new FleetMembers();
   const start = (host: string, all: readonly string[], state: 'new' | 'existing') => {
     const initialCluster = all.map((each) => `${each}=${peerURLOf(each)}`).join();

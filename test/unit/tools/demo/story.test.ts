@@ -20,12 +20,14 @@ describe('the story', () => {
   });
 
   test('does not repeat a plan whose particulars alone have changed', () => {
-    const [before, after] = [waits('0 of 3 are ready; a: not scheduled.'), waits('0 of 3 are ready; a: on node1.')];
+    const before = waits('0 of 3 are ready; a: not scheduled.');
+    const after = waits('0 of 3 are ready; a: on node1.');
     expect(told({ plan: before }, { plan: after })).toEqual([]);
   });
 
   test('tells a plan again when what it says first has changed', () => {
-    const [before, after] = [waits('0 of 3 are ready; a: not scheduled.'), waits('1 of 3 are ready; b: on node1.')];
+    const before = waits('0 of 3 are ready; a: not scheduled.');
+    const after = waits('1 of 3 are ready; b: on node1.');
     expect(told({ plan: before }, { plan: after })).toEqual(['Wait: 1 of 3 are ready; b: on node1.']);
   });
 

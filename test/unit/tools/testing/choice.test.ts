@@ -40,7 +40,8 @@ describe('npm test', () => {
 
   test('repeats the tests of the API server on other versions, and those with @once only with --all', async () => {
     const tests = await contractTests();
-    const [crd, once] = ['test/contract/crd/crd-changes.test.ts', 'test/contract/packaging/package.test.ts'];
+    const crd = 'test/contract/crd/crd-changes.test.ts';
+    const once = 'test/contract/packaging/package.test.ts';
     const repeated = (all: boolean) =>
       selectTests({ all }, tests).repeated.filter((file) => [crd, once].includes(file));
     expect([repeated(false), repeated(true)]).toEqual([[crd], [crd, once]]);

@@ -26,7 +26,8 @@ export function permissionsAllowed(
 
 /** What the account has, as far as it is still allowed. */
 export function permissionsKept(o: AccountInputs, account: KnownAccount): readonly PermissionEntry[] {
-  const [allowed, found] = [permissionsAllowed(o, account), permissionsFound(account)];
+  const allowed = permissionsAllowed(o, account);
+  const found = permissionsFound(account);
   const staying = found.filter((each) => isCovered(each, allowed));
   return mergePermissions([
     ...staying,

@@ -46,7 +46,8 @@ export const accountsOf: (o: AccountInputs) => readonly KnownAccount[] = memoize
     (listed === 'all' || listed.includes(namespace)) && !skipped.includes(namespace);
   const byRole = <T extends UserAccount>(all: readonly T[]) =>
     new Map(all.map((each) => [accountRoleName(each), each]));
-  const [inEtcd, noted] = [byRole(accountsInEtcd(o)), byRole(notes?.grants ?? [])];
+  const inEtcd = byRole(accountsInEtcd(o));
+  const noted = byRole(notes?.grants ?? []);
   const askers = new Map(users.map((user) => [accountRoleName(accountRequestedBy(user)), user]));
   const free = [...noted.values()].filter(({ taken }) => taken === undefined);
   const asked = admittedAccounts(users, [...inEtcd.values(), ...noted.values()]);

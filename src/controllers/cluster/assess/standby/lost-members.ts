@@ -33,10 +33,8 @@ export function isMajorityWithout(o: Observed, missing: number): boolean {
 
 /** The standby as the feeder's orders for a switch describe it. Only a takeover needs to skip lost members. */
 export function standbyForSwitchOrder(o: Observed): StandbyTarget {
-  const [copy, names] = [
-    describeStandbyForFeeder(o),
-    o.standby?.phase === 'TakingOver' ? lostStandbyMemberNames(o) : [],
-  ];
+  const copy = describeStandbyForFeeder(o);
+  const names = o.standby?.phase === 'TakingOver' ? lostStandbyMemberNames(o) : [];
   const lost = copy.members.filter(({ name }) => names.includes(name));
   if (lost.length === 0) return copy;
   const members = copy.members.filter((each) => !lost.includes(each));

@@ -120,7 +120,8 @@ export const standbyForFeedOrder = (o: Observed): StandbyTarget | undefined =>
 
 /** The base, members and votes of the standby, for the feeder. Also with members whose PVC is deleted: a fence must end even if no PVC is left. */
 export function describeStandbyForFeeder(o: Observed): StandbyTarget {
-  const [names, cluster] = [standbyMemberNames(o), clusterName(o)];
+  const names = standbyMemberNames(o);
+  const cluster = clusterName(o);
   const first = standbyMembers(o).find(({ latch }) => parseReplicationNote(latch) !== undefined);
   const extent = (first && replicatedPositionOf(o, first)) ?? positionFromStatus(o);
   const tls = first === undefined ? wantedTLS(o.cluster.spec) : notedTLS(first.latch);

@@ -58,7 +58,8 @@ function isRevoked({ cluster }: Observed, { asker, namespace }: KnownAccount): b
 function keptAccessWarning(o: Observed): GrantWarning | undefined {
   const all = o.grants !== undefined && (isPaused(o) || isHibernated(o)) ? accountsOf(o).filter(hasAccess) : [];
   if (all.length === 0) return undefined;
-  const [revoked, others] = [all.filter((each) => isRevoked(o, each)), all.filter((each) => !isRevoked(o, each))];
+  const revoked = all.filter((each) => isRevoked(o, each));
+  const others = all.filter((each) => !isRevoked(o, each));
   const first =
     revoked.length === 0
       ? ''

@@ -99,7 +99,8 @@ export const lastResortSnapshot = ({ restore }: Observed): Restore | undefined =
 
 /** The command that restores the cluster's last snapshot. */
 export function restoreLastSnapshotCommand(o: Observed): string | undefined {
-  const [restore, clusterID] = [lastResortSnapshot(o), o.cluster.status?.clusterID];
+  const restore = lastResortSnapshot(o);
+  const clusterID = o.cluster.status?.clusterID;
   if (restore === undefined || clusterID === undefined) return undefined;
   return createOperationCommand(o, { type: 'Restore', clusterID, restore });
 }

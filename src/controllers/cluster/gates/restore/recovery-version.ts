@@ -60,7 +60,8 @@ function reviseRecoveryVersion(
     return recordRecoveryVersion(record, own, `Kubernetes refuses the image ${image}.`);
   const since = lacksImageSince(o, record, m);
   if (since === undefined) return undefined;
-  const [why, until] = [`the image ${image} cannot be pulled`, since + imagePullTimeoutMs];
+  const why = `the image ${image} cannot be pulled`;
+  const until = since + imagePullTimeoutMs;
   if (o.now >= until) return recordRecoveryVersion(record, own, `The operator waits no longer: ${why}.`);
   return wait('RecoveringQuorum', `The cluster does not continue yet: ${why}.`, {
     next: `At ${rfc3339(until)} the operator goes on with etcd ${own}, which cannot skip revisions. You must then restart the clients that watch keys.`,
@@ -72,7 +73,8 @@ function reviseRecoveryVersion(
 
 /** Since when the restore Pod cannot pull its etcd image. Not for the Pod of an earlier spec: the next one can have another image, or other pull Secrets. */
 function lacksImageSince(o: Observed, record: Bootstrap, m: ObservedMember): number | undefined {
-  const [pod, input] = [m.restorePod, restorePodInput(o, record, m)];
+  const pod = m.restorePod;
+  const input = restorePodInput(o, record, m);
   if (pod?.lacksEtcdImage !== true || pod.deleting || input === undefined) return undefined;
   return pod.podHash === restorePodHash(input) ? (pod.wait?.since ?? pod.createdAt) : undefined;
 }

@@ -166,7 +166,8 @@ export function restorePodInput(o: Observed, record: Bootstrap, m: ObservedMembe
   const { location, program } = o.restore ?? {};
   const { restore, token, version } = record;
   if (program === undefined) return undefined;
-  const [cluster, spec] = [clusterName(o), specForMember(o, m)];
+  const cluster = clusterName(o);
+  const spec = specForMember(o, m);
   const { recoveries = [], highestRaftIndex: replacedIndex } = o.cluster.status ?? {};
   const replaced = recoveries.length;
   const place = { member: m.name, peerURL: m.peerURL, replaced, replacedIndex, needsAuth: needsAuthInData(o.cluster) };

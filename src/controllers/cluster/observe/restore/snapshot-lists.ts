@@ -36,7 +36,8 @@ export async function querySnapshots(
   now: number,
   { scope, about, answer }: SnapshotQuery,
 ): Promise<RestoreSource> {
-  const [all, key] = [answerCacheOf(kube), JSON.stringify([scope, about])];
+  const all = answerCacheOf(kube);
+  const key = JSON.stringify([scope, about]);
   for (const [each, { from, until }] of all) if (now < from || now >= until) all.delete(each);
   const kept = all.get(key);
   if (kept !== undefined) return kept.answer;

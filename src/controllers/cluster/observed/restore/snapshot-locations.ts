@@ -20,7 +20,8 @@ export function storedSnapshotLocations({ spec }: EtcdCluster, { status }: EtcdS
  * destination and ServiceAccount.
  */
 export function allowedSnapshotLocations(cluster: EtcdCluster, snapshot: EtcdSnapshot): readonly SnapshotLocation[] {
-  const [ways, restrictions] = [storedSnapshotLocations(cluster, snapshot), restrictionsOf(cluster)];
+  const ways = storedSnapshotLocations(cluster, snapshot);
+  const restrictions = restrictionsOf(cluster);
   if (restrictions.length === 0 || isStoredFor(cluster.metadata?.name ?? '', snapshot)) return ways;
   return ways
     .filter(({ destination }) => violationOf(restrictions, { destination }) === undefined)

@@ -70,7 +70,8 @@ export function feederPodFacts(pod: Pod): FeederPod {
 }
 
 function runningFactsOf(pod: Pod): FeederPod['running'] {
-  const [{ running }, ip] = [containerStateOf(pod, agentContainer), pod.status?.podIP];
+  const { running } = containerStateOf(pod, agentContainer);
+  const ip = pod.status?.podIP;
   return running === undefined || ip === undefined ? undefined : { ip, since: parseTimeMs(running.startedAt ?? '') };
 }
 

@@ -114,7 +114,8 @@ const truncateToSeconds = (time: string | undefined): string | undefined =>
 
 /** How many revisions the members lag behind the source. Undefined while the source's revision is not reliably known. */
 function revisionLagOf(o: Observed): number | undefined {
-  const [{ source, trouble } = {}, revision] = [o.standby?.state, replicatedRevision(o)];
+  const { source, trouble } = o.standby?.state ?? {};
+  const revision = replicatedRevision(o);
   if (source === undefined || revision === undefined || source.clusterID !== standbyBaseOf(o)?.clusterID)
     return undefined;
   const isSeen = !isFeederHalted(o) && (trouble === undefined || trouble.cause === 'MembersUnreachable');

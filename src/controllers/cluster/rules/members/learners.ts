@@ -92,7 +92,8 @@ function waitForLearnerToServe(o: Observed, m: ObservedMember): RuleVerdict {
  * follows.
  */
 function writeEntryToUnblockLearner(o: Observed, m: ObservedMember): RuleVerdict | undefined {
-  const [leader, after] = [leaderOf(o), raftIndexOf(o)];
+  const leader = leaderOf(o);
+  const after = raftIndexOf(o);
   const isDue =
     hasTimerLasted(o, quietTimer(m, after), idleLogMs) && !hasTimerLasted(o, silentTimer(m), unblockLearnerTimeoutMs);
   if (leader === undefined || !isDue) return undefined;
@@ -122,7 +123,8 @@ function describeLearnerOutlook({ cluster: { spec } }: Observed): string {
 
 /** Adds the time at which the stuck learner is replaced. At the first observation without an answer, that is not known yet. */
 function withReplacementDeadline(o: Observed, m: ObservedMember, held: Held): Held {
-  const [since, after] = [timerStartedAt(o, stuckTimer(m)), replaceAfterMs(o.cluster.spec)];
+  const since = timerStartedAt(o, stuckTimer(m));
+  const after = replaceAfterMs(o.cluster.spec);
   return since === undefined || after === undefined ? held : waitUntil(since + after, held);
 }
 

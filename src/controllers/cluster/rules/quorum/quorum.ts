@@ -159,7 +159,8 @@ function snapshotRestoreAdvice(o: Observed, due: number | undefined): string {
   const { storage, recovery } = o.cluster.spec;
   const remove = kubectl(o, `delete ${clusterResourceRef(o)}`);
   if (o.restore?.lastResort === 'None') return `Delete the cluster and create it again: ${remove}.`;
-  const [restore, command] = [lastResortSnapshot(o), restoreLastSnapshotCommand(o)];
+  const restore = lastResortSnapshot(o);
+  const command = restoreLastSnapshotCommand(o);
   if (restore === undefined || command === undefined)
     return `Look for a snapshot before you delete anything: ${listSnapshotsCommand(o)}.`;
   if (storage.medium === 'Memory')

@@ -63,7 +63,8 @@ function distributeBase(o: Observed, record: Bootstrap): RuleVerdict | undefined
 
 /** The feeder's base snapshot, if new members can start from it. One that other members have followed is used up. */
 function offeredBase(o: Observed): ReplicationNote | undefined {
-  const [base, { copy, halt } = {}] = [baseOfFeeder(o), o.standby?.state];
+  const base = baseOfFeeder(o);
+  const { copy, halt } = o.standby?.state ?? {};
   if (base === undefined || (copy ?? halt ?? waitForUsableSource(o)) !== undefined) return undefined;
   return { base: base.id, ...toReplicatedPosition(base.origin) };
 }
@@ -120,7 +121,9 @@ function restoreBaseToMember(
     correct: 'An edit of the spec corrects the Pod.',
     lacks: [],
   };
-  const [cluster, members, program] = [clusterName(o), standbyMembers(o), o.standby?.program];
+  const cluster = clusterName(o);
+  const members = standbyMembers(o);
+  const program = o.standby?.program;
   const own = members.map(({ name, peerURL }) => ({ name, peerURL }));
   const voters = [...own, ...feederVotesOf(cluster, notedTLS(m.latch), members.length)];
   const { version, token } = record;

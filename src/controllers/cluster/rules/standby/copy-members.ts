@@ -205,7 +205,8 @@ const lacksNode = (o: Observed, m: ObservedMember): boolean =>
 
 /** The cause for a rebuild if the feeder cannot give these members what they lack. */
 function replicationGapCause(o: Observed): string | undefined {
-  const [base, state] = [standbyBaseOf(o)?.base, o.standby?.state];
+  const base = standbyBaseOf(o)?.base;
+  const state = o.standby?.state;
   if (base === undefined || state === undefined) return undefined;
   if (state.halt !== undefined && !isHaltedForPerson(o)) return withFullStop(state.halt.message);
   return baseOfFeeder(o)?.id === base || haveAllFetchedBase(o)

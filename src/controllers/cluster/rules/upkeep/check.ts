@@ -26,7 +26,8 @@ function beginCheck(o: Observed): RuleVerdict | undefined {
 
 /** Deletes the keys of a finished test once its agent has ended, and then clears it from the status. */
 function cleanUpCheck(o: Observed, operation: string): RuleVerdict | undefined {
-  const [left, leader] = [o.leftByCheck, leaderOf(o)];
+  const left = o.leftByCheck;
+  const leader = leaderOf(o);
   const message = `The operator deletes the keys of the test ${operation}.`;
   if (left === undefined || leader === undefined)
     return wait('DeletingCheckKeys', message, { next: 'The operator goes on when the leader answers.' });

@@ -18,7 +18,8 @@ export const faultsRule: Rule = {
   does: 'Stops or kills the leader while a CheckPerformance writes.',
   avoids: 'A test costs the quorum or the data of a member, or ends a leader twice.',
   decide(o) {
-    const [task, note] = [runningCheck(o), o.cluster.status?.check];
+    const task = runningCheck(o);
+    const note = o.cluster.status?.check;
     if (task === undefined || note === undefined || isWritePhaseOver(o, task)) return undefined;
     return recordInjectedFault(o, note) ?? withLowPriority(injectFault(o, task, note));
   },
@@ -44,9 +45,11 @@ function recordInjectedFault({ members }: Observed, { ending, ...note }: CheckNo
 
 /** Evicts or kills the leader's Pod, if a fault is due and safe. */
 function injectFault(o: Observed, task: OpenOperationTask, note: CheckNote): Act | undefined {
-  const [type, leader] = [dueFault(o, task, note.faults?.length ?? 0), leaderOf(o)];
+  const type = dueFault(o, task, note.faults?.length ?? 0);
+  const leader = leaderOf(o);
   if (type === undefined || leader?.pod === undefined || !isFaultSafe(o, leader, task)) return undefined;
-  const [member, uid] = [leader.name, leader.pod.uid];
+  const member = leader.name;
+  const uid = leader.pod.uid;
   return act('EndingLeader', `The test ${note.operation} ends the leader ${member}: ${type}.`, [
     { kind: 'RecordCheck', note: { ...note, ending: { type, member, podUID: uid } } },
     { kind: type === 'KillLeader' ? 'KillPod' : 'EvictPod', member, uid },
@@ -54,7 +57,8 @@ function injectFault(o: Observed, task: OpenOperationTask, note: CheckNote): Act
 }
 
 /** How long the test runs without a fault at its beginning, and at its end. */
-const [firstMs, lastMs] = [3_000, 8_000];
+const firstMs = 3_000;
+const lastMs = 8_000;
 
 /** The next fault, if its time has come. Faults are spread evenly over the test. */
 function dueFault({ now }: Observed, { spec, check }: OpenOperationTask, happened: number): Fault | undefined {

@@ -74,7 +74,8 @@ export const switchSteps: StepDefinitions<SwitchStep> = {
 
 /** The step that orders the feeder to fence the source, take over, or roll back. None while no feeder answers. */
 export function orderSwitch(o: Observed, note: SwitchStatus, kind: 'Fence' | 'TakeOver' | 'TakeBack'): StandbyStep[] {
-  const [copy, clusterID] = [standbyForSwitchOrder(o), latchedClusterID(o)];
+  const copy = standbyForSwitchOrder(o);
+  const clusterID = latchedClusterID(o);
   if (clusterID === undefined) return [];
   const terms = { operation: switchID(note), clusterID, copy, answered: note.answered ?? [] };
   return orderFeeder(

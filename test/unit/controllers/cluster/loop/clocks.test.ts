@@ -13,7 +13,8 @@ test.each([3_000, 60_000])('each member defragments once, with a clock %i ms beh
   await createSettled(ground, { size: 3 });
   await createOperation(ground, 'now', { type: 'Defragment' });
   ground.now -= behind;
-  const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
+  const operator = new TestOperator(ground);
+  const operations = new OperationControllerHarness(ground);
   const both = { isStopped: false, pass: () => operator.pass().then(() => operations.pass()) };
   await reconcileUntil(ground, both, () => isDone(ground, 'now'));
   expect(operator.writes.filter((write) => write === 'defragment')).toHaveLength(3);
@@ -23,11 +24,9 @@ test('each CA changes once', async () => {
   const ground = new TestEnv();
   const spec = exampleSpec({ size: 1, tls: tlsSpec('Require', 'Require') });
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
-  const [operator, certificates, operations] = [
-    new TestOperator(ground),
-    new CertificateControllerHarness(ground),
-    new OperationControllerHarness(ground),
-  ];
+  const operator = new TestOperator(ground);
+  const certificates = new CertificateControllerHarness(ground);
+  const operations = new OperationControllerHarness(ground);
   const both = withCertificates(operator, certificates);
   await untilSettled(ground, both);
   ground.now += 60_000;

@@ -67,7 +67,8 @@ test('the snapshot of another cluster does not stand for the one before an upgra
 test('a CheckIntegrity gets a comparison of its own', async () => {
   const ground = new TestEnv();
   await createSettled(ground, { size: 3 });
-  const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
+  const operator = new TestOperator(ground);
+  const operations = new OperationControllerHarness(ground);
   await createOperation(ground, 'now', { type: 'CheckIntegrity' });
   await reconcileUntil(ground, withOperations(operator, operations), () => isDone(ground, 'now'));
   drop(ground, etcdOperations, 'now');

@@ -19,7 +19,8 @@ import {
 } from '../../../../support/loop/operations.ts';
 import { addOperatorPod } from '../../../../support/loop/restored.ts';
 
-const [early, { newest }] = ['3.4.16', minors['3.4']];
+const early = '3.4.16';
+const { newest } = minors['3.4'];
 const digest = `sha256:${'a'.repeat(64)}`;
 const repository = 'mirror.example/etcd';
 

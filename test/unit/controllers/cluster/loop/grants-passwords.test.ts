@@ -145,10 +145,8 @@ async function recoverQuorum(): Promise<void> {
     ground.others.remove(claimKind, { ...at, name });
     ground.others.remove(podKind, { ...at, name });
   }
-  const [secure, operations] = [
-    withCertificates(operator, new CertificateControllerHarness(ground)),
-    new OperationControllerHarness(ground),
-  ];
+  const secure = withCertificates(operator, new CertificateControllerHarness(ground));
+  const operations = new OperationControllerHarness(ground);
   await reconcileUntil(ground, secure, async () => (await ground.cluster()).status?.quorumLoss?.lost.length === 2);
   await createOperation(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
   await reconcileUntil(ground, { isStopped: false, pass: () => secure.pass().then(() => operations.pass()) }, () =>

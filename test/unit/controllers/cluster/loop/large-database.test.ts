@@ -10,7 +10,8 @@ function copySlowly(ground: TestEnv, copyMs: number): void {
   const { etcd } = ground;
   const since = new Map<string, number>();
   const isCopying = (host: string): boolean => ground.now - (since.get(host) ?? -Infinity) < copyMs;
-  const [progress, status] = [etcd.progress, etcd.status.bind(etcd)];
+  const progress = etcd.progress;
+  const status = etcd.status.bind(etcd);
   jest.spyOn(etcd, 'progress').mockImplementation(async (at) => {
     if (!since.has(at.host)) since.set(at.host, ground.now);
     return isCopying(at.host) ? { applied: 0, isWaiting: false, isCopying: true } : progress(at);

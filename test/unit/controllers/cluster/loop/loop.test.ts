@@ -122,7 +122,8 @@ describe('two operators', () => {
     'that look and act at the same time, during $title',
     async (story) => {
       const ground = await begin(story);
-      const [first, second] = [new TestOperator(ground), new TestOperator(ground)];
+      const first = new TestOperator(ground);
+      const second = new TestOperator(ground);
       const both = { pass: async () => void (await Promise.all([first.pass(), second.pass()])), isStopped: false };
       await untilSettled(ground, both);
       await expectCompleteCluster(ground, story.size);

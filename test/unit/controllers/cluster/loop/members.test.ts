@@ -124,7 +124,8 @@ describe('two operators at once', () => {
     '$title: the end is the same',
     async (story) => {
       const ground = await begin(story);
-      const [first, second] = [new TestOperator(ground), new TestOperator(ground)];
+      const first = new TestOperator(ground);
+      const second = new TestOperator(ground);
       const both = { pass: async () => void (await Promise.all([first.pass(), second.pass()])), isStopped: false };
       await untilSettled(ground, both);
       await untilEnd(ground, first, story);

@@ -153,7 +153,8 @@ describe.each(obstacles)('with %s', (_, obstruct, cause) => {
 
 test('a read that fails does not stall a new cluster, and stops no repair', async () => {
   const outage = { error: new KubeError('Unavailable', 'no answer'), verb: 'get', kind: 'NetworkPolicy' } as const;
-  const [fresh, running] = [await newCluster(), await runningCluster()];
+  const fresh = await newCluster();
+  const running = await runningCluster();
   fresh.kube.fail(outage);
   await new TestOperator(fresh).pass();
   expect((await fresh.cluster()).status?.plan).toBeUndefined();

@@ -39,7 +39,8 @@ async function replacedAfter(next: Next, { worksAgain = false } = {}): Promise<n
 }
 
 test('a new process replaces the member when the last one would have done it', async () => {
-  const [changed, same] = [await replacedAfter(withNote), await replacedAfter((first) => first)];
+  const changed = await replacedAfter(withNote);
+  const same = await replacedAfter((first) => first);
   expect(Math.abs(changed - same)).toBeLessThan(10);
 });
 

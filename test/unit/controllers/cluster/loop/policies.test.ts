@@ -108,7 +108,8 @@ describe('without room for one more Pod', () => {
   test('on the nodes, the first follower is the trial after 30 s', async () => {
     const ground = await beginVersionChange(patch);
     ground.kubelet.images.areNodesFull = true;
-    const [start, before] = [ground.now, await identityOf(ground)];
+    const start = ground.now;
+    const before = await identityOf(ground);
     const operator = new TestOperator(ground);
     await reconcileUntil(
       ground,

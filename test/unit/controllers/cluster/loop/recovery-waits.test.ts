@@ -19,7 +19,8 @@ async function healthy() {
   await addOperatorPod(ground);
   await createSettled(ground, { size: 3 });
   const { clusterID = '', members = [] } = (await ground.cluster()).status ?? {};
-  const [operator, operations] = [new TestOperator(ground), new OperationControllerHarness(ground)];
+  const operator = new TestOperator(ground);
+  const operations = new OperationControllerHarness(ground);
   const doomed = members.slice(0, 2).map(({ name }) => name);
   return { ground, clusterID, doomed, operator, operations, all: withOperations(operator, operations) };
 }

@@ -86,7 +86,8 @@ class Rest {
 
   /** Resolves to the number of observations in this time. */
   async lasts(seconds: number): Promise<number> {
-    const [end, times] = [this.ground.now + seconds * 1000, new Set([this.#observedAt()])];
+    const end = this.ground.now + seconds * 1000;
+    const times = new Set([this.#observedAt()]);
     while (this.ground.now < end) {
       await this.next();
       times.add(this.#observedAt());
@@ -114,7 +115,8 @@ const secure = { size: 3, tls: tlsSpec('Require', 'Disabled'), auth: authSpec() 
 describe('a minute of rest', () => {
   test('costs one observation, one call to each member every 5 s, and no request to Kubernetes', async () => {
     const rest = await Rest.of();
-    const [calls, asked] = [{ ...rest.ground.kube.calls }, rest.asked.length];
+    const calls = { ...rest.ground.kube.calls };
+    const asked = rest.asked.length;
     expect(await rest.lasts(60)).toBe(1);
     expect(rest.asked.length - asked).toBe(11 * 3 + 6 + 1);
     expect(rest.ground.kube.calls).toEqual(calls);
@@ -198,7 +200,8 @@ describe.each([0, 1, 2])('after a long rest and %d pulses', (pulses) => {
   test('the status has another leader after 5 s', async () => {
     const rest = await Rest.of(plain, pulses);
     const all = await Promise.all([0, 1, 2].map((index) => rest.member(index)));
-    const [from, to] = [all.find(({ leader }) => leader), all.find(({ leader }) => !leader)];
+    const from = all.find(({ leader }) => leader);
+    const to = all.find(({ leader }) => !leader);
     await rest.ground.etcd.moveLeader(from?.to ?? { host: '', serverName: '' }, to?.id ?? 0n);
     expect(await rest.secondsUntil(async () => (await rest.status())?.leader === to?.name)).toBe(5);
   });

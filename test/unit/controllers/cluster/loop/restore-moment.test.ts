@@ -206,7 +206,8 @@ test('after a takeover, the policy Snapshot restores nothing, and a person can',
   const metadata = { annotations: { [annotations.replacedBy]: `${clusterID}/beef/next` } };
   await ground.others.patch(etcdClusters, at, { metadata });
   loseAll(ground, old);
-  const [operator, end] = [new TestOperator(ground), ground.now + 120_000];
+  const operator = new TestOperator(ground);
+  const end = ground.now + 120_000;
   await reconcileUntil(ground, operator, async () => ground.now > end);
   const { plan, restore, recoveries } = (await ground.cluster()).status ?? {};
   expect([plan?.reason, restore, recoveries]).toEqual(['Replaced', undefined, undefined]);

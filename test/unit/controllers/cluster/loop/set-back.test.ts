@@ -81,7 +81,8 @@ test.each<Mistake>([
   await createSettled(ground, spec);
   ground.etcd.tick(3);
   await editSpec(ground, change);
-  const [operator, sick] = [new TestOperator(ground), new Sick(ground, words)];
+  const operator = new TestOperator(ground);
+  const sick = new Sick(ground, words);
   const both = { isStopped: false, pass: () => operator.pass().then(() => sick.look()) };
   for (let since = 0; since < 30; since += sick.names.size > 0 ? 1 : 0) {
     await both.pass();
@@ -101,7 +102,8 @@ test('a spec that nobody ran reaches only the first member that loses its Pod', 
   ground.kubelet.nodes = 3;
   await createSettled(ground, { size: 3 });
   await editSpec(ground, { ...flag, rollout: { paused: true } });
-  const [operator, sick] = [new TestOperator(ground), new Sick(ground, 'bad-flag')];
+  const operator = new TestOperator(ground);
+  const sick = new Sick(ground, 'bad-flag');
   for (const { metadata } of (await listAll(ground, podKind)).slice(0, 2)) {
     await ground.others.delete(podKind, { ...at, name: metadata?.name ?? '' }, metadata?.uid ?? '');
     for (let pass = 0; pass < 30; pass += 1) {

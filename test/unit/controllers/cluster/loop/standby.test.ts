@@ -131,7 +131,8 @@ test.each<[string, Event, number]>([
   ['the version changes, also down by two minors', (ground) => editSpec(ground, { version: '3.5.35' }), 3],
 ])('a copy begins again on new PVCs if %s', async (_, happen, size) => {
   const { ground, operator } = await followingStandby({ version: '3.7.3' });
-  const [before, { clusterID }] = [await namesIn(ground), await statusIn(ground)];
+  const before = await namesIn(ground);
+  const { clusterID } = await statusIn(ground);
   ground.feeders.source = { ...ground.feeders.source, revision: '200' };
   await happen(ground, before[0] ?? '');
   await untilOthers(ground, operator, before);
@@ -165,7 +166,8 @@ test.each([{ clusterID: 'def' }, { revision: '99' }, { term: '1' }])(
   'the copy keeps its data, and asks a person, if the source has %j',
   async (change) => {
     const { ground, operator } = await followingStandby();
-    const [before, source] = [await namesIn(ground), ground.feeders.source];
+    const before = await namesIn(ground);
+    const source = ground.feeders.source;
     ground.feeders.source = { ...source, ...change };
     await editSpec(ground, { size: 5 });
     await runReconciles(ground, operator, 30);
@@ -252,7 +254,8 @@ test.each([
 ])('Git brings the old spec back beside PVCs with the note %s', async (_, prepare, reason, isKept) => {
   const { ground, operator } = await followingStandby({ bootstrap: { retainedClaims: 'Adopt' } });
   await prepare(ground);
-  const [before, { spec }] = [await namesIn(ground), await ground.cluster()];
+  const before = await namesIn(ground);
+  const { spec } = await ground.cluster();
   await deleteCluster(ground, 'Background');
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
   await untilReason(ground, operator, reason);
@@ -262,7 +265,8 @@ test.each([
 
 test('a copy that was deleted with cascade=orphan gets one feeder again', async () => {
   const { ground, operator } = await followingStandby();
-  const [before, { spec }] = [await namesIn(ground), await ground.cluster()];
+  const before = await namesIn(ground);
+  const { spec } = await ground.cluster();
   await deleteCluster(ground, 'Orphan');
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
   await untilOthers(ground, operator, before);

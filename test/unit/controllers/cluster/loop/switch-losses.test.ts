@@ -14,7 +14,8 @@ async function switching(upTo: 'Fenced' | 'Slow' | 'Promoted') {
   const ground = await readyStandbyTestEnv();
   await requestSwitch(ground);
   ground.feeders.switch.isSlow = upTo === 'Slow';
-  const [operator, phase] = [new TestOperator(ground), upTo === 'Fenced' ? 'Fencing' : 'TakingOver'];
+  const operator = new TestOperator(ground);
+  const phase = upTo === 'Fenced' ? 'Fencing' : 'TakingOver';
   for (let left = 5; left > 0 && (await statusIn(ground)).standby?.phase !== phase; left -= 1) await operator.pass();
   ground.feeders.switch.isSlow = false;
   const { standby, bootstrap } = await statusIn(ground);

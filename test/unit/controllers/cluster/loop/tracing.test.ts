@@ -73,7 +73,8 @@ test('members start without the CA of the collector, and the status warns until 
     return (await ground.cluster()).status?.plan?.also?.map(({ reason }) => reason) ?? [];
   };
   expect(await warnings()).toEqual(['TracingWithoutCA']);
-  const [metadata, pem] = [{ ...at, name: 'ca' }, Buffer.from(rootCA.pem).toString('base64')];
+  const metadata = { ...at, name: 'ca' };
+  const pem = Buffer.from(rootCA.pem).toString('base64');
   await ground.others.create(secretKind, { metadata, data: { 'tls.crt': pem } });
   expect(await warnings()).toEqual(['TracingWithoutCA']);
   await ground.others.patch(secretKind, metadata, { metadata: {}, data: { 'ca.crt': pem } });

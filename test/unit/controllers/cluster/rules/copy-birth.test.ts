@@ -6,10 +6,8 @@ import { observed } from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const birth = await bootstrapObservations();
-const [first, offered] = [
-  withState(birth('CreatingMembers', 'CreateClaim'), { base: undefined }),
-  birth('CreatingMembers', 'CreateClaim'),
-];
+const first = withState(birth('CreatingMembers', 'CreateClaim'), { base: undefined });
+const offered = birth('CreatingMembers', 'CreateClaim');
 const begins = { kind: 'act', reason: 'Copying', steps: ['OrderFeeder Begin'] } as const;
 const unfit = { kind: 'stalled', reason: 'SourceUnfit', holds: [] } as const;
 

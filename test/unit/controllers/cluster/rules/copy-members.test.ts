@@ -8,7 +8,8 @@ import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const birth = await bootstrapObservations({ size: 1 });
 const follows = birth('Following');
-const [name = '', next = ''] = [follows.members[0]?.name, follows.freshNames[0]];
+const name = follows.members[0]?.name ?? '';
+const next = follows.freshNames[0] ?? '';
 const halt = { cause: 'Compacted', message: 'The source has compacted revision 101.' } as const;
 const halted = withState(later(follows, 60_000), { halt });
 const holds = ['copy-birth', 'following'];

@@ -38,14 +38,18 @@ const ready = member('z', awaitingTicket());
 const well = (short: string, is: Partial<ReachableMemberAnswer> = {}, ...more: readonly MemberModifier[]) =>
   member(short, voter(), running({ activePeers: all.map((each) => `${each}1`), ...is }), ...more);
 const corrupt = (short: string, is: Partial<ReachableMemberAnswer> = {}) => well(short, is, noted);
-const [a, b, c] = [well('a'), well('b'), corrupt('c')];
+const a = well('a');
+const b = well('b');
+const c = corrupt('c');
 const differ = withComparedHashes({ a: 'x', b: 'x', c: 'y' });
 
 /** The last observation has seen the same leader. */
 const ledBy = (short: string) => timerRunningFor(`leads ${short}1`, 250);
 const apart = { activePeers: ['a1', 'b1'] };
 const large = { dbSize: 101 * mebi };
-const [largeA, largeB, largeC] = [well('a', large), well('b', large), corrupt('c', large)];
+const largeA = well('a', large);
+const largeB = well('b', large);
+const largeC = corrupt('c', large);
 
 const removed = (short: string) =>
   ({

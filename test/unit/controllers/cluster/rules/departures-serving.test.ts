@@ -24,7 +24,8 @@ import { testRuleTable } from '../../../../support/rule-table.ts';
 import { voterAt } from '../../../../support/builders/versions.ts';
 
 const leading = (short: string) => member(short, voter());
-const [a, b] = [member('a', voter(), connectedTo('b')), member('b', voter(), connectedTo('a'))];
+const a = member('a', voter(), connectedTo('b'));
+const b = member('b', voter(), connectedTo('a'));
 const meshed = (...all: readonly string[]) =>
   all.map((short) => member(short, voter(), connectedTo(...all.filter((other) => other !== short))));
 

@@ -27,7 +27,8 @@ const old = (m: ObservedMember): ObservedMember => ({
   answer: m.answer.reachable ? { ...m.answer, version: '3.4.31' } : m.answer,
 });
 
-const [a, b] = [member('a', voter(), connectedTo('b')), member('b', voter(), connectedTo('a'))];
+const a = member('a', voter(), connectedTo('b'));
+const b = member('b', voter(), connectedTo('a'));
 const meshed = (...all: readonly string[]) =>
   all.map((short) => member(short, voter(), connectedTo(...all.filter((other) => other !== short))));
 

@@ -183,7 +183,8 @@ test.each(['web', 'a/b', '/', 'Password/ü\n'])('the name of a role gives back t
 });
 
 test('the notes about as many EtcdUsers as are allowed fit into a ConfigMap', () => {
-  const [uid, label] = ['u'.repeat(36), 'n'.repeat(63)];
+  const uid = 'u'.repeat(36);
+  const label = 'n'.repeat(63);
   const size = (user: string) => {
     const turn = { username: `${user}.alternate`, turn: 9999, seed: uid };
     const longest = { generation: 9999, replacements: 9999, password: turn, former: turn, shownAt: now };

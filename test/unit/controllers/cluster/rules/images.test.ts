@@ -19,7 +19,8 @@ import { allAt, voterAt, wantsVersion } from '../../../../support/builders/versi
 const to = (version: string) => withSpec({ version });
 const paused = withSpec({ rollout: { paused: true } });
 const between = minors['3.6'].newest;
-const [first, second] = ['gcr.io/etcd-development/etcd:v3.6.16', 'gcr.io/etcd-development/etcd:v3.7.3'];
+const first = 'gcr.io/etcd-development/etcd:v3.6.16';
+const second = 'gcr.io/etcd-development/etcd:v3.7.3';
 
 /** Changes the results of the image Pods of these members only. */
 const shows =

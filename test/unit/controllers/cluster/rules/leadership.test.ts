@@ -28,11 +28,9 @@ const allConnected = (...all: readonly string[]) =>
   all.map((short) => member(short, voter(), connectedTo(...all.filter((other) => other !== short))));
 const cordoned = (...shorts: readonly string[]) => shorts.map((short) => nodeIs(short, { cordoned: true }));
 const moved = (to: string) => ({ kind: 'act', reason: 'MovingLeader', steps: [`MoveLeader ${to}`] }) as const;
-const [a, b, c] = [
-  member('a', voter(), connectedTo('b')),
-  member('b', voter(), connectedTo('a', 'c')),
-  member('c', voter(), connectedTo('a', 'b')),
-];
+const a = member('a', voter(), connectedTo('b'));
+const b = member('b', voter(), connectedTo('a', 'c'));
+const c = member('c', voter(), connectedTo('a', 'b'));
 
 const asksFor = (short: string) => withOperation({ type: 'MoveLeader', member: `shop-${short.repeat(5)}` });
 const asked = { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-ccccc'] } as const;

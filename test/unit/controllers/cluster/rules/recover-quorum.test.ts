@@ -190,7 +190,8 @@ describe('a member whose data other members do not have', () => {
     observed(members(...three, ...left), withoutQuorum, reported, program, ...modifiers);
 
   test('is the last choice of an operation, however long its log is', () => {
-    const [d, e] = [doubted(inState.up('d')), inState.up('e')];
+    const d = doubted(inState.up('d'));
+    const e = inState.up('e');
     expect(continuesWith(of([d, e], asked()))).toEqual([nameOf('e')]);
     expect(continuesWith(of([d], asked()))).toEqual([nameOf('d')]);
   });

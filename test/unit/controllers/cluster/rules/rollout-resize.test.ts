@@ -18,7 +18,8 @@ import { testRuleTable } from '../../../../support/rule-table.ts';
 import { exampleSpec, settings } from '../desired/example.ts';
 
 const limited = (memory: string) => ({ requests: { cpu: '100m', memory: '256Mi' }, limits: { memory } });
-const [lower, higher] = [withSpec({ resources: limited('512Mi') }), withSpec({ resources: limited('2Gi') })];
+const lower = withSpec({ resources: limited('512Mi') });
+const higher = withSpec({ resources: limited('2Gi') });
 
 /** Without a note, as older operators made Pods. */
 const has = (memory: string, facts: Partial<ResourceFacts> = {}): MemberModifier => {
