@@ -22,12 +22,12 @@ export interface NamespaceLimits {
 
 export const namespaceLimitsFor = (memoryBytes: number): NamespaceLimits => ({
   clusters: Math.floor(memoryBytes / MiB),
-  listReceivedBytes: memoryBytes / 2,
-  listKeptBytes: memoryBytes / 6,
-  coreListKeptBytes: memoryBytes / 24,
-  passBytes: memoryBytes / 32,
-  cacheBytes: memoryBytes / 24,
-  observationBytes: memoryBytes / 24,
+  listReceivedBytes: Math.floor(memoryBytes / 2),
+  listKeptBytes: Math.floor(memoryBytes / 6),
+  coreListKeptBytes: Math.floor(memoryBytes / 24),
+  passBytes: Math.floor(memoryBytes / 32),
+  cacheBytes: Math.floor(memoryBytes / 24),
+  observationBytes: Math.floor(memoryBytes / 24),
 });
 
 export const unlimited = namespaceLimitsFor(Infinity);

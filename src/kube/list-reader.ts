@@ -63,7 +63,9 @@ export class ListReader {
   /** Starts a list, and resolves when the request can be sent. Both this and `page` throw a KubeError with the code TooLarge. */
   async begin<T extends KubeObject>(kind: Kind<T>, options: ListOptions<T>): Promise<PagedList<T>> {
     const { where = () => true, brief = (item) => item, maxBytes = this.#maxKeptBytes(kind) } = options;
-    const key = collectionPath(kind, options, { ...selectorQueryOf(options), maxBytes });
+    // Clusters of several namespaces send the same list of EtcdUsers. A refusal for one must not count for the others.
+    const reader = currentReconcileMemory()?.namespace;
+    const key = collectionPath(kind, options, { ...selectorQueryOf(options), maxBytes, reader });
     await this.#waitIfLarge(key, this.#watchedBytes(kind, options));
     const items: T[] = [];
     const sizes = { received: 0, kept: 0 };

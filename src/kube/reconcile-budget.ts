@@ -5,6 +5,7 @@ import type { Clock } from './clock.ts';
 
 /** The memory accounting of one running reconcile. */
 export interface ReconcileMemory {
+  readonly namespace: string;
   /** Counts bytes that the reconcile has read. Resolves when it can read on. Throws a KubeError after a long wait. */
   add(bytes: number): Promise<void>;
   /** The same wait, before a read that is expected to have this size. */
@@ -48,6 +49,7 @@ export class ReconcileMemoryBudget {
     this.#namespaces.set(name, namespace);
     namespace.passes.add(pass);
     return {
+      namespace: name,
       add: (bytes) => {
         pass.bytes += bytes;
         return this.#waitUntilAllowed(namespace, pass, 0);

@@ -115,9 +115,13 @@ export async function readOperatorHeartbeats(
     found.items.map((lease) => {
       const renewed = leaders.get(lease.spec?.holderIdentity ?? '');
       const sign: OperatorHeartbeat =
-        renewed?.spec?.renewTime === undefined
+        renewed === undefined
           ? { at: renewedAt(lease), patienceMs: namespaceLeaseTimeoutMs(lease) }
-          : { at: renewedAt(renewed), patienceMs: replicaLeaseTimeoutMs };
+          : // Without a Lease of its replicas, the holder is no installation, and its duration means nothing.
+            {
+              at: renewedAt(renewed.spec?.renewTime === undefined ? lease : renewed),
+              patienceMs: replicaLeaseTimeoutMs,
+            };
       return [lease.metadata?.namespace ?? '', sign];
     }),
   );

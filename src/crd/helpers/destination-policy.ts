@@ -54,7 +54,10 @@ function violationOfOne({ owner, ...own }: DestinationRestriction, request: Dest
     cause: `restrictDestination of ${owner} allows only ${what}`,
   });
   if (destination !== undefined && !deepEqual(destination, own.destination))
-    return allowing('destination', 'its own destination');
+    return allowing(
+      'destination',
+      own.destination === undefined ? 'backup.destination, which is not set' : 'its own destination',
+    );
   if (encryption !== undefined && !deepEqual(recipientsOf(request), recipientsOf(own)))
     return allowing('encryption', 'its own recipients');
   const isInside = paths.every((path) => isUnderPrefix(path, own.destination?.prefix));

@@ -101,7 +101,7 @@ export const isNeverReconciled = ({ status }: ObjectWithConditions): boolean => 
 export function isRestoredObject(object: ObjectWithConditions, hasOtherSign = false): boolean {
   if (!isNeverReconciled(object)) return false;
   if (notedOrigin(object) !== undefined) return originOf(object) !== undefined;
-  return hasOtherSign || object.metadata?.labels?.['velero.io/restore-name'] !== undefined;
+  return hasOtherSign || object.metadata?.labels?.[veleroRestoreLabel] !== undefined;
 }
 
 // Rediscovery: for an EtcdSnapshot that a backup tool has restored, the operator searches the store until it finds the data.
@@ -159,3 +159,6 @@ const scheduleBoundaryMinutes = ({ metadata, status }: EtcdSnapshotSchedule): re
 
 /** RFC 3339 in UTC as 20260103-0200. */
 const formatMinuteStamp = (time = ''): string => time.replaceAll(/[-:]/g, '').replace('T', '-').slice(0, 13);
+
+/** Velero sets this label on each object that it restores. */
+export const veleroRestoreLabel = 'velero.io/restore-name';

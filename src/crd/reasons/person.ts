@@ -102,7 +102,7 @@ export const personReasons = {
   ),
   TooManyObjects: person(
     'Objects in the namespace exceed a limit, so the operator does not work on this cluster. The message says which.',
-    'Delete objects or their large annotations, or raise the memory limit of the operator.',
+    'Delete objects or their large annotations. Limits above 8 MiB grow with the memory limit of the operator.',
   ),
   Bug: person(
     'The operator has a fault. Members keep running.',

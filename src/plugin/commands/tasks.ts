@@ -41,7 +41,7 @@ export const snapshotCommand: Command = {
     const cluster = await getNamedCluster(call);
     if (cluster.spec.backup?.destination === undefined)
       throw new CliError(
-        `${clusterDisplayKey(cluster)} has no spec.backup.destination. Set it, or apply an EtcdSnapshot with its own destination.`,
+        `${clusterDisplayKey(cluster)} has no spec.backup.destination. Set it. Without restrictDestination, you can also apply an EtcdSnapshot with a destination.`,
       );
     await createTaskObject(call, cluster, etcdSnapshots, 'snapshot', {});
   },

@@ -7,6 +7,7 @@ import { namespaceLimitsFor } from '../../../src/kube/limits.ts';
 import { ListReader } from '../../../src/kube/list-reader.ts';
 import { configMapKind, type ConfigMap } from '../../../src/kube/objects.ts';
 import { ReconcileMemoryBudget } from '../../../src/kube/reconcile-budget.ts';
+import { newRequestCounts, runWithRequestCounts } from '../../../src/kube/request-counts.ts';
 import { WatchedSizes } from '../../../src/kube/watched-sizes.ts';
 import { MiB } from '../../../src/values/size-of.ts';
 import { FakeClock, flushTasks } from '../../support/fakes/clock.ts';
@@ -59,6 +60,15 @@ describe('a list', () => {
       shrink();
       expect(await list(0)).toHaveLength(1);
     }
+  });
+
+  test('that was too large for the reconciles of one namespace is not refused for those of another', async () => {
+    const { clock, list } = listing();
+    const budget = new ReconcileMemoryBudget(Infinity, clock);
+    const listFor = (namespace: string, count: number) =>
+      runWithRequestCounts({ ...newRequestCounts(), memory: budget.begin(namespace) }, () => list(count));
+    await expect(listFor('flooded', 20)).rejects.toMatchObject({ code: 'TooLarge' });
+    await expect(listFor('other', 0)).resolves.toHaveLength(1);
   });
 
   test('that was too large is refused for 30 s without a request, only in its namespace', async () => {

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { allShards, shardOf, shardTableAnnotations } from '../../../src/kube/sharding/shard-table.ts';
 import { Kubectl } from '../../../src/plugin/kubectl.ts';
-import { findOwningReplica } from '../../../src/plugin/operator.ts';
+import { findOwningReplica, readOperatorHeartbeats } from '../../../src/plugin/operator.ts';
 
 const leader = 'operator-a-0123abcd';
 const other = 'operator-b-4567abcd';
@@ -31,4 +31,16 @@ test.each([
   ['the holder, if that is an older operator', 'older-89abcdef', 'older'],
 ])('%s', async (_, holder, pod) => {
   expect(await findOwningReplica(new WithLeases(holder), 'prod')).toEqual({ namespace: 'home', pod });
+});
+
+test('the holder of a namespace that is no installation counts as absent soon, whatever duration it claims', async () => {
+  const spec = { holderIdentity: 'a/b', leaseDurationSeconds: 2e9, renewTime: '2026-01-01T00:00:00Z' };
+  class WithForeignLease extends Kubectl {
+    override read(words: readonly string[]): Promise<string> {
+      const isList = words.some((word) => word.startsWith('--field-selector'));
+      return Promise.resolve(isList ? JSON.stringify({ items: [{ metadata: { namespace: 'prod' }, spec }] }) : '');
+    }
+  }
+  const heartbeats = await readOperatorHeartbeats(new WithForeignLease([]), []);
+  expect(heartbeats?.get('prod')).toEqual({ at: Date.parse(spec.renewTime), patienceMs: 45_000 });
 });

@@ -66,13 +66,13 @@ function exposureWarning(
 ): Warning | undefined {
   const version = versions.find((each) => isVulnerable(each, vulnerability));
   if (version === undefined) return undefined;
-  const fix = fixedPatchOf(version, vulnerability);
   const minor = minorOf(version) ?? '3.4';
   // Even the last patch of 3.4 has some of the vulnerabilities.
+  const fix = minor === '3.4' ? undefined : fixedPatchOf(version, vulnerability);
   const { newest } = minors[minor === '3.4' ? '3.5' : minor];
   return {
     reason,
-    message: `${impact}: with etcd ${version}, ${cause}. ${fix === undefined ? `No patch of ${minor} has the fix.` : `etcd ${fix} has the fix.`}`,
+    message: `${impact}: with etcd ${version}, ${cause}. ${fix === undefined ? `No patch of ${minor} has all fixes.` : `etcd ${fix} has the fix.`}`,
     action: `Set spec.version to ${newest} or newer.`,
   };
 }

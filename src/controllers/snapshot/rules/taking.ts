@@ -88,7 +88,10 @@ function planUpload(o: ObservedSnapshot, cluster: EtcdCluster): SnapshotPlan {
   const { clusterName, deletionPolicy, compression, verify, ignoreAlarms } = snapshot.spec;
   const destination = snapshot.spec.destination ?? cluster.spec.backup?.destination;
   if (destination === undefined) {
-    return waitingPlan('NoDestination', `Neither this EtcdSnapshot nor EtcdCluster ${clusterName} has a destination.`);
+    return waitingPlan(
+      'NoDestination',
+      `Neither this EtcdSnapshot nor EtcdCluster ${clusterName} has a destination. Set spec.backup.destination in the EtcdCluster.`,
+    );
   }
   const violation = restrictionViolationOf(o, snapshot.spec);
   if (violation !== undefined) {

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { trimObject } from '../../../../src/controllers/runtime/trim.ts';
 import { apiVersion } from '../../../../src/crd/kinds.ts';
-import { annotations } from '../../../../src/crd/labels.ts';
+import { annotations, labels } from '../../../../src/crd/labels.ts';
 import { originOf } from '../../../../src/crd/helpers/origin.ts';
 
 const managedFields = [{ time: '2026-01-01T00:00:00Z', fieldsV1: {} }];
@@ -16,6 +16,12 @@ test('our kinds keep only the annotations that the operator reads', () => {
     uid: 'new',
     annotations: { [annotations.paused]: 'true' },
   });
+});
+
+test('our kinds keep only the labels that the operator reads', () => {
+  const read = { [labels.keep]: 'yes', 'velero.io/restore-name': 'a' };
+  const snapshot = { apiVersion, kind: 'EtcdSnapshot', metadata: { labels: { ...read, team: 'x' } } };
+  expect(trimObject(snapshot).metadata).toEqual({ labels: read });
 });
 
 test('other kinds keep their annotations, and a Lease also its managedFields', () => {

@@ -102,12 +102,12 @@ function unlistableUsersWarning(o: Observed): GrantWarning | undefined {
   const unknown = accountsOf(o).filter((account) => account.asker === 'unknown' && hasAccess(account));
   if (unknown.length === 0) return undefined;
   const remedy = unknown.some(({ namespace }) => o.grants?.skipped?.includes(namespace) === true)
-    ? `The EtcdUsers of one namespace must take at most ${formatMiB(maxUserBytes)}: delete some, or their large annotations.`
-    : 'Let the operator watch their namespaces, and list EtcdUsers there.';
+    ? `The EtcdUsers of one namespace must take at most ${formatMiB(maxUserBytes)}: delete some, or their large annotations. Or end their delegation.`
+    : 'The operator tries again. If this lasts, let it watch their namespaces, and list EtcdUsers there. Or end their delegation.';
   return {
     reason: 'UsersNotUpdated',
     message: `The operator cannot list these EtcdUsers, so they keep their access also after a deletion: ${formatEtcdUsers(unknown)}.`,
-    action: `${remedy} Or remove the namespaces from spec.auth.delegations.`,
+    action: remedy,
   };
 }
 
