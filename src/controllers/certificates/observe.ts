@@ -109,14 +109,7 @@ async function readAll(
   at: Required<Name>,
 ): Promise<ObservedWithKeys> {
   const { kube, now, domain } = sources;
-  const mine = { namespace: at.namespace, labels: { [labels.cluster]: at.name, [labels.clusterUID]: uidOf(cluster) } };
-  const [all, request, rotation, podList, claimList] = await Promise.all([
-    readStoredCertificates(kube, cluster, domain),
-    readCertManagerCertificate(kube, cluster),
-    readRotationRequest(sources, at, now()),
-    kube.list(podKind, { ...mine, maxBytes: maxClusterListBytes }),
-    kube.list(claimKind, { ...mine, maxBytes: maxClusterListBytes }),
-  ]);
+  const [all, request, rotation, podList, claimList] = await readObjects(sources, cluster, at);
   const { trust, authorities } = all.stored;
   const trial = await readTrial(kube, at.name, podsWithClientTls(podList.items));
   const leaves = leavesBeforeTrial(all.stored.leaves, trial);
@@ -136,12 +129,7 @@ async function readAll(
   const rest = { leaves, lost, issued: given.issued, request, trial, members: podsWithClientTls(podList.items) };
   const stored = withoutUndefined<StoredCertificates>({ ...all.stored, ...rest });
   const leavesSeen = observeLeaves(cluster, leaves);
-  const authorityOf = (side: TlsSide) =>
-    observeAuthority(
-      authorities[side],
-      authoritiesInUse(side, { published, pods: podList.items, leaves: leavesSeen, given }),
-    );
-  const seen = { peer: authorityOf('peer'), client: authorityOf('client') };
+  const seen = observeAuthorities(authorities, { published, pods: podList.items, leaves: leavesSeen, given });
   const observed: ObservedCertificates = {
     now: now(),
     cluster,
@@ -158,14 +146,37 @@ async function readAll(
     isRequested: hasCertificateSpec(request, desiredCertificateSpec(cluster, serverLeaf(cluster, domain))),
     ...problemsOf(all.taken, given),
     ...report,
-    owners: [
-      ownerIdentityOf(etcdClusters, cluster),
-      ...claimList.items.map((claim) => ownerIdentityOf(claimKind, claim)),
-    ],
+    owners: ownersOf(cluster, claimList.items),
     taken: all.taken,
   };
   return { observed: await withUserSecrets(sources, observed), stored, given: given.read };
 }
+
+/** Reads the objects that do not depend on each other, in parallel. */
+function readObjects(sources: CertificateSources, cluster: EtcdCluster, at: Required<Name>) {
+  const { kube, now, domain } = sources;
+  const mine = { namespace: at.namespace, labels: { [labels.cluster]: at.name, [labels.clusterUID]: uidOf(cluster) } };
+  return Promise.all([
+    readStoredCertificates(kube, cluster, domain),
+    readCertManagerCertificate(kube, cluster),
+    readRotationRequest(sources, at, now()),
+    kube.list(podKind, { ...mine, maxBytes: maxClusterListBytes }),
+    kube.list(claimKind, { ...mine, maxBytes: maxClusterListBytes }),
+  ]);
+}
+
+function observeAuthorities(
+  authorities: StoredCertificates['authorities'],
+  usage: Parameters<typeof authoritiesInUse>[1],
+): ObservedCertificates['authorities'] {
+  const observeSide = (side: TlsSide) => observeAuthority(authorities[side], authoritiesInUse(side, usage));
+  return { peer: observeSide('peer'), client: observeSide('client') };
+}
+
+const ownersOf = (cluster: EtcdCluster, claims: readonly KubeObject[]): ObservedCertificates['owners'] => [
+  ownerIdentityOf(etcdClusters, cluster),
+  ...claims.map((claim) => ownerIdentityOf(claimKind, claim)),
+];
 
 const currentTlsState = (
   { leaves, authorities }: Pick<StoredCertificates, 'leaves' | 'authorities'>,

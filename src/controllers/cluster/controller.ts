@@ -81,6 +81,7 @@ export function startClusterController(options: ClusterControllerOptions): Clust
   shares.listen({ opened: (_, notes) => memory.inherit(JSON.stringify(notes), Date.now()) });
   const turns = new CreationLimiter(Date.now, (key) => memory.noteChange(key, undefined) && loop.enqueue(key));
   const precedence = new ClusterPriorities((key) => turns.isStuck(key));
+  const state: ListenerState = { memory, precedence, census, shares, limit };
   // After a start, a refused cluster must not take the slot of one that the watch reports later.
   const askForPass = (
     key: string,
@@ -89,7 +90,7 @@ export function startClusterController(options: ClusterControllerOptions): Clust
   const loop: ControllerLoop = startLoop(options, {
     subject: 'cluster',
     watches: watchedResources(options.namespaces),
-    onChange: createChangeListener(options.etcd, { memory, precedence, census, shares, limit }, askForPass),
+    onChange: createChangeListener(options.etcd, state, askForPass),
     onGap: () => memory.noteGap(),
     onRefused(key, refusal) {
       // Otherwise its metrics would keep showing the last state.
@@ -97,14 +98,7 @@ export function startClusterController(options: ClusterControllerOptions): Clust
       return inaccessible.reportRefusedLease(key, refusal);
     },
     onLeft: (key) => forgetCluster(ports, key),
-    async pass(key) {
-      precedence.noteReconcile(key);
-      if (!(await limit.tryAdmit(ports, key))) return;
-      await reconcileCluster(ports, key);
-      // A watch can miss a deletion.
-      census.note(key, memory.knows(key));
-      if (!memory.knows(key)) limit.forget(key);
-    },
+    pass: (key) => admitAndReconcile(ports, state, key),
     // A refusal is cheap, and must not wait behind the creations of its namespace.
     priorityOf: (key) => (limit.awaitsAdmission(key) ? 'lowest' : precedence.priorityOf(key)),
     givesWay: (priority) => priority === 'low' && turns.isRepairing(),
@@ -139,6 +133,17 @@ interface ListenerState {
   readonly census: ShardCensus;
   readonly shares: Shards;
   readonly limit: ClusterLimit;
+}
+
+/** Reconciles a cluster if the cluster limit admits it, and then notes whether it still exists. */
+async function admitAndReconcile(ports: Ports, state: ListenerState, key: string): Promise<void> {
+  const { memory, precedence, census, limit } = state;
+  precedence.noteReconcile(key);
+  if (!(await limit.tryAdmit(ports, key))) return;
+  await reconcileCluster(ports, key);
+  // A watch can miss a deletion.
+  census.note(key, memory.knows(key));
+  if (!memory.knows(key)) limit.forget(key);
 }
 
 /** Returns the handler of watch events: it updates the state, and enqueues the clusters that a change affects. */

@@ -162,24 +162,15 @@ async function observeAll(sources: Sources, labelled: LabelledObjects, remembere
   ]);
   remembered.outdated.throwIfAborted();
   const reads: KubeReads = { found: {}, foundPods: {}, logs: {}, ...labelled, ...around };
-  const beside = {
-    ...saved,
-    ...ending,
-    ...login,
-    ...standby,
-    ...observeCreationSlot(sources.tryAcquireSlot, labelled),
-  };
+  const slot = observeCreationSlot(sources.tryAcquireSlot, labelled);
+  const beside = { ...saved, ...ending, ...login, ...standby, ...slot };
   const soFar = { ...buildObserved(cluster, reads, first, remembered), ...beside, settings, now: now() };
   const [found, foundPods, foundServices, logs, answers, auth, fence, old] = await Promise.all([
     findByName(kube, claimKind, cluster.namespace, claimsToFind(cluster, reads, first)),
     findByName(kube, podKind, cluster.namespace, podsToFind(cluster, reads, first)),
     findByName(kube, serviceKind, cluster.namespace, servicesToFind(cluster, reads, soFar)),
     readLogs(kube, logsToRead(reads, remembered.last)),
-    isBootstrapSlow(reads.cluster, now())
-      ? withEmptyLogs(etcd, asked, first)
-      : needsPeerConnections(soFar)
-        ? withMetrics(etcd, asked, first)
-        : first,
+    withNeededMetrics(sources, asked, first, reads.cluster, soFar),
     observeAuth(sources, asked, soFar, remembered),
     observeFence(etcd, asked, soFar),
     observeSourceObjects(kube, soFar),
@@ -203,6 +194,18 @@ async function observeAll(sources: Sources, labelled: LabelledObjects, remembere
   };
   // The operator does not watch Services without labels, so the next observation reads them again.
   return { observed, reads: { ...whole, services: reads.services }, asked };
+}
+
+/** Adds the metrics of the members to their answers, but only where a decision needs them. */
+function withNeededMetrics(
+  { etcd, now }: Sources,
+  asked: readonly MemberTarget[],
+  answers: EtcdReads,
+  cluster: EtcdCluster,
+  soFar: Parameters<typeof needsPeerConnections>[0],
+): EtcdReads | Promise<EtcdReads> {
+  if (isBootstrapSlow(cluster, now())) return withEmptyLogs(etcd, asked, answers);
+  return needsPeerConnections(soFar) ? withMetrics(etcd, asked, answers) : answers;
 }
 
 const readRelated = (

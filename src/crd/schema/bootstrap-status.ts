@@ -1,0 +1,50 @@
+// The schemas of `status.bootstrap` and `status.restore`: the first members of a cluster, and the data that they start with.
+import { Type } from '@sinclair/typebox';
+import { reachedSchema, type Restore } from './restore.ts';
+import { flag, integer, list, object, opaque, operationUIDField, text, time } from './schema.ts';
+
+export const bootstrapStatusSchema = object(
+  'How the cluster was created. The operator writes this before the first object. A change of the spec can change it until startTime.',
+  {
+    token: text('The cluster token of the first members.'),
+    version: text('The version of the first members. After a loss of quorum: the version that recovers the data.', {
+      maxLength: 32,
+    }),
+    size: integer(
+      'The size that the spec asked for when the operator chose the first members. A restored cluster starts with one member.',
+    ),
+    members: list('Names of the first members.', text('A member name.', { maxLength: 63 }), 9),
+    storage: object('The storage of the first members.', {
+      medium: text('Disk or Memory.', { maxLength: 32 }),
+      size: text('The size of each volume.', { maxLength: 64 }),
+      storageClassName: Type.Optional(text('The StorageClass. Absent: the default class.', { maxLength: 253 })),
+    }),
+    restore: Type.Optional(opaque<Restore>('The snapshot that the cluster starts with, as in the spec.')),
+    survivors: Type.Optional(
+      list(
+        'After a loss of quorum: the old members with data. The cluster starts with the data of the one that has most.',
+        text('A member name.', { maxLength: 63 }),
+        9,
+      ),
+    ),
+    restoredSnapshot: Type.Optional(
+      text('The snapshot that the cluster started with: the name of its manifest in the store, or of the plain file.', {
+        maxLength: 1024,
+      }),
+    ),
+    reached: Type.Optional(reachedSchema),
+    startTime: Type.Optional(time('When the operator started the first member.')),
+  },
+);
+
+export const restoreStatusSchema = object(
+  'The restore that an EtcdOperation asks for. Absent when the new data serves, and without such an EtcdOperation.',
+  {
+    operation: Type.Optional(
+      text('Name of the EtcdOperation. Absent if spec.recovery.quorumLoss asks for this.', { maxLength: 63 }),
+    ),
+    operationUID: operationUIDField,
+    needsAuth: Type.Optional(flag('The cluster has delegations or tenants, so the data must have authentication.')),
+    bootstrap: bootstrapStatusSchema,
+  },
+);
