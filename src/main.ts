@@ -8,8 +8,9 @@ import { startCertificateController } from './controllers/certificates/controlle
 import { createIdentityCache } from './controllers/certificates/identities.ts';
 import { startClusterController, type ClusterController } from './controllers/cluster/controller.ts';
 import { startHistoryController } from './controllers/history/controller.ts';
-import type { Controller, ControllerOptions } from './controllers/runtime/loop.ts';
+import type { Controller } from './controllers/runtime/loop.ts';
 import { startOperationController } from './controllers/operation/controller.ts';
+import type { ControllerOptions } from './controllers/runtime/options.ts';
 import { startSnapshotController } from './controllers/snapshot/controller.ts';
 import { startScheduleController } from './controllers/schedule/controller.ts';
 import { trimObject } from './controllers/runtime/trim.ts';

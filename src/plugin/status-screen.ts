@@ -9,6 +9,7 @@ import { pluginCommandFor, clusterDisplayKey } from './command.ts';
 import { historyLine } from './history-line.ts';
 import { standbyHeadline, nextMigrationActions, migrationProgressTable } from './move-in/migration-progress.ts';
 import type { OperatorHeartbeat } from './operator.ts';
+import type { Paint } from './paint.ts';
 import { formatAge, wrapText } from './text.ts';
 
 export interface ScreenContext {
@@ -21,9 +22,6 @@ export interface ScreenContext {
   /** Of the terminal, in characters. Absent or 0: unknown. */
   readonly width?: number | undefined;
 }
-
-export type Paint = (colour: Colour, text: string) => string;
-type Colour = 'red' | 'yellow' | 'green' | 'bold';
 
 /** Longer lines are hard to read, also in a wide terminal. */
 const maxLineWidth = 96;

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { styleText } from 'node:util';
 import { printableText } from '../values/printable.ts';
-import type { Paint } from './status-screen.ts';
+import type { Paint } from './paint.ts';
 
 const esc = '\u{1b}';
 

@@ -104,6 +104,25 @@ describe('a file imports from its own folder and from those below', () => {
   });
 });
 
+/** The import cycles of a graph of modules, each as a chain of paths. A depth-first search: an edge into the current chain closes a cycle. */
+function findCycles(graph: ReadonlyMap<string, readonly string[]>): readonly string[] {
+  const finished = new Set<string>();
+  const visit = (path: string, chain: readonly string[]): readonly string[] => {
+    if (chain.includes(path)) return [[...chain.slice(chain.indexOf(path)), path].join(' -> ')];
+    if (finished.has(path)) return [];
+    const cycles = [...new Set(graph.get(path))].flatMap((next) => visit(next, [...chain, path]));
+    finished.add(path);
+    return cycles;
+  };
+  return [...graph.keys()].flatMap((path) => visit(path, []));
+}
+
+// The linter ignores imports of types.
+test('no import forms a cycle, not even an import of types', () => {
+  const paths = ['src', 'test', 'tools'].flatMap(files);
+  expect(findCycles(new Map(paths.map((path) => [path, imports(path, text(path))])))).toEqual([]);
+});
+
 /** The code that runs: without types and comments. */
 const running = (path: string): string =>
   stripTypeScriptTypes(text(path), { mode: 'strip' })
@@ -176,6 +195,11 @@ describe('the check', () => {
     expect(reach([`${cluster}/observe/observe.ts`]).others).toContain(
       `${cluster}/observe/observe.ts imports node:crypto`,
     );
+  });
+
+  test('finds a cycle, and does not take a shared import for one', () => {
+    expect(findCycles(new Map(Object.entries({ a: ['b'], b: ['c'], c: ['b'] })))).toEqual(['b -> c -> b']);
+    expect(findCycles(new Map(Object.entries({ a: ['b', 'c'], b: ['c'], c: [] })))).toEqual([]);
   });
 
   test('knows every folder of the cluster controller', () => {

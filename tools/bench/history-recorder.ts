@@ -10,7 +10,7 @@ import { PutRequestSchema, PutResponseSchema } from '../../src/etcd/gen/rpc_pb.t
 import type { MemberSite } from '../../test/support/environments/etcd.ts';
 import { Recording } from '../../test/support/environments/recording.ts';
 import { cpuSeconds, startAgent } from './agent.ts';
-import type { WriteLoad, HistoryBenchContext } from './history.ts';
+import type { WriteLoad, HistoryBenchContext } from './history-context.ts';
 
 export interface RecorderFigures {
   readonly cpuPercent: number;

@@ -8,7 +8,7 @@ import { ManualHistory } from '../../test/support/environments/manual-history.ts
 import { runRestore, runTool, startStandaloneEtcd } from '../../test/support/environments/restores.ts';
 import { task } from '../../test/support/builders/snapshot-task.ts';
 import { runAgent } from './agent.ts';
-import type { HistoryBenchContext } from './history.ts';
+import type { HistoryBenchContext } from './history-context.ts';
 
 /** Seconds. These are the defaults of a cluster. */
 const interval = 2;

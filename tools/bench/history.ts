@@ -5,35 +5,21 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { credentialsFolder, identitiesFolder } from '../../src/agent/protocol/task.ts';
-import type { Destination } from '../../src/crd/schema/destination.ts';
-import type { Store } from '../../src/stores/store.ts';
 import { startS3TestEnv } from '../../test/support/environments/s3.ts';
 import { task } from '../../test/support/builders/snapshot-task.ts';
 import { openStoreWith } from '../../test/support/environments/store.ts';
 import { bundleOperator } from '../build/bundle.ts';
-import { mountSecret, type AgentEnvironment } from './agent.ts';
+import { mountSecret } from './agent.ts';
+import type { WriteLoad, HistoryBenchContext } from './history-context.ts';
 import { measureRecorder, type RecorderFigures } from './history-recorder.ts';
 import { measureReplay } from './history-replay.ts';
 import type { Measurement } from './page.ts';
-
-export interface WriteLoad {
-  readonly perSecond: number;
-  /** The key and the value of the write with this number. */
-  readonly write: (count: number) => readonly [string, string];
-}
 
 /** As the Leases of Kubernetes: 330 bytes, of which most are the same each time. */
 const load: WriteLoad = {
   perSecond: 200,
   write: (count) => [`/registry/leases/${count % 5_000}`, randomBytes(32).toString('hex').padEnd(330, 'x')],
 };
-
-export interface HistoryBenchContext extends AgentEnvironment {
-  readonly load: WriteLoad;
-  readonly destination: Destination;
-  readonly store: Store;
-  readonly recipients: readonly string[];
-}
 
 export async function measureHistory(runs: number, report: (line: string) => void): Promise<readonly Measurement[]> {
   const app = await mkdtemp(join(tmpdir(), 'bench-history-'));

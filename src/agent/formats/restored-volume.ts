@@ -4,7 +4,8 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AgentError } from '../failure.ts';
-import type { AgentAnswer, RestoredVolume } from '../protocol/task.ts';
+import type { AgentAnswer } from '../protocol/task.ts';
+import type { RestoredVolume } from '../protocol/volume.ts';
 
 /** Where the data comes from. */
 export type RestoreProvenance = Pick<

@@ -1,7 +1,7 @@
 // The protocol between the operator and the feeder, the replication agent of a standby. The feeder runs until its Pod is stopped. It never exits on an error,
 // and reports it in its state. Times are RFC 3339, revisions and terms are decimal digits, IDs are hexadecimal.
-import type { RestoredVolume } from './task.ts';
 import type { DatabaseSpace } from '../../etcd/standby-space.ts';
+import type { RestoredVolume } from './volume.ts';
 
 /** The port on which the feeder serves the operator and the restore Pods. Both sides authenticate with a pre-shared key. */
 export const feederPort = 2390;

@@ -1,6 +1,6 @@
 // The task and result of a point-in-time recovery. Times are RFC 3339, revisions are decimal digits.
 import type { Destination } from '../../crd/schema/destination.ts';
-import type { RestoredVolume } from './task.ts';
+import type { RestoredVolume } from './volume.ts';
 
 export type ReplayTarget =
   | { readonly target: 'Newest' }

@@ -7,6 +7,7 @@ import type { RecordTask } from './record-task.ts';
 import type { KeysTask } from './keys-task.ts';
 import type { RestoredPoint, ReplayOptions, ReplayTask } from './replay-task.ts';
 import type { FeedTask, FetchBaseTask } from './feed-task.ts';
+import type { RestoredVolume } from './volume.ts';
 
 /** The environment variable that has the task as JSON. */
 export const taskVariable = 'ETCD_OPERATOR_TASK';
@@ -146,13 +147,6 @@ export interface ReadLogTask {
   readonly kind: 'ReadLog';
   /** The data directory of the old member. */
   readonly from: string;
-}
-
-export interface RestoredVolume {
-  /** Where the work is done: a folder for this restore only, on the volume of the member. */
-  readonly folder: string;
-  /** The data directory of the member, on the same volume. It must be absent or empty. */
-  readonly dataDir: string;
 }
 
 export type AgentTask =

@@ -3,14 +3,8 @@ import { connect } from 'node:tls';
 import { etcdClusters, etcdOperations } from '../../crd/kinds.ts';
 import { probeTLS } from '../../etcd/tls-probe.ts';
 import type { KubeObject } from '../../kube/objects.ts';
-import {
-  objectKeyOf,
-  watchScopesOf,
-  startLoop,
-  type Controller,
-  type ControllerOptions,
-  type ControllerLoop,
-} from '../runtime/loop.ts';
+import { objectKeyOf, watchScopesOf, startLoop, type Controller, type ControllerLoop } from '../runtime/loop.ts';
+import type { ControllerOptions } from '../runtime/options.ts';
 import { isRelevantOperationChange, OpenOperations } from '../shared/open-operations.ts';
 import { isObjectOfKind, createReconcilePorts } from '../runtime/generic-controller.ts';
 import { createSecretPoller } from './secret-poller.ts';

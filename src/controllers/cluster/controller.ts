@@ -30,10 +30,10 @@ import {
   watchScopesOf,
   startLoop,
   type Controller,
-  type ControllerOptions,
   type ControllerLoop,
   type LoopOptions,
 } from '../runtime/loop.ts';
+import type { ControllerOptions } from '../runtime/options.ts';
 import { isRelevantOperationChange } from '../shared/open-operations.ts';
 import { isObjectOfKind } from '../runtime/generic-controller.ts';
 import { ShardCensus } from './scheduling/census.ts';

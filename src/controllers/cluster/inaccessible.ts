@@ -1,7 +1,7 @@
 // Tracks clusters whose status is stale, because Kubernetes denies what the operator needs for them. A metric, Events and /readyz report it instead.
 import { etcdClusters } from '../../crd/kinds.ts';
 import { orAbsent } from '../../kube/absent.ts';
-import type { ControllerOptions } from '../runtime/loop.ts';
+import type { ControllerOptions } from '../runtime/options.ts';
 
 export class InaccessibleClusters {
   readonly #options: Pick<ControllerOptions, 'kube' | 'events' | 'metrics'>;

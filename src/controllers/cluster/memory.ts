@@ -10,9 +10,10 @@ import { serializeTimers, parseTimerNote, runningTimers } from './assess/running
 import { sizeUpdateIntervalMs } from './assess/space.ts';
 import { isTimerOfKind } from './assess/timers.ts';
 import { raftSnapshotBaselines } from './assess/upgrade-path.ts';
+import type { ObservationContext } from './observe/sources.ts';
 import { MemoryBudget } from './scheduling/memory-budget.ts';
 import type { KubeReads } from './observe/kube.ts';
-import type { Observation, ObservationContext } from './observe/observe.ts';
+import type { Observation } from './observe/observe.ts';
 import type { HealthProbe } from './observe/health-probe.ts';
 import { NodeCache } from './observe/node-cache.ts';
 import { withRefusedPassword, type RefusedPassword } from './observed/auth/auth.ts';

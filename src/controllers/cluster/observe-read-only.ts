@@ -2,7 +2,8 @@
 import { EtcdError } from '../../errors.ts';
 import type { Etcd } from '../../etcd/etcd.ts';
 import type { ClusterMemory } from './memory.ts';
-import { observeCluster, type Sources } from './observe/observe.ts';
+import { observeCluster } from './observe/observe.ts';
+import type { Sources } from './observe/sources.ts';
 import type { Observed } from './observed/observed.ts';
 
 /** Observes a cluster and changes nothing. Undefined if it does not exist. */

@@ -1,10 +1,10 @@
 // Takes the base snapshots that a history needs, and deletes them when it no longer does. Any complete snapshot in the same folder counts. Pure.
 import { startTimeInName } from '../../agent/protocol/names.ts';
 import type { HistoryState } from '../../agent/protocol/record-task.ts';
+import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { labels } from '../../crd/labels.ts';
 import { isMarkedForRediscovery } from '../../crd/helpers/origin.ts';
-import { isStandbyBeforeTakeover } from '../../crd/schema/phases.ts';
 import { durationMs } from '../../values/duration.ts';
 import { hash } from '../../values/hash.ts';
 import { parseTimeMs } from '../../values/time.ts';

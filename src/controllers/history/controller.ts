@@ -7,15 +7,9 @@ import { configMapKind, podKind, type KubeObject } from '../../kube/objects.ts';
 import { namespaceOfKey } from '../../kube/sharding/shard-table.ts';
 import type { WatchTarget } from '../../kube/watcher.ts';
 import type { AgentImageSource } from '../agent-pod/program.ts';
-import {
-  objectKeyOf,
-  watchScopesOf,
-  startLoop,
-  type Controller,
-  type ControllerOptions,
-  type ControllerLoop,
-} from '../runtime/loop.ts';
+import { objectKeyOf, watchScopesOf, startLoop, type Controller, type ControllerLoop } from '../runtime/loop.ts';
 import { createReconcilePorts } from '../runtime/generic-controller.ts';
+import type { ControllerOptions } from '../runtime/options.ts';
 import type { HistoryMemory } from './observe.ts';
 import { historyAppName } from './recorder-pod.ts';
 import { reconcileHistory, type HistoryPorts } from './reconcile.ts';

@@ -2,10 +2,10 @@
 import type { V1PodSpec } from '@kubernetes/client-node';
 import type { RecordTask } from '../../agent/protocol/record-task.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
+import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { apiVersion, etcdClusters } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
-import { isStandbyBeforeTakeover } from '../../crd/schema/phases.ts';
 import { annotatedSuccessorOf } from '../../crd/helpers/replacement.ts';
 import type { KubeObject, ObjectMeta, Pod, Raw } from '../../kube/objects.ts';
 import { durationMs } from '../../values/duration.ts';

@@ -4,8 +4,8 @@ import type { HistoryState, RecorderErrorReason } from '../../agent/protocol/rec
 import { agentContainer } from '../../agent/protocol/task.ts';
 import type { ConditionState } from '../../crd/conditions.ts';
 import { parseHistoryNote } from '../../crd/helpers/history-note.ts';
-import { isStandbyBeforeTakeover } from '../../crd/schema/phases.ts';
 import { parseSuccessor } from '../../crd/helpers/replacement.ts';
+import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { durationMs } from '../../values/duration.ts';
 import { withFullStop } from '../../values/sentence.ts';

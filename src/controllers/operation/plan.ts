@@ -1,10 +1,10 @@
 // The plan for an operation: first what all types share, then the progress of each type. A new type gets a line in `operationTypes`, and its
 // function below. The work itself is a rule of the cluster, which sees that the operation exists. Pure.
+import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdCluster, MemberStatus } from '../../crd/schema/etcdcluster.ts';
 import type { OperationType } from '../../crd/schema/etcdoperation.ts';
 import { operationIdentityOf, isOwnRestore } from '../../crd/helpers/operation-note.ts';
 import { isRestoredObject } from '../../crd/helpers/origin.ts';
-import { isStandbyBeforeTakeover } from '../../crd/schema/phases.ts';
 import { natureOf, reasons } from '../../crd/reasons.ts';
 import { restoreReasons } from '../../crd/reasons/restore.ts';
 import { snapshotReasons } from '../../crd/reasons/snapshot.ts';

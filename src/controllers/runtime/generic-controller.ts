@@ -13,10 +13,10 @@ import {
   watchScopesOf,
   startLoop,
   type Controller,
-  type ControllerOptions,
   type ControllerLoop,
   type LoopOptions,
 } from './loop.ts';
+import type { ControllerOptions } from './options.ts';
 import { writeStatus, type GuardedWriter } from './status.ts';
 
 type Subject = LoopOptions['subject'];

@@ -3,40 +3,17 @@ import { isTerminatingNamespaceError, isKubeRejection, isTooLarge, ThrottledErro
 import type { BackOff } from '../../values/backoff.ts';
 import { monotonicClock } from '../../kube/clock.ts';
 import { Watcher, type WatchTarget, type WatcherOptions } from '../../kube/watcher.ts';
-import type { EventRecorder } from '../../kube/events.ts';
-import type { Kube, Scope } from '../../kube/kube.ts';
+import type { Scope } from '../../kube/kube.ts';
 import type { KubeObject } from '../../kube/objects.ts';
 import { workersFor, type Priority } from '../../kube/queue/priority-queues.ts';
-import { unsharded, type Shards } from '../../kube/sharding/owned-shards.ts';
-import type { Backpressure } from '../../kube/backpressure.ts';
+import { unsharded } from '../../kube/sharding/owned-shards.ts';
 import { WorkQueue } from '../../kube/queue/queue.ts';
 import { namespaceOfKey } from '../../kube/sharding/shard-table.ts';
 import { runWithRequestCounts, newRequestCounts, type RequestCounts } from '../../kube/request-counts.ts';
-import { createLogDeduplicator, errorLogFields, type Logger } from '../../process/log.ts';
-import type { OperatorMetrics } from '../../process/metrics.ts';
-import type { NamespaceBudgets } from './budgets.ts';
+import { createLogDeduplicator, errorLogFields } from '../../process/log.ts';
+import type { ControllerOptions } from './options.ts';
 import { ParkedKeys } from './parked-keys.ts';
 import { reportTooLarge } from './too-large.ts';
-
-/** What every controller works with. */
-export interface ControllerOptions {
-  /** For reads and watches. With a `pressure`, fewer reconciles run while the API server is slow. */
-  readonly kube: Kube & { readonly pressure?: Backpressure };
-  /** For writes: refuses a write that could still run when the lease passes to another replica. */
-  readonly writer: Kube;
-  /** The namespaces to watch. Empty: all. */
-  readonly namespaces: readonly string[];
-  /** The shards of these namespaces that this replica works in. Default: all. */
-  readonly shares?: Shards;
-  /** Whether this operator works in the namespace, and not another one. */
-  readonly worksIn: (namespace: string) => Promise<boolean>;
-  /** Throws when a Lease is about to pass to another replica or operator. */
-  readonly mayWrite: (namespace: string) => void;
-  readonly budgets: NamespaceBudgets;
-  readonly events: EventRecorder;
-  readonly log: Logger;
-  readonly metrics: OperatorMetrics;
-}
 
 /** The handle of a running controller: its health probes, and `stop`. */
 export interface Controller {

@@ -8,19 +8,14 @@ import type { Kube } from '../../kube/kube.ts';
 import type { KubeObject } from '../../kube/objects.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
 import { mergePatch } from '../../values/merge-patch.ts';
-import {
-  watchScopesOf,
-  startLoop,
-  type Controller,
-  type ControllerOptions,
-  type ControllerLoop,
-} from '../runtime/loop.ts';
+import { watchScopesOf, startLoop, type Controller, type ControllerLoop } from '../runtime/loop.ts';
 import {
   isObjectOfKind,
   createReconcilePorts,
   runReconcile,
   type ControllerDefinition,
 } from '../runtime/generic-controller.ts';
+import type { ControllerOptions } from '../runtime/options.ts';
 import type { GuardedWriter } from '../runtime/status.ts';
 import { observeSchedule } from './observe.ts';
 import type { ObservedSchedule } from './observed.ts';

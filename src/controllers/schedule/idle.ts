@@ -1,8 +1,8 @@
 // Tracks which schedules are idle. Until its next run, such a schedule needs no request: watches report a change of its cluster or of a snapshot.
+import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { labels } from '../../crd/labels.ts';
-import { isStandbyBeforeTakeover } from '../../crd/schema/phases.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
 import { objectKeyOf } from '../runtime/loop.ts';
 import type { ObservedSchedule } from './observed.ts';

@@ -1,8 +1,8 @@
 // The plan for a schedule: what to create or delete now, and what the status says. Pure.
+import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import { messages, readAsUTC } from '../../crd/schema/messages.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
-import { isStandbyBeforeTakeover } from '../../crd/schema/phases.ts';
 import { isReason, reasons, type Reason } from '../../crd/reasons.ts';
 import { isValidSchedule, isKnownTimeZone } from '../../crd/helpers/windows.ts';
 import type { KubeError } from '../../errors.ts';

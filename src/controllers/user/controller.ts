@@ -9,14 +9,7 @@ import type { WatchChangeType, WatchTarget } from '../../kube/watcher.ts';
 import { hash } from '../../values/hash.ts';
 import { deepEqual } from '../../values/same.ts';
 import { parseTimeMs, creationGraceMs } from '../../values/time.ts';
-import {
-  objectKeyOf,
-  watchScopesOf,
-  startLoop,
-  type Controller,
-  type ControllerOptions,
-  type ControllerLoop,
-} from '../runtime/loop.ts';
+import { objectKeyOf, watchScopesOf, startLoop, type Controller, type ControllerLoop } from '../runtime/loop.ts';
 import {
   isObjectOfKind,
   createReconcilePorts,
@@ -24,6 +17,7 @@ import {
   type ReconcilePorts,
   type ControllerDefinition,
 } from '../runtime/generic-controller.ts';
+import type { ControllerOptions } from '../runtime/options.ts';
 import { actOnUser } from './act.ts';
 import { UserIndex, isUserReady } from './user-index.ts';
 import { observeUserDependencies, observeUser } from './observe.ts';

@@ -2,10 +2,10 @@
 // Danger avoided: a tenant learns which clusters other namespaces have. `NotDelegated` quotes only the EtcdUser itself.
 import { clusterOfUser, type AccessRefusal } from '../../crd/helpers/access.ts';
 import { maxUserBytes, maxAccounts } from '../../crd/helpers/accounts.ts';
+import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { etcdUsers } from '../../crd/kinds.ts';
 import { isPausedByAnnotation } from '../../crd/labels.ts';
-import { isStandbyBeforeTakeover } from '../../crd/schema/phases.ts';
 import { reasons } from '../../crd/reasons.ts';
 import { formatShortList, quoteIfUnusual, withFullStop } from '../../values/sentence.ts';
 import { formatMiB } from '../../values/size-of.ts';

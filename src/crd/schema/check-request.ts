@@ -1,9 +1,8 @@
 // What a CheckPerformance asks for, and the name of its agent. Pure.
 import { durationMs } from '../../values/duration.ts';
+import { defaultCheck } from './check-defaults.ts';
 import type { CheckNote, Fault } from './check.ts';
 import type { EtcdOperationSpec } from './etcdoperation.ts';
-
-export const defaultCheck = { writesPerSecond: 150, duration: '1m' };
 
 export interface CheckRequest {
   readonly writesPerSecond: number;

@@ -1,6 +1,6 @@
 // The EtcdOperation CheckPerformance: what it asks for, what it has measured, and the note about it on the cluster.
 import { Type, type Static } from '@sinclair/typebox';
-import { defaultCheck } from './check-request.ts';
+import { defaultCheck } from './check-defaults.ts';
 import { durationSchema, isDurationCEL, durationSecondsCEL } from './duration.ts';
 import { messages } from './messages.ts';
 import { choice, integer, list, object, text, time, openEnum } from './schema.ts';

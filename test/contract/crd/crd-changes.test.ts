@@ -7,7 +7,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { messages, tooOld } from '../../../src/crd/schema/messages.ts';
 import { etcdClusterCrd } from '../../../tools/generate/crds.ts';
-import type { RawSpec } from '../../support/builders/cluster-specs.ts';
+import type { RawSpec } from '../../support/builders/spec-types.ts';
 import {
   clustersPath,
   retryUntilStatus,

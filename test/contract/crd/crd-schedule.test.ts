@@ -8,7 +8,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/g
 import type { EtcdSnapshotSchedule } from '../../../src/crd/schema/etcdsnapshotschedule.ts';
 import { messages } from '../../../src/crd/schema/messages.ts';
 import { buildScheduledSnapshot } from '../../../src/controllers/schedule/snapshot-of.ts';
-import type { RawSpec } from '../../support/builders/cluster-specs.ts';
+import type { RawSpec } from '../../support/builders/spec-types.ts';
 import {
   schedulesPath,
   snapshotsPath,

@@ -10,7 +10,8 @@ import { validateSpec } from '../../../src/crd/validate.ts';
 import { isValidSchedule } from '../../../src/crd/helpers/windows.ts';
 import { durationMs } from '../../../src/values/duration.ts';
 import { etcdClusterCrd } from '../../../tools/generate/crds.ts';
-import { defaulted, type RawSpec } from '../../support/builders/cluster-specs.ts';
+import { defaulted } from '../../support/builders/cluster-specs.ts';
+import type { RawSpec } from '../../support/builders/spec-types.ts';
 import {
   retryUntilStatus,
   pathsByKind,

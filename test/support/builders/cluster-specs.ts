@@ -6,16 +6,7 @@ import { minors } from '../../../src/etcd/versions.ts';
 import { refusedTuning } from './refused-tuning.ts';
 import { acceptedTLS, refusedTLS } from './refused-tls.ts';
 import { acceptedUsers, refusedUsers } from './refused-users.ts';
-
-/** A spec as a user writes it. */
-export type RawSpec = Readonly<Record<string, unknown>>;
-
-export interface RefusedSpec {
-  readonly title: string;
-  readonly spec: RawSpec;
-  /** All of them, each a whole sentence. Empty: refused by the type alone, which only the API server sees. */
-  readonly says: readonly string[];
-}
+import type { RawSpec, RefusedSpec } from './spec-types.ts';
 
 /** With the defaults of the schema, as the API server fills them in. */
 export const defaulted = (spec: RawSpec): EtcdClusterSpec => withDefaults(spec);

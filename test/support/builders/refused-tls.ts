@@ -1,6 +1,6 @@
 // Specs with TLS that are accepted and refused, with the expected messages. A part of cluster-specs.ts.
 import { messages } from '../../../src/crd/schema/messages.ts';
-import type { RefusedSpec, RawSpec } from './cluster-specs.ts';
+import type { RefusedSpec, RawSpec } from './spec-types.ts';
 
 const client = (changes: RawSpec): RawSpec => ({ tls: { client: { mode: 'Require', ...changes } } });
 

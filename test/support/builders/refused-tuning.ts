@@ -1,7 +1,7 @@
 // Specs with invalid tuning or integrity settings, with the expected messages. A part of cluster-specs.ts.
 import { messages } from '../../../src/crd/schema/messages.ts';
 import { deniedArguments, deniedPrefixes } from '../../../src/etcd/denied-arguments.ts';
-import type { RefusedSpec, RawSpec } from './cluster-specs.ts';
+import type { RefusedSpec, RawSpec } from './spec-types.ts';
 
 const args = (name: string): RawSpec => ({ etcd: { extraArgs: { [name]: 'x' } } });
 const denied = [...deniedArguments, ...deniedPrefixes.map((prefix) => `${prefix}x`)];

@@ -1,6 +1,6 @@
 // Users and roles that are refused, with the expected messages. A part of cluster-specs.ts.
 import { messages } from '../../../src/crd/schema/messages.ts';
-import type { RefusedSpec, RawSpec } from './cluster-specs.ts';
+import type { RefusedSpec, RawSpec } from './spec-types.ts';
 
 const auth = (changes: RawSpec): RawSpec => ({ auth: changes });
 const role = (permission: RawSpec): RawSpec =>

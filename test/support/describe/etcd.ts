@@ -1,8 +1,8 @@
 // Alarms, different data, and changes of the membership by other tools.
 import { fromHex } from '../../../src/etcd/endpoint.ts';
 import type { Endpoint, MemberListEntry } from '../../../src/etcd/etcd.ts';
+import { FakeDisk } from '../fakes/raft-log.ts';
 import { corruptDisk } from '../loop/corrupt.ts';
-import { FakeDisk } from '../fakes/raft.ts';
 import type { Scene } from './scene.ts';
 import type { Situation } from './situation.ts';
 

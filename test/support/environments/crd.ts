@@ -7,8 +7,8 @@ import {
   etcdSnapshotScheduleCrd,
   etcdUserCrd,
 } from '../../../tools/generate/crds.ts';
+import type { RawSpec } from '../builders/spec-types.ts';
 import { startApiserver } from './apiserver.ts';
-import type { RawSpec } from '../builders/cluster-specs.ts';
 import { rawApi, type ApiResponse, type RawApi } from './raw-api.ts';
 
 export const crdsPath = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';

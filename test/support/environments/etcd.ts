@@ -19,7 +19,7 @@ import { ensureBinaries, ensurePrograms } from '../../../tools/build/binaries.ts
 import { versions } from '../../../tools/build/catalog.mjs';
 import { earlyEtcdRecipe } from '../../../tools/build/recipe.mjs';
 import { FakeEtcd } from '../fakes/etcd.ts';
-import { FakeDisk } from '../fakes/raft.ts';
+import { FakeDisk } from '../fakes/raft-log.ts';
 import { freeze, pidOf } from './freeze.ts';
 
 /** Where one member runs: an address of its own, and a disk. */

@@ -4,7 +4,8 @@ import type { DataHash, EtcdResponseHeader, MemberMetrics, JoinProgress, EtcdSta
 import { isVersionAtLeast } from '../../../src/etcd/versions.ts';
 import { withoutUndefined } from '../../../src/values/without-undefined.ts';
 import { etcdRefusal } from './etcd-errors.ts';
-import { revisionOf, termOf, type LogEntry, type RunningMember } from './raft.ts';
+import type { LogEntry, RunningMember } from './raft-log.ts';
+import { revisionOf, termOf } from './raft.ts';
 import { clusterVersionOf, downgradeOf, minorNumberOf, storageVersionOf } from './versions.ts';
 
 interface ClusterView extends Pick<EtcdStatus, 'leader' | 'isLearner' | 'alarms'> {

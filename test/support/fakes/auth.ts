@@ -3,13 +3,8 @@ import { isRoleListedByNameOnly, type AuthEntry, type AuthNames, type SeededPass
 import { derivePassword } from '../../../src/etcd/seeded-password.ts';
 import { deepEqual } from '../../../src/values/same.ts';
 import { etcdRefusal } from './etcd-errors.ts';
-import type { LogEntry, RunningMember } from './raft.ts';
+import type { AuthChange, LogEntry, RunningMember } from './raft-log.ts';
 import { minorNumberOf } from './versions.ts';
-
-export type AuthChange =
-  | { readonly entry: AuthEntry; readonly isWanted: boolean }
-  /** In base64. Absent: a random one. */
-  | { readonly user: string; readonly password: string | undefined };
 
 const changesIn = (log: readonly LogEntry[]): readonly AuthChange[] =>
   log.flatMap((each) => (each.type === 'auth' ? [each.change] : []));

@@ -1,8 +1,9 @@
 // What etcd does when it starts: data on the disk decides; an empty disk bootstraps or joins, or the process exits. Fake, for FakeEtcd.
 import { createHash } from 'node:crypto';
 import type { MemberListEntry } from '../../../src/etcd/etcd.ts';
+import type { FakeDisk, Identity, RunningMember } from './raft-log.ts';
 import { joinRefusal, startRefusal, versionDanger } from './versions.ts';
-import { membershipOf, type FakeDisk, type FakeRaft, type Identity, type RunningMember } from './raft.ts';
+import { membershipOf, type FakeRaft } from './raft.ts';
 
 export interface StartOptions {
   readonly host: string;

@@ -14,6 +14,7 @@ import { randomPassword } from '../../../src/etcd/auth-calls.ts';
 import { EtcdError } from '../../../src/errors.ts';
 import { dataHashOf, lastCompacted, metricsOf, progressOf, statusOf } from './answers.ts';
 import { authEntriesNamed, authEntry, isAuthOn, type RequestedAuthChange } from './auth.ts';
+import type { LogEntry, FakeDisk, RunningMember } from './raft-log.ts';
 import { clusterVersionOf, downgradeOf, minorNumberOf } from './versions.ts';
 import { etcdRefusal, etcdTimeout } from './etcd-errors.ts';
 import { assertMayReconfigure, assertMayRemoveVoter } from './reconfiguration.ts';
@@ -28,9 +29,6 @@ import {
   revisionOf,
   votersOf,
   type CopyDisk,
-  type LogEntry,
-  type FakeDisk,
-  type RunningMember,
 } from './raft.ts';
 
 export interface FakeEtcdSettings {

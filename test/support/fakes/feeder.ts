@@ -15,15 +15,13 @@ import { toHex } from '../../../src/etcd/endpoint.ts';
 import { podKind, type Pod } from '../../../src/kube/objects.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
 import { withoutUndefined } from '../../../src/values/without-undefined.ts';
-import { FakeSwitch } from './switch.ts';
-import type { TestEnv } from '../loop/loop.ts';
+import { isFeederPod } from './feeder-pod.ts';
+import { FakeSwitch, type SwitchEnv } from './switch.ts';
 
-export const isFeederPod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.feeds] !== undefined;
-
-export function runningFeeder({ metadata }: Pod): Pod['status'] {
-  const running = { startedAt: metadata?.creationTimestamp ?? '' };
-  const agent = { name: 'agent', image: '', imageID: '', ready: false, restartCount: 0, state: { running } };
-  return { phase: 'Running', podIP: `10.1.0.${metadata?.labels?.[labels.feeder] ?? ''}`, containerStatuses: [agent] };
+/** The parts of the test environment that the feeders use. */
+interface FeederEnv extends SwitchEnv {
+  readonly feeders: FakeFeeders;
+  readonly now: number;
 }
 
 interface FeederProcess {
@@ -53,10 +51,10 @@ export class FakeFeeders implements FeederClient {
   orders: string[] = [];
   /** By the UID of the Pod. */
   #processes = new Map<string, FeederProcess>();
-  readonly #ground: TestEnv;
+  readonly #ground: FeederEnv;
 
   /** With `earlier`: starts in the state of the feeders there. */
-  constructor(ground: TestEnv, earlier?: TestEnv) {
+  constructor(ground: FeederEnv, earlier?: FeederEnv) {
     this.#ground = ground;
     this.switch = new FakeSwitch(ground, earlier?.feeders.switch);
     if (earlier === undefined) return;

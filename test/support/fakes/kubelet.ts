@@ -17,10 +17,11 @@ import {
 } from '../../../src/kube/objects.ts';
 import { argumentsOf, imageOf, variablesOf } from './container.ts';
 import type { FakeEtcd } from './etcd.ts';
-import { isFeederPod, runningFeeder } from './feeder.ts';
+import { isFeederPod, runningFeeder } from './feeder-pod.ts';
 import { FakeImages, isImagePod, nodeOf } from './images.ts';
 import type { OtherClient } from './kube.ts';
-import { FakeDisk, type CopyDisk } from './raft.ts';
+import { FakeDisk } from './raft-log.ts';
+import type { CopyDisk } from './raft.ts';
 import { withResources, type ResizeBehavior } from './resize.ts';
 import { isRestorePod, restoreTo } from './restore.ts';
 import { enterCrashLoop, terminatedState, statusOf, type ContainerExit, type Sandbox } from './sandbox.ts';

@@ -9,8 +9,8 @@ import { AuthSession, MemberSession, type Authenticator, type AuthToken } from '
 import { podKind } from '../../../src/kube/objects.ts';
 import { authOf, isAuthOn } from './auth.ts';
 import { etcdRefusal } from './etcd-errors.ts';
-import type { LogEntry } from './raft.ts';
 import type { TestEnv } from '../loop/loop.ts';
+import type { LogEntry } from './raft-log.ts';
 
 /** Each change of the user itself, which ends its tokens. */
 const changesOf = (log: readonly LogEntry[], user: string) =>

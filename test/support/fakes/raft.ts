@@ -2,50 +2,8 @@
 // It keeps raft's promises (a majority holds what was acknowledged, the longest log leads), not its messages.
 import { checkKeyPrefix } from '../../../src/etcd/check-keys.ts';
 import type { MemberListEntry } from '../../../src/etcd/etcd.ts';
-import type { AuthChange } from './auth.ts';
+import { type LogEntry, FakeDisk, type RunningMember } from './raft-log.ts';
 import { versionEntries } from './versions.ts';
-
-export type LogEntry =
-  | { readonly type: 'bootstrap'; readonly members: readonly MemberListEntry[] }
-  | { readonly type: 'lead'; readonly term: number }
-  | { readonly type: 'write'; readonly key: string }
-  | { readonly type: 'add'; readonly member: MemberListEntry }
-  | { readonly type: 'promote'; readonly id: bigint }
-  | { readonly type: 'update'; readonly id: bigint; readonly peerURL: string }
-  | { readonly type: 'remove'; readonly id: bigint }
-  | {
-      readonly type: 'publish';
-      readonly id: bigint;
-      readonly name: string;
-      readonly clientURL: string;
-      readonly by: string;
-    }
-  /** X.Y; written by a leader of version X.Y.Z. */
-  | { readonly type: 'clusterVersion'; readonly is: string; readonly by: string }
-  /** Absent: there is none any more. */
-  | { readonly type: 'downgrade'; readonly to?: string }
-  | { readonly type: 'compact'; readonly revision: bigint }
-  | { readonly type: 'auth'; readonly change: AuthChange }
-  /** Deletes the keys of all tests. */
-  | { readonly type: 'clean' }
-  | { readonly type: 'nothing' };
-
-export interface Identity {
-  readonly clusterID: bigint;
-  readonly memberID: bigint;
-  readonly name: string;
-  readonly peerURL: string;
-}
-
-/** A volume: empty until an etcd has started on it. */
-export class FakeDisk {
-  identity: Identity | undefined;
-  log: readonly LogEntry[] = [];
-  /** How long the log was at the last raft snapshot. */
-  snapshotAt = 0;
-  /** Some values on it are others than were written: which ones. Empty: none. */
-  damage = '';
-}
 
 /** Copies disks, each of them once: a process has the same as the kubelet that started it. */
 export type CopyDisk = (disk: FakeDisk) => FakeDisk;
@@ -57,32 +15,6 @@ export function createDiskCopier(): CopyDisk {
     copies.set(disk, copy);
     return copy;
   };
-}
-
-/** An etcd process. */
-export interface RunningMember extends Identity {
-  readonly host: string;
-  readonly version: string;
-  readonly disk: FakeDisk;
-  /** After so many entries of real etcd it writes a raft snapshot. */
-  readonly snapshotCount: number;
-  /** Bytes. */
-  readonly quota: number;
-  /** False after a wipe under it: it runs on, what it writes is lost. */
-  diskKeepsIt: boolean;
-  log: readonly LogEntry[];
-  /** What it was told of the others before it has a log of its own. */
-  readonly joined: readonly MemberListEntry[];
-  leads: boolean;
-  leader: bigint;
-  /** It serves clients only after it published itself, which takes a leader. */
-  serves: boolean;
-  /** Ticks it was fed as a learner. */
-  fed: number;
-  /** Raft snapshots that this process has written. */
-  snapshots: number;
-  /** How long its log was when the process started. */
-  readonly startedAt: number;
 }
 
 export interface Membership {

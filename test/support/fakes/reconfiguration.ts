@@ -1,7 +1,8 @@
 // Which changes of the membership etcd refuses, for FakeEtcd.
 import { isVersionAtLeast } from '../../../src/etcd/versions.ts';
 import { etcdRefusal } from './etcd-errors.ts';
-import { votersOf, type FakeRaft, type RunningMember } from './raft.ts';
+import type { RunningMember } from './raft-log.ts';
+import { votersOf, type FakeRaft } from './raft.ts';
 
 /** Etcd's strict check: so many voters must have been connected for some ticks. Before 3.5.30 and 3.6.11, all of them. */
 export function assertMayReconfigure(

@@ -4,7 +4,8 @@ import type { RestoredPoint } from '../../../src/agent/protocol/replay-task.ts';
 import { labels } from '../../../src/crd/labels.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
 import { memberIDOf } from './etcd-start.ts';
-import { termOf, type LogEntry, type FakeDisk } from './raft.ts';
+import type { LogEntry, FakeDisk } from './raft-log.ts';
+import { termOf } from './raft.ts';
 
 export const isRestorePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.restores] !== undefined;
 

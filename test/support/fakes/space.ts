@@ -1,7 +1,7 @@
 // How full the databases of FakeEtcd are, and its alarms. The data is the same on all members, and each has a file of its own.
 import type { Alarm } from '../../../src/etcd/etcd.ts';
 import { etcdRefusal } from './etcd-errors.ts';
-import type { RunningMember } from './raft.ts';
+import type { RunningMember } from './raft-log.ts';
 
 /** Bytes: of the newest values, and of older ones. */
 export interface DataSize {

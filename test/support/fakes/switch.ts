@@ -4,9 +4,22 @@ import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { annotations, labels, switchFinalizer } from '../../../src/crd/labels.ts';
 import { quorumSize } from '../../../src/etcd/quorum.ts';
 import { claimKind, podKind } from '../../../src/kube/objects.ts';
-import type { TestEnv } from '../loop/loop.ts';
+import type { FakeEtcd } from './etcd.ts';
+import type { OtherClient } from './kube.ts';
+import type { FakeKubelet } from './kubelet.ts';
 
 type SwitchOrder = Extract<FeederOrder, { readonly operation: string }>;
+
+/** The parts of the test environment that a switch uses. */
+export interface SwitchEnv {
+  readonly etcd: FakeEtcd;
+  readonly kubelet: FakeKubelet;
+  readonly others: OtherClient;
+  readonly feeders: {
+    readonly source: { readonly revision: string };
+    promote(standby: SwitchOrder['copy']): Promise<void>;
+  };
+}
 
 /** The Pods of the source have this label. */
 export const sourceLabels = { app: 'old' };
@@ -25,9 +38,9 @@ export class FakeSwitch {
   violations: readonly string[] = [];
   /** By the run of the feeder. */
   #states: ReadonlyMap<string, SwitchState> = new Map();
-  readonly #ground: TestEnv;
+  readonly #ground: SwitchEnv;
 
-  constructor(ground: TestEnv, from?: FakeSwitch) {
+  constructor(ground: SwitchEnv, from?: FakeSwitch) {
     this.#ground = ground;
     if (from === undefined) return;
     Object.assign(this, from);

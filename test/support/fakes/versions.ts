@@ -2,7 +2,7 @@
 // data that another wrote.
 import { minorNumber } from '../../../src/etcd/upgrade-path.ts';
 import { isVersionAtLeast } from '../../../src/etcd/versions.ts';
-import type { LogEntry, FakeDisk, RunningMember } from './raft.ts';
+import type { LogEntry, FakeDisk, RunningMember } from './raft-log.ts';
 
 /** X.Y; undefined until a leader has decided. */
 export const clusterVersionOf = (log: readonly LogEntry[]): string | undefined =>

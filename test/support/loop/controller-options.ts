@@ -1,6 +1,6 @@
 // What a controller needs in a test of its loop: all rights and no log.
 import { createNamespaceBudgets } from '../../../src/controllers/runtime/budgets.ts';
-import type { ControllerOptions } from '../../../src/controllers/runtime/loop.ts';
+import type { ControllerOptions } from '../../../src/controllers/runtime/options.ts';
 import type { Kube } from '../../../src/kube/kube.ts';
 import { createLog } from '../../../src/process/log.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';

@@ -7,7 +7,7 @@ import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { annotations } from '../../../src/crd/labels.ts';
 import { claimKind, podKind, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
 import { exampleSpec } from '../../unit/controllers/cluster/desired/example.ts';
-import { isFeederPod } from '../fakes/feeder.ts';
+import { isFeederPod } from '../fakes/feeder-pod.ts';
 import { untilSettled, reconcileUntil } from './loop-end.ts';
 import { at, TestEnv, sequentialRandom, TestOperator } from './loop.ts';
 import { addOperatorPod } from './restored.ts';

@@ -8,8 +8,8 @@ import {
   defaulted,
   numericQuantitySpecs,
   onlyRefusedByOperator,
-  type RawSpec,
 } from '../../support/builders/cluster-specs.ts';
+import type { RawSpec } from '../../support/builders/spec-types.ts';
 
 const told = (says: readonly string[]) => says.map((sentence) => `${sentence}.`);
 

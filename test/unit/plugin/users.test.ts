@@ -8,7 +8,8 @@ import { accessScreen, ownUsersScreen } from '../../../src/plugin/access-screen.
 import { restoredClusterManifest } from '../../../src/plugin/commands/restore.ts';
 import { podEnvSnippet, shellSnippet } from '../../../src/plugin/connect/snippets.ts';
 import { clusterConnectionInfo, userConnectionInfo } from '../../../src/plugin/connect/connection-info.ts';
-import { defaulted, type RawSpec } from '../../support/builders/cluster-specs.ts';
+import { defaulted } from '../../support/builders/cluster-specs.ts';
+import type { RawSpec } from '../../support/builders/spec-types.ts';
 import { expectGolden } from '../../support/golden-files.ts';
 import { seededChooser } from '../../support/builders/spellings.ts';
 

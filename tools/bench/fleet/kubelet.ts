@@ -5,7 +5,7 @@ import type { ConfigMap, Pod } from '../../../src/kube/objects.ts';
 import { pathOf, type Api, type Stored } from '../../../test/support/e2e/api.ts';
 import { configMapKind, podKind } from '../../../test/support/e2e/kinds.ts';
 import { argumentsOf, variablesOf } from '../../../test/support/fakes/container.ts';
-import type { FakeDisk } from '../../../test/support/fakes/raft.ts';
+import type { FakeDisk } from '../../../test/support/fakes/raft-log.ts';
 import { enterCrashLoop, statusOf, type ContainerExit, type Sandbox } from '../../../test/support/fakes/sandbox.ts';
 import { watchForever, keyOf, ignoreConflictOrNotFound, namespacedNameOf, type NamespacedName } from './api.ts';
 import { addressOf, schedulerName } from './layout.ts';

@@ -2,7 +2,7 @@
 import type { Claim } from '../../../src/kube/objects.ts';
 import type { Api, Stored } from '../../../test/support/e2e/api.ts';
 import { claimKind, storageClassKind, volumes, type Volume } from '../../../test/support/e2e/kinds.ts';
-import { FakeDisk } from '../../../test/support/fakes/raft.ts';
+import { FakeDisk } from '../../../test/support/fakes/raft-log.ts';
 import { watchForever, ignoreConflictOrNotFound, namespacedNameOf, type NamespacedName } from './api.ts';
 import { storageClassName } from './layout.ts';
 

@@ -10,7 +10,7 @@ import { hasAgentEnded } from '../../agent-pod/state.ts';
 import { runningCheck } from '../assess/check.ts';
 import { leaderOf } from '../assess/members.ts';
 import type { Observed } from '../observed/observed.ts';
-import type { Sources } from './observe.ts';
+import type { Sources } from './sources.ts';
 
 /** Counts the keys that a finished CheckPerformance has left, and reads whether its agent can still write. */
 export async function observeCheckLeftovers(

@@ -21,14 +21,8 @@ import {
 import { nameOfPassword, passwordVersion, secretValue, type AuthFacts } from '../observed/auth/auth.ts';
 import type { Observed } from '../observed/observed.ts';
 import { secretCacheTtlMs } from './auth/login.ts';
-import type { ObservationContext, Sources } from './observe.ts';
-
-/** The answers of the members, and the membership list. */
-export interface EtcdReads {
-  /** By member name. Only members whose container runs are asked. */
-  readonly answers: Readonly<Record<string, MemberAnswer>>;
-  readonly membership: ObservedMembership;
-}
+import type { EtcdReads } from './etcd-reads.ts';
+import type { ObservationContext, Sources } from './sources.ts';
 
 export async function observeEtcd(etcd: Etcd, asked: readonly MemberTarget[]): Promise<EtcdReads> {
   const replies = withLeader(await Promise.all(asked.map((a) => queryMember(etcd, a))));

@@ -25,7 +25,7 @@ import { serviceFacts, ticketFacts, type ObservedMember } from '../observed/memb
 import { hasLabels, hasNoOwner } from '../observed/metadata.ts';
 import { podFacts, type PodFacts } from '../observed/pod.ts';
 import { restorePodFacts, type RestorePodFacts } from '../observed/restore/restore.ts';
-import type { EtcdReads } from './etcd.ts';
+import type { EtcdReads } from './etcd-reads.ts';
 import type { KubeReads, LabelledObjects } from './kube.ts';
 
 /** Returns a predicate: whether an object has the UID of this cluster in its label. */

@@ -14,7 +14,7 @@ import {
 } from '../observed/network-policy.ts';
 import type { Observed } from '../observed/observed.ts';
 import { isForeign } from './join.ts';
-import type { ObservationContext, Sources } from './observe.ts';
+import type { ObservationContext, Sources } from './sources.ts';
 
 export async function observeNetworkPolicy(
   sources: Sources,

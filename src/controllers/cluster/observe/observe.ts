@@ -1,26 +1,21 @@
 // One observation of a cluster: all reads of a reconcile. An error of etcd is part of the observation. An error of Kubernetes ends the reconcile.
 import { randomBytes } from 'node:crypto';
-import type { FeederClient } from '../../../agent/protocol/feeder-client.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import { parseHistoryNote, historyNoteName } from '../../../crd/helpers/history-note.ts';
 import type { MemberTarget } from '../../../etcd/endpoint.ts';
 import type { Etcd } from '../../../etcd/etcd.ts';
-import type { Kube, Name } from '../../../kube/kube.ts';
+import type { Name } from '../../../kube/kube.ts';
 import { claimKind, podKind, serviceKind } from '../../../kube/objects.ts';
-import type { OperatorSettings } from '../../../process/settings.ts';
 import { rejectOnAbort } from '../../../values/aborted.ts';
 import { deepEqual } from '../../../values/same.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import type { AgentImageSource } from '../../agent-pod/program.ts';
-import type { UserScopes } from '../../shared/cluster-users.ts';
-import type { OpenOperations } from '../../shared/open-operations.ts';
 import { clusterNameOf, type ClusterName } from '../desired/names.ts';
 import { findAuthNotes } from '../observed/auth/auth.ts';
 import { findTrustedCAs } from '../observed/certificates.ts';
 import { withEarlierDetails } from '../observed/container.ts';
 import { withKnownVersions } from '../observed/image-pod.ts';
 import type { ObservedMember } from '../observed/member.ts';
-import type { EarlierObservation, Observed } from '../observed/observed.ts';
+import type { Observed } from '../observed/observed.ts';
 import { requestedRestart } from '../observed/operation.ts';
 import { requestedRestore } from '../observed/restore/restore.ts';
 import {
@@ -33,7 +28,9 @@ import {
 } from './by-name.ts';
 import { observeCheckLeftovers } from './check.ts';
 import { compareCompaction, compareData } from './comparison.ts';
-import { observeAuth, observeEtcd, withEmptyLogs, withMetrics, type EtcdReads } from './etcd.ts';
+import type { EtcdReads } from './etcd-reads.ts';
+import { observeAuth, observeEtcd, withEmptyLogs, withMetrics } from './etcd.ts';
+import type { Sources, ObservationContext } from './sources.ts';
 import { observeFence } from './standby/fence.ts';
 import { observeGrants } from './auth/grants.ts';
 import { foreignMembers, hasClusterUID, joinMembers, joinSuccessor, retainedObjects, takenNames } from './join.ts';
@@ -47,7 +44,6 @@ import {
 import { observeOperatorSecret } from './auth/login.ts';
 import { observeNetworkPolicy } from './network-policy.ts';
 import { observeSourceObjects } from './standby/source-objects.ts';
-import type { NodeCache } from './node-cache.ts';
 import { observeStandby } from './standby/standby.ts';
 import { observeCollectorCA } from './tracing.ts';
 import { observeCreationSlot } from './creation-slot.ts';
@@ -61,43 +57,6 @@ import {
   podsToFind,
   servicesToFind,
 } from './what-to-read.ts';
-
-/** The clients and settings that an observation reads from. */
-export interface Sources extends UserScopes {
-  readonly kube: Kube;
-  readonly etcd: Etcd;
-  readonly feeders: FeederClient;
-  readonly settings: OperatorSettings;
-  readonly agents: AgentImageSource;
-  /** Default: each read of a cluster lists the EtcdOperations of its namespace. */
-  readonly operations?: OpenOperations;
-  /** Default: each read of a cluster reads its nodes. */
-  readonly nodes?: NodeCache;
-  /** Asks for a creation slot for a new cluster (`namespace/name`). False: it has to wait. Default: no cluster waits. */
-  readonly tryAcquireSlot?: (key: string) => boolean;
-  /** Milliseconds since the epoch. */
-  readonly now: () => number;
-  /** Returns this many random bytes, for names and tokens. Default: from the system. */
-  readonly random?: (bytes: number) => Uint8Array;
-}
-
-/** What an observation gets from earlier reconciles and from the watches. */
-export interface ObservationContext {
-  /** The last reads of Kubernetes, if nothing has changed since. Otherwise the operator reads everything again. */
-  readonly reads?: KubeReads;
-  /** The lists must have every write that was answered before, also those of others. */
-  readonly consistent?: true;
-  readonly earlier?: EarlierObservation;
-  readonly refused?: NonNullable<Observed['refused']>;
-  /** The last observation. */
-  readonly last?: Observed;
-  /** A watch has seen a schedule of the cluster. */
-  readonly scheduled?: boolean;
-  /** A watch has seen an EtcdUser that names the cluster. */
-  readonly hasEtcdUsers?: boolean;
-  /** Fires when a member begins to terminate. Without a quorum, the calls of this observation would wait for 3 s. */
-  readonly outdated: AbortSignal;
-}
 
 /** The result of observing a cluster, with the raw reads that it was made from. */
 export interface Observation {

@@ -6,7 +6,7 @@ import { secretValue } from '../observed/auth/auth.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { LabelledObjects } from './kube.ts';
 import { secretCacheTtlMs } from './auth/login.ts';
-import type { ObservationContext, Sources } from './observe.ts';
+import type { ObservationContext, Sources } from './sources.ts';
 
 /** Reads whether the Secret with the CA of the tracing collector has a certificate. Cached for `secretCacheTtlMs`. */
 export async function observeCollectorCA(

@@ -24,7 +24,7 @@ import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { podFacts, type PodFacts } from '../observed/pod.ts';
 import type { LogsToRead, RelatedToRead } from './by-name.ts';
-import type { EtcdReads } from './etcd.ts';
+import type { EtcdReads } from './etcd-reads.ts';
 import {
   findMemberClaim,
   hasClusterUID,

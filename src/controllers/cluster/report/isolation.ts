@@ -9,7 +9,7 @@ import { voterVersions } from '../assess/members.ts';
 import { currentTLS } from '../assess/tls.ts';
 import { wantedTLS } from '../desired/tls.ts';
 import type { Observed } from '../observed/observed.ts';
-import type { Warning } from './warnings.ts';
+import type { Warning } from './warning.ts';
 
 /** A known vulnerability of etcd, with the reason and texts of its warning. */
 interface Exposure {

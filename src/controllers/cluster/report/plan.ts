@@ -9,7 +9,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { stalled, type Held } from '../gates/rule.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
-import type { Warning } from './warnings.ts';
+import type { Warning } from './warning.ts';
 
 /** The part of an observation that the status of a plan needs. */
 export type ReportContext = Pick<Observed, 'cluster' | 'now'>;

@@ -1,5 +1,4 @@
 // Risks that last, and stop nothing. They follow the waits in `status.plan.also`, and the cluster stays Ready. Pure.
-import type { Reason } from '../../../crd/reasons.ts';
 import { supportsRevisionJump } from '../../../etcd/restore.ts';
 import { supportsTracing } from '../../../etcd/tracing.ts';
 import { minors } from '../../../etcd/versions.ts';
@@ -11,13 +10,7 @@ import { formerTenantsWarning } from '../gates/auth/tenants.ts';
 import type { Observed } from '../observed/observed.ts';
 import { isolationWarnings } from './isolation.ts';
 import { unmovedServiceWarnings, lateSourceWritesWarning } from './standby/switch.ts';
-
-/** A lasting risk that blocks nothing, with what the user can do. */
-export interface Warning {
-  readonly reason: Reason;
-  readonly message: string;
-  readonly action: string;
-}
+import type { Warning } from './warning.ts';
 
 /** The checks that produce warnings, in the order in which the status lists them. */
 const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | undefined)[] = [

@@ -2,9 +2,9 @@
 import { encryptedSuffix, clusterPrefix, snapshotObjectNames } from '../../../agent/protocol/names.ts';
 import type { SnapshotTask } from '../../../agent/protocol/task.ts';
 import { matchesSnapshotSettings } from '../../../agent/protocol/snapshot-match.ts';
+import { isStandbyBeforeTakeover } from '../../../crd/helpers/standby-takeover.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
-import { isStandbyBeforeTakeover } from '../../../crd/schema/phases.ts';
 import { reasons } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
 import { durationMs } from '../../../values/duration.ts';

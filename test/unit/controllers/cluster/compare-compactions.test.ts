@@ -4,8 +4,8 @@ import { compareCompaction } from '../../../../src/controllers/cluster/observe/c
 import type { CompactionHashCheck } from '../../../../src/controllers/cluster/observed/answer.ts';
 import type { DataHash, Endpoint } from '../../../../src/etcd/etcd.ts';
 import { FakeEtcd } from '../../../support/fakes/etcd.ts';
-import { FakeDisk } from '../../../support/fakes/raft.ts';
 import { down, member, members, nameOf, now, observed, voter } from '../../../support/builders/observed.ts';
+import { FakeDisk } from '../../../support/fakes/raft-log.ts';
 
 const shorts = ['a', 'b', 'c'];
 const asked = shorts.map((short) => ({ name: nameOf(short), host: short, serverName: short }));

@@ -6,7 +6,6 @@ import type { Observed } from '../../../../src/controllers/cluster/observed/obse
 import { EtcdError } from '../../../../src/errors.ts';
 import type { DataHash, Endpoint } from '../../../../src/etcd/etcd.ts';
 import { FakeEtcd } from '../../../support/fakes/etcd.ts';
-import { FakeDisk } from '../../../support/fakes/raft.ts';
 import {
   withComparedHashes,
   member,
@@ -19,6 +18,7 @@ import {
   unreachable,
   voter,
 } from '../../../support/builders/observed.ts';
+import { FakeDisk } from '../../../support/fakes/raft-log.ts';
 
 const shorts = ['a', 'b', 'c'];
 const asked = shorts.map((short) => ({ name: nameOf(short), host: short, serverName: short }));

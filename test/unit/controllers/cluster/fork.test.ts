@@ -13,7 +13,8 @@ import {
   type KubeObject,
 } from '../../../../src/kube/objects.ts';
 import { FakeEtcd } from '../../../support/fakes/etcd.ts';
-import { createDiskCopier, FakeDisk } from '../../../support/fakes/raft.ts';
+import { FakeDisk } from '../../../support/fakes/raft-log.ts';
+import { createDiskCopier } from '../../../support/fakes/raft.ts';
 import { createCluster, editSpec } from '../../../support/loop/lifecycle.ts';
 import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 

@@ -15,6 +15,7 @@ import {
   type NetworkPolicy,
   type Pod,
 } from '../../../../src/kube/objects.ts';
+import { isFeederPod } from '../../../support/fakes/feeder-pod.ts';
 import {
   addUser,
   delegatingAuth,
@@ -26,7 +27,6 @@ import {
 import { podFor } from '../../../support/builders/agent-pods.ts';
 import { tlsSpec } from '../../../support/loop/certificates.ts';
 import { createStandby } from '../../../support/loop/standbys.ts';
-import { isFeederPod } from '../../../support/fakes/feeder.ts';
 import { foundSnapshot } from '../../../support/builders/from-snapshot.ts';
 import { listAll, editSpec } from '../../../support/loop/lifecycle.ts';
 import { untilSettled } from '../../../support/loop/loop-end.ts';

@@ -2,8 +2,8 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { pino } from 'pino';
 import { createNamespaceBudgets } from '../../../../src/controllers/runtime/budgets.ts';
-import type { ControllerOptions } from '../../../../src/controllers/runtime/loop.ts';
 import { startOperationController } from '../../../../src/controllers/operation/controller.ts';
+import type { ControllerOptions } from '../../../../src/controllers/runtime/options.ts';
 import { etcdOperations } from '../../../../src/crd/kinds.ts';
 import type { EventContent } from '../../../../src/kube/events.ts';
 import { createMetrics } from '../../../../src/process/metrics.ts';

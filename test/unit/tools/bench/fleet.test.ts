@@ -6,7 +6,7 @@ import { addressOf, numberedNames, sampleOf } from '../../../../tools/bench/flee
 import { FleetMembers } from '../../../../tools/bench/fleet/members.ts';
 import { assertAllOwned, parseRequestCounts, ownedNamespaces } from '../../../../tools/bench/fleet/replicas.ts';
 import { cpuSecondsByProgram, growthOf, formatCounts } from '../../../../tools/bench/fleet/usage.ts';
-import { FakeDisk } from '../../../support/fakes/raft.ts';
+import { FakeDisk } from '../../../support/fakes/raft-log.ts';
 
 const etcd = createEtcd();
 afterAll(() => etcd.close());

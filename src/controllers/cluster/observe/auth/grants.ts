@@ -32,7 +32,7 @@ import {
   type GrantFacts,
   type ListedUsers,
 } from '../../observed/auth/grants.ts';
-import type { ObservationContext, Sources } from '../observe.ts';
+import type { ObservationContext, Sources } from '../sources.ts';
 
 /** Reads the EtcdUsers, their accounts in etcd, and the notes about them. Undefined for a cluster that has nothing to do with EtcdUsers. */
 export async function observeGrants(

@@ -8,7 +8,7 @@ import { findAuthNotes } from '../../observed/auth/auth.ts';
 import { operatorSecretFacts } from '../../observed/auth/login.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { LabelledObjects } from '../kube.ts';
-import type { ObservationContext, Sources } from '../observe.ts';
+import type { ObservationContext, Sources } from '../sources.ts';
 
 /** How long the read of a Secret is cached. The operator does not watch Secrets. */
 export const secretCacheTtlMs = 30_000;

@@ -13,7 +13,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { feederPodFacts, standbyPhase, type FeederPod, type StandbyFacts } from '../../observed/standby/standby.ts';
 import { isForeign, hasClusterUID, isOwned } from '../join.ts';
 import type { LabelledObjects } from '../kube.ts';
-import type { ObservationContext, Sources } from '../observe.ts';
+import type { ObservationContext, Sources } from '../sources.ts';
 
 /** Undefined for a cluster without `standby`. After its removal, the status has the field until the feeder is deleted. */
 export function observedStandbyPhase(

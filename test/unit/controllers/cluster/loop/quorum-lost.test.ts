@@ -5,7 +5,7 @@ import type { EtcdClusterStatus } from '../../../../../src/crd/schema/etcdcluste
 import type { EtcdOperationSpec } from '../../../../../src/crd/schema/etcdoperation.ts';
 import { annotations, labels } from '../../../../../src/crd/labels.ts';
 import { claimKind, podKind, storageClassKind } from '../../../../../src/kube/objects.ts';
-import type { LogEntry } from '../../../../support/fakes/raft.ts';
+import type { LogEntry } from '../../../../support/fakes/raft-log.ts';
 import { agentExitStatus } from '../../../../support/fakes/restore.ts';
 import { captureInterruptions } from '../../../../support/loop/interruptions.ts';
 import { editSpec, createSettled } from '../../../../support/loop/lifecycle.ts';

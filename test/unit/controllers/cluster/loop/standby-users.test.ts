@@ -2,9 +2,10 @@
 import { expect, test } from '@jest/globals';
 import { rootEntries } from '../../../../../src/controllers/cluster/assess/auth/auth.ts';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
+import type { AuthChange } from '../../../../support/fakes/raft-log.ts';
 import { tlsSpec } from '../../../../support/loop/certificates.ts';
 import { namesIn, promoteStandby, standbySpec, statusIn } from '../../../../support/loop/standbys.ts';
-import { authOf, passwordsOf, type AuthChange } from '../../../../support/fakes/auth.ts';
+import { authOf, passwordsOf } from '../../../../support/fakes/auth.ts';
 import { untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { at } from '../../../../support/loop/loop.ts';
 import { clientTLS, PasswordOnlyCluster } from '../../../../support/loop/password-only.ts';

@@ -3,6 +3,7 @@ import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
 import { annotations, inQuorumGate } from '../../../../../src/crd/labels.ts';
 import { claimKind, podKind, secretKind, serviceKind } from '../../../../../src/kube/objects.ts';
+import { isFeederPod } from '../../../../support/fakes/feeder-pod.ts';
 import {
   allIn,
   createStandby,
@@ -15,7 +16,6 @@ import {
   statusIn,
   untilReason,
 } from '../../../../support/loop/standbys.ts';
-import { isFeederPod } from '../../../../support/fakes/feeder.ts';
 import { captureInterruptions } from '../../../../support/loop/interruptions.ts';
 import { editSpec, deleteCluster } from '../../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';

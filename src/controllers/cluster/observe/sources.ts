@@ -1,0 +1,48 @@
+// The inputs of an observation: its clients, and what earlier reconciles have left.
+import type { FeederClient } from '../../../agent/protocol/feeder-client.ts';
+import type { Etcd } from '../../../etcd/etcd.ts';
+import type { Kube } from '../../../kube/kube.ts';
+import type { OperatorSettings } from '../../../process/settings.ts';
+import type { AgentImageSource } from '../../agent-pod/program.ts';
+import type { UserScopes } from '../../shared/cluster-users.ts';
+import type { OpenOperations } from '../../shared/open-operations.ts';
+import type { EarlierObservation, Observed } from '../observed/observed.ts';
+import type { KubeReads } from './kube.ts';
+import type { NodeCache } from './node-cache.ts';
+
+/** The clients and settings that an observation reads from. */
+export interface Sources extends UserScopes {
+  readonly kube: Kube;
+  readonly etcd: Etcd;
+  readonly feeders: FeederClient;
+  readonly settings: OperatorSettings;
+  readonly agents: AgentImageSource;
+  /** Default: each read of a cluster lists the EtcdOperations of its namespace. */
+  readonly operations?: OpenOperations;
+  /** Default: each read of a cluster reads its nodes. */
+  readonly nodes?: NodeCache;
+  /** Asks for a creation slot for a new cluster (`namespace/name`). False: it has to wait. Default: no cluster waits. */
+  readonly tryAcquireSlot?: (key: string) => boolean;
+  /** Milliseconds since the epoch. */
+  readonly now: () => number;
+  /** Returns this many random bytes, for names and tokens. Default: from the system. */
+  readonly random?: (bytes: number) => Uint8Array;
+}
+
+/** What an observation gets from earlier reconciles and from the watches. */
+export interface ObservationContext {
+  /** The last reads of Kubernetes, if nothing has changed since. Otherwise the operator reads everything again. */
+  readonly reads?: KubeReads;
+  /** The lists must have every write that was answered before, also those of others. */
+  readonly consistent?: true;
+  readonly earlier?: EarlierObservation;
+  readonly refused?: NonNullable<Observed['refused']>;
+  /** The last observation. */
+  readonly last?: Observed;
+  /** A watch has seen a schedule of the cluster. */
+  readonly scheduled?: boolean;
+  /** A watch has seen an EtcdUser that names the cluster. */
+  readonly hasEtcdUsers?: boolean;
+  /** Fires when a member begins to terminate. Without a quorum, the calls of this observation would wait for 3 s. */
+  readonly outdated: AbortSignal;
+}

@@ -1,0 +1,28 @@
+// The clients and settings that every controller gets.
+import type { Backpressure } from '../../kube/backpressure.ts';
+import type { EventRecorder } from '../../kube/events.ts';
+import type { Kube } from '../../kube/kube.ts';
+import type { Shards } from '../../kube/sharding/owned-shards.ts';
+import type { Logger } from '../../process/log.ts';
+import type { OperatorMetrics } from '../../process/metrics.ts';
+import type { NamespaceBudgets } from './budgets.ts';
+
+/** What every controller works with. */
+export interface ControllerOptions {
+  /** For reads and watches. With a `pressure`, fewer reconciles run while the API server is slow. */
+  readonly kube: Kube & { readonly pressure?: Backpressure };
+  /** For writes: refuses a write that could still run when the lease passes to another replica. */
+  readonly writer: Kube;
+  /** The namespaces to watch. Empty: all. */
+  readonly namespaces: readonly string[];
+  /** The shards of these namespaces that this replica works in. Default: all. */
+  readonly shares?: Shards;
+  /** Whether this operator works in the namespace, and not another one. */
+  readonly worksIn: (namespace: string) => Promise<boolean>;
+  /** Throws when a Lease is about to pass to another replica or operator. */
+  readonly mayWrite: (namespace: string) => void;
+  readonly budgets: NamespaceBudgets;
+  readonly events: EventRecorder;
+  readonly log: Logger;
+  readonly metrics: OperatorMetrics;
+}
