@@ -103,6 +103,9 @@ export const isTerminatingNamespaceError = (error: unknown): boolean =>
 /** HTTP 401: the API server could not authenticate the caller, so the answer says nothing about permissions. */
 export const isUnauthenticated = ({ message }: KubeError): boolean => message.endsWith(': Unauthorized');
 
+/** The message of anything that was thrown. */
+export const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
 /** Thrown for a state that should be impossible. */
 export class Bug extends Error {
   override readonly name = 'Bug';

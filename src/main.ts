@@ -15,7 +15,7 @@ import { startSnapshotController } from './controllers/snapshot/controller.ts';
 import { startScheduleController } from './controllers/schedule/controller.ts';
 import { trimObject } from './controllers/runtime/trim.ts';
 import { startUserController } from './controllers/user/controller.ts';
-import { KubeError } from './errors.ts';
+import { KubeError, errorMessage } from './errors.ts';
 import { createEtcd } from './etcd/client.ts';
 import type { Etcd } from './etcd/etcd.ts';
 import { debugPages } from './debug-pages.ts';
@@ -35,6 +35,7 @@ import { healthCheckPage, serve, type HTTPRoutes } from './process/http.ts';
 import { InstalledCRDs } from './process/installed-crds.ts';
 import { createLog, createLogDeduplicator, errorLogFields, type Logger } from './process/log.ts';
 import { createMetrics, type OperatorMetrics } from './process/metrics.ts';
+import { joinKey } from './values/object-key.ts';
 
 interface ProcessContext {
   readonly config: Config;
@@ -81,7 +82,7 @@ async function main(): Promise<void> {
   const current = (): RunningOperator | undefined => running;
   const clusters = (): ClusterController | undefined => running?.clusters;
   await serve(config.healthAddress, healthPages(current, crds));
-  await serve(config.debugAddress, debugPages(clusters, `${config.leaseNamespace}/${config.leaseName}`));
+  await serve(config.debugAddress, debugPages(clusters, joinKey(config.leaseNamespace, config.leaseName)));
   await serve(config.metricsAddress, metricsPages(metrics));
   log.info(
     { identity: config.identity, namespaces: config.watchNamespaces, settings: config.settings, limits },
@@ -101,7 +102,7 @@ async function main(): Promise<void> {
 
 function throwKubeconfigError(error: unknown): never {
   // The other lines of a YAML error quote the file, which has credentials.
-  const [why = ''] = (error instanceof Error ? error.message : String(error)).split('\n');
+  const [why = ''] = errorMessage(error).split('\n');
   throw new ConfigError(`${why}. Set KUBECONFIG or --kubeconfig to the kubeconfig of your cluster.`, { cause: error });
 }
 
@@ -194,7 +195,7 @@ function startControllers(
     clock: monotonicClock,
     namespaces: config.watchNamespaces,
     shares,
-    installation: `${config.leaseNamespace}/${config.leaseName}`,
+    installation: joinKey(config.leaseNamespace, config.leaseName),
     onOther: (why) => log.warn({ why }, 'another operator'),
   });
   const mayWriteUntil = (namespace: string): number =>

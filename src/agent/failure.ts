@@ -1,5 +1,5 @@
 // Converts the errors that end the agent into its answer to the operator.
-import { EtcdError, StoreError, type StoreCode } from '../errors.ts';
+import { EtcdError, StoreError, type StoreCode, errorMessage } from '../errors.ts';
 import type { AgentAnswer, FailureReason } from './protocol/task.ts';
 
 /** An error that ends the task, with the reason that the operator reports in the status. */
@@ -25,8 +25,7 @@ export function catchStoreRefusal(error: unknown): StoreError {
 }
 
 /** The message of an error without its final full stop, for use inside a sentence. */
-export const errorClause = (error: unknown): string =>
-  (error instanceof Error ? error.message : String(error)).replace(/[\s.]+$/, '');
+export const errorClause = (error: unknown): string => errorMessage(error).replace(/[\s.]+$/, '');
 
 /** Keeps the answer below the 4,096 bytes that the kubelet keeps of a termination message. */
 const maxMessageLength = 1_000;

@@ -1,13 +1,13 @@
 // Converts errors of gRPC and etcd to our codes. The texts of etcd are the same in all versions. Its gRPC codes are not:
 // "not enough started members" has the code UNKNOWN.
 import { status, type ServiceError } from '@grpc/grpc-js';
-import { EtcdError, type EtcdCode } from '../errors.ts';
+import { EtcdError, type EtcdCode, errorMessage } from '../errors.ts';
 
 /** Converts whatever a call threw. `what` names the call and the address. */
 export function toEtcdError(what: string, error: unknown): EtcdError {
   if (error instanceof EtcdError) return error;
   if (!isServiceError(error)) {
-    const words = error instanceof Error ? error.message : String(error);
+    const words = errorMessage(error);
     return new EtcdError(connectionFailureCode(words) ?? 'Unavailable', `${what}: ${words}`, { cause: error });
   }
   const words = stabilizeMessage(unwrapGrpcDetails(error.details));

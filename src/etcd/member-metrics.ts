@@ -3,6 +3,7 @@
 import { Agent, get, type IncomingMessage, type RequestOptions } from 'node:http';
 import { Agent as SecureAgent, get as getSecurely } from 'node:https';
 import { EtcdError } from '../errors.ts';
+import { metricSamples, metricValue } from '../values/prometheus.ts';
 import { readBoundedText } from './bounded-text.ts';
 import { withoutUndefined } from '../values/without-undefined.ts';
 import { clientPort, metricsPort } from './arguments.ts';
@@ -38,7 +39,7 @@ export async function fetchUnresponsiveCause(
 ): Promise<UnresponsiveCause | undefined> {
   const page = await fetchPage({ at, port: at.metricsPort ?? metricsPort, path: '/metrics' }, milliseconds);
   if (isDefragmenting(page)) return 'Defragmenting';
-  return /^etcd_server_has_leader 0$/m.test(page) ? 'NoLeader' : undefined;
+  return metricValue(page, 'etcd_server_has_leader') === 0 ? 'NoLeader' : undefined;
 }
 
 /**
@@ -46,24 +47,27 @@ export async function fetchUnresponsiveCause(
  * the client has given up.
  */
 function isDefragmenting(metrics: string): boolean {
-  const inflight = /^etcd_disk_defrag_inflight (\S+)$/m.exec(metrics)?.[1];
-  if (inflight !== undefined) return inflight === '1';
+  const inflight = metricValue(metrics, 'etcd_disk_defrag_inflight');
+  if (inflight !== undefined) return inflight === 1;
   const calls = (state: string): number =>
-    [...metrics.matchAll(new RegExp(`^grpc_server_${state}_total\\{.*grpc_method="Defragment".*\\} (\\S+)$`, 'gm'))]
-      .map(([, count]) => Number(count))
-      .reduce((sum, count) => sum + count, 0);
+    metricSamples(metrics, `grpc_server_${state}_total`)
+      .filter(({ labels }) => labels['grpc_method'] === 'Defragment')
+      .reduce((sum, { value }) => sum + value, 0);
   return calls('started') > calls('handled');
 }
 
 export const fetchJoinProgress = async (at: Endpoint, milliseconds: number): Promise<JoinProgress> =>
   parseJoinProgress(await fetchPage({ at, port: at.metricsPort ?? metricsPort, path: '/metrics' }, milliseconds));
 
+const hasPositiveSample = (metrics: string, name: string): boolean =>
+  metricSamples(metrics, name).some(({ value }) => value > 0);
+
 export const parseJoinProgress = (metrics: string): JoinProgress => ({
-  applied: Number(/^etcd_server_proposals_applied_total (\S+)$/m.exec(metrics)?.[1] ?? 0),
-  isWaiting: /^etcd_server_proposals_pending [1-9]/m.test(metrics),
-  isCopying: /^etcd_(network_snapshot_receive_inflights|server_snapshot_apply_in_progress)_total(\{.*\})? [1-9]/m.test(
-    metrics,
-  ),
+  applied: metricValue(metrics, 'etcd_server_proposals_applied_total') ?? 0,
+  isWaiting: hasPositiveSample(metrics, 'etcd_server_proposals_pending'),
+  isCopying:
+    hasPositiveSample(metrics, 'etcd_network_snapshot_receive_inflights_total') ||
+    hasPositiveSample(metrics, 'etcd_server_snapshot_apply_in_progress_total'),
 });
 
 /** X.Y of `{"etcdserver":"3.6.16","etcdcluster":"3.6.0","storage":"3.6.0"}`. A new cluster first answers `not_decided`. */
@@ -85,35 +89,30 @@ interface ParsedMemberMetrics extends MemberMetrics {
  * `etcd_server_proposals_committed_total <index>`.
  */
 export function parseMemberMetrics(metrics: string): ParsedMemberMetrics {
-  const lines = metrics.matchAll(/^etcd_network_active_peers\{Local="([0-9a-f]+)",Remote="([0-9a-f]+)"\} (\S+)$/gm);
-  const found = [...lines].map(([, local, remote, value]) => ({
-    local: parseHexID(local),
-    remote: parseHexID(remote),
-    value,
-  }));
-  const active = found.filter(({ value }) => Number(value) > 0).map(({ remote }) => remote);
+  const found = metricSamples(metrics, 'etcd_network_active_peers').flatMap(
+    ({ labels: { Local: local, Remote: remote }, value }) =>
+      isHexID(local) && isHexID(remote) ? [{ local: parseHexID(local), remote: parseHexID(remote), value }] : [],
+  );
+  const active = found.filter(({ value }) => value > 0).map(({ remote }) => remote);
   const [first] = found;
-  const numberOf = (name: string): number | undefined => {
-    const value = new RegExp(`^${name} (\\S+)$`, 'm').exec(metrics)?.[1];
-    return value === undefined ? undefined : Number(value);
-  };
   return {
     active,
     probes: parseProbeCounts(metrics),
     ...withoutUndefined({
-      raftSnapshots: numberOf('etcd_debugging_snap_save_total_duration_seconds_count'),
-      revision: numberOf('etcd_debugging_mvcc_current_revision'),
-      compactRevision: numberOf('etcd_debugging_mvcc_compact_revision'),
-      peakMemory: numberOf('go_memstats_sys_bytes'),
+      raftSnapshots: metricValue(metrics, 'etcd_debugging_snap_save_total_duration_seconds_count'),
+      revision: metricValue(metrics, 'etcd_debugging_mvcc_current_revision'),
+      compactRevision: metricValue(metrics, 'etcd_debugging_mvcc_compact_revision'),
+      peakMemory: metricValue(metrics, 'go_memstats_sys_bytes'),
     }),
-    ...(/^etcd_server_proposals_committed_total 0$/m.test(metrics) ? { hasEmptyLog: true } : {}),
+    ...(metricValue(metrics, 'etcd_server_proposals_committed_total') === 0 ? { hasEmptyLog: true } : {}),
     ...(first === undefined ? {} : { local: first.local }),
   };
 }
 
 function parseProbeCounts(metrics: string): MemberMetrics['probes'] {
-  const lines = metrics.matchAll(/^etcd_network_peer_round_trip_time_seconds_count\{To="([0-9a-f]+)"\} (\S+)$/gm);
-  return [...lines].map(([, peer, count]) => ({ peer: parseHexID(peer), count: Number(count) }));
+  return metricSamples(metrics, 'etcd_network_peer_round_trip_time_seconds_count').flatMap(
+    ({ labels: { To: peer }, value }) => (isHexID(peer) ? [{ peer: parseHexID(peer), count: value }] : []),
+  );
 }
 
 interface PageRequest {
@@ -168,4 +167,5 @@ function httpGet(options: RequestOptions, servername: string, identity?: ClientI
 
 const tlsOptions = (identity: ClientIdentity) => ({ secureContext: secureContextOf(identity) });
 
+const isHexID = (text = ''): boolean => /^[0-9a-f]+$/.test(text);
 const parseHexID = (hex = '0') => BigInt(`0x${hex}`);

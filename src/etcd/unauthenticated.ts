@@ -1,6 +1,7 @@
 // What a member says to a client without a user, after somebody has turned authentication on: its health, its metrics, and at the port for
 // peers the membership list.
 import { EtcdError } from '../errors.ts';
+import { metricLabel, metricValue } from '../values/prometheus.ts';
 import { metricsPort, peerPort } from './arguments.ts';
 import type { Endpoint, MemberListEntry, UnauthenticatedStatus, EtcdStatus } from './etcd.ts';
 import { toEtcdError } from './grpc-errors.ts';
@@ -30,18 +31,17 @@ export async function statusWithoutLeader(at: Endpoint, error: unknown, millisec
   if (tls === undefined || clusterID === undefined || (code !== 'NoLeader' && code !== 'UserRequired')) throw error;
   const metrics = await fetchPage({ at, port, path: '/metrics' }, milliseconds).catch(() => '');
   const status = parseStatusFromMetrics(metrics, clusterID);
-  if (!/^etcd_server_has_leader 0$/m.test(metrics) || status.header.memberID !== memberID) throw error;
+  if (metricValue(metrics, 'etcd_server_has_leader') !== 0 || status.header.memberID !== memberID) throw error;
   return status;
 }
 
 /** Builds a status from the metrics page. It lists no alarms: with an alarm, the member is not healthy. */
 export function parseStatusFromMetrics(metrics: string, clusterID: bigint): EtcdStatus {
-  const number = (name: string) =>
-    BigInt(Math.round(Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(metrics)?.[1] ?? 0)));
-  const memberID = BigInt(`0x${/^etcd_server_id\{server_id="([0-9a-f]+)"\} 1$/m.exec(metrics)?.[1] ?? '0'}`);
+  const number = (name: string) => BigInt(Math.round(metricValue(metrics, name) ?? 0));
+  const memberID = BigInt(`0x${metricLabel(metrics, 'etcd_server_id', 'server_id') ?? '0'}`);
   return {
     header: { clusterID, memberID, revision: 0n, raftTerm: 0n },
-    version: /^etcd_server_version\{server_version="([^"]+)"\} 1$/m.exec(metrics)?.[1] ?? '',
+    version: metricLabel(metrics, 'etcd_server_version', 'server_version') ?? '',
     // A follower does not say who leads.
     leader: number('etcd_server_is_leader') === 1n ? memberID : 0n,
     isLearner: number('etcd_server_is_learner') === 1n,

@@ -1,6 +1,7 @@
 // A dump: one observation of one cluster, for a bug report or a test. A debug page writes it, and `explain` reads it. Pure.
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { withDefaults } from '../crd/defaults.ts';
+import { errorMessage } from '../errors.ts';
 import { printable } from '../values/printable.ts';
 import { isRecord } from '../values/same.ts';
 import { rfc3339 } from '../values/time.ts';
@@ -59,7 +60,7 @@ function parseDumpJSON(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = errorMessage(error);
     throw new DumpError(`is not JSON (${why}). ${saveDumpAdvice}`, { cause: error });
   }
 }

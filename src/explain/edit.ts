@@ -7,7 +7,7 @@ import { withDefaults } from '../crd/defaults.ts';
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import { printableParagraphs } from '../values/printable.ts';
 import { isRecord, deepEqual } from '../values/same.ts';
-import { formatList } from '../values/sentence.ts';
+import { formatList, truncateAt } from '../values/sentence.ts';
 import { forecastStandbyEdit } from './standby.ts';
 import type { Dump } from './dump.ts';
 import { explainPlan } from './explain.ts';
@@ -59,7 +59,7 @@ function changedFields(before: unknown, after: unknown, path = 'spec'): readonly
 function formatValue(value: unknown): string {
   if (value === undefined) return '(none)';
   const text = typeof value === 'string' ? value : JSON.stringify(value);
-  return text.length > maxValueLength ? `${text.slice(0, maxValueLength)}…` : text;
+  return text.length > maxValueLength ? truncateAt(text, maxValueLength) : text;
 }
 
 const maxValueLength = 40;

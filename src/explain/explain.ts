@@ -8,6 +8,7 @@ import { clusterStatusOf } from '../controllers/cluster/report/status.ts';
 import { warningsOf } from '../controllers/cluster/report/warnings.ts';
 import { describeStep, stepTargetOf, type Step } from '../controllers/cluster/steps/step.ts';
 import type { Condition, EtcdClusterStatus } from '../crd/schema/etcdcluster.ts';
+import { errorMessage } from '../errors.ts';
 import { printableParagraphs } from '../values/printable.ts';
 import { formatMinutesSeconds, indented, formatTable } from '../values/table.ts';
 import { rfc3339 } from '../values/time.ts';
@@ -37,7 +38,7 @@ function renderSection(heading: string, made: () => readonly string[]): readonly
     const lines = made();
     return lines.length === 0 ? [] : [heading, ...indented(lines)];
   } catch (error) {
-    return [heading, `  FAULT: ${error instanceof Error ? error.message : String(error)}`];
+    return [heading, `  FAULT: ${errorMessage(error)}`];
   }
 }
 

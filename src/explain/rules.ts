@@ -11,6 +11,7 @@ import {
   type StagedRule,
 } from '../controllers/cluster/plan.ts';
 import { internalErrorPlan } from '../controllers/cluster/report/plan.ts';
+import { errorMessage } from '../errors.ts';
 import { formatList } from '../values/sentence.ts';
 
 /** Undefined: the rule has nothing to do. `fault`: the rule threw. */
@@ -52,7 +53,7 @@ function evaluateRule(rule: Rule, o: Observed): RuleAnswer {
   try {
     return rule.decide(o);
   } catch (error) {
-    return { kind: 'fault', message: error instanceof Error ? error.message : String(error) };
+    return { kind: 'fault', message: errorMessage(error) };
   }
 }
 

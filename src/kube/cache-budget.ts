@@ -1,6 +1,6 @@
 // Bounds the bytes that caches keep for one namespace. A value that does not fit is not cached, so the namespace only costs more requests.
+import { namespaceOfKey } from '../values/object-key.ts';
 import { estimateHeapBytes } from '../values/size-of.ts';
-import { namespaceOfKey } from './sharding/shard-table.ts';
 
 /** A cache whose keys begin with `namespace/`. */
 export interface Cache<V> {

@@ -1,5 +1,5 @@
 // Converts refusals of the API server and broken connections to KubeErrors, with the request and the text of the server.
-import { KubeError, type KubeCode } from '../errors.ts';
+import { KubeError, type KubeCode, errorMessage } from '../errors.ts';
 import { tryParseJSON } from '../values/json.ts';
 
 /** The part that we read of a Status object. Every refusal has one. */
@@ -41,7 +41,7 @@ export function kubeErrorFromTransport(what: string, where: string, error: unkno
 /** The message of an error. After tries at several addresses, only the inner errors have one. */
 function errorText(error: unknown): string {
   if (error instanceof AggregateError && error.message === '') return error.errors.map(errorText).join('; ');
-  return error instanceof Error ? error.message : String(error);
+  return errorMessage(error);
 }
 
 /** The causes that are about a disruption budget. Only these name the budget and its counts. */

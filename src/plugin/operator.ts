@@ -3,6 +3,7 @@ import { isObjectName } from '../crd/schema/patterns.ts';
 import { leaseKind, type Lease } from '../kube/objects.ts';
 import { namespaceLeaseName } from '../kube/sharding/namespace-leases.ts';
 import { replicaOwning } from '../kube/sharding/shard-table.ts';
+import { namespaceOfKey, splitKey, joinKey } from '../values/object-key.ts';
 import { quoteIfUnusual } from '../values/sentence.ts';
 import { CliError, KubectlError, nameArgument, type Kubectl } from './kubectl.ts';
 import { formatAge } from './text.ts';
@@ -13,7 +14,7 @@ export async function fetchDebugPage(
   page: '/explain' | '/observed',
   cluster: string,
 ): Promise<string> {
-  const { namespace, pod } = await findOwningReplica(kubectl, cluster.split('/')[0] ?? '');
+  const { namespace, pod } = await findOwningReplica(kubectl, namespaceOfKey(cluster));
   for await (const line of kubectl.lines(['port-forward', `--namespace=${namespace}`, `pod/${pod}`, `:${debugPort}`])) {
     const [address] = /127\.0\.0\.1:\d+/.exec(line) ?? [];
     if (address === undefined) continue;
@@ -30,10 +31,10 @@ const debugPort = '8082';
 
 /** The replica that works in the namespace. */
 export async function findOwningReplica(kubectl: Kubectl, namespace: string) {
-  const installation = await readLease(kubectl, `${namespace}/${namespaceLeaseName}`);
+  const installation = await readLease(kubectl, joinKey(namespace, namespaceLeaseName));
   const holder = holderOf(installation);
   if (!isLeaseKey(holder)) throw invalidHolderError(installation, holder);
-  const [home = ''] = holder.split('/');
+  const home = namespaceOfKey(holder);
   const lease = await readLease(kubectl, holder);
   const pod = (replicaOwning(lease, namespace) || holderOf(lease)).replace(/-[0-9a-f]{8}$/, '');
   if (!isObjectName(pod)) throw invalidHolderError(lease, pod);
@@ -54,7 +55,7 @@ const invalidHolderError = ({ metadata }: Lease, holder: string): CliError =>
 
 /** `key`: `namespace/name`. */
 async function readLease(kubectl: Kubectl, key: string, quiet?: true): Promise<Lease> {
-  const [namespace = '', name = ''] = key.split('/');
+  const { namespace, name } = splitKey(key);
   const get = [
     'get',
     leaseKind.plural,

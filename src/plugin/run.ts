@@ -1,5 +1,6 @@
 // Reads the command line, and runs the command.
 import { parseArgs, type ParseArgsOptionDescriptor } from 'node:util';
+import { errorMessage } from '../errors.ts';
 import { clusterResource, userResource, type Command, type CommandOption } from './command.ts';
 import { commands } from './commands.ts';
 import { CliError, Kubectl } from './kubectl.ts';
@@ -49,7 +50,7 @@ function parseCommandLine(name: string, { usage, options = {} }: Command, args: 
   try {
     return parseArgs({ args: [...args], options: all, allowPositionals: true });
   } catch (error) {
-    const [why = ''] = (error instanceof Error ? error.message : String(error)).split('. ');
+    const [why = ''] = errorMessage(error).split('. ');
     const advice = usage.includes(' -- ')
       ? `Put -- before the arguments: kubectl etcdc ${name} ${usage}`
       : `Run \`kubectl etcdc ${name} --help\` to see all options.`;

@@ -1,6 +1,7 @@
 // The status of each cluster as metrics. Their names are a contract: alerts and dashboards depend on them.
 import { Gauge, type Registry } from 'prom-client';
 import type { EtcdClusterStatus, MemberStatus } from '../crd/schema/etcdcluster.ts';
+import { splitKey } from '../values/object-key.ts';
 import { wholeQuantity } from '../values/quantity.ts';
 import { deepEqual } from '../values/same.ts';
 import { parseTimeMs } from '../values/time.ts';
@@ -186,7 +187,7 @@ function perClusterGauge({ name, help, labels, of }: ClusterMetric, registers: R
   const series = new Map<string, readonly Labels[]>();
   return {
     set(key: string, status: EtcdClusterStatus | undefined): void {
-      const [namespace = '', cluster = ''] = key.split('/');
+      const { namespace, name: cluster } = splitKey(key);
       for (const before of series.get(key) ?? []) gauge.remove(before);
       const now = (status === undefined ? [] : of(status)).map(
         ([own, value]) => [{ namespace, name: cluster, ...own }, value] as const,

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../errors.ts';
 import { publicRepository } from '../etcd/versions.ts';
 import { minors, unsupportedVersionMessage, stripVersionPrefix } from '../etcd/versions.ts';
 import { formatTable } from '../values/table.ts';
@@ -149,7 +150,7 @@ function parseFlags(args: readonly string[]) {
     return parseArgs({ args: [...args], options: flagDefinitions, strict: true, allowPositionals: false }).values;
   } catch (error) {
     const known = Object.keys(flagDefinitions).map((name) => `--${name}`);
-    const why = error instanceof Error ? error.message.split('. ')[0] : String(error);
+    const [why] = errorMessage(error).split('. ');
     throw new ConfigError(`${why ?? ''}. Flags: ${known.join(' ')}`, { cause: error });
   }
 }

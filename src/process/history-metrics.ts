@@ -1,5 +1,6 @@
 // The history of each cluster as metrics. They are more exact than the status, which is written once a minute.
 import { Gauge, type Registry } from 'prom-client';
+import { splitKey } from '../values/object-key.ts';
 
 /** The values behind the history metrics of one cluster. Times are milliseconds since the epoch. */
 export interface HistoryMetricValues {
@@ -45,7 +46,7 @@ export function historyGauges(registers: Registry[]) {
   return {
     /** Sets the gauges of one cluster (`namespace/name`). Without figures: removes them. */
     set: (key: string, figures: HistoryMetricValues | undefined): void => {
-      const [namespace = '', name = ''] = key.split('/');
+      const { namespace, name } = splitKey(key);
       for (const { figure, unit, gauge } of gauges) {
         const value = figures?.[figure];
         if (value === undefined) gauge.remove({ namespace, name });

@@ -1,5 +1,6 @@
 // The small HTTP servers of the operator: health for the kubelet, metrics for Prometheus, and debug pages.
 import { createServer, type Server, type ServerResponse } from 'node:http';
+import { errorMessage } from '../errors.ts';
 import { ConfigError, type ListenAddress } from './config.ts';
 
 /** Returns what is wrong. Undefined: all is well. */
@@ -52,6 +53,6 @@ async function renderPage(page: HTTPRoutes[string] | undefined, query: URLSearch
   try {
     return await page(query);
   } catch (error) {
-    return { status: 500, type: 'text/plain', body: `${error instanceof Error ? error.message : String(error)}\n` };
+    return { status: 500, type: 'text/plain', body: `${errorMessage(error)}\n` };
   }
 }

@@ -1,5 +1,6 @@
 // The status of each EtcdUser as metrics. Their names are a contract: alerts depend on them.
 import { Gauge, type Registry } from 'prom-client';
+import { splitKey } from '../values/object-key.ts';
 import { parseTimeMs } from '../values/time.ts';
 
 export interface UserState {
@@ -36,7 +37,7 @@ export function userGauges(registers: Registry[]) {
   return {
     /** Sets the gauges of one EtcdUser (`namespace/name`). Without a state: removes them. */
     set: (key: string, state: UserState | undefined): void => {
-      const [namespace = '', name = ''] = key.split('/');
+      const { namespace, name } = splitKey(key);
       for (const { of, gauge } of gauges) {
         const value = state && of(state);
         if (value === undefined) gauge.remove({ namespace, name });

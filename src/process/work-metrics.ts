@@ -2,6 +2,7 @@
 import { Counter, Gauge, type Registry } from 'prom-client';
 import { priorities, type Priority } from '../kube/queue/priority-queues.ts';
 import type { RequestCounts } from '../kube/request-counts.ts';
+import { splitKey } from '../values/object-key.ts';
 
 interface ReconcileCost {
   seconds: number;
@@ -25,7 +26,7 @@ export function costCounters(registers: Registry[]) {
     const collect = (): void => {
       counter.reset();
       for (const [key, cost] of costs) {
-        const [namespace = '', name = ''] = key.split('/');
+        const { namespace, name } = splitKey(key);
         if (cost.seconds > 0) counter.inc({ namespace, name }, cost[field]);
       }
     };

@@ -1,5 +1,6 @@
 // Converts errors of store clients to a StoreError: a code that decides what follows, and the store's message with secrets redacted.
 import { StoreError, type StoreCode } from '../errors.ts';
+import { truncate } from '../values/sentence.ts';
 import { isProxyError, proxyPasswords } from './proxy.ts';
 
 /** A client's classification of one of its errors. */
@@ -177,8 +178,6 @@ function formatFailure(
   if (advice === undefined) return truncate(whole, maxMessageLength);
   return `${truncate(`${whole.replace(/[\s.:]+$/, '')}.`, maxMessageLength - advice.length - 1)} ${advice}`;
 }
-
-const truncate = (text: string, most: number): string => (text.length > most ? `${text.slice(0, most - 1)}…` : text);
 
 /** The message of an error. Unwraps the AggregateError without a message that Node throws after trying all addresses of a host. */
 export function clientErrorMessage(error: unknown): string {

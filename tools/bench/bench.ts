@@ -2,6 +2,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { cpus, loadavg, release, totalmem } from 'node:os';
 import { join } from 'node:path';
+import { errorMessage } from '../../src/errors.ts';
 import { checkout, versions } from '../build/catalog.mjs';
 import { chosenKubernetes } from '../build/kubernetes.mjs';
 import { exec } from '../cluster/exec.ts';
@@ -96,7 +97,7 @@ export async function measureEach<T extends string>(
       await measure(name);
       report(`${name}: measured in ${((performance.now() - startedAt) / 60_000).toFixed(1)} min`);
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
+      const why = errorMessage(error);
       report(`${name}: could not be measured: ${why}`);
       failed.push(`${name}: ${why}`);
     }

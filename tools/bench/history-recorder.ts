@@ -7,6 +7,7 @@ import { generateLoad } from '../../src/agent/check/generator.ts';
 import { PutConnection } from '../../src/agent/check/put-connection.ts';
 import { identitiesFolder } from '../../src/agent/protocol/task.ts';
 import { PutRequestSchema, PutResponseSchema } from '../../src/etcd/gen/rpc_pb.ts';
+import { metricValue } from '../../src/values/prometheus.ts';
 import type { MemberSite } from '../../test/support/environments/etcd.ts';
 import { Recording } from '../../test/support/environments/recording.ts';
 import { cpuSeconds, startAgent } from './agent.ts';
@@ -113,7 +114,7 @@ async function measureCpuPercents(clocks: readonly (() => Promise<number>)[], ms
 
 async function memberCpuSeconds({ host }: MemberSite): Promise<number> {
   const page = await (await fetch(`http://${host}:2379/metrics`)).text();
-  return Number(/^process_cpu_seconds_total (\S+)/m.exec(page)?.[1]);
+  return metricValue(page, 'process_cpu_seconds_total') ?? Number.NaN;
 }
 
 /** Waits until just before the next segment, the worst time for a loss. If that segment comes early, it waits for the one after it. */

@@ -1,5 +1,6 @@
 // Polls for a state that nothing announces, until a deadline; then says what was missing.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { errorMessage } from '../../src/errors.ts';
 
 const pollIntervalMs = 100;
 
@@ -9,7 +10,7 @@ export async function until<T>(what: string, seconds: number, probe: () => Promi
   for (;;) {
     const attempt = await probe().then(
       (value) => ({ value, why: 'not yet' }),
-      (error: unknown) => ({ value: undefined, why: error instanceof Error ? error.message : String(error) }),
+      (error: unknown) => ({ value: undefined, why: errorMessage(error) }),
     );
     if (attempt.value !== undefined) return attempt.value;
     if (Date.now() > deadline) throw new Error(`waited ${seconds} s for ${what}: ${attempt.why}`);

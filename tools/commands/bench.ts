@@ -1,4 +1,5 @@
 // The program behind `npm run bench`.
+import { errorMessage } from '../../src/errors.ts';
 import { runBenchmarks } from '../bench/bench.ts';
 import { parseBenchArguments, type BenchOptions } from '../bench/options.ts';
 
@@ -6,7 +7,7 @@ const options = parseArgsOrExit(process.argv.slice(2));
 try {
   await runBenchmarks(options, (line) => console.log(line));
 } catch (error) {
-  console.error(error instanceof Error ? error.message : String(error));
+  console.error(errorMessage(error));
   process.exitCode = 1;
 }
 
@@ -14,7 +15,7 @@ function parseArgsOrExit(args: readonly string[]): BenchOptions {
   try {
     return parseBenchArguments(args);
   } catch (error) {
-    console.error(`${error instanceof Error ? error.message : String(error)}\nSee npm run bench -- --help`);
+    console.error(`${errorMessage(error)}\nSee npm run bench -- --help`);
     return process.exit(2);
   }
 }

@@ -1,4 +1,5 @@
 // The program behind `npm run demo`.
+import { errorMessage } from '../../src/errors.ts';
 import { runDemo, parseDemoOptions, type DemoOptions } from '../demo/demo.ts';
 import { Screen } from '../demo/screen.ts';
 
@@ -9,7 +10,7 @@ function parseArgsOrExit(args: readonly string[]): DemoOptions {
   try {
     return parseDemoOptions(args);
   } catch (error) {
-    console.error(`${error instanceof Error ? error.message : String(error)}\nSee npm run demo -- --help`);
+    console.error(`${errorMessage(error)}\nSee npm run demo -- --help`);
     return process.exit(2);
   }
 }

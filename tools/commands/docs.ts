@@ -1,6 +1,7 @@
 // The program behind `npm run docs`.
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../../src/errors.ts';
 import { buildSite } from '../site/site.ts';
 
 // A relative path means where the user is: npm itself starts commands in the checkout.
@@ -12,7 +13,7 @@ function parseArgsOrExit(args: readonly string[]): string {
   try {
     return parseArgs({ args: [...args], options: { out: { type: 'string', default: 'dist/docs' } } }).values.out;
   } catch (error) {
-    console.error(`${error instanceof Error ? error.message : String(error)}\nSee npm run docs -- --help`);
+    console.error(`${errorMessage(error)}\nSee npm run docs -- --help`);
     return process.exit(2);
   }
 }

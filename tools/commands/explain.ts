@@ -1,6 +1,7 @@
 // The program behind `npm run explain`: reads a dump and prints what would be done with that cluster, and why. Changes nothing.
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { errorMessage } from '../../src/errors.ts';
 import { DumpError, readDump } from '../../src/explain/dump.ts';
 import { explain } from '../../src/explain/explain.ts';
 
@@ -24,7 +25,7 @@ function read(file: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {
-    return exitWithUsage(`${file} can not be read: ${error instanceof Error ? error.message : String(error)}`);
+    return exitWithUsage(`${file} can not be read: ${errorMessage(error)}`);
   }
 }
 

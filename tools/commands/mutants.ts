@@ -1,5 +1,6 @@
 // The program behind `npm run mutants`.
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../../src/errors.ts';
 import { runMutants, type MutantOptions } from '../testing/mutants.ts';
 import { runSteps } from '../testing/stage.ts';
 import { formatSummary } from '../testing/tally.ts';
@@ -15,7 +16,7 @@ function parseArgsOrExit(args: readonly string[]): MutantOptions {
   try {
     return parseArgs({ args: [...args], options: { only: { type: 'string' } } }).values;
   } catch (error) {
-    console.error(`${error instanceof Error ? error.message : String(error)}\nSee npm run mutants -- --help`);
+    console.error(`${errorMessage(error)}\nSee npm run mutants -- --help`);
     return process.exit(2);
   }
 }

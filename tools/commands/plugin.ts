@@ -1,6 +1,7 @@
 // The program behind `npm run plugin`.
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../../src/errors.ts';
 import { isPlatform, platforms, releasePlugin } from '../build/plugin.ts';
 
 const { out, only } = parseArgsOrExit(process.argv.slice(2));
@@ -17,7 +18,7 @@ function parseArgsOrExit(args: readonly string[]) {
     if (unknown !== undefined) throw new Error(`${unknown} is none of ${Object.keys(platforms).join(', ')}`);
     return { out: values.out, only: names.length === 0 ? undefined : names.filter(isPlatform) };
   } catch (error) {
-    console.error(`${error instanceof Error ? error.message : String(error)}\nSee npm run plugin -- --help`);
+    console.error(`${errorMessage(error)}\nSee npm run plugin -- --help`);
     return process.exit(2);
   }
 }

@@ -1,5 +1,6 @@
 // The program behind `npm run release`: makes the files of a release in dist/, and pushes image and chart where a registry is named.
 import { join } from 'node:path';
+import { errorMessage } from '../../src/errors.ts';
 import { publicRepository } from '../../src/etcd/versions.ts';
 import { checkout } from '../build/catalog.mjs';
 import { releasePlugin } from '../build/plugin.ts';
@@ -20,7 +21,7 @@ try {
   for (const name of pushed) console.log(`pushed ${name}`);
   console.log('The files are in dist/. See docs/releases.md');
 } catch (error) {
-  console.error(error instanceof Error ? error.message : String(error));
+  console.error(errorMessage(error));
   process.exitCode = 1;
 }
 
@@ -28,7 +29,7 @@ function parseArgsOrExit(args: readonly string[], base: string): CommandOptions 
   try {
     return parseReleaseOptions(args, base);
   } catch (error) {
-    console.error(`${error instanceof Error ? error.message : String(error)}\nSee npm run release -- --help`);
+    console.error(`${errorMessage(error)}\nSee npm run release -- --help`);
     return process.exit(2);
   }
 }

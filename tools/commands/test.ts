@@ -1,4 +1,5 @@
 // The program behind `npm test`: check, contract tests, end-to-end tests; every stage, also after one that failed.
+import { errorMessage } from '../../src/errors.ts';
 import { ensurePrograms } from '../build/binaries.ts';
 import { buildNames, checkout } from '../build/catalog.mjs';
 import { hasPrebuilt } from '../build/conda.mjs';
@@ -109,7 +110,7 @@ function parseArgsOrExit(args: readonly string[]): TestOptions {
   try {
     return parseTestOptions(args);
   } catch (error) {
-    console.error(`${error instanceof Error ? error.message : String(error)}\nSee npm test -- --help`);
+    console.error(`${errorMessage(error)}\nSee npm test -- --help`);
     return process.exit(2);
   }
 }

@@ -1,6 +1,7 @@
 // The demo from the first line to the last: a cluster with the operator, a namespace, the acts with their story, and what to try next.
 import { randomBytes } from 'node:crypto';
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../../src/errors.ts';
 import { ApiError } from '../../test/support/e2e/api.ts';
 import { saveDiagnostics } from '../../test/support/e2e/diagnostics.ts';
 import { createNamespace, removeNamespace } from '../../test/support/e2e/namespace.ts';
@@ -40,7 +41,7 @@ export async function runDemo(options: DemoOptions, screen: Screen): Promise<num
     return 0;
   } catch (error) {
     if (error instanceof Interrupted) return 130;
-    screen.failed(`The demo has failed: ${error instanceof Error ? error.message : String(error)}`);
+    screen.failed(`The demo has failed: ${errorMessage(error)}`);
     return 1;
   }
 }

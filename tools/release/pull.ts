@@ -1,4 +1,5 @@
 // Reads images that are usually public, with the user's login if there is one.
+import { errorMessage } from '../../src/errors.ts';
 import type { Content } from '../build/oci.ts';
 import { credentialsFor } from './credentials.ts';
 import type { ImageReference } from './reference.ts';
@@ -24,4 +25,4 @@ export async function pullManifest(
   }
 }
 
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error)).trim();
+export const messageOf = (error: unknown): string => errorMessage(error).trim();

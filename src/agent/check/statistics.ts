@@ -1,4 +1,5 @@
 // Computes throughput and latency statistics from the times of all writes, and from the histograms of a member. Pure.
+import { metricSamples, metricValue } from '../../values/prometheus.ts';
 import type { WriteStatistics } from '../protocol/check-task.ts';
 
 /** When each write was sent and acknowledged, in milliseconds since the first was due. Write n is due at n times the interval. */
@@ -42,7 +43,7 @@ const roundToTenths = (value: number): number => Math.round(value * 10) / 10;
  * A member that has restarted counts from zero.
  */
 export function p99Between(before: string, after: string, histogram: string): number | undefined {
-  const start = (page: string) => /^process_start_time_seconds (\S+)$/m.exec(page)?.[1];
+  const start = (page: string) => metricValue(page, 'process_start_time_seconds');
   const earlier = new Map(parseHistogramBuckets(start(before) === start(after) ? before : '', histogram));
   const grown = parseHistogramBuckets(after, histogram).map(([end, count]) => ({
     end,
@@ -55,7 +56,4 @@ export function p99Between(before: string, after: string, histogram: string): nu
 }
 
 const parseHistogramBuckets = (page: string, histogram: string): readonly (readonly [string, number])[] =>
-  [...page.matchAll(new RegExp(`^${histogram}_bucket\\{le="([^"]+)"\\} (\\S+)$`, 'gm'))].map(([, end = '', count]) => [
-    end,
-    Number(count),
-  ]);
+  metricSamples(page, `${histogram}_bucket`).map(({ labels, value }) => [labels['le'] ?? '', value]);

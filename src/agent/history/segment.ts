@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
+import { errorMessage } from '../../errors.ts';
 import { AgentError } from '../failure.ts';
 import type { HistoryEntryContent, HistoryEntry } from './entry.ts';
 import { historyFormat, nameBeforeHash, segmentName, type Segment } from './names.ts';
@@ -45,7 +46,7 @@ export async function unpackSegment(
     checkRevisions(segment, entries);
     return entries;
   } catch (error) {
-    throw damagedSegmentError(segment, error instanceof Error ? error.message : String(error));
+    throw damagedSegmentError(segment, errorMessage(error));
   }
 }
 

@@ -1,5 +1,6 @@
 // Whether a snapshot in a store is the one that somebody wants. Pure.
 import { deepEqual } from '../../values/same.ts';
+import { truncateAt } from '../../values/sentence.ts';
 import type { SnapshotManifest, SnapshotTask } from './task.ts';
 
 type SnapshotSettings = Pick<SnapshotTask, 'compression' | 'recipients' | 'verify'>;
@@ -17,7 +18,7 @@ export const matchesSnapshotSettings = (
 
 /** Truncates a long public key to its beginning, which identifies it. Post-quantum keys have 2,000 characters, and an answer has room for 4,096. */
 export const shortenRecipient = (recipient: string): string =>
-  recipient.length > 80 ? `${recipient.slice(0, 40)}…` : recipient;
+  recipient.length > 80 ? truncateAt(recipient, 40) : recipient;
 
 interface ClusterRevision {
   /** Of the etcd cluster. */

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { Readable, pipeline, type Transform } from 'node:stream';
 import { createZstdDecompress } from 'node:zlib';
-import { StoreError } from '../../errors.ts';
+import { StoreError, errorMessage } from '../../errors.ts';
 import { AgentError, catchStoreError } from '../failure.ts';
 import { missingDataError, readRefusedError } from './find-snapshot.ts';
 import type { FoundSnapshot } from '../formats/manifest.ts';
@@ -80,7 +80,7 @@ async function* verifyDigest(
     }
   } catch (error) {
     if (error instanceof AgentError || error instanceof StoreError || stopping.aborted) throw error;
-    throw damagedSnapshotError(error instanceof Error ? error.message : String(error), { cause: error });
+    throw damagedSnapshotError(errorMessage(error), { cause: error });
   }
   if (passed !== size + digestSize || hash.digest('hex') !== sha256) {
     throw damagedSnapshotError('the database does not have the digest in the manifest');

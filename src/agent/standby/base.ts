@@ -2,6 +2,7 @@
 // Danger avoided: the source compacts while the members are restored. So the watch runs before the snapshot begins.
 import { randomBytes } from 'node:crypto';
 import { restoredRaftIndex } from '../../etcd/first-index.ts';
+import { exponentialDelayMs } from '../../values/backoff.ts';
 import type { StandbyBase, FeederState, SourcePosition } from '../protocol/feed-task.ts';
 import type { BaseMetadata } from './fetch-base.ts';
 import { SourceWatch } from './source-watch.ts';
@@ -10,6 +11,8 @@ import type { FeederContext } from './tools.ts';
 import { endpointsField, toSourceError, RetryableError, type FeederError } from './errors.ts';
 import { isAuthEnabledIn } from './users.ts';
 import { abortableSleep } from './waiting.ts';
+
+const snapshotBackOff = { firstMs: 500, maxMs: 60_000 };
 
 /** A finished base snapshot: its file, and its metadata for the operator and the restore Pods. */
 export interface TakenBase {
@@ -62,7 +65,11 @@ export class BaseSnapshotter implements Disposable {
 
   async #run(origin: SourcePosition | undefined, signal: AbortSignal): Promise<void> {
     // Each snapshot costs the source, so a failure that stays is repeated more and more slowly.
-    for (let pauseMs = 500; !signal.aborted; await abortableSleep(pauseMs, signal)) {
+    for (
+      let failures = 0;
+      !signal.aborted;
+      await abortableSleep(exponentialDelayMs(snapshotBackOff, failures), signal)
+    ) {
       try {
         this.taken = await this.#take(signal);
         this.#problem = undefined;
@@ -73,7 +80,7 @@ export class BaseSnapshotter implements Disposable {
         // Nothing was copied, so any source will still do.
         if (origin === undefined && !signal.aborted) this.#tools.source.setExpectedPosition(undefined);
         this.releaseWatch()?.[Symbol.dispose]();
-        if (this.#progress() > 0) pauseMs = Math.min(pauseMs * 2, 60_000);
+        if (this.#progress() > 0) failures += 1;
         this.#progress = () => 0;
       }
     }

@@ -1,12 +1,13 @@
 // Defragments the members of a standby whose files are near their quota. No client uses them, so all of them work at once.
 // Danger avoided: the members take over, and refuse the first write.
+import { exponentialDelayMs } from '../../values/backoff.ts';
 import { errorClause } from '../failure.ts';
 import type { SourceClient } from './source-client.ts';
 import type { StandbyMembers } from './members.ts';
 import { isNearQuota, needsDefragmentation } from '../../etcd/standby-space.ts';
 import type { Mutex } from './waiting.ts';
 
-const backoffLimitsMs = { first: 2_000, longest: 600_000 };
+const backOff = { firstMs: 2_000, maxMs: 600_000 };
 
 export class Defragmenter {
   /** Why the last attempt has failed. The standby follows all the same. */
@@ -14,7 +15,8 @@ export class Defragmenter {
   readonly #members: StandbyMembers;
   readonly #source: SourceClient;
   readonly #mutex: Mutex;
-  #backoffMs = backoffLimitsMs.first;
+  /** Attempts since no member needed a defragmentation. */
+  #attempts = 0;
   #notBefore = 0;
 
   /** `turn`: the mutex of all that feeds the members, which answer no call while they defragment. */
@@ -30,15 +32,15 @@ export class Defragmenter {
     try {
       const names = await this.#membersToDefragment();
       this.failure = undefined;
-      if (names.length === 0) return void (this.#backoffMs = backoffLimitsMs.first);
+      if (names.length === 0) return void (this.#attempts = 0);
       await this.#mutex.runExclusive(() => this.#members.defragment(names));
     } catch (error) {
       this.failure = errorClause(error);
     }
     // The standby lags meanwhile, so this takes at most a fifth of the time.
     const now = performance.now();
-    this.#notBefore = now + Math.max(this.#backoffMs, 4 * (now - start));
-    this.#backoffMs = Math.min(2 * this.#backoffMs, backoffLimitsMs.longest);
+    this.#notBefore = now + Math.max(exponentialDelayMs(backOff, this.#attempts), 4 * (now - start));
+    this.#attempts += 1;
   }
 
   async #membersToDefragment(): Promise<readonly string[]> {

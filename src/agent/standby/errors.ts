@@ -1,5 +1,6 @@
 // What keeps the feeder from feeding, as errors with the cause that the state names.
 import { toEtcdError } from '../../etcd/grpc-errors.ts';
+import { truncate } from '../../values/sentence.ts';
 import { AgentError, errorClause } from '../failure.ts';
 import type { ManualHaltCause, ReseedCause, FeederErrorCause } from '../protocol/feed-task.ts';
 
@@ -30,7 +31,7 @@ const maxMessageLength = 200;
 /** The cause and the truncated message of an error, as the feeder's state has them. */
 export const toReportedError = <Cause>({ why, message }: { readonly why: Cause; readonly message: string }) => ({
   cause: why,
-  message: message.length > maxMessageLength ? `${message.slice(0, maxMessageLength - 1)}…` : message,
+  message: truncate(message, maxMessageLength),
 });
 
 /** The path of a field of `standby.endpoints`, quoted for a message. */

@@ -1,13 +1,12 @@
 // The quota of an etcd member, of the source or of the standby.
 import type { StatusResponse } from '../../etcd/gen/rpc_pb.ts';
+import { metricValue } from '../../values/prometheus.ts';
 
 /** Returns a function that finds a value in a page of Prometheus metrics, or undefined for a name that the page lacks. */
 export const metricLookup =
   (page: string) =>
-  (name: string): number | undefined => {
-    const value = new RegExp(`^${name} (\\S+)$`, 'm').exec(page)?.[1];
-    return value === undefined ? undefined : Number(value);
-  };
+  (name: string): number | undefined =>
+    metricValue(page, name);
 
 /** How long a quota from the metrics is cached. It changes only with a restart, and a page of metrics is large. */
 const quotaCacheMs = 10_000;

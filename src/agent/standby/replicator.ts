@@ -3,6 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Lease } from '../../etcd/gen/stream_pb.ts';
 import { isVersionAtLeast } from '../../etcd/versions.ts';
+import { exponentialDelayMs } from '../../values/backoff.ts';
 import { isNeededAtRevision, type HistoryEntryContent } from '../history/entry.ts';
 import type { StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
 import { encodeRaftRequest, RaftRequestBuilder } from '../history/requests.ts';
@@ -24,6 +25,8 @@ import {
 } from './errors.ts';
 import { changedPasswords, isAuthEnabledIn, userChangeRequests, type AuthData } from './users.ts';
 import { abortableSleep, Mutex } from './waiting.ts';
+
+const retryBackOff = { firstMs: 500, maxMs: 4_000 };
 
 /** How long entries are collected before they are sent. Each message costs each member a write to its disk. */
 const batchDelayMs = 20;
@@ -235,7 +238,7 @@ export class Replicator {
 
   /** Repeats the work until it succeeds, but not during a switch. */
   async #retryUntilSuccess(work: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
-    for (let pauseMs = 250; ; await abortableSleep((pauseMs = Math.min(2 * pauseMs, 4_000)), signal)) {
+    for (let retries = 0; ; await abortableSleep(exponentialDelayMs(retryBackOff, retries++), signal)) {
       await this.#tools.bell.waitUntil(() => !this.#isSwitching, signal);
       try {
         await work();

@@ -8,11 +8,12 @@ import type { EtcdCredentials } from '../../etcd/credentials.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { secretKind } from '../../kube/objects.ts';
+import { splitKey } from '../../values/object-key.ts';
 import { decodePassword } from '../../values/password.ts';
 
 /** Reads the operator's password, and root's as a fallback. `certificate`: the Secret with the certificate of the operator, as `namespace/name`. */
 export async function readOperatorCredentials(kube: Kube, certificate: string): Promise<readonly EtcdCredentials[]> {
-  const [namespace = '', secret = ''] = certificate.split('/');
+  const { namespace, name: secret } = splitKey(certificate);
   const name = secret.slice(0, -tlsNames('').operator.length);
   const loginOf = async (
     user: string,

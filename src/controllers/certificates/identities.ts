@@ -5,6 +5,7 @@ import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { secretKind } from '../../kube/objects.ts';
 import { secretFieldText } from '../../pki/secret-data.ts';
+import { splitKey } from '../../values/object-key.ts';
 import { readOperatorCredentials } from './credentials.ts';
 
 /** How long a read is reused: it serves all members that are asked at the same time. */
@@ -52,7 +53,7 @@ const rejectAsMissing = (secret: string): Promise<never> =>
   );
 
 async function readIdentity(kube: Kube, secret: string): Promise<ClientIdentity | undefined> {
-  const [namespace = '', name = ''] = secret.split('/');
+  const { namespace, name } = splitKey(secret);
   try {
     const found = await orAbsent(kube.get(secretKind, { namespace, name }));
     if (found === undefined) return undefined;

@@ -7,6 +7,7 @@ import { orAbsent } from '../../kube/absent.ts';
 import type { EventContent } from '../../kube/events.ts';
 import type { Name } from '../../kube/kube.ts';
 import { configMapKind } from '../../kube/objects.ts';
+import { splitKey } from '../../values/object-key.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { observeAgainMs, type ReconcilePorts } from '../runtime/generic-controller.ts';
 import { executeCertificateStep, recordCertificateRefusal } from './act.ts';
@@ -31,7 +32,7 @@ const trialPollMs = 1_000;
 
 /** Reconciles the cluster `namespace/name`. A throw makes the queue back off. Resolves to the Secrets to poll until the next full reconcile. */
 export async function reconcileCertificates(ports: CertificatePorts, key: string): Promise<SecretPoll | undefined> {
-  const [namespace = '', name = ''] = key.split('/');
+  const { namespace, name } = splitKey(key);
   const seen = await observeCertificates(ports.sources, { namespace, name }).catch((error: unknown) =>
     reportRefusal(ports, { namespace, name }, error),
   );

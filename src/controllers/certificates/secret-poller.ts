@@ -1,6 +1,7 @@
 // The operator is not allowed to watch Secrets. So between two full reconciles it polls those that the spec names, and nothing else.
 import { orAbsent } from '../../kube/absent.ts';
 import { secretKind } from '../../kube/objects.ts';
+import { namespaceOfKey } from '../../values/object-key.ts';
 import type { ReconcileSources } from '../runtime/generic-controller.ts';
 import { secretVersionOf, type SecretVersions } from './user-provided.ts';
 
@@ -23,7 +24,7 @@ export function createSecretPoller({ kube, now, later, pass }: Ports) {
   /** `running`: a reconcile has begun, and nothing has changed since. */
   const known = new Map<string, SecretPoll | 'running'>();
   const isAsBefore = async (key: string, { given, until }: SecretPoll): Promise<boolean> => {
-    const [namespace = ''] = key.split('/');
+    const namespace = namespaceOfKey(key);
     if (now() >= until) return false;
     const read = (name: string) =>
       orAbsent(kube.get(secretKind, { namespace, name })).then(secretVersionOf, () => undefined);

@@ -20,10 +20,10 @@ import {
   type Pod,
 } from '../../kube/objects.ts';
 import { unsharded, type Shards } from '../../kube/sharding/owned-shards.ts';
-import { namespaceOfKey } from '../../kube/sharding/shard-table.ts';
 import type { WatchChangeType, WatchTarget } from '../../kube/watcher.ts';
 import type { OperatorMetrics } from '../../process/metrics.ts';
 import type { OperatorSettings } from '../../process/settings.ts';
+import { namespaceOfKey, joinKey } from '../../values/object-key.ts';
 import type { AgentImageSource } from '../agent-pod/program.ts';
 import {
   objectKeyOf,
@@ -287,7 +287,7 @@ function clusterKeyOf(object: KubeObject & Partial<Pick<EtcdOperation, 'spec'>>)
   const cluster = referencedClusterName(object);
   // The name of an owner can be any text. With a slash, two keys would name one cluster.
   const isName = cluster !== undefined && cluster.length <= 253 && !cluster.includes('/');
-  return namespace !== undefined && isName ? `${namespace}/${cluster}` : undefined;
+  return namespace !== undefined && isName ? joinKey(namespace, cluster) : undefined;
 }
 
 function referencedClusterName({

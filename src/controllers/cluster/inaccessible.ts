@@ -1,6 +1,7 @@
 // Tracks clusters whose status is stale, because Kubernetes denies what the operator needs for them. A metric, Events and /readyz report it instead.
 import { etcdClusters } from '../../crd/kinds.ts';
 import { orAbsent } from '../../kube/absent.ts';
+import { splitKey } from '../../values/object-key.ts';
 import type { ControllerOptions } from '../runtime/options.ts';
 
 export class InaccessibleClusters {
@@ -25,7 +26,7 @@ export class InaccessibleClusters {
    */
   async reportRefusedLease(key: string, refusal: Error): Promise<boolean> {
     const { kube, events, metrics } = this.#options;
-    const [namespace = '', name = ''] = key.split('/');
+    const { namespace, name } = splitKey(key);
     // Before the read, which can be refused too.
     metrics.inaccessible(this.#clusters.set(key, undefined).size);
     const cluster = await orAbsent(kube.get(etcdClusters, { namespace, name }));

@@ -1,6 +1,7 @@
 // For the debug pages: one observation of a cluster that another replica works on. Whoever asks the holder of the Lease gets an answer.
 import { EtcdError } from '../../errors.ts';
 import type { Etcd } from '../../etcd/etcd.ts';
+import { splitKey } from '../../values/object-key.ts';
 import type { ClusterMemory } from './memory.ts';
 import { observeCluster } from './observe/observe.ts';
 import type { Sources } from './observe/sources.ts';
@@ -12,7 +13,7 @@ export async function observeWithoutReconciling(
   memory: ClusterMemory,
   key: string,
 ): Promise<Observed | undefined> {
-  const [namespace = '', name = ''] = key.split('/');
+  const { namespace, name } = splitKey(key);
   const etcd = withoutHashKV(sources.etcd);
   const remembered = {
     scheduled: true,

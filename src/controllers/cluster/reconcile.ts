@@ -3,8 +3,16 @@
 import type { EtcdCluster, EtcdClusterStatus } from '../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../crd/kinds.ts';
 import { natureOf } from '../../crd/reasons.ts';
-import { dispositionOf, EtcdError, isKubeRejection, KubeError, PasswordRefusedError } from '../../errors.ts';
+import {
+  dispositionOf,
+  EtcdError,
+  isKubeRejection,
+  KubeError,
+  PasswordRefusedError,
+  errorMessage,
+} from '../../errors.ts';
 import type { EventContent } from '../../kube/events.ts';
+import { splitKey } from '../../values/object-key.ts';
 import { deepEqual } from '../../values/same.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import { observeAgainMs } from '../runtime/generic-controller.ts';
@@ -173,7 +181,7 @@ function isRecreated(remembered: Observed | undefined, observation: ObserveResul
  * uses consistent lists.
  */
 async function observeFreshIfActing(ports: Ports, key: string): Promise<ObserveResult> {
-  const [namespace = '', name = ''] = key.split('/');
+  const { namespace, name } = splitKey(key);
   const { reads, ...remembered } = ports.memory.beginObservation(key, ports.sources.now());
   const observeWith = (more: Partial<ObservationContext>) =>
     observeCluster(ports.sources, { namespace, name }, { ...remembered, ...more });
@@ -311,7 +319,7 @@ function recordIfForbidden(ports: Ports, key: string, error: unknown): void {
 function handleFailure(ports: Ports, key: string, decided: Plan, error: unknown): void {
   const next = dispositionOf(error);
   const reason = error instanceof KubeError || error instanceof EtcdError ? error.code : 'Bug';
-  const message = error instanceof Error ? error.message : String(error);
+  const message = errorMessage(error);
   const degrades = next === 'retrySlowly' || next === 'bug';
   const refusal = { plan: decided.reason, reason, message, degrades, isRefused: isKubeRejection(error) };
   const failingMs = ports.memory.recordFailure(

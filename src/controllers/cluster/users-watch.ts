@@ -3,6 +3,7 @@ import { clusterOfUser } from '../../crd/helpers/access.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
 import { hash } from '../../values/hash.ts';
+import { joinKey } from '../../values/object-key.ts';
 
 export class WatchedUsers {
   /** By UID. `fields`: a hash of all that a decision depends on. */
@@ -17,7 +18,7 @@ export class WatchedUsers {
     const { namespace, name } = clusterOfUser(user);
     const fields = hash([generation, deletionTimestamp, login, username, replacements]);
     const before = this.#users.get(uid);
-    const now = { cluster: `${namespace}/${name}`, fields };
+    const now = { cluster: joinKey(namespace, name), fields };
     if (change !== 'DELETED' && before?.fields === fields) return [];
     if (before !== undefined) this.#adjustCount(before.cluster, -1);
     if (change === 'DELETED') this.#users.delete(uid);

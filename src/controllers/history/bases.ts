@@ -5,6 +5,7 @@ import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { labels } from '../../crd/labels.ts';
 import { isMarkedForRediscovery } from '../../crd/helpers/origin.ts';
+import { exponentialDelayMs } from '../../values/backoff.ts';
 import { durationMs } from '../../values/duration.ts';
 import { hash } from '../../values/hash.ts';
 import { parseTimeMs } from '../../values/time.ts';
@@ -113,10 +114,10 @@ function isMet(o: ObservedHistory, { since, isOfRecorder }: BaseNeed): boolean {
     .filter(({ status }) => status?.clusterID === o.cluster.status?.clusterID && status?.location?.manifest !== known)
     .map(({ status }) => parseTimeMs(status?.completionTime ?? ''));
   if (ends.length === 0) return false;
-  return isOfRecorder !== true || o.now - Math.max(...ends) < firstBackOffMs * 2 ** Math.min(ends.length - 1, 6);
+  return isOfRecorder !== true || o.now - Math.max(...ends) < exponentialDelayMs(backOff, ends.length - 1);
 }
 
-const firstBackOffMs = 300_000;
+const backOff = { firstMs: 300_000, maxMs: 64 * 300_000 };
 
 /** The next base. Without an owner: the history outlives its cluster. The name follows from the other bases, so two operators create the same one. */
 function buildBaseSnapshot({ cluster, bases }: ObservedHistory): EtcdSnapshot {

@@ -4,8 +4,8 @@ import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/ki
 import { labels } from '../../crd/labels.ts';
 import type { Scope } from '../../kube/kube.ts';
 import { configMapKind, podKind, type KubeObject } from '../../kube/objects.ts';
-import { namespaceOfKey } from '../../kube/sharding/shard-table.ts';
 import type { WatchTarget } from '../../kube/watcher.ts';
+import { namespaceOfKey, joinKey } from '../../values/object-key.ts';
 import type { AgentImageSource } from '../agent-pod/program.ts';
 import { objectKeyOf, watchScopesOf, startLoop, type Controller, type ControllerLoop } from '../runtime/loop.ts';
 import { createReconcilePorts } from '../runtime/generic-controller.ts';
@@ -39,7 +39,7 @@ export function startHistoryController(options: HistoryOptions): Controller {
       reads.forget(namespace, kind);
       if (kind !== etcdClusters)
         return its[labels.name] === historyAppName
-          ? loop.enqueue(`${namespace}/${its[labels.records] ?? ''}`)
+          ? loop.enqueue(joinKey(namespace, its[labels.records] ?? ''))
           : undefined;
       const key = objectKeyOf(object);
       const now = change === 'DELETED' ? undefined : clusterFingerprint(object);

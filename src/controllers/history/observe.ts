@@ -13,6 +13,7 @@ import { orAbsent, orAbsentOrForbidden } from '../../kube/absent.ts';
 import type { Cache } from '../../kube/cache-budget.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import { claimKind, configMapKind, podKind, type KubeObject, type Pod } from '../../kube/objects.ts';
+import { joinKey } from '../../values/object-key.ts';
 import { isRecord, deepEqual } from '../../values/same.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { parseJsonAs } from '../agent-pod/answer.ts';
@@ -65,7 +66,7 @@ export async function observeHistory(
   reuse: CachedRead = uncachedRead,
 ): Promise<ObservedHistory | undefined> {
   const { kube, last } = sources;
-  const key = `${at.namespace}/${at.name}`;
+  const key = joinKey(at.namespace, at.name);
   const stored = await orAbsent(reuse(etcdClusters, at.name, () => kube.get(etcdClusters, at)));
   const cluster = isLiveCluster(stored) ? { ...stored, spec: withDefaults(stored.spec) } : undefined;
   const objects = cluster && (await readObjects(sources, at, cluster, reuse));

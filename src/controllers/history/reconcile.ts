@@ -8,6 +8,7 @@ import { orAbsent } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import { configMapKind, podKind, type KubeObject } from '../../kube/objects.ts';
 import type { HistoryMetricValues } from '../../process/history-metrics.ts';
+import { splitKey } from '../../values/object-key.ts';
 import { createFirstAcceptedPod } from '../agent-pod/create.ts';
 import type { ReconcilePorts } from '../runtime/generic-controller.ts';
 import { baseSteps, type BaseStep } from './bases.ts';
@@ -33,7 +34,7 @@ const requeueMs = 5_000;
 
 /** Reconciles the history of the cluster `namespace/name`. A throw makes the queue back off. */
 export async function reconcileHistory(ports: HistoryPorts, key: string): Promise<void> {
-  const [namespace = '', name = ''] = key.split('/');
+  const { namespace, name } = splitKey(key);
   const o = await observeFreshIfActing(ports, { namespace, name });
   const isOn = o?.cluster.spec.backup?.history !== undefined;
   ports.onFigures(key, isOn ? historyMetricsOf(o) : undefined);

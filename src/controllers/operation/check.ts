@@ -8,6 +8,7 @@ import type { CheckNote, CheckStatus } from '../../crd/schema/check.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { reasons } from '../../crd/reasons.ts';
 import type { Pod } from '../../kube/objects.ts';
+import { truncate } from '../../values/sentence.ts';
 import { parseTimeMs, rfc3339 } from '../../values/time.ts';
 import { parseJsonAs } from '../agent-pod/answer.ts';
 import { hasAgentEnded } from '../agent-pod/state.ts';
@@ -85,7 +86,7 @@ function resultFromAnswer(
 const withoutResult = (why: string): CheckStatus => ({
   verdict: 'Unclear',
   summary: 'The test has no result.',
-  advice: why.slice(0, 1024),
+  advice: truncate(why, 1024),
 });
 
 function runningProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {

@@ -6,6 +6,7 @@ import type { EventContent } from '../../kube/events.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
+import { splitKey } from '../../values/object-key.ts';
 import { deepEqual } from '../../values/same.ts';
 import { foreignEndpointEvent } from '../shared/foreign-endpoint.ts';
 import {
@@ -122,7 +123,7 @@ export async function runReconcile<K extends Subject, O extends Record<K, WithCo
   ports: ReconcilePorts<S>,
   key: string,
 ): Promise<void> {
-  const [namespace = '', name = ''] = key.split('/');
+  const { namespace, name } = splitKey(key);
   const o = await controller.observe(ports.sources, { namespace, name });
   if (o === undefined) return;
   try {

@@ -8,9 +8,9 @@ import type { KubeObject } from '../../kube/objects.ts';
 import { workersFor, type Priority } from '../../kube/queue/priority-queues.ts';
 import { unsharded } from '../../kube/sharding/owned-shards.ts';
 import { WorkQueue } from '../../kube/queue/queue.ts';
-import { namespaceOfKey } from '../../kube/sharding/shard-table.ts';
 import { runWithRequestCounts, newRequestCounts, type RequestCounts } from '../../kube/request-counts.ts';
 import { createLogDeduplicator, errorLogFields } from '../../process/log.ts';
+import { namespaceOfKey, joinKey } from '../../values/object-key.ts';
 import type { ControllerOptions } from './options.ts';
 import { ParkedKeys } from './parked-keys.ts';
 import { reportTooLarge } from './too-large.ts';
@@ -221,4 +221,4 @@ export const watchScopesOf = (namespaces: readonly string[]): readonly Scope[] =
 
 /** The `namespace/name` of an object. */
 export const objectKeyOf = ({ metadata: { namespace = '', name = '' } = {} }: KubeObject): string =>
-  `${namespace}/${name}`;
+  joinKey(namespace, name);

@@ -2,8 +2,8 @@
 // So a replica that gets a shard lists nothing again, and knows at once which clusters are unhealthy.
 import type { Clock } from '../../kube/clock.ts';
 import type { NamespacePredicate, Shards } from '../../kube/sharding/owned-shards.ts';
-import { namespaceOfKey } from '../../kube/sharding/shard-table.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
+import { namespaceOfKey } from '../../values/object-key.ts';
 
 export interface ParkingOptions {
   readonly shares: Shards;

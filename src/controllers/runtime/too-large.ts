@@ -7,6 +7,7 @@ import type { KubeError } from '../../errors.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { EventContent } from '../../kube/events.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
+import { splitKey } from '../../values/object-key.ts';
 import { deepEqual } from '../../values/same.ts';
 import type { ControllerOptions } from './options.ts';
 import { writeStatus } from './status.ts';
@@ -32,7 +33,7 @@ export async function reportTooLarge(
   key: string,
   refusal: KubeError,
 ): Promise<void> {
-  const [namespace = '', name = ''] = key.split('/');
+  const { namespace, name } = splitKey(key);
   const object = await orAbsent(kube.get(kind, { namespace, name }));
   if (object === undefined) return;
   const conditions = kind.kind === etcdClusters.kind ? undefined : tooLargeConditions(object, refusal, Date.now());

@@ -4,6 +4,7 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { labels } from '../../crd/labels.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
+import { joinKey } from '../../values/object-key.ts';
 import { objectKeyOf } from '../runtime/loop.ts';
 import type { ObservedSchedule } from './observed.ts';
 import type { SchedulePlan } from './plan.ts';
@@ -71,9 +72,9 @@ export class IdleSchedules {
   /** The schedules that a snapshot affects. Only a watch that begins reports a finished snapshot as added. Those of others count when they are finished. */
   onSnapshotChange({ metadata, spec, status }: EtcdSnapshot, change: WatchChangeType): readonly string[] {
     const { namespace = '', labels: its = {} } = metadata ?? {};
-    const own = (its[labels.schedule] ?? '') === '' ? [] : [`${namespace}/${its[labels.schedule] ?? ''}`];
+    const own = (its[labels.schedule] ?? '') === '' ? [] : [joinKey(namespace, its[labels.schedule] ?? '')];
     if (status?.result === undefined) return own;
-    return change === 'ADDED' ? [] : [...own, ...this.#schedulesOf(`${namespace}/${spec.clusterName}`)];
+    return change === 'ADDED' ? [] : [...own, ...this.#schedulesOf(joinKey(namespace, spec.clusterName))];
   }
 
   #schedulesOf(cluster: string): readonly string[] {

@@ -4,8 +4,8 @@ import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { etcdOperations } from '../../crd/kinds.ts';
 import { orAbsentOrForbidden } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
-import { namespaceOfKey } from '../../kube/sharding/shard-table.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
+import { namespaceOfKey } from '../../values/object-key.ts';
 
 interface NamespaceState {
   /** The clusters that possibly have an open operation. Absent until a list has answered. */

@@ -5,6 +5,7 @@ import { etcdSnapshots } from '../../crd/kinds.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { memoizeByObject } from '../../values/memo.ts';
+import { joinKey } from '../../values/object-key.ts';
 
 const lastMatches = memoizeByObject<Kube, Map<string, string>>(() => new Map());
 
@@ -16,7 +17,7 @@ export async function hasMatchingSnapshot(
   fits: (snapshot: EtcdSnapshot) => boolean,
 ): Promise<boolean> {
   const answers = lastMatches(kube);
-  const key = `${namespace}/${about}`;
+  const key = joinKey(namespace, about);
   const name = answers.get(key);
   const last = name === undefined ? undefined : await orAbsent(kube.get(etcdSnapshots, { namespace, name }));
   if (last !== undefined && fits(last)) return true;

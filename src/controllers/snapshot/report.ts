@@ -5,6 +5,7 @@ import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../crd/schema/etcdsnap
 import { rediscoveryReason } from '../../crd/helpers/origin.ts';
 import type { Condition } from '../../crd/schema/status.ts';
 import { formatBytes } from '../../values/quantity.ts';
+import { truncate } from '../../values/sentence.ts';
 import { parseTimeMs, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import {
@@ -54,7 +55,7 @@ function withDataPresenceChange(o: ObservedSnapshot, news: DataPresenceChange): 
 }
 
 function progressStatus({ snapshot, now, isSought }: ObservedSnapshot, progress: SnapshotProgress): EtcdSnapshotStatus {
-  const message = withLastError(snapshot, progress, now).slice(0, 4096);
+  const message = truncate(withLastError(snapshot, progress, now), 4096);
   const content = storedDataFields(snapshot, progress);
   const isDone = progress.kind === 'succeeded' || isSnapshotComplete(snapshot);
   const verdicts = Object.entries({

@@ -19,6 +19,7 @@ import {
 } from '../../pki/certificate.ts';
 import { secretFieldText, keyPairOf } from '../../pki/secret-data.ts';
 import { memoizeByObject } from '../../values/memo.ts';
+import { joinKey } from '../../values/object-key.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { ObservedUser, ObservedUserSecret } from './observed.ts';
 import { readClusterOffer, deriveUserPassword, type UserSources } from './offer.ts';
@@ -27,7 +28,7 @@ import { userCommonNameOf, publicSecretValues, userSecretLabels, userSecretNameO
 /** Reads an EtcdUser and all that it depends on. Undefined if it does not exist, or is being deleted. */
 export async function observeUser(sources: UserSources, at: Required<Name>): Promise<ObservedUser | undefined> {
   const user = await orAbsent(sources.kube.get(etcdUsers, at));
-  if (user === undefined) sources.onGone(`${at.namespace}/${at.name}`);
+  if (user === undefined) sources.onGone(joinKey(at.namespace, at.name));
   return user === undefined || user.metadata?.deletionTimestamp !== undefined
     ? undefined
     : observeUserDependencies(sources, user);

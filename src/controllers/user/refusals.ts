@@ -7,7 +7,8 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { etcdUsers } from '../../crd/kinds.ts';
 import { isPausedByAnnotation } from '../../crd/labels.ts';
 import { reasons } from '../../crd/reasons.ts';
-import { formatShortList, quoteIfUnusual, withFullStop } from '../../values/sentence.ts';
+import { joinKey } from '../../values/object-key.ts';
+import { formatShortList, quoteIfUnusual, withFullStop, truncate } from '../../values/sentence.ts';
 import { formatMiB } from '../../values/size-of.ts';
 import type { ObservedUser } from './observed.ts';
 import { userSecretNameOf } from './secret.ts';
@@ -24,8 +25,7 @@ export const waitingState = (reason: string, message: string): UserCondition => 
 const stalledState = (reason: string, message: string): UserCondition => ({ state: 'stalled', reason, message });
 
 /** Truncates with an ellipsis, so that a message with the longest names still has at most 200 characters. */
-export const clipText = (text: string, most = 63): string =>
-  text.length <= most ? text : `${text.slice(0, most - 1)}…`;
+export const clipText = (text: string, most = 63): string => truncate(text, most);
 
 /** What keeps the operator from writing anything for this user. */
 export function userBlockerOf(o: ObservedUser): UserCondition | undefined {
@@ -51,7 +51,7 @@ function formatRefusal(refusal: AccessRefusal, { user, access }: ObservedUser): 
   }
   const { namespace, name } = clusterOfUser(user);
   return {
-    NotDelegated: `No EtcdCluster ${clipText(`${namespace}/${name}`)} delegates keys to this namespace. Correct spec.cluster, or ask its owner for an entry in spec.auth.delegations.`,
+    NotDelegated: `No EtcdCluster ${clipText(joinKey(namespace, name))} delegates keys to this namespace. Correct spec.cluster, or ask its owner for an entry in spec.auth.delegations.`,
     ClusterNotFound: `This namespace has no EtcdCluster ${name}. Create it, or correct spec.cluster.name and spec.cluster.namespace.`,
     ClusterWithoutTLS: `EtcdCluster ${name} has no TLS for clients. In the cluster, set spec.tls.client.mode to Require and spec.auth.enabled to true.`,
     ClusterWithoutAuthentication: `EtcdCluster ${name} gives each client all rights, so this user gets no login. In the cluster, set spec.auth.enabled to true.`,

@@ -3,6 +3,7 @@ import { orAbsent } from '../../kube/absent.ts';
 import type { CacheAccount } from '../../kube/cache-budget.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
+import { joinKey } from '../../values/object-key.ts';
 import { estimateHeapBytes } from '../../values/size-of.ts';
 
 /** How long a read is reused. Short, because no watch tells about Secrets. */
@@ -38,7 +39,7 @@ export function createReadCache<T extends KubeObject>(
   return {
     get(at) {
       for (const [key, { at: readAt }] of known) if (Math.abs(now() - readAt) >= cacheTtlMs) forget(key);
-      const key = `${at.namespace}/${at.name}`;
+      const key = joinKey(at.namespace, at.name);
       return known.get(key)?.answer ?? read(key, at);
     },
     forget,

@@ -2,7 +2,7 @@
 // All reconciles share one core. So while an urgent one works, the other queues use a fraction of their workers.
 // Why not one queue: docs/decisions/0041-overload.md
 // Within a queue, the namespaces are served round robin, so thousands of keys in one do not delay another.
-import { namespaceOfKey } from '../sharding/shard-table.ts';
+import { namespaceOfKey } from '../../values/object-key.ts';
 
 export const priorities = ['urgent', 'usual', 'low', 'lowest'] as const;
 export type Priority = (typeof priorities)[number];

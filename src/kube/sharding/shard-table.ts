@@ -2,6 +2,7 @@
 // Replicas of different versions read this side by side, so `shardOf` and both formats never change. Pure.
 import { hash } from '../../values/hash.ts';
 import { tryParseJSON } from '../../values/json.ts';
+import { namespaceOfKey } from '../../values/object-key.ts';
 import type { Lease } from '../objects.ts';
 
 /** The fixed number of shards that namespaces are hashed into. So the table has the same size for any number of namespaces. */
@@ -15,9 +16,6 @@ export function shardOf(namespace: string): number {
   for (let at = 0; at < namespace.length; at += 1) sum = Math.imul(sum ^ namespace.charCodeAt(at), 0x01000193);
   return ((sum >>> 0) % 1_000_003) % shardCount;
 }
-
-/** The namespace of a `namespace/name` key. */
-export const namespaceOfKey = (key: string): string => key.split('/', 1)[0] ?? '';
 
 /** What the next replica should know, by `namespace/name`. */
 export type HandoverNotes = Readonly<Record<string, unknown>>;

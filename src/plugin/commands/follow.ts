@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperation, EtcdOperationStatus } from '../../crd/schema/etcdoperation.ts';
 import { apiVersion, etcdOperations, group } from '../../crd/kinds.ts';
+import { exponentialDelayMs } from '../../values/backoff.ts';
 import { printableLines } from '../../values/printable.ts';
 import { namespaceFlagOf, type Invocation } from '../command.ts';
 import { CliError } from '../kubectl.ts';
@@ -43,7 +44,7 @@ const stopAdvice = ({ metadata: { namespace = '', name = '' } = {} }: EtcdOperat
 async function waitForEnd({ kubectl, say }: Invocation, cluster: EtcdCluster, { metadata = {} }: EtcdOperation) {
   const get = ['get', namespaceFlagOf(cluster), operationResource, metadata.name ?? ''];
   for (let [told, polls] = ['', 0]; ; polls += 1) {
-    await delay(Math.min(100 * 2 ** polls, 1_000));
+    await delay(exponentialDelayMs({ firstMs: 100, maxMs: 1_000 }, polls));
     const { status } = await kubectl.json<EtcdOperation>(get);
     if (status !== undefined && hasEnded(status)) return status;
     const message = status?.message ?? (polls < 10 ? '' : noOperatorMessage);

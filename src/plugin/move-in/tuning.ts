@@ -3,6 +3,7 @@ import type { EtcdClusterSpec } from '../../crd/schema/etcdcluster.ts';
 import { volumeForQuota } from '../../etcd/arguments.ts';
 import { minorOf, minors, unsupportedVersionMessage } from '../../etcd/versions.ts';
 import { durationMs } from '../../values/duration.ts';
+import { metricLabel, metricValue } from '../../values/prometheus.ts';
 import { formatExactBytes, wholeQuantity } from '../../values/quantity.ts';
 import { formatList } from '../../values/sentence.ts';
 import { CliError } from '../kubectl.ts';
@@ -22,7 +23,7 @@ export function targetVersionFor(
   { metrics }: SourceInstallation,
   { container: { image = '' } }: SourceEtcdSettings,
 ): SpecWithNotes<{ version?: string }> {
-  const [, answered] = /^etcd_server_version\{server_version="(\d+\.\d+\.\d+)/m.exec(metrics) ?? [];
+  const [answered] = /^\d+\.\d+\.\d+/.exec(metricLabel(metrics, 'etcd_server_version', 'server_version') ?? '') ?? [];
   const old = answered ?? /:v?([23]\.\d+(?:\.\d+)?)[^/]*$/.exec(image.replace(/@.*/, ''))?.[1];
   if (old === undefined) {
     const text =
@@ -53,7 +54,7 @@ function parseNumberFlag(
 /** The volume size and the quota of the new cluster. A standby with a smaller quota would run out of space where the source does not. */
 export function storageAndQuotaFor(found: SourceInstallation, settings: SourceEtcdSettings) {
   const flag = parseNumberFlag(settings, 'quota-backend-bytes', [0, 1024 ** 4], 'etcd.backendQuota');
-  const answered = Number(/^etcd_server_quota_backend_bytes (\S+)/m.exec(found.metrics)?.[1]);
+  const answered = metricValue(found.metrics, 'etcd_server_quota_backend_bytes') ?? Number.NaN;
   const quota = Math.max(16 * MiB, [answered, flag.value ?? 0].find((each) => each > 0) ?? 2048 * MiB);
   const { resources, storageClassName } = dataClaimTemplateOf(found, settings);
   const old = wholeQuantity(resources?.requests?.['storage'] ?? 0) ?? 0;

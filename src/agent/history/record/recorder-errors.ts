@@ -1,6 +1,7 @@
 // What keeps the recorder from its work right now, as a reason with a sentence.
 import { setTimeout as delay } from 'node:timers/promises';
 import { EtcdError, StoreError } from '../../../errors.ts';
+import { truncate } from '../../../values/sentence.ts';
 import { AgentError, errorClause } from '../../failure.ts';
 import { isSourceRefusal } from '../follow/source.ts';
 import type { HistoryState } from '../../protocol/record-task.ts';
@@ -51,11 +52,11 @@ export class RecorderErrors {
       const { error, since = Infinity } = this.#current.get(work) ?? {};
       return performance.now() - since >= (work === 'following' ? passingMs : 0) ? [describeError(work, error)] : [];
     });
-    return trouble && { ...trouble, message: truncate(trouble.message) };
+    return trouble && { ...trouble, message: truncate(trouble.message, maxMessageLength) };
   }
 }
 
-const truncate = (message: string): string => (message.length > 200 ? `${message.slice(0, 199)}…` : message);
+const maxMessageLength = 200;
 
 const activityDescriptions: Readonly<Record<Activity, string>> = {
   packing: 'pack writes',

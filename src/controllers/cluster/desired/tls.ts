@@ -9,6 +9,7 @@ import { clientPort } from '../../../etcd/arguments.ts';
 import { clientModes, peerModes, type MemberTLS, type TLSOptions } from '../../../etcd/tls-arguments.ts';
 import type { Raw } from '../../../kube/objects.ts';
 import { hash } from '../../../values/hash.ts';
+import { joinKey } from '../../../values/object-key.ts';
 import { clientServiceName, peersServiceName, type ClusterName } from './names.ts';
 
 /** CAs as PEM: of peers, and of clients. */
@@ -86,7 +87,7 @@ export const operatorTLSIdentity = (
 ): { readonly tls?: string; readonly serverName?: string } =>
   (tls?.client ?? 'Off') === 'Off'
     ? {}
-    : { tls: `${namespace}/${tlsNames(name).operator}`, serverName: `${clientServiceName(name)}.${namespace}.svc` };
+    : { tls: joinKey(namespace, tlsNames(name).operator), serverName: `${clientServiceName(name)}.${namespace}.svc` };
 
 const tlsFolder = '/etc/etcd';
 const trustFolder = `${tlsFolder}/authorities`;

@@ -1,5 +1,5 @@
 // What etcd has answered: the state of a member, the membership list, and hashes of the data. Pure.
-import { EtcdError, type EtcdCode } from '../../../errors.ts';
+import { EtcdError, type EtcdCode, errorMessage } from '../../../errors.ts';
 import { toHex } from '../../../etcd/endpoint.ts';
 import type { Alarm, MemberListEntry as EtcdMember, EtcdStatus } from '../../../etcd/etcd.ts';
 
@@ -138,7 +138,6 @@ const userRequiredField = (error: unknown): Pick<LinearizableReadFields, 'asksFo
   hasCode(error, 'UserRequired') ? { asksForUser: true } : {};
 
 const hasCode = (error: unknown, code: EtcdCode): boolean => error instanceof EtcdError && error.code === code;
-const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 // The membership list of etcd.
 

@@ -2,6 +2,7 @@
 import type { DatabaseSpace } from '../../../etcd/standby-space.ts';
 import type { MemberRole, MemberStatus } from '../../../crd/schema/etcdcluster.ts';
 import { formatBytes } from '../../../values/quantity.ts';
+import { truncate } from '../../../values/sentence.ts';
 import { rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { hasStarted, isFormerMember } from '../assess/identity.ts';
@@ -49,7 +50,7 @@ function memberStateOf(o: Observed, m: ObservedMember) {
     role,
     leader: leaderOf(o) === m ? true : undefined,
     healthy,
-    message: healthy ? undefined : unhealthyMessage(o, m, role).slice(0, 4096),
+    message: healthy ? undefined : truncate(unhealthyMessage(o, m, role), 4096),
   };
 }
 

@@ -2,6 +2,7 @@
 import type { EtcdClusterStatus, PastPlan, PlanKind, PlanStatus } from '../../../crd/schema/etcdcluster.ts';
 import { natureOf } from '../../../crd/reasons.ts';
 import { refusedUserAdvice, stripUnusableSCCs } from '../../../crd/helpers/pod-security.ts';
+import { errorMessage } from '../../../errors.ts';
 import type { EventContent } from '../../../kube/events.ts';
 import { retryingMessage, truncate, withFullStop } from '../../../values/sentence.ts';
 import { parseTimeMs, rfc3339 } from '../../../values/time.ts';
@@ -198,7 +199,7 @@ export function isRefusedForLong(
 
 /** The stalled plan that is reported when a rule throws. */
 export function internalErrorPlan(error: unknown): Plan {
-  const words = error instanceof Error ? error.message : String(error);
+  const words = errorMessage(error);
   const action = 'Report this fault with the log of the operator.';
   return { ...stalled('Bug', `The operator has a fault and changes nothing: ${words}.`, { action }), held: [] };
 }

@@ -1,5 +1,6 @@
 // Tracks which clusters exist in each shard of the namespaces, as the watch reports it. Replicas weigh their shards by it.
-import { namespaceOfKey, shardOf } from '../../../kube/sharding/shard-table.ts';
+import { shardOf } from '../../../kube/sharding/shard-table.ts';
+import { namespaceOfKey } from '../../../values/object-key.ts';
 
 /** The keys of all clusters, grouped by shard. */
 export class ShardCensus {

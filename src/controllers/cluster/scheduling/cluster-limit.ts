@@ -3,8 +3,8 @@
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../crd/kinds.ts';
 import { orAbsent } from '../../../kube/absent.ts';
-import { namespaceOfKey } from '../../../kube/sharding/shard-table.ts';
 import type { WatchChangeType } from '../../../kube/watcher.ts';
+import { namespaceOfKey, splitKey } from '../../../values/object-key.ts';
 import { writeStatus } from '../../runtime/status.ts';
 import type { Ports } from '../reconcile.ts';
 import { planEventOf } from '../report/plan.ts';
@@ -69,7 +69,7 @@ export class ClusterLimit {
 
   /** Writes the refusal to the status. The watch can lag, so the cluster is read again first. */
   async #refuse({ sources, actors, onDecision }: Ports, key: string): Promise<void> {
-    const [namespace = '', name = ''] = key.split('/');
+    const { namespace, name } = splitKey(key);
     const cluster = await orAbsent(sources.kube.get(etcdClusters, { namespace, name }));
     if (cluster === undefined) return this.forget(key);
     if (isAdmitted(cluster)) return this.#admit(key);

@@ -2,6 +2,7 @@
 // the scheduler, and for the kubelet. A creation that makes no progress continues without a slot, so it blocks no other.
 // Losing this state only lets more clusters begin at once. The numbers: docs/decisions/0041-overload.md
 import type { EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
+import { namespaceOfKey } from '../../../values/object-key.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 
 const creationConcurrency = 16;
@@ -57,7 +58,7 @@ export class CreationLimiter {
       this.#occupySlot(key);
       return true;
     }
-    const namespace = namespaceOf(key);
+    const namespace = namespaceOfKey(key);
     const keys = this.#waiting.get(namespace) ?? new Set<string>();
     if (!keys.has(key)) this.#waitingCount += 1;
     this.#waiting.set(namespace, keys.add(key));
@@ -103,7 +104,7 @@ export class CreationLimiter {
 
   /** The minimum delay of a reconcile that no change triggers. */
   minRequeueMs(key: string): number {
-    return this.#waiting.get(namespaceOf(key))?.has(key) === true ? maxSlotMs : this.debounceMs(key);
+    return this.#waiting.get(namespaceOfKey(key))?.has(key) === true ? maxSlotMs : this.debounceMs(key);
   }
 
   /** Updates the slot of a creation, and releases it if the creation is stuck. */
@@ -140,7 +141,7 @@ export class CreationLimiter {
   #forget(key: string): void {
     this.#running.delete(key);
     this.#stuck.delete(key);
-    const namespace = namespaceOf(key);
+    const namespace = namespaceOfKey(key);
     const keys = this.#waiting.get(namespace);
     if (keys?.delete(key) !== true) return;
     this.#waitingCount -= 1;
@@ -168,5 +169,3 @@ function isCreation({ phase, plan, clusterID, bootstrap }: EtcdClusterStatus): b
   if (phase === 'Creating') return true;
   return phase === 'ActionNeeded' && clusterID === undefined && (bootstrap !== undefined || plan?.kind === 'Act');
 }
-
-const namespaceOf = (key: string): string => key.slice(0, key.indexOf('/'));

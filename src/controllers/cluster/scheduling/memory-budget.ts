@@ -1,7 +1,7 @@
 // Bounds what the operator remembers of the clusters of one namespace. Users can make their specs, Pods and ConfigMaps very large.
 import { KubeError } from '../../../errors.ts';
 import { CacheBudget, type CacheAccount } from '../../../kube/cache-budget.ts';
-import { namespaceOfKey } from '../../../kube/sharding/shard-table.ts';
+import { namespaceOfKey } from '../../../values/object-key.ts';
 import { formatMiB, estimateHeapBytes } from '../../../values/size-of.ts';
 import type { NamespaceBudgets } from '../../runtime/budgets.ts';
 import type { KubeReads } from '../observe/kube.ts';

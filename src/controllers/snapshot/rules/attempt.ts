@@ -3,6 +3,7 @@ import type { AgentAnswer, AgentTask } from '../../../agent/protocol/task.ts';
 import { agentSettingsRefOf } from '../../../crd/helpers/agent-settings.ts';
 import { refusedUserAdvice, stripUnusableSCCs } from '../../../crd/helpers/pod-security.ts';
 import { isReason, natureOf, type Reason } from '../../../crd/reasons.ts';
+import { exponentialDelayMs } from '../../../values/backoff.ts';
 import { parseTimeMs, rfc3339 } from '../../../values/time.ts';
 import { shouldReplaceWaitingPod, isStartOverdue, describeWaitProblem } from '../../agent-pod/state.ts';
 import { snapshotAgentName, snapshotAgentPods, type SnapshotAgentInput } from '../desired/agent-pod.ts';
@@ -209,7 +210,7 @@ const maxBackOffMs = 600_000;
  */
 function nextAttemptAt(o: ObservedSnapshot, { attempt: number, reason, time }: AttemptFailure): number {
   const doublings = reason === 'AgentNotStarted' || hasOtherSettings(o) ? 0 : number - 1;
-  return parseTimeMs(time) + Math.min(maxBackOffMs, firstBackOffMs * 2 ** doublings);
+  return parseTimeMs(time) + exponentialDelayMs({ firstMs: firstBackOffMs, maxMs: maxBackOffMs }, doublings);
 }
 
 /** The longest time between reconciles during a back-off. No watch reports that somebody has corrected the EtcdCluster. */

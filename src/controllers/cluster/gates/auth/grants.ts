@@ -4,6 +4,7 @@ import { delegatedPrefixes } from '../../../../crd/helpers/access.ts';
 import { passwordSeedSecretName } from '../../../../crd/helpers/grants.ts';
 import type { Reason } from '../../../../crd/reasons.ts';
 import { etcdUserRolePrefix } from '../../../../etcd/auth.ts';
+import { joinKey } from '../../../../values/object-key.ts';
 import { formatShortList, quoteIfUnusual, withFullStop } from '../../../../values/sentence.ts';
 import { formatMiB } from '../../../../values/size-of.ts';
 import {
@@ -43,7 +44,7 @@ const hasAccess = ({ isInEtcd, note }: KnownAccount): boolean =>
 
 /** `namespace/name` of the EtcdUser, with the UID if the name is unknown. */
 const etcdUserKey = (account: KnownAccount): string =>
-  `${account.namespace}/${etcdUserOf(account)?.name ?? account.note?.name ?? account.uid}`;
+  joinKey(account.namespace, etcdUserOf(account)?.name ?? account.note?.name ?? account.uid);
 
 const formatEtcdUsers = (accounts: readonly KnownAccount[]): string => formatShortList(accounts.map(etcdUserKey), 2);
 

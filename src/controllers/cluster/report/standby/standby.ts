@@ -7,7 +7,7 @@ import type {
   StandbyStatus,
 } from '../../../../crd/schema/etcdcluster.ts';
 import { reasons } from '../../../../crd/reasons.ts';
-import { retryingMessage } from '../../../../values/sentence.ts';
+import { retryingMessage, truncate } from '../../../../values/sentence.ts';
 import { parseTimeMs, rfc3339 } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { hasStarted } from '../../assess/identity.ts';
@@ -158,7 +158,7 @@ function bootstrapStatusFields({ cluster: { spec, status }, settings }: Observed
 function standbyMemberStatus(o: Observed, m: ObservedMember): MemberStatus {
   const before = previousMemberStatus(o, m);
   const healthy = isReplicating(o, m) && nodeProblem(o, m) === undefined;
-  const message = healthy ? undefined : describeStandbyMemberProblem(o, m).slice(0, 4096);
+  const message = healthy ? undefined : truncate(describeStandbyMemberProblem(o, m), 4096);
   const isSame = before?.healthy === healthy && before.message === message;
   return withoutUndefined<MemberStatus>({
     name: m.name,

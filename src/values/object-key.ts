@@ -1,0 +1,12 @@
+// The key `namespace/name` of a Kubernetes object. Neither part can contain a slash.
+
+export const joinKey = (namespace: string, name: string): string => `${namespace}/${name}`;
+
+/** A part that the key lacks is empty. */
+export function splitKey(key: string): { readonly namespace: string; readonly name: string } {
+  const [namespace = '', name = ''] = key.split('/');
+  return { namespace, name };
+}
+
+/** The namespace of a `namespace/name` key. */
+export const namespaceOfKey = (key: string): string => splitKey(key).namespace;

@@ -1,0 +1,34 @@
+import { expect, test } from '@jest/globals';
+import { metricLabel, metricSamples, metricValue } from '../../../src/values/prometheus.ts';
+
+const page = `# HELP size The size.
+# TYPE size gauge
+size_in_use 7
+size 2.147483648e+09
+leader 0 1767225600000
+calls{method="Put",path="/a, {b}"} 3
+calls{method="Range",path=""} 4
+version{server="3.5.21"} 0
+version{server="3.6.4"} 1
+`;
+
+test.each([
+  ['size', 2 ** 31],
+  ['leader', 0],
+  ['calls', undefined],
+  ['in_use', undefined],
+])('the value of %s without labels is %s', (name, value) => {
+  expect(metricValue(page, name)).toBe(value);
+});
+
+test('samples have their labels, in the order of the page', () => {
+  expect(metricSamples(page, 'calls')).toEqual([
+    { labels: { method: 'Put', path: '/a, {b}' }, value: 3 },
+    { labels: { method: 'Range', path: '' }, value: 4 },
+  ]);
+});
+
+test('the label of an info metric comes from the sample with the value 1', () => {
+  expect(metricLabel(page, 'version', 'server')).toBe('3.6.4');
+  expect(metricLabel('', 'version', 'server')).toBeUndefined();
+});
