@@ -1,7 +1,6 @@
 // Builds the operator's observation of a simulation state.
 import type { EtcdClusterStatus } from '../../src/crd/schema/etcdcluster.ts';
 import { desiredBudget } from '../../src/controllers/cluster/rules/members/budget.ts';
-import { desiredServices } from '../../src/controllers/cluster/desired/services.ts';
 import { needsComparison, needsPeerConnections } from '../../src/controllers/cluster/observe/what-to-read.ts';
 import type { ObservedMember } from '../../src/controllers/cluster/observed/member.ts';
 import type { ListedMember, ObservedMembership } from '../../src/controllers/cluster/observed/answer.ts';
@@ -13,6 +12,7 @@ import type { EarlierObservation, Observed } from '../../src/controllers/cluster
 import { withoutUndefined } from '../../src/values/without-undefined.ts';
 import { bootstrapStatus, imagePodOf } from '../support/builders/observed.ts';
 import { foundSnapshot, fromSnapshot } from '../support/builders/from-snapshot.ts';
+import { desiredServices } from '../support/builders/services.ts';
 import { cluster, exampleSpec, settings } from '../unit/controllers/cluster/desired/example.ts';
 import { memberAnswersOf, largeLagEntries, withPeerMetrics } from './member-answers.ts';
 import { tlsSpecOf as tlsIn } from './certificates.ts';

@@ -105,6 +105,5 @@ export const historyIntegrityFields = {
   ),
 };
 
-export type HistorySettings = Static<typeof historySchema>;
 export type BackupStatus = Static<typeof backupStatusSchema>;
 export type TrialStatus = Static<typeof historyTrialSchema>;

@@ -12,11 +12,12 @@ import { desiredClaim } from '../../../src/controllers/cluster/desired/claim.ts'
 import { matchesDesired } from '../../../src/controllers/cluster/desired/user-fields.ts';
 import { desiredPod } from '../../../src/controllers/cluster/desired/pod.ts';
 import { peerURL } from '../../../src/controllers/cluster/desired/names.ts';
-import { desiredMemberService, desiredServices } from '../../../src/controllers/cluster/desired/services.ts';
+import { desiredMemberService } from '../../../src/controllers/cluster/desired/services.ts';
 import { bootstrapTicket } from '../../../src/controllers/cluster/desired/ticket.ts';
 import { minors } from '../../../src/etcd/versions.ts';
 import type { KubeObject, Pod } from '../../../src/kube/objects.ts';
 import { ensureBinaries } from '../../../tools/build/binaries.ts';
+import { desiredServices } from '../../support/builders/services.ts';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
 import { cluster, examplePod, exampleSpec } from '../../unit/controllers/cluster/desired/example.ts';
 

@@ -11,7 +11,7 @@ import { desiredBudget } from '../../../src/controllers/cluster/rules/members/bu
 import { desiredImagePod } from '../../../src/controllers/cluster/desired/image-pod.ts';
 import type { ClusterName } from '../../../src/controllers/cluster/desired/names.ts';
 import { desiredPod } from '../../../src/controllers/cluster/desired/pod.ts';
-import { desiredMemberService, desiredServices } from '../../../src/controllers/cluster/desired/services.ts';
+import { desiredMemberService } from '../../../src/controllers/cluster/desired/services.ts';
 import { desiredVoidedTicket } from '../../../src/controllers/cluster/desired/ticket.ts';
 import { serviceFacts, ticketFacts } from '../../../src/controllers/cluster/observed/member.ts';
 import type { Actors } from '../../../src/controllers/cluster/reconcile.ts';
@@ -26,6 +26,7 @@ import {
   type Kind,
   type KubeObject,
 } from '../../../src/kube/objects.ts';
+import { desiredServices } from '../../support/builders/services.ts';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
 import { retryUntilStatus } from '../../support/environments/crd.ts';
 import { FakeEtcd } from '../../support/fakes/etcd.ts';

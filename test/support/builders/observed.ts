@@ -6,7 +6,6 @@ import { podHashesOf } from '../../../src/controllers/cluster/desired/pod.ts';
 import { desiredImage } from '../../../src/controllers/cluster/desired/container.ts';
 import { imagePodHash } from '../../../src/controllers/cluster/desired/image-pod.ts';
 import { upcomingVersions } from '../../../src/controllers/cluster/gates/images.ts';
-import { desiredServices } from '../../../src/controllers/cluster/desired/services.ts';
 import { joinTicket, bootstrapTicket, desiredVoidedTicket } from '../../../src/controllers/cluster/desired/ticket.ts';
 import { ticketFacts, type ObservedMember } from '../../../src/controllers/cluster/observed/member.ts';
 import { peerURL } from '../../../src/controllers/cluster/desired/names.ts';
@@ -24,6 +23,7 @@ import {
   withChanges,
   type SpecChanges,
 } from '../../unit/controllers/cluster/desired/example.ts';
+import { desiredServices } from './services.ts';
 
 export type Modifier = (o: Observed) => Observed;
 export type MemberModifier = (m: ObservedMember) => ObservedMember;

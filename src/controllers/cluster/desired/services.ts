@@ -15,16 +15,6 @@ import {
 } from './names.ts';
 import { ownedObjectMetadata, userFields, withInherited, type UserFields } from './user-fields.ts';
 
-export interface ServicesInput {
-  readonly cluster: ClusterName;
-  readonly spec: Pick<EtcdClusterSpec, 'service'>;
-}
-
-export const desiredServices = ({ cluster, spec }: ServicesInput): readonly Service[] => [
-  desiredClientService(cluster, spec.service),
-  desiredPeersService(cluster),
-];
-
 /** The fields of the client Service that the spec sets. Kubernetes and other tools can set the rest. */
 export function userFieldsOfService(cluster: ClusterName, service: EtcdClusterSpec['service']): UserFields {
   const { type: _, labels: own, annotations: notes, loadBalancerSourceRanges: ranges = [], ...optional } = service;

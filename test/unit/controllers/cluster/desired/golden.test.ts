@@ -9,13 +9,14 @@ import { desiredBudget } from '../../../../../src/controllers/cluster/rules/memb
 import { desiredClaim } from '../../../../../src/controllers/cluster/desired/claim.ts';
 import { clusterNameOf, peerURL } from '../../../../../src/controllers/cluster/desired/names.ts';
 import { desiredPod, type PodInput } from '../../../../../src/controllers/cluster/desired/pod.ts';
-import { desiredMemberService, desiredServices } from '../../../../../src/controllers/cluster/desired/services.ts';
+import { desiredMemberService } from '../../../../../src/controllers/cluster/desired/services.ts';
 import { withDefaults } from '../../../../../src/crd/defaults.ts';
 import {
   joinTicket,
   bootstrapTicket,
   desiredVoidedTicket,
 } from '../../../../../src/controllers/cluster/desired/ticket.ts';
+import { desiredServices } from '../../../../support/builders/services.ts';
 import { expectGolden } from '../../../../support/golden-files.ts';
 
 interface Input extends PodInput {

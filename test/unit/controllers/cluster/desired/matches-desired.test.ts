@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { desiredBudget } from '../../../../../src/controllers/cluster/rules/members/budget.ts';
 import { matchesDesired } from '../../../../../src/controllers/cluster/desired/user-fields.ts';
-import { desiredServices } from '../../../../../src/controllers/cluster/desired/services.ts';
+import { desiredServices } from '../../../../support/builders/services.ts';
 import { cluster, exampleSpec } from './example.ts';
 
 describe('no difference is', () => {

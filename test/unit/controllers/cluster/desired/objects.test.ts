@@ -5,7 +5,6 @@ import { desiredBudget, minAvailable } from '../../../../../src/controllers/clus
 import { desiredClaim } from '../../../../../src/controllers/cluster/desired/claim.ts';
 import { desiredPod, storageHash } from '../../../../../src/controllers/cluster/desired/pod.ts';
 import { memberLabels, peerURL } from '../../../../../src/controllers/cluster/desired/names.ts';
-import { desiredServices } from '../../../../../src/controllers/cluster/desired/services.ts';
 import {
   isVoided,
   joinTicket,
@@ -14,6 +13,7 @@ import {
 } from '../../../../../src/controllers/cluster/desired/ticket.ts';
 import type { EtcdClusterSpec } from '../../../../../src/crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../../../../src/crd/labels.ts';
+import { desiredServices } from '../../../../support/builders/services.ts';
 import { cluster, examplePod, exampleSpec } from './example.ts';
 
 const member = 'shop-abcde';

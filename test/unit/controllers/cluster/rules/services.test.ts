@@ -1,10 +1,10 @@
 // The two Services are created before any Pod. The client Service follows the spec.
 import { describe, expect, test } from '@jest/globals';
-import { desiredServices } from '../../../../../src/controllers/cluster/desired/services.ts';
 import { annotations } from '../../../../../src/crd/labels.ts';
 import { clusterServicesRule } from '../../../../../src/controllers/cluster/rules/objects/services.ts';
 import type { EtcdClusterSpec } from '../../../../../src/crd/schema/etcdcluster.ts';
 import type { Service } from '../../../../../src/kube/objects.ts';
+import { desiredServices } from '../../../../support/builders/services.ts';
 import { cluster, exampleSpec } from '../desired/example.ts';
 import { observed, beforeBootstrap, withSpec, type Modifier } from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';

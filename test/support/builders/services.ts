@@ -1,0 +1,15 @@
+// The two Services of a cluster, as the operator creates them.
+import type { ClusterName } from '../../../src/controllers/cluster/desired/names.ts';
+import { desiredClientService, desiredPeersService } from '../../../src/controllers/cluster/desired/services.ts';
+import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
+import type { Service } from '../../../src/kube/objects.ts';
+
+interface ServicesInput {
+  readonly cluster: ClusterName;
+  readonly spec: Pick<EtcdClusterSpec, 'service'>;
+}
+
+export const desiredServices = ({ cluster, spec }: ServicesInput): readonly Service[] => [
+  desiredClientService(cluster, spec.service),
+  desiredPeersService(cluster),
+];
