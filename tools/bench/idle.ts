@@ -1,5 +1,6 @@
 // The benchmark `idle`: what the operator costs while nothing happens to one settled cluster, by its own metrics.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { metricSamples } from '../../src/values/prometheus.ts';
 import { applyCluster, waitUntilSettled } from '../../test/support/e2e/etcdcluster.ts';
 import { podKind } from '../../test/support/e2e/kinds.ts';
 import { operatorNamespace } from '../../test/support/e2e/operator.ts';
@@ -96,6 +97,5 @@ function replicaCostsOf(pages: readonly string[], inMinutes: number): ReplicaCos
 
 /** The sum of all series of a metric, in the text that Prometheus reads. */
 export function sumMetric(page: string, metric: string): number {
-  const series = page.matchAll(new RegExp(`^${metric}(?:\\{.*\\})? (\\S+)`, 'gm'));
-  return [...series].reduce((sum, [, value]) => sum + Number(value), 0);
+  return metricSamples(page, metric).reduce((sum, { value }) => sum + value, 0);
 }

@@ -1,5 +1,6 @@
 // The replicas of the operator: how many run, and what their metrics say.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { metricSamples } from '../../../src/values/prometheus.ts';
 import type { Api } from '../../../test/support/e2e/api.ts';
 import { podKind } from '../../../test/support/e2e/kinds.ts';
 import { operatorNamespace } from '../../../test/support/e2e/operator.ts';
@@ -37,7 +38,7 @@ export async function scrapeReplicas(api: Api): Promise<MetricsByReplica> {
 
 /** The namespaces of the clusters that a replica works on. */
 export const ownedNamespaces = (page: string): string[] =>
-  [...page.matchAll(/^etcd_operator_cluster_status\{.*\bnamespace="([^"]+)"/gm)].map(([, namespace = '']) => namespace);
+  metricSamples(page, 'etcd_operator_cluster_status').flatMap(({ labels }) => labels['namespace'] ?? []);
 
 function countUnowned(pages: MetricsByReplica, namespaces: readonly string[]): number {
   const carried = new Set([...pages.values()].flatMap(ownedNamespaces));
@@ -111,11 +112,12 @@ export async function measureIdleFleet({ api, namespaces, note }: Fleet, title: 
 
 /** The requests of all replicas so far, by verb, kind and answer. */
 export function parseRequestCounts(pages: MetricsByReplica): Map<string, number> {
-  const series = /^etcd_operator_kube_request_duration_seconds_count\{verb="(.*?)",kind="(.*?)",code="(.*?)"\} (\S+)/gm;
+  const samples = metricSamples([...pages.values()].join('\n'), 'etcd_operator_kube_request_duration_seconds_count');
   const requests = new Map<string, number>();
-  for (const [, verb, kind, code, count] of [...pages.values()].join('\n').matchAll(series)) {
+  for (const { labels, value } of samples) {
+    const { verb, kind, code } = labels;
     const what = `${verb} ${kind} ${code}`;
-    requests.set(what, (requests.get(what) ?? 0) + Number(count));
+    requests.set(what, (requests.get(what) ?? 0) + value);
   }
   return requests;
 }
