@@ -10,7 +10,7 @@ import { orAbsent } from '../../kube/absent.ts';
 import type { Cache } from '../../kube/cache-budget.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import { maxClusterListBytes } from '../../kube/limits.ts';
-import { claimKind, podKind, type ConfigMap, type KubeObject, type Pod } from '../../kube/objects.ts';
+import { claimKind, podKind, type KubeObject, type Pod } from '../../kube/objects.ts';
 import type { CAState } from '../../pki/authority.ts';
 import { splitPEMCertificates, parseCertificateBundle } from '../../pki/certificate.ts';
 import { caBundleOf } from '../../pki/secret-data.ts';
@@ -20,6 +20,7 @@ import { objectKeyOf } from '../runtime/loop.ts';
 import type { UserScopes } from '../shared/cluster-users.ts';
 import { OpenOperations } from '../shared/open-operations.ts';
 import type { ObservedCertificates, PublishedTrust } from './observed.ts';
+import { parseTrustConfigMap } from './read-trust.ts';
 import {
   observeAuthority,
   isOwnedBy,
@@ -27,9 +28,6 @@ import {
   observeLeaf,
   observeOwnedLeaf,
   ownerIdentityOf,
-  parseCertificateProblems,
-  parsePublishedTrust,
-  certificateRefusalOf,
   type AuthoritiesInUse,
   type StoredCertificates,
 } from './stored.ts';
@@ -216,20 +214,6 @@ const deletedLeaves = (
 
 const nameConflictMessage = (object: string): string =>
   `${object} has a name that the cluster needs, and belongs to others. After you delete it, the operator creates its own.`;
-
-function parseTrustConfigMap(
-  cluster: EtcdCluster,
-  trust: ConfigMap | undefined,
-): Pick<ObservedCertificates, 'reported' | 'askedPerson' | 'wasRefused' | 'published'> {
-  if (trust === undefined || !isOwnedBy(cluster, trust)) return { reported: [], askedPerson: false };
-  const published = parsePublishedTrust(trust);
-  return {
-    reported: parseCertificateProblems(trust),
-    askedPerson: trust.metadata?.annotations?.[annotations.certificatesNeedPerson] === 'true',
-    ...(certificateRefusalOf(trust) === '' ? {} : { wasRefused: true }),
-    ...(published === undefined ? {} : { published }),
-  };
-}
 
 function userProvidedFields({ issued, locksNobodyOut = false, trustedCAs, revocationList }: UserProvidedTls) {
   return {
