@@ -4,6 +4,7 @@
 // Pure. docs/decisions has the format with its reasons.
 import type { Destination } from '../../crd/schema/destination.ts';
 import { rfc3339 } from '../../values/time.ts';
+import type { KeyChange } from '../protocol/key-sets.ts';
 import { encryptedSuffix, clusterPrefix } from '../protocol/names.ts';
 import type { InterruptionCause, DivergentMember } from '../protocol/record-task.ts';
 
@@ -117,16 +118,6 @@ export const hourMarker = ({ part: { clusterID, begin, cause }, hour }: HourPart
 
 export const invalidationMarker = ({ clusterID, time, id, equalRevision, name }: Invalidation): string =>
   `${indexFolder}${[historyFormat, clusterID, 'void', time, id, equalRevision, name].join('_')}`;
-
-/** From `time` on, the segments are encrypted for these keys. The segments do not tell, because age hides its recipients. */
-export interface KeyChange {
-  readonly clusterID: string;
-  readonly time: number;
-  readonly keys: KeySet;
-}
-
-/** The recipients of age, each as 8 hexadecimal digits. Short enough for the name of an object. */
-export type KeySet = readonly string[];
 
 export const keysMarker = ({ clusterID, time, keys }: KeyChange): string =>
   `${indexFolder}${[historyFormat, clusterID, 'keys', time, keys.join('-')].join('_')}`;

@@ -3,9 +3,9 @@
 import { createHash } from 'node:crypto';
 import { compareVersions, parseVersion } from '../../etcd/versions.ts';
 import { parseTimeMs } from '../../values/time.ts';
+import type { KeyChange, KeySet } from './key-sets.ts';
 import type { SnapshotManifest } from './task.ts';
 import { shortenRecipient } from './snapshot-match.ts';
-import type { KeyChange, KeySet } from '../history/names.ts';
 
 type SnapshotVersions = Pick<SnapshotManifest, 'storageVersion' | 'etcdVersion'>;
 

@@ -2,10 +2,11 @@
 // Danger avoided: the recorder deletes the history of another cluster with the same name, or what a running restore still reads.
 import { deepEqual } from '../../../values/same.ts';
 import { AgentError } from '../../failure.ts';
+import type { KeyChange } from '../../protocol/key-sets.ts';
 import { snapshotID } from '../../protocol/names.ts';
 import { writeMarker } from '../chain.ts';
 import { hourAt, hourFolder, hourMarker, keysMarker, segmentName, invalidationMarker } from '../names.ts';
-import type { HourPartition, HistoryIndex, KeyChange, Invalidation } from '../names.ts';
+import type { HourPartition, HistoryIndex, Invalidation } from '../names.ts';
 import type { RecordTask, StoredSnapshots } from '../../protocol/record-task.ts';
 import type { SegmentRun } from '../runs.ts';
 import { boundaryRevisions, type HistoryCatalog } from '../catalog.ts';
