@@ -5,6 +5,7 @@
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import { amountForm, messages, tooOld } from '../../../src/crd/schema/messages.ts';
 import { validateSpec } from '../../../src/crd/validate.ts';
 import { isValidSchedule } from '../../../src/crd/helpers/windows.ts';
@@ -20,7 +21,7 @@ import {
   validationMessages,
   type CrdTestEnv,
 } from '../../support/environments/crd.ts';
-import { seededChooser, randomDuration, randomSchedule } from '../../support/builders/spellings.ts';
+import { anyDuration, anySchedule } from '../../support/builders/spellings.ts';
 
 let ground: CrdTestEnv;
 
@@ -150,27 +151,26 @@ test('the answer to a word in the wrong case has the right one', async () => {
 });
 
 test('the rules and the operator agree on the length of any duration', async () => {
-  const choose = seededChooser(2);
-  for (let round = 0; round < 300; round += 1) {
-    const duration = randomDuration(choose);
-    const renewBefore = choose(['1h', '0.5d', '52w', randomDuration(choose)]);
+  const anyRenewBefore = fc.oneof({ weight: 3, arbitrary: fc.constantFrom('1h', '0.5d', '52w') }, anyDuration);
+  const property = fc.asyncProperty(anyDuration, anyRenewBefore, async (duration, renewBefore) => {
     const whole = durationMs(duration) / 3_600_000;
     const early = durationMs(renewBefore) / 3_600_000;
     const isRight = whole >= 24 && whole <= 17_520 && early >= 1 && 2 * early <= whole;
     const answer = await answerTo(cluster({ tls: { duration, renewBefore } }));
-    expect([duration, renewBefore, answer.length === 0]).toEqual([duration, renewBefore, isRight]);
-  }
+    expect(answer.length === 0).toBe(isRight);
+  });
+  await fc.assert(property, { seed: 2, numRuns: 300, unbiased: true });
 }, 120_000);
 
 test('the operator can follow any schedule that is stored', async () => {
-  const choose = seededChooser(3);
-  const stored: string[] = [];
-  for (let round = 0; round < 400; round += 1) {
-    const text = randomSchedule(choose);
-    if ((await answerTo(schedule({ schedule: text }))).length === 0) stored.push(text);
-  }
-  expect(stored.length).toBeGreaterThan(200);
-  expect(stored.filter((text) => !isValidSchedule(text))).toEqual([]);
+  let stored = 0;
+  const property = fc.asyncProperty(anySchedule, async (text) => {
+    if ((await answerTo(schedule({ schedule: text }))).length > 0) return;
+    stored += 1;
+    expect(isValidSchedule(text)).toBe(true);
+  });
+  await fc.assert(property, { seed: 3, numRuns: 400, unbiased: true });
+  expect(stored).toBeGreaterThan(200);
 }, 120_000);
 
 test('windows that an earlier CRD has stored hold up neither the status nor other edits', async () => {

@@ -1,6 +1,7 @@
 // What `users` and `connect` print. Names are text, in a shell, in YAML and on a terminal.
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../../src/crd/schema/etcduser.ts';
@@ -11,7 +12,6 @@ import { clusterConnectionInfo, userConnectionInfo } from '../../../src/plugin/c
 import { defaulted } from '../../support/builders/cluster-specs.ts';
 import type { RawSpec } from '../../support/builders/spec-types.ts';
 import { expectGolden } from '../../support/golden-files.ts';
-import { seededChooser } from '../../support/builders/spellings.ts';
 
 const clusterWith = (auth: RawSpec, { requireCertificate = true, enabled = true } = {}): EtcdCluster => ({
   metadata: { namespace: 'platform', name: 'etcd' },
@@ -108,19 +108,18 @@ describe('connect', () => {
     expect(shellSnippet(way, ['--context=prod']).join('\n')).toMatchSnapshot();
   });
 
-  const names = Array.from({ length: 300 }, (_, seed) => {
-    const choose = seededChooser(seed);
-    const sign = () =>
-      choose(['a', ...Array.from(`'"\`$(){}\\ !#~=*;&|<>-:%\n\t\u001B\u007F\u0085\u202E\u2028ä😀`), '$(id)', '$$']);
-    return Array.from({ length: 1 + (seed % 7) }, sign).join('');
-  });
-
   test('a Pod gets each name as it is', () => {
-    const read = names.map((name) => {
+    const unit = fc.constantFrom(
+      'a',
+      ...Array.from(`'"\`$(){}\\ !#~=*;&|<>-:%\n\t\u001B\u007F\u0085\u202E\u2028ä😀`),
+      '$(id)',
+      '$$',
+    );
+    const property = fc.property(fc.string({ unit, minLength: 1, maxLength: 7 }), (name) => {
       const form = podEnvSnippet(clusterConnectionInfo(clusterWith({ users: [{ ...report, name }] })));
-      return parse(form.join('\n')).containers[0].env[1].value;
+      expect(parse(form.join('\n')).containers[0].env[1].value).toBe(name.split('$').join('$$'));
     });
-    expect(read).toEqual(names.map((name) => name.split('$').join('$$')));
+    fc.assert(property, { seed: 1, numRuns: 300 });
   });
 });
 

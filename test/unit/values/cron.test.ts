@@ -1,8 +1,9 @@
 // Schedules as people write them.
 import { expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import { Cron } from 'croner';
 import { previousCronTimes, nextCronTime } from '../../../src/values/cron.ts';
-import { seededChooser, randomSchedule } from '../../support/builders/spellings.ts';
+import { anySchedule } from '../../support/builders/spellings.ts';
 
 const now = Date.parse('2026-03-29T12:00:00Z');
 const times = (schedule: string, zone = 'UTC') => previousCronTimes(schedule, zone, now, 20);
@@ -38,16 +39,15 @@ test.each([
 });
 
 test('each schedule that Croner reads by itself keeps its times, also when the clocks change', () => {
-  const choose = seededChooser(1);
+  const anyStart = fc.constantFrom('2026-03-29T00:30:00Z', '2026-10-25T00:45:00Z', '2026-07-01T12:00:00Z');
   let compared = 0;
-  for (let round = 0; round < 600; round += 1) {
-    const schedule = randomSchedule(choose);
-    const after = choose(['2026-03-29T00:30:00Z', '2026-10-25T00:45:00Z', '2026-07-01T12:00:00Z']);
+  const property = fc.property(anySchedule, anyStart, (schedule, after) => {
     const expected = byCroner(schedule, after);
-    if (expected === undefined) continue;
+    if (expected === undefined) return;
     compared += 1;
-    expect([schedule, nextCronTime(schedule, 'Europe/Berlin', Date.parse(after))]).toEqual([schedule, expected]);
-  }
+    expect(nextCronTime(schedule, 'Europe/Berlin', Date.parse(after))).toBe(expected);
+  });
+  fc.assert(property, { seed: 1, numRuns: 600 });
   expect(compared).toBeGreaterThan(50);
 });
 

@@ -1,7 +1,8 @@
 // Durations as people write them, and as etcd gets them.
 import { expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import { durationMs, toGoDuration } from '../../../src/values/duration.ts';
-import { seededChooser, randomDuration } from '../../support/builders/spellings.ts';
+import { anyDuration } from '../../support/builders/spellings.ts';
 
 test.each([
   ['30d', '720h'],
@@ -25,15 +26,12 @@ test.each(['', '30', 'd', '30 days', '30 d', '30D', '1y', '6mo', '-1h', '1h1d', 
 });
 
 test('the plain spelling of any duration is as long, and has one unit of Go', () => {
-  const choose = seededChooser(1);
-  const durations = Array.from({ length: 2000 }, () => randomDuration(choose)).filter(
-    (text) => durationMs(text) < 3e11,
-  );
-  expect(durations.length).toBeGreaterThan(500);
-  for (const text of durations) {
+  const validDuration = anyDuration.filter((text) => durationMs(text) < 3e11);
+  const property = fc.property(validDuration, (text) => {
     const plain = toGoDuration(text);
     const [, count, unit = ''] = /^(\d+)(ms|s|m|h)$/.exec(plain) ?? [];
-    expect([text, Number(count) * durationMs(`1${unit}`)]).toEqual([text, durationMs(text)]);
+    expect(Number(count) * durationMs(`1${unit}`)).toBe(durationMs(text));
     expect(toGoDuration(plain)).toBe(plain);
-  }
+  });
+  fc.assert(property, { seed: 1, numRuns: 1_500 });
 });
