@@ -1,8 +1,9 @@
 // Start scripts are read as a shell reads them.
 import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import { readScript } from '../../../../src/plugin/move-in/shell.ts';
-import { seededIntegers } from '../../../support/builders/histories.ts';
+import { restrictBash } from '../../../support/builders/untrusted-text.ts';
 
 const pieces = [
   'a',
@@ -22,22 +23,29 @@ const pieces = [
 const gaps = [' ', '  \t', ' \\\n  '];
 const ends = ['\n', '; ', ' && ', " # it's a comment\n"];
 
+const oneToThree = (part: fc.Arbitrary<string>) =>
+  fc.array(part, { minLength: 1, maxLength: 3 }).map((parts) => parts.join(''));
+const anyWord = fc
+  .tuple(fc.constantFrom(...gaps), oneToThree(fc.constantFrom(...pieces)))
+  .map(([gap, word]) => gap + word);
+const anyCommand = fc.tuple(oneToThree(anyWord), fc.constantFrom(...ends)).map(([words, end]) => `show${words}${end}`);
+const anyScript = fc
+  .tuple(fc.nat(300), oneToThree(anyCommand))
+  .map(([n, commands]) => `A=v${String(n)}\n${commands}show end\n`);
+
 test('made-up scripts have the words that sh finds', () => {
-  const scripts = Array.from({ length: 300 }, (_, seed) => {
-    const next = seededIntegers(seed);
-    const one = (all: readonly string[]) => all[next(all.length)] ?? '';
-    const some = (part: () => string) => Array.from({ length: 1 + next(3) }, part).join('');
-    const word = () => `${one(gaps)}${some(() => one(pieces))}`;
-    return `A=v${String(seed)}\n${some(() => `show${some(word)}${one(ends)}`)}show end\n`;
+  // One shell runs many scripts, because starting it takes most of the time.
+  const property = fc.property(fc.array(anyScript, { minLength: 1, maxLength: 60, size: 'max' }), (scripts) => {
+    const input = `${restrictBash}\nshow() { printf '%s|' "$@"; printf '~'; }\n${scripts.join('')}`;
+    const ofShell = execFileSync('bash', ['--posix'], { input, encoding: 'utf8', env: {} }).split(/(?<=end\|~)/);
+    const read = scripts.map((script) =>
+      readScript(script, new Map())
+        .commands.map(([, ...words]) => `${words.join('|')}|~`)
+        .join(''),
+    );
+    expect(read).toEqual(ofShell);
   });
-  const input = `show() { printf '%s|' "$@"; printf '~'; }\n${scripts.join('')}`;
-  const ofShell = execFileSync('/bin/sh', { input, encoding: 'utf8', env: {} }).split(/(?<=end\|~)/);
-  const read = scripts.map((script) =>
-    readScript(script, new Map())
-      .commands.map(([, ...words]) => `${words.join('|')}|~`)
-      .join(''),
-  );
-  expect(read).toEqual(ofShell);
+  fc.assert(property, { seed: 1, numRuns: 12, unbiased: true });
 });
 
 test.each(['"open', "it's", '$(a (b', '\\', '${', '`', '"$(a "b")"', '$('.repeat(2000)])(
