@@ -20,7 +20,7 @@ export function* sampleOf<T>(items: Iterable<T>): Generator<T> {
   }
 }
 
-/** A seeded generator of numbers in [0, 1) (mulberry32). */
+/** A seeded generator of numbers in [0, 1) (mulberry32), for simulations and for sampling. Properties use fast-check, which shrinks failures. */
 export function seededRandom(seed: number): () => number {
   let state = seed;
   return () => {

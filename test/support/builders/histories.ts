@@ -16,15 +16,6 @@ import { manifest } from '../loop/snapshots.ts';
 /** The time some seconds after the beginning of all these histories. */
 export const atSecond = (seconds: number): number => Date.parse('2026-12-18T03:00:00Z') + seconds * 1000;
 
-/** Numbers below a limit: the same ones for each seed. */
-export function seededIntegers(seed: number): (below: number) => number {
-  let state = seed + 1;
-  return (below) => {
-    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
-    return Math.floor((state / 2 ** 32) * below);
-  };
-}
-
 export async function flattenBatches<T>(batches: AsyncIterable<readonly T[]>): Promise<readonly T[]> {
   const all: (readonly T[])[] = [];
   for await (const batch of batches) all.push(batch);

@@ -1,12 +1,11 @@
 // What an EtcdUser is allowed to get. The property tests compare with each key of a small alphabet, by bytes.
-import assert from 'node:assert';
 import { describe, expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import { resolveUserAccess, permissionRangeOf, type UserPermission } from '../../../src/crd/helpers/access.ts';
 import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdUser, EtcdUserSpec } from '../../../src/crd/schema/etcduser.ts';
 import { rangeOfPrefix, type AuthKeyRange } from '../../../src/etcd/auth.ts';
 import { isRangeCovered } from '../../../src/etcd/ranges.ts';
-import { seededRandom } from '../../support/sampling.ts';
 
 const tls = { client: { mode: 'Require', requireCertificate: true } };
 const clusterWith = (spec: object): EtcdCluster => Object({ metadata: { namespace: 'db', name: 'etcd' }, spec });
@@ -84,31 +83,21 @@ const has = ({ key, rangeEnd }: AuthKeyRange, each: Buffer): boolean => {
 const textsOf = (letters: readonly string[], length: number): readonly string[] =>
   length === 0 ? [] : letters.flatMap((first) => [first, ...textsOf(letters, length - 1).map((rest) => first + rest)]);
 
-function choosing(seed: number): <T>(from: readonly T[]) => T {
-  const draw = seededRandom(seed);
-  return (from) => from[Math.floor(draw() * from.length)] ?? assert.fail('nothing to choose');
-}
-
-const times = <T>(count: number, make: () => T): T[] => Array.from({ length: count }, make);
-
 describe('by bytes', () => {
   test('a range is within others exactly if each of its keys is', () => {
-    const choose = choosing(1);
     const bytes = ['\0', '\u0001', '\u00fe', '\u00ff'];
-    const short = textsOf(bytes, 2);
+    const short = fc.constantFrom(...textsOf(bytes, 2));
     const keys = textsOf(bytes, 3).map((key) => Buffer.from(key, 'latin1'));
-    const range = (): AuthKeyRange => ({
-      key: choose(short),
-      rangeEnd: choose([choose(short), choose(short), '', '\0']),
-    });
-    const cases = times(3000, () => {
-      const asked = range();
-      const others = times(choose([0, 1, 2, 3, 4]), range);
+    const range = fc.record({ key: short, rangeEnd: fc.oneof(short, fc.constantFrom('', '\0')) });
+    let covered = 0;
+    const property = fc.property(range, fc.array(range, { maxLength: 4 }), (asked, others) => {
       const own = keys.filter((each) => has(asked, each));
-      return { asked, others, isInside: own.length > 0 && own.every((each) => others.some((one) => has(one, each))) };
+      const isInside = own.length > 0 && own.every((each) => others.some((one) => has(one, each)));
+      if (isInside) covered += 1;
+      expect(isRangeCovered(asked, others)).toBe(isInside);
     });
-    expect(cases.filter(({ asked, others, isInside }) => isRangeCovered(asked, others) !== isInside)).toEqual([]);
-    expect(cases.filter(({ isInside }) => isInside).length).toBeGreaterThan(300);
+    fc.assert(property, { seed: 1, numRuns: 3000 });
+    expect(covered).toBeGreaterThan(300);
   });
 
   // UTF-16 sorts the last two letters the other way round than UTF-8.
@@ -122,24 +111,21 @@ describe('by bytes', () => {
   });
 
   test('no permission that is allowed has a key outside of the delegation', () => {
-    const choose = choosing(2);
-    const granted = times(3000, () => {
-      const prefix = choose(textsOf(letters, 2));
-      const key = choose(texts);
-      const asked = choose<Omit<UserPermission, 'access'>>([
-        { prefix: key },
-        { key },
-        { key: prefix + key, rangeEnd: choose(texts) },
-      ]);
+    const anyPrefix = fc.constantFrom(...textsOf(letters, 2));
+    const anyText = fc.constantFrom(...texts);
+    const anyForm = fc.constantFrom('prefix', 'key', 'range');
+    let granted = 0;
+    const property = fc.property(anyPrefix, anyForm, anyText, anyText, (prefix, form, key, rangeEnd) => {
+      const asked = { prefix: { prefix: key }, key: { key }, range: { key: prefix + key, rangeEnd } }[form];
       const { permissions } = resolveUserAccess(
         userIn('shop', reading(asked)),
         delegating({ namespaces: ['*'], prefix }),
       );
-      return permissions.map((each) => ({ prefix, range: permissionRangeOf(each) }));
-    }).flat();
-    const leaks = ({ prefix, range }: (typeof granted)[number]) =>
-      texts.some((key) => has(range, Buffer.from(key)) && !key.startsWith(prefix));
-    expect(granted.filter(leaks)).toEqual([]);
-    expect(granted.length).toBeGreaterThan(50);
+      granted += permissions.length;
+      for (const range of permissions.map((each) => permissionRangeOf(each)))
+        expect(texts.filter((text) => has(range, Buffer.from(text)) && !text.startsWith(prefix))).toEqual([]);
+    });
+    fc.assert(property, { seed: 2, numRuns: 3000 });
+    expect(granted).toBeGreaterThan(50);
   });
 });

@@ -1,5 +1,6 @@
 // What the operator writes of the files of another issuer, and what it refuses.
 import { expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import { X509Certificate } from 'node:crypto';
 import { rootCertificates } from 'node:tls';
 import { parseDER, oidOf } from '../../../src/pki/der.ts';
@@ -50,17 +51,10 @@ test('CAs keep their text if Go reads it', () => {
   expect(written(rootCA.pem.replaceAll(/^/gm, '  '))).toBe(rootCA.pem);
 });
 
-/** The same numbers in each run. */
-function numbers(seed: number): (below: number) => number {
-  let state = seed;
-  return (below) => (state = (state * 48_271) % 2_147_483_647) % below;
-}
-
 test('each changed byte gives plain PEM or a cause', () => {
-  const next = numbers(1);
-  const changed = (bytes: Buffer) => Buffer.from(bytes.with(next(bytes.length), next(256)));
   const { raw } = new X509Certificate(leaf.pem);
-  for (let n = 0; n < 300; n += 1) {
+  const property = fc.property(fc.nat(), fc.nat(255), (offset, byte) => {
+    const changed = (bytes: Buffer) => Buffer.from(bytes.with(offset % bytes.length, byte));
     const given = [
       tlsFiles(changed(raw), leaf.key, intermediateCA.pem),
       tlsFiles(leaf.pem, leaf.key, changed(new X509Certificate(intermediateCA.pem).raw)),
@@ -69,20 +63,19 @@ test('each changed byte gives plain PEM or a cause', () => {
     ];
     for (const result of given.map((each) => read(each)))
       expect(result).toEqual('why' in result ? { why: expect.stringMatching(/^.+$/) } : { found: plain });
-  }
+  });
+  fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 test('DER is read as it was written, and not if it is cut off', () => {
-  const next = numbers(2);
-  for (let n = 0; n < 300; n += 1) {
-    const elements = Array.from({ length: 1 + next(4) }, () => ({
-      tag: next(31),
-      content: Buffer.alloc(next(600), n),
-    }));
+  const anyContent = fc.tuple(fc.nat(600), fc.nat(255)).map(([length, byte]) => Buffer.alloc(length, byte));
+  const anyElements = fc.array(fc.record({ tag: fc.nat(30), content: anyContent }), { minLength: 1, maxLength: 4 });
+  const anyOID = fc.tuple(fc.nat(2), fc.nat(39), fc.nat(200), fc.nat(1_000_000)).map((arcs) => arcs.join('.'));
+  const property = fc.property(anyElements, anyOID, (elements, dotted) => {
     const bytes = Buffer.concat(elements.map(({ tag, content }) => der(tag, content)));
     expect(parseDER(bytes)).toEqual(elements);
     expect(parseDER(bytes.subarray(0, -1))).toEqual([]);
-    const dotted = [next(3), next(40), next(200), next(1_000_000)].join('.');
     expect(oidOf(parseDER(objectIdentifier(dotted))[0])).toBe(dotted);
-  }
+  });
+  fc.assert(property, { seed: 2, numRuns: 300 });
 });

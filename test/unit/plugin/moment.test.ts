@@ -1,5 +1,6 @@
 // What people type after --at: one meaning, or a refusal that says what to write.
 import { describe, expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import { CliError } from '../../../src/plugin/kubectl.ts';
 import {
   formatExactUTC,
@@ -8,7 +9,6 @@ import {
   type LocalClock,
 } from '../../../src/plugin/recovery-target.ts';
 import { utcOffsetResolver } from '../../../src/values/time.ts';
-import { seededIntegers } from '../../support/builders/histories.ts';
 
 const clockIn = (zone: string, now = '2026-12-26T14:00:00.400Z'): LocalClock => ({
   now: Date.parse(now),
@@ -104,12 +104,11 @@ function outcomeOf(text: string, clock: LocalClock): unknown {
 }
 
 test.each(zones)('in %s, each time reads back as it is shown. Without its offset, it never is another time', (zone) => {
-  const next = seededIntegers(zones.indexOf(zone));
   const clock = clockIn(zone);
   // The days on which these zones change their clocks.
   const days = ['03-08', '03-29', '04-04', '09-06', '10-03', '10-25', '11-01'];
-  for (let round = 0; round < 200; round += 1) {
-    const time = Date.parse(`2026-${days[next(days.length)] ?? ''}T00:00:00Z`) + next(30 * 3_600_000);
+  const property = fc.property(fc.constantFrom(...days), fc.nat(30 * 3_600_000), (day, ms) => {
+    const time = Date.parse(`2026-${day}T00:00:00Z`) + ms;
     const text = formatLocalTime(time, clock);
     const moment = { target: 'Time', time };
     expect([parseRecoveryTarget(text, clock), parseRecoveryTarget(formatExactUTC(time), clock)]).toEqual([
@@ -118,15 +117,16 @@ test.each(zones)('in %s, each time reads back as it is shown. Without its offset
     ]);
     const outcome = outcomeOf(text.replace(/ \S+$/, ''), clock);
     expect(outcome).toEqual(typeof outcome === 'string' ? expect.stringContaining(`'${text}'`) : moment);
-  }
+  });
+  fc.assert(property, { seed: zones.indexOf(zone), numRuns: 200 });
 });
 
 test('any text gives a moment that has come, or a refusal', () => {
-  const next = seededIntegers(1);
   const pieces = '10|999999|0|:15|:| | |ago|m|h|w|yesterday|2026-12-26|0000-00-00|T|Z|+01:00|-|.|pm|a/b|an '.split('|');
-  for (let round = 0; round < 2_000; round += 1) {
-    const outcome = outcomeOf(Array.from({ length: 1 + next(5) }, () => pieces[next(pieces.length)]).join(''), berlin);
+  const property = fc.property(fc.string({ unit: fc.constantFrom(...pieces), minLength: 1, maxLength: 5 }), (text) => {
+    const outcome = outcomeOf(text, berlin);
     const { time = 0 } = { time: undefined, ...(typeof outcome === 'object' && outcome) };
     expect(time).toBeLessThanOrEqual(berlin.now);
-  }
+  });
+  fc.assert(property, { seed: 1, numRuns: 2_000 });
 });

@@ -1,6 +1,6 @@
 // A SAS token as people paste it, and what it tells about itself.
-import { createHash } from 'node:crypto';
 import { expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import { sasTokenProblem, parseSasToken } from '../../../src/stores/azure-secret.ts';
 
 const url = 'https://account.blob.core.windows.net/';
@@ -22,15 +22,17 @@ const changes: readonly ((text: string) => string)[] = [
 ];
 
 test('each token is the same after each way to paste it', () => {
-  for (let seed = 0; seed < 200; seed += 1) {
-    const chance = createHash('sha256').update(String(seed)).digest();
-    const token = { sp: 'rwdl', se: '2030-01-02T03:04:05Z', sig: chance.toString('base64'), sv: '2024-11-04' };
-    const chosen = changes.filter((_, index) => chance.readUInt8(index) % 2 === 0);
+  const anySignature = fc
+    .uint8Array({ minLength: 32, maxLength: 32 })
+    .map((bytes) => Buffer.from(bytes).toString('base64'));
+  const property = fc.property(anySignature, fc.subarray([...changes]), (sig, chosen) => {
+    const token = { sp: 'rwdl', se: '2030-01-02T03:04:05Z', sig, sv: '2024-11-04' };
     for (const place of places) {
       const pasted = chosen.reduce((text, change) => change(text), place(new URLSearchParams(token).toString()));
       expect([pasted, Object.fromEntries(parseSasToken(pasted))]).toEqual([pasted, token]);
     }
-  }
+  });
+  fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
 test.each([

@@ -1,6 +1,6 @@
 // Which requests go through a proxy. Nothing is sent here.
-import { createHash } from 'node:crypto';
 import { describe, expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import { proxyFor } from '../../../src/stores/proxy.ts';
 
 const proxies = { HTTPS_PROXY: 'http://secure:3128', HTTP_PROXY: 'http://plain:3128' };
@@ -54,39 +54,41 @@ test.each<[string, string, boolean]>([
   expect(isDirect(url, exceptions)).toBe(expected);
 });
 
-describe('for 500 seeds', () => {
-  const seeds = Array.from({ length: 500 }, (_, seed) => createHash('sha256').update(String(seed)).digest());
-  const textOf = (bytes: Buffer, signs: string): string =>
-    Array.from(bytes, (byte) => signs.charAt(byte % signs.length)).join('');
+describe('for any input', () => {
+  const runs = { seed: 1, numRuns: 500 };
+  const textOf = (characters: string) =>
+    fc.string({ unit: fc.constantFrom(...Array.from(characters)), maxLength: 32, size: 'max' });
 
   test('a range has exactly the addresses that begin with its bits', () => {
-    for (const bytes of seeds) {
-      const first = Buffer.from([10, ...bytes.subarray(0, 3)]);
-      const bits = 8 + (bytes.readUInt8(3) % 25);
-      const flipped = 8 + (bytes.readUInt8(4) % 24);
+    const anyHost = fc.uint8Array({ minLength: 3, maxLength: 3 });
+    const anyPrefixLength = fc.integer({ min: 8, max: 32 });
+    const anyBit = fc.integer({ min: 8, max: 31 });
+    const property = fc.property(anyHost, anyPrefixLength, anyBit, (host, bits, flipped) => {
+      const first = Buffer.from([10, ...host]);
       const address = Buffer.alloc(4);
       address.writeUInt32BE(first.readUInt32BE() ^ (1 << (31 - flipped)));
       expect(isDirect(`https://${address.join('.')}`, `${first.join('.')}/${bits}`)).toBe(flipped >= bits);
-    }
+    });
+    fc.assert(property, runs);
   });
 
   test('rubbish in NO_PROXY neither hides an entry nor counts as one', () => {
-    for (const bytes of seeds) {
-      const rubbish = textOf(bytes, '129f.:/[]%, -');
+    const property = fc.property(textOf('129f.:/[]%, -'), (rubbish) => {
       const answers = ['store.test', '10.3.4.5', '[fd12::3]'].flatMap((host) => [
         isDirect(`https://${host}`, `${rubbish},${host}`),
         !isDirect('https://other.test', rubbish),
       ]);
       expect(answers).not.toContain(false);
-    }
+    });
+    fc.assert(property, runs);
   });
 
   test('an encoded password arrives as it was', () => {
-    for (const bytes of seeds) {
-      const password = textOf(bytes, 'a1%@:/#? ä\\');
+    const property = fc.property(textOf('a1%@:/#? ä\\'), (password) => {
       const HTTPS_PROXY = `http://me:${encodeURIComponent(password)}@proxy`;
       const proxy = proxyFor(new URL('https://store.test'), { HTTPS_PROXY });
       expect([proxy?.host, decodeURIComponent(proxy?.password ?? '')]).toEqual(['proxy', password]);
-    }
+    });
+    fc.assert(property, runs);
   });
 });

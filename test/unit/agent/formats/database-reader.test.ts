@@ -2,9 +2,9 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import { DatabaseReader, type SnapshotContents } from '../../../../src/agent/formats/database-reader.ts';
 import { databaseOf, databaseWithAuth } from '../../../support/builders/databases.ts';
-import { seededRandom } from '../../../support/sampling.ts';
 import { syntheticDatabase } from '../../../support/builders/synthetic-database.ts';
 
 function read(database: Buffer, pieceSize = 32 * 1024): SnapshotContents {
@@ -166,15 +166,20 @@ describe('a large database', () => {
   }
 
   test('has the revision of its last live page, wherever that is, and whatever etcd writes meanwhile', () => {
-    const draw = seededRandom(1);
-    for (let round = 0; round < 12; round += 1) {
-      const pages = 1_000 + Math.floor(draw() * 80_000);
-      const lastLeaf = draw();
-      const revision = Math.ceil(draw() * pages);
-      const least = BigInt(Math.max(revision - Math.floor(draw() * 1_000), 0));
-      const database = syntheticDatabase({ pages, pageSize: 256, revision, lastLeaf });
-      expect(revisionOf(database, least)).toBe(BigInt(revision));
-    }
+    const anyShape = fc
+      .integer({ min: 1_000, max: 81_000 })
+      .chain((pages) =>
+        fc.record({
+          pages: fc.constant(pages),
+          revision: fc.integer({ min: 1, max: pages }),
+          lastLeaf: fc.nat(999).map((thousandths) => thousandths / 1_000),
+        }),
+      );
+    const property = fc.property(anyShape, fc.nat(999), (shape, behind) => {
+      const least = BigInt(Math.max(shape.revision - behind, 0));
+      expect(revisionOf(syntheticDatabase({ ...shape, pageSize: 256 }), least)).toBe(BigInt(shape.revision));
+    });
+    fc.assert(property, { seed: 1, numRuns: 12, unbiased: true });
   });
 
   test('has its revision also if the known one is far behind, or else none', () => {

@@ -1,8 +1,8 @@
 // What counts as a manifest: whatever else a store has under such a name is damaged, and never an error of the agent.
 import { expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import { readManifest, tryReadManifest } from '../../../../src/agent/formats/manifest.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
-import { seededRandom } from '../../../support/sampling.ts';
 import { manifest } from '../../../support/loop/snapshots.ts';
 
 const storeWith = (content: string): MemoryStore => new MemoryStore(new Map([['m.json', Buffer.from(content)]]));
@@ -17,18 +17,17 @@ test.each(['', 'null', '[]', '"text"', '<html>', '{"format":1}', '{"format":"one
 });
 
 test('a manifest that is cut short, or has a needed field of another type, is damaged', async () => {
-  const draw = seededRandom(1);
-  const oneOf = <T>(all: readonly T[]): T | undefined => all[Math.floor(draw() * all.length)];
   const needed = ['cluster', 'id', 'etcdVersion', 'revision', 'contains', 'database', 'object', 'size', 'recipients'];
   const whole = JSON.stringify(manifest);
-  for (let round = 0; round < 300; round += 1) {
-    const field = oneOf(needed);
-    const wrong = oneOf([undefined, null, 1.5, true, {}]);
+  const anyField = fc.constantFrom(...needed);
+  const anyWrongValue = fc.constantFrom(undefined, null, 1.5, true, {});
+  const property = fc.asyncProperty(anyField, anyWrongValue, fc.nat(whole.length - 1), async (field, wrong, length) => {
     const edited = JSON.stringify(manifest, (key, value: unknown) => (key === field ? wrong : value));
-    for (const text of [edited, whole.slice(0, Math.floor(draw() * whole.length))]) {
+    for (const text of [edited, whole.slice(0, length)]) {
       expect([text, await tryReadManifest('m.json', storeWith(text))]).toEqual([text, undefined]);
     }
-  }
+  });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 test('only the beginning of a huge object is read', async () => {

@@ -1,5 +1,6 @@
 import { create, equals, fromBinary } from '@bufbuild/protobuf';
 import { describe, expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import type { SegmentBatch } from '../../../../src/agent/history/chain.ts';
 import {
   transactionDigest,
@@ -10,7 +11,7 @@ import {
 } from '../../../../src/agent/history/follow/transactions.ts';
 import { SegmentBatcher } from '../../../../src/agent/history/record/segment-batcher.ts';
 import { EventSchema, InternalRaftRequestSchema } from '../../../../src/etcd/gen/stream_pb.ts';
-import { atSecond, seededIntegers } from '../../../support/builders/histories.ts';
+import { atSecond } from '../../../support/builders/histories.ts';
 
 function cutting() {
   const batches: SegmentBatch[] = [];
@@ -73,32 +74,37 @@ describe('transactions', () => {
     create(EventSchema, { kv: { key: Buffer.from('key'), value: Buffer.from(value), modRevision: BigInt(revision) } });
 
   test('are the same wherever the messages of a watch end', () => {
-    for (let seed = 0; seed < 100; seed += 1) {
-      const next = seededIntegers(seed);
-      const all = Array.from({ length: next(9) }, (_, n) => ({
+    const anyEventCounts = fc.array(fc.integer({ min: 1, max: 4 }), { maxLength: 8 });
+    const anyMessageSizes = fc.array(fc.nat(4), { maxLength: 32, size: 'max' });
+    const property = fc.property(anyEventCounts, anyMessageSizes, (eventCounts, messageSizes) => {
+      const all = eventCounts.map((length, n) => ({
         revision: BigInt(n),
-        events: Array.from({ length: 1 + next(4) }, () => put(n)),
+        events: Array.from({ length }, () => put(n)),
       }));
       const events = all.flatMap((each) => each.events);
-      const gathered = [] as Transaction[];
-      while (events.length > 0) groupByRevision(gathered, events.splice(0, next(5)));
+      const gathered: Transaction[] = [];
+      for (const size of messageSizes) groupByRevision(gathered, events.splice(0, size));
+      groupByRevision(gathered, events);
       expect(gathered).toEqual(all);
-    }
+    });
+    fc.assert(property, { seed: 1, numRuns: 100 });
   });
 
   test('become requests that the general decoder reads', () => {
-    for (let seed = 0; seed < 100; seed += 1) {
-      const next = seededIntegers(seed);
-      const bytes = () => Buffer.alloc(next(2 ** next(16)), next(256));
-      const lease = () => BigInt(next(3) - 1) * (BigInt(next(2 ** 31)) << BigInt(next(33)));
-      const all = Array.from({ length: 1 + next(4) }, () => ({ key: bytes(), value: bytes(), lease: lease() }));
+    // Each power of two is as likely, so that lengths and leases have varints of each size.
+    const length = fc.nat(15).chain((bits) => fc.nat(2 ** bits - 1));
+    const lease = fc.nat(63).chain((bits) => fc.bigInt({ min: -(2n ** BigInt(bits)), max: 2n ** BigInt(bits) - 1n }));
+    const bytes = fc.tuple(length, fc.nat(255)).map(([size, byte]) => Buffer.alloc(size, byte));
+    const keyValue = fc.record({ key: bytes, value: bytes, lease: fc.oneof(fc.constant(0n), lease, lease) });
+    const property = fc.property(fc.array(keyValue, { minLength: 1, maxLength: 4 }), (all) => {
       const events = all.map((kv, n) => create(EventSchema, { kv, type: n % 2 === 0 ? 0 : 1 }));
       const success = all.map((kv, n) => (n % 2 === 0 ? { requestPut: kv } : { requestDeleteRange: { key: kv.key } }));
       const read = fromBinary(InternalRaftRequestSchema, encodeTxnRequest({ revision: 2n, events }));
       expect(equals(InternalRaftRequestSchema, read, create(InternalRaftRequestSchema, { txn: { success } }))).toBe(
         true,
       );
-    }
+    });
+    fc.assert(property, { seed: 1, numRuns: 100 });
   });
 
   test('have a digest that confirms a guess of a value only with the salt', () => {

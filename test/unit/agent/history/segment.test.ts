@@ -2,13 +2,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { SegmentChain } from '../../../../src/agent/history/chain.ts';
 import type { HistoryEntryContent, HistoryEntry } from '../../../../src/agent/history/entry.ts';
 import { parseHistoryIndex, noHash, parseSegmentName, segmentName } from '../../../../src/agent/history/names.ts';
 import { readHistoryEntries } from '../../../../src/agent/history/reader.ts';
 import { packSegment, unpackSegment } from '../../../../src/agent/history/segment.ts';
-import { flattenBatches, atSecond, seededIntegers, HistoryBuilder } from '../../../support/builders/histories.ts';
+import { flattenBatches, atSecond, HistoryBuilder } from '../../../support/builders/histories.ts';
 
 const identities = mkdtempSync(join(tmpdir(), 'identities-'));
 const identity = await generateX25519Identity();
@@ -16,37 +17,43 @@ const recipient = await identityToRecipient(identity);
 writeFileSync(join(identities, 'key'), identity);
 afterAll(() => rmSync(identities, { recursive: true }));
 
-type Numbers = ReturnType<typeof seededIntegers>;
+// Clients choose the IDs of leases, also negative ones.
+const int64 = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });
 
-function anyContent(next: Numbers): HistoryEntryContent {
-  // Clients choose the IDs of leases, also negative ones.
-  const long = () => BigInt.asIntN(64, (BigInt(next(2 ** 32)) << 32n) + BigInt(next(2 ** 32)));
-  const others: readonly HistoryEntryContent[] = [
-    { kind: 'Grant', lease: long(), ttl: BigInt(next(1000)) },
-    { kind: 'Revoke', lease: long() },
-    { kind: 'Leases', leases: Array.from({ length: next(4) }, long) },
-    { kind: 'Compaction', limit: long() },
-    { kind: 'Auth', auth: [{ kind: 'Permission', role: 'é', access: 'Read', key: '\0\u00ff', rangeEnd: '' }] },
-    { kind: 'Hash', hash: { hash: next(2 ** 32), revision: long(), compactRevision: 0n } },
-  ];
-  return (
-    others[next(12)] ?? {
-      kind: 'Transaction',
-      request: Buffer.from(Array.from({ length: next(300) }, () => next(256))),
-    }
-  );
-}
+const anyContent: fc.Arbitrary<HistoryEntryContent> = fc.oneof(
+  {
+    weight: 6,
+    arbitrary: fc.record({
+      kind: fc.constant('Transaction'),
+      request: fc.uint8Array({ maxLength: 300, size: 'max' }).map((bytes) => Buffer.from(bytes)),
+    }),
+  },
+  fc.record({ kind: fc.constant('Grant'), lease: int64, ttl: fc.bigInt({ min: 0n, max: 999n }) }),
+  fc.record({ kind: fc.constant('Revoke'), lease: int64 }),
+  fc.record({ kind: fc.constant('Leases'), leases: fc.array(int64, { maxLength: 3 }) }),
+  fc.record({ kind: fc.constant('Compaction'), limit: int64 }),
+  fc.constant({
+    kind: 'Auth',
+    auth: [{ kind: 'Permission', role: 'é', access: 'Read', key: '\0\u00ff', rangeEnd: '' }],
+  }),
+  fc.record({
+    kind: fc.constant('Hash'),
+    hash: fc.record({ hash: fc.nat(2 ** 32 - 1), revision: int64, compactRevision: fc.constant(0n) }),
+  }),
+);
 
-function anyEntries(next: Numbers): readonly HistoryEntry[] {
-  let revision = 7n;
-  let time = atSecond(0);
-  return Array.from({ length: next(40) }, () => {
-    const content = anyContent(next);
-    revision += content.kind === 'Transaction' ? 1n : 0n;
-    time += next(600_000);
-    return { ...content, revision, time };
+/** Entries after revision 7, in the order of time. Each transaction has the next revision. */
+const anyEntries = fc
+  .array(fc.record({ content: anyContent, delayMs: fc.nat(600_000) }), { maxLength: 40, size: 'max' })
+  .map((steps): readonly HistoryEntry[] => {
+    let revision = 7n;
+    let time = atSecond(0);
+    return steps.map(({ content, delayMs }) => {
+      revision += content.kind === 'Transaction' ? 1n : 0n;
+      time += delayMs;
+      return { ...content, revision, time };
+    });
   });
-}
 
 const about = { number: 0, after: 7n, time: atSecond(0), member: 'a', digest: noHash, before: noHash };
 const packed = (entries: readonly HistoryEntry[], recipients: readonly string[]) =>
@@ -57,12 +64,11 @@ const damaged = { reason: 'SnapshotDamaged', message: expect.stringContaining('d
 describe.each([
   ['without encryption', [], 200],
   ['with encryption', [recipient], 10],
-] as const)('%s', (_, recipients, seeds) => {
+] as const)('%s', (_, recipients, numRuns) => {
   test('any sequence of entries, cut into segments anywhere, reads back whole', async () => {
-    for (let seed = 0; seed < seeds; seed += 1) {
-      const next = seededIntegers(seed);
+    const anySegmentSizes = fc.array(fc.nat(7), { maxLength: 20, size: 'max' });
+    const property = fc.asyncProperty(anyEntries, anySegmentSizes, async (all, sizes) => {
       const history = new HistoryBuilder();
-      const all = anyEntries(next);
       const chain = new SegmentChain(history.shelf, recipients, {
         clusterID: 'cafe',
         begin: atSecond(0),
@@ -70,32 +76,34 @@ describe.each([
       });
       let rest = all;
       let after = 7n;
-      do {
-        const entries = rest.slice(0, next(8));
+      for (const size of [...sizes, all.length]) {
+        const entries = rest.slice(0, size);
         const { revision: last = after, time = 0 } = entries.at(-1) ?? {};
         await chain.add({ ...about, after, last, time: Math.max(time, atSecond(0)), entries });
         rest = rest.slice(entries.length);
         after = last;
-      } while (rest.length > 0);
+        if (rest.length === 0) break;
+      }
       const read = (await history.recoveryWindows()).map((stretch) =>
         flattenBatches(
           readHistoryEntries(history.shelf, { stretch, after: 7n, moment: { target: 'Newest' }, identities }),
         ),
       );
-      expect({ seed, read: await Promise.all(read) }).toEqual({ seed, read: [all] });
-    }
+      expect(await Promise.all(read)).toEqual([all]);
+    });
+    await fc.assert(property, { seed: 1, numRuns });
   });
 
   test('a segment that is cut short or changed anywhere ends with a clear error', async () => {
-    for (let seed = 0; seed < seeds; seed += 1) {
-      const next = seededIntegers(seed);
-      const { segment, bytes } = await packed(anyEntries(next), recipients);
-      const place = next(bytes.length);
-      const changed = bytes.map((byte, index) => (index === place ? byte ^ (1 << next(8)) : byte));
+    const property = fc.asyncProperty(anyEntries, fc.nat(), fc.nat(7), async (entries, offset, bit) => {
+      const { segment, bytes } = await packed(entries, recipients);
+      const place = offset % bytes.length;
+      const changed = bytes.map((byte, index) => (index === place ? byte ^ (1 << bit) : byte));
       for (const other of [bytes.subarray(0, place), changed, Buffer.concat([bytes, bytes])]) {
         await expect(unpackSegment({ segment, bytes: other }, identities)).rejects.toMatchObject(damaged);
       }
-    }
+    });
+    await fc.assert(property, { seed: 1, numRuns });
   });
 });
 
@@ -115,14 +123,23 @@ test('an encrypted segment asks for the private key', async () => {
 });
 
 test('a name reads back as it was written, and one that is cut short is not ours', () => {
-  for (let seed = 0; seed < 200; seed += 1) {
-    const next = seededIntegers(seed);
-    const late = next(2) === 0 ? {} : { late: { from: atSecond(next(99)), until: atSecond(next(99)) } };
-    const revisions = { after: BigInt(next(99)), last: 2n ** 63n - BigInt(next(99)) };
-    const segment = { ...about, ...late, ...revisions, number: next(1e9), hash: noHash, isEncrypted: false };
+  const time = fc.nat(99).map(atSecond);
+  const anyFields = fc.record(
+    {
+      number: fc.nat(1e9 - 1),
+      after: fc.bigInt({ min: 0n, max: 99n }),
+      last: fc.bigInt({ min: 2n ** 63n - 99n, max: 2n ** 63n }),
+      late: fc.record({ from: time, until: time }),
+    },
+    { requiredKeys: ['number', 'after', 'last'] },
+  );
+  const property = fc.property(anyFields, fc.nat(), (fields, offset) => {
+    const segment = { ...about, ...fields, hash: noHash, isEncrypted: false };
     const name = segmentName(segment);
-    expect([parseSegmentName(name), parseSegmentName(name.slice(0, next(name.length)))]).toEqual([segment, undefined]);
-  }
+    expect(parseSegmentName(name)).toEqual(segment);
+    expect(parseSegmentName(name.slice(0, offset % name.length))).toBeUndefined();
+  });
+  fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
 test('a newer format is noticed, and other files are not', () => {

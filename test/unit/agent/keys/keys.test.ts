@@ -1,5 +1,6 @@
 // The decisions of the agent that brings keys back: which keys are meant, what becomes of each, and what the status learns.
 import { describe, expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import { KeySelection } from '../../../../src/agent/keys/key-range.ts';
 import { HistoricalKeyStore } from '../../../../src/agent/keys/historical-keys.ts';
 import {
@@ -10,7 +11,6 @@ import {
   type KeyOutcome,
 } from '../../../../src/agent/keys/outcome.ts';
 import { quotaProblem } from '../../../../src/agent/keys/quota-check.ts';
-import { seededIntegers } from '../../../support/builders/histories.ts';
 
 const other = { hasOldValue: false, isCreatedSincePreview: false };
 const same = { ...other, hasOldValue: true };
@@ -37,39 +37,50 @@ test.each<[string, Partial<KeyFacts>, string, string]>([
 });
 
 describe('for any bytes', () => {
-  const number = seededIntegers(33);
-  const bytesOf = (most: number, from?: readonly number[]) =>
-    Buffer.from(Array.from({ length: 1 + number(most) }, () => from?.[number(from.length)] ?? number(256)));
-  const few = [0, 0x2f, 0x30, 0x7f, 0x80, 0xc3, 0xbf, 0xc0, 0xff];
+  const bytesOf = (maxLength: number) =>
+    fc.uint8Array({ minLength: 1, maxLength, size: 'max' }).map((bytes) => Buffer.from(bytes));
+  const boundaryByte = fc.constantFrom(0, 0x2f, 0x30, 0x7f, 0x80, 0xc3, 0xbf, 0xc0, 0xff);
+  const shortKey = fc.array(boundaryByte, { minLength: 1, maxLength: 3 }).map((bytes) => Buffer.from(bytes));
 
   test.each(['/', '/0', '\u007f', 'ÿ', '\0'])('a range has the keys that begin with %j, or only that key', (text) => {
     const bytes = Buffer.from(text);
     const prefix = new KeySelection({ prefix: text });
     const key = new KeySelection({ key: text });
-    for (const each of Array.from({ length: 2_000 }, () => bytesOf(3, few)))
+    const property = fc.property(shortKey, (each) => {
       expect([prefix.has(each), key.has(each)]).toEqual([each.indexOf(bytes) === 0, each.equals(bytes)]);
+    });
+    fc.assert(property, { seed: 33, numRuns: 2_000 });
   });
 
   test('the keys of the moment come once each, in the order of etcd', () => {
-    using old = new HistoricalKeyStore(':memory:');
-    const keys = Array.from({ length: 500 }, () => bytesOf(3, few));
-    old.apply(keys.map((key) => ({ key, put: { value: bytesOf(300), lease: -1n } })));
-    const found = new Array<Uint8Array>();
-    const limits = { keys: 4, bytes: 300 };
-    for (let some = old.nextBatch(undefined, limits); some.length > 0; some = old.nextBatch(found.at(-1), limits))
-      found.push(...some.map(({ key }) => key));
-    const hex = (key: Uint8Array) => Buffer.from(key).toString('hex');
-    expect(found.map(hex)).toEqual([...new Set(keys.map(hex))].sort());
+    const anyPuts = fc.array(fc.record({ key: shortKey, value: bytesOf(300) }), { maxLength: 500, size: 'max' });
+    const property = fc.property(anyPuts, (puts) => {
+      using old = new HistoricalKeyStore(':memory:');
+      old.apply(puts.map(({ key, value }) => ({ key, put: { value, lease: -1n } })));
+      const found = new Array<Uint8Array>();
+      const limits = { keys: 4, bytes: 300 };
+      for (let some = old.nextBatch(undefined, limits); some.length > 0; some = old.nextBatch(found.at(-1), limits))
+        found.push(...some.map(({ key }) => key));
+      const hex = (key: Uint8Array) => Buffer.from(key).toString('hex');
+      expect(found.map(hex)).toEqual([...new Set(puts.map(({ key }) => hex(key)))].sort());
+    });
+    fc.assert(property, { seed: 33, numRuns: 5, unbiased: true });
   });
 
   test('no name has a sign that a terminal obeys, and the answer fits into a termination message', () => {
     const fates: readonly KeyOutcome[] = ['missing', 'changed', 'leaseEnded', 'writtenSince', 'tooLarge'];
-    for (const most of [2, 30, 2_000]) {
-      const tally = new OutcomeTally();
-      for (const fate of fates) for (let n = 0; n < 100; n += 1) tally.add(bytesOf(most), fate);
-      expect(tally.counts.missing.count).toBe(100);
-      expect(tally.counts.missing.names.join('')).toMatch(/^\P{C}+$/u);
-      expect(Buffer.byteLength(JSON.stringify(tally.counts))).toBeLessThan(3_500);
+    for (const maxLength of [2, 30, 2_000]) {
+      const property = fc.property(
+        fc.array(bytesOf(maxLength), { minLength: 1, maxLength: 100, size: 'max' }),
+        (keys) => {
+          const tally = new OutcomeTally();
+          for (const fate of fates) for (const key of keys) tally.add(key, fate);
+          expect(tally.counts.missing.count).toBe(keys.length);
+          expect(tally.counts.missing.names.join('')).toMatch(/^\P{C}+$/u);
+          expect(Buffer.byteLength(JSON.stringify(tally.counts))).toBeLessThan(3_500);
+        },
+      );
+      fc.assert(property, { seed: 33, numRuns: 10, unbiased: true });
     }
   });
 });

@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import {
   lastCommonEntry,
   lowestTerm,
   agreedVoters,
   type LogPosition,
 } from '../../../../src/agent/replay/common-log.ts';
-import { seededIntegers } from '../../../support/builders/histories.ts';
 
 /** The term of each entry. The first one has the index 1. */
 type Terms = readonly number[];
@@ -29,34 +29,57 @@ function found(logs: readonly Terms[], minor: string): LogPosition {
 const shared = ([first = [], ...others]: readonly Terms[]): number =>
   first.filter((term, index) => others.every((log) => log[index] === term)).length;
 
-/** A feeder sends its first entry, then further ones, and dies in the middle of a message. */
-function afterFeeder(logs: readonly Terms[], term: number, next: (below: number) => number): readonly Terms[] {
-  const whole = next(2) * (1 + next(4));
-  const sent = (log: Terms, count: number) => [...log.slice(0, shared(logs)), ...Array<number>(count).fill(term)];
-  if (whole === 0) return logs.map((log) => (next(2) === 0 ? log : sent(log, 1)));
-  return logs.map((log) => sent(log, whole + next(4)));
+/** How far a feeder got: the entries that all members received, and for each member how many more. */
+interface FeederRun {
+  readonly toAll: number;
+  readonly extra: readonly number[];
 }
 
-describe('after feeders that died at any point, the next one', () => {
-  const cases = Array.from({ length: 2_000 }, (_, seed) => {
-    const next = seededIntegers(seed * 7_919);
-    let logs: readonly Terms[] = Array.from({ length: 1 + next(5) }, () => [1, 1]);
-    for (let term = 2, last = 2 + next(5); term <= last; term += 1) logs = afterFeeder(logs, term, next);
-    return logs;
+/** A feeder sends its first entry, then further ones, and dies in the middle of a message. */
+function afterFeeder(logs: readonly Terms[], term: number, { toAll, extra }: FeederRun): readonly Terms[] {
+  return logs.map((log, member) => {
+    const count = toAll + (extra[member] ?? 0);
+    return count === 0 ? log : [...log.slice(0, shared(logs)), ...Array<number>(count).fill(term)];
   });
+}
+
+const maxMembers = 5;
+const perMember = (max: number) => fc.array(fc.nat(max), { minLength: maxMembers, maxLength: maxMembers });
+const anyFeederRun = fc.oneof(
+  fc.record({ toAll: fc.constant(0), extra: perMember(1) }),
+  fc.record({ toAll: fc.integer({ min: 1, max: 4 }), extra: perMember(3) }),
+);
+
+/** The logs of the members after one to five feeders, each with its own term. */
+const anyLogs = fc
+  .tuple(fc.integer({ min: 1, max: maxMembers }), fc.array(anyFeederRun, { minLength: 1, maxLength: 5 }))
+  .map(([members, runs]) => {
+    const restored: readonly Terms[] = Array.from({ length: members }, () => [1, 1]);
+    return runs.reduce((logs, run, index) => afterFeeder(logs, index + 2, run), restored);
+  });
+
+describe('after feeders that died at any point, the next one', () => {
+  const numRuns = 2_000;
   const right = (logs: readonly Terms[]) => at(logs[0] ?? [], shared(logs));
 
   test('finds the last entry that all members have', () => {
-    expect(cases.map((logs) => found(logs, '3.5'))).toEqual(cases.map(right));
+    const property = fc.property(anyLogs, (logs) => {
+      expect(found(logs, '3.5')).toEqual(right(logs));
+    });
+    fc.assert(property, { seed: 1, numRuns });
   });
 
   test('finds it with etcd 3.4 too, or names an entry that a member refuses', () => {
     const isSame = (a: LogPosition, b: LogPosition) => a.index === b.index && a.logTerm === b.logTerm;
-    const missed = cases.filter((logs) => !isSame(found(logs, '3.4'), right(logs)));
-    const isAccepted = (logs: readonly Terms[], end: LogPosition) =>
-      logs.every((log) => isSame(at(log, Number(end.index)), end));
-    expect(missed.filter((logs) => isAccepted(logs, found(logs, '3.4')))).toEqual([]);
-    expect(missed.length).toBeLessThan(cases.length / 4);
+    let missed = 0;
+    const property = fc.property(anyLogs, (logs) => {
+      const end = found(logs, '3.4');
+      if (isSame(end, right(logs))) return;
+      missed += 1;
+      expect(logs.every((log) => isSame(at(log, Number(end.index)), end))).toBe(false);
+    });
+    fc.assert(property, { seed: 1, numRuns });
+    expect(missed).toBeLessThan(numRuns / 4);
   });
 });
 

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import { Encrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { failureAnswer } from '../../../../src/agent/failure.ts';
 import { fetchSnapshot } from '../../../../src/agent/fetch-snapshot.ts';
 import type { FetchTask } from '../../../../src/agent/protocol/task.ts';
 import { databaseFile, databaseOf, databaseWithAuth } from '../../../support/builders/databases.ts';
-import { seededIntegers } from '../../../support/builders/histories.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
 
 let volume: string;
@@ -110,10 +110,10 @@ test.each(['backups/db-2026', '/db-2026', './db-2026'])('the name can be written
 });
 
 test('a snapshot that is cut or changed anywhere is refused as damaged', async () => {
-  const next = seededIntegers(33);
-  const places = Array.from({ length: 40 }, (_, n) => next(n % 2 === 0 ? snapshot.length - 32 : 4200));
-  for (const at of places) {
+  const anyOffset = fc.oneof(fc.nat(4199), fc.nat(snapshot.length - 33));
+  const property = fc.asyncProperty(anyOffset, async (at) => {
     for (const content of [snapshot.subarray(0, at), changed(at)])
-      expect({ at, ...(await fetched(content)) }).toMatchObject({ at, reason: 'SnapshotDamaged' });
-  }
+      expect(await fetched(content)).toMatchObject({ reason: 'SnapshotDamaged' });
+  });
+  await fc.assert(property, { seed: 33, numRuns: 40 });
 }, 60_000);

@@ -1,5 +1,6 @@
 // Who should have which share, and how the Lease says it.
 import { describe, expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import { planShards, type Replica } from '../../../../src/kube/sharding/shard-plan.ts';
 import {
   allShards,
@@ -11,7 +12,6 @@ import {
   heartbeatAnnotations,
   shardTableAnnotations,
 } from '../../../../src/kube/sharding/shard-table.ts';
-import { seededRandom } from '../../../support/sampling.ts';
 
 const replica = (identity: string, more: Partial<Replica> = {}): Replica => ({
   identity,
@@ -114,13 +114,23 @@ test.each([2, 3, 7, 10, 20])('10,000 namespaces on %d replicas are even, and one
 });
 
 test('with any clusters and any table, shares come to rest, and each has a replica', () => {
-  const draw = seededRandom(1);
-  for (let run = 0; run < 100; run += 1) {
-    const identities = ['a', 'b', 'c', 'd', 'e'].slice(0, 1 + Math.floor(draw() * 5));
-    const clusters = allShards.map(() => Math.floor(draw() ** 30 * 300));
-    const before = allShards.map(() => identities[Math.floor(draw() ** 2 * 6)] ?? noOwner);
-    expect(settled(before, identities, clusters)).not.toContain(noOwner);
-  }
+  const perShard = (value: fc.Arbitrary<number>) =>
+    fc.array(value, { minLength: allShards.length, maxLength: allShards.length });
+  // Skewed: most shards have no cluster and a few have hundreds, and the first replicas own the most.
+  const fraction = fc.nat(9_999).map((n) => n / 10_000);
+  const anyClusterCounts = perShard(fraction.map((x) => Math.floor(x ** 30 * 300)));
+  const anyOwners = perShard(fraction.map((x) => Math.floor(x ** 2 * 6)));
+  const property = fc.property(
+    fc.integer({ min: 1, max: 5 }),
+    anyClusterCounts,
+    anyOwners,
+    (replicas, clusters, owners) => {
+      const identities = ['a', 'b', 'c', 'd', 'e'].slice(0, replicas);
+      const before = owners.map((index) => identities[index] ?? noOwner);
+      expect(settled(before, identities, clusters)).not.toContain(noOwner);
+    },
+  );
+  fc.assert(property, { seed: 1, numRuns: 100 });
 });
 
 describe('the Lease', () => {
@@ -145,17 +155,26 @@ describe('the Lease', () => {
   });
 
   test('can be read after any damage', () => {
-    const draw = seededRandom(2);
-    const pieces = ['', 'null', '[]', '{}', '"', '7', ',', '"x"'];
-    const damaged = (text: string | null): string =>
-      (text ?? '').replaceAll(/\[[^\]]*]|"\w*"|\d+/g, (part) =>
-        draw() < 0.15 ? (pieces[Math.floor(draw() * 8)] ?? '') : part,
+    const token = /(\[[^\]]*]|"\w*"|\d+)/;
+    const replacement = fc.constantFrom('', 'null', '[]', '{}', '"', '7', ',', '"x"');
+    const maybeReplaced = (part: string) =>
+      fc.oneof(
+        { withCrossShrink: true },
+        { weight: 17, arbitrary: fc.constant(part) },
+        { weight: 3, arbitrary: replacement },
       );
-    for (let run = 0; run < 500; run += 1) {
-      const written = Object.entries({ ...shardTableAnnotations(table), ...heartbeatAnnotations(sign) });
-      const lease = leaseWith(Object.fromEntries(written.map(([name, text]) => [name, damaged(text)])));
+    // `split` puts the tokens at the odd indexes.
+    const damaged = (text: string) =>
+      fc
+        .tuple(...text.split(token).map((part, index) => (index % 2 === 1 ? maybeReplaced(part) : fc.constant(part))))
+        .map((parts) => parts.join(''));
+    const written = Object.entries({ ...shardTableAnnotations(table), ...heartbeatAnnotations(sign) });
+    const anyAnnotations = fc.record(Object.fromEntries(written.map(([name, text]) => [name, damaged(text ?? '')])));
+    const property = fc.property(anyAnnotations, (annotations) => {
+      const lease = leaseWith(annotations);
       expect(parseShardTable(lease)?.owners ?? allShards).toHaveLength(240);
       expect(parseHeartbeats(lease).every(({ identity }) => identity === sign.identity)).toBe(true);
-    }
+    });
+    fc.assert(property, { seed: 2, numRuns: 500 });
   });
 });
