@@ -39,9 +39,11 @@ export const blocksOf = (page: string): readonly CodeBlock[] =>
 /** A command ends with its line, except after a backslash, and before the end of a text that it reads. */
 const command = /(?:.*<<EOF\n[^]*?\nEOF)|(?:(?:.*\\\n)*.+)/g;
 
-/** Blocks with a language have no commands. With a prompt, the lines without one are output. */
+const shellLanguages: ReadonlySet<string> = new Set(['', 'sh', 'bash', 'shell', 'console']);
+
+/** Blocks in other languages than the shell have no commands. With a prompt, the lines without one are output. */
 export function commandsOf({ language, text }: CodeBlock): readonly Command[] {
-  if (language !== '') return [];
+  if (!shellLanguages.has(language)) return [];
   if (!text.startsWith('$ ')) return [...text.matchAll(command)].map(([found]) => ({ text: found, output: '' }));
   const parts = text.slice(2).split('\n$ ');
   return parts.map((part) => {

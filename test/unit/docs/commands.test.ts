@@ -31,6 +31,14 @@ test('commands are found', () => {
   expect(all.length).toBeGreaterThan(50);
 });
 
+test.each([
+  ['sh', 1],
+  ['bash', 1],
+  ['yaml', 0],
+])('a block in %s has %d commands', (language, count) => {
+  expect(commandsOf({ page: '', language, text: 'kubectl get pods' })).toHaveLength(count);
+});
+
 describe('a program knows the options of', () => {
   test.each(textsOf(at('help')).filter((text) => text.startsWith('npm ')))('%s', (text) => {
     const [, first = '', second = ''] = text.split(' ');
