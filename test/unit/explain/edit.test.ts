@@ -6,6 +6,7 @@ import { forecast, type Forecast } from '../../../src/explain/forecast.ts';
 import { podKind, storageClassKind } from '../../../src/kube/objects.ts';
 import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../support/loop/certificates.ts';
 import { Scene } from '../../support/describe/scene.ts';
+import { expectExample } from '../../support/documents/examples.ts';
 import { listAll, editSpec } from '../../support/loop/lifecycle.ts';
 import { untilSettled } from '../../support/loop/loop-end.ts';
 import type { SpecChanges } from '../controllers/cluster/desired/example.ts';
@@ -124,5 +125,10 @@ describe('the text', () => {
   ])('%s', async (_, spec, changes) => {
     const { observed, cluster } = await edited(spec, changes);
     expect(explainEdit(dumpOf(observed), cluster)).toMatchSnapshot();
+  });
+
+  test('is the one in docs/plugin.md', async () => {
+    const { observed, cluster } = await edited({ version: '3.5.35' }, { version: '3.7.3', storage: { size: '16Gi' } });
+    expectExample('docs/plugin.md', 'kubectl etcdc plan shop.yaml', explainEdit(dumpOf(observed), cluster));
   });
 });

@@ -7,6 +7,7 @@ import { checkCommand } from '../../../src/plugin/commands/check.ts';
 import { Kubectl } from '../../../src/plugin/kubectl.ts';
 import { goodMeasurements } from '../../support/builders/checks.ts';
 import { defaulted } from '../../support/builders/cluster-specs.ts';
+import { expectExample } from '../../support/documents/examples.ts';
 
 /** A namespace with one cluster. The operation has these statuses, one after another. */
 class Namespace extends Kubectl {
@@ -57,6 +58,13 @@ test('the test is shown while it runs, and then its result', async () => {
     check: { writesPerSecond: 20, duration: '90s', faults: ['KillLeader'] },
   });
   expect(namespace.said).toMatchSnapshot();
+});
+
+test('docs/check.md shows the real verdict', async () => {
+  const namespace = new Namespace({ result: 'Succeeded', check: measured });
+  await namespace.run({ 'stop-leader': true });
+  const verdict = /^Good: .*/m.exec(namespace.said)?.[0] ?? '';
+  expectExample('docs/check.md', 'kubectl etcdc check etcd --stop-leader', `…\n${verdict}\n…`);
 });
 
 test.each(['Slow', 'Unclear', 'WritesLost'])('the verdict %s has its advice, and the exit code 1', async (verdict) => {

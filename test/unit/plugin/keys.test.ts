@@ -7,6 +7,7 @@ import { restoreCliCommand } from '../../../src/plugin/commands/restore.ts';
 import { changesScreen, outcomeScreen } from '../../../src/plugin/keys-screens.ts';
 import { Kubectl } from '../../../src/plugin/kubectl.ts';
 import { changes, noKeys, restoreKeysOutcome } from '../../support/builders/outcomes.ts';
+import { expectExample } from '../../support/documents/examples.ts';
 
 const done = { result: 'Succeeded', preview: restoreKeysOutcome, restored: restoreKeysOutcome, changes };
 
@@ -87,6 +88,32 @@ test('history --key ends with the command that restores the key', async () => {
   expect(kubectl.texts.join('')).toMatch(
     /restore shop -n prod --decryption-secret=identity --key=\/shop\/a --at 60\n$/,
   );
+});
+
+describe('docs/point-in-time-recovery.md shows the real screen', () => {
+  const page = 'docs/point-in-time-recovery.md';
+
+  test('of the changes of a key', () => {
+    const found: KeyChangesStatus = {
+      from: '2026-01-28T09:30:00Z',
+      until: '2026-01-31T09:24:58Z',
+      items: [
+        { time: '2026-01-31T09:15:02Z', revision: 90_417, type: 'Delete' },
+        { time: '2026-01-31T08:00:00Z', revision: 81_250, type: 'Put', size: 2_048 },
+      ],
+    };
+    const options = { key: '/shop/cart/1', command: (name: string) => `kubectl etcdc ${name} shop -n prod` };
+    const screen = changesScreen(found, options, { now: 0, zone: () => 3_600_000 });
+    expectExample(page, 'kubectl etcdc history shop --key /shop/cart/1', `…\n${screen}`);
+  });
+
+  test('of a preview', async () => {
+    const missing = { count: 2, names: ['/shop/cart/1', '/shop/cart/2'] };
+    const preview = { ...noKeys, missing, changed: restoreKeysOutcome.changed, added: 17 };
+    const kubectl = new WithOperator({ ...done, preview });
+    await kubectl.run({ prefix: '/shop/', at: '90416', 'dry-run': true });
+    expectExample(page, 'kubectl etcdc restore shop --prefix /shop/ --at 90416 --dry-run', kubectl.texts.join(''));
+  });
 });
 
 describe('the screen', () => {
