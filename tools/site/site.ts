@@ -18,6 +18,7 @@ export async function buildSite(folder: string): Promise<void> {
     }
     await cp(join(import.meta.dirname, 'vitepress.config.mjs'), join(root, '.vitepress/config.mjs'));
     await cp(join(import.meta.dirname, 'anchor.mjs'), join(root, '.vitepress/anchor.mjs'));
+    await cp(join(import.meta.dirname, 'theme.config.mjs'), join(root, '.vitepress/theme/index.mjs'));
     await symlink(modules, join(root, 'node_modules'));
     execFileSync(process.execPath, [join(modules, 'vitepress/bin/vitepress.js'), 'build'], {
       cwd: root,
