@@ -92,7 +92,7 @@ A rule has no answer, acts, waits (the wait ends by itself), or is stalled (a pe
 ${stages.map(stageSection).join('\n')}
 ## Beside the plan
 
-These rules act in each pass whose plan has no act, or an act that is refused again. Their acts are in no condition of the cluster.
+These rules act in each reconcile whose plan has no act, or an act that is refused again. Their acts are in no condition of the cluster.
 
 ${backgroundRules.map(backgroundRuleLine).join('\n')}
 
