@@ -71,12 +71,12 @@ Examples
     summary: 'gives the plan one fault after another: simulated clusters must notice each',
     text: `Usage: npm run mutants [-- --only NAME]
 
-A saboteur (test/simulation/mutants/) is the real plan with one fault. The command runs each saboteur
-in simulated clusters, and their judges must notice it. With the real plan, the same clusters must
-find nothing. The exit code is 1 if a saboteur stays unnoticed.
+A mutant (test/simulation/mutants/) is the real plan with one fault. The command runs each mutant in
+simulated clusters, and an invariant must fail. With the real plan, the same clusters must find
+nothing. The exit code is 1 if a mutant survives.
 
 Options
-  --only NAME         only saboteurs whose name contains NAME
+  --only NAME         only mutants whose name contains NAME
 
 Needs
   Node 24 with npm.

@@ -13,7 +13,9 @@ function hasAssertions(file: string): boolean {
     join(dirname(file), path),
   );
   return (
-    /\btable\(/.test(code) || (/\btest[.(]/.test(code) && /\bexpect\w*\(/.test(code)) || suites.some(hasAssertions)
+    /\btestRuleTable\(/.test(code) ||
+    (/\btest[.(]/.test(code) && /\bexpect\w*\(/.test(code)) ||
+    suites.some(hasAssertions)
   );
 }
 

@@ -47,8 +47,8 @@ test('the new process has the ID, the arguments and the environment of the first
   const program = join(folder, 'main.mjs');
   await writeFile(
     program,
-    `import { fitHeap } from ${JSON.stringify(join(checkout, 'src/process/heap.ts'))};
-    fitHeap();
+    `import { tuneHeap } from ${JSON.stringify(join(checkout, 'src/process/heap.ts'))};
+    tuneHeap();
     console.log(JSON.stringify([process.pid, process.execArgv, process.argv.slice(2), process.env.WORD]));`,
   );
   const running = promisify(execFile)(process.execPath, [...ofImage, program, '--a=b c'], { env: { WORD: 'x y' } });

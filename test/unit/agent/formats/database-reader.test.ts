@@ -166,15 +166,13 @@ describe('a large database', () => {
   }
 
   test('has the revision of its last live page, wherever that is, and whatever etcd writes meanwhile', () => {
-    const anyShape = fc
-      .integer({ min: 1_000, max: 81_000 })
-      .chain((pages) =>
-        fc.record({
-          pages: fc.constant(pages),
-          revision: fc.integer({ min: 1, max: pages }),
-          lastLeaf: fc.nat(999).map((thousandths) => thousandths / 1_000),
-        }),
-      );
+    const anyShape = fc.integer({ min: 1_000, max: 81_000 }).chain((pages) =>
+      fc.record({
+        pages: fc.constant(pages),
+        revision: fc.integer({ min: 1, max: pages }),
+        lastLeaf: fc.nat(999).map((thousandths) => thousandths / 1_000),
+      }),
+    );
     const property = fc.property(anyShape, fc.nat(999), (shape, behind) => {
       const least = BigInt(Math.max(shape.revision - behind, 0));
       expect(revisionOf(syntheticDatabase({ ...shape, pageSize: 256 }), least)).toBe(BigInt(shape.revision));

@@ -39,8 +39,8 @@ test('a component that cannot be started says so', async () => {
 test('a component that dies later is started again, and the record says how often', () => {
   const script = `
     import { existsSync, writeFileSync } from 'node:fs';
-    import { Components, readComponents } from ${JSON.stringify(join(process.cwd(), 'tools/cluster/components.ts'))};
-    const components = new Components(${JSON.stringify(folder)});
+    import { ComponentSupervisor, readComponents } from ${JSON.stringify(join(process.cwd(), 'tools/cluster/components.ts'))};
+    const components = new ComponentSupervisor(${JSON.stringify(folder)});
     components.keepAlive();
     components.start({ name: 'kubelet', command: ['sh', '-c', 'echo started'] });
     const timer = setInterval(() => { if (readComponents(${JSON.stringify(folder)})[0].restarts > 0) process.exit(0); }, 20);
