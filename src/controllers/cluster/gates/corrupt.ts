@@ -54,6 +54,7 @@ function isStuckWithCorruptLeader(o: Observed): boolean {
   return leader !== undefined && isLeaderDataUnconfirmed(o) && !canTransferLeadership(o, leader);
 }
 
+/** Whether new members exist, and the Pods of all of them are unschedulable. */
 export const areNewMembersUnschedulable = (o: Observed): boolean =>
   newMembers(o).length > 0 && newMembers(o).every(({ pod }) => pod?.unschedulableSince !== undefined);
 

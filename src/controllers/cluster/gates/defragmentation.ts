@@ -23,6 +23,7 @@ import type { Step } from '../steps/step.ts';
 import { transferLeadershipBefore } from './leader-transfer.ts';
 import { actIfAny, wait, type RuleVerdict } from './rule.ts';
 
+/** The status reason and text for the defragmentation of a member, and an optional compaction before it. */
 interface DefragmentationRequest {
   readonly reason: Reason;
   /** Why this is done, as a sentence. */

@@ -82,6 +82,7 @@ function imagePodAdvice({ isUnscheduled, hasNoRoom }: ImagePodFacts, node: strin
   return hasNoRoom ? `Make room for one more Pod on the node ${node}.` : 'Fix what the message names.';
 }
 
+/** The unusable images that the image check Pod has found on this member's node. */
 const imageProblemsOf = ({ pod, imagePod }: ObservedMember): readonly ImageProblem[] =>
   (imagePod?.images ?? []).flatMap((image) => {
     const words = describeImageProblem(image);

@@ -248,6 +248,7 @@ function removalRank(o: Observed, staying: readonly ObservedMember[], m: Observe
   ];
 }
 
+/** The topology zone of the member's node. */
 const zoneOf = (o: Observed, m: ObservedMember): string | undefined => o.nodes[m.pod?.node ?? '']?.zone;
 
 /** How many members share the zone or node of this one. */

@@ -7,6 +7,7 @@ import { networkPolicyName } from '../desired/names.ts';
 import type { Observed } from '../observed/observed.ts';
 import { kubectl } from './commands.ts';
 
+/** The name of the cluster's NetworkPolicy. */
 export const policyNameOf = (o: Observed): string => networkPolicyName(clusterName(o).name);
 
 /** Why the NetworkPolicy cannot be written, and what the user can do. */
@@ -16,7 +17,7 @@ interface PolicyObstacle {
   readonly action: string;
 }
 
-/** Why the operator does not write the policy. */
+/** Why the operator does not write the NetworkPolicy: it cannot read it, or a foreign one has its name. */
 export function policyObstacle(o: Observed): PolicyObstacle | undefined {
   const { unreadable, foreign } = { ...o.networkPolicy };
   if (unreadable !== undefined)
@@ -32,6 +33,7 @@ export function policyObstacle(o: Observed): PolicyObstacle | undefined {
   };
 }
 
+/** A status warning about the cluster's NetworkPolicy, with what the user can do. */
 interface PolicyWarning {
   readonly reason: Reason;
   readonly message: string;
@@ -42,6 +44,7 @@ interface PolicyWarning {
 export const policyWarnings = (o: Observed): readonly PolicyWarning[] =>
   [policyNotAppliedWarning, staleTenantsWarning, operatorNotAdmittedWarning].flatMap((check) => check(o) ?? []);
 
+/** Warns that the operator cannot write or delete the NetworkPolicy of a cluster that has started. */
 function policyNotAppliedWarning(o: Observed): PolicyWarning | undefined {
   const obstacle = policyObstacle(o);
   if (obstacle === undefined || isBeforeFirstPod(o)) return undefined;

@@ -40,6 +40,7 @@ const isPodCreationRefused = (o: Observed, m: ObservedMember): boolean =>
 export const areAllMembersScheduled = (o: Observed): boolean =>
   o.members.every((m) => isScheduledOrNeedsNoPod(o, m) || !isEstablishedMember(o, m));
 
+/** Whether the member has a node that it is not vacating, or is not supposed to have a Pod. */
 const isScheduledOrNeedsNoPod = (o: Observed, m: ObservedMember): boolean =>
   m.pod === undefined ? !mayHavePod(o, m) : m.pod.node !== undefined && !isVacatingNode(o, m);
 

@@ -38,6 +38,7 @@ export function waitForBudget(o: Observed, m: ObservedMember): RuleVerdict | und
 const isBudgetCurrent = ({ budget }: Observed): boolean =>
   (budget?.status?.observedGeneration ?? 0) >= (budget?.metadata?.generation ?? 0);
 
+/** Whether the PodDisruptionBudget allows no disruption now. */
 const isBudgetExhausted = ({ budget }: Observed): boolean => budget?.status?.disruptionsAllowed === 0;
 
 /** The Pods that the PodDisruptionBudget counts as about to end. */

@@ -53,6 +53,7 @@ export interface Held extends VerdictMessages {
 /** A non-empty list of steps. */
 export type Steps = readonly [Step, ...Step[]] | readonly [...Step[], Step];
 
+/** The optional fields of a `wait` or `stalled` verdict. */
 type HeldOptions = Partial<Omit<Held, 'kind' | 'reason' | 'message'>>;
 
 /** Creates a verdict that waits for something that ends by itself. */

@@ -7,6 +7,7 @@ import { stalled, wait, type Held, type UnmetNeeds } from './rule.ts';
 
 // What the controller of certificates has found wrong in a Secret. Members then wait for certificates, or keep those that they have.
 
+/** The status text on how often the operator reads a wrong TLS Secret again. */
 const secretRecheckMessage = 'The operator looks at the Secret again every 10 s.';
 
 /** A wait or stall if certificates cannot be issued, or a TLS Secret is wrong. `lacks`: absent if all certificates exist. */

@@ -83,6 +83,7 @@ function waitForClusterVersion(o: Observed, path: UpgradePath, silent: readonly 
   return { ...waitForVersionChange(path, why), action };
 }
 
+/** The wait that holds back the next member of an etcd upgrade or downgrade, with its cause. */
 const waitForVersionChange = (path: UpgradePath, why: string): Held =>
   wait('WaitingForVersion', `${formatUpgradePath(path)}. The next member waits: ${why}.`);
 
@@ -170,7 +171,9 @@ export function cancelDowngrade(
 
 const isDowngradeEnabledTo = (o: Observed, to: string): boolean => downgradeTo(o) === minorOrVersion(to);
 
+/** The etcd version that the member reports, or else the one in its latch. */
 const runningVersionOf = (m: ObservedMember): string | undefined => reachableAnswerOf(m)?.version ?? m.latch.version;
+/** Whether this etcd version is older than 3.6. */
 const isBefore36 = (version: string): boolean => isMinorAbove('3.6.0', version);
 
 /**
@@ -226,7 +229,7 @@ function forceRaftSnapshots(
   );
 }
 
-/** More entries take longer than a step is allowed to take. */
+/** The most raft log entries that one step writes to force a raft snapshot. More take longer than a step is allowed to take. */
 const maxEntriesPerStep = 5_000;
 
 /**
@@ -255,6 +258,7 @@ export const snapshotGate: (o: Observed) => RuleVerdict | undefined = memoizeByO
   return last.state === 'complete' ? undefined : waitForSnapshot(o, path, last);
 });
 
+/** Whether `spec.rollout.snapshotBefore` asks for a backup before the etcd version changes. */
 function wantsVersionSnapshot({ cluster: { spec } }: Observed): boolean {
   const { snapshotBefore } = spec.rollout;
   return snapshotBefore === 'Always' || (snapshotBefore === 'IfDestination' && spec.backup?.destination !== undefined);
@@ -270,6 +274,7 @@ const needsNewSnapshot = ({ now }: Observed, { state, completedAt = now }: Versi
 
 const dayMs = 86_400_000;
 
+/** The act that creates the EtcdSnapshot before a change of the etcd version. */
 function createVersionSnapshot(o: Observed, path: UpgradePath): RuleVerdict {
   const cluster = clusterName(o);
   const last = o.versionSnapshot;
@@ -281,6 +286,7 @@ function createVersionSnapshot(o: Observed, path: UpgradePath): RuleVerdict {
   ]);
 }
 
+/** Holds back a version change until its EtcdSnapshot is complete. Stalls if the backup needs a person. */
 function waitForSnapshot(o: Observed, { from, path }: UpgradePath, { name, trouble }: VersionSnapshot): RuleVerdict {
   const next = `etcd then changes to ${path[0] ?? ''}.`;
   if (trouble === undefined)

@@ -40,6 +40,7 @@ function historyVerdict(o: Observed): ConditionState {
   };
 }
 
+/** The fields of `status.integrity` that continuous backup needs: the last equal revision, and the divergent members. */
 type HistoryIntegrity = Pick<NonNullable<EtcdClusterStatus['integrity']>, 'equalRevision' | 'divergent'>;
 
 /**

@@ -39,6 +39,7 @@ import { readyToSwitchCondition } from './standby/switch.ts';
 import { standbyConditions } from './standby/standby.ts';
 import { warningsOf } from './warnings.ts';
 
+/** All of `status.conditions` of an EtcdCluster. */
 export function clusterConditions(o: Observed, plan: Plan, failure?: ReportedFailure): Condition[] {
   const backup = combineBackupConditions(o, scheduledBackupCondition(o));
   const now: Record<string, ConditionState> = {
@@ -85,6 +86,7 @@ const stalledMessage = (o: Observed, { reason, message }: Pick<Plan, 'reason' | 
     maxSchemaMessageLength,
   );
 
+/** The three conditions that kstatus reads: Ready, Reconciling and Stalled. */
 type KstatusConditions = Record<'Ready' | 'Reconciling' | 'Stalled', ConditionState>;
 
 /** Ready, Reconciling and Stalled after Kubernetes has refused a step for a minute. The operator retries, but only a person can change the answer. */
@@ -117,12 +119,14 @@ function hasWantedMembers(o: Observed): boolean {
   return o.membership.known && voterCount(o) === size && healthyVoters(o).length === size;
 }
 
+/** A condition with the reason Hibernated, for a cluster of size 0. */
 const hibernatedCondition = (status: ConditionState['status'], message: string): ConditionState => ({
   status,
   reason: 'Hibernated',
   message,
 });
 
+/** The condition Available: whether clients can read and write now. */
 function availableCondition(o: Observed): ConditionState {
   if (isHibernated(o) && healthyVoters(o).length === 0)
     return hibernatedCondition('False', 'No member runs, because the size is 0.');
@@ -154,8 +158,11 @@ function alarmCondition(o: Observed, status: ConditionState['status']): Conditio
   return reason && { status, reason, message: `etcd refuses writes. ${reasons[reason].meaning}` };
 }
 
+/** Reason and message of conditions after another cluster has taken over from this one. */
 const replacedCause = { reason: 'Replaced', message: reasons.Replaced.meaning };
+/** Reason and message of conditions while the first member gets its data back in a recovery. */
 const recoveringCause = { reason: 'Recovering', message: 'Clients wait until the first member has its data back.' };
+/** The state of Available and Degraded while the cluster is being created. */
 const notBootstrappedCondition: ConditionState = {
   status: 'False',
   reason: 'NotBootstrapped',
@@ -165,12 +172,14 @@ const notBootstrappedCondition: ConditionState = {
 /** Whether the cluster or its namespace is being deleted, and quorum is gone. Members end one after another then, so that is no alarm. */
 const isShuttingDown = (o: Observed): boolean =>
   (isClusterBeingDeleted(o) || o.isNamespaceEnding === true) && !o.membership.known;
+/** The state of Available and Degraded while a deleted cluster shuts down. */
 const deletingCondition: ConditionState = {
   status: 'False',
   reason: 'Deleting',
   message: 'The cluster is being deleted.',
 };
 
+/** The condition UpToDate: whether members, volumes and size match the current spec. */
 function upToDateCondition(o: Observed, plan: Plan): ConditionState {
   const behind = membersToUpdate(o);
   if (behind.length > 0)
@@ -205,6 +214,7 @@ function upToDateCondition(o: Observed, plan: Plan): ConditionState {
   };
 }
 
+/** A status condition that is False, with this reason and message. */
 const falseCondition = (reason: string, message: string): ConditionState => ({ status: 'False', reason, message });
 
 /** Adds why the change needs new Pods instead of an in-place resize. */
@@ -213,6 +223,7 @@ const withResizeFallbackNote = (verdict: ConditionState, why: string | undefined
     ? verdict
     : { ...verdict, message: `${verdict.message} The change needs new Pods, because ${why}.` };
 
+/** A note for the condition UpToDate on members whose GOMEMLIMIT still follows the memory limit from before a resize. */
 function staleGoMemLimitNotes({ members }: Observed): readonly string[] {
   const old = members.filter(({ pod }) => hasOldGoLimit(pod));
   return old.length === 0
@@ -239,6 +250,7 @@ function outdatedMembersCondition(o: Observed, plan: Plan, behind: readonly Obse
   );
 }
 
+/** Lists the names of all these members for a message, without shortening the list. */
 const formatAllNames = (members: readonly ObservedMember[]): string => formatList(members.map(({ name }) => name));
 
 /** Notes on settings of the spec that the running version of etcd does not have. */
@@ -308,12 +320,14 @@ function isScheduleOverdue({ schedule, timeZone, lastSnapshot }: ScheduleFacts, 
   return lastSnapshot.at < last && now - lastSnapshot.at > 2 * (last - before);
 }
 
+/** BackedUp=False: the newest snapshot of a schedule has other data than the cluster. */
 const verificationFailedCondition = ({ name }: ScheduleFacts): ConditionState => ({
   status: 'False',
   reason: 'VerificationFailed',
   message: `The newest snapshot has other data than the cluster. The status of EtcdSnapshotSchedule ${name} says which one.`,
 });
 
+/** BackedUp=False: a snapshot schedule has no good snapshot, or only one that is too old. */
 function overdueScheduleCondition({ name, lastSnapshot }: ScheduleFacts): ConditionState {
   const where = `The status of EtcdSnapshotSchedule ${name} says why.`;
   if (lastSnapshot === undefined)

@@ -12,6 +12,7 @@ import { detailedMemberProblem } from '../assess/member-problems.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 
+/** `status.members`: one entry for each member that has not left. */
 export const memberStatuses = (o: Observed): MemberStatus[] =>
   o.members.filter((m) => !hasLeft(o, m)).map((m) => memberStatus(o, m));
 
@@ -21,6 +22,7 @@ const hasLeft = (o: Observed, m: ObservedMember): boolean =>
   ((isFormerMember(o, m) && m.latch.removed !== undefined) ||
     (o.membership.known && m.listed === undefined && m.claim === undefined));
 
+/** The entry of one member in `status.members`. */
 function memberStatus(o: Observed, m: ObservedMember): MemberStatus {
   const before = o.cluster.status?.members?.find((b) => b.name === m.name);
   const state = { ...memberStateOf(o, m), ...reportedVersionOf(m, before) };
@@ -54,6 +56,7 @@ function memberStateOf(o: Observed, m: ObservedMember) {
   };
 }
 
+/** Says what is wrong with a member, for its entry in `status.members`. */
 function unhealthyMessage(o: Observed, m: ObservedMember, role: MemberRole): string {
   if (role !== 'removed') return detailedMemberProblem(o, m);
   const removed = 'it has left the cluster';
@@ -74,6 +77,7 @@ export function databaseSizesOf(o: Observed, space: DatabaseSpace | undefined, b
   };
 }
 
+/** The role of a member in the status: voter, learner, joining or removed. */
 function memberRoleOf(o: Observed, m: ObservedMember): MemberRole {
   if (m.listed !== undefined) return m.listed.isLearner ? 'learner' : 'voter';
   if (isFormerMember(o, m)) return 'removed';
@@ -83,5 +87,7 @@ function memberRoleOf(o: Observed, m: ObservedMember): MemberRole {
 
 /** The fields of a member's status whose change resets `sinceTime`. */
 const stateKeys = ['role', 'leader', 'healthy', 'version', 'message'] as const;
+/** Role, leadership, health, version and message of a member: the part of its status that `sinceTime` dates. */
 type MemberState = { readonly [K in (typeof stateKeys)[number]]?: MemberStatus[K] | undefined };
+/** Whether two statuses of a member agree in all `stateKeys`, so that `sinceTime` stays. */
 const sameState = (a: MemberState, b: MemberState): boolean => stateKeys.every((key) => a[key] === b[key]);

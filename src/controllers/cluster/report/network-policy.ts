@@ -3,7 +3,7 @@ import { policyNameOf } from '../gates/network-policy.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
 
-/** The status has the name before the operator creates the policy, and until a read shows that the policy is gone. */
+/** `status.networkPolicy`: the name of the NetworkPolicy. It is set before the operator creates the policy, and until a read shows that it is gone. */
 export function networkPolicyStatus(o: Observed, plan: Plan): string | undefined {
   const { live, unreadable } = { ...o.networkPolicy };
   if (unreadable !== undefined) return o.cluster.status?.networkPolicy;

@@ -25,8 +25,10 @@ export const clusterPhaseOf = (o: Observed, plan: Plan, failure?: ReportedFailur
   phases.find((phase) => (isStandbyCluster(o) ? standbyPhasePredicates : phasePredicates)[phase](o, plan, failure)) ??
   'Healthy';
 
+/** For each value of `status.phase`, the test whether it applies. */
 type PhasePredicates = Readonly<Record<Phase, (o: Observed, plan: Plan, failure?: ReportedFailure) => boolean>>;
 
+/** The test for each value of `status.phase`, for a cluster that is no standby. */
 const phasePredicates: PhasePredicates = {
   Deleting: (o) => isClusterBeingDeleted(o) || o.isNamespaceEnding === true,
   Paused: isPaused,
@@ -48,6 +50,7 @@ const phasePredicates: PhasePredicates = {
   Healthy: () => true,
 };
 
+/** The test for each value of `status.phase`, for a standby. */
 const standbyPhasePredicates: PhasePredicates = {
   ...phasePredicates,
   Creating: (o, plan) => standbyStatusOf(o, plan)?.phase === 'Copying',

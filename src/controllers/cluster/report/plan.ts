@@ -15,6 +15,7 @@ import type { Warning } from './warning.ts';
 /** The part of an observation that the status of a plan needs. */
 export type ReportContext = Pick<Observed, 'cluster' | 'now'>;
 
+/** Maps the kinds of a plan to their spelling in `status.plan.kind`. */
 const planKindNames = { act: 'Act', wait: 'Wait', stalled: 'Stalled', settled: 'Settled' } as const satisfies Record<
   Plan['kind'],
   PlanKind
@@ -43,6 +44,7 @@ export function planStatus(
   });
 }
 
+/** The texts of `status.plan`: the message, what happens next, and what the user must do. */
 type PlanMessages = Pick<PlanStatus, 'message' | 'next' | 'action'>;
 
 /** The texts of `status.plan`, shortened. Those of a refusal or failure replace the plan's own. */
@@ -91,6 +93,7 @@ const adviceByAdmissionError: readonly (readonly [RegExp, string])[] = [
   [/usage per PersistentVolumeClaim is/, 'Set what the namespace asks for in `spec.storage.size`'],
 ];
 
+/** Tells the user what to fix after Kubernetes has refused a step with this message. */
 const refusalAdvice = (refusal: string): string =>
   refusedUserAdvice(refusal) ??
   adviceByAdmissionError.find(([phrase]) => phrase.test(refusal))?.[1] ??
@@ -100,6 +103,7 @@ const refusalAdvice = (refusal: string): string =>
 export const refusalCauseOf = (refusal: string): string =>
   stripUnusableSCCs(refusal).replace(/: \S+ "[^"]+" is (forbidden|invalid): /, ': ');
 
+/** The default number of characters to which texts in `status.plan` are truncated. */
 const maxPlanMessageLength = 200;
 /** The most characters that the CRD allows in a text of the plan. */
 export const maxSchemaMessageLength = 1024;
@@ -140,6 +144,7 @@ export const isNotableStatusChange = (before: EtcdClusterStatus | undefined, sta
   planKindAndReason(before) !== planKindAndReason(status) ||
   (degradedReasonOf(status) !== undefined && degradedReasonOf(status) !== degradedReasonOf(before));
 
+/** Kind and reason of `status.plan` as one string, to see whether the plan has changed. */
 const planKindAndReason = (status: EtcdClusterStatus | undefined): string =>
   [status?.plan?.kind, status?.plan?.reason].join(' ');
 

@@ -34,6 +34,7 @@ export function quorumLossStatusOf(o: Observed): QuorumLossStatus | undefined {
   return { ...now, sinceTime: isSame ? before.sinceTime : rfc3339(o.now) };
 }
 
+/** An entry of `status.quorumLoss.survivors`: a member that still has data, with its last raft index. */
 type SurvivorStatus = QuorumLossStatus['survivors'][number];
 
 /** A survivor with its last known raft index. After a restart, a member without quorum answers no client, but what it answered before is still true. */
@@ -46,6 +47,7 @@ function survivorStatusOf(o: Observed, name: string): SurvivorStatus {
   });
 }
 
+/** The names of the surviving, unavailable and lost members in `status.quorumLoss`, to compare two of them. */
 const quorumLossMemberNames = ({ survivors, away, lost }: Omit<QuorumLossStatus, 'sinceTime'>) => [
   survivors.map(({ name }) => name),
   away,

@@ -35,6 +35,7 @@ import { standbyStatusOf, standbyStatusOverlay } from './standby/standby.ts';
 import { switchStatusOf } from './standby/switch.ts';
 import { warningsOf } from './warnings.ts';
 
+/** Computes the whole status of an EtcdCluster from an observation, its plan and the last failure. */
 export function clusterStatusOf(o: Observed, plan: Plan, failure?: ReportedFailure): EtcdClusterStatus {
   const cluster = clusterName(o);
   return withoutUndefined<EtcdClusterStatus>({
@@ -106,8 +107,10 @@ function identityAfterNewBootstrap({ cluster, now }: Observed, bootstrap: Identi
   return { bootstrap, recoveries: [...recoveries.slice(0, -1), { ...last, time }] };
 }
 
+/** The first step of a plan; undefined unless it is an act. */
 const firstStep = (plan: Plan): Step | undefined => (plan.kind === 'act' ? plan.steps[0] : undefined);
 
+/** The status fields `bootstrap` and `recoveries` once a restore or recovery replaces the data. The old cluster ID is dropped. */
 const identityAfterDataReplacement = (
   { bootstrap, recovery }: Extract<Step, { kind: 'ReplaceData' }>,
   recoveries: EtcdClusterStatus['recoveries'] = [],
@@ -140,6 +143,7 @@ function plannedSnapshot(plan: Plan): string | undefined {
 export const plannedRestart = (plan: Plan): string | undefined =>
   plan.kind === 'act' && plan.reason === 'RestartingMember' ? stepTargetOf(plan.steps[0]) : undefined;
 
+/** The status fields for the number of voters, how many are ready, and how many failures the cluster tolerates. */
 function memberCountFields(o: Observed) {
   // A voter that another tool added counts too. The operator cannot check its health, so it counts as down.
   const size = o.membership.known ? voterCount(o) : presumedVoters(o).length;
@@ -211,8 +215,10 @@ function authStatus(o: Observed): EtcdClusterStatus['auth'] {
 
 // `status.integrity`: the hashes of the last comparison, and the PVCs with other data.
 
+/** The type of `status.integrity`: the results of comparing the members' data. */
 type IntegrityStatusFields = NonNullable<EtcdClusterStatus['integrity']>;
 
+/** `status.integrity`: the last comparison of the members' data, and the PVCs that are kept as corrupt. */
 function integrityStatus(o: Observed): IntegrityStatusFields | undefined {
   const { comparedTime, members } = o.cluster.status?.integrity ?? {};
   const kept = o.members.filter(({ claim, latch }) => claim !== undefined && latch.removed === 'Corrupt');
@@ -236,8 +242,10 @@ function lastComparison({ comparison, members }: Observed): Pick<IntegrityStatus
 
 // What the status says about TLS.
 
+/** The type of `status.tls` of an EtcdCluster. */
 type TLSStatus = NonNullable<EtcdClusterStatus['tls']>;
 
+/** The status fields for the client endpoint, the TLS modes in effect, and the expiry of certificates. */
 function tlsStatus(o: Observed): Pick<EtcdClusterStatus, 'endpoint' | 'tls' | 'certificateExpiryTime'> {
   const members = o.members.filter((m) => !isFormerMember(o, m)).map(currentTLS);
   const wanted = targetTLS(o);
@@ -255,6 +263,7 @@ function tlsStatus(o: Observed): Pick<EtcdClusterStatus, 'endpoint' | 'tls' | 'c
   return { endpoint, tls, ...(end === undefined ? {} : { certificateExpiryTime: rfc3339(end) }) };
 }
 
+/** `status.tls.message`: why clients keep https against the spec, or that both http and https work. */
 function tlsStatusMessage({ cluster: { spec } }: Observed, clientMode: string): string | undefined {
   if (clientMode === 'Disabled' || clientMode === 'Changing') return undefined;
   const wanted = wantedTLS(spec).client;
@@ -262,8 +271,10 @@ function tlsStatusMessage({ cluster: { spec } }: Observed, clientMode: string): 
   return clientMode === 'Allow' && wanted === 'Allow' ? bothSchemesMessage : undefined;
 }
 
+/** The status message if the spec turns client TLS off, but authentication still needs it. */
 const httpsKeptMessage =
   'Clients keep https while authentication is on in etcd. To turn it off, set spec.auth.enabled to false.';
+/** The status message while clients can use both http and https. */
 const bothSchemesMessage =
   'Clients can use http and https. Set spec.tls.client.mode to Require when all clients use https.';
 

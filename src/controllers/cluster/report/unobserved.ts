@@ -69,6 +69,7 @@ export function reportTooManyClusters(cluster: EtcdCluster, now: number, max: nu
   });
 }
 
+/** Builds the stalled plan and the status for a cluster that the operator cannot observe, from its last status. */
 function buildUnobservedReport(cluster: EtcdCluster, now: number, cause: UnobservedCause): UnobservedReport {
   const { reason, message, next, action } = cause;
   const decided: Plan = { ...stalled(reason, message, { next, action, lacks: 'everything' }), held: [] };
@@ -86,6 +87,7 @@ function buildUnobservedReport(cluster: EtcdCluster, now: number, cause: Unobser
   return { decided, status };
 }
 
+/** The conditions of a cluster that the operator cannot observe: it is stalled, and its health is Unknown. */
 function unobservedConditions(
   cause: UnobservedCause,
   { status }: EtcdCluster,

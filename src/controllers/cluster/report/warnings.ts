@@ -27,6 +27,7 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
   tracingWithoutCAWarning,
 ];
 
+/** All warnings about lasting risks of a cluster, for `status.plan.also`. */
 export const warningsOf = (o: Observed): readonly Warning[] => warningChecks.flatMap((check) => check(o) ?? []);
 
 /** Warns of an early patch of etcd 3.4, which cannot bump the revision in a restore. */
@@ -45,6 +46,7 @@ function earlyPatchWarning(o: Observed): Warning | undefined {
   };
 }
 
+/** Warns that etcd sends tracing spans unencrypted, because the Secret with the collector's CA is unusable. */
 function tracingWithoutCAWarning(o: Observed): Warning | undefined {
   if (o.collectorCA?.isUsable !== false || !voterVersions(o).some(supportsTracing)) return undefined;
   return {

@@ -14,6 +14,7 @@ export type CheckStep =
 /** The grace period of KillPod. With zero, Kubernetes would forget the Pod while its container still runs. */
 const killGraceSeconds = 1;
 
+/** How to execute and describe each step of an EtcdOperation of type CheckPerformance. */
 export const checkSteps: StepDefinitions<CheckStep> = {
   RecordCheck: {
     // Nothing to do: the operator has just written the status.

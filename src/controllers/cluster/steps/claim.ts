@@ -6,6 +6,7 @@ import type { ObservedMember } from '../observed/member.ts';
 import { namespacedName, formatKeyValues, type StepDefinitions } from './definition.ts';
 import { targetResourceKinds, formatMetadata, targetDisplayNames } from './objects.ts';
 
+/** A step that creates, deletes, expands, adopts or releases the PVC of a member. */
 export type ClaimStep =
   | { readonly kind: 'CreateClaim'; readonly member: string; readonly claim: Claim }
   /** Deletes the data with the PVC. */
@@ -16,6 +17,7 @@ export type ClaimStep =
   /** The PVC stays, and no longer belongs to a member. */
   | { readonly kind: 'ReleaseClaim'; readonly member: string; readonly uid: string };
 
+/** How to execute and describe each step on the PVC of a member. */
 export const claimSteps: StepDefinitions<ClaimStep> = {
   CreateClaim: {
     execute: ({ kube }, _, { claim }) => kube.create(claimKind, claim),
@@ -50,6 +52,7 @@ export const claimSteps: StepDefinitions<ClaimStep> = {
 export const deleteClaim = ({ name, claim }: ObservedMember): ClaimStep[] =>
   claim === undefined || claim.deleting ? [] : [{ kind: 'DeleteClaim', member: name, uid: claim.uid }];
 
+/** The requested size and the StorageClass of a PVC, for the description of a step. */
 function formatSizeAndClass({ resources, storageClassName }: NonNullable<Claim['spec']> = {}): string {
   const size = resources?.requests?.['storage'] ?? 'no size';
   return `${size} of ${storageClassName === undefined ? 'the default class' : `class "${storageClassName}"`}`;
@@ -68,6 +71,7 @@ export interface LatchStep {
   readonly keep?: true;
 }
 
+/** How to execute and describe the step that writes a member's latch to its PVC or Pod. */
 export const latchSteps: StepDefinitions<LatchStep> = {
   Latch: {
     execute({ kube }, o, { member, on, uid, latch, keep }) {

@@ -20,6 +20,7 @@ export type ClusterStep =
   /** Default of `finalizer`: the one with which the PVCs are deleted before the EtcdCluster is. */
   | { readonly kind: 'SetFinalizer'; readonly present: boolean; readonly finalizer?: string };
 
+/** How to execute and describe each step on the status or the finalizers of the EtcdCluster. */
 export const clusterSteps: StepDefinitions<ClusterStep> = {
   RecordBootstrap: {
     // Nothing to do: the operator has just written the status.
@@ -57,11 +58,13 @@ export const clusterSteps: StepDefinitions<ClusterStep> = {
 
 // The step that creates an EtcdSnapshot. Its own controller takes the snapshot.
 
+/** The step that creates an EtcdSnapshot object. */
 export interface CreateSnapshotStep {
   readonly kind: 'CreateSnapshot';
   readonly snapshot: EtcdSnapshot;
 }
 
+/** How to execute and describe the step that creates an EtcdSnapshot. */
 export const snapshotSteps: StepDefinitions<CreateSnapshotStep> = {
   CreateSnapshot: {
     execute: ({ kube }, _, { snapshot }) => kube.create(etcdSnapshots, snapshot),

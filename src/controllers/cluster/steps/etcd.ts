@@ -35,6 +35,7 @@ export type MembershipStep =
   /** Writes this many raft log entries after the index `after`. They change neither a key nor the revision. */
   | { readonly kind: 'WriteEntries'; readonly member: string; readonly entries: number; readonly after: number };
 
+/** How to execute and describe each etcd request on membership, leadership, downgrades, alarms and log entries. */
 export const membershipSteps: StepDefinitions<MembershipStep> = {
   AddLearner: {
     execute: ({ etcd }, o, { via, peerURL }) => etcd.addLearner(memberEndpoint(o, via), peerURL),
@@ -112,6 +113,7 @@ export type SpaceStep =
   /** The member answers no client until this is done. */
   | { readonly kind: 'Defragment'; readonly member: string };
 
+/** How to execute and describe the steps that compact and defragment etcd. */
 export const spaceSteps: StepDefinitions<SpaceStep> = {
   Compact: {
     execute: ({ etcd }, o, { member, revision }) => etcd.compact(memberEndpoint(o, member), BigInt(revision)),

@@ -19,11 +19,14 @@ interface ApplyNetworkPolicy {
   };
 }
 
+/** A step that creates, updates or deletes the cluster's NetworkPolicy. */
 export type NetworkPolicyStep =
   ApplyNetworkPolicy | { readonly kind: 'DeleteNetworkPolicy'; readonly name: string; readonly uid: string };
 
+/** The name of the NetworkPolicy that a step applies. */
 const stepPolicyName = ({ policy }: Pick<ApplyNetworkPolicy, 'policy'>): string => policy.metadata?.name ?? '';
 
+/** How to execute and describe each step on the NetworkPolicy. */
 export const networkPolicySteps: StepDefinitions<NetworkPolicyStep> = {
   ApplyNetworkPolicy: {
     execute({ kube }, o, { policy, update }) {

@@ -28,11 +28,13 @@ interface ApplyService {
   readonly addedSelectors?: readonly string[];
 }
 
+/** A step that creates, updates or deletes a Kubernetes Service. */
 export type ServiceStep =
   | ApplyService
   /** Deletes the Service of a member that has left. */
   | { readonly kind: 'DeleteService'; readonly member: string; readonly uid: string };
 
+/** How to execute and describe each step on a Kubernetes Service. */
 export const serviceSteps: StepDefinitions<ServiceStep> = {
   ApplyService: {
     execute({ kube }, o, { service, uid, without, addedSelectors = [] }) {
@@ -85,11 +87,13 @@ interface CountDisruption {
   readonly at: string;
 }
 
+/** A step that applies or deletes the PodDisruptionBudget, or counts a disruption in it. */
 export type BudgetStep =
   | { readonly kind: 'ApplyBudget'; readonly budget: DisruptionBudgetObject; readonly uid?: string }
   | { readonly kind: 'DeleteBudget'; readonly uid: string }
   | CountDisruption;
 
+/** How to execute and describe each step on the PodDisruptionBudget. */
 export const budgetSteps: StepDefinitions<BudgetStep> = {
   ApplyBudget: {
     execute: ({ kube }, _, { budget, uid }) =>
@@ -121,6 +125,7 @@ const disruptionStatusPatch = (o: Observed, { member, resourceVersion, healthy, 
 
 // The step that sets the labels and annotations of the spec on an object that exists.
 
+/** The step that updates labels and annotations of a PVC, Pod, ticket or PodDisruptionBudget. */
 export interface MetadataStep {
   readonly kind: 'ApplyMetadata';
   readonly on: keyof typeof targetDisplayNames;
@@ -146,6 +151,7 @@ export const targetResourceKinds: Readonly<Record<keyof typeof targetDisplayName
   Budget: disruptionBudgetKind,
 };
 
+/** How to execute and describe the step that updates labels and annotations. */
 export const metadataSteps: StepDefinitions<MetadataStep> = {
   ApplyMetadata: {
     // A patch: an apply would drop the notes that an earlier apply wrote, and keep what the object was created with.
@@ -175,4 +181,5 @@ function formatRemovedFields({ labels, annotations, fields }: RemovedFields = no
   return names.length === 0 ? '' : `; removes what the spec no longer sets: ${names.join(' ')}`;
 }
 
+/** The empty `RemovedFields`: a patch removes no label, annotation or field. */
 const noRemovedFields: RemovedFields = { labels: [], annotations: [], fields: [] };

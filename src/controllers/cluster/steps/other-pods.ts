@@ -13,12 +13,14 @@ import { namespacedName, type StepDefinitions } from './definition.ts';
 
 // Steps on image Pods: they try an image on the node of a member, before the member restarts with that image.
 
+/** A step that creates, stops or deletes the Pod that checks a new image on a member's node. */
 export type ImagePodStep =
   /** `unscheduledOn`: the scheduler did not put the last such Pod on this node. */
   | { readonly kind: 'CreateImagePod'; readonly member: string; readonly pod: Pod; readonly unscheduledOn?: string }
   | { readonly kind: 'StopImagePod'; readonly member: string; readonly uid: string }
   | { readonly kind: 'DeleteImagePod'; readonly member: string; readonly uid: string };
 
+/** How to execute and describe each step on an image check Pod. */
 export const imagePodSteps: StepDefinitions<ImagePodStep> = {
   CreateImagePod: {
     execute({ kube }, _, { pod, unscheduledOn }) {
@@ -62,6 +64,7 @@ function createFirstAccepted(
 
 // Steps on the Pod that restores a snapshot to the volume of the first member.
 
+/** A step that creates or deletes the Pod that restores data to a member's PVC. */
 export type RestorePodStep =
   | { readonly kind: 'CreateRestorePod'; readonly member: string; readonly pod: Pod }
   | { readonly kind: 'DeleteRestorePod'; readonly member: string; readonly uid: string };
@@ -72,6 +75,7 @@ function fallbackServiceAccount({ restore, cluster: { spec } }: Observed): strin
   return spec.backup?.agent?.serviceAccountName ?? spec.pod?.serviceAccountName ?? 'default';
 }
 
+/** How to execute and describe each step on a restore Pod. */
 export const restorePodSteps: StepDefinitions<RestorePodStep> = {
   CreateRestorePod: {
     execute: ({ kube }, o, { pod }) =>

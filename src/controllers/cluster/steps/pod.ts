@@ -30,6 +30,7 @@ interface SetInQuorum {
   readonly at: string;
 }
 
+/** A step on the Pod of a member: its creation, its end, or a change of its image, metadata or readiness gate. */
 export type PodStep =
   | { readonly kind: 'CreatePod'; readonly member: string; readonly pod: Pod }
   | { readonly kind: 'DeletePod'; readonly member: string; readonly uid: string }
@@ -46,6 +47,7 @@ export type PodStep =
   | SetInQuorum
   | { readonly kind: 'SetRole'; readonly member: string; readonly uid: string; readonly role: Role };
 
+/** How to execute and describe each step on the Pod of a member. */
 export const podSteps: StepDefinitions<PodStep> = {
   CreatePod: {
     execute: ({ kube }, _, { pod }) => kube.create(podKind, pod),
@@ -111,6 +113,7 @@ export const evictPod: typeof deletePod = ({ name, pod }) =>
 export const touchPod = (o: Observed, m: ObservedMember): PodStep[] =>
   m.pod === undefined ? [] : [{ kind: 'TouchPod', member: m.name, uid: m.pod.uid, at: String(o.now) }];
 
+/** The server-side apply that sets the condition of the readiness gate in a Pod's status. */
 const readinessGatePatch = (o: Observed, step: SetInQuorum) => ({
   apiVersion: 'v1',
   kind: 'Pod',

@@ -9,6 +9,7 @@ import type { Observed } from '../observed/observed.ts';
 import type { OpenResize, LastMemoryResize, ResizeRefusal } from '../observed/resources.ts';
 import { namespacedName, formatKeyValues, type StepDefinitions } from './definition.ts';
 
+/** Identifies a member's Pod by name and UID. */
 interface MemberPodRef {
   readonly member: string;
   readonly uid: string;
@@ -28,9 +29,11 @@ interface FinishResize extends MemberPodRef {
   readonly resized?: LastMemoryResize;
 }
 
+/** A step of the in-place resize of a member Pod's CPU and memory: note it, send it, or record its end. */
 export type ResizeStep =
   (MemberPodRef & { readonly kind: 'NoteResize'; readonly open: OpenResize }) | ResizePod | FinishResize;
 
+/** How to execute and describe each step of an in-place Pod resize. */
 export const resizeSteps: StepDefinitions<ResizeStep> = {
   NoteResize: {
     execute: ({ kube }, o, step) =>

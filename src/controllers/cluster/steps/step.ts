@@ -46,8 +46,10 @@ export type Step =
   | SwitchStep
   | TicketStep;
 
+/** The name of a kind of step, such as CreatePod or AddLearner. */
 export type StepKind = Step['kind'];
 
+/** For every kind of step, how it is executed and described. */
 const stepDefinitions: StepDefinitions<Step> = {
   ...authSteps,
   ...budgetSteps,
@@ -71,6 +73,7 @@ const stepDefinitions: StepDefinitions<Step> = {
   ...ticketSteps,
 };
 
+/** Performs the external write of one planned step: to Kubernetes, etcd or the feeder. */
 export function executeStep<K extends StepKind>(
   clients: StepClients,
   o: Observed,

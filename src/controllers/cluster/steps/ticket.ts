@@ -20,11 +20,13 @@ import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { namespacedName, withUID, type StepDefinitions } from './definition.ts';
 
+/** A step that writes or deletes a ticket: the ConfigMap that a member's etcd needs to start. */
 export type TicketStep =
   /** Creates the ticket, or replaces the one with this UID. */
   | { readonly kind: 'WriteTicket'; readonly member: string; readonly ticket: ConfigMap; readonly uid?: string }
   | { readonly kind: 'DeleteTicket'; readonly member: string; readonly uid: string };
 
+/** How to execute and describe each step on the ticket ConfigMap of a member. */
 export const ticketSteps: StepDefinitions<TicketStep> = {
   WriteTicket: {
     // A patch: an apply would keep what the ticket was created with, such as a variable that only an earlier version reads.
@@ -99,6 +101,7 @@ export function renewTicket(o: Observed, m: ObservedMember): TicketStep[] {
   return isSame ? [] : [writeTicket(m, ticket)];
 }
 
+/** The member's ticket ConfigMap in the form that lets etcd start only on existing data. */
 const voidedTicketOf = (o: Observed, m: ObservedMember, options: TicketOptions): ConfigMap =>
   desiredVoidedTicket({ cluster: clusterName(o), member: m.name, options });
 

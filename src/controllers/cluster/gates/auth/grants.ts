@@ -19,6 +19,7 @@ import { isHibernated, isPaused } from '../../assess/wanted.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { kubectl } from '../commands.ts';
 
+/** A status warning about EtcdUsers or their delegations, with what the user can do. */
 interface GrantWarning {
   readonly reason: Reason;
   readonly message: string;
@@ -46,6 +47,7 @@ const hasAccess = ({ isInEtcd, note }: KnownAccount): boolean =>
 const etcdUserKey = (account: KnownAccount): string =>
   joinKey(account.namespace, etcdUserOf(account)?.name ?? account.note?.name ?? account.uid);
 
+/** A short list of these EtcdUsers as `namespace/name`, for messages. */
 const formatEtcdUsers = (accounts: readonly KnownAccount[]): string => formatShortList(accounts.map(etcdUserKey), 2);
 
 /** Whether the EtcdUser should lose its access: it is deleted, or no delegation covers it. */

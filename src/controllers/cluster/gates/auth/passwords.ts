@@ -15,6 +15,7 @@ import { nameOfPassword, notedPasswordVersion } from '../../observed/auth/auth.t
 import type { Observed } from '../../observed/observed.ts';
 import { kubectl } from '../commands.ts';
 
+/** A status warning about the password of an etcd user, with what a person can do. */
 interface PasswordWarning<Reason> {
   readonly reason: Reason;
   readonly message: string;
@@ -37,9 +38,11 @@ export function unusablePasswordWarnings(o: Observed): readonly PasswordWarning<
   });
 }
 
+/** Names the Secret and the key that hold a user's password, for messages. */
 const formatSecretKey = ({ secret }: UserWithSecret): string =>
   `the key ${quoteIfUnusual(secret.key)} of Secret ${quoteIfUnusual(secret.name)}`;
 
+/** Says what is wrong with a user's password Secret: it or its key is missing, or the value is empty, no text or too long. */
 function formatPasswordFault(o: Observed, login: UserWithSecret, fault: PasswordFault): string {
   const { name, key } = login.secret;
   const counted = observedPasswordFlaws(o, login.secret).includes('LineBreak') ? ' (a line break counts)' : '';
@@ -77,6 +80,7 @@ const passwordSpecField = ({ user }: UserWithSecret): string =>
     ? 'spec.auth.rootPasswordSecret'
     : `passwordSecret of the user ${quoteIfUnusual(user)} in spec.auth.users`;
 
+/** The kubectl command that writes a new password into the user's Secret. */
 const patchPasswordCommand = (o: Observed, { secret: { name, key } }: UserWithSecret): string =>
   kubectl(o, `patch secret ${name} -p '{"stringData":{"${key}":"PASSWORD"}}'`);
 

@@ -6,6 +6,7 @@ import { namespacesOfTenants } from '../../assess/auth/tenants.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { wait, type Held } from '../rule.ts';
 
+/** The advice to rotate the CA before authentication goes off, so that the certificates of former tenants stop working. */
 const replaceCAAdvice =
   'Replace the CA with an EtcdOperation of type RotateCertificates. Until that is complete, keep spec.auth.enabled true.';
 

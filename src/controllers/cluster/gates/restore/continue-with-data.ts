@@ -31,6 +31,7 @@ function recoverySourcesOf(o: Observed, decision: RecoveryDecision): readonly Re
 /** A member, or what is left of one: the PVC that an earlier recovery has copied. */
 type RecoverySource = Pick<RetainedObject, 'name' | 'latch' | 'capacity'> & { readonly dbSize?: number };
 
+/** Describes a member as a possible source of data for a recovery from quorum loss. */
 const toRecoverySource = (m: ObservedMember): RecoverySource =>
   withoutUndefined<RecoverySource>({
     name: m.name,

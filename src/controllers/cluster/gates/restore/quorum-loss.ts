@@ -65,6 +65,7 @@ export function autoRecoveryDueAt(o: Observed): number | undefined {
     : parseTimeMs(since) + durationMs(quorumLoss.after);
 }
 
+/** Whether only a person may start the quorum recovery: just a learner is left, running members find no leader, or the data is suspect. */
 const needsManualRecovery = (o: Observed): boolean =>
   isOnlyLearnerLeft(o) || isLeaderless(o) || isSurvivorDataSuspect(o);
 
@@ -78,6 +79,7 @@ function isOnlyLearnerLeft(o: Observed): boolean {
   return survivors.length > 0 && !presumedVoters(o).some(({ name }) => survivors.includes(name));
 }
 
+/** Whether the time has come at which `spec.recovery.quorumLoss` starts a recovery by itself. */
 const isAutoRecoveryDue = (o: Observed): boolean => o.now >= (autoRecoveryDueAt(o) ?? Infinity);
 
 /** Whether the policy Snapshot restores the last snapshot now: no member has data, so that is all that is left. */

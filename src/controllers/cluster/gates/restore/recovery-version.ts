@@ -79,6 +79,7 @@ function lacksImageSince(o: Observed, record: Bootstrap, m: ObservedMember): num
   return pod.podHash === restorePodHash(input) ? (pod.wait?.since ?? pod.createdAt) : undefined;
 }
 
+/** The act that writes another etcd version for the quorum recovery to `status.bootstrap`. */
 const recordRecoveryVersion = (record: Bootstrap, version: string, why: string): RuleVerdict =>
   act('RecoveringQuorum', `${why} The recovery goes on with etcd ${version}.`, [
     { kind: 'RecordBootstrap', bootstrap: { ...record, version } },

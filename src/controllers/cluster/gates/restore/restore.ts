@@ -84,6 +84,7 @@ export const restoreData = (o: Observed, purpose: RestoreContext, m: ObservedMem
 export const isOfDeletedSnapshot = ({ restore }: Observed, m: ObservedMember | undefined): boolean =>
   isCreatedAfter(restore?.snapshotCreatedAt ?? -Infinity, m?.claim?.createdAt ?? Infinity);
 
+/** The status message when a restore begins again because its EtcdSnapshot was recreated. */
 export const snapshotRecreatedMessage = 'The EtcdSnapshot was deleted and created again, so the restore begins again.';
 
 /** Creates, monitors and finally deletes the Pod of a job. Undefined when the job is done, and its Pod is deleted. */
@@ -149,10 +150,12 @@ function isRestorePodOutdated({ now }: Observed, pod: RestorePodFacts, wanted: P
   return isOtherWork || (pod.wait !== undefined && shouldReplaceWaitingPod(pod.wait, wanted, now));
 }
 
+/** Whether the data comes from a member that survived a quorum loss, and not from a backup. */
 const isRecoveryFromSurvivors = ({ record }: RestoreContext): boolean => record.survivors !== undefined;
 /** The status reason while the restore or recovery is in progress. */
 const progressReasonOf = (purpose: RestoreContext): Reason =>
   isRecoveryFromSurvivors(purpose) ? 'RecoveringQuorum' : 'RestoringSnapshot';
+/** Says which data a restore brings, for messages: the requested backup, or that of the survivors. */
 export const describeRestoredData = ({ survivors, restore }: Bootstrap): string =>
   survivors === undefined ? describeRequestedData(restore) : 'the data that was left';
 
@@ -194,6 +197,7 @@ function restoreTermsOf({ cluster, restoreAsked }: Observed): { readonly orLess?
 export const waitForData = (purpose: RestoreContext, message: string): Held =>
   wait(progressReasonOf(purpose), message, { next: purpose.next, lacks: purpose.lacks });
 
+/** The status texts of a blocked restore: what happens next, and what the user must do. */
 type RestoreAdvice = Pick<Held, 'next' | 'action'>;
 
 /** A wait for a restore that cannot go on; a stall if the reason needs a person. */
@@ -229,9 +233,11 @@ function waitForSnapshotLocation(
     : waitForIncompleteSnapshot(o, purpose, awaited);
 }
 
+/** The advice if `spec.backup.restrictDestination` blocks a restore. */
 const liftRestrictionAdvice =
   'Delete the EtcdOperation, or set spec.backup.restrictDestination to false until it is over.';
 
+/** The advice to restore a snapshot by its location in the store, without an EtcdSnapshot object. */
 const restoreByLocationAdvice = ({ correct }: RestoreContext): string =>
   `${correct} To restore a snapshot without its EtcdSnapshot, set \`source\` to Location.`;
 
@@ -250,6 +256,7 @@ function waitForMissingSnapshot(o: Observed, purpose: RestoreContext): Held {
     : cannotRestore(purpose, 'SnapshotNotFound', missing, { next, action: restoreByLocationAdvice(purpose) });
 }
 
+/** Holds a restore until its snapshot is complete. Stalls if that needs a person, or the snapshot waits for this very cluster. */
 function waitForIncompleteSnapshot(
   o: Observed,
   purpose: RestoreContext,
@@ -315,6 +322,7 @@ function retryFailedRestore(
   );
 }
 
+/** The verdict for a failing restore Pod, with its error and advice. */
 const reportRestoreFailure = (o: Observed, purpose: RestoreContext, m: ObservedMember, pod: RestorePodFacts): Held =>
   cannotRestore(purpose, pod.reason ?? 'RestoreFailed', restoreFailureMessage(pod), {
     next: 'The operator tries again every minute.',
@@ -324,6 +332,7 @@ const reportRestoreFailure = (o: Observed, purpose: RestoreContext, m: ObservedM
 /** The Pod's message, without the last full stop. */
 const restoreFailureMessage = ({ message }: RestorePodFacts): string => message.replace(/[\s.]+$/, '');
 
+/** Tells the user how to fix a failed restore, by the reason of the failure. */
 function restoreFailureAdvice(o: Observed, reason: Reason | undefined, { restore }: Bootstrap): string {
   if (reason === 'SnapshotUnclear') return 'Name the snapshot that you want: set `location.manifest`.';
   if (reason === 'MomentNotCovered') return 'Set `time` or `revision` to a moment that the history has.';

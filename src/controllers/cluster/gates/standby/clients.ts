@@ -68,6 +68,7 @@ export const dryRunTakeover = (o: Observed): readonly Step[] => [
   ...deleteSourcePods(o, answeringSourcePods(o), { dryRun: true }),
 ];
 
+/** The steps that delete these Pods of the migration source, where that is safe. */
 const deleteSourcePods = (
   o: Observed,
   pods: readonly SourcePod[],

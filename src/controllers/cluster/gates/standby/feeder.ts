@@ -42,13 +42,17 @@ export function needsFeeder(o: Observed): boolean {
   return isSwitching(o) || (isStandbyCluster(o) ? !isHibernated(o) : isSwitchUnfinished(status?.switch));
 }
 
+/** Whether the status records a switch (cutover) without a completion time. */
 const isSwitchUnfinished = (noted: { readonly completionTime?: string } | undefined): boolean =>
   noted !== undefined && noted.completionTime === undefined;
 
+/** The name that the Service and the Secret of the feeder share. */
 const feederNameOf = (o: Observed): string => feederName(clusterName(o).name);
+/** The live Service of the standby's feeder, if it exists. */
 const feederServiceOf = (o: Observed): Service | undefined =>
   o.services.find(({ metadata }) => metadata?.name === feederNameOf(o));
 
+/** The step that deletes a feeder Pod, unless it is terminating already. */
 export const deleteFeeder = ({ name, uid, deleting }: FeederPod): Step[] =>
   deleting ? [] : [{ kind: 'DeleteFeeder', name, uid }];
 
@@ -63,6 +67,7 @@ export function deleteFeederObjects(o: Observed, { pods, secret }: StandbyFacts)
   ];
 }
 
+/** The low-priority act that deletes Pods, Service and Secret of a feeder that is no longer needed. */
 function removeFeeder(o: Observed, standby: StandbyFacts): RuleVerdict | undefined {
   const message = 'The operator deletes the feeder, with its Service and its Secret.';
   const doing = actIfAny('DeletingFeeder', message, deleteFeederObjects(o, standby));
@@ -72,6 +77,7 @@ function removeFeeder(o: Observed, standby: StandbyFacts): RuleVerdict | undefin
 /** How status messages begin while no feeder works. */
 const noDataImpact = 'The copy gets no data';
 
+/** Creates the Secret with the feeder's key, or replaces an unusable one. Stalls if a foreign Secret has its name. */
 function reconcileFeederSecret(o: Observed, { secret }: StandbyFacts): RuleVerdict | undefined {
   const message = `The operator creates Secret ${feederNameOf(o)} with a random key for the feeder.`;
   if (secret === undefined) return act('StartingFeeder', message, [{ kind: 'CreateFeederKey' }]);
@@ -99,6 +105,7 @@ const feederRestartDelayMs = 10_000;
 const lastFeederNumber = ({ cluster }: Observed, pod: FeederPod | undefined): number =>
   Math.max(cluster.status?.standby?.feeder ?? 0, pod?.number ?? 0);
 
+/** Keeps exactly one current feeder Pod. Each replacement gets the next feeder number. */
 function reconcileFeederPod(o: Observed, standby: StandbyFacts): RuleVerdict | undefined {
   const [pod, ...earlier] = standby.pods;
   const number = lastFeederNumber(o, pod) + 1;
@@ -161,6 +168,7 @@ const maxCaughtUpLagMs = 10_000;
 const endangersSource = ({ source }: FeederState): boolean =>
   source !== undefined && panicsOnAuthStatus(source.version);
 
+/** Creates or updates the Service that selects the newest feeder Pod. */
 function reconcileFeederService(o: Observed, { pods: [pod] }: StandbyFacts): RuleVerdict | undefined {
   const service = desiredFeederService(clusterName(o), pod?.number ?? 0);
   const live = feederServiceOf(o);
@@ -183,6 +191,7 @@ function feederSilentSince({ cluster: { status }, now }: Observed): number {
   return reason === 'WaitingForFeeder' ? parseTimeMs(sinceTime) : now;
 }
 
+/** Waits until the feeder Pod runs and reports its state, and stalls if that takes too long. */
 function waitForFeederAnswer(
   o: Observed,
   { pods: [pod], state, silence = 'no answer' }: StandbyFacts,
@@ -196,6 +205,7 @@ function waitForFeederAnswer(
   });
 }
 
+/** Waits for the feeder Pod to run, and stalls once its start is overdue. */
 function waitForFeederStart(o: Observed, { name, wait: waiting }: FeederPod): RuleVerdict {
   const trouble = waiting === undefined ? '' : describeWaitProblem(waiting, o.now);
   const message = `${noDataImpact} until the Pod ${name} runs${trouble === '' ? '.' : `: ${withFullStop(trouble)}`}`;

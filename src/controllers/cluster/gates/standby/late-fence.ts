@@ -29,10 +29,11 @@ export function endLateFence(o: Observed): RuleVerdict | undefined {
   );
 }
 
+/** Whether the last switch (cutover) has failed, so that the cluster is still a standby. */
 const wasSwitchRolledBack = (o: Observed): boolean =>
   isStandbyCluster(o) && o.cluster.status?.switch?.cause !== undefined;
 
-/** An older state of the source is stale. The feeder polls once a second, and keeps the last answer of a source that is gone. */
+/** The age from which the reported state of the source is stale. The feeder polls once a second, and keeps the last answer of a source that is gone. */
 const maxSourceStateAgeMs = 5_000;
 
 /** The state of the source as the feeder reports it, unless it is stale. */

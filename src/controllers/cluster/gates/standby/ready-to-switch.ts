@@ -60,6 +60,7 @@ export function switchObstaclesOf(o: Observed): readonly ReadyToSwitchObstacle[]
   ];
 }
 
+/** A list with one obstacle to a switch if the condition holds, and an empty one otherwise. */
 const obstacleIf = (
   isSo: boolean,
   reason: string,
@@ -75,6 +76,7 @@ export const switchInterruptions = (o: Observed): readonly ReadyToSwitchObstacle
   ...obstacleIf(specProblems(o).length > 0, 'InvalidSpec', 'The spec is invalid.', 'The condition Stalled says why.'),
 ];
 
+/** The halt and the error that the feeder reports, as obstacles to a switch. */
 const feederErrorObstacles = (state: FeederState | undefined): readonly ReadyToSwitchObstacle[] =>
   [state?.halt, state?.trouble]
     .filter((each) => each !== undefined)

@@ -24,6 +24,7 @@ export interface ReadyToSwitchObstacle {
 
 /** The names and numbers of the ports that member Pods have. */
 const memberPorts = ['client', 'peer', 'metrics', ...[clientPort, peerPort, metricsPort].map(String)];
+/** The advice text for a Service of the source that a switch cannot move: leave it out of `spec.standby.services`. */
 const omitServiceAdvice = 'Remove it from spec.standby.services, and give its clients the address in status.endpoint.';
 
 /** Checks that each Service in `spec.standby.services` exists and can be moved. */

@@ -129,6 +129,7 @@ export const stallIfSourceChanged = (o: Observed): Held | undefined =>
     ? stallOnChangedSource(o, o.standby?.state?.halt?.message ?? '')
     : undefined;
 
+/** Stalls a standby, which keeps its data, because its source is another etcd cluster now or went back in time. */
 const stallOnChangedSource = (o: Observed, why: string): Held =>
   stalled('SourceChanged', `The copy keeps its data, which is possibly the last. ${withFullStop(why)}`, {
     next: 'The copy follows again when the URLs lead to its source.',
@@ -155,13 +156,16 @@ function stallIfSourceUnfit(o: Observed, { version, size, hasAuth }: SourceState
   return stallOnUnfitSource(why, 'Raise spec.storage.size or spec.etcd.backendQuota, or defragment the source.');
 }
 
+/** The advice to raise the backend quota to this many bytes, with the volume size that it needs. */
 export const raiseQuotaAdvice = (quota: number): string =>
   `Set spec.etcd.backendQuota to ${formatExactBytes(quota)}, and spec.storage.size to at least ${String(Math.ceil(volumeForQuota(quota) / 1024 ** 3))}Gi.`;
 
+/** The advice for a standby whose etcd is older than its source: which version to set, or to upgrade the operator. */
 function newerVersionAdvice(version: string): string {
   const minor = minorOf(version);
   return minor === undefined ? 'Upgrade the operator.' : `Set spec.version to ${minors[minor].newest} or newer.`;
 }
 
+/** The stall of a standby that cannot begin, because its spec does not fit its source. */
 const stallOnUnfitSource = (why: string, action: string): Held =>
   stalled('SourceUnfit', `The copy cannot begin: ${why}.`, { action });

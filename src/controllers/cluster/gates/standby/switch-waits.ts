@@ -27,7 +27,7 @@ import { kubectl } from '../commands.ts';
 import { stopPodsAdvice, formatPodNames } from './source-objects.ts';
 import { stalled, wait, type Held } from '../rule.ts';
 
-/** The need that is unmet during each of these waits. */
+/** The precondition of rules that is unmet while a switch waits: rules that need `no switch` are skipped. */
 const lacks = ['no switch'] as const;
 
 /** The wait while the source is fenced, and the feeder replicates the last writes and compares the data. */
@@ -47,7 +47,7 @@ function feederProgressMessage({ standby }: Observed): string {
   return (state.switch?.failure ?? state.trouble ?? state.halt)?.message ?? 'The feeder works on it.';
 }
 
-/** After this time, the write outage of a switch is worth the work of a person. */
+/** How long a switch may block writes before the plan stalls: then the outage is worth the work of a person. */
 const switchStallAfterMs = 20_000;
 
 /**
@@ -140,6 +140,7 @@ function stopSourceAdvice(o: Observed): string {
     : `First run \`kubectl -n ${namespace} annotate --overwrite ${etcdClusters.plural}.${group}/${name} ${annotations.replacedBy}=${shellQuote(replacedByAnnotation(o))}\`.`;
 }
 
+/** The stall after a takeover while members of the source still serve clients. */
 function stallOnRunningSource({ standby }: Observed, where: string, action: string): Held {
   const failure = standby?.state?.switch?.failure;
   const unguarded = failure && { next: `The feeder cannot check the fence. ${failure.message}` };

@@ -29,6 +29,7 @@ export function handleTakeoverLosses(o: Observed, note: SwitchStatus): RuleVerdi
   return hasClients(o) ? recordTakenOver(o, note, what) : (replacing ?? stallOnFailedTakeover(o, note, what));
 }
 
+/** Whether the feeder still replicates to a standby member that has lost its data, and so waits for it. */
 const feederAwaitsLostMember = ({ standby }: Observed, lost: readonly string[]): boolean =>
   (standby?.state?.copy?.members ?? []).some(({ name }) => lost.includes(name));
 
@@ -63,6 +64,7 @@ function stallOnFailedTakeover(o: Observed, { revision }: SwitchStatus, what: st
       });
 }
 
+/** Whether the source accepts writes again: it has neither this cluster's fence nor the alarm CORRUPT. */
 function isSourceUnfenced(o: Observed): boolean {
   const source = o.standby?.state?.source;
   if (source === undefined || source.clusterID !== o.cluster.status?.standby?.sourceClusterID) return false;

@@ -36,6 +36,7 @@ import type { Step } from '../../steps/step.ts';
 import { databaseSizesOf } from '../members.ts';
 import type { ReportedFailure } from '../plan.ts';
 
+/** The steps that a plan executes; none unless it is an act. */
 const plannedSteps = (plan: Plan): readonly Step[] => (plan.kind === 'act' ? plan.steps : []);
 
 /** Whether the plan rebuilds the standby with other members. */
@@ -63,6 +64,7 @@ export function standbyStatusOf(o: Observed, plan: Plan): StandbyStatus | undefi
 const isStandbyFinished = (o: Observed, standby: StandbyFacts): boolean =>
   !isStandbyCluster(o) && o.cluster.spec.standby === undefined && deleteFeederObjects(o, standby).length === 0;
 
+/** `status.standby.phase` after this plan. */
 function standbyPhaseOf(o: Observed, { phase }: StandbyFacts, plan: Plan): StandbyPhase {
   const set = plannedSteps(plan).find((step) => step.kind === 'SetPhase');
   if (set !== undefined) return set.phase;
@@ -94,6 +96,7 @@ function liveSourceFields(o: Observed) {
   };
 }
 
+/** Whether the feeder reports that replication has stopped. */
 const isFeederHalted = ({ standby }: Observed): boolean => standby?.state?.halt !== undefined;
 
 /** The status fields about the members' revision, their lag, and the last comparison. */
@@ -149,12 +152,14 @@ const standbyClusterIDOf = ({ cluster }: Observed, members: readonly ObservedMem
   members.flatMap(({ latch }) => latch.clusterID ?? [])[0] ??
   (members.length === 0 ? undefined : cluster.status?.clusterID);
 
+/** `status.bootstrap` and `status.targetVersion` of a standby after this plan. */
 function bootstrapStatusFields({ cluster: { spec, status }, settings }: Observed, plan: Plan): StatusOverlay {
   const [first] = plannedSteps(plan);
   const bootstrap = first?.kind === 'RecordBootstrap' ? first.bootstrap : status?.bootstrap;
   return { bootstrap, targetVersion: spec.version ?? bootstrap?.version ?? settings.defaultVersion };
 }
 
+/** The entry of a standby's member in `status.members`, from what the feeder and Kubernetes report. */
 function standbyMemberStatus(o: Observed, m: ObservedMember): MemberStatus {
   const before = previousMemberStatus(o, m);
   const healthy = isReplicating(o, m) && nodeProblem(o, m) === undefined;
@@ -177,11 +182,13 @@ function standbyMemberStatus(o: Observed, m: ObservedMember): MemberStatus {
 const databaseSpaceOf = (o: Observed, m: ObservedMember) =>
   replicationStateOf(o)?.members.find(({ name }) => name === m.name)?.space;
 
+/** The member's entry in `status.members` as it was last written. */
 const previousMemberStatus = ({ cluster }: Observed, m: ObservedMember): MemberStatus | undefined =>
   cluster.status?.members?.find(({ name }) => name === m.name);
 
 const isContainerRunning = ({ pod }: ObservedMember): boolean => pod?.container.state === 'running' && !pod.deleting;
 
+/** Says why a member of a standby does not replicate. */
 const describeStandbyMemberProblem = (o: Observed, m: ObservedMember): string =>
   isContainerRunning(m)
     ? (nodeProblem(o, m) ?? 'it runs, and gets no writes from the feeder')
@@ -193,6 +200,7 @@ export const stoppedMembers = (o: Observed): readonly ObservedMember[] =>
     ? []
     : standbyMembers(o).filter((m) => hasStarted(m) && (!isReplicating(o, m) || nodeProblem(o, m) !== undefined));
 
+/** Builds the state of a status condition from its status, reason and message. */
 const conditionOf = (status: ConditionState['status'], reason: string, message: string): ConditionState => ({
   status,
   reason,
@@ -223,6 +231,7 @@ export function standbyConditions(o: Observed, failure: ReportedFailure | undefi
   };
 }
 
+/** The condition UpToDate of a standby: whether all members have started with the current spec. */
 function standbyUpToDateCondition(o: Observed): ConditionState {
   if (isHibernated(o)) return conditionOf('True', 'Hibernated', 'No member runs. Members start with this spec.');
   const { size, version } = o.cluster.spec;

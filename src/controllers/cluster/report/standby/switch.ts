@@ -11,7 +11,9 @@ import type { Observed } from '../../observed/observed.ts';
 import type { Plan } from '../../plan.ts';
 import type { Step } from '../../steps/step.ts';
 
+/** The steps that a plan executes; none unless it is an act. */
 const plannedSteps = (plan: Plan): readonly Step[] => (plan.kind === 'act' ? plan.steps : []);
+/** The step of this plan that writes `status.switch`, if it has one. */
 const plannedSwitchRecord = (plan: Plan) => plannedSteps(plan).find((step) => step.kind === 'RecordSwitch');
 
 /** `status.switch`: the planned or present record, with the source's revision if it has accepted writes after the takeover. */

@@ -20,6 +20,7 @@ import type { Observed } from '../../observed/observed.ts';
 import type { GrantStep } from '../../steps/auth/grants.ts';
 import { stepTargetOf } from '../../steps/step.ts';
 
+/** The rule that keeps a user and a role in etcd for each EtcdUser, and revokes them. */
 export const grantsRule: Rule = {
   name: 'grants',
   does: 'Gives each EtcdUser a role and a user in etcd, replaces passwords, and removes what no EtcdUser is allowed to have.',

@@ -5,6 +5,7 @@ import { policyNameOf } from '../../gates/network-policy.ts';
 import { act, type Rule } from '../../gates/rule.ts';
 import { applyNetworkPolicyStep } from '../../steps/network-policy.ts';
 
+/** The rule that admits the namespaces of accepted EtcdUsers in the NetworkPolicy, for wildcard delegations. */
 export const tenantNamespacesRule: Rule = {
   name: 'tenant-namespaces',
   does: 'Admits a namespace that matches a wildcard delegation in the NetworkPolicy, while it has an accepted EtcdUser.',

@@ -26,6 +26,7 @@ import { waitForTenants } from '../../gates/auth/tenants.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { recordAuthNotes, type AuthStep } from '../../steps/auth/auth.ts';
 
+/** The rule that applies the users, roles and passwords of `spec.auth` to etcd, and turns authentication on or off. */
 export const authenticationRule: Rule = {
   name: 'authentication',
   does: 'Creates users and roles in etcd, sets passwords, and then turns authentication on or off.',
@@ -55,6 +56,7 @@ function memberForAuthCalls(o: Observed): string | undefined {
 
 const hasClientTLS = (m: Observed['members'][number]): boolean => currentTLS(m).client !== 'Off';
 
+/** A wait with the reason WaitingForAuthentication: a change of users or of authentication is postponed. */
 const waitForAuthentication = (message: string): RuleVerdict =>
   wait('WaitingForAuthentication', message, { next: 'The operator continues by itself.' });
 
@@ -111,6 +113,7 @@ function postponeAuthChanges(
   });
 }
 
+/** The steps that apply planned changes of etcd users, roles and passwords through the member `via`. */
 const authChangeSteps = ({ added, removed, passwords }: AuthChanges, via: string): readonly AuthStep[] => [
   ...added.map((entry) => ({ kind: 'ChangeAuth', via, entry, isWanted: true }) as const),
   ...removed.map((entry) => ({ kind: 'ChangeAuth', via, entry, isWanted: false }) as const),

@@ -18,6 +18,7 @@ import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { stepTargetOf, type Step } from '../../steps/step.ts';
 
+/** The rule that pulls and checks new etcd images on the members' nodes before a rollout. */
 export const imagesRule: Rule = {
   name: 'images',
   does: 'Pulls new images on the nodes of the members, and checks their versions, before any member restarts.',
@@ -25,6 +26,7 @@ export const imagesRule: Rule = {
   decide: (o) => deleteStaleImagePods(o) ?? createImagePods(o) ?? stopSidecars(o),
 };
 
+/** Deletes the image check Pods that no longer check what their member is about to run. */
 function deleteStaleImagePods(o: Observed) {
   const steps = o.members.flatMap((m): Step[] => (isImagePodCurrent(o, m) ? [] : deleteImagePodSteps(m)));
   const names = formatShortList(steps.map((step) => imagePodName(stepTargetOf(step))));
@@ -35,6 +37,7 @@ function deleteStaleImagePods(o: Observed) {
   );
 }
 
+/** The step that deletes the member's image check Pod, if it has one that is not terminating. */
 const deleteImagePodSteps = ({ name, imagePod }: ObservedMember): Step[] =>
   imagePod === undefined || imagePod.deleting ? [] : [{ kind: 'DeleteImagePod', member: name, uid: imagePod.uid }];
 
@@ -50,6 +53,7 @@ function stopSidecars(o: Observed) {
   return withLowPriority(actIfAny('DeletingImagePods', message, steps));
 }
 
+/** Creates the Pods that pull and check new etcd images on the members' nodes, unless the rollout is paused. */
 function createImagePods(o: Observed) {
   if (o.cluster.spec.rollout.paused) return undefined;
   const steps = o.members.flatMap((m) => createImagePodSteps(o, m));
@@ -75,6 +79,7 @@ function createImagePodSteps(o: Observed, m: ObservedMember): Step[] {
 const unscheduledOn = ({ imagePod }: ObservedMember, node: string) =>
   imagePod?.isUnscheduled === true ? { unscheduledOn: node } : {};
 
+/** Whether the member needs an image check Pod now: a first one, or another after a failure. */
 const needsImagePod = (o: Observed, m: ObservedMember): boolean =>
   m.imagePod === undefined
     ? imageCheckBlocker(o, m) === undefined

@@ -3,6 +3,7 @@ import { protectionPolicy } from '../../../../crd/labels.ts';
 import { wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import type { Observed } from '../../observed/observed.ts';
 
+/** The rule that reports if no admission policy enforces `spec.deletionProtection`. */
 export const protectionRule: Rule = {
   name: 'protection',
   does: 'Says where `deletionProtection` is true and nothing enforces it.',
@@ -23,6 +24,7 @@ const protectionMissing = wait(
   },
 );
 
+/** The labels of the admission policy for deletion protection, as `key=value` for kubectl. */
 const policyLabelSelectors = Object.entries(protectionPolicy).map((label) => label.join('='));
 
 /** The wait while the operator is not allowed to read admission policies. */

@@ -67,6 +67,7 @@ import { stepsToUpdate, type EndPod } from '../../steps/member.ts';
 import { deletePod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 
+/** The rule for the rolling update of members to the current spec and etcd version. */
 export const rolloutRule: Rule = {
   name: 'rollout',
   does: 'Brings members to the spec and version, one at a time, the leader last.',
@@ -99,6 +100,7 @@ function stallOnFailedTrial(o: Observed, behind: readonly ObservedMember[]): Rul
   return stalled('RolloutStalled', message, revertSpecAdvice(o, behind));
 }
 
+/** The status texts of a stalled rollout: which members keep the old spec, and which fields to fix or revert. */
 const revertSpecAdvice = (o: Observed, behind: readonly ObservedMember[]) => ({
   next: `${formatMemberNames(behind)} ${behind.length === 1 ? 'keeps' : 'keep'} running with the old spec.`,
   action: `Fix or revert ${formatChangedFields(o)}. The rollout then continues.`,
@@ -186,6 +188,7 @@ function formatUnreadyMembers(o: Observed, members: readonly ObservedMember[]): 
     : `${first.name}: ${describeUnreadiness(o, first)}`;
 }
 
+/** Says why a rollout does not count this member as ready. */
 function describeUnreadiness(o: Observed, m: ObservedMember): string {
   const wrongVersion = describeVersionMismatch(o, m);
   if (wrongVersion !== undefined || !isHealthy(m)) return wrongVersion ?? detailedMemberProblem(o, m);
@@ -316,6 +319,7 @@ const describeRestartPurpose = (o: Observed, m: ObservedMember): string => {
   return version === m.latch.version ? 'with the new spec' : `with etcd ${version ?? ''}`;
 };
 
+/** The act that restarts the next member of a rollout, after all gates have passed. */
 function restartNow(o: Observed, m: ObservedMember, behind: readonly ObservedMember[]): RuleVerdict | undefined {
   const nth = `${String(voterCount(o) - behind.length + 1)} of ${String(voterCount(o))}`;
   const why = resizeImpossibleReason(o, [m]);

@@ -25,6 +25,7 @@ import { act, stalled, wait, withLowPriority, type Rule, type RuleVerdict } from
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 
+/** The rule that expands the members' volumes to the size in the spec, and reports storage that cannot change in place. */
 export const storageRule: Rule = {
   name: 'storage',
   does: 'Grows volumes to the size in the spec, one at a time.',
@@ -104,6 +105,7 @@ function waitForVolumeExpansion(o: Observed, small: readonly MemberWithClaim[]):
   });
 }
 
+/** Says how far the expansion of a member's volume is, or how it fails. */
 function describeExpansionProgress(o: Observed, m: MemberWithClaim): string {
   const { error, fileSystemSince } = m.claim.growth ?? {};
   if (error !== undefined)

@@ -13,6 +13,7 @@ import { departureOf } from '../../gates/leaving.ts';
 import { act, type Act, type Rule } from '../../gates/rule.ts';
 import type { Observed } from '../../observed/observed.ts';
 
+/** The rule that keeps the PodDisruptionBudget at a quorum of the present voters. */
 export const budgetRule: Rule = {
   name: 'budget',
   does: 'Keeps the PodDisruptionBudget at a quorum of the voters that exist.',
@@ -37,6 +38,7 @@ function expectedVoterCount(o: Observed): number {
   return isRaised || (lagOf(o, coming) ?? Infinity) <= caughtUpLagEntries ? voters + 1 : voters;
 }
 
+/** Deletes the PodDisruptionBudget if it exists: the spec wants none, or there is only one voter. */
 function removeBudget({ budget }: Observed, isManaged: boolean): Act | undefined {
   const uid = budget?.metadata?.uid;
   if (uid === undefined) return undefined;
@@ -46,6 +48,7 @@ function removeBudget({ budget }: Observed, isManaged: boolean): Act | undefined
   ]);
 }
 
+/** Creates or updates the PodDisruptionBudget, unless it is as desired. */
 function applyBudget({ budget }: Observed, desired: DisruptionBudgetObject): Act | undefined {
   if (budget !== undefined && matchesDesired(budget, desired)) return undefined;
   const uid = budget?.metadata?.uid;

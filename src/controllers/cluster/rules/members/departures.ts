@@ -48,6 +48,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
 import type { Step } from '../../steps/step.ts';
 
+/** The rule that removes lost, corrupt, replaced and surplus voters from the membership. */
 export const departuresRule: Rule = {
   name: 'departures',
   does: 'Removes voters that are lost, replaced or not needed, when quorum is safe without them.',
@@ -204,12 +205,14 @@ function removeServingVoter(o: Observed): RuleVerdict | undefined {
   return waitIfRemovalUnsafe(o, first) ?? transferLeadershipBefore(o, first, 'is removed') ?? removeVoter(o, first);
 }
 
+/** Says why a voter must leave, and under which condition the operator removes it. */
 const describePendingRemoval = (o: Observed, m: ObservedMember, when: string): string =>
   `${m.name} must leave${departureClause(o, m)}. The operator removes it when ${when}.`;
 
 /** Comparator for removals: unhealthy members first, the leader last. */
 const byRemovalOrder = (o: Observed) => (a: ObservedMember, b: ObservedMember) =>
   removalOrderOf(o, a) - removalOrderOf(o, b);
+/** The sort key of a leaving voter; the lowest is removed first. */
 const removalOrderOf = (o: Observed, m: ObservedMember): number => Number(isHealthy(m)) + 2 * Number(leaderOf(o) === m);
 
 /** Waits if the remaining voters would lack a healthy, connected quorum. */

@@ -14,6 +14,7 @@ import { wait, type Held, type Rule, type RuleVerdict } from '../../gates/rule.t
 import { cancelDowngrade } from '../../gates/version-gate.ts';
 import type { Observed } from '../../observed/observed.ts';
 
+/** The rule that reports a downgrade that is enabled in etcd, and cancels it if it is unwanted or members must join. */
 export const downgradeRule: Rule = {
   name: 'downgrade',
   does: 'Reports a downgrade that the spec does not ask for, and cancels one that is no longer wanted.',

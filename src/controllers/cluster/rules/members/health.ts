@@ -21,6 +21,7 @@ import { wait, waitUntil, type Held, type Rule } from '../../gates/rule.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 
+/** The rule that reports unhealthy voters, the remaining fault tolerance, and when they are replaced. It changes nothing. */
 export const healthRule: Rule = {
   name: 'health',
   does: 'Says which member is down, how many more the cluster can lose, and when the member is replaced.',
@@ -159,6 +160,7 @@ const outlooks: readonly Outlook[] = [
   },
 ];
 
+/** The start of a status sentence on why these unhealthy members are not replaced. */
 const notReplacedMessage = (members: readonly ObservedMember[]): string =>
   `The operator does not replace ${formatMemberNames(members)}`;
 

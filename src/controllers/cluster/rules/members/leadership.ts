@@ -21,6 +21,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { moveLeaderTo } from '../../steps/etcd.ts';
 import { deletePod } from '../../steps/pod.ts';
 
+/** The rule that transfers raft leadership away from an unsuitable member, or as an EtcdOperation asks. */
 export const leadershipRule: Rule = {
   name: 'leadership',
   does: 'Moves leadership away from wrong data, from cordoned nodes, and from a leader that takes healthy members for disconnected. Moves it as an EtcdOperation asks.',
@@ -61,6 +62,7 @@ function moveLeaderIfNeeded(o: Observed, leader: ObservedMember, why: string | u
   return withLowPriority(act('MovingLeader', message, [moveLeaderTo(next, leader)]));
 }
 
+/** The cause for a leadership transfer if the leader's node is cordoned. */
 const cordonedLeaderCause = (o: Observed, leader: ObservedMember): string | undefined =>
   isOnCordonedNode(o, leader) ? `${leader.name} is on the cordoned node ${leader.pod?.node ?? ''}` : undefined;
 
@@ -70,6 +72,7 @@ const isOnSchedulableNode: CandidateFilter = (o, next) => !isOnCordonedNode(o, n
 const corruptLeaderCause = (o: Observed, leader: ObservedMember): string | undefined =>
   corruptVoters(o).includes(leader) && !o.members.some(isLearner) ? 'most voters have other data' : undefined;
 
+/** Whether a candidate for leadership has the same data as most voters. */
 const hasMajorityData: CandidateFilter = (o, next) => votersWithRightData(o).includes(next);
 
 /**
@@ -100,5 +103,6 @@ function restartToReconnect(o: Observed, leader: ObservedMember) {
 /** How long the leader must wrongly report a voter as disconnected before that voter is restarted. */
 const reconnectAfterMs = 30_000;
 
+/** Whether a candidate for leadership reports a connection to every other healthy voter. */
 const isConnectedToAll: CandidateFilter = (o, next) =>
   healthyVoters(o).every((m) => m === next || reportsConnection(next, m));

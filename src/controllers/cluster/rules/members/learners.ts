@@ -26,6 +26,7 @@ import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
 
+/** The rule that promotes a learner once it has caught up, or removes it if it must leave. */
 export const learnersRule: Rule = {
   name: 'learners',
   does: 'Promotes a learner that has caught up, and removes one that makes no progress.',

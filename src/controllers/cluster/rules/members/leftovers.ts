@@ -15,6 +15,7 @@ import { deletePod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { deleteTicket } from '../../steps/ticket.ts';
 
+/** The rule that deletes the Kubernetes objects of removed members, and their PVCs as `storage.retention` says. */
 export const leftoversRule: Rule = {
   name: 'leftovers',
   does: 'Deletes the Pod of a member that has left, and then its PVC, as `storage.retention` says.',
@@ -36,6 +37,7 @@ const isOrphan = ({ listed, claim, claimGone, pod }: ObservedMember): boolean =>
 /** Whether the member was removed from etcd, or only orphaned objects are left of it. */
 const isLeftover = (o: Observed, m: ObservedMember): boolean => isRemoved(o, m) || isOrphan(m);
 
+/** Deletes Pod, ticket and Service of one member that has left etcd. Its PVC comes later. */
 function cleanUpRemovedMember(o: Observed): RuleVerdict | undefined {
   const left = o.members.find((m) => isLeftover(o, m) && cleanupSteps(m).length > 0);
   if (left === undefined) return undefined;
@@ -72,6 +74,7 @@ const deletedKindByStep: Readonly<Partial<Record<Step['kind'], string>>> = {
 /** The removal reason on the PVC. Without one, the member was removed by hand. */
 const recordedRemovalOf = (m: ObservedMember): RemovalReason => m.latch.removed ?? 'ByHand';
 
+/** For each reason of a member's removal, the clause that explains it in status messages. */
 const removalMessages: Readonly<Record<RemovalReason, string>> = {
   Scaled: 'the cluster was scaled down',
   Replaced: 'another member has replaced it',
@@ -82,6 +85,7 @@ const removalMessages: Readonly<Record<RemovalReason, string>> = {
   Superseded: 'the data of a snapshot has replaced its data',
 };
 
+/** Says why a member is no longer part of the cluster. Completes "because …". */
 const describeRemoval = (m: ObservedMember): string =>
   isOrphan(m) && m.latch.removed === undefined
     ? 'it is not a member and has no PVC'
@@ -126,6 +130,7 @@ const isForeignClaim = (m: ObservedMember): boolean =>
 const areKnownAndDifferent = (latched: string | undefined, found: string | undefined): boolean =>
   latched !== undefined && found !== undefined && latched !== found;
 
+/** Deletes the PVC of one removed member, once the retention policy and the cluster's health allow it. */
 function deleteLeftoverClaim(o: Observed): RuleVerdict | undefined {
   const left = o.members.find((m) => isRemoved(o, m) && mayDeleteClaim(o, m));
   if (left?.claim === undefined) return undefined;
@@ -137,6 +142,7 @@ function deleteLeftoverClaim(o: Observed): RuleVerdict | undefined {
   return act('DeletingPVC', message, [{ kind: 'DeleteClaim', member: left.name, uid: left.claim.uid }]);
 }
 
+/** The field of `storage.retention` that applies to the PVC of this removed member. */
 const retentionFieldOf = (m: ObservedMember): string =>
   `storage.retention.${recordedRemovalOf(m) === 'Scaled' ? 'whenScaled' : 'whenReplaced'}`;
 

@@ -27,6 +27,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { recordOperatorPassword, type AuthStep } from '../../steps/auth/auth.ts';
 import { deletePod } from '../../steps/pod.ts';
 
+/** The rule that keeps the operator's own etcd user and password, where members ask for no client certificate. */
 export const loginRule: Rule = {
   name: 'login',
   does: 'Keeps the user _operator and its password, where members ask for no client certificate.',
@@ -42,7 +43,9 @@ export const loginRule: Rule = {
   },
 };
 
+/** The operator's own etcd user, as an entry of etcd's auth state. */
 const operatorUserEntry: AuthEntry = { kind: 'User', user: operatorUser };
+/** The assignment of the role root to the operator's own etcd user, as an entry of etcd's auth state. */
 const operatorRootRoleEntry: AuthEntry = { kind: 'UserRole', user: operatorUser, role: 'root' };
 
 /** Whether etcd has this user or role assignment. */

@@ -9,6 +9,7 @@ import { act, stalled, wait, waitUntil, type Rule, type RuleVerdict } from '../.
 import type { ListedMember } from '../../observed/answer.ts';
 import type { Observed } from '../../observed/observed.ts';
 
+/** The rule that stops membership changes while members disagree on the list, or it has members that another tool added. */
 export const membershipRule: Rule = {
   name: 'membership',
   does: 'Stops changes while members answer different lists, and reports members that the operator did not create.',
@@ -16,6 +17,7 @@ export const membershipRule: Rule = {
   decide: (o) => reportDivergedLists(o) ?? removeStrayLearner(o) ?? stallOnForeignMembers(o) ?? waitForStrayLearner(o),
 };
 
+/** Verdict fields that skip the rules which need all members to report the same membership list. */
 const lacksOneList = { lacks: ['one membership list'] } as const;
 
 /**
@@ -45,6 +47,7 @@ const etcdctlPrefix = (o: Observed, pod: string): string =>
 
 /** How long an unstarted learner of another tool may stay: time for a person who adds it by hand, and then starts its process. */
 const strayLearnerTimeoutMs = 30_000;
+/** How long an unstarted learner of another tool may stay, as text for messages. */
 const strayLearnerTimeoutText = `${String(strayLearnerTimeoutMs / 1000)} s`;
 
 /** Removes a learner that another tool added, and that did not start in time. It has no data, and etcd allows no other learner beside it. */

@@ -3,6 +3,7 @@ import { isVoter, leaderOf } from '../../assess/members.ts';
 import { listensAtListedURL } from '../../assess/tls.ts';
 import { act, type Rule } from '../../gates/rule.ts';
 
+/** The rule that updates a voter's peer URL in etcd after a change between http and https. */
 export const peerURLsRule: Rule = {
   name: 'peer-urls',
   does: 'Corrects the URL of a member in the membership list, after the member has changed between http and https.',

@@ -22,6 +22,7 @@ import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { stepTargetOf, type Step } from '../../steps/step.ts';
 
+/** The rule that keeps the role label (voter or learner) and the readiness gate of each member Pod up to date. */
 export const rolesRule: Rule = {
   name: 'roles',
   does: 'Keeps role label and readiness of each Pod as etcd has them.',
@@ -29,6 +30,7 @@ export const rolesRule: Rule = {
   decide: (o) => updateRolesAndGates(o) ?? waitForConnections(o),
 };
 
+/** Updates the role labels and readiness gates of member Pods to what etcd reports. */
 function updateRolesAndGates(o: Observed): RuleVerdict | undefined {
   const steps = o.members.flatMap((m) => [...roleLabelSteps(m), ...readinessGateSteps(o, m)]);
   const names = [...new Set(steps.map(stepTargetOf))];
@@ -50,6 +52,7 @@ function waitForConnections(o: Observed): RuleVerdict | undefined {
   });
 }
 
+/** The step that labels the member's Pod as voter or learner, if its label differs. */
 function roleLabelSteps(m: ObservedMember): Step[] {
   if (m.pod === undefined || m.pod.deleting || m.listed === undefined) return [];
   // The rule `departures` has relabeled a voter that it is removing.
@@ -58,6 +61,7 @@ function roleLabelSteps(m: ObservedMember): Step[] {
   return m.pod.role === role ? [] : [{ kind: 'SetRole', member: m.name, uid: m.pod.uid, role }];
 }
 
+/** The step that opens or closes the readiness gate of the member's Pod, if it must change. */
 function readinessGateSteps(o: Observed, m: ObservedMember): Step[] {
   if (m.pod === undefined || m.pod.deleting) return [];
   const { inQuorum, reason, message } = readinessGateOf(o, m);
@@ -73,11 +77,13 @@ interface ReadinessGate {
   readonly message: string;
 }
 
+/** The readiness gate of a voter that clients can use. */
 const openGate: ReadinessGate = {
   inQuorum: true,
   reason: 'Voter',
   message: 'The member is a voter and connected to a quorum.',
 };
+/** Builds the state of a readiness gate that keeps clients away from a member. */
 const closedGate = (reason: string, message: string): ReadinessGate => ({ inQuorum: false, reason, message });
 
 /**
@@ -107,13 +113,16 @@ function gateOfUnverifiedMember(o: Observed, m: ObservedMember): ReadinessGate |
   return isCompared ? undefined : notComparedGate;
 }
 
+/** The closed readiness gate of a member until authentication is on. */
 const awaitingAuthGate = closedGate('NoAuthentication', 'Clients are let in after authentication is on.');
 /** The closed gate of a member that still requires client certificates. */
 const operatorOnlyGate = closedGate(
   'AsksForCertificate',
   'The member asks clients for a certificate until it restarts.',
 );
+/** The closed readiness gate of a member whose data is not confirmed to equal that of most voters. */
 const notComparedGate = closedGate('NotCompared', 'The data of the member was not found equal to that of most voters.');
+/** The closed readiness gate of a member that is not yet connected to all other healthy voters. */
 const notConnectedGate = closedGate('NotConnected', 'The member is not connected to all other healthy voters yet.');
 
 /**

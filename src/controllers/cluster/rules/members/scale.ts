@@ -29,6 +29,7 @@ import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { unusedMemberNames, createMemberSteps, deleteMemberSteps } from '../../steps/member.ts';
 
+/** The rule that creates new members and adds them to etcd as learners, to scale up or to replace others. */
 export const scaleRule: Rule = {
   name: 'scale',
   does: 'Prepares new members, and adds them to etcd one after another.',
@@ -42,6 +43,7 @@ export const scaleRule: Rule = {
   },
 };
 
+/** The next action to get more members: create the missing ones, or add a ready one as a learner. */
 const scaleUp = (o: Observed, missing: number): RuleVerdict | undefined =>
   waitForDowngrade(o) ?? createNewMembers(o, missing) ?? addLearner(o);
 
@@ -64,6 +66,7 @@ function removeSpareMembers(o: Observed, count: number): RuleVerdict | undefined
   );
 }
 
+/** Deletes all objects of prepared members that have not joined etcd. `which`: the reason, for the message. */
 function deleteNewMembers(which: string, members: readonly ObservedMember[]): RuleVerdict | undefined {
   const spare = members.filter((m) => deleteMemberSteps(m).length > 0);
   const message = `The operator deletes new members ${which}: ${formatMemberNames(spare)}.`;

@@ -28,6 +28,7 @@ import { touchPod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { ticketOptions, writeTicket } from '../../steps/ticket.ts';
 
+/** The rule that starts a learner which is in the membership list but has never joined, or removes it. */
 export const unstartedLearnerRule: Rule = {
   name: 'unstarted-learner',
   does: 'Starts the learner that etcd knows and that never joined, or removes it.',
@@ -104,6 +105,7 @@ function latchIdentity(o: Observed, m: ObservedMember): Step[] {
   });
 }
 
+/** etcd's initial cluster token, from `status.bootstrap`. */
 const clusterTokenOf = (o: Observed): string => o.cluster.status?.bootstrap?.token ?? '';
 
 /** Waits for the learner to join. Stalls if it crashes on the current spec. */
@@ -127,6 +129,7 @@ function waitForJoin(o: Observed, m: ObservedMember): RuleVerdict {
 /** After this time a learner counts as late. It usually joins in about a second. */
 const lateJoinMs = 30_000;
 
+/** The status texts for a learner that is overdue to join: whether it is replaced, and what the user can do. */
 function lateLearnerAdvice(o: Observed, m: ObservedMember): { next: string; action: string } {
   const { replaceAfter } = o.cluster.spec.recovery;
   const log = `The member must reach the others by name on port 2380. Read its log: ${kubectl(o, `logs ${m.name}`)}.`;

@@ -11,6 +11,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { applyMemberService } from '../../steps/objects.ts';
 import { stepTargetOf } from '../../steps/step.ts';
 
+/** The rule that keeps one Service for each member, which gives it a stable peer address. */
 export const addressesRule: Rule = {
   name: 'addresses',
   does: 'Keeps the Service of each member, which gives the member a fixed address.',

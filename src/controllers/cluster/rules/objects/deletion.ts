@@ -13,6 +13,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { deleteClaim } from '../../steps/claim.ts';
 import { stepTargetOf } from '../../steps/step.ts';
 
+/** The rule that finalizes a deleted EtcdCluster: it deletes the PVCs if the retention policy says so, and removes the finalizer. */
 export const clusterDeletionRule: Rule = {
   name: 'deletion',
   does: 'Deletes the PVCs of a deleted cluster where `storage.retention.whenDeleted` is Delete, then removes the finalizer.',
@@ -24,6 +25,7 @@ export const clusterDeletionRule: Rule = {
   },
 };
 
+/** The wait that skips all later rules while the cluster's namespace is being deleted. */
 const waitForNamespaceDeletion = (o: Observed): RuleVerdict =>
   wait(
     'NamespaceDeleting',
@@ -49,6 +51,7 @@ function isOrphanDeletion(o: Observed): boolean {
 /** Skips all other rules while this act is refused: the operator must not create Pods again that Kubernetes has deleted. */
 const blockingAllRules = (doing: Act): Act => ({ ...doing, lacks: 'everything' });
 
+/** Deletes the PVCs of a deleted cluster with `whenDeleted: Delete`. Quarantined ones stay, except those of a standby. */
 function deleteClaims(o: Observed): RuleVerdict | undefined {
   const current = o.members.filter(({ latch }) => !isQuarantined(latch) || latch.standby === 'Follows');
   const steps = [...current, ...(o.successor === undefined ? [] : [o.successor])].flatMap(deleteClaim);
@@ -58,6 +61,7 @@ function deleteClaims(o: Observed): RuleVerdict | undefined {
   return doing === undefined ? undefined : blockingAllRules(doing);
 }
 
+/** The act that removes the operator's PVC retention finalizer from a deleted EtcdCluster. */
 function removeFinalizer(o: Observed): RuleVerdict {
   const claims = isOrphanDeletion(o) ? 'Its Pods and PVCs stay (cascade=orphan).' : describeClaimOutcome(o);
   const message = `The operator removes its finalizer from the deleted cluster. ${claims === '' ? 'No PVC is left.' : claims}`;
@@ -74,6 +78,7 @@ function describeClaimOutcome(o: Observed): string {
   ].join(' ');
 }
 
+/** The names of the members' PVCs that are not being deleted. */
 const keptClaimNames = ({ members }: Observed): readonly string[] =>
   members.filter((m) => m.claim?.deleting === false).map(({ name }) => name);
 
@@ -89,11 +94,13 @@ function waitForKubernetes(o: Observed): RuleVerdict {
   });
 }
 
+/** The status message of a cluster that is being deleted: what goes with it, and what stays. */
 const describeDeletion = (o: Observed): string =>
   isOrphanDeletion(o)
     ? 'The cluster is being deleted with cascade=orphan: its Pods and PVCs stay.'
     : `The cluster is being deleted, with its Pods and Services. ${describeClaimOutcome(o)}`.trimEnd();
 
+/** Says what the deletion of the cluster waits for because of this finalizer. */
 function describeFinalizer(finalizer: string): string {
   if (finalizer === 'foregroundDeletion') return 'Kubernetes deletes the Pods and Services first.';
   if (finalizer === 'orphan') return 'Kubernetes first removes the cluster as the owner of its objects.';

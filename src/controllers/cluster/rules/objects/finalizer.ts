@@ -3,6 +3,7 @@ import { deletesPVCs, hasRetentionFinalizer, isClusterBeingDeleted } from '../..
 import { act, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import type { Observed } from '../../observed/observed.ts';
 
+/** The rule that keeps the finalizer on the EtcdCluster exactly while its PVCs are to be deleted with it. */
 export const finalizerRule: Rule = {
   name: 'finalizer',
   does: 'Sets the finalizer where PVCs are to be deleted with the cluster, and removes it where they stay.',

@@ -3,6 +3,7 @@ import { areFirstMembersFinal } from '../../assess/identity.ts';
 import { specProblems } from '../../assess/wanted.ts';
 import { stalled, type Rule } from '../../gates/rule.ts';
 
+/** The rule that stalls on mistakes in the spec that the CRD's validation cannot find. */
 export const invalidSpecRule: Rule = {
   name: 'invalid-spec',
   does: 'Checks what the CRD cannot check, such as the spec against what the members run.',
@@ -30,4 +31,5 @@ function summarizeProblems(found: readonly string[]): string {
   return mistakes.map((_, i) => withFirst(i + 1)).findLast(({ length }) => length <= maxMessageLength) ?? withFirst(1);
 }
 
+/** The most characters of the status message that summarizes an invalid spec. */
 const maxMessageLength = 200;

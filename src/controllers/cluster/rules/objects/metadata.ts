@@ -14,6 +14,7 @@ import type { Observed } from '../../observed/observed.ts';
 import type { MetadataStep } from '../../steps/objects.ts';
 import { stepTargetOf, type Step } from '../../steps/step.ts';
 
+/** The rule that keeps labels and annotations of PVCs, Pods, tickets and the PodDisruptionBudget as the spec says. */
 export const metadataRule: Rule = {
   name: 'metadata',
   does: 'Keeps labels and annotations of PVCs, Pods, ConfigMaps and the PodDisruptionBudget as in the spec. No member restarts.',
@@ -22,6 +23,7 @@ export const metadataRule: Rule = {
     withLowPriority(reconcileClaimMetadata(o) ?? reconcilePodMetadata(o) ?? reconcileTicketAndBudgetMetadata(o)),
 };
 
+/** Updates labels and annotations of the members' PVCs to the spec. */
 function reconcileClaimMetadata(o: Observed) {
   const fields = userFieldsOfClaim(o.cluster.spec);
   const steps = membersWithManagedMetadata(o).flatMap(({ name, claim }) =>
@@ -71,9 +73,11 @@ function reconcileTicketAndBudgetMetadata(o: Observed) {
 const membersWithManagedMetadata = (o: Observed): readonly ObservedMember[] =>
   o.members.filter(({ latch }) => latch.removed === undefined);
 
+/** UID, labels and annotations of the live PodDisruptionBudget, without the reserved ones. */
 const budgetMetadataOf = ({ budget }: Observed): LiveMetadata | undefined =>
   budget && { uid: budget.metadata?.uid ?? '', ...unreservedMetadata(budget) };
 
+/** A short list of the objects that these steps change, for messages. */
 const formatStepTargets = (steps: readonly Step[]): string => formatShortList(steps.map(stepTargetOf));
 
 /** An object with its live metadata, and the metadata that it should have. */
@@ -84,6 +88,7 @@ interface MetadataTarget extends Pick<MetadataStep, 'on' | 'name'> {
   readonly own?: NonNullable<LabelsAndAnnotations['labels']>;
 }
 
+/** Labels, annotations, UID and deletion state of an object as it exists in Kubernetes. */
 interface LiveMetadata extends LabelsAndAnnotations {
   readonly uid: string;
   readonly deleting?: boolean;
@@ -101,6 +106,7 @@ function applyMetadataSteps({ on, name, live, fields, own = {} }: MetadataTarget
   return [{ kind: 'ApplyMetadata', on, name, uid, metadata, without }];
 }
 
+/** Whether the live labels or annotations have every wanted key with its value. */
 const containsAllEntries = (
   live: NonNullable<LabelsAndAnnotations['labels']>,
   wanted: NonNullable<LabelsAndAnnotations['labels']>,

@@ -5,6 +5,7 @@ import { kubectl } from '../../gates/commands.ts';
 import { stalled, type Rule } from '../../gates/rule.ts';
 import { waitForOldCluster } from '../../gates/terminating.ts';
 
+/** The rule that reports foreign Kubernetes objects with a name that the cluster needs. */
 export const nameConflictRule: Rule = {
   name: 'name-conflict',
   does: 'Finds objects that the operator did not create, with a name that the cluster needs.',

@@ -13,6 +13,7 @@ import { waitForOldCluster } from '../../gates/terminating.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { applyNetworkPolicyStep } from '../../steps/network-policy.ts';
 
+/** The rule that creates, repairs and deletes the cluster's NetworkPolicy. */
 export const networkPolicyRule: Rule = {
   name: 'network-policy',
   does: 'Creates the NetworkPolicy before the first Pod, repairs it, and deletes it when the spec no longer enables it.',

@@ -6,6 +6,7 @@ import { isHibernated, isPaused } from '../../assess/wanted.ts';
 import { kubectl, clusterResourceRef } from '../../gates/commands.ts';
 import { wait, type Rule } from '../../gates/rule.ts';
 
+/** The rule that skips all later rules while the cluster is paused. */
 export const pauseRule: Rule = {
   name: 'pause',
   does: 'Stops all changes while `spec.paused` or the annotation is true.',

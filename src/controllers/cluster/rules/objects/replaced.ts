@@ -9,6 +9,7 @@ import { stalled, type Rule } from '../../gates/rule.ts';
 import { replacementOf, storedSuccessor } from '../../observed/standby/fence.ts';
 import type { Observed } from '../../observed/observed.ts';
 
+/** The rule that stops all changes in the source of a switch, from which another cluster takes over. */
 export const replacedRule: Rule = {
   name: 'replaced',
   does: 'Stops all changes in a cluster from which another one has taken over, and says which one.',
@@ -30,6 +31,7 @@ export const replacedRule: Rule = {
   },
 };
 
+/** The kubectl command that deletes all Pods of the cluster at once. */
 const stopMembersCommand = (o: Observed): string =>
   kubectl(o, `delete pod -l ${labels.cluster}=${clusterName(o).name} --grace-period=1`);
 

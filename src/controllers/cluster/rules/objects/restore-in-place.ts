@@ -55,6 +55,7 @@ import { deletePod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { deleteTicket } from '../../steps/ticket.ts';
 
+/** The rule that replaces the data of an existing cluster with restored data, and stops the old members. */
 export const restoreInPlaceRule: Rule = {
   name: 'restore-in-place',
   does: 'Replaces the data of the cluster with that of a snapshot, if an EtcdOperation asks for that. Ends the old members, also after a loss of quorum.',
@@ -161,6 +162,7 @@ function ensureNewestWrites(o: Observed, restore: RestoreStatus, { latch }: Obse
     : cancelRestore(o, message);
 }
 
+/** The status message when a restore to the newest point in time uses the members' volumes, because they still accept writes. */
 const stillWritingMessage =
   'The history can be restored, but the members still accept writes. So the operator takes the newest moment from their volumes.';
 
@@ -195,6 +197,7 @@ function hasRestoreSpecChanged(o: Observed, { bootstrap, needsAuth }: RestoreSta
   return !deepEqual({ version, storage }, { version: bootstrap.version, storage: bootstrap.storage });
 }
 
+/** The bootstrap record and status texts for a restore into an existing cluster. */
 const inPlaceRestoreContext = ({ bootstrap, operation }: RestoreStatus): RestoreContext => ({
   record: bootstrap,
   impact: 'The data of the snapshot does not replace the old data yet',
@@ -280,6 +283,7 @@ interface ShutdownMessages {
   readonly next: string;
 }
 
+/** Reason and status texts while old members are stopped, for a restore or for a quorum recovery. */
 const shutdownMessagesFor = (record: Bootstrap | undefined, old: readonly ObservedMember[]): ShutdownMessages =>
   record?.survivors === undefined
     ? {
@@ -342,6 +346,7 @@ function readLastLogEntry(o: Observed, record: Bootstrap, m: ObservedMember): Ru
 /** The last entry that is recorded for damaged data: any other data is better. */
 const noLogEntry = '0/0';
 
+/** The bootstrap record and status texts for the Pods that read the last raft log entry of each survivor. */
 const logReadingContext = (record: Bootstrap): RestoreContext => ({
   record,
   impact: 'The cluster does not continue yet',

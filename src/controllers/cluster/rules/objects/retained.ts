@@ -13,6 +13,7 @@ import type { RetainedObject } from '../../observed/claim.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { stepTargetOf, type Step } from '../../steps/step.ts';
 
+/** The rule for PVCs and Pods that a deleted cluster with the same name has left: adopt them, ignore them, or ask the user. */
 export const retainedRule: Rule = {
   name: 'retained',
   does: 'Takes over PVCs and Pods of an old cluster with the same name, or asks what to do with them.',
@@ -83,6 +84,7 @@ function decideOnOldCluster(o: Observed): RuleVerdict | undefined {
     : stallForRetainedClaimsChoice(o);
 }
 
+/** Whether this is a Pod of an old cluster that has lost its owner, and is not terminating. */
 const isOrphanedPod = (r: RetainedObject): boolean => r.kind === 'Pod' && r.orphaned && !r.deleting;
 
 /** Whether this is the PVC of a member that etcd knew and that was not removed. While the Pod of a member still runs, its removal was only planned. */
@@ -96,6 +98,7 @@ const isClaimOfMember = (o: Observed, r: RetainedObject): boolean =>
 const isClonedClaim = ({ uid, latch }: RetainedObject): boolean =>
   latch.claimUID !== undefined && latch.claimUID !== uid;
 
+/** The distinct etcd cluster IDs in the latches of these retained PVCs and Pods. */
 const latchedClusterIDs = (all: readonly RetainedObject[]): readonly string[] => [
   ...new Set(all.flatMap((r) => r.latch.clusterID ?? [])),
 ];
@@ -147,6 +150,7 @@ function restorePodOwners(o: Observed): RuleVerdict | undefined {
 const isUnprotectedDeletedClaim = (o: Observed, r: RetainedObject): boolean =>
   r.deleting && ![...o.retained, ...o.members].some((other) => other !== r && other.name === r.name && hasPod(other));
 
+/** Whether this retained object is a Pod, or this member has one. */
 const hasPod = (other: RetainedObject | Observed['members'][number]): boolean =>
   'kind' in other ? other.kind === 'Pod' : other.pod !== undefined;
 
@@ -157,6 +161,7 @@ const formatNotAdopted = (left: readonly RetainedObject[]): string =>
     1,
   );
 
+/** Why the operator does not adopt this PVC or Pod of an old cluster, for messages. */
 function notAdoptedCause(r: RetainedObject): string {
   if (r.deleting) return 'being deleted';
   if (r.kind === 'Claim' && isClonedClaim(r)) return 'a copy of another PVC';
@@ -183,6 +188,7 @@ function stallOnSeveralOldClusters(o: Observed, ids: readonly string[]): RuleVer
   );
 }
 
+/** Stalls a new cluster that is to adopt what an old one has left, if none of that belongs to a usable member. */
 function stallOnNothingToAdopt(o: Observed): RuleVerdict {
   const pods = o.retained.filter(({ kind }) => kind === 'Pod').map(retainedResourceRef);
   const first = pods.length === 0 ? '' : `run ${kubectl(o, `delete ${pods.join(' ')}`)}, and `;

@@ -21,8 +21,10 @@ import { actIfAny, withLowPriority, type Rule } from '../../gates/rule.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Step } from '../../steps/step.ts';
 
+/** `spec.service` of an EtcdCluster: the settings of the Service for clients. */
 type ClientServiceSpec = EtcdClusterSpec['service'];
 
+/** The rule that creates and updates the peers Service and the client Service. */
 export const clusterServicesRule: Rule = {
   name: 'services',
   does: 'Creates and updates the two Services of the cluster, before any Pod.',
@@ -39,6 +41,7 @@ export const clusterServicesRule: Rule = {
   },
 };
 
+/** The step that creates or updates the peers Service, unless it is as desired. */
 function peersServiceSteps(o: Observed): Step[] {
   const service = desiredPeersService(clusterName(o));
   const live = liveServiceOf(o, service);
@@ -47,6 +50,7 @@ function peersServiceSteps(o: Observed): Step[] {
   return isAsDesired(live, service) ? [] : [applyServiceStep(service, live, without)];
 }
 
+/** The step that creates or updates the client Service, unless it is as desired. */
 function clientServiceSteps(o: Observed): Step[] {
   const wanted = o.cluster.spec.service;
   const desired = desiredClientService(clusterName(o), wanted);
@@ -56,6 +60,7 @@ function clientServiceSteps(o: Observed): Step[] {
   return isAsDesired(live, withoutUnsupportedFields(desired, live)) ? [] : [updateClientServiceStep(o, live, wanted)];
 }
 
+/** The existing Service with the name of this desired one. */
 const liveServiceOf = (o: Observed, { metadata }: Service): Service | undefined =>
   o.services.find((s) => s.metadata?.name === metadata?.name);
 

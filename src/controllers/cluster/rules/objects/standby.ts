@@ -2,6 +2,7 @@
 import { isStandbyCluster, standbyMemberNames } from '../../assess/standby/standby.ts';
 import { wait, type Rule } from '../../gates/rule.ts';
 
+/** The rule that holds back all rules which need a leader of the cluster's own, while the cluster is a standby. */
 export const standbyRule: Rule = {
   name: 'standby',
   does: 'Holds back the rules about quorum, recovery, restores, space, users and members while the cluster is a copy.',

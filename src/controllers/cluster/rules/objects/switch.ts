@@ -36,6 +36,7 @@ import { latchStep } from '../../steps/claim.ts';
 import type { Step } from '../../steps/step.ts';
 import { orderSwitch } from '../../steps/standby/switch.ts';
 
+/** The rule for the cutover from a source to its standby: it fences the source, and then promotes the standby or rolls back. */
 export const switchRule: Rule = {
   name: 'switch',
   does: 'Stops the writes of the source of a copy. Then lets the members take over, or lets the source accept writes again.',
@@ -76,6 +77,7 @@ function beginSwitch(o: Observed): RuleVerdict | undefined {
   return act('Fencing', fencingMessage, [...recordPhaseSteps('Fencing', note), ...orderSwitch(o, note, 'Fence')]);
 }
 
+/** The status message while a switch stops the writes of the source. */
 const fencingMessage = 'The operator stops the writes of the source, and the members get the last ones.';
 
 /** Whether this operation may begin a switch. One that has had its switch, or has waited behind one, never begins another. */
@@ -117,6 +119,7 @@ function advanceFencing(o: Observed, note: SwitchStatus): RuleVerdict {
   return actIfAny('Fencing', fencingMessage, again) ?? waitUntil(fencingDeadlineOf(note), waitForFence);
 }
 
+/** When a switch that is still fencing the source is rolled back; milliseconds since the epoch. */
 const fencingDeadlineOf = ({ startTime }: SwitchStatus): number => parseTimeMs(startTime) + maxFencingMs;
 
 /** Why the fence has failed: the feeder gave up, or somebody disarmed its alarm. */
@@ -150,6 +153,7 @@ function fencingTimeoutCause(o: Observed, note: SwitchStatus, state: SwitchState
   return `The switch was not complete within 10 s.${why === undefined ? '' : ` ${withFullStop(why)}`}`;
 }
 
+/** The status message while a failed switch lifts the fence of the source. */
 const rollbackMessage = 'The switch has failed, and the source accepts no writes. The operator ends its fence.';
 
 /** The phase TakingBack: has the feeder lift the fence, and then returns to Following. */
@@ -163,6 +167,7 @@ function rollBackSwitch(o: Observed, note: SwitchStatus): RuleVerdict {
   return actIfAny('TakingBack', rollbackMessage, again) ?? waitForSwitchRollback(o, note);
 }
 
+/** The status message while the standby takes over from the source, with the revision. */
 const takeoverMessage = ({ revision }: SwitchStatus): string =>
   `The members have all data of the source, and take over at revision ${String(revision)}.`;
 

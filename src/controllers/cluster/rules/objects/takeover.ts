@@ -10,6 +10,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { stepTargetOf, type Step } from '../../steps/step.ts';
 import { orderSwitch } from '../../steps/standby/switch.ts';
 
+/** The rule that finishes a cutover after the standby's promotion: it moves the clients' Services and stops the source. */
 export const takeoverRule: Rule = {
   name: 'takeover',
   does: 'After a takeover, keeps the selectors of `standby.services`, deletes the old Pods, and completes the switch when the source is silent.',
@@ -28,6 +29,7 @@ export const takeoverRule: Rule = {
   },
 };
 
+/** A short list of the objects that these steps change, for messages. */
 const formatStepTargets = (steps: readonly Step[]): string => formatShortList(steps.map(stepTargetOf));
 
 /** Points the Services of the source at the members. */
@@ -44,6 +46,7 @@ function moveClientServices(o: Observed): Act | undefined {
   );
 }
 
+/** The act that marks the migration source as replaced and deletes its Pods, so that its clients reconnect. */
 function stopSourceMembers(o: Observed, note: SwitchStatus): Act | undefined {
   const steps = stopSource(o, note);
   return actIfAny(
@@ -64,6 +67,7 @@ function finishSwitch(o: Observed, note: SwitchStatus): Act | undefined {
   return withLowPriority(actIfAny('FinishingSwitch', 'The operator tells the new feeder to watch the source.', steps));
 }
 
+/** The act that writes the completion time of the cutover to `status.switch`. */
 const recordSwitchComplete = (note: SwitchStatus, now: number): Act =>
   act('FinishingSwitch', 'The operator notes that the switch is complete.', [
     { kind: 'RecordSwitch', note: { ...note, completionTime: rfc3339(now) } },

@@ -2,6 +2,7 @@
 import { isHibernated } from '../../assess/wanted.ts';
 import { wait, type Rule } from '../../gates/rule.ts';
 
+/** The rule that limits how many clusters are created at once: a new one waits for a slot. */
 export const turnRule: Rule = {
   name: 'turn',
   does: 'Lets a new cluster wait while many others are being created.',

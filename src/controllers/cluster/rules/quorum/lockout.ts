@@ -16,6 +16,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { recordOperatorPassword } from '../../steps/auth/auth.ts';
 import { evictPod } from '../../steps/pod.ts';
 
+/** The rule that gets the operator back into etcd after etcd has refused its password. */
 export const lockoutRule: Rule = {
   name: 'lockout',
   does: 'Gets the operator back into etcd after etcd has refused its password.',
@@ -30,6 +31,7 @@ export const lockoutRule: Rule = {
   },
 };
 
+/** The status sentence that etcd refuses the password of the operator's own user. */
 const passwordRefusedMessage = `etcd refuses the password of the user ${operatorUser}.`;
 
 /** Records in the notes that the operator's password must be set again. */

@@ -30,6 +30,7 @@ import { isVoterRemoval, hasSuspectData, isQuarantined } from '../../observed/la
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 
+/** Verdict fields that skip the rules which need a quorum. */
 const lacksQuorum = { lacks: ['quorum'] } as const;
 
 /** The presumed voters, and the size of their quorum. */
@@ -39,6 +40,7 @@ interface QuorumCount {
   readonly needed: number;
 }
 
+/** The rule that reports why no quorum answers: it is lost, members start, or the operator is cut off. It changes nothing. */
 export const quorumRule = {
   name: 'quorum',
   does: 'Says why the operator cannot read the membership list: quorum is lost, members start, or the operator is cut off.',
@@ -69,6 +71,7 @@ function describeQuorumCondition({ voters, needed }: QuorumCount): string {
   return `The cluster works again as soon as ${members}.`;
 }
 
+/** Formats a count as `2 of 3 members`. */
 const formatMemberCount = (count: number, { length }: readonly ObservedMember[]): string =>
   `${String(count)} of ${String(length)} members`;
 
@@ -99,6 +102,7 @@ function describeLostData(members: readonly ObservedMember[]): string {
 const inMemorySurvivors = (o: Observed): readonly ObservedMember[] =>
   presumedVoters(o).filter((m) => isInMemory(o, m) && m.answer.reachable);
 
+/** Says which members still have data after a quorum loss, and up to which log index. */
 function describeSurvivingData(o: Observed, { survivors }: SurvivingData): string {
   const { cluster, members } = o;
   const inMemory = inMemorySurvivors(o);
@@ -152,6 +156,7 @@ function oldPVCAdvice(o: Observed, left: SurvivingData): string | undefined {
     : undefined;
 }
 
+/** The kubectl command that lists the EtcdSnapshots of the namespace. */
 const listSnapshotsCommand = (o: Observed): string => kubectl(o, `get ${etcdSnapshots.plural}.${group}`);
 
 /** The advice if no data is left. It asks to delete nothing until the operator has read all snapshots, because one can exist. */
@@ -169,6 +174,7 @@ function snapshotRestoreAdvice(o: Observed, due: number | undefined): string {
   return `To go back to the last snapshot, run ${command}.${isAutomatic ? autoRecoveryMessage(due) : ''}`;
 }
 
+/** The sentence on when the operator recovers from a quorum loss by itself. Empty if it never does. */
 const autoRecoveryMessage = (due: number | undefined): string =>
   due === undefined ? '' : ` The operator does this by itself at ${rfc3339(due)}.`;
 
@@ -227,6 +233,7 @@ function stallOnUnreachable(o: Observed, { voters, needed }: QuorumCount): Held 
 const isReportedRunning = (o: Observed, m: ObservedMember): boolean =>
   m.pod?.container.state === 'running' && m.pod.containersReady && !m.pod.deleting && !isOnDeadNode(o, m);
 
+/** Waits for quorum while voters are still starting. */
 function waitForStartingMembers(o: Observed, count: QuorumCount): Held | undefined {
   const members = count.voters.filter((m) => isStarting(o, m));
   if (members.length === 0) return undefined;
@@ -281,6 +288,7 @@ function stallOnNoLeader(o: Observed, voters: readonly ObservedMember[]): Held {
   });
 }
 
+/** The hint on what can block the peer port between members. Completes "Find …". */
 const peerNetworkHint = (o: Observed): string =>
   `what blocks port 2380 between the Pods: a NetworkPolicy (${kubectl(o, 'get networkpolicies')}), or DNS`;
 

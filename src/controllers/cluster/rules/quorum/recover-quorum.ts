@@ -11,6 +11,7 @@ import type { Rule } from '../../gates/rule.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 
+/** The rule that begins a new etcd cluster from the survivors' data after a permanent loss of quorum. */
 export const recoverQuorumRule: Rule = {
   name: 'recover-quorum',
   does: 'Continues with the data that is left, after so many members are lost that the others are no quorum.',

@@ -7,6 +7,7 @@ import { kubectl, clusterResourceRef } from '../../gates/commands.ts';
 import { stalled, wait, type Rule } from '../../gates/rule.ts';
 import type { Observed } from '../../observed/observed.ts';
 
+/** The rule that says what to do if authentication was turned on in etcd, and the operator has no user there. */
 export const userRule: Rule = {
   name: 'user',
   does: 'Says what to do when etcd asks the operator for a user.',
@@ -38,5 +39,6 @@ export const userRule: Rule = {
   },
 };
 
+/** The kubectl command that patches `spec.tls.client` of the EtcdCluster. */
 const patchClientTLSCommand = (o: Observed, client: object): string =>
   kubectl(o, `patch ${clusterResourceRef(o)} --type=merge -p '${JSON.stringify({ spec: { tls: { client } } })}'`);

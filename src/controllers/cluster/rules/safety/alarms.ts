@@ -11,6 +11,7 @@ import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Step } from '../../steps/step.ts';
 
+/** The rule that disarms etcd's alarm CORRUPT once all members have the same data, and stalls on unknown alarms. */
 export const alarmsRule: Rule = {
   name: 'alarms',
   does: 'Disarms the alarm CORRUPT when all members have the same data, and reports the other alarms of etcd.',
@@ -60,6 +61,7 @@ const waitForFenceCheck = wait(
 const isDownAndAwaitingComparison = (o: Observed, m: ObservedMember): boolean =>
   m.latch.data === 'Differs' && (isStoppedByBootCheck(m) || isDown(o, m));
 
+/** Says why the alarm CORRUPT cannot be disarmed yet: there is no leader, or members are unhealthy. */
 const describeDisarmBlocker = (o: Observed, unknown: readonly ObservedMember[]): string =>
   unknown.length === 0 ? noLeaderMessage(o) : formatMembersNotInState('healthy', o, unknown);
 

@@ -4,6 +4,7 @@ import { formatMemberNames } from '../../assess/members.ts';
 import { isDefragmenting } from '../../assess/space.ts';
 import { wait, type Rule } from '../../gates/rule.ts';
 
+/** The rule that holds back membership changes and restarts while a member defragments its database. */
 export const defragmentingRule: Rule = {
   name: 'defragmenting',
   does: 'Waits while a member defragments its database.',

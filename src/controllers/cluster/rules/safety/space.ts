@@ -19,6 +19,7 @@ import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gate
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 
+/** The rule that recovers from etcd's alarm NOSPACE: it compacts, defragments and disarms. */
 export const spaceRule: Rule = {
   name: 'space',
   does: 'Frees space when a database is full, one member after another, and ends the alarm.',
@@ -26,10 +27,11 @@ export const spaceRule: Rule = {
   decide: (o) => (isAlarmRaised(o, 'NOSPACE') ? withoutBlockingRules(freeSpace(o)) : undefined),
 };
 
-/** Clears `lacks`, so that no other rule waits: a restart gives members a larger quota. Only the version stays until etcd accepts writes (`pathNow`). */
+/** Clears `lacks`, so that no other rule waits: a restart gives members a larger quota. Only the version stays during NOSPACE (`activeUpgradePath`). */
 const withoutBlockingRules = (verdict: RuleVerdict | undefined): RuleVerdict | undefined =>
   verdict === undefined || verdict.kind === 'act' ? verdict : { ...verdict, lacks: [] };
 
+/** The first sentence of status messages while the alarm NOSPACE is raised. */
 const noSpaceMessage = 'etcd refuses writes, because a database is full.';
 
 /** The next action against the alarm NOSPACE: compact, defragment, disarm, or ask for a larger quota. */
@@ -66,6 +68,7 @@ function disarmNoSpaceAlarm(o: Observed): RuleVerdict | undefined {
   return actIfAny('FreeingSpace', message, steps);
 }
 
+/** The stall for a full database if the spec turns automatic defragmentation off. */
 function stallForManualDefragmentation(): RuleVerdict {
   return stalled('NoSpace', `${noSpaceMessage} The operator does not defragment databases, as the spec asks.`, {
     action:
@@ -95,6 +98,7 @@ function hasJustCompacted({ cluster: { status }, now }: Observed): boolean {
   return status?.plan?.reason === 'NoSpace' && now - parseTimeMs(status.plan.sinceTime) < compactionRetryMs;
 }
 
+/** How long a cluster is stalled with NoSpace before the operator compacts again. */
 const compactionRetryMs = 30_000;
 
 /** Stalls with the size that the data needs, or waits if the spec has a larger quota already. */

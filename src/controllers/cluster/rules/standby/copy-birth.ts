@@ -39,6 +39,7 @@ import { orderFeeder } from '../../steps/standby/standby.ts';
 import type { Step } from '../../steps/step.ts';
 import { ticketOptions, writeTicket } from '../../steps/ticket.ts';
 
+/** The rule that bootstraps a standby: it restores one snapshot of the source to all PVCs, and starts the members together. */
 export const standbyBootstrapRule: Rule = {
   name: 'copy-birth',
   does: 'Restores one snapshot of the source to the PVCs of all members of a copy, and starts them together.',
@@ -108,6 +109,7 @@ function restoreBaseToAll(o: Observed, record: Bootstrap, base: ReplicationNote)
   return actIfAny(reason, first.message, steps) ?? { ...first, reason };
 }
 
+/** Runs the Pod that restores the feeder's base snapshot to the PVC of one standby member. */
 function restoreBaseToMember(
   o: Observed,
   record: Bootstrap,

@@ -39,6 +39,7 @@ import { deletePod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { deleteTicket } from '../../steps/ticket.ts';
 
+/** The rule that chooses the members of a standby, and rebuilds it on new PVCs when they cannot go on. */
 export const standbyMembersRule: Rule = {
   name: 'copy-members',
   does: 'Chooses the members of a copy, and other ones on new PVCs if the copy must begin again.',
@@ -124,6 +125,7 @@ function rebuildIfNeeded(o: Observed, record: Bootstrap): RuleVerdict | undefine
 /** The minimum time from a start to a rebuild after a halt of the feeder: each rebuild costs the source a snapshot. */
 const minRebuildIntervalMs = 30_000;
 
+/** Delays the rebuild of a standby whose feeder has halted within `minRebuildIntervalMs` of its start. */
 function waitBeforeRebuild({ now, standby }: Observed, { startTime }: Bootstrap): Held | undefined {
   const { halt } = standby?.state ?? {};
   const until = startTime === undefined ? 0 : parseTimeMs(startTime) + minRebuildIntervalMs;
@@ -214,5 +216,6 @@ function replicationGapCause(o: Observed): string | undefined {
     : 'The feeder has lost the snapshot before all members had it.';
 }
 
+/** Whether every member of the standby has received the base snapshot from the feeder. */
 const haveAllFetchedBase = (o: Observed): boolean =>
   standbyMembers(o).filter((m) => hasBase(m) || m.restorePod?.state === 'done').length === standbyMemberNames(o).length;

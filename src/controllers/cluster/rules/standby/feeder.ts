@@ -2,6 +2,7 @@
 import { reconcileFeeder } from '../../gates/standby/feeder.ts';
 import type { Rule } from '../../gates/rule.ts';
 
+/** The rule that keeps one feeder (replication agent) for a standby, with its Service and Secret. */
 export const feederRule: Rule = {
   name: 'feeder',
   does: 'Keeps one feeder for a copy, with its Service and its Secret, and deletes them when the switch is complete.',

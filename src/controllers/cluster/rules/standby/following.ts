@@ -25,6 +25,7 @@ import { orderFeeder } from '../../steps/standby/standby.ts';
 import type { Step } from '../../steps/step.ts';
 import { restoreBootCheck } from '../../steps/ticket.ts';
 
+/** The rule for a running standby: it starts replication, keeps members current and away from clients, and reports lag. */
 export const followingRule: Rule = {
   name: 'following',
   does: 'Lets the feeder feed the members of a copy, keeps them as the spec asks for, and says why they are behind.',
@@ -112,6 +113,7 @@ function waitForDefragmentation(o: Observed): RuleVerdict | undefined {
   return obstacle && wait('Defragmenting', obstacle.message);
 }
 
+/** Reports that replication to a standby is interrupted because members do not run. */
 function waitForDownMembers(o: Observed): RuleVerdict | undefined {
   const down = standbyMembers(o).filter(({ pod }) => pod?.container.state !== 'running' || pod.deleting);
   if (down.length === 0) return undefined;
@@ -121,6 +123,7 @@ function waitForDownMembers(o: Observed): RuleVerdict | undefined {
   });
 }
 
+/** Waits until all members of a standby replicate, and their lag is at most `maxLagMs`. */
 function waitForCatchUp(o: Observed): RuleVerdict | undefined {
   if (!areAllReplicating(o)) {
     const others = standbyMembers(o).filter((m) => !isReplicating(o, m));

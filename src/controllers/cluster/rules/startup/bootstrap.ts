@@ -21,6 +21,7 @@ import { touchPod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { ticketOptions, writeTicket } from '../../steps/ticket.ts';
 
+/** The rule that creates the first members of an empty cluster, and starts them together. */
 export const bootstrapRule: Rule = {
   name: 'bootstrap',
   does: 'Creates all first members, and starts them together once all are ready.',
@@ -43,6 +44,7 @@ export const bootstrapRule: Rule = {
  */
 const isCreated = (o: Observed): boolean => latchedClusterID(o) !== undefined;
 
+/** Creates the objects of bootstrap members that have no storage yet. Stalls if one lost it after it got its ticket. */
 function createMissingFirstMembers(
   o: Observed,
   record: Bootstrap,
@@ -98,6 +100,7 @@ function startTogether(o: Observed, record: Bootstrap): RuleVerdict | undefined 
   );
 }
 
+/** The step that writes `status.bootstrap.startTime`, which makes the first members final. */
 const recordStartTimeSteps = (o: Observed, record: Bootstrap): Step[] => [
   { kind: 'RecordBootstrap', bootstrap: { ...record, startTime: rfc3339(o.now) } },
 ];
@@ -143,6 +146,7 @@ function initialTicketSteps(o: Observed, { members: names, token }: Bootstrap, m
 const partialStartMessage =
   'The cluster starts without members that find no node within 30 s, if at least 3 members are ready.';
 
+/** Waits until all members of a new cluster are ready to start, and stalls if one is overdue. */
 function waitForFirstMembersReady(
   o: Observed,
   { members, size }: Bootstrap,
@@ -177,6 +181,7 @@ function stallOnEmptyLogs(o: Observed, members: readonly ObservedMember[]): Rule
     : undefined;
 }
 
+/** Stalls the bootstrap if first members have exited with an error, or stay pending for too long. */
 function stallOnFailingMembers(o: Observed, members: readonly ObservedMember[]): RuleVerdict | undefined {
   const failed = members.filter((m) => hasFailed(m) || (isPending(m) && isNewMemberOverdue(o, m)));
   if (failed.length === 0) return undefined;
@@ -190,6 +195,7 @@ function stallOnFailingMembers(o: Observed, members: readonly ObservedMember[]):
 /** Whether the container has exited with an error. A member that was corrected has a new Pod, whose container has not ended yet. */
 const hasFailed = ({ pod }: ObservedMember): boolean => (pod?.container.end?.code ?? 0) !== 0;
 
+/** Whether the etcd container of the member's Pod is still pending. */
 const isPending = ({ pod }: ObservedMember): boolean => pod?.container.state === 'pending';
 
 /** Stalls if first members run, but do not answer the operator. Clients can possibly reach them, and write. */
@@ -213,6 +219,7 @@ function stallOnUnreachableMembers(o: Observed, members: readonly ObservedMember
 const isBootstrapOverdue = (o: Observed, { startTime }: Bootstrap): boolean =>
   startTime !== undefined && o.now - parseTimeMs(startTime) >= 60_000;
 
+/** The advice for first members that do not start: fix what `status.members` says, or edit the spec. */
 const correctSpecAdvice = (o: Observed): string =>
   `Fix what \`status.members\` says, or correct the spec: ${kubectl(o, `edit ${clusterResourceRef(o)}`)}.`;
 

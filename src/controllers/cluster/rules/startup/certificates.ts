@@ -4,6 +4,7 @@ import { isHibernated } from '../../assess/wanted.ts';
 import { wait, type Rule } from '../../gates/rule.ts';
 import { reportCertificateProblem } from '../../gates/tls.ts';
 
+/** The rule that holds back members with TLS until their certificates exist. */
 export const certificatesRule: Rule = {
   name: 'certificates',
   does: 'Waits until the certificates for members with TLS exist.',

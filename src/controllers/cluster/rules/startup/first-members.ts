@@ -18,6 +18,7 @@ import { deleteRestorePod } from '../../steps/other-pods.ts';
 import { deletePod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 
+/** The rule that chooses the initial members of a new cluster, and others if the spec changes before any has started. */
 export const firstMembersRule: Rule = {
   name: 'first-members',
   does: 'Chooses the first members, and chooses others if the spec changes before any member starts.',

@@ -11,6 +11,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { deletePod } from '../../steps/pod.ts';
 import { stepTargetOf } from '../../steps/step.ts';
 
+/** The rule for size 0: it deletes all member Pods, and keeps the PVCs and the membership. */
 export const hibernateRule: Rule = {
   name: 'hibernate',
   does: 'Deletes all Pods at size 0, and keeps members and PVCs.',
@@ -25,6 +26,7 @@ export const hibernateRule: Rule = {
       : undefined,
 };
 
+/** Verdict fields that skip the rules which need running members. */
 const lacksRunningMembers = { lacks: ['running members'] } as const;
 
 /** Whether the PVC is being deleted. Kubernetes keeps it, and its data, only as long as the Pod exists. */
@@ -42,6 +44,7 @@ function deletePods(o: Observed): RuleVerdict | undefined {
   );
 }
 
+/** Stalls the hibernation while a Pod still runs on a PVC that is being deleted: its data would end with the Pod. */
 function reportDeletedClaims(o: Observed): RuleVerdict | undefined {
   const pods = o.members.filter((m) => hasDeletedClaim(m) && m.pod?.deleting === false).map((m) => m.name);
   if (pods.length === 0) return undefined;
@@ -58,6 +61,7 @@ function reportDeletedClaims(o: Observed): RuleVerdict | undefined {
 /** Whether the member has a PVC to start from again. PVCs of removed members do not count: these never start again. */
 const keepsData = (o: Observed, m: ObservedMember): boolean => m.claim !== undefined && !isFormerMember(o, m);
 
+/** Stalls a hibernated cluster that had data, if all its PVCs are gone. */
 function reportLostData(o: Observed): RuleVerdict | undefined {
   const hadData = latchedClusterID(o) !== undefined;
   if (!hadData || o.members.some((m) => keepsData(o, m))) return undefined;
@@ -67,6 +71,7 @@ function reportLostData(o: Observed): RuleVerdict | undefined {
   });
 }
 
+/** Waits until the Pods of a hibernating cluster are gone. */
 function waitForTerminatingPods(o: Observed): RuleVerdict | undefined {
   const ending = o.members.filter((m) => m.pod !== undefined);
   if (ending.length === 0) return undefined;
@@ -77,9 +82,11 @@ function waitForTerminatingPods(o: Observed): RuleVerdict | undefined {
   });
 }
 
+/** The settled verdict of a cluster at size 0 whose Pods are all gone. */
 const reportHibernated = (o: Observed): RuleVerdict =>
   wait('Hibernated', describeHibernation(o), { ...lacksRunningMembers, settles: true });
 
+/** The status message at size 0: how many PVCs keep the data, and how to start the members. */
 function describeHibernation(o: Observed): string {
   const claims = o.members.filter((m) => keepsData(o, m)).length;
   if (claims === 0) return 'The cluster is hibernated: no member exists. To create members, set spec.size.';

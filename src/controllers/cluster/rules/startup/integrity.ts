@@ -20,6 +20,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
 import { restoreBootCheck } from '../../steps/ticket.ts';
 
+/** The rule that compares the members' data, and marks those that differ from the majority, so that clients stay away. */
 export const integrityRule: Rule = {
   name: 'integrity',
   does: 'Compares the data of members, and notes which ones have other data than most voters.',
@@ -42,6 +43,7 @@ function noteFailedChecks(o: Observed): RuleVerdict | undefined {
   return actIfAny('ComparingData', message, failed.flatMap(markDataDiffers));
 }
 
+/** The step that notes in the member's latch that its data differs, or must be compared. */
 const markDataDiffers = (m: ObservedMember) => latchStep(m, { data: 'Differs' });
 
 /** Clears members that awaited a comparison and have the data of the majority, and enables their check at boot again. */
@@ -73,6 +75,7 @@ function markSuspectMembers(o: Observed): RuleVerdict | undefined {
   return actIfAny('ComparingData', message, down.flatMap(markDataDiffers));
 }
 
+/** Reports members whose data differs from the majority, the lack of a majority, or a pending comparison. */
 function reportDifferentData(o: Observed): RuleVerdict | undefined {
   const wrong = outvotedVoters(o);
   if (wrong.length > 0) return reportOutvoted(o, wrong);
@@ -88,6 +91,7 @@ const isComparisonPending = (o: Observed): boolean =>
 const corruptAlarmPrefix = (o: Observed): string =>
   isAlarmRaised(o, 'CORRUPT') ? 'etcd refuses writes (alarm CORRUPT). ' : '';
 
+/** The wait while the operator compares the data hashes of the members. */
 function waitForComparison(o: Observed): Held {
   const waiting = healthyVoters(o).filter((m) => awaitsComparison(o, m));
   const impact = waiting.length === 0 ? '' : `Clients cannot use ${formatMemberNames(waiting)} yet. `;
@@ -103,6 +107,7 @@ const formatDataGroups = (o: Observed): string =>
     .map((group) => group.map(({ name }) => name).join(', '))
     .join(' | ');
 
+/** The status text that membership changes and PVC deletions stop until a person resolves the data corruption. */
 const changesSuspendedMessage =
   'Until you have fixed this, the operator adds, replaces and removes no member, and deletes no PVC.';
 

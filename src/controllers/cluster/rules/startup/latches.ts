@@ -12,6 +12,7 @@ import { touchPod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { voidTicket } from '../../steps/ticket.ts';
 
+/** The rule that records on each PVC which member runs on it, and then voids its ticket, so that it never starts on an empty disk. */
 export const latchesRule: Rule = {
   name: 'latches',
   does: 'Notes on each PVC which member runs on it. After that, the member can no longer start on another disk.',
@@ -19,6 +20,7 @@ export const latchesRule: Rule = {
   decide: (o) => stallOnForeignClusterID(o) ?? latchAndVoid(o) ?? notifyKubelets(o),
 };
 
+/** Stalls if a member answers with another etcd cluster ID than the latched one. */
 function stallOnForeignClusterID(o: Observed): RuleVerdict | undefined {
   const expected = latchedClusterID(o);
   const other = o.members.find((m) => m.answer.reachable && expected !== undefined && m.answer.clusterID !== expected);

@@ -27,6 +27,7 @@ import { deletePod } from '../../steps/pod.ts';
 import { stepTargetOf, type Step } from '../../steps/step.ts';
 import { renewTicket } from '../../steps/ticket.ts';
 
+/** The rule that creates missing member Pods and replaces ended or failing ones, also without quorum. */
 export const podsRule: Rule = {
   name: 'pods',
   does: 'Creates missing Pods, and replaces Pods that have ended or cannot run, also without quorum.',
@@ -117,6 +118,7 @@ function rollbackVersionOf(o: Observed, m: ObservedMember): string | undefined {
 const isUnreadyNewMember = (o: Observed, m: ObservedMember): boolean =>
   isNewMember(o, m) && !isReadyToStart(m) && (mayHavePod(o, m) || isInMemory(o, m));
 
+/** Whether the member `other` runs, and has the same spec as `m`. */
 const runsWithSameSpec = (other: ObservedMember, m: ObservedMember): boolean =>
   other.pod?.container.state === 'running' && hasSameSpec(other, m);
 
@@ -167,6 +169,7 @@ const initialRoleOf = (m: ObservedMember): Role =>
     ? 'voter'
     : 'learner';
 
+/** Waits for deleted member Pods to end, and explains those that are stuck on a dead node. */
 function waitForTerminatingPods(o: Observed) {
   const ending = o.members.filter((m) => m.pod?.deleting === true && (m.listed !== undefined || mayHavePod(o, m)));
   if (ending.length === 0) return undefined;

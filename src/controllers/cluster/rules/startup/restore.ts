@@ -33,6 +33,7 @@ import { deletePod, touchPod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { voidTicket } from '../../steps/ticket.ts';
 
+/** The rule that restores a backup or a survivor's data to the first member of a new etcd cluster, and starts that member. */
 export const restoreRule: Rule = {
   name: 'restore',
   does: 'Restores data to the volume of the first member, and then starts this member alone. The data comes from a snapshot, or from an old member after a loss of quorum.',
@@ -104,6 +105,7 @@ function otherSourceAdvice(o: Observed, record: Bootstrap): string {
   return `Correct a wrong setting of the Pod in the spec, for example in \`backup.agent\` or \`pod\`. Only if nothing helps, ${other}.`;
 }
 
+/** The bootstrap record and status texts for the restore to the first member of a new etcd cluster. */
 const newClusterRestoreContext = (o: Observed, record: Bootstrap): RestoreContext => ({
   record,
   impact: 'The new cluster does not start',
@@ -115,6 +117,7 @@ const newClusterRestoreContext = (o: Observed, record: Bootstrap): RestoreContex
   lacks: ['running members'],
 });
 
+/** Creates the PVC to restore to, for the first member. Stalls if that member has started before, and so has lost its volume. */
 function createFirstMemberClaim(
   o: Observed,
   purpose: RestoreContext,

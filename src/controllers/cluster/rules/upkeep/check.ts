@@ -5,6 +5,7 @@ import { leaderOf } from '../../assess/members.ts';
 import { act, wait, withLowPriority, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import type { Observed } from '../../observed/observed.ts';
 
+/** The rule that admits one EtcdOperation of type CheckPerformance at a time, and deletes its test keys afterwards. */
 export const performanceCheckRule: Rule = {
   name: 'check',
   does: 'Lets one EtcdOperation of type CheckPerformance run at a time, and deletes its keys afterwards.',

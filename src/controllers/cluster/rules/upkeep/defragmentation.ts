@@ -13,6 +13,7 @@ import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { OpenOperationTask } from '../../observed/operation.ts';
 
+/** The rule that defragments members online, when due or on request, and reports a nearly full quota. */
 export const defragmentationRule: Rule = {
   name: 'defragmentation',
   does: 'Defragments databases when it pays or an EtcdOperation asks, and says which size the data needs.',
@@ -45,6 +46,7 @@ const membersLeftToDefragment = (
 const firstPreferringFollowers = (o: Observed, members: readonly ObservedMember[]): ObservedMember | undefined =>
   members.find((m) => m !== leaderOf(o)) ?? members[0];
 
+/** Defragments a member for an EtcdOperation of type Defragment, in a maintenance window unless the operation ignores that. */
 function defragmentForOperation(
   o: Observed,
   m: ObservedMember,

@@ -13,6 +13,7 @@ import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { OpenOperationTask } from '../../observed/operation.ts';
 
+/** The rule for fault injection: it evicts or kills the leader's Pod during a CheckPerformance. */
 export const faultsRule: Rule = {
   name: 'faults',
   does: 'Stops or kills the leader while a CheckPerformance writes.',
@@ -56,11 +57,12 @@ function injectFault(o: Observed, task: OpenOperationTask, note: CheckNote): Act
   ]);
 }
 
-/** How long the test runs without a fault at its beginning, and at its end. */
+/** How long a CheckPerformance runs without an injected fault at its beginning. */
 const firstMs = 3_000;
+/** How long a CheckPerformance runs without an injected fault at its end. */
 const lastMs = 8_000;
 
-/** The next fault, if its time has come. Faults are spread evenly over the test. */
+/** The next fault to inject in a CheckPerformance, if its time has come. Faults are spread evenly over the test. */
 function dueFault({ now }: Observed, { spec, check }: OpenOperationTask, happened: number): Fault | undefined {
   const { faults: all, durationMs } = checkRequestOf(spec);
   const elapsedMs = now - parseTimeMs(check?.writingTime ?? '');

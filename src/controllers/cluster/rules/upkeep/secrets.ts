@@ -4,6 +4,7 @@ import { isHibernated } from '../../assess/wanted.ts';
 import type { Rule } from '../../gates/rule.ts';
 import { reportCertificateProblem } from '../../gates/tls.ts';
 
+/** The rule that reports unusable TLS Secrets while the members still have good certificates. */
 export const secretsRule: Rule = {
   name: 'secrets',
   does: 'Reports Secrets for TLS that members cannot use.',

@@ -25,9 +25,10 @@ export type AuthStep =
   /** Creates the notes, or replaces those with this UID. */
   | { readonly kind: 'NoteAuth'; readonly notes: ConfigMap; readonly uid?: string };
 
-/** The target of all these steps: the status has room for one word. */
+/** The target that the status shows for all steps on users and roles: the status has room for one word. */
 const authTarget = () => 'authentication';
 
+/** How to execute and describe each step on etcd's users, roles, passwords and authentication. */
 export const authSteps: StepDefinitions<AuthStep> = {
   ChangeAuth: {
     execute: ({ etcd }, o, { via, entry, isWanted }) =>
@@ -97,6 +98,7 @@ export function recordOperatorPassword(o: Observed, operator: string | undefined
   return recordAuthNotes(o, operator === undefined ? notes : { ...notes, operator });
 }
 
+/** Names an etcd user, role, role assignment or permission, or authentication itself, for the description of a step. */
 function formatAuthEntry(entry: AuthEntry): string {
   if (entry.kind === 'Enabled') return 'authentication';
   if (entry.kind === 'User') return `the user ${quoteIfUnusual(entry.user)}`;

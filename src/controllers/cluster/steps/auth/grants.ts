@@ -26,6 +26,7 @@ export type GrantStep =
   | { readonly kind: 'CreateSeed'; readonly metadata: ObjectMeta }
   | { readonly kind: 'OwnSeed'; readonly metadata: Pick<ObjectMeta, 'uid' | 'ownerReferences'> };
 
+/** How to execute and describe each step on the etcd accounts of EtcdUsers. */
 export const grantSteps: StepDefinitions<GrantStep> = {
   ChangeAccount: {
     execute: (clients, o, step) =>

@@ -17,6 +17,7 @@ import { ownedObjectMetadata } from '../../desired/user-fields.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { namespacedName, type StepClients, type StepDefinitions } from '../definition.ts';
 
+/** A step that sets the phase of a standby, creates or deletes its feeder's Pod or key, or gives the feeder an order. */
 export type StandbyStep =
   | { readonly kind: 'SetPhase'; readonly phase: StandbyPhase }
   /** The status has the number before the Pod exists. */
@@ -46,6 +47,7 @@ export const sendFeederOrder = (
     .get(secretKind, feederSecretKey(o))
     .then(({ data }) => feeders.order({ host, key: atob(data?.[feederKeyFile] ?? '') }, order));
 
+/** How to execute and describe each step on the phase and the feeder of a standby. */
 export const standbySteps: StepDefinitions<StandbyStep> = {
   SetPhase: {
     // Nothing to do: the operator has just written the status.

@@ -24,6 +24,7 @@ export interface MoveService {
   readonly owners?: readonly ObjectOwner[];
 }
 
+/** A step of a cutover: record it in the status, or change a Service, a Pod or the EtcdCluster of the source. */
 export type SwitchStep =
   /** Nothing to do: the status is written before all steps, under the resourceVersion that the operator has read. */
   | { readonly kind: 'RecordSwitch'; readonly note: SwitchStatus }
@@ -34,6 +35,7 @@ export type SwitchStep =
 /** The grace period for source Pods. It is short, because an etcd that shuts down waits for the open watches of its clients. */
 const sourcePodGraceSeconds = 1;
 
+/** How to execute and describe each step of a switch (cutover). */
 export const switchSteps: StepDefinitions<SwitchStep> = {
   RecordSwitch: {
     execute: () => Promise.resolve(),
