@@ -4,6 +4,7 @@ import type { Act } from './gates/rule.ts';
 import type { RefusedStep } from './observed/auth/grants.ts';
 import { stepTargetOf, type Step } from './steps/step.ts';
 
+/** The result of executing the background act of a reconcile: which steps succeeded, and which one was refused. */
 export interface BackgroundOutcome {
   /** The targets of the steps that have succeeded. */
   readonly done: readonly string[];
@@ -39,6 +40,7 @@ export async function runBackgroundAct(
 /** How long a refused step is remembered. A step that is still wanted is refused again before this time has passed. */
 const refusalTtlMs = 60_000;
 
+/** The background steps that Kubernetes or etcd has refused in the last minute. */
 export const recentRefusals = (all: readonly RefusedStep[], now: number): readonly RefusedStep[] =>
   all.filter(({ at }) => at <= now && now - at < refusalTtlMs);
 

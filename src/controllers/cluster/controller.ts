@@ -57,6 +57,7 @@ export interface ClusterControllerOptions extends ControllerOptions {
   readonly agents: AgentImageSource;
 }
 
+/** The running controller of EtcdClusters, with access to its observations and its handover note. */
 export interface ClusterController extends Controller {
   /** The number of clusters in a shard of the namespaces, whichever replica owns it. */
   readonly clustersIn: (share: number) => number;
@@ -265,6 +266,7 @@ const withoutCreationEvents = (events: EventRecorder, turns: CreationLimiter): E
   },
 });
 
+/** The kinds, namespaces and labels that the controller of EtcdClusters watches. */
 function watchedResources(namespaces: readonly string[]): readonly WatchTarget[] {
   const ours = { [labels.managedBy]: 'etcd-operator' };
   const ofScopes = watchScopesOf(namespaces).flatMap((scope): WatchTarget[] => [
@@ -290,6 +292,7 @@ function clusterKeyOf(object: KubeObject & Partial<Pick<EtcdOperation, 'spec'>>)
   return namespace !== undefined && isName ? joinKey(namespace, cluster) : undefined;
 }
 
+/** The name of the EtcdCluster that a watched object refers to: its own name, `spec.clusterName`, or that of its owner. */
 function referencedClusterName({
   kind,
   metadata,
@@ -307,6 +310,7 @@ const ownerClusterName = (metadata: KubeObject['metadata']): string | undefined 
 
 // Detects when the Pod of a member begins to terminate, and when it is gone. In between, a Pod can change again and again.
 
+/** A Pod as a watch reports it: metadata and status. */
 type PodObject = KubeObject & Pick<Pod, 'status'>;
 
 /**

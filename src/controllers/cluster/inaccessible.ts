@@ -4,6 +4,7 @@ import { orAbsent } from '../../kube/absent.ts';
 import { splitKey } from '../../values/object-key.ts';
 import type { ControllerOptions } from '../runtime/options.ts';
 
+/** Tracks the clusters whose status is stale because Kubernetes denies the operator a permission or the Lease. */
 export class InaccessibleClusters {
   readonly #options: Pick<ControllerOptions, 'kube' | 'events' | 'metrics'>;
   /** By `namespace/name`: the permission that is missing. Undefined: the Lease of the namespace is refused. */

@@ -59,6 +59,7 @@ interface ClusterEntry {
   writtenVersion?: string | undefined;
 }
 
+/** The recent leadership transfers of a cluster: away from which member, how often in a row, and when. */
 interface LeadershipMoves {
   readonly from: string;
   readonly times: number;
@@ -319,6 +320,7 @@ export class ClusterMemory {
   }
 }
 
+/** The addresses of the queried members. */
 const hostsOf = (asked: readonly MemberTarget[]): readonly string[] => asked.map(({ host }) => host);
 
 /** How long leadership transfers are remembered. Afterwards a transfer is tried again. */
@@ -354,6 +356,7 @@ const hasStaleReads = ({ reads, readAt = 0 }: ClusterEntry, now: number): boolea
   now - readAt >= unwatchedReadsTtlMs &&
   (reads.protection !== undefined || Object.keys({ ...reads.volumes, ...reads.classes }).length > 0);
 
+/** How long reads are cached if they include objects without a watch: volumes, StorageClasses and admission policies. */
 const unwatchedReadsTtlMs = 60_000;
 
 /** Bounds the list of recent acts. More than any cluster needs in a minute. */

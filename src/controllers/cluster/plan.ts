@@ -25,6 +25,7 @@ export const rules: readonly StagedRule[] = stages.flatMap((stage) =>
   })),
 );
 
+/** Whether a rule is blocked because one of its preconditions is unmet. */
 const lacksNeed = ({ needs }: StagedRule, lacks: UnmetNeeds): boolean =>
   lacks === 'everything' || lacks.some((need) => needs.includes(need));
 
@@ -45,6 +46,7 @@ export interface Settled {
   readonly message: string;
 }
 
+/** Decides what one reconcile does for an EtcdCluster, by evaluating all rules on the observation. */
 export const planCluster = (o: Observed): Plan => planWith(rules, o);
 
 /** The first rule with a step acts. If Kubernetes or etcd has refused that act, other rules go first: repairs must not wait for it. */
@@ -55,6 +57,7 @@ export function planWith(rules: readonly StagedRule[], o: Observed): Plan {
   return overtaking?.act === undefined ? { ...act, held } : { ...overtaking.act, held: overtaking.held };
 }
 
+/** A rule whose act runs in addition to the plan of a reconcile. */
 interface BackgroundRule extends StagedRule {
   /** False for a cluster that has nothing to do with the rule. */
   readonly concerns: (o: Observed) => boolean;
@@ -97,7 +100,9 @@ function actBeforeRefused(
   return important.act === undefined ? evaluateRules(rest, o, waiting) : important;
 }
 
+/** The default filter of `evaluateRules`: accepts the act of any rule. */
 const anyAct = (): boolean => true;
+/** Whether an act is not marked `yields`, and so need not wait while another act is refused. */
 const doesNotYield = (act: Act): boolean => act.yields !== true;
 
 /** The result of evaluating rules: the first act, and the waits before it. */

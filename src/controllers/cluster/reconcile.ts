@@ -65,6 +65,7 @@ export async function reconcileCluster(ports: Ports, key: string): Promise<void>
   return fullReconcile(ports, key);
 }
 
+/** Observes a cluster, plans, writes the status, executes the plan and requeues. An idle cluster gets a health probe instead. */
 async function fullReconcile(ports: Ports, key: string): Promise<void> {
   const observation = enforceMemoryBudget(ports, key, await observeForReconcile(ports, key));
   if (observation === undefined) return forgetCluster(ports, key);
@@ -129,6 +130,7 @@ async function executeBackgroundAct(
   return outcome.isWhole ? observeAgainMs : backgroundRetryMs;
 }
 
+/** The requeue delay after a step of the background act has failed. */
 const backgroundRetryMs = 1_000;
 
 /** Executes the steps in order. A step that fails ends the reconcile, and the next observation decides again. */
@@ -151,6 +153,7 @@ const maxConsecutiveRepeats = 5;
 /** How often the same steps can run in a minute. More than once in two seconds, because the operator notifies a silent kubelet that often. */
 const maxRepeatsPerMinute = 40;
 
+/** The result of `observeCluster`: an observation, a denial, `outdated`, or undefined for a deleted cluster. */
 type ObserveResult = Awaited<ReturnType<typeof observeCluster>>;
 
 /** Observes the cluster, from scratch if it was recreated. A failed or denied observation restarts the timers. */
@@ -201,6 +204,7 @@ function plannedSteps(observation: ObserveResult): readonly Step[] {
   return [...(decided.kind === 'act' ? decided.steps : []), ...(aside?.steps ?? [])];
 }
 
+/** Passes the result of one observation to the next one, as `last`. Empty if it has no observation. */
 const asLastObservation = (observation: ObserveResult): Partial<ObservationContext> =>
   typeof observation === 'object' && 'observed' in observation ? { last: observation.observed } : {};
 
@@ -249,6 +253,7 @@ async function reportCluster(
   return { ...observation, observed: { ...observation.observed, cluster: { ...cluster, metadata: written.metadata } } };
 }
 
+/** The new status to write to an EtcdCluster, with the plan that it reports. */
 interface StatusReport {
   readonly cluster: EtcdCluster;
   readonly status: EtcdClusterStatus;
@@ -344,6 +349,7 @@ function skipRefusedPassword(ports: Ports, key: string, error: PasswordRefusedEr
  * with this name but without our labels.
  */
 const staleViewGraceMs = 2_000;
+/** The shortest requeue delay of a cluster that waits, unless the spec asks for that wait. */
 const minRequeueMs = 250;
 /** The requeue delay of a settled cluster, and the upper bound of that of a waiting one. */
 const settledRequeueMs = 5_000;

@@ -77,7 +77,9 @@ interface StageEntry {
   readonly repairs?: true;
 }
 
+/** The preconditions of rules that defragment a member. */
 const needsToDefragment: readonly Need[] = ['user', 'quorum', 'same data', 'no defragmentation'];
+/** The preconditions of rules that change the etcd membership. */
 const needsToChangeMembers: readonly Need[] = [
   'user',
   'quorum',
@@ -85,7 +87,9 @@ const needsToChangeMembers: readonly Need[] = [
   'one membership list',
   'no defragmentation',
 ];
+/** The preconditions of rules that remove a voter. */
 const needsToRemoveVoters: readonly Need[] = [...needsToChangeMembers, 'own members', 'own downgrade'];
+/** The preconditions of rules that add a learner or promote it. */
 const needsToAddVoters: readonly Need[] = [
   ...needsToRemoveVoters,
   'names',
@@ -93,6 +97,7 @@ const needsToAddVoters: readonly Need[] = [
   'own data',
   'known alarms',
 ];
+/** The preconditions of rules that restart a member. */
 const needsToRestartMembers: readonly Need[] = [
   'certificates',
   'started members',

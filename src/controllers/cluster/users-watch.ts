@@ -5,6 +5,7 @@ import type { WatchChangeType } from '../../kube/watcher.ts';
 import { hash } from '../../values/hash.ts';
 import { joinKey } from '../../values/object-key.ts';
 
+/** An index of which clusters the EtcdUsers refer to, kept from watch events. */
 export class WatchedUsers {
   /** By UID. `fields`: a hash of all that a decision depends on. */
   readonly #users = new Map<string, { readonly cluster: string; readonly fields: string }>();

@@ -3,8 +3,10 @@ import type { AlarmFacts } from '../observed/answer.ts';
 import type { Observed } from '../observed/observed.ts';
 import { reachableAnswerOf } from './members.ts';
 
+/** The fields of an observation that show etcd's alarms. */
 type AlarmInputs = Pick<Observed, 'members'>;
 
+/** The etcd alarms that the reachable members report, with duplicates. */
 const alarmsOf = (o: AlarmInputs): readonly AlarmFacts[] =>
   o.members.flatMap((m) => reachableAnswerOf(m)?.alarms ?? []);
 

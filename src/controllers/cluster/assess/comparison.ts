@@ -43,6 +43,7 @@ const minQuorumSize = (voters: readonly ObservedMember[]): number =>
  */
 const isRunning = ({ pod }: ObservedMember): boolean => pod?.container.state === 'running' && !pod.deleting;
 
+/** Whether the data of the member possibly differs from that of the others, by its latch or by etcd's corruption check at boot. */
 const hasOtherData = (m: ObservedMember): boolean => hasSuspectData(m.latch) || hasFailedBootCheck(m);
 
 /** The check at boot has found other data, and the operator has not noted that yet. The kubelet reports the last end also after a restart. */
@@ -120,6 +121,7 @@ const falseAlarmMs = 3_000;
 /** Without a majority a person must act, so the operator waits longer for a false alarm to end. */
 const noMajorityGraceMs = 30_000;
 
+/** Whether the HashKV comparisons of the voters have had the same result for at least this long. */
 const hasComparisonLasted = ({ comparison }: Observed, ms: number): boolean =>
   comparison !== undefined && comparison.at - comparison.since >= ms;
 

@@ -91,6 +91,7 @@ function misjudgedVoterTimers(o: Observed): readonly Timer[] {
   );
 }
 
+/** The timers for a member's probes of a peer: how long the probe count stands still, and how long the connection is unproven. */
 function peerProbeTimers(o: Observed, m: ObservedMember, peer: ObservedMember): readonly Timer[] {
   const count = probeCountOf(m, peer);
   if (count === undefined) return [];
@@ -98,6 +99,7 @@ function peerProbeTimers(o: Observed, m: ObservedMember, peer: ObservedMember): 
   return peer.answer.reachable || isProvenByProbes(o, m, peer) ? standing : [...standing, unprovenTimer(m, peer)];
 }
 
+/** Whether etcd's peer probes prove that the member is connected to the peer: their count has stood still for `probeStableMs`. */
 function isProvenByProbes(o: Observed, m: ObservedMember, peer: ObservedMember): boolean {
   const count = probeCountOf(m, peer);
   return count !== undefined && hasTimerLasted(o, probesTimer(m, peer, count), probeStableMs);
@@ -106,5 +108,6 @@ function isProvenByProbes(o: Observed, m: ObservedMember, peer: ObservedMember):
 /** Whether the member lists the peer as active, right or wrong. */
 export const reportsConnection = (m: ObservedMember, peer: ObservedMember): boolean =>
   reachableAnswerOf(m)?.activePeers?.includes(listedMemberID(peer)) === true;
+/** How many results of etcd's probes of this peer the member has read, from its metrics. */
 const probeCountOf = (m: ObservedMember, peer: ObservedMember): number | undefined =>
   reachableAnswerOf(m)?.probes?.[listedMemberID(peer)];

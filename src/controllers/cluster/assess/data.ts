@@ -38,6 +38,7 @@ function memoryLossReason(m: ObservedMember): string | undefined {
 /** Why the PVC or the volume of the member is lost. Undefined if neither is. */
 export const diskLossReason = (m: ObservedMember): string | undefined =>
   m.claim === undefined ? claimLossReason(m) : volumeLossReason(m, m.claim);
+/** The reason for the loss of data if the member's PVC is deleted, else undefined. */
 const claimLossReason = (m: ObservedMember): string | undefined =>
   m.claimGone === true ? 'its PVC is deleted' : undefined;
 
@@ -68,5 +69,6 @@ export const awaitsRestore = ({ latch, restorePod }: ObservedMember): boolean =>
 /** A member gets a Pod only on the PVC and the volume that it started on, and only while it is a member. */
 export const mayHavePod = (o: Observed, m: ObservedMember): boolean => !awaitsRestore(m) && hasOwnVolume(o, m);
 
+/** Whether the member still has the PVC and volume that it started on, the PVC is not being deleted, and the member was not removed. */
 const hasOwnVolume = (o: Observed, m: ObservedMember): boolean =>
   m.claim !== undefined && !m.claim.deleting && volumeLossReason(m, m.claim) === undefined && !isFormerMember(o, m);

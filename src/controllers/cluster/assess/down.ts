@@ -41,6 +41,7 @@ export const mayBeDefragmentingAtStart = ({ now }: Observed, { answer, pod, tick
 const isFirstProcess = ({ container, containersReady }: PodFacts): boolean =>
   container.state === 'running' && container.end === undefined && !containersReady;
 
+/** How long a new Pod that refuses connections can count as defragmenting at startup, and not as down. */
 const maxStartupDefragmentationMs = 600_000;
 
 /** Whether Kubernetes shows the member as down: its Pod is missing, terminating or not ready, or its node is dead. */
@@ -89,6 +90,7 @@ const isRollingOut = (o: Observed, m: ObservedMember): boolean =>
 export const isRestarting = (o: Observed, m: ObservedMember): boolean =>
   isAwaitedAfterRollout(o, m) && !hasTimerLasted(o, unstartedTimer(m), normalRestartMs);
 
+/** How long the restart of a member in a rollout usually takes. */
 const normalRestartMs = 20_000;
 
 /**
@@ -106,6 +108,7 @@ function wasDownBefore(o: Observed, m: ObservedMember): boolean {
   return since !== undefined && (m.pod?.createdAt ?? o.now) - since >= longerThanRestartMs;
 }
 
+/** A member that was down this long before its Pod was created was not merely restarting. */
 const longerThanRestartMs = 15_000;
 
 /** Whether etcd exits because of the new spec. For example, etcd refuses a flag. A new member shows that only when it joins. */
@@ -122,6 +125,7 @@ const isReceivingSnapshot = ({ answer }: ObservedMember): boolean => !answer.rea
 export const isStuckLearner = (o: Observed, m: ObservedMember): boolean =>
   isLearner(m) && !crashesOnSpec(o, m) && !isReceivingSnapshot(m) && isNotCatchingUp(o, m);
 
+/** Whether a learner lags far behind the leader without getting nearer. If its lag is unknown: whether it is unhealthy while a voter is healthy. */
 function isNotCatchingUp(o: Observed, m: ObservedMember): boolean {
   const lag = lagOf(o, m);
   if (lag === undefined) return !isHealthy(m) && healthyVoters(o).length > 0;

@@ -4,6 +4,7 @@ import { isQuarantined, type Latch } from '../observed/latch.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 
+/** The identity of the observed EtcdCluster (name, namespace, UID, DNS domain), from which its objects get their names and metadata. */
 export const clusterName = (o: Observed): ClusterName => clusterNameOf(o.cluster, o.settings.clusterDomain);
 
 /** The ID of the etcd cluster, from the status. If the status was lost: from a PVC. */

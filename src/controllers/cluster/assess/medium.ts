@@ -10,6 +10,7 @@ import type { Observed } from '../observed/observed.ts';
 /** Where a member keeps its data: `Disk` or `Memory`. */
 export type Medium = EtcdClusterSpec['storage']['medium'];
 
+/** The fields of an observation that decide whether members keep their data on disk or in memory. */
 type MediumInputs = Pick<Observed, 'cluster' | 'members'>;
 
 /** The storage medium by the Pod, or else by the PVC. Undefined without both. */
@@ -20,6 +21,7 @@ export const observedMediumOf = ({ pod, claim }: ObservedMember): Medium | undef
 export const mediumOf = (o: MediumInputs, m: ObservedMember): Medium =>
   observedMediumOf(m) ?? m.ticket?.medium ?? fallbackMedium(o);
 
+/** Whether the member keeps its data in memory, and not on a PVC. */
 export const isInMemory = (o: MediumInputs, m: ObservedMember): boolean => mediumOf(o, m) === 'Memory';
 
 /** For members from an earlier operator, which noted no medium: its clusters had only one. */

@@ -21,6 +21,7 @@ export function memberProblem(m: ObservedMember): string {
   return noAnswerMessage(m.answer, m.pod.container);
 }
 
+/** The status message for a member whose container runs, but whose etcd does not answer. */
 function noAnswerMessage(answer: UnreachableAnswer, container: ContainerFacts): string {
   if (answer.refused === true) return connectionRefusedMessage(container);
   return answer.announcing === true ? 'it serves no clients until etcd has confirmed its address' : answer.why;
@@ -30,6 +31,7 @@ function noAnswerMessage(answer: UnreachableAnswer, container: ContainerFacts): 
 const connectionRefusedMessage = ({ end, message }: ContainerFacts): string =>
   (end?.code ?? 0) === 0 ? 'etcd does not accept connections yet' : message;
 
+/** The status message for a member that answers: why it serves no clients, if it does not. */
 function notServingMessage(m: ObservedMember, answer: ReachableMemberAnswer): string {
   if (isHealthy(m)) return 'it answers';
   if (answer.isLearner && isVoter(m)) return 'it does not know yet that it is a voter';
@@ -39,11 +41,13 @@ function notServingMessage(m: ObservedMember, answer: ReachableMemberAnswer): st
 export const formatMemberProblems = (members: readonly ObservedMember[]): string =>
   members.map((m) => `${m.name}: ${memberProblem(m)}`).join('; ');
 
+/** The status message for a member whose container waits for its ticket, the ConfigMap without which etcd does not start. */
 function awaitingTicketMessage(m: ObservedMember): string {
   if (m.ticket !== undefined) return 'it is about to start';
   return m.service === undefined ? 'its Service does not exist' : 'it waits for other members before it starts';
 }
 
+/** The status message that says why a member has no Pod. */
 function noPodMessage(m: ObservedMember): string {
   if (m.claim?.deleting === true) return 'its PVC is being deleted';
   if (m.claim === undefined && hasStarted(m)) return 'its PVC is deleted, and with the PVC its data';
@@ -51,6 +55,7 @@ function noPodMessage(m: ObservedMember): string {
   return m.claim === undefined ? 'its PVC and its Pod do not exist' : 'it has no Pod';
 }
 
+/** The status message for a member whose container does not run. Explains an emptied disk and an unbound PVC. */
 function notRunningMessage(m: ObservedMember, message: string): string {
   if (hasEmptiedDisk(m)) return `its disk is empty, so this member can never start again (${message})`;
   if (!message.includes('unbound immediate PersistentVolumeClaims')) return message;
@@ -89,6 +94,7 @@ export function formatMembersNotInState(
 const primaryProblem = (m: ObservedMember): string =>
   exitedOnInconsistentData(m) ? (m.pod?.container.message ?? '') : memberProblem(m);
 
+/** The status message for a member whose PVC has lost its data or is being deleted. Undefined otherwise. */
 function claimProblem(m: ObservedMember): string | undefined {
   if (m.claim === undefined) return undefined;
   const lost = m.answer.reachable ? undefined : volumeLossReason(m, m.claim);
@@ -98,6 +104,7 @@ function claimProblem(m: ObservedMember): string | undefined {
     : undefined;
 }
 
+/** The status message for a member whose etcd exited on a full disk. Undefined otherwise. */
 const diskProblem = ({ pod }: ObservedMember): string | undefined =>
   pod?.container.end?.cause === 'DiskFull' ? 'its volume is full: raise storage.size' : undefined;
 

@@ -7,6 +7,7 @@ import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { hasStarted, isFormerMember } from './identity.ts';
 
+/** What a reachable etcd member has reported: IDs, leader, raft indexes, database size and alarms. */
 export type ReachableMemberAnswer = Extract<MemberAnswer, { reachable: true }>;
 
 /** The answer of a reachable member. Undefined also where another member answers at its address. */
@@ -15,6 +16,7 @@ export function reachableAnswerOf(m: ObservedMember): ReachableMemberAnswer | un
   return m.listed === undefined || m.listed.id === m.answer.memberID ? m.answer : undefined;
 }
 
+/** The entries of etcd's membership list. Empty while that list is unknown. */
 export const listedMembers = (o: Pick<Observed, 'membership'>): readonly ListedMember[] =>
   o.membership.known ? o.membership.members : [];
 
@@ -77,6 +79,7 @@ export function leaderOf(o: Observed): ObservedMember | undefined {
   return leader === undefined ? undefined : o.members.find((m) => m.listed?.id === leader && isHealthy(m));
 }
 
+/** How often in a row the operator tries to move leadership away from one member. */
 const maxLeadershipTransfers = 3;
 
 /**
@@ -119,6 +122,7 @@ export function lagOf(o: Observed, m: ObservedMember): number | undefined {
  * only one.
  */
 export const isStrayLearner = ({ isLearner, name }: ListedMember): boolean => isLearner && name === '';
+/** The members that etcd's membership list has as voters. */
 export const voters = (o: Observed): readonly ObservedMember[] => o.members.filter(isVoter);
 
 /** The Node is deleted, or its kubelet is silent. False also where the operator is not allowed to read Nodes. */

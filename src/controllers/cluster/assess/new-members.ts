@@ -21,6 +21,7 @@ import {
 import { hasTimerLasted, strandedTimer } from './timers.ts';
 import { specProblems } from './wanted.ts';
 
+/** The number of all voters, and of the healthy ones. */
 const voterCounts = (o: Observed) => ({ voters: voterCount(o), healthy: healthyVoters(o).length });
 
 /**
@@ -75,6 +76,7 @@ const losesVolume = ({ claim }: ObservedMember): boolean =>
 export const newMembersAwaitingTicket = (o: Observed): readonly ObservedMember[] =>
   newMembers(o).filter((m) => isReadyToStart(m) && !isOnDeadNode(o, m));
 
+/** The member that is a raft learner, if the cluster has one. */
 export const learnerOf = (o: Observed): ObservedMember | undefined => o.members.find(isLearner);
 
 /** Members that can replace a voter now. A learner that knows no leader is cut off from the others. */

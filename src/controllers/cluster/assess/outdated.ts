@@ -13,6 +13,7 @@ import { nextTLS, podTLS } from './tls.ts';
 import { isDowngrading, nextVersionOf } from './upgrade-path.ts';
 import { awaitsNewPod, canGrow, specForMember } from './volumes.ts';
 
+/** The fields of an observation that decide whether a member needs an update or a restart. */
 type OutdatedInputs = Pick<
   Observed,
   | 'cluster'
@@ -36,6 +37,7 @@ export const isBehindSpec = (o: OutdatedInputs, m: ObservedMember): boolean => m
 const memoizedIsOutdated = memoizeByObject((o: OutdatedInputs) =>
   memoizeByObject((m: ObservedMember) => isBehindSpec(o, m) || mustRestart(o, m)),
 );
+/** The cache behind `isBehindSpec`: whether a member's version, image or Pod differs from the spec. */
 const memoizedIsBehindSpec = memoizeByObject((o: OutdatedInputs) =>
   memoizeByObject((m: ObservedMember) => differsFromSpecAt(o, m, nextVersionOf(o, m))),
 );
@@ -53,6 +55,7 @@ export function differsFromSpecAt(o: OutdatedInputs, m: ObservedMember, version:
 const needsPodForSpec = (o: OutdatedInputs, m: ObservedMember, version: string): boolean =>
   !isLeavingMemory(o, m) && !waitsForDowngrade(o, m) && hasOldPod(o, m, version);
 
+/** Whether a restart of the member is due, on request or to defragment, and does not have to wait for a downgrade. */
 const mustRestart = (o: OutdatedInputs, m: ObservedMember): boolean => isRestartDue(o, m) && !waitsForDowngrade(o, m);
 
 /** A new Pod has to wait: the data is in memory, and no replacement can join during a downgrade. */
@@ -69,9 +72,11 @@ export const isPostponed = (o: OutdatedInputs, m: ObservedMember): boolean =>
 const hasOldPod = (o: OutdatedInputs, m: ObservedMember, version: string): boolean =>
   hasOtherHash(o, m, version) || m.pod?.resources?.open !== undefined || (m.pod !== undefined && awaitsNewPod(m));
 
+/** Whether the hash on the member's Pod differs from that of the desired Pod. */
 const hasOtherHash = (o: OutdatedInputs, m: ObservedMember, version: string): boolean =>
   m.pod !== undefined && podHashOf(o, m, specForMember(o, m), version) !== m.pod.podHash;
 
+/** The hash of the Pod that this member would get with this spec and etcd version. */
 const podHashOf = (o: OutdatedInputs, m: ObservedMember, spec: EtcdClusterSpec, version: string): string =>
   podHashesOf(spec, o.settings, version, podTLS(o, nextTLS(o, m), m)).pod;
 
@@ -91,6 +96,7 @@ export function lacksOnlyResources(o: OutdatedInputs, m: ObservedMember, resourc
 export const growsWithRestart = (o: OutdatedInputs, m: ObservedMember): boolean =>
   awaitsNewPod(m) && (hasOtherHash(o, m, nextVersionOf(o, m) ?? '') || isRestartDue(o, m));
 
+/** Whether the member's Pod has another etcd image than the spec gives for this version. */
 const hasOtherImage = (o: OutdatedInputs, m: ObservedMember, version: string): boolean =>
   m.pod !== undefined && podHashesOf(specForMember(o, m), o.settings, version).image !== m.pod.imageHash;
 

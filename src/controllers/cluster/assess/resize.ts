@@ -43,6 +43,7 @@ export interface Resize {
 /** The in-place resize of this member. Undefined: the member has the resources of the spec, or restarts for another change anyway. */
 export const resizeOf = (o: Observed, m: ObservedMember): Resize | undefined => memoizedResize(o)(m);
 
+/** The cache behind `resizeOf`: the in-place resize of each member's Pod, by observation. */
 const memoizedResize = memoizeByObject((o: Observed) => memoizeByObject((m: ObservedMember) => assessResize(o, m)));
 
 /** Whether the pending change of the member can be made by an in-place resize. */
@@ -53,8 +54,10 @@ export const isResizable = (o: Observed, m: ObservedMember): boolean =>
 export const resizeImpossibleReason = (o: Observed, members: readonly ObservedMember[]): string | undefined =>
   members.map((m) => resizeOf(o, m)?.why).find((why) => why !== undefined);
 
+/** The hash of `spec.resources`, which identifies the target of an in-place resize. */
 export const resourcesHash = (o: Observed): string => hash(o.cluster.spec.resources);
 
+/** Computes the in-place resize that a member's Pod needs, with its state or why it is impossible. Undefined if there is none. */
 function assessResize(o: Observed, m: ObservedMember): Resize | undefined {
   const facts = m.pod?.resources;
   if (facts === undefined || !isVoter(m) || m.pod?.deleting === true || !isBehindSpec(o, m)) return undefined;
@@ -65,6 +68,7 @@ function assessResize(o: Observed, m: ObservedMember): Resize | undefined {
   return why === undefined ? { ...change, state } : { ...change, state: 'Impossible', why };
 }
 
+/** The requests and limits that an in-place resize changes, and their new amounts. */
 type ResourceChange = Pick<Resize, 'fields' | 'amounts' | 'lowersMemory'>;
 
 /** What the spec has changed since the Pod got its resources. Pods of older operators have no note. Their hash shows which resources they were made with. */
@@ -90,6 +94,7 @@ function mergeAmounts(asked: ResourceAmounts, wanted: ResourceAmounts, fields: r
   return hasLimitBelowRequest(gentle) || qosClassOf(gentle) !== qosClassOf(asked) ? { ...kept, ...wanted } : gentle;
 }
 
+/** How far the in-place resize of a Pod is: due, refused by a quota, sent, or applied. */
 function resizeStateOf(o: Observed, facts: ResourceFacts, { amounts }: ResourceChange): Resize['state'] {
   const { asked, open, refusal } = facts;
   const isSent = open?.sentAt !== undefined && open.to === resourcesHash(o) && refusal === undefined;
@@ -99,6 +104,7 @@ function resizeStateOf(o: Observed, facts: ResourceFacts, { amounts }: ResourceC
   return isRecentlyOverQuota(o, refusal) ? 'TooMuch' : 'Due';
 }
 
+/** Whether Kubernetes has refused an in-place resize for the current generation of the EtcdCluster. */
 const isRefusalOfThisGeneration = (o: Observed, refusal: ResizeRefusal | undefined): refusal is ResizeRefusal =>
   refusal !== undefined && refusal.generation === o.cluster.metadata?.generation;
 
@@ -110,6 +116,7 @@ const refusesNewPods = ({ message }: ResizeRefusal): boolean =>
 const isRecentlyOverQuota = (o: Observed, refusal: ResizeRefusal | undefined): boolean =>
   isRefusalOfThisGeneration(o, refusal) && refusesNewPods(refusal) && Math.abs(o.now - refusal.at) < quotaRetryMs;
 
+/** The pause before an in-place resize is retried that a ResourceQuota or a LimitRange has refused. */
 const quotaRetryMs = 60_000;
 
 /** Whether the kubelet has applied the CPU and memory in the spec of the Pod. */
@@ -172,6 +179,7 @@ function oomRiskReason(o: Observed, m: ObservedMember, { lowersMemory, amounts }
   return killed && `${killed.name} was killed after its \`resources.limits.memory\` changed in place`;
 }
 
+/** Whether etcd was killed (exit code 137) after its memory limit changed in place. */
 const wasKilledAfterResize = ({ pod }: ObservedMember): boolean =>
   pod?.resources?.resized !== undefined && pod.container.end?.code === 137 && !hasOldGoLimit(pod);
 
@@ -197,4 +205,5 @@ export function formatKubeletReason(unfinished: ResourceFacts['unfinished']): st
 
 /** For so long, the condition of the Pod can be the answer to an earlier resize. */
 const staleConditionMs = 10_000;
+/** How long the kubelet gets for an in-place resize, before the member gets a new Pod instead. */
 const resizeTimeoutMs = 120_000;

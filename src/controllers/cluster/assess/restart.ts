@@ -16,6 +16,7 @@ import { isVoter, formatMemberNames, voterCount } from './members.ts';
 import { isWorthDefragmenting } from './space.ts';
 import { windowClosedNow, type WindowInputs as SeenOfWindows } from './wanted.ts';
 
+/** The fields of an observation that decide whether a member has to restart without a change of the spec. */
 type RestartInputs = SeenOfWindows & Pick<Observed, 'members' | 'membership' | 'auth' | 'authNotes'>;
 
 /** Whether the member has to restart without a change of the spec: on request, or to defragment. */

@@ -76,12 +76,15 @@ const maxObservationAgeMs = 15_000;
 /** Kubernetes accepts 256 KiB. */
 const maxNoteLength = 200_000;
 
+/** Whether a timer runs that can lead to the replacement of a member: a voter is down, or a learner is stuck. */
 const hasReplacementTimer = (earlier: EarlierObservation): boolean =>
   hasTimerOfKind({ earlier }, 'down') || hasTimerOfKind({ earlier }, 'stuck');
 
+/** Converts the start times of a cluster's timers to elapsed seconds, for the handover note. */
 const toDurations = ({ now, since }: EarlierObservation): TimerDurations[string] =>
   Object.fromEntries(Object.entries(since).map(([timer, at]) => [timer, Math.floor((now - at) / 1000)]));
 
+/** Converts the elapsed seconds in a handover note back to start times of timers, on the clock of this process. */
 const toStartTimes = (timers: TimerDurations[string], now: number): Timers =>
   Object.fromEntries(Object.entries(timers).map(([timer, seconds]) => [timer, now - seconds * 1000]));
 

@@ -22,12 +22,14 @@ function quotaFractionsOf(m: ObservedMember): { readonly file: number; readonly 
 /** Below this fraction of the quota, writes go on for a while. */
 const headroomThreshold = 0.9;
 
+/** Whether the database file of the member is below 90 % of the backend quota. False if that is unknown. */
 export const hasQuotaHeadroom = (m: ObservedMember): boolean => (quotaFractionsOf(m)?.file ?? 1) < headroomThreshold;
 
 /** A defragmented file would have no room either. The file is always a little larger than what it holds. */
 export const isFullAfterDefragmentation = (o: SpaceInputs, m: ObservedMember): boolean =>
   liveDataBytes(o) > (headroomThreshold - 0.02) * (reachableAnswerOf(m)?.quota ?? Number.NEGATIVE_INFINITY);
 
+/** The fields of an observation that show the database sizes. */
 type SpaceInputs = Pick<Observed, 'members'>;
 
 /** The bytes in use. All voters have the same data, so the smallest number is right: etcd counts pages that a compaction has freed only after a later write. */
@@ -36,11 +38,13 @@ function liveDataBytes({ members }: SpaceInputs): number {
   return sizes.length === 0 ? 0 : Math.min(...sizes);
 }
 
+/** The fraction of the backend quota from which a database counts as nearly full. */
 const nearlyFullThreshold = 0.8;
 
+/** Whether the database file of the member has reached 80 % of the backend quota. */
 export const isNearlyFull = (m: ObservedMember): boolean => (quotaFractionsOf(m)?.file ?? 0) >= nearlyFullThreshold;
 
-/** Undefined where the member does not answer. */
+/** The bytes that a defragmentation of the member would free. Undefined where the member does not answer. */
 function reclaimableBytes(m: ObservedMember): number | undefined {
   const answer = reachableAnswerOf(m);
   return answer && answer.dbSize - answer.dbSizeInUse;

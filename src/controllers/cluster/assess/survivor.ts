@@ -50,6 +50,7 @@ function lastSurvivorClaim({ cluster, retained }: Observed): string | undefined 
   return retained.find(({ kind, name, deleting }) => kind === 'Claim' && name === survivor && !deleting)?.name;
 }
 
+/** After a loss of quorum: which voters still have data, are unavailable, or have lost it. Falls back to learners if all voters are lost. */
 function dataLeftOnMembers(o: Observed): SurvivingData {
   const voters = presumedVoters(o);
   const left = groupByDataState(o, voters);
@@ -59,12 +60,14 @@ function dataLeftOnMembers(o: Observed): SurvivingData {
   return { ...groupByDataState(o, learners), lost: left.lost };
 }
 
+/** Groups member names by whether their data has survived a loss of quorum, is unavailable (`away`), or is lost. */
 function groupByDataState(o: Observed, members: readonly ObservedMember[]): SurvivingData {
   const namesOf = (state: keyof SurvivingData) =>
     members.filter((m) => dataStateOf(o, m) === state).map(({ name }) => name);
   return { survivors: namesOf('survivors'), away: namesOf('away'), lost: namesOf('lost') };
 }
 
+/** Whether the data of a member can be read after a loss of quorum (`survivors`), is unavailable (`away`), or is `lost`. */
 function dataStateOf(o: Observed, m: ObservedMember): keyof SurvivingData {
   if (possiblyRuns(o, m)) return 'away';
   if (dataLossReason(o, m) !== undefined) return m.volumeLeft === undefined ? 'lost' : 'away';

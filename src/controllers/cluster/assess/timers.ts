@@ -18,37 +18,38 @@ export const hasTimerOfKind = ({ earlier }: Pick<Observed, 'earlier'>, kind: Tim
 
 export const isTimerOfKind = (timer: string, kind: TimerKind): boolean => timer.startsWith(`${kind} `);
 
-/** Voters answer different membership lists. */
+/** The key of the timer that runs while voters answer different membership lists. */
 export const divergedTimer: Timer = 'diverged';
+/** The key of the timer that measures how long a voter has been down. */
 export const downTimer = (m: ObservedMember): Timer => `down ${listedMemberID(m)}`;
-/** A voter answers, but serves no clients. */
+/** The key of the timer that runs while a voter answers, but serves no clients. */
 export const unhealthyTimer = (m: ObservedMember): Timer => `unwell ${listedMemberID(m)}`;
-/** A learner does not catch up with the leader. */
+/** The key of the timer that runs while a learner does not catch up with the leader. */
 export const stuckTimer = (m: ObservedMember): Timer => `stuck ${listedMemberID(m)}`;
-/** A learner has joined, and serves no clients. */
+/** The key of the timer that runs while a learner has joined, and serves no clients. */
 export const silentTimer = (m: ObservedMember): Timer => `silent ${listedMemberID(m)}`;
-/** The raft log does not grow while a learner is silent. Restarts with each new index. */
+/** The key of the timer that runs as long as the raft log does not grow while a learner is silent. Restarts with each new index. */
 export const quietTimer = (m: ObservedMember, raftIndex: number): Timer =>
   `quiet ${listedMemberID(m)} ${String(raftIndex)}`;
-/** A member that etcd does not know yet is on a node that is down. */
+/** The key of the timer that runs while a member that etcd does not know yet is on a node that is down. */
 export const strandedTimer = (m: ObservedMember): Timer => `stranded ${m.name}`;
-/** A voter is not back after a restart for a new spec. */
+/** The key of the timer that runs while a voter is not back after a restart for a new spec. */
 export const unstartedTimer = (m: ObservedMember): Timer => `unstarted ${m.name}`;
-/** A learner that somebody else added has never started. */
+/** The key of the timer that runs while a learner that somebody else added has never started. */
 export const strayTimer = ({ id }: ListedMember): Timer => `stray ${id}`;
-/** A volume is smaller than its PVC requests. */
+/** The key of the timer that runs while a volume is smaller than its PVC requests. */
 export const growingTimer = (m: ObservedMember): Timer => `growing ${m.name}`;
-/** A volume waits for its kubelet to grow the file system. */
+/** The key of the timer that runs while a volume waits for its kubelet to grow the file system. */
 export const fileSystemTimer = (m: ObservedMember): Timer => `file system ${m.name}`;
-/** The same member leads, while the data of the voters is compared. */
+/** The key of the timer that measures how long the same member leads while the data of the voters is compared. */
 export const leadsTimer = (m: ObservedMember): Timer => `leads ${listedMemberID(m)}`;
-/** The leader reports no connection to a healthy voter. */
+/** The key of the timer that runs while the leader reports no connection to a healthy voter. */
 export const misjudgedTimer = (leader: ObservedMember, peer: ObservedMember): Timer =>
   `apart ${listedMemberID(leader)} ${listedMemberID(peer)}`;
-/** A member has got no new probe result of a peer. Restarts with each new count. */
+/** The key of the timer that runs while a member gets no new probe result of a peer. Restarts with each new count. */
 export const probesTimer = (m: ObservedMember, peer: ObservedMember, count: number): Timer =>
   `probes ${listedMemberID(m)} ${listedMemberID(peer)} ${String(count)}`;
-/** No probe result proves that a member is connected to a peer. */
+/** The key of the timer that runs while no probe result proves that a member is connected to a peer. */
 export const unprovenTimer = (m: ObservedMember, peer: ObservedMember): Timer =>
   `unproven ${listedMemberID(m)} ${listedMemberID(peer)}`;
 

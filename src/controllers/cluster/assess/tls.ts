@@ -9,6 +9,7 @@ import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { isFormerMember } from './identity.ts';
 
+/** The fields of an observation that decide the next TLS modes of a member. */
 type TLSInputs = Pick<Observed, 'cluster' | 'members' | 'membership' | 'certificates' | 'auth'>;
 
 /** What the members change to. With authentication, members keep https: the certificate of the operator is its user. */
@@ -29,6 +30,7 @@ export const hasCertificates = (
 export const haveAllCertificates = (o: TLSInputs): boolean =>
   hasCertificates(o, targetTLS(o)) && o.members.every((m) => hasCertificates(o, currentTLS(m)));
 
+/** Whether the CA for peer or for client connections exists. */
 const hasAuthority = (certificates: TLSInputs['certificates'], side: keyof Authorities): boolean =>
   (certificates?.[side] ?? '') !== '';
 
@@ -87,10 +89,11 @@ function nearestCompatibleMode<M>(modes: readonly M[], wanted: M, others: readon
 /** Whether the scheme of the member's peer URL in the membership list is the one that it listens with. */
 export const listensAtListedURL = (m: ObservedMember): boolean => isListedWithSchemeOf(m, currentTLS(m));
 
-/** The same, also after the Pod is lost: the next Pod listens as the PVC says. */
+/** Whether the member listens with the scheme of its listed peer URL, also after its Pod is lost: the next Pod listens as the PVC says. */
 const staysAtListedURL = (m: ObservedMember): boolean =>
   listensAtListedURL(m) && isListedWithSchemeOf(m, notedTLS(m.latch));
 
+/** Whether the member's peer URLs in the membership list have the scheme (http or https) of these TLS modes. */
 const isListedWithSchemeOf = ({ listed }: ObservedMember, tls: MemberTLS): boolean =>
   listed === undefined || listed.peerURLs.every((url) => url.startsWith(peerScheme(tls)));
 

@@ -15,9 +15,11 @@ import { isHealthy, isOnDeadNode, isVoter } from './members.ts';
 import { isBehindSpec, isOutdated } from './outdated.ts';
 import { specProblems } from './wanted.ts';
 
+/** `status.trial`: the canary member that gets a changed spec first, and the hash of that spec. */
 type Trial = NonNullable<EtcdClusterStatus['trial']>;
 /** The fields of the spec that Pods are made from. */
 const podSpecFields = ['version', 'image', 'resources', 'etcd', 'integrity', 'pod', 'tls'] as const;
+/** The Pod-related fields of the last spec with which all members ran. */
 type LastGoodSpec = Pick<EtcdClusterSpec, (typeof podSpecFields)[number]>;
 
 /** The trial in progress. Undefined: no member tries the spec, or the spec is known to work. */
@@ -65,6 +67,7 @@ export const followsSpec = (o: Observed, member: string): boolean =>
 /** The observation with the spec that a new Pod of this member follows. */
 export const withSpecOf = (o: Observed, member: string): Observed => (followsSpec(o, member) ? o : withLastGoodSpec(o));
 
+/** The observation with the last spec that all members ran with, for the Pods of members other than the canary. */
 const withLastGoodSpec = memoizeByObject((o: Observed): Observed => {
   const { version: _, pod: __, tls: ___, ...spec } = o.cluster.spec;
   return { ...o, cluster: { ...o.cluster, spec: { ...spec, ...parseLastGoodSpec(o) } } };
@@ -97,5 +100,6 @@ export function serializeLastGoodSpec(o: Observed): string | undefined {
     : o.cluster.status?.lastSettings;
 }
 
+/** Picks the fields of an EtcdCluster's spec that its Pods are made from. */
 const pickPodSpecFields = ({ version, image, resources, etcd, integrity, pod, tls }: EtcdClusterSpec): LastGoodSpec =>
   withoutUndefined<LastGoodSpec>({ version, image, resources, etcd, integrity, pod, tls });

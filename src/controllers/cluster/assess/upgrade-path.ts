@@ -7,8 +7,10 @@ import type { Observed } from '../observed/observed.ts';
 import { isAlarmRaised } from './alarms.ts';
 import { reachableAnswerOf, isVoter, voters } from './members.ts';
 
+/** The fields of an observation that decide the path of an etcd version change. */
 type UpgradeInputs = Pick<Observed, 'cluster' | 'members'>;
 
+/** The etcd versions that a cluster passes through to reach the version in the spec, one minor at a time. */
 export interface UpgradePath {
   /** The oldest version that a voter runs, or that its PVC notes for it. */
   readonly from: string;
@@ -78,6 +80,7 @@ export function hasNewRaftSnapshot(o: Observed, m: ObservedMember): boolean {
   return before !== undefined && now !== undefined && now > before;
 }
 
+/** The key under which a member's count of raft snapshots is remembered: its ID and the cluster version. */
 const snapshotKey = (m: ObservedMember): string => `${m.listed?.id ?? ''} ${clusterVersionOf(m) ?? ''}`;
 
 /** The counts of raft snapshots that the next observation compares with. A count starts at 0 when the process restarts, so the lowest one is kept. */

@@ -38,6 +38,7 @@ const withClientCertsRequired = memoizeByObject((spec: EtcdClusterSpec): EtcdClu
     : spec,
 );
 
+/** The spec with this storage medium (disk or memory). */
 const withMedium = memoizeByObjectAndKey((spec: EtcdClusterSpec, medium: Medium): EtcdClusterSpec =>
   medium === spec.storage.medium ? spec : { ...spec, storage: { ...spec.storage, medium } },
 );
@@ -78,9 +79,11 @@ const onlineResizeTimeoutMs = 180_000;
 export const awaitsKubelet = (o: Observed, m: ObservedMember): boolean =>
   awaitsNewPod(m) && !o.members.some((each) => isOfSameClass(each, m) && hasOnlineResizeTimedOut(o, each));
 
+/** Whether the file system of a member's volume has not grown in time under the running Pod, and so needs a new one. */
 const hasOnlineResizeTimedOut = (o: Observed, m: ObservedMember): boolean =>
   awaitsNewPod(m) && hasTimerLasted(o, fileSystemTimer(m), onlineResizeTimeoutMs);
 
+/** Whether the PVCs of two members have the same StorageClass. */
 const isOfSameClass = (a: ObservedMember, b: ObservedMember): boolean =>
   a.claim?.storageClassName === b.claim?.storageClassName;
 
@@ -112,6 +115,7 @@ export function volumeMismatchReason(o: Observed, m: ObservedMember): string | u
   return why && `${formatNeededExpansion(o, claim)}, but ${why}`;
 }
 
+/** Why the PVC of a member cannot be expanded: the driver, the StorageClass, or a timeout. Undefined if it can. */
 function expansionFailureReason(o: Observed, m: MemberWithClaim, has: string): string | undefined {
   const { infeasible, error } = m.claim.growth ?? {};
   const words = error === undefined ? '' : `: ${error}`;
@@ -132,15 +136,17 @@ function storageClassObstacle({ cluster: { spec }, classes }: Observed, has: str
     : undefined;
 }
 
+/** Whether a PVC expansion has lasted longer than `expansionTimeoutMs`, and does not just wait for a new Pod. */
 const isExpansionStuck = (o: Observed, m: MemberWithClaim): boolean =>
   hasTimerLasted(o, growingTimer(m), expansionTimeoutMs) && !awaitsNewPod(m);
 
-/** A driver that works needs less time. */
+/** After this time a PVC expansion counts as stuck. A driver that works needs less time. */
 const expansionTimeoutMs = 600_000;
 
 const formatStorageClass = (className: string): string =>
   className === '' ? 'no StorageClass' : `StorageClass ${className}`;
 
+/** Whether `storage.updatePolicy` is `Replace`: a member whose volume cannot follow the spec is replaced. */
 const hasReplacePolicy = ({ storage }: EtcdClusterSpec): boolean => storage.updatePolicy === 'Replace';
 
 /** How this volume differs from the spec, whether or not it can change. */
@@ -166,7 +172,7 @@ function misplacementReason(
   return why && `its node ${pod?.node ?? ''} ${why}`;
 }
 
-/** Undefined: the operator cannot read the labels that the spec names. */
+/** The labels of a node, for matching against the spec. Undefined: the operator cannot read the labels that the spec names. */
 function knownNodeLabels(spec: EtcdClusterSpec, node: NodeFacts | undefined): NodeFacts['labels'] {
   if (node === undefined || node.gone) return undefined;
   return node.labels ?? (nodeLabelsInSpec(spec).length === 0 ? {} : undefined);
@@ -181,8 +187,11 @@ export const formatNeededExpansion = (
 // Whether the spec allows a member's Pod on a node, by the labels and the name of the node. The rules are those of the
 // scheduler. Taints do not count here: Kubernetes itself evicts Pods for a taint with NoExecute.
 
+/** The labels of a node. */
 type Labels = Readonly<Record<string, string>>;
+/** A node selector term of a node affinity. */
 type Term = Raw<V1NodeSelectorTerm>;
+/** One requirement (key, operator, values) of a node selector term. */
 type Requirement = Raw<V1NodeSelectorRequirement>;
 
 /** Why `nodeSelector` or the node affinity exclude this node, as a part of a sentence. Undefined: the node is allowed, or the operator cannot tell. */
@@ -205,11 +214,13 @@ export const nodeLabelsInSpec = ({ pod }: EtcdClusterSpec): readonly string[] =>
 /** The API server validates an affinity only when it creates the Pod. Until then the fields can have any type. */
 type Unvalidated<T> = T | null | undefined;
 
+/** The node selector terms of the required node affinity in the spec. Undefined if it has none. */
 function requiredTerms(pod: EtcdClusterSpec['pod']): readonly Unvalidated<Term>[] | undefined {
   const terms = pod?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   return Array.isArray(terms) ? terms : undefined;
 }
 
+/** The requirements of a node selector term, or an empty list if the unvalidated value is no array. */
 const asRequirementList = (all: Unvalidated<readonly Requirement[]>): readonly Unvalidated<Requirement>[] =>
   Array.isArray(all) ? all : [];
 
@@ -231,6 +242,7 @@ function matchesRequirement(requirement: Unvalidated<Requirement>, value: string
   return test === undefined || test(Array.isArray(values) ? values : [], value);
 }
 
+/** For each operator of a node selector (`In`, `Exists`, …), the function that tests a label value. */
 const selectorOperators: Readonly<Record<string, (values: readonly string[], value: string | undefined) => boolean>> = {
   In: (values, value) => value !== undefined && values.includes(value),
   NotIn: (values, value) => value === undefined || !values.includes(value),
@@ -246,4 +258,5 @@ function isAbove(a: string | undefined, b: string | undefined): boolean {
   return above !== undefined && below !== undefined && above > below;
 }
 
+/** Matches a decimal integer, as the node selector operators `Gt` and `Lt` need it. */
 const wholeNumber = /^-?\d+$/;

@@ -53,6 +53,7 @@ export function effectiveSize(o: Observed): number | undefined {
 /** How many voters the cluster must get. 0 while that is unknown. */
 export const wantedSize: (o: Observed) => number = memoizeByObject((o) => effectiveSize(o) ?? 0);
 
+/** Whether reconciliation of the cluster is paused, by `spec.paused` or by the annotation. */
 export const isPaused = ({ cluster }: Observed): boolean => cluster.spec.paused || isPausedByAnnotation(cluster);
 
 /** No member is to run. An invalid spec neither stops nor starts a cluster. */
@@ -60,6 +61,7 @@ export const isHibernated = (o: Observed): boolean => effectiveSize(o) === 0;
 
 export const isClusterBeingDeleted = (o: Observed): boolean => o.cluster.metadata?.deletionTimestamp !== undefined;
 export const finalizersOf = (o: Observed): readonly string[] => o.cluster.metadata?.finalizers ?? [];
+/** Whether the EtcdCluster has the finalizer that keeps it until the operator has deleted its PVCs (`whenDeleted: Delete`). */
 export const hasRetentionFinalizer = (o: Observed): boolean => finalizersOf(o).includes(retentionFinalizer);
 
 /** Whether the PVCs are deleted with the cluster. By the spec as it is now: the user can still change it to keep the PVCs that are left. */
@@ -68,6 +70,7 @@ export const deletesPVCs = (o: Observed): boolean =>
 
 // Whether changes wait for a maintenance window. Repairs never wait.
 
+/** The fields of an observation that decide whether a maintenance window is open. */
 export type WindowInputs = Pick<Observed, 'cluster' | 'now' | 'restart'>;
 
 /** Why changes wait for a maintenance window now. Undefined: a window is open, the spec has none, or an EtcdOperation ignores them. */

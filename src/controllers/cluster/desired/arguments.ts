@@ -46,6 +46,7 @@ export function memberArguments({
   });
 }
 
+/** Returns a memoized function from spec and etcd version to the variables of a ticket. `leadsTo37`: the members are on their way to 3.7. */
 const memoizedVariables = (leadsTo37: boolean) =>
   memoizeByObjectAndKey((spec: EtcdClusterSpec, version: string): Readonly<Record<string, string>> => {
     const options = { ...etcdOptions(spec), leadsTo37 };
@@ -62,11 +63,13 @@ const memoizedVariables = (leadsTo37: boolean) =>
 /** Settings that are part of the ticket, because their names differ between minor versions. */
 export const versionVariables = memoizedVariables(false);
 
-/** The same for members that are on their way to 3.7. */
+/** The version-dependent etcd variables of a ticket, for members that are on their way to 3.7. */
 export const variablesBefore37 = memoizedVariables(true);
 
+/** A dummy peer and client URL, for computing those etcd settings that do not depend on the member. */
 const placeholderURL = 'http://any';
 
+/** The etcd server settings (quota, compaction, timeouts, corruption checks) that follow from the spec. */
 function etcdOptions(spec: EtcdClusterSpec): EtcdOptions {
   const { etcd, storage, integrity } = spec;
   return withoutUndefined<EtcdOptions>({
@@ -91,6 +94,7 @@ export function quotaOf({ etcd, storage }: Pick<EtcdClusterSpec, 'etcd' | 'stora
   return parseOptionalBytes(etcd.backendQuota) ?? (volume === undefined ? undefined : quotaForVolume(volume));
 }
 
+/** Whether the spec allows automatic defragmentation: its policy is not `Never`. */
 export const isDefragmentedByPolicy = ({ maintenance }: EtcdClusterSpec): boolean =>
   maintenance?.defragment?.policy !== 'Never';
 
@@ -101,6 +105,6 @@ export const minReclaimBytes = (spec: EtcdClusterSpec): number =>
 const parseOptionalBytes = (quantity: string | undefined): number | undefined =>
   quantity === undefined ? undefined : wholeQuantity(quantity);
 
-/** `duration`: such as `100ms` or `1s`. */
+/** Parses a duration to milliseconds, if there is one. `duration`: such as `100ms` or `1s`. */
 export const parseOptionalDurationMs = (duration: string | undefined): number | undefined =>
   duration === undefined ? undefined : durationMs(duration);

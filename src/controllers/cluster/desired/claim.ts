@@ -9,6 +9,7 @@ import { storageHash } from './pod.ts';
 import { noTLS } from './tls.ts';
 import { fieldNamesAnnotation, userFields, type UserFields } from './user-fields.ts';
 
+/** What the PVC of a member is built from. */
 export interface ClaimInput {
   readonly cluster: ClusterName;
   readonly spec: EtcdClusterSpec;
@@ -20,6 +21,7 @@ export interface ClaimInput {
   readonly tls?: MemberTLS | undefined;
 }
 
+/** Builds the PVC of a member. It has no owner, so garbage collection never deletes data. */
 export function desiredClaim({ cluster, spec, member, version, tls = noTLS }: ClaimInput): Claim {
   const { size, storageClassName } = spec.storage;
   const given = userFieldsOfClaim(spec);

@@ -19,10 +19,12 @@ export const etcdContainerName = 'etcd';
 export const etcdCommand = '/usr/local/bin/etcd';
 export const dataVolumeName = 'data';
 
+/** What the etcd container of a member is built from. */
 export interface ContainerInput extends MemberInput {
   readonly settings: OperatorSettings;
 }
 
+/** Builds the etcd container of a member's Pod. */
 export function desiredContainer(input: ContainerInput): Raw<V1Container> {
   const { spec, member, version } = input;
   const { args } = memberArguments(input);
@@ -117,6 +119,7 @@ function probes(version: string): Pick<Raw<V1Container>, 'startupProbe' | 'liven
   };
 }
 
+/** Converts a health check of etcd to the HTTP or TCP handler of a Kubernetes probe. */
 const probeHandlerOf = (check: ProbeSpec): Raw<V1Probe> =>
   check.type === 'HTTP'
     ? { httpGet: { path: check.path, port: check.port, scheme: 'HTTP' } }

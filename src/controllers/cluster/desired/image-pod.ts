@@ -16,6 +16,7 @@ import { etcdContainerName, desiredContainer, etcdCommand, imagesAnnotation } fr
 import { imagePodName, type ClusterName } from './names.ts';
 import { agentSpecOf, commonPodFields, podHashesOf } from './pod.ts';
 
+/** What an image Pod is built from: the Pod that pulls and checks the next etcd images on the node of a member. */
 export interface ImagePodInput {
   readonly cluster: ClusterName;
   readonly spec: EtcdClusterSpec;
@@ -30,6 +31,7 @@ export interface ImagePodInput {
   readonly since: number;
 }
 
+/** Builds the Pod that pulls the next etcd images on the node of a member, and runs `etcd --version` from each. */
 export function desiredImagePod(input: ImagePodInput): Pod {
   const { cluster, spec, settings, member, uid, node, versions } = input;
   const owner = { apiVersion: 'v1', kind: 'Pod', name: member, uid, controller: true, blockOwnerDeletion: false };
@@ -118,6 +120,7 @@ const withZeroResources = (container: Raw<V1Container>): Raw<V1Container> => ({
   }),
 });
 
+/** The same resource requests or limits, each set to 0. */
 function zeroAmounts(amounts: Readonly<Record<string, string>> | undefined): Record<string, string> | undefined {
   if (amounts === undefined) return undefined;
   return Object.fromEntries(Object.keys(amounts).map((name) => [name, '0']));
@@ -144,6 +147,7 @@ function versionContainer(input: ImagePodInput, version: string): Raw<V1Containe
   };
 }
 
+/** The name of the container that checks the image of this etcd version, such as `v3-6-4`. */
 const versionContainerName = (version: string): string => `v${version.replaceAll('.', '-')}`;
 
 /** X.Y.Z, the version that this container of an image Pod must print. */

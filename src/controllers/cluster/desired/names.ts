@@ -15,20 +15,26 @@ export interface ClusterName {
   readonly inheritedMetadata?: NonNullable<EtcdClusterSpec['inheritedMetadata']>;
 }
 
+/** The identity of an EtcdCluster (name, namespace, UID, DNS domain), from which its objects get their names and metadata. */
 export function clusterNameOf({ metadata, spec }: EtcdCluster, domain: string): ClusterName {
   const { name = '', namespace = '', uid = '' } = metadata ?? {};
   return withoutUndefined<ClusterName>({ name, namespace, uid, domain, inheritedMetadata: spec.inheritedMetadata });
 }
 
+/** The raft role of a member, as the label of its Pod has it. */
 export type Role = 'voter' | 'learner';
 
 export const clientServiceName = (cluster: string): string => `${cluster}-client`;
+/** The name of the headless Service that gives members their DNS names. */
 export const peersServiceName = (cluster: string): string => `${cluster}-peers`;
+/** The name of a member's ticket: the ConfigMap without which its etcd does not start. */
 export const ticketName = (member: string): string => `${member}-ticket`;
+/** The name of the ConfigMap that records which etcd users, roles and passwords the operator has set. */
 export const authNotesName = (cluster: string): string => `${cluster}-auth`;
 export const networkPolicyName = (cluster: string): string => `${cluster}-members`;
 /** The name of the feeder's Service and Secret. Its Pod also has its number. */
 export const feederName = (cluster: string): string => `${cluster}-feeder`;
+/** The name of the Pod that pulls and checks the next etcd images of a member. */
 export const imagePodName = (member: string): string => `${member}-image`;
 export const restorePodName = (member: string): string => `${member}-restore`;
 
@@ -48,6 +54,7 @@ export const memberLabels = (cluster: ClusterName, member: string): Record<strin
 export const memberHost = (cluster: ClusterName, member: string): string =>
   `${member}.${peersServiceName(cluster.name)}.${cluster.namespace}.svc.${cluster.domain}`;
 
+/** The scheme of a member's peer or client URL. */
 type Scheme = 'http:' | 'https:';
 
 /** The peer URL of a member. It names the Service of the member, whose address stays when the member gets a new Pod. */

@@ -17,6 +17,7 @@ export interface OperatorPods {
   readonly labels: Readonly<Record<string, string>>;
 }
 
+/** What the NetworkPolicy of a cluster is built from: who is allowed to connect. */
 export interface NetworkPolicyInput {
   readonly cluster: ClusterName;
   readonly lists: Pick<NonNullable<EtcdClusterSpec['networkPolicy']>, 'clients' | 'metrics'>;
@@ -29,7 +30,9 @@ export interface NetworkPolicyInput {
   readonly tenants: readonly string[];
 }
 
+/** A source of traffic in a NetworkPolicy rule. Not an etcd peer. */
 type Peer = Raw<V1NetworkPolicyPeer>;
+/** A Kubernetes label selector. */
 type Selector = Raw<V1LabelSelector>;
 
 /** An ingress rule as the API has it. The client library calls the field `from` by another name. */
@@ -79,6 +82,7 @@ const ownPodSelector = ({ name }: ClusterName): Selector => ({
 /** The app names by which agent Pods are selected. The Pods of EtcdSnapshots and EtcdOperations have no label of their cluster. */
 const agentApps = ['etcd-check', 'etcd-keys', 'etcd-snapshot'];
 
+/** The NetworkPolicy peers that select the agent Pods: the recorder of the cluster, and those of snapshots and operations. */
 const agentPeers = ({ name }: ClusterName): Peer[] => [
   { podSelector: { matchLabels: { ...managedByLabel, [labels.records]: name } } },
   { podSelector: { matchLabels: managedByLabel, ...labelInSelector(labels.name, agentApps) } },
@@ -87,6 +91,7 @@ const agentPeers = ({ name }: ClusterName): Peer[] => [
 /** The API server sets this label on each namespace, and nobody can change it. */
 const namespaceLabel = 'kubernetes.io/metadata.name';
 
+/** The NetworkPolicy peer that selects the Pods of the operator. Empty if no selector matches them. */
 const operatorPeers = (operator: OperatorPods | undefined): Peer[] =>
   operator === undefined
     ? []
@@ -97,9 +102,11 @@ const operatorPeers = (operator: OperatorPods | undefined): Peer[] =>
         },
       ];
 
+/** The NetworkPolicy peer that selects all Pods in these namespaces. Empty without any. */
 const namespacePeers = (names: readonly string[]): Peer[] =>
   names.length === 0 ? [] : [{ namespaceSelector: labelInSelector(namespaceLabel, names) }];
 
+/** A label selector that matches if the label has one of these values. */
 const labelInSelector = (key: string, values: readonly string[]): Selector => ({
   matchExpressions: [{ key, operator: 'In', values: [...values] }],
 });
@@ -112,6 +119,7 @@ const normalizePeer = ({ podSelector, namespaceSelector, ipBlock }: PolicyPeer):
     ipBlock: ipBlock && { cidr: ipBlock.cidr, ...unlessEmpty('except', ipBlock.except) },
   });
 
+/** A label selector as the API server stores it: without empty lists and maps. */
 const normalizeSelector = ({ matchLabels, matchExpressions }: NonNullable<PolicyPeer['podSelector']>): Selector => ({
   ...unlessEmpty('matchLabels', matchLabels),
   ...unlessEmpty(
@@ -120,5 +128,6 @@ const normalizeSelector = ({ matchLabels, matchExpressions }: NonNullable<Policy
   ),
 });
 
+/** An object with this one field, for spreading. Without the field if its value is an empty list or map. */
 const unlessEmpty = (field: string, value: object = {}): object =>
   Object.keys(value).length === 0 ? {} : { [field]: value };

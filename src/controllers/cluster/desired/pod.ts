@@ -23,12 +23,14 @@ import { memberSelector } from './services.ts';
 import { tlsAnnotations, withTrialSecret, type Authorities, type PodTLS } from './tls.ts';
 import { ownedObjectMetadata, userFields, withInherited, type UserFields } from './user-fields.ts';
 
+/** What the Pod of an etcd member is built from. */
 export interface PodInput extends ContainerInput {
   readonly role: Role;
   /** The CAs that the member trusts. Needed only with TLS. */
   readonly authorities?: Authorities | undefined;
 }
 
+/** Builds the Pod of an etcd member, with the hashes that show what it was made from. */
 export function desiredPod(input: PodInput): Pod {
   const { cluster, spec, settings, member, version, role, tls, authorities } = input;
   const inMemory = spec.storage.medium === 'Memory';
@@ -105,6 +107,7 @@ export function commonPodFields(spec: EtcdClusterSpec, settings: OperatorSetting
   });
 }
 
+/** The Pod volume for the data of etcd: the member's PVC, or an emptyDir in memory. */
 function dataVolume({ storage }: EtcdClusterSpec, member: string): Raw<V1Volume> {
   if (storage.medium === 'Memory') {
     return { name: dataVolumeName, emptyDir: { medium: 'Memory', sizeLimit: storage.size } };
@@ -112,12 +115,13 @@ function dataVolume({ storage }: EtcdClusterSpec, member: string): Raw<V1Volume>
   return { name: dataVolumeName, persistentVolumeClaim: { claimName: member } };
 }
 
+/** The image pull Secrets for the etcd image: those of the spec, else the operator's defaults. */
 function pullSecrets({ image }: EtcdClusterSpec, ofOperator: readonly string[]): { name: string }[] | undefined {
   const secrets = image.pullSecrets ?? ofOperator.map((name) => ({ name }));
   return secrets.length === 0 ? undefined : secrets;
 }
 
-/** Without a time limit: only the operator decides when it replaces a member on a failed node. */
+/** Tolerates not-ready and unreachable nodes without a time limit: only the operator decides when it replaces a member on a failed node. */
 const nodeFailureTolerations: readonly Raw<V1Toleration>[] = ['not-ready', 'unreachable'].map((trouble) => ({
   key: `node.kubernetes.io/${trouble}`,
   operator: 'Exists',
@@ -141,6 +145,7 @@ const defaultSpread: readonly SpreadConstraint[] = ['kubernetes.io/hostname', 't
 // `image` differs, the operator changes the image of the running Pod. Both cover the whole Pod, so they notice every change: of the spec, of
 // the settings, and of a new version of the operator.
 
+/** The two hashes on a member's Pod. A changed `pod` hash needs a new or resized Pod, a changed `image` hash only a new image. */
 export interface PodHashes {
   readonly pod: string;
   readonly image: string;
@@ -157,19 +162,23 @@ export const podHashesOf = (
     ? memoizedHashesWithoutTLS(settings)(spec, version)
     : memoizedHashesWithTLS(settings)(spec, JSON.stringify({ version, tls } satisfies VersionAndTLS));
 
+/** The cache behind `podHashesOf` for member Pods without TLS. */
 const memoizedHashesWithoutTLS = memoizeByObject((settings: OperatorSettings) =>
   memoizeByObjectAndKey((spec: EtcdClusterSpec, version: string) => computeHashes(spec, settings, { version })),
 );
 
+/** The cache behind `podHashesOf` for member Pods with TLS. */
 const memoizedHashesWithTLS = memoizeByObject((settings: OperatorSettings) =>
   memoizeByObjectAndKey((spec: EtcdClusterSpec, input: string) => computeHashes(spec, settings, JSON.parse(input))),
 );
 
+/** The inputs of the Pod hashes that differ between members: etcd version and TLS modes. */
 interface VersionAndTLS {
   readonly version: string;
   readonly tls?: PodTLS;
 }
 
+/** Computes the Pod hash and the image hash of a member, by which the operator detects that its Pod is outdated. */
 function computeHashes(spec: EtcdClusterSpec, settings: OperatorSettings, { version, tls }: VersionAndTLS): PodHashes {
   if (minorOf(version) === undefined) return unknownHashes;
   const made = memberPodSpec({ ...placeholderMember, spec, settings, version, tls });
@@ -188,7 +197,7 @@ export const storageHash = ({ storage: { size, storageClassName } }: EtcdCluster
 /** Empty hashes, for a version whose Pod this operator cannot build. */
 const unknownHashes: PodHashes = { pod: '', image: '' };
 
-/** The hashes are the same for all members. */
+/** An empty cluster and member name, for computing Pod hashes. The hashes are the same for all members. */
 const placeholderMember = { cluster: { namespace: '', name: '', uid: '', domain: '' }, member: '' };
 
 /** The Pod spec without images, in a canonical form. Another order of arguments and another unit of an amount are no change. */
@@ -201,6 +210,7 @@ const normalizeForHash = (made: Raw<V1PodSpec>): object => ({
   })),
 });
 
+/** A container in canonical form for the Pod hash: without its image, with sorted arguments and parsed quantities. */
 function normalizeContainer(container: Raw<V1Container>): object {
   const { image: _, args = [], resources, ...rest } = container;
   const { requests, limits } = resources ?? {};
@@ -212,9 +222,11 @@ function normalizeContainer(container: Raw<V1Container>): object {
   };
 }
 
+/** The `sizeLimit` of an emptyDir in canonical form, for the Pod hash. */
 const normalizedSizeLimit = ({ emptyDir }: Raw<V1Volume>): object =>
   normalizeQuantities({ sizeLimit: emptyDir?.sizeLimit ?? '' });
 
+/** Rewrites Kubernetes quantities as plain numbers, so that `1Gi` and `1024Mi` have the same hash. */
 const normalizeQuantities = (quantities: Readonly<Record<string, string>> = {}): object =>
   Object.fromEntries(
     Object.entries(quantities).map(([name, quantity]) => [name, String(parseQuantity(quantity) ?? quantity)]),

@@ -49,6 +49,7 @@ export interface SnapshotLocation extends Pick<FetchTask, 'manifest' | 'cluster'
   readonly serviceAccountName?: string;
 }
 
+/** The inputs of a restore Pod that takes its data from a stored snapshot. */
 interface SnapshotRestoreInput {
   readonly restore: Restore;
   readonly location: SnapshotLocation;
@@ -56,6 +57,7 @@ interface SnapshotRestoreInput {
   readonly terms?: Pick<ReplayOptions, 'orLess' | 'askedTime'>;
 }
 
+/** The inputs of a restore Pod that takes its data from the PVC of a member that survived a loss of quorum. */
 interface SurvivorRestoreInput {
   /** The old member that has the data. */
   readonly survivor: string;
@@ -63,6 +65,7 @@ interface SurvivorRestoreInput {
   readonly restore?: Restore;
 }
 
+/** The inputs of a restore Pod that describe the new member, wherever its data comes from. */
 interface RestoredMemberInput {
   /** Where other members will find the restored one. */
   readonly peerURL: string;
@@ -74,6 +77,7 @@ interface RestoredMemberInput {
   readonly needsAuth?: boolean;
 }
 
+/** What a restore Pod is built from: the new member, and either a snapshot or a surviving member as the source of data. */
 export type RestorePodInput = RestoreContainerInput &
   RestoredMemberInput &
   (SnapshotRestoreInput | SurvivorRestoreInput);
@@ -84,6 +88,7 @@ export type RestorePodInput = RestoreContainerInput &
  */
 const revisionJumpAfter = (replaced = 0): number => defaultRevisionJump * 2 ** replaced;
 
+/** Builds the Pod that restores a snapshot, or the data of a surviving member, to the PVC of the first member. */
 export const desiredRestorePod = (input: RestorePodInput): Pod =>
   buildRestorePod(input, restorePodHash(input), { ...restorePodSpec(input), ...peerHostAlias(input) });
 
@@ -137,6 +142,7 @@ export function restorePodHash(input: RestorePodInput): string {
 
 /** Replaces the agent program in hashes, so that a new version of the operator does not change them. */
 export const placeholderProgram: AgentProgram = { image: '', command: [], pullSecrets: [] };
+/** Replaces the location of the snapshot in the hash of a restore Pod, so that a newer snapshot does not change it. */
 const placeholderLocation: SnapshotLocation = { destination: { type: 'VolumeClaim' } };
 
 /** The Pod gets the node that the member would get, because the volume is often bound to that node. */
@@ -164,11 +170,13 @@ interface RestoreDataSource {
   readonly serviceAccountName?: string | undefined;
 }
 
+/** The containers and volumes of a restore Pod that takes a snapshot from the PVC of a surviving member. */
 const survivorDataSource = (input: RestoreContainerInput & SurvivorRestoreInput): RestoreDataSource => ({
   containers: survivorContainers(input),
   volumes: [survivorVolume(input.survivor)],
 });
 
+/** The containers and volumes of a restore Pod that downloads a snapshot, and replays the history if there is a recovery target. */
 function snapshotDataSource(input: RestoreContainerInput & SnapshotRestoreInput): RestoreDataSource {
   const { spec, version, restore } = input;
   const { serviceAccountName = spec.backup?.agent?.serviceAccountName, ...from } = input.location;
@@ -191,7 +199,7 @@ function snapshotDataSource(input: RestoreContainerInput & SnapshotRestoreInput)
   };
 }
 
-/** Undefined if the snapshot is all that is asked for. */
+/** The time or revision that a point-in-time restore replays to. Undefined if the snapshot is all that is asked for. */
 function recoveryTargetOf({ target, time = '', revision }: Restore): ReplayTarget | undefined {
   if (target === 'Time') return { target, time };
   if (target === 'Revision') return { target, revision: String(revision) };
@@ -229,6 +237,7 @@ function replayContainers(
   ];
 }
 
+/** Whether the restore Pod runs a temporary etcd as a sidecar: for the data of a survivor, or to replay a history. */
 const hasSidecarEtcd = (input: RestorePodInput): boolean =>
   'survivor' in input || recoveryTargetOf(input.restore) !== undefined;
 
@@ -279,6 +288,7 @@ function finishContainer(input: RestorePodInput): Raw<V1Container> {
   );
 }
 
+/** The agent container that reads the last raft log entry from the volume of a surviving member. */
 const logReaderContainer = (input: RestoreContainerInput): Raw<V1Container> =>
   restoreAgentContainer(input, logReaderContainerName, { kind: 'ReadLog', from: survivorDataPath }, [
     { ...survivorMount, name: dataVolumeMount.name },
@@ -286,6 +296,7 @@ const logReaderContainer = (input: RestoreContainerInput): Raw<V1Container> =>
 
 // The containers that every restore needs, wherever the data comes from.
 
+/** What every container of a restore Pod is built from. */
 export interface RestoreContainerInput extends ContainerInput {
   /** The cluster token. Each choice of first members has another one. */
   readonly token: string;
@@ -299,6 +310,7 @@ export const dataVolumeMount: V1VolumeMount = { name: dataVolumeName, mountPath:
 export const restoreFolderOf = ({ token }: Pick<RestoreContainerInput, 'token'>): string =>
   `${volumePath}/restore-${token}`;
 
+/** A container of a restore Pod that runs one task of the operator's agent. */
 export const restoreAgentContainer = (
   { program, spec }: RestoreContainerInput,
   name: string,
@@ -339,6 +351,7 @@ const etcdSidecar = (input: RestoreContainerInput, command: Omit<RestoreCommand,
 /** The data directory of the old member. */
 const survivorDataPath = dataPath.replace(volumePath, survivorFolder);
 
+/** The read-only mount of a surviving member's volume, in the Pod that recovers from a loss of quorum. */
 const survivorMount: Raw<V1VolumeMount> = { name: 'survivor', mountPath: survivorFolder, readOnly: true };
 
 /** The PVC of the old member. Not read-only for the node: a file system that was not unmounted cannot be mounted then. */
@@ -350,6 +363,7 @@ const survivorVolume = (member: string): Raw<V1Volume> => ({
 /** The folder that the etcd sidecar runs on. */
 const sidecarFolderOf = ({ token }: Pick<RestoreContainerInput, 'token'>): string => `${volumePath}/copy-${token}`;
 
+/** The containers that turn the data of a surviving member into a snapshot: copy it, start etcd alone on it, and save. */
 function survivorContainers(input: RestoreContainerInput): readonly Raw<V1Container>[] {
   const volume = { folder: restoreFolderOf(input), dataDir: dataPath };
   const copy = sidecarFolderOf(input);

@@ -86,4 +86,5 @@ export const memberSelector = (cluster: ClusterName): Record<string, string> => 
 export const addedSelectors = (live: Service, desired: Service): readonly string[] =>
   Object.keys(live.spec?.selector ?? {}).filter((name) => desired.spec?.selector?.[name] === undefined);
 
+/** A named TCP port of a Service, with the same target port. */
 const servicePort = (name: string, number: number) => ({ name, port: number, targetPort: number, protocol: 'TCP' });

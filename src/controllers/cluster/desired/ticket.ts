@@ -5,16 +5,19 @@ import type { ConfigMap } from '../../../kube/objects.ts';
 import { memberLabels, memberOfPeerURL, peerURL, ticketName, type ClusterName } from './names.ts';
 import { ownedObjectMetadata } from './user-fields.ts';
 
+/** The cluster and the member that a ticket (startup ConfigMap) belongs to. */
 interface TicketOwner {
   readonly cluster: ClusterName;
   readonly member: string;
 }
 
+/** What every ticket (startup ConfigMap) of a member is built from. */
 interface TicketInput extends TicketOwner {
   /** Settings whose names differ between versions (versionVariables). */
   readonly options: NonNullable<Ticket['options']>;
 }
 
+/** What the ticket (startup ConfigMap) of a member that bootstraps a new cluster is built from. */
 export interface NewTicketInput extends TicketInput {
   /** List and token are the same for all first members. */
   readonly members: Ticket['members'];
@@ -26,6 +29,7 @@ export function bootstrapTicket({ cluster, member, members, token, options }: Ne
   return ticketConfigMap(cluster, member, { state: 'new', members, token, options });
 }
 
+/** What the ticket (startup ConfigMap) of a member that joins an existing cluster is built from. */
 export interface JoinTicketInput extends TicketInput {
   /** Exactly the list of etcd. A member that has never started has an empty name there. */
   readonly members: Ticket['members'];
@@ -66,6 +70,7 @@ export function isVoided({ cluster, member }: TicketOwner, ticket: Pick<ConfigMa
 /** The cluster token in a voided ticket. etcd does not need it: the word explains the ticket to people. */
 const voidedToken = 'voided';
 
+/** Builds the ticket of a member: the ConfigMap with etcd's initial cluster settings, without which its container does not start. */
 function ticketConfigMap(cluster: ClusterName, member: string, ticket: Ticket): ConfigMap {
   return {
     apiVersion: 'v1',

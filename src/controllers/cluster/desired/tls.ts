@@ -18,11 +18,13 @@ export interface Authorities {
   readonly client: string;
 }
 
+/** The peer and client TLS modes of a member's Pod, with the hash of the CAs that it trusts. */
 export interface PodTLS extends MemberTLS {
   /** A hash of the CAs that the member trusts. */
   readonly trust: string;
 }
 
+/** The TLS modes of a member that uses plain http for peers and clients. */
 export const noTLS: MemberTLS = { peer: 'Off', client: 'Off' };
 
 export const usesTLS = ({ peer, client }: MemberTLS): boolean => peer !== 'Off' || client !== 'Off';
@@ -53,6 +55,7 @@ export const latchOfTLS = ({ peer, client }: MemberTLS) => ({ peerTLS: peer, cli
 /** The hash of the CAs that a member uses. A CA that the member does not need is no reason for a restart. */
 export const trustHash = (tls: MemberTLS, authorities: Authorities): string => hash(usedAuthorities(tls, authorities));
 
+/** The peer CA and the client CA of a member, each empty if that side uses no TLS. */
 const usedAuthorities = ({ peer, client }: MemberTLS, authorities: Authorities) => [
   peer === 'Off' ? '' : authorities.peer,
   client === 'Off' ? '' : authorities.client,
@@ -89,9 +92,12 @@ export const operatorTLSIdentity = (
     ? {}
     : { tls: joinKey(namespace, tlsNames(name).operator), serverName: `${clientServiceName(name)}.${namespace}.svc` };
 
+/** The folder in the etcd container under which certificates are mounted. */
 const tlsFolder = '/etc/etcd';
+/** The folder in the etcd container with the trusted CAs. */
 const trustFolder = `${tlsFolder}/authorities`;
 
+/** The TLS settings for the flags of a member's etcd: modes, certificate paths, minimum version and cipher suites. */
 export const tlsOptions = (cluster: ClusterName, { tls }: EtcdClusterSpec, used: MemberTLS): TLSOptions => ({
   ...used,
   peerFolder: `${tlsFolder}/peer`,
@@ -120,11 +126,13 @@ export function etcdctlVariables(tls: MemberTLS | undefined): Raw<V1EnvVar>[] {
   ];
 }
 
+/** A Pod volume together with its mount in the container. */
 export interface MountedVolume {
   readonly volume: Raw<V1Volume>;
   readonly mount: V1VolumeMount;
 }
 
+/** The volumes and mounts with the certificates and trusted CAs of a member. Empty without TLS. */
 export function tlsVolumes(cluster: string, tls: MemberTLS | undefined): readonly MountedVolume[] {
   if (tls === undefined || !usesTLS(tls)) return [];
   const names = tlsNames(cluster);

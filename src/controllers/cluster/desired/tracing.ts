@@ -6,11 +6,15 @@ import type { Raw } from '../../../kube/objects.ts';
 import type { MemberInput } from './arguments.ts';
 import type { MountedVolume } from './tls.ts';
 
+/** The key of the CA certificate in the Secret for the tracing collector. */
 export const collectorCAKey = 'ca.crt';
 
+/** The name of the Pod volume with the CA of the tracing collector. */
 const name = 'collector-ca';
+/** Where the etcd container mounts the CA of the tracing collector. */
 const folder = '/etc/etcd/collector';
 
+/** The environment variables in a member's ticket that turn on etcd's distributed tracing. Empty without `etcd.tracing`. */
 export function ticketTracingVariables({
   cluster,
   spec,
@@ -32,5 +36,6 @@ export function collectorVolumes({ etcd }: EtcdClusterSpec): readonly MountedVol
   return [{ volume, mount: { name, mountPath: folder, readOnly: true } }];
 }
 
+/** The environment variable that points etcd to the CA of the tracing collector. Empty without `caSecret`. */
 export const collectorVariables = ({ etcd }: EtcdClusterSpec): readonly Raw<V1EnvVar>[] =>
   etcd.tracing?.caSecret === undefined ? [] : [{ name: collectorCAVariable, value: `${folder}/${collectorCAKey}` }];

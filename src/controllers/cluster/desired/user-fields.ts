@@ -91,13 +91,16 @@ export const patchOf = (
   ...(spec === undefined ? {} : { spec: { ...spec, ...toNullEntries(fields) } }),
 });
 
+/** The metadata and spec that a merge patch sets on a live object. */
 interface PatchParts {
   readonly metadata?: ObjectMeta | undefined;
   readonly spec?: object | undefined;
 }
 
+/** The default for a patch that removes no label, annotation or field. */
 const noRemovedFields: RemovedFields = { labels: [], annotations: [], fields: [] };
 
+/** Maps each name to null, which deletes that key in a merge patch. */
 const toNullEntries = (names: readonly string[]): Record<string, null> =>
   Object.fromEntries(names.map((name) => [name, null]));
 
@@ -110,8 +113,10 @@ const removableServiceFields = [
   'ipFamilyPolicy',
 ];
 
+/** What the spec can set on an owned object: labels, annotations and spec fields. */
 const userFieldKinds = ['labels', 'annotations', 'fields'] as const satisfies readonly (keyof UserFields)[];
 
+/** The labels or annotations whose name passes the predicate. */
 const pickByName = (all: StringMap, isFree: (name: string) => boolean): StringMap =>
   Object.fromEntries(Object.entries(all).filter(([name]) => isFree(name)));
 
@@ -153,8 +158,10 @@ export function matchesDesired(live: unknown, desired: unknown): boolean {
   return fieldMatches(live, desired, []);
 }
 
+/** The keys that lead to a nested field of a Kubernetes object. */
 type Path = readonly string[];
 
+/** Whether a field of a live object has the desired value, recursively. What the desired value leaves out is ignored. */
 function fieldMatches(live: unknown, desired: unknown, path: Path): boolean {
   if (isAbsent(desired)) return true;
   if (Array.isArray(desired)) return Array.isArray(live) ? listMatches(live, desired, path) : desired.length === 0;
@@ -162,6 +169,7 @@ function fieldMatches(live: unknown, desired: unknown, path: Path): boolean {
   return live === desired || isSameQuantity(live, desired, path);
 }
 
+/** Whether a live object has all desired fields. Only in a selector do additional keys count as a difference. */
 function objectMatches(live: unknown, desired: Fields, path: Path): boolean {
   if (!isObject(live)) return isAbsent(live) && Object.keys(desired).length === 0;
   // A selector with an additional label selects other Pods.
@@ -191,11 +199,14 @@ function isSameQuantity(live: unknown, desired: unknown, path: Path): boolean {
   return amount !== undefined && amount === parseQuantity(live);
 }
 
+/** The fields whose values are Kubernetes quantities, and are compared by amount. */
 const quantityFields = ['requests', 'limits', 'sizeLimit'];
 
+/** A JSON object with unknown values. */
 type Fields = Readonly<Record<string, unknown>>;
 
 const isAbsent = (value: unknown): value is undefined | null => value === undefined || value === null;
 const isObject = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
+/** Whether the value has a type that a Kubernetes quantity can have: string or number. */
 const isAmount = (value: unknown): value is string | number => typeof value === 'string' || typeof value === 'number';

@@ -61,7 +61,7 @@ export interface RelatedObjects {
 /** By name: what a GET found of PVCs that are not in the list of labelled PVCs. */
 export type FoundClaims = Readonly<Record<string, Claim | 'gone'>>;
 
-/** The same for Pods of members that have no PVC. */
+/** By name: what a GET found of Pods of members that have no PVC. */
 export type FoundPods = Readonly<Record<string, Pod | 'gone'>>;
 
 /** An image Pod, and the containers whose logs are needed. */
@@ -184,6 +184,7 @@ async function readContainerLog(kube: Kube, at: Name, container: string): Promis
   }
 }
 
+/** Reads whether an admission policy is installed that refuses the deletion of protected EtcdClusters. */
 async function observeDeletionProtection(kube: Kube): Promise<NonNullable<Observed['protection']>> {
   const ours = { labels: protectionPolicy };
   const [policies, bindings] = await Promise.all([
@@ -207,6 +208,7 @@ async function ifAllowed<T>(answer: Promise<T>): Promise<T | undefined> {
   }
 }
 
+/** The result of a Kubernetes read, or `gone` if the object does not exist. */
 const orGone = async <T>(answer: Promise<T>): Promise<T | 'gone'> => (await orAbsent(answer)) ?? 'gone';
 
 /** Reads all names in parallel, and leaves out those whose result is undefined. */
@@ -278,6 +280,7 @@ function findLastResort(
   });
 }
 
+/** Chooses the snapshot to restore when all data is lost, and says whether it is from before the last recovery of quorum. */
 function lastResortSource(
   snapshots: readonly EtcdSnapshot[],
   status: EtcdClusterStatus,
@@ -304,6 +307,7 @@ function pendingRestoreOf(spec: EtcdCluster['spec'], status: EtcdCluster['status
   return status?.restore?.bootstrap.restore ?? ofNewCluster;
 }
 
+/** Whether the status shows that the first members of the cluster have possibly started. */
 const hasPossiblyStarted = (status: EtcdCluster['status']): boolean =>
   status?.clusterID !== undefined || status?.bootstrap?.startTime !== undefined;
 
@@ -320,6 +324,7 @@ async function findSource(kube: Kube, cluster: EtcdCluster, restore: Restore, no
   return created === undefined ? source : { ...source, snapshotCreatedAt: parseTimeMs(created) };
 }
 
+/** Finds the snapshot of an EtcdSnapshotSchedule to restore, or what to wait for. */
 async function findInSchedule(kube: Kube, namespace: string, name: string, now: number): Promise<SnapshotSource> {
   const schedule = await orAbsentOrForbidden(kube.get(etcdSnapshotSchedules, { namespace, name }));
   return querySnapshots(kube, now, {

@@ -41,8 +41,10 @@ function agreementPattern(containers: readonly string[], hashes: Hashes): string
   return all.includes('') ? '' : all.map((hash) => all.indexOf(hash)).join('');
 }
 
+/** Whether a pattern from `agreementPattern` says that voters have different data hashes. */
 const showsDifference = (pattern: string | undefined): boolean => /[1-9]/.test(pattern ?? '');
 
+/** The HashKV results of the voters, by member name or container ID. */
 type Hashes = Readonly<Record<string, string>>;
 
 /** The hash of each voter, by name. Empty where a member does not answer, or where the answers are not comparable: a later observation tries again. */
@@ -62,8 +64,10 @@ async function fetchHashes(etcd: Etcd, asked: readonly MemberTarget[]): Promise<
   }
 }
 
+/** The highest possible etcd revision (int64). */
 const maxRevision = 2n ** 63n - 1n;
 
+/** A voter whose data hash is to be fetched: its name, endpoint and Status response. */
 interface Voter {
   readonly name: string;
   readonly at: Endpoint;
@@ -134,6 +138,7 @@ async function compareKeptHashes(
   return comparable.length === voters ? { equal: before } : {};
 }
 
+/** Whether two HashKV results prove different data: the same compact revision, but another hash. */
 const hashesDiffer = (a: DataHash, b: DataHash): boolean =>
   a.compactRevision === b.compactRevision && a.hash !== b.hash;
 

@@ -24,6 +24,7 @@ import { secretCacheTtlMs } from './auth/login.ts';
 import type { EtcdReads } from './etcd-reads.ts';
 import type { ObservationContext, Sources } from './sources.ts';
 
+/** Queries all running members in parallel for their status, and derives the membership list that most voters have. */
 export async function observeEtcd(etcd: Etcd, asked: readonly MemberTarget[]): Promise<EtcdReads> {
   const replies = withLeader(await Promise.all(asked.map((a) => queryMember(etcd, a))));
   const why = asked.length === 0 ? 'no member runs' : 'no member answers a linearizable read';
@@ -52,8 +53,10 @@ export async function withMetrics(etcd: Etcd, asked: readonly MemberTarget[], re
   return { ...reads, answers: Object.assign({}, reads.answers, ...answers) };
 }
 
+/** Why a running member answers no client: it is defragmenting, or has no leader. */
 type SilenceCause = Pick<Extract<MemberAnswer, { reachable: false }>, 'defragmenting' | 'leaderless'>;
 
+/** Finds out whether a member that answers no client is defragmenting, or has no leader. */
 async function fetchSilenceCause(etcd: Etcd, asked: MemberTarget): Promise<SilenceCause> {
   const silence = await etcd.whySilent(toEtcdEndpoint(asked));
   if (silence === undefined) return {};
@@ -76,6 +79,7 @@ export async function withEmptyLogs(etcd: Etcd, asked: readonly MemberTarget[], 
   return { ...reads, answers: Object.assign({}, reads.answers, ...answers) };
 }
 
+/** Reads peer connections, revisions and more from the metrics endpoint of a member. Empty if that fails. */
 async function fetchMetrics(etcd: Etcd, at: Endpoint): Promise<AnswerMetrics> {
   try {
     const { active, probes, clusterVersion, raftSnapshots, revision, compactRevision, peakMemory } =
@@ -95,6 +99,7 @@ async function fetchMetrics(etcd: Etcd, at: Endpoint): Promise<AnswerMetrics> {
   }
 }
 
+/** The result of querying one etcd member: its status or failure, and its membership list if it sent one. */
 interface MemberReply {
   readonly name: string;
   readonly answer: MemberAnswer;
@@ -112,6 +117,7 @@ function withLeader(replies: readonly MemberReply[]): readonly MemberReply[] {
   });
 }
 
+/** Asks one etcd member for its status and membership list. Retries without credentials if etcd demands a user. */
 async function queryMember(etcd: Etcd, asked: MemberTarget): Promise<MemberReply> {
   const reply = await (asked.isLearner === true ? queryLearner(etcd, asked) : queryAsUser(etcd, asked, asked.deadline));
   return reply.answer.asksForUser === true ? queryWithoutUser(etcd, asked, reply) : reply;
@@ -212,6 +218,7 @@ export function majorityMembership(lists: readonly VoterMemberList[], why: strin
   };
 }
 
+/** How many voters have reported the same membership list as this one. */
 const countAgreeing = (lists: readonly VoterMemberList[], list: VoterMemberList): number =>
   lists.filter((other) => isSameMemberList(other, list)).length;
 
@@ -237,6 +244,7 @@ function formatListedMember({ id, name, isLearner }: ListedMember): string {
 
 // Reads the users of etcd, and which version of their passwords Secrets have. The passwords themselves stay here.
 
+/** The fields of an observation that decide which etcd users, roles and password Secrets are read. */
 type AuthInputs = Pick<Observed, 'cluster' | 'members' | 'authNotes'>;
 
 /**
@@ -271,6 +279,7 @@ function memberForAuthQuery(asked: readonly MemberTarget[], o: AuthInputs): Memb
   return secure ?? (hasUsers(o) ? serving[0] : undefined);
 }
 
+/** Reads the password Secrets of `spec.auth`, and returns only their versions and flaws, never the passwords. */
 async function readPasswordVersions({ kube }: Sources, o: AuthInputs): Promise<Pick<AuthFacts, 'passwords' | 'flaws'>> {
   const { namespace = '' } = o.cluster.metadata ?? {};
   // For a name such as `a/b`, Kubernetes answers with an error, which would end the whole observation.

@@ -35,9 +35,11 @@ export function probeIsUnchanged(etcd: Etcd, { observed: o, asked, turn }: Healt
   });
 }
 
+/** Whether the membership list from a health probe equals that of the last observation. */
 const isSameList = (o: Observed, found: readonly MemberListEntry[]): boolean =>
   deepEqual(found.map(toListedMember), listedMembers(o));
 
+/** Whether a member's Status response matches the last observation, apart from raft indexes and size changes below 5 %. */
 function isSameStatus({ members }: Observed, { name }: MemberTarget, found: EtcdStatus): boolean {
   const member = members.find((m) => m.name === name);
   const before = member && reachableAnswerOf(member);

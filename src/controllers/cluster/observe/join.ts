@@ -38,6 +38,7 @@ export function memberNameOfObject({ metadata }: KubeObject): string {
   return metadata?.name === name || metadata?.name === ticketName(name) ? name : '';
 }
 
+/** Merges the Kubernetes objects and the answers of etcd into one `ObservedMember` per member, sorted by name. */
 export function joinMembers(cluster: ClusterName, reads: KubeReads, etcd: EtcdReads): readonly ObservedMember[] {
   const mine = hasClusterUID(cluster);
   const objects = [...reads.pods, ...reads.claims, ...reads.tickets, ...reads.services].filter(mine);
@@ -59,6 +60,7 @@ export function joinMembers(cluster: ClusterName, reads: KubeReads, etcd: EtcdRe
   });
 }
 
+/** The Kubernetes objects of one member: PVC, Pod, image Pod, ticket and Service. */
 interface MemberObjects {
   readonly name: string;
   readonly claim: Claim | undefined;
@@ -68,6 +70,7 @@ interface MemberObjects {
   readonly service: Service | undefined;
 }
 
+/** Merges the Kubernetes objects of one member, its answer and its entry in the membership list into an `ObservedMember`. */
 function joinMember(cluster: ClusterName, parts: MemberObjects, reads: KubeReads, etcd: EtcdReads): ObservedMember {
   const { name, claim, pod, imagePod, ticket, service } = parts;
   const latch = latchOf(claim ?? pod);
@@ -105,7 +108,7 @@ function withQuota(answer: MemberAnswer | undefined, pod: Pod | undefined): Memb
 const labelFacts = (cluster: ClusterName, name: string, object: KubeObject): { unlabelled?: true } =>
   hasLabels(object, memberLabels(cluster, name)) ? {} : { unlabelled: true };
 
-/** The same for a PVC, unless it is being adopted: then it still has the UID of the old cluster. */
+/** Sets `unlabelled` if a member label of a PVC is missing or wrong, unless it is being adopted: then it still has the UID of the old cluster. */
 const claimLabelFacts = (cluster: ClusterName, name: string, claim: Claim): { unlabelled?: true } =>
   [undefined, cluster.uid].includes(claim.metadata?.labels?.[labels.clusterUID])
     ? labelFacts(cluster, name, claim)
@@ -124,20 +127,24 @@ function earlyTicketFacts({ pod, ticket }: MemberObjects, { nodes }: KubeReads):
   return isThere && ticket === undefined ? { container: { state: 'awaitsTicket', message: '' } } : {};
 }
 
+/** True if a GET by name has shown that the PVC or Pod does not exist, else undefined. */
 const isGone = (found: Claim | Pod | 'gone' | undefined): true | undefined => (found === 'gone' ? true : undefined);
 
 /** Why a member was not queried. The operator finds a Pod without labels only after it has asked the members. */
 const notQueriedReason = (parts: MemberObjects, reads: KubeReads): string =>
   isPodFoundByName(parts, reads) ? 'its Pod has lost its labels' : 'its container does not run';
 
+/** Whether the member's Pod was found only by a GET, because it has lost its labels. */
 const isPodFoundByName = ({ name, pod }: MemberObjects, { foundPods }: KubeReads): boolean =>
   pod !== undefined && pod === foundPods[name];
 
+/** The state of the Pod that pulls and checks the next etcd images of this member, if there is one. */
 function imagePodOf({ imagePods, logs }: KubeReads, name: string, beside: Pod | undefined): ImagePodFacts | undefined {
   const pod = imagePods.find(({ metadata }) => metadata?.name === imagePodName(name));
   return pod && imagePodFacts(pod, beside, logs);
 }
 
+/** The state of the Pod that restores data to this member's PVC, if there is one. */
 function restorePodOf(cluster: ClusterName, { restorePods }: KubeReads, name: string): RestorePodFacts | undefined {
   const pod = restorePods.find((each) => each.metadata?.name === restorePodName(name) && isOwned(cluster, each));
   return pod && restorePodFacts(pod);
@@ -180,6 +187,7 @@ function podFoundByName(cluster: ClusterName, { foundPods }: KubeReads, name: st
   return pod === undefined || pod === 'gone' || !isOwned(cluster, pod) ? undefined : pod;
 }
 
+/** The entries of etcd's membership list. Empty while that list is unknown. */
 const knownMembersOf = (membership: ObservedMembership): readonly ListedMember[] =>
   membership.known ? membership.members : [];
 
@@ -227,6 +235,7 @@ export const clusterServiceNames = (
 export const isForeign = (cluster: ClusterName, object: KubeObject): boolean =>
   !isOwned(cluster, object) && !isLeftByOldCluster(cluster, object);
 
+/** Whether the object has an owner reference to this EtcdCluster. */
 export const isOwned = (cluster: ClusterName, { metadata }: KubeObject): boolean =>
   metadata?.ownerReferences?.some((owner) => owner.uid === cluster.uid) === true;
 
@@ -236,6 +245,7 @@ const isLeftByOldCluster = (cluster: ClusterName, object: KubeObject): boolean =
   object.metadata?.labels?.[labels.managedBy] === 'etcd-operator' &&
   object.metadata.labels[labels.cluster] === cluster.name;
 
+/** The kind, name and owner of a foreign object that has a name which the cluster needs, for the status. */
 function describeNameConflict({ kind = 'object', metadata }: KubeObject): { object: string; owner: string } {
   const owner = metadata?.ownerReferences?.[0];
   return {

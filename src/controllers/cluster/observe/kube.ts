@@ -98,10 +98,13 @@ export async function observeLabelled(
   };
 }
 
+/** Whether this Pod pulls and checks the next etcd images of a member. */
 const isImagePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.imagesFor] !== undefined;
+/** Whether this Pod is the feeder (replication agent) of a standby. */
 const isFeeder = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.feeds] !== undefined;
 const isRestorePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.restores] !== undefined;
 
+/** The EtcdCluster with all defaults filled into its spec. */
 const withAllDefaults = (cluster: EtcdCluster): EtcdCluster => ({ ...cluster, spec: withDefaults(cluster.spec) });
 
 /** Turns a missing permission or an exceeded limit into a result that the status reports. Rethrows any other error, which ends the reconcile. */

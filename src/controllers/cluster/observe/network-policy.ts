@@ -16,6 +16,7 @@ import type { Observed } from '../observed/observed.ts';
 import { isForeign } from './join.ts';
 import type { ObservationContext, Sources } from './sources.ts';
 
+/** Reads the NetworkPolicy of a cluster that enables one or still has one, or reuses the last read. */
 export async function observeNetworkPolicy(
   sources: Sources,
   o: Observed,
@@ -36,8 +37,10 @@ export async function observeNetworkPolicy(
 const isCacheFresh = ({ at, live }: NetworkPolicyFacts, now: number): boolean =>
   Math.abs(now - at) < (live === undefined ? 30_000 : 300_000);
 
+/** The result of reading the NetworkPolicy of a cluster: our own, a foreign one, or the error. */
 type PolicyRead = Omit<NetworkPolicyFacts, 'at'>;
 
+/** Gets the NetworkPolicy of the cluster, and the selector of the operator's Pods that it has to admit. */
 async function readPolicy(sources: Sources, o: Observed, known: NetworkPolicyFacts | undefined): Promise<PolicyRead> {
   const cluster = clusterName(o);
   const at = { namespace: cluster.namespace, name: networkPolicyName(cluster.name) };

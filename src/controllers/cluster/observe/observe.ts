@@ -167,6 +167,7 @@ function withNeededMetrics(
   return needsPeerConnections(soFar) ? withMetrics(etcd, asked, answers) : answers;
 }
 
+/** Reads the objects that a cluster depends on and that lack its labels: volumes, nodes, StorageClasses, admission policy and schedules. */
 const readRelated = (
   { kube, nodes }: Sources,
   cluster: ClusterName,
@@ -187,6 +188,7 @@ async function withComparisons(
   return comparison === undefined ? seen : { ...seen, comparison };
 }
 
+/** Assembles the core of an observation from the reads of Kubernetes and etcd, and from what the last observation knew. */
 function buildObserved(
   cluster: ClusterName,
   reads: KubeReads,
@@ -234,6 +236,7 @@ function configMapFacts(
   });
 }
 
+/** The rolling restart that open EtcdOperations request, as a field of the observation. */
 function restartOf({ tasks }: LabelledObjects): Pick<Observed, 'restart'> {
   const restart = requestedRestart(tasks);
   return restart === undefined ? {} : { restart };
@@ -275,11 +278,13 @@ function withDetails(m: ObservedMember, last: Observed | undefined): ObservedMem
   };
 }
 
+/** The largest allowed cluster size: each observation generates so many random names. */
 const maxMembers = 9;
 
 /** As in names that Kubernetes generates: no vowels, and no letters that look alike. */
 const nameSuffixAlphabet = 'bcdfghjklmnpqrstvwxz2456789';
 
+/** Generates random names for new members, and a random initial cluster token. */
 function generateNamesAndToken(
   cluster: ClusterName,
   { random = randomBytes }: Sources,

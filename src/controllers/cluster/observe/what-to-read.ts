@@ -95,6 +95,7 @@ function quorumFacts(cluster: ClusterName, reads: LabelledObjects): Pick<MemberT
 /** The short timeout for a starting member while the Pod of another one is missing. */
 const startingMemberTimeoutMs = 100;
 
+/** Whether the etcd container has run for less than `startingPeriodMs`. */
 function isStarting(pod: Pod, now: number): boolean {
   const { startedAt } = containerStateOf(pod, 'etcd').running ?? {};
   return startedAt !== undefined && now - parseTimeMs(startedAt) < startingPeriodMs;
@@ -103,6 +104,7 @@ function isStarting(pod: Pod, now: number): boolean {
 /** How long a container counts as starting. A member that is silent for longer is possibly down, and for that decision it gets the normal timeout. */
 const startingPeriodMs = 10_000;
 
+/** Sets `isLearner` for a member whose Pod has the label of a learner. */
 const roleOf = ({ role }: PodFacts): Pick<MemberTarget, 'isLearner'> => (role === 'learner' ? { isLearner: true } : {});
 
 /**
@@ -194,6 +196,7 @@ export function servicesToFind(
   return [...clusterServiceNames(cluster, reads), ...kept].filter((name) => !known.includes(name));
 }
 
+/** The names of members that etcd, the status, a Pod or a ticket shows, but whose PVC is not in the list. */
 function membersWithoutClaim(cluster: ClusterName, reads: KubeReads, { membership }: EtcdReads): readonly string[] {
   const listed = membership.known ? membership.members.map((m) => memberNameFromPeerURLs(cluster, m)) : [];
   const inStatus = (reads.cluster.status?.members ?? []).map(({ name }) => name);
@@ -271,6 +274,7 @@ export function needsComparison(o: Observed, last: HashComparison | undefined): 
   return !isEqual && o.now - last.at >= Math.min(last.at - last.since, maxComparisonIntervalMs);
 }
 
+/** The longest pause between two HashKV comparisons while the voters do not agree. */
 const maxComparisonIntervalMs = 300_000;
 
 const uniqueSortedNames = (names: readonly (string | undefined)[]): readonly string[] =>

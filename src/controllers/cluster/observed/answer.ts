@@ -3,6 +3,7 @@ import { EtcdError, type EtcdCode, errorMessage } from '../../../errors.ts';
 import { toHex } from '../../../etcd/endpoint.ts';
 import type { Alarm, MemberListEntry as EtcdMember, EtcdStatus } from '../../../etcd/etcd.ts';
 
+/** An alarm that etcd has raised: its type, and the member that it names. */
 export interface AlarmFacts {
   /** `UNKNOWN`: an alarm that only a newer etcd has. */
   readonly type: 'NOSPACE' | 'CORRUPT' | 'UNKNOWN';
@@ -81,16 +82,20 @@ export type MemberAnswer =
 /** Whether the member is unreachable without refusing the connection. A host that refuses it works: its etcd starts or stops. */
 export const isSilentAnswer = (answer: MemberAnswer): boolean => !answer.reachable && answer.refused !== true;
 
+/** The result of querying an etcd member that did not answer, with the reason. */
 export type UnreachableAnswer = Extract<MemberAnswer, { reachable: false }>;
+/** What a reachable etcd member has reported: IDs, leader, raft indexes, database size and alarms. */
 type ReachableAnswer = Extract<MemberAnswer, { reachable: true }>;
 /** The fields of an answer that come from the metrics endpoint of the member. */
 export type AnswerMetrics = Pick<
   ReachableAnswer,
   'activePeers' | 'probes' | 'clusterVersion' | 'raftSnapshots' | 'revision' | 'compactRevision' | 'peakMemory'
 >;
+/** The fields of a member's answer that say whether a linearizable read has succeeded. */
 type LinearizableReadFields = Pick<ReachableAnswer, 'linearizable' | 'linearizableError' | 'asksForUser'>;
 /** The fields of an answer that come from the Status RPC. */
 type StatusFields = Omit<ReachableAnswer, keyof LinearizableReadFields | keyof AnswerMetrics>;
+/** Converts an alarm from etcd's Status response to its form in an observation. */
 const alarmFacts = ({ type, memberID }: Alarm): AlarmFacts => ({
   type,
   ...(memberID === undefined ? {} : { memberID: toHex(memberID) }),
@@ -137,6 +142,7 @@ export const failedReadFields = (error: unknown): LinearizableReadFields => ({
 const userRequiredField = (error: unknown): Pick<LinearizableReadFields, 'asksForUser'> =>
   hasCode(error, 'UserRequired') ? { asksForUser: true } : {};
 
+/** Whether the error is an `EtcdError` with this code. */
 const hasCode = (error: unknown, code: EtcdCode): boolean => error instanceof EtcdError && error.code === code;
 
 // The membership list of etcd.
@@ -163,6 +169,7 @@ export type ObservedMembership =
     }
   | { readonly known: false; readonly why: string };
 
+/** Converts an entry of etcd's MemberList response to its form in an observation. */
 export const toListedMember = (m: EtcdMember): ListedMember => ({
   id: toHex(m.id),
   name: m.name,

@@ -32,6 +32,7 @@ export function findTrustedCAs(cluster: string, configMaps: readonly ConfigMap[]
   };
 }
 
+/** Reads the expiry and the problems that the certificate controller reports in annotations of the trust ConfigMap. */
 function parseCertificateAnnotations(
   notes: Readonly<Record<string, string>> = {},
 ): Omit<Certificates, keyof Authorities> {

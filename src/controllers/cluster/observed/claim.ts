@@ -49,7 +49,7 @@ export interface VolumeExpansionFacts {
 /** What a read of the volume by its name has found. */
 export type VolumeLookup = { readonly uid: string } | 'gone';
 
-/** `volume`: undefined if the operator did not read it, or is not allowed to. */
+/** Extracts what decisions need to know of a member's PVC. `volume`: undefined if the operator did not read it, or is not allowed to. */
 export function claimFacts(claim: Claim, volume: VolumeLookup | undefined): ClaimFacts {
   const volumeName = claim.spec?.volumeName;
   return {
@@ -68,6 +68,7 @@ export function claimFacts(claim: Claim, volume: VolumeLookup | undefined): Clai
 const restoreFacts = (claim: Claim): Pick<ClaimFacts, 'createdAt'> =>
   latchOf(claim).restored === undefined ? {} : { createdAt: parseTimeMs(claim.metadata?.creationTimestamp ?? '') };
 
+/** The StorageClass of a PVC, its requested and actual size, and the state of its expansion. */
 const sizeFacts = (
   claim: Claim,
 ): Pick<ClaimFacts, 'storageClassName' | 'storageHash' | 'requested' | 'capacity' | 'growth'> =>
@@ -79,9 +80,11 @@ const sizeFacts = (
     growth: volumeExpansionFacts(claim),
   });
 
+/** The `storage` quantity in the requests or the capacity of a PVC, in bytes. */
 const storageBytes = (amounts: Readonly<Record<string, string>> | undefined): number | undefined =>
   amounts?.['storage'] === undefined ? undefined : wholeQuantity(amounts['storage']);
 
+/** The state of a PVC's expansion, from its conditions. Undefined if they show none. */
 function volumeExpansionFacts(claim: Claim): VolumeExpansionFacts | undefined {
   const since = findTrueCondition(claim, (type) => type === 'FileSystemResizePending')?.lastTransitionTime;
   const refused = findTrueCondition(claim, (type) => type.endsWith('ResizeError'));
@@ -95,26 +98,30 @@ function volumeExpansionFacts(claim: Claim): VolumeExpansionFacts | undefined {
 
 const findTrueCondition = ({ status }: Claim, is: (type: string) => boolean) =>
   status?.conditions?.find((each) => is(each.type) && each.status === 'True');
+/** Whether the storage driver has reported the expansion of the PVC as infeasible. */
 const isResizeInfeasible = ({ status }: Claim): boolean =>
   status?.allocatedResourceStatuses?.['storage']?.endsWith('ResizeInfeasible') === true;
 
+/** The UID of a PVC's PersistentVolume, or that it is gone. Empty if it was not read. */
 function volumeFacts(volume: VolumeLookup | undefined): Pick<ClaimFacts, 'volumeUID' | 'volumeGone'> {
   if (volume === undefined) return {};
   return volume === 'gone' ? { volumeGone: true } : { volumeUID: volume.uid };
 }
 
+/** What decisions need to know of a StorageClass: whether it allows volume expansion. */
 export interface StorageClassFacts {
   /** PVCs of this class can grow. False also if the class is deleted. */
   readonly expandable: boolean;
 }
 
-/** `found`: undefined if the class does not exist. */
+/** Extracts whether a StorageClass allows volume expansion. `found`: undefined if the class does not exist. */
 export const storageClassFacts = (found: StorageClass | undefined): StorageClassFacts => ({
   expandable: found?.allowVolumeExpansion === true,
 });
 
 // A PVC or Pod that an earlier cluster with the same name left.
 
+/** A PVC or Pod that a deleted EtcdCluster with the same name has left. */
 export interface RetainedObject {
   readonly kind: 'Claim' | 'Pod';
   readonly name: string;
@@ -129,11 +136,13 @@ export interface RetainedObject {
   readonly capacity?: number;
 }
 
+/** The capacity of a retained PVC, in bytes. Empty for a Pod. */
 function capacityOf({ status }: Claim | Pod): Pick<RetainedObject, 'capacity'> {
   const capacity = status !== undefined && 'capacity' in status ? storageBytes(status.capacity) : undefined;
   return capacity === undefined ? {} : { capacity };
 }
 
+/** Describes a PVC or Pod that a deleted EtcdCluster with the same name has left. */
 export function toRetainedObject(kind: RetainedObject['kind'], object: Claim | Pod): RetainedObject {
   const { name = '', uid = '', labels: own, deletionTimestamp } = object.metadata ?? {};
   return {

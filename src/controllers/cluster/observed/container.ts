@@ -35,6 +35,7 @@ export const containerStatuses = ({ status }: Pod) => [
 
 type ContainerState = NonNullable<NonNullable<NonNullable<Pod['status']>['containerStatuses']>[number]['state']>;
 
+/** Converts the kubelet's state of the etcd container to pending, awaiting its ticket, running or exited, with a message. */
 function factsOfContainerState(
   pod: Pod,
   { running, terminated, waiting: why }: ContainerState,
@@ -64,9 +65,11 @@ function crashLoopFacts(why: string, last: TerminatedState | undefined): Contain
   return { state: 'exited', message, end: containerEndOf(last) };
 }
 
+/** The status message, exit code and cause of a container's last termination. */
 const terminationFacts = (end: TerminatedState | undefined): Pick<ContainerFacts, 'message' | 'end'> =>
   end === undefined ? { message: '' } : { message: formatTermination(end), end: containerEndOf(end) };
 
+/** The reason and message of a waiting container, as the kubelet reports them. */
 interface WaitingState {
   readonly reason?: string | undefined;
   readonly message?: string | undefined;
@@ -109,6 +112,7 @@ function pullFailureMessage(image: string, reason: string, message: string): str
   return trimTrailingPeriods(words === '' ? formatCannotPull(image) : `${formatCannotPull(image)}: ${words}`);
 }
 
+/** The status message that an image cannot be pulled, with its digest shortened. */
 const formatCannotPull = (image: string): string =>
   `its image ${image.replace(/(@sha256:[0-9a-f]{12})[0-9a-f]+/, '$1…')} cannot be pulled`;
 
@@ -120,6 +124,7 @@ export const withEarlierDetails = (now: ContainerFacts, before: ContainerFacts):
 export const stableMessage = (now: string, before: string | undefined): string =>
   before?.startsWith(`${now}: `) === true ? before : now;
 
+/** Whether the kubelet cannot create the etcd container because the member's ticket (startup ConfigMap) does not exist. */
 const isTicketMissing = (pod: Pod, why: WaitingState | undefined): boolean =>
   why?.reason === 'CreateContainerConfigError' && why.message?.includes(ticketName(pod.metadata?.name ?? '')) === true;
 
@@ -142,6 +147,7 @@ export function imageToStart(pod: Pod): string | undefined {
 const contactsRegistry = ({ spec }: Pod): boolean =>
   spec?.containers[0]?.imagePullPolicy === 'Always' || (spec?.imagePullSecrets ?? []).length > 0;
 
+/** The scheduler's reason why a Pod has no node. Undefined if it reports none. */
 export function unscheduledMessage(pod: Pod): string | undefined {
   const scheduled = findPodCondition(pod, 'PodScheduled');
   return scheduled?.status === 'False'
@@ -165,7 +171,9 @@ const withoutPreemption = (message = ''): string => message.replace(/\.? preempt
 
 const schedulerOf = ({ spec }: Pod): string => spec?.schedulerName ?? 'default-scheduler';
 
+/** The reasons of a waiting container that are part of a normal start. */
 const normalWaitingReasons = new Set(['ContainerCreating', 'PodInitializing']);
+/** Whether a container waits only for its normal start, and not because of an error. */
 const isNormalWait = ({ reason }: WaitingState = {}): boolean =>
   reason === undefined || normalWaitingReasons.has(reason);
 
@@ -195,9 +203,11 @@ export interface TerminatedState {
   readonly containerID?: string | undefined;
 }
 
+/** The exit code of a terminated container, and the cause that its last log line shows. */
 export const containerEndOf = ({ exitCode, message }: TerminatedState): ContainerEnd =>
   withoutUndefined<ContainerEnd>({ code: exitCode, cause: endCauseOf(message) });
 
+/** The status message for a terminated container: its exit code, and its last log message or that it ran out of memory. */
 function formatTermination({ reason, message, exitCode }: TerminatedState, program = 'etcd'): string {
   const how = reason === undefined || reason === 'Error' ? '' : ` (${reason})`;
   // The kernel ends a process in the middle of its work, so its last log line says nothing about the cause.
@@ -215,6 +225,7 @@ const runtimeErrorPrefixes =
 /** Removes full stops and spaces from the end: our own sentence continues there. */
 const trimTrailingPeriods = (words: string): string => words.replace(/[\s.]+$/, '');
 
+/** Why etcd exited, by known phrases in its last log line: empty disk, inconsistent data, or full disk. */
 function endCauseOf(message: string | undefined): EndCause | undefined {
   const words = lastLogMessage(message);
   return endCausesByPhrase.find(([phrase]) => words.includes(phrase))?.[1];

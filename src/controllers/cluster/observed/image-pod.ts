@@ -15,7 +15,10 @@ import {
   unscheduledMessage,
 } from './container.ts';
 
-/** `beside`: the Pod of the member, which owns the image Pod. Kubernetes deletes the image Pod of an earlier Pod. */
+/**
+ * Extracts the state of the Pod that pulls and checks the next etcd images of a member. `beside`: the Pod of the member, which owns the image Pod. Kubernetes
+ * deletes the image Pod of an earlier Pod.
+ */
 export function imagePodFacts(pod: Pod, beside: Pod | undefined, logs: ImagePodLogs): ImagePodFacts {
   const { uid = '', deletionTimestamp, ownerReferences = [] } = pod.metadata ?? {};
   return withoutUndefined<ImagePodFacts>({
@@ -37,11 +40,13 @@ export function imagePodFacts(pod: Pod, beside: Pod | undefined, logs: ImagePodL
 const imagePodHash = (pod: Pod): string =>
   writtenImage(pod, 'check-v2') === undefined ? (pod.metadata?.annotations?.[annotations.podHash] ?? '') : '';
 
+/** When an image Pod was created, and since when the operator tries to run one. */
 function timesOf({ metadata }: Pod): Pick<ImagePodFacts, 'createdAt' | 'triedSince'> {
   const createdAt = parseTimeMs(metadata?.creationTimestamp ?? '') || 0;
   return { createdAt, triedSince: Number(metadata?.annotations?.[annotations.triedSince] ?? createdAt) };
 }
 
+/** The image that one container of an image Pod checks, with the expected and the printed etcd version. Empty for containers of others. */
 function imageFacts(pod: Pod, name: string, log: LogsOfPod[string] | undefined): readonly ImageFacts[] {
   const image = writtenImage(pod, name);
   if (image === undefined) return [];
@@ -51,9 +56,11 @@ function imageFacts(pod: Pod, name: string, log: LogsOfPod[string] | undefined):
 /** Whether this is one of our containers that print a version. Webhooks can add containers of others. */
 const isVersionContainer = (pod: Pod, name: string): boolean => writtenImage(pod, name) !== undefined;
 
+/** The names of the containers of an image Pod that run `etcd --version`. */
 const versionContainerNames = (pod: Pod): readonly string[] =>
   containersOf(pod).flatMap(({ name }) => (isVersionContainer(pod, name) ? [name] : []));
 
+/** Whether our containers in an image Pod have ended, but a sidecar of another tool keeps the Pod running. */
 const isKeptAliveBySidecar = (pod: Pod): boolean =>
   hasAgentEnded(pod, versionContainerNames(pod)) &&
   !hasEnded(pod) &&
@@ -72,6 +79,7 @@ function versionFacts(
   return withoutUndefined<Pick<ImageFacts, 'says' | 'trouble'>>({ says, trouble });
 }
 
+/** Why a container of an image Pod has not printed its etcd version: its own failure, or that of another tool's container. */
 const versionContainerProblem = (pod: Pod, name: string): string | undefined =>
   oneShotContainerProblem(pod, name) ??
   (containerStateOf(pod, name).waiting && foreignContainerProblem(pod, versionContainerNames(pod)));

@@ -54,6 +54,7 @@ export const removalReasons = [
   'ByHand',
   'Superseded',
 ] as const;
+/** Why a member is removed from the etcd cluster, as its latch records it. */
 export type RemovalReason = (typeof removalReasons)[number];
 
 /** Whether the member was removed as corrupt or superseded. Only a person deletes such a PVC, and no cluster uses it again. */

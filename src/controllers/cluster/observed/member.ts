@@ -42,6 +42,7 @@ export interface ObservedMember {
 
 // The Service of a member, which keeps the address that its peers use.
 
+/** The state of a member's Service, which keeps the address that its peers use. */
 export interface ServiceFacts {
   readonly uid: string;
   readonly clusterIP?: string;
@@ -55,6 +56,7 @@ interface ServiceDrift {
   readonly without: RemovedFields;
 }
 
+/** Extracts the UID and cluster IP of a member's Service, and whether it has drifted from the desired one. */
 export function serviceFacts(cluster: ClusterName, member: string, service: Service): ServiceFacts {
   const desired = desiredMemberService(cluster, member);
   return withoutUndefined<ServiceFacts>({
@@ -64,6 +66,7 @@ export function serviceFacts(cluster: ClusterName, member: string, service: Serv
   });
 }
 
+/** The selectors, labels and annotations that have to be removed from a member's live Service. */
 const serviceDriftOf = (cluster: ClusterName, live: Service, desired: Service): ServiceDrift => ({
   addedSelectors: addedSelectors(live, desired),
   without: removedFields(fieldNamesOn(live), withInherited(cluster)),
@@ -84,6 +87,7 @@ export interface TicketFacts extends LabelsAndAnnotations {
   readonly data: Readonly<Record<string, string>>;
 }
 
+/** Extracts the state of a member's ticket: the ConfigMap without which its etcd does not start. */
 export function ticketFacts(cluster: ClusterName, member: string, ticket: ConfigMap): TicketFacts {
   const { uid = '', creationTimestamp, annotations: notes } = ticket.metadata ?? {};
   const medium = notes?.[annotations.medium];

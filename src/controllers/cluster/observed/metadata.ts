@@ -31,4 +31,5 @@ export function filterByKey(all: Readonly<Record<string, string>> = {}, isPicked
 /** Whether the object is orphaned: its cluster was deleted with cascade=orphan. The operator gives all objects an owner, except PVCs. */
 export const hasNoOwner = ({ metadata }: KubeObject): boolean => (metadata?.ownerReferences ?? []).length === 0;
 
+/** Sets `orphaned` if a Kubernetes object has no owner reference. */
 export const orphanFacts = (object: KubeObject): { orphaned?: true } => (hasNoOwner(object) ? { orphaned: true } : {});

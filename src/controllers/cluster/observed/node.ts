@@ -3,6 +3,7 @@ import { publicRepository } from '../../../etcd/versions.ts';
 import type { KubeObject, Node } from '../../../kube/objects.ts';
 import { filterByKey } from './metadata.ts';
 
+/** What decisions need to know of a Kubernetes Node: whether it exists, is ready or cordoned, and its zone. */
 export interface NodeFacts {
   /** The Node is deleted. The other fields are then false. */
   readonly gone: boolean;
@@ -27,7 +28,7 @@ export interface NodeFieldsToRead {
 /** A Node as a watch reports it: watch events have no exact type. */
 export type NodeObject = KubeObject & Pick<Node, 'spec' | 'status'>;
 
-/** `node`: undefined if it does not exist. */
+/** Extracts what decisions need to know of a Kubernetes Node. `node`: undefined if it does not exist. */
 export function nodeFacts(node: NodeObject | undefined, needed: NodeFieldsToRead = {}): NodeFacts {
   if (node === undefined) return { gone: true, ready: false, cordoned: false };
   const zone = node.metadata?.labels?.[zoneLabel];
@@ -42,6 +43,7 @@ export function nodeFacts(node: NodeObject | undefined, needed: NodeFieldsToRead
   };
 }
 
+/** Those labels of a Node that the `nodeSelector` or the node affinity of the spec name. */
 const labelsOf = ({ metadata }: NodeObject, { labels = [] }: NodeFieldsToRead): Pick<NodeFacts, 'labels'> =>
   labels.length === 0 ? {} : { labels: filterByKey(metadata?.labels, (name) => labels.includes(name)) ?? {} };
 
@@ -55,8 +57,10 @@ function usableImagesOf({ status }: NodeObject, { images = [] }: NodeFieldsToRea
 /** From 1.35 on, a Pod needs its own credentials for a private image that another Pod has pulled. */
 const verifiesPullCredentials = (kubeletVersion = ''): boolean => Number(kubeletVersion.split('.')[1]) >= 35;
 
+/** Whether the image is from the public etcd repository, and so needs no pull credentials. */
 const isPublicImage = (image: string): boolean => image.startsWith(`${publicRepository}:`);
 
+/** Whether the Node has the out-of-service taint: its machine is off for good. */
 const isOutOfService = ({ spec }: NodeObject): boolean =>
   spec?.taints?.some(({ key }) => key === outOfServiceTaint) === true;
 

@@ -65,6 +65,7 @@ export interface PodFacts {
   readonly resources?: ResourceFacts;
 }
 
+/** Extracts what decisions need to know of a member's Pod. */
 export function podFacts(pod: Pod): PodFacts {
   const { uid = '', creationTimestamp, deletionTimestamp } = pod.metadata ?? {};
   const probes = findPodCondition(pod, 'ContainersReady');
@@ -117,6 +118,7 @@ function operatorMetadataFacts(pod: Pod) {
   };
 }
 
+/** Whether a member's Pod serves https without requiring client certificates, or requires them only to let the operator in. */
 function clientCertAuthFacts({ metadata, spec }: Pod) {
   const { args = [] } = spec?.containers.find(({ name }) => name === etcdContainerName) ?? {};
   const has = (flag: string) => args.some((arg) => arg.startsWith(`--${flag}=`));

@@ -55,6 +55,7 @@ export interface LastMemoryResize {
   readonly container: string;
 }
 
+/** Extracts the requested and actual CPU and memory of the etcd container, and the state of an in-place resize. */
 export function resourceFacts(pod: Pod): ResourceFacts {
   const { resources = {}, resizePolicy = [] } = pod.spec?.containers.find(isEtcdContainer) ?? {};
   const started = containerStateOf(pod, etcdContainerName).running?.startedAt;
@@ -70,6 +71,7 @@ export function resourceFacts(pod: Pod): ResourceFacts {
 
 const isEtcdContainer = ({ name }: { readonly name: string }): boolean => name === etcdContainerName;
 
+/** The kubelet's reason and message for an in-place resize of the Pod that is pending or in progress. */
 function unfinishedResizeOf(pod: Pod): ResourceFacts['unfinished'] {
   const conditions = ['PodResizePending', 'PodResizeInProgress'].map((type) => findPodCondition(pod, type));
   const found = conditions.find((each) => each?.status === 'True');
@@ -92,19 +94,24 @@ function parseResizeAnnotations({ metadata }: Pod) {
 
 const isString = (value: unknown): boolean => typeof value === 'string';
 
+/** Whether parsed JSON has the shape of a container's requests and limits. */
 const isResources = (value: unknown): value is Resources =>
   isRecord(value) && Object.values(value).every((each) => isRecord(each) && Object.values(each).every(isString));
 
+/** Whether the value is an object whose named fields have these `typeof` types. */
 const hasFieldTypes = (value: unknown, types: Readonly<Record<string, string>>): value is Record<string, unknown> =>
   isRecord(value) && Object.entries(types).every(([field, type]) => typeof value[field] === type);
 
+/** Whether a parsed Pod annotation is a valid record of an in-place resize that the operator has begun. */
 const isOpenResize = (value: unknown): value is OpenResize =>
   hasFieldTypes(value, { to: 'string', container: 'string' }) &&
   Array.isArray(value['fields']) &&
   value['fields'].every(isString);
 
+/** Whether a parsed Pod annotation is a valid record of a refused in-place resize. */
 const isResizeRefusal = (value: unknown): value is ResizeRefusal =>
   hasFieldTypes(value, { generation: 'number', at: 'number', message: 'string' });
 
+/** Whether a parsed Pod annotation is a valid record of the last in-place change of the memory limit. */
 const isLastMemoryResize = (value: unknown): value is LastMemoryResize =>
   hasFieldTypes(value, { at: 'number', container: 'string' });

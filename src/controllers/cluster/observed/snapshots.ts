@@ -17,6 +17,7 @@ export interface ScheduleFacts {
   readonly isRejected?: true;
 }
 
+/** Extracts the timing and the last good snapshot of an EtcdSnapshotSchedule. */
 export function scheduleFacts({ metadata, spec, status }: EtcdSnapshotSchedule): ScheduleFacts {
   const { lastSnapshot: name, lastSuccessfulTime: time, conditions = [] } = status ?? {};
   const isRejected = conditions.some(({ type, reason }) => type === 'Ready' && reason === 'VerificationFailed');
@@ -54,6 +55,7 @@ export function versionSnapshotOf(snapshot: EtcdSnapshot, clusterName: string): 
   return { name: metadata?.name ?? '', ...(isUsable ? progressOf(status) : { state: 'over' }) };
 }
 
+/** Whether an EtcdSnapshot is running, complete or has failed (`over`), by its status. */
 function progressOf(status: EtcdSnapshotStatus): Omit<VersionSnapshot, 'name'> {
   const { result, completionTime = '' } = status;
   if (result !== undefined)

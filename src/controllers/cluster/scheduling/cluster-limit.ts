@@ -13,6 +13,7 @@ import { reportTooManyClusters } from '../report/unobserved.ts';
 /** How often a refused cluster is checked for a free slot. That needs no request. */
 export const admissionRecheckMs = 30_000;
 
+/** Whether the status says that the EtcdCluster is refused because its namespace has too many. */
 const isRefusedByLimit = ({ status }: EtcdCluster): boolean => status?.plan?.reason === 'TooManyClusters';
 
 /** Whether the status shows that the operator has worked on this cluster. */

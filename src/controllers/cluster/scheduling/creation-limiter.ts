@@ -5,7 +5,9 @@ import type { EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
 import { namespaceOfKey } from '../../../values/object-key.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 
+/** How many new EtcdClusters are created at the same time. */
 const creationConcurrency = 16;
+/** How many new EtcdClusters are created at the same time while any cluster is under repair. */
 const creationConcurrencyDuringRepair = 4;
 
 /** A creation loses its slot when its plan is this old. A repair counts until the cluster is healthy, and at most for this time after an act. */
@@ -27,6 +29,7 @@ const passivePlanReasons = new Set([
   'ApplyingBudget',
 ]);
 
+/** The slot of a cluster that is being created: since when it holds it, and whether it only waits for Kubernetes and the members. */
 interface CreationSlot {
   readonly since: number;
   isUpToOthers: boolean;

@@ -86,6 +86,7 @@ function isProbeableVoter(m: ObservedMember): boolean {
   return answer.linearizable && answer.asksForUser === undefined && answer.activePeers === undefined;
 }
 
+/** The longest time between two full reconciles of an idle cluster. */
 const maxIdleMs = 60_000;
 
 /** When the next periodic read is due, of what no watch reports: Secrets, users, and the hashes of compactions. Or when new sizes are due in the status. */
@@ -115,6 +116,7 @@ function staysIdleUntil(o: Observed, until: number): boolean {
  */
 export const healthProbeIntervalMs = (clusters: number): number => Math.min(8_000, Math.max(5_000, clusters * 10));
 
+/** The grid to which long requeue delays are aligned, so that health probes run in batches. */
 const tickMs = 500;
 
 /** Shortens a long delay to end on a tick, so that the health probes of many clusters run together. A process that wakes up for each one needs more CPU. */

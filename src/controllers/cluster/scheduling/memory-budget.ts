@@ -10,6 +10,7 @@ import type { Observed } from '../observed/observed.ts';
 /** Only the part of an observation above this size counts against the budget, so large clusters never stop the repair of ordinary ones. */
 const exemptObservationBytes = 128 * 1024;
 
+/** Limits, per namespace, the operator's heap for the cached reads and the observations of clusters. */
 export class MemoryBudget {
   readonly #reads: CacheAccount;
   readonly #observations: CacheAccount;

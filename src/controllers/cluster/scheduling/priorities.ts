@@ -9,6 +9,7 @@ import { memberNameOfObject } from '../observe/join.ts';
 /** The priority that follows from the status alone. `quiet`: `usual`, but urgent after a change of one of its objects, which can be the loss of a member. */
 type BasePriority = Priority | 'quiet';
 
+/** The priority in the reconcile queue for each phase of an EtcdCluster. */
 const priorityByPhase: Readonly<Record<Phase, BasePriority>> = {
   ActionNeeded: 'urgent',
   Degraded: 'urgent',
@@ -24,6 +25,7 @@ const priorityByPhase: Readonly<Record<Phase, BasePriority>> = {
   Deleting: 'lowest',
 };
 
+/** The priority of a cluster in the reconcile queue, by its status alone. */
 function basePriorityOf({ phase = 'Creating', clusterID, bootstrap }: Partial<EtcdClusterStatus> = {}): BasePriority {
   // A cluster that never had data has nothing to repair.
   const hadData = (clusterID ?? bootstrap?.survivors) !== undefined;

@@ -33,6 +33,7 @@ export interface CredentialContext {
   readonly last: GrantedState | undefined;
 }
 
+/** Plans the changes to the etcd users of an EtcdUser's account, for login by certificate or by password. */
 export const planCredentials = (account: KnownAccount, given: CredentialContext): CredentialPlan =>
   account.login === 'Certificate' ? planCertificateUser(account, given) : planPasswordUsers(account, given);
 
@@ -48,9 +49,11 @@ function planCertificateUser(account: KnownAccount, { isOpen, last }: Credential
   };
 }
 
+/** The change that creates this etcd user, unless the account has it already. */
 const addUserIfMissing = (account: KnownAccount, user: string, added: AuthChange): readonly AuthChange[] =>
   ownUsers(account).includes(user) ? [] : [added];
 
+/** The change that grants the account's role to this etcd user, unless it has the role already. */
 const grantRoleIfMissing = (account: KnownAccount, user: string): readonly AuthChange[] =>
   hasAccountRole(account, user) ? [] : [{ entry: { kind: 'UserRole', user, role: account.role }, isWanted: true }];
 
@@ -84,6 +87,7 @@ function planPasswordUsers(account: KnownAccount, circumstances: CredentialConte
   };
 }
 
+/** The current and former password that an account should have now, after an ended overlap or a requested rotation. */
 function wantedRotationState(
   account: KnownAccount,
   { now, isOpen, seed, last }: CredentialContext,

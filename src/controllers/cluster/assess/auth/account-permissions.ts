@@ -4,6 +4,7 @@ import type { AuthChange, AuthEntry } from '../../../../etcd/auth.ts';
 import { isRangeCovered } from '../../../../etcd/ranges.ts';
 import type { KnownAccount, AccountInputs } from './accounts.ts';
 
+/** The permission of an etcd role for one key range. */
 export type PermissionEntry = Extract<AuthEntry, { readonly kind: 'Permission' }>;
 
 /** The permissions that the role of the account has in etcd. */

@@ -28,9 +28,12 @@ import {
   type UserWithSecret,
 } from './passwords.ts';
 
+/** The fields of an observation that decisions about etcd's users and roles use. */
 type AuthStateInputs = Pick<Observed, 'cluster' | 'members' | 'auth' | 'authNotes'>;
 
+/** The auth entry that stands for "authentication is enabled in etcd". */
 const enabledEntry: AuthEntry = { kind: 'Enabled' };
+/** Whether the list has an equal auth entry (user, role, role binding or permission). */
 const includesEntry = (entries: readonly AuthEntry[], entry: AuthEntry): boolean =>
   entries.some((each) => deepEqual(each, entry));
 
@@ -86,6 +89,7 @@ export interface PasswordChange {
   readonly isTrimmed?: boolean;
 }
 
+/** The users, roles and permissions to add to etcd or remove from it, and the passwords to set. */
 export interface AuthChanges {
   readonly added: readonly AuthEntry[];
   readonly removed: readonly AuthEntry[];
@@ -126,11 +130,13 @@ function isOfNoAccount(o: Observed): (entry: AuthEntry) => boolean {
 const isSameEntryIgnoringAccess = (a: AuthEntry, b: AuthEntry): boolean =>
   a.kind === 'Permission' && b.kind === 'Permission' ? deepEqual({ ...a, access: b.access }, b) : deepEqual(a, b);
 
+/** The order in which the kinds of auth entries are removed from etcd. */
 const removalOrder = ['UserRole', 'User', 'Permission', 'Role', 'Enabled'] as const;
 /** Sorts a role binding before its user, and a permission before its role. */
 const byRemovalOrder = (a: AuthEntry, b: AuthEntry): number =>
   removalOrder.indexOf(a.kind) - removalOrder.indexOf(b.kind);
 
+/** The passwords of the users in `spec.auth` that have to be set in etcd now. */
 function passwordChanges(o: Observed, added: readonly AuthEntry[]): readonly PasswordChange[] {
   const { auth } = o.cluster.spec;
   if (auth === undefined) return [];
@@ -178,6 +184,7 @@ export function authNotesAfter(o: AuthStateInputs, { added, removed, passwords }
   };
 }
 
+/** Whether the spec enables etcd authentication. */
 export const wantsAuth = ({ cluster }: Pick<Observed, 'cluster'>): boolean => cluster.spec.auth?.enabled === true;
 
 /** Whether to turn authentication off: the spec says so, or no longer asks for what the operator has turned on. If it was turned on by hand, it stays on. */
@@ -236,6 +243,7 @@ const wantedEntries = ({ roles = [], users = [] }: AuthSpec): readonly AuthEntry
   ]),
 ];
 
+/** The auth entries for a role of the spec: the role, and its merged permissions. */
 const entriesOfRole = ({ name: role, permissions = [] }: RoleSpec): AuthEntry[] => [
   { kind: 'Role', role },
   ...permissions
@@ -246,6 +254,7 @@ const entriesOfRole = ({ name: role, permissions = [] }: RoleSpec): AuthEntry[] 
     .reduce<readonly Permission[]>(mergePermission, []),
 ];
 
+/** The permission of an etcd role for one key range. */
 type Permission = Extract<AuthEntry, { readonly kind: 'Permission' }>;
 
 /** Adds a permission, or merges it with one for the same keys. etcd keeps one permission for the same keys of a role. */
@@ -262,6 +271,7 @@ const specUsersOf = ({ rootPasswordSecret, users = [] }: AuthSpec) => [
   ...users.map(({ name, passwordSecret }) => ({ user: name, secret: passwordSecret })),
 ];
 
+/** The name and UID of a PVC, for an owner reference. */
 export interface ClaimReference {
   readonly name: string;
   readonly uid: string;

@@ -44,6 +44,7 @@ export function voterForAuthCalls({
 /** The targets of the steps that concern no single account. */
 export const sharedStepTargets = { notes: 'notes', seed: 'seed' } as const;
 
+/** How long a refused background step waits before its retry. */
 const refusedStepBackoffMs = 30_000;
 
 /** Whether a step with this target was refused recently. It then waits, so that the others go on. */
@@ -73,6 +74,7 @@ interface NameConflict {
   readonly isLeaving: boolean;
 }
 
+/** Plans the etcd changes for the account of one EtcdUser: keeps it up to date, or removes it if it is obsolete or its name is taken. */
 function planAccount(
   o: AccountInputs,
   account: KnownAccount,
@@ -113,6 +115,7 @@ function takenName({ cluster }: AccountInputs, account: KnownAccount): string | 
 /** The account has a note, which records no name conflict. */
 const isNoted = ({ note }: KnownAccount): boolean => note !== undefined && note.taken === undefined;
 
+/** The changes that delete the users and the role of an account from etcd. */
 const removalChanges = (account: KnownAccount): readonly AccountChange[] => [
   ...ownUsers(account).map((user) => ({ entry: { kind: 'User', user }, isWanted: false }) as const),
   ...(isRoleFound(account) ? [{ entry: { kind: 'Role', role: account.role }, isWanted: false } as const] : []),
@@ -128,6 +131,7 @@ interface GrantContext {
   readonly seed: string | undefined;
 }
 
+/** What the state of the cluster allows for the accounts of EtcdUsers now, such as adding users and setting passwords. */
 function grantContextOf(o: AccountInputs): GrantContext {
   const { notes, seed } = o.grants ?? {};
   const isOn = isAuthOn(o);
@@ -142,9 +146,11 @@ function grantContextOf(o: AccountInputs): GrantContext {
   };
 }
 
+/** The UID of the Secret from which the passwords of EtcdUsers are derived. Undefined if it is missing or unusable. */
 const usableSeedUID = (seed: GrantFacts['seed']): string | undefined =>
   typeof seed === 'object' && seed.isUsable ? seed.uid : undefined;
 
+/** Whether an account can get new permissions: it is noted without a name conflict, and its EtcdUser is valid and not being deleted. */
 const canReceiveGrants = (o: AccountInputs, account: KnownAccount): boolean =>
   isNoted(account) && !isWithoutValidRequest(account) && !isUserTerminating(o, account);
 
@@ -211,4 +217,5 @@ function buildGrantNote(account: KnownAccount, state: Partial<Grant>): Grant | u
   return name === undefined ? undefined : { uid, namespace, name, user, login, ...state };
 }
 
+/** Whether the change removes a user, role, role binding or permission from etcd. */
 export const isRemovalChange = (change: AccountChange): boolean => 'entry' in change && !change.isWanted;

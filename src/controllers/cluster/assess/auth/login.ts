@@ -7,8 +7,10 @@ import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { awaitsAuth, isAuthOn, isBetween34And35, currentAuthNotes, wantsAuth } from './auth.ts';
 
+/** The fields of an observation that decide how the operator authenticates to etcd. */
 export type OperatorLoginInputs = Pick<Observed, 'cluster' | 'members' | 'auth' | 'authNotes' | 'login'>;
 
+/** Whether the spec turns off the requirement of client certificates. */
 const wantsNoCertificates = ({ cluster: { spec } }: Pick<OperatorLoginInputs, 'cluster'>): boolean =>
   spec.tls?.client.requireCertificate === false;
 
@@ -67,6 +69,7 @@ function awaitsUsers(o: OperatorLoginInputs): boolean {
   return isRestored(o) || o.members.some(({ pod }) => (pod?.tls?.client ?? 'Off') !== 'Off');
 }
 
+/** Whether the data of any member comes, or is about to come, from a restore. */
 const isRestored = ({ members }: OperatorLoginInputs): boolean =>
   members.some(({ latch }) => latch.restored !== undefined);
 

@@ -11,8 +11,10 @@ import {
 import type { Observed } from '../../observed/observed.ts';
 import { reachableAnswerOf } from '../members.ts';
 
+/** The fields of an observation that decide whether the password of an etcd user can be set. */
 type PasswordInputs = Pick<Observed, 'members' | 'auth'>;
 
+/** An etcd user of the spec, and the Secret key with its password. */
 export interface UserWithSecret {
   readonly user: string;
   readonly secret: PasswordSecret;
@@ -21,6 +23,7 @@ export interface UserWithSecret {
 /** Why the password in a Secret cannot be set. */
 export type PasswordFault = 'NoSecret' | 'NoKey' | Exclude<PasswordFlaw, 'LineBreak'>;
 
+/** What is odd about the password in this Secret, such as being empty, too long, or having a line break. */
 export const observedPasswordFlaws = ({ auth }: PasswordInputs, secret: PasswordSecret): readonly PasswordFlaw[] =>
   auth?.flaws?.[nameOfPassword(secret)] ?? [];
 
@@ -54,6 +57,7 @@ function runsOnePatchOf34({ members }: PasswordInputs): boolean {
 export const trimmedUsersOf = (notes: AuthNotes | undefined): readonly string[] =>
   notes?.trimmed ?? Object.keys(notes?.passwords ?? {});
 
+/** Whether the password of this user is set without its final line break, as operator 0.1.0 did. */
 export const isPasswordTrimmed = (notes: AuthNotes, user: string): boolean => trimmedUsersOf(notes).includes(user);
 
 /**
@@ -63,6 +67,7 @@ export const isPasswordTrimmed = (notes: AuthNotes, user: string): boolean => tr
 export const staysTrimmed = (o: PasswordInputs, { secret }: UserWithSecret): boolean =>
   (o.auth?.passwords[nameOfPassword(secret)] ?? '') === '' || observedPasswordFlaws(o, secret).includes('LineBreak');
 
+/** The fields of an observation that show which passwords etcd has refused, and when. */
 type RefusalInputs = Pick<Observed, 'auth' | 'earlier' | 'now'>;
 
 /** etcd has refused this version of the Secret. */
@@ -83,4 +88,5 @@ export function isPasswordBackingOff(o: RefusalInputs, login: UserWithSecret): b
   return refusal !== undefined && o.now < refusal.at + Math.max(firstRetryDelayMs, refusal.at - refusal.since);
 }
 
+/** The shortest pause before a password that etcd has refused is set again. */
 const firstRetryDelayMs = 10_000;

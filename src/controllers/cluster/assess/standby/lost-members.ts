@@ -7,6 +7,7 @@ import { dataLossReason } from '../data.ts';
 import { isOnDeadNode } from '../members.ts';
 import { standbyMembers, describeStandbyForFeeder, standbyMemberNames } from './standby.ts';
 
+/** Whether a standby member cannot serve now: its Pod is missing, not ready, terminating, or on a dead node. */
 const isUnavailable = (o: Observed, m: ObservedMember): boolean =>
   m.pod?.containersReady !== true || m.pod.deleting || isOnDeadNode(o, m);
 

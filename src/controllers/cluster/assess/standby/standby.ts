@@ -14,6 +14,7 @@ import { dataLossReason } from '../data.ts';
 import { clusterName } from '../identity.ts';
 import { isHibernated } from '../wanted.ts';
 
+/** The fields of an observation that show the phase and the feeder of a standby cluster. */
 type StandbyInputs = Pick<Observed, 'standby'>;
 
 /** Whether the cluster is a standby that has not taken over: its members have no leader of their own, or the operator has not seen one yet. */
@@ -48,6 +49,7 @@ export const hasBase = ({ claim, latch }: ObservedMember): boolean =>
 export const standbyBaseOf = (o: Observed): ReplicationNote | undefined =>
   standbyMembers(o).flatMap((m) => parseReplicationNote(m.latch) ?? [])[0];
 
+/** Whether the base snapshot of the source is restored to the PVC of every standby member. */
 export function allMembersHaveBase(o: Observed): boolean {
   const names = standbyMemberNames(o);
   return names.length > 0 && standbyMembers(o).filter(hasBase).length === names.length;
@@ -66,6 +68,7 @@ export const isReplicating = (o: Observed, { name, pod, latch }: ObservedMember)
   !pod.deleting &&
   replicationStateOf(o)?.members.some((each) => each.name === name && each.revision !== undefined) === true;
 
+/** Whether every standby member has its base snapshot, and replicates the source. */
 export const areAllReplicating = (o: Observed): boolean =>
   replicationStateOf(o)?.revision !== undefined &&
   allMembersHaveBase(o) &&
@@ -108,6 +111,7 @@ export const toOrigin = ({ clusterID, revision, term }: ReplicatedPosition): Sou
   term: String(term),
 });
 
+/** Converts a position of the source (cluster ID, revision, term) from the strings of the feeder's protocol to numbers. */
 export const toReplicatedPosition = ({ clusterID, revision, term }: SourcePosition): ReplicatedPosition => ({
   clusterID,
   revision: Number(revision),
@@ -141,6 +145,7 @@ export function describeStandbyForFeeder(o: Observed): StandbyTarget {
   };
 }
 
+/** How far the standby has replicated its source according to `status.standby`, for when no PVC has that note. */
 function positionFromStatus({ cluster, standby }: Observed): ReplicationNote {
   const { sourceClusterID: clusterID = '', revision = 0, sourceTerm: term = 0 } = cluster.status?.standby ?? {};
   const { base = '' } = standby?.state?.copy ?? {};

@@ -4,6 +4,7 @@ import type { SwitchStatus } from '../../../../crd/schema/switch.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { SourcePod } from '../../observed/standby/source-objects.ts';
 
+/** The fields of an observation that show the progress of a Switch (cutover). */
 type SwitchInputs = Pick<Observed, 'cluster'>;
 
 /** The note of a switch that has begun, and is neither complete nor rolled back. */
@@ -11,6 +12,7 @@ export function openSwitch({ cluster: { status } }: SwitchInputs): SwitchStatus 
   return status?.switch?.completionTime === undefined ? status?.switch : undefined;
 }
 
+/** Whether a Switch (cutover) has begun, and is neither complete nor rolled back. */
 export const isSwitchOpen = (o: SwitchInputs): boolean => openSwitch(o) !== undefined;
 
 /** Identifies a switch for the feeder. It includes the time, because a later EtcdOperation can have the same name. */

@@ -17,6 +17,7 @@ import {
   type RestoreContainerInput,
 } from '../restore-pod.ts';
 
+/** What the Pod is built from that restores the base snapshot of the source to a standby member. */
 export interface BasePodInput extends RestoreContainerInput {
   readonly peerURL: string;
   readonly base: string;
@@ -25,9 +26,11 @@ export interface BasePodInput extends RestoreContainerInput {
   readonly acceptsAuth: boolean;
 }
 
+/** Builds the Pod that fetches the base snapshot from the feeder, and restores it to the PVC of a standby member. */
 export const desiredBasePod = (input: BasePodInput): Pod =>
   buildRestorePod(input, hash(basePodSpec({ ...input, program: placeholderProgram })), basePodSpec(input));
 
+/** The spec of the Pod that restores the base snapshot of the source to a standby member. */
 function basePodSpec(input: BasePodInput): Raw<V1PodSpec> {
   const { cluster, spec, member: name, version, peerURL, base, voters, acceptsAuth } = input;
   const { volumes = [], ...placed } = placedAsMember(input);

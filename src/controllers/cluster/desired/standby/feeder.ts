@@ -19,8 +19,10 @@ import { buildAgentPod, withFastDeadNodeEviction, podVariantsOf, type PodVariant
 import { feederName, type ClusterName } from '../names.ts';
 import { ownedObjectMetadata, ownerReferences } from '../user-fields.ts';
 
+/** `spec.standby.endpoints`: the URLs and credentials of the etcd that a standby replicates. */
 type Endpoints = NonNullable<Standby['endpoints']>;
 
+/** What the Pod of the feeder, the replication agent of a standby, is built from. */
 export interface FeederInput {
   readonly cluster: ClusterName;
   readonly spec: EtcdClusterSpec;
@@ -61,6 +63,7 @@ export function feederPods(input: FeederInput): PodVariants {
   );
 }
 
+/** How the feeder (replication agent) connects to the source etcd: URLs, user name, and whether it has a TLS Secret. */
 const feedSourceOf = ({ urls, username, passwordSecret, tlsSecret }: Endpoints): FeedTask['source'] => ({
   urls,
   ...(passwordSecret === undefined ? {} : { username }),
@@ -74,6 +77,7 @@ function clientNames({ cluster: { namespace, domain }, spec, endpoints }: Feeder
   return (spec.standby?.services ?? []).flatMap((name) => ends.map((end) => `${name}${end}`));
 }
 
+/** The Pod spec of the feeder, the replication agent of a standby. */
 function feederPodSpec(input: FeederInput): Raw<V1PodSpec> {
   const { cluster, spec, endpoints, tls, program, number } = input;
   const names = tlsNames(cluster.name);
@@ -107,6 +111,7 @@ const sourcePasswordMounts = ({
     mount,
   }));
 
+/** The DNS name of the Service of the feeder, the replication agent of a standby. */
 export const feederHost = ({ name, namespace, domain }: ClusterName): string =>
   `${feederName(name)}.${namespace}.svc.${domain}`;
 

@@ -81,6 +81,7 @@ function cachedUserList(sources: Sources, { reads, last }: ObservationContext): 
 const knownTerminatingUsers = ({ users }: ListedUsers, last: AccountInputs | undefined): readonly string[] =>
   (last?.grants?.ending ?? []).filter((uid) => users.some((user) => user.uid === uid));
 
+/** Whether EtcdUsers have to be read for this cluster: one names it, or etcd or the notes have traces of accounts. */
 const involvesEtcdUsers = (
   o: AccountInputs,
   notes: GrantFacts['notes'],
@@ -96,6 +97,7 @@ function undefinedOnApiError(error: unknown): undefined {
   throw error;
 }
 
+/** Lists the EtcdUsers of a cluster, the oldest first, and says for which namespaces the list has succeeded. */
 async function listUsers(sources: Sources, cluster: EtcdCluster, cached: boolean): Promise<ListedUsers> {
   const { lists, skipped } = userListOptions(sources, cluster);
   const answers = await Promise.all(
@@ -113,6 +115,7 @@ async function listUsers(sources: Sources, cluster: EtcdCluster, cached: boolean
   return { users, listed, ...(skipped.length === 0 ? {} : { skipped }) };
 }
 
+/** Reads the state of the Secret from which the passwords of EtcdUsers are derived. Only if an account has a password. */
 async function readSeed(kube: Kube, o: AccountInputs): Promise<GrantFacts['seed']> {
   if (!accountsOf(o).some(({ login }) => login === 'Password')) return undefined;
   const { namespace = '', name = '' } = o.cluster.metadata ?? {};
@@ -139,6 +142,7 @@ function settledAccounts(o: AccountInputs, last: AccountInputs | undefined): Gra
   );
 }
 
+/** How many accounts of EtcdUsers, or how many of their namespaces, are read at a time. */
 const readBatchSize = 32;
 
 /**
@@ -164,6 +168,7 @@ async function readAccounts({ etcd, now }: Sources, via: Endpoint, o: AccountInp
   return found;
 }
 
+/** Returns a predicate: whether an auth entry of etcd is about a user or the role of this account. */
 const isEntryOf = (account: KnownAccount) => (entry: AuthEntry) =>
   'user' in entry ? usernamesOf(account).includes(entry.user) : 'role' in entry && entry.role === account.role;
 

@@ -13,6 +13,7 @@ import type { ObservationContext, Sources } from '../sources.ts';
 /** How long the read of a Secret is cached. The operator does not watch Secrets. */
 export const secretCacheTtlMs = 30_000;
 
+/** Reads the version of the Secret with the operator's own etcd password, if the cluster uses one. Cached. */
 export async function observeOperatorSecret(
   { kube, now }: Sources,
   cluster: ClusterName,

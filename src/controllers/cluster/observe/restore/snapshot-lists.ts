@@ -8,6 +8,7 @@ import type { Kube, Scope } from '../../../../kube/kube.ts';
 import { memoizeByObject } from '../../../../values/memo.ts';
 import type { RestoreSource } from '../../observed/restore/restore.ts';
 
+/** The source of a restore as derived from a long list of EtcdSnapshots, and the period in which it can be reused. */
 interface CachedAnswer {
   readonly answer: RestoreSource;
   /** Milliseconds since the epoch. */
@@ -15,6 +16,7 @@ interface CachedAnswer {
   readonly until: number;
 }
 
+/** The cached results of `querySnapshots`, one map for each Kubernetes client. */
 const answerCacheOf = memoizeByObject<Kube, Map<string, CachedAnswer>>(() => new Map());
 
 /** The answer from a list of at most this size (one page) is not cached. */

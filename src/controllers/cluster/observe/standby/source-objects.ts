@@ -52,6 +52,7 @@ async function readRecordedPods(
   return found.filter((pod) => pod !== undefined);
 }
 
+/** Gets the Services that `spec.standby.services` names. */
 const readNamedServices = (kube: Kube, { metadata: { namespace = '' } = {}, spec }: EtcdCluster) =>
   Promise.all([...new Set(spec.standby?.services)].map((name) => orAbsent(kube.get(serviceKind, { namespace, name }))));
 
@@ -92,6 +93,7 @@ async function listOtherPods(kube: Kube, { metadata: { namespace = '', uid } = {
   );
 }
 
+/** Returns a predicate: whether a Pod belongs to the etcd that the standby replicates, by its Services, `status.switch` or its address. */
 const isSourcePod =
   ({ status }: EtcdCluster, feeder: FeederState | undefined) =>
   ({ uid, addresses, behind }: SourcePod): boolean =>

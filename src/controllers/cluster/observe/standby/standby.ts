@@ -15,7 +15,10 @@ import { isForeign, hasClusterUID, isOwned } from '../join.ts';
 import type { LabelledObjects } from '../kube.ts';
 import type { ObservationContext, Sources } from '../sources.ts';
 
-/** Undefined for a cluster without `standby`. After its removal, the status has the field until the feeder is deleted. */
+/**
+ * The phase of a standby, by its status and PVCs. Undefined for a cluster without `standby`. After its removal, the status has the field until the feeder is
+ * deleted.
+ */
 export function observedStandbyPhase(
   name: ClusterName,
   { cluster, claims }: LabelledObjects,
@@ -24,6 +27,7 @@ export function observedStandbyPhase(
   return standbyPhase(cluster, claims.filter(hasClusterUID(name)).map(latchOf));
 }
 
+/** Reads the phase of a standby cluster, and the Pods, Secret and state of its feeder. Empty for other clusters. */
 export async function observeStandby(
   { kube, agents, feeders }: Sources,
   cluster: ClusterName,
@@ -47,14 +51,17 @@ export async function observeStandby(
   };
 }
 
+/** The key with which the operator authenticates to the feeder (replication agent), from its Secret. Empty if it is missing. */
 const feederKeyOf = (secret: Secret | undefined): string => atob(secret?.data?.[feederKeyFile] ?? '');
 
+/** The state of the Secret with the feeder's key: its UID, and whether it is ours and usable. */
 const secretFacts = (cluster: ClusterName, secret: Secret): StandbyFacts['secret'] => ({
   uid: secret.metadata?.uid ?? '',
   isOurs: !isForeign(cluster, secret),
   isUsable: isOwned(cluster, secret) && feederKeyOf(secret) !== '',
 });
 
+/** Asks the feeder (replication agent) for its state. Returns the reason instead if it does not answer. */
 async function queryFeeder(
   feeders: FeederClient,
   pod: FeederPod | undefined,

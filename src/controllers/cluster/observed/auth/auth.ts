@@ -76,6 +76,7 @@ export const notedPasswordVersion = ({ passwords }: AuthNotes, user: string): st
 export const secretValue = ({ data = {} }: Secret, key: string): string | undefined =>
   Object.hasOwn(data, key) ? data[key] : undefined;
 
+/** Identifies a password by its Secret, as `name/key`. */
 export const nameOfPassword = ({ name, key }: PasswordSecret): string => `${name}/${key}`;
 
 /**
@@ -100,7 +101,7 @@ export function findAuthNotes({ name }: ClusterName, configMaps: readonly Config
   return { ...(notes ?? { clusterID: '', made: [], passwords: {} }), uid, owners };
 }
 
-/** Undefined after somebody has damaged the text. */
+/** Parses the JSON of the operator's notes about etcd users and roles. Undefined after somebody has damaged the text. */
 function parseAuthNotes(text: string): AuthNotes | undefined {
   try {
     const notes: unknown = JSON.parse(text);
@@ -110,6 +111,7 @@ function parseAuthNotes(text: string): AuthNotes | undefined {
   }
 }
 
+/** Whether parsed JSON has the shape of `AuthNotes`, the operator's record of the etcd users and roles that it has set. */
 const isAuthNotes = (value: unknown): value is AuthNotes =>
   isRecord(value) &&
   typeof value['clusterID'] === 'string' &&

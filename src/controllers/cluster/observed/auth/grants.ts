@@ -71,6 +71,7 @@ export interface RefusedStep {
   readonly at: number;
 }
 
+/** Extracts what decisions need to know of an EtcdUser, with the access that it requests from this cluster. */
 export function etcdUserFacts(user: EtcdUser, cluster: EtcdCluster): EtcdUserFacts {
   const { uid = '', namespace = '', name = '', generation = 0, deletionTimestamp } = user.metadata ?? {};
   const { replacements = 0, username } = user.status ?? {};
@@ -88,6 +89,7 @@ export function etcdUserFacts(user: EtcdUser, cluster: EtcdCluster): EtcdUserFac
   });
 }
 
+/** The UID of a Kubernetes object, and the UIDs of its owners. */
 const ownershipOf = ({ metadata }: KubeObject): OwnedObject => ({
   uid: metadata?.uid ?? '',
   owners: (metadata?.ownerReferences ?? []).map(({ uid }) => uid),
@@ -96,11 +98,13 @@ const ownershipOf = ({ metadata }: KubeObject): OwnedObject => ({
 /** 32 bytes in base64. Anybody could guess the passwords that follow from an empty seed. */
 const minSeedLength = 44;
 
+/** The ownership of the Secret from which the passwords of EtcdUsers are derived, and whether its seed is long enough. */
 export const seedFacts = (secret: Secret): SeedFacts => ({
   ...ownershipOf(secret),
   isUsable: (secret.data?.[passwordSeedKey] ?? '').length >= minSeedLength,
 });
 
+/** Reads the operator's notes about the accounts of EtcdUsers from their ConfigMap. Undefined if that does not exist. */
 export function findStoredGrants(cluster: string, configMaps: readonly ConfigMap[]): StoredGrants | undefined {
   const found = configMaps.find(({ metadata }) => metadata?.name === grantsConfigMapName(cluster));
   if (found === undefined) return undefined;

@@ -16,6 +16,7 @@ export interface OperatorSecretFacts {
   readonly isOurs: boolean;
 }
 
+/** Extracts the version and ownership of the Secret with the operator's own etcd password. */
 export function operatorSecretFacts(secret: Secret, at: number): OperatorSecretFacts {
   const { uid = '', ownerReferences: owners = [] } = secret.metadata ?? {};
   const isOfOthers = owners.some(({ kind }) => kind !== etcdClusters.kind);

@@ -25,6 +25,7 @@ export function restoreToNewestPoint(
   return chosen && { source: 'Snapshot', snapshotName: chosen.metadata?.name ?? '', target: 'Newest' };
 }
 
+/** Whether an EtcdSnapshot was started before this time. */
 const startedBefore = ({ status }: EtcdSnapshot, time = ''): boolean =>
   parseTimeMs(status?.startTime ?? '') < parseTimeMs(time);
 

@@ -93,6 +93,7 @@ export type SnapshotSource = Pick<RestoreSource, 'location' | 'awaited' | 'uncle
   readonly snapshot?: EtcdSnapshot;
 };
 
+/** The stored location of an EtcdSnapshot, as the source of a restore. Empty if it has none. */
 function storedSourceOf(snapshot: EtcdSnapshot | undefined): SnapshotSource {
   const location = snapshot?.status?.location;
   return snapshot === undefined || location === undefined ? {} : { location, snapshot };
@@ -104,6 +105,7 @@ export function sourceOfSnapshot(snapshot: EtcdSnapshot | undefined): SnapshotSo
   return snapshot.status?.result === 'Succeeded' ? storedSourceOf(snapshot) : { awaited: awaitedSnapshotOf(snapshot) };
 }
 
+/** Describes an incomplete EtcdSnapshot that a restore waits for, with its problem if it has one. */
 function awaitedSnapshotOf(snapshot: EtcdSnapshot): AwaitedSnapshot {
   const { metadata, spec, status = { observedGeneration: -1 } } = snapshot;
   const clusterName = isNeverReconciled(snapshot) || isMarkedForRediscovery(snapshot) ? undefined : spec.clusterName;
@@ -132,6 +134,7 @@ export function sourceOfSchedule(
   return running === undefined ? awaitFirstRun(schedule) : { awaited: awaitedSnapshotOf(running) };
 }
 
+/** Names, for status messages, what a restore waits for while a backup tool brings EtcdSnapshots back. */
 const awaitedReturnText = 'the return of the EtcdSnapshots from a backup';
 
 /** The wait for the first snapshot of a schedule. Empty if no run is scheduled. */
@@ -217,6 +220,7 @@ function restorableSnapshots(snapshots: readonly EtcdSnapshot[]): readonly EtcdS
   return good.toSorted((a, b) => startOf(b) - startOf(a));
 }
 
+/** The state of the Pod that restores data to a member's PVC, or that reads the raft log of a survivor. */
 export interface RestorePodFacts {
   readonly uid: string;
   readonly deleting: boolean;
@@ -251,8 +255,10 @@ const sequentialContainerNames = ({ spec }: Pod): readonly string[] =>
     ? [logReaderContainerName]
     : restoreContainerNames;
 
+/** The names of all containers that the operator can put into a restore Pod. */
 const ownContainerNames = [...restoreContainerNames, logReaderContainerName, sidecarEtcdName];
 
+/** Extracts the progress and the result of a restore Pod, from the answers of its agents and the state of its containers. */
 export function restorePodFacts(pod: Pod): RestorePodFacts {
   const answers = ownContainerNames.flatMap(
     (name) => parseAgentAnswer(containerStateOf(pod, name).terminated?.message) ?? [],
@@ -275,6 +281,7 @@ export function restorePodFacts(pod: Pod): RestorePodFacts {
   });
 }
 
+/** True if a container of a restore Pod cannot pull the etcd image, else undefined. */
 const lacksEtcdImage = (pod: Pod): true | undefined =>
   [sidecarEtcdName, 'prepare', 'restore'].some((name) => lacksImage(pod, name)) ? true : undefined;
 
@@ -282,6 +289,7 @@ const lacksEtcdImage = (pod: Pod): true | undefined =>
 const hasReadLog = (pod: Pod): boolean =>
   parseAgentAnswer(containerStateOf(pod, logReaderContainerName).terminated?.message)?.ok === true;
 
+/** The result that an agent container reports after success. */
 type SuccessfulAnswer = Extract<AgentAnswer, { readonly ok: true }>;
 
 /** Where the data comes from. */
@@ -292,8 +300,10 @@ function dataOriginOf(good: readonly SuccessfulAnswer[]) {
   return { manifest, reached, lastEntry: lastEntry && formatLastEntry(lastEntry) };
 }
 
+/** Formats the last raft log entry of a member as `term/index`. */
 const formatLastEntry = ({ term, index }: LastRaftEntry): string => `${String(term)}/${String(index)}`;
 
+/** The UID, hash, creation time and deletion state of a restore Pod. */
 const podIdentityOf = ({ metadata }: Pod): Pick<RestorePodFacts, 'uid' | 'deleting' | 'podHash' | 'createdAt'> => ({
   uid: metadata?.uid ?? '',
   deleting: metadata?.deletionTimestamp !== undefined,
@@ -307,6 +317,7 @@ function finishedAtOf(pod: Pod): number | undefined {
   return ends.length === 0 ? undefined : Math.max(...ends.map(parseTimeMs));
 }
 
+/** Why a restore Pod does not start or has failed, as the scheduler or the kubelet reports it. Empty if nothing is wrong. */
 function podProblem(pod: Pod): string {
   const { reason, message } = pod.status ?? {};
   if (hasEnded(pod) && reason !== undefined) return [reason, message].filter((part) => part !== undefined).join(': ');

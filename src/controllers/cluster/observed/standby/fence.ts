@@ -9,6 +9,7 @@ export type Replacement = Pick<Successor, 'clusterID'> & Partial<Successor>;
 /** The cluster that has fenced this one. `unknown`: the alarm is raised, and etcd has not answered the question about roles. */
 export type ObservedFence = Replacement | 'unknown';
 
+/** The fields of an observation that show whether another cluster has taken over from this one in a Switch (cutover). */
 interface ReplacementInputs {
   readonly cluster: EtcdCluster;
   readonly fence?: ObservedFence;

@@ -18,6 +18,7 @@ export interface SourceObjects {
   readonly cluster?: SourceClusterFacts;
 }
 
+/** An owner reference of a Kubernetes object. */
 export type ObjectOwner = NonNullable<ObjectMeta['ownerReferences']>[number];
 
 /** A Service through which clients reach the source. */
@@ -59,11 +60,13 @@ export interface SourceClusterFacts {
   readonly isNoted: boolean;
 }
 
+/** Whether an owner reference points to an EtcdCluster. */
 export const isEtcdClusterOwner = ({ apiVersion, kind }: ObjectOwner): boolean =>
   apiVersion === etcdClusters.apiVersion && kind === etcdClusters.kind;
 
 const nameAndUID = ({ name = '', uid = '' }: ObjectMeta = {}) => ({ name, uid });
 
+/** Extracts what a cutover needs to know of a Service of the source etcd: type, selector, target ports and owners. */
 export const toSourceService = ({ metadata, spec = {} }: Service): SourceService => ({
   ...nameAndUID(metadata),
   type: spec.type === 'ExternalName' ? 'ExternalName' : spec.clusterIP === 'None' ? 'Headless' : 'Address',
@@ -73,6 +76,7 @@ export const toSourceService = ({ metadata, spec = {} }: Service): SourceService
   owners: metadata?.ownerReferences ?? [],
 });
 
+/** Extracts what a cutover needs to know of a Pod of the source etcd, with the Services that select it. */
 export function toSourcePod(pod: Pod, services: readonly SourceService[]): SourcePod {
   const { metadata = {}, spec, status = {} } = pod;
   const addresses = [status.podIP, ...(status.podIPs ?? []).map(({ ip }) => ip)].filter((ip) => ip !== undefined);
@@ -92,11 +96,13 @@ export function toSourcePod(pod: Pod, services: readonly SourceService[]): Sourc
 const hasPVC = ({ spec }: Pod): boolean =>
   spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined) === true;
 
+/** Whether the selector of a Service matches the labels of a Pod. An empty selector matches nothing. */
 function selects(selector: SourceService['selector'], { labels = {} }: ObjectMeta): boolean {
   const wanted = Object.entries(selector);
   return wanted.length > 0 && wanted.every(([name, value]) => labels[name] === value);
 }
 
+/** Extracts what a cutover needs to know of the EtcdCluster that a standby replicates. */
 export const toSourceCluster = (cluster: EtcdCluster): SourceClusterFacts => ({
   namespace: cluster.metadata?.namespace ?? '',
   ...nameAndUID(cluster.metadata),

@@ -28,6 +28,7 @@ export interface StandbyFacts {
   readonly silence?: string;
 }
 
+/** The state of a Pod of the feeder, the replication agent of a standby. */
 export interface FeederPod {
   readonly name: string;
   readonly uid: string;
@@ -53,6 +54,7 @@ export const feederPodHashes = ({ metadata }: Pod): string =>
 export const hasSameTask = (pod: FeederPod, wanted: Pod): boolean =>
   pod.madeFrom.split(',')[0] === wanted.metadata?.annotations?.[annotations.podHash];
 
+/** Extracts the state of a Pod of the feeder, the replication agent of a standby. */
 export function feederPodFacts(pod: Pod): FeederPod {
   const { name = '', uid = '', labels: its = {}, deletionTimestamp, creationTimestamp = '' } = pod.metadata ?? {};
   return withoutUndefined<FeederPod>({
@@ -69,12 +71,14 @@ export function feederPodFacts(pod: Pod): FeederPod {
   });
 }
 
+/** The IP address and start time of a feeder Pod. Undefined unless its container runs. */
 function runningFactsOf(pod: Pod): FeederPod['running'] {
   const { running } = containerStateOf(pod, agentContainer);
   const ip = pod.status?.podIP;
   return running === undefined || ip === undefined ? undefined : { ip, since: parseTimeMs(running.startedAt ?? '') };
 }
 
+/** Why a feeder Pod has ended: the message of the Pod, else the reason and exit code of its container. */
 function terminationMessage(pod: Pod): string {
   const { reason = 'Error', exitCode = 0 } = containerStateOf(pod, agentContainer).terminated ?? {};
   return pod.status?.message ?? pod.status?.reason ?? `${reason}, exit code ${String(exitCode)}`;
@@ -105,9 +109,11 @@ export interface ReplicationNote extends ReplicatedPosition {
   readonly base: string;
 }
 
+/** Parses the note on a standby's PVC that says which etcd cluster it replicates, from which base snapshot, and how far. */
 export const parseReplicationNote = ({ copyOf: note }: Latch): ReplicationNote | undefined =>
   parseJsonAs(note, isReplicationNote);
 
+/** Whether parsed JSON is a valid note about the base snapshot and the replicated position of a standby's PVC. */
 const isReplicationNote = (value: unknown): value is ReplicationNote =>
   isRecord(value) &&
   ['base', 'clusterID'].every((field) => typeof value[field] === 'string') &&
