@@ -27,9 +27,10 @@ export function catchStoreRefusal(error: unknown): StoreError {
 /** The message of an error without its final full stop, for use inside a sentence. */
 export const errorClause = (error: unknown): string => errorMessage(error).replace(/[\s.]+$/, '');
 
-/** Keeps the answer below the 4,096 bytes that the kubelet keeps of a termination message. */
+/** The length to which a failure message is cut. Keeps the answer below the 4,096 bytes that the kubelet keeps of a termination message. */
 const maxMessageLength = 1_000;
 
+/** Converts the error that ended a task into the agent's result for the operator: a reason and a message. */
 export function failureAnswer(error: unknown): AgentAnswer {
   const [reason, message] = reasonAndMessage(error);
   return { ok: false, reason, message: message.slice(0, maxMessageLength) };
@@ -45,6 +46,7 @@ function reasonAndMessage(error: unknown): readonly [FailureReason, string] {
   return ['SnapshotInterrupted', `The agent failed: ${words}.`];
 }
 
+/** The failure reason to report for each error code of the backup store. */
 const reasonByStoreCode: Readonly<Record<StoreCode, FailureReason>> = {
   Unreachable: 'StoreUnreachable',
   Refused: 'StoreRefused',

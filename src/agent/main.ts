@@ -44,12 +44,14 @@ import {
 
 const [, , answerFile = '/dev/termination-log', root = '/', host = '127.0.0.1'] = process.argv;
 
+/** Where the Pod mounts the credentials, the CA and the volume of the backup store. */
 const storeFolders = {
   credentials: join(root, credentialsFolder),
   ca: join(root, caFolder),
   volume: join(root, volumeFolder),
 };
 
+/** Dispatches the agent's task to the code for its kind. */
 async function runTask(task: AgentTask, stopping: AbortSignal): Promise<AgentAnswer> {
   if (task.kind === 'Finish') return finishRestore(task);
   if (task.kind === 'Copy') return cloneMemberData(task);
@@ -65,6 +67,7 @@ async function runTask(task: AgentTask, stopping: AbortSignal): Promise<AgentAns
   return runStoreTask(task, waiting);
 }
 
+/** Opens the backup store, and dispatches a one-off task that needs it. */
 async function runStoreTask(
   task: Exclude<Extract<AgentTask, { readonly destination: Destination }>, RecordTask>,
   waiting: StartupWait & { readonly silenceMs: number },
@@ -104,13 +107,16 @@ async function runRecorder(task: RecordTask, stopping: AbortSignal): Promise<Age
   return { ok: true };
 }
 
+/** Reads the mounted client certificate with which the agent connects to etcd members. */
 const readMemberIdentity = () => readClientIdentity(join(root, memberFolder));
 
+/** Writes a progress or state report to stdout as one line of JSON, for the operator to read. */
 const logLine = (line: ProgressLine | HistoryStateLine | FeederStateLine | CheckProgressLine): unknown =>
   process.stdout.write(`${JSON.stringify(line)}\n`);
 
 const logProgress = (progressPercent: number): unknown => logLine({ progressPercent });
 
+/** Writes the task's result to the Pod's termination message, and exits. */
 function exitWithAnswer(answer: AgentAnswer, task?: AgentTask): never {
   writeFileSync(answerFile, JSON.stringify(answer));
   // If an earlier Pod has restored the data, the next container must not do it again.
@@ -119,6 +125,7 @@ function exitWithAnswer(answer: AgentAnswer, task?: AgentTask): never {
   process.exit(answer.ok && !isLast ? 0 : 1);
 }
 
+/** Aborted on SIGTERM or SIGINT. */
 const shutdown = new AbortController();
 const podStoppedError = new AgentError('SnapshotInterrupted', 'The Pod of the agent was stopped.');
 

@@ -45,12 +45,14 @@ function managedIdentityCredential(options: TokenCredentialOptions): TokenCreden
 export const azureTokenFailure = (error: TokenError): StoreFailure =>
   error.message.startsWith('endpoints_resolution_error') ? unknownTenantFailure : classifyTokenRequestError(error);
 
+/** The failure for an Azure login service that cannot be reached, or does not know the tenant. */
 const unknownTenantFailure: StoreFailure = {
   code: 'Unreachable',
   words: 'Azure gives no token: its login service cannot be reached, or does not know the tenant',
   advice: 'Check HTTPS_PROXY and AZURE_TENANT_ID',
 };
 
+/** Classifies a failed Azure token request as an outage or a refusal. */
 function classifyTokenRequestError(error: TokenError): StoreFailure {
   const { status, errorCode, errorMessage }: { status?: number; errorCode?: string; errorMessage?: string } = Object(
     Object(error.cause).cause,

@@ -2,6 +2,7 @@
 import { StoreError } from '../errors.ts';
 import { listSecretKeys, readOptionalSecretKey } from './secret.ts';
 
+/** The Azure Storage credentials in a Secret: an account key, or a SAS token. */
 export type AzureSecret =
   | { readonly kind: 'Key'; readonly accountName: string | undefined; readonly accountKey: string }
   | { readonly kind: 'SAS'; readonly token: URLSearchParams };
@@ -40,6 +41,7 @@ export async function readAzureSecret(folder: string, secret: string): Promise<A
   return { kind: 'SAS', token };
 }
 
+/** The part of an error message that says which keys a Secret for Azure lacks. */
 const describeMissingKeys = (keys: readonly string[]): string =>
   keys.length === 0
     ? 'does not exist, or has no value for accountName'

@@ -34,7 +34,7 @@ interface AzureCredentials {
   readonly refineFailure: (failure: StoreFailure, error: unknown) => StoreFailure;
 }
 
-/** Two parts are in flight while the third is filled. */
+/** How many parts of an Azure upload are sent at once. Two parts are in flight while the third is filled. */
 const uploadConcurrency = 2;
 
 export async function createAzureClient(
@@ -78,6 +78,7 @@ export async function createAzureClient(
   };
 }
 
+/** A hook in the Azure SDK's pipeline that sends one HTTP request. */
 type SendRequest = (request: WebResource, next: RequestPolicy) => ReturnType<RequestPolicy['sendRequest']>;
 
 /** Creates a container client that sends its requests through the given function. */
@@ -86,6 +87,7 @@ type ContainerClientFactory = (send: SendRequest) => ContainerClient;
 /** Dummy proxy settings. Without them the library reads HTTPS_PROXY, and throws at forms that other programs accept. Our HTTP agents make all connections. */
 const proxyOptions = { host: 'http://unused.invalid', port: 80 };
 
+/** Returns a function that creates Azure container clients, with our HTTP agent and without the SDK's retries. */
 function containerClientFactory(
   { serviceURL, container }: AzureDestination,
   { credential, query }: AzureCredentials,
@@ -119,11 +121,13 @@ async function downloadBlob(
   return { ...extent, version: headers.get('etag'), body };
 }
 
+/** A hook for the Azure SDK's pipeline that sends each request with our timeouts and retries. */
 const sendWithRetry =
   (ask: RetryRequest): SendRequest =>
   (request, next) =>
     ask((abortSignal, onUploadProgress) => next.sendRequest(Object.assign(request, { abortSignal, onUploadProgress })));
 
+/** The Azure credentials of the Pod's cloud identity. */
 async function credentialsFromIdentity(patience: RetryPolicy): Promise<AzureCredentials> {
   const { azureCloudIdentity: cloudIdentity, azureTokenFailure: tokenFailure } = await import('./azure-identity.ts');
   const advise = adviceByErrorCode({
@@ -137,6 +141,7 @@ async function credentialsFromIdentity(patience: RetryPolicy): Promise<AzureCred
   };
 }
 
+/** The Azure credentials for the account key or SAS token in a Secret. */
 function credentialsFromSecret(found: AzureSecret, secret: string, serviceURL: string): AzureCredentials {
   if (found.kind === 'SAS') return credentialsFromSasToken(found.token, secret);
   const { accountName = new BlobServiceClient(serviceURL, undefined, { proxyOptions }).accountName, accountKey } =
@@ -179,6 +184,7 @@ const adviceByErrorCode =
     return advice === undefined ? failure : { ...failure, advice };
   };
 
+/** Adds advice to those Azure failures that do not depend on the kind of credentials. */
 const addCommonAdvice = adviceByErrorCode({
   BlobArchived: 'Rehydrate the blob to the tier Hot or Cool',
   ContainerNotFound: 'Check `azure.container`',

@@ -22,6 +22,7 @@ export interface StoreClient {
   readonly isLocal?: boolean;
 }
 
+/** The expected size, abort signal and retry function for one upload to a store. */
 export interface WriteOptions {
   readonly expectedSize: number | undefined;
   /** Aborted when the write has stalled. */

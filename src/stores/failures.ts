@@ -17,6 +17,7 @@ export interface StoreFailure {
   readonly advice?: string | undefined;
 }
 
+/** The part of a store client that classifies its errors, and names the secrets to redact. */
 interface ErrorClassifier {
   readonly failureOf: (error: unknown) => StoreFailure;
   readonly secrets: readonly string[];
@@ -58,6 +59,7 @@ const storeCodeByErrorName: Readonly<Record<string, StoreCode>> = {
   LeaseIdMissing: 'Refused',
 };
 
+/** The store error code for those HTTP statuses that are exceptions to the general rule. */
 const storeCodeByStatus: Readonly<Record<number, StoreCode>> = {
   408: 'Unreachable',
   // A condition was not met, and the only one that is set is "no object with this name exists".
@@ -70,6 +72,7 @@ const storeCodeByStatus: Readonly<Record<number, StoreCode>> = {
   507: 'Refused',
 };
 
+/** The store error code for a failure: the explicit one, else by the error's name, else by its HTTP status. */
 export function storeCodeOf({ status, name = '', code }: StoreFailure, missing: StoreCode = 'Refused'): StoreCode {
   return (
     code ??
@@ -78,6 +81,7 @@ export function storeCodeOf({ status, name = '', code }: StoreFailure, missing: 
   );
 }
 
+/** The store error code for an HTTP status. `missing` is the one for 404. */
 function storeCodeOfStatus(status: number | undefined, missing: StoreCode): StoreCode {
   // With a good status, the answer broke off.
   if (status === undefined || status < 300) return 'Unreachable';
@@ -93,6 +97,7 @@ export type ConnectionProblem =
   | 'name' // the certificate is for another name
   | 'protocol'; // one side speaks TLS or HTTP, and the other does not
 
+/** The lasting DNS or TLS problem that each error code of Node stands for. */
 const connectionProblemByCode: ReadonlyMap<unknown, ConnectionProblem> = new Map([
   ['ENOTFOUND', 'host'],
   ['DEPTH_ZERO_SELF_SIGNED_CERT', 'certificate'],
@@ -110,6 +115,7 @@ const connectionProblemByCode: ReadonlyMap<unknown, ConnectionProblem> = new Map
   ['HPE_INVALID_CONSTANT', 'protocol'],
 ]);
 
+/** The lasting DNS or TLS problem behind an error or its causes, if there is one. */
 export const connectionProblemOf = (error: unknown): ConnectionProblem | undefined =>
   causesOf(error)
     .map(({ code }) => connectionProblemByCode.get(code))
@@ -153,6 +159,7 @@ const maxMessageLength = 150;
 
 /** Matches URLs, to redact them: their queries have signatures and tokens. */
 const urlPattern = /\b[a-z][a-z\d+.-]*:\/\/[^\s'")]+/gi;
+/** Matches the query string of a URL, to redact it from error messages. */
 const queryPattern = /\?[^\s'")]*=[^\s'")]*/g;
 
 /** Matches Node's advice about its own options, to remove it: users cannot pass options to Node. */
@@ -161,6 +168,7 @@ const nodeAdvicePattern = /; if the root CA is installed locally, .*$/;
 /** Matches an OpenSSL error string, and captures its only human-readable field. */
 const openSSLErrorPattern = /\S+:error:\w+:SSL routines:[^:]*:([^:]*).*/;
 
+/** The one-line message for a store failure, with URLs and secrets redacted, truncated, and followed by its advice. */
 function formatFailure(
   error: unknown,
   { status, name, words: own, advice }: StoreFailure,

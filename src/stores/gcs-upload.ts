@@ -9,6 +9,7 @@ import type { RetryRequest } from './retry.ts';
 /** Sends a request once. Throws an error with its `status` if that is 400 or more. */
 export type SendGcsRequest = <T>(request: gaxios.GaxiosOptions) => Promise<gaxios.GaxiosResponse<T>>;
 
+/** A resumable upload to Google Cloud Storage: its URL, and how to send and retry its requests. */
 interface UploadSession {
   readonly url: string;
   readonly send: SendGcsRequest;

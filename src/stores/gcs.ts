@@ -15,6 +15,7 @@ import { httpAgentFor } from './proxy.ts';
 import type { StoredObject } from './store.ts';
 import { TokenError } from './tokens.ts';
 
+/** One page of an object listing from Google Cloud Storage. */
 interface ListPage {
   readonly items?: readonly { readonly name: string; readonly size: string }[];
   readonly nextPageToken?: string;
@@ -64,6 +65,7 @@ function httpAgentCache(): (url: URL) => Agent {
   };
 }
 
+/** Lists all pages of the Google Cloud Storage objects under a prefix. */
 async function listObjects(
   url: string,
   prefix: string,
@@ -84,6 +86,7 @@ async function listObjects(
   }
 }
 
+/** Returns a function that sends one request to Google Cloud Storage with authorization headers, and throws for an error status. */
 function authorizedSender(authorize: () => Promise<Headers>, agent: (url: URL) => Agent): SendGcsRequest {
   const client = new gaxios.Gaxios({ agent });
   return async <T>(request: gaxios.GaxiosOptions) => {
@@ -95,6 +98,7 @@ function authorizedSender(authorize: () => Promise<Headers>, agent: (url: URL) =
   };
 }
 
+/** The JSON body of an error from Google Cloud Storage. */
 interface ErrorResponse {
   readonly error?: { readonly message?: string; readonly errors?: readonly { readonly reason?: string }[] };
 }

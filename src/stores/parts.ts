@@ -3,8 +3,9 @@ import { Readable } from 'node:stream';
 import { StoreError } from '../errors.ts';
 
 const mebibyte = 1 << 20;
+/** The smallest part size of a multipart upload. */
 const minPartBytes = 8 * mebibyte;
-/** The limits of S3. Those of the other stores are no lower. */
+/** The most parts of a multipart upload. This and `maxObjectBytes` are the limits of S3. Those of the other stores are no lower. */
 export const maxParts = 10_000;
 const maxObjectBytes = 5 * 2 ** 40;
 /** Margin on the expected size: incompressible data grows a little, and the database grows until its snapshot begins. */
@@ -48,7 +49,7 @@ export async function sendParts(
   }
 }
 
-/** Two parts are in flight while the third is filled. */
+/** How many part buffers a multipart upload reuses. Two parts are in flight while the third is filled. */
 const partBufferCount = 3;
 
 /** A body up to this size gets a small buffer. Allocating a whole part for each history segment causes a full garbage collection each time. */
@@ -81,6 +82,7 @@ export async function* splitIntoParts(body: AsyncIterable<Uint8Array>, size: num
   if (filled > 0 || count === 0) yield buffer().subarray(0, filled);
 }
 
+/** The size of the chunks in which an upload's part is sent, each of which counts as progress. */
 const chunkBytes = 1 << 18;
 
 /** A part as the body of a request. Calls `alive` whenever the connection takes more of it. */

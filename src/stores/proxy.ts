@@ -6,6 +6,7 @@ import { BlockList, isIP } from 'node:net';
 import { unescape } from 'node:querystring';
 import { StoreError } from '../errors.ts';
 
+/** Environment variables by name. */
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** A keep-alive HTTP agent for all requests to the origin of this URL, through the proxy if one applies. */
@@ -35,6 +36,7 @@ export function proxyFor(url: URL, environment: Environment = process.env): URL 
 /** Cloud metadata services, which are never proxied: they identify the caller, so a proxy would get its own identity. */
 const metadataServiceHosts = ['169.254.0.0/16', 'fd00:ec2::/32', 'metadata.google.internal'];
 
+/** The trimmed value of an environment variable, under its name in upper or lower case. Empty if it is not set. */
 const readVariable = (variable: string, environment: Environment): string =>
   environment[variable]?.trim() || environment[variable.toLowerCase()]?.trim() || '';
 
@@ -60,6 +62,7 @@ function matchesNoProxyEntry(entry: string, url: URL): boolean {
   return domain !== '' && `.${host}`.endsWith(`.${domain}`);
 }
 
+/** Whether an IP address is in a CIDR range, or equals a single address. */
 function isInRange(address: string, range: string): boolean {
   const [, first = '', bits] = /^([^/]*)(?:\/(\d+))?$/.exec(range) ?? [];
   if (isIP(first) !== isIP(address)) return false;
@@ -74,8 +77,10 @@ function isInRange(address: string, range: string): boolean {
 /** A host without IPv6 brackets or a trailing dot. */
 const bareHost = (host: string): string => host.replace(/^\[|\]$|\.$/g, '');
 
+/** The port of a URL, or the default of its scheme. */
 const portOf = ({ port, protocol }: URL): number => Number(port || (protocol === 'https:' ? 443 : 80));
 
+/** The valid proxy URLs in HTTPS_PROXY and HTTP_PROXY. */
 const configuredProxies = (): readonly URL[] =>
   ['HTTPS_PROXY', 'HTTP_PROXY'].flatMap((variable) => parseProxyURL(readVariable(variable, process.env)) ?? []);
 

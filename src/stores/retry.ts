@@ -14,6 +14,7 @@ export interface RetryPolicy {
   readonly stallMs: number;
 }
 
+/** The default timeouts and retry limits for requests to a backup store. */
 export const defaultRetryPolicy: RetryPolicy = {
   outageMs: 60_000,
   silenceMs: 20_000,

@@ -7,6 +7,7 @@ import { toStoreError, connectionProblemOf } from './failures.ts';
 import { RetryState, StallWatchdog, type RetryRequest, type RetryPolicy } from './retry.ts';
 import type { Store, StoredObject } from './store.ts';
 
+/** Wraps a storage backend with timeouts, retries and resumable downloads. */
 export class RetryingStore implements Store {
   readonly #client: StoreClient;
   readonly #retryPolicy: RetryPolicy;
@@ -175,6 +176,7 @@ class ResumableRead {
   }
 }
 
+/** Whether both values are defined, and differ. */
 const knownToDiffer = <T>(a: T | undefined, b: T | undefined): boolean => a !== undefined && b !== undefined && a !== b;
 
 /** Closes a response body without waiting: a body that hangs never returns. */
@@ -183,6 +185,7 @@ function abandonBody(pieces: AsyncIterator<Uint8Array>, watch: StallWatchdog): v
   watch.cancel();
 }
 
+/** The running size and CRC-32 of a byte stream. */
 class SizeAndCrc {
   size = 0;
   crc = 0;

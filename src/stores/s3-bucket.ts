@@ -20,11 +20,13 @@ import {
 } from './s3-failures.ts';
 import { readSecretKey, readOptionalSecretKey } from './secret.ts';
 
+/** Where the Pod mounts the Secrets with the S3 access keys and the CA. */
 export interface SecretFolders {
   readonly credentials: string;
   readonly ca: string;
 }
 
+/** Any command of the S3 client in the AWS SDK. */
 type Command<I extends ServiceInputTypes, O extends ServiceOutputTypes> = $Command<
   I,
   O,
@@ -33,6 +35,7 @@ type Command<I extends ServiceInputTypes, O extends ServiceOutputTypes> = $Comma
   ServiceOutputTypes
 >;
 
+/** A connection to one S3 bucket, which sends commands of the AWS SDK. */
 export interface S3Bucket {
   readonly details: S3Destination;
   readonly secrets: readonly string[];
@@ -44,6 +47,7 @@ export interface S3Bucket {
   ): Promise<O>;
 }
 
+/** Creates the connection to an S3 bucket, with its credentials, CA and proxy. Without a configured region, it learns that from errors. */
 export async function connectToBucket(
   details: S3Destination,
   folders: SecretFolders,
@@ -118,6 +122,7 @@ async function readAccessKeys(folder: string, secret: string) {
   };
 }
 
+/** Reads the CA certificate of an S3 store from its mounted Secret. Throws unless it is PEM. */
 async function readCA(folder: string, secret: string): Promise<string> {
   const ca = await readSecretKey(folder, secret, 'ca.crt', 'tls.crt', 'public.crt');
   if (/-----BEGIN [A-Z\d ]*CERTIFICATE-----/.test(ca)) return ca;
@@ -143,8 +148,11 @@ function awsCredentialsProvider(region: string, ca: string | undefined, silenceM
     });
 }
 
+/** An HTTP request as the AWS SDK gives it to its handler. */
 type Request = Parameters<NodeHttpHandler['handle']>[0];
+/** An HTTP response as the AWS SDK gets it from its handler. */
 type Response = Awaited<ReturnType<NodeHttpHandler['handle']>>['response'];
+/** The options of one request to the AWS SDK's HTTP handler, such as its abort signal. */
 type Options = Parameters<NodeHttpHandler['handle']>[1];
 
 /** Sends each request with the HTTP agent for its origin, direct or through the proxy. */

@@ -38,6 +38,7 @@ interface SdkErrorFields {
   readonly $response?: { readonly headers?: Readonly<Record<string, string>> };
 }
 
+/** What an error of the S3 client says: HTTP status, error name, the bucket's region and a corrected clock skew. */
 interface S3ErrorResponse {
   readonly status: number | undefined;
   /** Absent if the answer is not one of S3, such as the page of a proxy. */
@@ -58,6 +59,7 @@ export function parseS3Error(error: unknown): S3ErrorResponse {
 /** The names that the library gives to an answer without a code. */
 const placeholderErrorNames: ReadonlySet<unknown> = new Set(['Unknown', 'UnknownError', 'NotFound']);
 
+/** The S3 error names that mean that the request went to the wrong region. */
 const wrongRegionErrorNames: ReadonlySet<unknown> = new Set([
   'PermanentRedirect',
   'TemporaryRedirect',
@@ -77,6 +79,7 @@ export function isProxy404(error: unknown): boolean {
   return status === 404 && name === undefined && $response?.headers?.['content-type']?.startsWith('text/') === true;
 }
 
+/** Whether an S3 store has answered that it does not support the request. */
 export function isNotImplemented(error: unknown): boolean {
   const { status, name } = parseS3Error(error);
   return status === 501 || name === 'NotImplemented';
@@ -104,6 +107,7 @@ export function classifyS3Error(error: unknown, details: S3Destination): StoreFa
 export const tagWithCommand = (error: unknown, request: object): unknown =>
   Object.defineProperty(error, 'request', { value: request.constructor, configurable: true });
 
+/** The IAM permission that each S3 command needs. */
 const permissionByCommand = [
   [GetObjectCommand, 's3:GetObject'],
   [ListObjectsV2Command, 's3:ListBucket'],
@@ -113,11 +117,13 @@ const permissionByCommand = [
   [AbortMultipartUploadCommand, 's3:AbortMultipartUpload'],
 ] as const;
 
+/** The advice after AccessDenied: which IAM permission to check for the failed S3 command. */
 function permissionAdvice(error: unknown): string {
   const [, right] = permissionByCommand.find(([kind]) => Object(error).request === kind) ?? [];
   return right === undefined ? 'Check the right s3:PutObject, and `s3.encryption`' : `Check the right ${right}`;
 }
 
+/** Classifies a failure to get AWS credentials from the Pod's cloud identity. */
 function classifyIdentityError(error: unknown): StoreFailure {
   const { status, name } = parseS3Error(error);
   if (status !== undefined) return { status, name };
@@ -134,12 +140,18 @@ function classifyNonS3Response(error: unknown, status: number, { endpoint }: S3D
   return { status, words, advice: isPlain ? schemeAdvice : addressAdvice };
 }
 
+/** The advice in an error message when something other than S3 answers. */
 const addressAdvice = 'Check `s3.endpoint` and `s3.pathStyle`';
+/** The advice in an error message when the AWS SDK cannot build an endpoint from the settings. */
 const settingsAdvice = 'Check `s3.endpoint`, `s3.region` and `backup.agent.env`';
+/** The advice in an error message when an S3 endpoint with http possibly needs https. */
 const schemeAdvice = 'Check whether `s3.endpoint` needs https';
+/** The advice in an error message when S3 refuses the settings for server-side encryption. */
 const encryptionAdvice = 'Check `s3.encryption` and `s3.kmsKeyID`';
+/** The advice in an error message when S3 refuses the access keys. */
 const credentialsAdvice = 'Check the Secret that `s3.credentialsSecret` names';
 
+/** The advice in an error message, by the name of the S3 error. */
 const adviceByName: ReadonlyMap<string, string> = new Map([
   ['InvalidAccessKeyId', credentialsAdvice],
   ['SignatureDoesNotMatch', credentialsAdvice],
@@ -158,6 +170,7 @@ const adviceByName: ReadonlyMap<string, string> = new Map([
 export const isCredentialsError = (error: unknown): boolean =>
   adviceByName.get(parseS3Error(error).name ?? '') === credentialsAdvice;
 
+/** The advice on which S3 setting to check after a failed connection. */
 function connectionAdvice(error: ConnectionError, { endpoint, pathStyle, bucket }: S3Destination): string | undefined {
   const { code }: { code?: unknown } = Object(error.cause);
   // A DNS server without a way out of the cluster fails for each name that it does not know.
@@ -169,11 +182,13 @@ function connectionAdvice(error: ConnectionError, { endpoint, pathStyle, bucket 
   return trouble === undefined ? adviceForPort(code, endpoint) : adviceByConnectionProblem[trouble];
 }
 
+/** The advice for a refused or reset connection to S3: check the port or the scheme. */
 function adviceForPort(code: unknown, endpoint = ''): string | undefined {
   if (code === 'ECONNRESET' && endpoint.startsWith('http:')) return schemeAdvice;
   return code === 'ECONNREFUSED' ? 'Check the port in `s3.endpoint`' : undefined;
 }
 
+/** The advice on which S3 setting to check, for each lasting DNS or TLS problem. */
 const adviceByConnectionProblem: Readonly<Record<ConnectionProblem, string>> = {
   host: 'Check the host in `s3.endpoint`',
   certificate: 'Its CA must be in the Secret that `s3.caSecret` names',

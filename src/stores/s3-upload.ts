@@ -47,6 +47,7 @@ export async function uploadToS3(
   }
 }
 
+/** The kind of checksum that an S3 upload sends. */
 type Checksum = 'None' | 'MD5' | 'CRC32';
 
 /** The ACL, encryption and storage class of a write. */
@@ -58,6 +59,7 @@ type ObjectOptions = Pick<
 /** Multiplies the idle timeout for a part: its end is still in the buffers of the system and of proxies when the last byte has left the agent. */
 const partTimeoutFactor = 2;
 
+/** The upload of one object to S3, as a single put or in parts. */
 class S3Upload {
   readonly #bucket: S3Bucket;
   readonly #object: { readonly Bucket: string; readonly Key: string };
@@ -163,8 +165,10 @@ class S3Upload {
   }
 }
 
+/** The S3 request field that makes the SDK send a CRC32 checksum. */
 const crc32Option = { ChecksumAlgorithm: 'CRC32' } as const;
 
+/** The S3 request fields that send this kind of checksum for a body. */
 function checksumFields(body: Uint8Array, checksum: Checksum) {
   if (checksum === 'MD5') return { ContentMD5: createHash('md5').update(body).digest('base64') };
   return checksum === 'CRC32' ? crc32Option : {};

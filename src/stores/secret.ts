@@ -17,6 +17,7 @@ export async function readSecretKey(
   throw refusedError(`The Secret ${secret} has no value for ${key}. Its keys are ${keys.slice(0, 5).join(', ')}.`);
 }
 
+/** A store error with the code `Refused`, which is not retried. */
 const refusedError = (message: string): StoreError => new StoreError('Refused', message);
 
 /**
@@ -36,6 +37,7 @@ export async function readOptionalSecretKey(folder: string, ...names: string[]):
   return undefined;
 }
 
+/** The name of a Secret's key in lower case, without `_` and `-`. */
 const normalizeKeyName = (name: string): string => name.toLowerCase().replace(/[_-]/g, '');
 
 /** The key names of a mounted Secret, without the kubelet's own entries, which begin with two dots. */

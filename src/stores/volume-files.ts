@@ -3,6 +3,7 @@ import { chmod, chown, mkdir, open, stat, unlink } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { dirname } from 'node:path';
 
+/** The error codes with which a file system says that it does not implement a call. */
 const notImplementedCodes = ['ENOTSUP', 'ENOSYS', 'EINVAL'];
 
 /** The error codes with which file systems reject an operation that they do not support. */
@@ -11,9 +12,11 @@ export const unsupportedCodes: readonly string[] = [...notImplementedCodes, 'EPE
 /** Errors of network shares, for which Node has neither a code nor a message. */
 const networkShareErrors = { EDQUOT: 'disk quota exceeded', ESTALE: 'stale file handle' } as const;
 
+/** The code and message for an errno of a network share that Node does not know. Undefined for other errors. */
 const networkShareErrorOf = (error: unknown) =>
   Object.entries(networkShareErrors).find(([name]) => -Object(constants.errno)[name] === Object(error).errno);
 
+/** The code of a file system error, such as ENOSPC, also for those of network shares. */
 export const fileErrorCode = (error: unknown): string => networkShareErrorOf(error)?.[0] ?? String(Object(error).code);
 
 /** The start of the message, such as `ENOSPC: no space left on device`. The rest has paths that only the Pod knows. */

@@ -22,6 +22,7 @@ import {
 /** The end of the names of unfinished objects. */
 const unfinishedSuffix = '.part';
 
+/** The storage backend that keeps objects as files on a mounted volume. */
 export function createVolumeClient(root: string): StoreClient {
   const pathOf = (name: string): string => join(root, name);
   return {
@@ -67,10 +68,12 @@ export function createVolumeClient(root: string): StoreClient {
   };
 }
 
+/** The buffer size in bytes for reading files from the volume. */
 const highWaterMark = 1 << 18;
 /** Multiplies the idle timeout for a list: a mounted bucket reads a large folder in many requests, and shows no progress meanwhile. */
 const listTimeoutFactor = 3;
 
+/** For `catch`: ENOENT becomes this value. */
 const ifMissing = <T>(value: T) => onErrorCode(['ENOENT'], value);
 
 /** Gives a finished file its final name, in the safest way that the volume supports: hard link, rename, or copy. */
@@ -118,6 +121,7 @@ async function listFileNames(root: string, prefix: string): Promise<readonly str
 /** How many files are asked for their size at once. Without a limit, this would fill the memory. */
 const statConcurrency = 64;
 
+/** Adds the size to each file name, and drops files that were deleted meanwhile. */
 async function withSizes(root: string, names: readonly string[], ask: RetryRequest): Promise<readonly StoredObject[]> {
   const sized = async (name: string): Promise<readonly StoredObject[]> => {
     // Another agent has deleted it meanwhile. NFS can say ESTALE then, but also for a file that exists: the next try tells.
@@ -152,6 +156,7 @@ const storeCodeByFileError: Readonly<Record<string, StoreCode>> = {
   EISDIR: 'Refused',
 };
 
+/** The store failure for EACCES, which names the agent's user, and the owner and mode that deny access. */
 function permissionFailure(path: string): StoreFailure {
   const found = statNearestAncestor(path);
   const agent = `user ${process.geteuid?.()} in group ${process.getegid?.()}`;

@@ -18,6 +18,7 @@ import { writeStatisticsOf, p99Between, type WriteTimings } from './statistics.t
 import { generateLoad } from './generator.ts';
 import { putTimeoutMs, withMemberConnection, PutConnection, type MemberAccess } from './put-connection.ts';
 
+/** The dependencies of the performance check: credentials, progress log, shutdown signal and timeout. */
 export interface CheckTools {
   readonly identity: () => Promise<ClientIdentity>;
   readonly say: (line: CheckProgressLine) => unknown;
@@ -26,8 +27,10 @@ export interface CheckTools {
   readonly patienceMs: number;
 }
 
+/** Gives the etcd key of the load test's write with this sequence number. */
 type KeyOfWrite = (count: number) => Buffer;
 
+/** Runs a write load against the voters, measures latency, and verifies that no acknowledged write was lost. */
 export async function runPerformanceCheck(task: CheckTask, tools: CheckTools): Promise<AgentAnswer> {
   const { voters, serverName } = task;
   const identity = serverName === undefined ? undefined : await tools.identity();
@@ -57,6 +60,7 @@ export async function runPerformanceCheck(task: CheckTask, tools: CheckTools): P
   return { ok: true, measured };
 }
 
+/** Connects to the members, sends the load test's puts, and logs the progress each second. */
 async function runWriteLoad(
   task: CheckTask,
   ways: readonly MemberAccess[],
@@ -128,6 +132,7 @@ async function findLostWrites(
 const fetchMetrics = ({ at, identity }: MemberAccess): Promise<string> =>
   fetchPage({ at, port: clientPort, path: '/metrics', identity }, 3_000).catch(() => '');
 
+/** A member's p99 of WAL fsync and backend commit, between two scrapes of its metrics. */
 const diskLatencyOf = (name: string, before: string, after: string): MemberDiskLatency =>
   withoutUndefined<MemberDiskLatency>({
     name,

@@ -34,9 +34,10 @@ export async function withMemberConnection<T>(
 
 const reconnectDelayMs = 100;
 
-/** Longer than the seven seconds after which etcd gives up a write. */
+/** The timeout of one put of the load test. Longer than the seven seconds after which etcd gives up a write. */
 export const putTimeoutMs = 10_000;
 
+/** The gRPC status code UNAUTHENTICATED, as the header `grpc-status` has it. */
 const grpcUnauthenticated = '16';
 
 /** A lightweight HTTP/2 connection that sends puts to one member, and reconnects by itself. */
@@ -119,6 +120,7 @@ export class PutConnection implements Disposable {
   }
 }
 
+/** Opens an HTTP/2 session to a member's client port, with TLS if there is a client certificate. */
 function dial({ at: { host, serverName: servername }, identity }: MemberAccess): ClientHttp2Session {
   const address = `${host}:${String(clientPort)}`;
   // Node counts the writes that wait for a slow member.

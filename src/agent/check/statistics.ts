@@ -12,6 +12,7 @@ export interface WriteTimings {
   readonly isWhole: boolean;
 }
 
+/** Computes throughput, latency percentiles and the longest stall from the timings of a load test. */
 export function writeStatisticsOf({ intervalMs, sent, answered }: WriteTimings): WriteStatistics {
   const sinceDue = (times: Float64Array) => sortedWithoutNaN(times.map((time, count) => time - count * intervalMs));
   const took = sinceDue(answered);

@@ -1,6 +1,7 @@
 // The file format of bbolt, the database of etcd. A file consists of pages. A page has a header, then its elements, and then their keys and
 // values. A branch page lists other pages. A leaf page lists keys, or buckets. A small bucket stands inside the page that lists it.
 
+/** The fields of a bbolt meta page. */
 export interface BoltMeta {
   readonly pageSize: number;
   /** Number of pages in the file. */
@@ -11,6 +12,7 @@ export interface BoltMeta {
   readonly write: number;
 }
 
+/** How many bytes at the start of a bbolt meta page are needed to parse it. */
 export const metaBytes = 80;
 
 /** Parses a meta page: the first or the second. A stream of etcd has the newest state in the first one, and a file that was in use possibly not. */
@@ -24,6 +26,7 @@ export function readMeta(page: Buffer): BoltMeta {
   };
 }
 
+/** The header of a bbolt page. */
 export interface PageHeader {
   readonly number: number;
   readonly kind: 'branch' | 'leaf' | 'other';
@@ -32,6 +35,7 @@ export interface PageHeader {
   readonly more: number;
 }
 
+/** Parses the header of a bbolt page. */
 export const readPageHeader = (page: Buffer): PageHeader => ({
   number: readPageNumber(page, 0),
   kind: pageKindByFlag[page.readUInt16LE(8)] ?? 'other',
@@ -39,11 +43,15 @@ export const readPageHeader = (page: Buffer): PageHeader => ({
   more: page.readUInt32LE(12),
 });
 
+/** The kind of a bbolt page, by the flags in its header. */
 const pageKindByFlag: Readonly<Record<number, 'branch' | 'leaf'>> = { 1: 'branch', 2: 'leaf' };
 
+/** The bytes of a bbolt page header. */
 const headerSize = 16;
+/** The bytes of one element header in a bbolt page. */
 const elementSize = 16;
 
+/** The byte offset of an element in its bbolt page. */
 export const elementOffset = (index: number): number => headerSize + index * elementSize;
 
 /** The page to which an element of a branch page leads. */
@@ -52,6 +60,7 @@ export const childPageOf = (page: Buffer, element: number): number => readPageNu
 /** Where the key of an element of a leaf page begins. */
 export const keyOffsetOf = (page: Buffer, element: number): number => element + page.readUInt32LE(element + 4);
 
+/** Whether an element of a bbolt leaf page is a nested bucket, and not a plain key. */
 export const isBucket = (page: Buffer, element: number): boolean => page.readUInt32LE(element) === 1;
 
 /** The keys and values of a leaf page, in the order of the keys. */

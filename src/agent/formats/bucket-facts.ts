@@ -17,14 +17,17 @@ export interface BucketFacts {
 /** The bucket with all keys and values. The names of its entries begin with a revision. */
 export const keyBucket = 'key';
 
+/** Reads what one bbolt bucket says about an etcd database: revisions, storage version, alarms or authentication. */
 export const bucketFacts = (name: string, value: Buffer): BucketFacts =>
   factReadersByBucket[name]?.(readBucket(value)) ?? {};
 
+/** Combines what several bbolt buckets say about an etcd database. */
 export const mergeFacts = (facts: readonly BucketFacts[]): BucketFacts => ({
   ...Object.assign({}, ...facts),
   contains: facts.flatMap(({ contains = [] }) => contains),
 });
 
+/** For each bbolt bucket of etcd, the function that reads its revisions, version or flags. */
 const factReadersByBucket: Readonly<Record<string, (bucket: BoltBucket) => BucketFacts>> = {
   [keyBucket]({ root, entries }) {
     return root === 0 ? { lastRevision: entries.at(-1)?.[0].readBigInt64BE(0) ?? 0n } : {};
@@ -55,5 +58,6 @@ const factReadersByBucket: Readonly<Record<string, (bucket: BoltBucket) => Bucke
 export const maxRevision = (...revisions: readonly (bigint | undefined)[]): bigint =>
   revisions.reduce<bigint>((last, each = 0n) => (each > last ? each : last), 0n);
 
+/** The value of a key in an inline bbolt bucket. */
 const bucketValue = ({ entries }: BoltBucket, name: string): Buffer | undefined =>
   entries.find(([key]) => key.toString() === name)?.[1];

@@ -6,6 +6,7 @@ import { bucketFacts, keyBucket, maxRevision, mergeFacts } from './bucket-facts.
 import { readRootBucketPages, readNewestMeta, readPage } from './database-file.ts';
 import type { SnapshotManifest } from '../protocol/task.ts';
 
+/** The revision, etcd version and flags that a database file has. */
 export interface DatabaseFileInfo {
   readonly revision: bigint;
   /** X.Y.0 of the etcd that can read the file. Absent if its cluster had not agreed on a version yet. */
@@ -35,9 +36,10 @@ export async function inspectDatabaseFile(path: string): Promise<DatabaseFileInf
   };
 }
 
-/** No tree is this deep, but the pages of a damaged file can form a circle. */
+/** The depth at which the descent into a bbolt tree stops. No tree is this deep, but the pages of a damaged file can form a circle. */
 const maxTreeDepth = 64;
 
+/** The revision of the last key in the bbolt subtree under this root page. */
 async function lastRevisionBelow(file: FileHandle, meta: BoltMeta, root: number): Promise<bigint | undefined> {
   for (let [number, depth] = [root, 0]; depth < maxTreeDepth; depth += 1) {
     const { bytes } = await readPage(file, meta, number);

@@ -8,6 +8,7 @@ export interface BoltPage {
   readonly bytes: Buffer;
 }
 
+/** Reads both meta pages of a bbolt file, and returns that of the later transaction. */
 export async function readNewestMeta(file: FileHandle): Promise<BoltMeta> {
   const first = readMeta(await readBytes(file, 0, metaBytes));
   const second = readMeta(await readBytes(file, first.pageSize, metaBytes));
@@ -18,6 +19,7 @@ export async function readNewestMeta(file: FileHandle): Promise<BoltMeta> {
 export const readRootBucketPages = (file: FileHandle, meta: BoltMeta): Promise<readonly BoltPage[]> =>
   readLeafPages(file, meta, meta.root);
 
+/** Reads all bbolt leaf pages in the subtree under this page, in the order of their keys. */
 export async function readLeafPages(file: FileHandle, meta: BoltMeta, number: number): Promise<readonly BoltPage[]> {
   const page = await readPage(file, meta, number);
   const { kind, elements } = readPageHeader(page.bytes);
@@ -26,6 +28,7 @@ export async function readLeafPages(file: FileHandle, meta: BoltMeta, number: nu
   return (await Promise.all(children.map((child) => readLeafPages(file, meta, child)))).flat();
 }
 
+/** Reads one page of a bbolt file, with its overflow pages. */
 export async function readPage(file: FileHandle, { pageSize }: BoltMeta, number: number): Promise<BoltPage> {
   const at = number * pageSize;
   const { more } = readPageHeader(await readBytes(file, at, pageSize));

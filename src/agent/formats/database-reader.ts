@@ -15,6 +15,7 @@ import { bucketFacts, keyBucket, maxRevision, mergeFacts, type BucketFacts } fro
 import { LastLeafCandidates, CompactPageMap } from './page-notes.ts';
 import type { SnapshotManifest } from '../protocol/task.ts';
 
+/** The revisions, storage version and flags that were read from inside a snapshot. */
 export interface SnapshotContents {
   readonly revision: bigint;
   /** Zero: nothing was compacted. */
@@ -23,6 +24,7 @@ export interface SnapshotContents {
   readonly contains: SnapshotManifest['contains'];
 }
 
+/** The bytes of the main revision at the start of a key in etcd's bbolt bucket `key`. */
 const revisionSize = 8;
 
 /** A streaming bbolt parser that finds the revision and flags of a snapshot. */

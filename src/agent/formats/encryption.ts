@@ -5,8 +5,10 @@ import { Encrypter } from 'age-encryption';
 import { AgentError } from '../failure.ts';
 import { shortenRecipient } from '../protocol/snapshot-match.ts';
 
+/** The plaintext bytes in one chunk of the age encryption format. */
 const chunkSize = 64 * 1024;
 
+/** Encrypts a stream in the format of age, for these public keys. */
 export async function* encrypt(
   source: AsyncIterable<Uint8Array>,
   recipients: readonly string[],

@@ -5,11 +5,13 @@ import { tryParseJSON } from '../../values/json.ts';
 import { AgentError } from '../failure.ts';
 import type { SnapshotManifest } from '../protocol/task.ts';
 
+/** A snapshot in the backup store: its manifest, and the object name of that. */
 export interface FoundSnapshot {
   readonly manifest: SnapshotManifest;
   readonly manifestName: string;
 }
 
+/** Writes the manifest of a snapshot to the store, as JSON. */
 export const writeManifest = (name: string, manifest: SnapshotManifest, store: Store): Promise<void> =>
   store.write(name, streamOfText(JSON.stringify(manifest, undefined, 2)));
 
@@ -52,7 +54,7 @@ export async function tryReadManifest(
   }
 }
 
-/** A manifest has about 1 KiB. A database with the name of a manifest must not fill the memory. */
+/** The most that is read of a snapshot's manifest. A manifest has about 1 KiB. A database with the name of a manifest must not fill the memory. */
 const maxManifestBytes = 256 * 1024;
 
 /** Reads an object into memory, and stops once it exceeds `maxManifestBytes`. */

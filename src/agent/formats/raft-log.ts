@@ -8,6 +8,7 @@ import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { AgentError } from '../failure.ts';
 import type { LastRaftEntry } from '../protocol/task.ts';
 
+/** What a scan of a member's WAL has found: member ID, last entry, hard state, snapshot record and end position. */
 interface WalSummary {
   /** The ID of the member in etcd. */
   readonly member: bigint;
@@ -20,17 +21,20 @@ interface WalSummary {
   readonly end: WalPosition;
 }
 
+/** A position in a WAL: file, byte offset, and the running checksum there. */
 interface WalPosition {
   readonly path: string;
   readonly at: number;
   readonly checksum: number;
 }
 
-/** The types of records that matter here. */
+/** The type numbers of the WAL records that matter here. */
 const recordTypes = { member: 1, entry: 2, state: 3, checksum: 4, snapshot: 5 } as const;
 
+/** The position before the first record of a WAL. */
 const walStart: WalPosition = { path: '', at: 0, checksum: 0 };
 
+/** Scans all WAL files of a stopped member, verifies their checksums, and summarizes them. */
 export async function readWal(folder: string): Promise<WalSummary> {
   const names = (await readdir(folder)).filter((name) => name.endsWith('.wal')).toSorted();
   let log: WalSummary = { member: 0n, last: { term: 0, index: 0 }, state: {}, snapshot: {}, end: walStart };
@@ -68,6 +72,7 @@ export async function setWalSnapshotIndex(folder: string, index: bigint): Promis
   );
 }
 
+/** Appends a record and the hard state that commits it to a WAL, and syncs the file. */
 async function appendCommitted(end: WalPosition, type: number, record: Uint8Array, state: Uint8Array): Promise<void> {
   const before = updateCrc32c(end.checksum, record);
   const frames = Buffer.concat([
@@ -90,6 +95,7 @@ function encodePromotion(member: bigint): Uint8Array {
   return encodeProtoFields({ 1: 0n, 2: 0n, 3: member, 4: context });
 }
 
+/** Encodes a WAL record with its length prefix and padding. */
 function encodeFrame(type: number, checksum: number, data: Uint8Array): Buffer {
   const record = encodeProtoFields({ 1: BigInt(type), 2: BigInt(checksum), 3: data });
   const padding = (8 - (record.length % 8)) % 8;
@@ -136,9 +142,11 @@ function applyRecord(log: WalSummary, { type, data }: LogRecord): WalSummary {
   return { ...log, snapshot, last: last.index > log.last.index ? last : log.last };
 }
 
+/** The DataDamaged error for a corrupt WAL. */
 const damagedLogError = (why: string): AgentError =>
   new AgentError('DataDamaged', `The log of the old member is damaged: ${why}.`);
 
+/** The bytes of the length prefix of a WAL record. */
 const lengthSize = 8;
 const readChunkBytes = 1024 * 1024;
 
@@ -173,12 +181,14 @@ function isTornWrite(bytes: Buffer, at: number): boolean {
   return false;
 }
 
+/** One decoded record of a WAL. */
 interface LogRecord {
   readonly type: number;
   readonly checksum: number;
   readonly data: Uint8Array;
 }
 
+/** Decodes a WAL record. One that cannot be decoded gets a checksum that never matches. */
 function parseRecord(bytes: Buffer): LogRecord {
   try {
     const { 1: type = 0n, 2: checksum = 0n, 3: data } = decodeProtoFields(bytes);
@@ -191,7 +201,7 @@ function parseRecord(bytes: Buffer): LogRecord {
 
 const emptyBytes = new Uint8Array();
 
-/** The fields of a message by number. No message of the log has repeated fields that matter here. */
+/** The fields of a protobuf message by number. No message of the WAL has repeated fields that matter here. */
 type ProtoFields = Readonly<Partial<Record<number, bigint | Uint8Array>>>;
 
 export function decodeProtoFields(bytes: Uint8Array): ProtoFields {

@@ -7,12 +7,13 @@ import { AgentError } from '../failure.ts';
 import type { AgentAnswer } from '../protocol/task.ts';
 import type { RestoredVolume } from '../protocol/volume.ts';
 
-/** Where the data comes from. */
+/** Where restored data comes from: its snapshot or old member, and the point that it has reached. */
 export type RestoreProvenance = Pick<
   Extract<AgentAnswer, { ok: true }>,
   'manifest' | 'manifestName' | 'lastEntry' | 'reached'
 >;
 
+/** The name of the file in the restore's work folder that says where the data comes from. */
 const manifestFile = 'manifest.json';
 
 /** The answer if an earlier Pod has restored the data. Throws if the member has other data. */
@@ -24,9 +25,11 @@ export async function answerIfAlreadyRestored({ folder, dataDir }: RestoredVolum
   throw new AgentError('VolumeInUse', `The volume has other data in ${dataDir}. The operator does not replace it.`);
 }
 
+/** Saves where the restored data comes from in the restore's work folder, for later containers and Pods. */
 export const writeRestoreSource = ({ folder }: RestoredVolume, source: RestoreProvenance): Promise<void> =>
   writeFile(join(folder, manifestFile), JSON.stringify(source));
 
+/** Reads where the restored data comes from, as an earlier container has saved it in the restore's work folder. */
 export const readRestoreSource = async (folder: string): Promise<RestoreProvenance> =>
   JSON.parse(await readFile(join(folder, manifestFile), 'utf8'));
 

@@ -5,6 +5,7 @@ import { appendFile, open, truncate } from 'node:fs/promises';
 import { readNewestMeta } from './database-file.ts';
 import { failIfDiskFull } from './restored-volume.ts';
 
+/** The bytes of the SHA-256 at the end of an etcd snapshot. */
 export const digestSize = 32;
 
 /** The SHA-256 of the first `size` bytes of a file. */

@@ -18,8 +18,10 @@ export interface HistoryBranch {
   readonly until: number;
 }
 
+/** A map key for a run of segments: its generation, and the hash of its last segment. */
 const runID = (part: Generation, hash: string): string => `${generationName(part)}/${hash}`;
 
+/** Links runs of backup segments by their hashes into unbroken chains, one for each tip. Leaves out invalidated runs. */
 export function branchesOf(all: readonly SegmentRun[], voids: readonly Invalidation[]): readonly HistoryBranch[] {
   const valid = new Map(
     all.filter((run) => !isInvalidated(run, voids)).map((run) => [runID(run.part, run.end.hash), run]),
@@ -60,6 +62,7 @@ function predecessorsIn(all: readonly SegmentRun[]): ReadonlyMap<SegmentRun, Seg
   );
 }
 
+/** Why the history has a gap before this run of segments. */
 function interruptionCauseOf(
   { part, before }: SegmentRun,
   previous: SegmentRun | undefined,
@@ -69,6 +72,7 @@ function interruptionCauseOf(
   return previous?.part.begin === part.begin && before !== noHash ? 'SegmentMissing' : part.cause;
 }
 
+/** Whether a run of segments has writes from a member that was later found to have divergent data. */
 const isInvalidated = ({ part, since, end }: SegmentRun, voids: readonly Invalidation[]): boolean =>
   voids.some(
     ({ clusterID, id, equalRevision, time }) =>

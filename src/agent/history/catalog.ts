@@ -115,6 +115,7 @@ export class HistoryCatalog {
   }
 }
 
+/** How many snapshot manifests are read from the store at once. */
 const readConcurrency = 8;
 
 /** The revisions at which the time of a run must stay exact: those of snapshots and invalidations. */

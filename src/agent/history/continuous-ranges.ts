@@ -8,6 +8,7 @@ import type { SegmentRun } from './runs.ts';
 import { spanContains, widenSpan } from './spans.ts';
 import { groupIntoTimelines, type TimelineBranch, type Timeline } from './timelines.ts';
 
+/** A snapshot that a listing of the store has found: its manifest, and the object name of that. */
 export interface ListedSnapshot {
   readonly manifestName: string;
   readonly manifest: SnapshotManifest;
@@ -73,6 +74,7 @@ export const completionUpperBound = ({ completionTime }: SnapshotManifest): numb
 export const trustedSnapshots = ({ snapshots, voids }: HistoryListing): readonly ListedSnapshot[] =>
   snapshots.filter(({ manifest }) => !voids.some((each) => isInvalidatedSnapshot(manifest, each)));
 
+/** Whether a snapshot was taken of a divergent member, after its data had diverged. */
 const isInvalidatedSnapshot = (
   { cluster, member, revision, startTime }: SnapshotManifest,
   each: Invalidation,
@@ -87,12 +89,14 @@ const timeSpanOfRuns = (runs: readonly SegmentRun[]): TimeSpan => ({
   until: runs.reduce((time, { end }) => Math.max(time, end.time), 0),
 });
 
+/** A continuous range of the history, before its base snapshots are assigned. */
 type RangeWithoutBases = Omit<ContinuousRange, 'bases'>;
 
 /** Whether the snapshot began at or after this time, in whole seconds as a manifest has them. */
 const beganSince = ({ startTime }: SnapshotManifest, time: number): boolean =>
   parseTimeMs(startTime) >= Math.floor(time / 1000) * 1000;
 
+/** Whether a snapshot is of this range's cluster, and began while the range was recorded. */
 const beganWithin = (manifest: SnapshotManifest, { part, times }: RangeWithoutBases): boolean =>
   manifest.cluster.id === part.clusterID &&
   beganSince(manifest, Math.min(part.begin, times.from)) &&
@@ -107,6 +111,7 @@ function timelineOfSnapshot(manifest: SnapshotManifest, all: readonly RangeWitho
   return onlyTimeline(possible) ?? onlyTimeline(possible.filter(observing));
 }
 
+/** The timeline that all these ranges share. Undefined if they have several, or none. */
 function onlyTimeline([first, ...others]: readonly RangeWithoutBases[]): Timeline | undefined {
   return others.every(({ timeline }) => timeline === first?.timeline) ? first?.timeline : undefined;
 }

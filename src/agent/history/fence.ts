@@ -15,6 +15,7 @@ export interface FenceTarget {
   call(): MemberCall;
 }
 
+/** Which write fences and alarms the source cluster has. */
 export interface FenceState {
   /** `Partly`: the role or the alarm alone, after a feeder was killed between the two, or after somebody has removed one. */
   readonly own: 'None' | 'Partly' | 'Whole';
@@ -24,6 +25,7 @@ export interface FenceState {
   readonly alarms: readonly ('NoSpace' | 'Corrupt')[];
 }
 
+/** The write fence cannot be raised at the source, for example because of an alarm or the fence of another standby. */
 export class FenceRefusedError extends Error {
   override readonly name = 'FenceRefusedError';
 }
@@ -83,6 +85,7 @@ export async function endFence(source: FenceTarget, copy: string, ...attempts: s
 export const withoutFenceRoles = (entries: readonly AuthEntry[]): readonly AuthEntry[] =>
   entries.filter((entry) => !('role' in entry && entry.role.startsWith(fenceRolePrefix)));
 
+/** The fence roles and alarms of the source, with the single parts of this standby's fence. */
 interface FenceDetails extends Omit<FenceState, 'own'> {
   readonly hasRole: boolean;
   /** The IDs in the alarms of this standby. */
@@ -115,6 +118,7 @@ async function readFenceDetails(source: FenceTarget, copy: string): Promise<Fenc
 /** Parses a hexadecimal ID, or gives -1: anybody with the role root can have made the name of a role. Zero is the alarm without a member. */
 const parseAlarmID = (id: string): bigint => (/^(?!0+$)[0-9a-f]{1,16}$/.test(id) ? BigInt(`0x${id}`) : -1n);
 
+/** Throws if the source has the write fence of another standby, or an alarm that belongs to no fence. */
 function assertNoForeignFence(found: FenceDetails): FenceDetails {
   const [other] = found.others;
   const [kind] = found.alarms;
@@ -126,6 +130,7 @@ function assertNoForeignFence(found: FenceDetails): FenceDetails {
   return found;
 }
 
+/** Raises the CORRUPT alarms of a fence, and verifies that the source then refuses writes. */
 async function stopWrites(source: FenceTarget, ids: readonly string[]): Promise<void> {
   await setAlarms(source, ids, Action.ACTIVATE);
   if (await refusesWrites(source)) return;

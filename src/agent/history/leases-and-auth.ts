@@ -8,6 +8,7 @@ import { leafEntries, readBucket } from '../formats/bbolt.ts';
 import { readLeafPages, readRootBucketPages, readNewestMeta } from '../formats/database-file.ts';
 import type { LeasesAndAuth } from './requests.ts';
 
+/** The leases, users and roles in an etcd database file, with password hashes and the auth revision. */
 export interface StoredLeasesAndAuth extends LeasesAndAuth {
   /** The hash of each user's password, in base64. A user that can have no password is absent. */
   readonly passwords: ReadonlyMap<string, string>;
@@ -15,12 +16,13 @@ export interface StoredLeasesAndAuth extends LeasesAndAuth {
   readonly authRevision: bigint;
 }
 
-/** `path`: a snapshot, or another database that no process uses. */
+/** Reads the lease IDs, users and roles from a snapshot, or from another database file that no process uses. */
 export async function readLeasesAndAuth(path: string): Promise<LeasesAndAuth> {
   const { leases, auth } = await readStoredLeasesAndAuth(path);
   return { leases, auth };
 }
 
+/** Reads the leases, users, roles and password hashes from an etcd database file. */
 export async function readStoredLeasesAndAuth(path: string): Promise<StoredLeasesAndAuth> {
   await using file = await open(path);
   const meta = await readNewestMeta(file);
@@ -58,6 +60,7 @@ const roleEntries = (role: string, value: Buffer): readonly AuthEntry[] => [
   ),
 ];
 
+/** The auth entries for an etcd user and its role grants. */
 const userEntries = (user: string, roles: readonly string[]): readonly AuthEntry[] => [
   { kind: 'User', user },
   ...roles.map((role) => ({ kind: 'UserRole', user, role }) as const),

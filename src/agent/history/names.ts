@@ -8,8 +8,10 @@ import type { KeyChange } from '../protocol/key-sets.ts';
 import { encryptedSuffix, clusterPrefix } from '../protocol/names.ts';
 import type { InterruptionCause, DivergentMember } from '../protocol/record-task.ts';
 
+/** The version number of the format in which a history is stored. */
 export const historyFormat = 1;
 
+/** The prefix in the store under which a cluster's continuous backup is kept. */
 export const historyFolderOf = (destination: Destination, cluster: Parameters<typeof clusterPrefix>[1]): string =>
   clusterPrefix(destination, cluster).replace(/\/$/, '_history/');
 
@@ -32,8 +34,10 @@ export interface HourPartition {
   readonly hour: string;
 }
 
+/** The name of the UTC hour that has this time, such as 20260131T09. */
 export const hourAt = (time: number): string => rfc3339(time).replace(/[-:]/g, '').slice(0, 11);
 
+/** The folder name of a generation of backup segments: cluster ID, start time and cause. */
 export const generationName = ({ clusterID, begin, cause }: Generation): string => `${clusterID}/${begin}-${cause}`;
 
 /** The folder of an hour's segments. This and all other names are relative to the folder of the history. */
@@ -70,6 +74,7 @@ export interface Segment {
 export const followsClockStep = (previous: Pick<Segment, 'time'>, late: TimeSpan | undefined): boolean =>
   late !== undefined && late.from < previous.time;
 
+/** The placeholder for the predecessor's hash in the first segment of a generation. */
 export const noHash = '0'.repeat(16);
 
 /** The part of a segment's name that its hash covers. */
@@ -79,9 +84,11 @@ export function nameBeforeHash(segment: Omit<Segment, 'hash'>): string {
   return [String(number).padStart(10, '0'), after, last, time, member, digest, ...span, before].join('-');
 }
 
+/** The object name of a backup segment, which encodes all its metadata. */
 export const segmentName = (segment: Segment): string =>
   `${nameBeforeHash(segment)}-${segment.hash}.zst${segment.isEncrypted ? encryptedSuffix : ''}`;
 
+/** Matches the object name of a backup segment, and captures its metadata. */
 const segmentPattern =
   /^(\d{10})-(\d+)-(\d+)-(\d+)-([\da-f]+)-([\da-f]{16})(?:-late(\d+)to(\d+))?-([\da-f]{16})-([\da-f]{16})\.zst(\.age)?$/;
 
@@ -110,18 +117,22 @@ export interface Invalidation extends DivergentMember {
   readonly time: number;
 }
 
+/** The subfolder of a history with its marker objects: hours, invalidations and key changes. */
 export const indexFolder = 'index/';
 
 /** The name of an hour's index object. It is written before the first segment of the hour, and deleted after the last one. */
 export const hourMarker = ({ part: { clusterID, begin, cause }, hour }: HourPartition): string =>
   `${indexFolder}${[historyFormat, clusterID, 'hour', begin, cause, hour].join('_')}`;
 
+/** The name of the index object that marks the data of a divergent member as invalid. */
 export const invalidationMarker = ({ clusterID, time, id, equalRevision, name }: Invalidation): string =>
   `${indexFolder}${[historyFormat, clusterID, 'void', time, id, equalRevision, name].join('_')}`;
 
+/** The name of the index object that records a change of the encryption keys. */
 export const keysMarker = ({ clusterID, time, keys }: KeyChange): string =>
   `${indexFolder}${[historyFormat, clusterID, 'keys', time, keys.join('-')].join('_')}`;
 
+/** What the marker objects of a history say: its hours, invalidations and changes of encryption keys. */
 export interface HistoryIndex {
   /** The oldest first. */
   readonly hours: readonly HourPartition[];
@@ -147,13 +158,16 @@ export function parseHistoryIndex(names: readonly string[]): HistoryIndex {
   };
 }
 
+/** The causes for which the recorder begins a new generation of segments. */
 const generationCauses: readonly InterruptionCause[] = ['NewCluster', 'Compacted', 'Diverged', 'RevisionSkipped'];
 
+/** Parses the name fields of an index object into an hour partition. Empty for an unknown cause. */
 const parseHourMarker = ([clusterID = '', begin, why, hour = '']: readonly string[]): readonly HourPartition[] =>
   generationCauses
     .filter((cause) => cause === why)
     .map((cause) => ({ part: { clusterID, begin: Number(begin), cause }, hour }));
 
+/** Parses the name fields of an index object into the invalidation of a divergent member's data. */
 const parseInvalidationMarker = ([
   clusterID = '',
   time,
@@ -168,6 +182,7 @@ const parseInvalidationMarker = ([
   name,
 });
 
+/** Parses the name fields of an index object into a change of encryption keys. */
 const parseKeysMarker = ([clusterID = '', time, keys = '']: readonly string[]): KeyChange => ({
   clusterID,
   time: Number(time),

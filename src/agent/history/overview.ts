@@ -57,6 +57,7 @@ function gapCauseOf(
     : undefined;
 }
 
+/** The interruption cause of the first continuous range that begins after this time. */
 const firstCauseAfter = (
   time: number,
   all: readonly ContinuousRange[],

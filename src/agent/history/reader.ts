@@ -54,6 +54,7 @@ function lastPeriodIndex(stretch: ContinuousRange, moment: RecoveryTarget): numb
 const isPastTarget = ({ time, revision }: Pick<HistoryEntry, 'time' | 'revision'>, moment: RecoveryTarget): boolean =>
   moment.target === 'Time' ? time > moment.time : moment.target === 'Revision' && revision > moment.revision;
 
+/** Yields in order the backup segments of these runs that reach revision `after` or a later one. */
 async function* downloadSegments(shelf: HistoryCatalog, runs: readonly SegmentRun[], after: bigint) {
   const needed = runs.filter(({ end }) => end.last >= after);
   for (const ofHour of Map.groupBy(needed, hourFolder).values()) yield* downloadHour(shelf, ofHour, after);
@@ -104,6 +105,7 @@ function linkSegments(listed: readonly ListedSegment[], first: SegmentRun, last:
   return chain.reverse();
 }
 
+/** Downloads the bytes of one backup segment. */
 async function readSegment(
   { store, folder }: HistoryCatalog,
   hour: HourPartition,

@@ -9,6 +9,7 @@ import { historyFormat } from './names.ts';
 import { singleChunk } from './segment.ts';
 import type { HistoryCatalog } from './catalog.ts';
 
+/** The object name of replaced.json, which says that another cluster has taken over from this one. */
 export const replacedFileName = ({ folder }: Pick<HistoryCatalog, 'folder'>, clusterID: string): string =>
   `${folder}${clusterID}/replaced.json`;
 

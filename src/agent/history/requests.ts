@@ -18,6 +18,7 @@ export interface LeasesAndAuth {
   readonly auth: readonly AuthEntry[];
 }
 
+/** Converts history entries to etcd's internal raft requests for a replay, and tracks the leases, users and roles that result. */
 export class RaftRequestBuilder {
   readonly #leases: Set<bigint>;
   #auth: readonly AuthEntry[];
@@ -93,20 +94,25 @@ export function authChangeRequests(have: readonly AuthEntry[], wanted: readonly 
 /** Each kind needs only those before it. */
 const authDependencyOrder: readonly AuthEntry['kind'][] = ['Role', 'Permission', 'User', 'UserRole', 'Enabled'];
 
+/** A canonical string for a user, role or permission entry, for comparing sets of them. */
 const authEntryKey = (entry: AuthEntry): string => JSON.stringify(entry, Object.keys(entry).sort());
 
+/** The user, role and permission entries that are not among `others`. */
 function subtractEntries(entries: readonly AuthEntry[], others: readonly AuthEntry[]): AuthEntry[] {
   const keys = new Set(others.map(authEntryKey));
   return entries.filter((entry) => !keys.has(authEntryKey(entry)));
 }
 
+/** The key range of an etcd permission, as bytes. */
 const permissionRange = ({ key, rangeEnd }: Extract<AuthEntry, { kind: 'Permission' }>) => ({
   key: Buffer.from(key, 'latin1'),
   rangeEnd: Buffer.from(rangeEnd, 'latin1'),
 });
 
+/** Etcd's protobuf permission type for each access level. */
 const permissionTypes = { Read: Type.READ, Write: Type.WRITE, ReadWrite: Type.READWRITE } as const;
 
+/** The raft request that adds a user, role, permission or role grant, or enables authentication. */
 function addRequest(entry: AuthEntry): RaftRequestInit {
   switch (entry.kind) {
     case 'Role':
@@ -129,6 +135,7 @@ function addRequest(entry: AuthEntry): RaftRequestInit {
   }
 }
 
+/** The raft request that removes a user, role, permission or role grant, or disables authentication. */
 function removeRequest(entry: AuthEntry): RaftRequestInit {
   switch (entry.kind) {
     case 'Role':

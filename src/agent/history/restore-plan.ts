@@ -13,6 +13,7 @@ export type RecoveryTarget =
   | { readonly target: 'Time'; readonly time: number }
   | { readonly target: 'Revision'; readonly revision: bigint };
 
+/** A plan for a point-in-time recovery: the base snapshot, the range to replay on it, and the target. */
 export interface RestorePlan {
   readonly kind: 'Way';
   readonly base: BaseSnapshot;
@@ -25,6 +26,7 @@ export interface RestorablePoint {
   readonly revision: bigint;
 }
 
+/** Why a recovery target cannot be restored. */
 export type Unrestorable =
   /** Before the history, in an interruption, or after the history. Without both sides, nothing can be restored. */
   | { readonly kind: 'Outside'; readonly before?: RestorablePoint; readonly after?: RestorablePoint }
@@ -46,6 +48,7 @@ const timelinesOf = (stretches: readonly ContinuousRange[]): readonly Timeline[]
   ...new Set(stretches.map(({ timeline }) => timeline)),
 ];
 
+/** Plans a restore to the latest point of the history. */
 function planToNewest(all: readonly ContinuousRange[]): RestorePlan | Unrestorable {
   const stretch = all.findLast(({ bases }) => bases.length > 0);
   const base = stretch?.bases.at(-1);
@@ -80,6 +83,7 @@ const isSuccessor = (later: Timeline, earlier: Timeline): boolean =>
   earlier.until - later.from <= maxHandoverMs &&
   earlier.last < later.last;
 
+/** Plans a point-in-time recovery to a timestamp. */
 function planToTime(all: readonly ContinuousRange[], time: number): RestorePlan | Unrestorable {
   const windows = recoveryWindows(all);
   const window = windows.findLast((each) => spanContains(each, time));
@@ -97,6 +101,7 @@ function planToTime(all: readonly ContinuousRange[], time: number): RestorePlan 
   );
 }
 
+/** Plans a point-in-time recovery to an etcd revision. */
 function planToRevision(all: readonly ContinuousRange[], revision: bigint): RestorePlan | Unrestorable {
   const isEarlyEnough = (base: BaseSnapshot): boolean => base.revision <= revision;
   const reaching = all.filter(({ last }) => last >= revision);
@@ -130,8 +135,10 @@ export function restorableBounds(
   return { starts: starts.sort(byTime), ends: ends.sort(byTime) };
 }
 
+/** Orders restorable points, the oldest first. */
 const byTime = (a: RestorablePoint, b: RestorablePoint): number => a.time - b.time;
 
+/** The refusal for a recovery target that the history does not cover, with the nearest restorable points. */
 const outsideHistory = (before: RestorablePoint | undefined, after: RestorablePoint | undefined): Unrestorable => ({
   kind: 'Outside',
   ...(before === undefined ? {} : { before }),

@@ -1,6 +1,7 @@
 // Condenses the segments of one hour into runs, because three days have 130,000 segments. Pure.
 import type { HourPartition, Segment, TimeSpan } from './names.ts';
 
+/** A backup segment as a listing of the store shows it: its metadata and size. */
 export interface ListedSegment extends Segment {
   /** Bytes. */
   readonly size: number;
@@ -34,6 +35,7 @@ export const runOf = ({ part, hour }: HourPartition, { size, ...end }: ListedSeg
   bytes: size,
 });
 
+/** Where consecutive segments must not be merged into one run. */
 export interface RunBoundaries {
   /** A run that reaches or passes one of these stays a single segment, so its time stays exact. */
   readonly revisions: readonly bigint[];
@@ -71,6 +73,7 @@ export function condenseIntoRuns(
   return [...byEnd.values()];
 }
 
+/** Whether the next segment can join a run: it is from the same member, and follows closely in time. */
 const continuesRun = ({ end }: SegmentRun, next: SegmentRun): boolean =>
   end.member === next.end.member && end.time <= next.since && next.since - end.time <= maxSegmentDistanceMs;
 

@@ -8,11 +8,13 @@ import { AgentError } from '../failure.ts';
 import type { HistoryEntryContent, HistoryEntry } from './entry.ts';
 import { historyFormat, nameBeforeHash, segmentName, type Segment } from './names.ts';
 
+/** A backup segment as it is stored: its metadata, and its compressed and possibly encrypted bytes. */
 export interface PackedSegment {
   readonly segment: Segment;
   readonly bytes: Uint8Array;
 }
 
+/** Encodes, compresses, optionally encrypts and hashes history entries into one segment. */
 export async function packSegment(
   about: Omit<Segment, 'hash' | 'isEncrypted'>,
   entries: readonly HistoryEntry[],
@@ -50,6 +52,7 @@ export async function unpackSegment(
   }
 }
 
+/** Wraps bytes as a stream of one chunk. */
 export async function* singleChunk(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   yield bytes;
 }
@@ -67,6 +70,7 @@ const damagedSegmentError = (segment: Segment, words: string): AgentError =>
     `The history is damaged after revision ${segment.after}: ${words}. The segment is ${segmentName(segment)}.`,
   );
 
+/** Throws unless the entries of a segment have exactly the consecutive revisions that its name says. */
 function checkRevisions({ after, last }: Segment, entries: readonly HistoryEntry[]): void {
   let expected = after;
   for (const { kind, revision } of entries) {
@@ -79,6 +83,7 @@ function checkRevisions({ after, last }: Segment, entries: readonly HistoryEntry
 /** The kinds of entries. The index in this list is stored in segments. */
 const entryKinds = ['Transaction', 'Grant', 'Revoke', 'Leases', 'Compaction', 'Auth', 'Hash'] as const;
 
+/** Encodes the payload of a history entry for a segment. */
 function writeContent(writer: BinaryWriter, content: HistoryEntryContent): unknown {
   switch (content.kind) {
     case 'Transaction':
@@ -100,6 +105,7 @@ function writeContent(writer: BinaryWriter, content: HistoryEntryContent): unkno
 
 const readInt64 = (reader: BinaryReader): bigint => BigInt(reader.int64());
 
+/** For each kind of history entry, the decoder of its payload in a segment. */
 const contentReaders: Readonly<Record<HistoryEntryContent['kind'], (reader: BinaryReader) => HistoryEntryContent>> = {
   Transaction: (reader) => ({ kind: 'Transaction', request: reader.bytes() }),
   Grant: (reader) => ({ kind: 'Grant', lease: readInt64(reader), ttl: readInt64(reader) }),
@@ -113,6 +119,7 @@ const contentReaders: Readonly<Record<HistoryEntryContent['kind'], (reader: Bina
   }),
 };
 
+/** Decodes the history entries in a decompressed segment. */
 function decodeEntries(reader: BinaryReader): readonly HistoryEntry[] {
   if (reader.uint32() !== historyFormat) throw new Error('it has another format');
   const entries: HistoryEntry[] = [];

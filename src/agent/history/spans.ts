@@ -20,7 +20,7 @@ export function unionOfSpans(spans: readonly TimeSpan[], maxDistanceMs = 1): rea
   return merged;
 }
 
-/** Those of `sorted` that overlap the span. `sorted`: as `union` returns it. A history can have 10,000 spans, so this is a binary search. */
+/** Those of `sorted` that overlap the span. `sorted`: as `unionOfSpans` returns it. A history can have 10,000 spans, so this is a binary search. */
 export function overlappingSpans(sorted: readonly TimeSpan[], span: TimeSpan): readonly TimeSpan[] {
   const firstWhere = (isSo: (each: TimeSpan) => boolean): number => {
     let low = 0;

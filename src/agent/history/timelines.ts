@@ -15,6 +15,7 @@ export interface Timeline extends TimeSpan {
   readonly last: bigint;
 }
 
+/** An unbroken chain of segments, with the timeline that it belongs to and its clock periods. */
 export interface TimelineBranch extends HistoryBranch {
   /** The same object for all of its branches. */
   readonly timeline: Timeline;
@@ -42,6 +43,7 @@ export function groupIntoTimelines(branches: readonly HistoryBranch[], now: numb
   return clusters.sort((a, b) => endOf(a) - endOf(b)).flat();
 }
 
+/** Whether a branch of the history begins a new timeline, because the cluster's data has diverged from what was recorded. */
 const beginsTimeline = (branch: HistoryBranch, previous: HistoryBranch, all: readonly HistoryBranch[]): boolean =>
   branch.part.begin !== previous.part.begin &&
   branch.part.cause === 'Diverged' &&
@@ -64,6 +66,7 @@ const isDuplicate = (branch: HistoryBranch, other: HistoryBranch): boolean =>
 
 const firstSegmentNumber = ({ runs }: HistoryBranch): number => runs[0]?.number ?? 0;
 
+/** Makes one timeline of a group of branches, and attaches it to each of them. */
 function assignTimeline(group: readonly HistoryBranch[], now: number): readonly TimelineBranch[] {
   const ordered = group
     .toSorted(byProgress)

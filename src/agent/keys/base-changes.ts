@@ -14,11 +14,13 @@ import { keyBucket } from '../formats/bucket-facts.ts';
 import { readRootBucketPages, readNewestMeta, readPage } from '../formats/database-file.ts';
 import type { KeyMutation, KeySelection } from './key-range.ts';
 
+/** The keys and values of a bbolt leaf page. */
 type LeafEntries = ReturnType<typeof leafEntries>;
 
 /** A revision has 17 bytes. That of a deletion has one more. */
 const revisionBytes = 17;
 
+/** Yields the puts and deletes of the selected keys that a base snapshot has, the oldest first. */
 export async function* changesInBase(path: string, range: KeySelection): AsyncGenerator<readonly KeyMutation[]> {
   await using file = await open(path);
   const meta = await readNewestMeta(file);
@@ -37,6 +39,7 @@ export async function* changesInBase(path: string, range: KeySelection): AsyncGe
   }
 }
 
+/** Yields the entries of each bbolt leaf page under this page, in the order of their keys. */
 async function* leavesBelow(file: FileHandle, meta: BoltMeta, number: number): AsyncGenerator<LeafEntries> {
   const { bytes } = await readPage(file, meta, number);
   const { kind, elements } = readPageHeader(bytes);

@@ -2,15 +2,18 @@
 import { DatabaseSync, type SQLOutputValue, type StatementSync } from 'node:sqlite';
 import type { KeyMutation, LeasedValue } from './key-range.ts';
 
+/** An etcd key with the value and lease that it had at the recovery target. */
 export interface HistoricalKey extends LeasedValue {
   readonly key: Uint8Array;
 }
 
+/** The most keys and bytes in one batch of a key restore. */
 export interface BatchLimits {
   readonly keys: number;
   readonly bytes: number;
 }
 
+/** A temporary SQLite database of the keys at the recovery target, and of which were modified since the preview. */
 export class HistoricalKeyStore implements Disposable {
   readonly #database: DatabaseSync;
   readonly #statements: Readonly<Record<keyof typeof sqlStatements, StatementSync>>;

@@ -5,6 +5,7 @@ import { InternalRaftRequestSchema } from '../../etcd/gen/stream_pb.ts';
 import type { HistoryEntry } from '../history/entry.ts';
 import type { RestoreKeysTask } from '../protocol/keys-task.ts';
 
+/** The value of an etcd key, with its lease ID. */
 export interface LeasedValue {
   readonly value: Uint8Array;
   /** Zero: none. */
@@ -17,6 +18,7 @@ export interface KeyMutation {
   readonly put?: LeasedValue;
 }
 
+/** The etcd key or prefix that an operation is about, as a byte range that filters changes. */
 export class KeySelection {
   /** With `rangeEnd`: the range as in a request of etcd. */
   readonly key: Buffer;

@@ -12,11 +12,13 @@ import { KeySelection, type KeyMutation } from './key-range.ts';
 import type { ListChangesTask } from '../protocol/keys-task.ts';
 import { listOnceCaughtUp, historyCatalogOf, type KeysTools } from './own-history.ts';
 
+/** One put or delete of a key, as the status of ListChanges shows it. */
 type ListedChange = KeyChangesStatus['items'][number];
 
 /** How many changes are listed. The answer of an agent has 4,096 bytes. */
 const maxChanges = 25;
 
+/** Runs the task ListChanges: finds the newest puts and deletes of one key in the history. */
 export async function listKeyChanges(task: ListChangesTask, tools: KeysTools): Promise<AgentAnswer> {
   const shelf = historyCatalogOf(task, tools);
   const stretches = continuousRangesOf(await listOnceCaughtUp(shelf, task, { target: 'Newest' }, tools));
@@ -38,6 +40,7 @@ export async function listKeyChanges(task: ListChangesTask, tools: KeysTools): P
   return { ok: true, changes: { from, until, items, ...(hasOlder ? { hasOlder } : {}) } };
 }
 
+/** The latest time of a change that ListChanges includes. Infinity without a limit. */
 const timeLimitOf = ({ time }: ListChangesTask): number => (time === undefined ? Infinity : parseTimeMs(time));
 
 /** Splits a range into one for each hour. It ends where one of its timeline begins that reaches further, so no change is listed twice. */
@@ -77,6 +80,7 @@ async function readChanges(shelf: HistoryCatalog, stretch: ContinuousRange, task
   return found;
 }
 
+/** Converts a put or delete in the history to an item for the status, without the value. */
 function toListedChange(entry: HistoryEntry, { put }: KeyMutation): ListedChange {
   const when = { time: rfc3339(entry.time), revision: Number(entry.revision) };
   if (put === undefined) return { ...when, type: 'Delete' };

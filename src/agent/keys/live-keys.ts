@@ -7,12 +7,14 @@ import { Lease } from '../../etcd/gen/stream_pb.ts';
 import type { KeySelection } from './key-range.ts';
 import type { HistoricalKey } from './historical-keys.ts';
 
+/** The current values of some keys in the running cluster, read at one revision. */
 export interface LiveValues {
   readonly revision: bigint;
   /** For each key that was asked for. Undefined: it does not exist. */
   readonly values: readonly (KeyValue | undefined)[];
 }
 
+/** Reads the current values of these keys from the running cluster, in one transaction. */
 export async function readLiveKeys(call: MemberCall, keys: readonly HistoricalKey[]): Promise<LiveValues> {
   const success = keys.map(({ key }) => ({ requestRange: { key } }));
   const { header, responses } = await call.sendUnary(KV.method.txn, { success });
@@ -22,12 +24,14 @@ export async function readLiveKeys(call: MemberCall, keys: readonly HistoricalKe
 export const countKeys = async (call: MemberCall, { key, rangeEnd }: KeySelection): Promise<number> =>
   Number((await call.sendUnary(KV.method.range, { key, rangeEnd, countOnly: true })).count);
 
+/** The leases of these keys that have expired or were revoked in the running cluster. */
 export async function findEndedLeases(call: MemberCall, keys: readonly HistoricalKey[]): Promise<ReadonlySet<bigint>> {
   const leases = [...new Set(keys.map(({ lease }) => lease))].filter((lease) => lease !== 0n);
   const answers = await Promise.all(leases.map((ID) => call.sendUnary(Lease.method.leaseTimeToLive, { ID })));
   return new Set(leases.filter((_, at) => answers[at]?.grantedTTL === 0n));
 }
 
+/** A put that applies only if the key still has the mod revision that was read. */
 export interface ConditionalWrite extends HistoricalKey {
   /** The mod revision of the key when it was read. Zero: the key did not exist. */
   readonly modRevision: bigint;

@@ -11,6 +11,7 @@ import type { RestoreKeysTask } from '../protocol/keys-task.ts';
 import type { HistoricalKeyStore } from './historical-keys.ts';
 import { listOwnHistory, historyCatalogOf, type KeysTools } from './own-history.ts';
 
+/** What the parts of a key restore share: the task, the key range, the historical keys and the etcd connection. */
 export interface KeyRestoreContext {
   readonly task: RestoreKeysTask;
   readonly tools: KeysTools;
@@ -81,5 +82,6 @@ export class ModificationTracker {
   }
 }
 
+/** The error for a key restore that cannot tell what was written since its preview. */
 const stalePreviewError = (why: string): AgentError =>
   new AgentError('KeysHeldBack', `${why}. Delete this operation, and begin again with a new preview.`);

@@ -4,8 +4,10 @@ import { isUtf8 } from 'node:buffer';
 import type { KeyRestoreOutcome } from '../../crd/schema/keys.ts';
 import { quoteIfUnusual } from '../../values/sentence.ts';
 
+/** The category in which a key restore counts a key, after comparing its old and its current state. */
 export type KeyOutcome = 'missing' | 'changed' | 'leaseEnded' | 'writtenSince' | 'tooLarge' | 'unchanged';
 
+/** What a key restore knows about one key's current state, to decide whether to write it back. */
 export interface KeyFacts {
   /** The key in the running cluster. Absent: it does not exist. */
   readonly now?: { readonly hasOldValue: boolean; readonly isCreatedSincePreview: boolean } | undefined;
@@ -14,11 +16,13 @@ export interface KeyFacts {
   readonly hasLeaseEnded: boolean;
 }
 
+/** Whether a key restore writes one key back, and in which category it counts it. */
 export interface KeyDecision {
   readonly fate: KeyOutcome;
   readonly writes: boolean;
 }
 
+/** Decides whether a key restore writes one key back, and in which category it counts it. */
 export function decideKey({ now, isTouched, hasLeaseEnded }: KeyFacts, overwrite: boolean): KeyDecision {
   // An earlier agent of the operation has brought such a key back.
   if (now?.hasOldValue === true) return { fate: now.isCreatedSincePreview ? 'missing' : 'unchanged', writes: false };
@@ -31,6 +35,7 @@ export function decideKey({ now, isTouched, hasLeaseEnded }: KeyFacts, overwrite
 /** How many key names each group lists. The answer of an agent has 4,096 bytes for five groups. */
 const nameListLimits = { names: 20, bytes: 600 };
 
+/** Counts the keys of a key restore by outcome, and keeps a few names of each group for the status. */
 export class OutcomeTally {
   readonly #groups = {
     missing: { count: 0, names: new Array<string>() },

@@ -21,6 +21,7 @@ export interface KeysTools extends FetchTools {
   readonly now: () => number;
 }
 
+/** The catalog for listing the continuous backup of the task's cluster. */
 export const historyCatalogOf = ({ destination, cluster }: HistoryTaskFields, { store }: KeysTools): HistoryCatalog =>
   new HistoryCatalog(store, destination, cluster);
 

@@ -28,10 +28,12 @@ import { loadKeysAtTarget, type KeysTools } from './own-history.ts';
 import { quotaProblem } from './quota-check.ts';
 import { ModificationTracker, type KeyRestoreContext } from './modification-tracker.ts';
 
+/** The dependencies of a key restore: the store, a clock and the etcd client certificate. */
 export interface RestoreKeysTools extends KeysTools {
   readonly identity: () => Promise<ClientIdentity>;
 }
 
+/** Runs the task RestoreKeys: writes keys from a point in time back into the running cluster, or previews that. */
 export async function runRestoreKeys(task: RestoreKeysTask, tools: RestoreKeysTools): Promise<AgentAnswer> {
   await recreateFolder(task.folder);
   const range = new KeySelection(task.keys);
@@ -54,6 +56,7 @@ const batchDeadlineMs = 20_000;
 /** How long to wait for a current database size. Etcd counts a write in it after 100 ms. */
 const dbSizeUpdateMs = 500;
 
+/** A historical key with its current mod revision, and the decision whether to write it back. */
 type DecidedKey = ConditionalWrite & KeyDecision;
 
 /** Compares the keys of the recovery target with the running cluster, and writes them back unless this is a preview. */
@@ -151,5 +154,6 @@ export class KeyRestorer {
   }
 }
 
+/** The estimated size of these keys in etcd's database. */
 const totalBytes = (keys: readonly HistoricalKey[]): number =>
   keys.reduce((sum, each) => sum + estimatedKeyBytes(each), 0);

@@ -1,5 +1,6 @@
 // What the operator asks of the agent of a CheckPerformance, and what the agent has measured. Times are milliseconds.
 
+/** The agent's task for a performance check: a write load against the voters of a cluster. */
 export interface CheckTask {
   readonly kind: 'Check';
   /** The UID of the EtcdOperation. */
@@ -18,11 +19,13 @@ export interface CheckTask {
   readonly holdsMembers: boolean;
 }
 
+/** A voting member to which a performance check sends writes. */
 export interface CheckedVoter {
   readonly name: string;
   readonly host: string;
 }
 
+/** The throughput and latency that a performance check has measured. Times are milliseconds. */
 export interface WriteStatistics {
   readonly acknowledged: number;
   /** Writes without an acknowledgement, also those for which no member was available. Such a write is possibly stored, and never counts as lost. */
@@ -37,6 +40,7 @@ export interface WriteStatistics {
   readonly late: { readonly p99: number; readonly most: number };
 }
 
+/** The result of a performance check: write statistics, lost writes, and the disk latency of each member. */
 export interface CheckResult extends WriteStatistics {
   /** Acknowledged writes that a voter does not have. Absent if no voter has answered afterwards. */
   readonly lost?: number;

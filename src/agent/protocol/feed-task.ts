@@ -22,6 +22,7 @@ export const feederFolders = {
 
 /** The name of the file with the pre-shared key, a long random text. */
 export const feederKeyFile = 'key';
+/** The name of the mounted file with the password for the source cluster. */
 export const sourcePasswordFile = 'password';
 
 /** The task of a feeder. Nothing here changes when the standby starts over from a new base: orders name the members. */
@@ -84,6 +85,7 @@ export interface StandbyTarget {
   readonly peerName?: string;
 }
 
+/** The fields that all of the operator's cutover commands to the feeder share. */
 interface SwitchOrderFields {
   /** Identifies the attempt: no two switches of a standby have the same text. The fence is bound to it. */
   readonly operation: string;
@@ -141,6 +143,7 @@ export interface FeederState {
   readonly switch?: SwitchState;
 }
 
+/** What the feeder has last seen of the source cluster: position, version, size, alarms and members. */
 export interface SourceState extends SourcePosition {
   readonly time: string;
   /** X.Y.Z of the member that has answered. */
@@ -192,6 +195,7 @@ export interface StandbyBase {
   readonly hasAuth: boolean;
 }
 
+/** The feeder's report on replication to the standby: members, applied revision, lag and last comparison. */
 export interface ReplicationState {
   /** `StandbyBase.id`. */
   readonly base: string;
@@ -226,6 +230,7 @@ export type ReseedCause =
 /** Why replication has halted, where a person must decide: the standby possibly has the last copy of its data. It resumes if the source continues that data. */
 export type ManualHaltCause = 'OtherCluster' | 'LowerRevision' | 'LowerTerm' | 'OtherHistory'; // at the same revision, the source has other data than all members
 
+/** Why the feeder, the replication agent, cannot work right now. It retries each of these by itself. */
 export type FeederErrorCause =
   // `urls`
   | 'NameUnknown' // DNS does not know the host
@@ -252,6 +257,7 @@ export type FeederErrorCause =
   | 'CopyNeedsTLS' // the source has turned authentication on, and the members have no https
   | 'DiskFull'; // of the feeder
 
+/** The feeder's report on a cutover: its phase, final revision and last failure. */
 export interface SwitchState {
   readonly operation: string;
   /** After Failed, the source can be fenced: only TakeBack ends that. */
@@ -264,6 +270,7 @@ export interface SwitchState {
   readonly raisedAgain: number;
 }
 
+/** Why a step of a cutover has failed. */
 export type SwitchFailure =
   | 'NotFollowing' // `halt` or `trouble` says why
   | 'SourceHasAlarm' // of others

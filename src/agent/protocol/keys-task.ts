@@ -37,4 +37,5 @@ export interface ListChangesTask extends HistoryTaskFields {
   readonly revision?: number;
 }
 
+/** An agent task about single keys in a history: restoring them, or listing their changes. */
 export type KeysTask = RestoreKeysTask | ListChangesTask;

@@ -59,7 +59,9 @@ export function possibleDataNames(manifest: string): readonly string[] {
 export const dataObjectName = (manifestName: string, { object }: SnapshotManifest): string =>
   `${manifestName.slice(0, folderLength(manifestName))}${object.name.slice(folderLength(object.name))}`;
 
+/** The length of the folder part of an object name, with its last slash. */
 const folderLength = (name: string): number => name.lastIndexOf('/') + 1;
 
 const manifestSuffix = '.json';
+/** The file extension of objects that are encrypted with age. */
 export const encryptedSuffix = '.age';

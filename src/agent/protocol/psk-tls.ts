@@ -5,6 +5,7 @@ import type { IncomingMessage, RequestListener } from 'node:http';
 import { createServer, request, type Server } from 'node:https';
 import { feederPort } from './feed-task.ts';
 
+/** The host of a feeder, and the pre-shared key for connecting to it. */
 export interface FeederEndpoint {
   readonly host: string;
   /** The text in the file `feederKeyFile`. */
@@ -14,6 +15,7 @@ export interface FeederEndpoint {
 /** Allows only a pre-shared key. With TLS 1.3, a client would also accept a server that shows a certificate instead. */
 const pskTLSOptions = { ciphers: 'ECDHE-PSK-CHACHA20-POLY1305', maxVersion: 'TLSv1.2' } as const;
 
+/** Derives the TLS pre-shared key from the text of the feeder's key. */
 const pskOf = (key: string): Buffer => createHash('sha256').update(key).digest();
 
 /** An HTTPS server that requires the pre-shared key. `key` is called for each connection. While it is empty, nobody gets in. */

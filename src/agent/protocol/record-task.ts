@@ -35,6 +35,7 @@ export interface RecordTask {
   readonly replacedBy?: Successor;
 }
 
+/** A member that was found to have other data than most voters. */
 export interface DivergentMember {
   readonly id: string;
   readonly name: string;
@@ -47,6 +48,7 @@ export interface HistoryStateLine {
   readonly history: HistoryState;
 }
 
+/** The recorder's report on continuous backup: the restorable range, its gaps, the lag, base snapshots and errors. */
 export interface HistoryState {
   /** When the recorder wrote this line. */
   readonly time: string;
@@ -84,6 +86,7 @@ export interface HistoryState {
   readonly trouble?: { readonly reason: RecorderErrorReason; readonly message: string };
 }
 
+/** The IDs of the snapshots whose data the recorder has found in the store, and when it listed them. */
 export interface StoredSnapshots {
   /** When the list began. */
   readonly time: string;
@@ -99,6 +102,7 @@ export interface Interruption {
   readonly cause: InterruptionCause;
 }
 
+/** Why the continuous backup has a gap. */
 export type InterruptionCause =
   | 'NewCluster' // the cluster has another ID, as after a restore
   | 'Compacted' // etcd had forgotten revisions before the recorder read them

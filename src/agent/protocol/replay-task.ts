@@ -2,6 +2,7 @@
 import type { Destination } from '../../crd/schema/destination.ts';
 import type { RestoredVolume } from './volume.ts';
 
+/** The target of a point-in-time recovery, as a task has it in JSON: the latest point, a time or a revision. */
 export type ReplayTarget =
   | { readonly target: 'Newest' }
   | { readonly target: 'Time'; readonly time: string }

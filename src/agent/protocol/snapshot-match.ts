@@ -3,6 +3,7 @@ import { deepEqual } from '../../values/same.ts';
 import { truncateAt } from '../../values/sentence.ts';
 import type { SnapshotManifest, SnapshotTask } from './task.ts';
 
+/** The compression, encryption and verification that are requested for a snapshot. */
 type SnapshotSettings = Pick<SnapshotTask, 'compression' | 'recipients' | 'verify'>;
 
 /** Whether a stored snapshot has the requested compression, encryption and verification. The spec can change while an agent works. */
@@ -20,6 +21,7 @@ export const matchesSnapshotSettings = (
 export const shortenRecipient = (recipient: string): string =>
   recipient.length > 80 ? truncateAt(recipient, 40) : recipient;
 
+/** An etcd cluster ID with a revision of that cluster. */
 interface ClusterRevision {
   /** Of the etcd cluster. */
   readonly clusterID: string;

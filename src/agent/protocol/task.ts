@@ -17,6 +17,7 @@ export const agentContainer = 'agent';
 
 /** Folders with the keys of the Secrets as files. Empty or absent: the agent uses its cloud identity, and public CAs. */
 export const credentialsFolder = '/run/etcd-operator/credentials';
+/** Where the agent's Pod mounts the Secret with the CA of the backup store. */
 export const caFolder = '/run/etcd-operator/ca';
 
 /** The certificate for the member: tls.crt, tls.key and ca.crt. */
@@ -31,6 +32,7 @@ export const identitiesFolder = '/run/etcd-operator/identities';
 /** Where the volume of an old member is mounted, read-only. */
 export const survivorFolder = '/run/etcd-operator/survivor';
 
+/** The agent's task to take a snapshot of one member, and to upload it to a store. */
 export interface SnapshotTask {
   readonly kind: 'Snapshot';
   readonly snapshot: ObjectName & { readonly uid: string };
@@ -149,6 +151,7 @@ export interface ReadLogTask {
   readonly from: string;
 }
 
+/** Any job that the operator can give an agent Pod, told apart by `kind`. */
 export type AgentTask =
   | SnapshotTask
   | CheckTask
@@ -166,6 +169,7 @@ export type AgentTask =
   | FeedTask
   | FetchBaseTask;
 
+/** The namespace and name of a Kubernetes object. */
 interface ObjectName {
   readonly namespace: string;
   readonly name: string;

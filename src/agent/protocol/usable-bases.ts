@@ -7,12 +7,14 @@ import type { KeyChange, KeySet } from './key-sets.ts';
 import type { SnapshotManifest } from './task.ts';
 import { shortenRecipient } from './snapshot-match.ts';
 
+/** The etcd version and storage version in a snapshot's manifest. */
 type SnapshotVersions = Pick<SnapshotManifest, 'storageVersion' | 'etcdVersion'>;
 
 /** The etcd version of a snapshot's data. Its minor version is the oldest that can read the snapshot. */
 export const snapshotDataVersion = ({ storageVersion, etcdVersion }: SnapshotVersions): string =>
   storageVersion ?? etcdVersion;
 
+/** Whether this version of etcd can read the snapshot: its minor version is not older than that of the data. */
 export function isReadableBy(manifest: SnapshotVersions, version: string): boolean {
   const writer = parseVersion(snapshotDataVersion(manifest));
   const reader = parseVersion(version);
@@ -32,6 +34,7 @@ export interface RestoreCapabilities {
   readonly version: string | undefined;
 }
 
+/** Whether a restore can start from this snapshot, with the cluster's etcd version and encryption keys. */
 export const isUsableBase = (manifest: SnapshotManifest, { keyChanges, version }: RestoreCapabilities): boolean =>
   hasKeysOfHistory(manifest, keyChanges) && (version === undefined || isReadableBy(manifest, version));
 

@@ -21,6 +21,7 @@ import {
 import { olderWithHigherRevision } from '../protocol/snapshot-match.ts';
 import type { ReplayOptions, ReplayTarget } from '../protocol/replay-task.ts';
 
+/** The snapshot chosen for a restore, the plan for what to replay on it, and a warning if that brings less than was asked. */
 export interface RestoreChoice {
   readonly snapshot: ListedSnapshot;
   /** Absent: nothing is replayed. */
@@ -43,6 +44,7 @@ function chooseForTrial(stretches: readonly ContinuousRange[], trialMs: number):
   return { snapshot: base, way: { ...way, base } };
 }
 
+/** Chooses the snapshot and the replay plan for a real restore, as opposed to a restore test. */
 function chooseForRestore(
   all: HistoryListing,
   replay: ReplayOptions,
@@ -60,6 +62,7 @@ function chooseForRestore(
   return chooseNewest(way, stretches, stretches.at(-1) === ofCluster.at(-1) ? trustedSnapshots(listing) : [], replay);
 }
 
+/** Narrows a listing of the history to the segments and snapshots of one etcd cluster ID. */
 const filterByClusterID = (listing: HistoryListing, id: string): HistoryListing => ({
   ...listing,
   runs: listing.runs.filter(({ part }) => part.clusterID === id),
@@ -83,6 +86,7 @@ function rangesInTimelineOf(
   return own === undefined ? stretches : stretches.filter(({ timeline }) => timeline === own.timeline);
 }
 
+/** Chooses the named snapshot alone, with a warning, if the restore accepts less than its target. Otherwise throws `why`. */
 function fallBackToSnapshot(
   why: AgentError,
   { orLess }: ReplayOptions,
@@ -126,6 +130,7 @@ function laterSnapshot(
   );
 }
 
+/** The choice to restore a snapshot without any replay, with a warning that says why. */
 function snapshotOnlyChoice(
   snapshot: ListedSnapshot,
   stretches: readonly ContinuousRange[],
@@ -156,12 +161,15 @@ function assertNewestUnambiguous(
 export const isLaterThanRequest = (time: number, askedTime: string | undefined): boolean =>
   askedTime !== undefined && time > parseTimeMs(askedTime) + clockSkewToleranceMs;
 
+/** Whether the recovery target is a time after the restore was requested. */
 const isTargetAfterRequest = (replay: ReplayOptions): boolean =>
   replay.target === 'Time' && isLaterThanRequest(parseTimeMs(replay.time), replay.askedTime);
 
+/** The error for a recovery target that lies after the request for the restore. */
 export const futureTargetError = (stretches: readonly ContinuousRange[]): AgentError =>
   notCoveredError(`The moment came after the EtcdOperation. ${describeRestorableRange(stretches)}`);
 
+/** The error that explains why a recovery target cannot be restored. */
 function unrestorableError(noWay: Unrestorable, stretches: readonly ContinuousRange[]): AgentError {
   if (noWay.kind === 'Unclear') {
     const ends = noWay.timelines.slice(-2).map(({ until }) => rfc3339(until));
@@ -194,12 +202,15 @@ function describeRestorableRange(stretches: readonly ContinuousRange[]): string 
   return `The history has no reliable times. Set \`target\` to Revision, from ${based.bases[0]?.revision} to ${based.last}`;
 }
 
+/** The error MomentNotCovered: the history does not have the recovery target. */
 const notCoveredError = (words: string): AgentError => new AgentError('MomentNotCovered', `${words}.`);
 
+/** The last time and revision of a continuous range of the history. */
 const endPointOf = ({ until, last }: ContinuousRange): RestorablePoint => ({ time: until, revision: last });
 
 /** Rounds the start of a range up to a whole second. People copy these times, so each must be one that a restore accepts. */
 const roundPointUp = (nearest: RestorablePoint): RestorablePoint => ({ ...nearest, time: ceilToSecond(nearest.time) });
 const ceilToSecond = (time: number): number => Math.ceil(time / 1000) * 1000;
 
+/** Formats a restorable point as "TIME (revision N)". */
 const formatPoint = ({ time, revision }: RestorablePoint): string => `${rfc3339(time)} (revision ${revision})`;

@@ -8,6 +8,7 @@ export interface LogPosition {
   readonly logTerm: bigint;
 }
 
+/** The cluster ID of a standby, the raft IDs of its members, and those of the voters that the feeder stands for. */
 export interface VoterIDs {
   readonly clusterID: string;
   /** In the order of their URLs. */
@@ -15,6 +16,7 @@ export interface VoterIDs {
   readonly votes: readonly bigint[];
 }
 
+/** The peer URLs of a standby's voters: its live members, its lost ones, and those that the feeder stands for. */
 interface VoterURLs {
   readonly peerURLs: readonly string[];
   readonly lostURLs?: readonly string[];
@@ -29,6 +31,7 @@ export function agreedVoters(lists: readonly (PeerMemberList | undefined)[], url
   return all.length === lists.length ? all[0] : undefined;
 }
 
+/** Finds the IDs of the members and of the feeder's votes in one member list. Throws if the list has other voters than expected. */
 function votersInList(
   { clusterID, members: listed }: PeerMemberList,
   { peerURLs, lostURLs = [], ownURLs }: VoterURLs,
@@ -56,6 +59,7 @@ export interface MemberLogState {
   readonly hint: LogPosition;
 }
 
+/** The lowest raft term among these log positions. */
 export const lowestTerm = (ends: readonly LogPosition[]): bigint =>
   ends.map(({ logTerm }) => logTerm).reduce((a, b) => (a < b ? a : b));
 

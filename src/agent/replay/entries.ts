@@ -2,11 +2,13 @@
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { ConfChangeSchema, ConfChangeType, EntryType, EnvelopeSchema } from '../../etcd/gen/raft_pb.ts';
 
+/** The type and payload of a raft log entry, without term and index. */
 export interface RaftEntryContent {
   readonly type: EntryType;
   readonly data: Uint8Array;
 }
 
+/** A no-op raft entry. */
 export const emptyEntry: RaftEntryContent = { type: EntryType.ENTRY_NORMAL, data: new Uint8Array() };
 
 /**
@@ -18,6 +20,7 @@ const rootHeader = toBinary(
   create(EnvelopeSchema, { header: { id: 1n, username: 'root', authRevision: 1n << 62n } }),
 );
 
+/** Wraps an internal etcd request in a raft entry that is applied as the user root. */
 export const entryAsRoot = (request: Uint8Array): RaftEntryContent => ({
   ...emptyEntry,
   data: Buffer.concat([request, rootHeader]),
@@ -40,6 +43,7 @@ export function classifyProposal({ type, data }: RaftEntryContent): 'Name' | 'Qu
   return authReadFields.some((field) => envelope[field] !== undefined) ? 'Question' : 'Change';
 }
 
+/** The fields of an InternalRaftRequest that only log in, or read users and roles. */
 const authReadFields = [
   'authenticate',
   'authStatus',

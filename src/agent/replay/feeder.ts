@@ -14,6 +14,7 @@ import { LeadershipError, lostEntriesError, takenOverError } from './lead-error.
 import { encodeRaftMessage } from './raft-transport.ts';
 import { handOverLeadership } from './takeover.ts';
 
+/** The interval of the feeder's raft heartbeats. */
 const heartbeatMs = 100;
 
 /** Limits on the queued proposals of members. Members and clients repeat what is dropped. */

@@ -35,11 +35,13 @@ export interface ReplayPlan extends RestoreChoice {
   readonly place: Pick<FetchTask, 'destination'> & Required<Pick<FetchTask, 'cluster'>>;
 }
 
+/** The name of the file in which the Fetch container leaves the recovery plan for the Replay container. */
 const replayPlanFile = 'route';
 
 export const readReplayPlan = async (copy: string): Promise<ReplayPlan> =>
   deserialize(await readFile(join(copy, replayPlanFile)));
 
+/** Plans a point-in-time recovery, downloads and prepares its base snapshot, and saves the plan for the task Replay. */
 export async function fetchReplayBase(task: FetchTask, replay: ReplayOptions, tools: FetchTools): Promise<AgentAnswer> {
   const { store } = tools;
   const place = historyLocationOf(task);
@@ -86,9 +88,11 @@ async function checkForSuccessor(
   return { ...choice, warning: `${later} ${choice.warning ?? ''}`.trim() };
 }
 
+/** Reads the manifest that a restore names. Undefined if it names none. */
 const readNamedSnapshot = async ({ manifest }: FetchTask, store: Store): Promise<ListedSnapshot | undefined> =>
   manifest === undefined ? undefined : { manifestName: manifest, manifest: await readManifest(manifest, store) };
 
+/** Downloads the chosen base snapshot, or another usable one of the same range. Returns the choice with the one that was taken. */
 async function downloadBase(task: FetchTask, choice: RestoreChoice, tools: FetchTools): Promise<RestoreChoice> {
   if (choice.way === undefined) {
     await checkAndDownload(task, choice.snapshot, tools);
@@ -101,6 +105,7 @@ async function downloadBase(task: FetchTask, choice: RestoreChoice, tools: Fetch
   return { ...choice, snapshot: way.base, way };
 }
 
+/** Throws SnapshotTooNew if the target's etcd version can read none of these base snapshots. */
 function assertSomeBaseReadable(bases: readonly ListedSnapshot[], { version }: FetchTask): void {
   const [oldest] = bases;
   if (oldest === undefined || bases.some(({ manifest }) => isReadableBy(manifest, version))) return;
@@ -109,6 +114,7 @@ function assertSomeBaseReadable(bases: readonly ListedSnapshot[], { version }: F
   throw new AgentError('SnapshotTooNew', `Etcd ${version} cannot read the snapshots before this moment. ${fix}.`);
 }
 
+/** Checks that the member can use a snapshot, and downloads it into an empty work folder. */
 async function checkAndDownload(task: FetchTask, snapshot: ListedSnapshot, tools: FetchTools): Promise<void> {
   // Authentication can be off at the recovery target. The task Replay knows.
   assertRestorable(snapshot.manifest, { ...task, acceptsAuth: true });

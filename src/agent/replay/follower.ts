@@ -11,6 +11,7 @@ const resendIntervalMs = 1_000;
 /** After so long without a message, a member counts as silent. Longer than it waits between two requests for votes. */
 const silenceThresholdMs = 2_500;
 
+/** One etcd member as the feeder, its raft leader, tracks it: the acknowledged index, and the messages in flight. */
 export class RaftFollower {
   readonly peerURL: string;
   id = 0n;

@@ -6,6 +6,7 @@ import { RaftFollower } from './follower.ts';
 import { LeadershipError } from './lead-error.ts';
 import { RaftTransport, type OutgoingRaftMessage, type TransportSettings } from './raft-transport.ts';
 
+/** What the feeder needs to act as a raft leader: peer URLs, its number, which decides its terms, and a timeout. */
 export interface LeaderSettings extends TransportSettings {
   /** The peer URLs of the members. Together with `lostURLs`, as many as `ownURLs`. */
   readonly peerURLs: readonly string[];
@@ -21,9 +22,11 @@ export interface LeaderSettings extends TransportSettings {
 /** The range of raft terms that each feeder number owns. A member without a leader and without pre-votes uses up one term a second. */
 const termsPerFeeder = 1n << 24n;
 
+/** Whether only a raft leader sends this message: an append or a heartbeat. */
 const isLeaderMessage = ({ type }: RaftMessage): boolean =>
   type === MessageType.MSG_APP || type === MessageType.MSG_HEARTBEAT;
 
+/** The raft followers of a feeder, with its current term and the checks that tell when it must stop leading. */
 export class FollowerGroup implements Disposable {
   readonly all: readonly RaftFollower[];
   /** The number of members, with the lost ones. */

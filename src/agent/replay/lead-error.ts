@@ -13,6 +13,7 @@ export type LeadershipLossReason =
   /** A member did not answer in time. */
   | 'Silent';
 
+/** The feeder cannot be the raft leader of the members, or is so no longer. */
 export class LeadershipError extends AgentError {
   readonly why: LeadershipLossReason;
   constructor(why: LeadershipLossReason, message: string) {
@@ -21,9 +22,11 @@ export class LeadershipError extends AgentError {
   }
 }
 
+/** The error that ends a feeder because the members now elect their own leader. */
 export const takenOverError = (): LeadershipError =>
   new LeadershipError('TakenOver', 'The members of the copy elect their own leader.');
 
+/** The error for a member that lacks raft entries that were already committed. */
 export const lostEntriesError = (peerURL: string): LeadershipError =>
   new LeadershipError(
     'LogsDiffer',

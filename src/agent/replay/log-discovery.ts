@@ -7,6 +7,7 @@ import type { FollowerGroup } from './followers.ts';
 /** An index beyond any log. So each member rejects an append there, and names its last entry up to the term of the probe. */
 const unreachableIndex = 1n << 60n;
 
+/** Probes the members in a new raft term, to find the last log entry that all of them have. */
 export async function findCommonEnd(followers: FollowerGroup): Promise<LogPosition> {
   const { all } = followers;
   for (let round = 0n; ; round += 2n) {
@@ -34,6 +35,7 @@ export async function findCommonEnd(followers: FollowerGroup): Promise<LogPositi
   }
 }
 
+/** The position before the first entry of a raft log. */
 const logStart: LogPosition = { index: 0n, logTerm: 0n };
 
 /** Whether a reject hint names this end of a log. Etcd 3.4 names no term. */
@@ -62,13 +64,16 @@ async function waitForVoteRequests(followers: FollowerGroup): Promise<void> {
   );
 }
 
+/** How often a new feeder asks for the member lists while it waits for vote requests. */
 const memberListIntervalMs = 250;
 
+/** Sends each member a raft append that it must reject, and returns the log positions that the rejections name. */
 async function collectRejectHints(followers: FollowerGroup, question: LogPosition): Promise<readonly LogPosition[]> {
   await probeUntilAnswered(followers, question, ({ refusal }) => refusal?.index === question.index);
   return followers.all.map(({ refusal }) => ({ index: refusal?.rejectHint ?? 0n, logTerm: refusal?.logTerm ?? 0n }));
 }
 
+/** Resends an empty raft append at this position until each member has answered. */
 function probeUntilAnswered(
   followers: FollowerGroup,
   question: LogPosition,

@@ -48,9 +48,11 @@ export async function applyNewestPasswords(
   return undefined;
 }
 
+/** Whether retrying a download is of no use: the error is the agent's own or the store's, and no outage. */
 const isPermanentError = (error: unknown): error is Error =>
   error instanceof AgentError || (error instanceof StoreError && error.code !== 'Unreachable');
 
+/** Downloads a snapshot to a temporary file, and reads the password hash of each etcd user from it. */
 async function downloadPasswordHashes(
   snapshot: ListedSnapshot,
   path: string,
@@ -65,6 +67,7 @@ async function downloadPasswordHashes(
   }
 }
 
+/** The password hash of an etcd user, with the bbolt page that has it, for editing in place. */
 interface StoredPassword {
   readonly user: string;
   /** A part of the bytes of the page. */
@@ -72,6 +75,7 @@ interface StoredPassword {
   readonly page: BoltPage;
 }
 
+/** Reads the password hashes of all users from an etcd database file. */
 async function readPasswords(file: FileHandle): Promise<readonly StoredPassword[]> {
   const meta = await readNewestMeta(file);
   for (const list of await readRootBucketPages(file, meta)) {
@@ -84,6 +88,7 @@ async function readPasswords(file: FileHandle): Promise<readonly StoredPassword[
   return [];
 }
 
+/** The password hashes of the etcd users on one bbolt leaf page. */
 const passwordsOnPage = (page: BoltPage, leaf: Buffer): readonly StoredPassword[] =>
   leafEntries(leaf).flatMap(([name, value]) => {
     const hash = passwordHashOf(value);

@@ -13,6 +13,7 @@ const batchLimits = { requests: 2_000, bytes: 2 ** 20 };
 /** How far the database can exceed the quota during the replay, because a compaction can come soon. */
 const quotaOverrunFactor = 1.25;
 
+/** Applies history entries to the temporary etcd in batches, and verifies each recorded hash. */
 export class HistoryPlayer {
   /** The revision of the last entry that was added. */
   revision: bigint;
@@ -85,6 +86,7 @@ export class HistoryPlayer {
   }
 }
 
+/** For `catch`: etcd's error for a compacted revision becomes undefined. */
 function ignoreCompacted(error: unknown): undefined {
   if (toEtcdError('hashKV', error).code === 'Compacted') return undefined;
   throw error;

@@ -8,6 +8,7 @@ import { create, fromBinary, toBinary, type MessageInitShape } from '@bufbuild/p
 import { secureContextOf, type ClientIdentity } from '../../etcd/credentials.ts';
 import { RaftMessageSchema, type RaftMessage } from '../../etcd/gen/raft_pb.ts';
 
+/** Where the feeder listens for raft messages, and its peer TLS. */
 export interface TransportSettings {
   /** The peer URL of each vote. They differ in their ports. */
   readonly ownURLs: readonly string[];
@@ -17,6 +18,7 @@ export interface TransportSettings {
   readonly tls?: PeerTLS;
 }
 
+/** The certificate and the expected peer name for TLS on raft connections. */
 export interface PeerTLS {
   /** Called for each request, because certificates are renewed. The certificate has `peerName` and the host of `ownURLs`. */
   readonly identity: () => Promise<ClientIdentity>;
@@ -49,6 +51,7 @@ const sendTimeoutMs = (bytes: number): number => 3_000 + Math.ceil(bytes / 1_000
 /** Handles a received message, and returns whether it is accepted. Only the headers of an accepted message are echoed. */
 type MessageHandler = (message: RaftMessage, clusterID: string) => boolean;
 
+/** Sends and receives raft messages over HTTP, as an etcd peer does. */
 export class RaftTransport implements Disposable {
   readonly #settings: TransportSettings;
   readonly #onMessage: MessageHandler;

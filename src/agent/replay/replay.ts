@@ -28,8 +28,10 @@ import { applyNewestPasswords } from './passwords.ts';
 import { HistoryPlayer } from './player.ts';
 import type { RestoredPoint, ReplayTask } from '../protocol/replay-task.ts';
 
+/** The dependencies for replaying a history: the store, decryption keys, and the address and timeouts of the temporary etcd. */
 export type ReplayTools = FetchTools & SaveCloneTools;
 
+/** Runs the task Replay: applies the history to the downloaded snapshot, up to the recovery target. */
 export async function replayHistory(task: ReplayTask, tools: ReplayTools): Promise<AgentAnswer> {
   const route = await readReplayPlan(task.copy);
   const { snapshot, way, warning, newest } = route;
@@ -51,6 +53,7 @@ export async function replayHistory(task: ReplayTask, tools: ReplayTools): Promi
   return { ok: true, ...source };
 }
 
+/** A recovery plan that has history to replay, and not only a snapshot. */
 type PlanWithReplay = ReplayPlan & { readonly way: RestorePlan };
 
 /** Replaces the downloaded snapshot by the replayed data. Returns how the result differs from the snapshot. */
@@ -83,6 +86,7 @@ async function replayOntoSnapshot(
 /** The room that etcd's tool needs for a WAL, beside that for the database. */
 const walReserveBytes = 256 * 2 ** 20;
 
+/** Applies history entries up to the recovery target. Returns the time reached, and a warning if it had to stop early. */
 async function playToTarget(
   player: HistoryPlayer,
   route: PlanWithReplay,

@@ -8,6 +8,7 @@ import { emptyEntry } from './entries.ts';
 import type { RaftFollower } from './follower.ts';
 import type { FollowerGroup } from './followers.ts';
 
+/** The pause between two attempts while the feeder hands the raft leadership to a member. */
 const retryIntervalMs = 10;
 
 /** How often MsgTimeoutNow is sent. A member ignores it while it still applies a removal. Once it has a new term, it ignores the further ones. */

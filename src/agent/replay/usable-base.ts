@@ -13,6 +13,7 @@ const snapshotSpecificReasons: ReadonlySet<AgentError['reason']> = new Set([
   'StoreRefused',
 ]);
 
+/** Whether an error concerns only one snapshot, so that another base is worth a try. */
 const isUnusableSnapshot = (error: unknown): error is AgentError =>
   error instanceof AgentError && snapshotSpecificReasons.has(error.reason);
 

@@ -5,6 +5,7 @@ import type { HistoryCatalog } from '../history/catalog.ts';
 import { continuousRangesOf, type HistoryListing } from '../history/continuous-ranges.ts';
 import type { ReplayTarget } from '../protocol/replay-task.ts';
 
+/** The clock and the pause of a polling loop. */
 interface PollClock {
   readonly now: () => number;
   readonly pause: () => Promise<unknown>;
@@ -13,6 +14,7 @@ interface PollClock {
 /** Longest wait for the next segment: an idle recorder writes every 60 s, plus slack for its interval and clock skew. */
 const maxSegmentWaitMs = 60_000 + 2 * clockSkewToleranceMs;
 
+/** Lists the history. For a very recent target time, first waits until the recorder has stored a segment that reaches it. */
 export async function listOnceTargetRecorded(
   shelf: HistoryCatalog,
   asked: ReplayTarget,

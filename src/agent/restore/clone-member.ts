@@ -13,6 +13,7 @@ import { writeRestoreSource, answerIfAlreadyRestored, failIfDiskFull } from '../
 import { withIdleTimeout } from '../idle-timeout.ts';
 import type { AgentAnswer, CloneMemberTask, ReadLogTask, SaveCloneTask } from '../protocol/task.ts';
 
+/** Copies a surviving member's data to the new volume after a loss of quorum, and marks all its WAL entries as committed. */
 export async function cloneMemberData(task: CloneMemberTask): Promise<AgentAnswer> {
   const before = await answerIfAlreadyRestored(task);
   if (before !== undefined) return before;
@@ -28,14 +29,17 @@ export async function cloneMemberData(task: CloneMemberTask): Promise<AgentAnswe
   return { ok: true, lastEntry };
 }
 
+/** Runs the task ReadLog: reports the term and index of the last entry in an old member's WAL. */
 export const readLastLogEntry = async ({ from }: ReadLogTask): Promise<AgentAnswer> => ({
   ok: true,
   lastEntry: (await readWal(join(from, walDir))).last,
 });
 
+/** The subfolder of etcd's data directory that has the WAL and the database. */
 const memberDir = 'member';
 const walDir = `${memberDir}/wal`;
 
+/** The address and timeouts for taking a snapshot of a temporary etcd in the same Pod. */
 export interface SaveCloneTools extends StartupWait {
   /** How long etcd can be silent, in milliseconds. */
   readonly silenceMs: number;

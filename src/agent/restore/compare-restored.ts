@@ -12,10 +12,12 @@ import { rejectedManifestName } from '../protocol/names.ts';
 import { retryUntilEtcdStarts, type StartupWait } from './wait-for-etcd.ts';
 import type { AgentAnswer, CompareTask, SnapshotManifest } from '../protocol/task.ts';
 
+/** The store and the startup timeout for verifying restored data against its snapshot's hash. */
 export interface CompareTools extends StartupWait {
   readonly store: Store;
 }
 
+/** Runs a restore test's comparison: the restored member must have the HashKV in the manifest. Otherwise the snapshot is marked as rejected. */
 export async function compareRestored(task: CompareTask, tools: CompareTools): Promise<AgentAnswer> {
   const manifest = await readManifest(task.manifest, tools.store);
   const { hashKV } = manifest;

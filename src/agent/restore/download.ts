@@ -12,6 +12,7 @@ import { failIfDiskFull } from '../formats/restored-volume.ts';
 import type { SnapshotManifest } from '../protocol/task.ts';
 import { StreamDigest, readObject, startProgressReports, type ReadTools } from '../snapshot/transfer.ts';
 
+/** The dependencies for downloading a snapshot: the store, progress reports, the shutdown signal and decryption keys. */
 export interface FetchTools extends ReadTools {
   /** The folder with the identities of age. */
   readonly identities: string;
@@ -53,6 +54,7 @@ async function* decryptAndDecompress(
   yield* compression === 'Zstd' ? decompress(compressed) : compressed;
 }
 
+/** Decompresses a stream, with zstd unless another transform is given. */
 export function decompress(
   source: AsyncIterable<Uint8Array>,
   through: Transform = createZstdDecompress({ chunkSize: 128 * 1024 }),
@@ -62,6 +64,7 @@ export function decompress(
   return pipeline(input, through, () => undefined);
 }
 
+/** The bytes of the SHA-256 at the end of an etcd snapshot. */
 const digestSize = 32;
 
 /** Passes the database and etcd's trailing digest through, and throws if they differ from the manifest. The object needs no check: the database counts. */

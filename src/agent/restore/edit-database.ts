@@ -8,6 +8,7 @@ import { readRootBucketPages, readNewestMeta, readPage, type BoltPage } from '..
 export const clearBlockingState = (path: string, { auth }: { readonly auth: boolean }): Promise<void> =>
   editBuckets(path, auth ? { ...alarmAndDowngradeEdits, ...disableAuthEdits } : alarmAndDowngradeEdits);
 
+/** Applies in-place edits to top-level bbolt buckets of a database file, and syncs it. */
 export async function editBuckets(path: string, edits: BucketEdits): Promise<void> {
   await using file = await open(path, 'r+');
   const meta = await readNewestMeta(file);
@@ -27,16 +28,20 @@ export async function editBuckets(path: string, edits: BucketEdits): Promise<voi
 /** Edits by bucket name. Each changes the page of its bucket in place, and moves nothing. */
 type BucketEdits = Readonly<Partial<Record<string, (page: Buffer) => unknown>>>;
 
+/** The in-place bbolt edits that clear all alarms and cancel a downgrade. */
 const alarmAndDowngradeEdits: BucketEdits = {
   alarm: clearPage,
   // An empty JSON object. Spaces fill the rest.
   cluster: (page) => pageValue(page, 'downgrade')?.fill(' ').write('{}'),
 };
 
+/** The in-place bbolt edit that turns etcd's authentication off. */
 const disableAuthEdits: BucketEdits = { auth: (page) => pageValue(page, 'authEnabled')?.fill(0) };
 
+/** The value of a key on a bbolt leaf page, as a view that can be edited in place. */
 export const pageValue = (page: Buffer, name: string): Buffer | undefined =>
   leafEntries(page).find(([key]) => key.toString() === name)?.[1];
 
+/** Writes a bbolt page back to its place in the file. */
 const writePage = (file: FileHandle, { at, bytes }: BoltPage): Promise<unknown> =>
   file.write(bytes, 0, bytes.length, at);

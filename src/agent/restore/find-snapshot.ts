@@ -9,6 +9,7 @@ import { dataObjectName, clusterPrefix } from '../protocol/names.ts';
 import { findNewestSnapshot } from './newest-snapshot.ts';
 import type { FetchTask, SnapshotManifest } from '../protocol/task.ts';
 
+/** Finds the named or the newest snapshot in the store, and throws if the new member cannot use it. */
 export async function findSnapshot(task: FetchTask, store: Store): Promise<FoundSnapshot> {
   const found =
     task.manifest === undefined ? await findNewest(task, store) : await findSnapshotByName(task.manifest, store);
@@ -16,6 +17,7 @@ export async function findSnapshot(task: FetchTask, store: Store): Promise<Found
   return found;
 }
 
+/** Finds the newest good snapshot of the task's cluster. */
 function findNewest({ destination, cluster }: FetchTask, store: Store): Promise<FoundSnapshot> {
   if (cluster === undefined) throw new Bug('a task that names neither a manifest nor a cluster');
   return findNewestSnapshot(clusterPrefix(destination, cluster), store);
@@ -36,6 +38,7 @@ export async function findSnapshotByName(manifestName: string, store: Store): Pr
   throw new AgentError('SnapshotDamaged', `The snapshot in the store is damaged: ${words}.`);
 }
 
+/** The SnapshotNotFound error for a data object that the store does not have. */
 export const missingDataError = (name: string): AgentError =>
   new AgentError('SnapshotNotFound', `The store has no object ${name}.`);
 
@@ -51,6 +54,7 @@ export async function readRefusedError(
   return new AgentError('StoreRefused', message, { cause: error });
 }
 
+/** What decides whether a database can be restored: its versions, flags and size. */
 export type DatabaseSummary = Pick<SnapshotManifest, 'storageVersion' | 'etcdVersion' | 'contains'> & {
   readonly database: Pick<SnapshotManifest['database'], 'size'>;
 };
@@ -77,6 +81,7 @@ export function assertRestorable(
   }
 }
 
+/** The error for a snapshot with authentication on, when the new cluster is not set up for that. */
 export const snapshotHasAuthError = (): AgentError =>
   new AgentError(
     'SnapshotHasAuth',

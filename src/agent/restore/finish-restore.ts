@@ -10,6 +10,7 @@ import { listFolder, readRestoreSource, answerIfAlreadyRestored } from '../forma
 import type { AgentAnswer, FinishRestoreTask } from '../protocol/task.ts';
 import { clearBlockingState } from './edit-database.ts';
 
+/** The last step of a restore: clears alarms, raises the raft index, and atomically renames the data into the member's data directory. */
 export async function finishRestore(task: FinishRestoreTask, now: () => number = Date.now): Promise<AgentAnswer> {
   const before = await answerIfAlreadyRestored(task);
   if (before !== undefined) return before;
@@ -34,6 +35,7 @@ export async function finishRestore(task: FinishRestoreTask, now: () => number =
   return { ok: true, isRestored: true, ...found };
 }
 
+/** Calls fsync on a folder and on everything in it. */
 async function syncRecursively(folder: string): Promise<void> {
   for (const entry of await readdir(folder, { recursive: true, withFileTypes: true })) {
     await fsyncPath(join(entry.parentPath, entry.name));

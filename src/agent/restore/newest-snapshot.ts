@@ -16,6 +16,7 @@ interface UnreadableSnapshot {
   readonly size: number;
 }
 
+/** Finds the newest snapshot under a prefix that has its data and no CORRUPT alarm. Throws if an older one possibly has more data. */
 export async function findNewestSnapshot(folder: string, store: Store): Promise<FoundSnapshot> {
   const objects = await store.list(folder).catch(catchStoreRefusal);
   if (objects instanceof StoreError) {
@@ -98,9 +99,11 @@ async function assertNewestUnambiguous(
   }
 }
 
+/** Whether a manifest could not be read because the store was unreachable. */
 const isOutage = (read: FoundSnapshot | UnreadableSnapshot): boolean =>
   'error' in read && read.error instanceof StoreError && read.error.code === 'Unreachable';
 
+/** The etcd cluster ID and the revision of a snapshot. */
 const clusterRevisionOf = ({ manifest: { cluster, revision } }: FoundSnapshot) => ({ clusterID: cluster.id, revision });
 
 /**

@@ -16,6 +16,7 @@ import { databaseSize, sha256OfFile, digestSize, appendSnapshotDigest } from '..
 import type { AgentAnswer, FetchTask } from '../protocol/task.ts';
 import { readObject } from '../snapshot/transfer.ts';
 
+/** Downloads and checks a database file that has no manifest, such as a snapshot from another tool, and prepares it for the restore. */
 export async function fetchPlainFile(task: FetchTask, file: string, tools: FetchTools): Promise<AgentAnswer> {
   const name = objectNameOf(task, file);
   const path = restorePaths(task.folder).snapshot;
@@ -38,7 +39,9 @@ export async function fetchPlainFile(task: FetchTask, file: string, tools: Fetch
   return { ok: true, ...source };
 }
 
+/** The status warning for restoring a database file that has no trailing SHA-256. */
 const noDigestWarning = 'The file has no digest, and can lack the last writes of its cluster.';
+/** The status warning for restoring a database file with the alarm CORRUPT. */
 const corruptAlarmWarning = 'The file has the alarm CORRUPT, so other members possibly had other data.';
 
 /** The object name for `location.file`. People write it with the prefix, as for `manifest`, or without. */
@@ -49,6 +52,7 @@ function objectNameOf({ destination: { prefix } }: FetchTask, file: string): str
   return prefix === undefined || name.startsWith(`${prefix}/`) ? name : `${prefix}/${name}`;
 }
 
+/** Downloads a plain database file from the store, and decrypts and decompresses it on the way. */
 async function downloadFile(name: string, path: string, tools: FetchTools): Promise<void> {
   const written = writeFile(path, decodeLayers(readObject(name, tools), tools), { flag: 'wx', mode: 0o600 });
   const failed = await failIfDiskFull(written, 'the file').catch(catchStoreError);
@@ -75,6 +79,7 @@ const decodersByMagic: readonly (readonly [
 /** How many layers are decoded: encrypted and compressed, and once more by a tool on the way. */
 const maxEncodingLayers = 3;
 
+/** Removes gzip, zstd and age layers from a stream, by their magic bytes. Throws unless a bbolt database remains. */
 async function* decodeLayers(source: ByteStream, tools: FetchTools, depth = 0): AsyncGenerator<Uint8Array> {
   try {
     const { head, whole } = await peek(source);
@@ -90,8 +95,10 @@ async function* decodeLayers(source: ByteStream, tools: FetchTools, depth = 0): 
 }
 
 const bboltMagic = '\xed\xda\x0c\xed';
+/** How many bytes at the start of a file are read to detect its type. */
 const headSize = 512;
 
+/** Reads the first bytes of a stream, and returns them with a stream that still has everything. */
 async function peek(source: ByteStream): Promise<{ readonly head: string; readonly whole: ByteStream }> {
   const pieces = source[Symbol.asyncIterator]();
   let first = Buffer.alloc(0);
@@ -107,8 +114,10 @@ async function peek(source: ByteStream): Promise<{ readonly head: string; readon
   return { head: first.toString('latin1', 0, headSize), whole: whole() };
 }
 
+/** The advice in the error message for a file that is a tar or zip archive. */
 const extractAdvice = 'Take the database out of it, and set `location.file` to that';
 
+/** Patterns for the first bytes of files that are no etcd database, each with its description for the error message. */
 const otherFileTypes: readonly (readonly [RegExp, string])[] = [
   [/^$/, 'empty'],
   [/^.{257}ustar/s, `a tar archive. ${extractAdvice}`],
@@ -137,6 +146,7 @@ async function verifyComplete(path: string): Promise<{ readonly size: number; re
   return { size, hasDigest };
 }
 
+/** For `catch`: rethrows any error as SnapshotDamaged. */
 function throwDamaged(error: unknown): never {
   throw damagedFileError(errorClause(error));
 }

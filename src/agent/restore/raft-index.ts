@@ -10,7 +10,7 @@ import { listFolder } from '../formats/restored-volume.ts';
 import type { FinishRestoreTask } from '../protocol/task.ts';
 import { editBuckets, pageValue } from './edit-database.ts';
 
-/** Files in the folder of the restore, which an earlier container of the Pod leaves. */
+/** The names of the files with raft indexes that an earlier container of the Pod leaves in the folder of the restore. */
 const indexFiles = { first: 'first-index', known: 'known-index' } as const;
 
 /** Saves the raft index that the restored data must start with. For members that start together: all need the same one. */
@@ -38,12 +38,14 @@ export async function raiseRaftIndex(task: FinishRestoreTask, nowMs: number): Pr
   for (const note of Object.values(indexFiles)) await rm(join(folder, note), { force: true });
 }
 
+/** The higher of the snapshot's raft index and that of the cluster which the restore replaces. */
 async function highestKnownIndex({ folder, replacedIndex = 0 }: FinishRestoreTask): Promise<bigint> {
   const ofSnapshot =
     (await readIndexFile(folder, indexFiles.known)) ?? (await readConsistentIndex(restorePaths(folder).snapshot));
   return ofSnapshot > replacedIndex ? ofSnapshot : BigInt(replacedIndex);
 }
 
+/** Reads a raft index that an earlier container has saved. Undefined without the file. */
 const readIndexFile = async (folder: string, name: string): Promise<bigint | undefined> =>
   (await listFolder(folder)).includes(name) ? BigInt(await readFile(join(folder, name), 'utf8')) : undefined;
 

@@ -15,6 +15,7 @@ import {
 } from '../protocol/names.ts';
 import type { AgentAnswer, FindTask } from '../protocol/task.ts';
 
+/** Runs the task Find: locates in the store the data of an EtcdSnapshot that has lost its status. */
 export async function rediscoverSnapshot(task: FindTask, store: Store): Promise<AgentAnswer> {
   const manifestName = await findOnlyManifest(task, store).catch((error: unknown) =>
     findWithoutListing(task, store, catchStoreRefusal(error)),
@@ -50,9 +51,11 @@ async function findWithoutListing(task: FindTask, store: Store, refused: StoreEr
   throw notFoundError(task);
 }
 
+/** The SnapshotNotFound error for an EtcdSnapshot whose data cannot be found again. */
 const notFoundError = (task: FindTask): AgentError =>
   new AgentError('SnapshotNotFound', `The store has no good snapshot whose name begins with ${searchPrefix(task)}.`);
 
+/** The prefix of the object names under which the data of an EtcdSnapshot is searched. */
 function searchPrefix({ destination, cluster, snapshot: { name, uid }, manifest = '' }: FindTask): string {
   const id = uid === undefined ? '' : `${uid.slice(0, 8)}_`;
   return snapshotPrefixOf(manifest) ?? `${clusterPrefix(destination, cluster)}${name}_${id}`;
@@ -72,5 +75,6 @@ async function manifestsInOtherNamespaces(task: FindTask, store: Store): Promise
   });
 }
 
+/** The names of the snapshot manifests under a prefix, the newest first. */
 const manifestsUnder = async (prefix: string, store: Store): Promise<readonly string[]> =>
   manifestsNewestFirst((await store.list(prefix)).map(({ name }) => name));

@@ -11,6 +11,7 @@ import { removeObjects } from './remove-snapshot.ts';
 import type { SnapshotManifest, SnapshotTask } from '../protocol/task.ts';
 import { matchesSnapshotSettings } from '../protocol/snapshot-match.ts';
 
+/** What earlier attempts of a snapshot have left in the store: a complete snapshot, or data that could not be deleted. */
 interface EarlierAttempts {
   /** The complete snapshot of an agent that was stopped after it had written the manifest. */
   readonly finished?: FoundSnapshot;
@@ -18,6 +19,7 @@ interface EarlierAttempts {
   readonly warning?: string;
 }
 
+/** Returns the complete snapshot of an earlier attempt if there is one. Otherwise deletes what those attempts have left. */
 export async function reuseOrCleanEarlierAttempts(task: SnapshotTask, store: Store): Promise<EarlierAttempts> {
   const { own } = snapshotObjectNames(task);
   // A snapshot needs no right to list, and an outage of the store fails the upload.
@@ -41,6 +43,7 @@ export async function reuseOrCleanEarlierAttempts(task: SnapshotTask, store: Sto
   return kept === undefined ? {} : { warning: `Data of an earlier attempt stays in the store: ${errorClause(kept)}.` };
 }
 
+/** Whether an earlier attempt's snapshot is complete, recent enough, and has the requested settings. */
 const isReusable = (manifest: SnapshotManifest, objects: readonly StoredObject[], task: SnapshotTask): boolean =>
   objects.some(({ name, size }) => name === manifest.object.name && size === manifest.object.size) &&
   parseTimeMs(manifest.startTime) >= parseTimeMs(task.earliestTime) &&

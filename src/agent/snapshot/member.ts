@@ -8,6 +8,7 @@ import type { SnapshotContents } from '../formats/database-reader.ts';
 import { AgentError, errorClause } from '../failure.ts';
 import type { SnapshotManifest, SnapshotTask } from '../protocol/task.ts';
 
+/** The etcd calls that a snapshot needs beside its stream: Status and HashKV. */
 export type MemberCalls = Pick<Etcd, 'status' | 'hashKV'>;
 
 /** A member that was checked to be fit for giving a snapshot. */
@@ -18,12 +19,14 @@ export interface ReadyMember {
   readonly needsHash: boolean;
 }
 
+/** The etcd client and the connect timeout for checking a member before a snapshot. */
 export interface MemberTools {
   readonly etcd: MemberCalls;
   /** How long the first call waits for a connection, in milliseconds. The proxy of a mesh can start later than the agent. */
   readonly connectMs: number;
 }
 
+/** Throws unless the member can give a snapshot: a voter with a leader, no downgrade, and no CORRUPT alarm unless that is ignored. */
 export async function checkMemberReady(tools: MemberTools, task: SnapshotTask): Promise<ReadyMember> {
   const { member, cluster, ignoreAlarms } = task;
   const at = toEtcdEndpoint({ ...member, clusterID: cluster.id, memberID: member.id });
@@ -44,6 +47,7 @@ export async function checkMemberReady(tools: MemberTools, task: SnapshotTask): 
   return { at, status, needsHash: task.verify === 'Restore' };
 }
 
+/** The etcd error codes that mean that there is no connection yet, and are retried. */
 const notConnectedCodes: readonly EtcdCode[] = [
   'Unavailable',
   'ConnectionRefused',
@@ -51,6 +55,7 @@ const notConnectedCodes: readonly EtcdCode[] = [
   'DeadlineExceeded',
 ];
 
+/** Calls a member's Status, and retries connection errors until the connect timeout. */
 async function waitForStatus({ etcd, connectMs }: MemberTools, at: Endpoint): Promise<EtcdStatus> {
   const end = performance.now() + connectMs;
   for (;;) {
@@ -79,11 +84,13 @@ interface MissingHash {
   readonly lasts: boolean;
 }
 
+/** Builds the result that says why a snapshot has no HashKV. */
 const missingHash = (why: string, lasts = false): MissingHash => ({
   warning: `${why}, so the snapshot has no hash.`,
   lasts,
 });
 
+/** The result for a snapshot that has no HashKV because a compaction came in between. */
 const missingAfterCompaction = missingHash('Etcd has compacted revisions meanwhile');
 
 /** Gets the HashKV before the stream, because etcd possibly compacts this revision during a long transfer. Throws if a required hash cannot be had. */
@@ -116,11 +123,13 @@ export async function hashMatchingSnapshot(
   return { hashKV: { hash: hash.hash, revision: String(hash.revision), compactRevision: String(compactRevision) } };
 }
 
+/** Handles a snapshot without a HashKV: throws if a restore test needs it, and otherwise returns the warning. */
 function warnOrFailWithoutHash({ needsHash }: ReadyMember, { warning }: MissingHash): { readonly warning: string } {
   if (needsHash) throw new AgentError('SnapshotInterrupted', warning);
   return { warning };
 }
 
+/** Gets a member's HashKV, or the reason why there is none. Skips the request for an optional hash of a leader with a large database. */
 async function requestHashKV(
   etcd: MemberCalls,
   { at, status, needsHash }: ReadyMember,
@@ -141,6 +150,7 @@ async function requestHashKV(
   }
 }
 
+/** Converts the error of a HashKV call to the reason why the snapshot has no hash. */
 function missingHashOfError(error: EtcdError, ms: number): MissingHash {
   if (error.code === 'Compacted') return missingAfterCompaction;
   if (error.code === 'DeadlineExceeded')

@@ -6,6 +6,7 @@ import { readManifest } from '../formats/manifest.ts';
 import { possibleDataNames, isManifestName, snapshotPrefixOf, rejectedManifestName } from '../protocol/names.ts';
 import type { AgentAnswer, DeletionTask } from '../protocol/task.ts';
 
+/** Deletes a snapshot's manifest, data and unfinished uploads from the store, as far as the credentials allow. */
 export async function removeSnapshot({ manifest, mustExist }: DeletionTask, store: Store): Promise<AgentAnswer> {
   const own = snapshotPrefixOf(manifest);
   if (own === undefined) throw new Bug(`"${manifest}" is not the name of a manifest`);

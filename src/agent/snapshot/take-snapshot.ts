@@ -36,6 +36,7 @@ export async function takeSnapshot(task: SnapshotTask, tools: SnapshotTools): Pr
   return successAnswer({ manifest, manifestName: names.manifest }, [earlier.warning, warning]);
 }
 
+/** The agent's result for a stored snapshot, with all warnings joined. */
 function successAnswer(found: FoundSnapshot, warnings: readonly (string | undefined)[]): AgentAnswer {
   const warning = [...warnings, mixedRecipientsWarning(found.manifest.object.recipients)]
     .filter((each) => each !== undefined)
@@ -43,6 +44,7 @@ function successAnswer(found: FoundSnapshot, warnings: readonly (string | undefi
   return { ok: true, ...found, ...(warning === '' ? {} : { warning }) };
 }
 
+/** Builds the manifest of an uploaded snapshot, without its hash and completion time. */
 function buildManifest(
   task: SnapshotTask,
   { status }: ReadyMember,

@@ -26,12 +26,13 @@ export interface TransferTools extends ReadTools {
   readonly silenceMs: number;
 }
 
-/** The object as it was written. */
+/** The name, size and SHA-256 of a snapshot's data object, as it was written to the store. */
 export type UploadedObject = Pick<SnapshotManifest['object'], 'name' | 'size' | 'sha256'>;
 
 /** The progress to report when the upload is done, if the object is read back afterwards. */
 const storedPercent = 80;
 
+/** Streams a member's snapshot into the store, and verifies, compresses and encrypts it on the way. */
 export async function uploadDatabase(
   task: SnapshotTask,
   tools: TransferTools,
@@ -61,6 +62,7 @@ export async function uploadDatabase(
   return { database: checked.database(), object: { name, ...measure.result() } };
 }
 
+/** The size up to which small chunks of a snapshot stream are joined. */
 const joinedChunkBytes = 256 * 1024;
 
 /** Joins small chunks into larger ones. Etcd sends 32 KiB at a time, and each chunk wakes the thread that compresses. */
@@ -97,6 +99,7 @@ export async function* compressAndEncrypt(
 /** The fastest level: higher ones cost more time than they save in the transfer. */
 const zstdParams = { [constants.ZSTD_c_compressionLevel]: 1, [constants.ZSTD_c_checksumFlag]: 1 };
 
+/** Compresses a stream with zstd. */
 function compress(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   const input = Readable.from(source, { objectMode: false, highWaterMark: 256 * 1024 });
   // The reader of the output gets the errors.

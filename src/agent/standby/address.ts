@@ -10,6 +10,7 @@ import { fetchResponse } from '../../etcd/member-metrics.ts';
 import { errorClause } from '../failure.ts';
 import { endpointsField, RetryableError } from './errors.ts';
 
+/** An etcd client URL, with the host, port and TLS flag for connecting to it. */
 export interface ClientAddress extends Endpoint {
   readonly url: string;
   /** An IP address. */
@@ -18,6 +19,7 @@ export interface ClientAddress extends Endpoint {
   readonly isSecure: boolean;
 }
 
+/** A map key for an etcd client address: host, port and TLS flag. */
 export const addressKey = ({ host, port, isSecure }: ClientAddress): string => `${host} ${port} ${isSecure}`;
 
 export function parseClientURL(url: string): ClientAddress {
@@ -45,6 +47,7 @@ const httpTimeoutMs = 2_000;
 
 export type HttpResponse = Awaited<ReturnType<typeof fetchResponse>>;
 
+/** Sends an HTTP GET to an etcd client port, with a short timeout. */
 export const httpGet = (at: ClientAddress, path: string, identity: ClientIdentity | undefined): Promise<HttpResponse> =>
   fetchResponse({ at, port: at.port, path, identity }, httpTimeoutMs);
 
@@ -76,9 +79,11 @@ export async function diagnoseConnection(
   }
 }
 
+/** The error for a source URL with http whose port speaks TLS. */
 const needsHTTPSError = ({ url }: ClientAddress): RetryableError =>
   new RetryableError('NeedsHTTPS', `${url} speaks TLS. Write https in ${endpointsField('urls')}.`);
 
+/** Explains a failed connection to the source by a TLS cause: name, trust, client certificate or scheme. Undefined for other causes. */
 async function diagnoseTLS(at: ClientAddress, code: string, words: string): Promise<RetryableError | undefined> {
   const { url, isSecure } = at;
   const urls = endpointsField('urls');

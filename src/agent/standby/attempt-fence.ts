@@ -6,14 +6,17 @@ import { endFence, FenceRefusedError, keepFence, raiseFence } from '../history/f
 import type { SourceConnection } from './source-connection.ts';
 import type { Mutex } from './waiting.ts';
 
+/** The source client and the mutex for raising and ending write fences. */
 export interface FenceTools {
   readonly source: SourceClient;
   /** Serializes the calls that raise or end a fence, of all switches. So no raising overtakes an end. */
   readonly atFence: Mutex;
 }
 
+/** How long the operator's order to stop writes at the source stays valid after its last repetition. */
 const fenceOrderLifetimeMs = 10_000;
 
+/** The operator's order to stop writes at the source has expired before the fence was raised. */
 export class FenceOrderExpiredError extends Error {
   override readonly message = `The feeder could not stop the writes of the source within ${fenceOrderLifetimeMs / 1000} s.`;
 }
@@ -67,7 +70,7 @@ export class AttemptFence {
         try {
           return await calls(line);
         } catch (error) {
-          // Thrown below: `use` would take these for failures of the connection.
+          // Thrown below: `withConnection` would take these for failures of the connection.
           if (error instanceof FenceRefusedError || error instanceof FenceOrderExpiredError) return error;
           this.hasUnansweredCall = true;
           throw error;

@@ -12,6 +12,7 @@ import { endpointsField, toSourceError, RetryableError, type FeederError } from 
 import { isAuthEnabledIn } from './users.ts';
 import { abortableSleep } from './waiting.ts';
 
+/** The backoff between attempts to take a standby's base snapshot. */
 const snapshotBackOff = { firstMs: 500, maxMs: 60_000 };
 
 /** A finished base snapshot: its file, and its metadata for the operator and the restore Pods. */
@@ -21,6 +22,7 @@ export interface TakenBase {
   readonly file: SnapshotFile;
 }
 
+/** The error for source URLs that lead to different etcd clusters. */
 export const severalClustersError = (): RetryableError =>
   new RetryableError(
     'SeveralClusters',

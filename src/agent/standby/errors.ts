@@ -24,6 +24,7 @@ export class HaltError extends Error {
   }
 }
 
+/** An error of the replication agent: one that it retries, or one that halts replication. */
 export type FeederError = RetryableError | HaltError;
 
 const maxMessageLength = 200;
@@ -38,12 +39,14 @@ export const toReportedError = <Cause>({ why, message }: { readonly why: Cause; 
 export const endpointsField = (name: 'urls' | 'username' | 'passwordSecret' | 'tlsSecret'): string =>
   `\`standby.endpoints.${name}\``;
 
+/** The error for a feeder whose disk has no room for the snapshot or the spooled writes. */
 export const diskFullError = (): RetryableError =>
   new RetryableError(
     'DiskFull',
     'The disk of the feeder has no room for the snapshot, or for the writes that the copy lacks.',
   );
 
+/** Finds an already classified error of the feeder in an error's chain of causes. */
 function findFeederError(error: unknown): FeederError | undefined {
   if (error instanceof RetryableError || error instanceof HaltError) return error;
   if (error instanceof AgentError && error.reason === 'VolumeTooSmall') return diskFullError();

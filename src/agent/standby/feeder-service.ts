@@ -21,14 +21,17 @@ import {
 } from './errors.ts';
 import { Mutex } from './waiting.ts';
 
+/** How long the feeder waits for a cutover step to finish before it answers the operator's order. */
 const orderResponseTimeoutMs = 2_000;
 
 /** The timeout of the order EndFence: longer than a failed call and a new connection. */
 const endFenceTimeoutMs = 10_000;
 
+/** The time since the feeder state on which the operator has based this order. Zero if the order does not say. */
 const orderAgeMs = ({ stateTime }: AddressedOrder): number =>
   stateTime === undefined ? 0 : Math.max(0, Date.now() - parseTimeMs(stateTime));
 
+/** A cutover command of the operator to the feeder: Fence, TakeOver or TakeBack. */
 type SwitchOrder = Extract<FeederOrder, { readonly operation: string }>;
 
 /** Executes the operator's orders, and reports the state of base, replication and switch. */

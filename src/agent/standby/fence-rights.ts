@@ -74,6 +74,7 @@ function describeUserChanges(have: AuthData, wanted: AuthData): readonly string[
   ];
 }
 
+/** The kinds of auth entries, those that give the most rights first. */
 const kindsByPrivilege: readonly AuthEntry['kind'][] = ['UserRole', 'Permission', 'User', 'Role'];
 
 function describeAuthEntry(entry: AuthEntry): string {

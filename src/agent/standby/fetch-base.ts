@@ -23,8 +23,10 @@ export interface BaseMetadata extends DatabaseSummary {
   /** Where all members start. An older feeder sends none: its members start `raftIndexLead` above the source. */
   readonly firstIndex?: string;
 }
+/** The HTTP header in which the feeder sends the metadata of a base snapshot. */
 export const baseHeaderName = 'x-base';
 
+/** The dependencies for downloading a standby's base snapshot from the feeder. */
 export interface FetchBaseTools extends Pick<ReadTools, 'progress' | 'stopping'> {
   /** As `feederFolders.key`. */
   readonly keyFolder: string;
@@ -32,6 +34,7 @@ export interface FetchBaseTools extends Pick<ReadTools, 'progress' | 'stopping'>
   readonly silenceMs: number;
 }
 
+/** Downloads a standby's base snapshot from the feeder to the volume of a member. */
 export async function fetchBaseFromFeeder(task: FetchBaseTask, tools: FetchBaseTools): Promise<AgentAnswer> {
   const before = await answerIfAlreadyRestored(task);
   if (before !== undefined) return before;
@@ -57,6 +60,7 @@ export async function fetchBaseFromFeeder(task: FetchBaseTask, tools: FetchBaseT
   return { ok: true };
 }
 
+/** Requests the base snapshot from the feeder, and retries until the feeder answers or the timeout passes. */
 async function requestBaseWithRetry({ host, base }: FetchBaseTask, tools: FetchBaseTools): Promise<IncomingMessage> {
   const { keyFolder, silenceMs, stopping } = tools;
   const key = await readFile(join(keyFolder, feederKeyFile), 'utf8');

@@ -4,8 +4,10 @@ import { Maintenance, type HashKVResponse } from '../../etcd/gen/rpc_pb.ts';
 import { toEtcdError } from '../../etcd/grpc-errors.ts';
 import { databaseReadAllowanceMs } from '../../etcd/snapshot.ts';
 
+/** The HashKV of a member, with the compact revision that it depends on. */
 export type KeyspaceHash = Pick<HashKVResponse, 'hash' | 'compactRevision'>;
 
+/** The timeout of a HashKV call, before the allowance for the database's size. */
 const hashTimeoutMs = 60_000;
 
 /** The HashKV of a member at this revision. Undefined if it has compacted the revision. */

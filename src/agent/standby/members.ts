@@ -27,8 +27,10 @@ import type { FeederContext } from './tools.ts';
 import { HaltError, toMemberError, RetryableError, type FeederError } from './errors.ts';
 import { abortableSleep } from './waiting.ts';
 
+/** The name, peer URL and client URL of a standby member. */
 type MemberURLs = StandbyTarget['members'][number];
 
+/** A standby member with the feeder's connection to it, its last status and its last error. */
 interface TrackedMember extends MemberURLs {
   connection?: EtcdConnection | undefined;
   status?: StatusResponse;
@@ -36,6 +38,7 @@ interface TrackedMember extends MemberURLs {
   problem?: FeederError | undefined;
 }
 
+/** A client connection to a standby member, with a factory for calls that have a deadline. */
 interface MemberLink {
   readonly connection: EtcdConnection;
   call(milliseconds?: number): MemberCall;
@@ -43,6 +46,7 @@ interface MemberLink {
 
 const defragmentTimeoutMs = 120_000;
 
+/** The total and the used database size in a member's Status response. */
 const spaceOf = ({ dbSize, dbSizeInUse }: StatusResponse): DatabaseSpace => ({
   dbSize: Number(dbSize),
   dbSizeInUse: Number(dbSizeInUse),

@@ -31,8 +31,11 @@ const retryBackOff = { firstMs: 500, maxMs: 4_000 };
 /** How long entries are collected before they are sent. Each message costs each member a write to its disk. */
 const batchDelayMs = 20;
 
+/** How often the source's users and roles are synced to the standby. */
 const userSyncIntervalMs = 1_000;
+/** How often the standby's members are checked for whether they need a defragmentation. */
 const spaceCheckIntervalMs = 1_000;
+/** The least time between two routine hash comparisons of the source and the standby. */
 const compareIntervalMs = 600_000;
 
 /**
@@ -41,6 +44,7 @@ const compareIntervalMs = 600_000;
  */
 const maxHashBytesWhileFenced = 16n << 20n;
 
+/** What replication starts with: the standby, its members, the watch on the source, and the members' leases and users. */
 export interface ReplicatorInputs {
   readonly copy: StandbyTarget;
   readonly members: StandbyMembers;
@@ -49,6 +53,7 @@ export interface ReplicatorInputs {
   readonly holdings: StoredLeasesAndAuth;
 }
 
+/** Applies the source's changes to the members of a standby, syncs users, and compares the hashes of both sides. */
 export class Replicator {
   /** The members were compared, and get entries. */
   hasBegun = false;
@@ -311,6 +316,7 @@ export class Replicator {
   }
 }
 
+/** The error that halts replication when the standby's members differ from each other or from the source. */
 const hashMismatchError = (own: readonly (KeyspaceHash | undefined)[], revision: bigint): HaltError =>
   compareKeyspaceHashes(own) === 'Different'
     ? new HaltError('CopyDiffers', `At revision ${revision}, the members of the copy have different data.`)

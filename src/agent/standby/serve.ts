@@ -22,6 +22,7 @@ export interface FeederStateLine {
   readonly feeder: FeederState;
 }
 
+/** The root of the mounts, the log function and the shutdown signal of the feeder's process. */
 export interface FeederServerOptions {
   /** Has the mounted folders. */
   readonly root: string;
@@ -29,6 +30,7 @@ export interface FeederServerOptions {
   readonly stopping: AbortSignal;
 }
 
+/** Runs the replication agent of a standby until its Pod stops: serves its state, orders and base snapshot, and logs changes. */
 export async function runFeeder(task: FeedTask, { root, say, stopping }: FeederServerOptions): Promise<AgentAnswer> {
   const folder = join(root, feederFolders.work);
   await mkdir(folder, { recursive: true });
@@ -73,6 +75,7 @@ function readPreSharedKey(root: string): string {
 const logChangeKey = ({ base, copy, halt, trouble, switch: running }: FeederState): string =>
   JSON.stringify([base && 'id' in base, copy?.base, copy?.compared, copy?.hasUsers, halt, trouble, running]);
 
+/** Routes an HTTP request to the feeder: its state, an order, or the download of the base snapshot. */
 async function handleRequest(feed: FeederService, question: IncomingMessage, answer: ServerResponse): Promise<unknown> {
   const asked = `${question.method} ${question.url}`;
   if (asked === 'GET /state') return answer.end(JSON.stringify(feed.state));

@@ -147,6 +147,7 @@ export class StandbySession implements Disposable {
   }
 }
 
+/** Classifies an error of leading the standby's members. Lost raft entries halt replication. */
 const toStandbyError = (error: unknown): FeederError =>
   error instanceof LeadershipError && error.why === 'LogsDiffer'
     ? new HaltError('CopyDiffers', error.message)

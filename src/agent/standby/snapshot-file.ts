@@ -13,17 +13,20 @@ import { failIfDiskFull } from '../formats/restored-volume.ts';
 import { withIdleTimeout } from '../idle-timeout.ts';
 import { joinChunks } from '../snapshot/transfer.ts';
 
+/** A connection to an etcd member from which a snapshot can be streamed. */
 export interface SnapshotProvider {
   readonly connection: EtcdConnection;
   call(): MemberCall;
 }
 
+/** A verified snapshot in a temporary file, with its leases and users. Disposal deletes the file. */
 export interface SnapshotFile extends AsyncDisposable {
   readonly path: string;
   readonly database: VerifiedDatabase;
   readonly holdings: StoredLeasesAndAuth;
 }
 
+/** Where to save a member's snapshot, the revision that it must have, and how to abort it and follow its progress. */
 export interface SaveOptions {
   readonly folder: string;
   /** The snapshot must contain it. */
@@ -33,6 +36,7 @@ export interface SaveOptions {
   readonly began?: (progress: () => number) => void;
 }
 
+/** How long a snapshot stream can send nothing before it is aborted. */
 const idleTimeoutMs = 30_000;
 
 /** Streams a member's snapshot into a file, which is deleted on disposal. Call it right after another call, which has logged in. */

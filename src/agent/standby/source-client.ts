@@ -17,12 +17,14 @@ const connectStaggerMs = 200;
 /** How long an address is still tried after its last answer. A Service drops members that are not ready, as those behind a fence are. */
 const addressRetentionMs = 600_000;
 
+/** Which members of the source cluster a new connection accepts. */
 export interface ConnectOptions {
   /** Accepts also a source with a lower revision or term. */
   readonly ofAnyPast?: true;
   readonly notLeader?: true;
 }
 
+/** The result of probing all addresses of the source: where it answers, and how many clusters its URLs lead to. */
 interface EndpointSurvey {
   /** Undefined until it is known which cluster is meant. After a takeover, the URLs can lead to the standby. */
   readonly answering: readonly SourceEndpoint[] | undefined;
@@ -30,6 +32,7 @@ interface EndpointSurvey {
   readonly clusters: number;
 }
 
+/** The IP addresses behind the source's URLs, and the errors of those that did not resolve. */
 interface ResolvedAddresses {
   readonly addresses: readonly ClientAddress[];
   readonly problems: FeederError[];
@@ -295,6 +298,7 @@ const leastSpecificCauses: readonly FeederError['why'][] = [
   'SourceUnreachable',
 ];
 
+/** Of the errors of several connection attempts, the one that explains most. */
 const mostSpecificError = (problems: readonly FeederError[]): FeederError =>
   problems.toSorted((a, b) => leastSpecificCauses.indexOf(a.why) - leastSpecificCauses.indexOf(b.why))[0] ??
   new RetryableError('SourceUnreachable', `${endpointsField('urls')} has no URL.`);

@@ -15,6 +15,7 @@ import { metricLookup } from './quota.ts';
 /** A larger flow control window: the default of 64 KiB makes the member wait for us. */
 export const largeGrpcWindow = { 'grpc-node.flow_control_window': 1024 * 1024 };
 
+/** A connection to one address of a standby's source. It learns the cluster ID before it sends any credentials. */
 export class SourceConnection extends MemberConnection {
   readonly address: ClientAddress;
   readonly clusterID: bigint;

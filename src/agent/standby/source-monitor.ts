@@ -18,12 +18,14 @@ import { abortableSleep } from './waiting.ts';
 /** How often each check runs. Each survey opens a connection to each address, and each comparison makes each member read all its keys. */
 const intervalsMs = { look: 1_000, survey: 3_000, surveyInSwitch: 500, findings: 10_000, members: 3_600_000 };
 
+/** What the monitor of the source asks the feeder: which standby follows, and whether a cutover runs. */
 export interface MonitorContext {
   /** The standby. Undefined unless its members follow, and no switch runs. */
   readonly following: () => StandbyTarget | undefined;
   readonly isSwitching: () => boolean;
 }
 
+/** The result of the checks before a cutover, for one base snapshot. */
 interface ObstacleCheckResult {
   readonly base: string;
   readonly all: readonly SwitchObstacle[];
@@ -32,6 +34,7 @@ interface ObstacleCheckResult {
   readonly hasFailed?: true;
 }
 
+/** Adds the result of the checks before a cutover to the reported state of the source. */
 function withFindings(source: SourceState, found: ObstacleCheckResult | undefined): SourceState {
   if (found === undefined) return source;
   const { unchecked = [] } = source;

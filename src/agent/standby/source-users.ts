@@ -28,6 +28,7 @@ const legacyFingerprintCacheMs = 5_000;
 /** How often users are read again where no auth revision shows a change. */
 const blindRefreshMs = 600_000;
 
+/** A summary of the source's authentication state, with the cluster, raft index and time at which it was read. */
 interface CachedFingerprint {
   readonly mark: AuthFingerprint;
   readonly cluster: bigint;
@@ -35,11 +36,14 @@ interface CachedFingerprint {
   readonly time: number;
 }
 
+/** Whether a cached summary of the source's authentication state is still valid at this raft index. */
 const isCurrent = ({ mark, index, time }: CachedFingerprint, raftIndex: bigint): boolean =>
   raftIndex === index || (!mark.hasAuthStatus && performance.now() - time < legacyFingerprintCacheMs);
 
+/** The auth data of a cluster without users and roles. */
 const noUsers: AuthData = { auth: [], passwords: new Map() };
 
+/** Caches the users, roles and password hashes of the source, and takes a new snapshot for them only after a change. */
 export class SourceUsers {
   readonly #source: SourceClient;
   readonly #folder: string;
@@ -108,6 +112,7 @@ export class SourceUsers {
 const authRevisionWithFences = ({ auth, authRevision }: StoredLeasesAndAuth, fences: readonly string[]): bigint =>
   authRevision + BigInt(fences.filter((role) => !auth.some((each) => 'role' in each && each.role === role)).length);
 
+/** Reads a summary of the source's authentication state. Lists users and roles only if the auth revision is new or unknown. */
 async function readFingerprint(line: SourceConnection, before: AuthFingerprint | undefined): Promise<AuthFingerprint> {
   const status = await readAuthStatus(line.call());
   const { isOn, revision } =

@@ -70,6 +70,7 @@ export class SourceWatch implements Disposable {
   }
 }
 
+/** The error that halts replication when the source's change stream cannot continue. */
 function haltErrorOf(cause: InterruptionCause): HaltError {
   if (cause === 'Compacted')
     return new HaltError(cause, 'The source has compacted revisions that the copy does not have.');

@@ -12,6 +12,7 @@ export interface SpoolBatch {
   completeTime?: number;
 }
 
+/** The byte limits of the queue of unreplicated changes: for one batch, in memory, and on disk. */
 export interface SpoolLimits {
   /** Bytes. */
   readonly batch: number;
@@ -19,11 +20,13 @@ export interface SpoolLimits {
   readonly disk: number;
 }
 
+/** The default byte limits of the queue of unreplicated changes: for one batch, in memory, and on disk. */
 export const defaultSpoolLimits: SpoolLimits = { batch: 2 ** 19, memory: 2 ** 23, disk: 2 ** 32 };
 
 /** About what an entry needs in memory beside its request. */
 const entryOverheadBytes = 250;
 
+/** A batch of unreplicated changes in the spool, in memory or in a file. */
 interface QueuedBatch {
   /** The batch, or the path of its file. */
   content: SpoolBatch | string;

@@ -10,6 +10,7 @@ import { memberCallTimeoutMs, type MemberConnection } from '../history/follow/me
 import type { SwitchObstacle } from '../protocol/feed-task.ts';
 import { hashAtRevision, compareKeyspaceHashes } from './hash.ts';
 
+/** The URLs, names and certificate for the checks before a cutover. */
 export interface ObstacleCheckInputs {
   /** Those of the source. */
   readonly urls: readonly string[];
@@ -38,6 +39,7 @@ async function checkV2Keys(looking: ObstacleCheckInputs): Promise<readonly Switc
   return [{ cause: 'HasV2Keys', message }];
 }
 
+/** Reports where clients of the source would fail TLS at the standby: an untrusted CA, a refused certificate, or a missing name. */
 async function checkCertificates({
   urls,
   identity,
@@ -60,20 +62,24 @@ async function checkCertificates({
   ];
 }
 
+/** Whether a URL has https. */
 const isSecure = (url: string): boolean => url.startsWith('https:');
 
+/** The obstacle to a cutover when clients would not trust the certificates of the standby. */
 const notTrustedObstacle: SwitchObstacle = {
   cause: 'CopyNotTrusted',
   message:
     'Clients that trust the CA in standby.endpoints.tlsSecret would refuse the members. Set tls.client.issuer to an issuer of that CA.',
 };
 
+/** The obstacle to a cutover when the standby would refuse the clients' certificate. */
 const clientRefusedObstacle: SwitchObstacle = {
   cause: 'ClientRefused',
   message:
     'The members would refuse a client with the certificate in standby.endpoints.tlsSecret, or without one. Add its CA to tls.client.trustedCAs, or turn tls.client.requireCertificate off.',
 };
 
+/** The obstacle to a cutover when the standby's certificate lacks a DNS name that clients use. */
 const nameMissingObstacle = (name: string): SwitchObstacle => ({
   cause: 'NameMissing',
   message: `Clients that connect to ${name} would refuse the members. Add this name to tls.client.extraNames.`,

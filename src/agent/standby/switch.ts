@@ -11,13 +11,16 @@ import type { FeederContext } from './tools.ts';
 import { HaltError, isWrongSourceHalt, toSourceError, toReportedError, RetryableError } from './errors.ts';
 import { abortableSleep, raceWithAbort } from './waiting.ts';
 
+/** The dependencies of a cutover in the feeder. */
 export interface SwitchTools extends FeederContext, FenceTools {
   /** Brings the state of the source up to date. */
   readonly look: () => Promise<void>;
   readonly stopping: AbortSignal;
 }
 
+/** The pause before a step of a cutover is retried, and by how much that pause grows. */
 const retryStepMs = 50;
+/** How often the feeder checks after a takeover that the source still refuses writes. */
 const fenceGuardIntervalMs = 500;
 
 /** How long a takeover waits for the source, longer than an election. After this, the standby takes over without it. */
@@ -234,8 +237,10 @@ export class SwitchAttempt {
   }
 }
 
+/** A cutover cannot go on, because the standby does not replicate from its source. */
 class NotFollowingError extends Error {}
 
+/** The error for a cutover whose standby does not replicate, with the current problem as its message. */
 const notFollowingError = ({ problem }: StandbySession): Error =>
   new NotFollowingError(problem?.message ?? 'The copy does not follow.');
 
@@ -255,6 +260,7 @@ async function whileReplicating(
   await Promise.race([work(both), ended]).finally(() => done.abort());
 }
 
+/** The failure cause and message for an error during a cutover, and whether retrying is of no use. */
 function classifySwitchError(error: unknown): {
   readonly why: SwitchFailure;
   readonly message: string;
@@ -269,6 +275,7 @@ function classifySwitchError(error: unknown): {
   return { why, message: problem.message, isFinal: problem instanceof HaltError || why === 'UsersDiffer' };
 }
 
+/** The cutover failure to report for each cause of a replication error. */
 const switchFailureByCause: Readonly<Partial<Record<(RetryableError | HaltError)['why'], SwitchFailure>>> = {
   CopyDiffers: 'DataDiffers',
   OtherHistory: 'DataDiffers',

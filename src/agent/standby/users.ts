@@ -4,12 +4,15 @@ import { deepEqual } from '../../values/same.ts';
 import type { StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
 import { authChangeRequests, encodeRaftRequest } from '../history/requests.ts';
 
+/** The users, roles and password hashes of an etcd cluster. */
 export type AuthData = Pick<StoredLeasesAndAuth, 'auth' | 'passwords'>;
 
+/** Whether an etcd role is the marker of a write fence. */
 export const isFenceRole = (role: string): boolean => role.startsWith(fenceRolePrefix);
 
 export const isAuthEnabledIn = ({ auth }: AuthData): boolean => auth.some(({ kind }) => kind === 'Enabled');
 
+/** The user and role entries, with each user that has no password marked as such. */
 const authEntriesOf = ({ auth, passwords }: AuthData): readonly AuthEntry[] =>
   auth.map((entry) =>
     entry.kind === 'User' && !passwords.has(entry.user) ? { ...entry, hasNoPassword: true } : entry,

@@ -20,6 +20,7 @@ export interface ChangeStreamIntervals {
   readonly hashMs: number;
 }
 
+/** The source cluster, listener and intervals of a stream of etcd changes. */
 export interface ChangeStreamOptions {
   readonly source: Pick<SourceCluster, 'connect' | 'connectToFollower'>;
   /** The listener gets no entries about users and roles. */

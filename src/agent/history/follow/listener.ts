@@ -15,8 +15,10 @@ export interface StreamPosition {
 /** If the clock goes back by at most this, times stand still until it has caught up. After a larger step, they follow the clock. */
 export const maxClockStepMs = 5_000;
 
+/** Waits for so many milliseconds, with a timer or by blocking the process. */
 export type PauseFunction = (milliseconds: number) => Promise<void> | void;
 
+/** The callbacks that receive the entries, progress and errors of a stream of etcd changes. */
 export interface ChangeListener {
   /** The stream starts anew, and continues nothing. The source had this revision at this time. `member`: its ID in hexadecimal. */
   onBegin(cause: InterruptionCause, position: StreamPosition, member: string): void;

@@ -18,6 +18,7 @@ export const memberCallTimeoutMs = 3_000;
 /** As the beginning and the end of a range: all keys. */
 const allKeys = new Uint8Array([0]);
 
+/** A gRPC connection to one etcd member, for calls and a watch. Each answer must come from that member. */
 export class MemberConnection implements Disposable {
   readonly memberID: bigint;
   readonly #at: Endpoint;

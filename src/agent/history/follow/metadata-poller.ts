@@ -20,6 +20,7 @@ const authPollWithoutStatusMs = 10_000;
 
 const authReadTimeoutMs = 30_000;
 
+/** Polls etcd for what a watch does not carry: leases, compactions, users and roles, and hashes. */
 export class MetadataPoller {
   readonly #tail: WatchTail;
   readonly #connection: MemberConnection;

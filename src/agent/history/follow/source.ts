@@ -9,6 +9,7 @@ import { toEtcdError } from '../../../etcd/grpc-errors.ts';
 import { AuthSession } from '../../../etcd/login.ts';
 import { memberCallTimeoutMs, MemberConnection } from './member-connection.ts';
 
+/** How to reach the etcd cluster whose changes are streamed, and which members to avoid. */
 export interface SourceSettings {
   readonly clusterID: bigint;
   /** Client URLs that lead to any member. */
@@ -19,6 +20,7 @@ export interface SourceSettings {
   readonly identity: () => Promise<ClientIdentity>;
 }
 
+/** The ID and a client URL of a voting etcd member. */
 interface Voter {
   readonly id: bigint;
   readonly url: string;
@@ -103,6 +105,7 @@ export class SourceCluster {
   }
 }
 
+/** The client URL of a voting member. */
 const urlOf = ({ url }: Voter): string => url;
 
 /** Whether retrying is of no use: somebody has to correct a certificate, a user or an address. */

@@ -18,7 +18,7 @@ import {
 } from './transactions.ts';
 import type { Transaction } from './transactions.ts';
 
-/** A watch that has a transaction to send is never silent for so long. */
+/** How long to wait for the first event of a watch. A watch that has a transaction to send is never silent for so long. */
 const firstEventTimeoutMs = 30_000;
 
 /** The TTL that is recorded for a lease that has ended before its own could be read. */
@@ -26,6 +26,7 @@ const fallbackTTLSeconds = 60n;
 
 const leaseCallConcurrency = 32;
 
+/** A history entry that has no timestamp yet. */
 type UntimedEntry = HistoryEntryContent & { readonly revision: bigint };
 
 /** Turns the watch on one connection into entries, after verifying that it continues the known position. */

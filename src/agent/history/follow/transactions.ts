@@ -4,6 +4,7 @@ import { create, toBinary } from '@bufbuild/protobuf';
 import { KeyValueSchema, type KeyValue } from '../../../etcd/gen/rpc_pb.ts';
 import { Event_EventType as Type, EventSchema, type Event } from '../../../etcd/gen/stream_pb.ts';
 
+/** The watch events of one etcd revision. */
 export interface Transaction {
   readonly revision: bigint;
   /** One key can have two events: a put and a delete in nested transactions. */
@@ -11,6 +12,7 @@ export interface Transaction {
 }
 
 const emptyKeyValue = create(KeyValueSchema);
+/** The key and value of a watch event, or empty ones. */
 const keyValueOf = ({ kv }: Event): KeyValue => kv ?? emptyKeyValue;
 
 /** Appends events to `transactions`, one transaction for each revision. Adds to the last one if that has the same revision. */
@@ -27,6 +29,7 @@ export function groupByRevision(transactions: Transaction[], events: readonly Ev
 export const encodeTxnRequest = ({ events }: Transaction): Uint8Array =>
   Buffer.concat(encodeField(6, events.flatMap(encodeOperation)));
 
+/** Encodes a watch event as the protobuf of a put or a delete in a transaction. */
 function encodeOperation(event: Event): readonly Uint8Array[] {
   const { key, value, lease } = keyValueOf(event);
   if (event.type !== Type.PUT) return encodeField(2, encodeField(3, encodeField(1, [key])));
@@ -43,9 +46,11 @@ function encodeField(number: number, content: readonly Uint8Array[]): readonly U
 const varint = (value: bigint): readonly number[] =>
   value < 128n ? [Number(value)] : [Number(value & 127n) | 128, ...varint(value >> 7n)];
 
+/** The distinct lease IDs that the puts of a transaction use. */
 export const leasesOf = ({ events }: Transaction): readonly bigint[] =>
   [...new Set(events.map((event) => keyValueOf(event).lease))].filter((lease) => lease !== 0n);
 
+/** The half of a transaction digest that stands for no events. */
 const emptyHalfDigest = '0'.repeat(8);
 
 /** The digest of a generation that has no transaction yet. */
@@ -71,4 +76,5 @@ export function transactionDigest({ events }: Transaction, salt: string): string
 /** Whether the transaction with this digest has left any value, rather than only deleting keys. */
 export const hasFinalValues = (digest: string): boolean => !digest.startsWith(emptyHalfDigest);
 
+/** Whether two transaction digests agree in their first half, which covers the values that the transaction has left. */
 export const haveSameFinalValues = (a: string, b: string): boolean => a.slice(0, 8) === b.slice(0, 8);

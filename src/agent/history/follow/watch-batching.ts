@@ -10,6 +10,7 @@ const immediateResponseMs = 0.5;
 /** With more bytes in a row, the member possibly has a backlog. */
 const backlogThresholdBytes = 16_384;
 
+/** Decides how long an etcd watch pauses after a response, so that responses come in batches and cost less CPU. */
 export class WatchBatching {
   /** Received since the watch last had to wait. */
   #bytes = 0;

@@ -9,6 +9,7 @@ import type { HistoryState } from '../../protocol/record-task.ts';
 /** The activities of the recorder, by the severity of their failure. What loses writes comes first. */
 const activities = ['packing', 'writing', 'marking', 'following', 'fencing', 'listing', 'reading', 'deleting'] as const;
 
+/** A kind of work of the recorder that can fail on its own, such as uploading or listing. */
 type Activity = (typeof activities)[number];
 
 /** The current error of each activity of the recorder. */
@@ -58,6 +59,7 @@ export class RecorderErrors {
 
 const maxMessageLength = 200;
 
+/** For each activity of the recorder, the words that follow "The recorder cannot" in an error message. */
 const activityDescriptions: Readonly<Record<Activity, string>> = {
   packing: 'pack writes',
   writing: 'store writes',
@@ -69,6 +71,7 @@ const activityDescriptions: Readonly<Record<Activity, string>> = {
   deleting: 'delete old writes',
 };
 
+/** The status reason and message for a failed activity of the recorder. */
 function describeError(work: Activity, error: unknown): NonNullable<HistoryState['trouble']> {
   const message = `The recorder cannot ${activityDescriptions[work]}: ${errorClause(error)}.`;
   if (error instanceof EtcdError)

@@ -47,6 +47,7 @@ export const defaultUploadQueueBytes = 16 * 2 ** 20;
 /** How long the last poll can take at shutdown. A member that hangs must not keep the store from getting what the recorder has. */
 const finalPollTimeoutMs = 2_000;
 
+/** The dependencies and tuning of the continuous backup agent. */
 export interface RecordTools {
   readonly store: Store;
   readonly identity: () => Promise<ClientIdentity>;
@@ -59,6 +60,7 @@ export interface RecordTools {
   readonly standStill: PauseFunction;
 }
 
+/** The continuous backup agent: streams the changes of a cluster into segments in the store, and applies retention. */
 export class Recorder {
   readonly #task: RecordTask;
   readonly #tools: RecordTools;

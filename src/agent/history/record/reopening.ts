@@ -2,6 +2,7 @@
 import { StoreError } from '../../../errors.ts';
 import type { Store } from '../../../stores/store.ts';
 
+/** Wraps a store so that it is opened again after a failure, with the current credentials. */
 export function reopeningStore(open: () => Promise<Store>): Store {
   let opened: Promise<Store> | undefined;
   const use = async <T>(call: (store: Store) => Promise<T>): Promise<T> => {

@@ -27,6 +27,7 @@ const deleteConcurrency = 8;
  */
 export const deletionGraceMs = 3_600_000;
 
+/** Tracks which segments and snapshots the store has of a history, and deletes its expired hours. */
 export class RetentionManager {
   /** The version of the member that the recorder follows. */
   etcdVersion: string | undefined;

@@ -62,6 +62,7 @@ function isBeforeHorizon(hour: HourPartition, stretches: readonly ContinuousRang
   return owners.length > 0 && owners.every(goesOnBeforeHorizon);
 }
 
+/** The runs of segments that retention must keep, so that each time after the horizon stays restorable. */
 function neededRuns(stretches: readonly ContinuousRange[], horizon: number): readonly SegmentRun[] {
   const restorable = stretches.filter(({ bases }) => bases.length > 0);
   const kept = restorable.filter((stretch) => stretch.times.until >= horizon || stretch === restorable.at(-1));

@@ -16,6 +16,7 @@ const maxBatchBytes = 2 * 2 ** 20;
 const entryMemoryBytes = (entry: HistoryEntry): number =>
   200 + (entry.kind === 'Transaction' ? entry.request.length : 0);
 
+/** Batches the entries of a change stream into backup segments, and gives each its time. */
 export class SegmentBatcher {
   /** The last linearizable read that all entries so far are complete for. */
   #completeTime: number;

@@ -22,6 +22,7 @@ import {
   type RestoreCapabilities,
 } from '../../protocol/usable-bases.ts';
 
+/** The part of the recorder's report that follows from a listing of the store: restorable range, gaps, size and bases. */
 type StoredHistoryState = Omit<HistoryState, 'time' | 'completeTime' | 'replacedBy' | 'trouble' | 'storedSnapshots'>;
 
 export const formatTimeWithMs = (time: number): string => new Date(time).toISOString();
@@ -65,8 +66,10 @@ export function storedHistoryStateOf(
   });
 }
 
+/** When a base snapshot began, in milliseconds since the epoch. */
 const baseStartTime = ({ manifest }: BaseSnapshot): number => parseTimeMs(manifest.startTime);
 
+/** A time span with both ends as RFC 3339. */
 const formatSpan = ({ from, until }: TimeSpan) => ({ from: formatTimeWithMs(from), until: formatTimeWithMs(until) });
 
 /**
@@ -101,6 +104,7 @@ function newerVersionsOf(
   return found.length === 0 ? undefined : found.slice(-maxListedSpans);
 }
 
+/** The recorder's report on its newest continuous range: the last revision, and the newest base snapshot or the need for one. */
 function newestRangeState({
   bases,
   runs,

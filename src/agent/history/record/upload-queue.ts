@@ -8,6 +8,7 @@ import type { RecorderErrors } from './recorder-errors.ts';
 /** Memory that a segment needs beside its bytes. */
 const segmentOverheadBytes = 1_000;
 
+/** Uploads backup segments in order, with retries. Buffers them in memory, and applies backpressure when that is full. */
 export class UploadQueue {
   readonly #errors: RecorderErrors;
   readonly #maxBytes: number;
