@@ -45,7 +45,7 @@ export async function listCorruptAlarms(source: FenceTarget): Promise<readonly s
 
 /**
  * Stops all writes at the source, and resolves to its last revision. Idempotent. After any error, a part of the fence can stand: only `endFence` ends that.
- * Throws `FenceRefusedError` for an alarm or a fence of others. `attempts`, here and below: IDs from `attemptAlarm`.
+ * Throws `FenceRefusedError` for an alarm or a fence of others. `attempts`, here and below: IDs from `attemptAlarmID`.
  */
 export async function raiseFence(source: FenceTarget, copy: string, ...attempts: string[]): Promise<bigint> {
   const before = assertNoForeignFence(await readFenceDetails(source, copy));
