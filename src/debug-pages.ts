@@ -4,6 +4,7 @@ import type { HTTPPage, HTTPRoutes } from './process/http.ts';
 import { dumpOf, type Dump } from './explain/dump.ts';
 import { explain } from './explain/explain.ts';
 
+/** The part of the cluster controller from which the debug pages get observations. */
 type ObservationSource = Pick<ClusterController, 'observed' | 'visit'>;
 
 /**
@@ -27,6 +28,7 @@ export function debugPages(clusters: () => ObservationSource | undefined, lease:
   };
 }
 
+/** The text that a debug page adds if this replica does not own the cluster. */
 const notOwnerNotice = `
 This replica does not work on the cluster, and has observed it just now. So the answer lacks timers, refusals and comparisons of data.
 \`kubectl etcdc explain\` asks the replica that works on it.

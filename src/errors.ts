@@ -1,6 +1,7 @@
 // All errors: of Kubernetes, of etcd, of stores, and our own. Each has a code, and the code decides what follows.
 // Waiting, and "a person must act", are plans and no errors.
 
+/** The kinds of failure of a request to the Kubernetes API. */
 export type KubeCode =
   | 'Unavailable' // no connection, 5xx, a closed watch
   | 'Timeout' // our deadline passed: the write possibly happened
@@ -16,6 +17,7 @@ export type KubeCode =
   | 'NotCached' // 504 of a list: the cache of the server does not have this resourceVersion yet
   | 'Expired'; // 410, or an ERROR event of a watch: the resourceVersion is too old
 
+/** The kinds of failure of a call to etcd. */
 export type EtcdCode =
   | 'Unavailable' // no connection, server stopped
   | 'ConnectionRefused' // the host answers, but nothing listens: etcd starts, or has ended
@@ -35,6 +37,7 @@ export type EtcdCode =
   | 'AuthenticationOff' // a login, while authentication is off in etcd
   | 'Refused'; // any other answer of the server
 
+/** The kinds of failure of a request to a backup store. */
 export type StoreCode =
   | 'Unreachable' // no connection, no answer in time, 5xx
   | 'Refused' // wrong credentials, no bucket, no permission, no space
@@ -93,6 +96,7 @@ export class StoreError extends Error {
 export const isKubeRejection = (error: unknown): boolean =>
   error instanceof KubeError && (error.code === 'Forbidden' || error.code === 'Invalid');
 
+/** Whether the error says that a list of Kubernetes objects exceeds a limit of the operator. */
 export const isTooLarge = (error: unknown): error is KubeError =>
   error instanceof KubeError && error.code === 'TooLarge';
 
@@ -118,12 +122,14 @@ export type Disposition =
   | 'retrySlowly' // a lasting problem: Degraded, with the text of the server
   | 'bug'; // log the error with its stack, and back off
 
+/** How the controller continues after this error: it retries, observes again, or reports a bug. */
 export function dispositionOf(error: unknown): Disposition {
   if (error instanceof KubeError) return kubeDispositions[error.code];
   if (error instanceof EtcdError) return etcdDispositions[error.code];
   return 'bug';
 }
 
+/** How the controller continues after each kind of Kubernetes error. */
 const kubeDispositions: Readonly<Record<KubeCode, Disposition>> = {
   Unavailable: 'retry',
   Timeout: 'retry',
@@ -140,6 +146,7 @@ const kubeDispositions: Readonly<Record<KubeCode, Disposition>> = {
   TooLarge: 'retrySlowly',
 };
 
+/** How the controller continues after each kind of etcd error. */
 const etcdDispositions: Readonly<Record<EtcdCode, Disposition>> = {
   Unavailable: 'retry',
   ConnectionRefused: 'retry',

@@ -37,6 +37,7 @@ import { createLog, createLogDeduplicator, errorLogFields, type Logger } from '.
 import { createMetrics, type OperatorMetrics } from './process/metrics.ts';
 import { joinKey } from './values/object-key.ts';
 
+/** What all parts of the operator process share: config, log, metrics, Kubernetes client and namespace budgets. */
 interface ProcessContext {
   readonly config: Config;
   readonly log: Logger;
@@ -45,6 +46,7 @@ interface ProcessContext {
   readonly budgets: NamespaceBudgets;
 }
 
+/** The handle of a started operator: its health, its cluster controller, and how to stop it. */
 interface RunningOperator {
   readonly stuckReason: () => string | undefined;
   readonly notReadyReason: () => string | undefined;
@@ -112,6 +114,7 @@ function crdFolder(): string | undefined {
   return existsSync(folder) ? folder : undefined;
 }
 
+/** Returns the function that logs why the installed CRDs do not fit. */
 const crdLogger =
   (log: Logger) =>
   (level: 'info' | 'warn', why: string): void =>
@@ -165,6 +168,7 @@ function runOperator(replica: ProcessContext): RunningOperator {
   };
 }
 
+/** Creates the set of namespace shards that this replica owns, and reports its changes to the log and the metrics. */
 function createOwnedShards({ log, metrics, kube }: ProcessContext): OwnedShards {
   const shares = new OwnedShards(monotonicClock);
   let told = 0;
@@ -276,10 +280,12 @@ const healthPages = (running: () => RunningOperator | undefined, crds: Installed
   '/readyz': () => healthCheckPage(() => crds.notReadyReason() ?? running()?.notReadyReason()),
 });
 
+/** The HTTP route /metrics. */
 const metricsPages = ({ registry }: OperatorMetrics): HTTPRoutes => ({
   '/metrics': async () => ({ status: 200, type: registry.contentType, body: await registry.metrics() }),
 });
 
+/** Resolves at the first SIGTERM or SIGINT, with its name. */
 const terminationSignal = (): Promise<string> =>
   new Promise((resolve) => {
     for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, () => resolve(signal));

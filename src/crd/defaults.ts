@@ -14,6 +14,7 @@ export interface Defaults {
   readonly items?: Defaults;
 }
 
+/** A stored EtcdCluster spec with the schema's defaults, quantities as text, and normalized spelling. */
 export function withDefaults(stored: object): EtcdClusterSpec {
   // JSON drops the fields that have neither a value nor a default.
   return normalizeSpelling(withQuantitiesAsText(JSON.parse(JSON.stringify(applyDefaults(stored, specDefaults)))));
@@ -56,5 +57,6 @@ function withQuantitiesAsText({ resources, storage, etcd, ...spec }: EtcdCluster
   };
 }
 
+/** Converts the quantities in a map of resources to text. */
 const stringifyAmounts = (amounts: Readonly<Record<string, string | number>>): Record<string, string> =>
   Object.fromEntries(Object.entries(amounts).map(([name, amount]) => [name, String(amount)]));

@@ -6,9 +6,11 @@ import type { EtcdSnapshot } from './schema/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from './schema/etcdsnapshotschedule.ts';
 import type { EtcdUser } from './schema/etcduser.ts';
 
+/** The API group of this operator's CRDs. */
 export const group = 'etcdoperator.dev';
 export const apiVersion = `${group}/v1alpha1`;
 
+/** Describes the kind EtcdCluster for the Kubernetes client. */
 export const etcdClusters: Kind<EtcdCluster> = {
   apiVersion,
   kind: 'EtcdCluster',
@@ -16,6 +18,7 @@ export const etcdClusters: Kind<EtcdCluster> = {
   namespaced: true,
 };
 
+/** Describes the kind EtcdOperation for the Kubernetes client. */
 export const etcdOperations: Kind<EtcdOperation> = {
   apiVersion,
   kind: 'EtcdOperation',
@@ -23,6 +26,7 @@ export const etcdOperations: Kind<EtcdOperation> = {
   namespaced: true,
 };
 
+/** Describes the kind EtcdSnapshot for the Kubernetes client. */
 export const etcdSnapshots: Kind<EtcdSnapshot> = {
   apiVersion,
   kind: 'EtcdSnapshot',
@@ -30,6 +34,7 @@ export const etcdSnapshots: Kind<EtcdSnapshot> = {
   namespaced: true,
 };
 
+/** Describes the kind EtcdSnapshotSchedule for the Kubernetes client. */
 export const etcdSnapshotSchedules: Kind<EtcdSnapshotSchedule> = {
   apiVersion,
   kind: 'EtcdSnapshotSchedule',
@@ -37,4 +42,5 @@ export const etcdSnapshotSchedules: Kind<EtcdSnapshotSchedule> = {
   namespaced: true,
 };
 
+/** Describes the kind EtcdUser for the Kubernetes client. */
 export const etcdUsers: Kind<EtcdUser> = { apiVersion, kind: 'EtcdUser', plural: 'etcdusers', namespaced: true };

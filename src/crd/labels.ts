@@ -2,6 +2,7 @@
 import type { KubeObject } from '../kube/objects.ts';
 import { group } from './kinds.ts';
 
+/** The keys of the Kubernetes labels that the operator uses. */
 export const labels = {
   name: 'app.kubernetes.io/name',
   managedBy: 'app.kubernetes.io/managed-by',
@@ -36,6 +37,7 @@ export const labels = {
   user: `${group}/user`,
 } as const;
 
+/** The keys of the Kubernetes annotations that the operator uses. */
 export const annotations = {
   /** Latches, on the PVC (or on the Pod of a member in memory). The operator writes each one before the event that it records. */
   clusterID: `${group}/cluster-id`,
@@ -128,6 +130,7 @@ export const annotations = {
 export const isPausedByAnnotation = ({ metadata }: KubeObject): boolean =>
   !['false', undefined].includes(metadata?.annotations?.[annotations.paused]);
 
+/** Whether an EtcdSnapshot is annotated as having no data in the store any more. */
 export const isDataMissing = ({ metadata }: KubeObject): boolean =>
   metadata?.annotations?.[annotations.dataMissing] !== undefined;
 

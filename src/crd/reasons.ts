@@ -10,9 +10,13 @@ import { switchReasons } from './reasons/switch.ts';
 import { warningReasons } from './reasons/warnings.ts';
 import { workReasons } from './reasons/work.ts';
 
+/** Defines a status reason for which the operator changes something. */
 const work = row('work');
+/** Defines a status reason for which the operator waits for something that comes by itself. */
 const waiting = row('waiting');
+/** Defines a status reason for a state that the spec asks for. */
 const purpose = row('purpose');
+/** Defines a status reason for which a person must act. */
 const person = row('person');
 
 /** The reasons of EtcdSnapshotSchedules. They share some with EtcdSnapshots. */
@@ -48,6 +52,7 @@ const spaceReasons = {
   ),
 } as const;
 
+/** All status reasons by name, with their literal keys, from which the type `Reason` is derived. */
 const reasonTable = {
   ...workReasons,
   ...waitingReasons,
@@ -63,10 +68,13 @@ const reasonTable = {
   ...warningReasons,
 };
 
+/** The name of a reason in `status.plan` or in a condition. */
 export type Reason = keyof typeof reasonTable;
 
+/** The category, meaning and advice of each status reason. */
 export const reasons: Readonly<Record<Reason, ReasonFacts>> = reasonTable;
 
+/** The table of status reasons, for lookups with any string. */
 const reasonsByName: Readonly<Partial<Record<string, ReasonFacts>>> = reasonTable;
 
 /** The category of a reason, such as work or waiting. Undefined for a reason of another version of the operator, as a status can have it. */

@@ -1,5 +1,6 @@
 // The names of the objects with certificates. Manifests of users depend on them. Pure.
 
+/** The names of a cluster's objects with CAs, certificates and the operator's password. */
 export const tlsNames = (cluster: string) => ({
   /** Secrets of the CAs. Only the operator reads them. */
   peerAuthority: `${cluster}-peer-ca`,

@@ -79,6 +79,7 @@ export function agentResourceWarnings({ backup }: EtcdClusterSpec): readonly str
   );
 }
 
+/** The messages for maintenance windows with an invalid schedule or an unknown time zone. */
 function windowProblems({ maintenance }: EtcdClusterSpec): string[] {
   const windows = maintenance?.windows ?? [];
   return [
@@ -106,6 +107,7 @@ function transitionProblems(
   ];
 }
 
+/** The validation message as a list of one if the condition holds, otherwise an empty list. */
 function problemIf(isWrong: boolean, sentence: string): string[] {
   return isWrong ? [sentence] : [];
 }

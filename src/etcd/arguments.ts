@@ -15,6 +15,7 @@ export const clientPort = 2379;
 export const peerPort = 2380;
 export const metricsPort = 2381;
 
+/** The tuning of an etcd member, such as quota and compaction, from which its flags are built. */
 export interface EtcdOptions {
   /** quota-backend-bytes, see quotaForVolume. Default: 2 GiB, as in etcd. */
   readonly quotaBytes?: number;
@@ -47,6 +48,7 @@ export interface EtcdOptions {
   readonly reclaimAtStart?: number;
 }
 
+/** The inputs from which the command line of one member is built. */
 export interface MemberArguments {
   /** X.Y.Z, with a minor of the table. */
   readonly version: string;
@@ -62,6 +64,7 @@ export interface MemberArguments {
   readonly options: EtcdOptions;
 }
 
+/** The command line and environment variables that start a member, and the options that were left out. */
 export interface EtcdArguments {
   readonly args: readonly string[];
   /** By the names that etcd reads. */
@@ -97,6 +100,7 @@ export function etcdArguments(member: MemberArguments): EtcdArguments {
   };
 }
 
+/** An empty command line and environment, for an unknown etcd version. */
 const noArguments = { args: [], variables: {} };
 
 /** A kubelet probe of the etcd process, on its metrics listener. It needs no leader: an election must not kill members. */
@@ -146,6 +150,7 @@ export function roundUpVolumeSize(bytes: number): number {
 export const volumeBytesWithoutWAL = (volumeBytes: number): number =>
   volumeBytes - Math.min(512 * MiB, volumeBytes / 4);
 
+/** The flags that are specific to one member: its name, data directory and URLs. */
 function identityFlags(member: MemberArguments): FlagValues {
   const host = member.listenHost ?? '0.0.0.0';
   const listen = (scheme: string, port: number) => `${scheme}//${host.includes(':') ? `[${host}]` : host}:${port}`;
@@ -184,6 +189,7 @@ function autoCompactionFlags({ mode, period, revisions }: EtcdOptions['autoCompa
   return { 'auto-compaction-mode': mode.toLowerCase(), 'auto-compaction-retention': retention ?? 0 };
 }
 
+/** The flags with which an etcd minor turns on its corruption checks, at boot and periodically. */
 interface CorruptionCheckFlags {
   readonly atBoot: Readonly<Record<string, string>>;
   /** The name of the flag for the periodic check's interval. */
@@ -191,6 +197,7 @@ interface CorruptionCheckFlags {
   readonly defaultInterval?: string;
 }
 
+/** The corruption check flags of 3.4 and 3.5. */
 const experimentalCheckFlags: CorruptionCheckFlags = {
   atBoot: { 'experimental-initial-corrupt-check': 'true' },
   interval: 'experimental-corrupt-check-time',
@@ -204,6 +211,7 @@ const stableCheckFlags: CorruptionCheckFlags = {
   interval: 'corrupt-check-time',
 };
 
+/** The corruption check flags of each etcd minor. */
 const checkFlagsByMinor: Readonly<Record<Minor, CorruptionCheckFlags>> = {
   // Only from 3.5 on, members keep the hashes that the operator compares.
   '3.4': { ...experimentalCheckFlags, defaultInterval: '1h' },
@@ -232,6 +240,7 @@ function snapshotCountOptions(
 
 const defragThresholdFlag = 'bootstrap-defrag-threshold-megabytes';
 
+/** The option that makes a member defragment its database when it starts, under the name that this version has. */
 function bootstrapDefragOptions(
   version: string,
   { reclaimAtStart: bytes }: EtcdOptions,
@@ -241,11 +250,13 @@ function bootstrapDefragOptions(
     .renamed;
 }
 
+/** Converts flags to etcd's environment variables: `snapshot-count` becomes `ETCD_SNAPSHOT_COUNT`. */
 export const toEtcdVariables = (options: Readonly<Record<string, string>>): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.entries(options).map(([name, value]) => [`ETCD_${name.toUpperCase().replaceAll('-', '_')}`, value]),
   );
 
+/** The environment variables of an etcd member, by name. */
 type Variables = EtcdArguments['variables'];
 
 /** One variable has all feature gates: ours, and those for extraArgs. */
@@ -263,6 +274,7 @@ function withFeatureGates(variables: Variables, gates: readonly string[]): Varia
 export const extraFeatureGatesOf = (variables: Variables): readonly string[] =>
   parseFeatureGates(variables).filter((gate) => gate !== initialCorruptCheckGate);
 
+/** The environment variables that turn on the initial corruption check before 3.6. */
 const bootCheckVariables = Object.keys(toEtcdVariables(experimentalCheckFlags.atBoot));
 
 export const hasInitialCorruptCheck = (variables: Variables): boolean =>
@@ -282,6 +294,7 @@ const defragThresholdVariables = Object.keys(
 export const defragmentsAtStart = (variables: Variables): boolean =>
   defragThresholdVariables.some((name) => variables[name] !== undefined);
 
+/** A member's environment variables without those that make it defragment at its start. */
 export const withoutBootstrapDefrag = (variables: Variables): Variables =>
   Object.fromEntries(Object.entries(variables).filter(([name]) => !defragThresholdVariables.includes(name)));
 

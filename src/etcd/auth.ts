@@ -7,6 +7,7 @@ export interface AuthKeyRange {
   readonly rangeEnd: string;
 }
 
+/** One element of etcd's auth state: that it is enabled, a role, a permission, a user, or a user's role. */
 export type AuthEntry =
   /** Authentication is on: etcd asks each client for its user. */
   | { readonly kind: 'Enabled' }
@@ -24,6 +25,7 @@ export type AuthEntry =
 /** The user of the operator and its agents, where members ask for no certificate. */
 export const operatorUser = '_operator';
 
+/** An auth entry to add to etcd, or to remove from it. */
 export interface AuthChange {
   readonly entry: AuthEntry;
   readonly isWanted: boolean;
@@ -56,6 +58,7 @@ export interface AuthNames {
 const toByteString = (text: string): string =>
   Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join('');
 
+/** The key range of a permission for one key, or for the keys up to `rangeEnd`. */
 export const rangeOfKey = (key: string, rangeEnd = ''): AuthKeyRange => ({
   key: toByteString(key),
   rangeEnd: toByteString(rangeEnd),

@@ -20,6 +20,7 @@ import { isSafeWith34, UnsupportedCall } from './rpc-versions.ts';
 import { isVersionAtLeast } from './versions.ts';
 import { unaryCall } from './wire.ts';
 
+/** Sends requests to one etcd member within one deadline, and checks that each answer is from the expected member. */
 export class MemberCall {
   readonly #at: Endpoint;
   readonly #connection: EtcdConnection;
@@ -134,14 +135,16 @@ export class MemberCall {
  */
 const loginTimeoutMs = 5_000;
 
+/** The header of an etcd response, if it has one. */
 const headerOf = (answer: Message): ResponseHeader | undefined =>
   'header' in answer && isMessage(answer.header, ResponseHeaderSchema) ? answer.header : undefined;
 
+/** The cluster ID, member ID and version in an etcd response. */
 function identityOf(answer: Message): MemberIdentity {
   const header = headerOf(answer);
   const version = 'version' in answer && typeof answer.version === 'string' ? answer.version : '';
   return { clusterID: header?.clusterId ?? 0n, memberID: header?.memberId ?? 0n, version };
 }
 
-/** The key does not have to exist: only the linearizable read counts. */
+/** The range request that tests whether a member serves linearizable reads. The key does not have to exist: only the linearizable read counts. */
 const linearizableProbeRequest = { key: new Uint8Array([0]), countOnly: true };

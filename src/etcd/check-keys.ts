@@ -2,8 +2,10 @@
 import type { MemberCall } from './call.ts';
 import { KV } from './gen/rpc_pb.ts';
 
+/** The prefix of the keys that a performance check writes. */
 export const checkKeyPrefix = 'etcdoperator.dev/check/';
 
+/** The range of all keys that a performance check writes. */
 const checkKeyRange = { key: Buffer.from(checkKeyPrefix), rangeEnd: Buffer.from(checkKeyPrefix.replace(/\/$/, '0')) };
 
 /** Keys deleted in one request. A request for 60,000 keys makes all other writers wait for a second. */
@@ -16,6 +18,7 @@ export const countCheckKeys = async (call: MemberCall): Promise<number> =>
 /** How long one call keeps deleting. Shorter than the deadline of the whole call. */
 const deleteBudgetMs = 2_000;
 
+/** Deletes the keys of a performance check in batches, until none is left or `deleteBudgetMs` has passed. */
 export async function deleteCheckKeys(call: MemberCall): Promise<void> {
   for (const end = Date.now() + deleteBudgetMs; Date.now() < end;) {
     const last = (

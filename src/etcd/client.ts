@@ -60,6 +60,7 @@ const defaultDeadlines: Deadlines = {
   anew: 9_000,
 };
 
+/** Creates the gRPC client for etcd members. */
 export function createEtcd(settings: EtcdClientOptions = {}): Etcd {
   return new EtcdClient(settings);
 }
@@ -305,10 +306,12 @@ class EtcdClient implements Etcd {
   }
 }
 
+/** Whether the error is an EtcdError with this code. */
 const hasCode = (error: unknown, code: EtcdCode): boolean => error instanceof EtcdError && error.code === code;
 
 /** The range ends before it starts, so it never contains a key. */
 const emptyRange = { key: new Uint8Array([2]), rangeEnd: new Uint8Array([1]) };
+/** How many writes to etcd one call has in flight at a time. */
 const writeConcurrency = 200;
 
 /** How long one call of `writeEntries` keeps writing. Shorter than the deadline of the whole call. */

@@ -30,6 +30,7 @@ export interface SharedClusterState {
   voter?: Client;
 }
 
+/** A long-lived gRPC connection to one member, with its login session and the identity of the member. */
 export class EtcdConnection {
   readonly client: Client;
   readonly visit: MemberSession;
@@ -126,6 +127,7 @@ interface ClusterConnections {
   triedAt: number;
 }
 
+/** Keeps one gRPC connection for each etcd address and server name. */
 export class ConnectionPool {
   readonly #findIdentity: FindIdentity;
   readonly #open = new Map<string, PooledConnection>();

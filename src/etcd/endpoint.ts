@@ -1,7 +1,9 @@
 // The address of a member, and its IDs in hexadecimal, as etcd prints them.
 import type { Endpoint } from './etcd.ts';
 
+/** Formats a member or cluster ID in hexadecimal, as etcd prints it. */
 export const toHex = (id: bigint): string => id.toString(16);
+/** Parses a member or cluster ID from hexadecimal. */
 export const fromHex = (id: string): bigint => BigInt(`0x${id}`);
 
 /** A member to call: its address, and the expected IDs in hexadecimal. */

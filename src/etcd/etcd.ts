@@ -60,6 +60,7 @@ export interface EtcdStatus {
   readonly isStandIn?: true;
 }
 
+/** An active alarm of etcd, such as NOSPACE or CORRUPT. */
 export interface Alarm {
   /** Absent if the alarm names no member. Only a hint: the alarm can name the wrong member. */
   readonly memberID?: bigint;
@@ -67,6 +68,7 @@ export interface Alarm {
   readonly type: 'NOSPACE' | 'CORRUPT' | 'UNKNOWN';
 }
 
+/** What the operator reads from a member's /metrics and /version pages, such as its peer connections. */
 export interface MemberMetrics {
   /** Peers with a live raft connection (`etcd_network_active_peers`). */
   readonly active: readonly bigint[];

@@ -3,6 +3,7 @@
 import { normalizeArgumentName, isDeniedArgument } from './denied-arguments.ts';
 import { isVersionAtLeast } from './versions.ts';
 
+/** The user's extraArgs, translated for one etcd version. */
 export interface ExtraArguments {
   readonly args: Readonly<Record<string, string>>;
   /** Arguments whose name differs by minor, under the name in this version. */
@@ -29,17 +30,20 @@ export function translateExtraArguments(version: string, extra: Readonly<Record<
   return { args, renamed, gates, unsupported: [...unsupported, ...refusals] };
 }
 
+/** What one extra argument becomes in an etcd version: the same flag, a renamed flag, a feature gate, or a refusal. */
 type ResolvedArgument =
   { readonly name: string } | { readonly renamed: string } | { readonly gate: string } | { readonly refusal: string };
 
+/** An extra argument that this etcd version takes as a feature gate. */
 interface GateArgument {
   readonly given: string;
   readonly gate: string;
   readonly value: string;
 }
 
-/** What Go reads as true and as false. */
+/** Matches what Go parses as the boolean true. */
 const yes = /^(1|t|T|true|True|TRUE)$/;
+/** Matches what Go parses as the boolean false. */
 const no = /^(0|f|F|false|False|FALSE)$/;
 
 /** Converts arguments to feature gates, without those that etcd does not start with. One variable has all gates, so no other text gets there. */
@@ -59,6 +63,7 @@ function toFeatureGates(gated: readonly GateArgument[]): {
   return { gates: [...states].map(([gate, isOn]) => `${gate}=${String(isOn)}`), refusals };
 }
 
+/** Decides under which name this etcd version gets an extra argument, or why it does not get it. */
 function resolveArgument(version: string, given: string): ResolvedArgument {
   if (isDeniedArgument(given)) {
     return {
@@ -73,6 +78,7 @@ function resolveArgument(version: string, given: string): ResolvedArgument {
   return gone ? { refusal: `etcd ${version} has no experimental arguments: "${name}" is left out.` } : { name };
 }
 
+/** Resolves an extra argument whose name or existence depends on the etcd version. */
 function resolveVersionedArgument(
   stem: string,
   { experimental, plain, until, gate }: ArgumentLifecycle,

@@ -2,12 +2,14 @@
 // All IDs are hexadecimal. `copy` is the cluster ID of the standby that takes over.
 import { hash } from '../values/hash.ts';
 
+/** A 32-bit hash of the text, as 8 hexadecimal digits. */
 const hash32Hex = (text: string): string => hash(text).slice(8);
 
 /** The ID of the alarm that only this attempt raises and ends. Its first half identifies the standby, and its second half the attempt. */
 export const attemptAlarmID = (copy: string, attempt: string): string =>
   `${hash32Hex(copy)}${hash32Hex(attempt)}`.replace(/^0+/, '');
 
+/** Whether the alarm ID belongs to one of this standby's attempts to fence its source. */
 export const isAttemptAlarm = (copy: string, id: string): boolean => id.padStart(16, '0').startsWith(hash32Hex(copy));
 
 /** Whether the alarm belongs to this standby's fence. All attempts also share an alarm with the standby's ID, the only one that earlier releases know. */

@@ -31,6 +31,7 @@ const unwrapGrpcDetails = (details: string): string =>
     .replace(/^etcdserver: /, '')
     .replace(/^No connection established\. Last error: (?:Error(?: \[\w+\])?: )?(.*?)\.? Resolution note:.*$/s, '$1');
 
+/** Maps the error messages of etcd to our error codes. */
 const codesByMessage: ReadonlyMap<string, EtcdCode> = new Map([
   ['can only promote a learner member which is in sync with leader', 'LearnerNotReady'],
   ['too many learner members in cluster', 'TooManyLearners'],
@@ -61,13 +62,14 @@ const codesByMessage: ReadonlyMap<string, EtcdCode> = new Map([
   ['rpc not supported for learner', 'Refused'],
 ]);
 
-/** For errors of the connection itself, where the text does not matter. */
+/** Maps gRPC status codes to our error codes. For errors of the connection itself, where the text does not matter. */
 const grpcCodes: ReadonlyMap<status, EtcdCode> = new Map<status, EtcdCode>([
   [status.UNAVAILABLE, 'Unavailable'],
   [status.CANCELLED, 'Unavailable'],
   [status.DEADLINE_EXCEEDED, 'DeadlineExceeded'],
 ]);
 
+/** Our error code for an error message of etcd or gRPC. Undefined for an unknown message. */
 function codeOfMessage(words: string): EtcdCode | undefined {
   // The text goes on with a cause. As after our own deadline, etcd possibly made the change.
   if (words.startsWith('request timed out')) return 'DeadlineExceeded';
@@ -82,6 +84,7 @@ function connectionFailureCode(words: string): EtcdCode | undefined {
   return /\b(?:certificate|TLS|SSL)\b|\bECONNRESET\b|^Failed to connect$/i.test(words) ? 'ConnectionEnded' : undefined;
 }
 
+/** Whether the error is a gRPC status error of grpc-js. */
 function isServiceError(error: unknown): error is ServiceError {
   return error instanceof Error && 'details' in error && 'code' in error && typeof error.details === 'string';
 }

@@ -6,7 +6,7 @@ import { Auth } from './gen/rpc_pb.ts';
 import { toEtcdError } from './grpc-errors.ts';
 import { unaryCall } from './wire.ts';
 
-/** `needsLeader`: the request fails at once if the member knows no leader. */
+/** The gRPC metadata of a request, with its auth token. `needsLeader`: the request fails at once if the member knows no leader. */
 export function grpcMetadataOf(token: string | undefined, needsLeader: boolean): Metadata {
   const metadata = new Metadata();
   if (token !== undefined) metadata.set('token', token);
@@ -31,6 +31,7 @@ export async function logIn(
   }
 }
 
+/** Authenticates at one member, and returns the token if the user has the role root. */
 async function logInAt(
   client: Client,
   { user: name, password }: EtcdCredentials,

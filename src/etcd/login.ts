@@ -95,8 +95,10 @@ export class AuthSession {
   }
 }
 
+/** Whether these are the client's own credentials, and not a fallback. */
 const isOwnLogin = ({ isStandIn }: EtcdCredentials): boolean => isStandIn !== true;
 
+/** Swallows the error that authentication is not enabled, and rethrows any other. */
 function ignoreAuthOff(error: unknown): undefined {
   if (toEtcdError('login', error).code === 'AuthenticationOff') return undefined;
   throw error;
@@ -163,6 +165,7 @@ export class MemberSession {
  */
 const invalidTokenPattern = /invalid auth token|revision (?:of auth store|in header) is old|permission denied/;
 
+/** Whether etcd has refused a call because its token is missing or invalid. */
 function needsLogin(error: unknown, token: AuthToken | undefined): boolean {
   const { message } = toEtcdError('call', error);
   return token === undefined ? message.endsWith('user name is empty') : invalidTokenPattern.test(message);

@@ -10,8 +10,9 @@ import { clientPort, metricsPort } from './arguments.ts';
 import { secureContextOf, type ClientIdentity } from './credentials.ts';
 import type { Endpoint, MemberMetrics, JoinProgress, UnresponsiveCause } from './etcd.ts';
 
-/** An own agent, so that no proxy of the environment is used. */
+/** A dedicated HTTP agent for requests to members, so that no proxy of the environment is used. */
 const httpAgent = new Agent({ keepAlive: false });
+/** A dedicated HTTPS agent for requests to members, so that no proxy of the environment is used. */
 const httpsAgent = new SecureAgent({ keepAlive: false });
 
 export async function fetchMemberMetrics(
@@ -56,9 +57,11 @@ function isDefragmenting(metrics: string): boolean {
   return calls('started') > calls('handled');
 }
 
+/** Reads from a new member's metrics how far it has caught up. */
 export const fetchJoinProgress = async (at: Endpoint, milliseconds: number): Promise<JoinProgress> =>
   parseJoinProgress(await fetchPage({ at, port: at.metricsPort ?? metricsPort, path: '/metrics' }, milliseconds));
 
+/** Whether a Prometheus page has a sample of this metric above zero. */
 const hasPositiveSample = (metrics: string, name: string): boolean =>
   metricSamples(metrics, name).some(({ value }) => value > 0);
 
@@ -109,12 +112,14 @@ export function parseMemberMetrics(metrics: string): ParsedMemberMetrics {
   };
 }
 
+/** How often a member has probed each peer, from its round-trip time metric. */
 function parseProbeCounts(metrics: string): MemberMetrics['probes'] {
   return metricSamples(metrics, 'etcd_network_peer_round_trip_time_seconds_count').flatMap(
     ({ labels: { To: peer }, value }) => (isHexID(peer) ? [{ peer: parseHexID(peer), count: value }] : []),
   );
 }
 
+/** An HTTP GET of a member's page, such as /metrics or /version. */
 interface PageRequest {
   readonly at: Endpoint;
   readonly port: number;
@@ -123,14 +128,17 @@ interface PageRequest {
   readonly identity?: ClientIdentity | undefined;
 }
 
+/** Names the page and the member of an HTTP request, for error messages. */
 const describeRequest = ({ at, path }: PageRequest): string => `${path.slice(1)} at ${at.host}`;
 
+/** Gets the text of a member's HTTP page. Throws an EtcdError unless the status is 200. */
 export async function fetchPage(wanted: PageRequest, milliseconds: number): Promise<string> {
   const { status, text: body } = await fetchResponse(wanted, milliseconds);
   if (status === 200) return body;
   throw new EtcdError('Refused', `${describeRequest(wanted)}: ${status} ${body.slice(0, 200)}`);
 }
 
+/** Gets the HTTP status and the size-limited text of a member's page. */
 export async function fetchResponse(wanted: PageRequest, milliseconds: number) {
   const { at, port, path, identity } = wanted;
   const signal = AbortSignal.timeout(milliseconds);

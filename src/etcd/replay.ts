@@ -12,6 +12,7 @@ import {
 export const replayURLs = (host: string) =>
   ({ peerURL: `http://${host}:${peerPort}`, ownURL: `http://${host}:${peerPort + 2}` }) as const;
 
+/** The version and folders of the temporary etcd that replays a history during a restore. */
 export interface ReplayingMember {
   /** X.Y.Z of the commands. */
   readonly version: string;
@@ -20,6 +21,7 @@ export interface ReplayingMember {
   readonly copy: string;
 }
 
+/** The member name of the temporary etcd that replays a history. */
 const replayMemberName = 'copy';
 const { hostname: loopback } = new URL(isolatedPeerURL);
 const { peerURL, ownURL } = replayURLs(loopback);
@@ -42,6 +44,7 @@ export function replayPrepareCommand({ version, folder, copy }: ReplayingMember)
   return { ...rest, args: [...other, ...own] };
 }
 
+/** The arguments and variables that start the temporary etcd that replays a history. */
 export function replayCommand({ copy }: Pick<ReplayingMember, 'copy'>): Omit<RestoreCommand, 'program'> {
   const { args, variables } = isolatedTLSCommand(replayMemberName, restorePaths(copy).data, copy);
   // The agent enforces the quota. Old minors would keep 100,000 entries in memory.

@@ -44,6 +44,7 @@ function parseAlarm(words: string): Alarm | undefined {
 
 const alarmTypes = ['NOSPACE', 'CORRUPT'] as const;
 
+/** Converts the protobuf header of an etcd response. Missing fields become zero. */
 function toHeader(header: ResponseHeader | undefined): EtcdResponseHeader {
   const { clusterId = 0n, memberId = 0n, revision = 0n, raftTerm = 0n } = header ?? {};
   return { clusterID: clusterId, memberID: memberId, revision, raftTerm };

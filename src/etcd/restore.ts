@@ -4,6 +4,7 @@ import { ticketVariables, toVoidedTicket } from './ticket.ts';
 import { identityPaths } from './tls-arguments.ts';
 import { isVersionAtLeast, minorOf, minors } from './versions.ts';
 
+/** The inputs of `snapshot restore`: the member whose data directory is made, and its new cluster. */
 export interface RestoredMember {
   /** X.Y.Z of the command, which will also run on the data. */
   readonly version: string;
@@ -23,6 +24,7 @@ export interface RestoredMember {
 export const restorePaths = (folder: string) =>
   ({ snapshot: `${folder}/snapshot.db`, data: `${folder}/data` }) as const;
 
+/** An etcdutl or etcdctl command line of a restore, with its environment variables. */
 export interface RestoreCommand {
   readonly program: 'etcdutl' | 'etcdctl';
   readonly args: readonly string[];
@@ -58,6 +60,7 @@ export function snapshotRestoreCommand(member: RestoredMember): RestoreCommand {
 export const resolvesPeerURL = (version: string): boolean =>
   minorOf(version) === '3.4' && !isVersionAtLeast(version, '3.4.31');
 
+/** Whether the restore tool of this etcd version can bump the revision. */
 export function supportsRevisionJump(version: string): boolean {
   const minor = minorOf(version);
   return minor === undefined || isVersionAtLeast(version, minors[minor].revisionJumpFrom);

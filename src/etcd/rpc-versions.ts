@@ -6,12 +6,15 @@ import type { Auth, Cluster, KV, Maintenance } from './gen/rpc_pb.ts';
 import type { Lease, Watch } from './gen/stream_pb.ts';
 import { isVersionAtLeast } from './versions.ts';
 
+/** Any gRPC service of etcd. */
 type Service = typeof Auth | typeof Cluster | typeof KV | typeof Lease | typeof Maintenance | typeof Watch;
+/** The names of the RPCs of a gRPC service. */
 type MethodsOf<S> = S extends { readonly method: infer Methods } ? keyof Methods : never;
 
-/** `3.4`: harmless in each cluster from 3.4.0 on. */
+/** The lowest etcd version that all members must run for an RPC. `3.4`: harmless in each cluster from 3.4.0 on. */
 type ClusterVersion = '3.4' | '3.5';
 
+/** The cluster version that each RPC requires. */
 const requiredVersions: Readonly<Record<string, ClusterVersion>> = {
   range: '3.4',
   deleteRange: '3.4',
@@ -53,6 +56,7 @@ const requiredVersions: Readonly<Record<string, ClusterVersion>> = {
   roleRevokePermission: '3.4',
 } satisfies Record<MethodsOf<Service>, ClusterVersion>;
 
+/** Whether the RPC can be sent to a cluster that has a member with etcd 3.4. */
 export const isSafeWith34 = ({ localName }: { readonly localName: string }): boolean =>
   requiredVersions[localName] === '3.4';
 

@@ -23,12 +23,13 @@ export type OpenSnapshot = (at: Endpoint, behindMs?: number) => Promise<Snapshot
 /** How much longer etcd can need to read a database of this size, for a hash or at its start. A fast machine needs a tenth of this. */
 export const databaseReadAllowanceMs = (bytes: number): number => Math.floor(bytes / 2 ** 30) * 30_000;
 
+/** How long a member gets to catch up with the leader before it streams a snapshot. */
 const catchUpTimeoutMs = 10_000;
 
 /** A window of 1 MiB: the default of 64 KiB makes the member wait for us. */
 const flowControlOptions = { 'grpc-node.flow_control_window': 1024 * 1024 };
 
-/** `findIdentity`: for members that need TLS. */
+/** Returns the function that opens the snapshot stream of a member. `findIdentity`: for members that need TLS. */
 export const snapshotOpener =
   (findIdentity: FindIdentity = rejectIdentityLookup): OpenSnapshot =>
   async (at, behindMs = 0) =>
@@ -56,6 +57,7 @@ async function openSnapshotStream(at: Endpoint, connection: EtcdConnection, behi
   }
 }
 
+/** The chunks of a snapshot stream. Throws if the stream possibly comes from another member than the expected one. */
 async function* verifiedChunksOf(
   stream: AsyncIterable<{ readonly blob: Uint8Array }>,
   { host }: Endpoint,
@@ -75,6 +77,7 @@ async function* verifiedChunksOf(
   }
 }
 
+/** The non-empty data chunks of a snapshot stream. */
 export async function* blobsOf(stream: AsyncIterable<{ readonly blob: Uint8Array }>): AsyncGenerator<Buffer> {
   // When etcd cannot read its file, it sends empty messages without an end.
   for await (const { blob } of stream)

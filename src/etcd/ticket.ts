@@ -1,6 +1,7 @@
 // The ticket of a member: the variables that its etcd starts with. The variables that name a cluster matter only on an empty disk:
 // etcd ignores them when it has data. Pure.
 
+/** The bootstrap settings that a member starts with: initial cluster, cluster state and token. */
 export interface Ticket {
   /** `new` creates the cluster. `existing` joins it: the list must then have exactly the current members. */
   readonly state: 'new' | 'existing';
@@ -18,6 +19,7 @@ export const ticketKeys = {
   token: 'ETCD_INITIAL_CLUSTER_TOKEN',
 } as const;
 
+/** A member's bootstrap settings as the environment variables of etcd. */
 export function ticketVariables({ state, members, token, options }: Ticket): Readonly<Record<string, string>> {
   return {
     [ticketKeys.initialCluster]: members.map(({ name, peerURL }) => `${name}=${peerURL}`).join(','),

@@ -1,17 +1,19 @@
 // The arguments of a member that uses TLS. The names are the same in 3.4 to 3.7, with one exception. Pure.
 import { isVersionAtLeast, minorOf, type Minor } from './versions.ts';
 
-/** `Ready`: the member has its certificate, and still speaks http with its peers. `On`: only https. */
+/** The stages of peer TLS on a member. `Ready`: the member has its certificate, and still speaks http with its peers. `On`: only https. */
 export const peerModes = ['Off', 'Ready', 'On'] as const;
 
-/** `Allow`: http and https on the same port. `Require`: only https. */
+/** The stages of client TLS on a member. `Allow`: http and https on the same port. `Require`: only https. */
 export const clientModes = ['Off', 'Allow', 'Require'] as const;
 
+/** The peer and client TLS modes of one member. */
 export interface MemberTLS {
   readonly peer: (typeof peerModes)[number];
   readonly client: (typeof clientModes)[number];
 }
 
+/** The TLS modes, certificate paths and protocol settings from which a member's TLS flags are built. */
 export interface TLSOptions extends MemberTLS {
   /** Each folder has the files tls.crt and tls.key. etcd reads them again for each connection. */
   readonly peerFolder: string;
@@ -36,6 +38,7 @@ export const identityPaths = (folder: string) =>
 export const peerScheme = ({ peer }: Pick<MemberTLS, 'peer'>): 'http:' | 'https:' =>
   peer === 'On' ? 'https:' : 'http:';
 
+/** The URL schemes on which a member listens for clients, by its client TLS mode. */
 export const clientSchemes: Readonly<Record<MemberTLS['client'], readonly string[]>> = {
   Off: ['http:'],
   Allow: ['http:', 'https:'],
@@ -45,6 +48,7 @@ export const clientSchemes: Readonly<Record<MemberTLS['client'], readonly string
 export const tlsArguments = (version: string, tls: TLSOptions | undefined): Readonly<Record<string, string>> =>
   tls === undefined ? {} : { ...peerArguments(tls), ...clientArguments(tls), ...protocolArguments(version, tls) };
 
+/** The etcd flags for the minimum TLS version and the cipher suites. */
 const protocolArguments = (version: string, { minVersion, cipherSuites }: TLSOptions): Record<string, string> => ({
   ...(minVersion === undefined || !supportsTLSMinVersion(version) ? {} : { 'tls-min-version': minVersion }),
   ...(cipherSuites === undefined ? {} : { 'cipher-suites': cipherSuites.map(cipherNameFor(version)).join() }),
@@ -62,6 +66,7 @@ export const unsupportedTLSWarnings = (version: string, tls: TLSOptions | undefi
     ? []
     : [`etcd has no "tls-min-version" before 3.4.25: left out for ${version}.`];
 
+/** The etcd flags for peer TLS. */
 function peerArguments({ peer, peerFolder, peerAuthorities, peerName }: TLSOptions): Record<string, string> {
   if (peer === 'Off') return {};
   return {
@@ -73,6 +78,7 @@ function peerArguments({ peer, peerFolder, peerAuthorities, peerName }: TLSOptio
   };
 }
 
+/** The etcd flags for client TLS. */
 function clientArguments({ client, clientFolder, clientAuthorities, requireCertificate, revocationList }: TLSOptions) {
   if (client === 'Off') return {};
   const files = {

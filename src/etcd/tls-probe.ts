@@ -14,6 +14,7 @@ export type TLSProbeResult =
   /** The member does not listen, or is too slow. */
   | { readonly kind: 'Silent' };
 
+/** The timeout of a TLS probe of a member. */
 const probeTimeoutMs = 3_000;
 
 /** Opens a new TLS connection and requests /version: in TLS 1.3, a client learns only at its first read that its certificate is refused. */
@@ -36,6 +37,7 @@ export function probeTLS(
 const unreachableCodes =
   /^(?:ABORT_ERR|ECONNREFUSED|ETIMEDOUT|E(?:HOST|NET)(?:UNREACH|DOWN)|EADDRNOTAVAIL|EMFILE|EPERM|EACCES)$/;
 
+/** Classifies the error of a TLS probe: the member is unreachable, or TLS was refused. */
 function toProbeFailure(error: unknown): TLSProbeResult {
   if (isNativeError(error) && 'code' in error && unreachableCodes.test(String(error.code))) return { kind: 'Silent' };
   const words = isNativeError(error) ? error.message : String(error);

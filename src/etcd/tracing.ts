@@ -3,6 +3,7 @@ import { toEtcdVariables } from './arguments.ts';
 import { translateExtraArguments } from './extra-arguments.ts';
 import { isVersionAtLeast } from './versions.ts';
 
+/** The settings with which a member sends spans to an OpenTelemetry collector. */
 export interface Tracing {
   /** Host and port. */
   readonly endpoint: string;

@@ -53,6 +53,7 @@ export function parseStatusFromMetrics(metrics: string, clusterID: bigint): Etcd
   };
 }
 
+/** One entry of etcd's HTTP page /members. */
 interface MemberJSON {
   readonly id: string;
   readonly name?: string;

@@ -17,6 +17,7 @@ function downgradeSteps(lowest: string, others: readonly string[], target: strin
   return others.some((version) => isMinorAbove(version, lowest)) ? [lowest, target] : [target];
 }
 
+/** The etcd versions that an upgrade passes through, with the target last. */
 function upgradeSteps(lowest: string, others: readonly string[], target: string): readonly string[] {
   const between = minorsAfter(lowest, target).map((minor) => intermediatePatch(minor, others));
   const own = minorOf(lowest);

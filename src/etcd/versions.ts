@@ -7,8 +7,10 @@ export interface EtcdVersion {
   readonly patch: number;
 }
 
+/** A minor version of etcd that this operator runs. */
 export type Minor = '3.4' | '3.5' | '3.6' | '3.7';
 
+/** The patch range and the capabilities of one etcd minor version. */
 interface MinorFacts {
   /** The newest patch that this operator knows. Newer patches of the same minor run as well. */
   readonly newest: string;
@@ -27,6 +29,7 @@ interface MinorFacts {
   readonly revisionJumpFrom: string;
 }
 
+/** The etcd minor versions that this operator runs, with their patch ranges and capabilities. */
 export const minors: Readonly<Record<Minor, MinorFacts>> = {
   '3.4': {
     newest: '3.4.45',
@@ -121,6 +124,7 @@ export function isVersionAtLeast(version: string, floor: string): boolean {
   return a !== undefined && b !== undefined && compareVersions(a, b) >= 0;
 }
 
+/** Whether the text is a minor version of etcd that this operator runs. */
 function isMinor(text: string): text is Minor {
   return Object.hasOwn(minors, text);
 }

@@ -5,6 +5,7 @@ import { isVersionAtLeast, minorOf, type Minor } from './versions.ts';
 /** The first patch of each minor that is not affected. A minor without an entry has no such patch. */
 type Fixes = Readonly<Partial<Record<Minor, string>>>;
 
+/** For each authorization bypass of etcd, the first patch of each minor that fixes it. */
 export const fixedIn = {
   /** CVE-2026-33343: the operations of a nested transaction are not checked. */
   NestedTransaction: { '3.4': '3.4.42', '3.5': '3.5.28', '3.6': '3.6.9', '3.7': '3.7.0' },
@@ -20,6 +21,7 @@ export const fixedIn = {
   EmptyRangeEnd: { '3.5': '3.5.37', '3.6': '3.6.18', '3.7': '3.7.0' },
 } as const satisfies Record<string, Fixes>;
 
+/** The name of a known authorization bypass of etcd. */
 export type Vulnerability = keyof typeof fixedIn;
 
 /** The first patch with the fix in the minor of this version. Undefined if there is none, or the minor is unknown. */
@@ -29,7 +31,7 @@ export function fixedPatchOf(version: string, vulnerability: Vulnerability): str
   return minor === undefined ? undefined : fixes[minor];
 }
 
-/** False for a minor that this operator does not know. */
+/** Whether this etcd version has the authorization bypass. False for a minor that this operator does not know. */
 export function isVulnerable(version: string, vulnerability: Vulnerability): boolean {
   const fix = fixedPatchOf(version, vulnerability);
   return minorOf(version) !== undefined && (fix === undefined || !isVersionAtLeast(version, fix));

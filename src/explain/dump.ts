@@ -7,6 +7,7 @@ import { isRecord } from '../values/same.ts';
 import { rfc3339 } from '../values/time.ts';
 import { operatorVersion } from '../version.ts';
 
+/** One observation of one cluster as JSON, for a bug report or a test. */
 export interface Dump {
   /** A new number means that older operators cannot read the observation. */
   readonly format: 1;
@@ -17,8 +18,10 @@ export interface Dump {
   readonly observed: Observed;
 }
 
+/** The version number of the dump format that this operator writes and reads. */
 const dumpFormat = 1;
 
+/** Wraps an observation of a cluster as a dump, with the operator's version and the time. */
 export const dumpOf = (observed: Observed): Dump => ({
   format: dumpFormat,
   operator: operatorVersion,
@@ -53,6 +56,7 @@ function withCurrentDefaults(dump: Dump): Dump {
   return { ...dump, observed };
 }
 
+/** The sentence of an error message that says how to save a dump. */
 const saveDumpAdvice =
   'Save a dump with: curl -fsS "localhost:8082/observed?cluster=NAMESPACE/NAME" > dump.json (docs/explain.md explains how to reach that port).';
 
@@ -65,6 +69,7 @@ function parseDumpJSON(text: string): unknown {
   }
 }
 
+/** The error message for a dump with another format version. */
 function formatMismatchMessage({ format: theirs, operator }: Readonly<Record<string, unknown>>): string {
   const whose = typeof operator === 'string' ? ` of operator ${operator}` : '';
   return (
@@ -86,9 +91,11 @@ const requiredFieldChecks: Readonly<Record<string, (value: unknown) => boolean>>
   ),
 };
 
+/** Whether a value in a dump has the shape of an observed member. */
 const isMember = (value: unknown): boolean =>
   isRecord(value) && typeof value['name'] === 'string' && isRecord(value['latch']) && isRecord(value['answer']);
 
+/** The first required field of a dump's observation that is missing or has a wrong type, as a message. */
 function firstFieldProblem(observed: unknown): string | undefined {
   if (!isRecord(observed)) return 'observed is missing';
   const wrong = Object.entries(requiredFieldChecks).find(([key, is]) => !is(observed[key]));

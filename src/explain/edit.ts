@@ -56,14 +56,17 @@ function changedFields(before: unknown, after: unknown, path = 'spec'): readonly
   return names.flatMap((name) => changedFields(old[name], edited[name], `${path}.${name}`));
 }
 
+/** The value of a changed spec field for display, cut at `maxValueLength`. */
 function formatValue(value: unknown): string {
   if (value === undefined) return '(none)';
   const text = typeof value === 'string' ? value : JSON.stringify(value);
   return text.length > maxValueLength ? truncateAt(text, maxValueLength) : text;
 }
 
+/** The most characters that are shown of a changed spec field's value. */
 const maxValueLength = 40;
 
+/** The predicted effects of a spec edit on the members, as sentences. */
 function formatForecast(found: Forecast): readonly string[] {
   const { joining, leaving, growing, resized, notResized, replaced, restarted, times } = found;
   const order = restarted.length === 1 ? '' : ', one at a time, the leader last';
@@ -99,9 +102,11 @@ function formatForecast(found: Forecast): readonly string[] {
   ];
 }
 
+/** The sentence as one line of output if the condition holds, otherwise no line. */
 const lineIf = (isSo: boolean, sentence: string): readonly string[] => (isSo ? [sentence] : []);
 
 const pluralize = (number: number, one: string, several: string): string =>
   `${String(number)} ${number === 1 ? one : several}`;
 
+/** The names of members as `a, b and c`. */
 const namesOf = (members: readonly ObservedMember[]): string => formatList(members.map(({ name }) => name));

@@ -18,6 +18,7 @@ import type { Dump } from './dump.ts';
 import { explainMembers } from './members.ts';
 import { explainRules } from './rules.ts';
 
+/** Renders a dump for people: the plan, its steps, the answer of each rule, the conditions and the members. */
 export function explain({ operator, at, observed: o }: Dump): string {
   const { plan, answers } = explainRules(o);
   const sections = [
@@ -42,6 +43,7 @@ function renderSection(heading: string, made: () => readonly string[]): readonly
   }
 }
 
+/** The heading of an explanation: the cluster, when it was observed, and by which operator version. */
 function titleLines(o: Observed, operator: string, at: string): readonly string[] {
   const { namespace, name } = clusterName(o);
   const seen = `${namespace}/${name} at ${at}, observed by operator ${operator}`;
@@ -69,9 +71,11 @@ export function explainPlan(o: Observed, plan: Plan): string[] {
   ];
 }
 
+/** Says how long before or after the observation something happens. */
 const formatRelativeTime = (ms: number): string =>
   ms < 0 ? `${formatMinutesSeconds(-ms)} before this look` : `${formatMinutesSeconds(ms)} after this look`;
 
+/** The table row of one step of a plan: number, kind, target and description. */
 const explainStep = (step: Step, index: number): string[] => [
   `${String(index + 1)}.`,
   step.kind,
@@ -79,6 +83,7 @@ const explainStep = (step: Step, index: number): string[] => [
   describeStep(step),
 ];
 
+/** The status conditions as a table, and a line with ready members and tolerated failures. */
 const conditionLines = ({ conditions, membersReady, failuresTolerated }: EtcdClusterStatus): string[] => [
   ...formatTable((conditions ?? []).flatMap(conditionRows)),
   `Members ready: ${membersReady ?? '-'}. Failures tolerated: ${String(failuresTolerated ?? 'unknown')}.`,
@@ -113,9 +118,11 @@ const otherFacts = (o: Observed): string[] => [
   ...(o.protection === undefined ? [] : [`Admission policy for deletionProtection: ${o.protection}`]),
 ];
 
+/** An entry of etcd's member list as text: name, ID, and whether it is a learner. */
 const formatListedMember = ({ name, id, isLearner }: ListedMember): string =>
   `${name || 'never started'} (${id}${isLearner ? ', learner' : ''})`;
 
+/** The state of a Kubernetes node as text: readiness, cordon and zone. */
 const formatNode = ({ gone, ready, cordoned, zone }: Observed['nodes'][string]): string =>
   [
     gone ? 'deleted' : ready ? 'ready' : 'not ready',

@@ -18,6 +18,7 @@ import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { clientModes, peerModes } from '../etcd/tls-arguments.ts';
 import { wholeQuantity } from '../values/quantity.ts';
 
+/** Which members a spec will still add, remove, resize, replace or restart. */
 export interface Forecast {
   /** How many new members join. */
   readonly joining: number;
@@ -64,6 +65,7 @@ export function forecast(o: Observed): Forecast | undefined {
   };
 }
 
+/** Whether the spec makes the operator expand this member's volume. */
 const volumeGrows = (o: Observed, m: ObservedMember): boolean =>
   m.claim !== undefined && isVolumeTooSmall(o.cluster.spec, m.claim) && volumeMismatchReason(o, m) === undefined;
 
@@ -78,8 +80,10 @@ function withGrownVolumes(o: Observed, growing: readonly ObservedMember[]): Obse
   return { ...o, members };
 }
 
+/** Whether the member differs from the spec: it is outdated, or needs other TLS or other storage. */
 const needsChange = (o: Observed, m: ObservedMember): boolean => isOutdated(o, m) || needsTLSChangeOrMove(o, m);
 
+/** Whether the member must restart for TLS, or be replaced to get other storage. */
 const needsTLSChangeOrMove = (o: Observed, m: ObservedMember): boolean =>
   tlsRestartCount(o, m) > 0 || storageReplacementReason(o, m) !== undefined;
 

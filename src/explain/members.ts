@@ -25,6 +25,7 @@ export function explainMembers(o: Observed, plan: Plan): string[] {
   return [first, ...rest.flatMap((line, index) => [line, ...indented(below[index] ?? [], 4)])];
 }
 
+/** The headings of the member table of `explain`. */
 const columnHeadings = ['name', 'id', 'role', 'leader', 'healthy', 'pod', 'pvc', 'ticket', 'notes'];
 
 function memberRow(o: Observed, m: ObservedMember, status: MemberStatus | undefined): string[] {
@@ -38,6 +39,7 @@ function memberRow(o: Observed, m: ObservedMember, status: MemberStatus | undefi
   ];
 }
 
+/** The cells id, role, leader and healthy in a member's table row. */
 const membershipCells = (o: Observed, m: ObservedMember, { role }: Partial<MemberStatus> = {}): string[] => [
   m.listed?.id ?? '-',
   m.listed === undefined ? `${role ?? 'removed'}, not listed` : (role ?? ''),
@@ -53,9 +55,11 @@ const standbyMembershipCells = ({ id = '-', role, healthy }: Partial<MemberStatu
   healthy === true ? 'yes' : 'no',
 ];
 
+/** The status message of a standby member, as a line below its table row. */
 const standbyProblemLines = ({ message }: Partial<MemberStatus> = {}): string[] =>
   message === undefined ? [] : [`trouble: ${message}`];
 
+/** The table cell for a member's Pod: its state, whether it is in quorum, and its node. */
 function formatPod(pod: PodFacts | undefined): string {
   if (pod === undefined) return 'none';
   const state = pod.deleting ? 'being deleted' : pod.container.state;
@@ -64,6 +68,7 @@ function formatPod(pod: PodFacts | undefined): string {
   );
 }
 
+/** The table cell for a member's PVC: its phase, and whether it or its volume is deleted. */
 function formatClaim({ claim, claimGone }: ObservedMember): string {
   if (claim === undefined) return claimGone === true ? 'deleted' : 'none';
   const parts = [
@@ -74,6 +79,7 @@ function formatClaim({ claim, claimGone }: ObservedMember): string {
   return parts.join(', ');
 }
 
+/** The table cell for a member's ticket: its initial cluster state, or that it is voided or missing. */
 const formatTicket = ({ ticket }: ObservedMember): string =>
   ticket === undefined ? 'none' : ticket.voided ? 'voided' : (ticket.data[ticketKeys.state] ?? 'empty');
 
@@ -89,6 +95,7 @@ function formatLatch({ claimUID, clusterID, memberID, started, version, removed 
   return parts.join(', ') || 'none';
 }
 
+/** The lines below a member's table row: why it is unhealthy or leaves, and facts from its answer. */
 function problemLines(o: Observed, m: ObservedMember): string[] {
   const leaving = departureOf(o, m);
   return [

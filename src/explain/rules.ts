@@ -14,7 +14,7 @@ import { internalErrorPlan } from '../controllers/cluster/report/plan.ts';
 import { errorMessage } from '../errors.ts';
 import { formatList } from '../values/sentence.ts';
 
-/** Undefined: the rule has nothing to do. `fault`: the rule threw. */
+/** What one rule decides for an observation. Undefined: the rule has nothing to do. `fault`: the rule threw. */
 type RuleAnswer = RuleVerdict | undefined | { readonly kind: 'fault'; readonly message: string };
 
 export interface RulesExplanation {
@@ -43,6 +43,7 @@ export function explainRules(o: Observed): RulesExplanation {
   };
 }
 
+/** Describes the answer of a rule that runs beside the plan, or that the plan goes first. */
 function explainBackgroundRule(rule: Rule, o: Observed, plan: Plan): string {
   const answer = evaluateRule(rule, o);
   const isAsked = answer?.kind !== 'act' || (plan.reason !== 'Bug' && planBackgroundAct(o, plan) !== undefined);
@@ -57,6 +58,7 @@ function evaluateRule(rule: Rule, o: Observed): RuleAnswer {
   }
 }
 
+/** Computes the plan with these rules. If that throws, returns the plan for an internal error. */
 function planOrFault(recorded: readonly StagedRule[], o: Observed): Plan {
   try {
     return planWith(recorded, o);
@@ -80,6 +82,7 @@ function explainEvaluatedRule(answer: RuleAnswer, o: Observed, plan: Plan): stri
   return `${formatAnswer(answer)} ${refused}${plan.reason} goes first.`;
 }
 
+/** Why the planner did not evaluate a rule: others hold it back, or an earlier one acts. */
 function whyNotAsked(rule: Rule, asked: ReadonlyMap<string, RuleAnswer>): string {
   const holding = [...asked].filter(([, answer]) => heldBackBy(answer).includes(rule.name));
   if (holding.length > 0) return `held back by ${formatList(holding.map(([name]) => name))}`;
@@ -87,9 +90,11 @@ function whyNotAsked(rule: Rule, asked: ReadonlyMap<string, RuleAnswer>): string
   return last === undefined ? 'no rule acts' : `${last} goes first`;
 }
 
+/** The names of the rules that this rule's answer blocks. */
 const heldBackBy = (answer: RuleAnswer): readonly string[] =>
   answer === undefined || answer.kind === 'fault' ? [] : rulesBlockedBy(answer.lacks ?? []);
 
+/** A rule's decision as text: whether it acts, waits or is stalled, why, and which rules it holds back. */
 function formatAnswer(answer: RuleAnswer): string {
   if (answer === undefined) return 'has nothing to do';
   if (answer.kind === 'fault') return `has a FAULT: ${answer.message}`;
@@ -99,10 +104,12 @@ function formatAnswer(answer: RuleAnswer): string {
     : `${says} Holds back ${formatHeldRules(answer.lacks)}.`;
 }
 
+/** The verb that `explain` prints for each kind of rule verdict. */
 const verdictLabels = { act: 'acts', wait: 'waits', stalled: 'is stalled' } as const satisfies Record<
   RuleVerdict['kind'],
   string
 >;
 
+/** Lists the rules that these unmet needs block. */
 const formatHeldRules = (lacks: UnmetNeeds): string =>
   lacks === 'everything' ? 'all other rules' : formatList(rulesBlockedBy(lacks));

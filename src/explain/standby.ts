@@ -23,6 +23,7 @@ export function forecastStandbyEdit(o: Observed): readonly string[] {
     : [`These members of the copy restart at once, in no maintenance window: ${formatMemberNames(outdated)}.`];
 }
 
+/** Lines about the feeder (replication agent) of a standby: whether it answers, and its state. */
 export function explainFeeder({ standby }: Observed): readonly string[] {
   const { pods: [pod] = [], state, silence = 'it does not run' } = standby ?? {};
   if (pod === undefined) return [];
@@ -31,6 +32,7 @@ export function explainFeeder({ standby }: Observed): readonly string[] {
     : [`${pod.name} answers`, ...formatFeederState(state)];
 }
 
+/** One line of output for a fact, or none if it is undefined. */
 const optionalLine = <T>(fact: T | undefined, words: (fact: T) => string): string[] =>
   fact === undefined ? [] : [words(fact)];
 

@@ -51,5 +51,6 @@ export function nextCARotationStep(authority: CAState, situation: CARotationInpu
 /** Whether the CA expires so soon that it must be replaced. */
 export const isCAExpiring = ({ endsAt }: CertificateFacts, now: number): boolean => now >= endsAt - caRenewBeforeMs;
 
+/** Whether all members trust this CA, and applications have had the time to read it. */
 const isTrustedEverywhere = ({ digest }: CertificateFacts, { trusted, isNextKnown }: CARotationInputs): boolean =>
   isNextKnown && trusted.every((digests) => digests.includes(digest));

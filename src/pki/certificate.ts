@@ -11,6 +11,7 @@ export interface KeyPair {
   readonly key: string;
 }
 
+/** The public summary of a certificate: digest, subject, issuer, names and validity. */
 export interface CertificateFacts {
   /** SHA-256 of the certificate, in hexadecimal. */
   readonly digest: string;

@@ -27,6 +27,7 @@ export function chainsFrom(leaf: X509Certificate, others: readonly X509Certifica
   return chains;
 }
 
+/** Whether the certificate is in the list, by its fingerprint. */
 export const isAmong = (certificate: X509Certificate | undefined, others: readonly X509Certificate[]): boolean =>
   others.some(({ fingerprint256 }) => fingerprint256 === certificate?.fingerprint256);
 
@@ -54,6 +55,7 @@ export function chainProblem(chain: CertificateChain, now: number): string | und
   })[0];
 }
 
+/** Why the certificate is not valid now: too early, or expired. Undefined if it is valid. */
 function validityProblem({ validFrom, validTo }: X509Certificate, now: number): string | undefined {
   if (Date.parse(validFrom) > now) return `is not valid before ${rfc3339(Date.parse(validFrom))}`;
   return Date.parse(validTo) > now ? undefined : 'has ended';
@@ -69,6 +71,7 @@ function weakCryptoProblem(certificate: X509Certificate, isSignatureChecked: boo
   return isSignatureChecked ? signatureProblem(certificate) : undefined;
 }
 
+/** Why clients refuse the signature algorithm of the certificate. Undefined if they accept it. */
 function signatureProblem(certificate: X509Certificate): string | undefined {
   const { signature, signatureParameters } = parseCertificateFields(certificate);
   if (!acceptedSignatureOIDs.test(signature))
@@ -97,6 +100,7 @@ function isGoCompatiblePSS(parameters: DERElement | undefined): boolean {
   return [hash, derChildrenOf(mask)[1]].every((each) => oidOf(derChildrenOf(each)[0]) === wanted);
 }
 
+/** Describes the certificate's public key if clients refuse its type or size. Otherwise undefined. */
 function publicKeyProblem({ publicKey }: X509Certificate): string | undefined {
   const { asymmetricKeyType: type, asymmetricKeyDetails: details } = publicKey;
   const { modulusLength: bits = 0, namedCurve = '', publicExponent = 0n } = { ...details };
@@ -125,10 +129,12 @@ export function serverUsageProblem(certificate: X509Certificate): string | undef
   return unknown && `has the critical extension ${unknown.id.slice(0, 40)}, which clients do not know`;
 }
 
-/** The bits of the key usage. */
+/** The X.509 key usage bits digitalSignature, keyEncipherment and keyAgreement. */
 const signsOrExchangesKeys = 0b1010_1000;
+/** The X.509 key usage bit keyCertSign. */
 const signsCertificates = 0b0000_0100;
 
+/** Whether the certificate has one of these key usage bits, or no key usage extension at all. */
 function hasUsage(certificate: X509Certificate, bits: number): boolean {
   const usage = findExtension(certificate, 'keyUsage');
   return usage === undefined || ((usage.content[1] ?? 0) & bits) !== 0;
@@ -137,6 +143,7 @@ function hasUsage(certificate: X509Certificate, bits: number): boolean {
 const leafKeyUsageProblem = (leaf: X509Certificate): string | undefined =>
   hasUsage(leaf, signsOrExchangesKeys) ? undefined : 'lacks the key usage "digital signature"';
 
+/** Why this certificate is not allowed to issue the chain below it. Undefined if it is. */
 function issuerProblem(issuer: X509Certificate, below: CertificateChain): string | undefined {
   const { hasVersion, subject } = parseCertificateFields(issuer);
   if (!hasUsage(issuer, signsCertificates)) return 'lacks the key usage "cert sign"';
@@ -149,9 +156,11 @@ function issuerProblem(issuer: X509Certificate, below: CertificateChain): string
   return isNamed ? undefined : 'has another key identifier, or another encoding of its name, than what it issued';
 }
 
+/** Whether two DER elements exist, and have the same bytes as content. */
 const hasSameContent = (a: DERElement | undefined, b: DERElement | undefined): boolean =>
   a !== undefined && b?.content.equals(a.content) === true;
 
+/** How many CAs a CA allows below itself, by its basic constraints. Infinity without a limit. */
 function pathLengthLimitOf(issuer: X509Certificate): number {
   const { content } = derChildrenOf(findExtension(issuer, 'basicConstraints')).find(({ tag }) => tag === 0x02) ?? {};
   return content?.length === 1 ? content.readUInt8(0) : Infinity;

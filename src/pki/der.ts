@@ -27,6 +27,7 @@ export function encodeDER({ tag, content }: DERElement): Buffer {
   return Buffer.concat([Buffer.from([tag, ...size]), content]);
 }
 
+/** Where the content of the first DER element starts and ends. Undefined for an invalid or non-minimal length. */
 function contentSpanOf(bytes: Buffer): { readonly start: number; readonly end: number } | undefined {
   const first = bytes[1] ?? 0x80;
   if (first < 0x80) return { start: 2, end: 2 + first };

@@ -2,12 +2,14 @@
 import type { X509Certificate } from 'node:crypto';
 import { parseDER, oidOf, derChildrenOf, type DERElement } from './der.ts';
 
+/** An X.509 extension: its OID, whether it is critical, and its value. */
 export interface Extension {
   readonly id: string;
   readonly isCritical: boolean;
   readonly value: DERElement | undefined;
 }
 
+/** The raw fields of a certificate that Node does not show, and that Go checks. */
 export interface CertificateFields {
   /** The format has no extensions before version 3. */
   readonly hasVersion: boolean;
@@ -24,6 +26,7 @@ export interface CertificateFields {
   readonly extensions: readonly Extension[];
 }
 
+/** The OIDs of the X.509 extensions that are looked up by name. */
 export const extensionIDs = {
   keyUsage: '2.5.29.15',
   names: '2.5.29.17',
@@ -59,6 +62,7 @@ function parseExtension(element: DERElement): Extension {
 export const findExtension = (certificate: X509Certificate, name: keyof typeof extensionIDs): DERElement | undefined =>
   parseCertificateFields(certificate).extensions.find(({ id }) => id === extensionIDs[name])?.value;
 
-/** The DER tags of two kinds of subject alternative names. */
+/** The DER tag of a DNS name among the subject alternative names. */
 export const dnsName = 0x82;
+/** The DER tag of an IP address among the subject alternative names. */
 export const ipAddress = 0x87;

@@ -57,6 +57,7 @@ export function pemOfKey(key: KeyObject): string {
   return named.export({ type: 'pkcs8', format: 'pem' }).toString();
 }
 
+/** Joins certificates to a PEM bundle, without duplicates. */
 export const pemOf = (certificates: readonly X509Certificate[]): string =>
   [...new Set(certificates.map((each) => each.toString()))].join('');
 
@@ -98,6 +99,7 @@ function decodeStrictBase64(body: string): Buffer {
 
 const looksLikeDER = (file: Buffer): boolean => file[0] === 0x30 && (file[1] ?? 0) > 0x80;
 
+/** Why a file has no certificate or key, such as that it is empty or encoded as base64 twice. */
 function describeUnusableFile(wanted: string, file: Buffer): string {
   const text = decodePEMText(file);
   if (text.trim() === '') return 'is missing or empty';

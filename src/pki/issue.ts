@@ -4,12 +4,14 @@ import { isIPAddress } from '../values/server-name.ts';
 import type { KeyPair } from './certificate.ts';
 import type * as X509 from './x509.ts';
 
+/** The validity period of a certificate. */
 export interface Lifetime {
   /** Milliseconds since the epoch. */
   readonly startsAt: number;
   readonly endsAt: number;
 }
 
+/** The common name, alternative names and validity of a leaf certificate to issue. */
 export interface LeafRequest extends Lifetime {
   /** For clients, the user of etcd. Undefined: the certificate lets a client connect, and names no user. */
   readonly commonName: string | undefined;
@@ -17,7 +19,7 @@ export interface LeafRequest extends Lifetime {
   readonly names: readonly string[];
 }
 
-/** Small, fast, and known to every version of etcd. */
+/** The algorithm of the keys that the operator generates. Small, fast, and known to every version of etcd. */
 const keyAlgorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 
 /** Issues a self-signed CA. Each CA needs its own name: a certificate names its issuer, and so shows which CA it needs. */

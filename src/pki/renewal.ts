@@ -3,6 +3,7 @@ import type { CertificateFacts } from './certificate.ts';
 
 const weekMs = 7 * 24 * 3_600_000;
 
+/** What a leaf certificate must have, or else it is issued again. */
 export interface LeafRequirements {
   /** The subject of the CA that issues certificates now. */
   readonly issuer: string;
@@ -12,6 +13,7 @@ export interface LeafRequirements {
   readonly renewBefore: number;
 }
 
+/** Why a certificate must be issued again. */
 export type RenewalReason = 'Missing' | 'NewIssuer' | 'NewNames' | 'EndsSoon' | 'NotValidYet';
 
 /** Why the certificate must be issued again. Undefined: it stays. */

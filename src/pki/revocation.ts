@@ -24,13 +24,16 @@ async function isReadableCRL(list: Buffer): Promise<boolean> {
   }
 }
 
+/** The DER tag of a SEQUENCE. */
 const sequenceTag = 0x30;
 /** Whether this field of a CRL has the entries: it is the only sequence after the version, the algorithm and the issuer. */
 const isEntries = ({ tag }: DERElement, index: number): boolean => index > 2 && tag === sequenceTag;
+/** Whether this field of a CRL has its extensions. */
 const isExtensions = ({ tag }: DERElement): boolean => tag === 0xa0;
 
 const crlFieldsOf = (list: Buffer): readonly DERElement[] => derChildrenOf(derChildrenOf(parseDER(list)[0])[0]);
 const revokedEntriesOf = (list: Buffer): readonly DERElement[] => derChildrenOf(crlFieldsOf(list).find(isEntries));
+/** Wraps DER elements in a SEQUENCE. */
 const sequenceOf = (parts: readonly DERElement[]): DERElement => ({
   tag: sequenceTag,
   content: Buffer.concat(parts.map(encodeDER)),

@@ -6,6 +6,7 @@ import { chainsFrom, isAmong, isIssuedBy, isValidAt, chainProblem, type Certific
 import { pemOf, pemOfKey, readCertificates, readPrivateKey, decodePEMText, type ParseResult } from './files.ts';
 import { certificateDisplayName, goParseProblem } from './unreadable.ts';
 
+/** One value for each file of a server's TLS Secret: `tls.crt`, `tls.key` and `ca.crt`. */
 export type ServerFiles<T> = Readonly<Record<'tls.crt' | 'tls.key' | 'ca.crt', T>>;
 
 export interface ServerCertificateRequirements {
@@ -46,6 +47,7 @@ export function readGoCompatibleCertificates(file: Buffer): ParseResult<readonly
   return why === undefined ? read : { why };
 }
 
+/** Finds the server certificate that belongs to the key, and checks that it comes first and has the required names. */
 function validateLeaf(
   given: readonly X509Certificate[],
   key: KeyObject,
@@ -98,7 +100,9 @@ function chainsWithoutCAFile(
   return toRoots.length > 0 ? toRoots : chains.slice(-1);
 }
 
+/** The cache of `publicRoots`. */
 let parsedRoots: readonly X509Certificate[] | undefined;
+/** The public root CAs that come with Node, parsed at the first use. */
 const publicRoots = (): readonly X509Certificate[] =>
   (parsedRoots ??= rootCertificates.map((pem) => new X509Certificate(pem)));
 
@@ -110,6 +114,7 @@ export function isRenewalOf(former: string, files: ServerFiles<string>): boolean
   return [...between, ...certificatesOf(files['ca.crt'])].some((ca) => isIssuedBy(before, ca) && isIssuedBy(leaf, ca));
 }
 
+/** The certificates in a PEM text. Empty if it is unusable. */
 function certificatesOf(pem: string): readonly X509Certificate[] {
   const read = readCertificates(Buffer.from(pem));
   return 'why' in read ? [] : read.found;

@@ -18,6 +18,7 @@ const neverCriticalOIDs = ['2.5.29.14', '2.5.29.35', '1.3.6.1.5.5.7.1.1'];
 
 const isElliptic = ({ publicKey }: X509Certificate): boolean => publicKey.asymmetricKeyType === 'ec';
 
+/** The defects for which Go cannot parse a certificate: the message and the test for each. */
 const goParseFailures: readonly (readonly [
   string,
   (fields: CertificateFields, certificate: X509Certificate) => boolean,
@@ -49,6 +50,7 @@ export function goParseProblem(certificates: readonly X509Certificate[]): string
   })[0];
 }
 
+/** Whether subject or issuer has a PrintableString with a character that this ASN.1 type forbids. */
 function hasUnprintable({ subject, issuer }: CertificateFields): boolean {
   const values = [subject, issuer].flatMap(derChildrenOf).flatMap(derChildrenOf).flatMap(derChildrenOf);
   return values.some(

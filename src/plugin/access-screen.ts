@@ -11,6 +11,7 @@ import { pluginCommandFor, clusterDisplayKey } from './command.ts';
 import { delegatedKeysOf, userNotReadyMessage } from './connect/connection-info.ts';
 import { formatPermission } from './permission-text.ts';
 
+/** The EtcdUsers and grants of a cluster, as far as the plugin's user is allowed to read them. */
 export interface VisibleUsers {
   /** Of this cluster. */
   readonly users: readonly EtcdUser[];
@@ -20,6 +21,7 @@ export interface VisibleUsers {
   readonly grants: readonly Grant[] | undefined;
 }
 
+/** One etcd user in the table of `kubectl etcdc users`. */
 interface AccessRow {
   readonly user: string;
   readonly from: string;
@@ -29,6 +31,7 @@ interface AccessRow {
   readonly why?: string | undefined;
 }
 
+/** The output of `kubectl etcdc users`: who can do what in a cluster. */
 export function accessScreen(cluster: EtcdCluster, seen: VisibleUsers): string {
   const rows = [
     ...specUserRows(cluster),
@@ -54,6 +57,7 @@ export const ownUsersScreen = (users: readonly EtcdUser[]): string =>
     ['NOT SHOWN', '  The other users of these clusters: you can read no EtcdCluster here.'],
   ]);
 
+/** The first line of the users screen: the cluster, and whether authentication is on. */
 function headline(cluster: EtcdCluster): string {
   const { spec, status } = cluster;
   if (status?.auth?.enabled === true) return `${clusterDisplayKey(cluster)}  Authentication is on.`;
@@ -70,12 +74,14 @@ const bypassReasons: readonly string[] = [
   'GatewayHasRights',
 ] satisfies readonly Reason[];
 
+/** The section NOT ENFORCED: warnings that users can do more than their permissions say. */
 function bypassLines({ status }: EtcdCluster): readonly string[] {
   const found = (status?.plan?.also ?? []).filter(({ reason }) => bypassReasons.includes(reason));
   const lines = found.map(({ message, action = '' }) => `${message} ${action}`.trimEnd());
   return lines.length === 0 ? [] : ['NOT ENFORCED', ...indented(lines)];
 }
 
+/** The table of etcd users, with their login method, state and keys. */
 function accessTable(rows: readonly AccessRow[]): readonly string[] {
   if (rows.length === 0) return [];
   const lines = rows.flatMap(({ user, from, login, keys: [first = 'none', ...more], state, why }) =>
@@ -93,8 +99,10 @@ function accessTable(rows: readonly AccessRow[]): readonly string[] {
   return [heading, ...lines.flatMap(({ why }, i) => [texts[i] ?? '', ...indented(why === undefined ? [] : [why], 4)])];
 }
 
+/** What the users table shows as the permissions of root. */
 const rootAccessLabel = 'everything, also users and members';
 
+/** The rows of the users table for the users in `spec.auth`. */
 function specUserRows(cluster: EtcdCluster): readonly AccessRow[] {
   const { auth, tls } = cluster.spec;
   if (auth === undefined) return [];
@@ -139,6 +147,7 @@ function etcdUserRow(user: EtcdUser, cluster?: EtcdCluster): AccessRow {
   };
 }
 
+/** The permissions that the spec of an EtcdUser asks for, as text. */
 const requestedKeys = ({ spec }: EtcdUser): readonly string[] =>
   spec.permissions?.map(formatPermission) ?? ['ReadWrite all delegated keys'];
 
@@ -156,6 +165,7 @@ function grantOnlyRows(grant: Grant, cluster: EtcdCluster, { users, scope }: Vis
   return [{ ...row, keys: ['as before'], state: 'STILL HAS ACCESS', why }];
 }
 
+/** The table of key prefixes that the cluster delegates to other namespaces. */
 function delegationTable({ spec }: EtcdCluster): readonly string[] {
   const rows = (spec.auth?.delegations ?? []).map(({ prefix, namespaces }) => [
     quoteIfUnusual(prefix),
@@ -164,12 +174,14 @@ function delegationTable({ spec }: EtcdCluster): readonly string[] {
   return rows.length === 0 ? [] : formatTable([['DELEGATED PREFIX', 'NAMESPACES'], ...rows]);
 }
 
+/** The note on which EtcdUsers are not shown, by where the reader can list them. */
 const unlistedUsersByScope = {
   everywhere: [],
   here: ['The EtcdUsers of other namespaces: you cannot list them.'],
   nowhere: ['The EtcdUsers: you cannot list them.'],
 };
 
+/** The section NOT SHOWN: which users the users table can lack. */
 const notShownLines = (cluster: EtcdCluster, { scope, grants }: VisibleUsers): readonly string[] => [
   'NOT SHOWN',
   ...indented([

@@ -6,6 +6,7 @@ import { isPausedByAnnotation } from '../crd/labels.ts';
 import { formatShortList } from '../values/sentence.ts';
 import { CliError, nameArgument, type Kubectl } from './kubectl.ts';
 
+/** A subcommand of the kubectl plugin: its usage, help, options and implementation. */
 export interface Command {
   /** What follows the name of the command. Words in brackets are optional. */
   readonly usage: string;
@@ -17,10 +18,12 @@ export interface Command {
   readonly run: (call: Invocation) => Promise<number | void>;
 }
 
+/** A command-line option of the plugin, with its help text. */
 export interface CommandOption extends ParseArgsOptionDescriptor {
   readonly does: string;
 }
 
+/** What a plugin command gets when it runs: its arguments and options, kubectl, and the output functions. */
 export interface Invocation {
   readonly kubectl: Kubectl;
   /** The positional arguments after the name of the command. */
@@ -34,6 +37,7 @@ export interface Invocation {
 
 /** The resource name for kubectl. With the group, because other operators also have a kind EtcdCluster. */
 export const clusterResource = `${etcdClusters.plural}.${group}`;
+/** The resource name of EtcdUsers for kubectl, with the group. */
 export const userResource = `${etcdUsers.plural}.${group}`;
 
 /** Gets the cluster that the first argument names. */
@@ -61,6 +65,7 @@ export async function namedOrOnlyCluster(call: Invocation): Promise<EtcdCluster>
   throw new CliError(`Add the name of a cluster. This namespace has ${names}.`);
 }
 
+/** The `namespace/name` of a cluster. */
 export const clusterDisplayKey = ({ metadata }: EtcdCluster): string =>
   `${metadata?.namespace ?? ''}/${metadata?.name ?? ''}`;
 

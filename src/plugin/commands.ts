@@ -71,6 +71,7 @@ async function runningPodNames({ kubectl }: Invocation, cluster: EtcdCluster): P
   return found.split('\n').map((line) => line.replace('pod/', ''));
 }
 
+/** A member's preference for running etcdctl, the lowest first: the leader, healthy voters, then the others. */
 const rankOf = ({ leader, healthy, role }: MemberStatus): number =>
   leader === true ? 0 : healthy && role === 'voter' ? 1 : 2;
 
@@ -100,9 +101,11 @@ const planCommand: Command = {
   },
 };
 
+/** Whether the object is an EtcdCluster of this operator. */
 const isCluster = (object: KubeObject): object is EtcdCluster =>
   object.apiVersion === apiVersion && object.kind === etcdClusters.kind;
 
+/** Describes what applying this EtcdCluster would do, by the operator's last observation. */
 async function explainPlannedEdit(kubectl: Kubectl, cluster: EtcdCluster): Promise<string> {
   const isNew = (cluster.status?.observedGeneration ?? -1) === -1;
   if (isNew) return `${clusterDisplayKey(cluster)}: a new cluster of size ${String(cluster.spec.size)}.\n`;
@@ -133,6 +136,7 @@ const resumeCommand: Command = {
   },
 };
 
+/** Runs `kubectl annotate` on the named EtcdCluster, and returns the updated object. */
 const annotate = ({ kubectl, words: [name = ''] }: Invocation, annotation: string): Promise<EtcdCluster> =>
   kubectl.json(['annotate', '--overwrite', clusterResource, nameArgument(name), annotation]);
 

@@ -20,6 +20,7 @@ export function whyNotCovered(
   return tooNew ?? whyOutsideRange(cluster, moment, clock);
 }
 
+/** The message if only a newer etcd can restore this time, because it is from before a downgrade. */
 function whyNewerVersion({ status }: EtcdCluster, time: number): string | undefined {
   const span = status?.backup?.newerVersions?.find((each) => isInSpan(each, time));
   return (
@@ -28,6 +29,7 @@ function whyNewerVersion({ status }: EtcdCluster, time: number): string | undefi
   );
 }
 
+/** The message if the recovery target is outside of the recovery window, or there is no window yet. */
 function whyOutsideRange(cluster: EtcdCluster, moment: ParsedRecoveryTarget, clock: LocalClock): string | undefined {
   const { from, until } = cluster.status?.backup ?? {};
   if (from === undefined || until === undefined)
@@ -40,6 +42,7 @@ function whyOutsideRange(cluster: EtcdCluster, moment: ParsedRecoveryTarget, clo
 const isInSpan = ({ from, until }: { readonly from: string; readonly until: string }, time: number): boolean =>
   parseTimeMs(from) <= time && time <= parseTimeMs(until);
 
+/** The message if the time is after the end of a history that no longer grows. */
 const whyTooNew = (cluster: EtcdCluster, time: number, until: string, clock: LocalClock): string | undefined =>
   time > parseTimeMs(until) && !isStillRecording(cluster, clock.now)
     ? `The history ends earlier. ${formatNearestTimes([until], clock)}`
@@ -55,6 +58,7 @@ export function isStillRecording({ spec, status }: EtcdCluster, now: number): bo
   return now - parseTimeMs(until) <= mostMs && interruptions.every((each) => each.until !== undefined);
 }
 
+/** The message if the time is in a gap of the history: an interruption, or a span in which the recorder was late. */
 function whyInGap({ status }: EtcdCluster, time: number, clock: LocalClock): string | undefined {
   const { interruptions = [], lateSpans = [] } = status?.backup ?? {};
   const has = ({ from, until }: { readonly from: string; readonly until?: string }): boolean =>
@@ -69,6 +73,7 @@ function whyInGap({ status }: EtcdCluster, time: number, clock: LocalClock): str
   );
 }
 
+/** Suggests the nearest restorable times, as `--at` options. */
 function formatNearestTimes(times: readonly (string | undefined)[], clock: LocalClock): string {
   const options = times.flatMap((time) =>
     time === undefined ? [] : `--at '${formatLocalTime(parseTimeMs(time), clock)}'`,

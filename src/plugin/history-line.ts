@@ -1,6 +1,7 @@
 // The recovery window of a cluster, in one line. Pure.
 import type { BackupStatus } from '../crd/schema/history.ts';
 
+/** The recovery window of a cluster and the number of its interruptions, in one line. */
 export function historyLine({ from, until, interruptions = [] }: BackupStatus): string {
   if (from === undefined || until === undefined) return 'history: nothing can be restored yet';
   const count = `${String(interruptions.length)} ${interruptions.length === 1 ? 'interruption' : 'interruptions'}`;

@@ -10,6 +10,7 @@ import { isStillRecording } from './history-coverage.ts';
 import { formatLocalTime, formatLocalAndUTC, type LocalClock } from './recovery-target.ts';
 import { formatAge, wrapText } from './text.ts';
 
+/** The output of `kubectl etcdc history`: the recovery window, its gaps, and the last restore test. */
 export function historyScreen(cluster: EtcdCluster, clock: LocalClock): string {
   const backup = cluster.status?.backup ?? {};
   const parts = [
@@ -28,6 +29,7 @@ function exampleRestoreCommand(cluster: EtcdCluster, from: number, clock: LocalC
   return `To restore a copy: ${pluginCommandFor(cluster, 'restore')} NEW --at '${at}'`;
 }
 
+/** The first sentence of the history screen: whether a point-in-time restore is possible. */
 function headlineOf({ from, interruptions = [], lateSpans = [] }: BackupStatus): string {
   if (from === undefined) return 'Nothing can be restored yet.';
   const gaps = interruptions.length + lateSpans.length;
@@ -46,6 +48,7 @@ function recoveryWindowRows(cluster: EtcdCluster, clock: LocalClock): string[][]
   ];
 }
 
+/** The table rows about the last restore test of the history. */
 function trialRows({ from, trial }: BackupStatus, clock: LocalClock): string[][] {
   if (trial === undefined)
     return from === undefined
@@ -72,6 +75,7 @@ function backupProblemRows({ status }: EtcdCluster): string[][] {
     : [['NOW', `${backedUp.reason}: ${backedUp.message}`]];
 }
 
+/** The table of time spans to which no restore by time is possible, with their causes. */
 function gapTable({ interruptions = [], lateSpans = [] }: BackupStatus, clock: LocalClock): string[] {
   const at = (time: string): string => formatLocalTime(parseTimeMs(time), clock);
   const gaps = [
@@ -90,6 +94,7 @@ function gapTable({ interruptions = [], lateSpans = [] }: BackupStatus, clock: L
   return rows.length === 0 ? [] : [...formatTable([['GAP AFTER', 'BEFORE', 'WHY'], ...rows]), ...more];
 }
 
+/** The table of time spans that only a newer etcd version can restore. */
 function newerVersionTable({ newerVersions = [] }: BackupStatus, clock: LocalClock): string[] {
   const rows = newerVersions.map(({ from, until, version }) => [
     formatLocalTime(parseTimeMs(from), clock),

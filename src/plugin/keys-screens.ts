@@ -9,17 +9,20 @@ import { indented, formatTable } from '../values/table.ts';
 import { parseTimeMs } from '../values/time.ts';
 import { formatLocalTime, type LocalClock } from './recovery-target.ts';
 
+/** Which keys a key restore brings back, and whether it overwrites changed ones. */
 type KeySelection = Pick<RestoreKeys, 'prefix' | 'key' | 'overwrite'>;
 
 /** How many keys the restore writes. */
 export const countKeyWrites = ({ missing, changed }: KeyRestoreOutcome, { overwrite }: KeySelection): number =>
   missing.count + (overwrite === true ? changed.count : 0);
 
+/** The headings for missing and overwritten keys, in the preview and in the result of a key restore. */
 const headings = {
   preview: { missing: 'Missing now, will come back', setBack: 'Another value now, will be SET BACK' },
   result: { missing: 'Came back', setBack: 'Were set back' },
 };
 
+/** The preview or the result of a key restore as text, with the keys grouped by what happens to them. */
 export function outcomeScreen(outcome: KeyRestoreOutcome, asked: KeySelection, kind: keyof typeof headings): string {
   const { missing, changed, leaseEnded, writtenSince, tooLarge, unchanged, added, warning } = outcome;
   const words = headings[kind];
@@ -39,12 +42,14 @@ export function outcomeScreen(outcome: KeyRestoreOutcome, asked: KeySelection, k
   ]);
 }
 
+/** The message that no key matches --key or --prefix, at the recovery target or now. */
 function noKeysMessage({ prefix, key = '' }: KeySelection): string {
   const none =
     prefix === undefined ? `There is no key ${quoteIfUnusual(key)}` : `No key begins with ${quoteIfUnusual(prefix)}`;
   return `${none}, neither at that moment nor now. Check the name, or choose an earlier moment.`;
 }
 
+/** One group of keys in the outcome of a key restore: a heading with the count, and the first names. */
 function groupLines(heading: string, { count, names }: KeyRestoreOutcome['missing']): readonly string[] {
   if (count === 0) return [];
   const more = names.length > 0 && count > names.length ? [`and ${String(count - names.length)} more`] : [];
@@ -57,6 +62,7 @@ export interface ChangesScreenOptions {
   readonly command: (name: string) => string;
 }
 
+/** The output of `history --key`: the writes and deletions of one key. */
 export function changesScreen(
   changes: KeyChangesStatus,
   { key, command }: ChangesScreenOptions,

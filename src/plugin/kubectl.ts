@@ -37,6 +37,7 @@ export class KubectlError extends Error {
   }
 }
 
+/** The standard input of one kubectl run, and how its errors are shown. */
 interface ReadOptions {
   readonly input?: string;
   /** The answer is not necessary, so kubectl says nothing if it fails. */
@@ -116,8 +117,10 @@ async function relayStderr(errors: Readable): Promise<void> {
   for await (const chunk of errors.setEncoding('utf8')) writeError(String(chunk));
 }
 
+/** Matches the JSON of a whole object that kubectl quotes in a validation error. */
 const quotedObjectPattern = /Invalid value: "\{(?:\\.|[^"\\])*": /;
 
+/** Relays kubectl's standard error, without the whole objects that it quotes. */
 async function relayWithoutObjects(errors: Readable): Promise<void> {
   for await (const line of splitLines(errors)) writeError(`${line.replace(quotedObjectPattern, '')}\n`);
 }

@@ -53,7 +53,7 @@ const invalidHolderError = ({ metadata }: Lease, holder: string): CliError =>
     `The plugin finds no operator: the Lease ${metadata?.namespace ?? ''}/${metadata?.name ?? ''} has the invalid holder ${quoteIfUnusual(holder)}.`,
   );
 
-/** `key`: `namespace/name`. */
+/** Reads a Lease with kubectl. `key`: `namespace/name`. */
 async function readLease(kubectl: Kubectl, key: string, quiet?: true): Promise<Lease> {
   const { namespace, name } = splitKey(key);
   const get = [
@@ -68,6 +68,7 @@ async function readLease(kubectl: Kubectl, key: string, quiet?: true): Promise<L
   return found === '' ? { metadata: { namespace, name } } : JSON.parse(found);
 }
 
+/** The holder of an operator's Lease. Throws a CliError if it has none. */
 function holderOf({ metadata, spec }: Lease): string {
   // An operator that stops leaves the Lease with an empty holder.
   if (spec?.holderIdentity) return spec.holderIdentity;
@@ -76,6 +77,7 @@ function holderOf({ metadata, spec }: Lease): string {
   );
 }
 
+/** When a Lease was last renewed, in milliseconds since the epoch. */
 const renewedAt = ({ spec }: Lease): number => Date.parse(spec?.renewTime ?? '');
 
 /** The last heartbeat of an operator. */

@@ -13,6 +13,7 @@ export function formatRecorderLogLine(said: string): string | undefined {
   return `info  ${activityOf(state)} interruptions=${String(count)}`;
 }
 
+/** What the recorder (continuous backup agent) does, in words, by a state line of its log. */
 function activityOf({ completeTime, needsBaseSince }: Readonly<Record<string, unknown>>): string {
   if (completeTime === undefined) return 'reads the store';
   return needsBaseSince === undefined ? 'stores all writes' : 'stores all writes, and waits for a snapshot';

@@ -13,6 +13,7 @@ export type ParsedRecoveryTarget =
 /** By how many milliseconds the clocks of a place are ahead of UTC at a time. */
 type ZoneOffset = (at: number) => number;
 
+/** The current time and the user's time zone. */
 export interface LocalClock {
   readonly now: number;
   readonly zone: ZoneOffset;
@@ -71,8 +72,9 @@ function normalizeDateFormat(text: string): string {
   return text.replace(/^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/i, '$1-$2-$3T$4:$5:$6Z');
 }
 
-/** A capital M can be a month. */
+/** Matches the unit of a relative time, from seconds to weeks. A capital M can be a month. */
 const unitRegex = /^(?:s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?|w|weeks?)$/i;
+/** Matches one amount with its unit in a relative time, such as `10 minutes` or `an hour`. */
 const amountRegex = /(?:(\d+(?:\.\d+)?) ?|an? )([a-z]+)(?:,? and |,? |(?=\d)|$)/giy;
 
 /** `10 minutes ago`, `1h30m ago`, `an hour ago`, and as in --since: `10m`. */
@@ -87,15 +89,17 @@ function parseRelativeTime(text: string, { now }: LocalClock): number | undefine
   return time >= 0 ? time : undefined;
 }
 
+/** Regular expression for the day in `--at`: today, yesterday or a date. */
 const dayPattern = String.raw`today|yesterday|\d{4}[-/]\d\d?[-/]\d\d?`;
 const timeOfDayPattern = String.raw`(?<hour>\d\d?)(?::(?<minute>\d\d)(?::(?<second>\d\d)(?:[.,](?<fraction>\d+))?)?)?(?: ?(?<half>[ap])m)?`;
-/** Go prints the name of the zone behind its offset. */
+/** Regular expression for the time zone in `--at`: an offset or a name. Go prints the name of the zone behind its offset. */
 const zonePattern = String.raw`(?<offset>[+-]\d\d(?::?\d\d)?)(?<label> [a-z]{3,4})?|(?<name>z|utc|gmt|[a-z]+(?:/[\w+-]+)+)`;
 const dateTimeRegex = new RegExp(
   `^(?:(?<before>${dayPattern})(?:t|,? (?:at )?))?${timeOfDayPattern}(?: ?(?:${zonePattern}))??(?: (?<after>today|yesterday))?$`,
   'i',
 );
 
+/** The named groups of a match of `dateTimeRegex`. */
 type DateTimeParts = Readonly<Partial<Record<string, string>>>;
 
 /** `10:15`, `yesterday 3pm`, `2026-01-31 10:15:00`, and RFC 3339. Each can have a zone. */
@@ -132,7 +136,7 @@ function midnightOf(day: string, wallNow: number): number {
   return !Number.isNaN(midnight) && rfc3339(midnight).startsWith(date) ? midnight : Number.NaN;
 }
 
-/** NaN for a time that no clock shows. */
+/** The parsed time of day, in milliseconds. NaN for a time that no clock shows. */
 function msSinceMidnight({ hour = '', minute = '0', second = '0', fraction = '', half }: DateTimeParts): number {
   const h = to24Hour(Number(hour), half);
   const m = Number(minute);
@@ -163,6 +167,7 @@ function resolveWallTime(wall: number, zone: ZoneOffset): number {
 /** RFC 3339 in UTC, with milliseconds only if there are some. */
 export const formatExactUTC = (time: number): string => new Date(time).toISOString().replace('.000', '');
 
+/** Formats a wall-clock time as `2026-01-31 10:15:00`, without a zone. */
 const formatWallTime = (wall: number): string => formatExactUTC(wall).replace('T', ' ').replace('Z', '');
 
 /** Formats a time in the local zone, in a form that `--at` takes. */

@@ -58,6 +58,7 @@ function parseCommandLine(name: string, { usage, options = {} }: Command, args: 
   }
 }
 
+/** The plugin's help text, with the list of all commands. */
 const generalHelp = (): string => `Asks and steers the etcd clusters of etcd-operator.
 
 Usage: kubectl etcdc COMMAND
@@ -74,6 +75,7 @@ Usage: kubectl etcdc ${name} ${usage}
 ${formatTable(Object.entries({ ...options, ...kubectlOptions }).map(optionRow)).join('\n')}
 `;
 
+/** The row of one option in a command's help. */
 const optionRow = ([name, { type, short, does }]: [string, CommandOption]): string[] => [
   `  ${short === undefined ? '    ' : `-${short}, `}--${name}${type === 'string' ? '=…' : ''}`,
   does,

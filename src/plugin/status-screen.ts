@@ -12,6 +12,7 @@ import type { OperatorHeartbeat } from './operator.ts';
 import type { Paint } from './paint.ts';
 import { formatAge, wrapText } from './text.ts';
 
+/** What the status screen needs beside the cluster: the time, the operator's heartbeat, colours and terminal width. */
 export interface ScreenContext {
   /** Milliseconds since the epoch. */
   readonly now: number;
@@ -25,10 +26,12 @@ export interface ScreenContext {
 
 /** Longer lines are hard to read, also in a wide terminal. */
 const maxLineWidth = 96;
+/** The width at which the status screen wraps its lines. */
 const widthOf = ({ width = 0 }: ScreenContext): number => (width === 0 ? maxLineWidth : Math.min(width, maxLineWidth));
 
 const noColour: Paint = (_, text) => text;
 
+/** The output of `kubectl etcdc status` for one cluster. */
 export function statusScreen(cluster: EtcdCluster, seen: ScreenContext): string {
   const { metadata, status } = cluster;
   const { now, paint = noColour } = seen;
@@ -74,9 +77,11 @@ export function overviewScreen(clusters: readonly EtcdCluster[], seenIn: (namesp
   );
 }
 
+/** One cluster's line in the status overview: its name and its availability. */
 const overviewLine = (cluster: EtcdCluster, length: number, seen: ScreenContext): string =>
   `${(seen.paint ?? noColour)('bold', clusterDisplayKey(cluster).padEnd(length))}  ${headline(cluster.status, seen)}`;
 
+/** The message for a cluster that no operator has reconciled yet. */
 const notObservedMessage = 'No operator has looked at this cluster yet. If this lasts, read the log of the operator.';
 
 const joinLines = (all: readonly string[]): string => `${all.join('\n')}\n`;
@@ -98,6 +103,7 @@ function unavailableHeadline(status: EtcdClusterStatus, available: Condition, pa
   return asked === undefined ? `${paint('red', 'NO WRITES')}: ${message}` : paint('yellow', asked);
 }
 
+/** The status headlines of a cluster that is unavailable on purpose, by reason. */
 const intendedOutageHeadlines: Readonly<Partial<Record<string, string>>> = {
   NotBootstrapped: 'IS BEING CREATED',
   Hibernated: 'HIBERNATED',
@@ -113,6 +119,7 @@ function availableHeadline({ failuresTolerated, size }: EtcdClusterStatus, paint
   return `${paint(size === 1 ? 'green' : 'yellow', 'WORKS')}, cannot lose ${size === 1 ? 'its only member' : 'another member'}`;
 }
 
+/** One line of a cluster's key figures, such as ready members, version and rollout progress. */
 function summaryLine({ phase, size = 0, ...status }: EtcdClusterStatus, now: number): string {
   const { rollout, quota } = status;
   const to = rollout?.to === undefined ? '' : ` -> ${rollout.to}`;
@@ -127,6 +134,7 @@ function summaryLine({ phase, size = 0, ...status }: EtcdClusterStatus, now: num
   return found.join(', ');
 }
 
+/** The formatted value as a list of one. Empty if the value is undefined. */
 const optionalText = <T>(value: T | undefined, inWords: (value: T) => string): readonly string[] =>
   value === undefined ? [] : [inWords(value)];
 
@@ -137,9 +145,11 @@ export function operatorAbsentMessage({ now, operator }: ScreenContext): string 
   return `no operator has worked here for ${formatAge(now - operator.at)}.`;
 }
 
+/** The sentence that tells the user how to find out why no operator runs. */
 const findOperatorAdvice =
   'Find out why no operator runs: `kubectl get pods --all-namespaces --selector=app.kubernetes.io/name=etcd-operator`.';
 
+/** The messages of the plan's further reasons and warnings, and of backup problems. */
 const otherFindings = (status: EtcdClusterStatus): readonly string[] =>
   [...(status.plan?.also ?? []), ...backupProblems(status)].map(({ message }) => message);
 
@@ -150,6 +160,7 @@ const backupProblems = ({ conditions = [] }: EtcdClusterStatus): readonly Condit
 const defaultAction = (status: EtcdClusterStatus): string =>
   backupProblems(status).length === 0 ? 'Nothing to do.' : 'If the backups stay behind, fix what ALSO names.';
 
+/** What the operator does next and when, for the status screen. */
 function nextStepLines({ plan }: EtcdClusterStatus, now: number): readonly string[] {
   const until = plan?.untilTime === undefined ? undefined : parseTimeMs(plan.untilTime) - now;
   const next = plan?.next ?? '';
@@ -188,6 +199,7 @@ function formatLabelled(texts: readonly (readonly [string, string])[], seen: Scr
   });
 }
 
+/** The section of the status screen with the progress of a live migration. */
 function migrationLines(cluster: EtcdCluster, { now, paint = noColour }: ScreenContext): readonly string[] {
   const [heading, ...rows] = migrationProgressTable(cluster, now);
   return heading === undefined ? [] : ['', paint('bold', heading), ...rows];
@@ -204,6 +216,7 @@ function memberTable({ members = [], phase }: EtcdClusterStatus, seen: ScreenCon
   return ['', paint('bold', heading), ...noted];
 }
 
+/** The headings of the member table on the status screen. */
 const columns = ['MEMBER', 'ROLE', 'READY', 'NODE', 'VERSION', 'DB', 'SINCE'];
 
 const memberRow = (

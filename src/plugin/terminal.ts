@@ -4,6 +4,7 @@ import { styleText } from 'node:util';
 import { printableText } from '../values/printable.ts';
 import type { Paint } from './paint.ts';
 
+/** The ESC character, which begins a terminal escape sequence. */
 const esc = '\u{1b}';
 
 /** Stands for ESC in the plugin's own escape sequences until they are written. It is random, so that no object can contain it. */
@@ -11,8 +12,10 @@ const escPlaceholder = randomUUID();
 
 const escapeForTerminal = (text: string): string => printableText(text).replaceAll(escPlaceholder, esc);
 
+/** Writes to standard output, with control characters escaped. */
 export const writeOutput = (text: string): void => void process.stdout.write(escapeForTerminal(text));
 
+/** Writes to standard error, with control characters escaped. */
 export const writeError = (text: string): void => void process.stderr.write(escapeForTerminal(text));
 
 /** Colours a text. `styleText` gives no colours where the terminal has none, or where NO_COLOR is set. */

@@ -1,6 +1,7 @@
 // Texts for a terminal. Pure.
 import { printable } from '../values/printable.ts';
 
+/** The units of `formatAge` with their length in seconds, the largest first. */
 const ageUnits = [
   [86_400, 'd'],
   [3_600, 'h'],

@@ -6,9 +6,12 @@ import { wholeQuantity } from '../values/quantity.ts';
 import { deepEqual } from '../values/same.ts';
 import { parseTimeMs } from '../values/time.ts';
 
+/** The labels of a Prometheus series. */
 type Labels = Readonly<Record<string, string>>;
+/** The samples of one metric: labels and value of each. */
 type Series = readonly (readonly [Labels, number])[];
 
+/** The definition of a gauge that is computed from the status of a cluster. */
 interface ClusterMetric {
   /** After `etcd_operator_cluster_`. */
   readonly name: string;
@@ -18,8 +21,10 @@ interface ClusterMetric {
   readonly of: (status: EtcdClusterStatus) => Series;
 }
 
+/** The values of the label `role` in the metric that counts members. */
 const roles = ['voter', 'learner', 'joining'] as const;
 
+/** The series that count a cluster's members by role and health. */
 function membersByRole({ members = [] }: EtcdClusterStatus): Series {
   const count = (is: (m: MemberStatus) => boolean): number => members.filter(is).length;
   return roles.flatMap((role) =>
@@ -37,13 +42,18 @@ function planStartSeries({ plan, history = [] }: EtcdClusterStatus): Series {
   return [...newest.values()].map(({ kind, reason, sinceTime }) => [{ kind, reason }, secondsOf(sinceTime)]);
 }
 
+/** Sorts by `sinceTime`, the oldest first. */
 const bySince = (a: { sinceTime: string }, b: { sinceTime: string }): number =>
   parseTimeMs(a.sinceTime) - parseTimeMs(b.sinceTime);
 
+/** An RFC 3339 time as seconds since the epoch. */
 const secondsOf = (time: string): number => parseTimeMs(time) / 1000;
+/** One metric sample without labels, or none for an undefined value. */
 const singleSeries = (value: number | undefined): Series => (value === undefined ? [] : [[{}, value]]);
+/** A Kubernetes quantity as a metric sample in bytes. */
 const bytesSeries = (size: string | undefined): Series =>
   singleSeries(size === undefined ? undefined : wholeQuantity(size));
+/** An RFC 3339 time as a metric sample in seconds since the epoch. */
 const timestampSeries = (time: string | undefined): Series =>
   singleSeries(time === undefined ? undefined : secondsOf(time));
 

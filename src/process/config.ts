@@ -10,6 +10,7 @@ import { operatorVersion } from '../version.ts';
 import type { HelmRelease } from './helm-release.ts';
 import type { OperatorSettings } from './settings.ts';
 
+/** The configuration of the operator process, from its flags and environment. */
 export interface Config {
   readonly settings: OperatorSettings;
   /** Empty: all namespaces. */
@@ -83,6 +84,7 @@ export function helpOrVersionText(args: readonly string[]): string | undefined {
   return version === true ? `etcd-operator ${operatorVersion}\n` : undefined;
 }
 
+/** The operator's text for --help. */
 function usage(): string {
   const rows = Object.entries(flagDefinitions).map(([name, option]) => [
     `  --${name}${option.type === 'string' ? '=…' : ''}`,
@@ -96,6 +98,7 @@ ${formatTable(rows).join('\n')}
 `;
 }
 
+/** The environment variables of the process. */
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Parses flags and environment. `args`: without the program. `environment`: has POD_NAME and POD_NAMESPACE. Throws a ConfigError. */
@@ -130,10 +133,12 @@ export function readConfig(
   };
 }
 
+/** The operator's own Pod, from POD_NAME and POD_NAMESPACE. */
 function ownPodOf({ POD_NAME: name, POD_NAMESPACE: namespace }: Environment): Pick<Config, 'ownPod'> {
   return name === undefined || namespace === undefined ? {} : { ownPod: { namespace, name } };
 }
 
+/** Parses --give-crds-to: the `namespace/name` of a Helm release. */
 function parseRelease(value: string | undefined): Pick<Config, 'giveCRDsTo'> {
   if (value === undefined) return {};
   const [, namespace, name] = /^([^/]+)\/([^/]+)$/.exec(value) ?? [];
@@ -155,12 +160,14 @@ function parseFlags(args: readonly string[]) {
   }
 }
 
+/** Splits a flag's value at commas, and drops empty items. */
 const parseList = (value: string): readonly string[] =>
   value
     .split(',')
     .map((v) => v.trim())
     .filter((v) => v !== '');
 
+/** Parses a flag with a listen address such as `:8080`. Throws a ConfigError. */
 function parseAddress(flag: string, value: string): ListenAddress {
   const [, host, port] = /^(.*):(\d{1,5})$/.exec(value) ?? [];
   if (host === undefined || Number(port) > 65_535) {

@@ -16,6 +16,7 @@ const releaseNameAnnotation = 'meta.helm.sh/release-name';
 const isUnownedChartCRD = ({ labels = {}, annotations = {} }: ObjectMeta): boolean =>
   labels['helm.sh/chart'] === 'etcd-operator-crds' && annotations[releaseNameAnnotation] === undefined;
 
+/** Annotates the chart's unowned CRDs with a Helm release, so that Helm upgrades them. */
 export async function giveCRDsTo(kube: Kube, release: HelmRelease): Promise<void> {
   const annotations = { [releaseNameAnnotation]: release.name, 'meta.helm.sh/release-namespace': release.namespace };
   for (const plural of ourPlurals) {

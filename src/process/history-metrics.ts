@@ -36,6 +36,7 @@ const historyMetrics: readonly (readonly [string, keyof HistoryMetricValues, num
   ['trial_success_timestamp_seconds', 'trialWorkedAt', 1000, 'When a trial of the history last worked.'],
 ];
 
+/** Registers the gauges for the history (continuous backup) of each cluster, and returns their setter. */
 export function historyGauges(registers: Registry[]) {
   const labelNames = ['namespace', 'name'];
   const gauges = historyMetrics.map(([name, figure, unit, help]) => ({

@@ -6,6 +6,7 @@ import { ConfigError, type ListenAddress } from './config.ts';
 /** Returns what is wrong. Undefined: all is well. */
 export type HealthCheck = () => string | undefined;
 
+/** An HTTP response: status, content type and body. */
 export interface HTTPPage {
   readonly status: number;
   readonly type: string;
@@ -14,6 +15,7 @@ export interface HTTPPage {
 
 export type HTTPRoutes = Readonly<Record<string, (query: URLSearchParams) => HTTPPage | Promise<HTTPPage>>>;
 
+/** The HTTP response of a health check: 200, or 503 with the problem. */
 export function healthCheckPage(check: HealthCheck): HTTPPage {
   const trouble = check();
   return { status: trouble === undefined ? 200 : 503, type: 'text/plain', body: `${trouble ?? 'ok'}\n` };
@@ -32,6 +34,7 @@ export function serve({ host, port }: ListenAddress, pages: HTTPRoutes): Promise
   });
 }
 
+/** Turns a port that is in use into a ConfigError with advice. Other errors stay as they are. */
 function explainListenError(error: Error, port: number): Error {
   if (!('code' in error) || error.code !== 'EADDRINUSE') return error;
   return new ConfigError(
@@ -48,6 +51,7 @@ async function sendResponse(
   response.writeHead(status, { 'content-type': type }).end(body);
 }
 
+/** Runs an HTTP handler. Gives 404 without a handler, and 500 if it throws. */
 async function renderPage(page: HTTPRoutes[string] | undefined, query: URLSearchParams): Promise<HTTPPage> {
   if (page === undefined) return { status: 404, type: 'text/plain', body: 'not found\n' };
   try {

@@ -19,6 +19,7 @@ export interface InstalledCRDsOptions {
   readonly onObservation: (lacking: number) => void;
 }
 
+/** Waits until the installed CRDs fit this operator, and meanwhile says why the replica is not ready. */
 export class InstalledCRDs {
   readonly #options: InstalledCRDsOptions;
   #problem: string | undefined = 'the operator has not read its CRDs yet';
@@ -71,7 +72,7 @@ export class InstalledCRDs {
   }
 }
 
-/** Short, because people often apply CRDs and operator together, in any order. */
+/** How often the installed CRDs are read while they do not fit. Short, because people often apply CRDs and operator together, in any order. */
 const pollIntervalMs = 2_000;
 
 /** How to install the CRDs. Without force, Kubernetes refuses the change of a CRD that another tool has installed. */

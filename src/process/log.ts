@@ -13,6 +13,7 @@ export const createLog = (level: string): Logger =>
     formatters: { level: (label) => ({ level: label }) },
   });
 
+/** After this time, a recurring error is logged again. */
 const repeatIntervalMs = 60_000;
 
 /** Returns whether to log an error that recurs every few seconds: true for the first, for each new text of this kind, and again after a minute. */

@@ -12,6 +12,7 @@ import { backlogGauges, costCounters } from './work-metrics.ts';
 const latencyBucketsSeconds = [0.001, 0.005, 0.025, 0.1, 0.25, 1, 2.5, 5, 10];
 const reconcileBucketsSeconds = [0.005, 0.025, 0.1, 0.25, 1, 2.5, 5, 10, 30];
 
+/** Returns a function that builds the options of a metric with the prefix `etcd_operator_`. */
 const metricConfigFactory =
   (registers: Registry[]) =>
   <L extends string>(name: string, help: string, labelNames: readonly L[]) => ({

@@ -1,5 +1,6 @@
 // Whether this replica is able to work. If not, and others are, they get its shards of the namespaces.
 
+/** The facts that decide whether this operator replica can work: its watches, hanging reconciles and Lease renewals. */
 export interface ReplicaHealth {
   /** Monotonic time in milliseconds. */
   readonly now: number;

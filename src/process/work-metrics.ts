@@ -4,12 +4,14 @@ import { priorities, type Priority } from '../kube/queue/priority-queues.ts';
 import type { RequestCounts } from '../kube/request-counts.ts';
 import { splitKey } from '../values/object-key.ts';
 
+/** The time, Kubernetes requests and etcd calls that reconciles have used. */
 interface ReconcileCost {
   seconds: number;
   kubeRequests: number;
   etcdCalls: number;
 }
 
+/** For each counter of reconcile cost: its field, the end of its metric name, and its help. */
 const costCounterDefinitions: readonly (readonly [keyof ReconcileCost, string, string])[] = [
   [
     'seconds',
@@ -20,6 +22,7 @@ const costCounterDefinitions: readonly (readonly [keyof ReconcileCost, string, s
   ['etcdCalls', 'etcd_requests_total', 'Calls of these passes to etcd members.'],
 ];
 
+/** Registers the counters of the time and requests that the reconciles of each cluster use. */
 export function costCounters(registers: Registry[]) {
   const costs = new Map<string, ReconcileCost>();
   const made = costCounterDefinitions.map(([field, suffix, help]) => {

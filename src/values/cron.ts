@@ -23,6 +23,7 @@ export function previousCronTimes(schedule: string, timeZone: string, until: num
   }
 }
 
+/** A paused Croner job for the schedule, which serves only to compute its times. */
 const cronOf = (schedule: string, timeZone: string): Cron =>
   new Cron(normalizeSchedule(schedule), { mode: '5-part', timezone: normalizeTimeZone(timeZone), paused: true });
 
@@ -31,6 +32,7 @@ export const monthNames = 'january february march april may june july august sep
 );
 export const weekdayNames = 'sunday monday tuesday wednesday thursday friday saturday'.split(' ');
 
+/** The range of one of the five cron fields, and the names that its values can have. */
 interface CronField {
   readonly first: number;
   readonly last: number;
@@ -54,6 +56,7 @@ const normalizeSchedule = (schedule: string): string =>
     .map((text, index) => text.replace(/[^,]+/g, (item) => normalizeItem(item, cronFields[index])))
     .join(' ');
 
+/** Rewrites one item of a cron field's comma-separated list into a form that Croner accepts. */
 function normalizeItem(item: string, field: CronField | undefined): string {
   const [, from, to, step] = /^(\w+)(?:-(\w+))?(?:\/(\d+))?$/.exec(item) ?? [];
   if (field === undefined || from === undefined) return item;
@@ -64,6 +67,7 @@ function normalizeItem(item: string, field: CronField | undefined): string {
   return formatCronRange(start, end, Number(step ?? 1), field);
 }
 
+/** A cron range with its step. One that wraps around becomes a list of values. */
 function formatCronRange(start: number, end: number, step: number, { first, last }: CronField): string {
   if (!(start > end)) return `${String(start)}-${String(end)}/${String(step)}`;
   const size = last - first + 1;

@@ -1,5 +1,6 @@
 // A short hash of a JSON value (FNV-1a, 64 bits). The order of fields does not matter. The hash finds changes, and protects nothing.
 
+/** A short, non-cryptographic hash of a JSON value, as 16 hexadecimal digits. */
 export function hash(value: unknown): string {
   // Two halves of 32 bits are faster than a bigint, and each reconcile needs hashes. The prime is 2^40 + 0x1b3.
   let high = 0xcbf29ce4;
@@ -13,6 +14,7 @@ export function hash(value: unknown): string {
   return high.toString(16).padStart(8, '0') + low.toString(16).padStart(8, '0');
 }
 
+/** The low 32 bits of the 64-bit FNV prime. */
 const fnvPrimeLow = 0x1b3;
 const encoder = new TextEncoder();
 

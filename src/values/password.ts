@@ -6,6 +6,7 @@ export type PasswordFlaw = 'Empty' | 'NoText' | 'TooLong' | 'LineBreak';
 /** The limit of bcrypt. */
 export const maxPasswordBytes = 72;
 
+/** Matches a line break at the end of a password. */
 const finalLineBreak = /\r?\n$/;
 
 export function passwordFlawsOf(encoded: string): readonly PasswordFlaw[] {
@@ -23,6 +24,7 @@ export function passwordFlawsOf(encoded: string): readonly PasswordFlaw[] {
 export const decodePassword = (encoded: string): string | undefined =>
   passwordFlawsOf(encoded).includes('Empty') ? undefined : decodeUTF8(encoded);
 
+/** Removes a trailing line break from a password. Input and result are in base64. */
 export const withoutFinalLineBreak = (encoded: string): string => btoa(atob(encoded).replace(finalLineBreak, ''));
 
 /** Decodes base64 to text. Undefined for invalid UTF-8, which etcd's API does not take. */

@@ -1,6 +1,7 @@
 // Which hour, day, week or month a time belongs to, in a time zone. Pure. A cron schedule knows that too, but needs a hundred times as long.
 import { utcOffsetResolver, rfc3339 } from './time.ts';
 
+/** The calendar periods by which a retention policy keeps snapshots. */
 export const periodNames = ['hourly', 'daily', 'weekly', 'monthly'] as const;
 
 /** The hour, day, week and month of a time. Two times have the same value if they are in the same period. */

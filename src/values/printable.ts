@@ -34,5 +34,6 @@ export const hangingIndent = (message: string): readonly string[] =>
 export const printableJSON = (json: string): string =>
   json.replaceAll(unprintable, (character) => (character === '\n' ? character : utf16Escapes(character)));
 
+/** A character as JSON escapes: one `\uXXXX` for each UTF-16 code unit. */
 const utf16Escapes = (character: string): string =>
   character.replaceAll(/[^]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);

@@ -21,6 +21,7 @@ export const metricValue = (page: string, name: string): number | undefined =>
 export const metricLabel = (page: string, name: string, label: string): string | undefined =>
   metricSamples(page, name).find(({ value }) => value === 1)?.labels[label];
 
+/** Parses the `name="value"` pairs of a Prometheus sample. */
 const parseLabels = (text: string): MetricSample['labels'] =>
   Object.fromEntries(
     [...text.matchAll(/(\w+)="((?:[^"\\]|\\.)*)"/g)].map(([, name = '', value = '']) => [name, value]),

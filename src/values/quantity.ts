@@ -30,8 +30,10 @@ const billion = 1_000_000_000n;
 
 const binarySuffixes = ['Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'];
 const decimalSuffixes = ['k', 'M', 'G', 'T', 'P', 'E'];
+/** The quantity suffixes for milli, micro and nano. */
 const fractionalSuffixes = ['m', 'u', 'n'];
 
+/** The factor of a quantity suffix such as `Ki`, `M` or `e3`. 1 for a fractional one. */
 function suffixMultiplier(suffix: string): bigint {
   if (binarySuffixes.includes(suffix)) return 1024n ** BigInt(binarySuffixes.indexOf(suffix) + 1);
   if (decimalSuffixes.includes(suffix)) return 1000n ** BigInt(decimalSuffixes.indexOf(suffix) + 1);
@@ -39,6 +41,7 @@ function suffixMultiplier(suffix: string): bigint {
   return exponent > 0 ? 10n ** BigInt(exponent) : 1n;
 }
 
+/** The divisor of a fractional quantity suffix such as `m` or `e-3`. 1 for any other. */
 function suffixDivisor(suffix: string): bigint {
   if (fractionalSuffixes.includes(suffix)) return 1000n ** BigInt(fractionalSuffixes.indexOf(suffix) + 1);
   const exponent = exponentOf(suffix);

@@ -1,5 +1,6 @@
 // Names in certificates: DNS names and IP addresses.
 
+/** Wraps an IPv6 address in a URL, so that the URL parser validates and normalizes it. */
 const ipv6URL = (address: string): string => `http://[${address}]`;
 
 /** False if the name is a malformed IPv6 address. True for every other name. */

@@ -29,10 +29,12 @@ export const clockSkewToleranceMs = 10_000;
 export const isJustCreated = (creationTimestamp: string | undefined, now: number): boolean =>
   now - parseTimeMs(creationTimestamp ?? '') < creationGraceMs;
 
-/** Time zone names that Go accepts, but that stand for no place. Earlier CRDs stored them. This and the next one are regular expressions. */
+/** Regular expression for time zone names that Go accepts, but that stand for no place. Earlier CRDs stored them. */
 export const machineZonePattern = '^(Local|localtime|posixrules|Factory)$';
+/** Regular expression for time zone names under the tzdata folders `posix/` and `right/`. */
 export const zoneFolderPattern = '^(posix|right)/';
 
+/** Whether the time zone name stands for no place, such as `Local`. */
 export const isMachineZone = (timeZone = ''): boolean => new RegExp(machineZonePattern).test(timeZone);
 
 /** The zone's name as Node knows it. A machine zone such as `Local` is UTC, as is the operator's clock. */

@@ -8,6 +8,7 @@ import type { EtcdUser, EtcdUserSpec, LoginMethod } from '../schema/etcduser.ts'
 
 export type UserPermission = NonNullable<EtcdUserSpec['permissions']>[number];
 
+/** Why a cluster refuses what an EtcdUser asks for. */
 export type AccessRefusal =
   /** From another namespace, this is also the answer if the cluster does not exist. Otherwise names of clusters would leak. */
   | { readonly reason: 'NotDelegated' }
@@ -15,6 +16,7 @@ export type AccessRefusal =
   | { readonly reason: 'PermissionsMissing' | 'NameNotAllowed' | 'NameReserved' | 'CertificatesNotAccepted' }
   | { readonly reason: 'OutsideDelegation'; readonly index: number; readonly prefixes: readonly string[] };
 
+/** What a cluster allows an EtcdUser: its name in etcd, login method and permissions, and any refusal. */
 export interface UserAccess {
   /** The name in etcd. */
   readonly user: string;
@@ -25,11 +27,13 @@ export interface UserAccess {
   readonly refusal?: AccessRefusal;
 }
 
+/** The namespace and name of the EtcdCluster that an EtcdUser refers to. */
 export const clusterOfUser = ({ metadata, spec }: EtcdUser): { readonly namespace: string; readonly name: string } => ({
   namespace: spec.cluster.namespace ?? metadata?.namespace ?? '',
   name: spec.cluster.name,
 });
 
+/** Whether the EtcdUser is in the same namespace as its cluster. */
 const isInClusterNamespace = (user: EtcdUser): boolean =>
   clusterOfUser(user).namespace === (user.metadata?.namespace ?? '');
 
@@ -45,6 +49,7 @@ export function resolveUserAccess(user: EtcdUser, cluster: EtcdCluster | undefin
   return login === 'Certificate' && !isAsked ? { refusal: { reason: 'CertificatesNotAccepted' }, ...access } : access;
 }
 
+/** An EtcdUser's login method, certificate or password: that of its status, or else of its spec. */
 const chosenLogin = ({ spec, status }: EtcdUser): LoginMethod | undefined => status?.login ?? spec.login;
 
 /** The user's name in etcd. Neither a namespace nor an object has `_` in its name, so no two EtcdUsers of other namespaces share one. */
@@ -55,6 +60,7 @@ function nameInEtcd(user: EtcdUser): string {
 
 type AllowedPermissions = Pick<UserAccess, 'permissions' | 'refusal'>;
 
+/** The permissions of an EtcdUser in its cluster's own namespace, or why it is refused. */
 function sameNamespaceAccess(user: EtcdUser, cluster: EtcdCluster | undefined): AllowedPermissions {
   const { permissions = [] } = user.spec;
   if (cluster === undefined) return { permissions: [], refusal: { reason: 'ClusterNotFound' } };
@@ -63,6 +69,7 @@ function sameNamespaceAccess(user: EtcdUser, cluster: EtcdCluster | undefined): 
   return reason === undefined ? { permissions } : { permissions, refusal: { reason } };
 }
 
+/** What the cluster lacks to have EtcdUsers: client TLS, or authentication. */
 function missingPrerequisiteOf({
   spec: { tls, auth },
 }: EtcdCluster): 'ClusterWithoutTLS' | 'ClusterWithoutAuthentication' | undefined {
@@ -70,6 +77,7 @@ function missingPrerequisiteOf({
   return auth?.enabled === true ? undefined : 'ClusterWithoutAuthentication';
 }
 
+/** The permissions of an EtcdUser of another namespace, within the key prefixes that the cluster delegates to it. */
 function delegatedAccess({ metadata, spec }: EtcdUser, cluster: EtcdCluster | undefined): AllowedPermissions {
   const prefixes = cluster === undefined ? [] : delegatedPrefixes(cluster, metadata?.namespace ?? '');
   if (prefixes.length === 0) return { permissions: [], refusal: { reason: 'NotDelegated' } };
@@ -82,6 +90,7 @@ function delegatedAccess({ metadata, spec }: EtcdUser, cluster: EtcdCluster | un
   return asked.length === 0 ? { permissions, refusal: { reason: 'PermissionsMissing' } } : { permissions };
 }
 
+/** The key prefixes that a cluster delegates to a namespace. */
 export function delegatedPrefixes(cluster: EtcdCluster, namespace: string): readonly string[] {
   const matches = (pattern: string) =>
     pattern.endsWith('*') ? namespace.startsWith(pattern.slice(0, -1)) : pattern === namespace;

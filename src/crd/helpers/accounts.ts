@@ -6,6 +6,7 @@ import type { Grant } from './grants.ts';
 /** Identifies the role and the users that etcd has for an EtcdUser. One that gets another name or login method gets another account. */
 export type UserAccount = Pick<Grant, 'namespace' | 'uid' | 'login' | 'user'>;
 
+/** The name of an EtcdUser's role in etcd. It encodes namespace, UID, login method and user name. */
 export const accountRoleName = ({ namespace, uid, login, user }: UserAccount): string =>
   `${etcdUserRolePrefix}${namespace}/${uid}/${login}/${user}`;
 

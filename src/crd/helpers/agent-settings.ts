@@ -6,6 +6,7 @@ import type { DestinationRestriction } from './destination-policy.ts';
 import type { EtcdClusterSpec } from '../schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../schema/etcdsnapshot.ts';
 
+/** Namespace and name of the ConfigMap that keeps the backup agent's settings after a snapshot's cluster is deleted. */
 export const agentSettingsRefOf = ({ metadata, spec }: EtcdSnapshot): Required<Name> => ({
   namespace: metadata?.namespace ?? '',
   name: `${spec.clusterName}-agent-settings`,
@@ -17,6 +18,7 @@ export const agentSettingsRefOf = ({ metadata, spec }: EtcdSnapshot): Required<N
  */
 export const restrictionKey = 'restrictDestination';
 
+/** The only allowed backup destination as JSON, for the agent settings ConfigMap. Undefined without `restrictDestination`. */
 export const restrictionText = ({ backup }: Pick<EtcdClusterSpec, 'backup'>): string | undefined =>
   backup?.restrictDestination === true ? `${JSON.stringify(backup.destination ?? null, undefined, 2)}\n` : undefined;
 

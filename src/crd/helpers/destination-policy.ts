@@ -24,6 +24,7 @@ export interface DestinationRequest {
   readonly paths?: readonly string[];
 }
 
+/** Which field of a request `backup.restrictDestination` forbids, and why. */
 export interface Violation {
   readonly field: keyof DestinationRequest;
   /** For the middle of a message. */
@@ -47,6 +48,7 @@ export function violationOf(
   return violations.includes(undefined) ? undefined : violations[0];
 }
 
+/** Why one cluster's destination restriction forbids the request. Undefined if it allows it. */
 function violationOfOne({ owner, ...own }: DestinationRestriction, request: DestinationRequest): Violation | undefined {
   const { destination, encryption, paths = [] } = request;
   const allowing = (field: keyof DestinationRequest, what: string): Violation => ({
@@ -64,6 +66,7 @@ function violationOfOne({ owner, ...own }: DestinationRestriction, request: Dest
   return isInside ? undefined : allowing('paths', 'names below its prefix');
 }
 
+/** The encryption recipients of a request, sorted and without duplicates. */
 const recipientsOf = ({ encryption }: DestinationRequest): readonly string[] =>
   [...new Set(encryption?.recipients)].toSorted();
 

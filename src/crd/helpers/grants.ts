@@ -4,11 +4,13 @@ import { tryParseJSON } from '../../values/json.ts';
 import { isRecord } from '../../values/same.ts';
 import type { LoginMethod } from '../schema/etcduser.ts';
 
+/** The name of the ConfigMap in which a cluster records its EtcdUsers. */
 export const grantsConfigMapName = (cluster: string): string => `${cluster}-grants`;
 
 /** The key of the ConfigMap, with `Grants` as JSON. */
 export const grantsKey = 'grants';
 
+/** The content of the ConfigMap in which a cluster records its EtcdUsers. */
 export interface Grants {
   /** The etcd cluster that has these users. After a restore it is another one, and `given` says nothing about it. */
   readonly clusterID: string;
@@ -60,6 +62,7 @@ export interface PasswordGeneration {
 
 /** The Secret from which all passwords of EtcdUsers are derived. So etcd has a password before the application sees it, and again after a restore. */
 export const passwordSeedSecretName = (cluster: string): string => `${cluster}-password-seed`;
+/** The key of the Secret with the seed from which the passwords of EtcdUsers are derived. */
 export const passwordSeedKey = 'seed';
 
 /** Parses the ConfigMap. A damaged one gives no grants, and an empty cluster ID. */
@@ -68,19 +71,23 @@ export function readGrants({ data }: ConfigMap): Grants {
   return areGrants(notes) ? { clusterID: notes.clusterID, grants: notes.grants } : { clusterID: '', grants: [] };
 }
 
+/** A parsed JSON object whose fields are not validated yet. */
 type Fields = Record<string, unknown>;
 
 const hasFieldsOfType = (value: unknown, type: 'string' | 'number', ...fields: readonly string[]): value is Fields =>
   isRecord(value) && fields.every((field) => typeof value[field] === type);
 
+/** Whether parsed JSON has the shape of `Grants`. */
 const areGrants = (value: unknown): value is Grants =>
   hasFieldsOfType(value, 'string', 'clusterID') && Array.isArray(value['grants']) && value['grants'].every(isGrant);
 
+/** Whether parsed JSON has the shape of a `Grant`, the record of one EtcdUser. */
 const isGrant = (value: unknown): value is Grant =>
   hasFieldsOfType(value, 'string', 'uid', 'namespace', 'name', 'user') &&
   (value['login'] === 'Certificate' || value['login'] === 'Password') &&
   [value['given'], value['earlier']].every((given) => given === undefined || isGrantedState(given));
 
+/** Whether parsed JSON has the shape of a `GrantedState`. */
 const isGrantedState = (value: unknown): boolean =>
   hasFieldsOfType(value, 'number', 'generation', 'replacements') &&
   ['undefined', 'number'].includes(typeof value['shownAt']) &&

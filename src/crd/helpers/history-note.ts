@@ -6,6 +6,7 @@ import { isRecord } from '../../values/same.ts';
 import type { ConditionState } from '../conditions.ts';
 import type { BackupStatus } from '../schema/history.ts';
 
+/** The state of a cluster's continuous backup, which the history controller publishes in a ConfigMap for the cluster's status. */
 export interface HistoryNote {
   /** When it was written; milliseconds since the epoch. */
   readonly at: number;
@@ -18,8 +19,10 @@ export interface HistoryNote {
   readonly hasOutdatedRecorder?: boolean;
 }
 
+/** The name of the ConfigMap with the state of a cluster's continuous backup. */
 export const historyNoteName = (cluster: string): string => `${cluster}-history`;
 
+/** The key of the ConfigMap with the `HistoryNote` as JSON. */
 export const historyNoteKey = 'history.json';
 
 /** The controller writes the note this often, also if nothing has changed. So an old note tells that the controller cannot work. */
@@ -31,11 +34,14 @@ export function parseHistoryNote(configMap: ConfigMap | undefined): HistoryNote 
   return isNote(note) ? note : undefined;
 }
 
+/** Whether parsed JSON has the shape of a `HistoryNote`. */
 const isNote = (value: unknown): value is HistoryNote =>
   isRecord(value) && typeof value['at'] === 'number' && isBackup(value['backup']) && isVerdict(value['verdict']);
 
+/** Whether parsed JSON has the shape of `status.backup`. */
 const isBackup = (value: unknown): boolean =>
   isRecord(value) && [value['interruptions'] ?? [], value['lateSpans'] ?? []].every((each) => Array.isArray(each));
 
+/** Whether parsed JSON has the status, reason and message of a condition. */
 const isVerdict = (value: unknown): boolean =>
   isRecord(value) && ['status', 'reason', 'message'].every((field) => typeof value[field] === 'string');

@@ -33,6 +33,7 @@ export interface OperationNote {
   readonly operationUID?: string;
 }
 
+/** The name and UID with which a cluster's status refers to an EtcdOperation. */
 export const operationNoteFor = (asking: OperationIdentity | undefined): OperationNote =>
   withoutUndefined<OperationNote>({ operation: asking?.operation, operationUID: asking?.uid });
 
@@ -62,5 +63,6 @@ export function isOwnRecovery(note: RecoveryStatus, asking: OperationIdentity): 
   return isNoteOf(note, asking, !isCreatedAfter(existedAt, parseTimeMs(note.time)));
 }
 
+/** Whether `status.switch` belongs to this operation. */
 export const isOwnSwitch = (note: SwitchStatus, asking: OperationIdentity): boolean =>
   isNoteOf(note, asking, parseTimeMs(note.askedTime) === asking.createdAt);

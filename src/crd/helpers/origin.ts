@@ -45,6 +45,7 @@ export function exportedOrigin(notes: Readonly<Record<string, string>>): Readonl
   return { [lastAppliedAnnotation]: JSON.stringify({ metadata, status: { location } }) };
 }
 
+/** The original object, if this one was applied from an export: read from the last-applied annotation of kubectl. */
 function originInExport(notes: Readonly<Record<string, string>>): ObjectOrigin | undefined {
   const { metadata, status } = parseAnnotationObject(notes[lastAppliedAnnotation]);
   const { location, incompleteLocation } = Object(status);
@@ -66,6 +67,7 @@ export function originOf(object: KubeObject): ObjectOrigin | undefined {
   return isSame ? origin : undefined;
 }
 
+/** Validates parsed JSON as the identity of an object from before a backup tool restored it. Undefined if it is invalid. */
 function parseOrigin({
   namespace = '',
   name,
@@ -109,6 +111,7 @@ export function isRestoredObject(object: ObjectWithConditions, hasOtherSign = fa
 /** The reason of the condition Complete during rediscovery. It records that state, because each other indication can go. */
 export const rediscoveryReason = 'CameBack';
 
+/** Whether the status of an EtcdSnapshot says that its data is being looked for in the store. */
 export const isMarkedForRediscovery = ({ status }: EtcdSnapshot): boolean =>
   status?.conditions?.some(({ type, reason }) => type === 'Complete' && reason === rediscoveryReason) === true;
 
@@ -128,6 +131,7 @@ export interface SnapshotCreators {
   readonly schedule?: EtcdSnapshotSchedule | undefined;
 }
 
+/** Whether the EtcdSnapshot came back without its status, so that its data must be found in the store, and no new snapshot taken. */
 export function needsRediscovery(snapshot: EtcdSnapshot, { cluster, schedule }: SnapshotCreators): boolean {
   if (!isNeverReconciled(snapshot)) return isMarkedForRediscovery(snapshot);
   const { finalizers = [], labels: its = {} } = snapshot.metadata ?? {};
@@ -154,6 +158,7 @@ function isOfEarlierRun({ metadata }: EtcdSnapshot, schedule: EtcdSnapshotSchedu
   );
 }
 
+/** The minute stamps of a snapshot schedule's creation and of its last run. */
 const scheduleBoundaryMinutes = ({ metadata, status }: EtcdSnapshotSchedule): readonly string[] =>
   [metadata?.creationTimestamp, status?.lastScheduleTime].map(formatMinuteStamp);
 

@@ -7,6 +7,7 @@ import type { EtcdClusterSpec } from '../schema/etcdcluster.ts';
 /** The user and group "nonroot" of common base images. */
 const nonRootID = 65532;
 
+/** The part of an EtcdCluster's spec that decides the security contexts. */
 type Spec = Pick<EtcdClusterSpec, 'pod'>;
 
 export const podSecurityContextOf = ({ pod }: Spec): Raw<V1PodSecurityContext> => ({

@@ -73,6 +73,7 @@ export function permanentRecoveryObstacle(left: SurvivingData, asked: RecoveryRe
   return ifAllReturn.length > 0 || isHidden ? undefined : whyNoCandidate(left, asked);
 }
 
+/** Why a quorum recovery has no member whose data it can continue with. */
 function whyNoCandidate({ survivors, oldPVC }: SurvivingData, { survivor, givenUp = [] }: RecoveryRequest): string {
   const named = survivors.filter((name) => givenUp.includes(name) && (survivor ?? name) === name);
   if (named.length > 0) return `${formatShortList(named)} still has data, but givenUp names it. Remove it from givenUp`;

@@ -2,6 +2,7 @@
 import type { EtcdCluster } from '../schema/etcdcluster.ts';
 import { annotations } from '../labels.ts';
 
+/** The cluster that has taken over from another one in a cutover. */
 export interface Successor {
   /** Hex: of the cluster that has taken over. */
   readonly clusterID: string;

@@ -2,6 +2,7 @@
 import type { EtcdClusterStatus, RecoveryStatus } from '../schema/etcdcluster.ts';
 import type { Restore } from '../schema/restore.ts';
 
+/** Says in words which data a restore asks for: a snapshot, a file, a time, a revision, or the newest. */
 export function describeRequestedData(restore: Restore | undefined): string {
   const { target = 'Snapshot', time = '', revision = 0, location } = restore ?? {};
   return {

@@ -5,6 +5,7 @@ import type { EtcdSnapshot } from '../schema/etcdsnapshot.ts';
 import { deepEqual } from '../../values/same.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 
+/** The type of a backup destination with its bucket, container or PVC, as text for comparisons. */
 const bucketOf = ({ type, s3, gcs, azure, volumeClaim }: Destination): string =>
   `${type} ${(s3 ?? gcs)?.bucket ?? azure?.container ?? volumeClaim?.claimName ?? ''}`;
 
@@ -31,5 +32,6 @@ function differingDestination(known: Destination, later: Destination): Destinati
   return deepEqual(way, known) ? undefined : way;
 }
 
+/** The sentence that tells the user to update an EtcdSnapshot's destination after Secrets or address have changed. */
 export const editDestinationAdvice =
   'If the Secrets or the address of the store have changed, set `destination` in the EtcdSnapshot, with the same bucket.';

@@ -1,6 +1,7 @@
 // Tenants are the EtcdUsers of other namespaces. Their certificates stay valid after they have gone, and only authentication confines them. Pure.
 import type { EtcdCluster, EtcdClusterSpec } from '../schema/etcdcluster.ts';
 
+/** Whether the cluster delegates key prefixes to the EtcdUsers of other namespaces. */
 const hasDelegations = ({ auth }: EtcdClusterSpec): boolean => (auth?.delegations ?? []).length > 0;
 
 /** Whether members must not start on data without authentication. After the last tenant, only the spec can turn it off. */

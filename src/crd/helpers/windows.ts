@@ -7,6 +7,7 @@ import { readAsUTC } from '../schema/messages.ts';
 
 type MaintenanceWindow = NonNullable<NonNullable<EtcdClusterSpec['maintenance']>['windows']>[number];
 
+/** Says that all maintenance windows are closed, and until when. */
 export interface WindowsClosed {
   /** When the next window opens, in milliseconds since the epoch. Absent if no window ever opens. */
   readonly until?: number;

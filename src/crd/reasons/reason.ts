@@ -6,6 +6,7 @@
  */
 export type Nature = 'work' | 'waiting' | 'purpose' | 'person' | 'warning';
 
+/** The category, meaning and advice of one status reason. */
 export interface ReasonFacts {
   readonly nature: Nature;
   /** What is so, in one short sentence. Conditions show it. */
@@ -16,6 +17,7 @@ export interface ReasonFacts {
   readonly was?: string;
 }
 
+/** Returns a function that defines status reasons of one category. */
 export const row =
   (nature: Nature) =>
   (meaning: string, action = 'Nothing.', was?: string): ReasonFacts => ({

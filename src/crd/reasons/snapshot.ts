@@ -1,9 +1,13 @@
 // Reasons of EtcdSnapshots.
 import { row } from './reason.ts';
 
+/** Defines a status reason for which the operator changes something. */
 const work = row('work');
+/** Defines a status reason for which the operator waits for something that comes by itself. */
 const waiting = row('waiting');
+/** Defines a status reason for a state that the spec asks for. */
 const purpose = row('purpose');
+/** Defines a status reason for which a person must act. */
 const person = row('person');
 
 export const snapshotReasons = {

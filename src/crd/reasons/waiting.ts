@@ -1,7 +1,9 @@
 // Reasons while something comes by itself, and while the spec asks for the state.
 import { row } from './reason.ts';
 
+/** Defines a status reason for which the operator waits for something that comes by itself. */
 const waiting = row('waiting');
+/** Defines a status reason for a state that the spec asks for. */
 const purpose = row('purpose');
 
 export const waitingReasons = {
@@ -117,6 +119,7 @@ export const waitingReasons = {
   ),
 } as const;
 
+/** The status reasons for states that the spec asks for, such as Settled, Paused and Hibernated. */
 export const purposeReasons = {
   Settled: purpose('All members are healthy, and the spec is applied.'),
   Paused: purpose(

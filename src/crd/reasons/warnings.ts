@@ -1,6 +1,7 @@
 // Reasons that are only in `status.plan.also`: the cluster works, and has a risk that lasts.
 import { row } from './reason.ts';
 
+/** Defines a status reason for a lasting risk in a cluster that works. */
 const warning = row('warning');
 
 export const warningReasons = {

@@ -5,6 +5,7 @@ import { patterns } from './patterns.ts';
 import { choice, flag, list, object, text, unlessStored } from './schema.ts';
 import { secretKeyRefSchema } from './tls.ts';
 
+/** The schema of a permission's access level: Read, Write or ReadWrite. */
 const accessSchema = choice('What is allowed with these keys: Read, Write or ReadWrite.', [
   'Read',
   'Write',
@@ -32,7 +33,7 @@ export const permissionSchema = (message: string) =>
     },
   );
 
-/** etcd has no limit, but Kubernetes needs one to accept the rules. */
+/** The length limit for names of etcd users and roles. etcd has no limit, but Kubernetes needs one to accept the rules. */
 const nameLengthLimits = { maxLength: 253 };
 
 const roleSchema = object('A role.', {
@@ -96,6 +97,7 @@ const userSchema = object(
   },
 );
 
+/** The schema of a key prefix that the EtcdUsers of other namespaces can get. */
 const delegationSchema = object('Keys that the EtcdUsers of other namespaces can get.', {
   namespaces: list(
     'Names of namespaces. A final * matches any rest, as in team-*.',
@@ -119,6 +121,7 @@ const delegationSchema = object('Keys that the EtcdUsers of other namespaces can
   ),
 });
 
+/** CEL: the role is root, or is defined in `auth.roles`. */
 const isKnownRoleCEL = "role == 'root' || (has(self.roles) && self.roles.exists(each, each.name == role))";
 
 export const authSchema = object(

@@ -36,6 +36,7 @@ const envVarSchema = object(
   { rules: [{ rule: "!has(self.valueFrom) || !has(self.value) || self.value == ''", message: messages.agentValue }] },
 );
 
+/** The schema of `spec.backup.agent`: the Pods that save, restore and delete backups. */
 const agentSchema = object('The Pods that save, restore and delete snapshots, and the one that records the history.', {
   serviceAccountName: Type.Optional(
     text(
@@ -99,4 +100,5 @@ export const backupSchema = object(
   },
 );
 
+/** The type of `spec.backup.agent`: the settings of the Pods that save, restore and delete backups. */
 export type AgentSettings = Static<typeof agentSchema>;

@@ -4,12 +4,14 @@ import { defaultCheck } from './check-defaults.ts';
 import type { CheckNote, Fault } from './check.ts';
 import type { EtcdOperationSpec } from './etcdoperation.ts';
 
+/** The write rate, duration and injected faults of a performance test. */
 export interface CheckRequest {
   readonly writesPerSecond: number;
   readonly durationMs: number;
   readonly faults: readonly Fault[];
 }
 
+/** The parameters of an EtcdOperation's performance test, with the defaults. */
 export function checkRequestOf({ check: given }: EtcdOperationSpec): CheckRequest {
   const { writesPerSecond, duration: lasts, faults = [] } = { ...defaultCheck, ...given };
   return { writesPerSecond, durationMs: durationMs(lasts), faults };

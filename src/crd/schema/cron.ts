@@ -16,6 +16,7 @@ export const timeZoneSchema = (rules?: readonly CELRule[]): TUnsafe<string> =>
     ...(rules && { rules }),
   });
 
+/** Regular expression for a comma-separated list of this item. */
 const listPattern = (item: string): string => `${item}(,${item})*`;
 
 /** `*`, values, ranges, steps, and lists of these. A step is at most as long as its field: each 90th minute of an hour does not exist. */
@@ -25,6 +26,7 @@ const fieldPattern = (value: string, step: string): string => listPattern(`([*]|
 const namesPattern = (names: readonly string[]): string =>
   names.map((name) => name.replace(/^(...)(.+)/, '$1($2)?')).join('|');
 
+/** The regular expressions for the five cron fields. */
 const fieldPatterns = [
   fieldPattern('[0-5]?[0-9]', '[1-9]|[1-5][0-9]|60'),
   fieldPattern('([01]?[0-9]|2[0-3])', '[1-9]|1[0-9]|2[0-4]'),
@@ -33,9 +35,11 @@ const fieldPatterns = [
   `([?]|${fieldPattern(`([0-7]|${namesPattern(weekdayNames)})`, '[1-7]')})`,
 ];
 
+/** Regular expression for a whole cron schedule, or a macro such as @daily. */
 const schedulePattern = `(?i)^(${fieldPatterns.join(' +')}|@(hourly|daily|midnight|weekly|monthly|yearly|annually))$`;
 
 const februaryPattern = '0?2|feb[a-z]*';
+/** Regular expression for the months without a 31st day, in a cron schedule. */
 const shortMonthsPattern = `${februaryPattern}|0?[469]|11|(apr|jun|sep|nov)[a-z]*`;
 
 /** February 30 or April 31, without a day of the week that counts instead. */

@@ -91,6 +91,7 @@ const volumeClaimSchema = object('A volume in the same namespace. The members mu
   claimName: text('Name of the PersistentVolumeClaim.'),
 });
 
+/** The schema of where backups are stored: S3, GCS, Azure or a PVC. */
 export const destinationSchema = object(
   'Where snapshots are kept.',
   {
@@ -120,4 +121,5 @@ export const destinationSchema = object(
   },
 );
 
+/** Where backups are stored: S3, GCS, Azure or a PVC, with a prefix. */
 export type Destination = Static<typeof destinationSchema>;

@@ -17,12 +17,14 @@ export function durationSecondsCEL(field: string): string {
   return `(double(${asHours}) + double(${field}.find('^[0-9.]+')) * ${otherHours} * 3600.0)`;
 }
 
+/** A duration as a CEL floating-point literal in seconds. */
 const secondsLiteral = (bound: string): string => (durationMs(bound) / 1000).toFixed(1);
 
 /** CEL: the field is a duration within the bounds. False for any other text, and never fails. */
 export const isDurationCEL = (field: string, { least = '1s', most = '999999h' }: DurationBounds = {}): string =>
   `(${field}.matches('${durationPattern}') && [${durationSecondsCEL(field)}].all(s, s >= ${secondsLiteral(least)} && s <= ${secondsLiteral(most)}))`;
 
+/** The bounds, default and off value of a duration field in a CRD. */
 interface DurationOptions extends DurationBounds {
   readonly default?: string;
   /** The value that turns the feature off. */

@@ -37,11 +37,15 @@ const autoCompactionSchema = object(
 );
 
 // A missing or malformed interval counts as its default here, so that the user sees each mistake once.
+/** The CEL method call that tests the syntax of a heartbeat interval or election timeout. */
 const matchesIntervalCEL = `matches('${patterns.interval}')`;
+/** CEL for the raft heartbeat interval, by default 100ms. */
 const heartbeatCEL = `duration(has(self.heartbeatInterval) && self.heartbeatInterval.${matchesIntervalCEL} ? self.heartbeatInterval : '100ms')`;
 const electionTimeoutCEL = `duration(has(self.electionTimeout) ? self.electionTimeout : '1s')`;
+/** CEL for five heartbeat intervals: the shortest allowed election timeout. */
 const fiveHeartbeatsCEL = [heartbeatCEL, heartbeatCEL, heartbeatCEL, heartbeatCEL, heartbeatCEL].join(' + ');
 
+/** The CEL rules for the bounds of `heartbeatInterval` and `electionTimeout`. */
 const intervalRules: readonly CELRule[] = [
   {
     rule: `!has(self.heartbeatInterval) || (self.heartbeatInterval.${matchesIntervalCEL} && ${heartbeatCEL} >= duration('10ms') && ${heartbeatCEL} <= duration('10s'))`,

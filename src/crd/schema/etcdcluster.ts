@@ -59,6 +59,7 @@ const resourcesSchema = object(
   { default: { requests: { cpu: '100m', memory: '256Mi' } }, rules: [memoryUnitRule] },
 );
 
+/** The schema of the settings for detecting and repairing data corruption of members. */
 const integritySchema = object(
   'What happens if the data of members differs. The operator compares the hash of all data that etcd keeps of each compaction (from 3.5 on).',
   {
@@ -83,6 +84,7 @@ const integritySchema = object(
   { default: { checkAtBoot: true, onCorruption: 'Replace' } },
 );
 
+/** The schema of the labels and annotations that the operator puts on all objects of a cluster, except PVCs. */
 const inheritedMetadataSchema = object(
   'Labels and annotations of all objects that the operator creates for this cluster, except PVCs. storage.claimLabels and storage.claimAnnotations are for PVCs. A change restarts no member.',
   {
@@ -101,9 +103,12 @@ const inheritedMetadataSchema = object(
   },
 );
 
+/** CEL for `etcd.backendQuota` as a string. */
 const quota = 'string(self.etcd.backendQuota)';
+/** CEL for `storage.size` as a string. */
 const volume = 'string(self.storage.size)';
 
+/** The CEL rules that span several fields of an EtcdCluster's spec. */
 const specRules: readonly CELRule[] = [
   {
     rule: "self.size != 0 || self.storage.medium != 'Memory'",
@@ -221,6 +226,7 @@ const clusterSpecSchema = object(
   { rules: specRules },
 );
 
+/** The CEL rules on the whole EtcdCluster: its name, and changes that depend on its status. */
 const rootRules: readonly CELRule[] = [
   {
     rule: `size(self.metadata.name) <= ${maxClusterNameLength} && self.metadata.name.matches('${patterns.clusterName}')`,

@@ -10,7 +10,7 @@ import { inPlaceRestoreSchema } from './restore.ts';
 import { choice, flag, list, object, text, time, unlessStored, openEnum, type CELRule } from './schema.ts';
 import { conditionSchema, observedGeneration } from './status.ts';
 
-/** Each type has a line in `operationTypes` of controllers/operation/plan.ts. */
+/** The values of an EtcdOperation's `spec.type`. Each type has a line in `operationTypes` of controllers/operation/plan.ts. */
 const operationTypeNames = [
   'CheckIntegrity',
   'CheckPerformance',
@@ -38,15 +38,19 @@ const typesNeedingClusterID: readonly OperationType[] = [
   'RestoreKeys',
   'Switch',
 ];
+/** The operation types that require `spec.member`. */
 const typesNeedingMember: readonly OperationType[] = ['MoveLeader', 'ReplaceMember'];
+/** The operation types that allow `spec.member`. */
 const typesTakingMember: readonly OperationType[] = [...typesNeedingMember, 'Defragment'];
 
+/** CEL: the EtcdOperation has one of these types. */
 const isTypeCEL = (some: readonly OperationType[]): string => `self.type in ['${some.join("', '")}']`;
 
 /** CEL: an optional field is immutable. */
 const isUnchangedCEL = (field: string): string =>
   `has(self.${field}) == has(oldSelf.${field}) && (!has(self.${field}) || self.${field} == oldSelf.${field})`;
 
+/** The CEL rules of an EtcdOperation's spec: what is immutable, and which fields each type takes. */
 const specRules: readonly CELRule[] = [
   {
     rule: 'self.clusterName == oldSelf.clusterName && self.type == oldSelf.type && self.ignoreWindow == oldSelf.ignoreWindow',
@@ -179,6 +183,7 @@ const operationStatusSchema = object(
   },
 );
 
+/** The schema of a whole EtcdOperation. */
 export const etcdOperation = object(
   'A task for an etcd cluster that runs once.',
   { spec: operationSpecSchema, status: Type.Optional(operationStatusSchema) },

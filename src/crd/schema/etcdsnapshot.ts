@@ -52,6 +52,7 @@ const snapshotSpecSchema = object('What to save, and where. A change starts a fa
   deletionPolicy: deletionPolicySchema('Retain'),
 });
 
+/** The schema of the last failed attempt in an EtcdSnapshot's status. */
 const failureSchema = object('The last attempt that failed. Absent if none failed since the last change of the spec.', {
   attempt: integer('Number of the attempt, from 1.'),
   reason: text('The reason in one word. docs/reasons.md explains each.', { maxLength: 128 }),
@@ -59,6 +60,7 @@ const failureSchema = object('The last attempt that failed. Absent if none faile
   time: time('When the operator saw the failure.'),
 });
 
+/** The schema fields that say where a snapshot is stored. */
 const locationFields = {
   destination: opaque<Destination>('The destination, as in the spec of the snapshot or of its cluster.'),
   manifest: text('Name of the manifest in the store. The manifest describes the data.', { maxLength: 1024 }),
@@ -122,6 +124,7 @@ const snapshotStatusSchema = object(
   },
 );
 
+/** The CEL rules on the whole EtcdSnapshot: the length of its name, and that a successful one keeps its cluster. */
 const rootRules: readonly CELRule[] = [
   { rule: `size(self.metadata.name) <= ${maxOperationNameLength}`, message: messages.snapshotName },
   {
@@ -130,6 +133,7 @@ const rootRules: readonly CELRule[] = [
   },
 ];
 
+/** The schema of a whole EtcdSnapshot. */
 export const etcdSnapshot = object(
   'A snapshot of an etcd cluster in a store.',
   { spec: snapshotSpecSchema, status: Type.Optional(snapshotStatusSchema) },

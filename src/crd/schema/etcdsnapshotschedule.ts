@@ -10,6 +10,7 @@ import { instanceLabels, maxClusterNameLength, maxScheduleNameLength, patterns }
 import { flag, integer, list, object, text, time, unlessStored } from './schema.ts';
 import { conditionSchema, observedGeneration } from './status.ts';
 
+/** The schema of an optional number of snapshots to keep. */
 const optionalCount = (description: string) => Type.Optional(integer(description, { minimum: 1, maximum: 10_000 }));
 
 const retentionSchema = object(
@@ -29,6 +30,7 @@ const retentionSchema = object(
   },
 );
 
+/** The schema of the template for the EtcdSnapshots that a schedule creates. */
 const templateSchema = object(
   'What the EtcdSnapshots of this schedule look like.',
   {
@@ -105,6 +107,7 @@ const scheduleStatusSchema = object(
   { default: { observedGeneration: -1 } },
 );
 
+/** The schema of a whole EtcdSnapshotSchedule. */
 export const etcdSnapshotSchedule = object(
   'Regular snapshots of an etcd cluster.',
   { spec: scheduleSpecSchema, status: Type.Optional(scheduleStatusSchema) },

@@ -51,6 +51,7 @@ const userSpecSchema = object('Which cluster, which keys, and how the applicatio
   ),
 });
 
+/** The schema of what the operator has last seen in an EtcdUser's Secret. */
 const secretStatusSchema = object('What the operator has last seen in the Secret.', {
   uid: Type.Optional(text('UID of the Secret. Absent while a deleted Secret is replaced.')),
   replacements: integer('The Secret has the newest login when this equals status.replacements.'),
@@ -86,6 +87,7 @@ const userStatusSchema = object(
   { default: { observedGeneration: -1 } },
 );
 
+/** The schema of a whole EtcdUser. */
 export const etcdUser = object(
   'A user of an etcd cluster, for one application.',
   { spec: userSpecSchema, status: Type.Optional(userStatusSchema) },

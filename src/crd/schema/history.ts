@@ -5,6 +5,7 @@ import { maxListedSpans } from '../helpers/listed-spans.ts';
 import { messages } from './messages.ts';
 import { list, object, size, text, time, openEnum } from './schema.ts';
 
+/** The schema of `spec.backup.history`: continuous backup for point-in-time recovery. */
 export const historySchema = object(
   'Stores all writes beside the snapshots, so that the cluster can be restored to any moment. An empty object turns this on. Needs backup.destination. If you remove the field, what is stored stays.',
   {
@@ -19,17 +20,20 @@ export const historySchema = object(
   },
 );
 
+/** The schema of a gap in the continuous backup, to which no restore is possible. */
 const interruptionSchema = object('A time to which no restore is possible.', {
   from: time('The last moment before it that can be restored.'),
   until: Type.Optional(time('The first moment after it that can be restored. Absent until the next snapshot.')),
   cause: openEnum('The cause in one word. docs/backups.md explains each.'),
 });
 
+/** The schema of a time span in which the continuous backup lagged, or had a wrong clock. */
 const lateSpanSchema = object('A time in which the recorder was more than 5 s behind, or had a wrong clock.', {
   from: time('Its beginning.'),
   until: time('Its end.'),
 });
 
+/** The schema of a time span of the history that only a newer etcd version can restore. */
 const newerVersionSpanSchema = object('A time whose snapshots the current version of etcd cannot read.', {
   from: time('Its beginning.'),
   until: time('Its end.'),
@@ -38,6 +42,7 @@ const newerVersionSpanSchema = object('A time whose snapshots the current versio
 
 const revisionField = (description: string) => text(description, { maxLength: 32 });
 
+/** The schema of the result of the last restore test of the history. */
 const historyTrialSchema = object(
   'The last trial: after each run of a schedule with verify: Restore, the operator restores the last hours to a temporary volume. Absent without such a schedule.',
   {
@@ -105,5 +110,7 @@ export const historyIntegrityFields = {
   ),
 };
 
+/** The type of `status.backup`: the recovery window of the continuous backup, its gaps and its last restore test. */
 export type BackupStatus = Static<typeof backupStatusSchema>;
+/** The result of the last restore test of the history. */
 export type TrialStatus = Static<typeof historyTrialSchema>;

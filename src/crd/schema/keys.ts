@@ -11,6 +11,7 @@ const countField = (description: string) => integer(description, { format: 'int6
 const keyField = (description: string, message: string) =>
   text(description, { maxLength: 1024, rules: [{ rule: "self != ''", message }] });
 
+/** The schema of the field that names the Secret with the age keys of an encrypted history. */
 const decryptionSecret = Type.Optional(
   text('Name of a Secret in the same namespace, with private keys of age. Default: the history is not encrypted.', {
     minLength: 1,
@@ -56,6 +57,7 @@ export const listChangesSchema = object('For the type ListChanges: the key. The 
   decryptionSecret,
 });
 
+/** The schema of a group of keys in the outcome of a key restore: their number, and the first names. */
 const keyGroupSchema = (description: string) =>
   object(description, {
     count: countField('Number of keys.'),
@@ -66,6 +68,7 @@ const keyGroupSchema = (description: string) =>
     ),
   });
 
+/** The schema of the preview or the result of a key restore. */
 const keysOutcomeSchema = (description: string) =>
   object(description, {
     comparedRevision: countField('The revision of the cluster when the comparison began.'),
@@ -96,6 +99,7 @@ const keyChangesSchema = object('For the type ListChanges: the result. It has no
   hasOlder: Type.Optional(flag('The history has older changes of the key than these.')),
 });
 
+/** The schema of what a RestoreKeys operation would change. */
 const previewSchema = keysOutcomeSchema('For the type RestoreKeys: what the operation would change. It has no values.');
 
 /** Fields of the status of an EtcdOperation. */
@@ -107,7 +111,9 @@ export const keysStatusFields = {
   changes: Type.Optional(keyChangesSchema),
 };
 
+/** The parameters of the operation that restores single keys from the history into a running cluster. */
 export type RestoreKeys = Static<typeof restoreKeysSchema>;
+/** The parameters of the operation that lists the changes of one key in the history. */
 export type ListChanges = Static<typeof listChangesSchema>;
 export type KeyRestoreOutcome = Static<typeof previewSchema>;
 export type KeyChangesStatus = Static<typeof keyChangesSchema>;

@@ -5,12 +5,14 @@ import { isDurationCEL } from './duration.ts';
 import { messages } from './messages.ts';
 import { choice, list, object, quantity, text, unlessStored, type CELRule } from './schema.ts';
 
+/** The schema of one maintenance window. */
 const windowSchema = object('A time in which changes can reach the members.', {
   schedule: cronScheduleSchema('When the window opens'),
   timeZone: Type.Optional(timeZoneSchema()),
   duration: text('How long the window stays open, such as 90m, 4h or 2d. At least 1m.', { maxLength: 16 }),
 });
 
+/** The most maintenance windows that a spec can have. */
 const maxWindows = 16;
 
 /**
@@ -27,6 +29,7 @@ function eachWindowRule(field: string, isRight: (value: string) => string, messa
   });
 }
 
+/** The CEL rules for the schedule, time zone and duration of each maintenance window. */
 const windowRules: readonly CELRule[] = [
   eachWindowRule('schedule', isCronCEL, messages.windowSchedule),
   eachWindowRule('timeZone', isTimeZoneCEL, messages.windowTimeZone),

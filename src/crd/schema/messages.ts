@@ -2,24 +2,33 @@
 // validate.ts gives some of them for what admission cannot see.
 import { minorOf, minors } from '../../etcd/versions.ts';
 
+/** The validation message for labels with a reserved name. */
 const labelsReserved = (field: string) =>
   `${field} must not contain etcdoperator.dev/ names, nor app.kubernetes.io/name or managed-by. The operator sets them itself`;
+/** The validation message for malformed labels. */
 const labelForm = (field: string) =>
   `${field} must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores`;
+/** The validation message for annotations with a reserved name. */
 const annotationsReserved = (field: string) =>
   `${field} must not contain names that start with etcdoperator.dev/. The operator sets them itself`;
+/** The validation message for malformed annotation names. */
 const annotationForm = (field: string) => `${field} must have valid Kubernetes names like note or example.com/note`;
 
+/** The sentence of validation messages that lists the units of a duration. */
 const units = 'The units are s, m, h, d and w';
+/** The sentence of validation messages that lists the units of a size. */
 const sizeUnits = 'Write Mi, Gi, M or G, without B or a space';
+/** The validation message for an invalid cron schedule. */
 const cronForm =
   'schedule must have five cron fields, such as 0 2 * * Sat for Saturday at 02:00: minute (0-59), hour (0-23), day of the month, month, weekday. The day must exist';
+/** The validation message for an invalid time zone. */
 const zoneForm =
   'timeZone must be an exact name of the IANA time zone database, such as Europe/Berlin or Asia/Shanghai, and not Local, CEST or UTC+2. Leave timeZone out for UTC';
 
-/** Part of a regular expression. */
+/** The phrase of validation messages that describes a valid resource quantity. It is also part of a regular expression. */
 export const amountForm = 'a quantity such as 500m or 2 for cpu, and 512Mi or 1Gi for memory, without B or a space';
 
+/** The validation messages of the CRDs: why a spec is refused, and what to do. */
 export const messages = {
   name: 'the name must start with a letter and have at most 50 lower case letters, digits and dashes. The name is part of DNS names',
   size: 'size must be 0 (hibernated), 1, 3, 5, 7 or 9: 4 members can lose 1, the same as 3',
@@ -227,22 +236,26 @@ export const messages = {
   bootstrapKept: 'status.bootstrap never changes after startTime',
 } as const;
 
-/** For a stored zone such as Local. */
+/** The warning that a stored time zone such as Local counts as UTC. */
 export const readAsUTC = (field: string, timeZone: string): string =>
   `${field} ${timeZone} counts as UTC, the clock of the operator. Name a place instead, such as Europe/Berlin.`;
 
-/** Only validate.ts says this. The API server has its own words for a value that does not match the schema. */
+/**
+ * The validation message for an unknown resource name.
+ * Only validate.ts says this. The API server has its own words for a value that does not match the schema.
+ */
 export const noResource =
   'resources.requests and resources.limits take cpu, memory, ephemeral-storage, hugepages-SIZE and names with a domain. The size of the volume is storage.size';
 
+/** The validation message for a resource amount that is negative, or no quantity. */
 export const noQuantity =
   'resources.requests and resources.limits must be quantities that are not negative, such as 500m, 0.5 or 1Gi';
 
-/** The CRD cannot compare amounts that are text or numbers. */
+/** The validation message for a resource limit below its request. The CRD cannot compare amounts that are text or numbers. */
 export const limitBelowRequest =
   'resources.limits must not be below resources.requests. Requests that you did not set are 100m CPU and 256Mi memory. Raise the limit, or set a lower request';
 
-/** For an early patch that the operator does not run, of a minor version that it runs. */
+/** The validation message for an early etcd patch that the operator does not run, of a minor version that it runs. */
 export function tooOld(version: string): string {
   const minor = minorOf(version);
   if (minor === undefined) return messages.version;

@@ -11,7 +11,7 @@ interface RuleMessages {
 
 const isQualifiedNameCEL = `k.matches('${patterns.qualifiedName}')`;
 
-/** `others` are more reserved names. */
+/** The schema of labels that users add to our objects. `others` are more reserved names. */
 export function labelsSchema(
   description: string,
   { reserved, form }: RuleMessages,
@@ -26,7 +26,7 @@ export function labelsSchema(
   });
 }
 
-/** `others` are more reserved prefixes. */
+/** The schema of annotations that users add to our objects. `others` are more reserved prefixes. */
 export function annotationsSchema(
   description: string,
   { reserved, form }: RuleMessages,

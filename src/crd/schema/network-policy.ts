@@ -4,6 +4,7 @@ import { messages } from './messages.ts';
 import { patterns } from './patterns.ts';
 import { choice, flag, list, object, text } from './schema.ts';
 
+/** The schema of a label's value in a selector. */
 const labelValue = text('The value of a label.', { maxLength: 63 });
 
 const labelRequirementSchema = object(
@@ -32,6 +33,7 @@ const labelRequirementSchema = object(
   },
 );
 
+/** The schema of `matchLabels` in a label selector. */
 const matchLabels = Type.Unsafe<Record<string, string>>({
   type: 'object',
   description: 'Labels that all must match.',
@@ -108,4 +110,5 @@ export const networkPolicySchema = object(
   },
 );
 
+/** A source of connections that the cluster's NetworkPolicy admits. */
 export type PolicyPeer = Static<typeof policyPeerSchema>;

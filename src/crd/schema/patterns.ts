@@ -2,14 +2,16 @@
 import { minors } from '../../etcd/versions.ts';
 
 const octetPattern = '(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])';
+/** Regular expression for an IPv4 address. */
 const ipv4 = `${octetPattern}([.]${octetPattern}){3}`;
 
-/** Some of these are no addresses: `isServerName` refuses them. */
+/** A loose regular expression for an IPv6 address. Some matches are no addresses: `isServerName` refuses them. */
 const ipv6 = '[0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4}){2,8}';
 
-/** The last part has a letter. Otherwise the name is a wrong address. */
+/** Regular expression for a DNS name. The last part has a letter. Otherwise the name is a wrong address. */
 const dnsName = '([a-z0-9]([-a-z0-9]*[a-z0-9])?[.])*([0-9][-0-9]*)?[a-z]([-a-z0-9]*[a-z0-9])?';
 
+/** Regular expressions for names and values in specs, with the same meaning in CEL and in JavaScript. */
 export const patterns = {
   clusterName: '^[a-z]([-a-z0-9]*[a-z0-9])?$',
   /** The name of a label or annotation, with or without prefix. */
@@ -53,6 +55,7 @@ export const allowedClusterSizes = [0, 1, 3, 5, 7, 9] as const;
 /** A DNS subdomain, as Kubernetes demands for the names of most kinds. kubectl reads no such name as an option. */
 export const isObjectName = (name: string): boolean => name.length <= 253 && new RegExp(patterns.secretName).test(name);
 export const isSecretName = isObjectName;
+/** Whether the text is a valid key in the data of a Secret. */
 export const isSecretKey = (key: string): boolean => /^[\w.-]{1,253}$/.test(key);
 
 /** Names with this prefix belong to the operator. */

@@ -1,6 +1,6 @@
 // The phases of an EtcdCluster.
 
-/** In this order: the first one that applies. */
+/** The values of an EtcdCluster's `status.phase`. It has the first one that applies, in this order. */
 export const phases = [
   'Deleting',
   'Paused',
@@ -14,7 +14,8 @@ export const phases = [
   'Standby',
   'Healthy',
 ] as const;
+/** A value of an EtcdCluster's `status.phase`. */
 export type Phase = (typeof phases)[number];
 
-/** Of `status.standby`. Only a Switch leads beyond the first two. */
+/** A value of `status.standby.phase`. Only a Switch leads beyond the first two. */
 export type StandbyPhase = 'Copying' | 'Following' | 'Fencing' | 'TakingBack' | 'TakingOver' | 'TakenOver';

@@ -22,7 +22,7 @@ export const quorumLossSpecSchema = object(
 
 const memberNamesField = (description: string) => list(description, text('Name of a member.', { maxLength: 63 }), 9);
 
-/** The index of a log entry does not fit into 32 bits. */
+/** The schema of an optional raft index, which does not fit into 32 bits. */
 const logIndexField = (description: string) =>
   Type.Optional(Type.Unsafe<number>({ type: 'integer', format: 'int64', description }));
 
@@ -59,6 +59,7 @@ export const quorumLossStatusSchema = object(
   },
 );
 
+/** The schema of the record of an earlier etcd cluster, whose data a restore or a quorum recovery has replaced. */
 export const recoveryRecordSchema = object('An earlier etcd cluster, whose data was replaced.', {
   clusterID: text('Cluster ID of the earlier etcd cluster, in hexadecimal.', { maxLength: 32 }),
   newClusterID: Type.Optional(

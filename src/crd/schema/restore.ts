@@ -5,6 +5,7 @@ import { messages } from './messages.ts';
 import { maxClusterNameLength, maxScheduleNameLength } from './patterns.ts';
 import { choice, integer, object, text, time, unlessStored } from './schema.ts';
 
+/** The schema of the namespace and name of the cluster whose backup is restored. */
 const savedClusterSchema = object(
   'The cluster that was saved. The operator restores its newest good snapshot, or a moment of its history.',
   {
@@ -13,6 +14,7 @@ const savedClusterSchema = object(
   },
 );
 
+/** The schema of where in a store the snapshot to restore is. */
 const locationSchema = object(
   'Where the snapshot is.',
   {
@@ -59,6 +61,7 @@ const recoveryTargetFields = {
   ),
 };
 
+/** CEL: the restore has this kind of recovery target. */
 const isTargetCEL = (target: string): string => `(has(self.target) && self.target == '${target}')`;
 
 const recoveryTargetRules = [
@@ -136,6 +139,7 @@ export const inPlaceRestoreSchema = buildRestoreSchema(
 
 const shortTextField = (description: string) => text(description, { maxLength: 32 });
 
+/** The schema of the revision and time that a restore has reached. */
 export const reachedSchema = object('What a restore of a moment or of a plain file has brought.', {
   revision: shortTextField('The last revision of the data, before the jump of revisions.'),
   time: Type.Optional(time('The data is that of this moment. Absent for a plain file.')),
@@ -151,5 +155,7 @@ export const reachedSchema = object('What a restore of a moment or of a plain fi
   readTime: time('When the restore began to read the store.'),
 });
 
+/** The revision and time that a point-in-time restore, or a restore of a plain file, has reached. */
 export type ReachedStatus = Static<typeof reachedSchema>;
+/** The spec of a restore: the source of the data, and the recovery target. */
 export type Restore = Static<typeof bootstrapRestoreSchema>;

@@ -61,6 +61,7 @@ export function openEnum<V extends string>(description: string): TUnsafe<V> {
   return Type.Unsafe<V>({ type: 'string', maxLength: 253, description });
 }
 
+/** The schema of an integer field, by default int32. */
 export function integer(description: string, options: FieldOptions = {}): TUnsafe<number> {
   return Type.Unsafe<number>({ type: 'integer', format: 'int32', ...toSchemaKeywords(description, options) });
 }
@@ -120,6 +121,7 @@ function memoryPairCEL(field: string): string {
   return `[${memory(`dyn(self).${field}`)}, oldSelf.hasValue() && ${memory(`dyn(oldSelf.value()).${field}`)}]`;
 }
 
+/** CEL: the memory is no common amount with a missing or wrong unit, such as 512 or 512m, unless it was already stored. */
 const hasNoNewUnitMistakeCEL = commonMemoryAmounts
   .flatMap((n) => [`${n}`, `'${n}'`, `'${n}m'`])
   .map((slip) => `(m[0] != ${slip} || m[1] == ${slip})`)
@@ -160,11 +162,12 @@ export function opaque<T>(description: string): TUnsafe<T> {
   return Type.Unsafe<T>({ type: 'object', 'x-kubernetes-preserve-unknown-fields': true, description });
 }
 
+/** Converts a field's description and options to OpenAPI keywords, with its rules as `x-kubernetes-validations`. */
 function toSchemaKeywords(description: string, { rules, ...rest }: FieldOptions): Record<string, unknown> {
   return { description, ...rest, ...(rules === undefined ? {} : { 'x-kubernetes-validations': rules }) };
 }
 
-/** Beside the name of an EtcdOperation in a status. */
+/** The schema of the field with the UID of an EtcdOperation. Beside the name of an EtcdOperation in a status. */
 export const operationUIDField = Type.Optional(
   text('UID of that EtcdOperation: a later one can have the same name. Absent if an older operator has written this.', {
     maxLength: 64,

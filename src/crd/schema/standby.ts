@@ -15,6 +15,7 @@ const clientURLSchema = text('A client URL, such as http://etcd.shop.svc:2379.',
 
 const allURLsStartWithCEL = (start: string) => `self.urls.all(url, url.startsWith('${start}'))`;
 
+/** The schema of how a standby reaches its source: URLs and credentials. */
 const endpointsSchema = object(
   'How to reach the source. Only the Pod of the feeder connects there, and only this Pod reads the Secrets.',
   {
@@ -113,6 +114,7 @@ export const standbyPhaseForwardRule: CELRule = {
   message: messages.standbyForward,
 };
 
+/** The schema of an optional int64 field. */
 const optionalCount = (description: string) => Type.Optional(integer(description, { format: 'int64' }));
 
 export const standbyStatusSchema = object('How far the copy is. Absent without spec.standby.', {
@@ -133,5 +135,6 @@ export const standbyStatusSchema = object('How far the copy is. Absent without s
   feeder: Type.Optional(integer('The number of the newest feeder. Each Pod of the feeder gets a higher one.')),
 });
 
+/** The type of `spec.standby`: the etcd that this cluster replicates until it takes over. */
 export type Standby = Static<typeof standbySchema>;
 export type StandbyStatus = Static<typeof standbyStatusSchema>;

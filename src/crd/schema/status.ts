@@ -12,6 +12,7 @@ import { switchStatusSchema } from './switch.ts';
 
 /** joining: prepared, but etcd does not know the member yet. removed: the member has left etcd, and its Pod or PVC still exists. */
 export type MemberRole = 'voter' | 'learner' | 'joining' | 'removed';
+/** Whether the operator acts, waits, needs a person, or has nothing to do. */
 export type PlanKind = 'Act' | 'Wait' | 'Stalled' | 'Settled';
 export type ConditionStatus = 'True' | 'False' | 'Unknown';
 
@@ -37,8 +38,10 @@ const memberStatusSchema = object('A member of the cluster, or one that is being
   message: Type.Optional(text('Why the member is not healthy.', { maxLength: 4096 })),
 });
 
+/** The length limit of the texts in `status.plan`. */
 const shortText = { maxLength: 1024 };
 
+/** The schema fields that the current plan and past plans share: kind, reason and message. */
 const planFields = {
   kind: openEnum<PlanKind>(
     'Act: the operator changes something. Wait: the operator waits for something. Stalled: a person must act. Settled: nothing to do.',
@@ -47,12 +50,14 @@ const planFields = {
   message: text('The impact and its cause.', shortText),
 };
 
+/** The schema of an entry of `status.plan.also`: a further reason or a warning. */
 const otherReasonSchema = object('Another reason that holds at the same time.', {
   reason: text('The reason in one word.', { maxLength: 128 }),
   message: text('The impact and its cause.', shortText),
   action: Type.Optional(text('What you must do.', shortText)),
 });
 
+/** The schema of `status.plan`: what the operator does now, and why. */
 const planSchema = object('What the operator does now, and why.', {
   ...planFields,
   next: Type.Optional(text('What happens next, and when.', shortText)),
@@ -85,6 +90,7 @@ const rolloutStatusSchema = object(
   },
 );
 
+/** The schema of a rollout's canary: the first member that gets a change of the spec. */
 const rolloutTrialSchema = object(
   'The first member that gets a change of the spec. The other members get the change when a member runs with it.',
   {
@@ -98,6 +104,7 @@ const memberHashSchema = object('The data of a member.', {
   hash: text('A hash of all keys and values. Members with the same hash have the same data.', { maxLength: 32 }),
 });
 
+/** The schema of `status.integrity`: the results of comparing the data of members. */
 const integrityStatusSchema = object(
   'What the operator knows about the data of the members. Absent before the first comparison.',
   {
@@ -137,6 +144,7 @@ const authStatusSchema = object(
   },
 );
 
+/** The schema of the status that says whether the cluster has or had EtcdUsers of other namespaces. */
 const tenantsStatusSchema = object(
   'EtcdUsers of other namespaces. Absent if there were none since the CA was last replaced.',
   {
@@ -169,6 +177,7 @@ export const conditionSchema = object('One aspect of the state.', {
   ),
 });
 
+/** The schema of `status.observedGeneration`. */
 export const observedGeneration = Type.Unsafe<number>({
   type: 'integer',
   format: 'int64',
@@ -179,6 +188,7 @@ export const observedGeneration = Type.Unsafe<number>({
 /** CEL: this write begins a recovery. The status notes a recovery in the same write that begins it. */
 const beginsRecoveryCEL = 'has(self.recoveries) && (!has(oldSelf.recoveries) || self.recoveries != oldSelf.recoveries)';
 
+/** The CEL rules that keep the cluster ID and bootstrap status from changing, and a standby's phase from going back. */
 const writeOnceRules: readonly CELRule[] = [
   {
     rule: `!has(oldSelf.clusterID) || (has(self.clusterID) && self.clusterID == oldSelf.clusterID) || (${beginsRecoveryCEL}) || (${canReseedStandbyCEL})`,
@@ -272,11 +282,15 @@ export const clusterStatusSchema = object(
 
 export type EtcdClusterStatus = Static<typeof clusterStatusSchema>;
 export type MemberStatus = Static<typeof memberStatusSchema>;
+/** The type of `status.plan`: what the operator does now, and why. */
 export type PlanStatus = Static<typeof planSchema>;
+/** An earlier value of `status.plan`, with the time when it began. */
 export type PastPlan = Static<typeof pastPlanSchema>;
 export type BootstrapStatus = Static<typeof bootstrapStatusSchema>;
 export type RestoreStatus = Static<typeof restoreStatusSchema>;
+/** The record of an earlier etcd cluster, whose data a restore or a quorum recovery has replaced. */
 export type RecoveryStatus = Static<typeof recoveryRecordSchema>;
 export type QuorumLossStatus = Static<typeof quorumLossStatusSchema>;
+/** The write that the operator makes now. It is in the status so that a restarted operator finishes it first. */
 export type StepStatus = Static<typeof stepStatusSchema>;
 export type Condition = Static<typeof conditionSchema>;

@@ -7,6 +7,7 @@ import { choice, object, quantity, text, unlessStored, type CELRule } from './sc
 
 const claimRetentionPolicies = ['Retain', 'Delete'] as const;
 
+/** The CEL rule that `storage.size` is a quantity of at least 1Mi. */
 const sizeRules: readonly CELRule[] = [
   unlessStored({
     rule: "isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0",
@@ -14,17 +15,23 @@ const sizeRules: readonly CELRule[] = [
   }),
 ];
 
+/** The CEL path of the new `spec.storage`. */
 const now = 'self.spec.storage';
+/** The CEL path of `spec.storage` before the edit. */
 const before = 'oldSelf.spec.storage';
 
 /** CEL: the first member has not started. Until then everything can be corrected: nothing is on the volumes yet. */
 const notStartedCEL =
   '!has(oldSelf.status) || (!has(oldSelf.status.clusterID) && (!has(oldSelf.status.bootstrap) || !has(oldSelf.status.bootstrap.startTime)))';
 
+/** CEL: the edit leaves `storageClassName` unchanged. */
 const isSameClassCEL = `has(${now}.storageClassName) == has(${before}.storageClassName) && (!has(${now}.storageClassName) || ${now}.storageClassName == ${before}.storageClassName)`;
 
+/** CEL for the new `storage.size` as a string. */
 const sizeNow = `string(${now}.size)`;
+/** CEL for `storage.size` before the edit, as a string. */
 const sizeBefore = `string(${before}.size)`;
+/** CEL: the new `storage.size` is at least this size. */
 const sizeAtLeastCEL = (size: string): string => `quantity(${sizeNow}).compareTo(quantity(${size})) >= 0`;
 
 /** CEL: the size is at least that of the volumes. So a size that they never got can be set back. */
@@ -49,6 +56,7 @@ export const storageTransitionRules: readonly CELRule[] = [
   },
 ];
 
+/** The CEL rules that forbid PVC settings for storage in memory. */
 const storageRules: readonly CELRule[] = [
   { rule: "self.medium != 'Memory' || !has(self.storageClassName)", message: messages.memoryClass },
   {

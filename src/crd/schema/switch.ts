@@ -4,6 +4,7 @@ import { integer, list, object, operationUIDField, text, time } from './schema.t
 
 const optionalRevision = (description: string) => Type.Optional(integer(description, { format: 'int64' }));
 
+/** The schema of `status.switch`: the record of the last cutover. */
 export const switchStatusSchema = object('The last switch from the source of spec.standby to this cluster.', {
   operation: text('Name of the EtcdOperation.', { maxLength: 63 }),
   operationUID: operationUIDField,
@@ -37,4 +38,5 @@ export const switchStatusSchema = object('The last switch from the source of spe
   ),
 });
 
+/** The record of the last cutover from a standby's source to this cluster. */
 export type SwitchStatus = Static<typeof switchStatusSchema>;

@@ -108,7 +108,9 @@ const cipherSuites = [
   'TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256',
 ] as const;
 
+/** The shortest and the longest lifetime that a spec can give certificates. */
 const lifetimeBounds = { least: '1d', most: '730d' };
+/** The least time before a certificate expires that a spec can set for its renewal. */
 const renewBeforeBounds = { least: '1h' };
 
 export const tlsSchema = object(

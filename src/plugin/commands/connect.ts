@@ -8,6 +8,7 @@ import { podEnvSnippet, goSnippet, nodeSnippet, shellSnippet } from '../connect/
 import { clusterConnectionInfo, userConnectionInfo, type ConnectionInfo } from '../connect/connection-info.ts';
 import { CliError, nameArgument } from '../kubectl.ts';
 
+/** `kubectl etcdc connect`: prints how to connect to an EtcdCluster, or as an EtcdUser. */
 export const connectCommand: Command = {
   usage: 'NAME',
   does: 'Shows how to connect to an EtcdCluster, or as an EtcdUser',
@@ -35,6 +36,7 @@ function stringOption({ options }: Invocation, option: string): string | undefin
   return typeof value === 'string' ? value : undefined;
 }
 
+/** The kinds of connection examples that `connect` prints: etcdctl, Pod environment, Go and Node. */
 const snippetFormats = [
   {
     name: 'etcdctl',
@@ -46,6 +48,7 @@ const snippetFormats = [
   { name: 'node', heading: 'Node: in this environment, with the package etcd3', lines: nodeSnippet },
 ] as const;
 
+/** The full output of `connect`: address, notes, and a connection example in each format. */
 const allSnippets = (way: ConnectionInfo, place: readonly string[]): readonly string[] => [
   way.title,
   `Address: ${way.address}`,
@@ -53,6 +56,7 @@ const allSnippets = (way: ConnectionInfo, place: readonly string[]): readonly st
   ...snippetFormats.flatMap(({ heading, lines }) => ['', `# ${heading}`, ...lines(way, place)]),
 ];
 
+/** The connection info with the URL from --address. Throws a CliError for an invalid URL or another scheme. */
 function withAddress(way: ConnectionInfo, address: string | undefined): ConnectionInfo {
   if (address === undefined) return way;
   // With http, a password would cross the network as plain text.

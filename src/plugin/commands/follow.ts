@@ -9,6 +9,7 @@ import { namespaceFlagOf, type Invocation } from '../command.ts';
 import { CliError } from '../kubectl.ts';
 import type { OperationRequest } from './tasks.ts';
 
+/** How `runOperation` names an EtcdOperation, and reads the result from its status. */
 interface FollowOptions<T> {
   readonly generateName: string;
   /** For an operation that writes: the user must know that Ctrl-C does not stop this. */
@@ -16,6 +17,7 @@ interface FollowOptions<T> {
   readonly resultOf: (status: EtcdOperationStatus) => T | undefined;
 }
 
+/** The resource name of EtcdOperations for kubectl, with the group. */
 const operationResource = `${etcdOperations.plural}.${group}`;
 
 /** Creates an EtcdOperation, and waits for its result. Throws a CliError if it ends without one, or needs a person. */
@@ -37,6 +39,7 @@ export async function runOperation<T>(
   throw new CliError([status.message, status.result === undefined ? stopAdvice(created) : ''].join(' ').trim());
 }
 
+/** The sentence with the kubectl command that cancels an EtcdOperation. */
 const stopAdvice = ({ metadata: { namespace = '', name = '' } = {} }: EtcdOperation): string =>
   `To stop it: kubectl -n ${namespace} delete ${operationResource} ${name}`;
 
@@ -55,5 +58,6 @@ async function waitForEnd({ kubectl, say }: Invocation, cluster: EtcdCluster, { 
 
 const noOperatorMessage = 'No operator has seen the EtcdOperation yet. To see why, run `kubectl etcdc status`.';
 
+/** Whether an EtcdOperation has a result, or is stalled. */
 const hasEnded = ({ result, conditions = [] }: EtcdOperationStatus): boolean =>
   result !== undefined || conditions.some(({ type, status }) => type === 'Stalled' && status === 'True');

@@ -55,6 +55,7 @@ export function sizeBeforeHibernation({ status }: EtcdCluster): number | undefin
   return size === 0 ? undefined : size + 1 - (size % 2);
 }
 
+/** Patches `spec.size` of the EtcdCluster. */
 async function resize({ kubectl }: Invocation, cluster: EtcdCluster, size: number): Promise<void> {
   const patch = JSON.stringify({ spec: { size } });
   const name = cluster.metadata?.name ?? '';

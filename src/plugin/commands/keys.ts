@@ -37,6 +37,7 @@ export async function showKeyHistory(call: Invocation, cluster: EtcdCluster, key
   call.say(changesScreen(changes, { key, command }, clock));
 }
 
+/** Runs `restore --prefix` or `--key`: restores keys from the history into the running cluster. Resolves to the exit code. */
 export async function runKeyRestore(call: Invocation): Promise<number> {
   const clock = { now: Date.now(), zone: localZone };
   const keys = parseKeySelection(call);
@@ -71,6 +72,7 @@ export async function runKeyRestore(call: Invocation): Promise<number> {
   return 0;
 }
 
+/** Reads --prefix, --key and --overwrite. Throws a CliError for conflicting options. */
 function parseKeySelection({ words, options }: Invocation): Pick<RestoreKeys, 'prefix' | 'key' | 'overwrite'> {
   const { prefix, key } = options;
   if (prefix !== undefined && key !== undefined) throw new CliError('Choose one: --prefix, or --key.');
@@ -88,6 +90,7 @@ function requireNonEmpty(option: string, text: string): string {
   throw new CliError(`--${option} is empty. Write a name such as /shop/${option === 'key' ? 'cart' : ''}.`);
 }
 
+/** The time or revision from --at. Throws a CliError if it is missing or `newest`. */
 function requirePastTarget(
   { options: { at = 'newest' } }: Invocation,
   clock: LocalClock,
@@ -99,6 +102,7 @@ function requirePastTarget(
   );
 }
 
+/** Asks the user whether to write the restored keys, unless --yes is given. Throws a CliError without a terminal. */
 async function confirmWrite({ options }: Invocation, writes: number, cluster: EtcdCluster): Promise<boolean> {
   if (options['yes'] === true) return true;
   if (!process.stdin.isTTY) throw new CliError('Nothing was written. Without a terminal, add --yes.');

@@ -56,6 +56,7 @@ export const memberLogsArgs = (cluster: EtcdCluster, options: Invocation['option
   '--container=etcd',
 ];
 
+/** The kubectl option that selects the Pod of a cluster's recorder (continuous backup agent). */
 export const recorderSelectorOf = ({ metadata }: EtcdCluster): string =>
   `--selector=${labels.records}=${metadata?.name ?? ''}`;
 
@@ -84,6 +85,7 @@ function parseSince(since: string): string {
   throw new CliError('--since must be a duration such as 10m or 2d. The units are s, m, h, d and w.');
 }
 
+/** Validates the value of --tail. Throws a CliError unless it is a whole number. */
 function parseTail(tail: string): string {
   if (/^[+-]?[0-9]+$/.test(tail)) return tail;
   throw new CliError('--tail must be a number of lines such as 100, or -1 for all.');
@@ -96,7 +98,7 @@ interface LogEntry {
   readonly text: string;
 }
 
-/** `line`: from `kubectl logs --prefix --timestamps`. */
+/** Parses one line of a Pod's log. `line`: from `kubectl logs --prefix --timestamps`. */
 export function parseLogEntry(line: string, leader: string | undefined): LogEntry {
   const [, pod, at, said = ''] = /^\[pod\/([^/]+)\/[^\]]*\] (\S+) ?(.*)$/s.exec(line) ?? [];
   if (pod === undefined || at === undefined) return { at: '', text: line };

@@ -32,6 +32,7 @@ import {
 } from '../move-in/settings.ts';
 import { createOperation } from './tasks.ts';
 
+/** `kubectl etcdc move-in`: prints the manifest of a standby for a live migration from a StatefulSet. */
 export const moveInCommand: Command = {
   usage: 'STATEFULSET',
   does: 'Prints the manifest of a cluster that copies this etcd. Changes nothing',
@@ -72,6 +73,7 @@ async function getStatefulSet(kubectl: Kubectl, name: string): Promise<StatefulS
   );
 }
 
+/** The default name of the cluster that a StatefulSet migrates to: its name with `-new`. */
 const defaultClusterName = (set: StatefulSet): string =>
   `${metadataNameOf(set)
     .replace(/^[^a-z]+/, '')
@@ -94,6 +96,7 @@ function checkName(name: string, { set, services }: SourceInstallation): void {
 /** Name suffixes of the Secrets in which charts keep a client certificate that no Pod mounts. */
 const clientSecretSuffixes = ['root-client-certs', 'client-tls', 'client-certs', 'client'];
 
+/** Reads the Services, NetworkPolicies, Secrets, ConfigMaps and metrics of the etcd to migrate from. */
 async function readInstallation(kubectl: Kubectl, set: StatefulSet, container: Container): Promise<SourceInstallation> {
   const named: readonly DataObjectRef[] = [
     ...mountedObjectsOf(set),
@@ -136,6 +139,7 @@ async function fetchSourceMetrics(kubectl: Kubectl, set: StatefulSet, settings: 
   return (await Promise.all(pages)).find((page) => page !== undefined) ?? '';
 }
 
+/** `kubectl etcdc switch`: starts the cutover from the source to a standby. */
 export const switchCommand: Command = {
   usage: 'NAME',
   does: 'Lets a copy take over from its source. Writes stop for a moment',
@@ -153,6 +157,7 @@ export const switchCommand: Command = {
   },
 };
 
+/** Why the cluster cannot start a cutover, as text that follows its name. Undefined if it can. */
 function switchObstacle(cluster: EtcdCluster): string | undefined {
   const { standby, conditions = [] } = cluster.status ?? {};
   if (cluster.spec.standby === undefined)

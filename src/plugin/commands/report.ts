@@ -25,6 +25,7 @@ import { statusScreen } from '../status-screen.ts';
 import { memberLogsArgs, recorderLogsArgs, recorderSelectorOf } from './logs.ts';
 import { listClusterUsers } from './users.ts';
 
+/** `kubectl etcdc report`: writes a redacted archive for a bug report. */
 export const reportCommand: Command = {
   usage: 'NAME',
   does: 'Writes a file for a bug report, without secrets',
@@ -45,6 +46,7 @@ export const reportCommand: Command = {
   },
 };
 
+/** The files of a bug report: each name, and the function that produces its content. */
 type ReportFiles = Readonly<Record<string, () => Promise<string> | string>>;
 
 function reportFilesOf({ kubectl }: Invocation, cluster: EtcdCluster): ReportFiles {
@@ -69,6 +71,7 @@ function reportFilesOf({ kubectl }: Invocation, cluster: EtcdCluster): ReportFil
   };
 }
 
+/** The files of a bug report about continuous backup: the history screen, and the recorder's Pod and logs. */
 function historyReportFiles(kubectl: Kubectl, cluster: EtcdCluster): ReportFiles {
   const logs = recorderLogsArgs(cluster, { tail: '2000' });
   return {
@@ -98,6 +101,7 @@ async function eventsOf(kubectl: Kubectl, cluster: EtcdCluster): Promise<string>
     .join('\n');
 }
 
+/** Reads the recent log of the operator replica that owns the cluster's namespace. */
 async function operatorLog(kubectl: Kubectl, { metadata }: EtcdCluster): Promise<string> {
   const { namespace, pod } = await findOwningReplica(kubectl, metadata?.namespace ?? '');
   return kubectl.read(['logs', `--namespace=${namespace}`, nameArgument(pod), '--tail=5000']);

@@ -15,6 +15,7 @@ import {
   type ParsedRecoveryTarget,
 } from '../recovery-target.ts';
 
+/** What the command `restore` has resolved: the saved cluster, the restore spec, and a description of the data. */
 export interface CliRestoreSource {
   /** The cluster that was saved. */
   readonly cluster: EtcdCluster;
@@ -48,6 +49,7 @@ export function requireDecryption(call: Invocation, cluster: EtcdCluster): Pick<
   );
 }
 
+/** Whether the cluster's backups are encrypted. */
 const isEncrypted = ({ spec }: EtcdCluster): boolean => (spec.backup?.encryption?.recipients ?? []).length > 0;
 
 /** The cluster that the first argument names, directly or else through an EtcdSnapshot. */
@@ -79,9 +81,11 @@ function restoreFromLocation(cluster: EtcdCluster): Restore {
   return { source: 'Location', location: { destination, cluster: { namespace, name } } };
 }
 
+/** Converts a parsed `--at` to the fields `target`, `time` and `revision` of a restore. */
 export const restoreTargetFields = (moment: ParsedRecoveryTarget): Pick<Restore, 'target' | 'time' | 'revision'> =>
   moment.target === 'Time' ? { target: 'Time', time: formatExactUTC(moment.time) } : moment;
 
+/** The field `decryptionSecret` of a restore, from --decryption-secret. */
 export function decryptionOf({ options }: Invocation): Pick<Restore, 'decryptionSecret'> {
   const decryptionSecret = options['decryption-secret'];
   return typeof decryptionSecret === 'string' ? { decryptionSecret } : {};

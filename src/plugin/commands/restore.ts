@@ -58,6 +58,7 @@ function parseNewName({ words: [, name], options }: Invocation, saved?: string):
   );
 }
 
+/** Resolves the EtcdSnapshot that the command line names to the source of a restore. */
 async function snapshotSource(call: Invocation): Promise<CliRestoreSource> {
   const [snapshotName] = call.words;
   if (snapshotName === undefined)

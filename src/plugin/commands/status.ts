@@ -18,6 +18,7 @@ export const statusCommand: Command = {
   run: (call) => (call.options['watch'] === true ? watchStatus(call) : statusText(call).then(call.say)),
 };
 
+/** Reads the clusters, and renders the output of `kubectl etcdc status`. */
 async function statusText(call: Invocation): Promise<string> {
   const scope = call.options['all-namespaces'] === true ? ['--all-namespaces'] : [];
   const [clusters, operators] = await Promise.all([
@@ -40,11 +41,13 @@ async function statusText(call: Invocation): Promise<string> {
     : statusScreen(first, seenIn(first.metadata?.namespace ?? ''));
 }
 
+/** The cluster that the command line names, or else all clusters in the scope. */
 async function clustersOf(call: Invocation, scope: readonly string[]): Promise<readonly EtcdCluster[]> {
   if (call.words.length > 0) return [await getNamedCluster(call)];
   return (await call.kubectl.json<{ items: readonly EtcdCluster[] }>(['get', clusterResource, ...scope])).items;
 }
 
+/** How often `status --watch` redraws. */
 const watchIntervalMs = 2_000;
 
 /** Redraws the status until Ctrl-C. A short outage of Kubernetes is no reason to stop. */

@@ -15,6 +15,7 @@ import {
 } from '../command.ts';
 import { CliError, type Kubectl } from '../kubectl.ts';
 
+/** `kubectl etcdc users`: shows who can do what in a cluster. */
 export const usersCommand: Command = {
   usage: '[NAME]',
   does: 'Shows who can do what in a cluster',
@@ -33,11 +34,13 @@ export const usersCommand: Command = {
   },
 };
 
+/** The cluster that the command line names, or else those of the namespace. None if the user cannot list them. */
 const clustersOf = async (call: Invocation): Promise<readonly EtcdCluster[]> =>
   call.words.length > 0
     ? [await getNamedCluster(call)]
     : ((await listIfAllowed<EtcdCluster>(call.kubectl, [clusterResource])) ?? []);
 
+/** The table of the namespace's EtcdUsers, for a reader who sees no cluster. */
 async function renderOwnUsers(kubectl: Kubectl): Promise<string> {
   const { items } = await kubectl.json<{ items: readonly EtcdUser[] }>(['get', userResource]);
   if (items.length === 0)
@@ -45,7 +48,7 @@ async function renderOwnUsers(kubectl: Kubectl): Promise<string> {
   return ownUsersScreen(items);
 }
 
-/** Undefined if Kubernetes refuses the list. */
+/** Lists objects with kubectl. Undefined if Kubernetes refuses the list. */
 async function listIfAllowed<T>(kubectl: Kubectl, args: readonly string[]): Promise<readonly T[] | undefined> {
   const found = await kubectl.tryRead(['get', ...args, '--output=json']);
   return found === undefined ? undefined : JSON.parse(found).items;
@@ -63,6 +66,7 @@ export async function listClusterUsers(kubectl: Kubectl, cluster: EtcdCluster): 
   return { users: (found ?? []).filter(isOurs), scope };
 }
 
+/** Reads the ConfigMap in which a cluster records its EtcdUsers. Undefined if it cannot be read. */
 async function readGrants(kubectl: Kubectl, cluster: EtcdCluster): Promise<readonly Grant[] | undefined> {
   const name = grantsConfigMapName(cluster.metadata?.name ?? '');
   const get = ['get', namespaceFlagOf(cluster), 'configmap', name, '--ignore-not-found', '--output=json'];

@@ -56,6 +56,7 @@ export function userConnectionInfo(user: EtcdUser): ConnectionInfo {
   return { ...way, login: { user: at('username'), password: at('password') }, notes };
 }
 
+/** A line that says which etcd keys the EtcdUser can access. */
 function keyNotes(user: EtcdUser): readonly string[] {
   const delegated = delegatedKeysOf(user);
   return delegated === undefined
@@ -84,6 +85,7 @@ export function clusterConnectionInfo(cluster: EtcdCluster, asked?: string): Con
   return asked === undefined ? open : { ...open, notes: ['Authentication is off, so the forms leave out the user.'] };
 }
 
+/** Adds the credentials of the requested or first user to the connection info. Throws a CliError if there are none. */
 function withUser(cluster: EtcdCluster, open: ConnectionInfo, asked?: string): ConnectionInfo {
   const logins = availableCredentialsOf(cluster);
   const chosen = asked === undefined ? logins[0] : logins.find(({ name }) => name === asked);
@@ -110,10 +112,13 @@ function anonymousConnectionInfo(cluster: EtcdCluster): ConnectionInfo {
   return { ...way, title, tls: { secret: tlsNames(name).client, hasCertificate } };
 }
 
+/** Whether the cluster requires a client certificate. */
 const asksForCertificate = ({ spec, status }: EtcdCluster): boolean =>
   status?.endpoint?.startsWith('https:') === true && spec.tls?.client.requireCertificate !== false;
 
+/** The name of an etcd user, and the Secret with its certificate or password. */
 type NamedCredentials = { readonly name: string } & Pick<ConnectionInfo, 'tls' | 'login'>;
+/** One entry of `spec.auth.users`. */
 type SpecUser = NonNullable<NonNullable<EtcdCluster['spec']['auth']>['users']>[number];
 
 /** The users of the spec whose credentials are in a Secret. root comes last: nobody gets all rights by accident. */

@@ -7,6 +7,7 @@ import type { SecretKeyLocation, LiteralOrSecret, ConnectionInfo } from './conne
 /** Pairs of the name of a variable and its value. */
 type EnvEntries<T> = readonly (readonly [string, T])[];
 
+/** The etcdctl variables that hold a value: endpoints, user and password. */
 const valueVariablesOf = ({ address, endpoints, login }: ConnectionInfo): EnvEntries<LiteralOrSecret> => [
   ['ETCDCTL_ENDPOINTS', endpoints ?? address],
   ...(login === undefined
@@ -17,8 +18,10 @@ const valueVariablesOf = ({ address, endpoints, login }: ConnectionInfo): EnvEnt
       ] as const)),
 ];
 
+/** For each etcdctl variable that names a TLS file, the key of that file in the Secret. */
 const fileKeys = { ETCDCTL_CACERT: 'ca.crt', ETCDCTL_CERT: 'tls.crt', ETCDCTL_KEY: 'tls.key' };
 
+/** The etcdctl variables that name a TLS file, each with its place in a Secret. */
 const fileVariablesOf = ({ tls }: ConnectionInfo): EnvEntries<SecretKeyLocation> =>
   tls === undefined
     ? []
@@ -26,6 +29,7 @@ const fileVariablesOf = ({ tls }: ConnectionInfo): EnvEntries<SecretKeyLocation>
         .filter(([, key]) => tls.hasCertificate || key === 'ca.crt')
         .map(([name, key]) => [name, { secret: tls.secret, key }]);
 
+/** These lines of a snippet if the condition holds, otherwise none. */
 const linesIf = (isNeeded: boolean, ...lines: readonly string[]): readonly string[] => (isNeeded ? lines : []);
 
 /** A shell function that runs etcdctl in a subshell: no password stays in a variable, and no key in a file. `place`: options of kubectl. */
@@ -47,6 +51,7 @@ export function shellSnippet(way: ConnectionInfo, place: readonly string[]): rea
   return ['ctl() (', ...body.map((line) => `  ${line}`), ')'];
 }
 
+/** The shell command in the snippet that prints one key of a Secret. */
 const readSecretCommand = ({ secret, key }: SecretKeyLocation): string =>
   `secret ${shellQuote(secret)} ${shellQuote(key)}`;
 
@@ -58,6 +63,7 @@ function shellAssignment(name: string, value: LiteralOrSecret): string {
     : `${name}=$(${readSecretCommand(value)})`;
 }
 
+/** Where the example Pod spec mounts the TLS Secret. */
 const mountPath = '/etc/etcd';
 
 /** The variables and volumes for the spec of a Pod. */
@@ -85,6 +91,7 @@ const envSourceOf = (value: LiteralOrSecret): string =>
     ? `value: ${yamlString(value.replaceAll('$', () => '$$'))}`
     : `valueFrom: { secretKeyRef: { name: ${yamlString(value.secret)}, key: ${yamlString(value.key)} } }`;
 
+/** Example Go code that connects to the cluster. */
 export const goSnippet = ({ tls, login }: ConnectionInfo): readonly string[] => [
   'import (',
   '\t"os"',
@@ -116,6 +123,7 @@ export const goSnippet = ({ tls, login }: ConnectionInfo): readonly string[] => 
   '}',
 ];
 
+/** Example Node.js code that connects to the cluster. */
 export const nodeSnippet = ({ tls, login }: ConnectionInfo): readonly string[] => [
   ...linesIf(tls !== undefined, "import { readFileSync } from 'node:fs';"),
   "import { Etcd3 } from 'etcd3';",

@@ -6,6 +6,7 @@ import { findDataObject, namespaceOf, noteIf, keyRefOfFile, textAt } from './ins
 import type { SpecWithNotes, DataObject, SourceInstallation, MigrationNote, DataKeyRef } from './installation.ts';
 import { isFlagOn, type SourceEtcdSettings } from './settings.ts';
 
+/** The client-side TLS setup of the etcd to migrate from. */
 export interface SourceTLS {
   /** The server certificate of the source members. Undefined if the user cannot read it. */
   readonly certificate: X509Certificate | undefined;
@@ -17,6 +18,7 @@ export interface SourceTLS {
   readonly asksForCertificate: boolean;
 }
 
+/** The keys of Secrets or ConfigMaps that hold a certificate and its private key. */
 interface KeyPairLocation {
   readonly certificate: DataKeyRef;
   readonly key: DataKeyRef;
@@ -32,9 +34,11 @@ function parseCertificates(text = ''): readonly X509Certificate[] {
   });
 }
 
+/** A reference to each key of a Secret or ConfigMap. */
 const keyRefsOf = ({ kind, name, data }: DataObject): readonly DataKeyRef[] =>
   Object.keys(data).map((key) => ({ kind, name, key }));
 
+/** Whether a CA in the first file has signed a certificate in the second. */
 function hasIssued(
   found: SourceInstallation,
   authority: DataKeyRef | undefined,
@@ -63,6 +67,7 @@ export function sourceTLSOf(found: SourceInstallation, settings: SourceEtcdSetti
   };
 }
 
+/** Whether the certificate is no CA, and allows client authentication. */
 const isForClients = ({ ca, keyUsage }: X509Certificate): boolean =>
   !ca && (keyUsage?.includes('1.3.6.1.5.5.7.3.2') ?? true);
 
@@ -84,6 +89,7 @@ function findClientCertificate(found: SourceInstallation, { server, trusted }: S
   return accepted.sort((a, b) => a.rank - b.rank)[0]?.pair;
 }
 
+/** For each key of a wanted Secret, where its content is today. */
 type Files = Readonly<Record<string, DataKeyRef | undefined>>;
 
 /** Whether name and key are valid: a StatefulSet can mount ones that no object can have. Valid ones are plain text for a shell, kubectl and a Go template. */
@@ -162,6 +168,7 @@ export function clientTLSSpecOf(
   };
 }
 
+/** The reference to a Secret with the source's client CA, so that the new cluster accepts existing client certificates. */
 function trustedCASpecOf(
   found: SourceInstallation,
   trusted: DataKeyRef | undefined,
@@ -172,6 +179,7 @@ function trustedCASpecOf(
   return { spec: { name }, notes };
 }
 
+/** Chooses who issues the new cluster's server certificate, from how the source has got its own. */
 function issuerSpecOf(
   found: SourceInstallation,
   old: SourceTLS,

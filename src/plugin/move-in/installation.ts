@@ -4,6 +4,7 @@ import type { Raw, Service } from '../../kube/objects.ts';
 
 export type StatefulSet = Raw<V1StatefulSet>;
 export type Container = Raw<V1Container>;
+/** A Kubernetes NetworkPolicy. */
 export type Policy = Raw<V1NetworkPolicy>;
 
 /** Names a Secret or a ConfigMap. */
@@ -23,6 +24,7 @@ export interface DataObject extends DataObjectRef {
   readonly annotations: Readonly<Record<string, string>>;
 }
 
+/** The Kubernetes objects and the metrics of the etcd to migrate from. */
 export interface SourceInstallation {
   readonly set: StatefulSet;
   /** All Services of the namespace. */
@@ -40,12 +42,14 @@ export interface SpecWithNotes<T> {
   readonly notes: readonly MigrationNote[];
 }
 
+/** A remark for the user in the manifest that `move-in` prints. */
 export interface MigrationNote {
   /** Do: necessary for the migration. Unknown: the plugin could not find it out. Differs: the new cluster is not like the source. */
   readonly kind: 'Do' | 'Unknown' | 'Differs';
   readonly text: string;
 }
 
+/** A migration note if the condition holds, otherwise none. */
 export const noteIf = (holds: boolean, kind: MigrationNote['kind'], text: string): readonly MigrationNote[] =>
   holds ? [{ kind, text }] : [];
 
@@ -59,22 +63,27 @@ export const statefulSetPodNames = (set: StatefulSet): readonly string[] =>
     (_, i) => `${metadataNameOf(set)}-${String(i + (set.spec?.ordinals?.start ?? 0))}`,
   );
 
+/** Finds a Secret or ConfigMap among those that were read for the migration source. */
 export const findDataObject = ({ held }: SourceInstallation, { kind, name }: DataObjectRef): DataObject | undefined =>
   held.find((each) => each.kind === kind && each.name === name);
 
+/** The value of one key of a Secret or ConfigMap of the migration source. */
 export const textAt = (found: SourceInstallation, place: DataKeyRef | undefined): string | undefined =>
   place && findDataObject(found, place)?.data[place.key];
 
+/** A Secret or ConfigMap that a volume mounts, with its mapping from keys to paths. */
 interface Projection extends DataObjectRef {
   readonly items?: readonly { readonly key: string; readonly path: string }[] | undefined;
 }
 
+/** A mounted Secret or ConfigMap as a list of one. Empty without a name. */
 const projection = (
   kind: DataObjectRef['kind'],
   name: string | undefined,
   items?: Projection['items'],
 ): Projection[] => (name === undefined ? [] : [{ kind, name, items }]);
 
+/** The Secrets and ConfigMaps that a volume mounts. */
 const projectionsOf = ({ secret, configMap, projected }: Raw<V1Volume>): readonly Projection[] => [
   ...projection('Secret', secret?.secretName, secret?.items),
   ...projection('ConfigMap', configMap?.name, configMap?.items),
@@ -84,6 +93,7 @@ const projectionsOf = ({ secret, configMap, projected }: Raw<V1Volume>): readonl
   ]),
 ];
 
+/** The Secrets and ConfigMaps in the volumes of a StatefulSet. */
 export const mountedObjectsOf = (set: StatefulSet): readonly DataObjectRef[] =>
   (podTemplateSpecOf(set).volumes ?? []).flatMap(projectionsOf);
 
@@ -96,6 +106,7 @@ export const envFromObjectsOf = ({
     ),
   );
 
+/** The key of a Secret or ConfigMap from which an environment variable gets its value. */
 export function keyRefOfVariable({ valueFrom = {} }: NonNullable<Container['env']>[number]): DataKeyRef | undefined {
   const { secretKeyRef, configMapKeyRef } = valueFrom;
   const reference = secretKeyRef ?? configMapKeyRef;

@@ -20,6 +20,7 @@ import { hostsOf, movableServicesOf, sourceURLsOf } from './services.ts';
 import { clientListener, type SourceEtcdSettings } from './settings.ts';
 import { compactionOf, etcdLimitsOf, placementOf, storageAndQuotaFor, targetVersionFor } from './tuning.ts';
 
+/** The EtcdCluster that `move-in` proposes, and the notes for the user. */
 export interface MigrationManifest {
   readonly object: object;
   readonly notes: readonly MigrationNote[];
@@ -87,6 +88,7 @@ function connectivitySpecOf(
   };
 }
 
+/** The heading of each kind of migration note. */
 const headings = { Do: 'TO DO', Unknown: 'NOT FOUND OUT', Differs: 'DIFFERENT FROM TODAY' } as const;
 
 /** The notes for the user, as YAML comments. */

@@ -50,11 +50,14 @@ export function migrationProgressTable(cluster: EtcdCluster, now: number): reado
   return formatTable([['MOVE IN', 'STATE', ''], ...rows]).map((line) => line.trimEnd());
 }
 
+/** Formats a time as its age, such as `5m ago`. */
 type AgoFormatter = (time: string) => string;
 
+/** The etcd version of the source, for the migration progress table. */
 const sourceDetail = ({ standby }: EtcdClusterStatus): string =>
   standby?.sourceVersion === undefined ? '' : `from etcd ${standby.sourceVersion}`;
 
+/** The replication lag and the last hash comparison, for the migration progress table. */
 function replicationDetail({ standby }: EtcdClusterStatus, ago: AgoFormatter): string {
   if (standby?.phase !== 'Following') return '';
   const { behind, currentTime, comparedTime } = standby;
@@ -67,6 +70,7 @@ function replicationDetail({ standby }: EtcdClusterStatus, ago: AgoFormatter): s
     .join(', ');
 }
 
+/** The state of the cutover or its rollback, for the migration progress table. */
 function switchDetail({ standby, switch: last }: EtcdClusterStatus, ago: AgoFormatter): string {
   const { takeoverTime, completionTime, revision } = last ?? {};
   if (takeoverTime !== undefined) return `took over ${ago(takeoverTime)}, at revision ${String(revision)}`;

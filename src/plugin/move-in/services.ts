@@ -23,6 +23,7 @@ function clientPortOf({ spec }: Service, settings: SourceEtcdSettings) {
   );
 }
 
+/** Whether this is the headless Service that the source's StatefulSet names in `serviceName`. */
 const isGoverning = (service: Service, { set }: SourceInstallation): boolean =>
   metadataNameOf(service) === set.spec?.serviceName && service.spec?.clusterIP === 'None';
 
@@ -59,6 +60,7 @@ function portNotes(service: Service, settings: SourceEtcdSettings): readonly Mig
   );
 }
 
+/** The migration notes about a headless Service of the source, whose names do not move. */
 function headlessNotes(
   found: SourceInstallation,
   { container }: SourceEtcdSettings,
@@ -79,6 +81,7 @@ function headlessNotes(
   ];
 }
 
+/** A migration note for each NetworkPolicy that selects the source Pods. */
 function policyNotes(found: SourceInstallation): readonly MigrationNote[] {
   const names = found.policies
     .filter(({ spec }) => selectsSourcePods(spec?.podSelector?.matchLabels ?? {}, found))

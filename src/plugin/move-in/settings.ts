@@ -16,6 +16,7 @@ import {
 import type { Container, SourceInstallation, MigrationNote, DataKeyRef, StatefulSet } from './installation.ts';
 import { readScript, type Script, type ShellVariables } from './shell.ts';
 
+/** The container, flags and environment with which the etcd to migrate from starts. */
 export interface SourceEtcdSettings {
   readonly container: Container;
   /** By the name of the flag. A value can be a password, so only what is parsed is printed. */
@@ -40,6 +41,7 @@ export function findEtcdContainer(set: StatefulSet): Container | undefined {
     .sort((a, b) => signs(b) - signs(a))[0];
 }
 
+/** Works out the source etcd's flags from its command, start scripts, environment and config file. */
 export function sourceSettingsOf(found: SourceInstallation, container: Container): SourceEtcdSettings {
   const { values, places } = environmentOf(found, container);
   const words = [...(container.command ?? []), ...(container.args ?? [])].map((word) =>
@@ -93,6 +95,7 @@ function environmentOf(found: SourceInstallation, container: Container) {
   return { values, places };
 }
 
+/** The value of a downward API variable. `$(NAME)` if the field is unknown. */
 const fieldOf = ({ name, valueFrom }: NonNullable<Container['env']>[number], fields: ShellVariables): string =>
   fields.get(valueFrom?.fieldRef?.fieldPath ?? '') ?? `$(${name})`;
 
@@ -109,6 +112,7 @@ function expandStartScripts(found: SourceInstallation, container: Container, scr
   return { variables, commands };
 }
 
+/** The text of the script that a command line runs: after `sh -c`, or in a mounted file. */
 function scriptOf(found: SourceInstallation, container: Container, words: readonly string[]): string | undefined {
   const shell = words.findIndex((word) => /^(.*\/)?(ba|a|da|z)?sh$|^(source|\.)$/.test(word));
   const rest = words.slice(shell + 1);
@@ -117,6 +121,7 @@ function scriptOf(found: SourceInstallation, container: Container, words: readon
   return option >= 0 || first === undefined ? first : textAt(found, keyRefOfFile(found, container, first));
 }
 
+/** Converts `ETCD_*` environment variables to flag names and values. */
 const flagsOfVariables = (variables: ShellVariables): (readonly [string, string])[] =>
   [...variables]
     .filter(([name, value]) => name.startsWith('ETCD_') && value !== '')
@@ -147,11 +152,13 @@ function applyConfigFile(found: SourceInstallation, container: Container, given:
   return { flags: flags ?? given, notes: noteIf(flags === undefined, 'Unknown', text) };
 }
 
+/** The text of a mounted etcd config file with a usual name, such as `etcd.conf.yaml`. */
 const defaultConfigFile = (found: SourceInstallation): string | undefined =>
   mountedObjectsOf(found.set)
     .flatMap((holder) => Object.entries(findDataObject(found, holder)?.data ?? {}))
     .find(([key]) => /^etcd(\.conf)?\.ya?ml$/.test(key))?.[1];
 
+/** Parses an etcd YAML config file to flags. Undefined if it is invalid. */
 function flagsOfFile(text: string | undefined): SourceEtcdSettings['flags'] | undefined {
   const document = parseDocument(text ?? '');
   const content: unknown = document.errors.length === 0 ? document.toJS() : undefined;
@@ -176,6 +183,7 @@ export function listenerOf(
   return scheme === undefined ? undefined : { scheme, port: Number(port) };
 }
 
+/** The scheme and port on which the source etcd serves clients. */
 export function clientListener(settings: SourceEtcdSettings): { readonly scheme: string; readonly port: number } {
   const { flags, container } = settings;
   const scheme = flags.has('cert-file') || isFlagOn(settings, 'auto-tls') ? 'https' : 'http';

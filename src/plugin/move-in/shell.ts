@@ -2,8 +2,11 @@
 
 export type ShellVariables = ReadonlyMap<string, string>;
 
+/** Regular expression for a shell substitution: `$(…)`, `${…}` or backticks. */
 const substitutionPattern = String.raw`\$\((?:[^()]|\([^()]*\))*\)|\$\{[^}]*\}|\x60[^\x60]*\x60`;
+/** Regular expression for a quoted, escaped or substituted part of a shell word. */
 const wordPartPattern = String.raw`'[^']*'|"(?:\\[^]|[^"\\])*"|\\[^\n]|${substitutionPattern}`;
+/** Matches one token of a shell script: a line continuation, a comment, an operator or a word. */
 const tokenRegex = new RegExp(String.raw`\\\n|#.*|[\n;&|()]|(?:${wordPartPattern}|[^\s;&|()\\])+`, 'g');
 
 /** The words of each command, with their quotes. */
@@ -49,6 +52,7 @@ const commandPrefixes = new Set([
   '--',
 ]);
 
+/** What a shell script does, by its text: the variables that it sets, and the commands that it runs. */
 export interface Script {
   /** The variables at the end of the script. */
   readonly variables: ShellVariables;
@@ -56,6 +60,7 @@ export interface Script {
   readonly commands: readonly (readonly string[])[];
 }
 
+/** Finds the variables and commands of a shell script, without running it. */
 export function readScript(script: string, environment: ShellVariables): Script {
   const variables = new Map(environment);
   const commands = splitCommands(script).map((words) => {

@@ -66,6 +66,7 @@ export function storageAndQuotaFor(found: SourceInstallation, settings: SourceEt
   };
 }
 
+/** The migration note if the source has no PVCs, or the new volumes have another size. */
 const volumeNotes = (old: number, size: string, quota: number): readonly MigrationNote[] =>
   old === 0
     ? [
@@ -87,8 +88,10 @@ function dataClaimTemplateOf({ set }: SourceInstallation, { container, flags }: 
   return (mounted ?? templates[0])?.spec ?? {};
 }
 
+/** The type of `spec.etcd.autoCompaction`. */
 type Compaction = EtcdClusterSpec['etcd']['autoCompaction'];
 
+/** The most revisions that auto-compaction in the spec can keep: the largest int32. */
 const maxRevisions = 2 ** 31 - 1;
 
 /** The source's auto-compaction, or none at all: the default of the operator would delete revisions that an application possibly reads. */
@@ -114,9 +117,11 @@ function equivalentCompaction(mode: string | undefined, retention: string): Comp
   return durationMs(period) >= 1000 && !period.endsWith('ms') ? { mode: 'Periodic', period } : undefined;
 }
 
-/** Flags without a field of their own that clients notice, and the form of their values. */
+/** The form of a flag value that is a whole number. */
 const count = /^\d+$/;
+/** The form of a flag value that is a Go duration. */
 const duration = /^(\d+(ms|s|m|h))+$/;
+/** Flags without a spec field of their own that clients notice, and the form of their values. */
 const clientVisibleFlags = {
   'max-txn-ops': count,
   'max-concurrent-streams': count,
@@ -128,6 +133,7 @@ const clientVisibleFlags = {
   'experimental-watch-progress-notify-interval': duration,
 };
 
+/** Carries the source's request size limit, raft timers and client-visible flags over to `spec.etcd`. */
 export function etcdLimitsOf(settings: SourceEtcdSettings) {
   const request = parseNumberFlag(settings, 'max-request-bytes', [1024, 100 * MiB], 'etcd.maxRequestSize');
   const given = Object.entries(clientVisibleFlags).flatMap(([name, form]) => {
