@@ -8,6 +8,7 @@ const slowReadMs = 1_000;
 
 /** Least time between two halvings. Answers that arrive together have one cause, so they halve only once. */
 const halveEveryMs = 1_000;
+/** The smallest fraction of the workers that backpressure from the API server leaves. */
 const minWorkerFraction = 1 / 8;
 
 /** The time to get from no workers back to all. */

@@ -24,11 +24,13 @@ import { countKubeRequest, currentReconcileMemory } from './request-counts.ts';
 import { readWatchEvents } from './watch-stream.ts';
 import { WatchedSizes } from './watched-sizes.ts';
 
+/** The name of a method of the Kubernetes client, such as `get` or `list`. */
 export type Verb = keyof Kube;
 
 /** Removes the fields of an object that the operator does not need. */
 type Trim = <T extends KubeObject>(object: T) => T;
 
+/** The options of the Kubernetes API client. */
 export interface KubeOptions extends ConnectionOptions {
   /** The owner of written fields. Default: etcd-operator. */
   readonly fieldManager?: string;
@@ -44,6 +46,7 @@ export interface KubeOptions extends ConnectionOptions {
   readonly observeCall?: (verb: Verb, kind: string, seconds: number, code: string) => void;
 }
 
+/** Time limits for the requests of a Kubernetes client. */
 export interface RequestLimits {
   /** The deadline of each call except watches. Default: 10 s. */
   readonly deadlineMs?: number;
@@ -62,10 +65,12 @@ export interface KubeClient extends Kube {
   close(): void;
 }
 
+/** The default timeout of a request to the API server. */
 const deadlineMs = 10_000;
 
 /** Items per page of a list: large enough for almost all lists, small enough for a fast answer. */
 const pageSize = 500;
+/** The most bytes that one read of a Pod's log returns. */
 const maxLogBytes = 16_384;
 
 /** Creates the API client. Rejects if the kubeconfig cannot be read. Connects at the first call. */
@@ -85,6 +90,7 @@ export async function createKube(options: KubeOptions): Promise<KubeClient> {
   });
 }
 
+/** What a Kubernetes client shares with those derived from it: connections, known versions, backpressure and list reader. */
 interface SharedClientState {
   readonly connection: ApiConnection;
   readonly versions: KnownResourceVersions;
@@ -93,8 +99,10 @@ interface SharedClientState {
   readonly trim: Trim;
 }
 
+/** A request to the API server, before its description and deadline are added. */
 type CallRequest = Omit<ApiCall, 'what' | 'deadlineMs'>;
 
+/** The implementation of `Kube` over HTTP, with one set of request limits. */
 class Client implements Kube {
   readonly #connection: ApiConnection;
   readonly #versions: KnownResourceVersions;
@@ -301,6 +309,7 @@ class Client implements Kube {
   }
 }
 
+/** Passes a stream's chunks through, and adds their length to `size`. */
 async function* countBytes(chunks: AsyncIterable<Uint8Array>, size: { bytes: number }): AsyncGenerator<Uint8Array> {
   for await (const chunk of chunks) {
     size.bytes += chunk.length;
@@ -317,6 +326,7 @@ function withTypeMeta<T extends KubeObject>({ apiVersion, kind }: Kind<T>, objec
   return { ...object, apiVersion, kind };
 }
 
+/** Describes an API request for error messages: `verb Kind namespace/name`. */
 function describeCall(verb: Verb, { kind }: Kind<KubeObject>, { namespace, name }: Partial<Name>): string {
   const place = [namespace, name].filter((part) => part !== undefined && part !== '').join('/');
   return `${verb} ${kind} ${place}`.trimEnd();

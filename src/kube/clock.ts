@@ -1,5 +1,6 @@
 // The time of loops: monotonic milliseconds and timers. Tests replace it, so they do not wait. Not for timestamps in objects.
 
+/** Monotonic time and timers, which tests can replace. */
 export interface Clock {
   /** Milliseconds that only increase. Zero has no meaning. */
   now(): number;

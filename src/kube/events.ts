@@ -18,6 +18,7 @@ export interface EventContent {
   readonly action?: string;
 }
 
+/** Writes Kubernetes Events in the background. It never throws, and no caller waits. */
 export interface EventRecorder {
   /** Queues the Event and returns. */
   record(about: KubeObject, told: EventContent): void;
@@ -43,6 +44,7 @@ const seriesExpiryMs = 600_000;
 
 /** Token bucket for new Events of one type about one object: this many at once, then one per `refillMs`. */
 const eventBurst = 25;
+/** The time in which an object earns one more Event in the rate limit's token bucket. */
 const refillMs = 60_000;
 
 /** Queue limit: beyond it, the API server is slow or away, and later Events wait for their next repeat. Warnings have room of their own. */
@@ -79,6 +81,7 @@ interface EventSeries {
   cancelTimer: (() => void) | undefined;
 }
 
+/** Sends Kubernetes Events from a bounded queue, merges repeats into a series, and limits the rate for each object. */
 class QueuedEventRecorder {
   readonly #options: EventRecorderOptions;
   readonly #series = new Map<string, EventSeries>();
@@ -211,11 +214,13 @@ class QueuedEventRecorder {
   }
 }
 
+/** The rate limit state for one object's Events of one type: the tokens left, and when they were counted. */
 interface TokenBucket {
   readonly left: number;
   readonly at: number;
 }
 
+/** Builds the events.k8s.io Event about an object, with its fields cut to the API server's limits. */
 function buildEvent(
   about: KubeObject,
   told: EventContent,

@@ -5,6 +5,7 @@
 import { monotonicClock, type Clock } from './clock.ts';
 import type { Resource } from './paths.ts';
 
+/** For one kind: the newest known resourceVersion, and what decides whether a list from the API server's cache is allowed. */
 interface KindVersions {
   newest: number;
   /** When the last consistent list began. Absent: the next list must be consistent. */
@@ -16,6 +17,7 @@ interface KindVersions {
 /** How long cached lists are allowed after a consistent one. So changes of others are missed for at most this time, also if a cache lags far. */
 const consistentListValidMs = 10_000;
 
+/** Tracks the newest resourceVersion seen of each kind, so that the API server can answer lists from its cache. */
 export class KnownResourceVersions {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #entries = new Map<string, KindVersions>();

@@ -16,6 +16,7 @@ export interface Scope {
   readonly labels?: Readonly<Record<string, string>>;
 }
 
+/** The options of a Kubernetes list: scope, consistency, client-side filter and memory limit. */
 export interface ListOptions<T> extends Scope {
   /**
    * The API server is allowed to answer from its cache. The list then has every change that this process has made, or heard of. It possibly
@@ -32,11 +33,13 @@ export interface ListOptions<T> extends Scope {
   readonly maxBytes?: number;
 }
 
+/** The result of a Kubernetes list: its items and its resourceVersion. */
 export interface List<T> {
   readonly items: readonly T[];
   readonly resourceVersion: string;
 }
 
+/** One event of a Kubernetes watch. */
 export type WatchEvent<T> =
   /** Always the first event. From now on the watch misses no change. Without a resourceVersion, it can miss earlier changes. */
   | { readonly type: 'OPEN' }
@@ -44,6 +47,7 @@ export type WatchEvent<T> =
   /** The server reports that it lives, and its current resourceVersion. */
   | { readonly type: 'BOOKMARK'; readonly resourceVersion: string };
 
+/** The scope, starting resourceVersion and abort signal of a Kubernetes watch. */
 export interface WatchOptions extends Scope {
   /** Absent: the server first sends all existing objects as ADDED events. */
   readonly resourceVersion?: string;
@@ -61,11 +65,13 @@ export interface Patch {
   readonly data?: Readonly<Record<string, string | null>> | undefined;
 }
 
+/** The options for deleting a Kubernetes object. */
 export interface DeleteOptions extends Pick<Patch, 'dryRun'> {
   /** The grace period, for a Pod. */
   readonly graceSeconds?: number | undefined;
 }
 
+/** Object metadata in a merge patch, where null removes a label or an annotation. */
 interface PatchedMeta extends Omit<ObjectMeta, 'labels' | 'annotations'> {
   readonly labels?: Readonly<Record<string, string | null>> | undefined;
   readonly annotations?: Readonly<Record<string, string | null>> | undefined;

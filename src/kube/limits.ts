@@ -20,6 +20,7 @@ export interface NamespaceLimits {
   readonly observationBytes: number;
 }
 
+/** Derives what one namespace can use from the memory limit of the operator's replica. */
 export const namespaceLimitsFor = (memoryBytes: number): NamespaceLimits => ({
   clusters: Math.floor(memoryBytes / MiB),
   listReceivedBytes: Math.floor(memoryBytes / 2),
@@ -30,6 +31,7 @@ export const namespaceLimitsFor = (memoryBytes: number): NamespaceLimits => ({
   observationBytes: Math.floor(memoryBytes / 24),
 });
 
+/** Per-namespace limits that are all infinite. */
 export const unlimited = namespaceLimitsFor(Infinity);
 
 /** Limit for a list of the objects of one kind with the label of one cluster. Nine Pods with the largest CAs take 2.5 MiB. */

@@ -10,6 +10,7 @@ import { collectionPath, labelSelectorOf, selectorQueryOf } from './paths.ts';
 import { currentReconcileMemory } from './request-counts.ts';
 import type { WatchedSizes } from './watched-sizes.ts';
 
+/** The metadata of one page of a Kubernetes list. */
 export interface ListMeta {
   readonly resourceVersion: string;
   readonly continue?: string;
@@ -34,6 +35,7 @@ interface LargeList {
   readonly refusal?: KubeError;
 }
 
+/** Reads Kubernetes list responses within the memory limits, and remembers which lists were too large. */
 export class ListReader {
   readonly #limits: NamespaceLimits;
   readonly #clock: Clock;
@@ -132,6 +134,7 @@ export class ListReader {
   }
 }
 
+/** The error for a Kubernetes list that exceeds its memory limit. */
 function tooLargeError<T>(
   { plural }: Kind<KubeObject>,
   { namespace, labels = {} }: ListOptions<T>,

@@ -8,8 +8,10 @@ export interface Resource {
   readonly namespaced: boolean;
 }
 
+/** The query parameters of an API server URL. Undefined ones are left out. */
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
+/** The API server's URL path for all objects of a kind, in a namespace or in all. */
 export function collectionPath(kind: Resource, scope: Scope, query: Query = {}): string {
   const root = kind.apiVersion.includes('/') ? '/apis/' : '/api/';
   const { namespace } = scope;
@@ -17,6 +19,7 @@ export function collectionPath(kind: Resource, scope: Scope, query: Query = {}):
   return `${root}${kind.apiVersion}${namespaces}/${kind.plural}${queryString(query)}`;
 }
 
+/** The API server's URL path for one object, or for its subresource. */
 export function objectPath(
   kind: Resource,
   at: Name,
@@ -32,6 +35,7 @@ export function labelSelectorOf({ labels = {} }: Scope): string | undefined {
   return terms.length === 0 ? undefined : terms.join(',');
 }
 
+/** The `labelSelector` and `fieldSelector` query parameters of a Kubernetes list or watch. */
 export function selectorQueryOf(options: Pick<ListOptions<unknown>, 'labels' | 'exceptNamespaces'>): Query {
   const terms = (options.exceptNamespaces ?? []).map((namespace) => `metadata.namespace!=${namespace}`);
   return { labelSelector: labelSelectorOf(options), fieldSelector: terms.length === 0 ? undefined : terms.join(',') };

@@ -20,11 +20,13 @@ const smallReconcileBytes = 256 * 1024;
 /** The longest wait for memory. Below the deadline of a request, during which a reconcile can wait. */
 const maxWaitMs = 8_000;
 
+/** The bytes that one reconcile has read, and whether it has ended. */
 interface RunningReconcile {
   bytes: number;
   isOver: boolean;
 }
 
+/** The running reconciles of one namespace that count against its memory budget, and the reads that wait for room. */
 interface NamespaceUsage {
   readonly passes: Set<RunningReconcile>;
   /** The one reconcile that reads beyond the budget. */
@@ -33,6 +35,7 @@ interface NamespaceUsage {
   readonly waiting: Set<() => void>;
 }
 
+/** Bounds the memory that the running reconciles of each namespace hold, by making large ones wait. */
 export class ReconcileMemoryBudget {
   readonly #maxBytes: number;
   readonly #clock: Clock;

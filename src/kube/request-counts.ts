@@ -4,6 +4,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { monotonicClock } from './clock.ts';
 import type { ReconcileMemory } from './reconcile-budget.ts';
 
+/** The Kubernetes requests and etcd calls of one reconcile, and when it last made progress. */
 export interface RequestCounts {
   kubeRequests: number;
   /** Requests that wait for the API server now. */
@@ -15,6 +16,7 @@ export interface RequestCounts {
   memory?: ReconcileMemory | undefined;
 }
 
+/** The request counts of the reconcile that the caller runs in. */
 const currentCounts = new AsyncLocalStorage<RequestCounts>();
 
 export const newRequestCounts = (): RequestCounts => ({
@@ -24,6 +26,7 @@ export const newRequestCounts = (): RequestCounts => ({
   progressAt: monotonicClock.now(),
 });
 
+/** Runs a reconcile so that its Kubernetes requests and etcd calls are counted in `spending`. */
 export const runWithRequestCounts = <T>(spending: RequestCounts, pass: () => T): T => currentCounts.run(spending, pass);
 
 /** The memory accounting of the reconcile that the caller runs in. */

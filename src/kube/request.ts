@@ -12,6 +12,7 @@ import { retryAfterMs } from './backpressure.ts';
 import { StartupDetector, type ProbeResponse } from './starting.ts';
 import { kubeErrorFromResponse, kubeErrorFromTransport } from './status.ts';
 
+/** The kubeconfig and user agent for the connection to the API server. */
 export interface ConnectionOptions {
   /** Path of a kubeconfig. Default: KUBECONFIG, the ServiceAccount of the Pod, or the home folder. */
   readonly kubeConfig?: string | undefined;
@@ -38,6 +39,7 @@ const idleConnectionMs = 45_000;
 /** Timeout of the probes that follow a Forbidden, to see whether the server is starting. */
 const probeTimeoutMs = 3_000;
 
+/** The start of the URL path of Lease requests, which have their own connections. */
 const leasePathPrefix = '/apis/coordination.k8s.io/';
 
 /** The keep-alive connection pools to one API server. */
@@ -185,6 +187,7 @@ class CallDeadline {
   }
 }
 
+/** Consumes the body of an HTTP response as a stream. */
 export type BodyReader<R> = (chunks: AsyncIterable<Uint8Array>) => Promise<R>;
 
 export async function readAsText(chunks: AsyncIterable<Uint8Array>): Promise<string> {
@@ -193,9 +196,11 @@ export async function readAsText(chunks: AsyncIterable<Uint8Array>): Promise<str
   return Buffer.concat(parts).toString('utf8');
 }
 
+/** Reads the whole body of an API server's response as text. */
 const readAll = (call: ApiCall, answer: IncomingMessage, signal: AbortSignal): Promise<string> =>
   readWith(readAsText, call, answer, signal);
 
+/** Reads a response body with the given reader, and converts a broken connection to a KubeError. */
 async function readWith<R>(
   read: BodyReader<R>,
   { what }: ApiCall,
@@ -209,6 +214,7 @@ async function readWith<R>(
   }
 }
 
+/** Whether the HTTP status is 2xx. */
 function isSuccess({ statusCode = 0 }: IncomingMessage): boolean {
   return statusCode >= 200 && statusCode < 300;
 }

@@ -10,6 +10,7 @@ interface Status {
   readonly details?: { readonly causes?: readonly Cause[] };
 }
 
+/** One entry of `details.causes` in a Kubernetes Status. */
 interface Cause {
   readonly field?: string;
   readonly reason?: string;
@@ -48,6 +49,7 @@ function errorText(error: unknown): string {
 const budgetCauses = ({ details }: Status): readonly Cause[] =>
   (details?.causes ?? []).filter(({ reason }) => reason === 'DisruptionBudget');
 
+/** The KubeError code for each HTTP status of the API server. */
 const codeByHttpStatus: Readonly<Record<number, KubeCode>> = {
   401: 'Forbidden',
   403: 'Forbidden',
@@ -59,11 +61,13 @@ const codeByHttpStatus: Readonly<Record<number, KubeCode>> = {
   504: 'Timeout',
 };
 
+/** The KubeError code for an error response of the API server. */
 function codeOf(httpStatus: number, status: Status): KubeCode {
   const special = codeOverrides[httpStatus]?.(status);
   return special ?? codeByHttpStatus[httpStatus] ?? (httpStatus < 500 ? 'Invalid' : 'Unavailable');
 }
 
+/** By HTTP status: a more specific KubeError code, if the Status in the body calls for one. */
 const codeOverrides: Readonly<Record<number, (status: Status) => KubeCode | undefined>> = {
   409: ({ reason }) => (reason === 'AlreadyExists' ? 'AlreadyExists' : undefined),
   // A patch or an apply with the UID of another object: the server sees an attempt to change the UID.
@@ -79,6 +83,7 @@ const isResourceVersionTooLarge = ({ reason }: Cause): boolean => reason === 'Re
 /** Lasting errors with HTTP 500: an unknown field or wrong type in an apply, or an eviction with two budgets. */
 const permanentErrorMessages = ['failed to create typed patch object', 'more than one PodDisruptionBudget'];
 
+/** Parses the body of an error response as a Kubernetes Status. Empty if it is no JSON object. */
 function parseStatus(body: string): Status {
   const parsed = tryParseJSON(body);
   return typeof parsed === 'object' && parsed !== null ? parsed : {};

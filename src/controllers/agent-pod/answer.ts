@@ -6,6 +6,7 @@ import { tryParseJSON } from '../../values/json.ts';
 export const parseAgentAnswer = (message: string | undefined): AgentAnswer | undefined =>
   parseJsonAs(message, isAnswer);
 
+/** Type guard for the JSON result that an agent writes into its termination message. */
 const isAnswer = (value: object): value is AgentAnswer => 'ok' in value;
 
 /** Parses a JSON object that passes the type guard. Undefined if the text is no JSON, or something else. */

@@ -63,14 +63,17 @@ function resourcesOf({ resources = {} }: AgentSettings): V1ResourceRequirements 
   return { requests, limits: clampAmounts(limits, requests, isQuantityBelow) };
 }
 
+/** Resource quantities by resource name, as in a container's requests or limits. */
 type Amounts = Readonly<Record<string, string>>;
 
 /** Replaces a tiny memory amount by the default. No container starts with `513m`, half a byte, and the recovery of a lost quorum needs an agent, too. */
 const replaceTinyMemory = (amounts: Amounts | undefined, memory: string): Amounts | undefined =>
   isBelowOneMi(amounts?.['memory']) ? { ...amounts, memory } : amounts;
 
+/** Whether the first Kubernetes quantity is larger than the second. */
 const isAbove = (amount: string, other: string): boolean => isQuantityBelow(other, amount);
 
+/** Replaces each resource quantity that is beyond its bound by that bound. */
 const clampAmounts = (amounts: Amounts, bounds: Amounts, isBeyond: typeof isAbove): Record<string, string> =>
   Object.fromEntries(
     Object.entries(amounts).map(([name, amount]) => {

@@ -26,6 +26,7 @@ export function createFirstAcceptedPod(
     );
 }
 
+/** Creates one agent Pod, on the node of its store's volume if necessary. `accountOfToday`: the ServiceAccount to use if the Pod's own is gone. */
 export const createAgentPod = (kube: Kube, pod: Pod, accountOfToday?: string): Promise<Pod> =>
   colocateIfNeeded(kube, pod).then((each) => createWithAccountFallback(kube, each, accountOfToday));
 

@@ -9,6 +9,7 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 /** The name of the etcd container that runs beside the agent of a verification. */
 export const verificationContainerName = 'etcd';
 
+/** Where the containers of a test restore mount their temporary data volume. */
 export const scratchDataMount: V1VolumeMount = { name: 'data', mountPath: '/var/lib/etcd' };
 
 /** A temporary volume like the PVC of a member: a restore needs as much room, and policies demand the same labels. It is deleted with the Pod. */

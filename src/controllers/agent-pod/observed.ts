@@ -33,6 +33,7 @@ export interface ObservedAgent {
   readonly progressPercent?: number;
 }
 
+/** The names of an agent Pod's containers that run one after another, in their order. */
 type Steps = readonly string[];
 
 /** Reads an agent's state from its Pod. `lastLine`: the last line of its log. `steps`: its containers that run one after another. */
@@ -45,20 +46,24 @@ export const observeAgentPod = (pod: Pod, lastLine: string, steps: Steps): Obser
     progressPercent: parseJsonAs(lastLine, isProgress)?.progressPercent,
   });
 
+/** The name, UID, timestamps and task hash of an agent's Pod. */
 function identityOf({ metadata = {} }: Pod): Pick<ObservedAgent, 'name' | 'uid' | 'createdAt' | 'endsAt' | 'content'> {
   const { name = '', uid = '', creationTimestamp = '', deletionTimestamp, annotations: notes = {} } = metadata;
   const ends = deletionTimestamp === undefined ? {} : { endsAt: parseTimeMs(deletionTimestamp) };
   return { name, uid, createdAt: parseTimeMs(creationTimestamp), content: notes[annotations.podHash] ?? '', ...ends };
 }
 
+/** The terminated state of the agent Pod's current container. Undefined until it has ended. */
 const terminationOf = (pod: Pod, steps: Steps) => currentContainer(pod, steps)?.state?.terminated;
 
+/** The agent's result, from its termination message. A failure gets a hint if a sidecar is the likely cause. */
 function answerOf(pod: Pod, steps: Steps): AgentAnswer | undefined {
   const answer = parseAgentAnswer(terminationOf(pod, steps)?.message);
   if (answer?.ok !== false) return answer;
   return { ...answer, message: withSidecarHint(pod, [...steps, verificationContainerName], answer) };
 }
 
+/** Describes how an agent's Pod ended: reason, exit code and last line of the message. */
 function formatTermination(pod: Pod, steps: Steps): string {
   const { reason, exitCode, message } = terminationOf(pod, steps) ?? {};
   const cause = exitCode === undefined ? foreignContainerProblem(pod, steps) : `exit code ${String(exitCode)}`;
@@ -66,5 +71,6 @@ function formatTermination(pod: Pod, steps: Steps): string {
   return words.filter((part) => part !== undefined && part !== '').join(', ');
 }
 
+/** Type guard for an agent's log line with a progress percentage. */
 const isProgress = (value: object): value is ProgressLine =>
   'progressPercent' in value && typeof value.progressPercent === 'number';

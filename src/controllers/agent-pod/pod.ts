@@ -74,17 +74,21 @@ export function podVariantsOf({ backup }: AgentSpec, podThat: (stands: AgentPlac
   });
 }
 
+/** The Pod without its priorityClassName. Undefined if it has none. */
 function withoutPriority(pod: Pod): Pod | undefined {
   if (pod.spec?.priorityClassName === undefined) return undefined;
   const { priorityClassName: _, ...spec } = pod.spec;
   return { ...pod, spec };
 }
 
+/** `spec.pod` of an EtcdCluster: the settings of its member Pods. */
 type PodSettings = NonNullable<EtcdClusterSpec['pod']>;
 
+/** The member Pod settings that an agent Pod inherits with this placement: none for `Apart`. */
 const inheritedPodSettings = ({ pod = {} }: AgentSpec, stands: AgentPlacement): PodSettings =>
   stands === 'Apart' ? {} : pod;
 
+/** An agent Pod's ServiceAccount, node selector, runtime class, priority and tolerations. `backup.agent` overrides what it inherits. */
 function schedulingSettings({ pod = {}, backup = {} }: AgentSpec, like: PodSettings): Partial<Raw<V1PodSpec>> {
   const { agent = {} } = backup;
   const { serviceAccountName, nodeSelector, runtimeClassName } = { ...like, ...agent };
@@ -116,6 +120,7 @@ function pullSecretsOf({ spec, work, pullSecrets }: AgentPodInput): Raw<V1PodSpe
   return unlessEmpty([...names].map((name) => ({ name })));
 }
 
+/** The list, or undefined if it is empty. */
 const unlessEmpty = <T>(list: T[]): T[] | undefined => (list.length === 0 ? undefined : list);
 
 /**
@@ -150,6 +155,7 @@ const isAppArmorOfAbsentContainer = (annotation: string, work: Raw<V1PodSpec>): 
     .filter((name) => !containersIn(work).some((container) => container.name === name))
     .some((name) => annotation === `container.apparmor.security.beta.kubernetes.io/${name}`);
 
+/** All containers of a Pod spec, init containers first. */
 const containersIn = ({ initContainers = [], containers }: Raw<V1PodSpec>): readonly Raw<V1Container>[] => [
   ...initContainers,
   ...containers,

@@ -9,8 +9,11 @@ export interface AgentSpec extends Pick<EtcdClusterSpec, 'pod' | 'backup'> {
   readonly image?: Pick<EtcdClusterSpec['image'], 'pullSecrets'>;
 }
 
+/** The field types of labels and annotations, as a part of `agentSpecShape`. */
 const metadata = { labels: 'map', annotations: 'map' };
+/** The field types of the scheduling settings and the ServiceAccount, as a part of `agentSpecShape`. */
 const place = { nodeSelector: 'map', tolerations: 'list', priorityClassName: 'text', serviceAccountName: 'text' };
+/** The field types of the security settings, as a part of `agentSpecShape`. */
 const security = { securityProfile: 'text', securityContext: 'map', containerSecurityContext: 'map' };
 
 /** The fields that count. Kubernetes checks what is in the maps and lists when it gets the Pod. */
@@ -28,6 +31,7 @@ export const pickAgentSpec = (spec: object): AgentSpec => pickFields(spec, agent
 export const parseAgentSpec = (text: string): AgentSpec | undefined =>
   parseJsonAs(text, (value): value is AgentSpec => deepEqual(pickAgentSpec(value), value));
 
+/** Recursively copies the fields that the shape `fields` lists, if they have the type that it names. */
 function pickFields(value: object, fields: object): object {
   const entries = Object.entries(fields).flatMap(([name, form]: [string, unknown]) => {
     const field: unknown = Reflect.get(value, name);
@@ -37,6 +41,7 @@ function pickFields(value: object, fields: object): object {
   return Object.fromEntries(entries);
 }
 
+/** The type of a JSON value, as `agentSpecShape` names it: `list`, `text` or `map`. Undefined for any other. */
 function shapeTypeOf(value: unknown): string | undefined {
   if (Array.isArray(value)) return value.every(isRecord) ? 'list' : undefined;
   if (typeof value === 'string') return 'text';

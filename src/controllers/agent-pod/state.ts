@@ -7,16 +7,19 @@ import { findPodCondition, type Pod, type Raw } from '../../kube/objects.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 
+/** The status of one container of a Pod. */
 type Status = Raw<V1ContainerStatus>;
 
 /** The names of our containers that run one after another, in their order. The Pod has at least the last one. */
 type Steps = readonly string[];
 
+/** The statuses of the named containers of an agent Pod, in the order in which they run. */
 const statusesOf = ({ status }: Pod, steps: Steps): readonly Status[] => {
   const all = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
   return steps.flatMap((step) => all.filter(({ name }) => name === step));
 };
 
+/** Whether the container has exited with code 0. */
 const hasSucceeded = ({ state }: Status): boolean => state?.terminated?.exitCode === 0;
 
 /** The first of our containers that has not succeeded, or else the last one. Undefined until the kubelet reports it. */
@@ -42,6 +45,7 @@ export interface AgentWait {
   readonly settings: string;
 }
 
+/** Why and since when an agent Pod waits for its next container to start. Undefined if one runs, or the agent has ended. */
 export function agentWaitOf(pod: Pod, steps: Steps): AgentWait | undefined {
   const next = currentContainer(pod, steps);
   if (hasAgentEnded(pod, steps) || next?.state?.running !== undefined) return undefined;
@@ -56,16 +60,19 @@ export function agentWaitOf(pod: Pod, steps: Steps): AgentWait | undefined {
   });
 }
 
+/** When an agent Pod began to wait: at the end of its last finished container, or else at its creation. */
 function waitStartOf({ metadata }: Pod, last: Status | undefined): number | undefined {
   const time = last === undefined ? metadata?.creationTimestamp : last.state?.terminated?.finishedAt;
   return time ? parseTimeMs(time) : undefined;
 }
 
+/** The hash of the settings that an agent Pod was built with, from its annotation. */
 const settingsHashOf = ({ metadata }: Pod): string => metadata?.annotations?.[annotations.settingsHash] ?? '';
 
 /** How long a Pod can wait before it is overdue. A node group that grows on demand needs some minutes. */
 const startTimeoutMs = 300_000;
 
+/** Whether an agent Pod has waited for `startTimeoutMs` or longer for a container to start. */
 export const isStartOverdue = ({ since }: Pick<AgentWait, 'since'>, now: number): boolean =>
   since !== undefined && now - since >= startTimeoutMs;
 
@@ -103,17 +110,20 @@ function describeContainerProblem(other: Status | undefined): string | undefined
   return whyWaiting(other) === '' ? undefined : `the container ${other.name} waits: ${whyWaiting(other)}`;
 }
 
+/** The scheduler's message for a Pod that it cannot place. Otherwise undefined. */
 function whyUnscheduled(pod: Pod): string | undefined {
   const scheduled = findPodCondition(pod, 'PodScheduled');
   return scheduled?.status === 'False' ? (scheduled.message ?? scheduled.reason ?? 'the Pod has no node') : undefined;
 }
 
+/** The kubelet's reason why a container does not start. Empty during a normal start. */
 function whyWaiting(status: Status | undefined): string {
   const { reason = '', message } = status?.state?.waiting ?? {};
   if (normalWaitReasons.has(reason)) return '';
   return missingPodUserMessage(message) ?? [reason, message].filter((part) => part !== undefined).join(': ');
 }
 
+/** The waiting reasons of a container that starts normally. */
 const normalWaitReasons: ReadonlySet<string> = new Set(['', 'ContainerCreating', 'PodInitializing']);
 
 /**

@@ -34,12 +34,15 @@ import {
   writeSecret,
 } from './write.ts';
 
+/** The certificate step of the kind `K`. */
 type StepOf<K> = Extract<CertificateStep, { kind: K }>;
 
+/** For each kind of certificate step, the function that executes it. */
 type StepExecutors = {
   readonly [K in CertificateStep['kind']]: (kube: Kube, seen: ObservedWithKeys, step: StepOf<K>) => Promise<unknown>;
 };
 
+/** The function that executes each kind of certificate step. */
 const stepExecutors: StepExecutors = {
   ChangeAuthority: changeAuthority,
   KeepAuthority: (kube, seen, { side }) => writeAuthority(kube, seen, side, {}),
@@ -61,6 +64,7 @@ export const executeCertificateStep = <K extends CertificateStep['kind']>(
   step: StepOf<K>,
 ): Promise<unknown> => stepExecutors[step.kind](kube, seen, step);
 
+/** Executes one step of a CA rotation in the CA's Secret: prepares the next CA, switches to it, or forgets the former one. */
 async function changeAuthority(
   kube: Kube,
   seen: ObservedWithKeys,
@@ -75,6 +79,7 @@ async function changeAuthority(
   });
 }
 
+/** The Secret entries for the next CA: a usable one that a person has written there, or else a new one. */
 async function prepareNextAuthority(
   { observed, stored }: ObservedWithKeys,
   side: TlsSide,
@@ -122,12 +127,14 @@ function promoteNextAuthority(secret: Secret): Record<string, string> {
 const formerAuthorityDeadline = ({ observed }: ObservedWithKeys): string =>
   rfc3339(observed.now + (observed.rotationAskedAt === undefined ? certificateDurationMs(observed) : 0));
 
+/** Writes a newly issued or copied certificate and its key into a leaf's Secret. */
 async function writeNextPair(kube: Kube, seen: ObservedWithKeys, step: NextPairStep): Promise<void> {
   await writeLeaf(kube, seen, step.leaf, await nextPair(seen, step));
   // Without a trial, clients possibly wait for it.
   if (step.leaf.name === 'server') await triggerKubeletSync(kube, seen.stored.members, seen.observed.now);
 }
 
+/** A leaf's next `tls.crt` and `tls.key`: issued by the operator's CA, or copied from another issuer's Secret. */
 async function nextPair(
   { observed, stored }: ObservedWithKeys,
   { kind, leaf }: NextPairStep,
@@ -143,6 +150,7 @@ async function nextPair(
   return { 'tls.crt': pair.certificate, 'tls.key': pair.key };
 }
 
+/** Creates or updates the cert-manager Certificate for the members' server certificate. */
 function requestFromCertManager(kube: Kube, seen: ObservedWithKeys, { leaf }: StepOf<'Request'>): Promise<unknown> {
   const { cluster } = seen.observed;
   const spec = desiredCertificateSpec(cluster, leaf);
@@ -189,6 +197,7 @@ function writeAuthority(
   return writeSecret(kube, found, { ...annotated, ownerReferences: [...before, ...added] }, data);
 }
 
+/** Writes the trust ConfigMap: the CA bundles for the members, with expiry, users and problems in its annotations. */
 function publishTrustBundle(
   kube: Kube,
   seen: ObservedWithKeys,

@@ -17,11 +17,13 @@ const cacheTtlMs = 10_000;
  */
 const fallbackTtlMs = 3_600_000;
 
+/** The operator's TLS client identity for one cluster, and when it was read. */
 interface CachedIdentity {
   readonly at: number;
   readonly identity: Promise<ClientIdentity>;
 }
 
+/** Creates a cached lookup of the operator's TLS client certificate, key and CAs, by the `namespace/name` of their Secret. */
 export function createIdentityCache(kube: Kube, now: () => number): FindIdentity {
   const known = new Map<string, CachedIdentity>();
   const last = new Map<string, CachedIdentity>();
@@ -47,11 +49,13 @@ function evictOlderThan(known: Map<string, CachedIdentity>, before: number): voi
   for (const [name, { at }] of known) if (at <= before) known.delete(name);
 }
 
+/** Rejects with NoCertificate: the Secret with the operator's client certificate does not exist. */
 const rejectAsMissing = (secret: string): Promise<never> =>
   Promise.reject(
     new EtcdError('NoCertificate', `Secret ${secret} with the certificate of the operator does not exist`),
   );
 
+/** Reads the operator's TLS client certificate, key and CAs from their Secret. Undefined if it does not exist. */
 async function readIdentity(kube: Kube, secret: string): Promise<ClientIdentity | undefined> {
   const { namespace, name } = splitKey(secret);
   try {

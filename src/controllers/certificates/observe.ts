@@ -53,6 +53,7 @@ import { failedTrialOf } from './trial.ts';
 import { serverLeaf, sidesInUse, type TlsSide } from './wanted.ts';
 import type { CertificateState } from './write.ts';
 
+/** The clients, clock and caches through which the certificates controller observes a cluster. */
 export interface CertificateSources extends UserScopes {
   readonly kube: Kube;
   /** Milliseconds since the epoch. */
@@ -91,6 +92,7 @@ export async function observeCertificates(
   return { ...seen, observed: { ...o, members, ...withFailedTrial(o) } };
 }
 
+/** The fields that report a failed canary of the next server certificate as a problem for a person. Empty without one. */
 function withFailedTrial(o: ObservedCertificates): Partial<ObservedCertificates> {
   const { member, why } = { ...failedTrialOf(o) };
   if (member === undefined) return {};
@@ -101,6 +103,7 @@ function withFailedTrial(o: ObservedCertificates): Partial<ObservedCertificates>
   return { problems: [...o.problems, problem], needsPerson: true };
 }
 
+/** Reads the objects behind a cluster's certificates, and combines them into one observation. */
 async function readAll(
   sources: CertificateSources,
   cluster: EtcdCluster,
@@ -163,6 +166,7 @@ function readObjects(sources: CertificateSources, cluster: EtcdCluster, at: Requ
   ]);
 }
 
+/** The state of the peer CA and of the client CA, from their Secrets. */
 function observeAuthorities(
   authorities: StoredCertificates['authorities'],
   usage: Parameters<typeof authoritiesInUse>[1],
@@ -171,11 +175,13 @@ function observeAuthorities(
   return { peer: observeSide('peer'), client: observeSide('client') };
 }
 
+/** The owners that a CA's Secret should have: the EtcdCluster, and then its PVCs. */
 const ownersOf = (cluster: EtcdCluster, claims: readonly KubeObject[]): ObservedCertificates['owners'] => [
   ownerIdentityOf(etcdClusters, cluster),
   ...claims.map((claim) => ownerIdentityOf(claimKind, claim)),
 ];
 
+/** What new user-provided TLS material is checked against: the current server Secret, the operator's client CAs, and the published ones. */
 const currentTlsState = (
   { leaves, authorities }: Pick<StoredCertificates, 'leaves' | 'authorities'>,
   published: PublishedTrust | undefined,
@@ -185,6 +191,7 @@ const currentTlsState = (
   published: published?.bundles.client ?? '',
 });
 
+/** The certificate problems to report (name conflicts, unusable user-provided Secrets), and whether a person must act. */
 function problemsOf(
   taken: readonly string[],
   given: UserProvidedTls,
@@ -193,6 +200,7 @@ function problemsOf(
   return { problems, needsPerson: problems.length > (given.isAwaited === true ? 1 : 0) };
 }
 
+/** Parses the Secrets of all leaf certificates of a cluster, leaving out the keys. */
 const observeLeaves = (cluster: EtcdCluster, leaves: StoredCertificates['leaves']): ObservedCertificates['leaves'] =>
   Object.fromEntries(
     Object.entries(leaves).flatMap(([name, secret]) =>
@@ -215,6 +223,7 @@ const deletedLeaves = (
 const nameConflictMessage = (object: string): string =>
   `${object} has a name that the cluster needs, and belongs to others. After you delete it, the operator creates its own.`;
 
+/** The observation's fields for user-provided TLS material: server certificate, trusted CAs and revocation list. */
 function userProvidedFields({ issued, locksNobodyOut = false, trustedCAs, revocationList }: UserProvidedTls) {
   return {
     ...(issued === undefined ? {} : { issued: { ...observeLeaf(issued), locksNobodyOut } }),
@@ -223,6 +232,7 @@ function userProvidedFields({ issued, locksNobodyOut = false, trustedCAs, revoca
   };
 }
 
+/** Reads when the newest open RotateCertificates operation of the cluster was created. */
 async function readRotationRequest(
   { kube, operations = new OpenOperations() }: CertificateSources,
   at: Required<Name>,
@@ -250,6 +260,7 @@ const readCertManagerCertificate = async (
       )
     : undefined;
 
+/** Reads the EtcdCluster, with defaults. Undefined if it is missing, is being deleted, or needs no certificates. */
 async function clusterWithTLS(kube: Kube, at: Required<Name>): Promise<EtcdCluster | undefined> {
   const found = await orAbsent(kube.get(etcdClusters, at));
   if (found === undefined || found.metadata?.deletionTimestamp !== undefined) return undefined;
@@ -267,6 +278,7 @@ const claimsWithoutPod = (all: readonly KubeObject[], running: readonly KubeObje
       !running.some((pod) => pod.metadata?.name === metadata?.name),
   );
 
+/** For peer and for client TLS: the annotations with a member's TLS mode and trusted CAs. */
 const tlsAnnotationsBySide = {
   peer: { mode: annotations.peerTLS, authorities: annotations.peerAuthorities },
   client: { mode: annotations.clientTLS, authorities: annotations.clientAuthorities },
@@ -279,9 +291,11 @@ function bundlesOf(members: readonly KubeObject[], side: TlsSide): readonly stri
   return notes.filter((each) => (each[mode] ?? 'Off') !== 'Off').map((each) => each[authorities] ?? '');
 }
 
+/** For each member with TLS on this side, the digests of the CAs that it trusts. */
 const trustedDigests = (members: readonly KubeObject[], side: TlsSide): readonly (readonly string[])[] =>
   bundlesOf(members, side).map((bundle) => parseCertificateBundle(bundle).map(({ digest }) => digest));
 
+/** The digests of the peer and client CAs that each member trusts, including members that have only a PVC. */
 function trustedDigestsBySide(
   running: readonly Pod[],
   volumes: readonly KubeObject[],
@@ -290,6 +304,7 @@ function trustedDigestsBySide(
   return { peer: trustedDigests(members, 'peer'), client: trustedDigests(members, 'client') };
 }
 
+/** The inputs from which `authoritiesInUse` finds the CAs that members use now. */
 interface AuthorityContext extends Pick<ObservedCertificates, 'leaves'> {
   readonly published: ObservedCertificates['published'] | undefined;
   readonly pods: readonly Pod[];

@@ -5,6 +5,7 @@ import type { CAState } from '../../pki/authority.ts';
 import type { CertificateFacts } from '../../pki/certificate.ts';
 import type { LeafName, TlsSide } from './wanted.ts';
 
+/** One observation of a cluster's CAs and certificates, without keys: the input of `planCertificates`. */
 export interface ObservedCertificates {
   /** Milliseconds since the epoch: the only clock of a decision. */
   readonly now: number;
@@ -76,6 +77,7 @@ export interface CertificateTrial {
   readonly candidate: ObservedLeaf;
 }
 
+/** The record of a failed canary: a member tried the next server certificate, and new connections failed. */
 export interface FailedCertificateTrial {
   /** A hash that stands for the certificate. */
   readonly of: string;
@@ -97,6 +99,7 @@ export interface MemberTlsProbe {
   readonly connection: TLSProbeResult;
 }
 
+/** The fields of an ownerReference that identify the owner. */
 export interface OwnerIdentity {
   readonly apiVersion: string;
   readonly kind: string;
@@ -104,6 +107,7 @@ export interface OwnerIdentity {
   readonly uid: string;
 }
 
+/** The state of one of the operator's CAs, as read from its Secret. */
 export interface ObservedAuthority extends CAState {
   /** Somebody has changed the Secret, and members do not trust its CA yet. */
   readonly isChanged?: true;

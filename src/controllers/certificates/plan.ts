@@ -34,6 +34,7 @@ export type NextPairStep =
   /** Copies the certificate of another issuer. */
   | { readonly kind: 'Copy'; readonly leaf: DesiredLeafSecret };
 
+/** One action that the certificates controller plans, such as issuing a certificate, rotating a CA, or publishing the trust bundle. */
 export type CertificateStep =
   | NextPairStep
   | CertificateTrialStep<NextPairStep>
@@ -73,6 +74,7 @@ const leavesInUse = (o: ObservedCertificates): readonly DesiredLeafSecret[] =>
     .filter(({ name, commonName }) => !name.startsWith('user-') || o.published?.users.includes(commonName) === true)
     .filter(({ name, secret }) => !o.taken.includes(`Secret/${secret}`) && o.withheld?.includes(name) !== true);
 
+/** The client certificates that still exist for etcd users that the spec no longer lists. */
 function formerUserLeaves({ cluster, published, leaves }: ObservedCertificates): readonly DesiredLeafSecret[] {
   const wanted = certificateUsers(cluster);
   const former = (published?.users ?? []).filter((user) => !wanted.includes(user));
@@ -81,6 +83,7 @@ function formerUserLeaves({ cluster, published, leaves }: ObservedCertificates):
     .filter(({ name }) => leaves[name] !== undefined);
 }
 
+/** The next step for the peer or client CA: advances its rotation, or updates the owners of its Secret. */
 function authoritySteps(o: ObservedCertificates, side: TlsSide): readonly CertificateStep[] {
   const authority = o.authorities[side];
   // Members learn of the next CA before they are asked whether they trust it.
@@ -96,6 +99,7 @@ function authoritySteps(o: ObservedCertificates, side: TlsSide): readonly Certif
   return hasOwners(o, authority.owners) ? [] : [{ kind: 'KeepAuthority', side }];
 }
 
+/** Whether a RotateCertificates operation is newer than the CA that issues now. */
 const isRotationRequested = ({ rotationAskedAt = 0 }: ObservedCertificates, { issuer }: CAState): boolean =>
   issuer !== undefined && createdAt(issuer) < rotationAskedAt;
 
@@ -121,6 +125,7 @@ function isNextAuthorityDistributed(o: ObservedCertificates, side: TlsSide): boo
  */
 const maxDistributionMs = 4_380 * 3_600_000;
 
+/** Whether applications have had time to reload their Secrets and, for the client side, these have the next CA. */
 const isInClientBundle = (o: ObservedCertificates, side: TlsSide, next: CertificateFacts): boolean =>
   haveClientsReloaded(o) &&
   (side === 'peer' ||
@@ -143,8 +148,10 @@ function isFormerInUse(o: ObservedCertificates, side: TlsSide): boolean {
   );
 }
 
+/** When a certificate was issued: its notBefore, without the backdating. */
 const createdAt = ({ startsAt }: CertificateFacts): number => startsAt + certificateBackdateMs;
 
+/** Whether a CA's Secret has all the owners that it should: the EtcdCluster and its PVCs. */
 const hasOwners = ({ owners: wanted }: Pick<ObservedCertificates, 'owners'>, owners: readonly string[]): boolean =>
   wanted.every(({ uid }) => owners.includes(uid));
 
@@ -154,6 +161,7 @@ function trustBundleOf({ authorities, trustedCAs }: ObservedCertificates, side: 
   return trustedCAs === undefined ? undefined : authorities.client.bundle + trustedCAs;
 }
 
+/** The next step for one leaf certificate: renews it, restores its deleted Secret, or updates the CA bundle beside it. */
 function leafSteps(o: ObservedCertificates, leaf: DesiredLeafSecret): readonly CertificateStep[] {
   const due = leaf.name === 'server' ? withTrial(o, nextServerCertificateStep) : issueIfDue(o, leaf);
   if (due !== undefined && due.kind !== 'BeginTrial') return [due];
@@ -162,6 +170,7 @@ function leafSteps(o: ObservedCertificates, leaf: DesiredLeafSecret): readonly C
   return due === undefined ? [] : [due];
 }
 
+/** Whether a leaf's Secret has the current CA bundle and revocation list. True also if there is no Secret. */
 const hasBundle = (o: ObservedCertificates, leaf: DesiredLeafSecret, found: ObservedLeaf | undefined): boolean =>
   found === undefined || (found.bundle === caBundleForLeaf(o, leaf) && hasRevocationList(o, leaf, found));
 
@@ -175,11 +184,13 @@ export function nextServerCertificateStep(o: ObservedCertificates): NextPairStep
 const isLostWithCA = (o: ObservedCertificates, leaf: DesiredLeafSecret): boolean =>
   !isExternallyIssued(o, leaf) && o.authorities[leaf.side].issuer === undefined && o.lost.includes(leaf.name);
 
+/** Whether this is the server certificate, and cert-manager or the user provides it. */
 const isExternallyIssued = (
   { cluster: { spec } }: ObservedCertificates,
   { name }: Pick<DesiredLeafSecret, 'name'>,
 ): boolean => name === 'server' && spec.tls !== undefined && spec.tls.client.issuer.type !== 'Operator';
 
+/** The step that issues a leaf certificate from the operator's CA, if it is missing or needs renewal. */
 function issueIfDue(o: ObservedCertificates, leaf: DesiredLeafSecret): NextPairStep | undefined {
   const { issuer } = o.authorities[leaf.side];
   if (issuer === undefined) return undefined;
@@ -230,6 +241,7 @@ function isNoBetter({ certificate: next, files }: ObservedLeaf, shown: ObservedL
   return files === shown?.files || (endsEarlier && isRenewalOverdue(next, now));
 }
 
+/** Whether the client Secret has all these CAs, and applications have had time to reload it. */
 const isKnownToClients = (o: ObservedCertificates, authorities: string): boolean =>
   haveClientsReloaded(o) && splitPEMCertificates(authorities).every((block) => o.leaves.client?.bundle.includes(block));
 
@@ -257,6 +269,7 @@ const isIncomplete = (o: ObservedCertificates, side: TlsSide): boolean =>
   isUnpublished(o, side) &&
   leavesInUse(o).some((leaf) => leaf.side === side && o.leaves[leaf.name]?.certificate === undefined);
 
+/** The empty content of a trust ConfigMap, for a cluster whose CAs are not published yet. */
 const nothingPublished: PublishedTrust = {
   bundles: { peer: '', client: '' },
   endsAt: undefined,
@@ -273,6 +286,7 @@ function publishSteps(o: ObservedCertificates, sides: readonly TlsSide[]): reado
   return publishIfChanged(o, publishable(o, sides) ?? o.published);
 }
 
+/** The step that writes the trust ConfigMap, unless it is up to date or belongs to others. */
 function publishIfChanged(o: ObservedCertificates, published = nothingPublished): readonly CertificateStep[] {
   const { published: before = nothingPublished, problems, reported, wasRefused } = o;
   const isTaken = o.taken.includes(`ConfigMap/${tlsNames(o.cluster.metadata?.name ?? '').trust}`);
@@ -313,6 +327,7 @@ function firstExpiry(o: ObservedCertificates, sides: readonly TlsSide[]): string
   return Number.isFinite(first) ? rfc3339(first) : undefined;
 }
 
+/** A leaf certificate's expiry time as a list of one. Empty without a certificate. */
 const expiryOf = (leaf: ObservedLeaf | undefined): readonly number[] =>
   leaf?.certificate === undefined ? [] : [leaf.certificate.endsAt];
 
@@ -321,5 +336,6 @@ const { duration, renewBefore } = specDefaults.properties.tls.properties;
 
 export const certificateDurationMs = ({ cluster: { spec } }: ObservedCertificates): number =>
   durationMs(spec.tls?.duration ?? duration.default);
+/** How long before its expiry a certificate is renewed: `spec.tls.renewBefore`, or its default. */
 const renewBeforeMs = ({ cluster: { spec } }: ObservedCertificates): number =>
   durationMs(spec.tls?.renewBefore ?? renewBefore.default);

@@ -8,6 +8,7 @@ import { configMapKind, secretKind, type ConfigMap, type KubeObject, type Secret
 import { parsePublishedTrust, type StoredCertificates } from './stored.ts';
 import { certificateUsers, userLeaf, wantedLeaves, type LeafName } from './wanted.ts';
 
+/** Reads a cluster's CA and leaf Secrets and its trust ConfigMap. `taken`: objects of others that have one of these names. */
 export async function readStoredCertificates(
   kube: Kube,
   cluster: EtcdCluster,

@@ -40,6 +40,7 @@ async function withWithheldLeaves(kube: Kube, o: ObservedCertificates): Promise<
   return { ...o, withheld: missing.filter(({ commonName }) => held.includes(commonName)).map((leaf) => leaf.name) };
 }
 
+/** Whether the client CAs are about to change: a next CA exists, a former one is due for removal, or another issuer has a new certificate. */
 function isAuthorityChanging({ now, authorities, issued, leaves }: ObservedCertificates): boolean {
   const { next, former, formerUntil = 0 } = authorities.client;
   const isCopyDue = issued !== undefined && issued.files !== leaves.server?.files;

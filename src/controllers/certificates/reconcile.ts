@@ -17,6 +17,7 @@ import type { ObservedCertificates } from './observed.ts';
 import { certificateDurationMs, planCertificates, nextPropagationEndOf, type CertificateStep } from './plan.ts';
 import type { TlsSide } from './wanted.ts';
 
+/** The I/O that a reconcile of certificates uses: reads, writes, requeueing and Events. */
 export type CertificatePorts = ReconcilePorts<CertificateSources>;
 
 /** Time between idle reconciles. Certificates are renewed weeks before they expire, but a person can change or delete a Secret, and no watch tells. */
@@ -47,6 +48,7 @@ export async function reconcileCertificates(ports: CertificatePorts, key: string
   return undefined;
 }
 
+/** Schedules the next reconcile of certificates after one without steps. Returns the Secrets to poll until then. */
 function scheduleIdleReconcile(
   ports: CertificatePorts,
   key: string,
@@ -122,10 +124,12 @@ async function actOnCertificates(ports: CertificatePorts, seen: ObservedWithKeys
   return steps.length > 0;
 }
 
+/** Records a Warning Event for each certificate problem that the trust ConfigMap does not list yet. */
 function reportNewProblems({ onNews }: CertificatePorts, { cluster, problems, reported }: ObservedCertificates): void {
   for (const problem of problems) if (!reported.includes(problem)) onNews(cluster, failureEvent(problem));
 }
 
+/** The Warning Event for a problem with certificates. */
 const failureEvent = (message: string): EventContent => ({ type: 'Warning', reason: 'CertificatesFailed', message });
 
 /** The Event for a step of a trial. A trial that has failed is a problem, which has its own Event. */
@@ -142,6 +146,7 @@ function trialEventOf(step: CertificateStep): EventContent | undefined {
   );
 }
 
+/** The Event message for a certificate step. Undefined for a step without one. */
 function stepMessageOf(o: ObservedCertificates, step: CertificateStep): string | undefined {
   if (step.kind === 'Issue') {
     const end = rfc3339(o.now + certificateDurationMs(o));
@@ -158,11 +163,13 @@ function stepMessageOf(o: ObservedCertificates, step: CertificateStep): string |
   return `${authorityMessages[step.step]} (connections ${step.side === 'peer' ? 'between members' : 'with clients'}).`;
 }
 
+/** The name of the Secret with the peer or client CA. */
 function nameOfAuthority({ cluster: { metadata } }: ObservedCertificates, side: TlsSide): string {
   const { peerAuthority, clientAuthority } = tlsNames(metadata?.name ?? '');
   return side === 'peer' ? peerAuthority : clientAuthority;
 }
 
+/** Why a certificate was issued, as Event text for each renewal reason. */
 const renewalMessages = {
   Missing: 'there was none',
   NewIssuer: 'another CA issues certificates now',
@@ -171,6 +178,7 @@ const renewalMessages = {
   NotValidYet: 'the old one is not valid yet',
 } as const;
 
+/** The Event text for each step of a CA rotation. */
 const authorityMessages = {
   Prepare: 'The operator created a CA. Members trust it after their next restart',
   Switch: 'The new CA issues certificates now, because all members trust it',

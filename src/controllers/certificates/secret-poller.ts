@@ -14,6 +14,7 @@ export interface SecretPoll {
   readonly until: number;
 }
 
+/** What the Secret poller needs: reads, requeueing, and the full reconcile that it wraps. */
 interface Ports extends ReconcileSources {
   readonly later: (key: string, ms: number) => void;
   readonly pass: (key: string) => Promise<SecretPoll | undefined>;

@@ -77,13 +77,16 @@ function hasIssuer(data: SecretData, { bundle, issuer }: AuthoritiesInUse): bool
   return parseCertificateBundle(bundle).every(({ subject, digest }) => subject !== issuer || kept.includes(digest));
 }
 
+/** Until when the former CA stays trusted, from the annotation of the CA's Secret. */
 function formerUntilOf(metadata: ObjectMeta | undefined): Pick<ObservedAuthority, 'formerUntil'> {
   const until = metadata?.annotations?.[annotations.formerUntil];
   return until === undefined ? {} : { formerUntil: parseTimeMs(until) };
 }
 
+/** The parsed certificate of a key pair, if there is one. */
 const factsOf = (pair: KeyPair | undefined) => pair && certificateFacts(pair.certificate);
 
+/** The fields with which an ownerReference names this object. */
 export const ownerIdentityOf = (
   { apiVersion, kind }: Pick<OwnerIdentity, 'apiVersion' | 'kind'>,
   object: KubeObject,
@@ -98,11 +101,13 @@ export const ownerIdentityOf = (
 export const isOwnedBy = (cluster: EtcdCluster, { metadata }: KubeObject): boolean =>
   metadata?.ownerReferences?.some(({ uid }) => uid === cluster.metadata?.uid) === true;
 
+/** Parses the Secret of a leaf certificate. One that this cluster does not own counts as empty. */
 export function observeOwnedLeaf(cluster: EtcdCluster, secret: Secret): ObservedLeaf {
   if (!isOwnedBy(cluster, secret)) return { files: '', bundle: '', writtenAt: 0 };
   return observeLeaf(secret);
 }
 
+/** Parses the Secret of a leaf certificate, leaving out the key. */
 export function observeLeaf({ metadata, data }: Secret): ObservedLeaf {
   const writtenAt = parseTimeMs(metadata?.annotations?.[annotations.writtenAt] ?? '') || 0;
   return withoutUndefined<ObservedLeaf>({
@@ -127,6 +132,7 @@ export function parsePublishedTrust({ metadata, data = {} }: ConfigMap): Publish
   };
 }
 
+/** The certificate problems that the annotation of the trust ConfigMap lists. */
 export const parseCertificateProblems = ({ metadata }: ConfigMap): readonly string[] =>
   (metadata?.annotations?.[annotations.certificateProblems] ?? '').split('\n').filter((line) => line !== '');
 

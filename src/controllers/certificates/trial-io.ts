@@ -19,19 +19,23 @@ import type { CertificateTrialStep } from './trial.ts';
 import { serverLeaf } from './wanted.ts';
 import { nameAndNamespaceOf, tlsPairDataOf, withPreconditions, writeLeaf, type CertificateState } from './write.ts';
 
+/** Probes a member with a new TLS connection, to see which certificate it serves. */
 export type OpenFreshConnection = (at: Endpoint, identity: ClientIdentity) => Promise<TLSProbeResult>;
 
+/** The name of a Pod. */
 const nameOf = (pod: Pod): string => nameAndNamespaceOf(pod).name;
 
 /** The members that show clients a certificate. */
 export const podsWithClientTls = (all: readonly Pod[]): readonly Pod[] =>
   all.filter(({ metadata }) => (metadata?.annotations?.[annotations.clientTLS] ?? 'Off') !== 'Off');
 
+/** Whether the member's Pod mounts its own canary Secret, so that it can serve a new certificate before the others. */
 const canTryAlone = (cluster: string, pod: Pod): boolean =>
   (pod.spec?.volumes ?? [])
     .flatMap(({ projected }) => projected?.sources ?? [])
     .some(({ secret }) => secret?.name === tlsNames(cluster).trial(nameOf(pod)));
 
+/** Reads the Secret of the certificate canary in progress, and finds its member. Undefined without one. */
 export async function readTrial(
   kube: Kube,
   cluster: string,
@@ -59,11 +63,13 @@ export function leavesBeforeTrial(
   return { ...leaves, server: { ...server, data: { ...server.data, ...encodeSecretData(former) } } };
 }
 
+/** The former certificate and key that a canary's Secret keeps for a rollback, as `tls.crt` and `tls.key`. */
 const formerPairOf = ({ data }: Partial<Secret> = {}): Record<string, string> | undefined =>
   data?.['former.crt'] === undefined
     ? undefined
     : { 'tls.crt': secretFieldText(data, 'former.crt'), 'tls.key': secretFieldText(data, 'former.key') };
 
+/** The certificate canary in progress and the last failed one, from the stored Secrets. */
 export function observeCertificateTrial({
   trial,
   leaves,
@@ -75,11 +81,13 @@ export function observeCertificateTrial({
   };
 }
 
+/** Parses the annotation that records a failed certificate canary. */
 function parseFailedTrial(note = ''): FailedCertificateTrial | undefined {
   const [time = '', of = '', member = '', ...words] = note.split(' ');
   return words.length === 0 ? undefined : { at: parseTimeMs(time) || 0, of, member, why: words.join(' ') };
 }
 
+/** Formats the annotation that records a failed certificate canary. */
 const formatFailedTrial = ({ at: time, of, member, why }: FailedCertificateTrial): string =>
   [rfc3339(time), of, member, why].join(' ');
 
@@ -111,6 +119,7 @@ export function probeMembersTls(
   );
 }
 
+/** What a member's Pod tells for a certificate canary: whether it can try alone, when its certificate changed, and whether it has crashed. */
 function factsOf(cluster: string, pod: Pod): Omit<MemberTlsProbe, 'connection'> {
   const { creationTimestamp = '', annotations: notes = {} } = { ...pod.metadata };
   const times = [creationTimestamp, notes[annotations.certificateChangedAt] ?? ''];
@@ -122,12 +131,14 @@ function factsOf(cluster: string, pod: Pod): Omit<MemberTlsProbe, 'connection'> 
   };
 }
 
+/** Whether a container of the Pod is in CrashLoopBackOff or has exited with an error. False during its deletion. */
 const hasCrashed = ({ metadata, status }: Pod): boolean =>
   metadata?.deletionTimestamp === undefined &&
   (status?.containerStatuses ?? []).some(
     ({ state }) => state?.waiting?.reason === 'CrashLoopBackOff' || (state?.terminated?.exitCode ?? 0) !== 0,
   );
 
+/** Text entries for a Secret, such as a certificate and its key, or annotations. */
 type Pair = Readonly<Record<string, string>>;
 
 /** Gives the next certificate to one member only. */
@@ -175,6 +186,7 @@ export async function endTrial(
   await removeTrial(kube, seen);
 }
 
+/** Patches entries and annotations into the Secret with the server certificate of all members. */
 async function patchServer(kube: Kube, { stored }: CertificateState, pair: Pair, notes: Pair): Promise<void> {
   const { server } = stored.leaves;
   if (server === undefined) return;
@@ -184,6 +196,7 @@ async function patchServer(kube: Kube, { stored }: CertificateState, pair: Pair,
   });
 }
 
+/** Deletes the Secret of a certificate canary, and has the kubelets refresh the members' files. */
 async function removeTrial(kube: Kube, { observed, stored: { trial, members } }: CertificateState): Promise<void> {
   if (trial !== undefined)
     await kube.delete(secretKind, nameAndNamespaceOf(trial.secret), trial.secret.metadata?.uid ?? '');

@@ -22,6 +22,7 @@ export type CertificateTrialStep<D> =
 
 /** A kubelet renews files within this time, also if nothing tells it to. */
 const kubeletSyncMs = 90_000;
+/** How long a canary member gets to serve the new certificate. */
 const trialTimeoutMs = 2 * kubeletSyncMs;
 const hourMs = 3_600_000;
 
@@ -42,6 +43,7 @@ export function withTrial<D>(
 export const sortTrialsLast = <S extends { readonly kind: string }>(steps: readonly S[]): readonly S[] =>
   steps.toSorted((a, b) => Number(a.kind === 'BeginTrial') - Number(b.kind === 'BeginTrial'));
 
+/** The step for a due server certificate: a canary, or `due` itself if none is needed. Undefined: it waits for a member, or for a retry. */
 function beginTrialIfNeeded<D>(o: ObservedCertificates, due: D): D | CertificateTrialStep<D> | undefined {
   const shown = o.leaves.server?.certificate;
   if (shown === undefined || shown.endsAt <= o.now) return due;
@@ -83,6 +85,7 @@ function chooseTrialMember({ members, now }: ObservedCertificates): MemberTlsPro
   return best[Math.floor(now / trialTimeoutMs) % best.length];
 }
 
+/** Passes or ends the certificate canary in progress, by the probe of its member. Undefined while it goes on. */
 function evaluateTrial(
   o: ObservedCertificates,
   { member, candidate }: CertificateTrial,
@@ -99,8 +102,10 @@ function evaluateTrial(
     : { kind: 'EndTrial', member, isLate: true };
 }
 
+/** The TLS probe result of a member that has not answered. */
 const silent = { kind: 'Silent' } as const;
 
+/** Whether a canary that timed out passes anyway: members have no certificate, or its renewal is overdue and no canary of the next has failed. */
 const isUrgent = (o: ObservedCertificates, shown: CertificateFacts | undefined): boolean =>
   shown === undefined || (isRenewalOverdue(shown, o.now) && failedTrialOf(o) === undefined);
 

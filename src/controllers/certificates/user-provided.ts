@@ -32,7 +32,9 @@ export interface UserProvidedTls {
   readonly problems: readonly string[];
 }
 
+/** `spec.tls.client` of an EtcdCluster. */
 type Client = NonNullable<EtcdCluster['spec']['tls']>['client'];
+/** A reference to one key of a Secret. */
 type Reference = NonNullable<Client['revocationListSecret']>;
 
 /** Reads a Secret in the namespace of the cluster. */
@@ -53,6 +55,7 @@ export interface TlsValidationContext {
   readonly request: CertManagerCertificate | undefined;
 }
 
+/** Reads and validates the Secrets that `spec.tls.client` names: server certificate, trusted CAs and revocation list. */
 export async function readUserProvidedTls(
   kube: Kube,
   situation: TlsValidationContext,
@@ -97,8 +100,10 @@ const invalidSecretNameProblems = ({ issuer, trustedCAs = [], revocationListSecr
 /** The resourceVersion of Secrets, by their names. Empty for one that does not exist. */
 export type SecretVersions = Readonly<Record<string, string>>;
 
+/** The resourceVersion of a Secret. Empty if it does not exist. */
 export const secretVersionOf = (secret: Secret | undefined): string => secret?.metadata?.resourceVersion ?? '';
 
+/** Reads and validates the server certificate that cert-manager or the user provides. */
 async function readIssuedCertificate(
   { type, secretName }: Client['issuer'],
   read: ReadSecret,
@@ -115,6 +120,7 @@ async function readIssuedCertificate(
     : { problems: [`cert-manager does not issue Certificate ${name}: ${why}.`] };
 }
 
+/** Validates the Secret with another issuer's server certificate, and returns its files or the problem. */
 function parseServerSecret(name: string, { data }: Secret, situation: TlsValidationContext): UserProvidedTls {
   const { now, shown } = situation;
   const read = readServerFiles(filesIn(data), {
@@ -131,6 +137,7 @@ function parseServerSecret(name: string, { data }: Secret, situation: TlsValidat
   };
 }
 
+/** The bytes of `tls.crt`, `tls.key` and `ca.crt` in a Secret. */
 const filesIn = (data: SecretData) => ({
   'tls.crt': secretFieldBytes(data, 'tls.crt'),
   'tls.key': secretFieldBytes(data, 'tls.key'),
@@ -154,6 +161,7 @@ function requiredNames({ cluster: { metadata }, domain, shown, now }: TlsValidat
   return isKept ? [service, `${service}.${domain}`] : [service];
 }
 
+/** The problem to report if another issuer is overdue with the renewal of its certificate. */
 function expiryProblems({ data }: Secret, name: string, now: number): readonly string[] {
   const found = certificateFacts(secretFieldText(data, 'tls.crt'));
   if (found === undefined || !isRenewalOverdue(found, now)) return [];

@@ -6,8 +6,10 @@ import { canonicalServerName } from '../../values/server-name.ts';
 
 /** Each side has its own CA: of connections between members, and of connections with clients. */
 export const tlsSides = ['peer', 'client'] as const;
+/** Peer or client TLS. Each has its own CA. */
 export type TlsSide = (typeof tlsSides)[number];
 
+/** The names of the leaf certificates that do not depend on the users in the spec. */
 type FixedName = 'peer' | 'server' | 'operator' | 'client';
 
 /** `user-NAME`: for a user of etcd. */
@@ -23,6 +25,7 @@ export interface DesiredLeafSecret {
   readonly names: readonly string[];
 }
 
+/** The leaf certificates that a cluster needs: peer, server, operator, client, and one for each user with a certificate. */
 export function wantedLeaves(cluster: EtcdCluster, domain: string): readonly DesiredLeafSecret[] {
   const { name = '', namespace = '' } = cluster.metadata ?? {};
   const inDomain = `${namespace}.svc.${domain}`;
@@ -63,6 +66,7 @@ export function serverLeaf({ metadata, spec }: EtcdCluster, domain: string): Des
   return leafOf(name, 'server', 'server', names);
 }
 
+/** Describes one of a cluster's fixed leaf certificates: its Secret, common name and alternative names. */
 const leafOf = (cluster: string, name: FixedName, commonName: string, names: readonly string[]): DesiredLeafSecret => ({
   name,
   side: name === 'peer' ? 'peer' : 'client',
@@ -71,6 +75,7 @@ const leafOf = (cluster: string, name: FixedName, commonName: string, names: rea
   names: [...new Set(names.map(canonicalServerName))].sort(),
 });
 
+/** The default DNS names and IP addresses in the members' server certificate. */
 function serverNames(name: string, namespace: string, domain: string): readonly string[] {
   const service = `${name}-client`;
   const members = `*.${name}-peers.${namespace}.svc`;

@@ -16,6 +16,7 @@ export interface CertificateState {
   readonly stored: StoredCertificates;
 }
 
+/** The decoded `tls.crt` and `tls.key` of a Secret. */
 export const tlsPairDataOf = ({ data }: Partial<Secret> = {}): Record<string, string> => ({
   'tls.crt': secretFieldText(data, 'tls.crt'),
   'tls.key': secretFieldText(data, 'tls.key'),
@@ -56,6 +57,7 @@ async function revocationListData(
     : { 'ca.crl': (await issueRevocationList(authority, observed.now)).toString('base64') };
 }
 
+/** Creates a TLS Secret, or patches the one that was read if it has not changed since. */
 export function writeSecret(
   kube: Kube,
   found: Secret | undefined,

@@ -21,11 +21,13 @@ import {
 import type { ObservedHistory } from './observed.ts';
 import { podAgeMs, currentRecorderOf, stateForCurrentSpec, stateForCurrentCluster } from './recorder.ts';
 
+/** Creates or deletes a base snapshot of a history (continuous backup). */
 export interface BaseStep {
   readonly kind: 'CreateBase' | 'DeleteBase';
   readonly snapshot: EtcdSnapshot;
 }
 
+/** Plans the creation of a base snapshot that is due, or else the deletion of one that is expired or failed. */
 export function baseSteps(o: ObservedHistory): readonly BaseStep[] {
   if (isBaseDue(o)) return [{ kind: 'CreateBase', snapshot: buildBaseSnapshot(o) }];
   // A Pod deletes the data of each snapshot, so there is one at a time.
@@ -38,6 +40,7 @@ const hasRecentDeletion = ({ metadata }: EtcdSnapshot, now: number): boolean =>
   now - parseTimeMs(metadata?.deletionTimestamp ?? '') < 30_000;
 
 const isNotBeingDeleted = ({ metadata }: EtcdSnapshot): boolean => metadata?.deletionTimestamp === undefined;
+/** Whether the EtcdSnapshot has no result yet, and is not being deleted. */
 const isOpen = (snapshot: EtcdSnapshot): boolean =>
   isNotBeingDeleted(snapshot) && snapshot.status?.result === undefined;
 
@@ -45,6 +48,7 @@ const isOpen = (snapshot: EtcdSnapshot): boolean =>
 export const baseInProgress = ({ bases }: ObservedHistory): EtcdSnapshot | undefined =>
   bases.find((snapshot) => isOpen(snapshot) && !isMarkedForRediscovery(snapshot));
 
+/** Whether a history (continuous backup) needs a new base snapshot now. */
 export function isBaseDue(o: ObservedHistory): boolean {
   const { spec, status } = o.cluster;
   if (spec.backup?.history === undefined || spec.size === 0 || status?.clusterID === undefined) return false;
@@ -72,6 +76,7 @@ interface BaseNeed {
   readonly isOfRecorder?: true;
 }
 
+/** The reasons for a new base snapshot: a divergent member, the age of the newest base, or the recorder's need. */
 function needsOf(o: ObservedHistory): readonly BaseNeed[] {
   const state = stateForCurrentCluster(o);
   const newest = parseTimeMs(state?.newestBase?.time ?? '') || 0;
@@ -90,6 +95,7 @@ function isRecorderStarting(o: ObservedHistory): boolean {
   return pod === undefined || podAgeMs(pod, o.now) < 300_000;
 }
 
+/** Since when the recorder needs a new base snapshot: it asks for one, or too many writes follow the newest. Empty: no need. */
 function recorderNeedsBaseSince({ needsBaseSince, newestBase }: Partial<HistoryState> = {}): readonly string[] {
   if (needsBaseSince !== undefined) return [needsBaseSince];
   const isLong =
@@ -117,6 +123,7 @@ function isMet(o: ObservedHistory, { since, isOfRecorder }: BaseNeed): boolean {
   return isOfRecorder !== true || o.now - Math.max(...ends) < exponentialDelayMs(backOff, ends.length - 1);
 }
 
+/** The back-off between base snapshots that the recorder does not find in the store. */
 const backOff = { firstMs: 300_000, maxMs: 64 * 300_000 };
 
 /** The next base. Without an owner: the history outlives its cluster. The name follows from the other bases, so two operators create the same one. */
@@ -164,4 +171,5 @@ function isExpired(o: ObservedHistory, snapshot: EtcdSnapshot): boolean {
   return isPassed && parseTimeMs(until) - snapshotTakenAt(snapshot) > keepMs(spec);
 }
 
+/** The retention of the history: `backup.history.keep`. */
 const keepMs = ({ backup }: ObservedHistory['cluster']['spec']): number => durationMs(backup?.history?.keep ?? '');

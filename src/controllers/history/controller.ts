@@ -16,6 +16,7 @@ import { reconcileHistory, type HistoryPorts } from './reconcile.ts';
 import { restoreTestLabels } from './trial-pod.ts';
 import { WatchedReadCache } from './watched-reads.ts';
 
+/** The options of the history (continuous backup) controller. */
 export interface HistoryOptions extends ControllerOptions {
   readonly agents: AgentImageSource;
 }

@@ -9,6 +9,7 @@ import { clockSkewMs } from './clock-skew.ts';
 import type { ObservedHistory } from './observed.ts';
 import { stateForCurrentSpec } from './recorder.ts';
 
+/** Sets or removes the annotation which says that an EtcdSnapshot's data is missing from the store. */
 export interface MarkDataStep {
   readonly kind: 'MarkData';
   readonly snapshot: EtcdSnapshot;
@@ -16,6 +17,7 @@ export interface MarkDataStep {
   readonly missingSince: string | null;
 }
 
+/** Plans to mark the EtcdSnapshots whose data has left the store, and to unmark those whose data is back. */
 export function markDataSteps(o: ObservedHistory): readonly MarkDataStep[] {
   if (clockSkewMs(o) !== undefined) return [];
   const listedAt = parseTimeMs(stateForCurrentSpec(o)?.storedSnapshots?.time ?? '');
@@ -30,6 +32,7 @@ export function markDataSteps(o: ObservedHistory): readonly MarkDataStep[] {
 /** Whether all marks agree with the store. Then nothing is left to mark until the snapshots there change. */
 export const isMarkingDone = (o: ObservedHistory): boolean => wronglyMarked(o).length === 0;
 
+/** The EtcdSnapshots whose missing-data annotation disagrees with the recorder's listing of the store. */
 function wronglyMarked(o: ObservedHistory): readonly EtcdSnapshot[] {
   const stored = stateForCurrentSpec(o)?.storedSnapshots;
   return [...o.bases, ...o.others].filter((snapshot) => {

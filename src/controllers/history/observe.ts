@@ -32,6 +32,7 @@ import { restoreTestLabels } from './trial-pod.ts';
 import { scheduleDueForTrial } from './trials.ts';
 import { uncachedRead, type CachedRead } from './watched-reads.ts';
 
+/** What the history (continuous backup) controller reads from, and its memory between reconciles. */
 export interface HistorySources extends ReconcileSources {
   readonly agents: AgentImageSource;
   /** By `namespace/name`. Without it, the recovery window in the status is as old as the last note. */
@@ -51,6 +52,7 @@ export interface HistoryMemory {
   readonly checkedIDs: readonly string[] | undefined;
 }
 
+/** A cluster's EtcdSnapshots other than the history's own bases, and when they were listed. */
 interface ListedSnapshots {
   readonly at: number;
   readonly others: readonly EtcdSnapshot[];
@@ -75,9 +77,11 @@ export async function observeHistory(
   return objects;
 }
 
+/** Whether the EtcdCluster exists, and is not being deleted. */
 const isLiveCluster = (cluster: EtcdCluster | undefined): cluster is EtcdCluster =>
   cluster !== undefined && cluster.metadata?.deletionTimestamp === undefined;
 
+/** Adds the recorder's report to a history's observation, and other snapshots and a healthy member if needed. Updates the memory. */
 async function withRecorder(
   { kube, last }: HistorySources,
   key: string,
@@ -108,6 +112,7 @@ function withLatestReport(o: ObservedHistory, before: HistoryMemory | undefined)
   return { ...o, heard: withoutUndefined<RecorderReport>({ ...heard, writtenAfter }) };
 }
 
+/** Reads the Kubernetes objects of a history: recorder Pods, note, store volume, base snapshots and restore tests. */
 async function readObjects(
   sources: HistorySources,
   at: Required<Name>,
@@ -146,6 +151,7 @@ async function readObjects(
   });
 }
 
+/** Reads a cluster's restore test Pods, and the schedules that ask for restore tests. */
 async function readTrials(
   kube: Kube,
   cluster: EtcdCluster,
@@ -166,11 +172,13 @@ async function readTrials(
   return { trials, ...(schedules && { schedules }) };
 }
 
+/** Whether this very EtcdCluster owns the Pod, by UID. */
 const isOwnedBy = ({ metadata }: EtcdCluster, pod: Pod): boolean =>
   pod.metadata?.ownerReferences?.some(({ uid }) => uid === metadata?.uid) === true;
 
 const isTerminating = (object: KubeObject | undefined): boolean => object?.metadata?.deletionTimestamp !== undefined;
 
+/** Reads the PVC that is the backup destination, and the Pods that must share its node. Undefined for other stores. */
 async function readStoreVolume(kube: Kube, namespace: string, { spec }: EtcdCluster): Promise<StoreVolume | undefined> {
   const claim = spec.backup?.destination?.volumeClaim?.claimName;
   if (claim === undefined) return undefined;
@@ -205,6 +213,7 @@ async function readRecorderLog(
 const runsFor = (cluster: EtcdCluster, pod: Pod): boolean =>
   isOwnedBy(cluster, pod) && currentContainer(pod, [agentContainer])?.state?.running !== undefined;
 
+/** Type guard for the log line in which a recorder reports its state. */
 const isHistoryLine = (value: object): value is HistoryStateLine => 'history' in value && isRecord(value.history);
 
 /** Lists the cluster's other EtcdSnapshots, but only before a base, or when the snapshots in the store change: a namespace can have 10,000. */
@@ -233,6 +242,7 @@ async function listBeforeBase(
   return listOtherSnapshots(kube, o);
 }
 
+/** Lists the cluster's EtcdSnapshots that the history has not created as its bases. */
 async function listOtherSnapshots(kube: Kube, o: ObservedHistory): Promise<ListedSnapshots> {
   const { namespace = '', name } = o.cluster.metadata ?? {};
   const isOther = ({ metadata, spec }: EtcdSnapshot): boolean =>

@@ -7,6 +7,7 @@ import type { ConfigMap, Pod } from '../../kube/objects.ts';
 import type { AgentProgram } from '../agent-pod/container.ts';
 import type { HealthyMember } from '../shared/healthy-members.ts';
 
+/** One observation of a cluster's history (continuous backup): everything that a decision can use. */
 export interface ObservedHistory {
   /** Milliseconds since the epoch: the only clock of a decision. */
   readonly now: number;

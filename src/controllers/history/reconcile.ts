@@ -22,6 +22,7 @@ import { trialSteps, type RestoreTestStep } from './trials.ts';
 import type { StepRefusals } from './verdict.ts';
 import type { WatchedReadCache } from './watched-reads.ts';
 
+/** The I/O that a reconcile of a history uses, with its read cache and its metrics callback. */
 export interface HistoryPorts extends ReconcilePorts<HistorySources> {
   /** Absent: each reconcile reads everything. */
   readonly reads?: WatchedReadCache;
@@ -44,8 +45,10 @@ export async function reconcileHistory(ports: HistoryPorts, key: string): Promis
   ports.later(key, requeueMs);
 }
 
+/** One write that the history controller plans: for the recorder, a base snapshot, a missing-data mark, or a restore test. */
 type Step = RecorderStep | BaseStep | MarkDataStep | RestoreTestStep;
 
+/** Plans all writes of one reconcile of a history. */
 const stepsOf = (o: ObservedHistory): readonly Step[] => [
   ...recorderSteps(o),
   ...baseSteps(o),
@@ -90,6 +93,7 @@ const nameOfObject = ({ metadata }: KubeObject): Name => ({
 });
 const uidOf = ({ metadata }: KubeObject): string => metadata?.uid ?? '';
 
+/** Executes one step of a history: creates, patches or deletes a Pod or an EtcdSnapshot. */
 function execute(kube: Kube, step: Step): Promise<unknown> {
   if (step.kind === 'CreateRecorder') return createFirstAcceptedPod(kube, step);
   if (step.kind === 'CreateTrial') return createFirstAcceptedPod(kube, step).catch(ignoreAlreadyExists);
@@ -115,6 +119,7 @@ function ignoreAlreadyExists(error: unknown): void {
   if (!(error instanceof KubeError && error.code === 'AlreadyExists')) throw error;
 }
 
+/** Writes the history's status into its ConfigMap (the note) if an update is due, and records the Events for it. */
 async function publishNote(ports: HistoryPorts, o: ObservedHistory, refused: StepRefusals): Promise<void> {
   const note = nextHistoryNote(o, refused);
   if (note === undefined) return;

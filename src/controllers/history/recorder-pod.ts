@@ -25,6 +25,7 @@ import { earlierClusterIDs } from '../shared/bases.ts';
 /** The value of `app.kubernetes.io/name` on recorders and notes. */
 export const historyAppName = 'etcd-history';
 
+/** The namespace, name and UID of an object. */
 export const objectIdentityOf = ({ metadata: { namespace = '', name = '', uid = '' } = {} }: KubeObject) => ({
   namespace,
   name,
@@ -54,9 +55,11 @@ export function recordTask(cluster: EtcdCluster): RecordTask | undefined {
   };
 }
 
+/** The members whose data an integrity check has found to differ, for the recorder's task. */
 const divergentOf = ({ status }: EtcdCluster): RecordTask['divergent'] =>
   (status?.integrity?.divergent ?? []).map(({ id, name, equalRevision }) => ({ id, name, equalRevision }));
 
+/** What the Pod of a recorder (the continuous backup agent) is built from. */
 export interface RecorderInput {
   readonly cluster: EtcdCluster;
   readonly task: RecordTask;
@@ -66,6 +69,7 @@ export interface RecorderInput {
   readonly shared: string | undefined;
 }
 
+/** Builds the variants of the recorder's Pod, which are tried until Kubernetes accepts one. */
 export function recorderPods(input: RecorderInput): PodVariants {
   const { cluster, task, program, name, shared } = input;
   const { spec } = cluster;

@@ -7,16 +7,19 @@ import type { PodVariants } from '../agent-pod/pod.ts';
 import type { ObservedHistory } from './observed.ts';
 import { isRecorderOutdated, recorderPods, recordTask } from './recorder-pod.ts';
 
+/** Creates or deletes a recorder Pod, or frees other Pods from the node of one that is stuck. */
 export type RecorderStep =
   | ({ readonly kind: 'CreateRecorder' } & PodVariants)
   /** `ReleaseNode`: other Pods no longer need the node of this one. */
   | { readonly kind: 'DeleteRecorder' | 'ReleaseNode'; readonly pod: Pod };
 
+/** Plans the steps that keep one up-to-date recorder Pod, and that free the store's volume from the node of a stuck Pod. */
 export function recorderSteps(o: ObservedHistory): readonly RecorderStep[] {
   const released = (o.volume?.sharers ?? []).filter((pod) => isStuckTerminating(o, pod));
   return [...released.map((pod) => ({ kind: 'ReleaseNode', pod }) as const), ...recorderPodSteps(o)];
 }
 
+/** Plans to create a missing recorder Pod, or to delete those that are unwanted, outdated, evicted or surplus. */
 function recorderPodSteps(o: ObservedHistory): readonly RecorderStep[] {
   const living = o.recorders.filter((pod) => !isTerminating(pod));
   if (!isWanted(o)) return living.map(deleteRecorderStep);
@@ -31,6 +34,7 @@ function recorderPodSteps(o: ObservedHistory): readonly RecorderStep[] {
 
 const deleteRecorderStep = (pod: Pod): RecorderStep => ({ kind: 'DeleteRecorder', pod });
 
+/** Whether the cluster should have a recorder Pod now. */
 const isWanted = (o: ObservedHistory): boolean =>
   o.cluster.spec.backup?.history !== undefined &&
   !isRecorderIdle(o) &&
@@ -54,9 +58,11 @@ export const yieldsToRestore = ({ volume, now }: ObservedHistory): boolean =>
     (pod) => isRestoreWithoutNode(pod) && podAgeMs(pod, now) >= 30_000 && podAgeMs(pod, now) < 90_000,
   );
 
+/** Whether this is a restore Pod that the scheduler cannot place. */
 const isRestoreWithoutNode = (pod: Pod): boolean =>
   pod.metadata?.labels?.[labels.restores] !== undefined && findPodCondition(pod, 'PodScheduled')?.status === 'False';
 
+/** The variants of the recorder Pod for the current spec. Undefined without a task, or without the agent's image. */
 function wantedRecorder(o: ObservedHistory): PodVariants | undefined {
   const { cluster, program, volume } = o;
   const task = recordTask(cluster);
@@ -88,6 +94,7 @@ const isEvicted = ({ now }: ObservedHistory, pod: Pod): boolean =>
 export const podAgeMs = ({ metadata }: Pod, now: number): number =>
   now - parseTimeMs(metadata?.creationTimestamp ?? '');
 
+/** The recorder Pod that is not being deleted, if there is one. */
 export const currentRecorderOf = ({ recorders }: Pick<ObservedHistory, 'recorders'>): Pod | undefined =>
   recorders.find((pod) => !isTerminating(pod));
 

@@ -39,6 +39,7 @@ export function nextHistoryNote(o: ObservedHistory, refused: StepRefusals): Hist
 const isRewording = ({ verdict: a }: HistoryNote, { verdict: b }: HistoryNote): boolean =>
   a.status === b.status && a.reason === b.reason && !['AgentNotStarted', 'NoBase'].includes(a.reason);
 
+/** The fields of a history's note whose change is published at once. */
 const significantFields = ({
   backup: { from, interruptions, newerVersions, trial },
   replacedBy,
@@ -59,6 +60,7 @@ function backupOf(o: ObservedHistory, refused: StepRefusals): BackupStatus {
   return withoutUndefined<BackupStatus>({ ...range, trial: nextTrialStatus(o, refused.CreateTrial) });
 }
 
+/** The recorder's state, once it has read the store. With clock skew, the recovery window ends where it was last reported. */
 function trustedState(o: ObservedHistory): HistoryState | undefined {
   const state = o.heard?.state;
   if (state?.completeTime === undefined) return undefined;
@@ -75,9 +77,11 @@ function endingAt({ from = '', until = '', ...rest }: HistoryState, before = '')
 const ceilToSecond = (time: string): string => rfc3339(Math.ceil(parseTimeMs(time) / 1000) * 1000);
 const floorToSecond = (time: string): string => rfc3339(parseTimeMs(time));
 
+/** The newest time spans that fit into the status. Undefined if there are none. */
 const newestSpans = <T>(all: readonly T[]): T[] | undefined =>
   all.length === 0 ? undefined : all.slice(-maxListedSpans);
 
+/** Converts the recorder's state to the cluster's `status.backup`, with times in whole seconds. */
 const toBackupStatus = ({
   from,
   until,
@@ -105,6 +109,7 @@ const toBackupStatus = ({
     size: formatBytes(size),
   });
 
+/** The Event text for each cause of a gap in the recovery window. */
 const interruptionMessages: Readonly<Record<InterruptionCause, string>> = {
   NewCluster: 'the data of the cluster was replaced',
   Compacted: 'etcd had compacted writes before the recorder read them',
@@ -115,6 +120,7 @@ const interruptionMessages: Readonly<Record<InterruptionCause, string>> = {
   SegmentMissing: 'objects in the store were deleted',
 };
 
+/** `interruptionMessages`, typed for a lookup by any string. */
 const interruptionMessageByCause: Readonly<Partial<Record<string, string>>> = interruptionMessages;
 
 /** The Events for what is new in this note. */
@@ -139,6 +145,7 @@ function lossEvents(o: ObservedHistory, backup: BackupStatus): readonly EventCon
 const oldestRestorableTime = ({ from, newerVersions }: BackupStatus): string | undefined =>
   newerVersions?.[0]?.from ?? from;
 
+/** The Events for new gaps in the recovery window, and for a new reason of the history's condition. */
 function recordingEvents(o: ObservedHistory, { backup, verdict }: HistoryNote): readonly EventContent[] {
   const before = parseHistoryNote(o.published)?.verdict;
   const named = new Set(lastReportedBackup(o).interruptions?.map(({ from }) => from));
@@ -155,6 +162,7 @@ function recordingEvents(o: ObservedHistory, { backup, verdict }: HistoryNote): 
   return [...interrupted, { type: isWarning ? 'Warning' : 'Normal', reason: verdict.reason, message: verdict.message }];
 }
 
+/** The condition reasons that are normal for a new history, so that their Events are no Warnings. */
 const startupReasons = ['NoHealthyMember', 'AgentNotStarted', 'NoBase', 'Hibernated', 'Standby'];
 
 export const historyStoppedEvent: EventContent = {
@@ -178,6 +186,7 @@ export function historyMetricsOf(o: ObservedHistory): HistoryMetricValues {
   });
 }
 
+/** The metric values of the last restore test: whether it failed, and when one last succeeded. */
 function trialFigures({ trial }: BackupStatus): Pick<HistoryMetricValues, 'trialFailed' | 'trialWorkedAt'> {
   if (trial === undefined) return {};
   const worked = trial.lastSuccessTime === undefined ? {} : { trialWorkedAt: parseTimeMs(trial.lastSuccessTime) };

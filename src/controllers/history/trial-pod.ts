@@ -28,6 +28,7 @@ export const restoreTestContainers = ['fetch', 'prepare', agentContainer] as con
 /** How much of the history a trial replays. The recorder stores a hash each hour, so this time has some. */
 const replayWindowMs = 3 * 3_600_000;
 
+/** What the Pod of a restore test is built from. */
 export interface RestoreTestInput {
   readonly cluster: EtcdCluster;
   readonly destination: Destination;
@@ -38,6 +39,7 @@ export interface RestoreTestInput {
   readonly decryptionSecret: string | undefined;
 }
 
+/** Builds the variants of a restore test's Pod, which are tried until Kubernetes accepts one. */
 export function restoreTestPods(input: RestoreTestInput): PodVariants {
   const { cluster, name, program } = input;
   const { spec } = cluster;
@@ -48,8 +50,11 @@ export function restoreTestPods(input: RestoreTestInput): PodVariants {
   );
 }
 
+/** Where a restore test downloads its files, on the temporary volume. */
 const folder = `${scratchDataMount.mountPath}/restore`;
+/** The data directory of the temporary etcd into which a restore test replays the writes. */
 const copy = `${scratchDataMount.mountPath}/copy`;
+/** The etcd data directory that a restore test's tasks name as their target, on the temporary volume. */
 const dataDir = `${scratchDataMount.mountPath}/data`;
 
 function restoreTestPodSpec(input: RestoreTestInput): Raw<V1PodSpec> {

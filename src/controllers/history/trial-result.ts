@@ -14,15 +14,18 @@ import { restoreTestContainers } from './trial-pod.ts';
 
 export type RestoreTestOutcome = Omit<TrialStatus, 'time' | 'lastSuccessTime'>;
 
+/** The outcome of a failed restore test, with its message cut to size. */
 export const failedTrialOutcome = (reason: string, words: string): RestoreTestOutcome => ({
   result: 'Failed',
   reason,
   message: withFullStop(words.slice(0, 1000)),
 });
 
+/** Names a field of a schedule's snapshot template, for a message. */
 const fieldOf = ({ metadata }: EtcdSnapshotSchedule, field: string): string =>
   `template.spec.${field} of EtcdSnapshotSchedule ${metadata?.name ?? ''}`;
 
+/** The failure of a restore test whose schedule has no decryption key for the encrypted history. */
 export const missingKeyOutcome = (schedule: EtcdSnapshotSchedule): RestoreTestOutcome =>
   failedTrialOutcome(
     'CannotVerify',
@@ -45,6 +48,7 @@ export function trialOutcomeOf(pod: Pod, schedule: EtcdSnapshotSchedule, now: nu
   );
 }
 
+/** The failure of a restore test whose agent reported an error, ended without an answer, or does not start. Otherwise undefined. */
 function failureOf(
   { answer, end, wait }: ObservedAgent,
   schedule: EtcdSnapshotSchedule,
@@ -62,6 +66,7 @@ function failureOf(
   );
 }
 
+/** The outcome of a successful restore test: which writes it replayed, and whether it compared a hash. */
 function succeededOutcome(
   base: string,
   { time = '', revision, comparedRevision, warning = '' }: RestoredPoint,

@@ -14,9 +14,11 @@ import { objectIdentityOf } from './recorder-pod.ts';
 import { restoreTestPods } from './trial-pod.ts';
 import { failedTrialOutcome, missingKeyOutcome, trialOutcomeOf, type RestoreTestOutcome } from './trial-result.ts';
 
+/** Creates or deletes the Pod of a restore test. */
 export type RestoreTestStep =
   ({ readonly kind: 'CreateTrial' } & PodVariants) | { readonly kind: 'DeleteTrial'; readonly pod: Pod };
 
+/** Plans to delete the Pods of finished restore tests, and to create one for a test that is due. */
 export function trialSteps(o: ObservedHistory): readonly RestoreTestStep[] {
   const over = o.trials.filter((pod) => pod !== runningTrial(o) && pod.metadata?.deletionTimestamp === undefined);
   const pods = wantedPods(o);
@@ -24,6 +26,7 @@ export function trialSteps(o: ObservedHistory): readonly RestoreTestStep[] {
   return pods === undefined ? deletions : [...deletions, { kind: 'CreateTrial', ...pods }];
 }
 
+/** The Pod variants for the restore test that is due. Undefined if none is due, or it cannot run. */
 function wantedPods(o: ObservedHistory): PodVariants | undefined {
   const { cluster, program, member } = o;
   const schedule = scheduleDueForTrial(o);
@@ -45,9 +48,11 @@ function trialPodName(o: ObservedHistory): string {
   return `${name}-trial-${hash([uid, lastReportedBackup(o).trial?.time]).slice(0, 7)}`;
 }
 
+/** The Pod of the current restore test, whose result is not in the note yet. */
 const runningTrial = (o: ObservedHistory): Pod | undefined =>
   o.schedules?.length === 0 ? undefined : o.trials.find(({ metadata }) => metadata?.name === trialPodName(o));
 
+/** Whether the schedule's template names a decryption Secret. */
 const hasKey = ({ spec }: EtcdSnapshotSchedule): boolean => spec.template.spec.decryptionSecret !== undefined;
 
 const lacksDecryptionKey = ({ cluster }: ObservedHistory, schedule: EtcdSnapshotSchedule): boolean =>
@@ -82,6 +87,7 @@ const retryDelaysMs: Readonly<Partial<Record<string, number>>> = {
   DecryptionFailed: 60_000,
 };
 
+/** Whether a failed restore test is to be repeated now. */
 function isRetryDue(o: ObservedHistory, schedule: EtcdSnapshotSchedule, trial: TrialStatus | undefined): boolean {
   if (trial?.result !== 'Failed') return false;
   if (trial.reason === 'CannotVerify') return !lacksDecryptionKey(o, schedule);
@@ -102,6 +108,7 @@ export function nextTrialStatus(o: ObservedHistory, refusal: string | undefined)
   return withoutUndefined<TrialStatus>({ ...outcome, time, lastSuccessTime });
 }
 
+/** The new result of a restore test: from its Pod, or a failure for a missing decryption key. Undefined: there is none yet. */
 function outcomeNow(o: ObservedHistory): RestoreTestOutcome | undefined {
   const pod = runningTrial(o);
   const [schedule] = usableSchedules(o);

@@ -38,11 +38,13 @@ export function historyLagMs(o: ObservedHistory): number | undefined {
   return Math.max(0, at - parseTimeMs(completeTime));
 }
 
+/** Up to this age, a recorder's report counts as current. */
 const freshReportMs = 15_000;
 
 /** The lag beyond the interval that is still on time: enough for an election, or for a new Pod. */
 const lagToleranceMs = 30_000;
 
+/** The state of the condition that says whether the continuous backup is on time, and if not, why. */
 export function historyVerdictOf(o: ObservedHistory, refused: StepRefusals): ConditionState {
   if (isStandbyBeforeTakeover(o.cluster))
     return falseVerdict('Standby', 'The cluster is a copy. The history begins after the takeover.');
@@ -51,6 +53,7 @@ export function historyVerdictOf(o: ObservedHistory, refused: StepRefusals): Con
     : (replacedVerdict(o) ?? recordingVerdict(o, refused));
 }
 
+/** The history's condition if the store says that another EtcdCluster has taken over. Otherwise undefined. */
 function replacedVerdict(o: ObservedHistory): ConditionState | undefined {
   const by = parseSuccessor(storedReplacement(o), o.cluster.status?.clusterID);
   return (
@@ -62,6 +65,7 @@ function replacedVerdict(o: ObservedHistory): ConditionState | undefined {
   );
 }
 
+/** The history's condition by the recorder's progress: on time, late, without a base, hibernated, or with clock skew. */
 function recordingVerdict(o: ObservedHistory, refused: StepRefusals): ConditionState {
   if (isRecorderIdle(o)) return hibernatedVerdict(o);
   if (o.cluster.status?.clusterID === undefined)
@@ -75,6 +79,7 @@ function recordingVerdict(o: ObservedHistory, refused: StepRefusals): ConditionS
     : noBaseVerdict(o, refused);
 }
 
+/** The history's condition when the clocks of the recorder and the operator differ. */
 function clockSkewVerdict(o: ObservedHistory, skewMs: number): ConditionState {
   const node = currentRecorderOf(o)?.spec?.nodeName;
   const cause = `The recorder is ${String(Math.round(Math.abs(skewMs) / 1000))} s ${skewMs > 0 ? 'ahead of' : 'behind'} the operator`;
@@ -89,9 +94,11 @@ function clockSkewVerdict(o: ObservedHistory, skewMs: number): ConditionState {
 const claimDeletedMessage =
   'The PVC in backup.destination is being deleted: no restore can mount it, and it goes when the recorder ends. To keep the data, set the reclaim policy of its volume to Retain.';
 
+/** Whether the backup lag exceeds the interval plus the tolerance, or is unknown. */
 const isLate = (o: ObservedHistory): boolean =>
   !((historyLagMs(o) ?? Number.NaN) <= durationMs(o.cluster.spec.backup?.history?.interval ?? '') + lagToleranceMs);
 
+/** A condition state with the status False. */
 const falseVerdict = (reason: string, message: string): ConditionState => ({ status: 'False', reason, message });
 
 /** The verdict for a store that has the newest writes. It can still refuse to delete old ones, and the message says so. */
@@ -113,6 +120,7 @@ function hibernatedVerdict(o: ObservedHistory): ConditionState {
       );
 }
 
+/** The condition of a history whose store lacks the newest writes, with the cause. */
 function whyLate(o: ObservedHistory, refused: StepRefusals): ConditionState {
   const pod = currentRecorderOf(o);
   const { reason, message } = pod === undefined ? whyNoPod(o, refused) : (whyNotRunning(o, pod) ?? whyLagging(o, pod));
@@ -121,10 +129,13 @@ function whyLate(o: ObservedHistory, refused: StepRefusals): ConditionState {
     : falseVerdict(reason, `The store lacks the newest writes. ${withFullStop(message)}`);
 }
 
+/** Why a history is late: the reason and message for its condition. */
 type Cause = Pick<ConditionState, 'reason' | 'message'>;
 
+/** The cause AgentNotStarted, for a recorder that does not run. */
 const notStarted = (message: string): Cause => ({ reason: 'AgentNotStarted', message });
 
+/** Why the cluster has no recorder Pod. */
 function whyNoPod(o: ObservedHistory, { CreateRecorder: refusal }: StepRefusals): Cause {
   if (o.volume?.isFor === 'OnePod')
     return notStarted('The PVC in backup.destination is ReadWriteOncePod, and a history needs it for several Pods');
@@ -136,8 +147,10 @@ function whyNoPod(o: ObservedHistory, { CreateRecorder: refusal }: StepRefusals)
   );
 }
 
+/** `Pod NAME`, for a message. */
 const nameOf = ({ metadata }: Pod): string => `Pod ${metadata?.name ?? ''}`;
 
+/** Why the recorder's container does not run. Undefined if it does. */
 function whyNotRunning({ now }: ObservedHistory, pod: Pod): Cause | undefined {
   const { state = {}, lastState = {} } = currentContainer(pod, [agentContainer]) ?? {};
   if (state.running !== undefined) return undefined;
@@ -146,17 +159,20 @@ function whyNotRunning({ now }: ObservedHistory, pod: Pod): Cause | undefined {
   return notStarted(`${nameOf(pod)} does not run yet${formatWaitProblem(pod, now)}`);
 }
 
+/** Describes the exit of the recorder's container, with advice. */
 const whyEnded = ({ reason = 'Error', exitCode }: { reason?: string | undefined; exitCode: number }): string =>
   reason === 'OOMKilled'
     ? 'OOMKilled. Raise the memory limit in backup.agent.resources'
     : `${reason}, code ${String(exitCode)}. Its log says why`;
 
+/** Why the recorder's Pod does not start, as the end of a message. Empty if no problem is known. */
 function formatWaitProblem(pod: Pod, now: number): string {
   const wait = agentWaitOf(pod, [agentContainer]);
   const words = wait === undefined ? (pod.status?.message ?? '') : describeWaitProblem(wait, now);
   return words === '' ? '' : `: ${words}`;
 }
 
+/** Why a recorder that runs is late, or why the operator cannot tell. */
 function whyLagging(o: ObservedHistory, pod: Pod): Cause {
   if (o.deaf !== undefined)
     return { reason: 'HistoryUnknown', message: `The operator cannot read the log of ${nameOf(pod)}: ${o.deaf}` };
@@ -167,12 +183,14 @@ function whyLagging(o: ObservedHistory, pod: Pod): Cause {
     : { reason: 'HistoryLate', message: `${nameOf(pod)} is behind. If this lasts, raise backup.agent.resources` };
 }
 
+/** Which spec field to check, by the reason of the recorder's error. */
 const adviceByError: Readonly<Partial<Record<RecorderErrorReason, string>>> = {
   StoreRefused: 'Check backup.destination. ',
   StoreUnreachable: 'Check backup.destination. ',
   InvalidRecipient: 'Check backup.encryption. ',
 };
 
+/** Converts the recorder's error to the reason and message of the history's condition. */
 function causeFromError(
   { cluster }: ObservedHistory,
   { reason, message }: NonNullable<HistoryState['trouble']>,
@@ -183,6 +201,7 @@ function causeFromError(
     : { reason, message: `${adviceByError[reason] ?? ''}${message}` };
 }
 
+/** The condition of a history that needs a base snapshot before its newest writes can be restored. */
 function noBaseVerdict(o: ObservedHistory, { CreateBase: refusal }: StepRefusals): ConditionState {
   const impact = 'The newest writes cannot be restored until a snapshot is complete.';
   if (refusal !== undefined) return falseVerdict('NoBase', `${impact} Kubernetes refuses the EtcdSnapshot: ${refusal}`);
@@ -193,5 +212,6 @@ function noBaseVerdict(o: ObservedHistory, { CreateBase: refusal }: StepRefusals
   return falseVerdict('NoBase', `${impact} EtcdSnapshot ${open.metadata?.name ?? ''}: ${snapshotMessageOf(open)}`);
 }
 
+/** The last failure or the status message of a base snapshot in progress. */
 const snapshotMessageOf = ({ status }: ObservedHistory['bases'][number]): string =>
   status?.lastFailure?.message ?? status?.message ?? 'The operator takes it.';

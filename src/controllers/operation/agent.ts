@@ -11,6 +11,7 @@ import { currentContainer, shouldReplaceWaitingPod, describeWaitProblem, agentWa
 import type { ObservedOperation } from './observed.ts';
 import { inProgress, type OperationProgress } from './progress.ts';
 
+/** The containers of an operation's Pod that run one after another: only the agent. */
 const steps = [agentContainer];
 
 /** The metadata of an agent Pod that the operation owns. `app`: for `app.kubernetes.io/name`. */
@@ -24,10 +25,12 @@ export function operationPodMetadata({ metadata }: EtcdOperation, pod: string, a
   };
 }
 
+/** The terminated state of an operation's agent container. Undefined until it has ended. */
 export const agentTerminationOf = (pod: Pod) => currentContainer(pod, steps)?.state?.terminated;
 export const operationAgentAnswerOf = (pod: Pod): AgentAnswer | undefined =>
   parseAgentAnswer(agentTerminationOf(pod)?.message);
 
+/** The message for an agent that ended without reporting a result, with its exit reason. */
 export function formatMissingAnswer(pod: Pod): string {
   const { reason, exitCode } = agentTerminationOf(pod) ?? {};
   const words = [pod.status?.reason, pod.status?.message, reason, exitCode && `exit code ${String(exitCode)}`];
@@ -46,5 +49,6 @@ export function progressIfAgentStuck(
   return { ...agentNotStarted(trouble), ...(shouldReplaceWaitingPod(wait, wanted.pod, now) ? { ends: [pod] } : {}) };
 }
 
+/** The progress of an operation whose agent Pod does not start. */
 export const agentNotStarted = (why: string): OperationProgress =>
   inProgress('AgentNotStarted', withFullStop(`The Pod of the agent does not start: ${why}`));

@@ -10,6 +10,7 @@ import type { ObservedOperation } from './observed.ts';
 import { refusedProgress, waitingProgress, type OperationProgress } from './progress.ts';
 import { whyClusterUnavailable, whyPaused } from './refusals.ts';
 
+/** Why a CheckPerformance waits or is refused. Undefined: nothing is in its way. */
 type Obstacle = OperationProgress | undefined;
 
 /** Why a CheckPerformance waits or is refused. Undefined: it can begin. */
@@ -30,9 +31,11 @@ const hasWaitedTooLong = ({ now, operation: { metadata } }: ObservedOperation, o
   obstacle.reason !== 'WaitingForCheck' &&
   now - parseTimeMs(metadata?.creationTimestamp ?? '') >= checkTimeoutMs;
 
+/** The refusal message for a performance test with fault injection that could not begin in time. */
 const tooLateMessage = (reason: string): string =>
   `check.faults must begin within 10 minutes, and the test still waits (${reason}). Create it again when the cluster serves`;
 
+/** The first unmet precondition of a CheckPerformance, as a wait or a refusal. */
 function whyNotYet(o: ObservedOperation, cluster: EtcdCluster, asked: CheckRequest): Obstacle {
   return (
     whyClusterUnavailable(cluster) ??
@@ -45,13 +48,17 @@ function whyNotYet(o: ObservedOperation, cluster: EtcdCluster, asked: CheckReque
   );
 }
 
+/** Whether the operation is a CheckPerformance. */
 const isCheck = ({ spec }: EtcdOperation): boolean => spec.type === 'CheckPerformance';
 
+/** The name of an EtcdOperation. */
 const nameOf = ({ metadata }: EtcdOperation): string => metadata?.name ?? '';
 
+/** A sort key that orders performance tests: started ones first, then by creation time and name. */
 const queuePositionOf = ({ metadata, status }: EtcdOperation): string =>
   [status?.startTime === undefined, metadata?.creationTimestamp, metadata?.name].join();
 
+/** Makes a CheckPerformance wait while another one on the cluster runs, or comes first. */
 function waitForOtherCheck({ operation, others = [] }: ObservedOperation, { status }: EtcdCluster): Obstacle {
   const first = others
     .filter((each) => isCheck(each) && queuePositionOf(each) < queuePositionOf(operation))
@@ -60,6 +67,7 @@ function waitForOtherCheck({ operation, others = [] }: ObservedOperation, { stat
   return name === undefined ? undefined : waitingProgress('WaitingForCheck', `the test ${name} is not complete`);
 }
 
+/** Refuses a performance test during an alarm, another operation, a rollout, or with mixed etcd 3.4 and 3.5. */
 function whyBusy({ others = [] }: ObservedOperation, { status }: EtcdCluster): Obstacle {
   const { alarms = [], rollout, members = [] } = status ?? {};
   const other = others.filter((each) => !isCheck(each)).map(nameOf)[0];
@@ -84,6 +92,7 @@ function whyNotComplete({ status }: EtcdCluster): Obstacle {
 /** What a write of 1 KiB needs in the database. */
 const bytesPerWrite = 1.36 * 1024;
 
+/** Refuses a performance test whose writes could fill the database beyond 80 % of its quota. */
 function whyNoRoom({ writesPerSecond, durationMs }: CheckRequest, { status }: EtcdCluster): Obstacle {
   const quota = wholeQuantity(status?.quota ?? '') ?? 0;
   const used = Math.max(0, ...(status?.members ?? []).map(({ dbSizeInUse = '' }) => wholeQuantity(dbSizeInUse) ?? 0));
@@ -95,6 +104,7 @@ function whyNoRoom({ writesPerSecond, durationMs }: CheckRequest, { status }: Et
     : undefined;
 }
 
+/** Refuses fault injection if the cluster cannot safely lose a voter, or is outside its maintenance window. */
 function whyNoFaults({ operation }: ObservedOperation, { spec, status }: EtcdCluster): Obstacle {
   const { size = 0, failuresTolerated = 0, nextWindowTime } = status ?? {};
   const no = (why: string) => refusedProgress('FaultsUnsafe', `check.faults ${why}`);

@@ -20,8 +20,10 @@ import type { ObservedOperation } from './observed.ts';
 import { inProgress, progressWithClusterPlan, type OperationProgress } from './progress.ts';
 import { hasOperationBegun } from './refusals.ts';
 
+/** The containers of a performance test's Pod that run one after another: only the agent. */
 const steps = [agentContainer];
 
+/** Computes the progress of a CheckPerformance operation, from its preconditions to the cleanup of its keys. */
 export function checkProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const soFar = o.operation.status?.check;
   const note = ownNote(o, cluster);
@@ -32,11 +34,14 @@ export function checkProgress(o: ObservedOperation, cluster: EtcdCluster): Opera
   return result === undefined ? runningProgress(o, cluster) : cleanupProgress(o, cluster, { ...soFar, ...result });
 }
 
+/** The cluster's `status.check`, if it is about this very CheckPerformance. */
 const ownNote = ({ operation }: ObservedOperation, { status }: EtcdCluster): CheckNote | undefined =>
   status?.check?.uid === operation.metadata?.uid ? status?.check : undefined;
 
+/** The progress of a CheckPerformance while its agent starts. */
 const startingProgress = inProgress('StartingCheck', 'The agent of the test starts.');
 
+/** The progress of a CheckPerformance that the cluster has not recorded in `status.check` yet. */
 function progressBeforeNote(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const obstacle = whyNoCheck(o, cluster);
   if (obstacle !== undefined) return obstacle;
@@ -56,6 +61,7 @@ function resultOf(o: ObservedOperation, { faults = [], ending }: Partial<CheckNo
   return result ? { ...result, ...(faults.length === 0 ? {} : { faults }) } : undefined;
 }
 
+/** Why a performance test will get no result: its agent timed out, or its Pod was deleted. Undefined: one can still come. */
 function whyNoAnswer(
   { now, operation: { spec, status } }: ObservedOperation,
   pod: Pod | undefined,
@@ -69,6 +75,7 @@ function whyNoAnswer(
   return isSilent ? 'The agent did not answer within 10 minutes.' : undefined;
 }
 
+/** The verdict and figures of a performance test, from the answer of its agent. */
 function resultFromAnswer(
   { operation }: ObservedOperation,
   pod: Pod,
@@ -83,12 +90,14 @@ function resultFromAnswer(
   return { ...judged, summary: formatCheckSummary(measured), ...checkFiguresOf(measured) };
 }
 
+/** The status of a performance test that has no measurements: Unclear, with the cause. */
 const withoutResult = (why: string): CheckStatus => ({
   verdict: 'Unclear',
   summary: 'The test has no result.',
   advice: truncate(why, 1024),
 });
 
+/** The progress of a CheckPerformance until its agent answers. Asks for the Pod if there is none. */
 function runningProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const { operation, program, agents: [pod] = [] } = o;
   if (program === undefined) return { kind: 'stalled', reason: 'UnknownImage', message: reasons.UnknownImage.meaning };
@@ -97,6 +106,7 @@ function runningProgress(o: ObservedOperation, cluster: EtcdCluster): OperationP
   return writingProgress(o, cluster) ?? progressIfAgentStuck(o, pod, starts) ?? startingProgress;
 }
 
+/** Type guard for the progress line in the log of a performance test's agent. */
 const isCheckLine = (value: object): value is CheckProgressLine => 'check' in value;
 
 /** The progress while the agent writes. In steps of 5 s: each new status makes the operator ask the members, while they are measured. */
@@ -117,18 +127,22 @@ function writingProgress(
   return { ...inProgress('Checking', `The agent ${does}.${faultsSoFar(cluster)}`), found: { check: { writingTime } } };
 }
 
+/** Lists the faults that a performance test has injected so far, for its message. */
 const faultsSoFar = ({ status }: EtcdCluster): string =>
   (status?.check?.faults ?? []).map(({ type, member }) => ` ${type} has ended ${member}.`).join('');
 
+/** The operation's agent Pods that are not being deleted yet. */
 const agentsToDelete = ({ agents = [] }: ObservedOperation): readonly Pod[] =>
   agents.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
 
+/** The progress of a performance test that has its result, while its Pods and keys are deleted. */
 const cleanupProgress = (o: ObservedOperation, cluster: EtcdCluster, check: CheckStatus): OperationProgress => ({
   ...keyDeletionProgress(cluster, `${check.summary ?? ''} The operator deletes the keys of the test`),
   found: { check },
   ends: agentsToDelete(o),
 });
 
+/** The progress while the operator deletes the keys that a performance test has written. */
 function keyDeletionProgress(cluster: EtcdCluster, words: string): OperationProgress {
   if (cluster.spec.size === 0) return inProgress('ClusterHibernated', `${words} when you set spec.size.`);
   const isUsual = cluster.status?.plan?.reason === 'DeletingCheckKeys';
@@ -137,6 +151,7 @@ function keyDeletionProgress(cluster: EtcdCluster, words: string): OperationProg
     : progressWithClusterPlan(cluster, 'DeletingCheckKeys', `${words}.`);
 }
 
+/** Completes a CheckPerformance: it succeeds with the verdict Good or Slow, and fails otherwise. */
 function finalProgress(
   o: ObservedOperation,
   { verdict = 'Unclear', summary = '', advice }: CheckStatus,
@@ -151,4 +166,5 @@ function finalProgress(
   };
 }
 
+/** The condition reason for each verdict of a performance test other than Good. */
 const reasonByVerdict = { Slow: 'ClusterSlow', Unclear: 'CheckUnclear', WritesLost: 'WritesLost' };

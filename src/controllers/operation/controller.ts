@@ -59,6 +59,7 @@ function keepPodRefusal({ operation: { status } }: ObservedOperation, plan: Oper
     : plan;
 }
 
+/** The Kubernetes Event for an EtcdOperation's progress: a Warning if it is stalled, refused or failed. */
 function operationEvent(plan: OperationPlan): EventContent | undefined {
   if (!('reason' in plan)) return undefined;
   const { kind, reason, message } = plan;
@@ -83,6 +84,7 @@ async function actOnOperation(
   if ('reason' in plan) await actOnAgents({ kube, mayWrite }, namespace, plan);
 }
 
+/** Deletes and creates the agent Pods that an operation's plan asks for. */
 async function actOnAgents(
   { kube, mayWrite }: GuardedWriter,
   namespace: string,
@@ -97,7 +99,9 @@ async function actOnAgents(
   await createFirstAcceptedPod(kube, plan.starts);
 }
 
+/** Time between two reconciles of an operation that makes progress. */
 const inProgressRequeueMs = 1_000;
+/** Time between two reconciles of an operation that waits. */
 const idleRequeueMs = 5_000;
 
 /** The time until the next reconcile: the controller does not watch the cluster. Waits for a person or for the spec are checked less often. */

@@ -26,6 +26,7 @@ export function formatRestoreKeysOutcome(asked: RestoreKeys, outcome: KeyRestore
     .join(' ');
 }
 
+/** The status message for the result of a ListChanges: the newest change of the key, or that there is none. */
 export function formatKeyChanges(changes: KeyChangesStatus | undefined): string {
   const { items: [newest] = [], from = '', until = '' } = changes ?? {};
   return newest === undefined

@@ -44,6 +44,7 @@ export function keysTask(operation: EtcdOperation, cluster: EtcdCluster): KeysTa
   };
 }
 
+/** The task fields that tell a RestoreKeys or ListChanges agent which history to read. Undefined without a history. */
 function historySourceOf({ metadata = {} }: EtcdOperation, cluster: EtcdCluster): HistoryTaskFields | undefined {
   const { history, destination } = cluster.spec.backup ?? {};
   if (history === undefined || destination === undefined) return undefined;
@@ -56,14 +57,17 @@ function historySourceOf({ metadata = {} }: EtcdOperation, cluster: EtcdCluster)
   };
 }
 
+/** The namespace, name and etcd cluster ID of an EtcdCluster. */
 const idOf = ({ metadata: { namespace = '', name = '' } = {}, status }: EtcdCluster): HistoryTaskFields['cluster'] => ({
   namespace,
   name,
   id: status?.clusterID ?? '',
 });
 
+/** Which keys a RestoreKeys restores, to which recovery target, and whether it overwrites. */
 type KeySelection = Pick<RestoreKeysTask, 'keys' | 'moment' | 'overwrite'>;
 
+/** Converts `spec.restoreKeys` to the keys, recovery target and overwrite flag of the agent's task. */
 const keySelectionOf = ({ prefix, key = '', time, revision, overwrite = false }: RestoreKeys): KeySelection => ({
   keys: prefix === undefined ? { key } : { prefix },
   moment: time === undefined ? { target: 'Revision', revision: String(revision) } : { target: 'Time', time },
@@ -73,6 +77,7 @@ const keySelectionOf = ({ prefix, key = '', time, revision, overwrite = false }:
 /** etcd's own default quota. */
 const defaultQuotaBytes = 2 ** 31;
 
+/** What a RestoreKeys agent needs to know of the live cluster: its endpoint, the divergent members to avoid, and its quota. */
 function clusterAccessOf(cluster: EtcdCluster) {
   const { integrity, quota = '' } = cluster.status ?? {};
   return {
@@ -86,6 +91,7 @@ function clusterAccessOf(cluster: EtcdCluster) {
 export const keysPhaseOf = (operation: EtcdOperation): string =>
   previewRevisionOf(operation) === undefined ? 'read' : 'write';
 
+/** What the agent Pod of a RestoreKeys or ListChanges is built from. */
 export interface KeysPodInput {
   readonly operation: EtcdOperation;
   readonly cluster: EtcdCluster;
@@ -95,6 +101,7 @@ export interface KeysPodInput {
   readonly earlier: readonly string[];
 }
 
+/** Builds the variants of the agent Pod for a RestoreKeys or ListChanges. */
 export function keysPods(input: KeysPodInput): PodVariants {
   const { operation, cluster, program, earlier } = input;
   const { name = '', uid = '' } = operation.metadata ?? {};
@@ -113,19 +120,23 @@ export function keysPods(input: KeysPodInput): PodVariants {
   );
 }
 
+/** Whether the agent Pod belongs to the operation's current phase: reading the history, or writing keys. */
 export const isOfCurrentPhase = ({ metadata }: Pod, operation: EtcdOperation): boolean =>
   metadata?.annotations?.[annotations.podHash] === keysPhaseOf(operation);
 
+/** Whether the Pod is the agent of a RestoreKeys that writes keys, and not that of its preview. */
 export const isWritingAgent = ({ metadata }: Pod): boolean => metadata?.annotations?.[annotations.podHash] === 'write';
 
 export const decryptionSecretOf = ({ spec }: EtcdOperation): string | undefined =>
   (spec.restoreKeys ?? spec.listChanges)?.decryptionSecret;
 
+/** The emptyDir for the temporary files of a RestoreKeys agent. */
 const scratchVolume: VolumeWithMount = {
   volume: { name: 'scratch', emptyDir: {} },
   mount: { name: 'scratch', mountPath: '/var/lib/etcd-operator' },
 };
 
+/** The volumes and container of the agent Pod for a RestoreKeys or ListChanges. */
 function keysPodSpec({ operation, cluster, program, task }: KeysPodInput): Raw<V1PodSpec> {
   const mounted = [
     ...storeMountsOf(task.destination),

@@ -15,8 +15,10 @@ import type { ObservedOperation } from './observed.ts';
 import { inProgress, refusedProgress, waitingProgress, type OperationProgress } from './progress.ts';
 import { whyClusterUnavailable, whyOtherCluster, whyPaused } from './refusals.ts';
 
+/** The containers of a RestoreKeys or ListChanges Pod that run one after another: only the agent. */
 const steps = [agentContainer];
 
+/** Computes the progress of a RestoreKeys or ListChanges, with the agent Pods that it no longer needs. */
 export function keysProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const progress = progressOf(o, cluster);
   const isDone = progress.kind === 'succeeded' || progress.kind === 'refused';
@@ -26,6 +28,7 @@ export function keysProgress(o: ObservedOperation, cluster: EtcdCluster): Operat
 
 const isNotBeingDeleted = ({ metadata }: Pod): boolean => metadata?.deletionTimestamp === undefined;
 
+/** The progress of a RestoreKeys or ListChanges, by the state of its current agent. */
 function progressOf(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const { operation, agents = [] } = o;
   const pod = agents.find((each) => isOfCurrentPhase(each, operation) && isNotBeingDeleted(each));
@@ -40,15 +43,18 @@ function progressOf(o: ObservedOperation, cluster: EtcdCluster): OperationProgre
     : runningProgress(o, cluster, task, pod);
 }
 
+/** When the agent's container ended, or else when its Pod was created; milliseconds since the epoch. */
 const endedAt = (pod: Pod): number =>
   parseTimeMs(agentTerminationOf(pod)?.finishedAt ?? pod.metadata?.creationTimestamp ?? '');
 
+/** Whether a RestoreKeys is past its preview, in the phase that writes keys. */
 const isWriting = ({ operation }: ObservedOperation): boolean => keysPhaseOf(operation) === 'write';
 
 /** An agent has possibly written keys, so no message can say that nothing has changed. */
 const hasPossiblyWritten = (o: ObservedOperation): boolean =>
   isWriting(o) && o.operation.status?.startTime !== undefined;
 
+/** Why a RestoreKeys cannot run: the cluster ID is not the one that it names, or its recovery target is invalid. */
 function permanentRefusal(o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined {
   if (o.operation.spec.type === 'ListChanges') return undefined;
   const other = whyOtherCluster(o, cluster);
@@ -57,11 +63,13 @@ function permanentRefusal(o: ObservedOperation, cluster: EtcdCluster): Operation
   return { kind: 'refused', reason: 'OtherCluster', message };
 }
 
+/** The progress of a key operation on a cluster without `backup.history`: refused, or stalled if keys were possibly written. */
 const withoutHistory = (o: ObservedOperation): OperationProgress =>
   hasPossiblyWritten(o)
     ? { kind: 'stalled', reason: 'KeysHeldBack', message: 'The operation goes on when spec.backup.history is back.' }
     : refusedProgress('NoHistory', 'the EtcdCluster has no spec.backup.history');
 
+/** The progress of a RestoreKeys or ListChanges after its agent succeeded: complete, or on from the preview to the writes. */
 function progressFromAnswer(
   { operation }: ObservedOperation,
   { outcome, changes }: AgentAnswer & { ok: true },
@@ -78,7 +86,9 @@ function progressFromAnswer(
     : { ...restoringProgress, found };
 }
 
+/** The progress of a RestoreKeys or ListChanges while its agent only reads the history. */
 const readingProgress = inProgress('ReadingHistory', 'An agent reads the history, and writes nothing.');
+/** The progress of a RestoreKeys while its agent writes the keys. */
 const restoringProgress = inProgress('RestoringKeys', 'An agent reads the history, and writes the keys of the moment.');
 
 /**
@@ -104,8 +114,10 @@ function progressAfterFailure(
   return { kind, reason, message: `${message} The operator tries again.`, ...(isDue ? { ends: [pod] } : {}) };
 }
 
+/** The delay before a failed RestoreKeys or ListChanges agent is replaced, by the kind of progress. */
 const retryDelaysMs = { stalled: 30_000, inProgress: 5_000 };
 
+/** The progress of a RestoreKeys or ListChanges until its agent answers. Asks for the Pod if there is none. */
 function runningProgress(o: ObservedOperation, cluster: EtcdCluster, task: KeysTask, pod?: Pod): OperationProgress {
   const { operation, program, agents = [] } = o;
   const obstacle = whyNoAgent(o, cluster);

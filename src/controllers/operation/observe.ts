@@ -14,6 +14,7 @@ import { currentContainer } from '../agent-pod/state.ts';
 import type { ReconcileSources } from '../runtime/generic-controller.ts';
 import type { ObservedOperation, MemberPodState } from './observed.ts';
 
+/** What the EtcdOperation controller reads from: Kubernetes, the clock, and the source of the agent's image. */
 export interface OperationSources extends ReconcileSources {
   readonly agents: AgentImageSource;
 }
@@ -38,6 +39,7 @@ export async function observeOperation(
   return { now: now(), operation, pods: seen, ...(cluster === undefined ? {} : { cluster }), ...more };
 }
 
+/** The reads that only some types of operations need: their agent Pods, or the age of the trusted CAs. */
 async function observeForType(
   { kube, agents }: OperationSources,
   operation: EtcdOperation,
@@ -55,6 +57,7 @@ async function observeForType(
   return { agents: own, formerAgents, ...(program === undefined ? {} : { program }), ...ofCheck };
 }
 
+/** Until a performance test writes: reads its agent's last log line or, without an agent, the cluster's other open operations. */
 async function observeBeforeCheckWrites(
   kube: Kube,
   { metadata: { namespace = '', uid } = {}, spec, status }: EtcdOperation,
@@ -74,6 +77,7 @@ async function lastLineOf(kube: Kube, pod: Pod): Promise<Pick<ObservedOperation,
   return { lastLine: await kube.log({ namespace, name }, agentContainer, 1).catch(() => '') };
 }
 
+/** Reads from the trust ConfigMap when the oldest CA that members trust was created. */
 async function readTrustingSince(
   kube: Kube,
   { namespace, name }: Required<Name>,
@@ -83,12 +87,15 @@ async function readTrustingSince(
   return since === undefined ? {} : { trustingSince: parseTimeMs(since) };
 }
 
+/** Whether the EtcdCluster does not exist, or is being deleted. */
 const isMissingOrDeleting = (cluster: EtcdCluster | undefined): boolean =>
   cluster === undefined || cluster.metadata?.deletionTimestamp !== undefined || cluster.status?.phase === 'Deleting';
 
+/** Whether the EtcdOperation is complete, or is being deleted. */
 const isFinished = ({ metadata, status }: EtcdOperation): boolean =>
   metadata?.deletionTimestamp !== undefined || status?.completionTime !== undefined;
 
+/** Reduces a member's Pod to its creation time, deletion and readiness. */
 const toPodState = (pod: Pod): MemberPodState => ({
   createdAt: parseTimeMs(pod.metadata?.creationTimestamp ?? ''),
   deleting: pod.metadata?.deletionTimestamp !== undefined,

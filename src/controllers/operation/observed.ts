@@ -4,6 +4,7 @@ import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import type { Pod } from '../../kube/objects.ts';
 import type { AgentProgram } from '../agent-pod/container.ts';
 
+/** One observation of an EtcdOperation, its cluster and their Pods: everything that a decision can use. */
 export interface ObservedOperation {
   /** Milliseconds since the epoch: the only clock of a decision. */
   readonly now: number;

@@ -37,6 +37,7 @@ import {
 } from './refusals.ts';
 import { switchProgress } from './switch.ts';
 
+/** What a reconcile decides for an EtcdOperation: its progress, or that it is over, or its deletion after the time to live. */
 export type OperationPlan =
   | OperationProgress
   /** The operation is complete or is being deleted. `until`: when the operator deletes it. */
@@ -61,6 +62,7 @@ const operationTypes: Readonly<Record<OperationType, ProgressFunction>> = {
   RotateCertificates: rotateCertificatesProgress,
   Switch: switchProgress,
 };
+/** `operationTypes`, typed for a lookup by any string: a newer CRD can have types that this operator does not know. */
 const progressByType: Readonly<Partial<Record<string, ProgressFunction>>> = operationTypes;
 
 export function planOperation(o: ObservedOperation): OperationPlan {
@@ -72,6 +74,7 @@ export function planOperation(o: ObservedOperation): OperationPlan {
   return isRestoredObject(o.operation) ? refusedProgress('CameBack', cameBackMessage) : progressOfType(o);
 }
 
+/** Computes an operation's progress with the function for its type, if the type is known and the cluster accepts it. */
 function progressOfType(o: ObservedOperation): OperationProgress {
   const { metadata, spec } = o.operation;
   const decide = progressByType[spec.type];
@@ -89,28 +92,34 @@ function progressOfType(o: ObservedOperation): OperationProgress {
 const standbyRefusalMessage =
   'the cluster is a copy (spec.standby), and accepts only the type Switch. Create the operation again after the takeover';
 
+/** The refusal message for an EtcdOperation that a backup tool has restored without its status. */
 const cameBackMessage =
   'this operation came back from a backup without its status. To run the task again, create another operation';
 
+/** The message for an operation type that this operator version does not know. */
 const unknownType = (type: string): string =>
   `This operator is too old for the type ${type}, and does nothing. Upgrade the operator, or delete this operation.`;
 
+/** Keeps a finished operation until its `ttlAfterFinished` has passed, and then deletes it. */
 function planAfterCompletion({ operation: { spec }, now }: ObservedOperation, completedAt: number): OperationPlan {
   if (spec.ttlAfterFinished === undefined) return { kind: 'over' };
   const until = completedAt + durationMs(spec.ttlAfterFinished);
   return until <= now ? { kind: 'delete' } : { kind: 'over', until };
 }
 
+/** The progress of an operation that waits until a person acts. */
 const stalled = (reason: string, message: string): OperationProgress => ({ kind: 'stalled', reason, message });
 
 // CheckIntegrity. The controller of clusters compares the data in its next reconcile. The status of the cluster then has the result.
 
+/** Computes the progress of a CheckIntegrity operation. */
 function checkIntegrityProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const obstacle = hasOperationBegun(o) ? undefined : whyClusterUnavailable(cluster);
   const words = 'The operator compares the data. This takes about 3 s for each GB.';
   return finishedComparison(o, cluster) ?? obstacle ?? inProgress('ComparingData', words);
 }
 
+/** The success of a CheckIntegrity, once the members' data hashes were compared after its creation. Undefined until then. */
 function finishedComparison(
   { operation: { metadata } }: ObservedOperation,
   cluster: EtcdCluster,
@@ -121,8 +130,10 @@ function finishedComparison(
   return { kind: 'succeeded', reason: 'Succeeded', message: formatComparison(cluster, members) };
 }
 
+/** The data hash of each member in an integrity check. */
 type Compared = readonly { readonly name: string; readonly hash: string }[];
 
+/** The result message of an integrity check: each member's hash, and the voters that were not compared. */
 function formatComparison({ status }: EtcdCluster, compared: Compared): string {
   const hashes = new Set(compared.map(({ hash }) => hash));
   const found = hashes.size === 1 ? 'The data is the same' : 'The data differs';
@@ -150,6 +161,7 @@ function defragmentProgress(o: ObservedOperation, cluster: EtcdCluster): Operati
     : progressWithClusterPlan(cluster, 'Defragmenting', count);
 }
 
+/** Whether the member is healthy, and was defragmented after the operation was created. */
 const isDefragmented = (
   { operation: { metadata } }: ObservedOperation,
   { healthy, defragmentedTime = '' }: MemberStatus,
@@ -202,6 +214,7 @@ function replaceMemberProgress(o: ObservedOperation, cluster: EtcdCluster): Oper
 const isVoter = ({ status }: EtcdCluster, member: string): boolean =>
   status?.members?.some(({ name, role }) => name === member && role === 'voter') === true;
 
+/** Why a ReplaceMember waits or is refused. Undefined: it can begin, or has begun. */
 function whyNoReplacement(o: ObservedOperation, cluster: EtcdCluster, member: string): OperationProgress | undefined {
   if (hasOperationBegun(o)) return undefined;
   const notYet = isVoter(cluster, member) ? undefined : waitingProgress('NoSuchMember', `${member} is no voter yet`);
@@ -228,8 +241,10 @@ function restartProgress(o: ObservedOperation, cluster: EtcdCluster): OperationP
     : progressOfVoters(o, cluster, voters);
 }
 
+/** A list of etcd members, of which only the names are needed. */
 type Members = readonly { readonly name: string }[];
 
+/** The progress of a Restart: it succeeds when every voter has a new Pod that is ready. */
 function progressOfVoters(o: ObservedOperation, cluster: EtcdCluster, voters: Members): OperationProgress {
   const { restarted, ready } = countPods(o, voters);
   const count = `${String(restarted)} of ${String(voters.length)} members restarted.`;
@@ -239,6 +254,7 @@ function progressOfVoters(o: ObservedOperation, cluster: EtcdCluster, voters: Me
     : progressWithClusterPlan(cluster, 'Restarting', count);
 }
 
+/** Counts the members whose Pod is newer than a Restart operation, and those of them that are ready. */
 function countPods({ operation, pods }: ObservedOperation, members: Members) {
   const asked = parseTimeMs(operation.metadata?.creationTimestamp ?? '');
   const found = members.flatMap(({ name }) => pods[name] ?? []);
@@ -258,6 +274,7 @@ function restoreProgress(o: ObservedOperation, cluster: EtcdCluster): OperationP
   );
 }
 
+/** Why a Restore operation is refused or waits. Undefined: its preconditions are met. */
 const whyNoRestore = (o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined =>
   whyOtherCluster(o, cluster) ??
   whyAuthStays(o, cluster) ??
@@ -296,6 +313,7 @@ function restorePreparationProgress(o: ObservedOperation, { spec, status }: Etcd
 const needsPerson = ({ operation: { metadata }, now }: ObservedOperation, reason: string): boolean =>
   natureOf(reason) === 'person' && !(reason === 'SnapshotNotFound' && isJustCreated(metadata?.creationTimestamp, now));
 
+/** Whether this reason in a cluster's `status.plan` concerns a restore: one about the restore, its snapshot, or a pause. */
 const isOfRestore = (reason: string): boolean =>
   reason === 'Paused' || reason in restoreReasons || reason in snapshotReasons;
 
@@ -319,5 +337,6 @@ function rotateCertificatesProgress(
     : progressWithClusterPlan(cluster, 'RotatingCertificates', twoRestartsMessage);
 }
 
+/** The progress message of a RotateCertificates, which explains its two rolling restarts. */
 const twoRestartsMessage =
   'Members restart twice: to trust the new CAs, and later to forget the old ones. Until then, old certificates work.';

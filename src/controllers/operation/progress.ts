@@ -28,6 +28,7 @@ export function progressWithClusterPlan({ status }: EtcdCluster, reason: string,
   return plan.kind === 'Stalled' ? { kind: 'stalled', reason: plan.reason, message } : inProgress(plan.reason, message);
 }
 
+/** The progress of an operation that cannot begin yet. */
 export const waitingProgress = (reason: string, why: string): OperationProgress => ({
   kind: 'waiting',
   reason,
@@ -41,6 +42,7 @@ export const refusedProgress = (reason: string, why: string): OperationProgress 
   message: `The operator has changed nothing: ${why}.`,
 });
 
+/** The progress of an operation that is under way. */
 export const inProgress = (reason: string, message: string): OperationProgress => ({
   kind: 'inProgress',
   reason,

@@ -26,6 +26,7 @@ export function recoverQuorumProgress(o: ObservedOperation, cluster: EtcdCluster
   );
 }
 
+/** The progress of a RecoverQuorum until the cluster has recorded the recovery: refused, waiting, or about to begin. */
 function beforeRecovery(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const { spec, status } = cluster;
   if (spec.storage.medium === 'Memory') return refuseRecovery('the data is in memory, and ends with the Pods');
@@ -38,6 +39,7 @@ function beforeRecovery(o: ObservedOperation, cluster: EtcdCluster): OperationPr
     : progressAfterLoss(o, cluster, status.quorumLoss);
 }
 
+/** When the operator accepted the operation: its `status.startTime`, or else now. */
 const acceptedAt = ({ operation: { status }, now }: ObservedOperation): number =>
   status?.startTime === undefined ? now : parseTimeMs(status.startTime);
 
@@ -50,6 +52,7 @@ const noQuorumReasons: ReadonlySet<string> = new Set(['QuorumLost', 'WaitingForQ
  */
 const quorumLossWaitMs = lossDetectionDelayMs + 5_000;
 
+/** The progress of a RecoverQuorum while the cluster reports no quorum loss: it waits for one, or is refused. */
 function progressWithoutLoss(o: ObservedOperation, { status }: EtcdCluster): OperationProgress {
   const { reason = '', lastTransitionTime = '' } = availableConditionOf(status) ?? {};
   if (noQuorumReasons.has(reason)) return waitToRecover('members start or elect a leader, so quorum can come back');
@@ -60,6 +63,7 @@ function progressWithoutLoss(o: ObservedOperation, { status }: EtcdCluster): Ope
     : refuseRecovery('quorum is not lost');
 }
 
+/** The progress of a RecoverQuorum during a reported quorum loss, by the members whose data is left. */
 function progressAfterLoss(o: ObservedOperation, { status }: EtcdCluster, loss: QuorumLossStatus): OperationProgress {
   const { spec } = o.operation;
   const left = { ...loss, survivors: loss.survivors.map(({ name }) => name) };
@@ -76,13 +80,16 @@ function progressAfterLoss(o: ObservedOperation, { status }: EtcdCluster, loss: 
     : waitToRecover(why);
 }
 
+/** Why a quorum recovery must wait: the cluster is being restored, or is paused. */
 function whyPostponed(status: EtcdCluster['status']): string | undefined {
   if (status?.restore !== undefined) return 'the cluster is being restored from a snapshot';
   return status?.phase === 'Paused' ? 'the cluster is paused' : undefined;
 }
 
+/** The progress that refuses a RecoverQuorum for good. */
 const refuseRecovery = (why: string): OperationProgress => refusedProgress('NotRecovered', why);
 
+/** The progress of a RecoverQuorum that waits, and has changed nothing yet. */
 const waitToRecover = (why: string): OperationProgress =>
   inProgress(
     'WaitingToRecover',

@@ -26,6 +26,7 @@ export function whyOtherCluster(o: ObservedOperation, { status }: EtcdCluster): 
     : refusedProgress('OtherCluster', `the cluster ID is ${clusterID}, and spec.clusterID is ${wanted}`);
 }
 
+/** The message for an operation whose etcd cluster another operation has already replaced. */
 const alreadyReplaced = ({ operation }: ObservedOperation, { clusterID, operation: by }: RecoveryStatus): string =>
   by === operation.metadata?.name
     ? `a deleted operation with the same name has already replaced the etcd cluster ${clusterID}. status.bootstrap of the cluster says which data it has now`
@@ -46,12 +47,14 @@ export const whyAuthStays = ({ operation }: ObservedOperation, cluster: EtcdClus
       )
     : undefined;
 
+/** Refuses a restore from a location that the cluster's destination restrictions forbid. */
 export function whyRestricted({ operation }: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined {
   const violation = violationOfRestore(restrictionsOf(cluster), operation.spec.restore);
   const advice = 'Create the operation again, with restore.location inside backup.destination';
   return violation && refusedProgress('DestinationRestricted', `${violation.cause}. ${advice}`);
 }
 
+/** The message for an operation whose EtcdCluster was deleted and created again meanwhile. */
 const recreatedMessage = 'The EtcdCluster was deleted and created again before this operation was complete.';
 
 /** The result of a task that has given the cluster other data. Undefined until the cluster has it. */
@@ -72,6 +75,7 @@ export function progressAfterDataReplaced(
   return { kind: 'succeeded', reason: 'Succeeded', message };
 }
 
+/** The warning of a point-in-time recovery in `status.bootstrap`, to append to a message. Empty without one. */
 const warningIn = ({ reached }: Partial<BootstrapStatus> = {}): string =>
   reached?.warning === undefined ? '' : ` ${reached.warning}`;
 
@@ -87,6 +91,7 @@ export function whyMemberTaskCannotBegin(o: ObservedOperation, cluster: EtcdClus
   );
 }
 
+/** Refuses an operation on a cluster that is being deleted, and makes it wait during hibernation or without quorum. */
 export function whyClusterUnavailable({ metadata, spec, status }: EtcdCluster): OperationProgress | undefined {
   const { size = 0, readyMembers = 0 } = status ?? {};
   if (metadata?.deletionTimestamp !== undefined)
@@ -97,6 +102,7 @@ export function whyClusterUnavailable({ metadata, spec, status }: EtcdCluster): 
   return undefined;
 }
 
+/** Makes an operation wait while its cluster is paused. */
 export const whyPaused = ({ status }: EtcdCluster): OperationProgress | undefined =>
   status?.phase === 'Paused' ? waitingProgress('ClusterPaused', 'the cluster is paused') : undefined;
 
@@ -112,6 +118,7 @@ export function whyNoMember(
     : refusedProgress(reason, `the cluster has no member ${member} (spec.member)`);
 }
 
+/** Makes an operation wait while the member that it names is not a healthy voter. */
 function whyNotHealthy({ status }: EtcdCluster, member: string | undefined): OperationProgress | undefined {
   const isFit = status?.members?.some(({ name, role, healthy }) => name === member && role === 'voter' && healthy);
   return member === undefined || isFit === true

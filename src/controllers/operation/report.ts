@@ -9,9 +9,11 @@ import type { ObservedOperation } from './observed.ts';
 import type { OperationPlan } from './plan.ts';
 import type { OperationProgress } from './progress.ts';
 
+/** Computes the status of an EtcdOperation from an observation and its plan. */
 export const reportOperation = (o: ObservedOperation, plan: OperationPlan): EtcdOperationStatus =>
   plan.kind === 'over' || plan.kind === 'delete' ? withObservedGeneration(o) : progressStatus(o, plan);
 
+/** Builds the status of an unfinished or just finished EtcdOperation from its progress: times, result and conditions. */
 function progressStatus({ operation, cluster, now }: ObservedOperation, plan: OperationProgress): EtcdOperationStatus {
   const result = resultByKind[plan.kind];
   const isOver = result !== undefined;
@@ -42,8 +44,10 @@ function progressStatus({ operation, cluster, now }: ObservedOperation, plan: Op
   });
 }
 
+/** The store that a Restore operation names in `restore.location`, if any. */
 const destinationOf = ({ spec }: ObservedOperation['operation']) => spec.restore?.location?.destination;
 
+/** The agents' results that carry over to an operation's next status: the preview of keys, and the performance test. */
 const keptFindings = ({ status }: ObservedOperation['operation']) => ({
   preview: status?.preview,
   check: status?.check,

@@ -8,6 +8,7 @@ import type { ObservedOperation } from './observed.ts';
 import { inProgress, refusedProgress, progressWithClusterPlan, type OperationProgress } from './progress.ts';
 import { whyOtherCluster } from './refusals.ts';
 
+/** Computes the progress of a Switch: the cutover from the source to a standby cluster. */
 export function switchProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const asking = operationIdentityOf(o.operation);
   const note = cluster.status?.switch;
@@ -29,6 +30,7 @@ function rollbackProgress(cluster: EtcdCluster, { completionTime }: SwitchStatus
   return { kind: 'refused', reason: 'TakenBack', message };
 }
 
+/** Refuses a Switch if the cluster is being deleted, or another Switch came first. */
 function permanentRefusal({ metadata, status }: EtcdCluster, asking: OperationIdentity): OperationProgress | undefined {
   const other = status?.switch;
   if (metadata?.deletionTimestamp !== undefined)
@@ -45,6 +47,7 @@ function permanentRefusal({ metadata, status }: EtcdCluster, asking: OperationId
 /** How long a Switch waits to begin. Longer than the rule waits, so the rule never begins an operation that is refused at the same time. */
 const beginTimeoutMs = switchStartDeadlineMs + 5_000;
 
+/** The progress of a Switch before its cutover: it waits for ReadyToSwitch, and is refused after the timeout or without a standby. */
 function progressBeforeBegin({ operation, now }: ObservedOperation, { status }: EtcdCluster): OperationProgress {
   const ready = status?.conditions?.find(({ type }) => type === 'ReadyToSwitch');
   if (ready === undefined) return refusedProgress('NoStandby', 'the cluster follows no source (spec.standby)');

@@ -20,8 +20,10 @@ import {
 import type { ControllerOptions } from './options.ts';
 import { writeStatus, type GuardedWriter } from './status.ts';
 
+/** What a controller reconciles, as logs and metrics call it, such as `snapshot` or `user`. */
 type Subject = LoopOptions['subject'];
 
+/** A Kubernetes object whose status can have conditions. */
 type WithConditions = KubeObject & { readonly status?: { readonly conditions?: readonly Condition[] } | undefined };
 
 /** What a controller reads from. */
@@ -60,6 +62,7 @@ export interface ControllerDefinition<K extends Subject, O extends Record<K, Wit
   readonly nextPassMs: (o: O, plan: P) => number | undefined;
 }
 
+/** A watch of another kind, whose objects name the one to reconcile in a label. */
 interface RelatedWatch {
   readonly kind: Kind<KubeObject>;
   /** Only objects with these labels are watched. */
@@ -68,6 +71,7 @@ interface RelatedWatch {
   readonly nameLabel: string;
 }
 
+/** What a reconcile reports and does after Kubernetes has refused one of its writes. */
 interface AfterRefusal<P> {
   /** The status reports this plan instead. The reconcile does not act on it. */
   readonly plan: P;
@@ -75,6 +79,7 @@ interface AfterRefusal<P> {
   readonly fails: boolean;
 }
 
+/** Starts the watches and the reconcile loop of a `ControllerDefinition`. */
 export function startController<K extends Subject, O extends Record<K, WithConditions>, P, S>(
   options: ControllerOptions,
   controller: ControllerDefinition<K, O, P, S>,
@@ -104,6 +109,7 @@ export function startController<K extends Subject, O extends Record<K, WithCondi
 export const isObjectOfKind = <T extends KubeObject>({ kind }: Kind<T>, object: KubeObject): object is T =>
   object.kind === kind;
 
+/** The `namespace/name` to reconcile after a related object has changed, from that object's label. */
 function keyInLabel(
   related: readonly RelatedWatch[],
   changed: Kind<KubeObject>,
@@ -158,6 +164,7 @@ async function reportAndAct<K extends Subject, O extends Record<K, WithCondition
   return plan;
 }
 
+/** Whether Kubernetes has refused a write in a way that belongs in the status. Not for a namespace that is being deleted. */
 const isReportableRefusal = (error: unknown): error is KubeError =>
   error instanceof KubeError && dispositionOf(error) === 'retrySlowly' && !isTerminatingNamespaceError(error);
 
@@ -178,6 +185,7 @@ async function writeReport<K extends Subject, O extends Record<K, WithConditions
   return { ...o, [subject]: written };
 }
 
+/** The types, statuses and reasons of all conditions as one string, to detect a change. */
 const conditionsFingerprint = (status: WithConditions['status']): string =>
   (status?.conditions ?? []).map((c) => `${c.type} ${c.status} ${c.reason}`).join();
 

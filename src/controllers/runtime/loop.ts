@@ -27,6 +27,7 @@ export interface Controller {
   readonly stop: () => Promise<void>;
 }
 
+/** The watches, reconcile function and queue settings of one controller's loop. */
 export interface LoopOptions {
   /** What a key names, in logs and metrics. */
   readonly subject: 'cluster' | 'operation' | 'snapshot' | 'schedule' | 'certificates' | 'history' | 'user';
@@ -117,6 +118,7 @@ async function whereToReconcile(
 
 const defaultPriority = (): Priority => 'usual';
 
+/** Creates a controller's work queue, which runs a reconcile only where this replica is in charge of the namespace. */
 function createQueue(
   shared: ControllerOptions,
   options: LoopOptions,

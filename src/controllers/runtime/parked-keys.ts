@@ -5,6 +5,7 @@ import type { NamespacePredicate, Shards } from '../../kube/sharding/owned-shard
 import type { WatchChangeType } from '../../kube/watcher.ts';
 import { namespaceOfKey } from '../../values/object-key.ts';
 
+/** The options of `ParkedKeys`, which holds back the work queue keys of shards that this replica does not own. */
 export interface ParkingOptions {
   readonly shares: Shards;
   readonly clock: Pick<Clock, 'now'>;
@@ -86,6 +87,7 @@ export class ParkedKeys {
   }
 }
 
+/** Removes the keys in the matching namespaces from the set, and returns them. */
 function removeMatching(keys: Set<string>, among: NamespacePredicate): readonly string[] {
   const found = [...keys].filter((key) => among(namespaceOfKey(key)));
   for (const key of found) keys.delete(key);

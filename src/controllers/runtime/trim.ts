@@ -7,10 +7,13 @@ import type { KubeObject } from '../../kube/objects.ts';
 import { withoutManagedFields } from '../../kube/trimmed.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 
+/** The names of the annotations that the operator uses, which survive the trimming of an object. */
 const operatorAnnotations: ReadonlySet<string> = new Set(Object.values(annotations));
 
+/** The names of the labels that the operator uses, which survive the trimming of an object. */
 const operatorLabels: ReadonlySet<string> = new Set([...Object.values(labels), veleroRestoreLabel]);
 
+/** The labels or annotations that have one of these names. */
 const pick = (all: Readonly<Record<string, string>>, names: ReadonlySet<string>): Record<string, string> =>
   Object.fromEntries([...names].flatMap((name) => (all[name] === undefined ? [] : [[name, all[name]]])));
 

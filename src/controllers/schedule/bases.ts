@@ -25,9 +25,11 @@ export function neededBases(cluster: EtcdCluster | undefined, all: readonly Etcd
   return new Set([bases, usable].flatMap((view) => neededAmong(view, backup, durationMs(keep))));
 }
 
+/** Whether the snapshot comes from a newer etcd than the cluster's version can read. */
 const isTooNew = ({ status }: EtcdCluster, snapshot: EtcdSnapshot): boolean =>
   status?.version !== undefined && !isReadableBy({ etcdVersion: snapshot.status?.etcdVersion ?? '' }, status.version);
 
+/** Those of these base snapshots that the recovery window needs, so that retention must keep them. */
 function neededAmong(bases: readonly EtcdSnapshot[], backup: BackupStatus, keepMs: number): readonly EtcdSnapshot[] {
   const kept = basesSinceOldest(bases, backup, keepMs);
   return [
@@ -60,6 +62,7 @@ function minimalChain(bases: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] {
   return chain;
 }
 
+/** Whether two snapshots of one etcd cluster are close enough, in time and in revisions, to need no base between them. */
 const isWithinBaseInterval = (from: EtcdSnapshot, to: EtcdSnapshot): boolean =>
   from.status?.clusterID === to.status?.clusterID &&
   snapshotTakenAt(to) - snapshotTakenAt(from) <= baseIntervalMs &&

@@ -69,18 +69,21 @@ export function startScheduleController(options: ControllerOptions): Controller 
   return loop;
 }
 
+/** The keys of the schedules to reconcile after a watch event of a cluster, a snapshot or a schedule. */
 function affectedSchedules(rests: IdleSchedules, object: KubeObject, change: WatchChangeType): readonly string[] {
   if (isObjectOfKind(etcdClusters, object)) return rests.onClusterChange(object, change);
   if (isObjectOfKind(etcdSnapshots, object)) return rests.onSnapshotChange(object, change);
   return isObjectOfKind(etcdSnapshotSchedules, object) ? rests.onScheduleChange(object, change) : [];
 }
 
+/** The Kubernetes Event for a schedule's Ready condition: a Warning unless it is True. */
 function scheduleEvent(status: EtcdSnapshotSchedule['status']): EventContent | undefined {
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   if (ready === undefined) return undefined;
   return { type: ready.status === 'True' ? 'Normal' : 'Warning', reason: ready.reason, message: ready.message };
 }
 
+/** Executes the step of a schedule's plan, if any: creates, corrects or deletes an EtcdSnapshot. */
 async function actOnSchedule(
   { kube, mayWrite }: GuardedWriter,
   schedule: EtcdSnapshotSchedule,

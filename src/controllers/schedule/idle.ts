@@ -82,6 +82,7 @@ export class IdleSchedules {
   }
 }
 
+/** The fields of an EtcdCluster whose change wakes its idle schedules, as one string. */
 function clusterFingerprint(cluster: EtcdCluster): string {
   const { uid, generation, deletionTimestamp } = cluster.metadata ?? {};
   const { clusterID, bootstrap, backup: { oldestBase, interruptions } = {} } = cluster.status ?? {};

@@ -43,6 +43,7 @@ export async function observeSchedule(
     : { ...observed, restoring: await listSnapshotsBeingRestored(kube, namespace) };
 }
 
+/** The newest `deletionTimestamp` among a schedule's snapshots, if any is being deleted. */
 function lastDeletion(items: readonly KubeObject[]): Pick<ObservedSchedule, 'deletingSince'> {
   const times = items.flatMap(({ metadata }) => metadata?.deletionTimestamp ?? []);
   return times.length === 0 ? {} : { deletingSince: Math.max(...times.map(parseTimeMs)) };

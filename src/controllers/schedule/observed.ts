@@ -3,6 +3,7 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../crd/schema/etcdsnapshotschedule.ts';
 
+/** One observation of an EtcdSnapshotSchedule, its cluster and their snapshots: everything that a decision can use. */
 export interface ObservedSchedule {
   /** Milliseconds since the epoch: the only clock of a decision. */
   readonly now: number;

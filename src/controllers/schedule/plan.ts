@@ -27,6 +27,7 @@ export type ScheduleStep =
   | { readonly kind: 'create'; readonly due: number }
   | { readonly kind: 'correct' | 'delete'; readonly snapshot: EtcdSnapshot };
 
+/** What a reconcile decides for an EtcdSnapshotSchedule: its state, its next run, and at most one write. */
 export interface SchedulePlan {
   /** `failing`: the operator tries again by itself. `stalled`: a person must act. */
   readonly state: 'ready' | 'failing' | 'stalled';
@@ -62,11 +63,13 @@ function planIfRestricted({ schedule }: ObservedSchedule, cluster: EtcdCluster):
   return { state: 'stalled', reason: 'DestinationRestricted', message };
 }
 
+/** Adds a note to the plan's message if the schedule's time zone stands for the machine's own, which is read as UTC. */
 function withZoneAdvice({ schedule }: ObservedSchedule, plan: SchedulePlan): SchedulePlan {
   const { timeZone = 'UTC' } = schedule.spec;
   return isMachineZone(timeZone) ? { ...plan, message: `${plan.message} ${readAsUTC('timeZone', timeZone)}` } : plan;
 }
 
+/** Why a schedule takes no snapshots of this cluster: it is hibernated, or a standby. */
 function whyNoData(
   cluster: NonNullable<ObservedSchedule['cluster']>,
 ): Pick<SchedulePlan, 'reason' | 'message'> | undefined {
@@ -81,6 +84,7 @@ function specProblemOf({ schedule: { spec } }: ObservedSchedule): string | undef
   return isKnownTimeZone(spec.timeZone) ? undefined : messages.scheduleTimeZone;
 }
 
+/** Plans a schedule that is valid and not suspended: its health, its next run, and the next write. */
 function planActiveSchedule(o: ObservedSchedule): SchedulePlan {
   const { schedule, timeZone = 'UTC' } = o.schedule.spec;
   const next = nextCronTime(schedule, timeZone, o.now);
@@ -92,6 +96,7 @@ function planActiveSchedule(o: ObservedSchedule): SchedulePlan {
   return { state: 'ready', ...withStandardMessage('WaitingForSnapshot'), next: due };
 }
 
+/** A schedule's next write: corrects an outdated snapshot, creates the one that is due, or deletes an old one. */
 function nextStep(o: ObservedSchedule, due: number | undefined): ScheduleStep | undefined {
   const outdated = findOutdatedSnapshot(o);
   if (outdated !== undefined) return { kind: 'correct', snapshot: outdated };
@@ -108,6 +113,7 @@ function nextStep(o: ObservedSchedule, due: number | undefined): ScheduleStep | 
 const isDeleting = ({ now, deletingSince }: ObservedSchedule): boolean =>
   deletingSince !== undefined && now - deletingSince < deletionWaitMs;
 
+/** How long the deletion of one snapshot holds up that of the next. */
 const deletionWaitMs = 30_000;
 
 /** Whether the snapshot is that of this run: an operator created it, and stopped before it wrote the status. The next attempt to create it ends the run. */
@@ -144,6 +150,7 @@ function firstFreeRun(o: ObservedSchedule, due: number): number {
 
 const minuteMs = 60_000;
 
+/** When the schedule was created, in milliseconds since the epoch. */
 const createdAt = ({ schedule: { metadata } }: ObservedSchedule): number =>
   parseTimeMs(metadata?.creationTimestamp ?? '');
 
@@ -153,6 +160,7 @@ function lastRun({ now, schedule: { status } }: ObservedSchedule): number | unde
   return last <= now ? last : undefined;
 }
 
+/** Whether a schedule is ready or failing, by its running and its last finished snapshot. */
 function healthOf(o: ObservedSchedule): SchedulePlan {
   const trouble = activeSnapshotProblem(o);
   if (trouble !== undefined) {
@@ -188,4 +196,5 @@ const missingSnapshotNotice = (o: ObservedSchedule): Partial<SchedulePlan> =>
     ? { message: 'This cluster has no good snapshot yet. The operator takes the next one on schedule.' }
     : {};
 
+/** A condition reason, with its documented meaning as the message. */
 const withStandardMessage = (reason: Reason) => ({ reason, message: reasons[reason].meaning });

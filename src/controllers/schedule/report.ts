@@ -10,6 +10,7 @@ import type { ObservedSchedule } from './observed.ts';
 import type { SchedulePlan } from './plan.ts';
 import { activeSnapshots, newestGoodSnapshots } from './snapshots.ts';
 
+/** Computes the status of an EtcdSnapshotSchedule from an observation and its plan. */
 export function reportSchedule(o: ObservedSchedule, plan: SchedulePlan): EtcdSnapshotScheduleStatus {
   const { schedule, cluster, now } = o;
   const all = {
@@ -29,6 +30,7 @@ export function reportSchedule(o: ObservedSchedule, plan: SchedulePlan): EtcdSna
 const lastScheduleTime = ({ schedule }: ObservedSchedule, { step, refusal }: SchedulePlan): string | undefined =>
   step?.kind === 'create' && refusal === undefined ? rfc3339(step.due) : schedule.status?.lastScheduleTime;
 
+/** A schedule's status fields about the newest good snapshot, and the newest verified one. */
 function lastSnapshotFields(o: ObservedSchedule) {
   const { good, verified } = newestGoodSnapshots(o);
   return {
@@ -38,6 +40,7 @@ function lastSnapshotFields(o: ObservedSchedule) {
   };
 }
 
+/** The most names of unfinished snapshots in a schedule's `status.active`. */
 const maxActiveNames = 32;
 
 /** The names of unfinished snapshots. Undefined, not empty: `kubectl describe` then leaves the field out. */
@@ -46,6 +49,7 @@ function namesOfActive(o: ObservedSchedule): string[] | undefined {
   return names.length === 0 ? undefined : names.slice(0, maxActiveNames);
 }
 
+/** The conditions Ready, Reconciling and Stalled of a schedule. */
 function conditionsOf({ state, reason, message, refusal }: SchedulePlan): Record<string, ConditionState> {
   const refused = refusal && { reason: refusal.code, message: retryingMessage(refusal.message) };
   const is = (isSo: boolean): ConditionState => ({ status: isSo ? 'True' : 'False', reason, message, ...refused });

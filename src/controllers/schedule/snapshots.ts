@@ -10,14 +10,18 @@ import { neededBases } from './bases.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { buildScheduledSnapshot } from './snapshot-of.ts';
 
+/** Whether the EtcdSnapshot has succeeded. */
 const isComplete = ({ status }: EtcdSnapshot): boolean => status?.result === 'Succeeded';
+/** Whether the EtcdSnapshot has failed. */
 const isFailed = ({ status }: EtcdSnapshot): boolean => status?.result === 'Failed';
+/** Whether the EtcdSnapshot has passed a verification of any level. */
 const isVerified = ({ status }: EtcdSnapshot): boolean => (status?.verified ?? 'None') !== 'None';
 
 /** Whether the verification failed: a restore had other data than the cluster. */
 export const hasFailedVerification = ({ status }: EtcdSnapshot): boolean =>
   status?.conditions?.some(({ type, reason }) => type === 'Ready' && reason === 'VerificationFailed') === true;
 
+/** Sorts snapshots by when they were taken, the newest first. */
 const newestFirst = (snapshots: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] =>
   snapshots.toSorted((a, b) => snapshotTakenAt(b) - snapshotTakenAt(a));
 
@@ -29,6 +33,7 @@ const countedRuns = (o: ObservedSchedule): readonly EtcdSnapshot[] =>
 export const activeSnapshots = (o: ObservedSchedule): readonly EtcdSnapshot[] =>
   newestFirst(countedRuns(o).filter((snapshot) => !isComplete(snapshot) && !isFailed(snapshot)));
 
+/** The EtcdSnapshot's condition of this type. */
 const conditionOf = ({ status }: EtcdSnapshot, wanted: string) =>
   status?.conditions?.find(({ type }) => type === wanted);
 
@@ -104,6 +109,7 @@ export function snapshotsToDelete(o: ObservedSchedule): readonly EtcdSnapshot[] 
  */
 const isFailedRun = (snapshot: EtcdSnapshot): boolean => isFailed(snapshot) && !isMarkedForRediscovery(snapshot);
 
+/** Converts an EtcdSnapshot to what the retention policy decides on. */
 const toRetentionEntry = (snapshot: EtcdSnapshot): RetentionCandidate => ({
   name: snapshot.metadata?.name ?? '',
   origin: `${snapshot.spec.clusterName} ${snapshot.status?.clusterID ?? ''}${hasCorruptAlarm(snapshot.status?.contains) ? ' corrupt' : ''}`,
@@ -112,4 +118,5 @@ const toRetentionEntry = (snapshot: EtcdSnapshot): RetentionCandidate => ({
   keep: isKept(snapshot),
 });
 
+/** Whether the EtcdSnapshot has the keep label, which exempts it from retention. */
 const isKept = ({ metadata }: EtcdSnapshot): boolean => metadata?.labels?.[labels.keep] !== undefined;

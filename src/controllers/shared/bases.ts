@@ -33,8 +33,10 @@ export function hasKeysOfHistory(cluster: EtcdCluster, { spec }: EtcdSnapshot): 
   return own.length === 0 || (ofHistory.length > 0 && ofHistory.every((recipient) => own.includes(recipient)));
 }
 
+/** Where a snapshot is stored: its destination and its manifest. */
 type Location = NonNullable<NonNullable<EtcdSnapshot['status']>['location']>;
 
+/** Whether a snapshot is in the cluster's own backup store, under the same prefix as its history. */
 export function isInHistoryFolder({ metadata, spec }: EtcdCluster, { destination, manifest }: Location): boolean {
   const { namespace = '', name = '' } = metadata ?? {};
   const own = spec.backup?.destination;

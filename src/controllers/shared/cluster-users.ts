@@ -9,6 +9,7 @@ import { etcdUsers } from '../../crd/kinds.ts';
 import type { ListOptions } from '../../kube/kube.ts';
 import type { WatchedSizes } from '../../kube/watched-sizes.ts';
 
+/** What decides in which namespaces EtcdUsers are listed: those that are watched, and their sizes. */
 export interface UserScopes {
   /** The namespaces that the operator watches. Default: all. */
   readonly namespaces?: readonly string[];

@@ -35,6 +35,7 @@ const endpointOf = ({ s3, azure }: Destination): string | undefined => s3?.endpo
 /** The parsed endpoint. The libraries of the stores use the same parser. */
 const urlOf = (destination: Destination): URL | undefined => URL.parse(endpointOf(destination) ?? '') ?? undefined;
 
+/** Whether a destination's custom endpoint is neither the cluster's own backup endpoint nor an official HTTPS host of S3 or Azure. */
 function isForeign(destination: Destination, ofCluster: Destination | undefined): boolean {
   if (endpointOf(destination) === undefined) return false;
   const url = urlOf(destination);
@@ -44,6 +45,7 @@ function isForeign(destination: Destination, ofCluster: Destination | undefined)
   return url.protocol !== 'https:' || !(destination.s3 === undefined ? azureHost : s3Host).test(url.host);
 }
 
+/** Matches the host names of Azure Blob Storage. */
 const azureHost =
   /^[a-z\d-]+\.((privatelink\.)?blob\.core\.(windows\.net|usgovcloudapi\.net|chinacloudapi\.cn)|z\d+\.blob\.storage\.azure\.net)$/;
 
@@ -51,8 +53,10 @@ const azureHost =
 const s3Host =
   /^([a-z\d-]+\.)*s3(-fips|-accelerate|-accesspoint)?(\.dualstack)?([.-][a-z]{2,4}(-[a-z]+)+-\d+(\.vpce)?)?\.amazonaws\.(com|com\.cn|eu)$/;
 
+/** The status of any object that has conditions. */
 type Reported = { readonly conditions?: readonly Condition[] | undefined } | undefined;
 
+/** The condition that warns of credentials being sent to an unknown store endpoint, if the status has it. */
 export const findForeignEndpointCondition = (status: Reported): Condition | undefined =>
   status?.conditions?.find(({ type }) => type === foreignEndpointReason);
 

@@ -4,6 +4,7 @@ import { annotations, inQuorumGate, labels } from '../../crd/labels.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { findPodCondition, podKind, type Pod } from '../../kube/objects.ts';
 
+/** A healthy etcd voter that an agent can connect to: its address, version and image. */
 export interface HealthyMember {
   readonly name: string;
   readonly host: string;

@@ -7,6 +7,7 @@ import type { Kube, Name } from '../../kube/kube.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
 import { namespaceOfKey } from '../../values/object-key.ts';
 
+/** What is known about the unfinished EtcdOperations of one namespace. */
 interface NamespaceState {
   /** The clusters that possibly have an open operation. Absent until a list has answered. */
   busy?: Set<string>;
@@ -14,6 +15,7 @@ interface NamespaceState {
   heard: number;
 }
 
+/** Whether the EtcdOperation is not complete yet. */
 const isOpen = ({ status }: EtcdOperation): boolean => status?.completionTime === undefined;
 
 /** Whether a watch event needs a reconcile. False for a finished operation that a new watch reports, and for its deletion. */

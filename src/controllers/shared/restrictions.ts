@@ -7,6 +7,7 @@ import type { Kube } from '../../kube/kube.ts';
 import { configMapKind, type ConfigMap } from '../../kube/objects.ts';
 import { restrictionsOf, type DestinationRestriction } from '../../crd/helpers/destination-policy.ts';
 
+/** Reads which backup destinations an EtcdSnapshot is restricted to, also if its cluster no longer exists. */
 export async function readSnapshotRestrictions(
   kube: Kube,
   snapshot: EtcdSnapshot,

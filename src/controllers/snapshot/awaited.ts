@@ -7,6 +7,7 @@ import { pendingRestoreOf } from '../../crd/helpers/recovery.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { hasMatchingSnapshot } from './others.ts';
 
+/** Whether a cluster waits to be restored from this EtcdSnapshot: by its name, or as the newest of a schedule. */
 export async function isAwaitedByRestore(kube: Kube, snapshot: EtcdSnapshot, now: number): Promise<boolean> {
   const { namespace = '', name = '' } = snapshot.metadata ?? {};
   const { items } = await kube.list(etcdClusters, {
@@ -25,4 +26,5 @@ export async function isAwaitedByRestore(kube: Kube, snapshot: EtcdSnapshot, now
   return !(await hasMatchingSnapshot(kube, namespace, `schedule ${schedule}`, isNewer));
 }
 
+/** The name of the schedule that created the EtcdSnapshot. Empty if none did. */
 const scheduleOf = ({ metadata }: EtcdSnapshot): string => metadata?.labels?.[labels.schedule] ?? '';

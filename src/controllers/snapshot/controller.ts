@@ -37,6 +37,7 @@ export const snapshotController: ControllerDefinition<'snapshot', ObservedSnapsh
   nextPassMs: (_, { againMs }) => againMs,
 };
 
+/** The options of the EtcdSnapshot controller. */
 export type SnapshotOptions = ControllerOptions & Pick<SnapshotSources, 'agents'>;
 
 export function startSnapshotController(options: SnapshotOptions): Controller {
@@ -55,6 +56,7 @@ export function startSnapshotController(options: SnapshotOptions): Controller {
   return startController(options, { ...snapshotController, restsMs }, sources);
 }
 
+/** The Kubernetes Event for an EtcdSnapshot's progress, or for data that has left the store or come back. */
 function snapshotEvent({ progress, data }: SnapshotPlan): EventContent | undefined {
   const news = progress ?? data;
   if (news === undefined) return undefined;

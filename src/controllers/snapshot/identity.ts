@@ -10,6 +10,7 @@ import { certificateBackdateMs } from '../../pki/authority.ts';
 import { issueLeaf } from '../../pki/issue.ts';
 import { secretFieldText, encodeSecretData, keyPairOf } from '../../pki/secret-data.ts';
 
+/** The cluster and the validity period for a snapshot agent's client certificate. */
 export interface AgentCertificateRequest {
   readonly cluster: string;
   /** Milliseconds since the epoch. */
@@ -43,6 +44,7 @@ export async function issueAgentCredentials(
   return password === undefined ? files : { ...files, [operatorPasswordKey]: password };
 }
 
+/** Creates the Secret with a snapshot agent's etcd credentials, owned by its Pod. */
 export async function createAgentSecret(
   kube: Kube,
   { metadata }: Pod,

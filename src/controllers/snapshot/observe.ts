@@ -36,6 +36,7 @@ import {
   agentTimeoutMinutes,
 } from './assess/state.ts';
 
+/** What the EtcdSnapshot controller reads from: Kubernetes, the clock, and the source of the agent's image. */
 export interface SnapshotSources extends ReconcileSources {
   readonly agents: AgentImageSource;
 }
@@ -63,6 +64,7 @@ export async function observeSnapshot(
   return (await isNeededByRestore(kube, observed)) ? { ...observed, isRestored: true } : observed;
 }
 
+/** Whether the agent's Pod is being deleted without having succeeded. */
 const isStopped = ({ endsAt, answer }: ObservedAgent): boolean => endsAt !== undefined && answer?.ok !== true;
 
 /** Whether an open restore names this snapshot. Asked only before an agent deletes data, because a namespace can have thousands of EtcdOperations. */
@@ -72,6 +74,7 @@ async function isNeededByRestore(kube: Kube, { snapshot, agents, keeps }: Observ
   return (await listSnapshotsBeingRestored(kube, namespace)).includes(name);
 }
 
+/** The reads for an unfinished EtcdSnapshot: its cluster, settings, healthy members, and the agent's image. */
 async function observeForWork(
   sources: SnapshotSources,
   snapshot: EtcdSnapshot,
@@ -101,6 +104,7 @@ async function observeForWork(
 /** With this many agents in a namespace, no further Pod starts to find or delete data. */
 const maxAgentsPerNamespace = 8;
 
+/** Whether an agent that finds or deletes snapshot data must wait for the namespace's concurrency limit. */
 async function mustWaitForSlot(kube: Kube, { snapshot, agents, isSought, now }: ObservedSnapshot): Promise<boolean> {
   if (agents.length > 0 || !(isSought ?? deletesData(snapshot))) return false;
   const namespace = snapshot.metadata?.namespace ?? '';
@@ -112,8 +116,10 @@ async function mustWaitForSlot(kube: Kube, { snapshot, agents, isSought, now }: 
   return isFull && (isSnapshotBeingDeleted(snapshot) || !(await isAwaitedByRestore(kube, snapshot, now)));
 }
 
+/** The part of a snapshot's observation that gives its agents their settings and destination restrictions. */
 type WithSettings = Pick<ObservedSnapshot, 'cluster' | 'keptSettings' | 'restrictions'>;
 
+/** Reads a snapshot's cluster, the ConfigMap with the kept agent settings and, without the cluster, the destination restrictions. */
 async function readSettings(kube: Kube, snapshot: EtcdSnapshot): Promise<WithSettings> {
   const at = agentSettingsRefOf(snapshot);
   const cluster = await orAbsent(kube.get(etcdClusters, { ...at, name: snapshot.spec.clusterName }));
@@ -135,6 +141,7 @@ async function readScheduleIfUnseen(kube: Kube, snapshot: EtcdSnapshot): Promise
     : orAbsentOrForbidden(kube.get(etcdSnapshotSchedules, { namespace, name }));
 }
 
+/** Reads the agent Pods of an EtcdSnapshot, with their state and progress. */
 async function observeAgents(kube: Kube, { metadata }: EtcdSnapshot): Promise<readonly ObservedAgent[]> {
   const { namespace = '', uid = '' } = metadata ?? {};
   const { items } = await kube.list(podKind, { namespace, labels: { [labels.snapshotUID]: uid } });
@@ -173,12 +180,14 @@ async function whyDataIsKept(kube: Kube, snapshot: EtcdSnapshot): Promise<KeepDa
   return (await countsAsNewest(kube, namespace, snapshot)) ? 'Newest' : undefined;
 }
 
+/** Whether a snapshot's data is protected from deletion as the newest good one of its etcd cluster. */
 async function countsAsNewest(kube: Kube, namespace: string, snapshot: EtcdSnapshot): Promise<boolean> {
   if (!isSnapshotComplete(snapshot) || hasDeletionBegun(snapshot)) return false;
   const isNewer = (other: EtcdSnapshot): boolean => !isNewestGoodSnapshot(snapshot, [other]);
   return !(await hasMatchingSnapshot(kube, namespace, `ID ${snapshot.status?.clusterID ?? ''}`, isNewer));
 }
 
+/** Whether an older snapshot of the same etcd cluster is being deleted, and the deletion of its data has not begun yet. */
 function hasOlderUndecidedDeletion(kube: Kube, newest: EtcdSnapshot): Promise<boolean> {
   const isUndecided = (other: EtcdSnapshot): boolean =>
     isSnapshotComplete(other) &&

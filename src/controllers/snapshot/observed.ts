@@ -9,6 +9,7 @@ import type { HealthyMember } from '../shared/healthy-members.ts';
 
 export type { ObservedAgent, HealthyMember };
 
+/** One observation of an EtcdSnapshot, its agents and its cluster: everything that a decision can use. */
 export interface ObservedSnapshot {
   /** Milliseconds since the epoch: the only clock of a decision. */
   readonly now: number;

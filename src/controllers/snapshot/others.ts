@@ -7,6 +7,7 @@ import type { Kube } from '../../kube/kube.ts';
 import { memoizeByObject } from '../../values/memo.ts';
 import { joinKey } from '../../values/object-key.ts';
 
+/** For each client: the name of the EtcdSnapshot that last matched each question of `hasMatchingSnapshot`. */
 const lastMatches = memoizeByObject<Kube, Map<string, string>>(() => new Map());
 
 /** Whether a snapshot in the namespace `fits`. `about` is the cache key: questions with the same text mostly have the same answer. */

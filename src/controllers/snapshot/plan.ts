@@ -26,6 +26,7 @@ export function planSnapshot(o: ObservedSnapshot): SnapshotPlan {
   );
 }
 
+/** Plans the remaining work of an EtcdSnapshot: deleting its data, finding it again, or taking it. */
 function planUnfinished(o: ObservedSnapshot): SnapshotPlan {
   if (isSnapshotBeingDeleted(o.snapshot)) return planSnapshotDeletion(o);
   return o.isSought === true ? planFindData(o) : planTakeSnapshot(o);
@@ -38,6 +39,7 @@ function deferIfCrowded({ isCrowded }: ObservedSnapshot, plan: SnapshotPlan): Sn
   return waitingPlan(progress.reason, `${progress.message} It begins when other agents in this namespace have ended.`);
 }
 
+/** Plans for a finished EtcdSnapshot: deletes its agent Pods, keeps its finalizer in line with the policy, and reports missing data. */
 function planCleanup({ snapshot, agents }: ObservedSnapshot): SnapshotPlan {
   const present = snapshot.spec.deletionPolicy === 'Delete';
   const needsFinalizer = !isSnapshotBeingDeleted(snapshot) && present !== hasSnapshotFinalizer(snapshot);

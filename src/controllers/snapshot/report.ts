@@ -27,6 +27,7 @@ import {
 } from './assess/state.ts';
 import { uriOf } from './assess/uri.ts';
 
+/** Computes the status of an EtcdSnapshot from an observation and its plan. */
 export function reportSnapshot(o: ObservedSnapshot, plan: SnapshotPlan): EtcdSnapshotStatus {
   const status = statusOfPlan(o, plan);
   const others = status.conditions?.filter(({ type }) => type !== foreignEndpointReason);
@@ -42,6 +43,7 @@ function endpointWarnings(o: ObservedSnapshot): readonly Condition[] {
   return verdicts.map(([type, verdict]) => buildCondition(snapshot, now, type, verdict));
 }
 
+/** The status of an EtcdSnapshot for this plan, before the ForeignEndpoint condition is updated. */
 function statusOfPlan(o: ObservedSnapshot, { progress, data }: SnapshotPlan): EtcdSnapshotStatus {
   if (progress !== undefined) return progressStatus(o, progress);
   return data === undefined ? withObservedGeneration(o) : withDataPresenceChange(o, data);
@@ -54,6 +56,7 @@ function withDataPresenceChange(o: ObservedSnapshot, news: DataPresenceChange): 
   return { ...withObservedGeneration(o), message: news.message, conditions };
 }
 
+/** Builds the status of an EtcdSnapshot from its progress: stored data, result, message and conditions. */
 function progressStatus({ snapshot, now, isSought }: ObservedSnapshot, progress: SnapshotProgress): EtcdSnapshotStatus {
   const message = truncate(withLastError(snapshot, progress, now), 4096);
   const content = storedDataFields(snapshot, progress);
@@ -91,6 +94,7 @@ function earlierFailureFields(snapshot: EtcdSnapshot): StatusFields {
   return result === 'Failed' && isSnapshotBeingDeleted(snapshot) ? { result, completionTime } : {};
 }
 
+/** The result and completion time for a snapshot's status. Empty until it has succeeded or failed. */
 function completionFields({ kind, stored, verified }: SnapshotProgress, now: number): Partial<EtcdSnapshotStatus> {
   if (kind === 'failed') return { result: 'Failed', completionTime: rfc3339(now) };
   if (kind !== 'succeeded') return {};
@@ -106,13 +110,16 @@ function storedDataFields(snapshot: EtcdSnapshot, { stored, incomplete }: Snapsh
   return { incompleteLocation: snapshot.status?.incompleteLocation };
 }
 
+/** Some fields of an EtcdSnapshot's status, each of which can be undefined. */
 type StatusFields = { readonly [K in keyof EtcdSnapshotStatus]?: EtcdSnapshotStatus[K] | undefined };
 
+/** The `status.lastFailure` of a snapshot: the new failure, or else the earlier one. Success clears it. */
 const lastFailure = (
   { status }: EtcdSnapshot,
   { kind, failure }: SnapshotProgress,
 ): EtcdSnapshotStatus['lastFailure'] => (kind === 'succeeded' ? undefined : (failure ?? status?.lastFailure));
 
+/** The condition Complete=False of an EtcdSnapshot that was restored without its status, until its data is found. */
 const dataNotFoundCondition: Record<string, ConditionState> = {
   Complete: {
     status: 'False',
@@ -141,6 +148,7 @@ function conditionsOf(
   };
 }
 
+/** The status fields of a stored snapshot, from its manifest: URI, sizes, checksum, revision and more. */
 const manifestFields = ({ manifest, location }: StoredSnapshot): Partial<EtcdSnapshotStatus> => ({
   uri: uriOf(location.destination, dataObjectName(location.manifest, manifest)),
   location,

@@ -15,6 +15,7 @@ import { readTrustedIssuer, deriveUserPassword, type UserSources } from './offer
 import type { UserPlan, WriteSecretStep } from './plan.ts';
 import { userSecretLabels, userSecretNameOf, userSecretType } from './secret.ts';
 
+/** Executes the step of an EtcdUser's plan: writes its credentials Secret, or deletes the former one. */
 export async function actOnUser(
   sources: UserSources,
   { kube, mayWrite }: GuardedWriter,
@@ -37,6 +38,7 @@ function rethrowWebhookFailureAsInvalid(error: unknown): never {
   throw isOfWebhook ? new KubeError('Invalid', error.message, { cause: error }) : error;
 }
 
+/** Creates an EtcdUser's Secret, or patches the one that was read if it has not changed since. */
 function writeSecret(
   kube: Kube,
   user: EtcdUser,
@@ -72,9 +74,11 @@ function secretMetadata(user: EtcdUser, { found, replacements }: WriteSecretStep
   };
 }
 
+/** The Conflict for a cluster's CA or password seed that has changed since it was observed. */
 const changedError = (what: string): KubeError =>
   new KubeError('Conflict', `the ${what} of the cluster has just changed`);
 
+/** The `password` entry of an EtcdUser's Secret, derived from the cluster's seed. Empty if it has none. */
 async function passwordFor(
   sources: UserSources,
   user: EtcdUser,
@@ -86,6 +90,7 @@ async function passwordFor(
   return { password };
 }
 
+/** Issues the client certificate and key for an EtcdUser's Secret. Empty if it keeps those that it has. */
 async function keyPairFor(
   sources: UserSources,
   user: EtcdUser,

@@ -27,6 +27,7 @@ import { planUser, waitingForKeysState, type UserPlan } from './plan.ts';
 import { secretRefusedState } from './refusals.ts';
 import { reportUser } from './report.ts';
 
+/** The definition of the EtcdUser controller. */
 const userController = (sources: UserSources): ControllerDefinition<'user', ObservedUser, UserPlan, UserSources> => ({
   subject: 'user',
   kind: etcdUsers,
@@ -45,8 +46,10 @@ const userController = (sources: UserSources): ControllerDefinition<'user', Obse
 const secretPollMs = 45_000;
 /** The interval while somebody probably corrects a Secret or a quota. */
 const fastPollMs = 4_000;
+/** The reasons of an EtcdUser whose end no watch reports, so that it is polled faster at first. */
 const unwatchedReasons = ['SecretTaken', 'SecretRefused', waitingForKeysState.reason];
 
+/** The time until an EtcdUser's next reconcile. None after a write. */
 function nextReconcileMs({ now, user }: ObservedUser, { step, replaces, reason }: UserPlan): number {
   if (step !== undefined || replaces === true) return 0;
   const ready = user.status?.conditions?.find(({ type }) => type === 'Ready');

@@ -48,11 +48,13 @@ export async function observeUserDependencies(sources: UserSources, user: EtcdUs
   }
 }
 
+/** The EtcdCluster with the defaults of its spec filled in. Memoized. */
 const withSpecDefaults = memoizeByObject((found: EtcdCluster): EtcdCluster => ({
   ...found,
   spec: withDefaults(found.spec),
 }));
 
+/** Begins an EtcdUser's observation: reads its cluster, resolves its access, and reads what the cluster provides for it. */
 async function withCluster(sources: UserSources, user: EtcdUser): Promise<ObservedUser> {
   const found = await sources.clusters.get(clusterOfUser(user));
   const cluster = found && withSpecDefaults(found);
@@ -65,6 +67,7 @@ async function withCluster(sources: UserSources, user: EtcdUser): Promise<Observ
   return withoutUndefined<ObservedUser>({ now: sources.now(), user, access, offer, isOversized });
 }
 
+/** Adds an EtcdUser's Secret to its observation, and the one under an earlier `secretName`. */
 async function withSecrets(sources: UserSources, o: ObservedUser): Promise<ObservedUser> {
   const { namespace = '' } = o.user.metadata ?? {};
   const found = await orAbsent(sources.kube.get(secretKind, { namespace, name: userSecretNameOf(o.user) }));
@@ -77,6 +80,7 @@ async function withSecrets(sources: UserSources, o: ObservedUser): Promise<Obser
   return withoutUndefined<ObservedUser>({ ...o, secret, formerSecret });
 }
 
+/** Reads the EtcdUser's Secret under an earlier `secretName`, if that is left to delete. */
 async function readFormerSecret({ kube }: UserSources, user: EtcdUser): Promise<ObservedUser['formerSecret']> {
   const { name } = { ...user.status?.binding };
   const { namespace = '' } = { ...user.metadata };
@@ -87,6 +91,7 @@ async function readFormerSecret({ kube }: UserSources, user: EtcdUser): Promise<
   return deletionTimestamp === undefined ? { name, uid } : undefined;
 }
 
+/** Whether the Secret has an ownerReference to this EtcdUser. */
 const isOwner = (user: EtcdUser, { metadata }: Secret): boolean =>
   metadata?.ownerReferences?.some(({ uid }) => uid === user.metadata?.uid) === true;
 
@@ -100,6 +105,7 @@ function secretOwnership(user: EtcdUser, secret: Secret): ObservedUserSecret['be
   return isOfName && its[labels.user] === name ? 'EarlierUser' : 'Others';
 }
 
+/** Parses an EtcdUser's Secret and checks its password and certificate, leaving out the confidential values. */
 async function observeSecret(sources: UserSources, o: ObservedUser, secret: Secret): Promise<ObservedUserSecret> {
   const { user, offer } = o;
   const { uid = '', resourceVersion = '', ownerReferences = [] } = { ...secret.metadata };
@@ -120,12 +126,14 @@ async function observeSecret(sources: UserSources, o: ObservedUser, secret: Secr
   });
 }
 
+/** Whether an EtcdUser's Secret has the operator's labels and owner, and its count of credential replacements. */
 function marksOf(user: EtcdUser, secret: Secret): Pick<ObservedUserSecret, 'isMarked' | 'replacements'> {
   const { labels: its = {}, annotations: notes = {} } = secret.metadata ?? {};
   const isLabelled = Object.entries(userSecretLabels(user)).every(([name, value]) => its[name] === value);
   return { isMarked: isLabelled && isOwner(user, secret), replacements: Number(notes[annotations.replacements]) };
 }
 
+/** The certificate in an EtcdUser's Secret, if it has the right common name and a CA of the cluster has signed it. */
 function validCertificateOf({ data }: Secret, { access, offer }: ObservedUser): CertificateFacts | undefined {
   const { certificate } = keyPairOf(data, 'tls') ?? {};
   if (certificate === undefined || certificateCommonName(certificate) !== userCommonNameOf(access)) return undefined;

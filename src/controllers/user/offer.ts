@@ -24,6 +24,7 @@ import type { ReconcileSources } from '../runtime/generic-controller.ts';
 import type { ClusterOffer } from './observed.ts';
 import { createReadCache, type ReadCache } from './shared-reads.ts';
 
+/** The options from which the EtcdUser controller's cached readers are created. */
 interface UserSourceOptions extends ReconcileSources {
   /** The namespaces that the operator watches. Empty: all. */
   readonly namespaces: readonly string[];
@@ -41,6 +42,7 @@ export interface UserSources extends UserSourceOptions {
   readonly secrets: ReadCache<Secret>;
 }
 
+/** Creates the EtcdUser controller's readers, with short-lived caches of clusters, ConfigMaps and Secrets. */
 export const createUserSources = ({
   kube,
   now,
@@ -56,8 +58,10 @@ export const createUserSources = ({
   secrets: createReadCache(kube, secretKind, now, budgets.caches.createAccount()),
 });
 
+/** Parses the ConfigMap in which a cluster records the etcd accounts of its EtcdUsers. Memoized by object. */
 export const parseGrantsCached = memoizeByObject(readGrants);
 
+/** Reads what a cluster provides for an EtcdUser: its grant, the CAs and the password seed. */
 export async function readClusterOffer(
   sources: UserSources,
   cluster: EtcdCluster,
@@ -88,6 +92,7 @@ export async function readClusterOffer(
   });
 }
 
+/** Which limit on the number of EtcdUsers keeps this one from getting an account, if any. */
 function reachedLimitFor(notes: ConfigMap | undefined, { metadata }: EtcdUser): ClusterOffer['limit'] {
   const grants = notes === undefined ? [] : parseGrantsCached(notes).grants;
   return grants.some(({ uid }) => uid === metadata?.uid)
@@ -95,6 +100,7 @@ function reachedLimitFor(notes: ConfigMap | undefined, { metadata }: EtcdUser): 
     : accountLimitReached(grants, metadata?.namespace ?? '');
 }
 
+/** The cluster's record of this EtcdUser's account, if it matches the current cluster ID, user name and login method. */
 function grantOf(
   notes: ConfigMap | undefined,
   { status }: EtcdCluster,
@@ -113,8 +119,11 @@ const authoritiesIn = (client: Secret | undefined, cluster: EtcdCluster): string
     ? secretFieldText(client.data, 'ca.crt')
     : '';
 
+/** The certificate and key in a TLS Secret. Memoized. */
 const pairOf = memoizeByObject(({ data }: Secret) => keyPairOf(data, 'tls'));
+/** The parsed certificate of a key pair. Memoized. */
 const factsOf = memoizeByObject(({ certificate }: KeyPair) => certificateFacts(certificate));
+/** Whether this CA has signed the leaf certificate. Memoized. */
 const hasIssued = memoizeByObjectAndKey(({ certificate }: KeyPair, leaf: string) => isSignedByCA(leaf, certificate));
 
 /**

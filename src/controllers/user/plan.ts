@@ -14,6 +14,7 @@ import { loginWorksState } from './ready.ts';
 import { clusterBlockerOf, userBlockerOf, clusterOutageOf, waitingState, type UserCondition } from './refusals.ts';
 import { userCommonNameOf, publicSecretValues, userSecretNameOf } from './secret.ts';
 
+/** The planned write of an EtcdUser's Secret: its public entries, and which password and certificate it gets. */
 export interface WriteSecretStep {
   readonly kind: 'Write';
   /** Absent: the Secret is created. */
@@ -25,6 +26,7 @@ export interface WriteSecretStep {
   readonly certificate: 'Keep' | CertificateIssuance;
 }
 
+/** The inputs for issuing one client certificate of an EtcdUser: common name, CA and validity. */
 export interface CertificateIssuance {
   readonly commonName: string | undefined;
   /** The digest of the CA. */
@@ -34,8 +36,10 @@ export interface CertificateIssuance {
   readonly endsAt: number;
 }
 
+/** The next write for an EtcdUser: writes its Secret, or deletes the one under an earlier name. */
 export type UserStep = WriteSecretStep | { readonly kind: 'Delete'; readonly name: string; readonly uid: string };
 
+/** What a reconcile decides for an EtcdUser: its state, and at most one write. */
 export interface UserPlan extends UserCondition {
   /** The status stays as it is until the next reconcile sees the result. */
   readonly step?: UserStep;
@@ -55,12 +59,16 @@ export function planUser(o: ObservedUser): UserPlan {
   return isAskedToReplace(o) ? { ...replacingState, replaces: true } : planSecret(o, offer, given);
 }
 
+/** The state of an EtcdUser that waits for the cluster to set up its account in etcd. */
 const preparingState = waitingState(
   'WaitingForCluster',
   'The operator prepares the user in etcd. If this lasts, status.plan of the cluster says why.',
 );
+/** The state of an EtcdUser whose credentials are being rotated. */
 const replacingState = waitingState('ReplacingLogin', 'The operator prepares a new login. The former one still works.');
+/** The state of an EtcdUser whose Secret is being written. */
 const writingState = waitingState('WritingSecret', 'The operator writes the Secret.');
+/** The state of an EtcdUser whose cluster lacks the CA or the password seed for its credentials. */
 export const waitingForKeysState = waitingState(
   'WaitingForKeys',
   'The cluster lacks the CA or the seed from which this login comes. The operator replaces it, and status.plan of the cluster says more.',
@@ -72,6 +80,7 @@ export function replacementRequestOf({ user: { metadata } }: ObservedUser): stri
   return text === undefined ? undefined : hash(text);
 }
 
+/** Whether an EtcdUser's credentials are to be rotated: its Secret was deleted, or the annotation that asks for it has changed. */
 function isAskedToReplace(o: ObservedUser): boolean {
   const { binding, secret, replacementRequest } = { ...o.user.status };
   if (secret === undefined) return false;
@@ -79,6 +88,7 @@ function isAskedToReplace(o: ObservedUser): boolean {
   return isDeleted || ![undefined, replacementRequest].includes(replacementRequestOf(o));
 }
 
+/** How many rotations of its credentials an EtcdUser has asked for, by its status. */
 const requestedReplacements = ({ user }: ObservedUser): number => user.status?.replacements ?? 0;
 
 /** How many replacements the Secret can have now. A new password needs the cluster, and a new certificate does not. */
@@ -89,6 +99,7 @@ const replacementsOf = (o: ObservedUser, given: GrantedState): number =>
 const isRotationDue = (o: ObservedUser, given: GrantedState): boolean =>
   replacementsOf(o, given) < requestedReplacements(o) && given.password?.username === o.user.status?.username;
 
+/** Plans the write of an EtcdUser's Secret, then the deletion of a former one, and then reports its readiness. */
 function planSecret(o: ObservedUser, offer: ClusterOffer, given: GrantedState): UserPlan {
   // A deleted Secret comes back with the former password only if the next one is far away.
   if (o.secret === undefined && isRotationDue(o, given) && clusterBlockerOf(offer.cluster) === undefined)
@@ -100,6 +111,7 @@ function planSecret(o: ObservedUser, offer: ClusterOffer, given: GrantedState): 
   return { ...readiness(o, offer.cluster, given), isWritten: true };
 }
 
+/** The state of an EtcdUser whose Secret is up to date: ready, unless the cluster has yet to apply a change, or serves no clients. */
 function readiness(o: ObservedUser, cluster: EtcdCluster, given: GrantedState): UserCondition {
   if (given.generation !== o.user.metadata?.generation) return clusterBlockerOf(cluster) ?? preparingState;
   if (replacementsOf(o, given) < requestedReplacements(o)) return clusterBlockerOf(cluster) ?? replacingState;
@@ -125,6 +137,7 @@ function wantedWrite(o: ObservedUser, offer: ClusterOffer, given: GrantedState):
   });
 }
 
+/** The etcd user name for an EtcdUser's Secret: that of its current password, or else its own. */
 const usernameOf = ({ access }: ObservedUser, password: PasswordGeneration | undefined): string =>
   password?.username ?? access.user;
 
@@ -143,6 +156,7 @@ function wantedCertificate(
   return { commonName: userCommonNameOf(access), issuer: offer.issuer.digest, now, endsAt: now + duration };
 }
 
+/** The CRD schema of the fields of `spec.tls`, for their default values. */
 const tlsDefaults = specDefaults.properties.tls.properties;
 
 /** The certificate's lifetime, and `renewBefore` capped at half of it. An earlier CRD stored a longer one: each reconcile would then issue a certificate. */

@@ -10,9 +10,12 @@ import type { ObservedUser, ObservedUserSecret } from './observed.ts';
 import { replacementRequestOf, type UserPlan } from './plan.ts';
 import { userSecretNameOf } from './secret.ts';
 
+/** The fields to change in an EtcdUser's status. Undefined removes one. */
 type StatusChanges = { readonly [K in keyof EtcdUserStatus]?: EtcdUserStatus[K] | undefined };
+/** `status.secret` of an EtcdUser. */
 type SecretStatus = NonNullable<EtcdUserStatus['secret']>;
 
+/** Computes the status of an EtcdUser. It stays as it is in a reconcile that writes a Secret. */
 export function reportUser(o: ObservedUser, plan: UserPlan): EtcdUserStatus | undefined {
   const { user, now, secret } = o;
   if (plan.step !== undefined) return user.status;
@@ -26,6 +29,7 @@ export function reportUser(o: ObservedUser, plan: UserPlan): EtcdUserStatus | un
   });
 }
 
+/** The login method (password or certificate) for an EtcdUser's status. It changes only when the cluster has granted it. */
 const loginOf = ({ user, access, offer }: ObservedUser): EtcdUserStatus['login'] =>
   offer?.grant?.given === undefined ? user.status?.login : access.login;
 
@@ -41,6 +45,7 @@ function replacementFields(o: ObservedUser, { replaces }: UserPlan): StatusChang
   };
 }
 
+/** The status fields that describe an EtcdUser's up-to-date Secret: binding, user name and expiry times. */
 function writtenSecretFields(o: ObservedUser, secret: ObservedUserSecret): StatusChanges {
   const { certificate, values } = secret;
   const end = formerLoginExpiry(o, secret);
@@ -53,6 +58,7 @@ function writtenSecretFields(o: ObservedUser, secret: ObservedUserSecret): Statu
   };
 }
 
+/** An EtcdUser's `status.secret`: the Secret's UID, replacements, CAs and issuer, and when these two last changed. */
 function secretStatusOf(
   { user, now }: ObservedUser,
   { uid, replacements: count, values, certificate }: ObservedUserSecret,
@@ -75,11 +81,13 @@ function formerLoginExpiry(o: ObservedUser, secret: ObservedUserSecret): number 
   return end > o.now ? end : undefined;
 }
 
+/** When an EtcdUser's previous password stops working after a rotation. Undefined if there is none. */
 function formerPasswordExpiry({ offer, now }: ObservedUser, isShown: boolean, known?: number): number | undefined {
   if (offer?.grant?.given?.former === undefined) return undefined;
   return isShown && known !== undefined ? known : now + passwordOverlapMs;
 }
 
+/** The conditions Ready, Reconciling and Stalled of an EtcdUser. */
 function conditionsOf({ state, reason, message }: UserPlan): Record<string, ConditionState> {
   const is = (isSo: boolean): ConditionState => ({ status: isSo ? 'True' : 'False', reason, message });
   return {

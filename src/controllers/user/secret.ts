@@ -4,6 +4,7 @@ import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { labels } from '../../crd/labels.ts';
 import { clientPort } from '../../etcd/arguments.ts';
 
+/** The `type` of an EtcdUser's Secret, as servicebinding.io defines it. */
 export const userSecretType = 'servicebinding.io/etcd';
 
 export const userSecretNameOf = ({ metadata, spec }: EtcdUser): string =>

@@ -14,6 +14,7 @@ import { objectKeyOf } from '../runtime/loop.ts';
 import { parseGrantsCached } from './offer.ts';
 import { clusterBlockerOf, clusterOutageOf } from './refusals.ts';
 
+/** The summary of an EtcdUser that `UserIndex` keeps, to decide whether a change concerns it. */
 interface KnownUser {
   readonly cluster: string;
   /** A hash of what its owner can edit. */
@@ -104,6 +105,7 @@ export class UserIndex {
   }
 }
 
+/** For each EtcdUser, a hash of its entries in a cluster's grants ConfigMap, to detect whose have changed. */
 function grantHashesOf(notes: ConfigMap | undefined): GrantHashes {
   if (notes === undefined) return {};
   const { clusterID, grants } = parseGrantsCached(notes);
@@ -116,6 +118,7 @@ const readyConditionOf = ({ status }: EtcdUser) => status?.conditions?.find(({ t
 
 export const isUserReady = (user: EtcdUser): boolean => readyConditionOf(user)?.status === 'True';
 
+/** Reduces an EtcdUser to the summary that `UserIndex` keeps. */
 function toKnownUser(user: EtcdUser): KnownUser {
   const { uid, generation, namespace, annotations: notes } = user.metadata ?? {};
   const cluster = clusterOfUser(user);
@@ -128,6 +131,7 @@ function toKnownUser(user: EtcdUser): KnownUser {
   };
 }
 
+/** A hash of the fields of an EtcdCluster whose change makes its EtcdUsers reconcile. */
 function clusterFingerprint(cluster: EtcdCluster): string {
   const { metadata, spec, status } = cluster;
   const { clusterID, auth, certificateExpiryTime } = { ...status };

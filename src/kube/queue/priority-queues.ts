@@ -4,9 +4,12 @@
 // Within a queue, the namespaces are served round robin, so thousands of keys in one do not delay another.
 import { namespaceOfKey } from '../../values/object-key.ts';
 
+/** The priorities of reconciles in the work queue, the highest first. */
 export const priorities = ['urgent', 'usual', 'low', 'lowest'] as const;
+/** The priority of a reconcile in the work queue. */
 export type Priority = (typeof priorities)[number];
 
+/** The number of workers of each priority, as a fraction of those for `usual`. */
 const workerFractions: Readonly<Record<Priority, number>> = { urgent: 1, usual: 1, low: 1 / 2, lowest: 1 / 4 };
 
 /** The number of workers for a priority. `workers`: the number for the priority `usual`. */
@@ -59,6 +62,7 @@ class FairQueue {
   }
 }
 
+/** One queue of due keys for each priority. Decides which key gets a worker next. */
 export class PriorityQueues {
   readonly #queues: Readonly<Record<Priority, FairQueue>> = {
     urgent: new FairQueue(),

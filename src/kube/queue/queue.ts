@@ -14,6 +14,7 @@ export interface ReconcileReport {
   readonly failure?: { readonly error: unknown; readonly retryMs: number; readonly failures: number };
 }
 
+/** The options of a `WorkQueue`: the reconcile function, workers, priorities and back-off. */
 export interface QueueOptions {
   readonly clock: Clock;
   /** One reconcile. If it throws, the key backs off. It asks for the next one with `enqueueAfter`. */
@@ -33,6 +34,7 @@ export interface QueueOptions {
   readonly random?: () => number;
 }
 
+/** The default back-off after a failed reconcile. */
 const defaultBackOff: BackOff = { firstMs: 250, maxMs: 60_000 };
 
 /** Least time between failing reconciles of one key, also if `enqueue` ends their back-off early. */
@@ -44,6 +46,7 @@ const tickMs = 100;
 /** A reconcile keeps its worker for at least this time, before it can be moved to the background. */
 const backgroundAfterMs = 500;
 
+/** The work queue's state for one key: its failures, when its next reconcile is due, and its timer. */
 interface KeyState {
   failures: number;
   /** After a failure no reconcile starts before this time, not even after `enqueue`. */
@@ -54,6 +57,7 @@ interface KeyState {
   cancelTimer: (() => void) | undefined;
 }
 
+/** A controller's work queue: runs one reconcile at a time for each key, with delays, priorities and back-off. */
 export class WorkQueue {
   readonly #options: QueueOptions;
   readonly #clock: Clock;
@@ -180,6 +184,7 @@ export class WorkQueue {
   }
 }
 
+/** The work queue's state for a key that it has not seen yet. */
 function newKeyState(): KeyState {
   return { failures: 0, notBefore: 0, due: undefined, startedAt: undefined, cancelTimer: undefined };
 }

@@ -6,6 +6,7 @@ import type { Clock } from '../clock.ts';
 import type { Kube, Patch } from '../kube.ts';
 import { leaseKind, type Lease } from '../objects.ts';
 
+/** Which Lease a `HeldLease` acquires, for which holder, and for how long. */
 export interface HeldLeaseOptions {
   readonly kube: Kube;
   readonly clock: Clock;
@@ -167,6 +168,7 @@ function storedAt({ metadata }: Lease): number {
 export const isWriteConflict = (error: unknown): boolean =>
   error instanceof KubeError && (error.code === 'Conflict' || error.code === 'AlreadyExists');
 
+/** The error codes which say that a Lease has changed or was deleted since it was read. */
 const staleLeaseCodes = new Set(['Conflict', 'NotFound']);
 
 /** A patch that fails if another client has written since. */

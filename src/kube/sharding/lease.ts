@@ -27,6 +27,7 @@ import {
   type ShardTable,
 } from './shard-table.ts';
 
+/** What a replica needs to share the namespaces with the other replicas through one Lease. */
 export interface ShardingOptions {
   /** Its calls must end within about 4 s, so that there is time for another try. */
   readonly kube: Kube;
@@ -235,11 +236,13 @@ class ShardCoordinator {
   }
 }
 
+/** The time until the next poll of the sharding Lease: shorter while shards move, or a replica is about to count as gone. */
 function nextPollMs(replicas: readonly Replica[], isDone: boolean): number {
   const isSoonGone = replicas.some(({ silentMs }) => silentMs > replicaGoneAfterMs - 2 * pollMs);
   return isDone && !isSoonGone ? pollMs : fastPollMs;
 }
 
+/** An error handler that adds advice to a NotFound: the Lease's namespace does not exist. */
 function withNamespaceAdvice(namespace: string) {
   return (error: unknown): never => {
     if (!(error instanceof KubeError && error.code === 'NotFound')) throw error;

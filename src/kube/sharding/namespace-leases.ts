@@ -30,12 +30,14 @@ export const namespaceLeaseName = 'etcdclusters.etcdoperator.dev';
  */
 export const allNamespacesLease = { namespace: 'default', name: 'all-namespaces.etcdoperator.dev' };
 
+/** What messages call the scope of `allNamespacesLease`. */
 const allNamespacesLabel = 'all namespaces';
 
 /** The default Lease duration. Long, because the namespaces must not change hands while the replicas of an installation restart. */
 const durationMs = 60_000;
 /** The longest Lease duration: what a replica with 18,000 namespaces asks for. */
 const maxDurationMs = 7_200_000;
+/** The default time between two renewals of a namespace's Lease. */
 const renewMs = 30_000;
 /** A replica with many namespaces renews five Leases a second, and asks for longer Leases. */
 const renewMsPerLease = 200;
@@ -46,6 +48,7 @@ const firstChoiceMs = 10_000;
 /** How long another installation has to finish the deletion of a namespace, in which no Lease can exist. */
 const deletionGraceMs = 300_000;
 
+/** This installation's state for one namespace's Lease: until when it is safe, when it is due, and why it is not held. */
 interface LeaseState {
   readonly lease: HeldLease;
   readonly words: string;

@@ -5,6 +5,7 @@ import { shardCount, shardOf, type HandoverNotes } from './shard-table.ts';
 /** Whether a namespace is in the shards that have opened or left. */
 export type NamespacePredicate = (namespace: string) => boolean;
 
+/** Callbacks for when this replica gains or loses shards of namespaces. */
 export interface ShardListener {
   /** Reconciles can begin in these namespaces. `notes`: from the replica that worked there just before. */
   readonly opened?: (among: NamespacePredicate, notes: HandoverNotes) => void;
@@ -34,6 +35,7 @@ export const unsharded: Shards = {
 /** `closing`: no reconcile begins, and those that run can still write. `lost`: they cannot. */
 type ShardState = 'open' | 'closing' | 'lost';
 
+/** The shards of namespaces that this replica owns, until when it can write there, and the reconciles that run in them. */
 export class OwnedShards implements Shards {
   readonly #clock: Clock;
   readonly #states = new Map<number, ShardState>();
@@ -120,6 +122,7 @@ export class OwnedShards implements Shards {
   }
 }
 
+/** A predicate for whether a namespace belongs to one of these shards. */
 function inShards(shares: readonly number[]): NamespacePredicate {
   const set = new Set(shares);
   return (namespace) => set.has(shardOf(namespace));

@@ -2,6 +2,7 @@
 import type { Replica } from './shard-plan.ts';
 import { noOwner, type ReplicaHeartbeat, type ShardTable } from './shard-table.ts';
 
+/** A replica's last heartbeat, when it changed, and since when the replica is known, by the local clock. */
 interface LastHeartbeat {
   /** Undefined: the replica has shards, and no heartbeat. */
   readonly sign: ReplicaHeartbeat | undefined;
@@ -9,6 +10,7 @@ interface LastHeartbeat {
   readonly knownAt: number;
 }
 
+/** Tracks how long each operator replica has been known, and how old its last heartbeat is. */
 export class ReplicaTracker {
   #lastHeartbeats = new Map<string, LastHeartbeat>();
 

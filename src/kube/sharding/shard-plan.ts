@@ -27,6 +27,7 @@ export interface Replica extends Pick<ReplicaHeartbeat, 'identity' | 'state'> {
   readonly knownMs: number;
 }
 
+/** What a replica knows when it decides who should own which shard. */
 export interface ShardPlanInput {
   readonly me: string;
   readonly table: Pick<ShardTable, 'leader' | 'owners'>;
@@ -38,10 +39,12 @@ export interface ShardPlanInput {
   readonly hasJustGiven: boolean;
 }
 
+/** The wanted Lease holder and owner of each shard, and the replicas that are gone. */
 export interface ShardPlan extends Pick<ShardTable, 'leader' | 'owners'> {
   readonly gone: readonly string[];
 }
 
+/** Assigns shards to operator replicas: reassigns those without a live owner, and gives own ones away to even the load. */
 export function planShards({ me, table, replicas, clustersIn, hasJustGiven }: ShardPlanInput): ShardPlan {
   const isGone = ({ identity, silentMs }: Replica): boolean => identity !== me && silentMs >= replicaGoneAfterMs;
   const gone = replicas.filter(isGone).map(({ identity }) => identity);
@@ -73,6 +76,7 @@ function eligibleOwners(present: readonly Replica[]): readonly Replica[] {
   return [working, heard].find((some) => some.length > 0) ?? staying;
 }
 
+/** The replica that should hold the sharding Lease: another one that holds it, else this one, or a successor if this one is ending. */
 function chooseLeader(present: readonly Replica[], leader: string, me: string): string {
   const ends = present.some(({ identity, state }) => identity === me && state === 'Ending');
   const others = present.filter(({ identity }) => identity !== me);

@@ -8,6 +8,7 @@ import type { Lease } from '../objects.ts';
 /** The fixed number of shards that namespaces are hashed into. So the table has the same size for any number of namespaces. */
 export const shardCount = 240;
 
+/** The numbers of all shards of namespaces. */
 export const allShards: readonly number[] = Array.from({ length: shardCount }, (_, share) => share);
 
 /** The shard of a namespace, by FNV-1a with 32 bits. The hash is taken modulo a prime first, so that all bits count. */
@@ -20,6 +21,7 @@ export function shardOf(namespace: string): number {
 /** What the next replica should know, by `namespace/name`. */
 export type HandoverNotes = Readonly<Record<string, unknown>>;
 
+/** The table in the Lease that says which replica owns each shard of namespaces. */
 export interface ShardTable {
   /** The holder of the Lease. If another one holds it, that is an older operator which works alone, and the table is void. */
   readonly leader: string;
@@ -29,8 +31,10 @@ export interface ShardTable {
   readonly notes: HandoverNotes;
 }
 
+/** The owner in the shard table of a shard that no replica has. */
 export const noOwner = '';
 
+/** What an operator replica writes into the shared Lease to show that it is alive, and whether it can work. */
 export interface ReplicaHeartbeat {
   readonly identity: string;
   /** Makes each heartbeat differ from all earlier ones. */
@@ -38,6 +42,7 @@ export interface ReplicaHeartbeat {
   readonly state: 'Working' | 'Unable' | 'Ending';
 }
 
+/** The Lease annotation with the shard table. */
 const tableAnnotation = 'etcdoperator.dev/shares';
 const heartbeatAnnotationPrefix = 'replica.etcdoperator.dev/';
 
@@ -46,11 +51,13 @@ const maxTableLength = 200_000;
 
 const isRecord = (value: unknown): value is HandoverNotes => typeof value === 'object' && value !== null;
 
+/** Parses a JSON object, such as the notes that a replica leaves for the next owner of its shards. Empty if the text is none. */
 export function parseHandoverNotes(text: string | undefined): HandoverNotes {
   const notes = tryParseJSON(text);
   return isRecord(notes) ? notes : {};
 }
 
+/** The handover notes about objects in the matching shards. */
 export const notesForShards = (notes: HandoverNotes, has: (share: number) => boolean): HandoverNotes =>
   Object.fromEntries(Object.entries(notes).filter(([key]) => has(shardOf(namespaceOfKey(key)))));
 
@@ -89,6 +96,7 @@ export function shardTableAnnotations(table: ShardTable | undefined): Readonly<R
 /** The annotation for a replica's heartbeat. Hashed, because the name of a Pod can be too long for the name of an annotation. */
 const heartbeatAnnotationName = (identity: string): string => `${heartbeatAnnotationPrefix}${hash(identity)}`;
 
+/** The annotations of a Lease patch that writes a replica's heartbeat. */
 export const heartbeatAnnotations = (sign: ReplicaHeartbeat): Readonly<Record<string, string>> => ({
   [heartbeatAnnotationName(sign.identity)]: JSON.stringify(sign),
 });
@@ -97,6 +105,7 @@ export const heartbeatAnnotations = (sign: ReplicaHeartbeat): Readonly<Record<st
 export const heartbeatRemovals = (identities: readonly string[]): Readonly<Record<string, null>> =>
   Object.fromEntries(identities.map((identity) => [heartbeatAnnotationName(identity), null]));
 
+/** Parses the heartbeats of all replicas from the annotations of their Lease. */
 export function parseHeartbeats({ metadata }: Lease): readonly ReplicaHeartbeat[] {
   return Object.entries(metadata?.annotations ?? {}).flatMap(([name, text]): ReplicaHeartbeat[] => {
     const { identity, count, state } = name.startsWith(heartbeatAnnotationPrefix) ? parseHandoverNotes(text) : {};

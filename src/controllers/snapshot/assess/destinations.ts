@@ -11,6 +11,7 @@ import {
 import type { ObservedSnapshot } from '../observed.ts';
 import { possibleDataLocationOf } from './state.ts';
 
+/** How a snapshot's request violates the restrictions on backup destinations. Undefined if it is allowed. */
 export const restrictionViolationOf = (
   { cluster, restrictions = [] }: ObservedSnapshot,
   request: DestinationRequest,

@@ -12,6 +12,7 @@ import { agentContainerOf, storeMountsOf, secretMount, type AgentProgram } from 
 import { buildAgentPod, podVariantsOf, type PodVariants, type AgentPlacement } from '../../agent-pod/pod.ts';
 import type { AgentSpec } from '../../agent-pod/spec.ts';
 
+/** What the agent Pod of an EtcdSnapshot is built from. */
 export interface SnapshotAgentInput {
   readonly snapshot: EtcdSnapshot;
   readonly spec: AgentSpec;
@@ -27,6 +28,7 @@ export interface SnapshotAgentInput {
 export const snapshotAgentName = ({ metadata }: EtcdSnapshot, kind: AgentTask['kind'], attempt: number): string =>
   `${metadata?.name ?? ''}-${hash([metadata?.uid, kind, attempt]).slice(0, 8)}`;
 
+/** Builds the variants of a snapshot agent's Pod, which are tried until Kubernetes accepts one. */
 export function snapshotAgentPods(input: SnapshotAgentInput, work = snapshotAgentPodSpec(input)): PodVariants {
   const { spec, program, serviceAccountName: earlier } = input;
   const { serviceAccountName = 'default' } = spec.backup?.agent ?? {};
@@ -35,6 +37,7 @@ export function snapshotAgentPods(input: SnapshotAgentInput, work = snapshotAgen
   return { ...podVariantsOf(spec, podThat), ...(earlier === undefined ? {} : { accountOfToday: serviceAccountName }) };
 }
 
+/** The name, labels, task hash and owner of a snapshot agent's Pod. */
 function podMetadata({ snapshot, name, content, task }: SnapshotAgentInput): ObjectMeta {
   const { namespace = '', name: owner = '', uid = '' } = snapshot.metadata ?? {};
   return {

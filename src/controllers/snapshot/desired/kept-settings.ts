@@ -8,6 +8,7 @@ import type { ConfigMap } from '../../../kube/objects.ts';
 import { parseAgentSpec, pickAgentSpec, type AgentSpec } from '../../agent-pod/spec.ts';
 import { snapshotAppName } from './agent-pod.ts';
 
+/** The ConfigMap key with the agents' Pod settings, which are kept for the time after the cluster's deletion. */
 export const keptSettingsKey = 'spec.json';
 
 /** The ConfigMap that keeps the agents' settings. Without an owner, and without a label by which another tool would delete it. */

@@ -15,6 +15,7 @@ import {
 import type { HealthyMember } from '../observed.ts';
 import { snapshotAgentPodSpec, type SnapshotAgentInput } from './agent-pod.ts';
 
+/** What the Pod that verifies a snapshot by a test restore is built from. */
 export interface VerificationInput extends SnapshotAgentInput {
   readonly cluster: EtcdCluster;
   readonly task: CompareTask;
@@ -22,6 +23,7 @@ export interface VerificationInput extends SnapshotAgentInput {
   readonly member: HealthyMember;
 }
 
+/** The spec of the Pod that downloads a snapshot, restores it, starts etcd with it, and compares the data. */
 export function verificationPodSpec(input: VerificationInput): Raw<V1PodSpec> {
   const { program, spec, cluster, task, member, snapshot } = input;
   const { volumes = [], containers, ...rest } = snapshotAgentPodSpec(input);
@@ -54,6 +56,7 @@ export function verificationPodSpec(input: VerificationInput): Raw<V1PodSpec> {
   };
 }
 
+/** The folder on the temporary volume in which a snapshot is verified. */
 const verificationFolder = '/var/lib/etcd/proof';
 
 /** The task that downloads the snapshot. Everything is accepted: no client uses this member, and it ends after the comparison. */

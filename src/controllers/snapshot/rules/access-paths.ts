@@ -4,12 +4,14 @@ import { nextAttemptNumber } from '../assess/state.ts';
 import type { ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan } from '../progress.ts';
 
+/** The store settings that the next attempt uses to reach a snapshot's data. */
 interface AccessPathChoice<T> {
   readonly way: T;
   /** Skips the back-off, which comes only after the last access path. */
   readonly hasOtherStore: boolean;
 }
 
+/** Chooses which of several store settings the next attempt uses to reach a snapshot's data. The attempts rotate through them. */
 export function chooseAccessPath<T>(
   { snapshot }: ObservedSnapshot,
   first: T,

@@ -45,6 +45,7 @@ export function planAttempt(o: ObservedSnapshot, work: AgentJob): SnapshotPlan {
   return done ?? planWithoutResult(o, work, agent);
 }
 
+/** Plans for a snapshot agent without a usable result: replaces it if outdated, records its failure, or reports its progress. */
 function planWithoutResult(o: ObservedSnapshot, work: AgentJob, agent: ObservedAgent): SnapshotPlan {
   // A lost Pod has failed. Otherwise its end would hold up the next attempt.
   if (isOutdated(o, work, agent) && !isOnLostNode(o, agent))
@@ -102,6 +103,7 @@ export const deleteAgentSteps = (agents: readonly ObservedAgent[]): readonly Sna
     .filter(({ endsAt }) => endsAt === undefined)
     .map(({ name, uid }) => ({ kind: 'DeleteAgent', name, uid }) as const);
 
+/** A snapshot plan that reports the agent's job as in progress, and reconciles again soon. */
 export const workingPlan = (
   { reason, doing }: AgentJob,
   words: string,
@@ -119,12 +121,15 @@ export const waitingPlan = (reason: Reason, message: string): SnapshotPlan => ({
   againMs: waitingRequeueMs,
 });
 
+/** Time between two reconciles of a snapshot while its agent works. */
 const workingRequeueMs = 2_000;
+/** Time between two reconciles of a snapshot that waits for something other than an agent. */
 export const waitingRequeueMs = 5_000;
 
 /** Whether the Pod still exists long after its grace period, in which the kubelet ends it. Then it is on a node that does not answer. */
 const isOnLostNode = ({ now }: ObservedSnapshot, { endsAt }: ObservedAgent): boolean =>
   endsAt !== undefined && now >= endsAt + lostAfterMs;
+/** How long after its grace period an agent's Pod counts as being on a lost node. */
 const lostAfterMs = 60_000;
 
 /** Why the attempt has failed. Undefined: it has not. */
@@ -157,9 +162,11 @@ function timeoutFailure(
   return { reason: 'StoreUnreachable', message };
 }
 
+/** Why a snapshot agent's Pod does not start. Empty if nothing is wrong. */
 const waitProblemOf = ({ now }: ObservedSnapshot, { wait }: ObservedAgent): string =>
   wait === undefined ? '' : describeWaitProblem(wait, now);
 
+/** The status message for a snapshot agent's Pod that does not start. */
 function notStartedMessage(o: ObservedSnapshot, agent: ObservedAgent): string {
   const trouble = waitProblemOf(o, agent);
   const [, claim] = /persistentvolumeclaim "([^"]+)" not found/.exec(trouble) ?? [];
@@ -168,12 +175,14 @@ function notStartedMessage(o: ObservedSnapshot, agent: ObservedAgent): string {
   return `The Pod ${agent.name} does not start: ${why}`;
 }
 
+/** A sentence that names the ConfigMap with the agents' settings. Empty while the EtcdCluster exists. */
 function settingsHint({ snapshot, cluster, keptSettings }: ObservedSnapshot): string {
   if (cluster !== undefined) return '';
   const has = keptSettings === undefined ? 'can give it settings, but does not exist' : 'has the settings';
   return ` Without the EtcdCluster, ConfigMap ${agentSettingsRefOf(snapshot).name} ${has}.`;
 }
 
+/** The plan that reports the progress of a snapshot agent that starts, runs, or is being deleted. */
 function progressOf(o: ObservedSnapshot, work: AgentJob, agent: ObservedAgent): SnapshotPlan {
   if (agent.endsAt !== undefined)
     return workingPlan(work, 'The Pod of the agent is being deleted; another one follows.');
@@ -201,7 +210,9 @@ function planBackOff(o: ObservedSnapshot, steps: readonly SnapshotPlanStep[]): S
   return failedAttemptPlan(o, failure, steps);
 }
 
+/** The delay after the first failed attempt of a snapshot's agent. */
 const firstBackOffMs = 10_000;
+/** The longest delay between two attempts of a snapshot's agent. */
 const maxBackOffMs = 600_000;
 
 /**
@@ -216,6 +227,7 @@ function nextAttemptAt(o: ObservedSnapshot, { attempt: number, reason, time }: A
 /** The longest time between reconciles during a back-off. No watch reports that somebody has corrected the EtcdCluster. */
 const maxRequeueMs = 30_000;
 
+/** The snapshot plan that reports a failed attempt, and when the next one is due. */
 function failedAttemptPlan(
   o: ObservedSnapshot,
   failure: AttemptFailure,
@@ -235,5 +247,6 @@ function failedAttemptPlan(
 /** Replaces an unknown reason. The agent has the version of this operator, except during an upgrade. */
 const knownReason = (reason: string): Reason => (isReason(reason) ? reason : 'SnapshotInterrupted');
 
+/** `stalled` for a reason that needs a person, and otherwise `inProgress`. */
 const progressKindOf = (reason: Reason): SnapshotProgress['kind'] =>
   natureOf(reason) === 'person' ? 'stalled' : 'inProgress';

@@ -32,6 +32,7 @@ export function planSnapshotDeletion(o: ObservedSnapshot): SnapshotPlan {
   return deleteData(o, location);
 }
 
+/** Plans the agent that deletes a snapshot's data from the store. Keeps the data if a restriction forbids that. */
 function deleteData(o: ObservedSnapshot, location: StoredSnapshot['location']): SnapshotPlan {
   const { snapshot } = o;
   const { destination } = location;
@@ -51,9 +52,11 @@ function deleteData(o: ObservedSnapshot, location: StoredSnapshot['location']): 
   return withEditAdvice(decided, `${ignored}To delete only the object, set \`deletionPolicy\` to Retain.`);
 }
 
+/** How the EtcdSnapshot's current `spec.destination` violates the destination restrictions, if it does. */
 const violationOfEdit = (o: ObservedSnapshot): Violation | undefined =>
   restrictionViolationOf(o, { destination: o.snapshot.spec.destination });
 
+/** Lets an EtcdSnapshot be deleted while its data stays in the store, and says why. */
 const planKeepData = (o: ObservedSnapshot, why: string): SnapshotPlan =>
   hasDeletionBegun(o.snapshot)
     ? planRemoveFinalizer(
@@ -91,12 +94,14 @@ function alternativeLocations(o: ObservedSnapshot, stored: StoredSnapshot['locat
   return isServiceAccountReplaced(earlier, agent?.serviceAccountName) ? [{ destination: known, manifest }] : [];
 }
 
+/** The snapshot's edited destination for the same bucket. Undefined without such an edit, or if a restriction forbids it. */
 const allowedEdit = (o: ObservedSnapshot, known: Destination): Destination | undefined =>
   violationOfEdit(o) === undefined ? editedDestination(known, o.snapshot) : undefined;
 
 const isServiceAccountReplaced = (earlier: string | undefined, today = earlier): boolean =>
   earlier !== undefined && earlier !== today;
 
+/** The agent job that deletes a snapshot's data from the store, and then removes the finalizer. */
 function deletionJobOf(o: ObservedSnapshot, stored: StoredSnapshot['location']): AgentJob {
   const others = alternativeLocations(o, stored);
   const { way: location, hasOtherStore } = chooseAccessPath(o, stored, others);

@@ -35,11 +35,13 @@ export function planFindData(o: ObservedSnapshot): SnapshotPlan {
 const pathsOf = ({ destination, cluster, manifest }: FindTask): readonly string[] =>
   [clusterPrefix(destination, cluster), manifest].filter((path) => path !== undefined);
 
+/** The plan that stops the search for a snapshot's data, because a destination restriction forbids it. */
 function restrictedPlan({ agents }: ObservedSnapshot, cause = ''): SnapshotPlan {
   const message = `No agent looks for the data: ${cause}. Set spec.destination to match, or lift the restriction for now.`;
   return { ...waitingPlan('DestinationRestricted', message), steps: deleteAgentSteps(agents) };
 }
 
+/** Plans the next attempt to find a snapshot's data in the store. Fails the snapshot if another attempt would find the same. */
 function planSearch(o: ObservedSnapshot, first: FindTask, others: readonly FindTask[]): SnapshotPlan {
   const { way: task, hasOtherStore } = chooseAccessPath(o, first, others);
   const decided = planAttempt(o, { ...findJobOf(o, task), hasOtherStore });
@@ -50,7 +52,9 @@ function planSearch(o: ObservedSnapshot, first: FindTask, others: readonly FindT
   return { progress: { ...progress, kind: 'failed', message }, steps: deleteAgentSteps(o.agents) };
 }
 
+/** The first sentence of the messages for an EtcdSnapshot that was restored without its status. */
 const cameBackMessage = 'This EtcdSnapshot came back without its status.';
+/** The message for an EtcdSnapshot that was restored without its status, and has no destination to search. */
 const noStoreMessage = `${cameBackMessage} Set \`destination\` to the store that has its data.`;
 
 /** Advice for the failures that end the search, because another attempt would find the same. */
@@ -83,6 +87,7 @@ function alternativeDestinations(
   return later.flatMap((each) => alternativeDestination(first, each) ?? []);
 }
 
+/** The agent's task to find a snapshot's data in this destination. */
 function taskOf({ snapshot }: ObservedSnapshot, destination: Destination, origin: ObjectOrigin | undefined): FindTask {
   const { namespace = '', name = '', creationTimestamp = '' } = snapshot.metadata ?? {};
   return withoutUndefined<FindTask>({
@@ -99,6 +104,7 @@ function taskOf({ snapshot }: ObservedSnapshot, destination: Destination, origin
 const withDestinationPrefix = ({ prefix }: Destination, manifest: string): string =>
   [...(prefix === undefined ? [] : [prefix]), ...manifest.split('/').slice(-3)].join('/');
 
+/** The agent job that finds the data of an EtcdSnapshot which was restored without its status. */
 function findJobOf(o: ObservedSnapshot, task: FindTask): AgentJob {
   const work: AgentJob = {
     kind: 'Find',
@@ -117,6 +123,7 @@ function findJobOf(o: ObservedSnapshot, task: FindTask): AgentJob {
   return work;
 }
 
+/** The plan that completes an EtcdSnapshot whose data was found in the store again. */
 function foundPlan(o: ObservedSnapshot, stored: StoredSnapshot): SnapshotPlan {
   const { revision, startTime, cluster } = stored.manifest;
   const message = `${cameBackMessage} The store has its data: revision ${revision} of ${cluster.namespace}/${cluster.name}, from ${startTime}.`;

@@ -9,6 +9,7 @@ import { keptSettingsConfigMap, parseKeptSettings } from '../desired/kept-settin
 import type { ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, SnapshotPlanStep } from '../progress.ts';
 
+/** Adds the steps that write or delete the ConfigMap which keeps the agents' settings beyond the cluster's deletion. */
 export function withKeptSettings(o: ObservedSnapshot, plan: SnapshotPlan): SnapshotPlan {
   const { metadata } = o.keptSettings ?? {};
   const isOfOthers = metadata !== undefined && metadata.labels?.[labels.managedBy] !== 'etcd-operator';
@@ -17,6 +18,7 @@ export function withKeptSettings(o: ObservedSnapshot, plan: SnapshotPlan): Snaps
     : { ...plan, steps: [...keepSettingsSteps(o), ...plan.steps, ...forgetSettingsSteps(o, plan)] };
 }
 
+/** The step that saves the cluster's agent settings and destination restriction in their ConfigMap, if they have changed. */
 function keepSettingsSteps({ snapshot, cluster, keptSettings: live }: ObservedSnapshot): readonly SnapshotPlanStep[] {
   if (cluster === undefined) return [];
   const wanted = pickAgentSpec(cluster.spec);
@@ -32,8 +34,10 @@ function keepSettingsSteps({ snapshot, cluster, keptSettings: live }: ObservedSn
   ];
 }
 
+/** Whether the value is an object with nothing in it but other empty objects. */
 const isEmpty = (value: unknown): boolean => isRecord(value) && Object.values(value).every(isEmpty);
 
+/** The step that deletes the ConfigMap with the agents' settings, when an EtcdSnapshot of a deleted cluster goes. */
 function forgetSettingsSteps(
   { snapshot, cluster, keptSettings: live }: ObservedSnapshot,
   plan: SnapshotPlan,
@@ -44,9 +48,11 @@ function forgetSettingsSteps(
   return ends && cluster === undefined && uid !== undefined ? [{ kind: 'ForgetSettings', uid }] : [];
 }
 
+/** A hash of the current agent settings and of the cluster's backup destination. */
 const settingsHash = ({ cluster, keptSettings: live }: ObservedSnapshot): string =>
   hash([pickAgentSpec(cluster?.spec ?? parseKeptSettings(live) ?? {}), cluster?.spec.backup?.destination]);
 
+/** The hash of the agent settings of the last retry, from the EtcdSnapshot's annotation. */
 const notedHash = ({ snapshot }: ObservedSnapshot): string | undefined =>
   snapshot.metadata?.annotations?.[annotations.settingsHash];
 

@@ -46,9 +46,11 @@ interface SnapshotRequest {
   readonly how: Pick<SnapshotTask, 'destination' | 'compression' | 'recipients' | 'verify' | 'ignoreAlarms'>;
 }
 
+/** The message for an EtcdSnapshot that waits because its cluster is a standby. */
 const standbyMessage =
   'The cluster is a copy (spec.standby), and gives no snapshot before the takeover. Save its source instead.';
 
+/** Plans the next stage of taking a snapshot: waiting for the cluster, the upload, or the verification. */
 function planNextStep(o: ObservedSnapshot): SnapshotPlan {
   const { snapshot, cluster } = o;
   if (cluster === undefined) return planWithoutCluster(o);
@@ -77,12 +79,14 @@ const isOfOtherCluster = (
 ): boolean =>
   !manifest.startsWith(clusterPrefix(destination, { namespace: metadata?.namespace ?? '', name: spec.clusterName }));
 
+/** The public keys that a snapshot is encrypted for: its own, or else the cluster's. */
 const recipientsFor = ({ snapshot }: ObservedSnapshot, { spec }: EtcdCluster): readonly string[] =>
   (snapshot.spec.encryption ?? spec.backup?.encryption)?.recipients ?? [];
 
 const lacksDecryptionKey = ({ spec }: EtcdSnapshot, recipients: readonly string[]): boolean =>
   spec.verify === 'Restore' && recipients.length > 0 && spec.decryptionSecret === undefined;
 
+/** Plans the upload of a snapshot: checks destination and keys, sets the finalizer, and then runs an attempt. */
 function planUpload(o: ObservedSnapshot, cluster: EtcdCluster): SnapshotPlan {
   const { snapshot } = o;
   const { clusterName, deletionPolicy, compression, verify, ignoreAlarms } = snapshot.spec;
@@ -113,6 +117,7 @@ function hasDestinationChanged({ snapshot: { status } }: ObservedSnapshot, { how
   return last !== undefined && !deepEqual(last, how.destination);
 }
 
+/** The agent job that takes a snapshot and uploads it to the store. */
 function snapshotJobOf(o: ObservedSnapshot, asked: SnapshotRequest): AgentJob {
   const { clusterName } = o.snapshot.spec;
   const work: AgentJob = {
@@ -133,6 +138,7 @@ function snapshotJobOf(o: ObservedSnapshot, asked: SnapshotRequest): AgentJob {
   return work;
 }
 
+/** Plans the Pod that takes the snapshot from a healthy member, or waits if that is not possible. */
 function planCreateAgent(o: ObservedSnapshot, asked: SnapshotRequest, work: AgentJob, name: string): SnapshotPlan {
   const { snapshot, program } = o;
   const { cluster } = asked;
@@ -186,6 +192,7 @@ function chooseMember({ members, snapshot }: ObservedSnapshot): HealthyMember | 
   return candidates[(nextAttemptNumber(snapshot) - 1) % candidates.length];
 }
 
+/** The `status.location` of a snapshot with this manifest: destination, manifest name and ServiceAccount. */
 const locationOf = ({ cluster, how }: SnapshotRequest, manifest: string): StoredSnapshot['location'] =>
   withoutUndefined<StoredSnapshot['location']>({
     destination: how.destination,
@@ -193,6 +200,7 @@ const locationOf = ({ cluster, how }: SnapshotRequest, manifest: string): Stored
     serviceAccountName: cluster.spec.backup?.agent?.serviceAccountName,
   });
 
+/** Completes an uploaded snapshot, or moves on to its verification by a restore. */
 function planAfterUpload(o: ObservedSnapshot, stored: StoredSnapshot, warning = ''): SnapshotPlan {
   const { revision, object } = stored.manifest;
   const message = `Revision ${revision} is in ${uriOf(stored.location.destination, object.name)}. ${warning}`.trim();

@@ -9,6 +9,7 @@ import type { ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, StoredSnapshot } from '../progress.ts';
 import { planAttempt, deleteAgentSteps, waitingPlan, workingPlan, type AgentJob } from './attempt.ts';
 
+/** Plans the test restore of a stored snapshot. Other data than the cluster's fails the snapshot for good. */
 export function planVerification(
   o: ObservedSnapshot,
   cluster: EtcdCluster,
@@ -27,6 +28,7 @@ export function planVerification(
   };
 }
 
+/** The agent job that verifies a snapshot by a test restore. */
 function verificationJobOf(o: ObservedSnapshot, cluster: EtcdCluster, location: StoredSnapshot['location']): AgentJob {
   const { decryptionSecret } = o.snapshot.spec;
   const work: AgentJob = {
@@ -40,6 +42,7 @@ function verificationJobOf(o: ObservedSnapshot, cluster: EtcdCluster, location: 
   return work;
 }
 
+/** The inputs for one attempt to verify a snapshot by a test restore. */
 interface VerificationAttempt {
   readonly cluster: EtcdCluster;
   readonly location: StoredSnapshot['location'];
@@ -47,6 +50,7 @@ interface VerificationAttempt {
   readonly name: string;
 }
 
+/** Plans the Pod that verifies a snapshot, with the etcd image of a healthy member. */
 function planCreateAgent(
   { snapshot, program, members }: ObservedSnapshot,
   { cluster, location, work, name }: VerificationAttempt,
@@ -63,6 +67,7 @@ function planCreateAgent(
   ]);
 }
 
+/** The plan that completes a snapshot with this level of verification. */
 const verifiedPlan = (o: ObservedSnapshot, verified: 'Checksum' | 'Restore', message: string): SnapshotPlan => ({
   progress: { kind: 'succeeded', reason: 'SnapshotComplete', message, verified },
   steps: deleteAgentSteps(o.agents),
