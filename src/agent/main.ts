@@ -34,7 +34,7 @@ import {
   caFolder,
   credentialsFolder,
   identitiesFolder,
-  memberFolder,
+  memberCertificateFolder,
   taskVariable,
   volumeFolder,
   type AgentAnswer,
@@ -108,7 +108,7 @@ async function runRecorder(task: RecordTask, stopping: AbortSignal): Promise<Age
 }
 
 /** Reads the mounted client certificate with which the agent connects to etcd members. */
-const readMemberIdentity = () => readClientIdentity(join(root, memberFolder));
+const readMemberIdentity = () => readClientIdentity(join(root, memberCertificateFolder));
 
 /** Writes a progress or state report to stdout as one line of JSON, for the operator to read. */
 const logLine = (line: ProgressLine | HistoryStateLine | FeederStateLine | CheckProgressLine): unknown =>

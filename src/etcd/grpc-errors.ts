@@ -11,7 +11,7 @@ export function toEtcdError(what: string, error: unknown): EtcdError {
     return new EtcdError(connectionFailureCode(words) ?? 'Unavailable', `${what}: ${words}`, { cause: error });
   }
   const words = stabilizeMessage(unwrapGrpcDetails(error.details));
-  const code = codeOfMessage(words) ?? grpcCodes.get(error.code) ?? 'Refused';
+  const code = codeOfMessage(words) ?? etcdCodeByGrpcStatus.get(error.code) ?? 'Refused';
   return new EtcdError(code, `${what}: ${words.replace(openSSLErrorPattern, '$1')}`, { cause: error });
 }
 
@@ -63,7 +63,7 @@ const codesByMessage: ReadonlyMap<string, EtcdCode> = new Map([
 ]);
 
 /** Maps gRPC status codes to our error codes. For errors of the connection itself, where the text does not matter. */
-const grpcCodes: ReadonlyMap<status, EtcdCode> = new Map<status, EtcdCode>([
+const etcdCodeByGrpcStatus: ReadonlyMap<status, EtcdCode> = new Map<status, EtcdCode>([
   [status.UNAVAILABLE, 'Unavailable'],
   [status.CANCELLED, 'Unavailable'],
   [status.DEADLINE_EXCEEDED, 'DeadlineExceeded'],

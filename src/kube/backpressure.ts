@@ -6,8 +6,8 @@ import type { Priority } from './queue/priority-queues.ts';
 /** From this duration on, a read is slow. A healthy API server answers a read in milliseconds, and a consistent list in 100 ms. */
 const slowReadMs = 1_000;
 
-/** Least time between two halvings. Answers that arrive together have one cause, so they halve only once. */
-const halveEveryMs = 1_000;
+/** Least time between two halvings of the workers. Answers that arrive together have one cause, so they halve only once. */
+const minHalvingIntervalMs = 1_000;
 /** The smallest fraction of the workers that backpressure from the API server leaves. */
 const minWorkerFraction = 1 / 8;
 
@@ -57,7 +57,7 @@ export class Backpressure {
 
   #halve(): void {
     const at = this.#clock.now();
-    if (at - this.#halved.at >= halveEveryMs)
+    if (at - this.#halved.at >= minHalvingIntervalMs)
       this.#halved = { at, to: Math.max(minWorkerFraction, this.workerFraction() / 2) };
   }
 }

@@ -12,7 +12,7 @@ type WireEvent<T> = {
 };
 
 /** The options for reading the response of a Kubernetes watch: abort signal, silence timeout and size callback. */
-interface StreamOptions {
+interface WatchStreamOptions {
   readonly signal: AbortSignal;
   readonly quietMs: number;
   /** Gets the bytes of each reported object. 0: it was deleted. */
@@ -23,7 +23,7 @@ interface StreamOptions {
 export async function* readWatchEvents<T extends KubeObject>(
   what: string,
   answer: IncomingMessage,
-  { signal, quietMs, onSize }: StreamOptions,
+  { signal, quietMs, onSize }: WatchStreamOptions,
 ): AsyncGenerator<WatchEvent<T>> {
   // Bookmarks arrive about every 60 s. An API server that has seen no change of the kind since its start sends none.
   let isQuiet = false;

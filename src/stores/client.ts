@@ -8,7 +8,7 @@ import type { StoredObject } from './store.ts';
  * StoreError.
  */
 export interface StoreClient {
-  write(name: string, body: AsyncIterable<Uint8Array>, writing: WriteOptions): Promise<void>;
+  write(name: string, body: AsyncIterable<Uint8Array>, writing: StoreWriteOptions): Promise<void>;
   /** Requests the content from this byte offset on. The signal also aborts the body. */
   read(name: string, from: number, signal: AbortSignal): Promise<Download>;
   /** Lists the objects under a prefix, in any order. */
@@ -23,7 +23,7 @@ export interface StoreClient {
 }
 
 /** The expected size, abort signal and retry function for one upload to a store. */
-export interface WriteOptions {
+export interface StoreWriteOptions {
   readonly expectedSize: number | undefined;
   /** Aborted when the write has stalled. */
   readonly signal: AbortSignal;

@@ -2,7 +2,7 @@
 import { CRC32C } from '@google-cloud/storage';
 import type { gaxios } from 'google-auth-library';
 import { StoreError } from '../errors.ts';
-import type { WriteOptions } from './client.ts';
+import type { StoreWriteOptions } from './client.ts';
 import { partSizeFor, splitIntoParts, bodyWithProgress } from './parts.ts';
 import type { RetryRequest } from './retry.ts';
 
@@ -22,7 +22,7 @@ export async function uploadToGcs(
   uploads: string,
   name: string,
   body: AsyncIterable<Uint8Array>,
-  { expectedSize, ask }: WriteOptions,
+  { expectedSize, ask }: StoreWriteOptions,
 ): Promise<void> {
   const size = partSizeFor(expectedSize);
   // The last is a condition of the store: no object has this name.

@@ -12,7 +12,7 @@ import {
   type CreateMultipartUploadRequest,
 } from '@aws-sdk/client-s3';
 import { StoreError } from '../errors.ts';
-import type { WriteOptions } from './client.ts';
+import type { StoreWriteOptions } from './client.ts';
 import { storeCodeOf } from './failures.ts';
 import { maxParts, partSizeFor, splitIntoParts, sendParts } from './parts.ts';
 import type { RetryRequest } from './retry.ts';
@@ -29,7 +29,7 @@ export async function uploadToS3(
   bucket: S3Bucket,
   name: string,
   body: AsyncIterable<Uint8Array>,
-  writing: WriteOptions,
+  writing: StoreWriteOptions,
 ) {
   const partSize = partSizeFor(writing.expectedSize);
   const upload = new S3Upload(bucket, name, writing.ask);

@@ -2,7 +2,7 @@
 // and volumes are lost under writes, and `quorumLoss.policy: Snapshot` brings the cluster back without a person.
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { agentContainer, memberFolder } from '../../src/agent/protocol/task.ts';
+import { agentContainer, memberCertificateFolder } from '../../src/agent/protocol/task.ts';
 import { tlsNames } from '../../src/crd/tls-names.ts';
 import { secretFieldText } from '../../src/pki/secret-data.ts';
 import { applyCluster, getCluster, waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';
@@ -125,7 +125,7 @@ async function renewCertificate(trial: ScenarioRun, member: MemberPod): Promise<
   const secret = { namespace, name: tlsNames('etcd').operator };
   const old = secretFieldText((await api.get(secretKind, secret)).data, 'tls.crt');
   await api.delete(secretKind, secret);
-  const print = `process.stdout.write(fs.readFileSync('${memberFolder}/tls.crt'))`;
+  const print = `process.stdout.write(fs.readFileSync('${memberCertificateFolder}/tls.crt'))`;
   await until('the recorder to have another certificate', async () => {
     // The kubelet renews the files when the Pod changes, and otherwise after a minute.
     await trial.kubectl(['annotate', '--namespace', namespace, '--overwrite', 'pod', successor, `at=${Date.now()}`]);

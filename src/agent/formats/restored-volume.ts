@@ -5,7 +5,7 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AgentError } from '../failure.ts';
 import type { AgentAnswer } from '../protocol/task.ts';
-import type { RestoredVolume } from '../protocol/volume.ts';
+import type { RestoreVolumePaths } from '../protocol/volume.ts';
 
 /** Where restored data comes from: its snapshot or old member, and the point that it has reached. */
 export type RestoreProvenance = Pick<
@@ -17,7 +17,10 @@ export type RestoreProvenance = Pick<
 const manifestFile = 'manifest.json';
 
 /** The answer if an earlier Pod has restored the data. Throws if the member has other data. */
-export async function answerIfAlreadyRestored({ folder, dataDir }: RestoredVolume): Promise<AgentAnswer | undefined> {
+export async function answerIfAlreadyRestored({
+  folder,
+  dataDir,
+}: RestoreVolumePaths): Promise<AgentAnswer | undefined> {
   if ((await listFolder(dataDir)).length === 0) return undefined;
   const names = await listFolder(folder);
   if (names.length === 1 && names[0] === manifestFile)
@@ -26,7 +29,7 @@ export async function answerIfAlreadyRestored({ folder, dataDir }: RestoredVolum
 }
 
 /** Saves where the restored data comes from in the restore's work folder, for later containers and Pods. */
-export const writeRestoreSource = ({ folder }: RestoredVolume, source: RestoreProvenance): Promise<void> =>
+export const writeRestoreSource = ({ folder }: RestoreVolumePaths, source: RestoreProvenance): Promise<void> =>
   writeFile(join(folder, manifestFile), JSON.stringify(source));
 
 /** Reads where the restored data comes from, as an earlier container has saved it in the restore's work folder. */

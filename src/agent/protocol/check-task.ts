@@ -8,7 +8,7 @@ export interface CheckTask {
   /** In hexadecimal. The agent writes to no other cluster. */
   readonly clusterID: string;
   readonly voters: readonly CheckedVoter[];
-  /** Present if the members have https: a name in the certificate of each. The own certificate is in `memberFolder`. */
+  /** Present if the members have https: a name in the certificate of each. The own certificate is in `memberCertificateFolder`. */
   readonly serverName?: string;
   readonly writesPerSecond: number;
   readonly durationMs: number;

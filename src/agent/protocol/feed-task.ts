@@ -1,7 +1,7 @@
 // The protocol between the operator and the feeder, the replication agent of a standby. The feeder runs until its Pod is stopped. It never exits on an error,
 // and reports it in its state. Times are RFC 3339, revisions and terms are decimal digits, IDs are hexadecimal.
 import type { DatabaseSpace } from '../../etcd/standby-space.ts';
-import type { RestoredVolume } from './volume.ts';
+import type { RestoreVolumePaths } from './volume.ts';
 
 /** The port on which the feeder serves the operator and the restore Pods. Both sides authenticate with a pre-shared key. */
 export const feederPort = 2390;
@@ -45,7 +45,7 @@ export interface FeedTask {
 }
 
 /** Downloads the base from the feeder, in place of the task Fetch. The command of etcd follows, without a jump, and then Finish with `Keep`. */
-export interface FetchBaseTask extends RestoredVolume {
+export interface FetchBaseTask extends RestoreVolumePaths {
   readonly kind: 'FetchBase';
   /** The name of the feeder's Service, which has `feederPort`. */
   readonly host: string;
@@ -72,7 +72,7 @@ export interface StandbyTarget {
   readonly members: readonly {
     readonly name: string;
     readonly peerURL: string;
-    /** Data with authentication needs https. The feeder shows the certificate in `memberFolder`, or logs in as at the source. */
+    /** Data with authentication needs https. The feeder shows the certificate in `memberCertificateFolder`, or logs in as at the source. */
     readonly clientURL: string;
   }[];
   /** Only for TakeOver, and only for a feeder that has had no order: the peer URLs of members without data. `members` lacks them. */

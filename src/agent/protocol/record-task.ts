@@ -16,7 +16,7 @@ export interface RecordTask {
   readonly earlierIDs: readonly string[];
   /**
    * Client URLs that lead to any member, such as that of the Service. The recorder finds the members in etcd's own list.
-   * With https, it reads the certificate in `memberFolder` for each connection.
+   * With https, it reads the certificate in `memberCertificateFolder` for each connection.
    */
   readonly endpoints: readonly string[];
   readonly destination: Destination;

@@ -1,6 +1,6 @@
 // The task and result of a point-in-time recovery. Times are RFC 3339, revisions are decimal digits.
 import type { Destination } from '../../crd/schema/destination.ts';
-import type { RestoredVolume } from './volume.ts';
+import type { RestoreVolumePaths } from './volume.ts';
 
 /** The target of a point-in-time recovery, as a task has it in JSON: the latest point, a time or a revision. */
 export type ReplayTarget =
@@ -23,7 +23,7 @@ export type ReplayOptions = ReplayTarget & {
 };
 
 /** Between the commands `prepareCommand` and `restoreCommand`: replaces the download by the data at the recovery target. */
-export interface ReplayTask extends RestoredVolume {
+export interface ReplayTask extends RestoreVolumePaths {
   readonly kind: 'Replay';
   readonly destination: Destination;
   /** As in the task Fetch. */

@@ -7,7 +7,7 @@ import type { RecordTask } from './record-task.ts';
 import type { KeysTask } from './keys-task.ts';
 import type { RestoredPoint, ReplayOptions, ReplayTask } from './replay-task.ts';
 import type { FeedTask, FetchBaseTask } from './feed-task.ts';
-import type { RestoredVolume } from './volume.ts';
+import type { RestoreVolumePaths } from './volume.ts';
 
 /** The environment variable that has the task as JSON. */
 export const taskVariable = 'ETCD_OPERATOR_TASK';
@@ -21,7 +21,7 @@ export const credentialsFolder = '/run/etcd-operator/credentials';
 export const caFolder = '/run/etcd-operator/ca';
 
 /** The certificate for the member: tls.crt, tls.key and ca.crt. */
-export const memberFolder = '/run/etcd-operator/member';
+export const memberCertificateFolder = '/run/etcd-operator/member';
 
 /** Where the volume of a destination `VolumeClaim` is mounted. */
 export const volumeFolder = '/run/etcd-operator/volume';
@@ -48,7 +48,7 @@ export interface SnapshotTask {
     readonly serverName: string;
     /** The member ID of etcd, in hexadecimal. */
     readonly id: string;
-    /** The member needs TLS: the Secret that is mounted in the folder `memberFolder`. */
+    /** The member needs TLS: the Secret that is mounted in the folder `memberCertificateFolder`. */
     readonly tls?: string;
   };
   readonly destination: Destination;
@@ -89,7 +89,7 @@ export interface FindTask {
 }
 
 /** Downloads a snapshot to the volume of the member that will be restored. The command in src/etcd/restore.ts follows, and then Finish. */
-export interface FetchTask extends RestoredVolume {
+export interface FetchTask extends RestoreVolumePaths {
   readonly kind: 'Fetch';
   readonly destination: Destination;
   /** The name of the manifest in the store. Absent: the newest good snapshot of `cluster`. */
@@ -118,7 +118,7 @@ export interface CompareTask {
 }
 
 /** Turns off what would stop the new cluster, and then atomically makes the restored data the data of the member. */
-export interface FinishRestoreTask extends RestoredVolume {
+export interface FinishRestoreTask extends RestoreVolumePaths {
   readonly kind: 'Finish';
   /** The folder with the clone of an old member, which is no longer needed. */
   readonly copy?: string;
@@ -129,7 +129,7 @@ export interface FinishRestoreTask extends RestoredVolume {
 }
 
 /** Copies the data of an old member to the volume of the member that will be restored. The old volume is only read. */
-export interface CloneMemberTask extends RestoredVolume {
+export interface CloneMemberTask extends RestoreVolumePaths {
   readonly kind: 'Copy';
   /** The data directory of the old member. */
   readonly from: string;
@@ -138,7 +138,7 @@ export interface CloneMemberTask extends RestoredVolume {
 }
 
 /** Saves a snapshot of the cloned member, which runs in the same Pod. The command in src/etcd/restore.ts follows, and then Finish. */
-export interface SaveCloneTask extends RestoredVolume {
+export interface SaveCloneTask extends RestoreVolumePaths {
   readonly kind: 'Save';
   /** As in the task `Copy`. */
   readonly copy: string;

@@ -14,7 +14,7 @@ import type { StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
 import { readClientIdentity } from '../identity.ts';
 import { RaftFeeder } from '../replay/feeder.ts';
 import { finishTakeover } from '../replay/takeover.ts';
-import { memberFolder } from '../protocol/task.ts';
+import { memberCertificateFolder } from '../protocol/task.ts';
 import { parseClientURL, httpGet, type ClientAddress } from './address.ts';
 import { feederFolders, type ReplicationState, type StandbyTarget } from '../protocol/feed-task.ts';
 import { hashAtRevision, type KeyspaceHash } from './hash.ts';
@@ -231,7 +231,7 @@ export class StandbyMembers implements Disposable {
   }
 
   async #identityFor({ isSecure }: ClientAddress): Promise<ClientIdentity | undefined> {
-    return isSecure ? readClientIdentity(join(this.#tools.root, memberFolder)) : undefined;
+    return isSecure ? readClientIdentity(join(this.#tools.root, memberCertificateFolder)) : undefined;
   }
 
   async #metrics(member: TrackedMember) {

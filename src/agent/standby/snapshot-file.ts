@@ -27,7 +27,7 @@ export interface SnapshotFile extends AsyncDisposable {
 }
 
 /** Where to save a member's snapshot, the revision that it must have, and how to abort it and follow its progress. */
-export interface SaveOptions {
+export interface SnapshotFileOptions {
   readonly folder: string;
   /** The snapshot must contain it. */
   readonly revision: bigint;
@@ -42,7 +42,7 @@ const idleTimeoutMs = 30_000;
 /** Streams a member's snapshot into a file, which is deleted on disposal. Call it right after another call, which has logged in. */
 export async function saveSnapshotFile(
   from: SnapshotProvider,
-  { folder, revision, signal, began }: SaveOptions,
+  { folder, revision, signal, began }: SnapshotFileOptions,
 ): Promise<SnapshotFile> {
   const path = join(folder, `snapshot-${randomUUID()}`);
   const remove = () => rm(path, { force: true });

@@ -18,7 +18,7 @@ const connectStaggerMs = 200;
 const addressRetentionMs = 600_000;
 
 /** Which members of the source cluster a new connection accepts. */
-export interface ConnectOptions {
+export interface SourceConnectOptions {
   /** Accepts also a source with a lower revision or term. */
   readonly ofAnyPast?: true;
   readonly notLeader?: true;
@@ -97,7 +97,7 @@ export class SourceClient {
   }
 
   /** Opens a new connection, which the caller owns. Throws a `FeederError`. */
-  async connect(wish: ConnectOptions = {}): Promise<SourceConnection> {
+  async connect(wish: SourceConnectOptions = {}): Promise<SourceConnection> {
     const { addresses: usable, problems } = await this.#usableAddresses();
     const { promise: found, resolve } = Promise.withResolvers<SourceConnection | undefined>();
     let first: SourceConnection | undefined;
@@ -260,7 +260,7 @@ export class SourceClient {
     }
   }
 
-  async #openAndCheck(address: ClientAddress, wish: ConnectOptions): Promise<SourceConnection> {
+  async #openAndCheck(address: ClientAddress, wish: SourceConnectOptions): Promise<SourceConnection> {
     const line = await this.#open(address, true);
     try {
       await this.#check(line, wish);
@@ -271,7 +271,7 @@ export class SourceClient {
     }
   }
 
-  async #check(line: SourceConnection, { ofAnyPast, notLeader }: ConnectOptions): Promise<void> {
+  async #check(line: SourceConnection, { ofAnyPast, notLeader }: SourceConnectOptions): Promise<void> {
     this.#assertSameCluster(line);
     await line.logIn();
     const { version, isLearner, leader } = await line.call().status();

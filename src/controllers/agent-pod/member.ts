@@ -1,5 +1,5 @@
 // How an agent reaches any member of a cluster, as the user of the operator. Pure.
-import { memberFolder } from '../../agent/protocol/task.ts';
+import { memberCertificateFolder } from '../../agent/protocol/task.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { operatorPasswordKey, tlsNames } from '../../crd/tls-names.ts';
 import { clientPort } from '../../etcd/arguments.ts';
@@ -22,7 +22,7 @@ export function operatorCredentialMounts({ metadata, status }: EtcdCluster): rea
   return [
     {
       volume: { name: 'member', projected: { sources, defaultMode: 0o440 } },
-      mount: { name: 'member', mountPath: memberFolder, readOnly: true },
+      mount: { name: 'member', mountPath: memberCertificateFolder, readOnly: true },
     },
   ];
 }

@@ -9,7 +9,7 @@ import type { BackOff } from '../../values/backoff.ts';
 import { monotonicClock } from '../../kube/clock.ts';
 import type { EventRecorder } from '../../kube/events.ts';
 import {
-  disruptionBudgetKind as disruptionBudgets,
+  disruptionBudgetKind,
   claimKind,
   configMapKind,
   networkPolicyKind,
@@ -275,7 +275,7 @@ function watchedResources(namespaces: readonly string[]): readonly WatchTarget[]
     { kind: etcdSnapshotSchedules, scope, optional: true },
     { kind: etcdUsers, scope, optional: true },
     { kind: networkPolicyKind, scope: { ...scope, labels: ours }, optional: true },
-    ...[podKind, claimKind, configMapKind, serviceKind, disruptionBudgets].map((kind): WatchTarget => ({
+    ...[podKind, claimKind, configMapKind, serviceKind, disruptionBudgetKind].map((kind): WatchTarget => ({
       kind,
       scope: { ...scope, labels: ours },
     })),

@@ -10,7 +10,7 @@ import { grantsRule } from './rules/aside/grants.ts';
 import { tenantNamespacesRule } from './rules/aside/tenant-namespaces.ts';
 import { stages } from './stages.ts';
 
-/** A rule with all that it needs. */
+/** A rule with its own preconditions, and those of its stage. */
 export interface StagedRule extends Rule {
   readonly needs: readonly Need[];
   readonly repairs?: true;

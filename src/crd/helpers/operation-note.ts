@@ -37,7 +37,7 @@ export interface OperationNote {
 export const operationNoteFor = (asking: OperationIdentity | undefined): OperationNote =>
   withoutUndefined<OperationNote>({ operation: asking?.operation, operationUID: asking?.uid });
 
-/** Whether the note is about this operation. `fits`: what else must be so for a note without a UID. */
+/** Whether this part of a cluster's status refers to the operation: by UID or, if it has none, by name and `fits`. */
 const isNoteOf = (note: OperationNote, { operation, uid }: OperationIdentity, fits: boolean): boolean =>
   note.operationUID === undefined ? note.operation === operation && fits : note.operationUID === uid;
 

@@ -16,21 +16,21 @@ const sizeRules: readonly CELRule[] = [
 ];
 
 /** The CEL path of the new `spec.storage`. */
-const now = 'self.spec.storage';
+const newStorageCEL = 'self.spec.storage';
 /** The CEL path of `spec.storage` before the edit. */
-const before = 'oldSelf.spec.storage';
+const oldStorageCEL = 'oldSelf.spec.storage';
 
 /** CEL: the first member has not started. Until then everything can be corrected: nothing is on the volumes yet. */
 const notStartedCEL =
   '!has(oldSelf.status) || (!has(oldSelf.status.clusterID) && (!has(oldSelf.status.bootstrap) || !has(oldSelf.status.bootstrap.startTime)))';
 
 /** CEL: the edit leaves `storageClassName` unchanged. */
-const isSameClassCEL = `has(${now}.storageClassName) == has(${before}.storageClassName) && (!has(${now}.storageClassName) || ${now}.storageClassName == ${before}.storageClassName)`;
+const isSameClassCEL = `has(${newStorageCEL}.storageClassName) == has(${oldStorageCEL}.storageClassName) && (!has(${newStorageCEL}.storageClassName) || ${newStorageCEL}.storageClassName == ${oldStorageCEL}.storageClassName)`;
 
 /** CEL for the new `storage.size` as a string. */
-const sizeNow = `string(${now}.size)`;
+const sizeNow = `string(${newStorageCEL}.size)`;
 /** CEL for `storage.size` before the edit, as a string. */
-const sizeBefore = `string(${before}.size)`;
+const sizeBefore = `string(${oldStorageCEL}.size)`;
 /** CEL: the new `storage.size` is at least this size. */
 const sizeAtLeastCEL = (size: string): string => `quantity(${sizeNow}).compareTo(quantity(${size})) >= 0`;
 
@@ -45,12 +45,12 @@ export const storageTransitionRules: readonly CELRule[] = [
     fieldPath: '.spec.storage.size',
   },
   {
-    rule: `${notStartedCEL} || ${now}.updatePolicy == 'Replace' || (${isSameClassCEL})`,
+    rule: `${notStartedCEL} || ${newStorageCEL}.updatePolicy == 'Replace' || (${isSameClassCEL})`,
     message: messages.storageClass,
     fieldPath: '.spec.storage',
   },
   {
-    rule: `${notStartedCEL} || ${now}.updatePolicy == 'Replace' || ${now}.medium == ${before}.medium`,
+    rule: `${notStartedCEL} || ${newStorageCEL}.updatePolicy == 'Replace' || ${newStorageCEL}.medium == ${oldStorageCEL}.medium`,
     message: messages.storageMedium,
     fieldPath: '.spec.storage.medium',
   },

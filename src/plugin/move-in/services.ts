@@ -81,7 +81,7 @@ function headlessNotes(
   ];
 }
 
-/** A migration note for each NetworkPolicy that selects the source Pods. */
+/** A migration note for each NetworkPolicy that possibly selects the source Pods: `matchExpressions` are ignored. */
 function policyNotes(found: SourceInstallation): readonly MigrationNote[] {
   const names = found.policies
     .filter(({ spec }) => selectsSourcePods(spec?.podSelector?.matchLabels ?? {}, found))

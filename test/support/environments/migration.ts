@@ -14,7 +14,7 @@ import type {
   FeederOrder,
 } from '../../../src/agent/protocol/feed-task.ts';
 import { fetchBaseFromFeeder } from '../../../src/agent/standby/fetch-base.ts';
-import { memberFolder, taskVariable } from '../../../src/agent/protocol/task.ts';
+import { memberCertificateFolder, taskVariable } from '../../../src/agent/protocol/task.ts';
 import type { EtcdOptions } from '../../../src/etcd/arguments.ts';
 import type { ClientIdentity } from '../../../src/etcd/credentials.ts';
 import { snapshotRestoreCommand } from '../../../src/etcd/restore.ts';
@@ -86,7 +86,7 @@ export class Migration implements AsyncDisposable {
     const scheme = sourceTLS === undefined ? 'http' : 'https';
     move.sourceSettings = { urls: move.sources.map(({ host }) => `${scheme}://${host}:2379`) };
     await move.mount(feederFolders.key, { [feederKeyFile]: feederKey });
-    await move.mount(memberFolder, filesOf(await move.issue('root', [])));
+    await move.mount(memberCertificateFolder, filesOf(await move.issue('root', [])));
     await move.mount(feederFolders.peer, filesOf(await move.issue('feeder', [move.host, peerName])));
     for (const place of move.sources) move.startSource(place);
     if (sourceTLS?.client !== 'Require')

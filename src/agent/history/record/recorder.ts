@@ -22,7 +22,7 @@ import { TakeoverGuard } from './takeover-guard.ts';
 import { RecorderErrors } from './recorder-errors.ts';
 import { UploadQueue } from './upload-queue.ts';
 
-/** The intervals of the recorder, in milliseconds. */
+/** How often the agent of a continuous backup logs, lists the store and retries, in milliseconds. */
 export interface RecorderIntervals extends ChangeStreamIntervals {
   /** Between two lines of the log. */
   readonly lineMs: number;

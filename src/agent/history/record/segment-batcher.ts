@@ -5,7 +5,7 @@ import { maxClockStepMs, type StreamPosition } from '../follow/listener.ts';
 import type { TimeSpan } from '../names.ts';
 
 /** A transaction is late if the recorder receives it so long after its last linearizable read. */
-export const lateMs = 5_000;
+export const lateTransactionThresholdMs = 5_000;
 
 /** A quiet cluster gets an empty segment so often, which says that the history is complete until then. */
 const idleSegmentIntervalMs = 60_000;
@@ -63,7 +63,10 @@ export class SegmentBatcher {
       this.#entries.push(entry);
       this.#bytes += entryMemoryBytes(entry);
       this.#wantedTime = Math.max(this.#wantedTime, entry.time);
-      if (entry.kind === 'Transaction' && (this.#isAfterClockStep || entry.time - this.#completeTime > lateMs)) {
+      if (
+        entry.kind === 'Transaction' &&
+        (this.#isAfterClockStep || entry.time - this.#completeTime > lateTransactionThresholdMs)
+      ) {
         this.#late = { from: this.#late?.from ?? this.#completeTime, until: entry.time };
       }
     }

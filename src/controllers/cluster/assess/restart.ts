@@ -14,10 +14,10 @@ import { isAuthOn } from './auth/auth.ts';
 import { isInMemory } from './medium.ts';
 import { isVoter, formatMemberNames, voterCount } from './members.ts';
 import { isWorthDefragmenting } from './space.ts';
-import { windowClosedNow, type WindowInputs as SeenOfWindows } from './wanted.ts';
+import { windowClosedNow, type WindowInputs } from './wanted.ts';
 
 /** The fields of an observation that decide whether a member has to restart without a change of the spec. */
-type RestartInputs = SeenOfWindows & Pick<Observed, 'members' | 'membership' | 'auth' | 'authNotes'>;
+type RestartInputs = WindowInputs & Pick<Observed, 'members' | 'membership' | 'auth' | 'authNotes'>;
 
 /** Whether the member has to restart without a change of the spec: on request, or to defragment. */
 export const isRestartDue = (o: RestartInputs, m: ObservedMember): boolean =>

@@ -12,7 +12,7 @@ import type { ClaimFacts } from '../observed/claim.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { NodeFacts } from '../observed/node.ts';
 import type { Observed, Timer } from '../observed/observed.ts';
-import { mustAskForCertificate, type OperatorLoginInputs as SeenOfLogin } from './auth/login.ts';
+import { mustAskForCertificate, type OperatorLoginInputs } from './auth/login.ts';
 import { mediumOf, mediumOfNewMembers, mediumMismatchReason, type Medium } from './medium.ts';
 import { fileSystemTimer, growingTimer, hasTimerLasted } from './timers.ts';
 
@@ -20,7 +20,7 @@ import { fileSystemTimer, growingTimer, hasTimerLasted } from './timers.ts';
  * The spec as it applies to this member, or to a new member. A new size applies once the volume of the member has that
  * size. A new medium never applies to a member that exists.
  */
-export function specForMember(o: SeenOfLogin, m: ObservedMember | undefined): EtcdClusterSpec {
+export function specForMember(o: OperatorLoginInputs, m: ObservedMember | undefined): EtcdClusterSpec {
   const whole = mustAskForCertificate(o, m) ? withClientCertsRequired(o.cluster.spec) : o.cluster.spec;
   const spec = withMedium(whole, hasPodOrClaim(m) ? mediumOf(o, m) : mediumOfNewMembers(o));
   const size = m?.claim === undefined ? undefined : nextSize(m.claim);

@@ -34,18 +34,18 @@ export function policyObstacle(o: Observed): PolicyObstacle | undefined {
 }
 
 /** A status warning about the cluster's NetworkPolicy, with what the user can do. */
-interface PolicyWarning {
+interface NetworkPolicyWarning {
   readonly reason: Reason;
   readonly message: string;
   readonly action: string;
 }
 
 /** Status warnings about the NetworkPolicy. Once a cluster has members these do not stall it: a stalled plan would hide what the members need. */
-export const policyWarnings = (o: Observed): readonly PolicyWarning[] =>
+export const policyWarnings = (o: Observed): readonly NetworkPolicyWarning[] =>
   [policyNotAppliedWarning, staleTenantsWarning, operatorNotAdmittedWarning].flatMap((check) => check(o) ?? []);
 
 /** Warns that the operator cannot write or delete the NetworkPolicy of a cluster that has started. */
-function policyNotAppliedWarning(o: Observed): PolicyWarning | undefined {
+function policyNotAppliedWarning(o: Observed): NetworkPolicyWarning | undefined {
   const obstacle = policyObstacle(o);
   if (obstacle === undefined || isBeforeFirstPod(o)) return undefined;
   const impact = wantsNetworkPolicy(o) ? 'spec.networkPolicy is not applied' : 'The NetworkPolicy is not deleted';
@@ -53,7 +53,7 @@ function policyNotAppliedWarning(o: Observed): PolicyWarning | undefined {
 }
 
 /** Warns that the policy still admits former tenants, because an update was refused. While the cluster has EtcdUsers, UsersNotUpdated reports that. */
-function staleTenantsWarning(o: Observed): PolicyWarning | undefined {
+function staleTenantsWarning(o: Observed): NetworkPolicyWarning | undefined {
   const refused = o.earlier?.refusedAside?.find(({ target }) => target === policyNameOf(o));
   if (refused === undefined || o.grants !== undefined) return undefined;
   return {
@@ -64,7 +64,7 @@ function staleTenantsWarning(o: Observed): PolicyWarning | undefined {
 }
 
 /** Warns that the policy can lock the operator out, because it cannot select the operator's Pod. */
-function operatorNotAdmittedWarning(o: Observed): PolicyWarning | undefined {
+function operatorNotAdmittedWarning(o: Observed): NetworkPolicyWarning | undefined {
   const { live, operator } = { ...o.networkPolicy };
   if (!wantsNetworkPolicy(o) || live === undefined || operator !== undefined) return undefined;
   return {

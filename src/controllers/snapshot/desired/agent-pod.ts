@@ -1,7 +1,7 @@
 // The Pod that works for an EtcdSnapshot: the image of the operator, with a task. It has no access to the API server, and only this Pod has the
 // credentials of the store. Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
-import { agentContainer, memberFolder, type AgentTask } from '../../../agent/protocol/task.ts';
+import { agentContainer, memberCertificateFolder, type AgentTask } from '../../../agent/protocol/task.ts';
 import type { Destination } from '../../../crd/schema/destination.ts';
 import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
 import { apiVersion, etcdSnapshots } from '../../../crd/kinds.ts';
@@ -61,7 +61,10 @@ export const snapshotAgentSteps = ['fetch', 'restore', agentContainer] as const;
 
 export function snapshotAgentPodSpec({ spec, program, task, serviceAccountName }: SnapshotAgentInput): Raw<V1PodSpec> {
   const ofMember = task.kind === 'Snapshot' ? task.member.tls : undefined;
-  const mounted = [...storeMountsOf(task.destination), ...secretMount('member', ofMember, memberFolder, false)];
+  const mounted = [
+    ...storeMountsOf(task.destination),
+    ...secretMount('member', ofMember, memberCertificateFolder, false),
+  ];
   const mounts = mounted.map(({ mount }) => mount);
   return {
     ...(serviceAccountName === undefined ? {} : { serviceAccountName }),

@@ -22,7 +22,7 @@ import { planVerification } from './verifying.ts';
 
 /** Plans the next step of taking a snapshot, and fails it after `spec.timeout`. */
 export function planTakeSnapshot(o: ObservedSnapshot): SnapshotPlan {
-  const decided = planNextStep(o);
+  const decided = planUploadOrVerification(o);
   const { progress } = decided;
   if (progress === undefined || progress.kind === 'succeeded' || progress.kind === 'failed') return decided;
   const { timeout } = o.snapshot.spec;
@@ -51,7 +51,7 @@ const standbyMessage =
   'The cluster is a copy (spec.standby), and gives no snapshot before the takeover. Save its source instead.';
 
 /** Plans the next stage of taking a snapshot: waiting for the cluster, the upload, or the verification. */
-function planNextStep(o: ObservedSnapshot): SnapshotPlan {
+function planUploadOrVerification(o: ObservedSnapshot): SnapshotPlan {
   const { snapshot, cluster } = o;
   if (cluster === undefined) return planWithoutCluster(o);
   const location = storedLocationOf(snapshot);

@@ -1,5 +1,5 @@
 // The permissions that the role of an account must have, and the changes that lead there. Pure.
-import { delegatedPrefixes, permissionRangeOf, type UserPermission as Asked } from '../../../../crd/helpers/access.ts';
+import { delegatedPrefixes, permissionRangeOf, type UserPermission } from '../../../../crd/helpers/access.ts';
 import type { AuthChange, AuthEntry } from '../../../../etcd/auth.ts';
 import { isRangeCovered } from '../../../../etcd/ranges.ts';
 import type { KnownAccount, AccountInputs } from './accounts.ts';
@@ -19,7 +19,9 @@ export function permissionsAllowed(
   if (asker === 'gone') return [];
   const prefixes = namespace === cluster.metadata?.namespace ? [''] : delegatedPrefixes(cluster, namespace);
   const asked =
-    asker === 'unknown' ? prefixes.map((prefix): Asked => ({ access: 'ReadWrite', prefix })) : asker.access.permissions;
+    asker === 'unknown'
+      ? prefixes.map((prefix): UserPermission => ({ access: 'ReadWrite', prefix }))
+      : asker.access.permissions;
   return mergePermissions(
     asked.map((each) => ({ kind: 'Permission', role, access: each.access, ...permissionRangeOf(each) })),
   );

@@ -108,7 +108,7 @@ const usersFound = ({ found = [] }: KnownAccount): readonly string[] =>
 
 /**
  * The etcd users that belong to the account: those with its role, or without any. The role is created first and removed last, so a user without any role
- * is what a crash has left.
+ * is what a crash has left. None if the role does not exist, and never a reserved user.
  */
 export const ownUsers = (account: KnownAccount): readonly string[] =>
   usersFound(account).filter(

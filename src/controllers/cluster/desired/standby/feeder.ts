@@ -1,7 +1,7 @@
 // The feeder (replication agent) of a standby: its Pod, and the Service at which members and restore Pods find it. Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
 import { feederFolders, feederPort, sourcePasswordFile, type FeedTask } from '../../../../agent/protocol/feed-task.ts';
-import { agentContainer, memberFolder } from '../../../../agent/protocol/task.ts';
+import { agentContainer, memberCertificateFolder } from '../../../../agent/protocol/task.ts';
 import type { EtcdClusterSpec, Standby } from '../../../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../../../crd/labels.ts';
 import { allowedClusterSizes } from '../../../../crd/schema/patterns.ts';
@@ -87,7 +87,7 @@ function feederPodSpec(input: FeederInput): Raw<V1PodSpec> {
     ...secretMount('source-tls', endpoints.tlsSecret, feederFolders.sourceTLS),
     // The certificate of the members has the name of each Service in the namespace.
     ...secretMount('peer', tls.peer === 'Off' ? undefined : names.peer, feederFolders.peer, false),
-    ...secretMount('member', tls.client === 'Off' ? undefined : names.operator, memberFolder, false),
+    ...secretMount('member', tls.client === 'Off' ? undefined : names.operator, memberCertificateFolder, false),
     { volume: { name: 'work', emptyDir: {} }, mount: { name: 'work', mountPath: feederFolders.work } },
   ];
   const task: FeedTask = { kind: 'Feed', number, source: feedSourceOf(endpoints), clientNames: clientNames(input) };

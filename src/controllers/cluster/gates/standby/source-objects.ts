@@ -25,7 +25,8 @@ export interface ReadyToSwitchObstacle {
 /** The names and numbers of the ports that member Pods have. */
 const memberPorts = ['client', 'peer', 'metrics', ...[clientPort, peerPort, metricsPort].map(String)];
 /** The advice text for a Service of the source that a switch cannot move: leave it out of `spec.standby.services`. */
-const omitServiceAdvice = 'Remove it from spec.standby.services, and give its clients the address in status.endpoint.';
+const unlistServiceAdvice =
+  'Remove it from spec.standby.services, and give its clients the address in status.endpoint.';
 
 /** Checks that each Service in `spec.standby.services` exists and can be moved. */
 export const serviceObstacles = (o: Observed): readonly ReadyToSwitchObstacle[] =>
@@ -53,8 +54,8 @@ export function unmovableServiceObstacle(
   if (owners.some(({ uid }) => uid === clusterName(o).uid))
     return unfit('belongs to this cluster', 'Name the Service of the source in spec.standby.services.');
   if (type === 'Headless')
-    return unfit('is headless, so its clients use the names or addresses of old Pods', omitServiceAdvice);
-  if (type === 'ExternalName') return unfit('has the type ExternalName, and so no selector', omitServiceAdvice);
+    return unfit('is headless, so its clients use the names or addresses of old Pods', unlistServiceAdvice);
+  if (type === 'ExternalName') return unfit('has the type ExternalName, and so no selector', unlistServiceAdvice);
   const lacking = targets.filter((target) => !memberPorts.includes(target));
   if (lacking.length === 0) return undefined;
   return unfit(

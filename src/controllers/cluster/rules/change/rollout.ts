@@ -34,11 +34,7 @@ import {
 import { newMembers } from '../../assess/new-members.ts';
 import { isBehindSpec, isOutdated, needsNewPod } from '../../assess/outdated.ts';
 import { isResizable, resizeImpossibleReason } from '../../assess/resize.ts';
-import {
-  isRestartRequested,
-  formatRestartRequester,
-  formatRestartReason as whyRestartAnyway,
-} from '../../assess/restart.ts';
+import { isRestartRequested, formatRestartRequester, formatRestartReason } from '../../assess/restart.ts';
 import { downTimer, hasTimerLasted, unhealthyTimer } from '../../assess/timers.ts';
 import { formatChangedFields, trialOf } from '../../assess/trial.ts';
 import { detailedMemberProblem } from '../../assess/member-problems.ts';
@@ -108,7 +104,7 @@ const revertSpecAdvice = (o: Observed, behind: readonly ObservedMember[]) => ({
 
 /** Why members have to restart, as a sentence. */
 function describeRestartCause(o: Observed, members: readonly ObservedMember[]): string {
-  if (!members.some((m) => isBehindSpec(o, m))) return whyRestartAnyway(o, members);
+  if (!members.some((m) => isBehindSpec(o, m))) return formatRestartReason(o, members);
   return `${formatMemberNames(members)} still ${members.length === 1 ? 'runs' : 'run'} the old spec.`;
 }
 

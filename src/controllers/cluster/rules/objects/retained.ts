@@ -91,11 +91,11 @@ const isOrphanedPod = (r: RetainedObject): boolean => r.kind === 'Pod' && r.orph
 const isClaimOfMember = (o: Observed, r: RetainedObject): boolean =>
   r.kind === 'Claim' &&
   r.latch.clusterID !== undefined &&
-  !isClonedClaim(r) &&
+  !hasLatchOfOtherClaim(r) &&
   (r.latch.removed === undefined || o.retained.some((pod) => isOrphanedPod(pod) && pod.name === r.name));
 
-/** Whether the PVC is a clone, or restored from a backup. No member ever starts on such a PVC, so it would be a voter that is down for ever. */
-const isClonedClaim = ({ uid, latch }: RetainedObject): boolean =>
+/** Whether the latch names another PVC, as on a clone or after a restore from a backup. No member starts there, so it would be a voter that stays down. */
+const hasLatchOfOtherClaim = ({ uid, latch }: RetainedObject): boolean =>
   latch.claimUID !== undefined && latch.claimUID !== uid;
 
 /** The distinct etcd cluster IDs in the latches of these retained PVCs and Pods. */
@@ -164,7 +164,7 @@ const formatNotAdopted = (left: readonly RetainedObject[]): string =>
 /** Why the operator does not adopt this PVC or Pod of an old cluster, for messages. */
 function notAdoptedCause(r: RetainedObject): string {
   if (r.deleting) return 'being deleted';
-  if (r.kind === 'Claim' && isClonedClaim(r)) return 'a copy of another PVC';
+  if (r.kind === 'Claim' && hasLatchOfOtherClaim(r)) return 'a copy of another PVC';
   if (r.latch.removed === 'Superseded') return 'other data has replaced its data';
   if (r.latch.removed !== undefined) return 'its member was removed';
   return r.latch.clusterID === undefined ? 'never started' : 'of another cluster';
@@ -192,7 +192,7 @@ function stallOnSeveralOldClusters(o: Observed, ids: readonly string[]): RuleVer
 function stallOnNothingToAdopt(o: Observed): RuleVerdict {
   const pods = o.retained.filter(({ kind }) => kind === 'Pod').map(retainedResourceRef);
   const first = pods.length === 0 ? '' : `run ${kubectl(o, `delete ${pods.join(' ')}`)}, and `;
-  const old = o.retained.filter((r) => r.latch.removed === 'Superseded' && !r.deleting && !isClonedClaim(r));
+  const old = o.retained.filter((r) => r.latch.removed === 'Superseded' && !r.deleting && !hasLatchOfOtherClaim(r));
   const takeOver = kubectl(o, `annotate pvc ${old.map(({ name }) => name).join(' ')} ${annotations.removed}-`);
   return stalled(
     'RetainedPVCs',

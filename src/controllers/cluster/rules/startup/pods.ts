@@ -105,7 +105,7 @@ function updateFailingPodSteps(o: Observed, m: ObservedMember): Step[] {
 }
 
 /**
- * The version to go back to without quorum: the member never answered with the version that is noted for it, and the spec names the earlier one again.
+ * The version to go back to without quorum: the member was given another version, and the spec names `status.version` again.
  * If the member did run, etcd refuses to start with the earlier version, and changes no data.
  */
 function rollbackVersionOf(o: Observed, m: ObservedMember): string | undefined {

@@ -48,7 +48,7 @@ export const restoreRule: Rule = {
 
 /** Creates the PVC of the first member, restores the data to it, and starts the member. */
 function restoreFirstMember(o: Observed, record: Bootstrap): RuleVerdict | undefined {
-  const purpose = newClusterRestoreContext(o, record);
+  const purpose = bootstrapRestoreContext(o, record);
   const [name = ''] = record.members;
   const first = o.members.find((m) => m.name === name);
   if (first?.claim === undefined) return createFirstMemberClaim(o, purpose, { name, ticket: first?.ticket });
@@ -106,7 +106,7 @@ function otherSourceAdvice(o: Observed, record: Bootstrap): string {
 }
 
 /** The bootstrap record and status texts for the restore to the first member of a new etcd cluster. */
-const newClusterRestoreContext = (o: Observed, record: Bootstrap): RestoreContext => ({
+const bootstrapRestoreContext = (o: Observed, record: Bootstrap): RestoreContext => ({
   record,
   impact: 'The new cluster does not start',
   next: 'The first member then starts.',
