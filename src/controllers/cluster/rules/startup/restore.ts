@@ -2,14 +2,14 @@
 // as learners.
 import { annotations } from '../../../../crd/labels.ts';
 import { rfc3339 } from '../../../../values/time.ts';
-import { clusterName, latchedClusterID } from '../../assess/identity.ts';
+import { latchedClusterID } from '../../assess/identity.ts';
 import { isReadyToStart } from '../../assess/members.ts';
 import { hasOtherClaim } from '../../assess/new-members.ts';
 import { survivorOf } from '../../assess/survivor.ts';
 import { memberProblem } from '../../assess/member-problems.ts';
 import { canGrow } from '../../assess/volumes.ts';
 import { isHibernated } from '../../assess/wanted.ts';
-import { kubectl } from '../../gates/commands.ts';
+import { clusterResourceRef, kubectl } from '../../gates/commands.ts';
 import { startsEmpty } from '../../gates/new-members.ts';
 import { reconcileRecoveryVersion } from '../../gates/restore/recovery-version.ts';
 import {
@@ -148,7 +148,7 @@ const stallOnLostVolume = (o: Observed, name: string): Held =>
     'BootstrapInterrupted',
     `The new cluster cannot start: ${name} lost the disk. The data still exists where it came from.`,
     {
-      action: `Run ${kubectl(o, `delete etcdcluster/${clusterName(o).name}`)}, and create the cluster again.`,
+      action: `Run ${kubectl(o, `delete ${clusterResourceRef(o)}`)}, and create the cluster again.`,
       lacks: 'everything',
     },
   );
