@@ -162,16 +162,22 @@ test('the rules and the operator agree on the length of any duration', async () 
   await fc.assert(property, { seed: 2, numRuns: 300, unbiased: true });
 }, 120_000);
 
-test('the operator can follow any schedule that is stored', async () => {
+test('the operator can follow any schedule that is stored, unless its day never comes', async () => {
   let stored = 0;
   const property = fc.asyncProperty(anySchedule, async (text) => {
     if ((await answerTo(schedule({ schedule: text }))).length > 0) return;
     stored += 1;
-    expect(isValidSchedule(text)).toBe(true);
+    const onEachDay = text.split(' ').with(2, '*').join(' ');
+    expect(isValidSchedule(text) || isValidSchedule(onEachDay)).toBe(true);
   });
   await fc.assert(property, { seed: 3, numRuns: 400, unbiased: true });
   expect(stored).toBeGreaterThan(200);
 }, 120_000);
+
+test('the operator reports a day that never comes, in a form that the CRD does not notice', async () => {
+  const answer = await answerTo(window({ schedule: '0 2 31 2-2 *' }));
+  expect(answer).toEqual([expect.stringContaining(`stored, but: ${messages.windowSchedule}`)]);
+});
 
 test('windows that an earlier CRD has stored hold up neither the status nor other edits', async () => {
   const stored = [{ timeZone: 'Local' }, { schedule: '0 2 30 2 *' }] as const;
