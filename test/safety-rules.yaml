@@ -707,7 +707,7 @@ test/contract/history/history-faults.contract.ts:
   - a recorder whose memory is full takes only a few answers of its watch ahead
   - a history never continues on volumes that went back in time
   - a recorder whose store is away stops reading before its memory is full
-test/unit/agent/history/cutter.test.ts:
+test/unit/agent/history/batcher.test.ts:
   - the name of a segment confirms no guess of a value
 test/unit/agent/history/keeper.test.ts:
   - retention leaves a restore that has begun in the range its base and its segments for an hour

@@ -118,8 +118,8 @@ async function memberCpuSeconds({ host }: MemberSite): Promise<number> {
 }
 
 /** Waits until just before the next segment, the worst time for a loss. If that segment comes early, it waits for the one after it. */
-async function beforeNextSegment({ store, catalog: shelf }: Recording): Promise<void> {
-  const count = async () => (await store.list(shelf.folder)).length;
+async function beforeNextSegment({ store, catalog }: Recording): Promise<void> {
+  const count = async () => (await store.list(catalog.folder)).length;
   for (let seen = -1; seen !== (await count()); await sleep(intervalMs - 100)) {
     for (const before = await count(); (seen = await count()) === before;) await sleep(10);
   }

@@ -8,7 +8,7 @@ import { formatSummary } from '../testing/tally.ts';
 const printLine = (line: string) => console.log(line);
 const options = parseArgsOrExit(process.argv.slice(2));
 const total = await runSteps([{ name: 'mutants', run: () => runMutants(options, printLine) }], printLine);
-if (total.passed + total.failed === 0) console.error(`no saboteur has "${options.only ?? ''}" in its name`);
+if (total.passed + total.failed === 0) console.error(`no mutant has "${options.only ?? ''}" in its name`);
 printLine(formatSummary(total));
 process.exitCode = total.failed > 0 || total.passed === 0 ? 1 : 0;
 

@@ -18,7 +18,7 @@ interface Result {
 
 export async function runMutants({ only = '' }: MutantOptions, tell: (line: string) => void): Promise<StepResult> {
   const chosen = allMutants.filter(({ breaks }) => breaks.includes(only));
-  const places = [...new Set(chosen.map((saboteur) => saboteur.in))];
+  const places = [...new Set(chosen.map((mutant) => mutant.in))];
   const trials = [...places.map((place) => () => runBaseline(place)), ...chosen.map((each) => () => runMutant(each))];
   const wrong: string[] = [];
   for (const trial of trials) {

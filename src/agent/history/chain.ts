@@ -29,8 +29,8 @@ export class SegmentChain {
   #markedHour = '';
 
   /** `end`: the last segment, to continue a generation that exists. */
-  constructor(shelf: HistoryCatalog, recipients: readonly string[], part: Generation, end?: Segment) {
-    this.#catalog = shelf;
+  constructor(catalog: HistoryCatalog, recipients: readonly string[], part: Generation, end?: Segment) {
+    this.#catalog = catalog;
     this.#recipients = recipients;
     this.part = part;
     this.#end = end;
@@ -61,8 +61,8 @@ export class SegmentChain {
 }
 
 /** Writes a marker object. All that it says is in its name. */
-export const writeMarker = (shelf: HistoryCatalog, name: string): Promise<void> =>
-  writeIdempotently(shelf, name, Buffer.from('\n'));
+export const writeMarker = (catalog: HistoryCatalog, name: string): Promise<void> =>
+  writeIdempotently(catalog, name, Buffer.from('\n'));
 
 /** Writes an object, and accepts that it exists: the name of a segment has its hash, so an object with this name has this content. */
 async function writeIdempotently({ store, folder }: HistoryCatalog, name: string, bytes: Uint8Array): Promise<void> {

@@ -24,7 +24,7 @@ export interface HistoryRead {
 
 /** Yields the entries up to the recovery target, a segment at a time. Throws an `AgentError` or a StoreError, and never leaves one out. */
 export async function* readHistoryEntries(
-  shelf: HistoryCatalog,
+  catalog: HistoryCatalog,
   reading: HistoryRead,
 ): AsyncGenerator<readonly HistoryEntry[]> {
   const { stretch, after, moment, identities } = reading;
@@ -33,7 +33,7 @@ export async function* readHistoryEntries(
   for (const [period, { runs }] of stretch.periods.slice(0, lastPeriod + 1).entries()) {
     // All writes of an earlier clock period came before the time, whatever their own times say.
     const limit = moment.target === 'Time' && period < lastPeriod ? ({ target: 'Newest' } as const) : moment;
-    for await (const packed of downloadSegments(shelf, runs, after)) {
+    for await (const packed of downloadSegments(catalog, runs, after)) {
       const entries = await unpackSegment(packed, identities);
       const end = entries.findIndex((entry) => entry.kind === 'Transaction' && isPastTarget(entry, limit));
       const wanted = entries.slice(0, end < 0 ? undefined : end).filter((entry) => !isPastTarget(entry, limit));
@@ -55,9 +55,9 @@ const isPastTarget = ({ time, revision }: Pick<HistoryEntry, 'time' | 'revision'
   moment.target === 'Time' ? time > moment.time : moment.target === 'Revision' && revision > moment.revision;
 
 /** Yields in order the backup segments of these runs that reach revision `after` or a later one. */
-async function* downloadSegments(shelf: HistoryCatalog, runs: readonly SegmentRun[], after: bigint) {
+async function* downloadSegments(catalog: HistoryCatalog, runs: readonly SegmentRun[], after: bigint) {
   const needed = runs.filter(({ end }) => end.last >= after);
-  for (const ofHour of Map.groupBy(needed, hourFolder).values()) yield* downloadHour(shelf, ofHour, after);
+  for (const ofHour of Map.groupBy(needed, hourFolder).values()) yield* downloadHour(catalog, ofHour, after);
 }
 
 const missingHistoryError = (revision: bigint): AgentError =>
@@ -67,11 +67,11 @@ const missingHistoryError = (revision: bigint): AgentError =>
 const prefetchLimits = { segments: 16, bytes: 16 * 2 ** 20 };
 
 /** Yields the segments of these runs, all of one hour, in order and with prefetching. */
-async function* downloadHour(shelf: HistoryCatalog, runs: readonly SegmentRun[], after: bigint) {
+async function* downloadHour(catalog: HistoryCatalog, runs: readonly SegmentRun[], after: bigint) {
   const first = runs[0];
   const last = runs.at(-1);
   if (first === undefined || last === undefined) return;
-  const segments = linkSegments(await shelf.listSegments(first), first, last).filter(
+  const segments = linkSegments(await catalog.listSegments(first), first, last).filter(
     (segment) => segment.last >= after,
   );
   const coming: { readonly segment: ListedSegment; readonly bytes: Promise<Uint8Array> }[] = [];
@@ -79,7 +79,7 @@ async function* downloadHour(shelf: HistoryCatalog, runs: readonly SegmentRun[],
     coming.length >= prefetchLimits.segments ||
     coming.reduce((sum, { segment }) => sum + segment.size, 0) >= prefetchLimits.bytes;
   for (const [at, segment] of segments.entries()) {
-    const bytes = readSegment(shelf, first, segment);
+    const bytes = readSegment(catalog, first, segment);
     // The error is thrown when this segment is awaited.
     bytes.catch(() => undefined);
     coming.push({ segment, bytes });

@@ -23,12 +23,15 @@ export function parseReplacedFile(text: string, sourceID: string): Successor | u
 
 /** Reads which cluster has taken over from this one. `ifRefused`: the answer if the credentials cannot read. Throws only while the store is unreachable. */
 export async function readSuccessor(
-  shelf: HistoryCatalog,
+  catalog: HistoryCatalog,
   sourceID: string,
   ifRefused?: Successor,
 ): Promise<Successor | undefined> {
   try {
-    return parseReplacedFile(String(await readBounded(shelf.store.read(replacedFileName(shelf, sourceID)))), sourceID);
+    return parseReplacedFile(
+      String(await readBounded(catalog.store.read(replacedFileName(catalog, sourceID)))),
+      sourceID,
+    );
   } catch (error) {
     if (!(error instanceof StoreError) || error.code === 'Unreachable') throw error;
     return error.code === 'NotFound' ? undefined : ifRefused;
@@ -36,18 +39,18 @@ export async function readSuccessor(
 }
 
 /** Writes replaced.json, and replaces a file that says something else. */
-export async function writeSuccessor(shelf: HistoryCatalog, sourceID: string, replacedBy: Successor): Promise<void> {
-  const name = replacedFileName(shelf, sourceID);
+export async function writeSuccessor(catalog: HistoryCatalog, sourceID: string, replacedBy: Successor): Promise<void> {
+  const name = replacedFileName(catalog, sourceID);
   const bytes = Buffer.from(
     `${JSON.stringify({ format: historyFormat, clusterID: sourceID, replacedBy }, undefined, 2)}\n`,
   );
-  const write = () => shelf.store.write(name, singleChunk(bytes), bytes.length);
+  const write = () => catalog.store.write(name, singleChunk(bytes), bytes.length);
   try {
     await write();
   } catch (error) {
     if (!(error instanceof StoreError) || error.code !== 'Exists') throw error;
-    if (deepEqual(await readSuccessor(shelf, sourceID, replacedBy), replacedBy)) return;
-    await shelf.store.delete(name);
+    if (deepEqual(await readSuccessor(catalog, sourceID, replacedBy), replacedBy)) return;
+    await catalog.store.delete(name);
     await write();
   }
 }

@@ -20,8 +20,8 @@ const maxChanges = 25;
 
 /** Runs the task ListChanges: finds the newest puts and deletes of one key in the history. */
 export async function listKeyChanges(task: ListChangesTask, tools: KeysTools): Promise<AgentAnswer> {
-  const shelf = historyCatalogOf(task, tools);
-  const stretches = continuousRangesOf(await listOnceCaughtUp(shelf, task, { target: 'Newest' }, tools));
+  const catalog = historyCatalogOf(task, tools);
+  const stretches = continuousRangesOf(await listOnceCaughtUp(catalog, task, { target: 'Newest' }, tools));
   const first = stretches[0];
   const last = stretches.at(-1);
   if (first === undefined || last === undefined)
@@ -31,7 +31,7 @@ export async function listKeyChanges(task: ListChangesTask, tools: KeysTools): P
     .flatMap((stretch, at) => splitIntoHours(stretch, stretches.slice(at + 1)))
     .toReversed()) {
     if (found.length > maxChanges) break;
-    found.push(...(await readChanges(shelf, hour, task, tools)).toReversed());
+    found.push(...(await readChanges(catalog, hour, task, tools)).toReversed());
   }
   const items = found.slice(0, maxChanges);
   const hasOlder = found.length > maxChanges;
@@ -60,13 +60,13 @@ function splitIntoHours(stretch: ContinuousRange, later: readonly ContinuousRang
 }
 
 /** The last changes of the key in this range, the oldest first, and one more than the answer takes. */
-async function readChanges(shelf: HistoryCatalog, stretch: ContinuousRange, task: ListChangesTask, tools: KeysTools) {
+async function readChanges(catalog: HistoryCatalog, stretch: ContinuousRange, task: ListChangesTask, tools: KeysTools) {
   const range = new KeySelection({ key: task.key });
   const counts = ({ time, revision }: HistoryEntry) =>
     time <= timeLimitOf(task) && revision <= (task.revision ?? Infinity);
   const reading = { stretch, after: stretch.after, identities: tools.identities };
   let found: readonly ListedChange[] = [];
-  for await (const entries of readHistoryEntries(shelf, {
+  for await (const entries of readHistoryEntries(catalog, {
     ...reading,
     moment: { target: 'Revision', revision: stretch.last },
   })) {

@@ -66,8 +66,8 @@ export class ModificationTracker {
   /** Reads modifications from the history instead: etcd keeps revisions for some minutes, and a person can think for longer. */
   async #readHistory(): Promise<void> {
     const { task, tools, range, old } = this.#context;
-    const shelf = historyCatalogOf(task, tools);
-    const own = continuousRangesOf(await listOwnHistory(shelf, task)).filter(
+    const catalog = historyCatalogOf(task, tools);
+    const own = continuousRangesOf(await listOwnHistory(catalog, task)).filter(
       ({ part }) => part.clusterID === task.cluster.id,
     );
     const stretch = own.findLast(
@@ -75,7 +75,7 @@ export class ModificationTracker {
     );
     if (stretch === undefined) return;
     const reading = { stretch, after: this.#trackedRevision, identities: tools.identities };
-    for await (const entries of readHistoryEntries(shelf, { ...reading, moment: { target: 'Newest' } })) {
+    for await (const entries of readHistoryEntries(catalog, { ...reading, moment: { target: 'Newest' } })) {
       for (const { key } of entries.flatMap((entry) => range.changesIn(entry))) old.markModified(key);
       this.#trackedRevision = entries.at(-1)?.revision ?? this.#trackedRevision;
     }

@@ -27,10 +27,10 @@ export const historyCatalogOf = ({ destination, cluster }: HistoryTaskFields, { 
 
 /** Lists the history of the cluster IDs that this EtcdCluster has had. Danger avoided: the keys of an earlier EtcdCluster with the same name come back. */
 export async function listOwnHistory(
-  shelf: HistoryCatalog,
+  catalog: HistoryCatalog,
   { cluster, earlierIDs }: HistoryTaskFields,
 ): Promise<HistoryListing> {
-  const listing = await shelf.listAll();
+  const listing = await catalog.listAll();
   const own = [cluster.id, ...earlierIDs];
   return {
     ...listing,
@@ -44,7 +44,7 @@ const extraWaitMs = { Newest: 0, Revision: clockSkewToleranceMs, Time: 60_000 + 
 
 /** Lists the history once it has the last seconds, which are still on their way to the store. Does not wait for a recorder that lags. */
 export async function listOnceCaughtUp(
-  shelf: HistoryCatalog,
+  catalog: HistoryCatalog,
   task: HistoryTaskFields,
   moment: ReplayTarget,
   tools: KeysTools,
@@ -52,7 +52,7 @@ export async function listOnceCaughtUp(
   const asked = parseTimeMs(task.askedTime);
   for (;;) {
     const isLast = tools.now() > asked + task.delayMs + extraWaitMs[moment.target];
-    const listing = await listOwnHistory(shelf, task);
+    const listing = await listOwnHistory(catalog, task);
     const { until = 0, last = 0n } = continuousRangesOf(listing).at(-1) ?? {};
     // Kubernetes notes whole seconds.
     const time = moment.target === 'Time' ? parseTimeMs(moment.time) : asked + 1_000;
@@ -69,8 +69,8 @@ export async function loadKeysAtTarget(
   tools: KeysTools,
 ) {
   const { moment, askedTime, folder } = task;
-  const shelf = historyCatalogOf(task, tools);
-  const { way } = chooseRestore(await listOnceCaughtUp(shelf, task, moment, tools), {
+  const catalog = historyCatalogOf(task, tools);
+  const { way } = chooseRestore(await listOnceCaughtUp(catalog, task, moment, tools), {
     ...moment,
     askedTime,
     copy: folder,
@@ -84,7 +84,7 @@ export async function loadKeysAtTarget(
   for await (const changes of changesInBase(path, range)) old.apply(changes);
   await rm(path);
   let last = { revision: base.revision, time: 0 };
-  for await (const entries of readHistoryEntries(shelf, {
+  for await (const entries of readHistoryEntries(catalog, {
     ...way,
     after: base.revision,
     identities: tools.identities,

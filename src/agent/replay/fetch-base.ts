@@ -47,11 +47,11 @@ export async function fetchReplayBase(task: FetchTask, replay: ReplayOptions, to
   const place = historyLocationOf(task);
   const given = await readNamedSnapshot(task, store);
   const waiting = { now: Date.now, pause: () => delay(2_000, undefined, { signal: tools.stopping }) };
-  const shelf = new HistoryCatalog(store, place.destination, place.cluster);
-  const listing = await listOnceTargetRecorded(shelf, replay, waiting);
+  const catalog = new HistoryCatalog(store, place.destination, place.cluster);
+  const listing = await listOnceTargetRecorded(catalog, replay, waiting);
   const choice = await downloadBase(
     task,
-    await checkForSuccessor(shelf, replay, chooseRestore(listing, replay, given)),
+    await checkForSuccessor(catalog, replay, chooseRestore(listing, replay, given)),
     tools,
   );
   const path = restorePaths(task.folder).snapshot;
@@ -76,12 +76,12 @@ export async function fetchReplayBase(task: FetchTask, replay: ReplayOptions, to
  * not start it by itself.
  */
 async function checkForSuccessor(
-  shelf: HistoryCatalog,
+  catalog: HistoryCatalog,
   { target, orLess, trialMs }: ReplayOptions,
   choice: RestoreChoice,
 ): Promise<RestoreChoice> {
   const isForNewest = target === 'Newest' && trialMs === undefined;
-  const by = isForNewest ? await readSuccessor(shelf, choice.snapshot.manifest.cluster.id) : undefined;
+  const by = isForNewest ? await readSuccessor(catalog, choice.snapshot.manifest.cluster.id) : undefined;
   if (by === undefined) return choice;
   const later = `Later writes are only in EtcdCluster ${by.name} (cluster ID ${by.clusterID}), which has taken over.`;
   if (orLess === true) throw new AgentError('MomentNotCovered', later);

@@ -94,12 +94,12 @@ async function playToTarget(
 ): Promise<Pick<RestoredPoint, 'time' | 'warning'>> {
   const { place, way, replay } = route;
   const { base, stretch, moment } = way;
-  const shelf = new HistoryCatalog(tools.store, place.destination, place.cluster);
+  const catalog = new HistoryCatalog(tools.store, place.destination, place.cluster);
   const all = Number((moment.target === 'Revision' ? moment.revision : stretch.last) - base.revision);
   using _ = startProgressReports(tools, () => (Number(player.revision - base.revision) / Math.max(all, 1)) * 100);
   const lastTime = (): number => player.time ?? base.from;
   try {
-    for await (const entries of readHistoryEntries(shelf, { stretch, after: base.revision, moment, ...tools }))
+    for await (const entries of readHistoryEntries(catalog, { stretch, after: base.revision, moment, ...tools }))
       await player.add(entries);
   } catch (error) {
     if (!allowsPartialRestore(error, route, ['SnapshotDamaged', 'SnapshotNotFound', 'DecryptionFailed'])) throw error;

@@ -16,14 +16,14 @@ const maxSegmentWaitMs = 60_000 + 2 * clockSkewToleranceMs;
 
 /** Lists the history. For a very recent target time, first waits until the recorder has stored a segment that reaches it. */
 export async function listOnceTargetRecorded(
-  shelf: HistoryCatalog,
+  catalog: HistoryCatalog,
   asked: ReplayTarget,
   { now, pause }: PollClock,
 ): Promise<HistoryListing> {
   const time = asked.target === 'Time' ? parseTimeMs(asked.time) : -Infinity;
   for (; ; await pause()) {
     const isRecent = time <= now() + clockSkewToleranceMs && now() < time + maxSegmentWaitMs;
-    const listing = await shelf.listAll();
+    const listing = await catalog.listAll();
     if (!isRecent || (continuousRangesOf(listing).at(-1)?.until ?? Infinity) >= time) return listing;
   }
 }

@@ -76,7 +76,7 @@ export class BaseSnapshotter implements Disposable {
         this.taken = await this.#take(signal);
         this.#problem = undefined;
         if (signal.aborted) this[Symbol.dispose]();
-        return this.#tools.bell.notify();
+        return this.#tools.notifier.notify();
       } catch (error) {
         this.#problem = toSourceError(error);
         // Nothing was copied, so any source will still do.
@@ -89,7 +89,7 @@ export class BaseSnapshotter implements Disposable {
   }
 
   async #take(signal: AbortSignal): Promise<TakenBase> {
-    const { source, users, folder, bell } = this.#tools;
+    const { source, users, folder, notifier } = this.#tools;
     using line = await source.connect();
     if ((await source.survey([])).clusters > 1) throw severalClustersError();
     // A user that can read keys but is not root gets its cause here.
@@ -99,14 +99,14 @@ export class BaseSnapshotter implements Disposable {
     source.setExpectedPosition(origin);
     this.#problem = undefined;
     const reading = (this.#watch = new SourceWatch(this.#tools));
-    await bell.waitUntil(() => reading.isWatching || reading.end !== undefined, signal);
+    await notifier.waitUntil(() => reading.isWatching || reading.end !== undefined, signal);
     const began = (progress: () => number) => void (this.#progress = progress);
     const revision = await line.call().linearizableRead();
     const { version, raftIndex } = await line.call().status();
     const file = await saveSnapshotFile(line, { folder, revision, signal, began });
     const { contents, size } = file.database;
     const { storageVersion, contains } = contents;
-    users.updateFromSnapshot(file.holdings);
+    users.updateFromSnapshot(file.leasesAndAuth);
     const id = randomBytes(8).toString('hex');
     const versions = { etcdVersion: version, ...(storageVersion === undefined ? {} : { storageVersion }) };
     const indexes = { raftIndex: String(raftIndex), firstIndex: String(restoredRaftIndex(raftIndex, Date.now())) };
@@ -115,7 +115,7 @@ export class BaseSnapshotter implements Disposable {
         id,
         origin: { ...origin, revision: String(contents.revision) },
         size,
-        hasAuth: isAuthEnabledIn(file.holdings),
+        hasAuth: isAuthEnabledIn(file.leasesAndAuth),
       },
       header: { ...versions, contains, database: { size }, ...indexes },
       file,

@@ -175,7 +175,7 @@ export class FeederService implements Disposable {
     else running.takeOver(copying, BigInt(order.revision));
     const isDone = () => !['Fencing', 'TakingOver', 'TakingBack'].includes(running.state.phase);
     // After the timeout, the answer has the phase and the last failure.
-    await this.#tools.bell.waitUntil(isDone, AbortSignal.timeout(orderResponseTimeoutMs)).catch(() => undefined);
+    await this.#tools.notifier.waitUntil(isDone, AbortSignal.timeout(orderResponseTimeoutMs)).catch(() => undefined);
   }
 
   #disposeBaseAndSession(): void {

@@ -131,7 +131,7 @@ export class StandbyMembers implements Disposable {
         `${this.#all[odd]?.name} has revision ${revisions[odd]} instead of ${wanted}.`,
       );
     this.revision = wanted;
-    this.#tools.bell.notify();
+    this.#tools.notifier.notify();
   }
 
   hashes(revision: bigint): Promise<readonly (KeyspaceHash | undefined)[]> {
@@ -151,7 +151,7 @@ export class StandbyMembers implements Disposable {
         signal: this.#signal,
       });
       this.#hasAuthenticated = true;
-      return file.holdings;
+      return file.leasesAndAuth;
     });
   }
 

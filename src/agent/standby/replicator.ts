@@ -50,7 +50,7 @@ export interface ReplicatorInputs {
   readonly members: StandbyMembers;
   readonly reading: SourceWatch;
   /** The leases and users of the members, at the beginning. */
-  readonly holdings: StoredLeasesAndAuth;
+  readonly leasesAndAuth: StoredLeasesAndAuth;
 }
 
 /** Applies the source's changes to the members of a standby, syncs users, and compares the hashes of both sides. */
@@ -76,8 +76,8 @@ export class Replicator {
   constructor(fed: ReplicatorInputs, tools: FeederContext) {
     this.#inputs = fed;
     this.#tools = tools;
-    this.#requests = new RaftRequestBuilder(fed.holdings);
-    this.#users = fed.holdings;
+    this.#requests = new RaftRequestBuilder(fed.leasesAndAuth);
+    this.#users = fed.leasesAndAuth;
     this.#defragmenter = new Defragmenter(fed.members, tools.source, this.#mutexes.members);
   }
 
@@ -98,7 +98,7 @@ export class Replicator {
     await this.#retryUntilSuccess(() => this.compareHashes(), signal);
     if (this.compared === undefined && this.#tools.source.isInDoubt) throw incomparableHistoryError();
     this.hasBegun = true;
-    this.#tools.bell.notify();
+    this.#tools.notifier.notify();
   }
 
   /** Replicates, and periodically syncs users, compares and defragments. Ends only with an error. */
@@ -210,20 +210,20 @@ export class Replicator {
 
   #waitForRevision(revision: bigint, signal: AbortSignal): Promise<void> {
     if (this.#switch !== undefined) this.#switch.isSealed = false;
-    this.#tools.bell.notify();
-    return this.#tools.bell.waitUntil(() => this.revision >= revision, signal);
+    this.#tools.notifier.notify();
+    return this.#tools.notifier.waitUntil(() => this.revision >= revision, signal);
   }
 
   async #applySpooledEntries(signal: AbortSignal): Promise<void> {
     const { members, reading } = this.#inputs;
     const { spool } = reading;
-    const { bell } = this.#tools;
+    const { notifier } = this.#tools;
     const isOpen = () => !(this.#isSwitching && this.#switch?.isSealed === true);
     const next = async (): Promise<void> => {
       if (!isOpen()) return;
       const batch = spool.take();
       if (batch === undefined) throw reading.end;
-      bell.notify();
+      notifier.notify();
       const entries = batch.entries.filter((entry) => isNeededAtRevision(entry, this.revision));
       await members.apply(
         entries.flatMap((entry) => this.#requests.requestsFor(entry)),
@@ -233,7 +233,7 @@ export class Replicator {
     };
     const hasWork = () => isOpen() && (spool.batchCount > 0 || reading.end !== undefined);
     for (;;) {
-      await bell.waitUntil(() => hasWork() || members.fatalError !== undefined, signal);
+      await notifier.waitUntil(() => hasWork() || members.fatalError !== undefined, signal);
       if (members.fatalError !== undefined) throw members.fatalError;
       if (!this.#isSwitching && spool.batchCount === 1) await abortableSleep(batchDelayMs, signal);
       signal.throwIfAborted();
@@ -244,7 +244,7 @@ export class Replicator {
   /** Repeats the work until it succeeds, but not during a switch. */
   async #retryUntilSuccess(work: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
     for (let retries = 0; ; await abortableSleep(exponentialDelayMs(retryBackOff, retries++), signal)) {
-      await this.#tools.bell.waitUntil(() => !this.#isSwitching, signal);
+      await this.#tools.notifier.waitUntil(() => !this.#isSwitching, signal);
       try {
         await work();
         return void this.#problems.delete(work);

@@ -37,9 +37,9 @@ export async function runFeeder(task: FeedTask, { root, say, stopping }: FeederS
   // What an earlier run has left.
   for (const name of await readdir(folder)) if (/^(?:snapshot|spool)-/.test(name)) await rm(join(folder, name));
   const source = new SourceClient(task.source, root);
-  const bell = new Notifier();
+  const notifier = new Notifier();
   const users = new SourceUsers(source, folder);
-  using feed = new FeederService({ task, root, folder, source, users, bell, limits: defaultSpoolLimits }, stopping);
+  using feed = new FeederService({ task, root, folder, source, users, notifier, limits: defaultSpoolLimits }, stopping);
   const server = createPskServer(
     () => readPreSharedKey(root),
     (question, answer) => {

@@ -84,7 +84,7 @@ export class StandbySession implements Disposable {
         const why = error instanceof LeadershipError ? error.why : undefined;
         this.#problem = toStandbyError(error);
         this.isTakenOver = why === 'TakenOver';
-        this.#tools.bell.notify();
+        this.#tools.notifier.notify();
         if (this.isTakenOver) return;
         this.members?.[Symbol.dispose]();
         this.replicator = undefined;
@@ -95,7 +95,7 @@ export class StandbySession implements Disposable {
 
   /** Replicates until that fails, and then waits for the time to retry. Throws when the feeder leads no longer. */
   async #replicateThenBackOff(members: StandbyMembers, signal: AbortSignal): Promise<void> {
-    const { bell, source } = this.#tools;
+    const { notifier, source } = this.#tools;
     const start = performance.now();
     const attempt = (this.#attempt = new AbortController());
     const failed: unknown = await this.#replicate(members, AbortSignal.any([signal, attempt.signal])).catch(
@@ -106,12 +106,12 @@ export class StandbySession implements Disposable {
     if (members.fatalError !== undefined) throw members.fatalError;
     const { why } = (this.#problem = toMemberError(failed));
     this.replicator = undefined;
-    bell.notify();
+    notifier.notify();
     source.isInDoubt ||= why === 'OtherHistory';
     const pauseMs = why === 'OtherHistory' ? otherHistoryRetryMs(performance.now() - start) : retryDelayMs;
     const isFinal = this.halt !== undefined && why !== 'OtherHistory';
     const end = isFinal ? Infinity : performance.now() + pauseMs;
-    await bell.waitUntil(() => members.fatalError !== undefined || performance.now() > end, signal);
+    await notifier.waitUntil(() => members.fatalError !== undefined || performance.now() > end, signal);
   }
 
   async #replicate(members: StandbyMembers, signal: AbortSignal): Promise<void> {
@@ -124,8 +124,8 @@ export class StandbySession implements Disposable {
     // Makes room for the snapshot of a member.
     this.base?.[Symbol.dispose]();
     this.base = undefined;
-    const holdings = await this.#readLeasesAndAuth(members, signal);
-    const feeding = (this.replicator = new Replicator({ copy, members, reading, holdings }, tools));
+    const leasesAndAuth = await this.#readLeasesAndAuth(members, signal);
+    const feeding = (this.replicator = new Replicator({ copy, members, reading, leasesAndAuth }, tools));
     await feeding.begin(signal);
     this.#problem = undefined;
     await feeding.run(signal);
@@ -136,9 +136,9 @@ export class StandbySession implements Disposable {
     for (; ; await abortableSleep(retryDelayMs, signal)) {
       signal.throwIfAborted();
       try {
-        const holdings = await members.readLeasesAndAuth();
+        const leasesAndAuth = await members.readLeasesAndAuth();
         if (this.halt === undefined) this.#problem = undefined;
-        return holdings;
+        return leasesAndAuth;
       } catch (error) {
         if (error instanceof HaltError || members.fatalError !== undefined) throw error;
         this.#problem = this.halt ?? toMemberError(error);

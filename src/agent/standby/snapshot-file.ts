@@ -23,7 +23,7 @@ export interface SnapshotProvider {
 export interface SnapshotFile extends AsyncDisposable {
   readonly path: string;
   readonly database: VerifiedDatabase;
-  readonly holdings: StoredLeasesAndAuth;
+  readonly leasesAndAuth: StoredLeasesAndAuth;
 }
 
 /** Where to save a member's snapshot, the revision that it must have, and how to abort it and follow its progress. */
@@ -58,7 +58,7 @@ export async function saveSnapshotFile(
     return {
       path,
       database: checked.database(),
-      holdings: await readStoredLeasesAndAuth(path),
+      leasesAndAuth: await readStoredLeasesAndAuth(path),
       [Symbol.asyncDispose]: remove,
     };
   } catch (error) {

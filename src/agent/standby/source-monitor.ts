@@ -86,18 +86,18 @@ export class SourceMonitor {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { bell } = this.#tools;
+    const { notifier } = this.#tools;
     const repeat = async (look: () => Promise<void>, pauseMs: () => number): Promise<void> => {
       while (!signal.aborted) {
         await look();
         const start = performance.now();
         // Throws only when the feeder stops.
-        await bell.waitUntil(() => performance.now() - start >= pauseMs(), signal).catch(() => undefined);
+        await notifier.waitUntil(() => performance.now() - start >= pauseMs(), signal).catch(() => undefined);
       }
     };
     // The notifier also tells all who wait that time has passed.
     const tick = async () => {
-      while (!signal.aborted) await abortableSleep(100, signal).then(bell.notify);
+      while (!signal.aborted) await abortableSleep(100, signal).then(notifier.notify);
     };
     await Promise.all([
       tick(),

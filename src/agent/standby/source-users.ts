@@ -48,7 +48,7 @@ export class SourceUsers {
   readonly #source: SourceClient;
   readonly #folder: string;
   #cachedFingerprint: CachedFingerprint | undefined;
-  #stored: { readonly holdings: StoredLeasesAndAuth; readonly users: AuthData; readonly time: number } | undefined;
+  #stored: { readonly leasesAndAuth: StoredLeasesAndAuth; readonly users: AuthData; readonly time: number } | undefined;
 
   constructor(source: SourceClient, folder: string) {
     this.#source = source;
@@ -56,9 +56,9 @@ export class SourceUsers {
   }
 
   /** Caches the users of a new snapshot of the source. Returns what a standby gets of them. */
-  updateFromSnapshot(holdings: StoredLeasesAndAuth): AuthData {
-    const users = { auth: withoutFenceRoles(holdings.auth), passwords: holdings.passwords };
-    this.#stored = { holdings, users, time: performance.now() };
+  updateFromSnapshot(leasesAndAuth: StoredLeasesAndAuth): AuthData {
+    const users = { auth: withoutFenceRoles(leasesAndAuth.auth), passwords: leasesAndAuth.passwords };
+    this.#stored = { leasesAndAuth, users, time: performance.now() };
     this.#cachedFingerprint = undefined;
     return users;
   }
@@ -79,12 +79,12 @@ export class SourceUsers {
     const mark = await this.#source.withConnection((line) => this.fingerprint(line, isLast));
     if (!mark.hasAny) return noUsers;
     if (this.#stored === undefined) return undefined;
-    const { holdings, users, time } = this.#stored;
+    const { leasesAndAuth, users, time } = this.#stored;
     const isSame =
       mark.revision === undefined
         ? !isLast && performance.now() - time < blindRefreshMs
-        : mark.revision === authRevisionWithFences(holdings, mark.fences);
-    return isSame && mark.isOn === isAuthEnabledIn(holdings) ? users : undefined;
+        : mark.revision === authRevisionWithFences(leasesAndAuth, mark.fences);
+    return isSame && mark.isOn === isAuthEnabledIn(leasesAndAuth) ? users : undefined;
   }
 
   /** Reads the users from a new snapshot. `isLast`: behind the fence, where a health check can turn new connections away. */
@@ -94,7 +94,7 @@ export class SourceUsers {
         folder: this.#folder,
         revision: await line.call().linearizableRead(),
       });
-      return this.updateFromSnapshot(file.holdings);
+      return this.updateFromSnapshot(file.leasesAndAuth);
     };
     if (isLast) return this.#source.withConnection(readAt);
     try {

@@ -25,19 +25,19 @@ export class SourceWatch implements Disposable {
   readonly #stopping = new AbortController();
 
   /** Without a revision, it begins at the newest one. */
-  constructor({ source, folder, limits, bell }: FeederContext, after?: bigint) {
+  constructor({ source, folder, limits, notifier }: FeederContext, after?: bigint) {
     this.spool = new Spool(folder, limits);
     this.#hasBegun = after !== undefined;
     const stopping = this.#stopping.signal;
     const ifRunning = (change: () => unknown): void => {
       if (!stopping.aborted) change();
-      bell.notify();
+      notifier.notify();
     };
     const listener: ChangeListener = {
       onBegin: (cause) => ifRunning(() => this.#begin(cause)),
       onEntries: (entries, { revision }) => ifRunning(() => ((this.lastRevision = revision), this.spool.add(entries))),
       onCaughtUp: (time) => ifRunning(() => ((this.isWatching = true), this.spool.markComplete(time))),
-      waitForCapacity: () => bell.waitUntil(() => !this.spool.isFull, stopping),
+      waitForCapacity: () => notifier.waitUntil(() => !this.spool.isFull, stopping),
       onError: (error) => ifRunning(() => (this.#problem = error && toSourceError(error))),
     };
     const following = {

@@ -122,23 +122,23 @@ export class SwitchAttempt {
   #setPhase(phase: SwitchState['phase'], failure: SwitchState['failure']): void {
     this.phase = phase;
     this.#failure = failure;
-    this.#tools.bell.notify();
+    this.#tools.notifier.notify();
   }
 
   async #fence(copying: StandbySession, signal: AbortSignal): Promise<void> {
-    const { source, bell } = this.#tools;
+    const { source, notifier } = this.#tools;
     const feeding = await this.#waitForReplication(copying, signal);
     // All that can take long comes before the outage.
     const before = await source.withConnection((line) => line.call().linearizableRead());
     await Promise.all([
       feeding.syncUsers('BeforeFence'),
-      bell.waitUntil(() => feeding.revision >= before || copying.replicator !== feeding, signal),
+      notifier.waitUntil(() => feeding.revision >= before || copying.replicator !== feeding, signal),
     ]);
     feeding.enterSwitch(this.#forward.signal);
     await feeding.waitForBackgroundWork();
     if (copying.replicator !== feeding) throw notFollowingError(copying);
     const revision = await this.#attemptFence.raise(signal);
-    await whileReplicating(copying, feeding, bell, signal, (fed) => feeding.syncToFinalRevision(revision, fed));
+    await whileReplicating(copying, feeding, notifier, signal, (fed) => feeding.syncToFinalRevision(revision, fed));
     const [isEqual] = await Promise.all([feeding.compareWhileFenced(), feeding.syncUsers('BehindFence')]);
     if (!isEqual)
       throw new RetryableError('SourceRefused', 'The source and the copy have compacted different revisions.');
@@ -148,14 +148,14 @@ export class SwitchAttempt {
 
   async #waitForReplication(copying: StandbySession, signal: AbortSignal): Promise<Replicator> {
     const isOver = () => copying.halt !== undefined || copying.isTakenOver;
-    await this.#tools.bell.waitUntil(() => copying.replicator?.hasBegun === true || isOver(), signal);
+    await this.#tools.notifier.waitUntil(() => copying.replicator?.hasBegun === true || isOver(), signal);
     if (copying.replicator === undefined || isOver()) throw notFollowingError(copying);
     return copying.replicator;
   }
 
   async #takeOver(copying: StandbySession, revision: bigint, signal: AbortSignal): Promise<void> {
     const isLed = () => copying.members?.revision !== undefined && copying.members.fatalError === undefined;
-    await this.#tools.bell.waitUntil(() => copying.isTakenOver || isLed(), signal);
+    await this.#tools.notifier.waitUntil(() => copying.isTakenOver || isLed(), signal);
     const { members } = copying;
     if (members === undefined) throw notFollowingError(copying);
     if (!copying.isTakenOver) {
@@ -172,7 +172,7 @@ export class SwitchAttempt {
 
   /** Fences again and replicates any last writes. The order can come long after the comparison, and somebody can have ended the alarm in between. */
   async #replicateLastWrites(copying: StandbySession, signal: AbortSignal): Promise<void> {
-    const { bell } = this.#tools;
+    const { notifier } = this.#tools;
     const late = AbortSignal.any([signal, AbortSignal.timeout(sourceTimeoutMs)]);
     const found = await this.#refenceAndReadRevision(late, signal);
     if (copying.halt !== undefined) return;
@@ -184,7 +184,7 @@ export class SwitchAttempt {
       feeding.enterSwitch(this.#forward.signal);
       // The next attempt goes on, unless the source has gone.
       const patience = AbortSignal.any([signal, AbortSignal.timeout(sourceTimeoutMs)]);
-      await whileReplicating(copying, feeding, bell, patience, (fed) => feeding.syncToFinalRevision(last, fed));
+      await whileReplicating(copying, feeding, notifier, patience, (fed) => feeding.syncToFinalRevision(last, fed));
     }
     // A fence does not stop changes of users.
     // Users were equal at the comparison. No cluster accepts writes meanwhile, so a failure here does not hold the takeover back.
@@ -248,13 +248,13 @@ const notFollowingError = ({ problem }: StandbySession): Error =>
 async function whileReplicating(
   copying: StandbySession,
   feeding: Replicator,
-  bell: FeederContext['bell'],
+  notifier: FeederContext['notifier'],
   signal: AbortSignal,
   work: (signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
   const done = new AbortController();
   const both = AbortSignal.any([signal, done.signal]);
-  const ended = bell
+  const ended = notifier
     .waitUntil(() => copying.replicator !== feeding, both)
     .then(() => Promise.reject(notFollowingError(copying)));
   await Promise.race([work(both), ended]).finally(() => done.abort());

@@ -14,6 +14,6 @@ export interface FeederContext {
   readonly folder: string;
   readonly source: SourceClient;
   readonly users: SourceUsers;
-  readonly bell: Notifier;
+  readonly notifier: Notifier;
   readonly limits: SpoolLimits;
 }

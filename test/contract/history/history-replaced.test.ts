@@ -16,7 +16,7 @@ import { Recording } from '../../support/environments/recording.ts';
 jest.setTimeout(120_000);
 
 const replacedBy = { clusterID: 'beef', name: 'next' };
-const fileOf = ({ catalog: shelf, clusterID }: Recording) => replacedFileName(shelf, clusterID);
+const fileOf = ({ catalog, clusterID }: Recording) => replacedFileName(catalog, clusterID);
 
 const untilFenced = (recording: Recording) =>
   recording.until(() =>

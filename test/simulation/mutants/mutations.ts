@@ -83,7 +83,7 @@ export const actInsteadOfWaiting = (name: string, reason: Reason, steps: StepFac
 
 /** Where the rule has nothing to say, it takes these steps, if there are any. */
 export const actWhenIdle = (name: string, reason: Reason, steps: StepFactory): Mutation =>
-  overrideDecide(name, (o, real) => real(o) ?? actIfAny(reason, 'A saboteur acts.', steps(o)));
+  overrideDecide(name, (o, real) => real(o) ?? actIfAny(reason, 'A mutant acts.', steps(o)));
 
 type StepOf<K extends StepKind> = Extract<Step, { kind: K }>;
 

@@ -24,11 +24,11 @@ export async function flattenBatches<T>(batches: AsyncIterable<readonly T[]>): P
 
 export class HistoryBuilder {
   readonly store = new MemoryStore();
-  readonly shelf = new HistoryCatalog(this.store, task.destination, task.cluster);
+  readonly catalog = new HistoryCatalog(this.store, task.destination, task.cluster);
 
   /** Begins a timeline with an empty segment, as the recorder does. */
   async beginTimeline(second: number, revision: number, more: Partial<Generation> = {}): Promise<TimelineBuilder> {
-    const chain = new SegmentChain(this.shelf, [], {
+    const chain = new SegmentChain(this.catalog, [], {
       clusterID: 'cafe',
       begin: atSecond(second),
       cause: 'NewCluster',
@@ -57,7 +57,7 @@ export class HistoryBuilder {
   }
 
   async recoveryWindows() {
-    return continuousRangesOf(await this.shelf.listAll());
+    return continuousRangesOf(await this.catalog.listAll());
   }
 
   /** The revisions of the base and of the transactions that a restore applies, or why the target cannot be restored. */
@@ -65,7 +65,7 @@ export class HistoryBuilder {
     const way = planRestore(await this.recoveryWindows(), moment);
     if (way.kind !== 'Way') return way;
     const reading = { stretch: way.stretch, after: way.base.revision, moment, identities: '' };
-    const entries = await flattenBatches(readHistoryEntries(this.shelf, reading));
+    const entries = await flattenBatches(readHistoryEntries(this.catalog, reading));
     return [way.base, ...entries].map(({ revision }) => Number(revision));
   }
 

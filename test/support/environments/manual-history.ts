@@ -69,8 +69,8 @@ export class ManualHistory {
     this.place = place;
     this.revision = header.revision;
     this.#stored = header.revision;
-    const shelf = new HistoryCatalog(this.store, task.destination, task.cluster);
-    this.#chain = new SegmentChain(shelf, this.#recipients, { clusterID, begin: atSecond(0), cause: 'NewCluster' });
+    const catalog = new HistoryCatalog(this.store, task.destination, task.cluster);
+    this.#chain = new SegmentChain(catalog, this.#recipients, { clusterID, begin: atSecond(0), cause: 'NewCluster' });
     await this.flushSegment();
   }
 

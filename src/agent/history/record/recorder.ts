@@ -188,17 +188,19 @@ export class Recorder {
 
   /** Lists the store and deletes expired hours, until the recorder ends. */
   async #runRetention(): Promise<void> {
-    const keeper = this.#retention;
+    const retention = this.#retention;
     const { listMs, againMs } = this.#tools.pace;
     for (let listedAt = -Infinity; ;) {
-      const listsAll = performance.now() - listedAt >= listMs * (keeper.hourCount + 1);
-      await this.#errors.retryUntilSuccess('listing', () => (listsAll ? keeper.listAll() : keeper.listSnapshots()));
+      const listsAll = performance.now() - listedAt >= listMs * (retention.hourCount + 1);
+      await this.#errors.retryUntilSuccess('listing', () =>
+        listsAll ? retention.listAll() : retention.listSnapshots(),
+      );
       if (listedAt === -Infinity) this.#report();
       if (listsAll) listedAt = performance.now();
       this.#noteUnreadable();
       this.#requestSegmentsAfterSnapshots();
       this.#takeoverGuard.requestPoll();
-      await keeper.deleteExpired().then(
+      await retention.deleteExpired().then(
         () => this.#errors.clear('deleting'),
         (error: unknown) => this.#errors.record('deleting', error),
       );

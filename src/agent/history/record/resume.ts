@@ -11,15 +11,15 @@ const pastHoursToList = 2;
 
 /** The run to continue, in the `hours` of one cluster ID. Lists only the last hours with segments, and later ones that a wrong clock has named. */
 export async function findResumePoint(
-  shelf: HistoryCatalog,
+  catalog: HistoryCatalog,
   hours: readonly HourPartition[],
 ): Promise<SegmentRun | undefined> {
-  const now = shelf.now();
+  const now = catalog.now();
   const runs: SegmentRun[] = [];
   const newestFirst = [...Map.groupBy(hours, ({ hour }) => hour)].sort(([a], [b]) => (a < b ? 1 : -1));
   let pastHours = 0;
   for (const [, ofParts] of newestFirst) {
-    const found = await shelf.listRuns(ofParts, []);
+    const found = await catalog.listRuns(ofParts, []);
     runs.push(...found);
     if (found.some(({ since }) => since <= now)) pastHours += 1;
     if (pastHours === pastHoursToList) break;

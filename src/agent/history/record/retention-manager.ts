@@ -47,9 +47,9 @@ export class RetentionManager {
   #added: SegmentRun[] = [];
 
   /** `now`: milliseconds of a clock that never jumps. */
-  constructor(shelf: HistoryCatalog, task: RecordTask, now = () => performance.now()) {
+  constructor(catalog: HistoryCatalog, task: RecordTask, now = () => performance.now()) {
     this.#now = now;
-    this.#catalog = shelf;
+    this.#catalog = catalog;
     this.#task = task;
   }
 

@@ -18,8 +18,8 @@ export class TakeoverGuard {
   #toWrite: Successor | undefined;
   #due = Promise.withResolvers<void>();
 
-  constructor(shelf: HistoryCatalog, { cluster, replacedBy }: RecordTask) {
-    this.#catalog = shelf;
+  constructor(catalog: HistoryCatalog, { cluster, replacedBy }: RecordTask) {
+    this.#catalog = catalog;
     this.#clusterID = cluster.id;
     this.#toWrite = replacedBy;
   }
@@ -34,11 +34,11 @@ export class TakeoverGuard {
   }
 
   /** Keeps the file and the fence up to date, until the recorder ends. */
-  async run(source: SourceCluster, troubles: RecorderErrors): Promise<void> {
+  async run(source: SourceCluster, errors: RecorderErrors): Promise<void> {
     for (;;) {
       this.#due = Promise.withResolvers();
-      await troubles.retryUntilSuccess('marking', () => this.#syncReplacedFile());
-      await troubles.retryUntilSuccess('fencing', () => this.#fence(source));
+      await errors.retryUntilSuccess('marking', () => this.#syncReplacedFile());
+      await errors.retryUntilSuccess('fencing', () => this.#fence(source));
       await this.#due.promise;
     }
   }

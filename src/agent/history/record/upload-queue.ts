@@ -18,8 +18,8 @@ export class UploadQueue {
   #putting: Promise<unknown> = Promise.resolve();
   #bytes = 0;
 
-  constructor(troubles: RecorderErrors, mostBytes: number, stored: (run: SegmentRun) => void) {
-    this.#errors = troubles;
+  constructor(errors: RecorderErrors, mostBytes: number, stored: (run: SegmentRun) => void) {
+    this.#errors = errors;
     this.#maxBytes = mostBytes;
     this.#onStored = stored;
     // Each connection that has ended while it waited for room leaves a listener, until there is room.

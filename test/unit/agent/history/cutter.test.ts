@@ -15,26 +15,26 @@ import { atSecond } from '../../../support/builders/histories.ts';
 
 function cutting() {
   const batches: SegmentBatch[] = [];
-  const cutter = new SegmentBatcher({ revision: 1n, digest: () => noDigest, time: atSecond(0) }, 'a', (batch) =>
+  const batcher = new SegmentBatcher({ revision: 1n, digest: () => noDigest, time: atSecond(0) }, 'a', (batch) =>
     batches.push(batch),
   );
   let revision = 1n;
   function hear(second: number, member = 'a', size = 1): void {
     const position = { revision: (revision += 1n), digest: () => noDigest, time: atSecond(second) };
-    cutter.addEntries([{ kind: 'Transaction', request: Buffer.alloc(size), ...position }], position, member);
+    batcher.addEntries([{ kind: 'Transaction', request: Buffer.alloc(size), ...position }], position, member);
   }
   function tick(second: number): void {
-    cutter.markComplete(atSecond(second));
-    cutter.flushIfDue();
+    batcher.markComplete(atSecond(second));
+    batcher.flushIfDue();
   }
-  return { batches, cutter, hear, tick };
+  return { batches, batcher, hear, tick };
 }
 
 test('a segment has the time of the last linearizable read, and a later one passes the last write', () => {
-  const { batches, cutter, hear, tick } = cutting();
-  cutter.markComplete(atSecond(1));
+  const { batches, batcher, hear, tick } = cutting();
+  batcher.markComplete(atSecond(1));
   hear(1.5);
-  cutter.flushIfDue();
+  batcher.flushIfDue();
   for (const second of [3, 5, 7]) tick(second);
   expect(batches.map(({ time, last }) => [time, last])).toEqual([
     [atSecond(1), 2n],
@@ -43,8 +43,8 @@ test('a segment has the time of the last linearizable read, and a later one pass
 });
 
 test('a quiet cluster gets one segment a minute, and one behind a new snapshot', () => {
-  const { batches, cutter, tick } = cutting();
-  cutter.requestSegmentAfter(atSecond(131));
+  const { batches, batcher, tick } = cutting();
+  batcher.requestSegmentAfter(atSecond(131));
   for (let second = 2; second < 180; second += 2) tick(second);
   expect(batches.map(({ time }) => time)).toEqual([atSecond(60), atSecond(120), atSecond(132)]);
 });

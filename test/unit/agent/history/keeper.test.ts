@@ -33,7 +33,7 @@ async function hours(history: HistoryBuilder, from: number, until: number, clust
 let now = 0;
 
 async function started(history: HistoryBuilder, more: Partial<RecordTask> = {}): Promise<RetentionManager> {
-  const keeper = new RetentionManager(history.shelf, { ...task, ...more }, () => now);
+  const keeper = new RetentionManager(history.catalog, { ...task, ...more }, () => now);
   await keeper.start();
   await keeper.listAll();
   return keeper;
@@ -47,7 +47,7 @@ async function kept(history: HistoryBuilder, more: Partial<RecordTask> = {}): Pr
   const keeper = await started(history, more);
   now += deletionGraceMs;
   for (let round = 0; round < 20; round += 1) await keeper.deleteExpired();
-  const left = (await history.shelf.listIndex()).hours.map((each) => each.hour);
+  const left = (await history.catalog.listIndex()).hours.map((each) => each.hour);
   expect(new Set(history.segments().map((name) => name.split('/').at(-2)))).toEqual(new Set(left));
   // What the keeper remembers is what a new one finds.
   expect(stateOf(keeper)).toEqual(stateOf(await started(history, more)));
@@ -164,7 +164,7 @@ test('after somebody has emptied the store, the history begins again and asks fo
 
 test('a history of a newer format is left alone', async () => {
   const history = new HistoryBuilder();
-  history.store.objects.set(`${history.shelf.folder}index/2_cafe`, Buffer.alloc(1));
+  history.store.objects.set(`${history.catalog.folder}index/2_cafe`, Buffer.alloc(1));
   await expect(started(history)).rejects.toMatchObject({ reason: 'SnapshotTooNew' });
 });
 
@@ -193,7 +193,7 @@ test.each([30, hour + 30])(
     const part = await history.beginTimeline(0, 100);
     await history.beginTimeline(second, 110, { cause: 'Compacted' });
     const { end } = await part.appendUpTo(60, 120);
-    expect((await new RetentionManager(history.shelf, task).start())?.end).toEqual(end);
+    expect((await new RetentionManager(history.catalog, task).start())?.end).toEqual(end);
   },
 );
 
@@ -258,8 +258,8 @@ test('a snapshot for a key that the history no longer has is no base, whatever i
   const snapshot = { name: `${example.cluster.name}-base-0123abc`, uid: '' };
   history.snapshot(2 * hour + 1900, 105, { snapshot }, ['age1old']);
   const recorderAt = async (second: number, recipient: string) => {
-    const shelf = new HistoryCatalog(history.store, task.destination, task.cluster, () => atSecond(second));
-    await new RetentionManager(shelf, { ...task, recipients: [recipient] }).listAll();
+    const catalog = new HistoryCatalog(history.store, task.destination, task.cluster, () => atSecond(second));
+    await new RetentionManager(catalog, { ...task, recipients: [recipient] }).listAll();
   };
   await recorderAt(0, 'age1old');
   await recorderAt(hour, 'age1new');

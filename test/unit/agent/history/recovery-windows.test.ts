@@ -138,12 +138,12 @@ const dispatch = <K extends Event['kind']>(
 /** Restores with the version of the cluster, and with all keys that its history has had. */
 class Restorer {
   readonly #world: SimulatedBackup;
-  readonly #shelf: HistoryCatalog;
+  readonly #catalog: HistoryCatalog;
   #listing: Promise<HistoryListing> | undefined;
 
   constructor(world: SimulatedBackup) {
     this.#world = world;
-    this.#shelf = new HistoryCatalog(world.history.store, task.destination, task.cluster, () => world.now);
+    this.#catalog = new HistoryCatalog(world.history.store, task.destination, task.cluster, () => world.now);
   }
 
   /** The writes of the result, or the refusal. */
@@ -155,11 +155,11 @@ class Restorer {
     };
     const writesOf = ({ manifestName }: ListedSnapshot) => this.#world.snapshots.get(manifestName)?.writes ?? [];
     try {
-      const choice = chooseRestore(await (this.#listing ??= this.#shelf.listAll()), { ...target, copy: '' });
+      const choice = chooseRestore(await (this.#listing ??= this.#catalog.listAll()), { ...target, copy: '' });
       if (choice.way === undefined) return { writes: writesOf(choice.snapshot), warning: choice.warning };
       const way = await fetchFirstUsableBase(choice.way, open);
       const entries = await flattenBatches(
-        readHistoryEntries(this.#shelf, { ...way, after: way.base.revision, identities: '' }),
+        readHistoryEntries(this.#catalog, { ...way, after: way.base.revision, identities: '' }),
       );
       const replayed = entries.flatMap((entry) =>
         entry.kind === 'Transaction' ? Buffer.from(entry.request).toString() : [],

@@ -69,7 +69,7 @@ describe.each([
     const anySegmentSizes = fc.array(fc.nat(7), { maxLength: 20, size: 'max' });
     const property = fc.asyncProperty(anyEntries, anySegmentSizes, async (all, sizes) => {
       const history = new HistoryBuilder();
-      const chain = new SegmentChain(history.shelf, recipients, {
+      const chain = new SegmentChain(history.catalog, recipients, {
         clusterID: 'cafe',
         begin: atSecond(0),
         cause: 'NewCluster',
@@ -86,7 +86,7 @@ describe.each([
       }
       const read = (await history.recoveryWindows()).map((stretch) =>
         flattenBatches(
-          readHistoryEntries(history.shelf, { stretch, after: 7n, moment: { target: 'Newest' }, identities }),
+          readHistoryEntries(history.catalog, { stretch, after: 7n, moment: { target: 'Newest' }, identities }),
         ),
       );
       expect(await Promise.all(read)).toEqual([all]);

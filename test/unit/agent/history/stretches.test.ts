@@ -59,7 +59,7 @@ test.each([2, 4, 6])('a segment that goes after the list ends the reading with a
   const stretches = await history.recoveryWindows();
   history.store.objects.delete(history.segments()[number] ?? '');
   const read = stretches.map((stretch) =>
-    flattenBatches(readHistoryEntries(history.shelf, { stretch, after: 11n, moment: newest, identities: '' })),
+    flattenBatches(readHistoryEntries(history.catalog, { stretch, after: 11n, moment: newest, identities: '' })),
   );
   await expect(Promise.all(read)).rejects.toMatchObject({ reason: 'SnapshotNotFound' });
 });
@@ -124,7 +124,7 @@ test('the time of a segment never goes back', async () => {
 test('what a member with other data has sent since its last equal hash is an interruption', async () => {
   const { history, part, overview } = await usual();
   const member = { id: 'a', name: 'etcd-a', equalRevision: '13' };
-  await writeMarker(history.shelf, invalidationMarker({ ...member, clusterID: 'cafe', time: atSecond(75) }));
+  await writeMarker(history.catalog, invalidationMarker({ ...member, clusterID: 'cafe', time: atSecond(75) }));
   await part.appendUpTo(70, 17, { member: 'b' });
   history.snapshot(71, 17, { member: 'etcd-a' });
   await part.appendUpTo(80, 18, { member: 'b' });
@@ -137,7 +137,7 @@ test('what a member with other data has sent since its last equal hash is an int
 test.each([80, 4000])('of two recorders at once, the one that reaches second %i counts', async (second) => {
   const { history, part, overview } = await usual();
   const { end } = await part.appendUpTo(61, 16);
-  const successor = new TimelineBuilder(new SegmentChain(history.shelf, [], part.chain.part, end), 16);
+  const successor = new TimelineBuilder(new SegmentChain(history.catalog, [], part.chain.part, end), 16);
   await part.appendUpTo(62, 17);
   await part.appendUpTo(64, 18);
   await successor.appendUpTo(second, 19);
@@ -148,6 +148,6 @@ test.each([80, 4000])('of two recorders at once, the one that reaches second %i 
 test('a long history has few runs', async () => {
   const { history, part } = await usual();
   for (let step = 7; step < 1000; step += 1) await part.appendUpTo(step * 10, 10 + step);
-  expect((await history.shelf.listAll()).runs.length).toBeLessThan(8);
+  expect((await history.catalog.listAll()).runs.length).toBeLessThan(8);
   expect(await history.restoredRevisions(newest)).toHaveLength(999);
 });

@@ -17,8 +17,8 @@ type More = Pick<ReplayOptions, 'orLess' | 'askedTime' | 'ofAnyCluster'>;
 
 /** The revision of the snapshot and the last one of the stretch, or the refusal. */
 async function chosen(history: HistoryBuilder, target: ReplayTarget, named?: string, more: More = {}) {
-  const listing = await history.shelf.listAll();
-  const given = (await history.shelf.listSnapshots()).find(({ manifestName }) => manifestName === named);
+  const listing = await history.catalog.listAll();
+  const given = (await history.catalog.listSnapshots()).find(({ manifestName }) => manifestName === named);
   try {
     const { snapshot, way, warning } = chooseRestore(listing, { ...target, copy: '', ...more }, given);
     return { base: Number(snapshot.manifest.revision), last: way && Number(way.stretch.last), warning };
@@ -160,7 +160,7 @@ describe('the newest moment', () => {
 test('a time is refused where a branch lacks writes that another recorder had earlier', async () => {
   const { history, part } = await begun();
   const { end } = await part.appendUpTo(21, 30);
-  await new TimelineBuilder(new SegmentChain(history.shelf, [], part.chain.part, end), 30).appendUpTo(120, 32);
+  await new TimelineBuilder(new SegmentChain(history.catalog, [], part.chain.part, end), 30).appendUpTo(120, 32);
   // The clock is ahead at first.
   await part.appendUpTo(700, 30);
   await part.appendUpTo(760, 32);
@@ -197,7 +197,7 @@ describe('with recorders that overlap, the newest moment', () => {
   test('is not on a branch that has the later time and fewer writes', async () => {
     const { history, part } = await begun();
     const { end } = await part.appendUpTo(21, 30);
-    await new TimelineBuilder(new SegmentChain(history.shelf, [], part.chain.part, end), 30).appendUpTo(3000, 31);
+    await new TimelineBuilder(new SegmentChain(history.catalog, [], part.chain.part, end), 30).appendUpTo(3000, 31);
     await part.appendUpTo(40, 50);
     expect(await chosen(history, newest)).toEqual({ base: 10, last: 50 });
   });

@@ -20,7 +20,7 @@ test.each([
     if (second === given.stored) await part.appendUpTo(second, 30);
   };
   await listOnceTargetRecorded(
-    history.shelf,
+    history.catalog,
     { target: 'Time', time: rfc3339(atSecond(given.time)) },
     { now: () => atSecond(second), pause },
   );

@@ -92,17 +92,17 @@ test('while a Pod is missing, the operator does not wait for members that start'
 
 test('the end of a member rings once, and its deletion once more', () => {
   const rung: (string | undefined)[] = [];
-  const bell = onPodTermination((_, address) => rung.push(address));
+  const notifier = onPodTermination((_, address) => rung.push(address));
   const pod = { metadata: { name: 'a', uid: 'u', labels: { [labels.member]: 'a' } } };
   const status = { phase: 'Running', podIP: '10.0.0.1' };
   const ending = { metadata: { ...pod.metadata, deletionTimestamp: '2026-01-01T00:00:00Z' } };
-  bell({ ...pod, status }, 'MODIFIED');
+  notifier({ ...pod, status }, 'MODIFIED');
   expect(rung).toEqual([]);
-  bell({ ...ending, status }, 'MODIFIED');
-  bell({ ...ending, status }, 'MODIFIED');
+  notifier({ ...ending, status }, 'MODIFIED');
+  notifier({ ...ending, status }, 'MODIFIED');
   expect(rung).toEqual(['10.0.0.1']);
-  bell({ ...ending, status: { ...status, phase: 'Succeeded' } }, 'DELETED');
+  notifier({ ...ending, status: { ...status, phase: 'Succeeded' } }, 'DELETED');
   expect(rung).toEqual(['10.0.0.1', undefined]);
-  bell({ metadata: { ...ending.metadata, labels: {} }, status }, 'DELETED');
+  notifier({ metadata: { ...ending.metadata, labels: {} }, status }, 'DELETED');
   expect(rung).toHaveLength(2);
 });
