@@ -295,8 +295,8 @@ async function writeStatusRecordingAccess(
 }
 
 /**
- * Writes the status, and retries without `rollout.hop` if that is invalid. An operator that is not allowed to read CRDs can run on those of 0.1.0. They
- * lack `rollout.hop`, which only repeats `rollout.next`.
+ * Writes the status, and retries without `rollout.hop` and `plan.progress` if it is invalid. An operator that is not allowed to read CRDs can run
+ * on those of 0.1.0. They lack these fields, on which no decision depends.
  */
 async function writeStatusWithCRDFallback(
   ports: Ports,
@@ -306,9 +306,11 @@ async function writeStatusWithCRDFallback(
   try {
     return await writeStatus(ports.actors, etcdClusters, cluster, status);
   } catch (error) {
-    if (!(error instanceof KubeError) || error.code !== 'Invalid' || status.rollout?.hop === undefined) throw error;
-    const { hop: _, ...rollout } = status.rollout;
-    return writeStatus(ports.actors, etcdClusters, cluster, { ...status, rollout });
+    const older = structuredClone(status);
+    delete older.rollout?.hop;
+    delete older.plan?.progress;
+    if (!(error instanceof KubeError) || error.code !== 'Invalid' || deepEqual(older, status)) throw error;
+    return writeStatus(ports.actors, etcdClusters, cluster, older);
   }
 }
 

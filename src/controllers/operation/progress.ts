@@ -1,6 +1,7 @@
 // The progress type and its constructors, which all types of operations share. Pure.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperationStatus } from '../../crd/schema/etcdoperation.ts';
+import type { ProgressStatus } from '../../crd/schema/progress.ts';
 import type { Pod } from '../../kube/objects.ts';
 import type { PodVariants } from '../agent-pod/pod.ts';
 
@@ -12,6 +13,8 @@ export interface OperationProgress {
   readonly kind: 'waiting' | 'inProgress' | 'stalled' | 'succeeded' | 'refused' | 'failed';
   readonly reason: string;
   readonly message: string;
+  /** How far the current step is. */
+  readonly measured?: ProgressStatus | undefined;
   /** What an agent has found. The status keeps it. */
   readonly found?: Pick<EtcdOperationStatus, 'preview' | 'restored' | 'changes' | 'check'>;
   /** The agent that the operator creates. */
@@ -25,7 +28,8 @@ export function progressWithClusterPlan({ status }: EtcdCluster, reason: string,
   const plan = status?.plan;
   if (plan === undefined || plan.kind === 'Settled') return inProgress(reason, progress);
   const message = [progress, plan.message, plan.next, plan.action].filter((text) => text !== undefined).join(' ');
-  return plan.kind === 'Stalled' ? { kind: 'stalled', reason: plan.reason, message } : inProgress(plan.reason, message);
+  if (plan.kind === 'Stalled') return { kind: 'stalled', reason: plan.reason, message };
+  return { ...inProgress(plan.reason, message), measured: plan.progress };
 }
 
 /** The progress of an operation that cannot begin yet. */

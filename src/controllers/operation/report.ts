@@ -38,6 +38,7 @@ function progressStatus({ operation, cluster, now }: ObservedOperation, plan: Op
     completionTime: isOver ? rfc3339(now) : undefined,
     result,
     message,
+    progress: plan.measured,
     ...keptFindings(operation),
     ...plan.found,
     conditions: Object.entries(verdicts).map(([type, verdict]) => buildCondition(operation, now, type, verdict)),

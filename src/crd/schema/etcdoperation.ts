@@ -6,6 +6,7 @@ import { durationSchema } from './duration.ts';
 import { keysStatusFields, listChangesSchema, restoreKeysSchema } from './keys.ts';
 import { messages } from './messages.ts';
 import { maxClusterNameLength, maxOperationNameLength, patterns } from './patterns.ts';
+import { progressSchema } from './progress.ts';
 import { inPlaceRestoreSchema } from './restore.ts';
 import { choice, flag, list, object, text, time, unlessStored, openEnum, type CELRule } from './schema.ts';
 import { conditionSchema, observedGeneration } from './status.ts';
@@ -166,6 +167,7 @@ const operationStatusSchema = object(
       ),
     ),
     message: Type.Optional(text('The progress, and what the task waits for.', { maxLength: 4096 })),
+    progress: Type.Optional(progressSchema),
     ...keysStatusFields,
     check: Type.Optional(checkStatusSchema),
     conditions: Type.Optional(

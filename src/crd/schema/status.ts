@@ -5,6 +5,7 @@ import { checkNoteSchema } from './check.ts';
 import { backupStatusSchema, historyIntegrityFields } from './history.ts';
 import { messages } from './messages.ts';
 import { phases, type Phase } from './phases.ts';
+import { progressSchema } from './progress.ts';
 import { highestRaftIndexSchema, quorumLossStatusSchema, recoveryRecordSchema } from './quorum-loss.ts';
 import { flag, integer, list, object, size, text, time, openEnum, type CELRule } from './schema.ts';
 import { canReseedStandbyCEL, standbyPhaseForwardRule, standbyStatusSchema } from './standby.ts';
@@ -67,6 +68,7 @@ const planSchema = object('What the operator does now, and why.', {
   also: Type.Optional(list('Other reasons that hold at the same time, and then warnings.', otherReasonSchema, 5)),
   sinceTime: time('When this became the plan.'),
   untilTime: Type.Optional(time('When the wait ends, or the operator acts.')),
+  progress: Type.Optional(progressSchema),
 });
 
 const pastPlanSchema = object('An earlier plan.', { ...planFields, sinceTime: time('When this became the plan.') });

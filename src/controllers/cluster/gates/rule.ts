@@ -1,5 +1,6 @@
 // The type of a rule, and the verdicts that it can return. A rule reads one observation and nothing else. plan.ts says when it is evaluated.
 import type { Reason } from '../../../crd/reasons.ts';
+import type { Progress } from '../../../crd/schema/progress.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Step } from '../steps/step.ts';
 
@@ -46,6 +47,8 @@ export interface Held extends VerdictMessages {
   readonly lacks: UnmetNeeds;
   /** When the wait ends, or the operator acts; milliseconds since the epoch. */
   readonly until?: number;
+  /** How far the awaited work is. Keep such figures out of `message`: each change of it is a write of the status. */
+  readonly progress?: Progress | undefined;
   /** The spec asks for this state. */
   readonly settles?: true;
 }

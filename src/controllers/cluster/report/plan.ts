@@ -2,11 +2,13 @@
 import type { EtcdClusterStatus, PastPlan, PlanKind, PlanStatus } from '../../../crd/schema/etcdcluster.ts';
 import { natureOf } from '../../../crd/reasons.ts';
 import { refusedUserAdvice, stripUnusableSCCs } from '../../../crd/helpers/pod-security.ts';
+import type { ProgressStatus } from '../../../crd/schema/progress.ts';
 import { errorMessage } from '../../../errors.ts';
 import type { EventContent } from '../../../kube/events.ts';
 import { retryingMessage, truncate, withFullStop } from '../../../values/sentence.ts';
 import { parseTimeMs, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { progressStatusOf } from '../../shared/progress.ts';
 import { stalled, type Held } from '../gates/rule.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
@@ -41,8 +43,13 @@ export function planStatus(
     also: also.length === 0 ? undefined : also.map(alsoStatus),
     sinceTime: isSame ? before.sinceTime : rfc3339(o.now),
     untilTime: 'until' in plan && plan.until !== undefined ? rfc3339(plan.until) : undefined,
+    progress: planProgress(plan, isSame ? before : undefined, o.now),
   });
 }
+
+/** `status.plan.progress`. `before`: the last status of the same plan. */
+const planProgress = (plan: Plan, before: PlanStatus | undefined, now: number): ProgressStatus | undefined =>
+  'progress' in plan ? plan.progress && progressStatusOf(plan.progress, before?.progress, now) : undefined;
 
 /** The texts of `status.plan`: the message, what happens next, and what the user must do. */
 type PlanMessages = Pick<PlanStatus, 'message' | 'next' | 'action'>;

@@ -1,0 +1,21 @@
+// The progress of long work, in the plan of an EtcdCluster and in the status of an EtcdOperation.
+import { Type, type Static } from '@sinclair/typebox';
+import { integer, object, openEnum, time } from './schema.ts';
+
+/** An amount of work. A number of bytes can exceed 32 bits. */
+const amount = (description: string) => Type.Unsafe<number>({ ...integer(description), format: 'int64' });
+
+export const progressSchema = object('How far the current step is. Absent for work that cannot be measured.', {
+  done: amount('The amount that is done.'),
+  total: Type.Optional(amount('The whole amount, where it is known.')),
+  unit: openEnum<'Bytes' | 'Revisions' | 'Keys' | 'Entries'>('Bytes, Revisions, Keys, or Entries of the raft log.'),
+  secondsLeft: Type.Optional(amount('Estimated time left at updateTime. Absent while the rest does not shrink.')),
+  updateTime: time('When done or total changed last. They change at most every 5 s.'),
+  startTime: time('When the measurement for the estimate began.'),
+  leftAtStart: Type.Optional(amount('The amount that was left at startTime.')),
+});
+
+export type ProgressStatus = Static<typeof progressSchema>;
+
+/** One measurement of long work, in whole numbers. */
+export type Progress = Readonly<Pick<ProgressStatus, 'done' | 'total' | 'unit'>>;
