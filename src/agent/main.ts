@@ -8,6 +8,7 @@ import { snapshotOpener } from '../etcd/snapshot.ts';
 import { openStore } from '../stores/open.ts';
 import { defaultRetryPolicy } from '../stores/retry.ts';
 import { failureAnswer, AgentError } from './failure.ts';
+import { throttleReports } from './progress.ts';
 import type { CheckProgressLine } from './protocol/check-task.ts';
 import { runPerformanceCheck } from './check/check.ts';
 import { compareRestored } from './restore/compare-restored.ts';
@@ -61,9 +62,9 @@ async function runTask(task: AgentTask, stopping: AbortSignal): Promise<AgentAns
   if (task.kind === 'Record') return runRecorder(task, stopping);
   if (task.kind === 'Feed') return runFeeder(task, { root, say: logLine, stopping });
   const waiting = { stopping, patienceMs: 300_000, silenceMs: 60_000 };
-  if (task.kind === 'Save') return saveCloneSnapshot(task, { ...waiting, host });
+  if (task.kind === 'Save') return saveCloneSnapshot(task, { ...waiting, host, progress: logLine });
   if (task.kind === 'FetchBase')
-    return fetchBaseFromFeeder(task, { ...waiting, progress: logProgress, keyFolder: join(root, feederFolders.key) });
+    return fetchBaseFromFeeder(task, { ...waiting, progress: logLine, keyFolder: join(root, feederFolders.key) });
   return runStoreTask(task, waiting);
 }
 
@@ -76,11 +77,12 @@ async function runStoreTask(
   if (task.kind === 'Delete') return removeSnapshot(task, store);
   if (task.kind === 'Find') return rediscoverSnapshot(task, store);
   if (task.kind === 'Compare') return compareRestored(task, { ...waiting, store });
-  const tools = { ...waiting, store, progress: logProgress };
+  const tools = { ...waiting, store, progress: logLine };
   const identities = join(root, identitiesFolder);
   if (task.kind === 'Fetch') return fetchSnapshot(task, { ...tools, identities });
   if (task.kind === 'Replay') return replayHistory(task, { ...tools, identities, host });
-  if (task.kind !== 'Snapshot') return runKeysTask(task, { ...tools, identities, now: Date.now });
+  if (task.kind !== 'Snapshot')
+    return runKeysTask(task, { ...tools, identities, now: Date.now, onProgress: throttleReports(tools) });
   return takeSnapshot(task, {
     ...tools,
     etcd: createEtcd({ findIdentity: readMemberIdentity }),
@@ -113,8 +115,6 @@ const readMemberIdentity = () => readClientIdentity(join(root, memberCertificate
 /** Writes a progress or state report to stdout as one line of JSON, for the operator to read. */
 const logLine = (line: ProgressLine | HistoryStateLine | FeederStateLine | CheckProgressLine): unknown =>
   process.stdout.write(`${JSON.stringify(line)}\n`);
-
-const logProgress = (progressPercent: number): unknown => logLine({ progressPercent });
 
 /** Writes the task's result to the Pod's termination message, and exits. */
 function exitWithAnswer(answer: AgentAnswer, task?: AgentTask): never {

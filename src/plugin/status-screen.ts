@@ -10,6 +10,7 @@ import { historyLine } from './history-line.ts';
 import { standbyHeadline, nextMigrationActions, migrationProgressTable } from './move-in/migration-progress.ts';
 import type { OperatorHeartbeat } from './operator.ts';
 import type { Paint } from './paint.ts';
+import { formatProgressBar } from './progress-bar.ts';
 import { formatAge, wrapText } from './text.ts';
 
 /** What the status screen needs beside the cluster: the time, the operator's heartbeat, colours and terminal width. */
@@ -52,6 +53,7 @@ export function statusScreen(cluster: EtcdCluster, seen: ScreenContext): string 
       [
         ...(isOld ? [['OLD', 'All that follows is from before.'] as const] : []),
         ['NOW', `${status.plan.message} (for ${formatAge(now - parseTimeMs(status.plan.sinceTime))})`],
+        ...optionalText(status.plan.progress, formatProgressBar).map((text) => ['NOW', text] as const),
         ...otherFindings(status).map((text) => ['ALSO', text] as const),
         ...nextStepLines(status, now).map((text) => ['NEXT', text] as const),
         ...(isEdited ? [['NEXT', 'The operator has not looked at the last change of the spec yet.'] as const] : []),
@@ -150,8 +152,13 @@ const findOperatorAdvice =
   'Find out why no operator runs: `kubectl get pods --all-namespaces --selector=app.kubernetes.io/name=etcd-operator`.';
 
 /** The messages of the plan's further reasons and warnings, and of backup problems. */
-const otherFindings = (status: EtcdClusterStatus): readonly string[] =>
-  [...(status.plan?.also ?? []), ...backupProblems(status)].map(({ message }) => message);
+const otherFindings = (status: EtcdClusterStatus): readonly string[] => [
+  ...(status.plan?.also ?? []).flatMap(({ message, progress }) => [
+    message,
+    ...optionalText(progress, formatProgressBar),
+  ]),
+  ...backupProblems(status).map(({ message }) => message),
+];
 
 const backupProblems = ({ conditions = [] }: EtcdClusterStatus): readonly Condition[] =>
   conditions.filter(({ type, status }) => type === 'BackedUp' && status === 'False');

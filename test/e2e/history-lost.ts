@@ -130,7 +130,7 @@ async function killDuringReplay(trial: ScenarioRun): Promise<void> {
   const send = await containerSignaller(trial, name, 'replay');
   await until('the replay to report', async () => {
     const log = await trial.kubectl(['logs', '--namespace', namespace, name, '--container=replay']);
-    return log.includes('progressPercent') ? { is: true } : { seen: log };
+    return log.includes('Revisions') ? { is: true } : { seen: log };
   });
   send('SIGKILL');
   trial.logProgress('killed the agent that replays');

@@ -19,6 +19,7 @@ import type { HistoricalKeyStore } from './historical-keys.ts';
 /** The dependencies of the tasks that read keys from a history. */
 export interface KeysTools extends FetchTools {
   readonly now: () => number;
+  readonly onProgress?: (progress: { done: number; total: number; unit: 'Bytes' | 'Revisions' | 'Keys' }) => void;
 }
 
 /** The catalog for listing the continuous backup of the task's cluster. */

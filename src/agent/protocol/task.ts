@@ -2,6 +2,7 @@
 // server. The task is JSON in the environment, the answer is JSON in the termination message, and the progress is a line in the log.
 import type { Destination } from '../../crd/schema/destination.ts';
 import type { KeyChangesStatus, KeyRestoreOutcome } from '../../crd/schema/keys.ts';
+import type { Progress } from '../../crd/schema/progress.ts';
 import type { CheckTask, CheckResult } from './check-task.ts';
 import type { RecordTask } from './record-task.ts';
 import type { KeysTask } from './keys-task.ts';
@@ -226,10 +227,8 @@ export type FailureReason =
   | 'VolumeTooSmall'
   | 'VolumeInUse'; // the data directory has data that is not of this restore
 
-/** A line of the log while the agent works. */
-export interface ProgressLine {
-  readonly progressPercent: number;
-}
+/** A line of the log while the agent works. A snapshot has one percentage for all its steps. */
+export type ProgressLine = Progress | { readonly progressPercent: number };
 
 /** The JSON object beside the data of each snapshot. It is written last: a snapshot exists only when its manifest does. */
 export interface SnapshotManifest {

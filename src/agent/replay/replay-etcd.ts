@@ -79,10 +79,10 @@ export class ReplayEtcd implements Disposable {
 
   /** Defragments at `most` bytes, and throws if that does not help. This etcd has no quota of its own, because it compacts later than the cluster did. */
   async enforceSizeLimit(most: number, quota: number): Promise<void> {
-    if (this.#size < most) return;
+    if (this.size < most) return;
     await this.#defragment();
-    if (this.#size < most) return;
-    const has = `At revision ${this.revision}, the database has ${formatBytes(this.#size)}`;
+    if (this.size < most) return;
+    const has = `At revision ${this.revision}, the database has ${formatBytes(this.size)}`;
     throw new AgentError('VolumeTooSmall', `${has}, and the database quota of the member is ${formatBytes(quota)}.`);
   }
 
@@ -122,7 +122,8 @@ export class ReplayEtcd implements Disposable {
     this.#connection.client.close();
   }
 
-  get #size(): number {
+  /** The bytes of the database file. */
+  get size(): number {
     return Number(this.#status?.dbSize ?? 0n);
   }
 
@@ -130,13 +131,13 @@ export class ReplayEtcd implements Disposable {
     return new MemberCall(
       this.#at,
       this.#connection,
-      Date.now() + this.#tools.patienceMs + databaseReadAllowanceMs(this.#size),
+      Date.now() + this.#tools.patienceMs + databaseReadAllowanceMs(this.size),
     );
   }
 
   async #waitForApplied(index: bigint): Promise<void> {
     const { stopping } = this.#tools;
-    const ask = () => retryUntilEtcdStarts(() => this.#call().status(), this.#tools, this.#size);
+    const ask = () => retryUntilEtcdStarts(() => this.#call().status(), this.#tools, this.size);
     while ((await ask()).raftAppliedIndex < index) await delay(5, undefined, { signal: stopping });
     // In one answer, the revision can be older than the index.
     this.#status = await ask();

@@ -5,6 +5,7 @@ import { rm, statfs } from 'node:fs/promises';
 import { restorePaths } from '../../etcd/restore.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { rfc3339 } from '../../values/time.ts';
+import { startFileReports, startProgressReports } from '../progress.ts';
 import type { SaveCloneTools } from '../restore/clone-member.ts';
 import { inspectDatabaseFile } from '../formats/database-contents.ts';
 import type { FetchTools } from '../restore/download.ts';
@@ -20,7 +21,6 @@ import { saveSnapshotIndex } from '../restore/raft-index.ts';
 import { writeRestoreSource } from '../formats/restored-volume.ts';
 import { databaseSize } from '../formats/snapshot-digest.ts';
 import type { AgentAnswer } from '../protocol/task.ts';
-import { startProgressReports } from '../snapshot/transfer.ts';
 import { futureTargetError, isLaterThanRequest } from './choose.ts';
 import { ReplayEtcd } from './replay-etcd.ts';
 import { readReplayPlan, type ReplayPlan } from './fetch-base.ts';
@@ -76,6 +76,7 @@ async function replayOntoSnapshot(
   }
   await saveSnapshotIndex(task.folder);
   await rm(path);
+  using _ = startFileReports(tools, path, copy.size);
   await copy.saveSnapshot(path);
   const reached = { ...ended, revision: String(copy.revision), ...player.compared };
   const { bavail, bsize } = await statfs(task.folder);
@@ -95,8 +96,12 @@ async function playToTarget(
   const { place, way, replay } = route;
   const { base, stretch, moment } = way;
   const catalog = new HistoryCatalog(tools.store, place.destination, place.cluster);
-  const all = Number((moment.target === 'Revision' ? moment.revision : stretch.last) - base.revision);
-  using _ = startProgressReports(tools, () => (Number(player.revision - base.revision) / Math.max(all, 1)) * 100);
+  const total = Number(highestRevisionOf(way) - base.revision);
+  using _ = startProgressReports(tools, () => ({
+    done: Number(player.revision - base.revision),
+    total,
+    unit: 'Revisions',
+  }));
   const lastTime = (): number => player.time ?? base.from;
   try {
     for await (const entries of readHistoryEntries(catalog, { stretch, after: base.revision, moment, ...tools }))
@@ -111,6 +116,13 @@ async function playToTarget(
   const written = correctedTime(stretch.periods, player.revision, player.time ?? 0, Date.now());
   if (isLaterThanRequest(written, replay.askedTime)) throw futureTargetError([stretch]);
   return { time: rfc3339(lastTime()) };
+}
+
+/** The revision at which the replay ends at the latest. For a time, the listing only has the last revision of that hour. */
+function highestRevisionOf({ base, stretch, moment }: RestorePlan): bigint {
+  if (moment.target === 'Revision') return moment.revision;
+  const time = moment.target === 'Time' ? moment.time : Infinity;
+  return stretch.runs.find(({ end }) => end.time >= time && end.last >= base.revision)?.end.last ?? stretch.last;
 }
 
 /** Whether an unattended restore goes on with less data after this error. Only if another attempt would meet it again: an outage must not cost writes. */

@@ -7,6 +7,7 @@ import { snapshotOpener } from '../../etcd/snapshot.ts';
 import { VerifyingSnapshotStream } from '../formats/check-stream.ts';
 import { AgentError } from '../failure.ts';
 import { writeTemporaryIdentity, readClientIdentity } from '../identity.ts';
+import { startFileReports, type ProgressTools } from '../progress.ts';
 import { retryUntilEtcdStarts, type StartupWait } from './wait-for-etcd.ts';
 import { commitAllEntries, readWal } from '../formats/raft-log.ts';
 import { writeRestoreSource, answerIfAlreadyRestored, failIfDiskFull } from '../formats/restored-volume.ts';
@@ -48,7 +49,10 @@ export interface SaveCloneTools extends StartupWait {
 }
 
 /** Saves a snapshot of the cloned member. Its etcd runs alone, in the same Pod. */
-export async function saveCloneSnapshot({ folder, copy }: SaveCloneTask, tools: SaveCloneTools): Promise<AgentAnswer> {
+export async function saveCloneSnapshot(
+  { folder, copy }: SaveCloneTask,
+  tools: SaveCloneTools & ProgressTools,
+): Promise<AgentAnswer> {
   const { host, silenceMs } = tools;
   const openSnapshot = snapshotOpener(readClientIdentity);
   const { size } = await stat(join(copy, memberDir, 'snap/db'));
@@ -60,6 +64,7 @@ export async function saveCloneSnapshot({ folder, copy }: SaveCloneTask, tools: 
   );
   const silent = () => new AgentError('SnapshotInterrupted', `Etcd sent nothing for ${silenceMs / 1000} s.`);
   const checked = new VerifyingSnapshotStream(withIdleTimeout(stream.pieces, silenceMs, silent), stream.revision);
+  using _ = startFileReports(tools, restorePaths(folder).snapshot, size);
   try {
     await failIfDiskFull(
       writeFile(restorePaths(folder).snapshot, checked, { flag: 'wx', mode: 0o600 }),

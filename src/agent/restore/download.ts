@@ -5,12 +5,13 @@ import { Readable, pipeline, type Transform } from 'node:stream';
 import { createZstdDecompress } from 'node:zlib';
 import { StoreError, errorMessage } from '../../errors.ts';
 import { AgentError, catchStoreError } from '../failure.ts';
+import { startProgressReports } from '../progress.ts';
 import { missingDataError, readRefusedError } from './find-snapshot.ts';
 import type { FoundSnapshot } from '../formats/manifest.ts';
 import { dataObjectName } from '../protocol/names.ts';
 import { failIfDiskFull } from '../formats/restored-volume.ts';
 import type { SnapshotManifest } from '../protocol/task.ts';
-import { StreamDigest, readObject, startProgressReports, type ReadTools } from '../snapshot/transfer.ts';
+import { StreamDigest, readObject, type ReadTools } from '../snapshot/transfer.ts';
 
 /** The dependencies for downloading a snapshot: the store, progress reports, the shutdown signal and decryption keys. */
 export interface FetchTools extends ReadTools {
@@ -32,7 +33,7 @@ export async function downloadVerifiedSnapshot(
 ): Promise<void> {
   const { object, database } = manifest;
   const measure = new StreamDigest();
-  using _ = startProgressReports(tools, () => (measure.size / object.size) * 100);
+  using _ = startProgressReports(tools, () => ({ done: measure.size, total: object.size, unit: 'Bytes' }));
   const name = dataObjectName(manifestName, manifest);
   const packed = measure.passThrough(readObject(name, tools));
   const content = decryptAndDecompress(packed, object, tools.identities);

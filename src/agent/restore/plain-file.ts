@@ -7,6 +7,7 @@ import { restorePaths } from '../../etcd/restore.ts';
 import { formatBytes } from '../../values/quantity.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { inspectDatabaseFile } from '../formats/database-contents.ts';
+import { startFileReports } from '../progress.ts';
 import { decompress, recreateFolder, type FetchTools } from './download.ts';
 import { AgentError, catchStoreError, errorClause } from '../failure.ts';
 import { missingDataError, assertRestorable, readRefusedError } from './find-snapshot.ts';
@@ -54,6 +55,7 @@ function objectNameOf({ destination: { prefix } }: FetchTask, file: string): str
 
 /** Downloads a plain database file from the store, and decrypts and decompresses it on the way. */
 async function downloadFile(name: string, path: string, tools: FetchTools): Promise<void> {
+  using _ = startFileReports(tools, path);
   const written = writeFile(path, decodeLayers(readObject(name, tools), tools), { flag: 'wx', mode: 0o600 });
   const failed = await failIfDiskFull(written, 'the file').catch(catchStoreError);
   if (failed === undefined) return;

@@ -7,14 +7,14 @@ import { databaseReadAllowanceMs, type OpenSnapshot } from '../../etcd/snapshot.
 import type { Store } from '../../stores/store.ts';
 import { VerifyingSnapshotStream, type VerifiedDatabase } from '../formats/check-stream.ts';
 import { AgentError, catchStoreRefusal, catchStoreError, errorClause } from '../failure.ts';
+import { startProgressReports, type ProgressTools } from '../progress.ts';
 import type { ReadyMember } from './member.ts';
 import { withIdleTimeout } from '../idle-timeout.ts';
 import type { SnapshotManifest, SnapshotTask } from '../protocol/task.ts';
 
 /** The dependencies for reading an object from the store. */
-export interface ReadTools {
+export interface ReadTools extends ProgressTools {
   readonly store: Store;
-  readonly progress: (percent: number) => void;
   /** Aborted when the Pod must end. */
   readonly stopping: AbortSignal;
 }
@@ -52,7 +52,7 @@ export async function uploadDatabase(
   );
   const measure = new StreamDigest();
   const done = task.verify === 'None' ? 100 : storedPercent;
-  using _ = startProgressReports(tools, () => checked.progress * done);
+  using _ = startProgressReports(tools, () => ({ progressPercent: Math.floor(checked.progress * done) }));
   try {
     await store.write(name, measure.passThrough(compressAndEncrypt(checked, task)), size);
   } finally {
@@ -109,7 +109,9 @@ function compress(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> 
 /** Reads the object again, and deletes it if it is not what was written. */
 export async function verifyObject(object: UploadedObject, tools: TransferTools): Promise<void> {
   const measure = new StreamDigest();
-  using _ = startProgressReports(tools, () => storedPercent + (measure.size / object.size) * (100 - storedPercent));
+  using _ = startProgressReports(tools, () => ({
+    progressPercent: Math.floor(storedPercent + (measure.size / object.size) * (100 - storedPercent)),
+  }));
   try {
     for await (const _ of measure.passThrough(readObject(object.name, tools))) continue;
   } catch (error) {
@@ -155,10 +157,4 @@ export class StreamDigest {
   matches({ size, sha256 }: Pick<UploadedObject, 'size' | 'sha256'>): boolean {
     return this.size === size && this.result().sha256 === sha256;
   }
-}
-
-/** Reports the progress every 5 s until it is disposed. */
-export function startProgressReports({ progress }: Pick<ReadTools, 'progress'>, percent: () => number): Disposable {
-  const timer = setInterval(() => progress(Math.floor(percent())), 5_000);
-  return { [Symbol.dispose]: () => clearInterval(timer) };
 }

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { raftIndexLead } from '../../etcd/first-index.ts';
 import { restorePaths } from '../../etcd/restore.ts';
+import { startFileReports } from '../progress.ts';
 import { recreateFolder } from '../restore/download.ts';
 import { AgentError, errorClause } from '../failure.ts';
 import { assertRestorable, type DatabaseSummary } from '../restore/find-snapshot.ts';
@@ -12,7 +13,7 @@ import { saveFirstIndex } from '../restore/raft-index.ts';
 import { writeRestoreSource, answerIfAlreadyRestored, failIfDiskFull } from '../formats/restored-volume.ts';
 import { withIdleTimeout } from '../idle-timeout.ts';
 import type { AgentAnswer } from '../protocol/task.ts';
-import { startProgressReports, type ReadTools } from '../snapshot/transfer.ts';
+import type { ReadTools } from '../snapshot/transfer.ts';
 import { feederKeyFile, type FetchBaseTask } from '../protocol/feed-task.ts';
 import { pskRequest } from '../protocol/psk-tls.ts';
 
@@ -45,7 +46,7 @@ export async function fetchBaseFromFeeder(task: FetchBaseTask, tools: FetchBaseT
     assertRestorable(base, task);
     await recreateFolder(task.folder);
     await saveFirstIndex(task.folder, BigInt(base.firstIndex ?? BigInt(base.raftIndex) + raftIndexLead));
-    using _ = startProgressReports(tools, () => (answer.socket.bytesRead / base.database.size) * 100);
+    using _ = startFileReports(tools, restorePaths(task.folder).snapshot, base.database.size);
     const silent = () =>
       new AgentError('SnapshotInterrupted', `The feeder sent nothing for ${tools.silenceMs / 1000} s.`);
     const pieces = withIdleTimeout<Buffer>(answer, tools.silenceMs, silent);

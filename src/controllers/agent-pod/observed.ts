@@ -1,5 +1,5 @@
 // What a Pod of an agent tells: its state, its progress, and its answer. Pure.
-import type { AgentAnswer, ProgressLine } from '../../agent/protocol/task.ts';
+import type { AgentAnswer } from '../../agent/protocol/task.ts';
 import { annotations } from '../../crd/labels.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { parseTimeMs } from '../../values/time.ts';
@@ -72,5 +72,5 @@ function formatTermination(pod: Pod, steps: Steps): string {
 }
 
 /** Type guard for an agent's log line with a progress percentage. */
-const isProgress = (value: object): value is ProgressLine =>
+const isProgress = (value: object): value is Pick<ObservedAgent, 'progressPercent'> =>
   'progressPercent' in value && typeof value.progressPercent === 'number';

@@ -308,7 +308,7 @@ async function writeStatusWithCRDFallback(
   } catch (error) {
     const older = structuredClone(status);
     delete older.rollout?.hop;
-    delete older.plan?.progress;
+    for (const each of [older.plan, ...(older.plan?.also ?? [])]) delete each?.progress;
     if (!(error instanceof KubeError) || error.code !== 'Invalid' || deepEqual(older, status)) throw error;
     return writeStatus(ports.actors, etcdClusters, cluster, older);
   }

@@ -4,9 +4,12 @@ import type { KeysTask } from '../../agent/protocol/keys-task.ts';
 import { agentContainer, type AgentAnswer } from '../../agent/protocol/task.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { natureOf, reasons } from '../../crd/reasons.ts';
+import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { parseTimeMs } from '../../values/time.ts';
+import { parseProgressLine } from '../agent-pod/answer.ts';
 import { hasAgentEnded } from '../agent-pod/state.ts';
+import { progressStatusOf } from '../shared/progress.ts';
 import { operationAgentAnswerOf, agentTerminationOf, progressIfAgentStuck, formatMissingAnswer } from './agent.ts';
 import { decryptionSecretOf, isOfCurrentPhase, isWritingAgent, keysPods, keysTask, keysPhaseOf } from './keys-pod.ts';
 import { formatKeyChanges, formatRestoreKeysOutcome } from './keys-messages.ts';
@@ -28,10 +31,14 @@ export function keysProgress(o: ObservedOperation, cluster: EtcdCluster): Operat
 
 const isNotBeingDeleted = ({ metadata }: Pod): boolean => metadata?.deletionTimestamp === undefined;
 
+/** The Pod that works on the current phase of a RestoreKeys or ListChanges. */
+export const currentKeysAgent = (operation: EtcdOperation, agents: readonly Pod[]): Pod | undefined =>
+  agents.find((each) => isOfCurrentPhase(each, operation) && isNotBeingDeleted(each));
+
 /** The progress of a RestoreKeys or ListChanges, by the state of its current agent. */
 function progressOf(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const { operation, agents = [] } = o;
-  const pod = agents.find((each) => isOfCurrentPhase(each, operation) && isNotBeingDeleted(each));
+  const pod = currentKeysAgent(operation, agents);
   const answer = pod && operationAgentAnswerOf(pod);
   if (answer?.ok === true) return progressFromAnswer(o, answer);
   const task = keysTask(operation, cluster);
@@ -127,7 +134,16 @@ function runningProgress(o: ObservedOperation, cluster: EtcdCluster, task: KeysT
   const starts = keysPods({ operation, cluster, program, task, earlier });
   const progress = isWriting(o) ? restoringProgress : readingProgress;
   if (pod === undefined) return waitForFormerAgents(o) ?? { ...progress, starts };
-  return progressIfAgentStuck(o, pod, starts) ?? progress;
+  return progressIfAgentStuck(o, pod, starts) ?? withMeasurement(o, progress);
+}
+
+/** Adds the amounts that the agent has last logged. */
+function withMeasurement(
+  { lastLine, operation, now }: ObservedOperation,
+  progress: OperationProgress,
+): OperationProgress {
+  const logged = parseProgressLine(lastLine);
+  return { ...progress, measured: logged && progressStatusOf(logged, operation.status?.progress, now) };
 }
 
 /** A Pod that still exists this long after the end of its grace period is on a dead node. */

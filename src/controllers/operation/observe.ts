@@ -9,9 +9,10 @@ import { isNamespaceBeingDeleted, orAbsent } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import { findPodCondition, configMapKind, podKind, type Pod } from '../../kube/objects.ts';
 import { parseTimeMs } from '../../values/time.ts';
+import { readLastLogLine } from '../agent-pod/log.ts';
 import { resolveAgentProgram, type AgentImageSource } from '../agent-pod/program.ts';
-import { currentContainer } from '../agent-pod/state.ts';
 import type { ReconcileSources } from '../runtime/generic-controller.ts';
+import { currentKeysAgent } from './keys.ts';
 import type { ObservedOperation, MemberPodState } from './observed.ts';
 
 /** What the EtcdOperation controller reads from: Kubernetes, the clock, and the source of the agent's image. */
@@ -53,8 +54,11 @@ async function observeForType(
   const own = items.filter((pod) => pod.metadata?.ownerReferences?.some(({ uid }) => uid === metadata?.uid));
   const formerAgents = items.filter((pod) => !own.includes(pod));
   const program = await resolveAgentProgram(kube, agents);
-  const ofCheck = spec.type === 'CheckPerformance' ? await observeBeforeCheckWrites(kube, operation, own) : {};
-  return { agents: own, formerAgents, ...(program === undefined ? {} : { program }), ...ofCheck };
+  const more =
+    spec.type === 'CheckPerformance'
+      ? await observeBeforeCheckWrites(kube, operation, own)
+      : await lastLineOf(kube, currentKeysAgent(operation, own));
+  return { agents: own, formerAgents, ...(program === undefined ? {} : { program }), ...more };
 }
 
 /** Until a performance test writes: reads its agent's last log line or, without an agent, the cluster's other open operations. */
@@ -70,12 +74,9 @@ async function observeBeforeCheckWrites(
   return { others: items.filter((each) => each.metadata?.uid !== uid) };
 }
 
-/** The agent's last log line. An error is ignored: without the log, the test goes on, and has no faults. */
-async function lastLineOf(kube: Kube, pod: Pod): Promise<Pick<ObservedOperation, 'lastLine'>> {
-  const { namespace = '', name = '' } = pod.metadata ?? {};
-  if (currentContainer(pod, [agentContainer])?.state?.running === undefined) return {};
-  return { lastLine: await kube.log({ namespace, name }, agentContainer, 1).catch(() => '') };
-}
+/** The last log line of the agent, if there is one. */
+const lastLineOf = async (kube: Kube, pod: Pod | undefined): Promise<Pick<ObservedOperation, 'lastLine'>> =>
+  pod === undefined ? {} : { lastLine: await readLastLogLine(kube, pod, agentContainer) };
 
 /** Reads from the trust ConfigMap when the oldest CA that members trust was created. */
 async function readTrustingSince(

@@ -23,8 +23,9 @@ export interface ObservedOperation {
   readonly formerAgents?: readonly Pod[];
   /** For the same types. Absent if the operator does not know its own image. */
   readonly program?: AgentProgram;
-  /** For CheckPerformance: the other open operations of the cluster until the agent writes, and the last line of the agent. */
+  /** For CheckPerformance: the other open operations of the cluster until the agent writes. */
   readonly others?: readonly EtcdOperation[];
+  /** The last log line of the running agent. */
   readonly lastLine?: string;
 }
 

@@ -306,7 +306,12 @@ function restorePreparationProgress(o: ObservedOperation, { spec, status }: Etcd
   const message = [kept, own.message, own === plan ? plan.next : undefined, own.action]
     .filter((text) => text !== undefined)
     .join(' ');
-  return { kind: needsPerson(o, own.reason) ? 'stalled' : 'inProgress', reason: own.reason, message };
+  return {
+    kind: needsPerson(o, own.reason) ? 'stalled' : 'inProgress',
+    reason: own.reason,
+    message,
+    measured: own.progress,
+  };
 }
 
 /** Whether a person must act. Not yet for a missing EtcdSnapshot, which can be created a moment after the operation. */

@@ -5,17 +5,16 @@ import type { EtcdSnapshotSchedule } from '../../crd/schema/etcdsnapshotschedule
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules, group } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
 import { needsRediscovery, isNeverReconciled } from '../../crd/helpers/origin.ts';
-import { KubeError } from '../../errors.ts';
 import { isNamespaceBeingDeleted, orAbsent, orAbsentOrForbidden } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import { configMapKind, crdKind, namespaceKind, podKind, type KubeObject, type Pod } from '../../kube/objects.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
+import { readLastLogLine } from '../agent-pod/log.ts';
 import type { ReconcileSources } from '../runtime/generic-controller.ts';
 import { observeAgentPod } from '../agent-pod/observed.ts';
 import { resolveAgentProgram, type AgentImageSource } from '../agent-pod/program.ts';
-import { currentContainer } from '../agent-pod/state.ts';
 import { listHealthyMembers } from '../shared/healthy-members.ts';
 import { isAwaitedByRestore } from './awaited.ts';
 import { snapshotAppName, snapshotAgentSteps } from './desired/agent-pod.ts';
@@ -146,21 +145,10 @@ async function observeAgents(kube: Kube, { metadata }: EtcdSnapshot): Promise<re
   const { namespace = '', uid = '' } = metadata ?? {};
   const { items } = await kube.list(podKind, { namespace, labels: { [labels.snapshotUID]: uid } });
   return Promise.all(
-    items.map(async (pod) => observeAgentPod(pod, await readLastLogLine(kube, pod), snapshotAgentSteps)),
+    items.map(async (pod) =>
+      observeAgentPod(pod, await readLastLogLine(kube, pod, agentContainer), snapshotAgentSteps),
+    ),
   );
-}
-
-/** The agent's last log line, which has its progress. It writes one every few seconds. */
-async function readLastLogLine(kube: Kube, pod: Pod): Promise<string> {
-  if (currentContainer(pod, [agentContainer])?.state?.running === undefined) return '';
-  const { namespace = '', name = '' } = pod.metadata ?? {};
-  try {
-    return await kube.log({ namespace, name }, agentContainer, 1);
-  } catch (error) {
-    // Only the progress is unknown then: the kubelet of the node does not answer, for example.
-    if (error instanceof KubeError) return '';
-    throw error;
-  }
 }
 
 /**

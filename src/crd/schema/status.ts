@@ -56,6 +56,7 @@ const otherReasonSchema = object('Another reason that holds at the same time.', 
   reason: text('The reason in one word.', { maxLength: 128 }),
   message: text('The impact and its cause.', shortText),
   action: Type.Optional(text('What you must do.', shortText)),
+  progress: Type.Optional(progressSchema),
 });
 
 /** The schema of `status.plan`: what the operator does now, and why. */

@@ -7,6 +7,7 @@ import { exponentialDelayMs } from '../../values/backoff.ts';
 import { printableLines } from '../../values/printable.ts';
 import { namespaceFlagOf, type Invocation } from '../command.ts';
 import { CliError } from '../kubectl.ts';
+import { formatProgressBar } from '../progress-bar.ts';
 import type { OperationRequest } from './tasks.ts';
 
 /** How `runOperation` names an EtcdOperation, and reads the result from its status. */
@@ -46,14 +47,22 @@ const stopAdvice = ({ metadata: { namespace = '', name = '' } = {} }: EtcdOperat
 /** Polls the operation until it has ended or stalls, and prints its progress meanwhile. */
 async function waitForEnd({ kubectl, say }: Invocation, cluster: EtcdCluster, { metadata = {} }: EtcdOperation) {
   const get = ['get', namespaceFlagOf(cluster), operationResource, metadata.name ?? ''];
-  for (let [told, polls] = ['', 0]; ; polls += 1) {
+  let told: readonly string[] = [];
+  for (let polls = 0; ; polls += 1) {
     await delay(exponentialDelayMs({ firstMs: 100, maxMs: 1_000 }, polls));
     const { status } = await kubectl.json<EtcdOperation>(get);
     if (status !== undefined && hasEnded(status)) return status;
-    const message = status?.message ?? (polls < 10 ? '' : noOperatorMessage);
-    if (message !== told) say(printableLines([message]));
-    told = message;
+    const lines = progressLines(status, polls);
+    for (const line of lines) if (!told.includes(line)) say(printableLines([line]));
+    told = lines;
   }
+}
+
+/** The message of an open operation, and its progress bar. */
+function progressLines(status: EtcdOperationStatus | undefined, polls: number): readonly string[] {
+  const { message, progress } = status ?? {};
+  if (message === undefined) return polls < 10 ? [] : [noOperatorMessage];
+  return progress === undefined ? [message] : [message, formatProgressBar(progress)];
 }
 
 const noOperatorMessage = 'No operator has seen the EtcdOperation yet. To see why, run `kubectl etcdc status`.';

@@ -83,7 +83,7 @@ describe('an early patch of 3.4', () => {
       {
         await using _ = await startForceNewCluster('3.4', { name, copy, host });
         const tools = { stopping: new AbortController().signal, patienceMs: 60_000, silenceMs: 20_000, host };
-        await saveCloneSnapshot({ kind: 'Save', ...volume }, tools);
+        await saveCloneSnapshot({ kind: 'Save', ...volume }, { ...tools, progress: () => undefined });
       }
       const later = versions.etcd['3.4'];
       await runRestore('3.4', { version: later, name, peerURL, folder, token: 'new', revisionJump: 1_000_000 });

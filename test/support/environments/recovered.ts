@@ -20,7 +20,7 @@ export async function recoverAsPod(ground: RealTestEnv, minor: Minor, from: stri
     const { lastEntry } = Object(await cloneMemberData({ kind: 'Copy', ...volume, copy, from }));
     expect(lastEntry).toEqual({ term: expect.any(Number), index: expect.any(Number) });
     await using _ = await startForceNewCluster(minor, { name, copy, host });
-    await saveCloneSnapshot({ kind: 'Save', ...volume, copy }, tools);
+    await saveCloneSnapshot({ kind: 'Save', ...volume, copy }, { ...tools, progress: () => undefined });
   }
   await runRestore(minor, { version: ground.version, name, peerURL, folder, token: 'new', revisionJump: 1_000 });
   const done = await finishRestore({ kind: 'Finish', ...volume, copy, auth: 'Keep' });

@@ -88,3 +88,10 @@ test('a rate that is no number creates nothing', async () => {
   await expect(namespace.run({ 'writes-per-second': '1k' })).rejects.toThrow('whole number');
   expect(namespace.created).toEqual({});
 });
+
+test('a command that waits prints each new state of the bar once', async () => {
+  const statuses = [1, 1, 2].map((done) => ({ message: 'At work.', progress: { done, total: 4, unit: 'Keys' } }));
+  const namespace = new Namespace(...statuses, { result: 'Succeeded', check: measured });
+  await namespace.run();
+  expect(namespace.said.match(/At work|\d of 4/g)).toEqual(['At work', '1 of 4', '2 of 4']);
+});

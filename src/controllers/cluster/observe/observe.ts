@@ -30,6 +30,7 @@ import { observeCheckLeftovers } from './check.ts';
 import { compareCompaction, compareData } from './comparison.ts';
 import type { EtcdReads } from './etcd-reads.ts';
 import { observeAuth, observeEtcd, withEmptyLogs, withMetrics } from './etcd.ts';
+import { observeRestoreProgress } from './restore/progress.ts';
 import type { Sources, ObservationContext } from './sources.ts';
 import { observeFence } from './standby/fence.ts';
 import { observeGrants } from './auth/grants.ts';
@@ -91,7 +92,8 @@ export async function observeCluster(
     const left = await observeCheckLeftovers(sources, observation.asked, compared);
     const collectorCA = await observeCollectorCA(sources, labelled, remembered);
     const policy = await observeNetworkPolicy(sources, compared, remembered);
-    const observed = { ...compared, ...(grants && { grants }), ...collectorCA, ...policy, ...left };
+    const progress = await observeRestoreProgress(sources, labelled.restorePods, remembered.last);
+    const observed = { ...compared, ...(grants && { grants }), ...collectorCA, ...policy, ...left, ...progress };
     return { ...observation, observed: deepFreeze(observed) };
   } catch (error) {
     if (outdated.aborted) return 'outdated';

@@ -15,7 +15,7 @@ import type { NetworkPolicyFacts } from './network-policy.ts';
 import type { NodeFacts } from './node.ts';
 import type { SourceObjects } from './standby/source-objects.ts';
 import type { RestartRequest, OpenOperationTask } from './operation.ts';
-import type { RestoreRequest, RestoreSource } from './restore/restore.ts';
+import type { RestoreProgress, RestoreRequest, RestoreSource } from './restore/restore.ts';
 import type { ScheduleFacts, VersionSnapshot } from './snapshots.ts';
 import type { StandbyFacts } from './standby/standby.ts';
 
@@ -78,6 +78,8 @@ export interface Observed {
   readonly versionSnapshot?: VersionSnapshot;
   /** Absent if no snapshot is to be restored, and after the first member has started. */
   readonly restore?: RestoreSource;
+  /** Absent without a restore Pod. */
+  readonly restoreProgress?: RestoreProgress;
   /** Absent if no EtcdOperation asks for a restore of this etcd cluster. */
   readonly restoreAsked?: RestoreRequest;
   /** The member that gets the data of a snapshot while the old members serve. It has a PVC, and belongs to the cluster only later. */

@@ -40,16 +40,20 @@ export function planStatus(
     kind: planKindNames[kind],
     reason,
     ...planMessagesOf(plan, failure),
-    also: also.length === 0 ? undefined : also.map(alsoStatus),
+    also: also.length === 0 ? undefined : also.map((each) => alsoStatus(each, progressOf(o, each))),
     sinceTime: isSame ? before.sinceTime : rfc3339(o.now),
     untilTime: 'until' in plan && plan.until !== undefined ? rfc3339(plan.until) : undefined,
-    progress: planProgress(plan, isSame ? before : undefined, o.now),
+    progress: progressOf(o, plan),
   });
 }
 
-/** `status.plan.progress`. `before`: the last status of the same plan. */
-const planProgress = (plan: Plan, before: PlanStatus | undefined, now: number): ProgressStatus | undefined =>
-  'progress' in plan ? plan.progress && progressStatusOf(plan.progress, before?.progress, now) : undefined;
+/** The progress of a wait. Its estimate goes on when the wait moves between `status.plan` and `also`. */
+function progressOf({ cluster, now }: ReportContext, verdict: Plan | Held | Warning): ProgressStatus | undefined {
+  if (!('progress' in verdict) || verdict.progress === undefined) return undefined;
+  const { plan } = cluster.status ?? {};
+  const before = [plan, ...(plan?.also ?? [])].find((each) => each?.reason === verdict.reason);
+  return progressStatusOf(verdict.progress, before?.progress, now);
+}
 
 /** The texts of `status.plan`: the message, what happens next, and what the user must do. */
 type PlanMessages = Pick<PlanStatus, 'message' | 'next' | 'action'>;
@@ -66,11 +70,12 @@ function planMessagesOf(plan: Plan, failure: ReportedFailure | undefined): PlanM
 }
 
 /** An entry of `status.plan.also`. */
-const alsoStatus = ({ reason, message, action }: Held | Warning) =>
+const alsoStatus = ({ reason, message, action }: Held | Warning, progress: ProgressStatus | undefined) =>
   withoutUndefined<NonNullable<PlanStatus['also']>[number]>({
     reason,
     message: shortenMessage(message),
     action: shortenMessage(action, maxSchemaMessageLength),
+    progress,
   });
 
 /** The text `next` after a failure. One that ends by itself is in no condition, so its message stays whole here. */

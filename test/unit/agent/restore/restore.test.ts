@@ -108,6 +108,13 @@ async function restoreData(): Promise<void> {
 }
 
 describe('the download', () => {
+  test('reports its bytes', async () => {
+    const { size } = (await add(newestName)).object;
+    const lines: object[] = [];
+    await fetchSnapshot(task, { ...tools, progress: (line) => lines.push(line) });
+    expect(lines.at(-1)).toEqual({ done: size, total: size, unit: 'Bytes' });
+  });
+
   test.each([
     ['None', false],
     ['Zstd', false],

@@ -215,3 +215,20 @@ test('the status names a Pod that Kubernetes refuses, and one that does not star
   await asked.agentIs({ waiting: { reason: 'ErrImagePull' } });
   expect(await asked.pass()).toBe('Open AgentNotStarted');
 });
+
+test('the status has the amounts in the log of the agent, without an Event, and only until its end', async () => {
+  const asked = await restoring({ previewRevision: 70 });
+  await asked.pass();
+  await asked.agentIs({ running: {} });
+  const pod = { ...at, name: (await asked.agents())[0]?.metadata?.name ?? '' };
+  const events = asked.events.length;
+  for (const done of [100, 200]) {
+    asked.ground.now += 10_000;
+    asked.ground.others.writeLog(pod, agentContainer, `${JSON.stringify({ done, total: 500, unit: 'Keys' })}\n`);
+    await asked.pass();
+  }
+  expect((await asked.status())?.progress).toMatchObject({ done: 200, total: 500, secondsLeft: 30 });
+  expect(asked.events).toHaveLength(events);
+  await asked.agentEnds({ ok: true, outcome: restoreKeysOutcome });
+  expect((await asked.status())?.progress).toBeUndefined();
+});

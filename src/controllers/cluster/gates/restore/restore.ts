@@ -27,6 +27,7 @@ import { deleteRestorePod } from '../../steps/other-pods.ts';
 import { kubectl } from '../commands.ts';
 import { act, actIfAny, stalled, wait, waitUntil, type Held, type UnmetNeeds, type RuleVerdict } from '../rule.ts';
 import { explainStuckPods } from '../terminating.ts';
+import { withRestoreProgress } from './progress.ts';
 
 /** What a restore is for: its bootstrap record, and the texts and needs for its verdicts. */
 export interface RestoreContext {
@@ -361,7 +362,7 @@ function waitForRestorePod(
     return { ...waitForData(purpose, message), ...explainStuckPods(o, [{ pod }]) };
   }
   const message = pod.message === '' && pod.wait !== undefined ? describeWaitProblem(pod.wait, o.now) : pod.message;
-  if (message === '') return waitForData(purpose, pod.doing);
+  if (message === '') return withRestoreProgress(o, pod, waitForData(purpose, pod.doing));
   if (isStartOverdue(pod.wait ?? { since: pod.createdAt }, o.now)) {
     const next = 'Kubernetes goes on trying. After a change of its settings, the operator replaces the Pod.';
     return { ...reportRestoreFailure(o, purpose, m, { ...pod, message }), next };

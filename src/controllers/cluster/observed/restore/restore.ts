@@ -14,6 +14,7 @@ import {
   needsRediscovery,
   isNeverReconciled,
 } from '../../../../crd/helpers/origin.ts';
+import type { Progress } from '../../../../crd/schema/progress.ts';
 import type { Restore } from '../../../../crd/schema/restore.ts';
 import { findPodCondition, type Pod } from '../../../../kube/objects.ts';
 import { parseTimeMs } from '../../../../values/time.ts';
@@ -236,6 +237,8 @@ export interface RestorePodFacts {
   readonly message: string;
   /** Absent while one of our containers runs, and after the end. */
   readonly wait?: AgentWait;
+  /** The name of our container that runs now. */
+  readonly step?: string;
   /** The node does not get the image of etcd. */
   readonly lacksEtcdImage?: true;
   /** The reason of the agent that failed. */
@@ -254,6 +257,17 @@ const sequentialContainerNames = ({ spec }: Pod): readonly string[] =>
   spec?.containers.some(({ name }) => name === logReaderContainerName) === true
     ? [logReaderContainerName]
     : restoreContainerNames;
+
+/** The name of our container that runs now, apart from the etcd sidecar. */
+export const runningRestoreStep = (pod: Pod): string | undefined =>
+  sequentialContainerNames(pod).find((name) => containerStateOf(pod, name).running !== undefined);
+
+/** What the running containers of restore Pods have last logged. */
+export interface RestoreProgress {
+  readonly pods: readonly { readonly uid: string; readonly step: string; readonly progress: Progress }[];
+  /** Milliseconds since the epoch. */
+  readonly nextReadAt: number;
+}
 
 /** The names of all containers that the operator can put into a restore Pod. */
 const ownContainerNames = [...restoreContainerNames, logReaderContainerName, sidecarEtcdName];
@@ -275,6 +289,7 @@ export function restorePodFacts(pod: Pod): RestorePodFacts {
     state: hasFailed ? 'failed' : 'working',
     message: failure === undefined ? podProblem(pod) : withSidecarHint(pod, ownContainerNames, failure),
     wait: agentWaitOf(pod, sequentialContainerNames(pod)),
+    step: runningRestoreStep(pod),
     lacksEtcdImage: lacksEtcdImage(pod),
     reason: failure?.reason,
     endedAt: hasFailed ? finishedAtOf(pod) : undefined,
@@ -331,6 +346,6 @@ function containerProblem(pod: Pod): string {
   const [own] = [sidecarEtcdName, ...sequentialContainerNames(pod)].flatMap(
     (name) => oneShotContainerProblem(pod, name, name) ?? [],
   );
-  const isAtWork = sequentialContainerNames(pod).some((name) => containerStateOf(pod, name).running !== undefined);
+  const isAtWork = runningRestoreStep(pod) !== undefined;
   return own ?? (isAtWork ? undefined : foreignContainerProblem(pod, sequentialContainerNames(pod))) ?? '';
 }

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
 import type { Restore } from '../../../../../src/crd/schema/restore.ts';
-import { claimKind } from '../../../../../src/kube/objects.ts';
+import { claimKind, podKind } from '../../../../../src/kube/objects.ts';
 import { exampleSpec } from '../desired/example.ts';
 import { snapshotEntries } from '../../../../support/fakes/restore.ts';
 import { foundSnapshot, fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
@@ -106,4 +106,29 @@ test('the last error stays in the status while the restore is tried again', asyn
   await ground.others.patch(etcdClusters, at, { metadata: {}, spec });
   await operator.pass();
   expect(textOf(await planOf(ground))).not.toContain('The key has ended');
+});
+
+const container = { image: '', imageID: '', ready: false, restartCount: 0 };
+const restorePodOf = async ({ others }: TestEnv) => (await others.list(podKind, { namespace: at.namespace })).items[0];
+
+test('the status has the progress of a download, and a log that cannot be read stops nothing', async () => {
+  const ground = await begin();
+  const operator = new TestOperator(ground);
+  ground.kubelet.brokenRestore = { initContainerStatuses: [{ ...container, name: 'fetch', state: { running: {} } }] };
+  await reconcileUntil(
+    ground,
+    operator,
+    async () => (await restorePodOf(ground))?.status?.initContainerStatuses !== undefined,
+  );
+  const pod = { ...at, name: (await restorePodOf(ground))?.metadata?.name ?? '' };
+  for (const done of [100, 200]) {
+    ground.now += 10_000;
+    ground.others.writeLog(pod, 'fetch', `${JSON.stringify({ done, total: 500, unit: 'Bytes' })}\n`);
+    await operator.pass();
+  }
+  expect((await planOf(ground))?.progress).toMatchObject({ done: 200, total: 500, secondsLeft: expect.any(Number) });
+  ground.kube.forbid('log', 'Pod');
+  ground.now += 10_000;
+  await operator.pass();
+  expect([(await planOf(ground))?.reason, operator.errors]).toEqual(['RestoringSnapshot', []]);
 });
