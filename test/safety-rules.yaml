@@ -841,6 +841,7 @@ test/unit/controllers/cluster/loop/standby.test.ts:
 test/unit/controllers/cluster/rules/copy-members.test.ts:
   - the PVCs of an earlier copy stay until the new copy has their revision
 test/unit/controllers/cluster/rules/feeder.test.ts:
+  - a feeder that ran out of memory gets a successor at once while the source is fenced
   - an upgrade of the operator costs a copy neither its snapshot nor the connection to its fenced source
   - an outdated feeder does not stay at a source with an early patch of 3.4
 test/unit/controllers/cluster/loop/standby-users.test.ts:

@@ -94,6 +94,8 @@ export const annotations = {
    * On a Pod beside the members: the hash of its settings. While it waits, a Pod with other settings replaces it. On an EtcdSnapshot: those of its last retry.
    */
   settingsHash: `${group}/settings-hash`,
+  /** On the Pod of a recorder: when the operator stopped it, because it kept running out of memory. */
+  outOfMemoryTime: `${group}/out-of-memory-time`,
   /** On a Pod: the image of each container as the operator wrote it. A webhook can replace the image in the Pod itself. */
   images: `${group}/images`,
   /** On an image Pod: since when the operator tries to run such a Pod; milliseconds since the epoch. */

@@ -224,6 +224,7 @@ export type FailureReason =
   | 'SnapshotLacksAuth'
   | 'KeysInterrupted' // the connection to etcd has failed while the agent compared or wrote keys
   | 'KeysHeldBack' // further keys would do harm
+  | 'OutOfMemory' // never from the agent itself: the operator reads it from the Pod
   | 'VolumeTooSmall'
   | 'VolumeInUse'; // the data directory has data that is not of this restore
 

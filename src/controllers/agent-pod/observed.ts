@@ -6,6 +6,7 @@ import { parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { parseAgentAnswer, parseJsonAs } from './answer.ts';
 import { verificationContainerName } from './etcd.ts';
+import { isInterruption, outOfMemoryOf } from './memory.ts';
 import {
   currentContainer,
   withSidecarHint,
@@ -56,12 +57,19 @@ function identityOf({ metadata = {} }: Pod): Pick<ObservedAgent, 'name' | 'uid' 
 /** The terminated state of the agent Pod's current container. Undefined until it has ended. */
 const terminationOf = (pod: Pod, steps: Steps) => currentContainer(pod, steps)?.state?.terminated;
 
-/** The agent's result, from its termination message. A failure gets a hint if a sidecar is the likely cause. */
+/** The agent's result, from its termination message. A failure gets a hint if a sidecar is the likely cause. A lack of memory counts as an answer. */
 function answerOf(pod: Pod, steps: Steps): AgentAnswer | undefined {
   const answer = parseAgentAnswer(terminationOf(pod, steps)?.message);
-  if (answer?.ok !== false) return answer;
-  return { ...answer, message: withSidecarHint(pod, [...steps, verificationContainerName], answer) };
+  if (answer?.ok === true || !(hasAgentEnded(pod, steps) || isEtcdWaiting(pod))) return answer;
+  const ours = [...steps, verificationContainerName];
+  const killed = isInterruption(answer?.reason) ? outOfMemoryOf(pod, ours) : undefined;
+  if (killed !== undefined) return { ok: false, reason: killed.reason, message: killed.message };
+  return answer && { ...answer, message: withSidecarHint(pod, ours, answer) };
 }
+
+/** Whether the etcd beside the agent waits for a start, as in a crash loop. */
+const isEtcdWaiting = (pod: Pod): boolean =>
+  currentContainer(pod, [verificationContainerName])?.state?.waiting !== undefined;
 
 /** Describes how an agent's Pod ended: reason, exit code and last line of the message. */
 function formatTermination(pod: Pod, steps: Steps): string {

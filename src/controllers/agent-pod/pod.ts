@@ -10,6 +10,7 @@ import type { ObjectMeta, Pod, Raw } from '../../kube/objects.ts';
 import { hash } from '../../values/hash.ts';
 import { deepEqual } from '../../values/same.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
+import { withGoMemoryLimit } from './memory.ts';
 import { pickAgentSpec, type AgentSpec } from './spec.ts';
 
 export interface AgentPodInput {
@@ -45,6 +46,7 @@ export function buildAgentPod(input: AgentPodInput): Pod {
       ...(stands === 'ForMember' ? {} : schedulingSettings(spec, inheritedPodSettings(spec, stands))),
       ...work,
       imagePullSecrets: pullSecretsOf(input),
+      initContainers: work.initContainers?.map(withGoMemoryLimit),
       containers: work.containers.map((container) => ({ ...neverRunProbes, ...container })),
     }),
   };

@@ -67,7 +67,7 @@ function waitStartOf({ metadata }: Pod, last: Status | undefined): number | unde
 }
 
 /** The hash of the settings that an agent Pod was built with, from its annotation. */
-const settingsHashOf = ({ metadata }: Pod): string => metadata?.annotations?.[annotations.settingsHash] ?? '';
+export const settingsHashOf = ({ metadata }: Pod): string => metadata?.annotations?.[annotations.settingsHash] ?? '';
 
 /** How long a Pod can wait before it is overdue. A node group that grows on demand needs some minutes. */
 const startTimeoutMs = 300_000;

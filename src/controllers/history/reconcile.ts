@@ -107,6 +107,10 @@ function execute(kube: Kube, step: Step): Promise<unknown> {
     return kube.delete(etcdSnapshots, nameOfObject(snapshot), uidOf(snapshot));
   }
   const { kind, pod } = step;
+  if (kind === 'StopRecorder') {
+    const metadata = { uid: uidOf(pod), annotations: { [annotations.outOfMemoryTime]: step.time } };
+    return kube.patch(podKind, nameOfObject(pod), { metadata, spec: { activeDeadlineSeconds: 1 } });
+  }
   if (kind === 'DeleteTrial') return orAbsent(kube.delete(podKind, nameOfObject(pod), uidOf(pod)));
   if (kind === 'DeleteRecorder') return kube.delete(podKind, nameOfObject(pod), uidOf(pod));
   return kube.patch(podKind, nameOfObject(pod), {

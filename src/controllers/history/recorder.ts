@@ -1,15 +1,21 @@
 // Keeps one recorder for a cluster that has a history. Also while the cluster is paused: a pause is about members. Pure.
+import type { V1ContainerState } from '@kubernetes/client-node';
 import type { HistoryState } from '../../agent/protocol/record-task.ts';
-import { labels } from '../../crd/labels.ts';
-import { findPodCondition, type Pod } from '../../kube/objects.ts';
-import { parseTimeMs } from '../../values/time.ts';
+import { agentContainer } from '../../agent/protocol/task.ts';
+import { annotations, labels } from '../../crd/labels.ts';
+import { findPodCondition, type Pod, type Raw } from '../../kube/objects.ts';
+import { parseTimeMs, rfc3339 } from '../../values/time.ts';
+import { outOfMemoryBackOffMs, outOfMemoryOf } from '../agent-pod/memory.ts';
 import type { PodVariants } from '../agent-pod/pod.ts';
+import { currentContainer } from '../agent-pod/state.ts';
 import type { ObservedHistory } from './observed.ts';
 import { isRecorderOutdated, recorderPods, recordTask } from './recorder-pod.ts';
 
 /** Creates or deletes a recorder Pod, or frees other Pods from the node of one that is stuck. */
 export type RecorderStep =
   | ({ readonly kind: 'CreateRecorder' } & PodVariants)
+  /** Ends the restarts by the kubelet. The Pod stays, with its settings and the time. */
+  | { readonly kind: 'StopRecorder'; readonly pod: Pod; readonly time: string }
   /** `ReleaseNode`: other Pods no longer need the node of this one. */
   | { readonly kind: 'DeleteRecorder' | 'ReleaseNode'; readonly pod: Pod };
 
@@ -29,7 +35,30 @@ function recorderPodSteps(o: ObservedHistory): readonly RecorderStep[] {
   const [first, ...more] = living;
   if (first === undefined)
     return o.recorders.every((pod) => isStuckTerminating(o, pod)) ? [{ kind: 'CreateRecorder', ...wanted }] : [];
-  return (isRecorderOutdated(first, wanted.pod) || isEvicted(o, first) ? living : more).map(deleteRecorderStep);
+  if (isRecorderOutdated(first, wanted.pod) || isDueForSuccessor(o, first)) return living.map(deleteRecorderStep);
+  const mustStop = stopTimeOf(first) === undefined && keepsRunningOutOfMemory(first);
+  return mustStop ? [{ kind: 'StopRecorder', pod: first, time: rfc3339(o.now) }] : more.map(deleteRecorderStep);
+}
+
+/** When the operator stopped a recorder that kept running out of memory. */
+export const stopTimeOf = ({ metadata }: Pod): string | undefined =>
+  metadata?.annotations?.[annotations.outOfMemoryTime];
+
+/** Whether the recorder ran out of memory soon after a restart. Each start makes etcd send the same writes again. */
+function keepsRunningOutOfMemory(pod: Pod): boolean {
+  const { restartCount = 0, state = {} } = currentContainer(pod, [agentContainer]) ?? {};
+  return restartCount > 0 && isCrashLooping(state) && outOfMemoryOf(pod, [agentContainer]) !== undefined;
+}
+
+/** Whether a restarted container has ended within 10 minutes, after which the kubelet resets its back-off. The status can show either state meanwhile. */
+const isCrashLooping = ({ waiting, terminated }: Raw<V1ContainerState>): boolean =>
+  waiting?.reason === 'CrashLoopBackOff' ||
+  parseTimeMs(terminated?.finishedAt ?? '') - parseTimeMs(terminated?.startedAt ?? '') < 600_000;
+
+/** Whether the back-off of a stopped or evicted recorder is over. */
+function isDueForSuccessor(o: ObservedHistory, pod: Pod): boolean {
+  const stopped = stopTimeOf(pod);
+  return stopped === undefined ? isEvicted(o, pod) : o.now - parseTimeMs(stopped) >= outOfMemoryBackOffMs;
 }
 
 const deleteRecorderStep = (pod: Pod): RecorderStep => ({ kind: 'DeleteRecorder', pod });

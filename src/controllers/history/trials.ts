@@ -83,6 +83,7 @@ function hasRunSince({ status }: EtcdSnapshotSchedule, since: number): boolean {
 const retryDelaysMs: Readonly<Partial<Record<string, number>>> = {
   VerificationFailed: Infinity,
   SnapshotDamaged: Infinity,
+  OutOfMemory: Infinity,
   AgentNotStarted: 60_000,
   DecryptionFailed: 60_000,
 };

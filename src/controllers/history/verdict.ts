@@ -10,12 +10,14 @@ import type { Pod } from '../../kube/objects.ts';
 import { durationMs } from '../../values/duration.ts';
 import { withFullStop } from '../../values/sentence.ts';
 import { parseTimeMs } from '../../values/time.ts';
+import { agentOutOfMemoryMessage, outOfMemoryOf } from '../agent-pod/memory.ts';
 import { currentContainer, describeWaitProblem, agentWaitOf } from '../agent-pod/state.ts';
 import { baseInProgress } from './bases.ts';
 import { clockSkewMs } from './clock-skew.ts';
 import { storedReplacement } from './known.ts';
 import type { ObservedHistory } from './observed.ts';
 import {
+  stopTimeOf,
   yieldsToRestore,
   currentRecorderOf,
   isRecorderIdle,
@@ -123,7 +125,8 @@ function hibernatedVerdict(o: ObservedHistory): ConditionState {
 /** The condition of a history whose store lacks the newest writes, with the cause. */
 function whyLate(o: ObservedHistory, refused: StepRefusals): ConditionState {
   const pod = currentRecorderOf(o);
-  const { reason, message } = pod === undefined ? whyNoPod(o, refused) : (whyNotRunning(o, pod) ?? whyLagging(o, pod));
+  const { reason, message } =
+    pod === undefined ? whyNoPod(o, refused) : (whyOutOfMemory(pod) ?? whyNotRunning(o, pod) ?? whyLagging(o, pod));
   return reason === 'HistoryUnknown'
     ? { status: 'Unknown', reason, message }
     : falseVerdict(reason, `The store lacks the newest writes. ${withFullStop(message)}`);
@@ -150,6 +153,14 @@ function whyNoPod(o: ObservedHistory, { CreateRecorder: refusal }: StepRefusals)
 /** `Pod NAME`, for a message. */
 const nameOf = ({ metadata }: Pod): string => `Pod ${metadata?.name ?? ''}`;
 
+/** The cause for a recorder that does not run because it lacks memory. */
+function whyOutOfMemory(pod: Pod): Cause | undefined {
+  if (stopTimeOf(pod) !== undefined)
+    return { reason: 'OutOfMemory', message: `${agentOutOfMemoryMessage} Until then, it starts only every half hour` };
+  const isRunning = currentContainer(pod, [agentContainer])?.state?.running !== undefined;
+  return isRunning ? undefined : outOfMemoryOf(pod, [agentContainer]);
+}
+
 /** Why the recorder's container does not run. Undefined if it does. */
 function whyNotRunning({ now }: ObservedHistory, pod: Pod): Cause | undefined {
   const { state = {}, lastState = {} } = currentContainer(pod, [agentContainer]) ?? {};
@@ -161,9 +172,7 @@ function whyNotRunning({ now }: ObservedHistory, pod: Pod): Cause | undefined {
 
 /** Describes the exit of the recorder's container, with advice. */
 const whyEnded = ({ reason = 'Error', exitCode }: { reason?: string | undefined; exitCode: number }): string =>
-  reason === 'OOMKilled'
-    ? 'OOMKilled. Raise the memory limit in backup.agent.resources'
-    : `${reason}, code ${String(exitCode)}. Its log says why`;
+  `${reason}, code ${String(exitCode)}. Its log says why`;
 
 /** Why the recorder's Pod does not start, as the end of a message. Empty if no problem is known. */
 function formatWaitProblem(pod: Pod, now: number): string {

@@ -8,7 +8,9 @@ import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import { parseProgressLine } from '../agent-pod/answer.ts';
-import { hasAgentEnded } from '../agent-pod/state.ts';
+import { outOfMemoryBackOffMs, outOfMemoryOf } from '../agent-pod/memory.ts';
+import type { PodVariants } from '../agent-pod/pod.ts';
+import { hasAgentEnded, settingsHashOf } from '../agent-pod/state.ts';
 import { progressStatusOf } from '../shared/progress.ts';
 import { operationAgentAnswerOf, agentTerminationOf, progressIfAgentStuck, formatMissingAnswer } from './agent.ts';
 import { decryptionSecretOf, isOfCurrentPhase, isWritingAgent, keysPods, keysTask, keysPhaseOf } from './keys-pod.ts';
@@ -46,7 +48,7 @@ function progressOf(o: ObservedOperation, cluster: EtcdCluster): OperationProgre
   if (obstacle !== undefined) return obstacle;
   if (task === undefined) return withoutHistory(o);
   return pod !== undefined && hasAgentEnded(pod, steps)
-    ? progressAfterFailure(o, pod, answer)
+    ? (progressIfOutOfMemory(o, pod, wantedPods(o, cluster, task)) ?? progressAfterFailure(o, pod, answer))
     : runningProgress(o, cluster, task, pod);
 }
 
@@ -107,6 +109,16 @@ const isFinalFailure = ({ now, operation }: ObservedOperation, reason: string): 
   (reason === 'DecryptionFailed' && decryptionSecretOf(operation) === undefined) ||
   (natureOf(reason) === 'person' && now - parseTimeMs(operation.status?.startTime ?? '') >= 600_000);
 
+/** Keeps a Pod that ran out of memory until its settings change. An operation that only reads is refused if nobody corrects them. */
+function progressIfOutOfMemory(o: ObservedOperation, pod: Pod, wanted?: PodVariants): OperationProgress | undefined {
+  const killed = outOfMemoryOf(pod, steps);
+  if (killed === undefined) return undefined;
+  const { reason, message, at } = killed;
+  if (!isWriting(o) && o.now - at >= outOfMemoryBackOffMs) return { kind: 'refused', reason, message };
+  const isCorrected = wanted !== undefined && settingsHashOf(wanted.pod) !== settingsHashOf(pod);
+  return { kind: 'stalled', reason, message: `${message} The operation then goes on.`, ends: isCorrected ? [pod] : [] };
+}
+
 /** Refuses the operation, or retries it after a delay. The Pod stays until then, so that people can read its log. */
 function progressAfterFailure(
   o: ObservedOperation,
@@ -126,15 +138,20 @@ const retryDelaysMs = { stalled: 30_000, inProgress: 5_000 };
 
 /** The progress of a RestoreKeys or ListChanges until its agent answers. Asks for the Pod if there is none. */
 function runningProgress(o: ObservedOperation, cluster: EtcdCluster, task: KeysTask, pod?: Pod): OperationProgress {
-  const { operation, program, agents = [] } = o;
   const obstacle = whyNoAgent(o, cluster);
   if (obstacle !== undefined) return pod === undefined ? obstacle : { ...obstacle, ends: [pod] };
-  if (program === undefined) return { kind: 'stalled', reason: 'UnknownImage', message: reasons.UnknownImage.meaning };
-  const earlier = agents.map(({ metadata }) => metadata?.name ?? '');
-  const starts = keysPods({ operation, cluster, program, task, earlier });
+  const starts = wantedPods(o, cluster, task);
+  if (starts === undefined) return { kind: 'stalled', reason: 'UnknownImage', message: reasons.UnknownImage.meaning };
   const progress = isWriting(o) ? restoringProgress : readingProgress;
   if (pod === undefined) return waitForFormerAgents(o) ?? { ...progress, starts };
   return progressIfAgentStuck(o, pod, starts) ?? withMeasurement(o, progress);
+}
+
+/** The variants of the next agent Pod. Undefined if the operator does not know its own image. */
+function wantedPods(o: ObservedOperation, cluster: EtcdCluster, task: KeysTask): PodVariants | undefined {
+  const { operation, program, agents = [] } = o;
+  const earlier = agents.map(({ metadata }) => metadata?.name ?? '');
+  return program && keysPods({ operation, cluster, program, task, earlier });
 }
 
 /** Adds the amounts that the agent has last logged. */

@@ -72,7 +72,7 @@ export const restoreReasons = {
   RestoringKeys: work('An agent writes keys of an earlier moment into the running cluster.'),
   KeysInterrupted: waiting(
     'An agent, or its connection to etcd, ended before the EtcdOperation was complete.',
-    'Usually nothing: the next agent goes on. If the message says OOMKilled or Evicted, raise memory or ephemeral-storage in `backup.agent.resources`.',
+    'Usually nothing: the next agent goes on. If the message says Evicted, request more memory or ephemeral-storage in `backup.agent.resources`.',
   ),
   KeysHeldBack: person(
     'The agent writes no further keys: etcd has an alarm or too little room, or the preview is too old.',

@@ -21,7 +21,11 @@ export const snapshotReasons = {
   ),
   SnapshotInterrupted: waiting(
     'A member, a connection or the agent ended before the snapshot was complete.',
-    'Usually nothing: the next attempt asks another member. If the message says OOMKilled, raise the memory limit in `backup.agent.resources`.',
+    'Usually nothing: the next attempt asks another member.',
+  ),
+  OutOfMemory: person(
+    'An agent, or the temporary etcd in its Pod, ran out of memory.',
+    'Raise the memory in the setting that the message names: `backup.agent.resources` or `resources`.',
   ),
   DigestMismatch: waiting(
     'The data did not arrive as it was sent. The operator does not keep it.',

@@ -254,13 +254,15 @@ function otherTasks({ tasks }: LabelledObjects): Pick<Observed, 'tasks'> {
 const withCarriedOverFacts = (m: ObservedMember, last: Observed | undefined): ObservedMember =>
   withFailedRestore(withFormerAddress(withDetails(m, last), last), last);
 
-/** Carries over the last failure of a restore Pod. */
+/** Carries over the failure of a restore Pod to the next attempt. */
 function withFailedRestore(m: ObservedMember, last: Observed | undefined): ObservedMember {
   const { restorePod, failedRestore } =
     [...(last?.members ?? []), last?.successor].find((each) => each?.name === m.name) ?? {};
-  const failed = restorePod?.state === 'failed' && !restorePod.deleting ? restorePod : failedRestore;
-  return failed === undefined ? m : { ...m, failedRestore: { podHash: failed.podHash, message: failed.message } };
+  const failed = isFailedPod(restorePod) && !isFailedPod(m.restorePod) ? restorePod : failedRestore;
+  return failed === undefined ? m : { ...m, failedRestore: failed };
 }
+
+const isFailedPod = (pod: ObservedMember['restorePod']): boolean => pod?.state === 'failed' && !pod.deleting;
 
 /** Carries over the cluster IP of a deleted Service. */
 function withFormerAddress(m: ObservedMember, last: Observed | undefined): ObservedMember {

@@ -30,7 +30,7 @@ export interface ObservedMember {
   readonly imagePod?: ImagePodFacts;
   readonly restorePod?: RestorePodFacts;
   /** The last Pod that failed to restore data to the PVC, as an earlier observation saw it. */
-  readonly failedRestore?: Pick<RestorePodFacts, 'podHash' | 'message'>;
+  readonly failedRestore?: Pick<RestorePodFacts, 'podHash' | 'message' | 'reason'>;
   readonly ticket?: TicketFacts;
   readonly service?: ServiceFacts;
   /** The Service was deleted: the address that it had at the last observation. */

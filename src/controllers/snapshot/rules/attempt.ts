@@ -5,6 +5,7 @@ import { refusedUserAdvice, stripUnusableSCCs } from '../../../crd/helpers/pod-s
 import { isReason, natureOf, type Reason } from '../../../crd/reasons.ts';
 import { exponentialDelayMs } from '../../../values/backoff.ts';
 import { parseTimeMs, rfc3339 } from '../../../values/time.ts';
+import { outOfMemoryBackOffMs } from '../../agent-pod/memory.ts';
 import { shouldReplaceWaitingPod, isStartOverdue, describeWaitProblem } from '../../agent-pod/state.ts';
 import { snapshotAgentName, snapshotAgentPods, type SnapshotAgentInput } from '../desired/agent-pod.ts';
 import { parseKeptSettings, keptSettingsKey } from '../desired/kept-settings.ts';
@@ -221,6 +222,7 @@ const maxBackOffMs = 600_000;
  */
 function nextAttemptAt(o: ObservedSnapshot, { attempt: number, reason, time }: AttemptFailure): number {
   const doublings = reason === 'AgentNotStarted' || hasOtherSettings(o) ? 0 : number - 1;
+  if (reason === 'OutOfMemory' && doublings > 0) return parseTimeMs(time) + outOfMemoryBackOffMs;
   return parseTimeMs(time) + exponentialDelayMs({ firstMs: firstBackOffMs, maxMs: maxBackOffMs }, doublings);
 }
 

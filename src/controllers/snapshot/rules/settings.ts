@@ -48,9 +48,13 @@ function forgetSettingsSteps(
   return ends && cluster === undefined && uid !== undefined ? [{ kind: 'ForgetSettings', uid }] : [];
 }
 
-/** A hash of the current agent settings and of the cluster's backup destination. */
+/** A hash of the current agent settings, the cluster's backup destination, and the resources that a verification gives to etcd. */
 const settingsHash = ({ cluster, keptSettings: live }: ObservedSnapshot): string =>
-  hash([pickAgentSpec(cluster?.spec ?? parseKeptSettings(live) ?? {}), cluster?.spec.backup?.destination]);
+  hash([
+    pickAgentSpec(cluster?.spec ?? parseKeptSettings(live) ?? {}),
+    cluster?.spec.backup?.destination,
+    cluster?.spec.resources,
+  ]);
 
 /** The hash of the agent settings of the last retry, from the EtcdSnapshot's annotation. */
 const notedHash = ({ snapshot }: ObservedSnapshot): string | undefined =>

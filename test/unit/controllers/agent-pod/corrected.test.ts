@@ -12,7 +12,7 @@ import {
   shop,
   type OperatorFixture,
 } from '../../../support/builders/agent-pods.ts';
-import { at, failedAnswer, running, storedAnswer } from '../../../support/loop/snapshots.ts';
+import { at, failedAnswer, running, storedAnswer, terminatedContainer } from '../../../support/loop/snapshots.ts';
 
 const unschedulable: Pod['status'] = {
   phase: 'Pending',
@@ -201,4 +201,25 @@ describe('the settings for the time after the cluster', () => {
     await working.operator.pass();
     expect([(await statusOf(working))?.result, working.operator.errors]).toEqual(['Succeeded', []]);
   });
+});
+
+test.each([
+  ['snapshot', { backup: { agent: { resources: { limits: { memory: '1Gi' } } } } }],
+  ['verification', { resources: { limits: { memory: '1Gi' } } }],
+] as const)('a %s that runs out of memory twice waits for an edit', async (kind, spec) => {
+  const working = await begun(kind, running);
+  const { ground } = working;
+  for (const successors of [1, 0]) {
+    await ground.setAgentStatus({
+      phase: 'Failed',
+      containerStatuses: [terminatedContainer({ exitCode: 137, reason: 'OOMKilled' })],
+    });
+    await passes(working, 1);
+    ground.now += 600_000;
+    await passes(working, 1);
+    expect(await ground.agents()).toHaveLength(successors);
+  }
+  await ground.others.patch(etcdClusters, shop, { spec });
+  await passes(working, 1);
+  expect(await ground.agents()).toHaveLength(1);
 });

@@ -15,7 +15,7 @@ import {
   historyJustEnabled,
   type HistoryTestEnv,
 } from '../../../support/loop/history.ts';
-import { running } from '../../../support/loop/snapshots.ts';
+import { running, terminatedContainer } from '../../../support/loop/snapshots.ts';
 
 const namesOf = (all: readonly Pod[]) => all.map(({ metadata }) => metadata?.name);
 const uidOf = async (ground: HistoryTestEnv) => (await ground.recorder())?.metadata?.uid;
@@ -313,4 +313,37 @@ test('another operator keeps the recorder', async () => {
   const next = new HistoryControllerHarness(ground);
   await next.pass();
   expect([next.writes, next.events]).toEqual([[], []]);
+});
+
+describe('a recorder that runs out of memory', () => {
+  const killed = terminatedContainer({ exitCode: 137, reason: 'OOMKilled' });
+  const looping = {
+    ...killed,
+    restartCount: 1,
+    lastState: killed.state,
+    state: { waiting: { reason: 'CrashLoopBackOff' } },
+  };
+
+  test('once is left to the kubelet', async () => {
+    const { ground, histories } = await historyRecording();
+    await ground.setRecorderStatus({ containerStatuses: [killed] });
+    await histories.pass();
+    expect((await ground.recorder())?.spec).not.toHaveProperty('activeDeadlineSeconds');
+  });
+
+  test.each(['an edit', 'a long time'])('again is stopped, and gets a successor after %s', async (what) => {
+    const { ground, histories } = await historyRecording();
+    const uid = await uidOf(ground);
+    await ground.setRecorderStatus({ containerStatuses: [looping] });
+    await histories.pass();
+    expect((await ground.recorder())?.spec).toHaveProperty('activeDeadlineSeconds');
+    await ground.setRecorderStatus({ phase: 'Failed', reason: 'DeadlineExceeded', containerStatuses: [] });
+    ground.now += 600_000;
+    await histories.pass();
+    expect([await uidOf(ground), await ground.verdict()]).toEqual([uid, 'False OutOfMemory']);
+    if (what === 'an edit') await ground.edit({ backup: { agent: { resources: { limits: { memory: '1Gi' } } } } });
+    else ground.now += 3_600_000;
+    await settle(ground, histories);
+    expect([uid, undefined]).not.toContain(await uidOf(ground));
+  });
 });

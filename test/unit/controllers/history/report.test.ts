@@ -68,7 +68,7 @@ describe('a minute later, the history is', () => {
       (g) => g.setRecorderStatus({ conditions: [pending], containerStatuses: [] }),
     ],
     [
-      'False AgentNotStarted',
+      'False OutOfMemory',
       'Raise the memory limit',
       (g) => g.setRecorderStatus({ containerStatuses: [terminatedContainer({ exitCode: 137, reason: 'OOMKilled' })] }),
     ],

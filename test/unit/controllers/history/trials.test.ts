@@ -161,8 +161,8 @@ describe('another failure is named, and the operator tries again by itself', () 
     ['DecryptionFailed', 'template.spec.decryptionSecret', (w) => w.answers(failedAnswer('DecryptionFailed'))],
     [
       'SnapshotInterrupted',
-      'OOMKilled',
-      (w) => w.podIs({ containerStatuses: [terminatedContainer({ exitCode: 137, reason: 'OOMKilled' })] }),
+      'exit code 137',
+      (w) => w.podIs({ containerStatuses: [terminatedContainer({ exitCode: 137, reason: 'Error' })] }),
     ],
     ['AgentNotStarted', '0/3 nodes', (w) => w.podIs(pending).then(() => w.after(5 * minute))],
     ['TrialTimedOut', 'template.spec.timeout', (w) => w.podIs(running).then(() => w.after(hour))],
@@ -230,4 +230,19 @@ test('without the schedule, or without the history, no Pod and no failure stays'
   await second.ground.edit({ backup: { history: null } });
   await second.histories.pass();
   expect(await second.trials()).toEqual([]);
+});
+
+test('a trial whose etcd runs out of memory names its setting, and waits for the next run', async () => {
+  const world = await scheduled();
+  const { runs, after, trial, trials } = world;
+  await runs();
+  await world.podIs({
+    initContainerStatuses: [{ ...terminatedContainer({ exitCode: 137, reason: 'OOMKilled' }), name: 'etcd' }],
+    containerStatuses: [
+      terminatedContainer({ exitCode: 1, message: JSON.stringify(failedAnswer('SnapshotInterrupted')) }),
+    ],
+  });
+  await after(hour);
+  expect(await trial()).toMatchObject({ reason: 'OutOfMemory', message: expect.stringContaining('spec.resources') });
+  expect(await trials()).toEqual([]);
 });

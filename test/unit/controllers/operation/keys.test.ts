@@ -58,7 +58,7 @@ class Asked extends ControllerHarness {
 
   /** Without an answer, the agent was killed. */
   async agentEnds(answer?: AgentAnswer): Promise<string> {
-    const end = answer === undefined ? { exitCode: 137, reason: 'OOMKilled' } : { message: JSON.stringify(answer) };
+    const end = answer === undefined ? { exitCode: 137, reason: 'Error' } : { message: JSON.stringify(answer) };
     await this.agentIs({ terminated: { exitCode: 0, finishedAt: rfc3339(this.ground.now), ...end } });
     return this.pass();
   }
@@ -231,4 +231,18 @@ test('the status has the amounts in the log of the agent, without an Event, and 
   expect(asked.events).toHaveLength(events);
   await asked.agentEnds({ ok: true, outcome: restoreKeysOutcome });
   expect((await asked.status())?.progress).toBeUndefined();
+});
+
+test.each([
+  { exitCode: 137, reason: 'OOMKilled' },
+  { exitCode: 134, message: 'FATAL ERROR: Reached heap limit Allocation failed - JavaScript heap out of memory' },
+])('an agent that runs out of memory with code $exitCode gets a successor only after an edit', async (terminated) => {
+  const asked = await restoring({ previewRevision: 70 });
+  await asked.pass();
+  await asked.agentIs({ terminated });
+  asked.ground.now += 86_400_000;
+  expect(await asked.pass()).toBe('Stalled OutOfMemory');
+  expect((await asked.status())?.message).toContain('backup.agent.resources');
+  await asked.ground.edit({ backup: { agent: { resources: { limits: { memory: '1Gi' } } } } });
+  expect(await asked.pass()).toBe('Open RestoringKeys');
 });

@@ -180,8 +180,8 @@ describe('a snapshot', () => {
   test.each([
     [
       'is killed',
-      { phase: 'Failed', containerStatuses: [terminatedContainer({ exitCode: 137, reason: 'OOMKilled' })] },
-      'OOMKilled',
+      { phase: 'Failed', containerStatuses: [terminatedContainer({ exitCode: 137, reason: 'Error' })] },
+      'exit code 137',
     ],
     ['is evicted', { phase: 'Failed', reason: 'Evicted', message: 'The node was low on memory.' }, 'low on memory'],
   ])('an agent that %s is an attempt that failed', async (_, pod, words) => {

@@ -9,6 +9,7 @@ import type { MemberTLS } from '../../../../etcd/tls-arguments.ts';
 import type { Pod } from '../../../../kube/objects.ts';
 import { retryingMessage, withFullStop } from '../../../../values/sentence.ts';
 import { isCreatedAfter, parseTimeMs, rfc3339, creationGraceMs } from '../../../../values/time.ts';
+import { outOfMemoryBackOffMs } from '../../../agent-pod/memory.ts';
 import { shouldReplaceWaitingPod, isStartOverdue, describeWaitProblem } from '../../../agent-pod/state.ts';
 import { editDestinationAdvice } from '../../../../crd/helpers/same-store.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
@@ -307,14 +308,15 @@ const createRestorePod = (
 /** How long a failed restore Pod stays, so that users can read its logs. */
 const restoreRetryDelayMs = 60_000;
 
-/** Reports the failure, and deletes the failed Pod after `restoreRetryDelayMs`. */
+/** Reports the failure, and deletes the failed Pod after `restoreRetryDelayMs`. Much later if it is the second in a row that ran out of memory. */
 function retryFailedRestore(
   o: Observed,
   purpose: RestoreContext,
   m: ObservedMember,
   pod: RestorePodFacts,
 ): RuleVerdict | undefined {
-  const until = (pod.endedAt ?? pod.createdAt) + restoreRetryDelayMs;
+  const lacksMemory = [pod, m.failedRestore].every((each) => each?.reason === 'OutOfMemory');
+  const until = (pod.endedAt ?? pod.createdAt) + (lacksMemory ? outOfMemoryBackOffMs : restoreRetryDelayMs);
   if (o.now < until) return waitUntil(until, reportRestoreFailure(o, purpose, m, pod));
   return actIfAny(
     progressReasonOf(purpose),
@@ -326,7 +328,7 @@ function retryFailedRestore(
 /** The verdict for a failing restore Pod, with its error and advice. */
 const reportRestoreFailure = (o: Observed, purpose: RestoreContext, m: ObservedMember, pod: RestorePodFacts): Held =>
   cannotRestore(purpose, pod.reason ?? 'RestoreFailed', restoreFailureMessage(pod), {
-    next: 'The operator tries again every minute.',
+    next: `The operator tries again ${pod.reason === 'OutOfMemory' ? 'after this edit, or when the wait ends' : 'every minute'}.`,
     action: `${[restoreFailureAdvice(o, pod.reason, purpose.record), purpose.correct].join(' ').trim()} For details run ${kubectl(o, `describe pod ${m.name}-restore`)}.`,
   });
 

@@ -5,6 +5,7 @@ import { panicsOnAuthStatus } from '../../../../etcd/rpc-versions.ts';
 import type { Service } from '../../../../kube/objects.ts';
 import { withFullStop } from '../../../../values/sentence.ts';
 import { parseTimeMs } from '../../../../values/time.ts';
+import { outOfMemoryBackOffMs } from '../../../agent-pod/memory.ts';
 import type { PodVariants } from '../../../agent-pod/pod.ts';
 import { isStartOverdue, describeWaitProblem } from '../../../agent-pod/state.ts';
 import { clusterName } from '../../assess/identity.ts';
@@ -116,8 +117,29 @@ function reconcileFeederPod(o: Observed, standby: StandbyFacts): RuleVerdict | u
     return actIfAny('StartingFeeder', 'The operator deletes an earlier feeder.', earlier.flatMap(deleteFeeder));
   const message = `${why}The operator creates feeder ${String(number)}, which copies the source to the members.`;
   const steps: Step[] = [...standby.pods.flatMap(deleteFeeder), { kind: 'CreateFeeder', number, pods }];
-  return waitBeforeFeederRestart(o, pod) ?? actIfAny('StartingFeeder', message, steps);
+  return (
+    stallOnOutOfMemory(o, pod, pods) ?? waitBeforeFeederRestart(o, pod) ?? actIfAny('StartingFeeder', message, steps)
+  );
 }
+
+/** A feeder that has run for this long has had enough memory for the first copy, and for the usual writes. */
+const provenFeederAgeMs = 3 * 3_600_000;
+
+/** Holds back the successor of a young feeder that ran out of memory. Never during a switch: only a feeder lifts the fence of the source. */
+function stallOnOutOfMemory(o: Observed, pod: FeederPod | undefined, wanted: PodVariants): RuleVerdict | undefined {
+  if (pod?.outOfMemory === undefined || pod.deleting || hasOpenSwitch(o)) return undefined;
+  const { reason, message, at } = pod.outOfMemory;
+  const until = at + outOfMemoryBackOffMs;
+  const isCorrected = pod.madeFrom !== feederPodHashes(wanted.pod);
+  if (isCorrected || o.now >= until || at - pod.createdAt >= provenFeederAgeMs) return undefined;
+  return stalled(reason, `${noDataImpact}. ${message}`, {
+    next: 'The operator starts another feeder after this edit, or when the wait ends.',
+    action: `Edit the spec. To try again with the same limit, run ${kubectl(o, `delete pod ${pod.name}`)}.`,
+    until,
+  });
+}
+
+const hasOpenSwitch = (o: Observed): boolean => isSwitching(o) || isSwitchUnfinished(o.cluster.status?.switch);
 
 /** Delays the successor of a feeder that ended soon after its creation, except during a switch. */
 function waitBeforeFeederRestart(o: Observed, pod: FeederPod | undefined): RuleVerdict | undefined {

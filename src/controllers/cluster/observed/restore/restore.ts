@@ -21,6 +21,7 @@ import { parseTimeMs } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { parseAgentAnswer } from '../../../agent-pod/answer.ts';
 import type { AgentProgram } from '../../../agent-pod/container.ts';
+import { isInterruption, outOfMemoryOf } from '../../../agent-pod/memory.ts';
 import {
   withSidecarHint,
   hasAgentEnded,
@@ -293,7 +294,19 @@ export function restorePodFacts(pod: Pod): RestorePodFacts {
     lacksEtcdImage: lacksEtcdImage(pod),
     reason: failure?.reason,
     endedAt: hasFailed ? finishedAtOf(pod) : undefined,
+    ...memoryFailureOf(pod, failure),
   });
+}
+
+/** The failure of a Pod in which a container ran out of memory. Also while its agent still waits for an etcd in a crash loop. */
+function memoryFailureOf(pod: Pod, failure?: { readonly reason: string }): Partial<RestorePodFacts> {
+  if (!isInterruption(failure?.reason)) return {};
+  const isEtcdNeeded = ['replay', 'save'].every((name) => containerStateOf(pod, name).terminated?.exitCode !== 0);
+  const killed = outOfMemoryOf(pod, isEtcdNeeded ? ownContainerNames : sequentialContainerNames(pod));
+  const hasRecovered =
+    runningRestoreStep(pod) !== undefined && containerStateOf(pod, sidecarEtcdName).waiting === undefined;
+  if (killed === undefined || hasRecovered) return {};
+  return { state: 'failed', reason: killed.reason, message: killed.message, endedAt: killed.at };
 }
 
 /** True if a container of a restore Pod cannot pull the etcd image, else undefined. */

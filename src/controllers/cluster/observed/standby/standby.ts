@@ -9,6 +9,7 @@ import { parseTimeMs } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { parseJsonAs } from '../../../agent-pod/answer.ts';
 import type { AgentProgram } from '../../../agent-pod/container.ts';
+import { outOfMemoryOf, type OutOfMemory } from '../../../agent-pod/memory.ts';
 import { hasAgentEnded, agentWaitOf, type AgentWait } from '../../../agent-pod/state.ts';
 import { containerStateOf } from '../container.ts';
 import type { Latch } from '../latch.ts';
@@ -44,6 +45,7 @@ export interface FeederPod {
   readonly wait?: AgentWait;
   /** Why the feeder has ended, as Kubernetes reports it. */
   readonly end?: string;
+  readonly outOfMemory?: OutOfMemory;
 }
 
 /** The hashes of the task and of the settings that a feeder Pod was made from, joined by a comma. */
@@ -68,6 +70,7 @@ export function feederPodFacts(pod: Pod): FeederPod {
     running: runningFactsOf(pod),
     wait: agentWaitOf(pod, [agentContainer]),
     end: hasAgentEnded(pod, [agentContainer]) ? terminationMessage(pod) : undefined,
+    outOfMemory: outOfMemoryOf(pod, [agentContainer]),
   });
 }
 

@@ -132,3 +132,36 @@ test('the status has the progress of a download, and a log that cannot be read s
   await operator.pass();
   expect([(await planOf(ground))?.reason, operator.errors]).toEqual(['RestoringSnapshot', []]);
 });
+
+test.each([
+  ['fetch', 'spec.backup.agent.resources', { backup: { agent: { resources: { limits: { memory: '1Gi' } } } } }],
+  ['restore', 'spec.resources', { resources: { limits: { memory: '1Gi' } } }],
+])('a restore whose container %s runs out of memory twice waits for an edit of %s', async (name, setting, spec) => {
+  const ground = await begin();
+  const operator = new TestOperator(ground);
+  const state = { terminated: { exitCode: 137, reason: 'OOMKilled' } };
+  ground.kubelet.brokenRestore = { phase: 'Failed', initContainerStatuses: [{ ...container, name, state }] };
+  const pods = new Set<string>();
+  const end = ground.now + 600_000;
+  await reconcileUntil(ground, operator, async () => {
+    const uid = (await restorePodOf(ground))?.metadata?.uid;
+    if (uid !== undefined) pods.add(uid);
+    ground.now += 20_000;
+    return ground.now > end;
+  });
+  expect(pods.size).toBe(2);
+  expect(await planOf(ground)).toMatchObject({ reason: 'OutOfMemory', message: expect.stringContaining(setting) });
+  ground.kubelet.brokenRestore = undefined;
+  await ground.others.patch(etcdClusters, at, { spec });
+  for (let pass = 0; pass < 3; pass += 1) await operator.pass();
+  expect((await planOf(ground))?.reason).toBe('RestoringSnapshot');
+  await untilSettled(ground, operator);
+});
+
+test('the tool of etcd knows the memory limit of the members', async () => {
+  const ground = await begin();
+  await ground.others.patch(etcdClusters, at, { spec: { resources: { limits: { memory: '1Gi' } } } });
+  await reconcileUntil(ground, new TestOperator(ground), async () => (await restorePodOf(ground)) !== undefined);
+  const tool = (await restorePodOf(ground))?.spec?.initContainers?.at(-1);
+  expect(tool?.env?.map(({ name }) => name)).toContain('GOMEMLIMIT');
+});

@@ -24,6 +24,8 @@ const waits = { kind: 'wait', reason: 'WaitingForFeeder', holds: [] } as const;
 const stalls = (reason: string) => ({ kind: 'stalled', reason, holds: [] }) as const;
 const silent = withStandby(follows, { state: undefined, silence: 'the feeder at 10.1.0.1: ETIMEDOUT' });
 const justEnded = withFeederPod(follows, { end: 'OOMKilled, exit code 137', createdAt: follows.now - 4_000 });
+const outOfMemory = { reason: 'OutOfMemory', message: 'Raise the limit.', at: follows.now } as const;
+const killed = later(withFeederPod(justEnded, { outOfMemory }), 600_000);
 const wait = { since: follows.now, hasBegun: false, words: '0/3 nodes are available', settings: '' };
 const pending = withFeederPod(silent, { running: undefined, wait });
 const takenOver = withStandby(follows, { phase: 'TakenOver' });
@@ -83,6 +85,15 @@ testRuleTable(feederRule, {
   'a feeder that ends at once gets a pause': { given: justEnded, says: waits, mentions: ['OOMKilled'], waitsMs: 6_000 },
   'and then another Pod': { given: later(justEnded, 6_000), says: replaced, mentions: ['OOMKilled'] },
   'at once during a switch': { given: withStandby(justEnded, { phase: 'Fencing' }), says: replaced },
+  'a feeder that ran out of memory gets no successor': {
+    given: killed,
+    says: stalls('OutOfMemory'),
+    waitsMs: 1_200_000,
+  },
+  'until its settings change': { given: withFeederPod(killed, { madeFrom: 'other' }), says: replaced },
+  'or a long time has passed': { given: later(killed, 3_600_000), says: replaced },
+  'unless it had run for long': { given: withFeederPod(killed, { createdAt: 0 }), says: replaced },
+  'or a fence has to be lifted': { given: withStandby(killed, { phase: 'TakingBack' }), says: replaced },
   'a Pod without a node': { given: pending, says: waits, mentions: ['0/3 nodes'] },
   'for five minutes': { given: later(pending, 300_000), says: stalls('FeederStuck'), mentions: ['spec.backup.agent'] },
   'one answer that is late': { given: later(silent, 600_000), says: waits },
