@@ -803,6 +803,7 @@ test/unit/controllers/operation/keys.test.ts:
   - no RestoreKeys begins while the agent of a deleted one with its name can still write
   - a dry run never gets an agent that writes
   - a pause stops the agent that writes keys
+  - the grace time for a slow quorum keeps no writing agent through a pause or a restore
 test/contract/standby/etcd-takeover.contract.ts:
   - a feeder never leads less than a majority of the members
   - a feeder commits no data that one member lacks

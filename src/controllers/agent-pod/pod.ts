@@ -76,6 +76,15 @@ export function podVariantsOf({ backup }: AgentSpec, podThat: (stands: AgentPlac
   });
 }
 
+/** The Pod with these resource requests, for the variant `larger`. */
+export function withRequests({ spec = { containers: [] }, ...pod }: Pod, requests: Record<string, string>): Pod {
+  const containers = spec.containers.map(({ resources, ...rest }) => ({
+    ...rest,
+    resources: { ...resources, requests: { ...resources?.requests, ...requests } },
+  }));
+  return { ...pod, spec: { ...spec, containers } };
+}
+
 /** The Pod without its priorityClassName. Undefined if it has none. */
 function withoutPriority(pod: Pod): Pod | undefined {
   if (pod.spec?.priorityClassName === undefined) return undefined;

@@ -6,10 +6,10 @@ import { checkAgentName, checkRequestOf } from '../../crd/schema/check-request.t
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { labels } from '../../crd/labels.ts';
-import type { Pod, Raw } from '../../kube/objects.ts';
+import type { Raw } from '../../kube/objects.ts';
 import { agentContainerOf, type AgentProgram } from '../agent-pod/container.ts';
 import { clientServiceUrlOf, operatorCredentialMounts } from '../agent-pod/member.ts';
-import { buildAgentPod, podVariantsOf, type PodVariants } from '../agent-pod/pod.ts';
+import { buildAgentPod, podVariantsOf, withRequests, type PodVariants } from '../agent-pod/pod.ts';
 import { operationPodMetadata } from './agent.ts';
 
 /** The agent's task for a CheckPerformance: the voters, and the write load. */
@@ -47,17 +47,10 @@ export function checkPods(operation: EtcdOperation, cluster: EtcdCluster, progra
   };
   const { pullSecrets } = program;
   const variants = podVariantsOf(spec, (stands) => buildAgentPod({ spec, metadata, work, pullSecrets, stands }));
-  // Settings of the user win: a quota can demand them.
-  return spec.backup?.agent?.resources === undefined ? { ...variants, larger: withMoreCPU(variants.pod) } : variants;
-}
-
-/** Raises the CPU request: an agent that is throttled measures itself. */
-function withMoreCPU({ spec = { containers: [] }, ...pod }: Pod): Pod {
-  const containers = spec.containers.map(({ resources, ...rest }) => ({
-    ...rest,
-    resources: { ...resources, requests: { ...resources?.requests, cpu: '500m' } },
-  }));
-  return { ...pod, spec: { ...spec, containers } };
+  // An agent that is throttled measures itself. Settings of the user win: a quota can demand them.
+  return spec.backup?.agent?.resources === undefined
+    ? { ...variants, larger: withRequests(variants.pod, { cpu: '500m' }) }
+    : variants;
 }
 
 /** If possible, the agent takes no CPU from a member. */

@@ -138,7 +138,7 @@ const retryDelaysMs = { stalled: 30_000, inProgress: 5_000 };
 
 /** The progress of a RestoreKeys or ListChanges until its agent answers. Asks for the Pod if there is none. */
 function runningProgress(o: ObservedOperation, cluster: EtcdCluster, task: KeysTask, pod?: Pod): OperationProgress {
-  const obstacle = whyNoAgent(o, cluster);
+  const obstacle = whyNoAgent(o, cluster, pod);
   if (obstacle !== undefined) return pod === undefined ? obstacle : { ...obstacle, ends: [pod] };
   const starts = wantedPods(o, cluster, task);
   if (starts === undefined) return { kind: 'stalled', reason: 'UnknownImage', message: reasons.UnknownImage.meaning };
@@ -179,13 +179,31 @@ function waitForFormerAgents({ now, operation, formerAgents = [] }: ObservedOper
 }
 
 /** Why no agent can run now. A pause also stops an agent that writes. A preview needs members, and a list needs only the store. */
-function whyNoAgent(o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined {
+function whyNoAgent(o: ObservedOperation, cluster: EtcdCluster, pod?: Pod): OperationProgress | undefined {
   if (o.operation.spec.type === 'ListChanges')
     return cluster.status?.clusterID === undefined
       ? waitingProgress('NotBootstrapped', 'the cluster has no cluster ID yet')
       : undefined;
-  const obstacle = whyClusterUnavailable(cluster) ?? (isWriting(o) ? whyPaused(cluster) : undefined);
+  const obstacle = whyUnavailableFor(o, cluster, pod) ?? (isWriting(o) ? whyPaused(cluster) : undefined);
   return obstacle && hasPossiblyWritten(o)
     ? inProgress(obstacle.reason, 'The operation goes on when the cluster serves, and is not paused.')
     : obstacle;
+}
+
+/** How long an agent outlasts a quorum that does not answer. A member of 8 GB can be silent for minutes while it hashes or defragments. */
+const quorumGraceMs = 300_000;
+
+/**
+ * Why the cluster cannot serve an agent. One that exists stays through a short outage, because its successor would begin with the download again. Not while a
+ * restore is about to replace the data.
+ */
+function whyUnavailableFor({ now }: ObservedOperation, cluster: EtcdCluster, pod?: Pod): OperationProgress | undefined {
+  const obstacle = whyClusterUnavailable(cluster);
+  const { restore, conditions = [] } = cluster.status ?? {};
+  if (obstacle?.reason !== 'QuorumLost' || pod === undefined || restore !== undefined) return obstacle;
+  const isBrief = conditions.some(
+    ({ type, status, lastTransitionTime }) =>
+      type === 'Available' && (status === 'True' || now - parseTimeMs(lastTransitionTime) < quorumGraceMs),
+  );
+  return isBrief ? undefined : obstacle;
 }

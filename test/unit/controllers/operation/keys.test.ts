@@ -246,3 +246,37 @@ test.each([
   await asked.ground.edit({ backup: { agent: { resources: { limits: { memory: '1Gi' } } } } });
   expect(await asked.pass()).toBe('Open RestoringKeys');
 });
+
+test.each<[string, number, object, string, number]>([
+  ['a short time', 60_000, {}, 'Open RestoringKeys', 1],
+  ['a long time', 600_000, {}, 'Open QuorumLost', 0],
+  ['a short time in a pause', 0, { phase: 'Paused' }, 'Open QuorumLost', 0],
+  ['a short time in a restore', 0, { restore: { operation: 'all' } }, 'Open QuorumLost', 0],
+])('an agent whose cluster does not answer for %s', async (_, ms, status, says, agents) => {
+  const asked = await restoring({ previewRevision: 70 });
+  await asked.pass();
+  await asked.agentIs({ running: {} });
+  const lastTransitionTime = rfc3339(asked.ground.now - ms);
+  const lost = {
+    type: 'Available',
+    status: 'False',
+    reason: 'QuorumLost',
+    message: '',
+    observedGeneration: 1,
+    lastTransitionTime,
+  } as const;
+  await asked.ground.patchClusterStatus({ readyMembers: 0, conditions: [lost], ...status });
+  expect([await asked.pass(), (await asked.agents()).length]).toEqual([says, agents]);
+});
+
+test.each([
+  ['7.3Gi', {}, '8Gi'],
+  ['20Mi', {}, undefined],
+  ['7.3Gi', { requests: { 'ephemeral-storage': '20Gi' } }, '20Gi'],
+])('with a database of %s and the resources %j, the agent requests room: %s', async (dbSize, resources, room) => {
+  const asked = await restoring();
+  await asked.ground.patchClusterStatus({ dbSize });
+  await asked.ground.edit({ backup: { agent: { resources } } });
+  await asked.pass();
+  expect((await asked.agents())[0]?.spec?.containers[0]?.resources?.requests?.['ephemeral-storage']).toBe(room);
+});
