@@ -16,7 +16,7 @@ import type { SaveCloneTools } from '../restore/clone-member.ts';
 import { AgentError } from '../failure.ts';
 import { encodeRaftRequest } from '../history/requests.ts';
 import { readClientIdentity } from '../identity.ts';
-import { retryUntilEtcdStarts } from '../restore/wait-for-etcd.ts';
+import { localEtcdTimeoutMs, retryUntilEtcdStarts } from '../restore/wait-for-etcd.ts';
 import { failIfDiskFull } from '../formats/restored-volume.ts';
 import { withIdleTimeout } from '../idle-timeout.ts';
 import { RaftFeeder } from './feeder.ts';
@@ -41,7 +41,7 @@ export class ReplayEtcd implements Disposable {
   static async open(folder: string, size: number, tools: SaveCloneTools): Promise<ReplayEtcd> {
     const { host, stopping } = tools;
     const identity = await readClientIdentity(folder);
-    const patienceMs = tools.patienceMs + databaseReadAllowanceMs(size);
+    const patienceMs = localEtcdTimeoutMs(tools.patienceMs, size);
     const { peerURL, ownURL } = replayURLs(host);
     const feeder = await RaftFeeder.open({ peerURLs: [peerURL], ownURLs: [ownURL], number: 0, stopping, patienceMs });
     const at = { host, serverName: isolatedServerName, tls: folder };
@@ -100,7 +100,7 @@ export class ReplayEtcd implements Disposable {
 
   /** Writes what `etcdctl snapshot save` would. That command and `snapshotOpener` need a leader that answers reads. */
   async saveSnapshot(path: string): Promise<void> {
-    const { silenceMs } = this.#tools;
+    const silenceMs = this.#tools.silenceMs + databaseReadAllowanceMs(this.size);
     const stream = serverStream(this.#connection.client, Maintenance.method.snapshot, {});
     const silent = () => new AgentError('SnapshotInterrupted', `Etcd sent nothing for ${silenceMs / 1000} s.`);
     const checked = new VerifyingSnapshotStream(withIdleTimeout(blobsOf(stream), silenceMs, silent), 0n);
@@ -131,7 +131,7 @@ export class ReplayEtcd implements Disposable {
     return new MemberCall(
       this.#at,
       this.#connection,
-      Date.now() + this.#tools.patienceMs + databaseReadAllowanceMs(this.size),
+      Date.now() + localEtcdTimeoutMs(this.#tools.patienceMs, this.size),
     );
   }
 
@@ -144,10 +144,11 @@ export class ReplayEtcd implements Disposable {
   }
 
   async #defragment(): Promise<void> {
-    // Etcd deletes old values in the background, and no call waits for that without a write.
+    // Etcd deletes old values in the background, and no call waits for that without a write. It first compacts its index, which frees nothing.
+    const quietMs = 1_000 + databaseReadAllowanceMs(this.size) / 10;
     for (let before; before !== this.#status?.dbSizeInUse; await this.#waitForApplied(0n)) {
       before = this.#status?.dbSizeInUse;
-      await delay(1_000, undefined, { signal: this.#tools.stopping });
+      await delay(quietMs, undefined, { signal: this.#tools.stopping });
     }
     await this.#call().sendUnary(Maintenance.method.defragment, {});
     await this.#waitForApplied(0n);

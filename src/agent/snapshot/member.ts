@@ -139,7 +139,7 @@ async function requestHashKV(
   if (isLeader && !needsHash && status.dbSize > maxHashBytesOnLeader) {
     return missingHash('The member is the leader, and must not keep clients waiting', true);
   }
-  const ms = 120_000 + databaseReadAllowanceMs(Number(status.dbSize));
+  const ms = 120_000 + 2 * databaseReadAllowanceMs(Number(status.dbSize));
   try {
     const hash = await etcd.hashKV(at, revision, ms);
     // Etcd answers -1 if nothing was compacted.

@@ -17,11 +17,11 @@ test.each([
   expect(await takeSnapshot(task, { ...tools, connectMs, etcd }).catch(failureAnswer)).toMatchObject(answer);
 });
 
-test('the hash of 100 GiB gets 52 minutes, and the member gets time to catch up afterwards', async () => {
+test('the hash of 100 GiB gets 102 minutes, and the member gets time to catch up afterwards', async () => {
   const tools = toolsWith(new MemoryStore());
   const hashKV = jest.fn(tools.etcd.hashKV);
   const openSnapshot = jest.fn(tools.openSnapshot);
   const etcd = { status: async () => ({ ...followerStatus, dbSize: 100n << 30n }), hashKV };
   await takeSnapshot(task, { ...tools, etcd, openSnapshot });
-  expect([hashKV.mock.calls[0]?.[2], openSnapshot.mock.calls[0]?.[1]]).toEqual([52 * 60_000, 50 * 60_000]);
+  expect([hashKV.mock.calls[0]?.[2], openSnapshot.mock.calls[0]?.[1]]).toEqual([102 * 60_000, 50 * 60_000]);
 });
