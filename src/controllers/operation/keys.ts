@@ -2,6 +2,7 @@
 // revision of the preview before an agent that writes exists. So each such agent, however late, leaves later writes of clients alone. Pure.
 import type { KeysTask } from '../../agent/protocol/keys-task.ts';
 import { agentContainer, type AgentAnswer } from '../../agent/protocol/task.ts';
+import { progressStatusOf } from '../../crd/helpers/progress.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { natureOf, reasons } from '../../crd/reasons.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
@@ -11,7 +12,6 @@ import { parseProgressLine } from '../agent-pod/answer.ts';
 import { outOfMemoryBackOffMs, outOfMemoryOf } from '../agent-pod/memory.ts';
 import type { PodVariants } from '../agent-pod/pod.ts';
 import { hasAgentEnded, settingsHashOf } from '../agent-pod/state.ts';
-import { progressStatusOf } from '../shared/progress.ts';
 import { operationAgentAnswerOf, agentTerminationOf, progressIfAgentStuck, formatMissingAnswer } from './agent.ts';
 import { decryptionSecretOf, isOfCurrentPhase, isWritingAgent, keysPods, keysTask, keysPhaseOf } from './keys-pod.ts';
 import { formatKeyChanges, formatRestoreKeysOutcome } from './keys-messages.ts';

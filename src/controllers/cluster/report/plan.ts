@@ -1,4 +1,5 @@
 // The plan for people: `status.plan`, `status.history`, Events, and why an act failed. Pure.
+import { progressStatusOf } from '../../../crd/helpers/progress.ts';
 import type { EtcdClusterStatus, PastPlan, PlanKind, PlanStatus } from '../../../crd/schema/etcdcluster.ts';
 import { natureOf } from '../../../crd/reasons.ts';
 import { refusedUserAdvice, stripUnusableSCCs } from '../../../crd/helpers/pod-security.ts';
@@ -8,7 +9,6 @@ import type { EventContent } from '../../../kube/events.ts';
 import { retryingMessage, truncate, withFullStop } from '../../../values/sentence.ts';
 import { parseTimeMs, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { progressStatusOf } from '../../shared/progress.ts';
 import { stalled, type Held } from '../gates/rule.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';

@@ -1,7 +1,7 @@
 // The estimate of the time left, and how often the progress changes the status.
 import { expect, test } from '@jest/globals';
-import { progressStatusOf } from '../../../../src/controllers/shared/progress.ts';
-import type { Progress } from '../../../../src/crd/schema/progress.ts';
+import { progressStatusOf } from '../../../src/crd/helpers/progress.ts';
+import type { Progress } from '../../../src/crd/schema/progress.ts';
 
 const bytes = (done: number, total = 1000): Progress => ({ done, total, unit: 'Bytes' });
 const first = progressStatusOf(bytes(100), undefined, 0);

@@ -1,5 +1,5 @@
 // Turns measurements of long work into a status with the time left. The previous status is the only state. Pure.
-import type { Progress, ProgressStatus } from '../../crd/schema/progress.ts';
+import type { Progress, ProgressStatus } from '../schema/progress.ts';
 import { parseTimeMs, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 
