@@ -23,6 +23,7 @@ export interface Identity {
   readonly names?: string;
 }
 
+/** The certificates to issue: one for each Kubernetes component and node, and one for the administrator. */
 export function identities(): Identity[] {
   return [
     { file: 'apiserver', subject: '/CN=kube-apiserver', names: apiserverNames() },

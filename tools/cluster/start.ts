@@ -171,6 +171,7 @@ function detachKeeper(outer: ChildProcess, endWithCaller: boolean): void {
   outer.unref();
 }
 
+/** Records that a local cluster has no processes, and keeps its logs. Ends the run if that cannot be recorded. */
 async function markRunDead(name: string): Promise<void> {
   const gone = { pid: 0, startTime: '0' };
   await updateRun(name, { owner: gone, init: gone }).catch(() => endRun(name));
