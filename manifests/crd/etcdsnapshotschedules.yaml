@@ -202,7 +202,7 @@ spec:
                       type: object
                       properties:
                         destination:
-                          description: Where snapshots are kept.
+                          description: "Where backups are kept: object storage or a PVC."
                           x-kubernetes-validations:
                             - rule: has(self.s3) == (self.type == 'S3') && has(self.gcs) == (self.type == 'GCS') && has(self.azure) == (self.type == 'Azure') && has(self.volumeClaim) == (self.type == 'VolumeClaim')
                               message: "set exactly the field of the type: s3, gcs, azure or volumeClaim"

@@ -121,7 +121,7 @@ spec:
                     - RestoreKeys
                     - RotateCertificates
                     - Switch
-                  description: "CheckIntegrity: the operator compares the data of all members now. CheckPerformance: a Pod writes to the cluster for some time, and measures. Afterwards the operator deletes what the Pod has written. Defragment: members give unused space of their databases back to the disk, one at a time, the leader last. ListChanges: the status gets the newest changes of one key in the history. MoveLeader: another member becomes the leader. RecoverQuorum: after a loss of quorum, the cluster continues with the data that is left. The old PVCs stay. ReplaceMember: a new member replaces the one that you name. Restart: the operator restarts the voters one at a time, the leader last. New members replace a single voter, and members with storage in memory. Restore: the data of a snapshot replaces the data of the cluster. The old PVCs stay. RestoreKeys: keys of an earlier moment come back into the running cluster. Other keys stay. RotateCertificates: the cluster gets new CAs, and certificates of them. This needs two rolling restarts, in maintenance windows. Switch: a cluster with spec.standby stops the writes of its source, copies the last ones, compares the data, and takes over."
+                  description: "CheckIntegrity: the operator compares the data of all members now. CheckPerformance: a Pod writes to the cluster for some time, and measures. Afterwards the operator deletes what the Pod has written. Defragment: members give unused space of their databases back to the disk, one at a time, the leader last. ListChanges: the status gets the newest changes of one key in the history. MoveLeader: another member becomes the leader. RecoverQuorum: after a loss of quorum, the cluster continues with the data that is left. The old PVCs stay. ReplaceMember: a new member replaces the one that you name. Restart: the operator restarts the voters one at a time, the leader last. New members replace a single voter, and members with storage in memory. Restore: the data of a snapshot replaces the data of the cluster. The old PVCs stay. RestoreKeys: keys of an earlier moment come back into the running cluster. Other keys stay. RotateCertificates: the cluster gets new CAs, and certificates of them. This needs two rolling restarts, in maintenance windows. Switch: the cutover of a live migration. A cluster with spec.standby stops the writes of its source, copies the last ones, compares the data, and takes over."
                 ignoreWindow:
                   type: boolean
                   description: "For Restart and Defragment: start now, and do not wait for a maintenance window. Warning: this also applies every waiting change of the EtcdCluster, including another version. For CheckPerformance: faults happen also outside of the windows. Default: false."
@@ -181,7 +181,7 @@ spec:
                       type: object
                       properties:
                         destination:
-                          description: Where snapshots are kept.
+                          description: "Where backups are kept: object storage or a PVC."
                           x-kubernetes-validations:
                             - rule: has(self.s3) == (self.type == 'S3') && has(self.gcs) == (self.type == 'GCS') && has(self.azure) == (self.type == 'Azure') && has(self.volumeClaim) == (self.type == 'VolumeClaim')
                               message: "set exactly the field of the type: s3, gcs, azure or volumeClaim"
@@ -362,7 +362,7 @@ spec:
                         - Newest
                         - Time
                         - Revision
-                      description: "How far the data goes. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the moment in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot."
+                      description: "The recovery target, also for point-in-time recovery. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the moment in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot."
                     time:
                       type: string
                       format: date-time

@@ -1102,7 +1102,7 @@ spec:
                   type: object
                   properties:
                     destination:
-                      description: Where snapshots are kept.
+                      description: "Where backups are kept: object storage or a PVC."
                       x-kubernetes-validations:
                         - rule: has(self.s3) == (self.type == 'S3') && has(self.gcs) == (self.type == 'GCS') && has(self.azure) == (self.type == 'Azure') && has(self.volumeClaim) == (self.type == 'VolumeClaim')
                           message: "set exactly the field of the type: s3, gcs, azure or volumeClaim"
@@ -1378,7 +1378,7 @@ spec:
                             - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                               message: backup.agent.annotations must have valid Kubernetes names like note or example.com/note
                     history:
-                      description: Stores all writes beside the snapshots, so that the cluster can be restored to any moment. An empty object turns this on. Needs backup.destination. If you remove the field, what is stored stays.
+                      description: "Continuous backup: stores all writes beside the snapshots, for point-in-time recovery. An empty object turns this on. Needs backup.destination. If you remove the field, what is stored stays."
                       type: object
                       properties:
                         interval:
@@ -1448,7 +1448,7 @@ spec:
                           type: object
                           properties:
                             destination:
-                              description: Where snapshots are kept.
+                              description: "Where backups are kept: object storage or a PVC."
                               x-kubernetes-validations:
                                 - rule: has(self.s3) == (self.type == 'S3') && has(self.gcs) == (self.type == 'GCS') && has(self.azure) == (self.type == 'Azure') && has(self.volumeClaim) == (self.type == 'VolumeClaim')
                                   message: "set exactly the field of the type: s3, gcs, azure or volumeClaim"
@@ -1629,7 +1629,7 @@ spec:
                             - Newest
                             - Time
                             - Revision
-                          description: "How far the data goes. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the moment in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot."
+                          description: "The recovery target, also for point-in-time recovery. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the moment in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot."
                         time:
                           type: string
                           format: date-time
@@ -1658,7 +1658,7 @@ spec:
                       required:
                         - source
                 standby:
-                  description: Makes the new cluster a copy of another etcd. The copy follows each write there, and serves no client until an EtcdOperation of type Switch takes over. You can set this only when you create the cluster, and remove it only after the takeover. An edit can correct each field in it.
+                  description: "Live migration: makes the new cluster a standby of another etcd. The standby replicates each write there, and serves no client until an EtcdOperation of type Switch takes over. You can set this only when you create the cluster, and remove it only after the takeover. An edit can correct each field in it."
                   x-kubernetes-validations:
                     - rule: has(self.endpoints) == (self.source == 'Endpoints')
                       message: standby needs endpoints.urls, the client URLs of the etcd to copy
@@ -2708,7 +2708,7 @@ spec:
                   required:
                     - bootstrap
                 standby:
-                  description: How far the copy is. Absent without spec.standby.
+                  description: The progress of the live migration. Absent without spec.standby.
                   type: object
                   properties:
                     phase:
@@ -3095,7 +3095,7 @@ spec:
                     - name
                     - time
                 backup:
-                  description: To which moments the cluster can be restored. The operator writes this once a minute, and at once for an interruption. Absent without spec.backup.history.
+                  description: "The recovery window: the times to which the cluster can be restored. The operator writes this once a minute, and at once for an interruption. Absent without spec.backup.history."
                   type: object
                   properties:
                     from:

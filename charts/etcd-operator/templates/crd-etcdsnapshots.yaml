@@ -94,7 +94,7 @@ spec:
                     - rule: self.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
                       message: clusterName must be the name of an EtcdCluster in the same namespace
                 destination:
-                  description: Where snapshots are kept.
+                  description: "Where backups are kept: object storage or a PVC."
                   x-kubernetes-validations:
                     - rule: has(self.s3) == (self.type == 'S3') && has(self.gcs) == (self.type == 'GCS') && has(self.azure) == (self.type == 'Azure') && has(self.volumeClaim) == (self.type == 'VolumeClaim')
                       message: "set exactly the field of the type: s3, gcs, azure or volumeClaim"

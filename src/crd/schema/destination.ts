@@ -93,7 +93,7 @@ const volumeClaimSchema = object('A volume in the same namespace. The members mu
 
 /** The schema of where backups are stored: S3, GCS, Azure or a PVC. */
 export const destinationSchema = object(
-  'Where snapshots are kept.',
+  'Where backups are kept: object storage or a PVC.',
   {
     type: choice('The kind of store. The field with its name has the details.', ['S3', 'GCS', 'Azure', 'VolumeClaim']),
     prefix: Type.Optional(

@@ -7,7 +7,7 @@ import { list, object, size, text, time, openEnum } from './schema.ts';
 
 /** The schema of `spec.backup.history`: continuous backup for point-in-time recovery. */
 export const historySchema = object(
-  'Stores all writes beside the snapshots, so that the cluster can be restored to any moment. An empty object turns this on. Needs backup.destination. If you remove the field, what is stored stays.',
+  'Continuous backup: stores all writes beside the snapshots, for point-in-time recovery. An empty object turns this on. Needs backup.destination. If you remove the field, what is stored stays.',
   {
     interval: durationSchema(
       'How often writes are stored, from 1s to 5m. After the loss of all members, the writes of this time are missing. Default: 2s.',
@@ -58,7 +58,7 @@ const historyTrialSchema = object(
 );
 
 export const backupStatusSchema = object(
-  'To which moments the cluster can be restored. The operator writes this once a minute, and at once for an interruption. Absent without spec.backup.history.',
+  'The recovery window: the times to which the cluster can be restored. The operator writes this once a minute, and at once for an interruption. Absent without spec.backup.history.',
   {
     from: Type.Optional(time('The oldest moment. Absent until the history has a snapshot.')),
     until: Type.Optional(time('The newest moment. The store is up to a minute further.')),

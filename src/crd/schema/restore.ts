@@ -47,7 +47,7 @@ const locationSchema = object(
 const recoveryTargetFields = {
   target: Type.Optional(
     choice(
-      'How far the data goes. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the moment in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot.',
+      'The recovery target, also for point-in-time recovery. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the moment in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot.',
       ['Snapshot', 'Newest', 'Time', 'Revision'],
     ),
   ),

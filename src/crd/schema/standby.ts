@@ -58,7 +58,7 @@ const endpointsSchema = object(
 );
 
 export const standbySchema = object(
-  'Makes the new cluster a copy of another etcd. The copy follows each write there, and serves no client until an EtcdOperation of type Switch takes over. You can set this only when you create the cluster, and remove it only after the takeover. An edit can correct each field in it.',
+  'Live migration: makes the new cluster a standby of another etcd. The standby replicates each write there, and serves no client until an EtcdOperation of type Switch takes over. You can set this only when you create the cluster, and remove it only after the takeover. An edit can correct each field in it.',
   {
     source: choice('Endpoints: any etcd from 3.4 on, wherever it runs. Default: Endpoints.', ['Endpoints'], {
       default: 'Endpoints',
@@ -117,7 +117,7 @@ export const standbyPhaseForwardRule: CELRule = {
 /** The schema of an optional int64 field. */
 const optionalCount = (description: string) => Type.Optional(integer(description, { format: 'int64' }));
 
-export const standbyStatusSchema = object('How far the copy is. Absent without spec.standby.', {
+export const standbyStatusSchema = object('The progress of the live migration. Absent without spec.standby.', {
   phase: openEnum<StandbyPhase>(
     'Copying: the members get a snapshot of the source. Following: they get each write. Fencing: a Switch stops the writes at the source. TakingBack: the source gets its writes back. TakingOver: the members take over, and there is no way back. TakenOver: this is an ordinary cluster.',
   ),
