@@ -92,7 +92,7 @@ describe('connect', () => {
     [['etcduser/etcd', '--user=root'], 'An EtcdUser has one login.'],
     [['etcduser/etcd', '--address=http://localhost:2379'], '--address must be a URL such as https://'],
     [['etcduser/etcd', '--only=java'], '--only must be one of etcdctl, env, go and node.'],
-    [['--', '--all-namespaces'], 'There is no EtcdCluster or EtcdUser --all-namespaces that'],
+    [['--', '--all-namespaces'], '--all-namespaces is no name of an object'],
     [['of-another', '-n', 'shop'], 'EtcdUser shop/of-another has no Secret yet. The operator has not seen it yet.'],
   ])('%j is refused', async (args, words) => {
     await expect(connect(...args)).rejects.toMatchObject({ code: 2, stderr: expect.stringContaining(words) });
