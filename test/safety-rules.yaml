@@ -335,6 +335,7 @@ test/unit/controllers/cluster/rules/first-members.test.ts:
   - the scheduler has some time to find a node for a first member
   - a status without the other notes is enough to keep the first members
 test/unit/controllers/cluster/rules/health.test.ts:
+  - a member that loads a large database is not down
   - a connection that has led nowhere for long is none
   - a member that possibly defragments at its start is not down
 test/unit/controllers/cluster/rules/images-uncheckable.test.ts:

@@ -48,7 +48,7 @@ const defaultDeadlines: Deadlines = {
   read: 3_000,
   // A change goes through the raft log. etcd itself gives up after seven seconds.
   change: 5_000,
-  // For a database with the largest quota, 8 GiB: etcd needs about 3 s for each GB.
+  // For a small database, or a hash that the member has kept. Callers that know the size pass their own deadline.
   hash: 60_000,
   // etcd deletes about 100,000 values in a second. After a timeout, the next call waits for the rest.
   compact: 10_000,

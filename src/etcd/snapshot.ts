@@ -20,8 +20,7 @@ export interface SnapshotStream {
 /** Opens the snapshot stream of a member. `behindMs`: how much longer than usual a lagging member can need to catch up. */
 export type OpenSnapshot = (at: Endpoint, behindMs?: number) => Promise<SnapshotStream>;
 
-/** How much longer etcd can need to read a database of this size, for a hash or at its start. A fast machine needs a tenth of this. */
-export const databaseReadAllowanceMs = (bytes: number): number => Math.floor(bytes / 2 ** 30) * 30_000;
+export { databaseReadAllowanceMs } from './read-allowance.ts';
 
 /** How long a member gets to catch up with the leader before it streams a snapshot. */
 const catchUpTimeoutMs = 10_000;

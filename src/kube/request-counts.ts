@@ -12,6 +12,8 @@ export interface RequestCounts {
   etcdCalls: number;
   /** When the reconcile began, or its last request or call ended, with any result. By the monotonic clock. */
   progressAt: number;
+  /** The deadline of the calls that run now, if it depends on the size of a database. */
+  longDeadlineMs?: number | undefined;
   /** Absent: the reconcile can hold any amount. */
   memory?: ReconcileMemory | undefined;
 }
@@ -52,4 +54,15 @@ export function countEtcdCall(): void {
   if (spending === undefined) return;
   spending.etcdCalls += 1;
   spending.progressAt = monotonicClock.now();
+}
+
+/** Runs calls that can each take this long, so that the current reconcile does not count as stuck meanwhile. */
+export async function withLongDeadline<T>(milliseconds: number, calls: () => Promise<T>): Promise<T> {
+  const spending = currentCounts.getStore() ?? newRequestCounts();
+  spending.longDeadlineMs = milliseconds;
+  try {
+    return await calls();
+  } finally {
+    spending.longDeadlineMs = undefined;
+  }
 }

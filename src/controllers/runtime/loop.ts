@@ -61,7 +61,7 @@ export interface ControllerLoop extends Controller {
   readonly size: () => number;
 }
 
-/** Without progress for this long, a reconcile is stuck. Twice the longest deadline of one call, which is that of a hash. */
+/** Without progress for this long, a reconcile is stuck. Twice the longest fixed deadline of one call. */
 const stuckAfterMs = 120_000;
 
 /** By key: the request counts of each running reconcile. */
@@ -72,9 +72,9 @@ type RunningReconciles = Map<string, RequestCounts>;
  * operator helps with neither.
  */
 function findStuckReconcile(subject: LoopOptions['subject'], passes: RunningReconciles): string | undefined {
-  for (const [key, { progressAt }] of passes) {
+  for (const [key, { progressAt, longDeadlineMs = 0 }] of passes) {
     const idleMs = monotonicClock.now() - progressAt;
-    if (idleMs >= stuckAfterMs)
+    if (idleMs >= stuckAfterMs + longDeadlineMs)
       return `the pass over ${subject} ${key} has made no progress for ${String(Math.round(idleMs / 1000))} s`;
   }
   return undefined;

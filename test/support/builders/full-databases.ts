@@ -33,3 +33,11 @@ export const whileDefragmenting = (): MemberModifier => (m) => ({
 export const withOperation =
   (spec: Parameters<typeof restartSpec>[0], is: Partial<OpenOperationTask> = { accepted: true }): Modifier =>
   (o) => ({ ...o, tasks: [{ operation: 'now', createdAt: now - 60_000, spec: restartSpec(spec), ...is }] });
+
+/** Each member that answers has a database file of so many GiB. */
+export const withDatabaseSize =
+  (gib: number): Modifier =>
+  (o) => ({
+    ...o,
+    members: o.members.map((m) => (m.answer.reachable ? { ...m, answer: { ...m.answer, dbSize: gib * gibi } } : m)),
+  });

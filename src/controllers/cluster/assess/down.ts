@@ -8,7 +8,7 @@ import { isDisconnected } from './connections.ts';
 import { exitedOnInconsistentData } from './data.ts';
 import { healthyVoters, isHealthy, isLearner, isOnDeadNode, isVoter, lagOf } from './members.ts';
 import { hasSameSpec, isOutdated, membersToUpdate } from './outdated.ts';
-import { isDefragmenting } from './space.ts';
+import { isDefragmenting, readAllowanceMs } from './space.ts';
 import { downTimer, hasTimerLasted, timerStartedAt, stuckTimer, unstartedTimer } from './timers.ts';
 
 /**
@@ -22,6 +22,7 @@ export const isDown = (o: Observed, m: ObservedMember): boolean =>
   isDisconnectedFromAll(o, m) &&
   !isDefragmenting(m) &&
   !mayBeDefragmentingAtStart(o, m) &&
+  !mayBeLoadingDatabase(o, m) &&
   !isBlamedOnSpec(o, m) &&
   !exitedOnInconsistentData(m);
 
@@ -43,6 +44,21 @@ const isFirstProcess = ({ container, containersReady }: PodFacts): boolean =>
 
 /** How long a new Pod that refuses connections can count as defragmenting at startup, and not as down. */
 const maxStartupDefragmentationMs = 600_000;
+
+/** The process has just started, and possibly still reads a large database. Not after a crash: a member that crashes at each start must be replaced. */
+export function mayBeLoadingDatabase(o: Observed, m: ObservedMember): boolean {
+  const { pod, answer } = m;
+  const startedAt = pod?.resources?.startedAt;
+  if (pod === undefined || startedAt === undefined || answer.reachable || isOnDeadNode(o, m)) return false;
+  return isStartingCleanly(pod) && Math.abs(o.now - startedAt) < passesAtStart * readAllowanceMs(o);
+}
+
+/** The container is not ready yet, and follows no crash. */
+const isStartingCleanly = (pod: PodFacts): boolean =>
+  !pod.deleting && !pod.containersReady && (pod.container.end === undefined || exitedCleanly(pod));
+
+/** How often a start goes over the database: a defragmentation reads and writes it, and the index and the corruption check read it. */
+const passesAtStart = 4;
 
 /** Whether Kubernetes shows the member as down: its Pod is missing, terminating or not ready, or its node is dead. */
 export function isVisiblyDown(o: Observed, m: ObservedMember): boolean {
@@ -88,7 +104,7 @@ const isRollingOut = (o: Observed, m: ObservedMember): boolean =>
 
 /** A voter that is not back after its rollout, but only for as long as a restart usually takes. */
 export const isRestarting = (o: Observed, m: ObservedMember): boolean =>
-  isAwaitedAfterRollout(o, m) && !hasTimerLasted(o, unstartedTimer(m), normalRestartMs);
+  isAwaitedAfterRollout(o, m) && (!hasTimerLasted(o, unstartedTimer(m), normalRestartMs) || mayBeLoadingDatabase(o, m));
 
 /** How long the restart of a member in a rollout usually takes. */
 const normalRestartMs = 20_000;

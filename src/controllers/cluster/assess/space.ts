@@ -8,6 +8,7 @@ import { minReclaimBytes, quotaOf } from '../desired/arguments.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { reachableAnswerOf, isHealthy, isVoter, type ReachableMemberAnswer } from './members.ts';
+import { databaseReadAllowanceMs } from '../../../etcd/read-allowance.ts';
 
 export const isDefragmenting = ({ answer }: ObservedMember): boolean =>
   !answer.reachable && answer.defragmenting === true;
@@ -31,6 +32,13 @@ export const isFullAfterDefragmentation = (o: SpaceInputs, m: ObservedMember): b
 
 /** The fields of an observation that show the database sizes. */
 type SpaceInputs = Pick<Observed, 'members'>;
+
+/** The size of the largest database file. Zero if no member answers. */
+export const largestDatabaseBytes = ({ members }: SpaceInputs): number =>
+  Math.max(0, ...members.map((m) => reachableAnswerOf(m)?.dbSize ?? 0));
+
+/** How much longer a member can need to read its whole database once. Zero below 1 GiB. */
+export const readAllowanceMs = (o: SpaceInputs): number => databaseReadAllowanceMs(largestDatabaseBytes(o));
 
 /** The bytes in use. All voters have the same data, so the smallest number is right: etcd counts pages that a compaction has freed only after a later write. */
 function liveDataBytes({ members }: SpaceInputs): number {

@@ -6,6 +6,8 @@ import { healthyVoters, voterCount } from '../assess/members.ts';
 import type { CompactionHashCheck, HashComparison } from '../observed/answer.ts';
 import type { Observed } from '../observed/observed.ts';
 import { needsComparison } from './what-to-read.ts';
+import { withLongDeadline } from '../../../kube/request-counts.ts';
+import { readAllowanceMs } from '../assess/space.ts';
 
 /** Compares the HashKV of the healthy voters, if there is a reason and it is due. `last`: the comparison of the last observation. */
 export async function compareData(
@@ -18,10 +20,8 @@ export async function compareData(
   if (reasons.length === 0) return undefined;
   if (!needsComparison(o, last)) return last;
   const voters = healthyVoters(o).map(({ name, pod }) => ({ name, container: pod?.containerID ?? '' }));
-  const hashes = await fetchHashes(
-    etcd,
-    asked.filter(({ name }) => voters.some((voter) => voter.name === name)),
-  );
+  const targets = asked.filter(({ name }) => voters.some((voter) => voter.name === name));
+  const hashes = await withLongDeadline(hashDeadlineMs(o), () => fetchHashes(etcd, targets, o));
   const containers = voters.map(({ container }) => container);
   const found = Object.fromEntries(voters.map(({ name, container }) => [container, hashes[name] ?? '']));
   const before = agreementPattern(containers, last?.hashes ?? {});
@@ -30,6 +30,9 @@ export async function compareData(
   if (last !== undefined && now === '' && showsDifference(before)) return { ...last, reasons };
   return { since: last !== undefined && before === now ? last.since : o.now, at: o.now, reasons, hashes: found };
 }
+
+/** The deadline of one hash. Generous: etcd hashes on after a timeout, and the next attempt would block the member again. */
+const hashDeadlineMs = (o: Observed): number => 60_000 + 2 * readAllowanceMs(o);
 
 /**
  * Encodes which voters have equal hashes. `001`: only the last voter has other data. Empty: the answers are not comparable. Undefined: not all of these
@@ -48,7 +51,7 @@ const showsDifference = (pattern: string | undefined): boolean => /[1-9]/.test(p
 type Hashes = Readonly<Record<string, string>>;
 
 /** The hash of each voter, by name. Empty where a member does not answer, or where the answers are not comparable: a later observation tries again. */
-async function fetchHashes(etcd: Etcd, asked: readonly MemberTarget[]): Promise<Hashes> {
+async function fetchHashes(etcd: Etcd, asked: readonly MemberTarget[], o: Observed): Promise<Hashes> {
   try {
     const voters = await Promise.all(
       asked.map(async (a): Promise<Voter> => {
@@ -58,7 +61,7 @@ async function fetchHashes(etcd: Etcd, asked: readonly MemberTarget[]): Promise<
     );
     const lowest = voters.map(({ status }) => status.header.revision).reduce((a, b) => (a < b ? a : b), maxRevision);
     // Members keep hashes of earlier compactions. Others cannot compute these, but all compute the hash of their latest revision.
-    return (await fetchHashesAt(etcd, voters, lowest)) ?? (await fetchHashesAt(etcd, voters, 0n)) ?? {};
+    return (await fetchHashesAt(etcd, voters, lowest, o)) ?? (await fetchHashesAt(etcd, voters, 0n, o)) ?? {};
   } catch {
     return {};
   }
@@ -78,10 +81,15 @@ interface Voter {
  * Calls HashKV at this revision. Undefined if the hashes cover different revisions. The leader comes last: while it reads its data, the clients of all
  * members wait.
  */
-async function fetchHashesAt(etcd: Etcd, voters: readonly Voter[], revision: bigint): Promise<Hashes | undefined> {
+async function fetchHashesAt(
+  etcd: Etcd,
+  voters: readonly Voter[],
+  revision: bigint,
+  o: Observed,
+): Promise<Hashes | undefined> {
   // A member that is too slow must not keep clients away from the majority.
   const ask = ({ name, at }: Voter) =>
-    etcd.hashKV(at, revision).then(
+    etcd.hashKV(at, revision, hashDeadlineMs(o)).then(
       (hash) => [{ name, ...hash }],
       () => [],
     );

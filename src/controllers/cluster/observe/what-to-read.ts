@@ -34,6 +34,7 @@ import {
 } from './join.ts';
 import type { KubeReads, LabelledObjects } from './kube.ts';
 import { observedStandbyPhase } from './standby/standby.ts';
+import { readAllowanceMs } from '../assess/space.ts';
 
 /** Members whose container runs, and does not shut down. `now`: milliseconds since the epoch. */
 export function membersToQuery(cluster: ClusterName, reads: LabelledObjects, now: number): readonly MemberTarget[] {
@@ -261,7 +262,7 @@ function mayBeDownOrLeaving({ nodes }: Pick<Observed, 'nodes'>, { answer, pod, c
 
 /**
  * Whether this observation compares the data of the voters. For that, a member answers no client for about 3 s for each GB. So the pauses between two
- * comparisons get longer, up to five minutes, until another voter starts, or there is another reason.
+ * comparisons get longer, until another voter starts, or there is another reason.
  */
 export function needsComparison(o: Observed, last: HashComparison | undefined): boolean {
   const voters = healthyVoters(o);
@@ -271,11 +272,11 @@ export function needsComparison(o: Observed, last: HashComparison | undefined): 
   const known = new Set(voters.map(({ pod }) => last.hashes[pod?.containerID ?? '']));
   if (known.has(undefined)) return true;
   const isEqual = known.size === 1 && !known.has('');
-  return !isEqual && o.now - last.at >= Math.min(last.at - last.since, maxComparisonIntervalMs);
+  return !isEqual && o.now - last.at >= Math.min(last.at - last.since, maxComparisonIntervalMs(o));
 }
 
-/** The longest pause between two HashKV comparisons while the voters do not agree. */
-const maxComparisonIntervalMs = 300_000;
+/** The longest pause between two HashKV comparisons while the voters do not agree. It includes the time of the hashes. */
+const maxComparisonIntervalMs = (o: Observed): number => 300_000 + 10 * readAllowanceMs(o);
 
 const uniqueSortedNames = (names: readonly (string | undefined)[]): readonly string[] =>
   [...new Set(names)].flatMap((name) => (name === undefined || name === '' ? [] : [name])).sort();

@@ -19,6 +19,7 @@ import {
   voter,
 } from '../../../support/builders/observed.ts';
 import { FakeDisk } from '../../../support/fakes/raft-log.ts';
+import { withDatabaseSize } from '../../../support/builders/full-databases.ts';
 
 const shorts = ['a', 'b', 'c'];
 const asked = shorts.map((short) => ({ name: nameOf(short), host: short, serverName: short }));
@@ -32,10 +33,11 @@ class KeepsHash extends FakeEtcd {
   keeps = false;
   /** The host that never answers in time. */
   slow = '';
+  hashMs = 0;
 
-  override async hashKV(at: Endpoint, revision: bigint): Promise<DataHash> {
+  override async hashKV(at: Endpoint, revision: bigint, deadlineMs = 0): Promise<DataHash> {
     this.asked.push(`${at.host} ${String(revision)}`);
-    if (at.host === this.slow) throw new EtcdError('DeadlineExceeded', 'no answer in time');
+    if (at.host === this.slow || deadlineMs < this.hashMs) throw new EtcdError('DeadlineExceeded', 'no answer in time');
     const answer = await super.hashKV(at, revision);
     return this.keeps && at.host === 'c' && revision > 0n ? { ...answer, compactRevision: 1n } : answer;
   }
@@ -90,6 +92,11 @@ test('a member that is too slow is left out', async () => {
   const [a, b, c] = Object.values((await compare(coldStart))?.hashes ?? {});
   expect([a, c]).toEqual([b, '']);
   expect(a).not.toBe('');
+});
+
+test('a large database gets the time to be read from disk', async () => {
+  etcd.hashMs = 330_000;
+  expect(Object.values((await compare(withDatabaseSize(8)(coldStart)))?.hashes ?? [''])).not.toContain('');
 });
 
 describe('no member is asked', () => {

@@ -1,7 +1,7 @@
 // When the loop of a controller reports a pass as stuck, which fails the liveness probe.
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { startLoop, type ControllerLoop } from '../../../../src/controllers/runtime/loop.ts';
-import { countKubeRequest } from '../../../../src/kube/request-counts.ts';
+import { countKubeRequest, withLongDeadline } from '../../../../src/kube/request-counts.ts';
 import { createMetrics } from '../../../../src/process/metrics.ts';
 import { controllerOptions } from '../../../support/loop/controller-options.ts';
 import { flushTasks } from '../../../support/fakes/clock.ts';
@@ -54,4 +54,16 @@ test('a pass in which no call ends is stuck, also beside one that progresses, an
   released.resolve();
   await loop.stop();
   expect([stuck, loop.stuck()]).toEqual([expect.stringContaining('prod/hangs'), undefined]);
+});
+
+test('a call with a long deadline is stuck only after that deadline', async () => {
+  const released = Promise.withResolvers<void>();
+  const loop = await loopWith(() => withLongDeadline(9 * minute, () => released.promise), 'prod/large');
+  now += 9 * minute;
+  const within = loop.stuck();
+  now += 9 * minute;
+  const after = loop.stuck();
+  released.resolve();
+  await loop.stop();
+  expect([within, after]).toEqual([undefined, expect.stringContaining('prod/large')]);
 });

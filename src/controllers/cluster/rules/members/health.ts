@@ -3,7 +3,14 @@ import { metricsPort } from '../../../../etcd/arguments.ts';
 import { failuresTolerated } from '../../../../etcd/quorum.ts';
 import { isDisconnected, isConnectionUndecided } from '../../assess/connections.ts';
 import { exitedOnInconsistentData } from '../../assess/data.ts';
-import { isBlamedOnSpec, isDown, mayBeDefragmentingAtStart, isRestarting, isVisiblyDown } from '../../assess/down.ts';
+import {
+  isBlamedOnSpec,
+  isDown,
+  mayBeDefragmentingAtStart,
+  isRestarting,
+  isVisiblyDown,
+  mayBeLoadingDatabase,
+} from '../../assess/down.ts';
 import { clusterName } from '../../assess/identity.ts';
 import {
   healthyVoters,
@@ -91,7 +98,7 @@ const outlooks: readonly Outlook[] = [
     }),
   },
   {
-    is: mayBeDefragmentingAtStart,
+    is: (o, m) => mayBeDefragmentingAtStart(o, m) || mayBeLoadingDatabase(o, m),
     words: () => ({
       next: 'etcd starts. Possibly the member defragments its database first, which can take some minutes.',
     }),

@@ -32,6 +32,7 @@ import {
 } from '../../../../support/builders/observed.ts';
 import { podWithChange, specChanged } from '../../../../support/builders/rollouts.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
+import { withDatabaseSize } from '../../../../support/builders/full-databases.ts';
 
 /** a and b are healthy, and report only their connection to each other. */
 const two = [member('a', voter(), connectedTo('b')), member('b', voter(), connectedTo('a'))];
@@ -269,5 +270,20 @@ test.each([
 ])('%s', (_, age, is) => {
   const starting = pod({ containersReady: false, createdAt: now - age });
   const o = observed(withC(refused(), starting), nodeIs('c', {}));
+  expect(o.members.map((m) => isDown(o, m))).toEqual([false, false, is]);
+});
+
+test.each([
+  { when: 'loads a large database', gib: 8, minutes: 12, code: 0, is: false },
+  { when: 'has had the time to load a large database', gib: 8, minutes: 60, code: 0, is: true },
+  { when: 'starts after a crash', gib: 8, minutes: 1, code: 2, is: true },
+  { when: 'has a small database', gib: 0.5, minutes: 1, code: 0, is: true },
+])('a silent member that $when is down: $is', ({ gib, minutes, code, is }) => {
+  const starting = pod({
+    containersReady: false,
+    container: { state: 'running', message: '', end: { code } },
+    resources: { asked: {}, startedAt: now - minutes * 60_000 },
+  });
+  const o = observed(withC(unreachable(), starting), nodeIs('c', {}), withDatabaseSize(gib));
   expect(o.members.map((m) => isDown(o, m))).toEqual([false, false, is]);
 });
