@@ -21,6 +21,7 @@ import {
   voters,
 } from './members.ts';
 import { tasksOfEarlierSeconds } from './wanted.ts';
+import { largestDatabaseBytes } from './space.ts';
 
 /**
  * Whether the member starts without etcd's corruption check at boot. The check at boot runs before a member serves. Members that start together wait 7 s
@@ -91,6 +92,20 @@ function hasFoundDifference(o: Observed): boolean {
 export function reasonsToCompare(o: Observed): readonly string[] {
   const asked = tasksOfEarlierSeconds(o, 'CheckIntegrity');
   return [...integrityDoubts(o), ...asked.map(({ operation, uid }) => `EtcdOperation ${uid ?? operation}`)];
+}
+
+/** Whether a hash takes so long that clients notice it. */
+const isHashDisruptive = (o: Observed): boolean => largestDatabaseBytes(o) > 64 * 2 ** 20;
+
+/** Whether the comparison waits for the next observation, so that the status announces the pause first. `last`: the previous observation. */
+export const isComparisonUnannounced = (o: Observed, last: Observed | undefined): boolean =>
+  isHashDisruptive(o) && integrityDoubts(o).length > 0 && (last === undefined || reasonsToCompare(last).length === 0);
+
+/** Whether to leave out a large leader if the followers agree and are a majority: only followers have started unchecked, and nothing hints at damage. */
+export function canSkipLeaderHash(o: Observed): boolean {
+  const leader = leaderOf(o);
+  const isRoutine = reasonsToCompare(o).every((reason) => reason === 'start') && !o.members.some(hasOtherData);
+  return isHashDisruptive(o) && isRoutine && leader !== undefined && !awaitsComparison(o, leader);
 }
 
 /** etcd does not start on the data of this member, and the operator has noted that. */

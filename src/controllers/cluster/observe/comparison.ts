@@ -1,13 +1,14 @@
 // Asks voters for a hash of their data.
 import { toEtcdEndpoint, type MemberTarget } from '../../../etcd/endpoint.ts';
 import type { DataHash, Endpoint, Etcd, EtcdStatus } from '../../../etcd/etcd.ts';
-import { reasonsToCompare } from '../assess/comparison.ts';
+import { reasonsToCompare, canSkipLeaderHash } from '../assess/comparison.ts';
 import { healthyVoters, voterCount } from '../assess/members.ts';
 import type { CompactionHashCheck, HashComparison } from '../observed/answer.ts';
 import type { Observed } from '../observed/observed.ts';
 import { needsComparison } from './what-to-read.ts';
 import { withLongDeadline } from '../../../kube/request-counts.ts';
 import { readAllowanceMs } from '../assess/space.ts';
+import { quorumSize } from '../../../etcd/quorum.ts';
 
 /** Compares the HashKV of the healthy voters, if there is a reason and it is due. `last`: the comparison of the last observation. */
 export async function compareData(
@@ -94,7 +95,10 @@ async function fetchHashesAt(
       () => [],
     );
   const followers = (await Promise.all(voters.filter((v) => !isLeader(v)).map(ask))).flat();
-  const all = [...followers, ...(await Promise.all(voters.filter(isLeader).map(ask))).flat()];
+  const isDecided =
+    followers.length >= quorumSize(voterCount(o)) && new Set(followers.map(({ hash }) => hash)).size === 1;
+  const leaders = isDecided && canSkipLeaderHash(o) ? [] : voters.filter(isLeader);
+  const all = [...followers, ...(await Promise.all(leaders.map(ask))).flat()];
   const covered = new Set(all.map((h) => `${String(h.revision)} ${String(h.compactRevision)}`));
   return covered.size === 1 ? Object.fromEntries(all.map(({ name, hash }) => [name, hash.toString(16)])) : undefined;
 }

@@ -58,6 +58,7 @@ import {
   podsToFind,
   servicesToFind,
 } from './what-to-read.ts';
+import { isComparisonUnannounced } from '../assess/comparison.ts';
 
 /** The result of observing a cluster, with the raw reads that it was made from. */
 export interface Observation {
@@ -186,6 +187,7 @@ async function withComparisons(
 ): Promise<Observed> {
   const compaction = await compareCompaction(etcd, asked, o, last?.compaction);
   const seen = compaction === undefined ? o : { ...o, compaction };
+  if (isComparisonUnannounced(seen, last)) return seen;
   const comparison = await compareData(etcd, asked, seen, last?.comparison);
   return comparison === undefined ? seen : { ...seen, comparison };
 }

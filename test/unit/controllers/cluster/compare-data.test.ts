@@ -19,7 +19,7 @@ import {
   voter,
 } from '../../../support/builders/observed.ts';
 import { FakeDisk } from '../../../support/fakes/raft-log.ts';
-import { withDatabaseSize } from '../../../support/builders/full-databases.ts';
+import { withDatabaseSize, withOperation } from '../../../support/builders/full-databases.ts';
 
 const shorts = ['a', 'b', 'c'];
 const asked = shorts.map((short) => ({ name: nameOf(short), host: short, serverName: short }));
@@ -97,6 +97,29 @@ test('a member that is too slow is left out', async () => {
 test('a large database gets the time to be read from disk', async () => {
   etcd.hashMs = 330_000;
   expect(Object.values((await compare(withDatabaseSize(8)(coldStart)))?.hashes ?? [''])).not.toContain('');
+});
+
+describe('a large leader that clients use', () => {
+  const lateFollower = observed(members(member('a', voter()), member('b', voter()), started('c')), withDatabaseSize(8));
+
+  test('is not hashed for a follower that the other followers confirm', async () => {
+    await compare(lateFollower);
+    expect(etcd.asked).toEqual(['b 2', 'c 2']);
+  });
+
+  test.each([
+    ['differ', () => damage('', '', 'apple')],
+    ['are no majority', () => Object.assign(etcd, { slow: 'b' })],
+  ])('is hashed if the followers %s', async (_, disturb) => {
+    disturb();
+    await compare(lateFollower);
+    expect(etcd.asked).toContain('a 2');
+  });
+
+  test('is hashed on request', async () => {
+    await compare(withOperation({ type: 'CheckIntegrity' })(lateFollower));
+    expect(etcd.asked).toContain('a 2');
+  });
 });
 
 describe('no member is asked', () => {

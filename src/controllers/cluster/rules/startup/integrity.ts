@@ -96,7 +96,7 @@ function waitForComparison(o: Observed): Held {
   const waiting = healthyVoters(o).filter((m) => awaitsComparison(o, m));
   const impact = waiting.length === 0 ? '' : `Clients cannot use ${formatMemberNames(waiting)} yet. `;
   return wait('ComparingData', `${corruptAlarmPrefix(o)}${impact}The operator compares the data of the members.`, {
-    next: 'This takes about 3 s for each GB of data.',
+    next: 'Requests wait meanwhile: about 3 s for each GB of data, and 30 s from disk.',
     lacks: ['same data', 'right data'],
   });
 }

@@ -61,3 +61,20 @@ test('a member that is too slow for the comparison does not keep clients from th
   await reconcileUntil(ground, new TestOperator(ground), async () => (await served(ground)).length === 2);
   expect(await served(ground)).not.toContain(name);
 });
+
+test('the status announces the comparison of large databases before it begins', async () => {
+  const ground = new TestEnv();
+  await createSettled(ground, { size: 3 });
+  const [first] = await listAll(ground, podKind);
+  ground.etcd.fill(first?.status?.podIP ?? '', { live: 2 ** 30, old: 0 });
+  const hashes = jest.spyOn(ground.etcd, 'hashKV');
+  await ground.deletePods();
+  const operator = new TestOperator(ground);
+  await reconcileUntil(ground, operator, async () => {
+    const { reason, also = [] } = (await ground.cluster()).status?.plan ?? {};
+    return [reason, ...also.map((each) => each.reason)].includes('ComparingData');
+  });
+  expect(hashes).not.toHaveBeenCalled();
+  await reconcileUntil(ground, operator, () => isSettled(ground));
+  expect(hashes).toHaveBeenCalled();
+});
