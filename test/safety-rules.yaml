@@ -292,6 +292,7 @@ test/unit/controllers/cluster/rules/corrupt-members.test.ts:
   - 'with onCorruption: Report, no member is replaced'
   - without a majority, only a person says whose data is wrong
 test/unit/controllers/cluster/rules/defragmentation.test.ts:
+  - a member leaves the client Service before it defragments, unless no other serves
   - a restart that did not help is not repeated at once
   - unused space is no reason for a restart outside of the windows
   - data in memory is not lost for unused space

@@ -101,6 +101,17 @@ const isDefragmenting = (m: SimMember): boolean => m.fault === 'defragments' && 
 /** Invariants on defragmenting a running member, which answers no client meanwhile. */
 const defragmentInvariants: StepInvariants = {
   'defragments the leader': ({ m, before }) => voterCount(before) > 1 && before.leader === m.name,
+  'defragments a member that gets new clients, though others serve': ({ m, before }) =>
+    m.gate &&
+    voters(before).some(
+      (other) =>
+        other !== m &&
+        other.gate &&
+        other.fault === 'none' &&
+        other.pod === 'running' &&
+        other.node === 'well' &&
+        answersOperator(other),
+    ),
   'defragments two members at once': ({ before }) => before.members.some(isDefragmenting),
   'defragments while a member joins': ({ before }) => learnerOf(before) !== undefined,
   'defragments though a voter is silent that perhaps runs': ({ m, before }) =>

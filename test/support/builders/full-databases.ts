@@ -2,7 +2,7 @@
 import type { AlarmFacts } from '../../../src/controllers/cluster/observed/answer.ts';
 import type { OpenOperationTask } from '../../../src/controllers/cluster/observed/operation.ts';
 import { restartSpec } from '../loop/operations.ts';
-import { now, running, unreachable, type MemberModifier, type Modifier } from './observed.ts';
+import { now, running, unreachable, type MemberModifier, type Modifier, nameOf, pod } from './observed.ts';
 
 export const gibi = 1024 ** 3;
 const quota = 4 * gibi;
@@ -40,4 +40,15 @@ export const withDatabaseSize =
   (o) => ({
     ...o,
     members: o.members.map((m) => (m.answer.reachable ? { ...m, answer: { ...m.answer, dbSize: gib * gibi } } : m)),
+  });
+
+/** Taken out of the client Service for a defragmentation, so long ago. */
+export const withdrawn = (ms = 5_000): MemberModifier => pod({ inQuorum: false, ready: false, withdrawnAt: now - ms });
+
+/** This member is out of the client Service, so its defragmentation can begin. */
+export const withWithdrawn =
+  (short: string): Modifier =>
+  (o) => ({
+    ...o,
+    members: o.members.map((m) => (m.name === nameOf(short) ? withdrawn()(m) : m)),
   });

@@ -78,6 +78,7 @@ export const etcdSituations: readonly Situation[] = [
       await raiseAlarmOnFollower(s, 'NOSPACE');
     },
     until: 'FreeingSpace',
+    passes: true,
   },
   {
     title: 'a person defragments a member',
@@ -164,6 +165,7 @@ export const etcdSituations: readonly Situation[] = [
       for (let i = 0; i < 1_234; i += 1) await s.ground.etcd.write(at, `more-${String(i)}`);
     },
     until: 'LearnerCatchingUp',
+    passes: true,
   },
   {
     title: 'a learner does not answer',

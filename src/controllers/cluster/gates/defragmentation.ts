@@ -14,6 +14,7 @@ import {
   formatMemberNames,
   voterCount,
   noLeaderMessage,
+  healthyVoters,
 } from '../assess/members.ts';
 import { acceptedTasks } from '../assess/wanted.ts';
 import type { ObservedMember } from '../observed/member.ts';
@@ -22,6 +23,8 @@ import { latchStep } from '../steps/claim.ts';
 import type { Step } from '../steps/step.ts';
 import { transferLeadershipBefore } from './leader-transfer.ts';
 import { actIfAny, wait, type RuleVerdict } from './rule.ts';
+import { doesAnotherServe, isReturningToService } from '../assess/withdrawal.ts';
+import { withdrawalReason } from '../observed/pod.ts';
 
 /** The status reason and text for the defragmentation of a member, and an optional compaction before it. */
 interface DefragmentationRequest {
@@ -32,13 +35,13 @@ interface DefragmentationRequest {
   readonly compactTo?: number | undefined;
 }
 
-/** Defragments the member if that is safe now, and waits otherwise. A leader first transfers leadership. */
+/** Defragments the member if that is safe now, and waits otherwise. A leader first transfers leadership, and then leaves the client Service like a follower. */
 export function planDefragmentation(
   o: Observed,
   m: ObservedMember,
   { reason, why, compactTo }: DefragmentationRequest,
 ): RuleVerdict | undefined {
-  const blocked = defragmentationBlocker(o);
+  const blocked = defragmentationBlocker(o) ?? returningMemberBlocker(o, m);
   if (blocked !== undefined) return wait(reason, `${why} ${m.name} waits: ${blocked}.`);
   if (voterCount(o) > 1 && leaderOf(o) === m)
     return (
@@ -49,7 +52,23 @@ export function planDefragmentation(
     compactTo === undefined ? [] : [{ kind: 'Compact', member: m.name, revision: compactTo }];
   const noted = latchStep(m, { defragmented: rfc3339(o.now) });
   const steps = [...compact, { kind: 'Defragment', member: m.name } as const, ...noted];
-  return actIfAny(reason, `${why} The operator defragments ${m.name}.`, steps);
+  return (
+    actIfAny(reason, `${why} The operator takes ${m.name} out of the client Service.`, withdrawalSteps(o, m)) ??
+    actIfAny(reason, `${why} The operator defragments ${m.name}.`, steps)
+  );
+}
+
+/** The step that closes the readiness gate. None for the only member that serves: its clients can wait, but a Service without endpoints refuses them. */
+function withdrawalSteps(o: Observed, m: ObservedMember): readonly Step[] {
+  if (m.pod?.inQuorum !== true || !doesAnotherServe(o, m)) return [];
+  const gate = { inQuorum: false, reason: withdrawalReason, message: 'The member defragments its database.' };
+  return [{ kind: 'SetInQuorum', member: m.name, uid: m.pod.uid, ...gate, at: rfc3339(o.now) }];
+}
+
+/** Names the previous member while it is not back in the client Service, so that only one is missing at a time. */
+function returningMemberBlocker(o: Observed, m: ObservedMember): string | undefined {
+  const previous = healthyVoters(o).find((other) => other !== m && isReturningToService(o, other));
+  return previous && `${previous.name} is not back in the client Service yet`;
 }
 
 /** Why no member may be defragmented now; undefined if nothing prevents it. */

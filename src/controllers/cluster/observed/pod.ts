@@ -32,6 +32,8 @@ export interface PodFacts {
   /** The member asks for certificates against the spec, because the operator had no password that etcd accepts. */
   readonly letsOperatorIn?: true;
   readonly inQuorum: boolean;
+  /** When the operator closed the readiness gate for a defragmentation; milliseconds since the epoch. */
+  readonly withdrawnAt?: number;
   readonly ready: boolean;
   /** The probes of the container succeed. Does not depend on the readiness gate. */
   readonly containersReady: boolean;
@@ -77,6 +79,7 @@ export function podFacts(pod: Pod): PodFacts {
     needsProbes: needsProbes(pod),
     finished: hasEnded(pod),
     inQuorum: findPodCondition(pod, inQuorumGate)?.status === 'True',
+    withdrawnAt: withdrawnAt(pod),
     ready: findPodCondition(pod, 'Ready')?.status === 'True',
     containersReady: probes?.status === 'True',
     staleProbes: probes?.status === 'True' && isBeforeContainerStart(probes.lastTransitionTime, pod) ? true : undefined,
@@ -89,6 +92,14 @@ export function podFacts(pod: Pod): PodFacts {
     ...unreservedMetadata(pod),
     ...podAddressAndNode(pod),
   });
+}
+
+/** The reason of a readiness gate that is closed for a defragmentation. */
+export const withdrawalReason = 'Defragmenting';
+
+function withdrawnAt(pod: Pod): number | undefined {
+  const { reason, lastTransitionTime: since } = findPodCondition(pod, inQuorumGate) ?? {};
+  return reason === withdrawalReason && since !== undefined ? parseTimeMs(since) : undefined;
 }
 
 function storageMediumOf({ spec }: Pod): PodFacts['medium'] {

@@ -21,6 +21,7 @@ import { actIfAny, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { stepTargetOf, type Step } from '../../steps/step.ts';
+import { staysWithdrawn } from '../../assess/withdrawal.ts';
 
 /** The rule that keeps the role label (voter or learner) and the readiness gate of each member Pod up to date. */
 export const rolesRule: Rule = {
@@ -63,7 +64,7 @@ function roleLabelSteps(m: ObservedMember): Step[] {
 
 /** The step that opens or closes the readiness gate of the member's Pod, if it must change. */
 function readinessGateSteps(o: Observed, m: ObservedMember): Step[] {
-  if (m.pod === undefined || m.pod.deleting) return [];
+  if (m.pod === undefined || m.pod.deleting || staysWithdrawn(o, m)) return [];
   const { inQuorum, reason, message } = readinessGateOf(o, m);
   if (inQuorum === m.pod.inQuorum) return [];
   const { uid } = m.pod;

@@ -6,7 +6,13 @@ import { defragmentationRule } from '../../../../../src/controllers/cluster/rule
 import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
 import { clusterConditions } from '../../../../../src/controllers/cluster/report/conditions.ts';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
-import { withOperation, filled, noSpaceAlarms } from '../../../../support/builders/full-databases.ts';
+import {
+  withOperation,
+  filled,
+  noSpaceAlarms,
+  withWithdrawn,
+  withdrawn,
+} from '../../../../support/builders/full-databases.ts';
 import {
   down,
   latched,
@@ -39,12 +45,12 @@ testRuleTable(defragmentationRule, {
   'all databases have room': { given: observed() },
   'members that can restart are left to the rule `rollout`': { given: observed(three(...wasteful)) },
   '3.4 cannot defragment at its start, so its members do that while they run': {
-    given: observed(withSpec({ version: '3.4.31' }), three(...wasteful, version('3.4.31'))),
+    given: observed(withSpec({ version: '3.4.31' }), three(...wasteful, version('3.4.31')), withWithdrawn('b')),
     says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
     printed: true,
   },
   'a restart would lose data in memory': {
-    given: observed(withSpec({ storage: { medium: 'Memory' } }), three(...wasteful, inMemory())),
+    given: observed(withSpec({ storage: { medium: 'Memory' } }), three(...wasteful, inMemory()), withWithdrawn('b')),
     says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
   },
   'an only member is defragmented when it is nearly full': {
@@ -64,7 +70,7 @@ testRuleTable(defragmentationRule, {
   },
 
   'an EtcdOperation asks for all members, also where little comes back': {
-    given: observed(three(), withOperation({ type: 'Defragment' })),
+    given: observed(three(), withOperation({ type: 'Defragment' }), withWithdrawn('b')),
     says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
     printed: true,
   },
@@ -83,6 +89,7 @@ testRuleTable(defragmentationRule, {
     given: observed(
       three(filled(0.5, 0.5)),
       withOperation({ type: 'Defragment', member: 'shop-ccccc', compact: true }),
+      withWithdrawn('c'),
     ),
     says: {
       kind: 'act',
@@ -94,7 +101,7 @@ testRuleTable(defragmentationRule, {
     given: observed(three(defragmented(59_000)), withOperation({ type: 'Defragment' })),
   },
   'a note of the second in which the EtcdOperation was created can be that of a deleted one': {
-    given: observed(three(defragmented(60_000)), withOperation({ type: 'Defragment' })),
+    given: observed(three(defragmented(60_000)), withOperation({ type: 'Defragment' }), withWithdrawn('b')),
     says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
   },
   'an EtcdOperation that is possibly refused asks for nothing yet': {
@@ -107,7 +114,7 @@ testRuleTable(defragmentationRule, {
     waitsMs: 43_200_000,
   },
   'an EtcdOperation ignores maintenance windows': {
-    given: observed(closed, three(), withOperation({ type: 'Defragment', ignoreWindow: true })),
+    given: observed(closed, three(), withOperation({ type: 'Defragment', ignoreWindow: true }), withWithdrawn('b')),
     says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
   },
 
@@ -174,5 +181,38 @@ describe('a restart gives space back', () => {
     ],
   ])('%s: %s', (_, is, given) => {
     expect(isDue(observed(...given))).toBe(is);
+  });
+});
+
+describe('the client Service during a defragmentation', () => {
+  const notReady = pod({ ready: false });
+  const asked = withOperation({ type: 'Defragment' });
+  const plannedFor = (b: readonly MemberModifier[], others: readonly MemberModifier[], ...more: Modifier[]) => {
+    const all = ['a', 'b', 'c'].map((short) =>
+      member(short, voter(), filled(0.1, 0.1), ...(short === 'b' ? b : others)),
+    );
+    const plan = planCluster(observed(members(...all), ...more));
+    return plan.kind === 'act' ? plan.steps[0] : plan;
+  };
+  const gate = (inQuorum: boolean) => ({ kind: 'SetInQuorum', member: 'shop-bbbbb', inQuorum });
+  const begins = { kind: 'Defragment', member: 'shop-bbbbb' };
+  const waits = { kind: 'wait', reason: 'Defragmenting' };
+
+  test.each<[string, MemberModifier[], MemberModifier[], Record<string, unknown>]>([
+    ['the member leaves first', [], [], gate(false)],
+    ['proxies get time to follow', [withdrawn(1_000)], [], waits],
+    ['the kubelet gets time to follow', [withdrawn(), pod({ ready: true })], [], waits],
+    ['a silent kubelet stops nothing', [withdrawn(20_000), pod({ ready: true })], [], begins],
+    ['then it begins', [withdrawn()], [], begins],
+    ['the member returns afterwards', [withdrawn(), defragmented(1_000)], [], gate(true)],
+    ['the next member waits until it is ready', [notReady, defragmented(1_000)], [], waits],
+    ['the only member that serves stays', [], [notReady], begins],
+    ['the member returns at once if no other serves', [withdrawn()], [notReady], gate(true)],
+  ])('%s', (_, b, others, planned) => {
+    expect(plannedFor(b, others, asked)).toMatchObject(planned);
+  });
+
+  test('the member returns if the operation was deleted', () => {
+    expect(plannedFor([withdrawn(60_000)], [])).toMatchObject(gate(true));
   });
 });

@@ -2,7 +2,13 @@
 import { describe, expect, test } from '@jest/globals';
 import { spaceRule } from '../../../../../src/controllers/cluster/rules/safety/space.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
-import { withOperation, filled, gibi, noSpaceAlarms } from '../../../../support/builders/full-databases.ts';
+import {
+  withOperation,
+  filled,
+  gibi,
+  noSpaceAlarms,
+  withWithdrawn,
+} from '../../../../support/builders/full-databases.ts';
 import {
   down,
   learner,
@@ -42,7 +48,7 @@ testRuleTable(spaceRule, {
     given: observed(three(filled(1, 0.3), filled(1, 0.3), filled(1, 0.3))),
   },
   'the first follower deletes old values, defragments, and the PVC gets a note': {
-    given: observed(three(full(), full(), full())),
+    given: observed(three(full(), full(), full()), withWithdrawn('b')),
     says: {
       kind: 'act',
       reason: 'FreeingSpace',
@@ -50,7 +56,7 @@ testRuleTable(spaceRule, {
     },
   },
   'the next follower follows': {
-    given: observed(three(full(), roomy(), full())),
+    given: observed(three(full(), roomy(), full()), withWithdrawn('c')),
     says: {
       kind: 'act',
       reason: 'FreeingSpace',
@@ -120,7 +126,7 @@ testRuleTable(spaceRule, {
     },
   },
   'a member that counts freed pages late is defragmented': {
-    given: observed(three(full(), crowded(compacted), full())),
+    given: observed(three(full(), crowded(compacted), full()), withWithdrawn('b')),
     says: {
       kind: 'act',
       reason: 'FreeingSpace',
@@ -191,7 +197,11 @@ describe('which old values the operator deletes', () => {
     ['those beyond the number that the cluster keeps', { mode: 'Revision', revisions: 1000 }, 4000],
     ['none, if the cluster keeps more than there are', { mode: 'Revision', revisions: 5000 }, undefined],
   ] as const)('%s', (_, autoCompaction, revision) => {
-    const o = observed(withSpec({ etcd: { ...etcd, autoCompaction } }), three(full(), full(), full()));
+    const o = observed(
+      withSpec({ etcd: { ...etcd, autoCompaction } }),
+      three(full(), full(), full()),
+      withWithdrawn('b'),
+    );
     expect(revisionOf(o)).toBe(revision);
   });
 });
