@@ -111,7 +111,11 @@ function expectedReport(truth: ActualState, status: EtcdClusterStatus): Reported
   const failuresTolerated = Math.max(0, serving - quorumSize(voters));
   if (!hasQuorum) return { available: 'False', failuresTolerated: 0, degraded: true };
   const available = isOpenToClients(truth, status, why) ? 'True' : 'False';
-  return { available, failuresTolerated, degraded: stopsWrites(status) || isRefused || serving < ours };
+  return {
+    available,
+    failuresTolerated,
+    degraded: [stopsWrites(status), isRefused, serving < ours, voters === 2].includes(true),
+  };
 }
 
 /** For clients. The status of the step that lets them in was written before it. */

@@ -288,8 +288,14 @@ function degradedCondition(o: Observed, failure: ReportedFailure | undefined): C
   if (isBeforeBootstrap(o)) return notBootstrappedCondition;
   if (isShuttingDown(o)) return deletingCondition;
   if (sick.length > 0) return { status: 'True', reason: 'MembersUnhealthy', message: unhealthy.join('') };
-  return alarmCondition(o, 'True') ?? { status: 'False', reason: 'AllHealthy', message: allHealthyMessage(o) };
+  return alarmCondition(o, 'True') ?? healthyVotersCondition(o);
 }
+
+/** Degraded while all voters are healthy: True if they are only two. With a large database, the third member needs minutes to copy it. */
+const healthyVotersCondition = (o: Observed): ConditionState =>
+  voterCount(o) === 2
+    ? { status: 'True', reason: 'TwoVoters', message: 'Writes stop if any voter fails: the cluster has only two.' }
+    : { status: 'False', reason: 'AllHealthy', message: allHealthyMessage(o) };
 
 /** The message of Degraded=False. Of voters that another tool added, the operator knows only the entry in the membership list. */
 const allHealthyMessage = (o: Observed): string =>

@@ -145,10 +145,10 @@ export function planHistory(o: ReportContext, plan: Plan): PastPlan[] {
 /** Reasons of waits that need attention, so their Event is a Warning. */
 const warningReasons = new Set(['MemberDown']);
 
-/** The reason of Degraded=True, such as why Kubernetes or etcd refuses an act. Undefined for unhealthy members, and where a failure ends by itself. */
+/** The reason of Degraded=True, such as why Kubernetes or etcd refuses an act. Undefined for unhealthy or missing voters, and where a failure ends by itself. */
 const degradedReasonOf = (status: EtcdClusterStatus | undefined): string | undefined => {
   const degraded = status?.conditions?.find(({ type, status }) => type === 'Degraded' && status === 'True');
-  return degraded?.reason === 'MembersUnhealthy' ? undefined : degraded?.reason;
+  return ['MembersUnhealthy', 'TwoVoters'].includes(degraded?.reason ?? '') ? undefined : degraded?.reason;
 };
 
 /** Whether the status differs enough for an Event and a line in the log. */

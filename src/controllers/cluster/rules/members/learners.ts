@@ -154,7 +154,7 @@ function waitForSafePromotion(o: Observed, m: ObservedMember): RuleVerdict | und
   return wait(
     'WaitingForThirdMember',
     `The learner ${m.name} has caught up, and waits for a third member.${describeThirdMember(o)}`,
-    { next: 'Both become voters shortly after each other, because two voters tolerate no failure.' },
+    { next: 'Two voters tolerate no failure, so the third member must be ready to copy the data at once.' },
   );
 }
 

@@ -29,9 +29,11 @@ test('the learner stays until it has the data', async () => {
   await editSpec(ground, { size: 3 });
   const operator = new TestOperator(ground);
   const told = new Set<string>();
+  const degraded = new Set<string | undefined>();
   const isWhole = async (): Promise<boolean> => {
     const { status } = await ground.cluster();
     told.add(status?.plan?.reason ?? '');
+    degraded.add(status?.conditions?.find((c) => c.type === 'Degraded' && c.status === 'True')?.reason);
     return status?.size === 3;
   };
   for (let pass = 0; pass < 900 && !(await isWhole()); pass += 1) {
@@ -39,6 +41,7 @@ test('the learner stays until it has the data', async () => {
     await ground.moves();
   }
   expect([...told]).not.toContain('RemovingLearner');
+  expect([...degraded]).toContain('TwoVoters');
   await untilSettled(ground, operator);
   await expectCompleteCluster(ground, 3);
 });
