@@ -9,6 +9,10 @@ export const warningReasons = {
     'etcd before 3.4.27 cannot skip revisions, so clients that watch keys miss changes after a restore.',
     'Set `spec.version` to 3.4.27 or newer. Until then, restart these clients after each restore.',
   ),
+  MemoryTooSmall: warning(
+    'The database is larger than the memory of a member. Requests can stall, and etcd can run out of memory.',
+    'Raise the memory in `spec.resources` to 1.5 times the database file. If much of the file is unused, defragment the members.',
+  ),
   TracingWithoutCA: warning(
     'The Secret in `etcd.tracing.caSecret` is missing, or has no CA. Members that start now try the collector without encryption.',
     'Put the CA into `ca.crt` of that Secret, as PEM. Then restart the members.',

@@ -2,15 +2,18 @@
 import { supportsRevisionJump } from '../../../etcd/restore.ts';
 import { supportsTracing } from '../../../etcd/tracing.ts';
 import { minors } from '../../../etcd/versions.ts';
-import { voterVersions } from '../assess/members.ts';
+import { voterVersions, formatMemberNames } from '../assess/members.ts';
 import { grantWarnings } from '../gates/auth/grants.ts';
 import { policyWarnings } from '../gates/network-policy.ts';
 import { lineBreakWarnings, unusablePasswordWarnings } from '../gates/auth/passwords.ts';
 import { formerTenantsWarning } from '../gates/auth/tenants.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { isolationWarnings } from './isolation.ts';
 import { unmovedServiceWarnings, lateSourceWritesWarning } from './standby/switch.ts';
 import type { Warning } from './warning.ts';
+import { largestDatabaseBytes } from '../assess/space.ts';
+import { wholeQuantity } from '../../../values/quantity.ts';
 
 /** The checks that produce warnings, in the order in which the status lists them. */
 const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | undefined)[] = [
@@ -22,6 +25,7 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
   unusablePasswordWarnings,
   isolationWarnings,
   lineBreakWarnings,
+  lowMemoryWarning,
   earlyPatchWarning,
   plaintextPasswordWarning,
   tracingWithoutCAWarning,
@@ -29,6 +33,28 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
 
 /** All warnings about lasting risks of a cluster, for `status.plan.also`. */
 export const warningsOf = (o: Observed): readonly Warning[] => warningChecks.flatMap((check) => check(o) ?? []);
+
+/** A smaller database gets no warning about memory: nodes mostly have that much page cache to spare. */
+const smallDatabaseBytes = 512 * 2 ** 20;
+
+/** Warns of members with less memory than the database. It goes by the file, because the size in use changes with each compaction. */
+function lowMemoryWarning(o: Observed): Warning | undefined {
+  const bytes = largestDatabaseBytes(o);
+  const small = bytes < smallDatabaseBytes ? [] : o.members.filter((m) => memoryBytesOf(m) < bytes);
+  if (small.length === 0) return undefined;
+  const advisedGi = Math.ceil((1.5 * bytes) / 2 ** 30);
+  return {
+    reason: 'MemoryTooSmall',
+    message: `Requests can stall, and etcd can run out of memory: the database is larger than the memory of ${formatMemberNames(small)}.`,
+    action: `Set spec.resources.requests.memory, and the limit if there is one, to at least ${String(advisedGi)}Gi.`,
+  };
+}
+
+/** The memory limit of a member, or else its request. From the Pod, because an autoscaler can have changed it. Infinity without either. */
+function memoryBytesOf({ pod }: ObservedMember): number {
+  const { limits, requests } = pod?.resources?.asked ?? {};
+  return wholeQuantity({ ...requests, ...limits }['memory'] ?? '') ?? Infinity;
+}
 
 /** Warns of an early patch of etcd 3.4, which cannot bump the revision in a restore. */
 function earlyPatchWarning(o: Observed): Warning | undefined {

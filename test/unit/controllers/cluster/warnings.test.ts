@@ -23,6 +23,7 @@ import {
 } from '../../../support/builders/observed.ts';
 import { authSpec } from '../../../support/loop/users.ts';
 import { lintMessages } from '../../../support/wording.ts';
+import { withDatabaseSize } from '../../../support/builders/full-databases.ts';
 
 const settled: Plan = { kind: 'settled', reason: 'Settled', message: 'All is well.', held: [] };
 const warningsIn = (o: Observed) => clusterStatusOf(o, settled).plan?.also ?? [];
@@ -157,4 +158,15 @@ describe('an early patch of 3.4', () => {
     const pinned = withSpec({ image: { pullPolicy: 'Never', digest: `sha256:${'a'.repeat(64)}` } });
     expect(warningsIn(observed(all('3.4.16'), pinned))[0]?.action).toContain('spec.image.digest');
   });
+});
+
+test.each([
+  { gib: 2, asked: { requests: { memory: '256Mi' } }, warns: true },
+  { gib: 2, asked: { limits: { memory: '1Gi' } }, warns: true },
+  { gib: 2, asked: { requests: { memory: '256Mi' }, limits: { memory: '3Gi' } }, warns: false },
+  { gib: 2, asked: {}, warns: false },
+  { gib: 0.4, asked: { requests: { memory: '256Mi' } }, warns: false },
+])('memory for $gib GiB with $asked is too small: $warns', ({ gib, asked, warns }) => {
+  const o = observed(members(runs('a', '3.6.18', pod({ resources: { asked } }))), withDatabaseSize(gib));
+  expect(reasonsIn(o).includes('MemoryTooSmall')).toBe(warns);
 });
