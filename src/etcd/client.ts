@@ -20,6 +20,7 @@ import { toEtcdError } from './grpc-errors.ts';
 import { fetchMemberMetrics, fetchJoinProgress, fetchUnresponsiveCause } from './member-metrics.ts';
 import { minorOf, minors } from './versions.ts';
 import { fetchUnauthenticatedStatus, statusWithoutLeader } from './unauthenticated.ts';
+import { probeClientPort } from './port-probe.ts';
 
 export interface EtcdClientOptions {
   /** For members that need TLS. */
@@ -173,6 +174,8 @@ class EtcdClient implements Etcd {
   async whySilent(at: Endpoint) {
     return fetchUnresponsiveCause(at, this.#deadlines.glance).catch(() => undefined);
   }
+
+  readonly isPortOpen = (at: Endpoint) => probeClientPort(at, this.#deadlines.glance);
 
   async progress(at: Endpoint) {
     try {

@@ -154,6 +154,8 @@ export interface Etcd {
   defragment(at: Endpoint): Promise<void>;
   /** Why a member answers no client, from its metrics listener. Undefined if there is another cause, or if the listener does not answer. */
   whySilent(at: Endpoint): Promise<UnresponsiveCause | undefined>;
+  /** Whether the client port accepts a TCP connection. Then a member that does not answer is slow, and not cut off. */
+  isPortOpen(at: Endpoint): Promise<boolean>;
   /**
    * How far a new member has caught up, from its metrics listener. The client port is open before the member serves clients, so calls there wait for their
    * deadline. Undefined if the listener does not answer.

@@ -31,7 +31,7 @@ export const personReasons = {
     'Read the log of a member: lines with `rejected connection` have the reason. Then correct the Secrets that `spec.tls` names. The network is not the cause.',
   ),
   Unreachable: person(
-    'The operator reaches no member. Clients are probably not affected.',
+    'The operator reaches no member, so it cannot tell whether clients do.',
     'Look for a NetworkPolicy, or a missing route from the operator to the Pods, on port 2379. Members on very busy nodes also answer too late.',
   ),
   DataLost: person(

@@ -38,6 +38,10 @@ export const waitingReasons = {
     undefined,
     'WaitingForThird',
   ),
+  MembersSlow: waiting(
+    'The members accept connections, but answer too late.',
+    'A large request or a hash of the data ends by itself. If this lasts, check CPU, memory and disk of the members.',
+  ),
   WaitingForLeader: waiting(
     'The members elect a leader.',
     'Nothing: an election takes about a second. If this lasts, look for a NetworkPolicy on port 2380 between the members.',

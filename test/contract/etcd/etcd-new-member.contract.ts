@@ -30,6 +30,7 @@ export function newMemberContract(name: string, prepare: () => Promise<TestEnv>)
     const hasData = async () => ((await ground.etcd.progress(b))?.applied ?? 0) > 0;
 
     test('says that it has data', async () => {
+      expect(await ground.etcd.isPortOpen(b)).toBe(false);
       expect(await ground.etcd.progress(b)).toEqual({ applied: 0, isWaiting: false, isCopying: false });
       ground.start(b, { state: 'existing', members: [a, b], token });
       await until(hasData);
@@ -41,6 +42,7 @@ export function newMemberContract(name: string, prepare: () => Promise<TestEnv>)
         await ground.etcd.writeEntries(a, 1);
         return (await ground.etcd.status(b)).isLearner;
       });
+      expect(await ground.etcd.isPortOpen(b)).toBe(true);
       expect(await ground.etcd.progress(b)).toMatchObject({ isWaiting: false });
     });
   });

@@ -214,6 +214,9 @@ export class FakeEtcd implements Etcd {
     return this.space.isBusy(run) ? 'Defragmenting' : undefined;
   }
 
+  readonly isPortOpen: Etcd['isPortOpen'] = async ({ host }) =>
+    this.#raft.running.has(host) && !this.#raft.cut.has(host) && !this.#hidden.has(host);
+
   readonly progress: Etcd['progress'] = async ({ host }) =>
     this.#raft.cut.has(host) || this.#hidden.has(host) ? undefined : progressOf(this.#raft.running.get(host));
 

@@ -44,7 +44,8 @@ export class FakeLogins {
     new Proxy(this.#ground.etcd, {
       get: (etcd, name: keyof Etcd) => {
         const call = (...args: unknown[]) => Reflect.apply(etcd[name], etcd, args);
-        if (['randomPassword', 'forget', 'close', 'metrics', 'whySilent', 'progress'].includes(name)) return call;
+        if (['randomPassword', 'forget', 'close', 'metrics', 'whySilent', 'isPortOpen', 'progress'].includes(name))
+          return call;
         return async (at: Endpoint, ...more: unknown[]) => {
           const token = await this.#authenticate(at, name);
           const answer = await call(at, ...more);

@@ -281,6 +281,7 @@ export function interceptedEtcd(etcd: () => Etcd, around: WriteInterceptor): Etc
     withoutUser: (to) => etcd().withoutUser(to),
     metrics: (to) => etcd().metrics(to),
     hashKV: (to, revision) => etcd().hashKV(to, revision),
+    isPortOpen: (to) => etcd().isPortOpen(to),
     whySilent: (to) => etcd().whySilent(to),
     progress: (to) => etcd().progress(to),
     randomPassword: () => etcd().randomPassword(),

@@ -64,6 +64,13 @@ export function isHealthy(m: ObservedMember): boolean {
   return answer.isLearner && !isVoter(m) ? answer.leader !== undefined : answer.linearizable;
 }
 
+/** The member has finished its start, and the operator can connect to it, but it answers too late. */
+export const isSlow = ({ answer, pod }: ObservedMember): boolean =>
+  answer.slow === true &&
+  pod?.deleting === false &&
+  pod.staleProbes !== true &&
+  (pod.containersReady || pod.failsReadiness === true);
+
 /** `a, b, c and 2 more`. */
 export const formatMemberNames = (members: readonly Pick<ObservedMember, 'name'>[]): string =>
   formatShortList(members.map(({ name }) => name));

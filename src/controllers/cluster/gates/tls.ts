@@ -4,6 +4,7 @@ import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { kubectl } from './commands.ts';
 import { stalled, wait, type Held, type UnmetNeeds } from './rule.ts';
+import { describeClientImpact } from './slow-members.ts';
 
 // What the controller of certificates has found wrong in a Secret. Members then wait for certificates, or keep those that they have.
 
@@ -63,7 +64,7 @@ export function stallOnTLSFailure(
 function stallOnMissingClientCertificate(members: readonly ObservedMember[], lacks: UnmetNeeds): Held | undefined {
   const found = members.find(({ answer }) => !answer.reachable && answer.withoutCertificate === true)?.answer;
   if (found === undefined || found.reachable) return undefined;
-  return stalled('Unreachable', `The operator reaches no member: ${found.why}. Clients are probably not affected.`, {
+  return stalled('Unreachable', `The operator reaches no member: ${found.why}. ${describeClientImpact(members)}`, {
     next: 'The operator issues another certificate. If its CA was lost too, members must first restart with another CA.',
     action:
       'If this lasts for ten minutes, delete the Pods of the members, one after another. Wait until each new Pod runs.',

@@ -17,6 +17,7 @@ import {
   type ListedMember,
   type ObservedMembership,
   type AnswerMetrics,
+  type UnreachableAnswer,
 } from '../observed/answer.ts';
 import { nameOfPassword, passwordVersion, secretValue, type AuthFacts } from '../observed/auth/auth.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -46,20 +47,28 @@ export async function withMetrics(etcd: Etcd, asked: readonly MemberTarget[], re
     asked.map(async (a) => {
       const answer = reads.answers[a.name];
       if (answer === undefined || (answer.reachable && answer.isLearner)) return {};
-      const more = answer.reachable ? await fetchMetrics(etcd, toEtcdEndpoint(a)) : await fetchSilenceCause(etcd, a);
+      const more = answer.reachable
+        ? await fetchMetrics(etcd, toEtcdEndpoint(a))
+        : await fetchSilenceCause(etcd, a, answer);
       return { [a.name]: { ...answer, ...more } };
     }),
   );
   return { ...reads, answers: Object.assign({}, reads.answers, ...answers) };
 }
 
-/** Why a running member answers no client: it is defragmenting, or has no leader. */
-type SilenceCause = Pick<Extract<MemberAnswer, { reachable: false }>, 'defragmenting' | 'leaderless'>;
+/** Why a running member answers no client: it is defragmenting, has no leader, or is slow. */
+type SilenceCause = Pick<Extract<MemberAnswer, { reachable: false }>, 'defragmenting' | 'leaderless' | 'slow'>;
 
-/** Finds out whether a member that answers no client is defragmenting, or has no leader. */
-async function fetchSilenceCause(etcd: Etcd, asked: MemberTarget): Promise<SilenceCause> {
-  const silence = await etcd.whySilent(toEtcdEndpoint(asked));
-  if (silence === undefined) return {};
+/** Finds out whether a member that answers no client is defragmenting, has no leader, or is slow. */
+async function fetchSilenceCause(etcd: Etcd, asked: MemberTarget, answer: UnreachableAnswer): Promise<SilenceCause> {
+  const at = toEtcdEndpoint(asked);
+  const { refused, ended, withoutCertificate, asksForUser } = answer;
+  const isExplained = [refused, ended, withoutCertificate, asksForUser, asked.isLearner].includes(true);
+  const [silence, isSlow] = await Promise.all([
+    etcd.whySilent(at),
+    isExplained ? Promise.resolve(false) : etcd.isPortOpen(at),
+  ]);
+  if (silence === undefined) return isSlow ? { slow: true } : {};
   return silence === 'NoLeader' ? { leaderless: true } : { defragmenting: true };
 }
 

@@ -28,6 +28,8 @@ export type MemberAnswer =
       readonly defragmenting?: true;
       /** The member runs and has its data, but there is no leader. */
       readonly leaderless?: true;
+      /** The client port accepts connections, but etcd has not answered in time. */
+      readonly slow?: true;
       /** etcd runs without any data: it ended at its first start, before it had written the membership. Read only while first members start. */
       readonly hasEmptyLog?: true;
       /** A new learner has data, and serves clients when it finds the announcement of its own address in the raft log. */
@@ -60,6 +62,8 @@ export type MemberAnswer =
       /** The member has answered a linearizable read, so it is connected to a quorum. Always false for learners. */
       readonly linearizable: boolean;
       readonly linearizableError?: string;
+      /** The linearizable read has timed out. */
+      readonly slow?: true;
       /** etcd refuses the password of the operator. An earlier one, or that of root, has let the operator in. */
       readonly isStandIn?: true;
       readonly asksForUser?: true;
@@ -92,7 +96,7 @@ export type AnswerMetrics = Pick<
   'activePeers' | 'probes' | 'clusterVersion' | 'raftSnapshots' | 'revision' | 'compactRevision' | 'peakMemory'
 >;
 /** The fields of a member's answer that say whether a linearizable read has succeeded. */
-type LinearizableReadFields = Pick<ReachableAnswer, 'linearizable' | 'linearizableError' | 'asksForUser'>;
+type LinearizableReadFields = Pick<ReachableAnswer, 'linearizable' | 'linearizableError' | 'slow' | 'asksForUser'>;
 /** The fields of an answer that come from the Status RPC. */
 type StatusFields = Omit<ReachableAnswer, keyof LinearizableReadFields | keyof AnswerMetrics>;
 /** Converts an alarm from etcd's Status response to its form in an observation. */
@@ -135,6 +139,7 @@ export const answerOfFailure = (error: unknown): UnreachableAnswer => ({
 export const failedReadFields = (error: unknown): LinearizableReadFields => ({
   linearizable: false,
   linearizableError: errorMessage(error),
+  ...(hasCode(error, 'DeadlineExceeded') ? { slow: true } : {}),
   ...userRequiredField(error),
 });
 

@@ -37,6 +37,8 @@ export interface PodFacts {
   readonly ready: boolean;
   /** The probes of the container succeed. Does not depend on the readiness gate. */
   readonly containersReady: boolean;
+  /** The container has passed its startup probe, and is not ready. */
+  readonly failsReadiness?: true;
   /** The probes succeeded for the previous process, and the kubelet has not reported the new one yet. */
   readonly staleProbes?: true;
   /**
@@ -82,6 +84,7 @@ export function podFacts(pod: Pod): PodFacts {
     withdrawnAt: withdrawnAt(pod),
     ready: findPodCondition(pod, 'Ready')?.status === 'True',
     containersReady: probes?.status === 'True',
+    failsReadiness: failsReadiness(pod),
     staleProbes: probes?.status === 'True' && isBeforeContainerStart(probes.lastTransitionTime, pod) ? true : undefined,
     unschedulableSince: unschedulableSince(pod),
     ...orphanFacts(pod),
@@ -100,6 +103,11 @@ export const withdrawalReason = 'Defragmenting';
 function withdrawnAt(pod: Pod): number | undefined {
   const { reason, lastTransitionTime: since } = findPodCondition(pod, inQuorumGate) ?? {};
   return reason === withdrawalReason && since !== undefined ? parseTimeMs(since) : undefined;
+}
+
+function failsReadiness({ status }: Pod): true | undefined {
+  const etcd = status?.containerStatuses?.find(({ name }) => name === etcdContainerName);
+  return etcd?.started === true && !etcd.ready ? true : undefined;
 }
 
 function storageMediumOf({ spec }: Pod): PodFacts['medium'] {

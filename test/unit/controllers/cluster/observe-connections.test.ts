@@ -58,6 +58,13 @@ test('of a member that answers no client, it has the reason', async () => {
   expect(await seen(refused, 'NoLeader')).toEqual({ ...refused, leaderless: true });
 });
 
+test('a silent member with an open port is slow, unless it has ended the connection', async () => {
+  const etcd: Etcd = Object.assign(new FakeEtcd(), { isPortOpen: () => Promise.resolve(true) });
+  const seen = async (a: MemberAnswer) => (await withMetrics(etcd, asked, { ...half, answers: { a } })).answers['a'];
+  expect(await seen({ reachable: false, why: '' })).toHaveProperty('slow');
+  expect(await seen({ reachable: false, why: '', ended: true })).not.toHaveProperty('slow');
+});
+
 test('without a quorum, only the member list has a short deadline', async () => {
   const deadlines: (number | undefined)[] = [];
   const numbers = { leader: 1n, raftIndex: 1n, raftAppliedIndex: 1n, dbSize: 1n, dbSizeInUse: 1n };

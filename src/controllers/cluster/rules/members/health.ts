@@ -19,6 +19,7 @@ import {
   isVoter,
   formatMemberNames,
   voterCount,
+  isSlow,
 } from '../../assess/members.ts';
 import { isDefragmenting } from '../../assess/space.ts';
 import { formatChangedFields } from '../../assess/trial.ts';
@@ -27,6 +28,7 @@ import { replacementDueAt, departureOf } from '../../gates/leaving.ts';
 import { wait, waitUntil, type Held, type Rule } from '../../gates/rule.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { slowMemberAdvice } from '../../gates/slow-members.ts';
 
 /** The rule that reports unhealthy voters, the remaining fault tolerance, and when they are replaced. It changes nothing. */
 export const healthRule: Rule = {
@@ -121,6 +123,13 @@ const outlooks: readonly Outlook[] = [
     words: (_, members) => ({
       next: `${notReplacedMessage(members)}, because recovery.replaceAfter is Never.`,
       action: 'Repair the member, or set recovery.replaceAfter, for example to 5m.',
+    }),
+  },
+  {
+    is: (_, m) => isSlow(m),
+    words: (o, members) => ({
+      next: `etcd is slow or hangs. The operator replaces ${formatMemberNames(members)} only if probes and connections to other members fail.`,
+      action: slowMemberAdvice(o, members),
     }),
   },
   {

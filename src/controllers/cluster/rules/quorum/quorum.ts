@@ -29,6 +29,7 @@ import { isSilentAnswer } from '../../observed/answer.ts';
 import { isVoterRemoval, hasSuspectData, isQuarantined } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { describeClientImpact, slowMemberAdvice, waitForSlowMembers } from '../../gates/slow-members.ts';
 
 /** Verdict fields that skip the rules which need a quorum. */
 const lacksQuorum = { lacks: ['quorum'] } as const;
@@ -53,6 +54,7 @@ export const quorumRule = {
       stallOnDataLoss(o, count) ??
       waitForDefragmentation(count) ??
       stallOnAuthentication(o, count) ??
+      waitForSlowMembers(o, voters, count.needed) ??
       stallOnUnreachable(o, count) ??
       waitForStartingMembers(o, count) ??
       waitForElection(o, count) ??
@@ -205,7 +207,7 @@ function stallOnAuthentication(o: Observed, { voters, needed }: QuorumCount): He
   if (first === undefined || asking.length < needed) return undefined;
   return stalled(
     'AuthenticationOn',
-    'The operator can neither see nor change the cluster: authentication is on in etcd. Clients are probably not affected.',
+    `The operator can neither see nor change the cluster: authentication is on in etcd. ${describeClientImpact(voters)}`,
     {
       action: `Turn authentication off: ${kubectl(o, `exec ${first.name} -- etcdctl --user root:PASSWORD auth disable`)}.`,
       ...lacksQuorum,
@@ -221,7 +223,7 @@ function stallOnUnreachable(o: Observed, { voters, needed }: QuorumCount): Held 
   if (failure !== undefined) return failure;
   return stalled(
     'Unreachable',
-    `The operator reaches no member, but ${formatMemberNames(silent)} ${silent.length === 1 ? 'runs' : 'run'}. Clients are probably not affected.`,
+    `The operator reaches no member, but ${formatMemberNames(silent)} ${silent.length === 1 ? 'runs' : 'run'}. ${describeClientImpact(voters)}`,
     {
       action: `Find why port 2379 of the Pods does not answer: a NetworkPolicy (${kubectl(o, 'get networkpolicies')}), a missing route, or very busy nodes.`,
       ...lacksQuorum,
@@ -264,9 +266,13 @@ function isStarting(o: Observed, m: ObservedMember): boolean {
 function waitForElection(o: Observed, { voters, needed }: QuorumCount): Held | undefined {
   if (voters.filter((m) => m.answer.reachable || awaitsLeader(m)).length < needed) return undefined;
   if (isLeaderless(o)) return stallOnNoLeader(o, voters);
+  const advice =
+    voters.length === 1
+      ? slowMemberAdvice(o, voters)
+      : `If this takes longer than a minute, find ${peerNetworkHint(o)}.`;
   return wait('WaitingForLeader', 'The cluster accepts no writes until its members have elected a leader.', {
     next: 'An election takes about a second.',
-    action: adoptDepartingClaimAdvice(o) ?? `If this takes longer than a minute, find ${peerNetworkHint(o)}.`,
+    action: adoptDepartingClaimAdvice(o) ?? advice,
     ...lacksQuorum,
   });
 }

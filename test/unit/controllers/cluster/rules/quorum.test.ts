@@ -26,6 +26,8 @@ import { nodeIs } from '../../../../support/builders/leaving-members.ts';
 import { recoverQuorumCommand, rulesNeedingQuorum } from '../../../../support/builders/quorum-lost.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
+const slowRead = running({ linearizable: false, slow: true });
+const slowStatus = unreachable('no answer', { slow: true });
 const lostVolume = claim({ volumeGone: true });
 const asksForUser = running({ linearizable: false, asksForUser: true });
 
@@ -142,6 +144,47 @@ testRuleTable(quorumRule, {
     says: { kind: 'stalled', reason: 'TLSFailed', holds: rulesNeedingQuorum },
     names: ['shop-aaaaa'],
     commands: ['kubectl -n prod logs shop-aaaaa'],
+  },
+  'an only member whose read times out is slow': {
+    given: observed(members(member('a', voter(), slowRead)), withoutQuorum),
+    says: { kind: 'wait', reason: 'MembersSlow', holds: rulesNeedingQuorum },
+    commands: ['kubectl -n prod logs shop-aaaaa'],
+  },
+  'a silent member with an open port is slow': {
+    given: observed(members(member('a', voter(), slowStatus)), withoutQuorum),
+    says: { kind: 'wait', reason: 'MembersSlow', holds: rulesNeedingQuorum },
+    commands: ['kubectl -n prod logs shop-aaaaa'],
+  },
+  'it stays slow when its readiness probe fails': {
+    given: observed(
+      members(member('a', voter(), slowStatus, pod({ containersReady: false, failsReadiness: true }))),
+      withoutQuorum,
+    ),
+    says: { kind: 'wait', reason: 'MembersSlow', holds: rulesNeedingQuorum },
+    commands: ['kubectl -n prod logs shop-aaaaa'],
+  },
+  'a member that starts has an open port too': {
+    given: observed(members(member('a', voter(), slowStatus, pod({ containersReady: false }))), withoutQuorum),
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: rulesNeedingQuorum },
+    names: ['shop-aaaaa'],
+  },
+  'reads that time out after the leader has ended mean an election': {
+    given: observed(
+      members(member('a', voter(), down()), member('b', voter(), slowRead), member('c', voter(), slowRead)),
+      withoutQuorum,
+    ),
+    says: { kind: 'wait', reason: 'WaitingForLeader', holds: rulesNeedingQuorum },
+    commands: ['kubectl -n prod get networkpolicies'],
+  },
+  'an only member has no peers that could be blocked': {
+    given: observed(members(member('a', voter(), running({ linearizable: false }))), withoutQuorum),
+    says: { kind: 'wait', reason: 'WaitingForLeader', holds: rulesNeedingQuorum },
+    commands: ['kubectl -n prod logs shop-aaaaa'],
+  },
+  'without a ready Pod, clients are affected too': {
+    given: observed(members(member('a', voter(), unreachable(), pod({ ready: false }))), withoutQuorum),
+    says: { kind: 'stalled', reason: 'Unreachable', holds: rulesNeedingQuorum },
+    printed: true,
   },
   'members that ask for a user': {
     given: observed(members(...['a', 'b', 'c'].map((short) => member(short, voter(), asksForUser))), withoutQuorum),

@@ -1,0 +1,31 @@
+// What the status says about members that run, but do not answer the operator. Pure.
+import { formatMemberNames, isSlow, reachableAnswerOf } from '../assess/members.ts';
+import { awaitsLeader } from '../assess/survivor.ts';
+import type { ObservedMember } from '../observed/member.ts';
+import type { Observed } from '../observed/observed.ts';
+import { kubectl } from './commands.ts';
+import { wait, type Held } from './rule.ts';
+
+/** Waits if a quorum of `needed` voters is only slow. Not if one lacks a leader, or names one that is gone: reads time out during an election too. */
+export function waitForSlowMembers(o: Observed, voters: readonly ObservedMember[], needed: number): Held | undefined {
+  const slow = voters.filter(isSlow);
+  const leaders = voters.flatMap((m) => reachableAnswerOf(m)?.leader ?? []);
+  const isLeaderGone = leaders.some((id) => !slow.some(({ latch }) => latch.memberID === id));
+  if (slow.length < needed || isLeaderGone || voters.some(awaitsLeader)) return undefined;
+  const message = `Requests wait or time out: etcd is too slow on ${formatMemberNames(slow)}. The client port accepts connections.`;
+  return wait('MembersSlow', message, {
+    next: 'A large request or a hash of the data ends by itself.',
+    action: slowMemberAdvice(o, slow),
+    lacks: ['quorum'],
+  });
+}
+
+/** Tells the user where to look for the cause of slow answers. */
+export const slowMemberAdvice = (o: Observed, [first]: readonly ObservedMember[]): string =>
+  `If this lasts, check CPU, memory and disk, and read the log: ${kubectl(o, `logs ${first?.name ?? ''}`)}.`;
+
+/** The sentence on clients while the operator has no access to these members. Only a ready Pod is in the client Service. */
+export const describeClientImpact = (members: readonly ObservedMember[]): string =>
+  members.some(({ pod }) => pod?.ready === true) && !members.some(isSlow)
+    ? 'Clients are probably not affected.'
+    : 'Clients are probably affected too.';
