@@ -96,6 +96,11 @@ export interface JoinProgress {
   readonly isWaiting: boolean;
   /** The member receives or applies a raft snapshot. For a large database that takes minutes, and the member has no data until the end. */
   readonly isCopying: boolean;
+  /**
+   * Only while it copies, and from 3.6 on: all bytes that its Pod has received over IPv4. In a new Pod nearly all of them are the snapshot, which etcd's
+   * own metrics count only at its end.
+   */
+  readonly receivedBytes?: number;
 }
 
 /** What a client without a user can learn about a member while authentication is on. */

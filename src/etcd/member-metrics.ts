@@ -65,13 +65,17 @@ export const fetchJoinProgress = async (at: Endpoint, milliseconds: number): Pro
 const hasPositiveSample = (metrics: string, name: string): boolean =>
   metricSamples(metrics, name).some(({ value }) => value > 0);
 
-export const parseJoinProgress = (metrics: string): JoinProgress => ({
-  applied: metricValue(metrics, 'etcd_server_proposals_applied_total') ?? 0,
-  isWaiting: hasPositiveSample(metrics, 'etcd_server_proposals_pending'),
-  isCopying:
+export function parseJoinProgress(metrics: string): JoinProgress {
+  const isCopying =
     hasPositiveSample(metrics, 'etcd_network_snapshot_receive_inflights_total') ||
-    hasPositiveSample(metrics, 'etcd_server_snapshot_apply_in_progress_total'),
-});
+    hasPositiveSample(metrics, 'etcd_server_snapshot_apply_in_progress_total');
+  return withoutUndefined<JoinProgress>({
+    applied: metricValue(metrics, 'etcd_server_proposals_applied_total') ?? 0,
+    isWaiting: hasPositiveSample(metrics, 'etcd_server_proposals_pending'),
+    isCopying,
+    receivedBytes: isCopying ? metricValue(metrics, 'process_network_receive_bytes_total') : undefined,
+  });
+}
 
 /** X.Y of `{"etcdserver":"3.6.16","etcdcluster":"3.6.0","storage":"3.6.0"}`. A new cluster first answers `not_decided`. */
 export function parseClusterVersion(answer: string): string | undefined {

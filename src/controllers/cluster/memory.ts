@@ -5,7 +5,7 @@ import type { MemberTarget } from '../../etcd/endpoint.ts';
 import { createNamespaceBudgets } from '../runtime/budgets.ts';
 import { OpenOperations } from '../shared/open-operations.ts';
 import { recentRefusals, updateRefusedSteps, type BackgroundOutcome } from './background.ts';
-import { lagOf, leaderOf } from './assess/members.ts';
+import { leaderOf } from './assess/members.ts';
 import { serializeTimers, parseTimerNote, runningTimers } from './assess/running-timers.ts';
 import { sizeUpdateIntervalMs } from './assess/space.ts';
 import { isTimerOfKind } from './assess/timers.ts';
@@ -25,6 +25,7 @@ import type { ReportedFailure } from './report/plan.ts';
 import { WatchedSchedules } from './schedules-watch.ts';
 import { stepTargetOf, type Step } from './steps/step.ts';
 import { WatchedUsers } from './users-watch.ts';
+import { learnerLagOf } from './assess/down.ts';
 
 /** What is remembered of one cluster. */
 interface ClusterEntry {
@@ -372,7 +373,7 @@ const maxClockSetbackMs = 1_000;
 function toEarlierObservation(o: Observed): EarlierObservation {
   const learners: Record<string, number> = {};
   for (const m of o.members) {
-    const lag = m.listed?.isLearner === true ? lagOf(o, m) : undefined;
+    const lag = m.listed?.isLearner === true ? learnerLagOf(o, m) : undefined;
     if (m.listed !== undefined && lag !== undefined) learners[m.listed.id] = lag;
   }
   const raftSnapshots = raftSnapshotBaselines(o);

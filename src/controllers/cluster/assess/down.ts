@@ -6,7 +6,7 @@ import type { Observed } from '../observed/observed.ts';
 import type { PodFacts } from '../observed/pod.ts';
 import { isDisconnected } from './connections.ts';
 import { exitedOnInconsistentData } from './data.ts';
-import { healthyVoters, isHealthy, isLearner, isOnDeadNode, isVoter, lagOf } from './members.ts';
+import { healthyVoters, isHealthy, isLearner, isOnDeadNode, isVoter, lagOf, raftIndexOf } from './members.ts';
 import { hasSameSpec, isOutdated, membersToUpdate } from './outdated.ts';
 import { isDefragmenting, readAllowanceMs } from './space.ts';
 import { downTimer, hasTimerLasted, timerStartedAt, stuckTimer, unstartedTimer } from './timers.ts';
@@ -135,15 +135,23 @@ export const crashesOnSpec = (o: Observed, m: ObservedMember): boolean =>
 export const caughtUpLagEntries = 300;
 
 /** For a large database, the raft snapshot of the leader takes minutes. Until its end, the learner has no data. */
-const isReceivingSnapshot = ({ answer }: ObservedMember): boolean => !answer.reachable && answer.copying === true;
+export const isReceivingSnapshot = ({ answer }: ObservedMember): boolean =>
+  !answer.reachable && answer.copying === true;
 
 /** The learner is far behind, and no nearer than at the last observation. Or it does not answer. */
 export const isStuckLearner = (o: Observed, m: ObservedMember): boolean =>
   isLearner(m) && !crashesOnSpec(o, m) && !isReceivingSnapshot(m) && isNotCatchingUp(o, m);
 
+/** The lag of a learner, also while it is too far behind to serve: its announcement follows all that was written during its snapshot. */
+export function learnerLagOf(o: Observed, m: ObservedMember): number | undefined {
+  if (m.answer.reachable) return lagOf(o, m);
+  const lag = raftIndexOf(o) - (m.answer.raftAppliedIndex ?? Infinity);
+  return lag > caughtUpLagEntries ? lag : undefined;
+}
+
 /** Whether a learner lags far behind the leader without getting nearer. If its lag is unknown: whether it is unhealthy while a voter is healthy. */
 function isNotCatchingUp(o: Observed, m: ObservedMember): boolean {
-  const lag = lagOf(o, m);
+  const lag = learnerLagOf(o, m);
   if (lag === undefined) return !isHealthy(m) && healthyVoters(o).length > 0;
   const before = o.earlier?.learners[m.listed?.id ?? ''];
   return lag > caughtUpLagEntries && before !== undefined && lag >= before;

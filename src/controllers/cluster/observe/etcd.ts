@@ -1,7 +1,7 @@
 // What an observation asks etcd: the state of each member, the membership list, and the users. A member that does not answer is no error.
 import { isSecretName } from '../../../crd/schema/patterns.ts';
 import { toEtcdEndpoint, toHex, type MemberTarget } from '../../../etcd/endpoint.ts';
-import type { Endpoint, Etcd, MemberMetrics } from '../../../etcd/etcd.ts';
+import type { Endpoint, Etcd, JoinProgress, MemberMetrics } from '../../../etcd/etcd.ts';
 import { orAbsent } from '../../../kube/absent.ts';
 import { secretKind } from '../../../kube/objects.ts';
 import { passwordFlawsOf } from '../../../values/password.ts';
@@ -135,20 +135,28 @@ async function queryMember(etcd: Etcd, asked: MemberTarget): Promise<MemberReply
 /** The client port of a learner is open before it serves clients, and a call waits there. So the operator reads its metrics first. */
 async function queryLearner(etcd: Etcd, asked: MemberTarget): Promise<MemberReply> {
   const progress = await etcd.progress(toEtcdEndpoint(asked));
+  if (progress?.isCopying === true) return { name: asked.name, answer: copyingAnswer(asked, progress) };
   if (progress?.applied === 0)
     return {
       name: asked.name,
-      answer: progress.isCopying ? copyingAnswer : { reachable: false, why: 'etcd has no data yet', refused: true },
+      answer: { reachable: false, why: 'etcd has no data yet', refused: true },
     };
   if (progress?.isWaiting !== true) return queryAsUser(etcd, asked);
   const reply = await queryAsUser(etcd, asked, announcementTimeoutMs);
   if (reply.answer.reachable) return reply;
   const later = (await etcd.progress(toEtcdEndpoint(asked))) ?? progress;
-  return later.isWaiting ? { ...reply, answer: { ...reply.answer, announcing: true } } : queryAsUser(etcd, asked);
+  return later.isWaiting
+    ? { ...reply, answer: { ...reply.answer, announcing: true, raftAppliedIndex: later.applied } }
+    : queryAsUser(etcd, asked);
 }
 
-/** The answer for a learner that receives the data of the leader. */
-const copyingAnswer: MemberAnswer = { reachable: false, why: 'it copies the data of the leader', copying: true };
+/** The answer for a learner that receives the data of the leader. Bytes over IPv6 are not counted. */
+const copyingAnswer = ({ host }: MemberTarget, { receivedBytes }: JoinProgress): MemberAnswer => ({
+  reachable: false,
+  why: 'it copies the data of the leader',
+  copying: true,
+  ...(receivedBytes === undefined || host.includes(':') ? {} : { receivedBytes }),
+});
 
 /** The timeout of a call to a learner that does not serve clients yet. A learner usually hears its own announcement right after it has the data. */
 const announcementTimeoutMs = 100;

@@ -36,6 +36,10 @@ export type MemberAnswer =
       readonly announcing?: true;
       /** A new learner gets the data of the leader. */
       readonly copying?: true;
+      /** With `copying`, where it is known: about how much has arrived. */
+      readonly receivedBytes?: number;
+      /** With `announcing`: the last raft log entry that the learner has applied. */
+      readonly raftAppliedIndex?: number;
     }
   | {
       readonly reachable: true;

@@ -112,8 +112,13 @@ describe('a new learner', () => {
 
   test('has a tenth of a second to hear its own announcement, and then counts as announcing', async () => {
     const waiting = { applied: 7, isWaiting: true, isCopying: false };
-    expect(await seen(waiting)).toEqual([{ ...silent, announcing: true }, [100]]);
+    expect(await seen(waiting)).toEqual([{ ...silent, announcing: true, raftAppliedIndex: 7 }, [100]]);
     expect(await seen(waiting, { ...waiting, isWaiting: false })).toEqual([silent, [100, undefined]]);
+  });
+
+  test('has an amount while it copies, also if it has applied entries before', async () => {
+    const [copying] = await seen({ applied: 7, isWaiting: true, isCopying: true, receivedBytes: 9 });
+    expect(copying).toMatchObject({ copying: true, receivedBytes: 9 });
   });
 
   test('is asked as others are if it waits for nothing, or has no metrics', async () => {

@@ -57,10 +57,12 @@ describe('a learner that catches up', () => {
     await reconcileUntil(ground, operator, async () => (await plan())?.reason === 'LearnerCatchingUp');
     expect((await plan())?.message).toMatch(/\b2000\b/);
     const before = ground.kube.writes.length;
-    for (let i = 0; i < 5; i += 1) {
+    const looks = 5;
+    for (let i = 0; i < looks; i += 1) {
       await ground.moves();
       await operator.pass();
     }
-    expect(ground.kube.writes.slice(before).map((w) => w.kind)).toEqual([]);
+    expect(ground.kube.writes.length - before).toBeLessThan(looks);
+    expect((await plan())?.progress?.unit).toBe('Entries');
   });
 });

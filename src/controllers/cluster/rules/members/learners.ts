@@ -25,6 +25,7 @@ import { act, wait, waitUntil, type Held, type Rule, type RuleVerdict } from '..
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
+import { learnerProgressOf } from '../../gates/learner-progress.ts';
 
 /** The rule that promotes a learner once it has caught up, or removes it if it must leave. */
 export const learnersRule: Rule = {
@@ -69,7 +70,10 @@ function waitForCatchUp(o: Observed, m: ObservedMember): RuleVerdict | undefined
   if (lag === undefined || !isHealthy(m)) return writeEntryToUnblockLearner(o, m) ?? waitForLearnerToServe(o, m);
   if (lag > caughtUpLagEntries) {
     const message = `The learner ${m.name} copies the data: about ${formatApproximateCount(lag)} log entries are left.`;
-    return wait('LearnerCatchingUp', message, { next: 'Then the learner becomes a voter.' });
+    return wait('LearnerCatchingUp', message, {
+      next: 'Then the learner becomes a voter.',
+      progress: learnerProgressOf(o, m),
+    });
   }
   if (wasCaughtUp(o, m) && isLatched(m)) return undefined;
   return wait('LearnerCatchingUp', `The learner ${m.name} has caught up.`, {
@@ -84,8 +88,13 @@ function waitForCatchUp(o: Observed, m: ObservedMember): RuleVerdict | undefined
 function waitForLearnerToServe(o: Observed, m: ObservedMember): RuleVerdict {
   const message = `The learner ${m.name} cannot become a voter yet: ${detailedMemberProblem(o, m)}.`;
   const usual = `This usually takes about ${String(Math.round(announcementRetryMs(o) / 1000))} s.`;
-  if (isAnnouncing(o, m)) return wait('WaitingForLearner', message, { next: usual });
-  return withReplacementDeadline(o, m, wait('WaitingForLearner', message, { next: describeLearnerOutlook(o) }));
+  const progress = learnerProgressOf(o, m);
+  if (progress === undefined && isAnnouncing(o, m)) return wait('WaitingForLearner', message, { next: usual });
+  return withReplacementDeadline(
+    o,
+    m,
+    wait('WaitingForLearner', message, { next: describeLearnerOutlook(o), progress }),
+  );
 }
 
 /**

@@ -27,6 +27,7 @@ import { latchStep, storageUIDsOf } from '../../steps/claim.ts';
 import { touchPod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { ticketOptions, writeTicket } from '../../steps/ticket.ts';
+import { learnerProgressOf } from '../../gates/learner-progress.ts';
 
 /** The rule that starts a learner which is in the membership list but has never joined, or removes it. */
 export const unstartedLearnerRule: Rule = {
@@ -119,7 +120,7 @@ function waitForJoin(o: Observed, m: ObservedMember): RuleVerdict {
   const held = wait(
     'WaitingForLearner',
     `The new member ${m.name} has not joined yet: ${trouble}.`,
-    isLate ? lateLearnerAdvice(o, m) : {},
+    isLate ? lateLearnerAdvice(o, m) : { progress: learnerProgressOf(o, m) },
   );
   const after = replaceAfterMs(o.cluster.spec);
   if (after === undefined || !isLate) return held;
