@@ -899,6 +899,8 @@ test/unit/controllers/cluster/ready-to-switch.test.ts:
 test/contract/standby/standby-move.contract.ts:
   - a move loses no acknowledged write, and no password that was changed while the copy followed
   - a client with a simple token of the source logs in again at the copy
+test/contract/standby/standby-size.test.ts:
+  - no member gets an entry with which it cannot restart
 test/contract/standby/standby-faults.test.ts:
   - an order that arrives late never fences after a TakeBack, and never ends a later fence
   - a feeder that could not reach the source for 10 s does not fence it afterwards

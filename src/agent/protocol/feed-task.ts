@@ -224,6 +224,7 @@ export interface ReplicationState {
 export type ReseedCause =
   | 'Compacted' // the source has forgotten revisions that the copy does not have
   | 'RevisionSkipped' // the source has left out a revision
+  | 'RevisionTooLarge' // members before etcd 3.5.5 could not restart with it in their log
   | 'CopyDiffers' // the members differ from each other, or a write has led to another revision than at the source
   | 'PasswordChanged'; // only a base brings it to members with etcd 3.4, or to members that refuse the feeder's new one
 

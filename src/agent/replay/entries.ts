@@ -1,11 +1,14 @@
 // The entries that a feeder puts into the log, and which proposals of members it accepts. Pure.
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
+import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { ConfChangeSchema, ConfChangeType, EntryType, EnvelopeSchema } from '../../etcd/gen/raft_pb.ts';
 
 /** The type and payload of a raft log entry, without term and index. */
 export interface RaftEntryContent {
   readonly type: EntryType;
   readonly data: Uint8Array;
+  /** Follows `data` in the payload. It is separate, so that a large request is never copied. */
+  readonly suffix?: Uint8Array;
 }
 
 /** A no-op raft entry. */
@@ -23,8 +26,43 @@ const rootHeader = toBinary(
 /** Wraps an internal etcd request in a raft entry that is applied as the user root. */
 export const entryAsRoot = (request: Uint8Array): RaftEntryContent => ({
   ...emptyEntry,
-  data: Buffer.concat([request, rootHeader]),
+  data: request,
+  suffix: rootHeader,
 });
+
+/** A larger payload is sent in slices of this size: TLS encrypts each write into a buffer of its own. */
+const sliceBytes = 2 ** 18;
+
+/** Encodes the field `entries` of a raft message, as chunks that share the memory of large payloads. `after`: the index before the first entry. */
+export function encodeEntries(
+  contents: readonly RaftEntryContent[],
+  term: bigint,
+  after: bigint,
+): readonly Uint8Array[] {
+  const chunks: Uint8Array[] = [];
+  const writer = new BinaryWriter();
+  const entry = new BinaryWriter();
+  for (const [at, { type, data, suffix = emptyEntry.data }] of contents.entries()) {
+    const size = data.length + suffix.length;
+    entry.tag(1, WireType.Varint).uint32(type);
+    entry.tag(2, WireType.Varint).uint64(term);
+    entry.tag(3, WireType.Varint).uint64(after + BigInt(at + 1));
+    const head = entry.tag(4, WireType.LengthDelimited).uint32(size).finish();
+    writer.tag(7, WireType.LengthDelimited).uint32(head.length + size);
+    writer.raw(head);
+    if (data.length <= sliceBytes) writer.raw(data);
+    else {
+      chunks.push(writer.finish());
+      for (let start = 0; start < data.length; start += sliceBytes)
+        chunks.push(data.subarray(start, start + sliceBytes));
+    }
+    writer.raw(suffix);
+  }
+  return [...chunks, writer.finish()];
+}
+
+export const totalBytes = (chunks: readonly Uint8Array[]): number =>
+  chunks.reduce((sum, { length }) => sum + length, 0);
 
 export function memberRemovalEntry(nodeId: bigint): RaftEntryContent {
   const change = create(ConfChangeSchema, { id: nodeId, type: ConfChangeType.CONF_CHANGE_REMOVE_NODE, nodeId });

@@ -6,12 +6,18 @@
 import { MessageType, type RaftMessage } from '../../etcd/gen/raft_pb.ts';
 import { quorumSize } from '../../etcd/quorum.ts';
 import type { LogPosition } from './common-log.ts';
-import { entryAsRoot, emptyEntry, classifyProposal, memberRemovalEntry, type RaftEntryContent } from './entries.ts';
+import {
+  entryAsRoot,
+  emptyEntry,
+  encodeEntries,
+  classifyProposal,
+  memberRemovalEntry,
+  type RaftEntryContent,
+} from './entries.ts';
 import { findCommonEnd } from './log-discovery.ts';
 import type { RaftFollower } from './follower.ts';
 import { FollowerGroup, type LeaderSettings } from './followers.ts';
 import { LeadershipError, lostEntriesError, takenOverError } from './lead-error.ts';
-import { encodeRaftMessage } from './raft-transport.ts';
 import { handOverLeadership } from './takeover.ts';
 
 /** The interval of the feeder's raft heartbeats. */
@@ -171,9 +177,7 @@ export class RaftFeeder implements Disposable {
     const message = () => followers.message(MessageType.MSG_APP, { ...before, commit: before.index });
     const { term = 0n } = message();
     const last = { index: before.index + BigInt(contents.length), logTerm: term };
-    const entries = encodeRaftMessage({
-      entries: contents.map(({ type, data }, at) => ({ type, data, term, index: before.index + BigInt(at + 1) })),
-    });
+    const entries = encodeEntries(contents, term, before.index);
     const lacking = () => followers.all.filter(({ confirmedIndex: confirmed }) => confirmed < last.index);
     await followers.waitUntil(
       () => followers.all.length - lacking().length >= needed(),

@@ -3,6 +3,7 @@
 import { MessageType, type RaftMessage } from '../../etcd/gen/raft_pb.ts';
 import { errorClause } from '../failure.ts';
 import type { LogPosition } from './common-log.ts';
+import { totalBytes } from './entries.ts';
 import type { PeerMemberList, OutgoingRaftMessage, RaftTransport } from './raft-transport.ts';
 
 /** How long to wait for an answer before resending. A message that was received can still get lost, as can its answer. */
@@ -10,6 +11,9 @@ const resendIntervalMs = 1_000;
 
 /** After so long without a message, a member counts as silent. Longer than it waits between two requests for votes. */
 const silenceThresholdMs = 2_500;
+
+/** The assumed speed at which a member writes entries to its log. It answers nothing meanwhile. */
+const logBytesPerMs = 5_000;
 
 /** One etcd member as the feeder, its raft leader, tracks it: the acknowledged index, and the messages in flight. */
 export class RaftFollower {
@@ -27,7 +31,9 @@ export class RaftFollower {
   isRefusing = false;
   readonly #port: RaftTransport;
   #heardAt = -Infinity;
-  #sent: { readonly what: object; at: number } | undefined;
+  #sent: { readonly what: object; dueAt: number } | undefined;
+  /** How long the member can need to write the last message. It grows with each copy that it has received. */
+  #writeAllowanceMs = 0;
   #isHeartbeatInFlight = false;
   #nextHeartbeat: OutgoingRaftMessage | undefined;
 
@@ -37,7 +43,8 @@ export class RaftFollower {
   }
 
   get isSilent(): boolean {
-    return performance.now() - this.#heardAt > silenceThresholdMs;
+    const allowanceMs = this.error === undefined ? this.#writeAllowanceMs : 0;
+    return performance.now() - this.#heardAt > silenceThresholdMs + allowanceMs;
   }
 
   /** Updates the state from a message of the member. `since`: the first term of this feeder. An answer with a lower term was meant for an earlier one. */
@@ -55,7 +62,7 @@ export class RaftFollower {
   }
 
   /** Resolves to whether the member has received the message. */
-  async send(message: OutgoingRaftMessage, entries?: Uint8Array): Promise<boolean> {
+  async send(message: OutgoingRaftMessage, entries?: readonly Uint8Array[]): Promise<boolean> {
     const status = await this.#port.send(this.peerURL, { ...message, to: this.id }, entries).catch(errorClause);
     this.isRefusing = typeof status === 'number' && status !== 204;
     this.error = typeof status === 'string' ? status : undefined;
@@ -64,15 +71,18 @@ export class RaftFollower {
   }
 
   /** Sends a message, or resends it when that is due. Call it until the member has answered, with the same object `what` each time. */
-  sendIfDue(what: object, message: OutgoingRaftMessage, entries?: Uint8Array): void {
+  sendIfDue(what: object, message: OutgoingRaftMessage, entries: readonly Uint8Array[] = []): void {
     const last = this.#sent;
-    if (last?.what === what && performance.now() - last.at < resendIntervalMs) return;
-    const sent = { what, at: Infinity };
+    if (last?.what !== what) this.#writeAllowanceMs = 0;
+    else if (performance.now() < last.dueAt) return;
+    const sent = { what, dueAt: Infinity };
     this.#sent = sent;
-    // After a failure, the next heartbeat is the time to try again.
-    void this.send(message, entries).then(
-      (isReceived) => (sent.at = performance.now() - (isReceived ? 0 : resendIntervalMs * 0.9)),
-    );
+    void this.send(message, entries).then((isReceived) => {
+      if (isReceived) this.#writeAllowanceMs += totalBytes(entries) / logBytesPerMs;
+      // After a failure, the next heartbeat is the time to try again.
+      const pauseMs = isReceived ? resendIntervalMs + this.#writeAllowanceMs : resendIntervalMs / 10;
+      return (sent.dueAt = performance.now() + pauseMs);
+    });
   }
 
   /** Sends a heartbeat, or queues it in place of the one that waited. Undefined: none follows. */

@@ -2,11 +2,13 @@
 import { once } from 'node:events';
 import * as http from 'node:http';
 import * as https from 'node:https';
+import { Readable } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { callbackify } from 'node:util';
 import { create, fromBinary, toBinary, type MessageInitShape } from '@bufbuild/protobuf';
 import { secureContextOf, type ClientIdentity } from '../../etcd/credentials.ts';
 import { RaftMessageSchema, type RaftMessage } from '../../etcd/gen/raft_pb.ts';
+import { totalBytes } from './entries.ts';
 
 /** Where the feeder listens for raft messages, and its peer TLS. */
 export interface TransportSettings {
@@ -35,7 +37,6 @@ export interface PeerMemberList {
 
 export type OutgoingRaftMessage = MessageInitShape<typeof RaftMessageSchema>;
 
-/** Encodes a raft message or a part of one. Two messages of protobuf in a row are one message, so the entries for all members are encoded once. */
 export const encodeRaftMessage = (message: OutgoingRaftMessage): Uint8Array =>
   toBinary(RaftMessageSchema, create(RaftMessageSchema, message));
 
@@ -44,6 +45,9 @@ const echoedHeaders = ['x-etcd-cluster-id', 'x-server-version', 'x-min-cluster-v
 
 /** The largest body that is kept. Only the write of a client is larger. */
 const maxBodyBytes = 2 ** 20;
+
+/** A larger request is streamed with backpressure. */
+const maxSingleWriteBytes = 2 ** 16;
 
 /** The timeout for a request of this size. A Pod that is gone does not close its connections. */
 const sendTimeoutMs = (bytes: number): number => 3_000 + Math.ceil(bytes / 1_000);
@@ -78,9 +82,10 @@ export class RaftTransport implements Disposable {
   }
 
   /** Resolves to the status of HTTP. Also after 204, only an answer of the member shows that the message has arrived. */
-  async send(peerURL: string, message: OutgoingRaftMessage, entries: Uint8Array = new Uint8Array()): Promise<number> {
+  async send(peerURL: string, message: OutgoingRaftMessage, entries: readonly Uint8Array[] = []): Promise<number> {
     const headers = { ...this.#clusterHeaders, 'x-server-from': (message.from ?? 0n).toString(16) };
-    const body = Buffer.concat([encodeRaftMessage(message), entries]);
+    // Two messages of protobuf in a row are one message, so the entries for all members are encoded once.
+    const body = [encodeRaftMessage(message), ...entries];
     const answer = await this.#request(new URL('/raft', peerURL), { method: 'POST', headers }, body);
     // After a refusal, etcd ends the connection in the middle of its answer.
     await readBody(answer).catch(() => undefined);
@@ -89,7 +94,7 @@ export class RaftTransport implements Disposable {
 
   /** Gets a member's list of members from its peer port. It answers this without a leader, and without a user. */
   async members(peerURL: string): Promise<PeerMemberList> {
-    const answer = await this.#request(new URL('/members', peerURL), {}, Buffer.alloc(0));
+    const answer = await this.#request(new URL('/members', peerURL), {}, []);
     const text = String(await readBody(answer));
     if (answer.statusCode !== 200) throw new Error(`the list of members has the status ${answer.statusCode}`);
     // As numbers, the IDs would lose digits.
@@ -143,14 +148,18 @@ export class RaftTransport implements Disposable {
     if (isAccepted) this.#clusterHeaders = introduction;
   }
 
-  async #request(url: URL, options: http.RequestOptions, body: Buffer): Promise<http.IncomingMessage> {
-    const all = { ...options, signal: AbortSignal.timeout(sendTimeoutMs(body.length)) };
+  async #request(url: URL, options: http.RequestOptions, body: readonly Uint8Array[]): Promise<http.IncomingMessage> {
+    const bytes = totalBytes(body);
     const secure = url.protocol === 'https:' && { secureContext: secureContextOf(await this.#tls.identity()) };
     return new Promise((resolve, reject) => {
       const request = secure
-        ? https.request(url, { ...all, ...secure, agent: this.#httpsAgent }, resolve)
-        : http.request(url, { ...all, agent: this.#httpAgent }, resolve);
-      request.on('error', reject).end(body);
+        ? https.request(url, { ...options, ...secure, agent: this.#httpsAgent }, resolve)
+        : http.request(url, { ...options, agent: this.#httpAgent }, resolve);
+      const timer = setTimeout(() => request.destroy(new Error('no answer within the deadline')), sendTimeoutMs(bytes));
+      request.on('error', reject).on('close', () => clearTimeout(timer));
+      request.setHeader('content-length', bytes);
+      if (bytes <= maxSingleWriteBytes) request.end(Buffer.concat(body));
+      else Readable.from(body).pipe(request);
     });
   }
 }

@@ -9,9 +9,11 @@ import { KV, Maintenance, type StatusResponse } from '../../etcd/gen/rpc_pb.ts';
 import { toEtcdError } from '../../etcd/grpc-errors.ts';
 import { AuthSession } from '../../etcd/login.ts';
 import { databaseReadAllowanceMs } from '../../etcd/snapshot.ts';
+import { isVersionAtLeast } from '../../etcd/versions.ts';
 import { memberCallTimeoutMs } from '../history/follow/member-connection.ts';
 import type { StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
 import { readClientIdentity } from '../identity.ts';
+import { totalBytes } from '../replay/entries.ts';
 import { RaftFeeder } from '../replay/feeder.ts';
 import { finishTakeover } from '../replay/takeover.ts';
 import { memberCertificateFolder } from '../protocol/task.ts';
@@ -45,6 +47,14 @@ interface MemberLink {
 }
 
 const defragmentTimeoutMs = 120_000;
+
+/** The assumed speed at which a slow member applies requests: two minutes for a million deletes. */
+const appliedBytesPerMs = 500;
+
+/** The largest request for etcd before 3.5.5, with room for headers. It writes a log entry of 10 MiB, but never starts with that log again. */
+const maxLegacyRequestBytes = 10 * 2 ** 20 - 1_024;
+
+const readAllowanceMs = ({ status }: TrackedMember): number => databaseReadAllowanceMs(Number(status?.dbSize ?? 0n));
 
 /** The total and the used database size in a member's Status response. */
 const spaceOf = ({ dbSize, dbSizeInUse }: StatusResponse): DatabaseSpace => ({
@@ -121,8 +131,17 @@ export class StandbyMembers implements Disposable {
 
   /** Resolves when all members have applied the requests, however long one is away. Throws unless all have this revision then. */
   async apply(requests: readonly Uint8Array[], expected = this.revision): Promise<void> {
+    const isLarge = requests.some(({ length }) => length > maxLegacyRequestBytes);
+    if (isLarge && !this.versions.every((each) => isVersionAtLeast(each, '3.5.5')))
+      throw new HaltError(
+        'RevisionTooLarge',
+        'Members before etcd 3.5.5 get a revision of 10 MiB only with a new snapshot.',
+      );
     const index = await this.#feeder.feed(requests);
-    const revisions = await Promise.all(this.#all.map((member) => this.#revisionOnceApplied(member, index, expected)));
+    const applyMs = totalBytes(requests) / appliedBytesPerMs;
+    const revisions = await Promise.all(
+      this.#all.map((member) => this.#revisionOnceApplied(member, index, expected, applyMs)),
+    );
     const wanted = expected ?? revisions[0];
     const odd = revisions.findIndex((revision) => revision !== wanted);
     if (odd >= 0)
@@ -173,7 +192,7 @@ export class StandbyMembers implements Disposable {
     // A feeder that was replaced must not stall members that have taken over.
     await this.#feeder.confirmLead();
     const defragment = (member: TrackedMember) => {
-      const deadlineMs = defragmentTimeoutMs + 2 * databaseReadAllowanceMs(Number(member.status?.dbSize ?? 0n));
+      const deadlineMs = defragmentTimeoutMs + 2 * readAllowanceMs(member);
       return this.#callMember(member, (link) => link.call(deadlineMs).sendUnary(Maintenance.method.defragment, {}));
     };
     await Promise.all(this.#all.filter(({ name }) => names.includes(name)).map(defragment));
@@ -203,7 +222,10 @@ export class StandbyMembers implements Disposable {
     member: TrackedMember,
     index: bigint,
     expected: bigint | undefined,
+    applyMs: number,
   ): Promise<bigint | undefined> {
+    // A member answers no call while it commits much data, or hashes it. One that is down is also silent at its peer port, which `problem` reports.
+    const busyUntil = performance.now() + applyMs + readAllowanceMs(member);
     const ask = () => this.#callMember(member, (link) => link.call().status());
     for (let pauseMs = 1; ; await abortableSleep(pauseMs, this.#signal)) {
       this.#signal.throwIfAborted();
@@ -219,7 +241,7 @@ export class StandbyMembers implements Disposable {
         return status.header?.revision;
       } catch (error) {
         if (error instanceof HaltError) throw error;
-        member.problem = toMemberError(error);
+        if (performance.now() > busyUntil) member.problem = toMemberError(error);
         pauseMs = 100;
       }
     }
