@@ -901,6 +901,8 @@ test/contract/standby/standby-move.contract.ts:
   - a client with a simple token of the source logs in again at the copy
 test/contract/standby/standby-size.test.ts:
   - no member gets an entry with which it cannot restart
+  - the leader of a large source is hashed once
+  - an earlier hash does not count for a source that has restarted
 test/contract/standby/standby-faults.test.ts:
   - an order that arrives late never fences after a TakeBack, and never ends a later fence
   - a feeder that could not reach the source for 10 s does not fence it afterwards

@@ -2739,6 +2739,10 @@ spec:
                       type: integer
                       format: int64
                       description: The revision of that hash.
+                    leaderCheck:
+                      type: string
+                      maxLength: 64
+                      description: Present when the leader of a large source was hashed. It tells the next feeder not to repeat that.
                     sourceClusterID:
                       type: string
                       maxLength: 32

@@ -83,6 +83,15 @@ export interface StandbyTarget {
   readonly serverName?: string;
   /** With https between peers: the name in the certificate of each peer. */
   readonly peerName?: string;
+  /** Both as an earlier feeder has reported them in `ReplicationState`. */
+  readonly compared?: HashComparison;
+  readonly leaderCheck?: string;
+}
+
+/** When, and at which revision, all members had the hash of the source. */
+export interface HashComparison {
+  readonly revision: string;
+  readonly time: string;
 }
 
 /** The fields that all of the operator's cutover commands to the feeder share. */
@@ -150,6 +159,8 @@ export interface SourceState extends SourcePosition {
   readonly version: string;
   /** Bytes. */
   readonly size: number;
+  /** The source is so large that its clients notice a hash of its leader. Absent in earlier releases. */
+  readonly hashPausesWrites?: boolean;
   /** Bytes. Absent if the source has none, or does not show it. */
   readonly quota?: number;
   /** What the source shows only over HTTP, which its client port does not serve. Absent in earlier releases. */
@@ -215,7 +226,9 @@ export interface ReplicationState {
   /** The standby has all writes that the source had acknowledged before this time. Its lag is `time` minus this. */
   readonly completeTime?: string;
   /** When all members last had the hash of the source. */
-  readonly compared?: { readonly revision: string; readonly time: string };
+  readonly compared?: HashComparison;
+  /** Identifies the check that the leader of a large source has passed, and need not repeat. Empty if there is none. Absent in earlier releases. */
+  readonly leaderCheck?: string;
   /** The members have the users, roles and passwords that the source had at the last poll. */
   readonly hasUsers: boolean;
 }

@@ -47,8 +47,7 @@ export class FeederService implements Disposable {
 
   constructor(tools: FeederContext, stopping: AbortSignal) {
     this.#monitor = new SourceMonitor(tools, {
-      following: () =>
-        this.#session?.replicator?.hasBegun === true && !this.#isSwitching ? this.#session.copy : undefined,
+      following: () => (this.#session?.replicator?.hasBegun === true && !this.#isSwitching ? this.#session : undefined),
       isSwitching: () => this.#isSwitching,
     });
     this.#tools = { ...tools, atFence: new Mutex(), look: () => this.#monitor.poll(), stopping };

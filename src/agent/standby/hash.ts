@@ -19,15 +19,15 @@ export async function hashAtRevision(
   const ask = (at: bigint) =>
     member
       .call(hashTimeoutMs + databaseReadAllowanceMs(Number(dbSize)))
-      .sendUnary(Maintenance.method.hashKV, { revision: at });
-  try {
-    // Asked for the last revision by its number, etcd refuses if that one is compacted.
-    const last = header?.revision === revision ? await ask(0n) : undefined;
-    return last?.header?.revision === revision ? last : await ask(revision);
-  } catch (error) {
-    if (toEtcdError('hashKV', error).code === 'Compacted') return undefined;
-    throw error;
-  }
+      .sendUnary(Maintenance.method.hashKV, { revision: at })
+      .catch((error: unknown) =>
+        toEtcdError('hashKV', error).code === 'Compacted' ? undefined : Promise.reject(error),
+      );
+  const hash = await ask(revision);
+  if (hash !== undefined || header?.revision !== revision) return hash;
+  // Asked for the last revision by its number, etcd refuses if that one is compacted. This comes second, because a write in between wastes the hash.
+  const last = await ask(0n);
+  return last?.header?.revision === revision ? last : undefined;
 }
 
 /** Whether the hashes are equal. `Unknown` unless all are there and have the same compact revision. */

@@ -1,28 +1,19 @@
 // Replicates the changes of the source to the members, keeps their users and passwords up to date, and compares both sides. It ends with the first error that
 // the standby cannot go on from.
-import { setTimeout as delay } from 'node:timers/promises';
 import { Lease } from '../../etcd/gen/stream_pb.ts';
 import { isVersionAtLeast } from '../../etcd/versions.ts';
 import { exponentialDelayMs } from '../../values/backoff.ts';
 import { isNeededAtRevision, type HistoryEntryContent } from '../history/entry.ts';
 import type { StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
-import { encodeRaftRequest, RaftRequestBuilder } from '../history/requests.ts';
+import { RaftRequestBuilder } from '../history/requests.ts';
+import { HashComparer, type ComparerInputs } from './comparer.ts';
 import { Defragmenter } from './defragmenter.ts';
-import type { StandbyTarget } from '../protocol/feed-task.ts';
+import type { HashComparison, StandbyTarget } from '../protocol/feed-task.ts';
 import { assertUserChangeAuthorized } from './fence-rights.ts';
-import { hashAtRevision, compareKeyspaceHashes, type KeyspaceHash } from './hash.ts';
-import type { StandbyMembers } from './members.ts';
 import type { SourceWatch } from './source-watch.ts';
 import type { SourceConnection } from './source-connection.ts';
 import type { FeederContext } from './tools.ts';
-import {
-  incomparableHistoryError,
-  HaltError,
-  isWrongSourceHalt,
-  toSourceError,
-  RetryableError,
-  type FeederError,
-} from './errors.ts';
+import { incomparableHistoryError, HaltError, isWrongSourceHalt, RetryableError, type FeederError } from './errors.ts';
 import { changedPasswords, isAuthEnabledIn, userChangeRequests, type AuthData } from './users.ts';
 import { abortableSleep, Mutex } from './waiting.ts';
 
@@ -45,9 +36,8 @@ const compareIntervalMs = 600_000;
 const maxHashBytesWhileFenced = 16n << 20n;
 
 /** What replication starts with: the standby, its members, the watch on the source, and the members' leases and users. */
-export interface ReplicatorInputs {
+export interface ReplicatorInputs extends ComparerInputs {
   readonly copy: StandbyTarget;
-  readonly members: StandbyMembers;
   readonly reading: SourceWatch;
   /** The leases and users of the members, at the beginning. */
   readonly leasesAndAuth: StoredLeasesAndAuth;
@@ -60,8 +50,8 @@ export class Replicator {
   hasUsers = false;
   /** The standby has all writes that the source had acknowledged before this time, in milliseconds since the epoch. */
   completeTime: number | undefined;
-  compared: { readonly revision: bigint; readonly time: number } | undefined;
   readonly #inputs: ReplicatorInputs;
+  readonly #comparer: HashComparer;
   readonly #defragmenter: Defragmenter;
   readonly #tools: FeederContext;
   readonly #requests: RaftRequestBuilder;
@@ -78,6 +68,7 @@ export class Replicator {
     this.#tools = tools;
     this.#requests = new RaftRequestBuilder(fed.leasesAndAuth);
     this.#users = fed.leasesAndAuth;
+    this.#comparer = new HashComparer(fed, tools.source, this.#mutexes.members);
     this.#defragmenter = new Defragmenter(fed.members, tools.source, this.#mutexes.members);
   }
 
@@ -89,13 +80,17 @@ export class Replicator {
     return this.#defragmenter.failure;
   }
 
+  get compared(): HashComparison | undefined {
+    return this.#comparer.compared;
+  }
+
   get revision(): bigint {
     return this.#inputs.members.revision ?? 0n;
   }
 
   /** Compares hashes before the first entry. Members of different snapshots can have equal logs, and a source can have got another history. */
   async begin(signal: AbortSignal): Promise<void> {
-    await this.#retryUntilSuccess(() => this.compareHashes(), signal);
+    await this.#retryUntilSuccess(() => this.#compareHashes(signal), signal);
     if (this.compared === undefined && this.#tools.source.isInDoubt) throw incomparableHistoryError();
     this.hasBegun = true;
     this.#tools.notifier.notify();
@@ -120,7 +115,7 @@ export class Replicator {
         () => this.syncUsers('Routine'),
         (tookMs) => userSyncIntervalMs + tookMs,
       ),
-      repeat(() => this.compareHashes(), untilHash, untilHash(0)),
+      repeat(() => this.#compareHashes(signal), untilHash, untilHash(0)),
       repeat(
         () => this.#mutexes.hashes.runExclusive(() => this.#defragmenter.defragmentIfNeeded()),
         () => spaceCheckIntervalMs,
@@ -161,30 +156,11 @@ export class Replicator {
     if (heard > this.revision) await this.#waitForRevision(heard, signal);
   }
 
-  /** Resolves to whether all members have the hash of the source. Throws a `HaltError` if they differ. False: compactions were in the way. */
-  compareHashes(): Promise<boolean> {
-    return this.#mutexes.hashes.runExclusive(async () => {
-      // While etcd deletes old values in the background, some can still count.
-      for (let left = 3; ; left -= 1) {
-        const { revision } = this;
-        const [own, theirs] = await this.#hashes(revision);
-        const verdict = compareKeyspaceHashes([...own, theirs]);
-        if (verdict === 'Equal') {
-          this.compared = { revision, time: Date.now() };
-          this.#tools.source.isInDoubt = false;
-          return true;
-        }
-        if (verdict === 'Unknown' && compareKeyspaceHashes(own) !== 'Different') return false;
-        if (left === 0) throw hashMismatchError(own, revision);
-        await delay(100);
-      }
-    });
-  }
-
   /** The final comparison, behind the fence. For much data, the last equal hash counts: each member has confirmed each revision since. */
   async compareWhileFenced(): Promise<boolean> {
     const { dbSizeInUse } = await this.#tools.source.withConnection((line) => line.call().status());
-    return (dbSizeInUse > maxHashBytesWhileFenced && this.compared !== undefined) || this.compareHashes();
+    if (dbSizeInUse > maxHashBytesWhileFenced && this.compared !== undefined) return true;
+    return this.#mutexes.hashes.runExclusive(() => this.#comparer.compareInSwitch());
   }
 
   /**
@@ -255,26 +231,12 @@ export class Replicator {
     }
   }
 
-  /** The hashes of the members and of the source. The members first get the compaction that the source has done. */
-  async #hashes(revision: bigint): Promise<readonly [readonly (KeyspaceHash | undefined)[], KeyspaceHash | undefined]> {
-    const { members } = this.#inputs;
-    const [own, theirs] = await Promise.all([members.hashes(revision), this.#hashOfSource(revision)]);
-    if (
-      theirs === undefined ||
-      !own.some((each) => each !== undefined && each.compactRevision < theirs.compactRevision)
-    )
-      return [own, theirs];
-    const compaction = encodeRaftRequest({ compaction: { revision: theirs.compactRevision } });
-    await this.#mutexes.members.runExclusive(() => members.apply([compaction]));
-    return [await members.hashes(revision), theirs];
-  }
-
-  async #hashOfSource(revision: bigint): Promise<KeyspaceHash | undefined> {
-    const { source } = this.#tools;
-    const at = async (line: SourceConnection) => (await line.call().linearizableRead(), hashAtRevision(line, revision));
-    if (this.#isSwitching) return source.withConnection(at);
-    using line = await source.connectToFollower();
-    return await at(line).catch((error: unknown) => Promise.reject(toSourceError(error)));
+  async #compareHashes(signal: AbortSignal): Promise<void> {
+    await this.#inputs.leaderHashes.waitForBackOff(signal);
+    await this.#mutexes.hashes.runExclusive(async () => {
+      // A switch that has begun meanwhile compares by itself.
+      if (!this.#isSwitching) await this.#comparer.compare();
+    });
   }
 
   /** The entries that give the standby the source's current leases. The stream reports a lease without keys, and the end of a lease, up to a second late. */
@@ -315,9 +277,3 @@ export class Replicator {
       throw new HaltError('CopyDiffers', 'The members have not accepted a change of users and roles.');
   }
 }
-
-/** The error that halts replication when the standby's members differ from each other or from the source. */
-const hashMismatchError = (own: readonly (KeyspaceHash | undefined)[], revision: bigint): HaltError =>
-  compareKeyspaceHashes(own) === 'Different'
-    ? new HaltError('CopyDiffers', `At revision ${revision}, the members of the copy have different data.`)
-    : new HaltError('OtherHistory', `At revision ${revision}, the source has other data than all members of the copy.`);

@@ -1,11 +1,11 @@
 // The lifecycle of one standby in this feeder: it leads the members, and replicates from the revision that they have. The members are the only state.
-import { rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
 import { LeadershipError } from '../replay/lead-error.ts';
 import type { BaseSnapshotter } from './base.ts';
-import type { ReplicationState, StandbyTarget } from '../protocol/feed-task.ts';
+import type { HashComparison, ReplicationState, StandbyTarget } from '../protocol/feed-task.ts';
 import { Replicator } from './replicator.ts';
+import { LeaderHashes } from './leader-hashes.ts';
 import { StandbyMembers } from './members.ts';
 import { SourceWatch } from './source-watch.ts';
 import type { FeederContext } from './tools.ts';
@@ -20,6 +20,7 @@ const otherHistoryRetryMs = (tookMs: number): number => 10 * Math.min(tookMs, 30
 /** Leads the members of one standby, and restarts replication to them after errors. */
 export class StandbySession implements Disposable {
   readonly copy: StandbyTarget;
+  readonly leaderHashes: LeaderHashes;
   members: StandbyMembers | undefined;
   replicator: Replicator | undefined;
   /** The members have removed the votes. */
@@ -29,12 +30,15 @@ export class StandbySession implements Disposable {
   readonly #tools: FeederContext;
   readonly #stopping = new AbortController();
   #attempt: AbortController | undefined;
+  #comparedBefore: HashComparison | undefined;
   #problem: FeederError | undefined;
 
   constructor(copy: StandbyTarget, tools: FeederContext, base: BaseSnapshotter | undefined) {
     this.copy = copy;
     this.#tools = tools;
     this.base = base;
+    this.leaderHashes = new LeaderHashes(copy, this.#stopping.signal);
+    this.#comparedBefore = copy.compared;
     void this.#run(this.#stopping.signal);
   }
 
@@ -56,7 +60,8 @@ export class StandbySession implements Disposable {
       ...(this.members?.state ?? { members: members.map(({ name }) => ({ name })) }),
       revision: revision?.toString(),
       completeTime: completeTime === undefined ? undefined : new Date(completeTime).toISOString(),
-      compared: compared && { revision: String(compared.revision), time: rfc3339(compared.time) },
+      compared,
+      leaderCheck: this.leaderHashes.passed,
       hasUsers,
       defragmentationFailure,
     });
@@ -102,6 +107,7 @@ export class StandbySession implements Disposable {
       (error) => error,
     );
     attempt.abort();
+    this.#comparedBefore = this.replicator?.compared ?? this.#comparedBefore;
     signal.throwIfAborted();
     if (members.fatalError !== undefined) throw members.fatalError;
     const { why } = (this.#problem = toMemberError(failed));
@@ -115,7 +121,7 @@ export class StandbySession implements Disposable {
   }
 
   async #replicate(members: StandbyMembers, signal: AbortSignal): Promise<void> {
-    const { copy } = this;
+    const { copy, leaderHashes } = this;
     const tools = this.#tools;
     await members.apply([]);
     const { revision = 0n } = members;
@@ -125,7 +131,8 @@ export class StandbySession implements Disposable {
     this.base?.[Symbol.dispose]();
     this.base = undefined;
     const leasesAndAuth = await this.#readLeasesAndAuth(members, signal);
-    const feeding = (this.replicator = new Replicator({ copy, members, reading, leasesAndAuth }, tools));
+    const inputs = { copy, members, reading, leasesAndAuth, leaderHashes, comparedBefore: this.#comparedBefore };
+    const feeding = (this.replicator = new Replicator(inputs, tools));
     await feeding.begin(signal);
     this.#problem = undefined;
     await feeding.run(signal);

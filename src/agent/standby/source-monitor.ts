@@ -4,11 +4,14 @@ import { Cluster } from '../../etcd/gen/rpc_pb.ts';
 import { fenceRolePrefix } from '../../etcd/auth.ts';
 import { isVersionAtLeast } from '../../etcd/versions.ts';
 import { errorClause } from '../failure.ts';
+import { maxHashBytesOnLeader } from '../snapshot/member.ts';
 import { severalClustersError } from './base.ts';
-import type { SourceEndpoint, StandbyTarget, FeederState, SwitchObstacle, SourceState } from '../protocol/feed-task.ts';
+import type { SourceEndpoint, FeederState, SwitchObstacle, SourceState } from '../protocol/feed-task.ts';
 import { listCorruptAlarms, readFence } from '../history/fence.ts';
 import { checksRightsBehindFence } from './fence-rights.ts';
 import { compareSourceMembers, findSwitchObstacles } from './switch-obstacles.ts';
+import { isLargeLeader, type LeaderHashes } from './leader-hashes.ts';
+import type { StandbySession } from './session.ts';
 import { QuotaReader } from './quota.ts';
 import type { SourceConnection } from './source-connection.ts';
 import type { FeederContext } from './tools.ts';
@@ -21,7 +24,7 @@ const intervalsMs = { look: 1_000, survey: 3_000, surveyInSwitch: 500, findings:
 /** What the monitor of the source asks the feeder: which standby follows, and whether a cutover runs. */
 export interface MonitorContext {
   /** The standby. Undefined unless its members follow, and no switch runs. */
-  readonly following: () => StandbyTarget | undefined;
+  readonly following: () => StandbySession | undefined;
   readonly isSwitching: () => boolean;
 }
 
@@ -122,7 +125,7 @@ export class SourceMonitor {
   }
 
   get #hasFindings(): boolean {
-    return this.#findings?.base === this.#context.following()?.base && this.#findings?.hasFailed === undefined;
+    return this.#findings?.base === this.#context.following()?.copy.base && this.#findings?.hasFailed === undefined;
   }
 
   async poll(): Promise<void> {
@@ -157,6 +160,7 @@ export class SourceMonitor {
       time,
       version,
       size: Number(dbSize),
+      hashPausesWrites: dbSize > maxHashBytesOnLeader,
       ...(quota === undefined || quota <= 0 ? {} : { quota }),
       unchecked: quota === undefined ? ['Quota'] : [],
       hasAuth: isOn,
@@ -178,10 +182,10 @@ export class SourceMonitor {
   }
 
   async #checkObstacles(): Promise<void> {
-    const copy = this.#context.following();
-    if (copy === undefined) return;
+    const session = this.#context.following();
+    if (session === undefined) return;
     try {
-      this.#findings = await this.#findingsOf(copy);
+      this.#findings = await this.#findingsOf(session);
     } catch (error) {
       // Behind the fence, a health check can turn the connections of this check away.
       if (this.#context.isSwitching()) return;
@@ -189,11 +193,11 @@ export class SourceMonitor {
         why: 'CheckFailed' as const,
         message: `The checks before a switch fail: ${errorClause(error)}.`,
       });
-      this.#findings = { base: copy.base, all: [failed], hasFailed: true };
+      this.#findings = { base: session.copy.base, all: [failed], hasFailed: true };
     }
   }
 
-  async #findingsOf({ base, members }: StandbyTarget): Promise<ObstacleCheckResult> {
+  async #findingsOf({ copy: { base, members }, leaderHashes }: StandbySession): Promise<ObstacleCheckResult> {
     const { source, task } = this.#tools;
     const given = { urls: task.source.urls, clientNames: task.clientNames ?? [] };
     using line = await source.connect();
@@ -201,18 +205,19 @@ export class SourceMonitor {
     const get = canHaveV2 && (await line.servesHTTP()) ? (path: string) => line.get(path) : undefined;
     const clientURLs = members.map(({ clientURL }) => clientURL);
     const found = await findSwitchObstacles({ ...given, members: clientURLs, identity: line.identity, get });
-    const differences = await this.#differencesFor(base);
+    const differences = await this.#differencesFor(base, leaderHashes);
     if (differences === undefined) throw new Error('the members of the source have compacted different revisions');
     const checksRights = await checksRightsBehindFence(source, line);
     return { base, all: [...found, ...differences], checksRights, isV2Unchecked: canHaveV2 && get === undefined };
   }
 
-  async #differencesFor(base: string): Promise<readonly SwitchObstacle[] | undefined> {
+  async #differencesFor(base: string, leaderHashes: LeaderHashes): Promise<readonly SwitchObstacle[] | undefined> {
     const before = this.#differences?.base === base ? this.#differences : undefined;
     if (before !== undefined && performance.now() < before.until) return before.all;
+    await leaderHashes.waitForBackOff();
     const lines = await this.#tools.source.connectToEach();
     try {
-      const all = await compareSourceMembers(lines);
+      const all = await compareWithLeaderOnce(lines, leaderHashes);
       if (all === undefined) return before?.all;
       // Somebody is possibly replacing the odd member.
       this.#differences = { base, all, until: performance.now() + intervalsMs.members / (all.length === 0 ? 1 : 60) };
@@ -221,4 +226,15 @@ export class SourceMonitor {
       for (const line of lines) line[Symbol.dispose]();
     }
   }
+}
+
+/** Compares the members of the source. A large leader takes part only until all were equal once. */
+async function compareWithLeaderOnce(lines: readonly SourceConnection[], leaderHashes: LeaderHashes) {
+  if (lines.length < 2) return [];
+  const isLarge = await Promise.all(lines.map(isLargeLeader));
+  if (!isLarge.includes(true) || leaderHashes.hasPassed('members'))
+    return compareSourceMembers(lines.filter((_, at) => isLarge[at] === false));
+  const found = await leaderHashes.run(() => compareSourceMembers(lines));
+  if (found?.length === 0) leaderHashes.recordPass('members');
+  return found;
 }

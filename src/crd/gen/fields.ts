@@ -507,6 +507,7 @@ export const fields = {
     'status.standby.currentTime',
     'status.standby.comparedTime',
     'status.standby.comparedRevision',
+    'status.standby.leaderCheck',
     'status.standby.sourceClusterID',
     'status.standby.sourceVersion',
     'status.standby.sourceTerm',

@@ -129,6 +129,11 @@ export const standbyStatusSchema = object('The progress of the live migration. A
   ),
   comparedTime: Type.Optional(time('When the source and all members last had the same hash of all keys and values.')),
   comparedRevision: optionalCount('The revision of that hash.'),
+  leaderCheck: Type.Optional(
+    text('Present when the leader of a large source was hashed. It tells the next feeder not to repeat that.', {
+      maxLength: 64,
+    }),
+  ),
   sourceClusterID: Type.Optional(text('Cluster ID of the source, in hexadecimal.', { maxLength: 32 })),
   sourceVersion: Type.Optional(text('The etcd version of the source.', { maxLength: 32 })),
   sourceTerm: optionalCount('The last raft term that the feeder has seen at the source.'),

@@ -100,6 +100,7 @@ export function formatManifestNotes({ notes }: MigrationManifest, { set }: Sourc
   });
   const all = [
     `${name} copies the etcd of the StatefulSet ${metadataNameOf(set)}, and follows it. Nothing changes there until the switch.`,
+    'With more than 64 MiB of data, its writes pause once for a hash: 3 to 30 s for each GB.',
     ...parts,
     '',
     `Apply this file. Then follow the move: kubectl etcdc status ${name} -n ${namespaceOf(set)} -w`,

@@ -5,6 +5,8 @@
  * @builds etcd-3.4 etcd-3.6
  */
 import { expect, jest, test } from '@jest/globals';
+import { metricSamples } from '../../../src/values/prometheus.ts';
+import type { MemberSite } from '../../support/environments/etcd.ts';
 import { base64 } from '../../support/environments/gateway.ts';
 import { Migration } from '../../support/environments/migration.ts';
 
@@ -24,4 +26,62 @@ test.each([
   expect(state.halt?.cause).toBe(cause);
   await move.killMembers(move.member);
   await move.until(() => move.callAsRoot('maintenance/status', {}, move.member));
+});
+
+/** How many calls of this gRPC method a member has got since its start. */
+async function callsOf({ host }: MemberSite, method: string): Promise<number> {
+  const page = await (await fetch(`http://${host}:2379/metrics`)).text();
+  return (
+    metricSamples(page, 'grpc_server_started_total').find(({ labels }) => labels['grpc_method'] === method)?.value ?? 0
+  );
+}
+
+async function fill(move: Migration, prefix: string): Promise<void> {
+  for (let count = 0; count < 66; count += 1) await move.put(`${prefix}-${count}`, { value: base64(oneMiB) });
+}
+
+/** Waits for all checks, and keeps their result for the next feeder, as the operator does. */
+async function finishChecks(move: Migration): Promise<void> {
+  const { copy } = await move.waitForState(({ source }) => source?.findings?.length === 0);
+  const { compared, leaderCheck = '' } = copy ?? {};
+  move.copy = { ...move.copy, leaderCheck, ...(compared && { compared }) };
+}
+
+test('the only member of a large source is hashed once, unless it could have been restored', async () => {
+  await using move = await Migration.open({ from: '3.6' });
+  await fill(move, 'first');
+  await move.begin();
+  await finishChecks(move);
+  await move.startFeeder();
+  await move.follow();
+  await move.fence('first');
+  await move.takeBack('first');
+  expect(await callsOf(move.source, 'HashKV')).toBe(1);
+
+  await move.endFeeder();
+  await move.ground.stop(move.source);
+  await move.ground.wipe(move.source);
+  move.startSource(move.source);
+  await move.until(() => fill(move, 'other'));
+  await move.startFeeder();
+  await move.order({ kind: 'Follow', copy: move.copy });
+  const state = await move.waitForState(({ halt, copy }) => (halt ?? copy?.compared) !== undefined);
+  expect(state).toMatchObject({ halt: { cause: 'OtherHistory' }, copy: { leaderCheck: '' } });
+});
+
+test('the leader of a large source is hashed once', async () => {
+  await using move = await Migration.open({ from: '3.6', sizes: [3, 1] });
+  await fill(move, 'first');
+  await move.begin();
+  await finishChecks(move);
+  const hashes = () => Promise.all(move.sources.map((at) => callsOf(at, 'HashKV')));
+  const before = await hashes();
+  await move.startFeeder();
+  await move.follow();
+  await finishChecks(move);
+  const statuses = await Promise.all(move.sources.map((at) => move.ground.etcd.status(at)));
+  expect(before).not.toContain(0);
+  expect((await hashes()).map((count, at) => count === before[at])).toEqual(
+    statuses.map(({ leader, header }) => leader === header.memberID),
+  );
 });

@@ -142,7 +142,15 @@ export function describeStandbyForFeeder(o: Observed): StandbyTarget {
     votes: feederVotesOf(cluster, tls, names.length).map((vote) => vote.peerURL),
     ...(tls.peer === 'Off' ? {} : { peerName: peerIdentity(cluster) }),
     ...(serverName === undefined ? {} : { serverName }),
+    ...earlierLeaderCheck(o),
   };
+}
+
+/** What spares a new feeder another hash of the source's leader. */
+function earlierLeaderCheck({ cluster }: Observed): Pick<StandbyTarget, 'compared' | 'leaderCheck'> {
+  const { leaderCheck, comparedRevision, comparedTime: time } = cluster.status?.standby ?? {};
+  if (leaderCheck === undefined || comparedRevision === undefined || time === undefined) return {};
+  return { leaderCheck, compared: { revision: String(comparedRevision), time } };
 }
 
 /** How far the standby has replicated its source according to `status.standby`, for when no PVC has that note. */

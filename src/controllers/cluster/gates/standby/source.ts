@@ -61,6 +61,14 @@ const transientErrors: readonly FeederErrorCause[] = [
 /** How long replication may be interrupted before the plan stalls. */
 const transientErrorTimeoutMs = 300_000;
 
+/** Announces, as what happens next, that the hash of a large source pauses its writes. Empty for a small source. */
+export const hashPauseNotice = ({ standby }: Observed): Pick<Held, 'next'> =>
+  standby?.state?.source?.hashPausesWrites === true
+    ? {
+        next: 'Once for this copy, writes at the source pause while its leader computes a hash: about 3 s for each GB in memory, and 30 s for each GB on disk.',
+      }
+    : {};
+
 /** A wait or stall for the error that the feeder reports. The feeder retries by itself. */
 export function reportFeederError(o: Observed): Held | undefined {
   const { trouble } = o.standby?.state ?? {};

@@ -109,7 +109,14 @@ function replicationStatusFields(o: Observed) {
     currentTime: truncateToSeconds(completeTime) ?? before?.currentTime,
     comparedTime: truncateToSeconds(compared?.time) ?? before?.comparedTime,
     comparedRevision: compared === undefined ? before?.comparedRevision : Number(compared.revision),
+    leaderCheck: leaderCheckOf(o),
   };
+}
+
+/** The feeder's note on the hash of a large leader. The status keeps it while no feeder reports, and an empty one withdraws it. */
+function leaderCheckOf(o: Observed): string | undefined {
+  const check = replicationStateOf(o)?.leaderCheck ?? o.cluster.status?.standby?.leaderCheck;
+  return check === '' ? undefined : check;
 }
 
 const truncateToSeconds = (time: string | undefined): string | undefined =>

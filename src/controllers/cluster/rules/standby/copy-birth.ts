@@ -27,7 +27,7 @@ import { desiredVoidedTicket } from '../../desired/ticket.ts';
 import { notedTLS } from '../../desired/tls.ts';
 import { runRestorePodJob, type RestoreContext } from '../../gates/restore/restore.ts';
 import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
-import { waitForUsableSource } from '../../gates/standby/source.ts';
+import { hashPauseNotice, waitForUsableSource } from '../../gates/standby/source.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { ReplicationNote } from '../../observed/standby/standby.ts';
@@ -59,7 +59,7 @@ function distributeBase(o: Observed, record: Bootstrap): RuleVerdict | undefined
     return createStandbyClaims(o, record, base) ?? restoreBaseToAll(o, record, base) ?? startStandbyMembers(o, record);
   const { state } = o.standby ?? {};
   // Without an answer, the rule `feeder` says why.
-  return state && (waitForUsableSource(o) ?? waitForBase(state) ?? requestBase(o, state));
+  return state && (waitForUsableSource(o) ?? waitForBase(o, state) ?? requestBase(o, state));
 }
 
 /** The feeder's base snapshot, if new members can start from it. One that other members have followed is used up. */
@@ -71,9 +71,13 @@ function offeredBase(o: Observed): ReplicationNote | undefined {
 }
 
 /** Waits while the feeder takes the base snapshot. */
-function waitForBase({ base, halt }: FeederState): RuleVerdict | undefined {
+function waitForBase(o: Observed, { base, halt }: FeederState): RuleVerdict | undefined {
   if (base === undefined || 'id' in base || halt !== undefined) return undefined;
-  return wait('Copying', `The feeder takes a snapshot of the source: ${String(Math.floor(base.progressPercent))} %.`);
+  return wait(
+    'Copying',
+    `The feeder takes a snapshot of the source: ${String(Math.floor(base.progressPercent))} %.`,
+    hashPauseNotice(o),
+  );
 }
 
 /** Orders the feeder to take a base snapshot of the source. */
@@ -119,7 +123,7 @@ function restoreBaseToMember(
   const purpose: RestoreContext = {
     record,
     impact: 'The copy does not start',
-    next: 'The members then start together.',
+    next: hashPauseNotice(o).next ?? 'The members then start together.',
     correct: 'An edit of the spec corrects the Pod.',
     lacks: [],
   };

@@ -1,0 +1,130 @@
+// Compares the hashes of the members of a standby with each other, and with the source.
+// Danger avoided: an earlier comparison vouches for a source that was restored since.
+import { setTimeout as delay } from 'node:timers/promises';
+import { Cluster } from '../../etcd/gen/rpc_pb.ts';
+import { rfc3339 } from '../../values/time.ts';
+import { encodeRaftRequest } from '../history/requests.ts';
+import type { HashComparison } from '../protocol/feed-task.ts';
+import { HaltError, toSourceError } from './errors.ts';
+import { compareKeyspaceHashes, hashAtRevision, type KeyspaceHash } from './hash.ts';
+import { isLargeLeader, type LeaderHashes } from './leader-hashes.ts';
+import type { StandbyMembers } from './members.ts';
+import type { SourceClient } from './source-client.ts';
+import type { SourceConnection } from './source-connection.ts';
+import type { Mutex } from './waiting.ts';
+
+/** Gets the hash of the source at a revision. Undefined if there is none. */
+type SourceHash = (revision: bigint) => Promise<KeyspaceHash | undefined>;
+
+export interface ComparerInputs {
+  readonly members: StandbyMembers;
+  readonly leaderHashes: LeaderHashes;
+  /** The last comparison before the current watch began, possibly by another feeder. */
+  readonly comparedBefore: HashComparison | undefined;
+}
+
+/** Compares hashes, for as long as one watch on the source lasts. */
+export class HashComparer {
+  compared: HashComparison | undefined;
+  readonly #inputs: ComparerInputs;
+  readonly #source: SourceClient;
+  readonly #mutex: Mutex;
+
+  /** `mutex`: that of all that feeds the members. */
+  constructor(inputs: ComparerInputs, source: SourceClient, mutex: Mutex) {
+    this.#inputs = inputs;
+    this.#source = source;
+    this.#mutex = mutex;
+  }
+
+  /** Compares with a follower of the source if it has one. Throws a `HaltError` if hashes differ. */
+  async compare(): Promise<void> {
+    using line = await this.#source.connectToFollower();
+    if (await isLargeLeader(line).catch(throwAsSourceError)) await this.#compareWithLargeLeader(line);
+    else await this.#compareWith((revision) => hashOfSource(line, revision));
+  }
+
+  /** Compares over the open connection: behind the fence, a health check can turn new ones away. False: compactions were in the way. */
+  compareInSwitch(): Promise<boolean> {
+    return this.#compareWith((revision) => this.#source.withConnection((line) => hashOfSource(line, revision)));
+  }
+
+  /** An earlier comparison counts while the same process answers. Where that is unknown, it counts while the watch lasts. */
+  async #compareWithLargeLeader(line: SourceConnection): Promise<void> {
+    const { leaderHashes, comparedBefore } = this.#inputs;
+    const run = await runOfOnlyMember(line).catch(throwAsSourceError);
+    let earlier = this.compared;
+    if (run !== undefined) earlier = leaderHashes.hasPassed(run) ? (earlier ?? comparedBefore) : undefined;
+    if (earlier !== undefined && !this.#source.isInDoubt) {
+      // The members are still compared with each other.
+      await this.#compareWith(() => Promise.resolve(undefined));
+      this.compared = earlier;
+      return;
+    }
+    let hash: ReturnType<SourceHash> | undefined;
+    const hashOnce: SourceHash = (revision) => (hash ??= leaderHashes.run(() => hashOfSource(line, revision)));
+    if (await this.#compareWith(hashOnce)) leaderHashes.recordPass(run);
+  }
+
+  async #compareWith(sourceHash: SourceHash): Promise<boolean> {
+    const { members, leaderHashes } = this.#inputs;
+    const { revision = 0n } = members;
+    // While etcd deletes old values in the background, some can still count.
+    for (let left = 3; ; left -= 1) {
+      const { own, theirs } = await this.#hashes(revision, sourceHash);
+      const verdict = compareKeyspaceHashes([...own, theirs]);
+      if (verdict === 'Equal') {
+        this.compared = { revision: String(revision), time: rfc3339(Date.now()) };
+        this.#source.isInDoubt = false;
+        return true;
+      }
+      if (verdict === 'Unknown' && compareKeyspaceHashes(own) !== 'Different') return false;
+      if (left === 0) {
+        leaderHashes.passed = '';
+        throw hashMismatchError(own, revision);
+      }
+      await delay(100);
+    }
+  }
+
+  /** The hashes of the members and of the source. The members first get the compaction that the source has done. */
+  async #hashes(revision: bigint, sourceHash: SourceHash) {
+    const { members } = this.#inputs;
+    const [own, theirs] = await Promise.all([members.hashes(revision), sourceHash(revision)]);
+    if (
+      theirs === undefined ||
+      !own.some((each) => each !== undefined && each.compactRevision < theirs.compactRevision)
+    )
+      return { own, theirs };
+    const compaction = encodeRaftRequest({ compaction: { revision: theirs.compactRevision } });
+    await this.#mutex.runExclusive(() => members.apply([compaction]));
+    return { own: await members.hashes(revision), theirs };
+  }
+}
+
+function throwAsSourceError(error: unknown): never {
+  throw toSourceError(error);
+}
+
+/** The hash of a member of the source, once it has applied the revision. */
+const hashOfSource = (line: SourceConnection, revision: bigint): ReturnType<SourceHash> =>
+  line
+    .call()
+    .linearizableRead()
+    .then(() => hashAtRevision(line, revision))
+    .catch(throwAsSourceError);
+
+/**
+ * Identifies the process of a source's only member by its start time. A restore needs a new process, but can keep IDs and term. Undefined without metrics, and
+ * with several members, where the metrics can be those of another one.
+ */
+async function runOfOnlyMember(line: SourceConnection): Promise<string | undefined> {
+  const { members } = await line.call().sendUnary(Cluster.method.memberList, {});
+  return members.length === 1 ? (await line.metrics())('process_start_time_seconds')?.toString() : undefined;
+}
+
+/** The error that halts replication when the standby's members differ from each other or from the source. */
+const hashMismatchError = (own: readonly (KeyspaceHash | undefined)[], revision: bigint): HaltError =>
+  compareKeyspaceHashes(own) === 'Different'
+    ? new HaltError('CopyDiffers', `At revision ${revision}, the members of the copy have different data.`)
+    : new HaltError('OtherHistory', `At revision ${revision}, the source has other data than all members of the copy.`);

@@ -1,0 +1,59 @@
+// Limits the hashes of the leader, or only member, of a large source. It applies no write while it reads all keys.
+// Danger avoided: a standby stops the clients of its source again and again.
+import type { MemberConnection } from '../history/follow/member-connection.ts';
+import type { StandbyTarget } from '../protocol/feed-task.ts';
+import { maxHashBytesOnLeader } from '../snapshot/member.ts';
+import { abortableSleep } from './waiting.ts';
+
+/** After a hash without a good result, the pause is a multiple of the time that all such hashes have taken. */
+const backOff = { factor: 10, maxMs: 3_600_000 };
+
+/** Whether a hash of this member stops the clients of the source for a time that they notice. */
+export async function isLargeLeader(line: MemberConnection): Promise<boolean> {
+  const { leader, dbSize } = await line.call().status();
+  return leader === line.memberID && dbSize > maxHashBytesOnLeader;
+}
+
+/** Remembers for which check of one standby a large leader was hashed, and delays the retries. */
+export class LeaderHashes {
+  /** The check that has passed, with the ID of the base. Empty if none has. The operator keeps it for the next feeder. */
+  passed: string;
+  readonly #base: string;
+  readonly #stopping: AbortSignal;
+  #spentMs = 0;
+  #notBefore = 0;
+
+  constructor({ base, leaderCheck = '' }: StandbyTarget, stopping: AbortSignal) {
+    this.passed = leaderCheck;
+    this.#base = base;
+    this.#stopping = stopping;
+  }
+
+  hasPassed(check: string): boolean {
+    return this.passed === `${this.#base}/${check}`;
+  }
+
+  /** Ends the backoff. Without `check`, the result is of no use to a later feeder. */
+  recordPass(check: string | undefined): void {
+    if (check !== undefined) this.passed = `${this.#base}/${check}`;
+    this.#spentMs = 0;
+    this.#notBefore = 0;
+  }
+
+  /** Runs calls that hash a large leader. They count as failed until `recordPass`. */
+  async run<T>(calls: () => Promise<T>): Promise<T> {
+    const start = performance.now();
+    try {
+      return await calls();
+    } finally {
+      this.#spentMs += performance.now() - start;
+      this.#notBefore = performance.now() + Math.min(backOff.maxMs, backOff.factor * this.#spentMs);
+    }
+  }
+
+  async waitForBackOff(signal = this.#stopping): Promise<void> {
+    const leftMs = this.#notBefore - performance.now();
+    if (leftMs > 0) await abortableSleep(leftMs, signal);
+    signal.throwIfAborted();
+  }
+}
