@@ -52,6 +52,11 @@ export class BaseSnapshotter implements Disposable {
     return (this.taken && this.#watch?.end) ?? this.#problem ?? this.#watch?.problem;
   }
 
+  /** The leases and users in the snapshot, if members with this revision still have exactly its data. */
+  leasesAndAuthAt(revision: bigint): SnapshotFile['leasesAndAuth'] | undefined {
+    return this.taken?.base.origin.revision === String(revision) ? this.taken.file.leasesAndAuth : undefined;
+  }
+
   /** Returns the watch on the source. The caller owns it from now on. */
   releaseWatch(): SourceWatch | undefined {
     const reading = this.#watch;

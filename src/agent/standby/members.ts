@@ -157,19 +157,20 @@ export class StandbyMembers implements Disposable {
     return Promise.all(this.#all.map((member) => this.#callMember(member, (link) => hashAtRevision(link, revision))));
   }
 
-  /** Reads the leases, users and passwords from a snapshot of one member. */
-  async readLeasesAndAuth(): Promise<StoredLeasesAndAuth> {
+  /** Reads the leases, users and passwords from a snapshot of one member. If they are `known`, this only logs in. */
+  async readLeasesAndAuth(known?: StoredLeasesAndAuth): Promise<StoredLeasesAndAuth> {
     const [member] = this.#all;
     if (member === undefined) throw new HaltError('CopyDiffers', 'The copy has no member.');
     return this.#callMember(member, async (link) => {
       // Logs in also where the status needs no user.
       await link.call().sendUnary(KV.method.range, { key: new Uint8Array([0]), countOnly: true, serializable: true });
+      this.#hasAuthenticated = true;
+      if (known !== undefined) return known;
       await using file = await saveSnapshotFile(link, {
         folder: this.#tools.folder,
         revision: 0n,
         signal: this.#signal,
       });
-      this.#hasAuthenticated = true;
       return file.leasesAndAuth;
     });
   }

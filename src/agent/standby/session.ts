@@ -127,10 +127,11 @@ export class StandbySession implements Disposable {
     const { revision = 0n } = members;
     tools.source.advancePosition({ ...copy.origin, revision: String(revision) });
     using reading = this.base?.releaseWatch() ?? new SourceWatch(tools, revision);
+    const ofBase = this.base?.leasesAndAuthAt(revision);
     // Makes room for the snapshot of a member.
     this.base?.[Symbol.dispose]();
     this.base = undefined;
-    const leasesAndAuth = await this.#readLeasesAndAuth(members, signal);
+    const leasesAndAuth = await this.#readLeasesAndAuth(members, ofBase, signal);
     const inputs = { copy, members, reading, leasesAndAuth, leaderHashes, comparedBefore: this.#comparedBefore };
     const feeding = (this.replicator = new Replicator(inputs, tools));
     await feeding.begin(signal);
@@ -139,11 +140,15 @@ export class StandbySession implements Disposable {
   }
 
   /** Reads the leases and users of the members, with retries. A brief failure must not cost the watch: the source has possibly compacted what the spool has. */
-  async #readLeasesAndAuth(members: StandbyMembers, signal: AbortSignal): Promise<StoredLeasesAndAuth> {
+  async #readLeasesAndAuth(
+    members: StandbyMembers,
+    known: StoredLeasesAndAuth | undefined,
+    signal: AbortSignal,
+  ): Promise<StoredLeasesAndAuth> {
     for (; ; await abortableSleep(retryDelayMs, signal)) {
       signal.throwIfAborted();
       try {
-        const leasesAndAuth = await members.readLeasesAndAuth();
+        const leasesAndAuth = await members.readLeasesAndAuth(known);
         if (this.halt === undefined) this.#problem = undefined;
         return leasesAndAuth;
       } catch (error) {

@@ -85,3 +85,16 @@ test('the leader of a large source is hashed once', async () => {
     statuses.map(({ leader, header }) => leader === header.memberID),
   );
 });
+
+test('the first feeder takes one snapshot, and knows the leases in it', async () => {
+  await using move = await Migration.open({ from: '3.6' });
+  for (const ID of [1, 2]) await move.callAsRoot('lease/grant', { ID, TTL: 600 });
+  await move.startFeeder();
+  const base = await move.takeBase();
+  await move.callAsRoot('lease/revoke', { ID: 1 });
+  await move.restore(base);
+  await move.follow();
+  await move.takeOver('first', await move.fence('first'));
+  expect([await callsOf(move.source, 'Snapshot'), await callsOf(move.member, 'Snapshot')]).toEqual([1, 0]);
+  expect((await move.callAsRoot('lease/leases', {}, move.member)).leases).toEqual([{ ID: '2' }]);
+});
