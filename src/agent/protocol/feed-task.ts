@@ -249,6 +249,7 @@ export type FeederErrorCause =
   // `urls`
   | 'NameUnknown' // DNS does not know the host
   | 'SourceUnreachable' // nothing listens, or nothing answers
+  | 'SourceBusy' // it accepts connections, and answers too late
   | 'SourceHasNoLeader'
   | 'NotEtcd' // another program answers, or the peer port
   | 'NeedsHTTPS' // the URL has http, and the port speaks TLS

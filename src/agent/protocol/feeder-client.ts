@@ -1,20 +1,22 @@
 // The operator's client for the feeder: reads its state, and sends it orders.
 import { EtcdError } from '../../errors.ts';
 import { readBoundedText } from '../../etcd/bounded-text.ts';
-import type { AddressedOrder, FeederState } from './feed-task.ts';
+import { feederPort, type AddressedOrder, type FeederState } from './feed-task.ts';
 import { pskRequest, type FeederEndpoint } from './psk-tls.ts';
+import { acceptsConnections } from './tcp-probe.ts';
 
 export type { FeederEndpoint };
 
 /** Reads a feeder's state, or sends it an order. Both throw an EtcdError with the code Unavailable. An order has possibly arrived all the same. */
 export interface FeederClient {
-  state(at: FeederEndpoint): Promise<FeederState>;
+  /** The code is DeadlineExceeded instead if the feeder accepts connections, and answers too late. */
+  state(at: FeederEndpoint, timeoutMs?: number): Promise<FeederState>;
   order(at: FeederEndpoint, order: AddressedOrder): Promise<FeederState>;
 }
 
 /** The operator's client for the feeder, the replication agent: reads its state and sends it orders over HTTPS. */
 export const feederClient: FeederClient = {
-  state: (at) => callFeeder(at, '/state', 2_000),
+  state: (at, timeoutMs = 2_000) => callFeeder(at, '/state', timeoutMs),
   order: (at, order) => callFeeder(at, '/order', 4_000, JSON.stringify(order)),
 };
 
@@ -29,6 +31,9 @@ async function callFeeder(at: FeederEndpoint, path: string, milliseconds: number
   } catch (error) {
     const { code, message } = Object(error);
     const words = signal.aborted ? 'no answer within the deadline' : (code ?? message);
-    throw new EtcdError('Unavailable', `the feeder at ${at.host}: ${words}`, { cause: error });
+    const isBusy = body === undefined && signal.aborted && (await acceptsConnections(at.host, feederPort));
+    throw new EtcdError(isBusy ? 'DeadlineExceeded' : 'Unavailable', `the feeder at ${at.host}: ${words}`, {
+      cause: error,
+    });
   }
 }

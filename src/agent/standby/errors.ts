@@ -59,6 +59,7 @@ export function toSourceError(error: unknown): FeederError {
   if (found !== undefined) return found;
   const { code, message } = toEtcdError('The source', error);
   if (code === 'NoLeader') return new RetryableError('SourceHasNoLeader', 'The source has no leader.');
+  if (code === 'DeadlineExceeded') return new RetryableError('SourceBusy', 'The source does not answer in time.');
   if (message.includes('refuses the login')) {
     const advice = `Correct ${endpointsField('username')} or ${endpointsField('passwordSecret')}.`;
     return new RetryableError(

@@ -65,12 +65,15 @@ export async function fetchBaseFromFeeder(task: FetchBaseTask, tools: FetchBaseT
 async function requestBaseWithRetry({ host, base }: FetchBaseTask, tools: FetchBaseTools): Promise<IncomingMessage> {
   const { keyFolder, silenceMs, stopping } = tools;
   const key = await readFile(join(keyFolder, feederKeyFile), 'utf8');
-  for (const end = performance.now() + silenceMs; ; await delay(250, undefined, { signal: stopping })) {
+  const end = performance.now() + silenceMs;
+  // The timeout doubles each time it passes: a feeder that serves other members can be slow.
+  for (let timeoutMs = 5_000; ; await delay(250, undefined, { signal: stopping })) {
     const late = new AbortController();
-    const timer = setTimeout(() => late.abort(), 5_000);
+    const timer = setTimeout(() => late.abort(), timeoutMs);
     try {
       return await pskRequest({ host, key }, `/base/${base}`, AbortSignal.any([stopping, late.signal]));
     } catch (error) {
+      if (late.signal.aborted) timeoutMs *= 2;
       // The Service of a new feeder needs a moment. The last error is reported.
       if (performance.now() > end)
         throw new AgentError('SnapshotInterrupted', `The feeder at ${host} does not answer: ${errorClause(error)}.`);

@@ -2,7 +2,6 @@
 // the standby cannot go on from.
 import { Lease } from '../../etcd/gen/stream_pb.ts';
 import { isVersionAtLeast } from '../../etcd/versions.ts';
-import { exponentialDelayMs } from '../../values/backoff.ts';
 import { isNeededAtRevision, type HistoryEntryContent } from '../history/entry.ts';
 import type { StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
 import { RaftRequestBuilder } from '../history/requests.ts';
@@ -15,9 +14,7 @@ import type { SourceConnection } from './source-connection.ts';
 import type { FeederContext } from './tools.ts';
 import { incomparableHistoryError, HaltError, isWrongSourceHalt, RetryableError, type FeederError } from './errors.ts';
 import { changedPasswords, isAuthEnabledIn, userChangeRequests, type AuthData } from './users.ts';
-import { abortableSleep, Mutex } from './waiting.ts';
-
-const retryBackOff = { firstMs: 500, maxMs: 4_000 };
+import { abortableSleep, Mutex, retryPauseMs } from './waiting.ts';
 
 /** How long entries are collected before they are sent. Each message costs each member a write to its disk. */
 const batchDelayMs = 20;
@@ -219,8 +216,9 @@ export class Replicator {
 
   /** Repeats the work until it succeeds, but not during a switch. */
   async #retryUntilSuccess(work: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
-    for (let retries = 0; ; await abortableSleep(exponentialDelayMs(retryBackOff, retries++), signal)) {
+    for (let retries = 0; ; retries += 1) {
       await this.#tools.notifier.waitUntil(() => !this.#isSwitching, signal);
+      const start = performance.now();
       try {
         await work();
         return void this.#problems.delete(work);
@@ -228,6 +226,7 @@ export class Replicator {
         if (!(error instanceof RetryableError) && !isWrongSourceHalt(error)) throw error;
         this.#problems.set(work, error);
       }
+      await abortableSleep(retryPauseMs(retries, performance.now() - start), signal);
     }
   }
 

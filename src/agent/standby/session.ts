@@ -10,7 +10,7 @@ import { StandbyMembers } from './members.ts';
 import { SourceWatch } from './source-watch.ts';
 import type { FeederContext } from './tools.ts';
 import { HaltError, toMemberError, type FeederError } from './errors.ts';
-import { abortableSleep } from './waiting.ts';
+import { abortableSleep, retryPauseMs } from './waiting.ts';
 
 const retryDelayMs = 1_000;
 
@@ -145,7 +145,8 @@ export class StandbySession implements Disposable {
     known: StoredLeasesAndAuth | undefined,
     signal: AbortSignal,
   ): Promise<StoredLeasesAndAuth> {
-    for (; ; await abortableSleep(retryDelayMs, signal)) {
+    for (let retries = 0; ; retries += 1) {
+      const start = performance.now();
       signal.throwIfAborted();
       try {
         const leasesAndAuth = await members.readLeasesAndAuth(known);
@@ -155,6 +156,7 @@ export class StandbySession implements Disposable {
         if (error instanceof HaltError || members.fatalError !== undefined) throw error;
         this.#problem = this.halt ?? toMemberError(error);
       }
+      await abortableSleep(retryPauseMs(retries, performance.now() - start), signal);
     }
   }
 }

@@ -7,6 +7,7 @@ import { AuthSession } from '../../etcd/login.ts';
 import { isVersionAtLeast } from '../../etcd/versions.ts';
 import { resolveAddresses, parseClientURL, addressKey, diagnoseConnection, type ClientAddress } from './address.ts';
 import type { SourceEndpoint, FeedTask, SourcePosition } from '../protocol/feed-task.ts';
+import { acceptsConnections } from '../protocol/tcp-probe.ts';
 import { SourceConnection } from './source-connection.ts';
 import { readSourceIdentity, readSourceCredentials } from './source-secrets.ts';
 import { endpointsField, HaltError, toSourceError, RetryableError, type FeederError } from './errors.ts';
@@ -242,7 +243,10 @@ export class SourceClient {
     try {
       return await SourceConnection.open(address, identity, { session: this.#session, logins });
     } catch (error) {
-      throw explains ? await diagnoseConnection(address, identity) : error;
+      if (!explains) throw error;
+      const diagnosis = await diagnoseConnection(address, identity);
+      const isLate = diagnosis.why === 'SourceUnreachable' && toSourceError(error).why === 'SourceBusy';
+      throw isLate && (await acceptsConnections(address.host, address.port)) ? error : diagnosis;
     }
   }
 
@@ -294,6 +298,7 @@ export class SourceClient {
 const leastSpecificCauses: readonly FeederError['why'][] = [
   'SourceHasNoLeader',
   'OtherCluster',
+  'SourceBusy',
   'NameUnknown',
   'SourceUnreachable',
 ];

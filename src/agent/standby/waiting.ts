@@ -1,5 +1,6 @@
 // How the parts of the feeder wait for each other.
 import { setTimeout as delay } from 'node:timers/promises';
+import { exponentialDelayMs } from '../../values/backoff.ts';
 
 /** Condition variable: `notify()` makes all waiters recheck their predicate. */
 export class Notifier {
@@ -38,6 +39,18 @@ export class Mutex {
 /** Sleeps, and ends early with the signal. Never throws: the abort is its only error. */
 export const abortableSleep = (milliseconds: number, signal: AbortSignal): Promise<void> =>
   delay(milliseconds, undefined, { signal }).catch(() => undefined);
+
+/** An attempt that fails later than this has done more than wait for timeouts, such as transfer a snapshot. */
+const costlyAttemptMs = 15_000;
+
+/** The pause after a failed attempt. It stays short after cheap ones, so that replication resumes soon. */
+export const retryPauseMs = (retries: number, tookMs: number): number =>
+  exponentialDelayMs(
+    tookMs > costlyAttemptMs
+      ? { firstMs: tookMs / 4, maxMs: 4 * Math.min(tookMs, 150_000) }
+      : { firstMs: 500, maxMs: 4_000 },
+    retries,
+  );
 
 /** Awaits the work, or rejects when the signal aborts. The work then goes on, but nobody waits for it any more. */
 export async function raceWithAbort<T>(signal: AbortSignal, work: Promise<T>): Promise<T> {

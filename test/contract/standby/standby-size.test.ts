@@ -7,6 +7,7 @@
 import { expect, jest, test } from '@jest/globals';
 import { metricSamples } from '../../../src/values/prometheus.ts';
 import type { MemberSite } from '../../support/environments/etcd.ts';
+import { freeze } from '../../support/environments/freeze.ts';
 import { base64 } from '../../support/environments/gateway.ts';
 import { Migration } from '../../support/environments/migration.ts';
 
@@ -97,4 +98,17 @@ test('the first feeder takes one snapshot, and knows the leases in it', async ()
   await move.takeOver('first', await move.fence('first'));
   expect([await callsOf(move.source, 'Snapshot'), await callsOf(move.member, 'Snapshot')]).toEqual([1, 0]);
   expect((await move.callAsRoot('lease/leases', {}, move.member)).leases).toEqual([{ ID: '2' }]);
+});
+
+test('a source or a feeder that answers too late is told from one that is not there', async () => {
+  await using move = await Migration.open({ from: '3.6' });
+  await move.ground.freeze(move.source);
+  await move.startFeeder();
+  expect((await move.waitForState(({ trouble }) => trouble !== undefined)).trouble?.cause).toBe('SourceBusy');
+  await move.ground.stop(move.source);
+  await move.waitForState(({ trouble }) => trouble?.cause === 'SourceUnreachable');
+  await freeze(move.pid);
+  await expect(move.state()).rejects.toMatchObject({ code: 'DeadlineExceeded' });
+  await move.endFeeder();
+  await expect(move.state()).rejects.toMatchObject({ code: 'Unavailable' });
 });

@@ -171,7 +171,8 @@ function feederReplacementCause(o: Observed, pod: FeederPod, wanted: PodVariants
  */
 function isFeederIrreplaceable(o: Observed): boolean {
   const state = o.standby?.state;
-  if (state === undefined || state.halt !== undefined) return false;
+  if (state === undefined) return isFeederOnlyBusy(o);
+  if (state.halt !== undefined) return false;
   if (isSwitchUnfinished(o.cluster.status?.switch)) return state.switch?.failure === undefined;
   return !endangersSource(state) && hasUnreplicatedData(state, replicationLagMs(o));
 }
@@ -179,8 +180,8 @@ function isFeederIrreplaceable(o: Observed): boolean {
 /** Whether the feeder holds a snapshot or writes that the members do not have yet. */
 function hasUnreplicatedData({ base, trouble }: FeederState, delayMs = Infinity): boolean {
   // The members of a new standby are unreachable until they have started.
-  if (base !== undefined) return [undefined, 'MembersUnreachable'].includes(trouble?.cause);
-  return trouble === undefined && delayMs > maxCaughtUpLagMs;
+  if (base !== undefined) return [undefined, 'SourceBusy', 'MembersUnreachable'].includes(trouble?.cause);
+  return [undefined, 'SourceBusy'].includes(trouble?.cause) && delayMs > maxCaughtUpLagMs;
 }
 
 /** With more lag than this, the source has possibly compacted the missing writes, so only the spool of this feeder has them. */
@@ -206,6 +207,15 @@ function reconcileFeederService(o: Observed, { pods: [pod] }: StandbyFacts): Rul
 /** How long a running feeder may fail to answer before the plan stalls. Node.js needs some seconds on a busy node. */
 const feederAnswerTimeoutMs = 60_000;
 
+/** How long a feeder that accepts connections can fail to answer before it counts as hung. */
+const busyFeederTimeoutMs = 600_000;
+
+/** Whether the feeder answers too late, and probably still works. A switch cannot wait for that. */
+const isFeederOnlyBusy = (o: Observed): boolean =>
+  o.standby?.isBusy === true && !isSwitching(o) && o.now - feederSilentSince(o) < busyFeederTimeoutMs;
+
+const busyFeederAdvice = 'If this stays, request more CPU in spec.backup.agent.resources.';
+
 /** Since when the feeder has not answered, according to the status. One late answer needs no person. */
 function feederSilentSince({ cluster: { status }, now }: Observed): number {
   const { reason, sinceTime = '' } = status?.plan ?? {};
@@ -216,14 +226,20 @@ function feederSilentSince({ cluster: { status }, now }: Observed): number {
 /** Waits until the feeder Pod runs and reports its state, and stalls if that takes too long. */
 function waitForFeederAnswer(
   o: Observed,
-  { pods: [pod], state, silence = 'no answer' }: StandbyFacts,
+  { pods: [pod], state, silence = 'no answer', isBusy }: StandbyFacts,
 ): RuleVerdict | undefined {
   if (state !== undefined || pod === undefined) return undefined;
   if (pod.running === undefined) return waitForFeederStart(o, pod);
+  if (isFeederOnlyBusy(o))
+    return wait('WaitingForFeeder', 'The state of the copy is unknown: the feeder is too busy to answer in time.', {
+      action: busyFeederAdvice,
+    });
   if (o.now - Math.max(pod.running.since, feederSilentSince(o)) < feederAnswerTimeoutMs)
     return wait('WaitingForFeeder', `${noDataImpact} until the feeder answers.`);
+  const advice =
+    isBusy === true ? busyFeederAdvice : `Look for a NetworkPolicy that blocks port ${String(feederPort)} of the Pod.`;
   return stalled('FeederStuck', `The operator cannot ask the feeder how far the copy is: ${withFullStop(silence)}`, {
-    action: `Look for a NetworkPolicy that blocks port ${String(feederPort)} of the Pod. For another feeder, run ${kubectl(o, `delete pod ${pod.name}`)}.`,
+    action: `${advice} For another feeder, run ${kubectl(o, `delete pod ${pod.name}`)}.`,
   });
 }
 

@@ -3,6 +3,7 @@
 import type { ManualHaltCause, FeederErrorCause, SourceState } from '../../../../agent/protocol/feed-task.ts';
 import { labels } from '../../../../crd/labels.ts';
 import { volumeForQuota } from '../../../../etcd/arguments.ts';
+import { databaseReadAllowanceMs } from '../../../../etcd/read-allowance.ts';
 import { minorOf, minors } from '../../../../etcd/versions.ts';
 import { compareVersionStrings } from '../../../../etcd/upgrade-path.ts';
 import { formatBytes, formatExactBytes } from '../../../../values/quantity.ts';
@@ -26,6 +27,8 @@ const sourceAuthAdvice =
 const feederErrorAdvice: Readonly<Record<FeederErrorCause, string>> = {
   NameUnknown: `Correct the host in ${endpointsField('urls')}. A Service of another namespace is NAME.NAMESPACE.svc.`,
   SourceUnreachable: `Check host and port in ${endpointsField('urls')}. A NetworkPolicy at the source must let Pods with the label app.kubernetes.io/name=etcd-feeder in.`,
+  SourceBusy:
+    'A hash or a large delete can take minutes. If this stays, check the CPU, memory and disk of the source, and any proxy in front of it.',
   SourceHasNoLeader: 'If this stays, repair the source.',
   NotEtcd: `Set ${endpointsField('urls')} to the client port of etcd, usually 2379.`,
   NeedsHTTPS: `Write https in ${endpointsField('urls')}, and name the CA in ${endpointsField('tlsSecret')}.`,
@@ -53,13 +56,18 @@ const feederErrorAdvice: Readonly<Record<FeederErrorCause, string>> = {
 const transientErrors: readonly FeederErrorCause[] = [
   'NameUnknown',
   'SourceUnreachable',
+  'SourceBusy',
   'SourceHasNoLeader',
   'SourceRefused',
   'MembersUnreachable',
 ];
 
-/** How long replication may be interrupted before the plan stalls. */
-const transientErrorTimeoutMs = 300_000;
+/** How long replication may be interrupted before the plan stalls. A start and a hash of etcd read its whole database. */
+const transientErrorTimeoutMs = (o: Observed): number => 300_000 + sourceReadAllowanceMs(o);
+
+/** How much longer work can take that reads all data of the source. */
+export const sourceReadAllowanceMs = ({ standby }: Observed): number =>
+  databaseReadAllowanceMs(standby?.state?.source?.size ?? 0);
 
 /** Announces, as what happens next, that the hash of a large source pauses its writes. Empty for a small source. */
 export const hashPauseNotice = ({ standby }: Observed): Pick<Held, 'next'> =>
@@ -80,9 +88,9 @@ export function reportFeederError(o: Observed): Held | undefined {
     : stalled('CannotFollow', message, details);
 }
 
-/** Waits while replication is interrupted. After five minutes it stalls, because a person is needed. */
+/** Waits while replication is interrupted. After five minutes or more it stalls, because a person is needed. */
 export const waitForReplication = (o: Observed, message: string, details: Pick<Held, 'next' | 'action'>): Held =>
-  o.now - lastGoodAt(o) < transientErrorTimeoutMs
+  o.now - lastGoodAt(o) < transientErrorTimeoutMs(o)
     ? wait('CopyInterrupted', message, details)
     : stalled('CannotFollow', message, details);
 

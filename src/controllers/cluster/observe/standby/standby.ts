@@ -46,7 +46,7 @@ export async function observeStandby(
   return {
     standby: withoutUndefined<StandbyFacts>({
       ...known,
-      ...(await queryFeeder(feeders, pods[0], feederKeyOf(secret))),
+      ...(await queryFeeder(feeders, pods[0], feederKeyOf(secret), phase)),
     }),
   };
 }
@@ -61,18 +61,25 @@ const secretFacts = (cluster: ClusterName, secret: Secret): StandbyFacts['secret
   isUsable: isOwned(cluster, secret) && feederKeyOf(secret) !== '',
 });
 
+/** How long a feeder can take to answer while it transfers the snapshot. Later, the default keeps the deadlines of a switch. */
+const copyingTimeoutMs = 6_000;
+
 /** Asks the feeder (replication agent) for its state. Returns the reason instead if it does not answer. */
 async function queryFeeder(
   feeders: FeederClient,
   pod: FeederPod | undefined,
   key: string,
-): Promise<Pick<StandbyFacts, 'state' | 'silence'>> {
+  phase: StandbyPhase,
+): Promise<Pick<StandbyFacts, 'state' | 'silence' | 'isBusy'>> {
   if (pod?.running === undefined || pod.deleting || key === '') return {};
   try {
-    const state = await feeders.state({ host: pod.running.ip, key });
+    const state = await feeders.state(
+      { host: pod.running.ip, key },
+      phase === 'Copying' ? copyingTimeoutMs : undefined,
+    );
     return state.number === pod.number ? { state } : { silence: 'another feeder answers at its address' };
   } catch (error) {
-    if (error instanceof EtcdError) return { silence: error.message };
+    if (error instanceof EtcdError) return { silence: error.message, isBusy: error.code === 'DeadlineExceeded' };
     throw error;
   }
 }

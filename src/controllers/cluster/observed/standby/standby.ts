@@ -27,6 +27,8 @@ export interface StandbyFacts {
   readonly state?: FeederState;
   /** Why a feeder that runs does not answer. */
   readonly silence?: string;
+  /** It accepts connections, so no port is blocked. */
+  readonly isBusy?: boolean;
 }
 
 /** The state of a Pod of the feeder, the replication agent of a standby. */

@@ -26,7 +26,7 @@ import { notedTLS, wantedTLS } from '../../desired/tls.ts';
 import { kubectl } from '../../gates/commands.ts';
 import { bootstrapSettingsOf, type BootstrapSettings } from '../../gates/new-members.ts';
 import { act, actIfAny, stalled, wait, type Held, type Rule, type RuleVerdict } from '../../gates/rule.ts';
-import { isHaltedForPerson, waitForUsableSource } from '../../gates/standby/source.ts';
+import { isHaltedForPerson, sourceReadAllowanceMs, waitForUsableSource } from '../../gates/standby/source.ts';
 import { isQuarantined } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -126,10 +126,10 @@ function rebuildIfNeeded(o: Observed, record: Bootstrap): RuleVerdict | undefine
 const minRebuildIntervalMs = 30_000;
 
 /** Delays the rebuild of a standby whose feeder has halted within `minRebuildIntervalMs` of its start. */
-function waitBeforeRebuild({ now, standby }: Observed, { startTime }: Bootstrap): Held | undefined {
-  const { halt } = standby?.state ?? {};
-  const until = startTime === undefined ? 0 : parseTimeMs(startTime) + minRebuildIntervalMs;
-  if (halt === undefined || now >= until) return undefined;
+function waitBeforeRebuild(o: Observed, { startTime }: Bootstrap): Held | undefined {
+  const { halt } = o.standby?.state ?? {};
+  const until = startTime === undefined ? 0 : parseTimeMs(startTime) + minRebuildIntervalMs + sourceReadAllowanceMs(o);
+  if (halt === undefined || o.now >= until) return undefined;
   const next = 'The copy begins again, on new PVCs.';
   return wait('CopyInterrupted', `The copy does not follow. ${withFullStop(halt.message)}`, { next, until });
 }

@@ -40,6 +40,12 @@ function upgraded(says: Partial<FeederState>): Observed {
   });
 }
 
+/** The feeder has accepted connections and not answered for so long. */
+const busyFor = (o: Observed, ms: number): Observed =>
+  withStatus({ plan: { kind: 'Wait', reason: 'WaitingForFeeder', message: '', sinceTime: rfc3339(o.now) } })(
+    later(withStandby(o, { state: undefined, isBusy: true }), ms),
+  );
+
 const base = { progressPercent: 50 };
 const failure = { cause: 'SourceFailed', message: 'No answer.' } as const;
 const takingBack = { operation: 'go', phase: 'TakingBack', raisedAgain: 0 } as const;
@@ -104,6 +110,10 @@ testRuleTable(feederRule, {
     says: stalls('FeederStuck'),
     mentions: ['2390'],
   },
+  'a busy feeder is not stuck': { given: busyFor(follows, 60_000), says: waits },
+  'until it has hung for long': { given: busyFor(follows, 600_000), says: stalls('FeederStuck'), mentions: ['CPU'] },
+  'an upgrade keeps a busy feeder': { given: busyFor(upgraded({}), 0), says: waits },
+  'and one with a busy source': { given: upgraded({ base, trouble: { cause: 'SourceBusy', message: 'Late.' } }) },
   'an operator that does not know its image': {
     given: withStandby(follows, { pods: [], program: undefined }),
     says: stalls('UnknownImage'),

@@ -1,0 +1,19 @@
+// Tells a slow server from a wrong address or a blocked port: the kernel accepts connections also for a process that is busy.
+import { once } from 'node:events';
+import { connect } from 'node:net';
+
+const connectTimeoutMs = 500;
+
+/** Whether a TCP connection succeeds. Sends nothing. */
+export async function acceptsConnections(host: string, port: number): Promise<boolean> {
+  const socket = connect({ host, port });
+  try {
+    await once(socket, 'connect', { signal: AbortSignal.timeout(connectTimeoutMs) });
+    return true;
+  } catch {
+    // This only explains another error, so each failure means no.
+    return false;
+  } finally {
+    socket.destroy();
+  }
+}
