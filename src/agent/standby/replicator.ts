@@ -19,6 +19,9 @@ import { abortableSleep, Mutex, retryPauseMs } from './waiting.ts';
 /** How long entries are collected before they are sent. Each message costs each member a write to its disk. */
 const batchDelayMs = 20;
 
+/** How many leases are looked up at once. Each call has its own deadline, and costs memory. */
+const leaseLookupsAtOnce = 256;
+
 /** How often the source's users and roles are synced to the standby. */
 const userSyncIntervalMs = 1_000;
 /** How often the standby's members are checked for whether they need a defragmentation. */
@@ -132,17 +135,22 @@ export class Replicator {
     );
   }
 
+  /** Gives the members the leases that the stream has not reported yet, so that few are left to look up behind the fence. */
+  catchUpOnLeases(signal: AbortSignal): Promise<void> {
+    return this.#mutexes.members.runExclusive(async () => void (await this.#grantMissingLeases(signal)));
+  }
+
   /** For a source that accepts no writes. Resolves when the standby has this revision, and exactly the leases of the source. */
   async syncToFinalRevision(revision: bigint, signal: AbortSignal): Promise<void> {
     const { source } = this.#tools;
     const running = this.#switch;
     await this.#waitForRevision(revision, signal);
     await this.#mutexes.members.runExclusive(async () => {
-      const contents = await source.withConnection((line) => this.#leasesAt(line));
-      const at = { revision, time: 0 };
-      await this.#inputs.members.apply(
-        contents.flatMap((content) => this.#requests.requestsFor({ ...content, ...at })),
-      );
+      const leases = await this.#grantMissingLeases(signal);
+      // Otherwise the standby would delete the keys of a lease by itself.
+      if ((await source.withConnection((line) => line.call().linearizableRead())) !== this.revision)
+        throw new RetryableError('SourceRefused', 'The source accepts writes.');
+      await this.#applyLeaseChanges([{ kind: 'Leases', leases }]);
       if (running !== undefined) running.isSealed = true;
     });
   }
@@ -238,19 +246,26 @@ export class Replicator {
     });
   }
 
-  /** The entries that give the standby the source's current leases. The stream reports a lease without keys, and the end of a lease, up to a second late. */
-  async #leasesAt(line: SourceConnection): Promise<readonly HistoryEntryContent[]> {
-    await line.call().linearizableRead();
-    const leases = (await line.call().sendUnary(Lease.method.leaseLeases, {})).leases.map(({ ID }) => ID);
-    const grant = async (lease: bigint): Promise<HistoryEntryContent> => {
-      const { grantedTTL: ttl } = await line.call().sendUnary(Lease.method.leaseTimeToLive, { ID: lease });
-      return { kind: 'Grant', lease, ttl };
-    };
-    const grants = await Promise.all(leases.filter((lease) => !this.#requests.hasLease(lease)).map(grant));
-    // Otherwise the standby would delete the keys of a lease by itself.
-    if ((await line.call().linearizableRead()) !== this.revision)
-      throw new RetryableError('SourceRefused', 'The source accepts writes.');
-    return [...grants, { kind: 'Leases', leases }];
+  /** Grants the source's leases that the standby lacks, and returns all of them. The stream reports a lease without keys, and the end of a lease, late. */
+  async #grantMissingLeases(signal: AbortSignal): Promise<readonly bigint[]> {
+    const { source } = this.#tools;
+    const leases = await source.withConnection(async (line) => {
+      await line.call().linearizableRead();
+      return (await line.call().sendUnary(Lease.method.leaseLeases, {})).leases.map(({ ID }) => ID);
+    });
+    const missing = leases.filter((lease) => !this.#requests.hasLease(lease));
+    while (missing.length > 0) {
+      const batch = missing.splice(-leaseLookupsAtOnce);
+      const grants = await source.withConnection((line) => Promise.all(batch.map((lease) => grantOf(line, lease))));
+      signal.throwIfAborted();
+      await this.#applyLeaseChanges(grants.flat());
+    }
+    return leases;
+  }
+
+  #applyLeaseChanges(contents: readonly HistoryEntryContent[]): Promise<void> {
+    const at = { revision: this.revision, time: 0 };
+    return this.#inputs.members.apply(contents.flatMap((content) => this.#requests.requestsFor({ ...content, ...at })));
   }
 
   async #applyUserChanges(wanted: AuthData, isFenced: boolean): Promise<void> {
@@ -275,4 +290,10 @@ export class Replicator {
     if (userChangeRequests(this.#users, wanted).length > 0)
       throw new HaltError('CopyDiffers', 'The members have not accepted a change of users and roles.');
   }
+}
+
+/** The entry that grants a lease of the source. None if the lease has ended meanwhile. */
+async function grantOf(line: SourceConnection, lease: bigint): Promise<readonly HistoryEntryContent[]> {
+  const { grantedTTL: ttl } = await line.call().sendUnary(Lease.method.leaseTimeToLive, { ID: lease });
+  return ttl > 0n ? [{ kind: 'Grant', lease, ttl }] : [];
 }

@@ -129,6 +129,7 @@ export class SwitchAttempt {
     const { source, notifier } = this.#tools;
     const feeding = await this.#waitForReplication(copying, signal);
     // All that can take long comes before the outage.
+    await whileReplicating(copying, feeding, notifier, signal, (fed) => feeding.catchUpOnLeases(fed));
     const before = await source.withConnection((line) => line.call().linearizableRead());
     await Promise.all([
       feeding.syncUsers('BeforeFence'),

@@ -112,3 +112,14 @@ test('a source or a feeder that answers too late is told from one that is not th
   await move.endFeeder();
   await expect(move.state()).rejects.toMatchObject({ code: 'Unavailable' });
 });
+
+test('a burst of leases right before the fence arrives', async () => {
+  await using move = await Migration.open({ from: '3.6' });
+  await move.begin();
+  const ids = Array.from({ length: 600 }, (_, n) => n + 1);
+  await freeze(move.pid);
+  await Promise.all(ids.map((ID) => move.callAsRoot('lease/grant', { ID, TTL: 600 })));
+  process.kill(move.pid, 'SIGCONT');
+  await move.takeOver('first', await move.fence('first'));
+  expect((await move.callAsRoot('lease/leases', {}, move.member)).leases).toHaveLength(ids.length);
+});
