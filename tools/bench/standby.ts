@@ -48,7 +48,7 @@ export async function measureStandby(minutes: number, report: (line: string) => 
   );
   return [
     { title: 'copy behind its source at most, s', values: [behindMs / 1000], most: 5 },
-    { title: 'feeder, % of a core', values: [cpuPercent], most: 25 },
+    { title: 'feeder, % of a core', values: [cpuPercent], most: 20 },
     { title: 'feeder at its peak, MB', values: [await peakMB], most: 200 },
     { title: 'from the last write of the source to the first of the copy, s', values: [gapMs / 1000], most: 2 },
   ];

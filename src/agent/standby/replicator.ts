@@ -16,8 +16,8 @@ import { incomparableHistoryError, HaltError, isWrongSourceHalt, RetryableError,
 import { changedPasswords, isAuthEnabledIn, userChangeRequests, type AuthData } from './users.ts';
 import { abortableSleep, Mutex, retryPauseMs } from './waiting.ts';
 
-/** How long entries are collected before they are sent. Each message costs each member a write to its disk. */
-const batchDelayMs = 20;
+/** How long entries are collected before they are sent, except in a switch. Each batch costs each member a write to its disk, and several calls. */
+const batchDelayMs = 200;
 
 /** How many leases are looked up at once. Each call has its own deadline, and costs memory. */
 const leaseLookupsAtOnce = 256;
@@ -216,8 +216,8 @@ export class Replicator {
     for (;;) {
       await notifier.waitUntil(() => hasWork() || members.fatalError !== undefined, signal);
       if (members.fatalError !== undefined) throw members.fatalError;
-      if (!this.#isSwitching && spool.batchCount === 1) await abortableSleep(batchDelayMs, signal);
-      signal.throwIfAborted();
+      const dueAt = performance.now() + batchDelayMs;
+      await notifier.waitUntil(() => this.#isSwitching || spool.batchCount !== 1 || performance.now() >= dueAt, signal);
       await this.#mutexes.members.runExclusive(next);
     }
   }
