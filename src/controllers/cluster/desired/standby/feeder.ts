@@ -15,7 +15,13 @@ import {
   type VolumeWithMount,
   type AgentProgram,
 } from '../../../agent-pod/container.ts';
-import { buildAgentPod, withFastDeadNodeEviction, podVariantsOf, type PodVariants } from '../../../agent-pod/pod.ts';
+import {
+  buildAgentPod,
+  withFastDeadNodeEviction,
+  podVariantsOf,
+  withRequests,
+  type PodVariants,
+} from '../../../agent-pod/pod.ts';
 import { feederName, type ClusterName } from '../names.ts';
 import { ownedObjectMetadata, ownerReferences } from '../user-fields.ts';
 
@@ -33,6 +39,8 @@ export interface FeederInput {
   readonly number: number;
   /** Of the Secret with the key. The kubelet would bring a new key into a running Pod only after a minute. */
   readonly secretUID: string;
+  /** The size of the source's database in bytes. Zero while it is unknown. */
+  readonly sourceSize: number;
 }
 
 /** The labels of a feeder. Without the UID of the cluster: no other Service and no PodDisruptionBudget selects such a Pod. */
@@ -58,10 +66,18 @@ export function feederPods(input: FeederInput): PodVariants {
     ownerReferences: ownerReferences(cluster),
   };
   const { pullSecrets } = program;
-  return podVariantsOf(spec, (stands) =>
+  const variants = podVariantsOf(spec, (stands) =>
     withFastDeadNodeEviction(buildAgentPod({ spec, metadata, work, pullSecrets, stands })),
   );
+  const { requests, limits } = spec.backup?.agent?.resources ?? {};
+  if (input.sourceSize < GiB || ephemeralStorage in { ...requests, ...limits }) return variants;
+  // Room for one snapshot and 1 GiB of spooled writes. No hash of the Pod covers it, so a source that grows replaces no feeder.
+  const room = `${String(Math.ceil(input.sourceSize / GiB) + 1)}Gi`;
+  return { ...variants, larger: withRequests(variants.pod, { [ephemeralStorage]: room }) };
 }
+
+const GiB = 2 ** 30;
+const ephemeralStorage = 'ephemeral-storage';
 
 /** How the feeder (replication agent) connects to the source etcd: URLs, user name, and whether it has a TLS Secret. */
 const feedSourceOf = ({ urls, username, passwordSecret, tlsSecret }: Endpoints): FeedTask['source'] => ({

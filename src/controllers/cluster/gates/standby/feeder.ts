@@ -3,6 +3,7 @@
 import { feederPort, type FeederState } from '../../../../agent/protocol/feed-task.ts';
 import { panicsOnAuthStatus } from '../../../../etcd/rpc-versions.ts';
 import type { Service } from '../../../../kube/objects.ts';
+import { wholeQuantity } from '../../../../values/quantity.ts';
 import { withFullStop } from '../../../../values/sentence.ts';
 import { parseTimeMs } from '../../../../values/time.ts';
 import { outOfMemoryBackOffMs } from '../../../agent-pod/memory.ts';
@@ -96,7 +97,27 @@ function desiredFeederPods(o: Observed, { program, secret }: StandbyFacts, numbe
   if (program === undefined || endpoints === undefined) return undefined;
   const first = standbyMembers(o).find(({ claim }) => claim !== undefined);
   const tls = first === undefined ? wantedTLS(spec) : notedTLS(first.latch);
-  return feederPods({ cluster: clusterName(o), spec, endpoints, tls, program, number, secretUID: secret?.uid ?? '' });
+  return feederPods({
+    cluster: clusterName(o),
+    spec,
+    endpoints,
+    tls,
+    program,
+    number,
+    secretUID: secret?.uid ?? '',
+    sourceSize: sourceSizeOf(o),
+  });
+}
+
+/** The size of the source's database as the feeder reports it, or else that of the members. Zero if neither is known. */
+const sourceSizeOf = ({ standby, cluster }: Observed): number =>
+  standby?.state?.source?.size ??
+  Math.max(0, ...(cluster.status?.members ?? []).map(({ dbSize = 0 }) => wholeQuantity(dbSize) ?? 0));
+
+/** Whether this is the first feeder, which was created before the size of the source was known, and has begun no work. */
+function isFirstAndIdle(o: Observed, { number }: FeederPod): boolean {
+  const state = o.standby?.state;
+  return number === 1 && state !== undefined && (state.base ?? state.copy) === undefined;
 }
 
 /** The minimum time between two Pods of a feeder that fails at once. */
@@ -160,6 +181,13 @@ function feederReplacementCause(o: Observed, pod: FeederPod, wanted: PodVariants
   if (pod.deleting) return '';
   if (pod.end !== undefined) return `The feeder has ended: ${withFullStop(pod.end.slice(0, 80))} `;
   if (o.nodes[pod.node ?? '']?.ready === false) return `Node ${pod.node ?? ''} of the feeder is not ready. `;
+  return outdatedFeederCause(o, pod, wanted);
+}
+
+/** Why a feeder that runs is replaced by one with other settings; undefined if it stays. */
+function outdatedFeederCause(o: Observed, pod: FeederPod, wanted: PodVariants): string | undefined {
+  if (wanted.larger !== undefined && isFirstAndIdle(o, pod))
+    return 'The feeder needs a node with room for the snapshot. ';
   const isKept =
     pod.madeFrom === feederPodHashes(wanted.pod) || (hasSameTask(pod, wanted.pod) && isFeederIrreplaceable(o));
   return isKept ? undefined : 'The settings of the feeder have changed. ';

@@ -10,12 +10,15 @@ import {
   standbySpec,
   withFeederPod,
   withStandby,
+  withState,
 } from '../../../../support/loop/standbys.ts';
 import { observed, withSpec, withStatus } from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 import { sourceIs } from '../../../../support/builders/switching.ts';
 
 const follows = (await bootstrapObservations())('Following');
+const large = sourceIs({ size: 7.5 * 2 ** 30 })(follows);
+const idle = withState(large, { base: undefined, copy: undefined });
 const starts = (...steps: string[]) => ({ kind: 'act', reason: 'StartingFeeder', steps }) as const;
 const replaced = starts('DeleteFeeder shop-feeder-1', 'CreateFeeder feeder');
 const steps = ['DeleteFeeder shop-feeder-1', 'DeleteService shop-feeder', 'DeleteFeederKey feeder'];
@@ -53,6 +56,8 @@ const takingBack = { operation: 'go', phase: 'TakingBack', raisedAgain: 0 } as c
 testRuleTable(feederRule, {
   'a cluster without standby': { given: observed() },
   'a feeder that answers': { given: follows },
+  'the first feeder is replaced when it finds a large source': { given: idle, says: replaced },
+  'but not after it has begun': { given: large },
   'the key comes first': { given: withStandby(follows, { secret: undefined }), says: starts('CreateFeederKey feeder') },
   'a Secret of others is not used': {
     given: withStandby(follows, { secret: { uid: 'u', isOurs: false, isUsable: true } }),
@@ -134,6 +139,13 @@ function created(o: Observed) {
 test('the number rises also if the Pod is gone, and no container restarts with it', () => {
   const pod = { metadata: { name: 'shop-feeder-2' }, spec: { restartPolicy: 'Never' } };
   expect(created(follows)).toMatchObject({ number: 2, pods: { pod } });
+});
+
+test('the feeder of a large source requests room for the snapshot, unless the spec does', () => {
+  const requests = { 'ephemeral-storage': '9Gi' };
+  expect(created(large)?.pods.larger?.spec?.containers).toMatchObject([{ resources: { requests } }]);
+  const own = withSpec({ standby: standbySpec, backup: { agent: { resources: { requests } } } })(large);
+  for (const o of [follows, own]) expect(created(o)?.pods).not.toHaveProperty('larger');
 });
 
 test('only the feeder has the Secrets of the source, and only the key that the spec names', async () => {
