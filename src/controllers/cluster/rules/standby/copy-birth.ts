@@ -71,13 +71,13 @@ function offeredBase(o: Observed): ReplicationNote | undefined {
 }
 
 /** Waits while the feeder takes the base snapshot. */
-function waitForBase(o: Observed, { base, halt }: FeederState): RuleVerdict | undefined {
+function waitForBase(o: Observed, { base, halt, source }: FeederState): RuleVerdict | undefined {
   if (base === undefined || 'id' in base || halt !== undefined) return undefined;
-  return wait(
-    'Copying',
-    `The feeder takes a snapshot of the source: ${String(Math.floor(base.progressPercent))} %.`,
-    hashPauseNotice(o),
-  );
+  const total = source?.size ?? 0;
+  return wait('Copying', 'The feeder takes a snapshot of the source.', {
+    ...hashPauseNotice(o),
+    progress: { done: Math.floor((total * base.progressPercent) / 100), total, unit: 'Bytes' },
+  });
 }
 
 /** Orders the feeder to take a base snapshot of the source. */

@@ -1,10 +1,13 @@
 // A standby that follows its source. Its members have all notes and the current spec before the takeover, so that then only their readiness gate is missing.
+import type { Progress } from '../../../../crd/schema/progress.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { hasStarted } from '../../assess/identity.ts';
 import { formatMemberNames } from '../../assess/members.ts';
 import { differsFromSpecAt } from '../../assess/outdated.ts';
 import {
+  standbyBaseOf,
   standbyMembers,
+  replicatedRevision,
   replicationStateOf,
   replicationLagMs,
   standbyForFeedOrder,
@@ -142,6 +145,15 @@ function waitForCatchUp(o: Observed): RuleVerdict | undefined {
     {
       action:
         'If the number grows, give the feeder more CPU in spec.backup.agent.resources, or the members faster volumes.',
+      progress: catchUpProgress(o),
     },
   );
+}
+
+/** How many of the source's revisions since the base snapshot the members have. */
+function catchUpProgress(o: Observed): Progress | undefined {
+  const source = o.standby?.state?.source;
+  const first = standbyBaseOf(o)?.revision ?? 0;
+  const done = (replicatedRevision(o) ?? first) - first;
+  return source && { done, total: Math.max(done, Number(source.revision) - first), unit: 'Revisions' };
 }

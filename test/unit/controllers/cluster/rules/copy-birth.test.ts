@@ -18,7 +18,6 @@ testRuleTable(standbyBootstrapRule, {
   'that takes its time': {
     given: withState(first, { base: { progressPercent: 41.5 } }),
     says: { kind: 'wait', reason: 'Copying', holds: [] },
-    mentions: ['41 %'],
   },
   'a snapshot that other members have followed is not used again': {
     given: withState(offered, { copy: { base: 'old', members: [], hasUsers: true } }),
@@ -63,4 +62,13 @@ test('members that start together do not wait for the check at boot, and get it 
   );
   const hasCheck = (data: object = {}) => JSON.stringify(data).includes('InitialCorruptCheck=true');
   expect([ticket?.data, birth('Following').members[0]?.ticket?.data].map(hasCheck)).toEqual([false, true]);
+});
+
+test('the snapshot of a large source has a progress, and announces the pause for the hash', () => {
+  const taking = withState(first, { base: { progressPercent: 41 } });
+  expect(standbyBootstrapRule.decide(taking)).not.toHaveProperty('next');
+  expect(standbyBootstrapRule.decide(withSource(taking, { size: 200, hashPausesWrites: true }))).toMatchObject({
+    progress: { done: 82, total: 200, unit: 'Bytes' },
+    next: expect.any(String),
+  });
 });

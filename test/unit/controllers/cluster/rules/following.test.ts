@@ -82,3 +82,9 @@ test('the status says that a password travels over http', () => {
   expect(warningsOf(follows)).toEqual([]);
   expect(warningsOf(withSource(follows, { isPasswordPlain: true }))).toMatchObject([{ reason: 'PasswordUnencrypted' }]);
 });
+
+test('a copy that is behind counts the revisions since its snapshot', () => {
+  const revision = String(Number(follows.standby?.state?.source?.revision) + 50);
+  const behind = withSource(withState(follows, { time: rfc3339(follows.now + 11_000) }), { revision });
+  expect(followingRule.decide(behind)).toMatchObject({ progress: { done: 0, total: 50, unit: 'Revisions' } });
+});
