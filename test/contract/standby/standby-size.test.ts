@@ -2,9 +2,12 @@
  * The feeder between real members, with data that is large enough to change what it does.
  *
  * @level full
- * @builds etcd-3.4 etcd-3.6
+ * @builds etcd-3.4, etcd-3.6
  */
 import { expect, jest, test } from '@jest/globals';
+import { MemberCall } from '../../../src/etcd/call.ts';
+import { EtcdConnection } from '../../../src/etcd/connection.ts';
+import { KV } from '../../../src/etcd/gen/rpc_pb.ts';
 import { metricSamples } from '../../../src/values/prometheus.ts';
 import type { MemberSite } from '../../support/environments/etcd.ts';
 import { freeze } from '../../support/environments/freeze.ts';
@@ -15,12 +18,21 @@ jest.setTimeout(300_000);
 
 const oneMiB = 'x'.repeat(2 ** 20);
 
+/** Writes keys with this prefix over gRPC, which is much faster than the JSON gateway. By default, they make the source large. */
+async function fill({ source }: Migration, prefix: string, count = 66, value = Buffer.from(oneMiB)): Promise<void> {
+  const connection = new EtcdConnection(source, undefined);
+  using _ = { [Symbol.dispose]: () => connection.client.close() };
+  const call = new MemberCall(source, connection, Date.now() + 120_000);
+  for (let n = 0; n < count; n += 1)
+    await call.sendUnary(KV.method.txn, { success: [{ requestPut: { key: Buffer.from(`${prefix}-${n}`), value } }] });
+}
+
 test.each([
   ['3.6', undefined],
   ['3.4', 'RevisionTooLarge'],
 ] as const)('a member with etcd %s can restart after a large revision of the source', async (from, cause) => {
   await using move = await Migration.open({ from, copyTLS: { peer: 'On' } });
-  for (let count = 0; count < 11; count += 1) await move.put(`key/${count}/${oneMiB}`, { value: '' });
+  await fill(move, `key/${oneMiB}`, 11, Buffer.alloc(0));
   await move.begin();
   const { header } = await move.callAsRoot('kv/deleterange', { key: base64('key/'), range_end: base64('key0') });
   const state = await move.waitForState(({ halt, copy }) => halt !== undefined || copy?.revision === header.revision);
@@ -35,10 +47,6 @@ async function callsOf({ host }: MemberSite, method: string): Promise<number> {
   return (
     metricSamples(page, 'grpc_server_started_total').find(({ labels }) => labels['grpc_method'] === method)?.value ?? 0
   );
-}
-
-async function fill(move: Migration, prefix: string): Promise<void> {
-  for (let count = 0; count < 66; count += 1) await move.put(`${prefix}-${count}`, { value: base64(oneMiB) });
 }
 
 /** Waits for all checks, and keeps their result for the next feeder, as the operator does. */
