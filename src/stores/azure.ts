@@ -16,7 +16,7 @@ import { Bug } from '../errors.ts';
 import { sasTokenProblem, readAzureSecret, type AzureSecret } from './azure-secret.ts';
 import { parseContentRange, type StoreClient, type Download } from './client.ts';
 import type { StoreFailure } from './failures.ts';
-import { partSizeFor, smallBodyBytes } from './parts.ts';
+import { bodyWithProgress, partSizeFor, partTimeoutFactor } from './parts.ts';
 import type { RetryRequest, RetryPolicy } from './retry.ts';
 import { httpAgentFor } from './proxy.ts';
 import type { StoredObject } from './store.ts';
@@ -53,9 +53,11 @@ export async function createAzureClient(
     async write(name, body, { expectedSize, signal, ask }) {
       const blob = containerWith(sendWithRetry(ask)).getBlockBlobClient(name);
       const stream = Readable.from(body, { objectMode: false, signal });
-      const size = (expectedSize ?? Infinity) <= smallBodyBytes ? smallBodyBytes : partSizeFor(expectedSize);
-      await blob.uploadStream(stream, size, uploadConcurrency, { conditions: { ifNoneMatch: '*' } });
+      await blob.uploadStream(stream, partSizeFor(expectedSize), uploadConcurrency, {
+        conditions: { ifNoneMatch: '*' },
+      });
     },
+    put: blobPutter(containerWith),
     read: (name, from, signal) => downloadBlob(containerWith, name, from, signal),
     async list(prefix, ask) {
       const objects: StoredObject[] = [];
@@ -99,6 +101,26 @@ function containerClientFactory(
       create: (next) => ({ sendRequest: (request) => send(Object.assign(request, { agent }), next) }),
     });
     return new BlobServiceClient(`${serviceURL}${query}`, pipeline).getContainerClient(container);
+  };
+}
+
+/** Returns a function that writes a blob with one request. It names the tier Hot, because the default of the account can be Cool or Cold. */
+function blobPutter(containerWith: ContainerClientFactory): NonNullable<StoreClient['put']> {
+  let hasTiers = true;
+  return async (name, bytes, ask) => {
+    const blob = containerWith(sendWithRetry((request) => ask(request, partTimeoutFactor))).getBlockBlobClient(name);
+    // The library reports the progress of each chunk.
+    const body = () => bodyWithProgress([bytes], () => undefined);
+    const upload = (options: { tier?: 'Hot' }) =>
+      blob.upload(body, bytes.length, { ...options, conditions: { ifNoneMatch: '*' } });
+    try {
+      await upload(hasTiers ? { tier: 'Hot' } : {});
+    } catch (error) {
+      // Premium and general-purpose v1 accounts have no tiers, and no common error code for that.
+      if (!hasTiers || ![400, 409].includes(classifyAzureError(error).status ?? 0)) throw error;
+      await upload({});
+      hasTiers = false;
+    }
   };
 }
 

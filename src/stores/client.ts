@@ -9,6 +9,8 @@ import type { StoredObject } from './store.ts';
  */
 export interface StoreClient {
   write(name: string, body: AsyncIterable<Uint8Array>, writing: StoreWriteOptions): Promise<void>;
+  /** Writes an object with one request, in the standard storage class. Absent where `write` costs no more. */
+  put?(name: string, bytes: Uint8Array, ask: RetryRequest): Promise<void>;
   /** Requests the content from this byte offset on. The signal also aborts the body. */
   read(name: string, from: number, signal: AbortSignal): Promise<Download>;
   /** Lists the objects under a prefix, in any order. */

@@ -1,9 +1,10 @@
-// A resumable upload to Google Cloud Storage. That of the library keeps a piece of each part until its end: 2 GB of memory for 100 GiB.
+// Uploads to Google Cloud Storage. The resumable upload of the library keeps a piece of each part until its end: 2 GB of memory for 100 GiB.
+import { createHash, randomUUID } from 'node:crypto';
 import { CRC32C } from '@google-cloud/storage';
 import type { gaxios } from 'google-auth-library';
 import { StoreError } from '../errors.ts';
 import type { StoreWriteOptions } from './client.ts';
-import { partSizeFor, splitIntoParts, bodyWithProgress } from './parts.ts';
+import { partSizeFor, partTimeoutFactor, splitIntoParts, bodyWithProgress } from './parts.ts';
 import type { RetryRequest } from './retry.ts';
 
 /** Sends a request once. Throws an error with its `status` if that is 400 or more. */
@@ -14,6 +15,36 @@ interface UploadSession {
   readonly url: string;
   readonly send: SendGcsRequest;
   readonly ask: RetryRequest;
+}
+
+/** Writes one object with one request. It names the storage class, because the default of the bucket can be Nearline or colder. */
+export async function putToGcs(
+  send: SendGcsRequest,
+  uploads: string,
+  name: string,
+  bytes: Uint8Array,
+  ask: RetryRequest,
+): Promise<void> {
+  // Not CRC32C, which the library computes in JavaScript.
+  const metadata = { name, storageClass: 'STANDARD', md5Hash: createHash('md5').update(bytes).digest('base64') };
+  const boundary = randomUUID();
+  const head = (type: string): string => `--${boundary}\r\nContent-Type: application/${type}\r\n\r\n`;
+  const parts = [
+    Buffer.from(`${head('json')}${JSON.stringify(metadata)}\r\n${head('octet-stream')}`),
+    bytes,
+    Buffer.from(`\r\n--${boundary}--`),
+  ];
+  const headers = {
+    'content-type': `multipart/related; boundary=${boundary}`,
+    'content-length': String(parts.reduce((sum, { length }) => sum + length, 0)),
+  };
+  const params = { uploadType: 'multipart', ifGenerationMatch: 0 };
+  await ask(async (signal, alive) => {
+    const body = bodyWithProgress(parts, alive);
+    const { data } = await send({ url: uploads, method: 'POST', params, headers, body, signal });
+    // A page of a proxy must not count as a stored object.
+    if (Object(data).name !== name) throw new StoreError('Unreachable', 'It has not confirmed the upload');
+  }, partTimeoutFactor);
 }
 
 /** Writes one object with a resumable upload. `uploads` is the upload URL of the bucket. */
@@ -78,7 +109,7 @@ async function sendPart(
     ...(crc === undefined ? {} : { 'x-goog-hash': `crc32c=${crc}` }),
   };
   await ask(async (signal, alive) => {
-    const answer = await send({ url, method: 'PUT', headers, body: bodyWithProgress(part, alive), signal });
+    const answer = await send({ url, method: 'PUT', headers, body: bodyWithProgress([part], alive), signal });
     // The store can keep less than it got.
     const isKept = crc === undefined ? answer.headers.get('range') === `bytes=0-${end - 1}` : answer.status < 300;
     if (!isKept) throw new StoreError('Unreachable', 'It has not kept all of a part');
@@ -87,6 +118,3 @@ async function sendPart(
     throw Object(error).status === 410 ? new StoreError('Unreachable', 'It has dropped the upload') : error;
   });
 }
-
-/** Multiplies the idle timeout for a part: its end drains from the system's buffers without visible progress. */
-const partTimeoutFactor = 2;

@@ -9,7 +9,7 @@ import { tryParseJSON } from '../values/json.ts';
 import { parseContentRange, type StoreClient } from './client.ts';
 import type { StoreFailure } from './failures.ts';
 import { authHeadersProvider, placeholderProjectId, readServiceAccountKey, gcsTokenFailure } from './gcs-identity.ts';
-import { uploadToGcs, type SendGcsRequest } from './gcs-upload.ts';
+import { putToGcs, uploadToGcs, type SendGcsRequest } from './gcs-upload.ts';
 import type { RetryRequest, RetryPolicy } from './retry.ts';
 import { httpAgentFor } from './proxy.ts';
 import type { StoredObject } from './store.ts';
@@ -32,9 +32,11 @@ export async function createGcsClient(
   const { apiEndpoint } = new Storage({ projectId: placeholderProjectId });
   const path = `/storage/v1/b/${encodeURIComponent(bucket)}/o`;
   const objects = `${apiEndpoint}${path}`;
+  const uploads = `${apiEndpoint}/upload${path}`;
   const urlOf = (name: string): string => `${objects}/${encodeURIComponent(name)}`;
   return {
-    write: (name, body, writing) => uploadToGcs(send, `${apiEndpoint}/upload${path}`, name, body, writing),
+    write: (name, body, writing) => uploadToGcs(send, uploads, name, body, writing),
+    put: (name, bytes, ask) => putToGcs(send, uploads, name, bytes, ask),
     async read(name, from, signal) {
       const headers = { 'accept-encoding': 'identity', ...(from === 0 ? {} : { range: `bytes=${from}-` }) };
       const answer = await send<Readable>({ url: `${urlOf(name)}?alt=media`, headers, responseType: 'stream', signal });

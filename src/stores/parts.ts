@@ -4,7 +4,7 @@ import { StoreError } from '../errors.ts';
 
 const mebibyte = 1 << 20;
 /** The smallest part size of a multipart upload. */
-const minPartBytes = 8 * mebibyte;
+export const minPartBytes = 8 * mebibyte;
 /** The most parts of a multipart upload. This and `maxObjectBytes` are the limits of S3. Those of the other stores are no lower. */
 export const maxParts = 10_000;
 const maxObjectBytes = 5 * 2 ** 40;
@@ -52,7 +52,7 @@ export async function sendParts(
 /** How many part buffers a multipart upload reuses. Two parts are in flight while the third is filled. */
 const partBufferCount = 3;
 
-/** A body up to this size gets a small buffer. Allocating a whole part for each history segment causes a full garbage collection each time. */
+/** A body up to this size gets a small buffer. Allocating a whole part for a manifest causes a full garbage collection. */
 export const smallBodyBytes = 1 << 17;
 
 /** Splits a body into parts of this size, except the last. An empty body is one empty part. A part is overwritten `partBufferCount` parts later. */
@@ -82,15 +82,20 @@ export async function* splitIntoParts(body: AsyncIterable<Uint8Array>, size: num
   if (filled > 0 || count === 0) yield buffer().subarray(0, filled);
 }
 
+/** Multiplies the idle timeout for a part: its end is still in the buffers of the system and of proxies when the last byte has left the agent. */
+export const partTimeoutFactor = 2;
+
 /** The size of the chunks in which an upload's part is sent, each of which counts as progress. */
 const chunkBytes = 1 << 18;
 
-/** A part as the body of a request. Calls `alive` whenever the connection takes more of it. */
-export function bodyWithProgress(part: Uint8Array, alive: () => void): Readable {
+/** Buffers as the body of a request, without a copy. Calls `alive` whenever the connection takes more of it. */
+export function bodyWithProgress(parts: readonly Uint8Array[], alive: () => void): Readable {
   function* pieces(): Generator<Uint8Array> {
-    for (let at = 0; at < part.length; at += chunkBytes) {
-      yield part.subarray(at, at + chunkBytes);
-      alive();
+    for (const part of parts) {
+      for (let at = 0; at < part.length; at += chunkBytes) {
+        yield part.subarray(at, at + chunkBytes);
+        alive();
+      }
     }
   }
   return Readable.from(pieces(), { objectMode: false });

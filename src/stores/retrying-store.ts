@@ -1,9 +1,11 @@
 // Turns a client into a `Store`: each call has a timeout, short outages are retried, a download resumes at its last byte, and a write whose last response got
 // lost is verified by reading it back.
+import { Readable } from 'node:stream';
 import { crc32 } from 'node:zlib';
 import { StoreError } from '../errors.ts';
 import type { StoreClient, Download } from './client.ts';
 import { toStoreError, connectionProblemOf } from './failures.ts';
+import { minPartBytes } from './parts.ts';
 import { RetryState, StallWatchdog, type RetryRequest, type RetryPolicy } from './retry.ts';
 import type { Store, StoredObject } from './store.ts';
 
@@ -19,7 +21,25 @@ export class RetryingStore implements Store {
     this.#retryPolicy = patience;
   }
 
-  async write(name: string, body: AsyncIterable<Uint8Array>, expectedSize?: number): Promise<void> {
+  write(name: string, body: AsyncIterable<Uint8Array> | Uint8Array, expectedSize?: number): Promise<void> {
+    return Symbol.asyncIterator in body ? this.#writeStream(name, body, expectedSize) : this.#put(name, body);
+  }
+
+  async #put(name: string, bytes: Uint8Array): Promise<void> {
+    const asStream = () => this.#writeStream(name, Readable.from([bytes]), bytes.length);
+    if (this.#client.put === undefined) return asStream();
+    try {
+      await this.#client.put(name, bytes, this.#retry);
+    } catch (error) {
+      // A proxy can limit the size of requests. It answers 413, or only closes the connection.
+      if (bytes.length > minPartBytes) return asStream();
+      const content = new SizeAndCrc();
+      content.add(bytes);
+      if (!(await this.#isStored(name, content))) throw toStoreError(error, this.#client);
+    }
+  }
+
+  async #writeStream(name: string, body: AsyncIterable<Uint8Array>, expectedSize?: number): Promise<void> {
     const { stallMs } = this.#retryPolicy;
     const watch = new StallWatchdog(stallMs);
     const sent = new TrackedBody(body, watch, stallMs);
@@ -28,7 +48,7 @@ export class RetryingStore implements Store {
       await watch.guard(this.#client.write(name, sent, { expectedSize, signal: watch.signal, ask }));
     } catch (error) {
       if (sent.failure !== undefined) throw sent.failure.error;
-      if (!(await this.#isStored(name, sent))) throw toStoreError(error, this.#client);
+      if (!sent.isComplete || !(await this.#isStored(name, sent.content))) throw toStoreError(error, this.#client);
     }
   }
 
@@ -36,8 +56,8 @@ export class RetryingStore implements Store {
    * Whether a write that reported an error has stored its body after all. After a lost response, the retry of the last request fails in many ways. Only the
    * content tells whose object has the name.
    */
-  async #isStored(name: string, { isComplete: isWhole, content }: TrackedBody): Promise<boolean> {
-    if (!isWhole || this.#client.isLocal === true) return false;
+  async #isStored(name: string, content: SizeAndCrc): Promise<boolean> {
+    if (this.#client.isLocal === true) return false;
     const found = new SizeAndCrc();
     try {
       for await (const piece of this.read(name)) {

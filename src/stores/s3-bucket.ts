@@ -173,7 +173,8 @@ class ProxyAwareHandler extends NodeHttpHandler {
   override async handle(request: Request, { abortSignal }: Options = {}) {
     const signal = abortSignal ?? AbortSignal.timeout(this.#timeoutMs);
     const alive = this.progressCallbacks.get(signal);
-    if (alive !== undefined && request.body instanceof Uint8Array) request.body = bodyWithProgress(request.body, alive);
+    if (alive !== undefined && request.body instanceof Uint8Array)
+      request.body = bodyWithProgress([request.body], alive);
     const { response } = await this.#handlerFor(request)
       .handle(request, { abortSignal: signal })
       .catch((cause: unknown) => {

@@ -14,7 +14,7 @@ import {
 import { StoreError } from '../errors.ts';
 import type { StoreWriteOptions } from './client.ts';
 import { storeCodeOf } from './failures.ts';
-import { maxParts, partSizeFor, splitIntoParts, sendParts } from './parts.ts';
+import { maxParts, partSizeFor, partTimeoutFactor, splitIntoParts, sendParts } from './parts.ts';
 import type { RetryRequest } from './retry.ts';
 import type { S3Bucket } from './s3-bucket.ts';
 import {
@@ -32,11 +32,11 @@ export async function uploadToS3(
   writing: StoreWriteOptions,
 ) {
   const partSize = partSizeFor(writing.expectedSize);
-  const upload = new S3Upload(bucket, name, writing.ask);
+  const upload = new S3Upload(bucket, name, writing.ask, name.endsWith('.json') ? 'Default' : 'Configured');
   try {
     await sendParts(splitIntoParts(body, partSize), (part, number) =>
       // One request is enough for a small object.
-      number === 1 && part.length < partSize ? upload.putObject(part) : upload.uploadPart(part, number),
+      number === 1 && part.length < partSize ? upload.putIfAbsent(part) : upload.uploadPart(part, number),
     );
     await upload.complete();
   } catch (error) {
@@ -47,6 +47,12 @@ export async function uploadToS3(
   }
 }
 
+export const putToS3 = (bucket: S3Bucket, name: string, bytes: Uint8Array, ask: RetryRequest): Promise<void> =>
+  new S3Upload(bucket, name, ask, 'Default').putObject(bytes);
+
+/** Which storage class to try first. Manifests and segments get the default: infrequent-access classes bill a minimum size and duration. */
+type PreferredClass = 'Default' | 'Configured';
+
 /** The kind of checksum that an S3 upload sends. */
 type Checksum = 'None' | 'MD5' | 'CRC32';
 
@@ -56,30 +62,33 @@ type ObjectOptions = Pick<
   'ACL' | 'ServerSideEncryption' | 'SSEKMSKeyId' | 'StorageClass'
 >;
 
-/** Multiplies the idle timeout for a part: its end is still in the buffers of the system and of proxies when the last byte has left the agent. */
-const partTimeoutFactor = 2;
-
 /** The upload of one object to S3, as a single put or in parts. */
 class S3Upload {
   readonly #bucket: S3Bucket;
   readonly #object: { readonly Bucket: string; readonly Key: string };
   readonly #retry: RetryRequest;
+  readonly #preferredClass: PreferredClass;
   readonly #parts: CompletedPart[] = [];
   #size = 0;
   #id: string | undefined;
   /** The checksum kind that the bucket accepts, found out with the first part. */
   #checksum: Promise<Checksum> | undefined;
 
-  constructor(bucket: S3Bucket, name: string, ask: RetryRequest) {
+  constructor(bucket: S3Bucket, name: string, ask: RetryRequest, preferredClass: PreferredClass) {
     this.#bucket = bucket;
     this.#object = { Bucket: bucket.details.bucket, Key: name };
     this.#retry = ask;
+    this.#preferredClass = preferredClass;
+  }
+
+  async putIfAbsent(body: Uint8Array): Promise<void> {
+    await this.#throwIfExists();
+    await this.putObject(body);
   }
 
   async putObject(Body: Uint8Array): Promise<void> {
     const { details } = this.#bucket;
-    const refusal = await this.#throwIfExists();
-    await withObjectOptions(details, this.#object.Key, (wishes) =>
+    await withObjectOptions(details, this.#preferredClass, (wishes) =>
       withIfNoneMatch((condition) =>
         withChecksumFallback(details, (checksum) => {
           const input = { ...this.#object, ...wishes, ...condition, ...checksumFields(Body, checksum), Body };
@@ -89,9 +98,11 @@ class S3Upload {
           );
         }),
       ),
-    ).catch((error: unknown) => {
-      // A store can refuse and hang up while the body is on its way. Then Node reports only the broken connection.
-      throw error instanceof ConnectionError && isCredentialsError(refusal) ? refusal : error;
+    ).catch(async (error: unknown) => {
+      if (!(error instanceof ConnectionError)) throw error;
+      // A store can refuse and hang up while the body is on its way. Then Node reports only the broken connection, and a list shows the cause.
+      const refusal = await this.#throwIfExists();
+      throw isCredentialsError(refusal) ? refusal : error;
     });
   }
 
@@ -108,7 +119,7 @@ class S3Upload {
     return withChecksumFallback(details, async (checksum) => {
       // An upload has one kind of checksum from its start.
       await this.abort();
-      const { UploadId } = await withObjectOptions(details, this.#object.Key, (wishes) => {
+      const { UploadId } = await withObjectOptions(details, this.#preferredClass, (wishes) => {
         const input = { ...this.#object, ...wishes, ...(checksum === 'CRC32' ? crc32Option : {}) };
         return this.#retry((signal) => this.#bucket.send(new CreateMultipartUploadCommand(input), signal));
       });
@@ -208,18 +219,19 @@ function withIfNoneMatch<T>(write: (condition: { readonly IfNoneMatch?: '*' }) =
 }
 
 /**
- * Writes with the configured options, and tries variants after AccessDenied. A manifest is small and often read, so it gets the storage class only if a policy
- * insists. The policy of a bucket in another account often insists on the ACL `bucket-owner-full-control`.
+ * Writes with the configured options, and tries variants after AccessDenied. A policy can insist on the storage class.
+ * The policy of a bucket in another account often insists on the ACL `bucket-owner-full-control`.
  */
 async function withObjectOptions<T>(
   details: S3Destination,
-  name: string,
+  preferredClass: PreferredClass,
   write: (wishes: ObjectOptions) => Promise<T>,
 ): Promise<T> {
   const { encryption: ServerSideEncryption, kmsKeyID: SSEKMSKeyId, storageClass } = details;
   // The type has only the classes of AWS, and other stores have their own.
   const all: ObjectOptions = { ServerSideEncryption, SSEKMSKeyId, ...Object({ StorageClass: storageClass }) };
-  const spared = name.endsWith('.json') && storageClass !== undefined ? [{ ...all, StorageClass: undefined }] : [];
+  const spared =
+    preferredClass === 'Default' && storageClass !== undefined ? [{ ...all, StorageClass: undefined }] : [];
   const isDenied = (error: unknown): boolean => parseS3Error(error).name === 'AccessDenied';
   const [first, ...others] = [...spared, all, { ...all, ACL: 'bucket-owner-full-control' } as const];
   const next = (tried: Promise<T>, wishes: ObjectOptions): Promise<T> =>

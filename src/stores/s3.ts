@@ -15,7 +15,7 @@ import { parseContentRange, type StoreClient } from './client.ts';
 import type { RetryRequest, RetryPolicy } from './retry.ts';
 import { connectToBucket, type S3Bucket, type SecretFolders } from './s3-bucket.ts';
 import { parseS3Error, classifyS3Error, isNotImplemented, type S3Destination } from './s3-failures.ts';
-import { uploadToS3 } from './s3-upload.ts';
+import { putToS3, uploadToS3 } from './s3-upload.ts';
 
 /** The client for an S3 destination. Throws a StoreError if a Secret lacks a key. */
 export async function createS3Client(
@@ -27,6 +27,7 @@ export async function createS3Client(
   const Bucket = details.bucket;
   return {
     write: (name, body, writing) => uploadToS3(bucket, name, body, writing),
+    put: (name, bytes, ask) => putToS3(bucket, name, bytes, ask),
     async read(Key, from, signal) {
       const Range = from === 0 ? undefined : `bytes=${from}-`;
       const answer = await bucket.send(new GetObjectCommand({ Bucket, Key, Range }), signal);

@@ -12,7 +12,7 @@ import {
   type Segment,
 } from './names.ts';
 import { runOf, type SegmentRun } from './runs.ts';
-import { singleChunk, packSegment, type PackedSegment } from './segment.ts';
+import { packSegment, type PackedSegment } from './segment.ts';
 import type { HistoryCatalog } from './catalog.ts';
 
 /** The entries and metadata that become one segment. */
@@ -66,7 +66,7 @@ export const writeMarker = (catalog: HistoryCatalog, name: string): Promise<void
 
 /** Writes an object, and accepts that it exists: the name of a segment has its hash, so an object with this name has this content. */
 async function writeIdempotently({ store, folder }: HistoryCatalog, name: string, bytes: Uint8Array): Promise<void> {
-  await store.write(`${folder}${name}`, singleChunk(bytes), bytes.length).catch((error: unknown) => {
+  await store.write(`${folder}${name}`, bytes).catch((error: unknown) => {
     if (!(error instanceof StoreError) || error.code !== 'Exists') throw error;
   });
 }

@@ -142,10 +142,7 @@ export function snapshotContract(minor: Minor): void {
       const task = await taskFor(all[2]);
       const write = store.write.bind(store);
       store.write = (name, body) =>
-        write(
-          name,
-          stopping(body, () => ground.stop(all[2])),
-        );
+        write(name, Symbol.asyncIterator in body ? stopping(body, () => ground.stop(all[2])) : body);
       const answer = await takeSnapshot(task, tools()).catch(failureAnswer);
       expect(answer).toMatchObject({ ok: false, reason: 'SnapshotInterrupted' });
       expect(store.objects.size).toBe(0);

@@ -31,7 +31,7 @@ test.each<[string, () => Promise<FaultyTestEnv>]>([
     await recording.stop();
     await recording.put('while no recorder runs', 'x'.repeat(1_000_000));
     let lost = 0;
-    bucket.proxy.fault = ({ method }) => (method === 'PUT' && lost++ === 1 ? 'lostAnswer' : undefined);
+    bucket.proxy.fault = ({ method }) => (['PUT', 'POST'].includes(method) && lost++ === 1 ? 'lostAnswer' : undefined);
     recording.record();
     await recording.waitUntilStored();
     await recording.put('last');

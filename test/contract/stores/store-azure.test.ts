@@ -39,6 +39,14 @@ describe('Azure Blob Storage', () => {
     expect(Math.max(...ground.proxy.seen.map(({ size }) => size))).toBeGreaterThan(10 << 20);
   });
 
+  test('an account without tiers is asked for one only once', async () => {
+    const store = await open();
+    ground.proxy.reset();
+    ground.proxy.fault = ({ headers }) => ('x-ms-access-tier' in headers ? { status: 400 } : undefined);
+    for (const name of ['premium/a', 'premium/b']) await store.write(name, Buffer.from('text'));
+    expect(ground.proxy.seen.map(({ headers }) => headers['x-ms-access-tier'])).toEqual(['Hot', undefined, undefined]);
+  });
+
   test('a blob with snapshots is deleted', async () => {
     const store = await open();
     await store.write('with-snapshots', bytesOf('text'));

@@ -14,9 +14,9 @@ export class MemoryStore implements Store {
     this.objects = new Map(objects);
   }
 
-  async write(name: string, body: AsyncIterable<Uint8Array>): Promise<void> {
+  async write(name: string, body: AsyncIterable<Uint8Array> | Uint8Array): Promise<void> {
     const pieces: Uint8Array[] = [];
-    for await (const piece of body) pieces.push(Buffer.from(piece));
+    for await (const piece of Symbol.asyncIterator in body ? body : [body]) pieces.push(Buffer.from(piece));
     if (this.objects.has(name)) throw new StoreError('Exists', `${name} exists`);
     this.objects.set(name, Buffer.concat(pieces));
     this.changes.push(`write ${name}`);

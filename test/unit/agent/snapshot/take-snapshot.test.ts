@@ -277,7 +277,7 @@ describe('nothing is left when', () => {
     ['StoreUnreachable', 'Unreachable'],
   ] as const)('%s: the store fails in the middle', async (reason, code) => {
     store.write = async (_, body) => {
-      await body[Symbol.asyncIterator]().next();
+      if (Symbol.asyncIterator in body) await body[Symbol.asyncIterator]().next();
       throw new StoreError(code, 'AccessDenied: no');
     };
     expect(await take()).toEqual({ ok: false, reason, message: 'The store cannot be used: AccessDenied: no.' });
