@@ -1,6 +1,5 @@
 // Takes the base snapshots that a history needs, and deletes them when it no longer does. Any complete snapshot in the same folder counts. Pure.
 import { startTimeInName } from '../../agent/protocol/names.ts';
-import type { HistoryState } from '../../agent/protocol/record-task.ts';
 import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { labels } from '../../crd/labels.ts';
@@ -11,11 +10,12 @@ import { hash } from '../../values/hash.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import {
   baseIntervalMs,
+  databaseGigabytes,
   hasKeysOfHistory,
   isBase,
   isInHistoryFolder,
+  isReplayTooLong,
   isUsableBaseSnapshot,
-  maxTransactionsPerBase,
   snapshotTakenAt,
 } from '../shared/bases.ts';
 import type { ObservedHistory } from './observed.ts';
@@ -84,7 +84,7 @@ function needsOf(o: ObservedHistory): readonly BaseNeed[] {
   const times = [...found, ...(isRecorderStarting(o) ? [] : [o.now - baseIntervalMs])];
   return [
     ...times.filter((since) => since > newest).map((since) => ({ since })),
-    ...recorderNeedsBaseSince(state).map((time) => ({ since: wholeSeconds(time), isOfRecorder: true as const })),
+    ...recorderNeedsBaseSince(o).map((time) => ({ since: wholeSeconds(time), isOfRecorder: true as const })),
   ];
 }
 
@@ -96,16 +96,14 @@ function isRecorderStarting(o: ObservedHistory): boolean {
 }
 
 /** Since when the recorder needs a new base snapshot: it asks for one, or too many writes follow the newest. Empty: no need. */
-function recorderNeedsBaseSince({ needsBaseSince, newestBase }: Partial<HistoryState> = {}): readonly string[] {
+function recorderNeedsBaseSince(o: ObservedHistory): readonly string[] {
+  const { needsBaseSince, newestBase } = stateForCurrentCluster(o) ?? {};
   if (needsBaseSince !== undefined) return [needsBaseSince];
   const isLong =
     newestBase !== undefined &&
-    (newestBase.transactions > maxTransactionsPerBase || newestBase.bytes > maxBytesPerBase);
+    isReplayTooLong(o.cluster, { ...newestBase, spanMs: o.now - parseTimeMs(newestBase.time) });
   return isLong ? [newestBase.time] : [];
 }
-
-/** The most compressed bytes of writes after a base. Large values need 5 minutes to replay at 10 MB a second. */
-const maxBytesPerBase = 3e9;
 
 /** The time rounded down to seconds, as in the status of an EtcdSnapshot. */
 const wholeSeconds = (time: string): number => Math.floor(parseTimeMs(time) / 1000) * 1000;
@@ -140,7 +138,8 @@ function buildBaseSnapshot({ cluster, bases }: ObservedHistory): EtcdSnapshot {
       clusterName: name,
       compression: 'Zstd',
       verify: 'Checksum',
-      timeout: '1h',
+      // An hour for each 2 GB, because no field of the cluster can raise it.
+      timeout: `${Math.max(1, Math.ceil(databaseGigabytes(cluster) / 2))}h`,
       ignoreAlarms: false,
       deletionPolicy: 'Delete',
     },

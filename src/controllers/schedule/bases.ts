@@ -6,13 +6,7 @@ import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import type { BackupStatus } from '../../crd/schema/history.ts';
 import { durationMs } from '../../values/duration.ts';
 import { parseTimeMs } from '../../values/time.ts';
-import {
-  baseIntervalMs,
-  isBase,
-  isUsableBaseSnapshot,
-  maxTransactionsPerBase,
-  snapshotTakenAt,
-} from '../shared/bases.ts';
+import { baseIntervalMs, isBase, isReplayTooLong, isUsableBaseSnapshot, snapshotTakenAt } from '../shared/bases.ts';
 
 /** The snapshots that the history needs as bases. `all`: the EtcdSnapshots of the cluster, of any schedule or of none. */
 export function neededBases(cluster: EtcdCluster | undefined, all: readonly EtcdSnapshot[]): ReadonlySet<EtcdSnapshot> {
@@ -22,7 +16,7 @@ export function neededBases(cluster: EtcdCluster | undefined, all: readonly Etcd
   const backup = cluster.status?.backup ?? {};
   // The status counts only the usable ones. Another key or a newer version of etcd opens the others.
   const usable = bases.filter((each) => isUsableBaseSnapshot(cluster, each) && !isTooNew(cluster, each));
-  return new Set([bases, usable].flatMap((view) => neededAmong(view, backup, durationMs(keep))));
+  return new Set([bases, usable].flatMap((view) => neededAmong(cluster, view, backup, durationMs(keep))));
 }
 
 /** Whether the snapshot comes from a newer etcd than the cluster's version can read. */
@@ -30,10 +24,15 @@ const isTooNew = ({ status }: EtcdCluster, snapshot: EtcdSnapshot): boolean =>
   status?.version !== undefined && !isReadableBy({ etcdVersion: snapshot.status?.etcdVersion ?? '' }, status.version);
 
 /** Those of these base snapshots that the recovery window needs, so that retention must keep them. */
-function neededAmong(bases: readonly EtcdSnapshot[], backup: BackupStatus, keepMs: number): readonly EtcdSnapshot[] {
+function neededAmong(
+  cluster: EtcdCluster,
+  bases: readonly EtcdSnapshot[],
+  backup: BackupStatus,
+  keepMs: number,
+): readonly EtcdSnapshot[] {
   const kept = basesSinceOldest(bases, backup, keepMs);
   return [
-    ...minimalChain(kept),
+    ...minimalChain(cluster, kept),
     ...basesAroundWindowStart(kept, backup, keepMs),
     ...basesAfterInterruptions(kept, backup),
   ];
@@ -49,24 +48,28 @@ function basesSinceOldest(bases: readonly EtcdSnapshot[], { from, oldestBase }: 
 }
 
 /**
- * The oldest one, and the fewest others that leave a base for each day and for each 5 minutes of replay. The operator has taken none of its
+ * The oldest one, and the fewest others that leave a base for each day and no replay that is too long. The operator has taken none of its
  * own for these times. Without them, no old write could ever be deleted.
  */
-function minimalChain(bases: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] {
+function minimalChain(cluster: EtcdCluster, bases: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] {
   const chain: EtcdSnapshot[] = [];
   for (const [n, base] of bases.entries()) {
     const last = chain.at(-1);
     const next = bases[n + 1];
-    if (last === undefined || next === undefined || !isWithinBaseInterval(last, next)) chain.push(base);
+    if (last === undefined || next === undefined || !isWithinBaseInterval(cluster, last, next)) chain.push(base);
   }
   return chain;
 }
 
 /** Whether two snapshots of one etcd cluster are close enough, in time and in revisions, to need no base between them. */
-const isWithinBaseInterval = (from: EtcdSnapshot, to: EtcdSnapshot): boolean =>
-  from.status?.clusterID === to.status?.clusterID &&
-  snapshotTakenAt(to) - snapshotTakenAt(from) <= baseIntervalMs &&
-  revisionOf(to) - revisionOf(from) <= maxTransactionsPerBase;
+function isWithinBaseInterval(cluster: EtcdCluster, from: EtcdSnapshot, to: EtcdSnapshot): boolean {
+  const spanMs = snapshotTakenAt(to) - snapshotTakenAt(from);
+  // Only the recorder knows the bytes.
+  const replay = { transactions: revisionOf(to) - revisionOf(from), bytes: 0, spanMs };
+  return (
+    from.status?.clusterID === to.status?.clusterID && spanMs <= baseIntervalMs && !isReplayTooLong(cluster, replay)
+  );
+}
 
 const revisionOf = ({ status }: EtcdSnapshot): number => Number(status?.revision ?? 0);
 

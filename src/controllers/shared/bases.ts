@@ -5,6 +5,8 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { isDataMissing } from '../../crd/labels.ts';
 import { isSameStore } from '../../crd/helpers/same-store.ts';
+import { durationMs } from '../../values/duration.ts';
+import { wholeQuantity } from '../../values/quantity.ts';
 import { parseTimeMs } from '../../values/time.ts';
 
 /** The cluster IDs that this EtcdCluster had before its restores. */
@@ -52,5 +54,35 @@ export const snapshotTakenAt = ({ metadata, status }: EtcdSnapshot): number =>
 /** A history has a base for each day. */
 export const baseIntervalMs = 24 * 3_600_000;
 
-/** The most transactions between two bases. A replay takes in 6,400 a second or more, so these need less than 5 minutes. */
-export const maxTransactionsPerBase = 1_500_000;
+/** The size of the next snapshot: the largest database of a member. 0 if none is known. */
+export const databaseGigabytes = ({ status }: EtcdCluster): number =>
+  Math.max(0, ...(status?.members ?? []).map(({ dbSize = '' }) => wholeQuantity(dbSize) ?? 0)) / 1e9;
+
+/** The writes after a base. */
+interface Replay {
+  readonly transactions: number;
+  /** Compressed. */
+  readonly bytes: number;
+  /** The time over which they were recorded. */
+  readonly spanMs: number;
+}
+
+/** The lowest measured speeds of a replay. Each encrypted segment needs a key exchange. */
+const transactionsPerMs = 6.4;
+const bytesPerMs = 10_000;
+const encryptedSegmentMs = 4;
+
+const maxReplayMsPerGigabyte = 300_000;
+
+/**
+ * Whether a replay takes long enough to justify another base: 5 minutes for each GB of the database, and at least 5 minutes. With a fixed limit, a
+ * large and busy cluster would take one snapshot after another.
+ */
+export function isReplayTooLong(cluster: EtcdCluster, { transactions, bytes, spanMs }: Replay): boolean {
+  const { history, encryption } = cluster.spec.backup ?? {};
+  const isEncrypted = history !== undefined && (encryption?.recipients ?? []).length > 0;
+  // Each interval with a write has a segment.
+  const segments = isEncrypted ? Math.min(transactions, spanMs / durationMs(history.interval)) : 0;
+  const replayMs = transactions / transactionsPerMs + bytes / bytesPerMs + segments * encryptedSegmentMs;
+  return replayMs > maxReplayMsPerGigabyte * Math.max(1, databaseGigabytes(cluster));
+}

@@ -1,6 +1,6 @@
 // The snapshots that the operator takes for a history, and deletes again.
 import { describe, expect, test } from '@jest/globals';
-import { etcdSnapshots } from '../../../../src/crd/kinds.ts';
+import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
 import { labels } from '../../../../src/crd/labels.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
 import {
@@ -43,7 +43,8 @@ test.each<[string, number, (ground: HistoryTestEnv) => RecorderReport, number]>(
   ['one for a new part', minute, (g) => asking(g.now), 1],
   ['none for a time that has not come on this clock', minute, (g) => asking(g.now + minute), 0],
   ['none for a short replay', hour, (g) => replaying(g, 1_400_000), 0],
-  ['one for a long replay', hour, (g) => replaying(g, 1_600_000), 1],
+  ['one for a long replay', hour, (g) => replaying(g, 2_000_000), 1],
+  ['one if transactions and bytes add up to a long replay', hour, (g) => replaying(g, 1_400_000, 2e9), 1],
   ['one for a replay of large values', hour, (g) => replaying(g, 10_000, 4e9), 1],
 ])('%s, also with another operator, and while the recorder has not found it yet', async (_, ms, said, wanted) => {
   const { ground, histories } = await historyRecording();
@@ -54,6 +55,33 @@ test.each<[string, number, (ground: HistoryTestEnv) => RecorderReport, number]>(
   await ground.completeSnapshots();
   await new HistoryControllerHarness(ground).pass();
   expect([await count(ground), histories.errors]).toEqual([wanted, []]);
+});
+
+test.each([
+  ['is not saved again for a replay that is short beside its size', 2_000_000, []],
+  ['gets more time for its snapshot', 20_000_000, ['4h']],
+])('a large database %s', async (_, transactions, timeouts) => {
+  const { ground, histories } = await historyRecording();
+  const { members = [] } = (await ground.others.get(etcdClusters, at)).status ?? {};
+  await ground.patchClusterStatus({ members: members.map((member) => ({ ...member, dbSize: '7Gi' })) });
+  ground.now += hour;
+  await ground.recorderReports(replaying(ground, transactions));
+  await histories.pass();
+  expect((await ground.bases()).map(({ spec }) => spec.timeout)).toEqual(timeouts);
+});
+
+test.each([
+  ['many encrypted segments need a base', ['age1key'], 100_000, 1],
+  ['plain segments do not', [], 100_000, 0],
+  ['nor do the few segments of an idle cluster', ['age1key'], 100, 0],
+])('%s', async (_, recipients, transactions, wanted) => {
+  const { ground, histories } = await historyJustEnabled();
+  await ground.edit({ backup: { history: { interval: '1s' }, encryption: { recipients } } });
+  await histories.pass();
+  ground.now += 23 * hour;
+  await ground.recorderReports(replaying(ground, transactions));
+  await histories.pass();
+  expect(await count(ground)).toBe(wanted);
 });
 
 test('a snapshot follows at once when a member had other data', async () => {

@@ -62,7 +62,7 @@ test('no retention deletes the base that ends an interruption', () => {
 
 test.each<[string, () => readonly EtcdSnapshot[], readonly number[]]>([
   ['one for each day', () => left(hourly(60), range(0, 60)), [0, 24, 48, 60]],
-  ['one for each 5 minutes of replay', () => left(hourly(9, 400_000), range(0, 9)), [0, 3, 6, 9]],
+  ['one for each 5 minutes of replay', () => left(hourly(9, 500_000), range(0, 9)), [0, 3, 6, 9]],
   ['those of `keep`, before the status has a range', () => left(hourly(100), {}), [28, 52, 76, 100]],
   ['only the newest without a history', () => left(hourly(9), range(3, 9), { destination }), [9]],
   [
