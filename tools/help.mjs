@@ -185,7 +185,7 @@ Examples
   bench: {
     summary: 'measures time, memory and CPU, and writes docs/benchmarks.md',
     text: `Usage: npm run bench [-- --only NAME[,NAME...]] [--runs N] [--minutes N] [--clusters N]
-                     [--replicas N]
+                     [--replicas N] [--gigabytes N] [--steps STEP[,STEP...]]
 
 Measures on a local cluster, and prints the figures. Run it on a machine that does nothing else.
 docs/benchmarks.md holds one run on one machine, so only a run of all benchmarks writes that page.
@@ -198,6 +198,8 @@ Options
   --minutes N         how long the copy of standby follows (default: 60)
   --clusters N        how many clusters fleet creates (default: 300)
   --replicas N        how many replicas share them, after one has carried all (default: 3)
+  --gigabytes N       the size of the database of lifecycle (default: 0.2)
+  --steps STEP        only these steps of lifecycle: migrate, restore, grow, upgrade, defragment
 
 Benchmarks
   create              three members from nothing
@@ -214,6 +216,7 @@ Benchmarks
   idle                memory, CPU and API requests of the operator when nothing happens
   fleet               300 simulated clusters: creation, repairs meanwhile, rest, a killed replica
   standby             a copy follows under 500 writes a second, and takes over. Only with --only
+  lifecycle           time, write pauses and memory with a large database. Only with --only
 
 Benchmarks that are gone. The command measures nothing for them, and names the test of their subject
 ${[...goneBenchmarks].map(([name, test]) => `  ${name.padEnd(20)}${test}`).join('\n')}

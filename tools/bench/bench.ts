@@ -12,6 +12,7 @@ import { compare } from './compare.ts';
 import { measureFleet } from './fleet.ts';
 import { measureHistory } from './history.ts';
 import { measureIdle } from './idle.ts';
+import { measureLifecycle } from './lifecycle.ts';
 import { defaultBenchmarks, type Benchmark, type BenchOptions } from './options.ts';
 import { replaceFigures, formatTables, type Figures } from './page.ts';
 import { measureRestore } from './restore.ts';
@@ -37,6 +38,7 @@ export async function runBenchmarks(options: BenchOptions, report: Report): Prom
   await using ground = lazyLocalEnv(report);
   const all: Figures[] = [];
   await measureEach(names, report, async (name) => {
+    if (name === 'lifecycle') return measureLifecycle(ground.get, options, report);
     const figures =
       name === 'fleet'
         ? { amounts: await measureFleet(await ground.get(), options, report) }
@@ -59,7 +61,7 @@ function runCountOf(name: Benchmark, { runs, minutes = 60 }: BenchOptions): numb
 }
 
 async function runBenchmark(
-  name: Exclude<Benchmark, 'fleet'>,
+  name: Exclude<Benchmark, 'fleet' | 'lifecycle'>,
   ground: GetEnv,
   times: number,
   report: Report,

@@ -20,10 +20,15 @@ export const defaultBenchmarks = [
   'fleet',
 ] as const;
 
-/** Includes `standby`, which takes an hour and so runs only if it is named. */
-const allBenchmarks = [...defaultBenchmarks, 'standby'] as const;
+/** Includes those that take long, and so run only if they are named. */
+const allBenchmarks = [...defaultBenchmarks, 'standby', 'lifecycle'] as const;
 
 export type Benchmark = (typeof allBenchmarks)[number];
+
+/** In run order. */
+export const lifecycleSteps = ['migrate', 'restore', 'grow', 'upgrade', 'defragment'] as const;
+
+export type LifecycleStep = (typeof lifecycleSteps)[number];
 
 const benchmarkAliases = new Map<string, Benchmark>([
   ['pods', 'repair'],
@@ -42,6 +47,10 @@ export interface BenchOptions {
   readonly clusters?: number;
   /** How many replicas share them, after one has carried all. Default: 3. */
   readonly replicas?: number;
+  /** The size of the database of `lifecycle`. Default: 0.2. */
+  readonly gigabytes?: number;
+  /** Default: all. */
+  readonly steps?: readonly LifecycleStep[];
 }
 
 /** Throws a sentence for the user if it does not understand an argument. */
@@ -52,6 +61,8 @@ export function parseBenchArguments(args: readonly string[]): BenchOptions {
     minutes: { type: 'string' },
     clusters: { type: 'string' },
     replicas: { type: 'string' },
+    gigabytes: { type: 'string' },
+    steps: { type: 'string' },
   } as const;
   const { values } = parseArgs({ args: [...args], options });
   const words = values.only?.flatMap((word) => word.split(',')) ?? [...defaultBenchmarks];
@@ -63,6 +74,8 @@ export function parseBenchArguments(args: readonly string[]): BenchOptions {
   return {
     names,
     gone,
+    ...(values.gigabytes === undefined ? {} : { gigabytes: parseGigabytes(values.gigabytes) }),
+    ...(values.steps === undefined ? {} : { steps: parseSteps(values.steps.split(',')) }),
     ...Object.fromEntries(numericOptions.flatMap((option) => parseCountOption(option, values[option]))),
   };
 }
@@ -73,6 +86,17 @@ function parseCountOption(option: string, word: string | undefined): [string, nu
   if (word === undefined) return [];
   if (!/^[1-9]\d*$/.test(word)) throw new Error(`--${option} needs a number from 1, not "${word}"`);
   return [[option, Number(word)]];
+}
+
+function parseGigabytes(word: string): number {
+  if (Number(word) > 0) return Number(word);
+  throw new Error(`--gigabytes needs a number above 0, not "${word}"`);
+}
+
+function parseSteps(words: readonly string[]): LifecycleStep[] {
+  const unknown = words.find((word) => !lifecycleSteps.some((step) => step === word));
+  if (unknown !== undefined) throw new Error(`there is no step "${unknown}": use ${lifecycleSteps.join(', ')}`);
+  return lifecycleSteps.filter((step) => words.includes(step));
 }
 
 function benchmarkNamed(word: string): Benchmark {

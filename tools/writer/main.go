@@ -16,7 +16,9 @@ import (
 
 const usage = `writer run    --endpoints URL,... --record FILE [--clients 4] [--rate 200] [--listen ADDRESS] [--tls FOLDER] [--user NAME:PASSWORD] [--connect WHEN]
 writer verify --endpoints URL,... --record FILE [--deadline 15s] [--tls FOLDER] [--user NAME:PASSWORD]
+writer fill|compare --endpoints URL,... --keys N [--clients 4] [--tls FOLDER]
 
+fill    writes the data set of the benchmarks. compare reads it, and fails if a key, value or lease differs.
 run     puts unique values under unique keys and records every attempt until it is told to end (SIGTERM); then prints a summary.
         --listen (host:port or unix:PATH) answers GET /progress, GET /record, POST /stop, POST /verify?endpoints=URL,...
 --tls   a folder with tls.crt, tls.key and ca.crt, for https endpoints.
@@ -34,6 +36,7 @@ func main() {
 	endpoints := flags.String("endpoints", "", "client URLs, separated by commas")
 	path := flags.String("record", "", "file of the record")
 	clients := flags.Int("clients", 4, "clients that write at the same time")
+	keys := flags.Int("keys", 0, "size of the data set")
 	rate := flags.Int("rate", 200, "attempts per second, of all clients together")
 	listen := flags.String("listen", "", "where to answer: host:port or unix:PATH")
 	deadline := flags.Duration("deadline", 15*time.Second, "for each member to catch up")
@@ -45,12 +48,16 @@ func main() {
 	if *certificates != "" {
 		useTLS(*certificates)
 	}
-	if *endpoints == "" || *path == "" || *clients < 1 || *rate < 1 || !slices.Contains([]string{"after-timeout", "once", "each"}, connects) {
+	if *endpoints == "" || (*path == "" && *keys < 1) || *clients < 1 || *rate < 1 || !slices.Contains([]string{"after-timeout", "once", "each"}, connects) {
 		fail("%s", usage)
 	}
 	switch os.Args[1] {
 	case "run":
 		run(strings.Split(*endpoints, ","), *path, *clients, *rate, *listen)
+	case "fill":
+		eachBatch(strings.Split(*endpoints, ","), *keys, *clients, fillBatch)
+	case "compare":
+		eachBatch(strings.Split(*endpoints, ","), *keys, *clients, compareBatch)
 	case "verify":
 		report, err := verify(*path, strings.Split(*endpoints, ","), *deadline)
 		if err != nil {

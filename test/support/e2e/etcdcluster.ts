@@ -140,7 +140,7 @@ export async function deleteCluster(trial: ScenarioRun, name: string, cascade: C
   trial.logProgress(`${name}: deleted (${cascade})`);
 }
 
-function isSettled(cluster: Stored<EtcdCluster>): boolean {
+export function isSettled(cluster: Stored<EtcdCluster>): boolean {
   const { status } = cluster;
   return (
     isCurrent(cluster) &&

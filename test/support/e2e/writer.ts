@@ -40,7 +40,7 @@ export interface TimedWrite extends Write {
 export interface Writer {
   progress(): Promise<WriterProgress>;
   /** Every write that was acknowledged until now. */
-  acknowledged(): Promise<readonly Write[]>;
+  acknowledged(): Promise<readonly TimedWrite[]>;
   /** Ends the writing after a loss of data. Nothing is verified: the scenario judges which of these writes can be missing. */
   stopUnverified(): Promise<readonly TimedWrite[]>;
   /** Waits until this many more writes were acknowledged. */

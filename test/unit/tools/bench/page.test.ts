@@ -115,6 +115,8 @@ describe('npm run bench', () => {
     expect(() => parseBenchArguments(['--only', 'crate'])).toThrow('"crate"');
     expect(() => parseBenchArguments(['create'])).toThrow('create');
     expect(() => parseBenchArguments(['--runs', '0'])).toThrow('"0"');
+    expect(() => parseBenchArguments(['--gigabytes', '2GB'])).toThrow('"2GB"');
+    expect(() => parseBenchArguments(['--steps', 'grow,shrink'])).toThrow('"shrink"');
   });
 
   test('knows of each what its help tells of', () => {

@@ -1,0 +1,48 @@
+// The benchmark `lifecycle`: a large database is migrated, restored, grown, upgraded and defragmented, in Pods with TLS and default limits.
+import { statfs } from 'node:fs/promises';
+import { cacheFolder } from '../build/catalog.mjs';
+import { ensureImage } from '../build/images.ts';
+import { Monitor } from './lifecycle/monitor.ts';
+import { clusterName, defragment, fill, grow, upgrade, type LifecycleRun } from './lifecycle/cluster.ts';
+import { migrate, sourceName } from './lifecycle/migrate.ts';
+import { restore } from './lifecycle/restore.ts';
+import { createCertificate } from './lifecycle/tls.ts';
+import { lifecycleSteps, type BenchOptions, type LifecycleStep } from './options.ts';
+import { inNamespace, type LocalEnv } from './trial.ts';
+
+/** `copies`: the disk space that a step needs, as a multiple of the database. It includes logs, snapshots and temporary files. */
+const steps: Record<LifecycleStep, { readonly run: (run: LifecycleRun) => Promise<void>; readonly copies: number }> = {
+  migrate: { run: migrate, copies: 5 },
+  restore: { run: restore, copies: 5 },
+  grow: { run: grow, copies: 7 },
+  upgrade: { run: upgrade, copies: 4 },
+  defragment: { run: defragment, copies: 3 },
+};
+
+const localClusterGigabytes = 3;
+
+/** Prints the figures of each step when it ends. Throws if data is lost, a step stalls, or a process runs out of memory. */
+export async function measureLifecycle(
+  getEnv: () => Promise<LocalEnv>,
+  { gigabytes = 0.2, steps: chosen = lifecycleSteps }: BenchOptions,
+  report: (line: string) => void,
+): Promise<void> {
+  await requireFreeDisk(localClusterGigabytes + gigabytes * Math.max(...chosen.map((step) => steps[step].copies)));
+  const env = await getEnv();
+  if (chosen.includes('upgrade')) await env.local.loadImage((await ensureImage('etcd-3.7', report)).archive);
+  await inNamespace(env, 'lifecycle', report, async (trial) => {
+    await using monitor = new Monitor(trial, gigabytes, report);
+    const run = { ...trial, gigabytes, monitor };
+    await createCertificate(trial, [sourceName, clusterName]);
+    await fill(run, chosen.includes('migrate') ? sourceName : clusterName);
+    for (const step of chosen) await steps[step].run(run);
+    monitor.expectNoOOMKills();
+  });
+}
+
+async function requireFreeDisk(gigabytes: number): Promise<void> {
+  const { bavail, bsize } = await statfs(cacheFolder());
+  const free = (bavail * bsize) / 1e9;
+  if (free < gigabytes)
+    throw new Error(`${cacheFolder()} has ${Math.floor(free)} GB free, and the steps need ${Math.ceil(gigabytes)} GB`);
+}

@@ -1,0 +1,138 @@
+// Observes the namespace of the benchmark: prints new status messages, measures each step, and ends a wait that makes no progress.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { errorMessage } from '../../../src/errors.ts';
+import { assertInvariant } from '../../../test/support/e2e/failures.ts';
+import { etcdClusters, etcdOperations, etcdSnapshots, podKind } from '../../../test/support/e2e/kinds.ts';
+import type { MemberPod } from '../../../test/support/e2e/members.ts';
+import type { ScenarioRun } from '../../../test/support/e2e/scenario.ts';
+import { until } from '../../../test/support/e2e/wait.ts';
+import { countOOMKills, sampleMemory } from './memory.ts';
+
+const pollIntervalMs = 1_000;
+const memoryIntervalMs = 500;
+
+export class Monitor implements AsyncDisposable {
+  readonly #trial: ScenarioRun;
+  readonly #report: (line: string) => void;
+  readonly #stallTimeoutMs: number;
+  readonly #oomKillsBefore = countOOMKills();
+  readonly #sampler = setInterval(() => this.#sampleMemory(), memoryIntervalMs);
+  readonly #polling: Promise<void>;
+  readonly #peakMiB = new Map<string, number>();
+  /** Only a message that is new in this step counts as progress: retries repeat theirs. */
+  #printed = new Set<string>();
+  #current: readonly string[] = [];
+  #pods: readonly MemberPod[] = [];
+  #startedAt = Date.now();
+  #progressAt = Date.now();
+  #isStopped = false;
+
+  constructor(trial: ScenarioRun, gigabytes: number, report: (line: string) => void) {
+    this.#trial = trial;
+    this.#report = report;
+    // etcd reports no progress while it starts, hashes or defragments.
+    this.#stallTimeoutMs = (3 + gigabytes) * 60_000;
+    this.#polling = this.#poll();
+  }
+
+  /** Runs a step and prints its figures, also after a failure. `describe` adds to them, and its time does not count. */
+  async measure(step: string, work: () => Promise<unknown>, describe: () => Promise<string>): Promise<void> {
+    const oomKills = countOOMKills();
+    this.#startedAt = Date.now();
+    this.#printed = new Set(this.#current);
+    this.#peakMiB.clear();
+    let result = 'failed';
+    try {
+      await work();
+      result = `${this.#seconds()} s, ${await describe()}`;
+    } finally {
+      const peaks = [...this.#peakMiB].map(([name, size]) => `${name} ${size}`).join(', ');
+      this.#report(`${step}: ${result}, ${countOOMKills() - oomKills} OOM kills. Peak anonymous MiB: ${peaks}`);
+    }
+  }
+
+  /** Waits for as long as new messages appear. */
+  async until(what: string, isReached: () => Promise<boolean>): Promise<void> {
+    this.#progressAt = Date.now();
+    const look = async () => {
+      const stalledMs = Date.now() - this.#progressAt;
+      assertInvariant(stalledMs < this.#stallTimeoutMs, `no progress for ${stalledMs} ms while waiting for ${what}`);
+      return (await isReached()) ? { is: true } : { seen: 'not yet' };
+    };
+    await until(what, look, Infinity);
+  }
+
+  expectNoOOMKills(): void {
+    assertInvariant(countOOMKills() === this.#oomKillsBefore, 'a process was killed for lack of memory');
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    clearInterval(this.#sampler);
+    this.#isStopped = true;
+    await this.#polling;
+  }
+
+  async #poll(): Promise<void> {
+    for (; !this.#isStopped; await sleep(pollIntervalMs)) {
+      this.#current = await this.#readMessages().catch((error: unknown) => [errorMessage(error)]);
+      for (const message of new Set(this.#current.filter((each) => !this.#printed.has(each)))) {
+        this.#printed.add(message);
+        this.#progressAt = Date.now();
+        this.#report(`  ${this.#seconds()} s  ${message}`);
+      }
+    }
+  }
+
+  async #readMessages(): Promise<string[]> {
+    const { api, namespace } = this.#trial;
+    const [pods, clusters, operations, snapshots] = await Promise.all([
+      api.list(podKind, { namespace }),
+      api.list(etcdClusters, { namespace }),
+      api.list(etcdOperations, { namespace }),
+      api.list(etcdSnapshots, { namespace }),
+    ]);
+    this.#pods = pods;
+    return [
+      ...pods.flatMap(describeExits),
+      ...clusters.flatMap(({ metadata, status: { plan, conditions = [] } = {} }) =>
+        [plan, ...conditions.filter(({ type, status }) => awaitedConditions.has(type) && status !== 'True')].flatMap(
+          (each) => messageOf(metadata.name, each),
+        ),
+      ),
+      ...[...operations, ...snapshots].flatMap(({ metadata, status }) => messageOf(metadata.name, status)),
+    ];
+  }
+
+  #sampleMemory(): void {
+    for (const [name, size] of sampleMemory(this.#pods))
+      this.#peakMiB.set(name, Math.max(size, this.#peakMiB.get(name) ?? 0));
+  }
+
+  #seconds(): string {
+    return ((Date.now() - this.#startedAt) / 1000).toFixed(1);
+  }
+}
+
+const awaitedConditions = new Set(['ReadyToSwitch', 'BackedUp']);
+
+interface Reported {
+  readonly message?: string;
+  readonly progress?: { readonly done: number; readonly total?: number; readonly unit: string };
+}
+
+function messageOf(name: string, { message, progress }: Reported = {}): string[] {
+  const amount = progress === undefined ? '' : ` [${progress.done} of ${progress.total ?? '?'} ${progress.unit}]`;
+  return message === undefined ? [] : [`${name}: ${message}${amount}`];
+}
+
+/** The containers that have restarted or failed. An upgrade restarts those of the members. */
+function describeExits({ metadata, status }: MemberPod): string[] {
+  return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].flatMap((container) => {
+    const isRestarted = container.restartCount > 0;
+    const exit = container.lastState?.terminated ?? container.state?.terminated;
+    if (!isRestarted && (exit?.exitCode ?? 0) === 0) return [];
+    const event = isRestarted ? 'RESTARTED' : 'EXITED';
+    const cause = exit === undefined ? '' : `, ${exit.reason} with code ${exit.exitCode}`;
+    return [`${metadata.name}/${container.name}: ${event}${cause}`];
+  });
+}

@@ -1,0 +1,85 @@
+// The step `restore`: continuous backup begins, one revision deletes a third of the keys, and a restore in place undoes that.
+import type { HistoryStateLine } from '../../../src/agent/protocol/record-task.ts';
+import { errorMessage } from '../../../src/errors.ts';
+import { getCluster } from '../../../test/support/e2e/etcdcluster.ts';
+import { etcdctl } from '../../../test/support/e2e/etcdctl.ts';
+import { assertInvariant } from '../../../test/support/e2e/failures.ts';
+import {
+  createBackupClaim,
+  expectAllWrites,
+  volumeDestination as destination,
+} from '../../../test/support/e2e/snapshots.ts';
+import { startWriter } from '../../../test/support/e2e/writer.ts';
+import {
+  changeSpec,
+  clusterName,
+  describePause,
+  keyCountOf,
+  measureUnderWriter,
+  runOperation,
+  verify,
+  type LifecycleRun,
+} from './cluster.ts';
+
+export async function restore(run: LifecycleRun): Promise<void> {
+  await createBackupClaim(run);
+  await measureUnderWriter(run, 'record', async () => {
+    await changeSpec(run, { backup: { destination, history: {} } });
+    await untilRestorable(run, 1);
+  });
+  const writer = await startWriter(run, clusterName, { name: 'writer-restore' });
+  let deletedAt = 0;
+  const deleteAndStore = async () => {
+    deletedAt = await deleteThird(run);
+    await untilRestorable(run, deletedAt);
+  };
+  await run.monitor.measure('delete', deleteAndStore, describePause(writer));
+  await run.monitor.measure('restore', () => restoreTo(run, deletedAt - 1), describePause(writer));
+  const kept = (await writer.stopUnverified()).filter(({ revision }) => revision < deletedAt);
+  await expectAllWrites(run, clusterName, kept);
+  await verify(run);
+}
+
+/** Resolves to the revision of the delete. */
+async function deleteThird(run: LifecycleRun): Promise<number> {
+  const count = Math.ceil(keyCountOf(run) / 3);
+  const call = async (...words: readonly string[]) =>
+    JSON.parse(await etcdctl(run, `svc/${clusterName}-client`, ...words, '--command-timeout=60s', '-wjson'));
+  const range = ['/data/', `/data/${String(count).padStart(9, '0')}`];
+  const countAt = (revision: number) => call('get', ...range, '--limit=1', '--keys-only', `--rev=${revision}`);
+  const before = await countAt(0);
+  assertInvariant(before.count === count, `the range has ${before.count} keys instead of ${count}`);
+  try {
+    return (await call('del', ...range)).header.revision;
+  } catch (error) {
+    // Etcd answers this after 7 s, and deletes on.
+    if (!errorMessage(error).includes('request timed out')) throw error;
+  }
+  await run.monitor.until('the end of the delete', async () => (await countAt(0)).count === undefined);
+  let present: number = before.header.revision;
+  let absent: number = (await countAt(0)).header.revision;
+  while (present + 1 < absent) {
+    const middle = Math.floor((present + absent) / 2);
+    if ((await countAt(middle)).count === undefined) absent = middle;
+    else present = middle;
+  }
+  return absent;
+}
+
+/** Asks the recorder, which reports every 5 s. The status follows only once a minute. */
+function untilRestorable({ api, namespace, monitor }: LifecycleRun, revision: number): Promise<void> {
+  const log = `/api/v1/namespaces/${namespace}/pods/${clusterName}-recorder/log?tailLines=1`;
+  return monitor.until(`a backup of revision ${revision}`, async () => {
+    const { history }: HistoryStateLine = JSON.parse(await api.raw('GET', log));
+    return history.newestBase !== undefined && Number(history.revision) >= revision;
+  });
+}
+
+async function restoreTo(run: LifecycleRun, revision: number): Promise<void> {
+  const { clusterID } = (await getCluster(run, clusterName)).status ?? {};
+  const location = { destination, cluster: { namespace: run.namespace, name: clusterName } };
+  await runOperation(run, 'Restore', {
+    clusterID,
+    restore: { source: 'Location', location, target: 'Revision', revision },
+  });
+}
