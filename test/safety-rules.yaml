@@ -709,7 +709,11 @@ test/contract/history/history-faults.contract.ts:
   - a recorder whose memory is full takes only a few answers of its watch ahead
   - a history never continues on volumes that went back in time
   - a recorder whose store is away stops reading before its memory is full
-test/unit/agent/history/batcher.test.ts:
+test/contract/history/history-size.test.ts:
+  - a mass delete never makes a member split a watch response
+  - a slow member is not asked for its backlog again
+test/unit/agent/history/watch-decoder.test.ts:
+  - no part of a revision is stored without the rest
   - the name of a segment confirms no guess of a value
 test/unit/agent/history/keeper.test.ts:
   - retention leaves a restore that has begun in the range its base and its segments for an hour

@@ -2,13 +2,13 @@
 // Tests pass another file for the answer, a folder that has the mounted folders, and a loopback address of their own.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
 import { createEtcd } from '../etcd/client.ts';
 import type { Destination } from '../crd/schema/destination.ts';
 import { snapshotOpener } from '../etcd/snapshot.ts';
 import { openStore } from '../stores/open.ts';
 import { defaultRetryPolicy } from '../stores/retry.ts';
 import { failureAnswer, AgentError } from './failure.ts';
-import { throttleReports } from './progress.ts';
 import type { CheckProgressLine } from './protocol/check-task.ts';
 import { runPerformanceCheck } from './check/check.ts';
 import { compareRestored } from './restore/compare-restored.ts';
@@ -44,6 +44,9 @@ import {
 } from './protocol/task.ts';
 
 const [, , answerFile = '/dev/termination-log', root = '/', host = '127.0.0.1'] = process.argv;
+
+// The young generation has 2 MB, for which helper threads cost more than they save. Not on the command line, which is part of the Pod.
+setFlagsFromString('--no-parallel-scavenge');
 
 /** Where the Pod mounts the credentials, the CA and the volume of the backup store. */
 const storeFolders = {
@@ -81,8 +84,7 @@ async function runStoreTask(
   const identities = join(root, identitiesFolder);
   if (task.kind === 'Fetch') return fetchSnapshot(task, { ...tools, identities });
   if (task.kind === 'Replay') return replayHistory(task, { ...tools, identities, host });
-  if (task.kind !== 'Snapshot')
-    return runKeysTask(task, { ...tools, identities, now: Date.now, onProgress: throttleReports(tools) });
+  if (task.kind !== 'Snapshot') return runKeysTask(task, { ...tools, identities, now: Date.now });
   return takeSnapshot(task, {
     ...tools,
     etcd: createEtcd({ findIdentity: readMemberIdentity }),

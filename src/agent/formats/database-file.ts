@@ -31,8 +31,9 @@ export async function readLeafPages(file: FileHandle, meta: BoltMeta, number: nu
 /** Reads one page of a bbolt file, with its overflow pages. */
 export async function readPage(file: FileHandle, { pageSize }: BoltMeta, number: number): Promise<BoltPage> {
   const at = number * pageSize;
-  const { more } = readPageHeader(await readBytes(file, at, pageSize));
-  return { at, bytes: await readBytes(file, at, (1 + more) * pageSize) };
+  const first = await readBytes(file, at, pageSize);
+  const { more } = readPageHeader(first);
+  return { at, bytes: more === 0 ? first : await readBytes(file, at, (1 + more) * pageSize) };
 }
 
 const readBytes = async (file: FileHandle, at: number, size: number): Promise<Buffer> =>

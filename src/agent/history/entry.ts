@@ -30,3 +30,10 @@ export type HistoryEntryContent =
 /** Whether an etcd at revision `copy` still needs this entry. Other kinds than transactions do no harm twice, and a later transaction can need them. */
 export const isNeededAtRevision = ({ kind, revision }: HistoryEntry, copy: bigint): boolean =>
   revision > copy || (revision === copy && kind !== 'Transaction');
+
+/** About the memory that an entry takes. */
+export function entryMemoryBytes(entry: HistoryEntry): number {
+  const objectBytes = 250;
+  if (entry.kind === 'Leases') return objectBytes + 32 * entry.leases.length;
+  return objectBytes + (entry.kind === 'Transaction' ? entry.request.length : 0);
+}

@@ -1,12 +1,11 @@
 // Reads the entries of a history in their order. Each segment must have the hash that the next one builds on.
-import { buffer } from 'node:stream/consumers';
 import { Bug, StoreError } from '../../errors.ts';
 import { AgentError } from '../failure.ts';
 import { isNeededAtRevision, type HistoryEntry } from './entry.ts';
 import { hourFolder, segmentName, type HourPartition } from './names.ts';
 import { recoveryWindows } from './recovery-windows.ts';
 import type { ListedSegment, SegmentRun } from './runs.ts';
-import { unpackSegment } from './segment.ts';
+import { collectBytes, unpackSegment } from './segment.ts';
 import type { HistoryCatalog } from './catalog.ts';
 import { spanContains } from './spans.ts';
 import type { ContinuousRange } from './continuous-ranges.ts';
@@ -112,7 +111,7 @@ async function readSegment(
   segment: ListedSegment,
 ): Promise<Uint8Array> {
   try {
-    return await buffer(store.read(`${folder}${hourFolder(hour)}${segmentName(segment)}`));
+    return await collectBytes(store.read(`${folder}${hourFolder(hour)}${segmentName(segment)}`));
   } catch (error) {
     throw error instanceof StoreError && error.code === 'NotFound' ? missingHistoryError(segment.after) : error;
   }

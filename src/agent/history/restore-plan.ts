@@ -144,3 +144,10 @@ const outsideHistory = (before: RestorablePoint | undefined, after: RestorablePo
   ...(before === undefined ? {} : { before }),
   ...(after === undefined ? {} : { after }),
 });
+
+/** The revision at which the replay ends at the latest. For a time, the listing only has the last revision of that hour. */
+export function highestRevisionOf({ base, stretch, moment }: RestorePlan): bigint {
+  if (moment.target === 'Revision') return moment.revision;
+  const time = moment.target === 'Time' ? moment.time : Infinity;
+  return stretch.runs.find(({ end }) => end.time >= time && end.last >= base.revision)?.end.last ?? stretch.last;
+}

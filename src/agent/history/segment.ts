@@ -1,12 +1,13 @@
-// The bytes of a segment: the format, then kind, revision, time and content of each entry. One frame of zstd, in age if there are recipients.
+// The bytes of a segment: its entries as one frame of zstd, in age if there are recipients. One entry can take a fifth of an agent's memory, so the
+// uncompressed bytes are never copied.
 import { createHash } from 'node:crypto';
-import { buffer } from 'node:stream/consumers';
-import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
-import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
+import { constants, createZstdCompress, zstdDecompressSync } from 'node:zlib';
 import { errorMessage } from '../../errors.ts';
+import { totalBytes } from '../../etcd/byte-writer.ts';
 import { AgentError } from '../failure.ts';
-import type { HistoryEntryContent, HistoryEntry } from './entry.ts';
-import { historyFormat, nameBeforeHash, segmentName, type Segment } from './names.ts';
+import { decodeEntries, encodeEntries } from './entry-codec.ts';
+import type { HistoryEntry } from './entry.ts';
+import { nameBeforeHash, segmentName, type Segment } from './names.ts';
 
 /** A backup segment as it is stored: its metadata, and its compressed and possibly encrypted bytes. */
 export interface PackedSegment {
@@ -20,15 +21,11 @@ export async function packSegment(
   entries: readonly HistoryEntry[],
   recipients: readonly string[],
 ): Promise<PackedSegment> {
-  const writer = new BinaryWriter().uint32(historyFormat);
-  for (const entry of entries) {
-    writeContent(writer.uint32(entryKinds.indexOf(entry.kind)).int64(entry.revision).int64(entry.time), entry);
-  }
-  const compressed = zstdCompressSync(writer.finish(), { params: { [constants.ZSTD_c_compressionLevel]: 1 } });
+  const compressed = compress(encodeEntries(entries));
   const isEncrypted = recipients.length > 0;
-  const bytes = isEncrypted
-    ? await buffer((await import('../formats/encryption.ts')).encrypt(singleChunk(compressed), recipients))
-    : compressed;
+  const bytes = await collectBytes(
+    isEncrypted ? (await import('../formats/encryption.ts')).encrypt(compressed, recipients) : compressed,
+  );
   const unhashed = { ...about, isEncrypted };
   return { segment: { ...unhashed, hash: segmentHash(unhashed, bytes) }, bytes };
 }
@@ -41,15 +38,59 @@ export async function unpackSegment(
   if (segmentHash(segment, bytes) !== segment.hash)
     throw damagedSegmentError(segment, 'it does not have the hash in its name');
   const content = segment.isEncrypted
-    ? await (await import('../formats/decryption.ts')).decrypt(singleChunk(bytes), identities)
-    : singleChunk(bytes);
+    ? await (await import('../formats/decryption.ts')).decrypt(inChunks(bytes), identities)
+    : undefined;
   try {
-    const entries = decodeEntries(new BinaryReader(zstdDecompressSync(await buffer(content))));
+    const entries = decodeEntries(decompress(content === undefined ? bytes : await collectBytes(content)));
     checkRevisions(segment, entries);
     return entries;
   } catch (error) {
     throw damagedSegmentError(segment, errorMessage(error));
   }
+}
+
+/** Large segments pass through compression and decryption in chunks of this size. */
+const chunkBytes = 2 ** 20;
+
+async function* compress(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
+  const size = totalBytes(chunks);
+  const options = {
+    params: { [constants.ZSTD_c_compressionLevel]: 1 },
+    pledgedSrcSize: size,
+    chunkSize: Math.min(size + constants.Z_MIN_CHUNK, chunkBytes),
+  };
+  const stream = createZstdCompress(options);
+  for (const chunk of chunks) stream.write(chunk);
+  yield* stream.end();
+}
+
+/** Decompresses into one buffer. With a smaller `chunkSize`, zlib would join its chunks in a second one. */
+const decompress = (frame: Uint8Array): Buffer =>
+  zstdDecompressSync(frame, { chunkSize: largeContentSize(frame) + constants.Z_DEFAULT_CHUNK });
+
+/** The content size in the header of a zstd frame without a dictionary, if it has four bytes (RFC 8878, 3.1.1.1). Otherwise zero. */
+function largeContentSize(frame: Uint8Array): number {
+  const header = Buffer.from(frame.subarray(0, 10));
+  const descriptor = header.readUInt8(4);
+  const isSingleSegment = (descriptor & 0b10_0000) !== 0;
+  return (descriptor & 0b1100_0011) === 0b1000_0000 ? header.readUInt32LE(isSingleSegment ? 5 : 6) : 0;
+}
+
+/** Reads a stream into a buffer of exactly its size. Node's own consumer copies the bytes twice. */
+export async function collectBytes(source: AsyncIterable<Uint8Array>): Promise<Buffer> {
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of source) chunks.push(chunk);
+  const bytes = Buffer.allocUnsafeSlow(totalBytes(chunks));
+  let at = 0;
+  for (const chunk of chunks) {
+    bytes.set(chunk, at);
+    at += chunk.length;
+  }
+  return bytes;
+}
+
+async function* inChunks(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
+  for (let at = 0; at < bytes.length; at += chunkBytes) yield bytes.subarray(at, at + chunkBytes);
 }
 
 /** Wraps bytes as a stream of one chunk. */
@@ -78,55 +119,4 @@ function checkRevisions({ after, last }: Segment, entries: readonly HistoryEntry
     if (revision !== expected) throw new Error(`it has revision ${revision} in the place of ${expected}`);
   }
   if (expected !== last) throw new Error(`it ends with revision ${expected} instead of ${last}`);
-}
-
-/** The kinds of entries. The index in this list is stored in segments. */
-const entryKinds = ['Transaction', 'Grant', 'Revoke', 'Leases', 'Compaction', 'Auth', 'Hash'] as const;
-
-/** Encodes the payload of a history entry for a segment. */
-function writeContent(writer: BinaryWriter, content: HistoryEntryContent): unknown {
-  switch (content.kind) {
-    case 'Transaction':
-      return writer.bytes(content.request);
-    case 'Grant':
-      return writer.int64(content.lease).int64(content.ttl);
-    case 'Revoke':
-      return writer.int64(content.lease);
-    case 'Leases':
-      return content.leases.reduce((each, lease) => each.int64(lease), writer.uint32(content.leases.length));
-    case 'Compaction':
-      return writer.int64(content.limit);
-    case 'Auth':
-      return writer.string(JSON.stringify(content.auth));
-    default:
-      return writer.uint32(content.hash.hash).int64(content.hash.revision).int64(content.hash.compactRevision);
-  }
-}
-
-const readInt64 = (reader: BinaryReader): bigint => BigInt(reader.int64());
-
-/** For each kind of history entry, the decoder of its payload in a segment. */
-const contentReaders: Readonly<Record<HistoryEntryContent['kind'], (reader: BinaryReader) => HistoryEntryContent>> = {
-  Transaction: (reader) => ({ kind: 'Transaction', request: reader.bytes() }),
-  Grant: (reader) => ({ kind: 'Grant', lease: readInt64(reader), ttl: readInt64(reader) }),
-  Revoke: (reader) => ({ kind: 'Revoke', lease: readInt64(reader) }),
-  Leases: (reader) => ({ kind: 'Leases', leases: Array.from({ length: reader.uint32() }, () => readInt64(reader)) }),
-  Compaction: (reader) => ({ kind: 'Compaction', limit: readInt64(reader) }),
-  Auth: (reader) => ({ kind: 'Auth', auth: JSON.parse(reader.string()) }),
-  Hash: (reader) => ({
-    kind: 'Hash',
-    hash: { hash: reader.uint32(), revision: readInt64(reader), compactRevision: readInt64(reader) },
-  }),
-};
-
-/** Decodes the history entries in a decompressed segment. */
-function decodeEntries(reader: BinaryReader): readonly HistoryEntry[] {
-  if (reader.uint32() !== historyFormat) throw new Error('it has another format');
-  const entries: HistoryEntry[] = [];
-  while (reader.pos < reader.len) {
-    const kind = entryKinds[reader.uint32()];
-    if (kind === undefined) throw new Error('it has an unknown kind of entry');
-    entries.push({ revision: readInt64(reader), time: Number(reader.int64()), ...contentReaders[kind](reader) });
-  }
-  return entries;
 }

@@ -1,6 +1,6 @@
 // The keys at the recovery target, and which of them were modified since the preview. In a SQLite file, because a prefix can be larger than the memory.
 import { DatabaseSync, type SQLOutputValue, type StatementSync } from 'node:sqlite';
-import type { KeyMutation, LeasedValue } from './key-range.ts';
+import type { KeyMutation, LeasedValue } from '../../etcd/txn-bytes.ts';
 
 /** An etcd key with the value and lease that it had at the recovery target. */
 export interface HistoricalKey extends LeasedValue {
@@ -36,11 +36,15 @@ export class HistoricalKeyStore implements Disposable {
     };
   }
 
-  apply(changes: readonly KeyMutation[]): void {
+  apply(changes: Iterable<KeyMutation>): void {
     for (const { key, put } of changes) {
       if (put === undefined) this.#statements.remove.run(key);
       else this.#statements.put.run(key, put.value, put.lease);
     }
+  }
+
+  count(): number {
+    return Number(this.#database.prepare('SELECT count(*) AS count FROM keys').get()?.['count']);
   }
 
   /** The next keys in the order of etcd, at least one if there is one. `last` undefined: the first ones. */
@@ -48,9 +52,11 @@ export class HistoricalKeyStore implements Disposable {
     const found: HistoricalKey[] = [];
     let bytes = 0;
     for (const row of this.#statements.after.iterate(last ?? '', limits.keys)) {
+      const pair = bytesOfColumn(row['pair']);
+      const keyLength = Number(row['keyLength']);
       const old = {
-        key: bytesOfColumn(row['key']),
-        value: bytesOfColumn(row['value']),
+        key: pair.subarray(0, keyLength),
+        value: pair.subarray(keyLength),
         lease: BigInt(String(row['lease'])),
       };
       bytes += estimatedKeyBytes(old);
@@ -77,12 +83,14 @@ export class HistoricalKeyStore implements Disposable {
 const sqlStatements = {
   put: 'INSERT OR REPLACE INTO keys VALUES (?, ?, ?)',
   remove: 'DELETE FROM keys WHERE key = ?',
-  after: 'SELECT * FROM keys WHERE key > ? ORDER BY key LIMIT ?',
+  // One BLOB for key and value: Node allocates memory outside the heap for each. An empty value can be stored as NULL.
+  after: `SELECT CAST(key || ifnull(value, '') AS BLOB) AS pair, length(key) AS keyLength, lease
+    FROM keys WHERE key > ? ORDER BY key LIMIT ?`,
   touch: 'INSERT OR IGNORE INTO touched VALUES (?)',
   isTouched: 'SELECT 1 FROM touched WHERE key = ?',
 };
 
-/** The bytes of a BLOB column. An empty value can come back as NULL. */
+/** The bytes of a BLOB column. */
 const bytesOfColumn = (stored: SQLOutputValue | undefined): Uint8Array =>
   stored instanceof Uint8Array ? stored : new Uint8Array();
 

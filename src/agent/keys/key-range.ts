@@ -1,22 +1,8 @@
 // The keys that an operation is about, by bytes as in etcd, and their changes in a history.
 // Danger avoided: a key outside the prefix is written.
-import { fromBinary } from '@bufbuild/protobuf';
-import { InternalRaftRequestSchema } from '../../etcd/gen/stream_pb.ts';
-import type { HistoryEntry } from '../history/entry.ts';
+import { mutationsOf, type KeyMutation } from '../../etcd/txn-bytes.ts';
+import type { HistoryEntryContent } from '../history/entry.ts';
 import type { RestoreKeysTask } from '../protocol/keys-task.ts';
-
-/** The value of an etcd key, with its lease ID. */
-export interface LeasedValue {
-  readonly value: Uint8Array;
-  /** Zero: none. */
-  readonly lease: bigint;
-}
-
-export interface KeyMutation {
-  readonly key: Uint8Array;
-  /** Absent: the key was deleted. */
-  readonly put?: LeasedValue;
-}
 
 /** The etcd key or prefix that an operation is about, as a byte range that filters changes. */
 export class KeySelection {
@@ -32,7 +18,7 @@ export class KeySelection {
   }
 
   has(key: Uint8Array): boolean {
-    return this.key.compare(key) <= 0 && this.rangeEnd.compare(key) > 0;
+    return Buffer.compare(this.key, key) <= 0 && Buffer.compare(this.rangeEnd, key) > 0;
   }
 
   /** A prefilter on an encoded message, ten times as fast as decoding it. False: it has no key of this range. */
@@ -40,14 +26,9 @@ export class KeySelection {
     return Buffer.from(buffer, byteOffset, byteLength).includes(this.key);
   }
 
-  changesIn(entry: HistoryEntry): readonly KeyMutation[] {
-    if (entry.kind !== 'Transaction' || !this.mayOccurIn(entry.request)) return [];
-    const { success = [] } = fromBinary(InternalRaftRequestSchema, entry.request).txn ?? {};
-    return success
-      .flatMap(({ requestPut: put, requestDeleteRange: deleted }): readonly KeyMutation[] => {
-        if (put !== undefined) return [{ key: put.key, put }];
-        return deleted === undefined ? [] : [{ key: deleted.key }];
-      })
-      .filter(({ key }) => this.has(key));
+  /** Yields the changes of these keys one at a time: an entry can have a million. */
+  *changesIn(entry: HistoryEntryContent): Generator<KeyMutation> {
+    if (entry.kind !== 'Transaction' || !this.mayOccurIn(entry.request)) return;
+    for (const change of mutationsOf(entry.request)) if (this.has(change.key)) yield change;
   }
 }

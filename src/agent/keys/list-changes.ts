@@ -8,7 +8,8 @@ import { readHistoryEntries } from '../history/reader.ts';
 import type { HistoryCatalog } from '../history/catalog.ts';
 import { continuousRangesOf, type ContinuousRange } from '../history/continuous-ranges.ts';
 import type { AgentAnswer } from '../protocol/task.ts';
-import { KeySelection, type KeyMutation } from './key-range.ts';
+import type { KeyMutation } from '../../etcd/txn-bytes.ts';
+import { KeySelection } from './key-range.ts';
 import type { ListChangesTask } from '../protocol/keys-task.ts';
 import { listOnceCaughtUp, historyCatalogOf, type KeysTools } from './own-history.ts';
 
@@ -73,7 +74,7 @@ async function readChanges(catalog: HistoryCatalog, stretch: ContinuousRange, ta
     tools.stopping.throwIfAborted();
     const items = entries
       .filter(counts)
-      .flatMap((entry) => range.changesIn(entry).map((each) => toListedChange(entry, each)));
+      .flatMap((entry) => Array.from(range.changesIn(entry), (each) => toListedChange(entry, each)));
     found = [...found, ...items].slice(-maxChanges - 1);
     if (!entries.every(counts)) break;
   }

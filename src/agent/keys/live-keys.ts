@@ -2,8 +2,17 @@
 // Danger avoided: a client writes between our read and our write, and we replace that write.
 import { toEtcdError } from '../../etcd/grpc-errors.ts';
 import type { MemberCall } from '../../etcd/call.ts';
-import { Compare_CompareTarget as Target, KV, type KeyValue } from '../../etcd/gen/rpc_pb.ts';
-import { Lease } from '../../etcd/gen/stream_pb.ts';
+import { ByteWriter, bytesTag, fieldSize, int64FieldSize, varintTag } from '../../etcd/byte-writer.ts';
+import { Compare_CompareTarget as Target, KV } from '../../etcd/gen/rpc_pb.ts';
+import {
+  readFieldEnd,
+  readKeyValue,
+  seekField,
+  writeKeyOperation,
+  writePut,
+  type KeyValueView,
+} from '../../etcd/txn-bytes.ts';
+import type { MemberConnection } from '../history/follow/member-connection.ts';
 import type { KeySelection } from './key-range.ts';
 import type { HistoricalKey } from './historical-keys.ts';
 
@@ -11,24 +20,52 @@ import type { HistoricalKey } from './historical-keys.ts';
 export interface LiveValues {
   readonly revision: bigint;
   /** For each key that was asked for. Undefined: it does not exist. */
-  readonly values: readonly (KeyValue | undefined)[];
+  readonly values: readonly (KeyValueView | undefined)[];
+  /** The size of the response. */
+  readonly bytes: number;
 }
 
-/** Reads the current values of these keys from the running cluster, in one transaction. */
-export async function readLiveKeys(call: MemberCall, keys: readonly HistoricalKey[]): Promise<LiveValues> {
-  const success = keys.map(({ key }) => ({ requestRange: { key } }));
-  const { header, responses } = await call.sendUnary(KV.method.txn, { success });
-  return { revision: header?.revision ?? 0n, values: responses.map(({ responseRange }) => responseRange?.kvs[0]) };
+/** The connection for the calls of one batch, and their common deadline as a time in milliseconds. */
+export interface BatchCalls {
+  readonly connection: MemberConnection;
+  readonly deadline: number;
+}
+
+/** The most bytes that a read of several keys can return. Their values can be far larger now than at the recovery target. */
+export const maxReadBytes = 8 * 2 ** 20;
+
+const writer = new ByteWriter();
+
+/** Reads the current values of these keys from the running cluster, in one transaction. Can throw `ResponseTooLarge`. */
+export async function readLiveKeys(
+  { connection, deadline }: BatchCalls,
+  keys: readonly HistoricalKey[],
+): Promise<LiveValues> {
+  for (const { key } of keys) writeKeyOperation(writer, 'get', key);
+  const maxResponseBytes = keys.length > 1 ? maxReadBytes : Infinity;
+  const { revision, reader } = await connection.sendRaw('KV/Txn', writer.take(), { deadline, maxResponseBytes });
+  const values: (KeyValueView | undefined)[] = [];
+  // `responses[].response_range.kvs[0]` of the TxnResponse.
+  while (seekField(reader, bytesTag(3), reader.len)) {
+    const end = readFieldEnd(reader);
+    const exists = seekField(reader, bytesTag(1), end) && seekField(reader, bytesTag(2), readFieldEnd(reader));
+    values.push(exists ? readKeyValue(reader, readFieldEnd(reader)) : undefined);
+    reader.pos = end;
+  }
+  return { revision, values, bytes: reader.len };
 }
 
 export const countKeys = async (call: MemberCall, { key, rangeEnd }: KeySelection): Promise<number> =>
   Number((await call.sendUnary(KV.method.range, { key, rangeEnd, countOnly: true })).count);
 
 /** The leases of these keys that have expired or were revoked in the running cluster. */
-export async function findEndedLeases(call: MemberCall, keys: readonly HistoricalKey[]): Promise<ReadonlySet<bigint>> {
+export async function findEndedLeases(
+  { connection, deadline }: BatchCalls,
+  keys: readonly HistoricalKey[],
+): Promise<ReadonlySet<bigint>> {
   const leases = [...new Set(keys.map(({ lease }) => lease))].filter((lease) => lease !== 0n);
-  const answers = await Promise.all(leases.map((ID) => call.sendUnary(Lease.method.leaseTimeToLive, { ID })));
-  return new Set(leases.filter((_, at) => answers[at]?.grantedTTL === 0n));
+  const ttls = await Promise.all(leases.map((lease) => connection.grantedTTL(lease, deadline)));
+  return new Set(leases.filter((_, at) => ttls[at] === 0n));
 }
 
 /** A put that applies only if the key still has the mod revision that was read. */
@@ -37,16 +74,27 @@ export interface ConditionalWrite extends HistoricalKey {
   readonly modRevision: bigint;
 }
 
-/** Writes all keys or none, in one transaction. False: a key has changed since it was read, or a lease has ended. */
-export async function writeKeysIfUnchanged(call: MemberCall, writes: readonly ConditionalWrite[]): Promise<boolean> {
-  const compare = writes.map(({ key, modRevision }) => ({ target: Target.MOD, key, modRevision }));
-  const success = writes.map(({ key, value, lease }) => ({ requestPut: { key, value, lease } }));
+/** Writes all keys or none, in one transaction, and resolves to its revision. Undefined: a key has changed since it was read, or a lease has ended. */
+export async function writeKeysIfUnchanged(
+  { connection, deadline }: BatchCalls,
+  writes: readonly ConditionalWrite[],
+): Promise<bigint | undefined> {
+  for (const write of writes) writeComparison(write);
+  for (const write of writes) writePut(writer, write.key, write);
   try {
-    return (await call.sendUnary(KV.method.txn, { compare, success })).succeeded;
+    const { revision, reader } = await connection.sendRaw('KV/Txn', writer.take(), { deadline });
+    const succeeded = seekField(reader, varintTag(2), reader.len) && reader.bool();
+    return succeeded ? revision : undefined;
   } catch (error) {
-    if (toEtcdError('write', error).message.endsWith('requested lease not found')) return false;
+    if (toEtcdError('write', error).message.endsWith('requested lease not found')) return undefined;
     throw error;
   }
+}
+
+/** Appends a Compare with `target`, `key` and `mod_revision` to a TxnRequest. */
+function writeComparison({ key, modRevision }: ConditionalWrite): void {
+  writer.beginField(1, 2 + fieldSize(key.length) + int64FieldSize(modRevision));
+  writer.uint(varintTag(2)).uint(Target.MOD).bytesField(3, key).uint(varintTag(6)).int64(modRevision);
 }
 
 /**

@@ -1,8 +1,9 @@
 // Learns which keys somebody has written or deleted since the preview. A deleted key has no revision that a transaction could compare.
 // Danger avoided: a client deletes a key on purpose after the preview, and the restore brings it back.
-import type { WatchResponse } from '../../etcd/gen/stream_pb.ts';
 import { AgentError } from '../failure.ts';
 import type { MemberConnection } from '../history/follow/member-connection.ts';
+import type { Transaction } from '../history/follow/transactions.ts';
+import type { HistoryEntryContent } from '../history/entry.ts';
 import { readHistoryEntries } from '../history/reader.ts';
 import { continuousRangesOf } from '../history/continuous-ranges.ts';
 import { withIdleTimeout } from '../idle-timeout.ts';
@@ -27,7 +28,9 @@ export class ModificationTracker {
   readonly #context: KeyRestoreContext;
   /** `old` knows all modifications up to this revision. */
   #trackedRevision: bigint;
-  #watch: AsyncGenerator<WatchResponse> | undefined;
+  #watch: AsyncGenerator<readonly Transaction[]> | undefined;
+  /** The revision of this agent's last write. It never returns to those keys, so they need no mark. */
+  ownRevision = 0n;
 
   constructor(site: KeyRestoreContext, previewRevision: bigint) {
     this.#context = site;
@@ -42,19 +45,24 @@ export class ModificationTracker {
       );
     while (this.#trackedRevision < revision) {
       this.#watch ??= await this.#openWatch();
-      if (this.#trackedRevision < revision) this.#onWatchResponse((await this.#watch.next()).value);
+      if (this.#trackedRevision < revision) this.#onTransactions((await this.#watch.next()).value);
     }
   }
 
-  /** Marks the keys of the events. The watch has all keys, so each revision has an event. */
-  #onWatchResponse({ canceled, events, fragment }: WatchResponse): void {
-    if (canceled) throw new AgentError('KeysInterrupted', 'Etcd has ended the watch of the agent.');
-    const { range, old } = this.#context;
-    for (const { kv } of events) if (kv !== undefined && range.has(kv.key)) old.markModified(kv.key);
-    if (!fragment) this.#trackedRevision = events.at(-1)?.kv?.modRevision ?? this.#trackedRevision;
+  /** The watch has all keys, so it has each revision. */
+  #onTransactions(transactions: readonly Transaction[]): void {
+    for (const { revision, request } of transactions) {
+      if (revision !== this.ownRevision) this.#markKeys({ kind: 'Transaction', request });
+      this.#trackedRevision = revision;
+    }
   }
 
-  async #openWatch(): Promise<AsyncGenerator<WatchResponse>> {
+  #markKeys(entry: HistoryEntryContent): void {
+    const { range, old } = this.#context;
+    for (const { key } of range.changesIn(entry)) old.markModified(key);
+  }
+
+  async #openWatch(): Promise<AsyncGenerator<readonly Transaction[]>> {
     const { line } = this.#context;
     if (await line.isCompacted(this.#trackedRevision)) await this.#readHistory();
     if (await line.isCompacted(this.#trackedRevision))
@@ -65,7 +73,7 @@ export class ModificationTracker {
 
   /** Reads modifications from the history instead: etcd keeps revisions for some minutes, and a person can think for longer. */
   async #readHistory(): Promise<void> {
-    const { task, tools, range, old } = this.#context;
+    const { task, tools } = this.#context;
     const catalog = historyCatalogOf(task, tools);
     const own = continuousRangesOf(await listOwnHistory(catalog, task)).filter(
       ({ part }) => part.clusterID === task.cluster.id,
@@ -76,7 +84,7 @@ export class ModificationTracker {
     if (stretch === undefined) return;
     const reading = { stretch, after: this.#trackedRevision, identities: tools.identities };
     for await (const entries of readHistoryEntries(catalog, { ...reading, moment: { target: 'Newest' } })) {
-      for (const { key } of entries.flatMap((entry) => range.changesIn(entry))) old.markModified(key);
+      for (const entry of entries) this.#markKeys(entry);
       this.#trackedRevision = entries.at(-1)?.revision ?? this.#trackedRevision;
     }
   }

@@ -6,6 +6,8 @@ import { clockSkewToleranceMs, parseTimeMs } from '../../values/time.ts';
 import { downloadVerifiedSnapshot, type FetchTools } from '../restore/download.ts';
 import { correctedTime } from '../history/clock-periods.ts';
 import { readHistoryEntries } from '../history/reader.ts';
+import { highestRevisionOf } from '../history/restore-plan.ts';
+import { throttleReports } from '../progress.ts';
 import { HistoryCatalog } from '../history/catalog.ts';
 import { continuousRangesOf, type HistoryListing } from '../history/continuous-ranges.ts';
 import { chooseRestore, futureTargetError, isLaterThanRequest } from '../replay/choose.ts';
@@ -19,7 +21,6 @@ import type { HistoricalKeyStore } from './historical-keys.ts';
 /** The dependencies of the tasks that read keys from a history. */
 export interface KeysTools extends FetchTools {
   readonly now: () => number;
-  readonly onProgress?: (progress: { done: number; total: number; unit: 'Bytes' | 'Revisions' | 'Keys' }) => void;
 }
 
 /** The catalog for listing the continuous backup of the task's cluster. */
@@ -82,8 +83,10 @@ export async function loadKeysAtTarget(
     await rm(path, { force: true });
     await downloadVerifiedSnapshot(each, path, tools);
   });
-  for await (const changes of changesInBase(path, range)) old.apply(changes);
+  const report = throttleReports(tools);
+  for await (const changes of changesInBase(path, range, report)) old.apply(changes);
   await rm(path);
+  const total = Number(highestRevisionOf(way) - base.revision);
   let last = { revision: base.revision, time: 0 };
   for await (const entries of readHistoryEntries(catalog, {
     ...way,
@@ -92,7 +95,8 @@ export async function loadKeysAtTarget(
   })) {
     tools.stopping.throwIfAborted();
     last = entries.findLast(({ kind }) => kind === 'Transaction') ?? last;
-    old.apply(entries.flatMap((entry) => range.changesIn(entry)));
+    for (const entry of entries) old.apply(range.changesIn(entry));
+    report({ done: Number(last.revision - base.revision), total, unit: 'Revisions' });
   }
   const written = correctedTime(way.stretch.periods, last.revision, last.time, tools.now());
   if (isLaterThanRequest(written, askedTime)) throw futureTargetError([way.stretch]);

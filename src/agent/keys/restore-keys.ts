@@ -7,10 +7,13 @@ import { EtcdError } from '../../errors.ts';
 import type { MemberCall } from '../../etcd/call.ts';
 import type { ClientIdentity } from '../../etcd/credentials.ts';
 import { fromHex } from '../../etcd/endpoint.ts';
+import { ResponseTooLarge } from '../../etcd/raw-grpc.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { recreateFolder } from '../restore/download.ts';
 import { AgentError, errorClause } from '../failure.ts';
+import { DiscontinuityError } from '../history/follow/listener.ts';
 import { SourceCluster } from '../history/follow/source.ts';
+import { throttleReports } from '../progress.ts';
 import type { AgentAnswer } from '../protocol/task.ts';
 import { KeySelection } from './key-range.ts';
 import type { RestoreKeysTask } from '../protocol/keys-task.ts';
@@ -18,7 +21,9 @@ import {
   countKeys,
   findEndedLeases,
   exceededLimitOf,
+  maxReadBytes,
   readLiveKeys,
+  type BatchCalls,
   writeKeysIfUnchanged,
   type ConditionalWrite,
 } from './live-keys.ts';
@@ -45,6 +50,8 @@ export async function runRestoreKeys(task: RestoreKeysTask, tools: RestoreKeysTo
     using line = await new SourceCluster({ ...settings, identity: tools.identity }).connect();
     return { ok: true, outcome: await new KeyRestorer({ task, tools, range, old, line }).run() };
   } catch (error) {
+    if (error instanceof DiscontinuityError)
+      throw new AgentError('KeysInterrupted', 'Etcd has ended the watch of the agent.');
     if (!(error instanceof EtcdError || Object(error).details !== undefined)) throw error;
     throw new AgentError('KeysInterrupted', `A call to etcd has failed: ${errorClause(error)}.`, { cause: error });
   }
@@ -64,8 +71,10 @@ export class KeyRestorer {
   readonly #context: KeyRestoreContext;
   readonly #modifications: ModificationTracker | undefined;
   readonly #tally = new OutcomeTally();
-  /** The batch size. The values that the cluster has now can be larger than the old ones, and must fit into the memory. */
-  readonly #limits = { keys: 32, bytes: 2 ** 20 };
+  /** The largest batch that etcd accepts, as far as is known. */
+  readonly #limits = { keys: 128, bytes: 2 ** 20 };
+  /** The keys of the next batch. Doubles while the current values are small: they must fit into the memory. */
+  #batchKeys = 32;
   /** How many keys of the recovery target the cluster has. */
   #present = 0;
   /** Bytes that the size of the database possibly lacks. */
@@ -82,11 +91,19 @@ export class KeyRestorer {
     const { line, old, range, task, tools } = this.#context;
     const revision = await line.call(batchDeadlineMs).linearizableRead();
     await this.#modifications?.trackUpTo(revision);
+    const report = throttleReports(tools);
+    const total = old.count();
+    let done = 0;
     let last: Uint8Array | undefined;
-    for (let keys = old.nextBatch(last, this.#limits); keys.length > 0; keys = old.nextBatch(last, this.#limits)) {
+    const nextBatch = () =>
+      old.nextBatch(last, { ...this.#limits, keys: Math.min(this.#batchKeys, this.#limits.keys) });
+    for (let keys = nextBatch(); keys.length > 0; keys = nextBatch()) {
       tools.stopping.throwIfAborted();
-      if (await this.#restoreBatch(keys).catch((error: unknown) => this.#handleRequestLimit(keys, error)))
+      report({ done, total, unit: 'Keys' });
+      if (await this.#restoreBatch(keys).catch((error: unknown) => this.#handleRequestLimit(keys, error))) {
         last = keys.at(-1)?.key;
+        done += keys.length;
+      }
     }
     const call = line.call(batchDeadlineMs);
     const isPreview = this.#modifications === undefined && this.#uncountedBytes > 0;
@@ -101,12 +118,15 @@ export class KeyRestorer {
   /** Reads, decides and writes one batch. False: a client was faster. The next attempt leaves its key alone, so the attempts come to an end. */
   async #restoreBatch(keys: readonly HistoricalKey[]): Promise<boolean> {
     const call = this.#context.line.call(batchDeadlineMs);
-    const judged = await this.#decideBatch(call, keys);
+    const calls = { connection: this.#context.line, deadline: Date.now() + batchDeadlineMs };
+    const judged = await this.#decideBatch(calls, keys);
     const writes = judged.filter((each) => each.writes);
     const size = totalBytes(writes);
     if (this.#modifications !== undefined && writes.length > 0) {
       await this.#assertFitsQuota(call, size);
-      if (!(await writeKeysIfUnchanged(call, writes))) return false;
+      const revision = await writeKeysIfUnchanged(calls, writes);
+      if (revision === undefined) return false;
+      this.#modifications.ownRevision = revision;
     }
     this.#uncountedBytes += size;
     for (const { key, fate } of judged) this.#tally.add(key, fate);
@@ -116,10 +136,11 @@ export class KeyRestorer {
     return true;
   }
 
-  async #decideBatch(call: MemberCall, keys: readonly HistoricalKey[]): Promise<readonly DecidedKey[]> {
+  async #decideBatch(calls: BatchCalls, keys: readonly HistoricalKey[]): Promise<readonly DecidedKey[]> {
     const { old, task } = this.#context;
-    const ended = await findEndedLeases(call, keys);
-    const { revision, values } = await readLiveKeys(call, keys);
+    const ended = await findEndedLeases(calls, keys);
+    const { revision, values, bytes } = await readLiveKeys(calls, keys);
+    if (bytes < maxReadBytes / 4) this.#batchKeys = 2 * keys.length;
     await this.#modifications?.trackUpTo(revision);
     return keys.map((each, at) => {
       const live = values[at];
@@ -128,7 +149,15 @@ export class KeyRestorer {
         isCreatedSincePreview: live.createRevision > (task.previewRevision ?? Infinity),
       };
       const facts = { now, isTouched: old.isModified(each.key), hasLeaseEnded: ended.has(each.lease) };
-      return { ...each, ...decideKey(facts, task.overwrite), modRevision: live?.modRevision ?? 0n };
+      const { fate, writes } = decideKey(facts, task.overwrite);
+      return {
+        key: each.key,
+        value: each.value,
+        lease: each.lease,
+        fate,
+        writes,
+        modRevision: live?.modRevision ?? 0n,
+      };
     });
   }
 
@@ -143,8 +172,12 @@ export class KeyRestorer {
     if (words !== undefined) throw new AgentError('KeysHeldBack', words);
   }
 
-  /** Halves the batch after etcd has refused its size, or counts a single key as too large. True: the keys are done with. */
+  /** Shrinks the batch after a request or response that was too large, or counts a single key as too large. True: the keys are done with. */
   #handleRequestLimit(keys: readonly HistoricalKey[], error: unknown): boolean {
+    if (error instanceof ResponseTooLarge) {
+      this.#batchKeys = 1;
+      return false;
+    }
     const limit = exceededLimitOf(error);
     const [first] = keys;
     if (limit === undefined || first === undefined) throw error;

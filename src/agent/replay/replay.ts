@@ -16,7 +16,7 @@ import { readLeasesAndAuth } from '../history/leases-and-auth.ts';
 import { readHistoryEntries } from '../history/reader.ts';
 import { RaftRequestBuilder } from '../history/requests.ts';
 import { HistoryCatalog } from '../history/catalog.ts';
-import type { RestorePlan } from '../history/restore-plan.ts';
+import { highestRevisionOf, type RestorePlan } from '../history/restore-plan.ts';
 import { saveSnapshotIndex } from '../restore/raft-index.ts';
 import { writeRestoreSource } from '../formats/restored-volume.ts';
 import { databaseSize } from '../formats/snapshot-digest.ts';
@@ -116,13 +116,6 @@ async function playToTarget(
   const written = correctedTime(stretch.periods, player.revision, player.time ?? 0, Date.now());
   if (isLaterThanRequest(written, replay.askedTime)) throw futureTargetError([stretch]);
   return { time: rfc3339(lastTime()) };
-}
-
-/** The revision at which the replay ends at the latest. For a time, the listing only has the last revision of that hour. */
-function highestRevisionOf({ base, stretch, moment }: RestorePlan): bigint {
-  if (moment.target === 'Revision') return moment.revision;
-  const time = moment.target === 'Time' ? moment.time : Infinity;
-  return stretch.runs.find(({ end }) => end.time >= time && end.last >= base.revision)?.end.last ?? stretch.last;
 }
 
 /** Whether an unattended restore goes on with less data after this error. Only if another attempt would meet it again: an outage must not cost writes. */

@@ -4,7 +4,7 @@ import { attemptAlarmID } from '../../etcd/fence-alarms.ts';
 import type { SourceClient } from './source-client.ts';
 import { endFence, FenceRefusedError, keepFence, raiseFence } from '../history/fence.ts';
 import type { SourceConnection } from './source-connection.ts';
-import type { Mutex } from './waiting.ts';
+import type { Mutex } from '../waiting.ts';
 
 /** The source client and the mutex for raising and ending write fences. */
 export interface FenceTools {

@@ -10,7 +10,7 @@ import { saveSnapshotFile, type SnapshotFile } from './snapshot-file.ts';
 import type { FeederContext } from './tools.ts';
 import { endpointsField, toSourceError, RetryableError, type FeederError } from './errors.ts';
 import { isAuthEnabledIn } from './users.ts';
-import { abortableSleep } from './waiting.ts';
+import { abortableSleep } from '../waiting.ts';
 
 /** The backoff between attempts to take a standby's base snapshot. */
 const snapshotBackOff = { firstMs: 500, maxMs: 60_000 };

@@ -11,7 +11,7 @@ import { isLargeLeader, type LeaderHashes } from './leader-hashes.ts';
 import type { StandbyMembers } from './members.ts';
 import type { SourceClient } from './source-client.ts';
 import type { SourceConnection } from './source-connection.ts';
-import type { Mutex } from './waiting.ts';
+import type { Mutex } from '../waiting.ts';
 
 /** Gets the hash of the source at a revision. Undefined if there is none. */
 type SourceHash = (revision: bigint) => Promise<KeyspaceHash | undefined>;

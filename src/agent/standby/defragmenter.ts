@@ -5,7 +5,7 @@ import { errorClause } from '../failure.ts';
 import type { SourceClient } from './source-client.ts';
 import type { StandbyMembers } from './members.ts';
 import { isNearQuota, needsDefragmentation } from '../../etcd/standby-space.ts';
-import type { Mutex } from './waiting.ts';
+import type { Mutex } from '../waiting.ts';
 
 /** The backoff between attempts to defragment the members of a standby. */
 const backOff = { firstMs: 2_000, maxMs: 600_000 };

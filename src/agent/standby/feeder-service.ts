@@ -19,7 +19,7 @@ import {
   RetryableError,
   type FeederError,
 } from './errors.ts';
-import { Mutex } from './waiting.ts';
+import { Mutex } from '../waiting.ts';
 
 /** How long the feeder waits for a cutover step to finish before it answers the operator's order. */
 const orderResponseTimeoutMs = 2_000;

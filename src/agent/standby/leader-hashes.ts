@@ -3,7 +3,7 @@
 import type { MemberConnection } from '../history/follow/member-connection.ts';
 import type { StandbyTarget } from '../protocol/feed-task.ts';
 import { maxHashBytesOnLeader } from '../snapshot/member.ts';
-import { abortableSleep } from './waiting.ts';
+import { abortableSleep } from '../waiting.ts';
 
 /** After a hash without a good result, the pause is a multiple of the time that all such hashes have taken. */
 const backOff = { factor: 10, maxMs: 3_600_000 };

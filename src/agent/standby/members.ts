@@ -27,7 +27,7 @@ import { readSourceCredentials } from './source-secrets.ts';
 import type { DatabaseSpace } from '../../etcd/standby-space.ts';
 import type { FeederContext } from './tools.ts';
 import { HaltError, toMemberError, RetryableError, type FeederError } from './errors.ts';
-import { abortableSleep } from './waiting.ts';
+import { abortableSleep } from '../waiting.ts';
 
 /** The name, peer URL and client URL of a standby member. */
 type MemberURLs = StandbyTarget['members'][number];

@@ -14,7 +14,7 @@ import type { SourceConnection } from './source-connection.ts';
 import type { FeederContext } from './tools.ts';
 import { incomparableHistoryError, HaltError, isWrongSourceHalt, RetryableError, type FeederError } from './errors.ts';
 import { changedPasswords, isAuthEnabledIn, userChangeRequests, type AuthData } from './users.ts';
-import { abortableSleep, Mutex, retryPauseMs } from './waiting.ts';
+import { abortableSleep, Mutex, retryPauseMs } from '../waiting.ts';
 
 /** How long entries are collected before they are sent, except in a switch. Each batch costs each member a write to its disk, and several calls. */
 const batchDelayMs = 200;

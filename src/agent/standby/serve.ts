@@ -15,7 +15,7 @@ import { baseHeaderName } from './fetch-base.ts';
 import { createPskServer } from '../protocol/psk-tls.ts';
 import { SourceUsers } from './source-users.ts';
 import { defaultSpoolLimits } from './spool.ts';
-import { Notifier } from './waiting.ts';
+import { Notifier } from '../waiting.ts';
 
 /** A line of the log, after each change that a person would look for. */
 export interface FeederStateLine {

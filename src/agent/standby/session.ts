@@ -10,7 +10,7 @@ import { StandbyMembers } from './members.ts';
 import { SourceWatch } from './source-watch.ts';
 import type { FeederContext } from './tools.ts';
 import { HaltError, toMemberError, type FeederError } from './errors.ts';
-import { abortableSleep, retryPauseMs } from './waiting.ts';
+import { abortableSleep, retryPauseMs } from '../waiting.ts';
 
 const retryDelayMs = 1_000;
 

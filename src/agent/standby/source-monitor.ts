@@ -16,7 +16,7 @@ import { QuotaReader } from './quota.ts';
 import type { SourceConnection } from './source-connection.ts';
 import type { FeederContext } from './tools.ts';
 import { toSourceError, toReportedError, type FeederError } from './errors.ts';
-import { abortableSleep } from './waiting.ts';
+import { abortableSleep } from '../waiting.ts';
 
 /** How often each check runs. Each survey opens a connection to each address, and each comparison makes each member read all its keys. */
 const intervalsMs = { look: 1_000, survey: 3_000, surveyInSwitch: 500, findings: 10_000, members: 3_600_000 };

@@ -1,9 +1,9 @@
 // A queue of the source's changes that the standby does not have yet. While the members are restored or away, it spills to the disk.
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { randomUUID } from 'node:crypto';
-import { deserialize, serialize } from 'node:v8';
-import type { HistoryEntry } from '../history/entry.ts';
+import { decodeEntries, encodeEntries } from '../history/entry-codec.ts';
+import { entryMemoryBytes, type HistoryEntry } from '../history/entry.ts';
 
 /** One message to the members. */
 export interface SpoolBatch {
@@ -23,13 +23,11 @@ export interface SpoolLimits {
 /** The default byte limits of the queue of unreplicated changes: for one batch, in memory, and on disk. */
 export const defaultSpoolLimits: SpoolLimits = { batch: 2 ** 19, memory: 2 ** 23, disk: 2 ** 32 };
 
-/** About what an entry needs in memory beside its request. */
-const entryOverheadBytes = 250;
-
 /** A batch of unreplicated changes in the spool, in memory or in a file. */
 interface QueuedBatch {
-  /** The batch, or the path of its file. */
-  content: SpoolBatch | string;
+  /** Has no entries while they are in the file. */
+  readonly batch: SpoolBatch;
+  file?: string;
   bytes: number;
 }
 
@@ -55,10 +53,7 @@ export class Spool implements Disposable {
   }
 
   add(entries: readonly HistoryEntry[]): void {
-    for (const entry of entries) {
-      const bytes = entryOverheadBytes + (entry.kind === 'Transaction' ? entry.request.length : 0);
-      this.#batchToAppendTo(bytes).entries.push(entry);
-    }
+    for (const entry of entries) this.#batchToAppendTo(entryMemoryBytes(entry)).entries.push(entry);
     this.#spill();
   }
 
@@ -70,29 +65,29 @@ export class Spool implements Disposable {
   take(): SpoolBatch | undefined {
     const piece = this.#pieces.shift();
     if (piece === undefined) return undefined;
-    const { content, bytes } = piece;
-    this.#bytes[typeof content === 'string' ? 'disk' : 'memory'] -= bytes;
-    if (typeof content !== 'string') return content;
-    const batch: SpoolBatch = deserialize(readFileSync(content));
-    rmSync(content);
+    const { batch, file, bytes } = piece;
+    this.#bytes[file === undefined ? 'memory' : 'disk'] -= bytes;
+    if (file === undefined) return batch;
+    const entries = decodeEntries(readFileSync(file));
+    rmSync(file);
     this.#spill();
-    return batch;
+    return { ...batch, entries };
   }
 
   [Symbol.dispose](): void {
-    for (const { content } of this.#pieces.splice(0)) if (typeof content === 'string') rmSync(content, { force: true });
+    for (const { file } of this.#pieces.splice(0)) if (file !== undefined) rmSync(file, { force: true });
   }
 
   #batchToAppendTo(bytes: number): SpoolBatch {
     const last = this.#pieces.at(-1);
     this.#bytes.memory += bytes;
-    if (typeof last?.content === 'object' && last.bytes < this.#limits.batch) {
+    if (last !== undefined && last.file === undefined && last.bytes < this.#limits.batch) {
       last.bytes += bytes;
-      return last.content;
+      return last.batch;
     }
-    const content = { entries: [] };
-    this.#pieces.push({ content, bytes });
-    return content;
+    const batch = { entries: [] };
+    this.#pieces.push({ batch, bytes });
+    return batch;
   }
 
   /** Moves batches to the disk while the memory is over its limit. The newest go, because the oldest are needed first. */
@@ -102,15 +97,16 @@ export class Spool implements Disposable {
     for (let at = this.#pieces.length - 1; bytes.memory > limits.memory && bytes.disk < limits.disk; at -= 1) {
       const piece = this.#pieces[at];
       if (piece === undefined) return;
-      if (typeof piece.content === 'string' || piece.bytes < limits.batch) continue;
+      if (piece.file !== undefined || piece.bytes < limits.batch) continue;
       const path = join(this.#folder, `spool-${randomUUID()}`);
       try {
-        writeFileSync(path, serialize(piece.content), { mode: 0o600 });
+        for (const chunk of encodeEntries(piece.batch.entries)) appendFileSync(path, chunk, { mode: 0o600 });
       } catch {
         // It stays in memory, and `isFull` says so.
         return rmSync(path, { force: true });
       }
-      piece.content = path;
+      piece.file = path;
+      piece.batch.entries.length = 0;
       bytes.memory -= piece.bytes;
       bytes.disk += piece.bytes;
     }

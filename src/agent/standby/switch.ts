@@ -9,7 +9,7 @@ import type { Replicator } from './replicator.ts';
 import { FenceRefusedError } from '../history/fence.ts';
 import type { FeederContext } from './tools.ts';
 import { HaltError, isWrongSourceHalt, toSourceError, toReportedError, RetryableError } from './errors.ts';
-import { abortableSleep, raceWithAbort } from './waiting.ts';
+import { abortableSleep, raceWithAbort } from '../waiting.ts';
 
 /** The dependencies of a cutover in the feeder. */
 export interface SwitchTools extends FeederContext, FenceTools {

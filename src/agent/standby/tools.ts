@@ -3,7 +3,7 @@ import type { SourceClient } from './source-client.ts';
 import type { FeedTask } from '../protocol/feed-task.ts';
 import type { SourceUsers } from './source-users.ts';
 import type { SpoolLimits } from './spool.ts';
-import type { Notifier } from './waiting.ts';
+import type { Notifier } from '../waiting.ts';
 
 /** The task, folders and helpers that all parts of the feeder share. */
 export interface FeederContext {

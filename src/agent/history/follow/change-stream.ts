@@ -1,8 +1,12 @@
 // Streams the changes of an etcd cluster from 3.4 on through its client port, and gives a listener each entry once. After an error it resumes at another
 // member. Where the source cannot continue, it says so, and begins again at the newest revision.
-import { setTimeout as delay } from 'node:timers/promises';
 import { toHex } from '../../../etcd/endpoint.ts';
 import { toEtcdError } from '../../../etcd/grpc-errors.ts';
+import { exponentialDelayMs } from '../../../values/backoff.ts';
+import { abortableSleep } from '../../waiting.ts';
+import { CallRetrier } from './call-retrier.ts';
+import { LeasePoller } from './lease-poller.ts';
+import type { LeaseTable } from './lease-lookups.ts';
 import type { InterruptionCause } from '../../protocol/record-task.ts';
 import type { MemberConnection } from './member-connection.ts';
 import { DiscontinuityError, type ChangeListener, type StreamPosition } from './listener.ts';
@@ -33,7 +37,10 @@ export interface ChangeStreamOptions {
   readonly stopping: AbortSignal;
 }
 
-const reconnectDelayMs = 250;
+/** These three double with each watch that ends before it has caught up: for a new one, etcd reads the whole backlog again and blocks writes meanwhile. */
+const reconnectBackOff = { firstMs: 250, maxMs: 60_000 };
+const failoverBackOff = { firstMs: 2_500, maxMs: 600_000 };
+const firstEventBackOff = { firstMs: 30_000, maxMs: 600_000 };
 
 /** Delivers all changes of an etcd cluster to a listener, from a watch and from polls, across reconnects. */
 export class ChangeStream {
@@ -41,69 +48,100 @@ export class ChangeStream {
   /** Where to go on, or why to begin again. */
   #next: StreamPosition | InterruptionCause;
   #nextHashAt: number;
+  readonly #leases: LeaseTable = new Map();
+  /** How many watches in a row have ended before they had caught up. */
+  #failedWatches = 0;
 
   /** Without a position, it begins at the newest revision. */
-  constructor(following: ChangeStreamOptions, position?: StreamPosition) {
-    this.#options = following;
+  constructor(options: ChangeStreamOptions, position?: StreamPosition) {
+    this.#options = options;
     this.#next = position ?? 'NewCluster';
-    this.#nextHashAt = performance.now() + following.pace.firstHashMs;
+    this.#nextHashAt = performance.now() + options.pace.firstHashMs;
   }
 
   async run(): Promise<void> {
     const { source, listener, stopping } = this.#options;
+    let replacement: MemberConnection | undefined;
     while (!stopping.aborted) {
+      const failedBefore = this.#failedWatches;
       try {
-        using line = await source.connect();
-        await this.#follow(line);
+        using connection = replacement ?? (await source.connect());
+        replacement = undefined;
+        replacement = await this.#follow(connection);
       } catch (error) {
         if (error instanceof DiscontinuityError) this.#next = error.why;
         else listener.onError(toEtcdError('the member', error));
-        await delay(reconnectDelayMs);
+        const doublings = this.#failedWatches > failedBefore ? failedBefore : 0;
+        await abortableSleep(exponentialDelayMs(reconnectBackOff, doublings), stopping);
       }
     }
+    replacement?.[Symbol.dispose]();
   }
 
-  async #follow(line: MemberConnection): Promise<void> {
-    const { listener, salt } = this.#options;
-    listener.onConnected?.((await line.call().identity()).version);
-    const position = typeof this.#next === 'string' ? await this.#beginAtNewest(line, this.#next) : this.#next;
+  /** Follows one member until the stream stops, or resolves to the connection to fail over to. */
+  async #follow(connection: MemberConnection): Promise<MemberConnection | undefined> {
+    const { source, listener, salt, stopping } = this.#options;
+    listener.onConnected?.((await connection.call().identity()).version);
+    const position = await this.#startPosition(connection);
     const ending = new AbortController();
-    const tail = new WatchTail(line, position, listener, salt, ending.signal);
+    const ended = ending.signal;
+    const doublings = this.#failedWatches++;
+    const failoverMs = exponentialDelayMs(failoverBackOff, doublings);
+    const retrier = new CallRetrier({
+      connection,
+      source,
+      listener,
+      failoverMs,
+      ended: AbortSignal.any([ended, stopping]),
+    });
+    const tail = new WatchTail({ connection, listener, salt, leases: this.#leases, retrier, ended }, position);
     try {
-      await Promise.race([tail.watch(), this.#runPolls(tail, ending.signal)]);
+      const watching = tail.watch(exponentialDelayMs(firstEventBackOff, doublings));
+      return await Promise.race([watching, retrier.replacement, this.#runPolls(tail, retrier, ended)]);
     } finally {
       ending.abort();
       this.#next = tail.position;
     }
   }
 
-  async #beginAtNewest(line: MemberConnection, cause: InterruptionCause): Promise<StreamPosition> {
+  /** Where the watch begins: at the known position, or else at the newest revision. */
+  async #startPosition(connection: MemberConnection): Promise<StreamPosition> {
     const time = Date.now();
-    const position = { revision: await line.call().linearizableRead(), digest: () => noDigest, time };
-    this.#options.listener.onBegin(cause, position, toHex(line.memberID));
+    const revision = await connection.call().linearizableRead();
+    if (typeof this.#next !== 'string') {
+      // A watch from a revision that the member does not have yet waits without a word.
+      if (revision < this.#next.revision) throw new DiscontinuityError('Diverged');
+      return this.#next;
+    }
+    const position = { revision, digest: () => noDigest, time };
+    this.#leases.clear();
+    this.#options.listener.onBegin(this.#next, position, toHex(connection.memberID));
     return position;
   }
 
   /** Runs each poll in a loop of its own: a slow one must not make the history lag. */
-  async #runPolls(tail: WatchTail, ended: AbortSignal): Promise<void> {
+  async #runPolls(tail: WatchTail, retrier: CallRetrier, ended: AbortSignal): Promise<undefined> {
     const { listener, pace, stopping, withoutUsers } = this.#options;
-    const looks = new MetadataPoller(tail);
+    const poller = new MetadataPoller(tail);
+    const leases = new LeasePoller(tail, this.#leases);
     const signal = AbortSignal.any([stopping, ended]);
     // A poll that fails each time stays an error, also if the others work.
     const untried = new Set<unknown>();
-    const repeat = async (look: () => Promise<void>, pauseMs = () => pace.lookMs): Promise<void> => {
-      untried.add(look);
-      // An abort only ends the pause.
-      for (let isLast = false; !isLast; await delay(pauseMs(), undefined, { signal }).catch(() => undefined)) {
+    const repeat = async (poll: () => Promise<void>, pauseMs = () => pace.lookMs): Promise<void> => {
+      untried.add(poll);
+      for (let isLast = false; !isLast; await abortableSleep(pauseMs(), signal)) {
         ended.throwIfAborted();
         isLast = stopping.aborted;
-        await look();
-        if (untried.delete(look) && untried.size === 0) listener.onError(undefined);
+        await retrier.retry(poll);
+        ended.throwIfAborted();
+        untried.delete(poll);
+        if (untried.size === 0 && !retrier.isFailing) listener.onError(undefined);
       }
     };
     const complete = async (): Promise<void> => {
       const time = Date.now();
       await tail.waitUntilCaughtUp();
+      this.#failedWatches = 0;
       listener.onCaughtUp(time);
     };
     await tail.waitForRevision(0n);
@@ -111,20 +149,21 @@ export class ChangeStream {
       repeat(complete),
       // A list of 100,000 leases keeps both sides busy.
       repeat(
-        () => looks.pollLeases(),
-        () => Math.max(pace.lookMs, tail.leases.size / 5),
+        () => leases.poll(),
+        () => Math.max(pace.lookMs, this.#leases.size / 5),
       ),
-      repeat(() => looks.pollCompaction()),
-      withoutUsers ?? repeat(() => looks.pollAuth(stopping.aborted)),
-      repeat(async () => void this.#hashIfDue(looks)),
+      repeat(() => leases.emitPendingGrants()),
+      repeat(() => poller.pollCompaction()),
+      withoutUsers ?? repeat(() => poller.pollAuth(stopping.aborted)),
+      repeat(async () => void this.#hashIfDue(poller)),
     ]);
   }
 
   /** Takes a HashKV if one is due. The history is good without a hash, so a failure only waits for the next one. */
-  async #hashIfDue(looks: MetadataPoller): Promise<void> {
+  async #hashIfDue(poller: MetadataPoller): Promise<void> {
     const { source, pace, stopping } = this.#options;
     if (stopping.aborted || performance.now() < this.#nextHashAt) return;
     this.#nextHashAt = performance.now() + pace.hashMs;
-    await looks.pollHash(source).catch(() => undefined);
+    await poller.pollHash(source).catch(() => undefined);
   }
 }

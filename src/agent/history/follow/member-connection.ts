@@ -1,16 +1,23 @@
 // One connection to one member of the source. Each answer must come from that member.
 import { setTimeout as delay } from 'node:timers/promises';
-import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
+import { create, toBinary } from '@bufbuild/protobuf';
+import type { BinaryReader } from '@bufbuild/protobuf/wire';
+import { status } from '@grpc/grpc-js';
 import { EtcdError } from '../../../errors.ts';
+import { ByteWriter, bytesTag, totalBytes, varintTag } from '../../../etcd/byte-writer.ts';
 import { MemberCall } from '../../../etcd/call.ts';
 import type { EtcdConnection } from '../../../etcd/connection.ts';
 import type { Endpoint } from '../../../etcd/etcd.ts';
 import { KV } from '../../../etcd/gen/rpc_pb.ts';
-import { Watch, WatchRequestSchema, WatchResponseSchema } from '../../../etcd/gen/stream_pb.ts';
-import type { WatchRequest, WatchResponse } from '../../../etcd/gen/stream_pb.ts';
+import { WatchRequestSchema } from '../../../etcd/gen/stream_pb.ts';
 import { toEtcdError } from '../../../etcd/grpc-errors.ts';
-import { WatchBatching } from './watch-batching.ts';
+import type { AuthToken } from '../../../etcd/login.ts';
+import { GrpcStatusError, RawGrpcSession, type CallLimits } from '../../../etcd/raw-grpc.ts';
+import { readerOf, readFieldEnd, readHeader, readInt64, seekField, type HeaderView } from '../../../etcd/txn-bytes.ts';
 import type { PauseFunction } from './listener.ts';
+import type { Transaction } from './transactions.ts';
+import { WatchBatching } from './watch-batching.ts';
+import { WatchDecoder } from './watch-decoder.ts';
 
 /** The timeout of a call, longer than an election. After it, another member is tried. */
 export const memberCallTimeoutMs = 3_000;
@@ -18,12 +25,20 @@ export const memberCallTimeoutMs = 3_000;
 /** As the beginning and the end of a range: all keys. */
 const allKeys = new Uint8Array([0]);
 
+const requestWriter = new ByteWriter();
+
+/** An encoded response: the revision in its header, and a reader of the other fields. */
+export interface RawResponse {
+  readonly revision: bigint;
+  readonly reader: BinaryReader;
+}
+
 /** A gRPC connection to one etcd member, for calls and a watch. Each answer must come from that member. */
 export class MemberConnection implements Disposable {
   readonly memberID: bigint;
   readonly #at: Endpoint;
   readonly #connection: EtcdConnection;
-  #cancel: (() => void) | undefined;
+  #rawSession: Promise<RawGrpcSession> | undefined;
   /** Since the last pause of the watch began. */
   #hasCalled = false;
 
@@ -49,42 +64,97 @@ export class MemberConnection implements Disposable {
     }
   }
 
-  /** All events from this revision on. Call it right after a linearizable read, which logs in. */
-  async *watch(startRevision: bigint, pause: PauseFunction = delay): AsyncGenerator<WatchResponse> {
-    const gathering = new WatchBatching();
-    const stream = this.#connection.client.makeBidiStreamRequest(
-      `/${Watch.typeName}/${Watch.method.watch.name}`,
-      (request: WatchRequest) => Buffer.from(toBinary(WatchRequestSchema, request)),
-      (bytes) => ({ answer: fromBinary(WatchResponseSchema, bytes), size: bytes.length }),
-      // Without requiring a leader, a member that is cut off from the others is silent for ever.
-      this.call().streamMetadata(true),
+  /** A unary call on bytes, for the methods that are called for many keys or leases. Each version of etcd has them. */
+  async sendRaw(
+    method: 'KV/Txn' | 'Lease/LeaseTimeToLive' | 'Lease/LeaseLeases',
+    message: Uint8Array,
+    limits: CallLimits,
+  ): Promise<RawResponse> {
+    this.#hasCalled = true;
+    const session = await this.#openRawSession();
+    const send = (token?: AuthToken) => session.unary({ method, message, token: token?.value }, limits);
+    const authenticator = this.#connection.authenticator(this.#at, () => limits.deadline);
+    const reader = readerOf(
+      await (authenticator === undefined ? send() : this.#connection.visit.send(authenticator, send)),
     );
-    this.#cancel = () => stream.cancel();
-    // By itself the stream reads 16 answers ahead, and each can have megabytes. So only this loop asks, and one answer ahead.
-    Object.assign(stream, { _read: () => undefined });
-    const askForNext = () => stream.call?.startRead();
-    // The loop gets the error. The early question makes grpc-js slow the member down, as in `serverStream`.
-    stream.on('error', () => undefined);
-    askForNext();
-    const createRequest = { key: allKeys, rangeEnd: allKeys, startRevision, fragment: true };
-    stream.write(create(WatchRequestSchema, { createRequest }));
-    const answers: AsyncIterable<{ readonly answer: WatchResponse; readonly size: number }> = stream;
-    let askedAt = performance.now();
-    for await (const { answer, size } of answers) {
-      const pauseMs = gathering.pauseAfter(size, performance.now() - askedAt);
-      const { clusterId, memberId } = answer.header ?? {};
-      if (clusterId !== this.#at.clusterID || memberId !== this.memberID) {
-        throw new EtcdError('WrongMember', 'another member answers the watch');
-      }
-      askForNext();
-      yield answer;
-      if (pauseMs > 0) await this.#pause(pauseMs, pause);
-      askedAt = performance.now();
-    }
-    throw new EtcdError('Unavailable', 'the member has ended the watch');
+    const header = readHeader(reader, seekField(reader, bytesTag(1), reader.len) ? readFieldEnd(reader) : 0);
+    this.#verifyHeader(header);
+    return { revision: header.revision, reader };
   }
 
-  /** Pauses the watch, with a timer if other calls are active: a poll of 100,000 leases needs 3,000 rounds, which must not each wait for a blocking pause. */
+  /** The granted TTL of a lease, in seconds. Zero: it has ended. `deadline` is a time in milliseconds. */
+  async grantedTTL(lease: bigint, deadline: number): Promise<bigint> {
+    const request = requestWriter.int64Field(1, lease).take();
+    const { reader } = await this.sendRaw('Lease/LeaseTimeToLive', request, { deadline });
+    return seekField(reader, varintTag(4), reader.len) ? readInt64(reader) : 0n;
+  }
+
+  /** The IDs of all leases that this member has applied. */
+  async listLeases(deadline: number): Promise<ReadonlySet<bigint>> {
+    const { reader } = await this.sendRaw('Lease/LeaseLeases', new Uint8Array(), { deadline });
+    const leases = new Set<bigint>();
+    while (seekField(reader, bytesTag(2), reader.len)) {
+      const end = readFieldEnd(reader);
+      if (seekField(reader, varintTag(1), end)) leases.add(readInt64(reader));
+      reader.pos = end;
+    }
+    return leases;
+  }
+
+  /**
+   * Yields all transactions from this revision on, and none when only a part of one has arrived. Call it right after a linearizable read, which
+   * logs in. Without `pause`, it never waits for a larger batch.
+   *
+   * Etcd splits a response into fragments in quadratic time: minutes for a mass delete. So only a response that is too large for gRPC, above 2 GiB,
+   * is asked for in fragments.
+   */
+  async *watch(startRevision: bigint, pause?: PauseFunction): AsyncGenerator<Transaction[], never> {
+    let last: bigint | undefined;
+    for (let fragment = false; ; fragment = !fragment) {
+      // A watch that begins at the revision of a compaction can lack its deletes. So the last known revision is read again.
+      const known = last;
+      try {
+        for await (const batch of this.#watchOnce(known ?? startRevision, fragment, pause)) {
+          if (batch[0]?.revision === known) batch.shift();
+          for (const { revision } of batch) last = revision;
+          yield batch;
+        }
+      } catch (error) {
+        if (fragment || !isTooLargeForGrpc(error)) throw error;
+      }
+      await this.call().linearizableRead();
+    }
+  }
+
+  async *#watchOnce(startRevision: bigint, fragment: boolean, pause: PauseFunction | undefined) {
+    const batching = new WatchBatching();
+    const decoder = new WatchDecoder(this.#verifyHeader);
+    const createRequest = { key: allKeys, rangeEnd: allKeys, startRevision, fragment };
+    const message = toBinary(WatchRequestSchema, create(WatchRequestSchema, { createRequest }));
+    const session = await this.#openRawSession();
+    for await (const chunks of session.stream({
+      method: 'Watch/Watch',
+      message,
+      token: this.#connection.visit.token?.value,
+    })) {
+      const pauseMs = batching.pauseAfter(totalBytes(chunks), performance.now());
+      yield decoder.push(chunks);
+      if (decoder.cancellation !== undefined) throw decoder.cancellation;
+      if (decoder.hasJoinedFragments) return;
+      if (pause !== undefined && pauseMs > 0) await this.#pause(pauseMs, pause);
+    }
+  }
+
+  #openRawSession(): Promise<RawGrpcSession> {
+    return (this.#rawSession ??= RawGrpcSession.open(this.#connection.client));
+  }
+
+  readonly #verifyHeader = ({ clusterID, memberID }: HeaderView): void => {
+    if (clusterID !== this.#at.clusterID || memberID !== this.memberID)
+      throw new EtcdError('WrongMember', `another member answers at ${this.#at.host}`);
+  };
+
+  /** Pauses the watch, with a timer if other calls are active: their round trips must not each wait for a blocking pause. */
   async #pause(milliseconds: number, pause: PauseFunction): Promise<void> {
     const isQuiet = !this.#hasCalled;
     this.#hasCalled = false;
@@ -92,7 +162,11 @@ export class MemberConnection implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#cancel?.();
+    // Whoever has asked for a session that did not open gets that error.
+    this.#rawSession?.then((session) => session[Symbol.dispose]()).catch(() => undefined);
     this.#connection.client.close();
   }
 }
+
+const isTooLargeForGrpc = (error: unknown): boolean =>
+  error instanceof GrpcStatusError && error.code === status.RESOURCE_EXHAUSTED;

@@ -1,9 +1,8 @@
-// Polls what a watch does not carry: leases without keys and their end, compactions, users and roles, and hashes. Each poll emits what has changed.
+// Polls what a watch does not carry: compactions, users and roles, and hashes. Each poll emits what has changed.
 import { readAuth, readAuthStatus } from '../../../etcd/auth-calls.ts';
 import type { AuthEntry } from '../../../etcd/auth.ts';
 import type { DataHash } from '../../../etcd/etcd.ts';
 import { Auth, Maintenance } from '../../../etcd/gen/rpc_pb.ts';
-import { Lease } from '../../../etcd/gen/stream_pb.ts';
 import { toEtcdError } from '../../../etcd/grpc-errors.ts';
 import { databaseReadAllowanceMs } from '../../../etcd/snapshot.ts';
 import { deepEqual } from '../../../values/same.ts';
@@ -12,19 +11,15 @@ import type { MemberConnection } from './member-connection.ts';
 import type { SourceCluster } from './source.ts';
 import type { WatchTail } from './tail.ts';
 
-/** So many polls pass between two entries that list all leases. */
-const pollsPerLeaseList = 60;
-
 /** How often users are read without AuthStatus, where no number tells a change. Reading all of them costs an entry in the raft log for each user and role. */
 const authPollWithoutStatusMs = 10_000;
 
 const authReadTimeoutMs = 30_000;
 
-/** Polls etcd for what a watch does not carry: leases, compactions, users and roles, and hashes. */
+/** Polls etcd for what a watch does not carry: compactions, users and roles, and hashes. */
 export class MetadataPoller {
   readonly #tail: WatchTail;
   readonly #connection: MemberConnection;
-  #leasePolls = 0;
   /** The last known compact revision. The first revision is never compacted away by itself. */
   #compacted = 1n;
   #auth: { readonly entries: readonly AuthEntry[]; readonly version: string | undefined } | undefined;
@@ -35,29 +30,7 @@ export class MetadataPoller {
 
   constructor(tail: WatchTail) {
     this.#tail = tail;
-    this.#connection = tail.line;
-  }
-
-  async pollLeases(): Promise<void> {
-    const tail = this.#tail;
-    const known = [...tail.leases.keys()];
-    const since = tail.position.revision;
-    const listed = new Set(
-      (await this.#connection.call().sendUnary(Lease.method.leaseLeases, {})).leases.map(({ ID }) => ID),
-    );
-    const ttls = await tail.ttlsOf([...listed].filter((lease) => !tail.leases.has(lease)));
-    const isRestated = this.#leasePolls++ % pollsPerLeaseList === 0;
-    const absent = known.filter((lease) => !listed.has(lease));
-    if (ttls.size === 0 && absent.length === 0 && !isRestated) return;
-    // Then the keys of a lease that has ended are deleted, and revoking it makes no revision. Unless a client has granted the same ID again.
-    await tail.waitUntilCaughtUp();
-    const fresh = [...ttls].filter(([lease]) => !tail.leases.has(lease));
-    for (const [lease, ttl] of fresh) tail.leases.set(lease, { ttl, named: 0n });
-    tail.emitMetadata(fresh.map(([lease, ttl]) => ({ kind: 'Grant', lease, ttl })));
-    const ended = absent.filter((lease) => (tail.leases.get(lease)?.named ?? 0n) <= since);
-    for (const lease of ended) tail.leases.delete(lease);
-    tail.emitMetadata(ended.map((lease) => ({ kind: 'Revoke', lease })));
-    if (isRestated) tail.emitMetadata([{ kind: 'Leases', leases: [...tail.leases.keys()] }]);
+    this.#connection = tail.connection;
   }
 
   /** Emits a new compaction. One call if nothing has changed, and otherwise a binary search. */

@@ -1,180 +1,203 @@
 // Follows the writes of one member by a watch, until its connection ends. The watch begins with the last transaction that is known.
 // Danger avoided: volumes go back in time, the cluster counts the same revisions again, and two histories become one.
-import { EventEmitter, once } from 'node:events';
+import { setTimeout as delay } from 'node:timers/promises';
 import { EtcdError } from '../../../errors.ts';
 import { toHex } from '../../../etcd/endpoint.ts';
-import { Lease, type WatchResponse } from '../../../etcd/gen/stream_pb.ts';
-import type { HistoryEntryContent } from '../entry.ts';
-import type { MemberConnection } from './member-connection.ts';
+import { Notifier } from '../../waiting.ts';
+import type { HistoryEntry, HistoryEntryContent } from '../entry.ts';
+import type { CallRetrier } from './call-retrier.ts';
+import { fallbackTTLSeconds, lookUpTTLs, type LeaseTable } from './lease-lookups.ts';
 import { DiscontinuityError, maxClockStepMs, type ChangeListener, type StreamPosition } from './listener.ts';
+import type { MemberConnection } from './member-connection.ts';
 import {
-  transactionDigest,
-  groupByRevision,
   hasFinalValues,
   haveSameFinalValues,
-  leasesOf,
+  lazyDigest,
   noDigest,
-  encodeTxnRequest,
+  transactionDigest,
+  type Transaction,
 } from './transactions.ts';
-import type { Transaction } from './transactions.ts';
 
-/** How long to wait for the first event of a watch. A watch that has a transaction to send is never silent for so long. */
-const firstEventTimeoutMs = 30_000;
+/** The watch is read ahead of the listener up to this much memory. Etcd cancels a watch that is behind at a compaction. */
+const maxQueuedBytes = 4 * 2 ** 20;
 
-/** The TTL that is recorded for a lease that has ended before its own could be read. */
-const fallbackTTLSeconds = 60n;
+/** About the memory of a transaction, with its objects. */
+const memoryBytesOf = ({ request, puts }: Transaction): number => 300 + 100 * puts.length + request.length;
 
-const leaseCallConcurrency = 32;
-
-/** A history entry that has no timestamp yet. */
-type UntimedEntry = HistoryEntryContent & { readonly revision: bigint };
+/** The connection of a watch, and where its entries go. */
+export interface TailOptions {
+  readonly connection: MemberConnection;
+  readonly listener: ChangeListener;
+  readonly salt: string;
+  readonly leases: LeaseTable;
+  readonly retrier: Pick<CallRetrier, 'retry'>;
+  /** The connection has ended. */
+  readonly ended: AbortSignal;
+}
 
 /** Turns the watch on one connection into entries, after verifying that it continues the known position. */
 export class WatchTail {
-  readonly line: MemberConnection;
-  /** The leases that the listener has received on this connection: the TTL of each, and the last revision that named it. */
-  readonly leases = new Map<bigint, { readonly ttl: bigint; readonly named: bigint }>();
+  readonly connection: MemberConnection;
   position: StreamPosition;
-  readonly #listener: ChangeListener;
-  readonly #salt: string;
-  readonly #signal: AbortSignal;
-  readonly #progress = new EventEmitter();
+  readonly #options: TailOptions;
+  readonly #notifier = new Notifier();
+  /** Received, and not yet delivered. */
+  readonly #queue: Transaction[] = [];
+  #queuedBytes = 0;
+  #receivedAt = performance.now();
   /** The source has the same last transaction. Before that, the listener gets nothing. */
   #isContinuityVerified = false;
 
-  /** `signal`: the connection has ended. */
-  constructor(
-    line: MemberConnection,
-    position: StreamPosition,
-    listener: ChangeListener,
-    salt: string,
-    signal: AbortSignal,
-  ) {
-    this.line = line;
+  constructor(options: TailOptions, position: StreamPosition) {
+    this.connection = options.connection;
     this.position = position;
-    this.#listener = listener;
-    this.#salt = salt;
-    this.#signal = signal;
+    this.#options = options;
   }
 
-  /** Runs the watch. Ends only with an error. */
-  async watch(): Promise<void> {
+  /** Runs the watch, right after a linearizable read. `silenceMs`: how long it can send no byte before its first transaction. */
+  async watch(silenceMs: number): Promise<never> {
     const start = this.position.revision;
-    // A watch from a revision that the member does not have yet waits without a word.
-    if ((await this.line.call().linearizableRead()) < start) throw new DiscontinuityError('Diverged');
     // The first revision has no transaction, and a compaction can drop all events of its own revision.
     this.#isContinuityVerified =
       start <= 1n || (!hasFinalValues(this.position.digest()) && (await this.#isCompacted()));
-    this.#progress.emit('progress');
-    await Promise.all([this.#read(start), this.#expectFirstEvent()]);
+    this.#notifier.notify();
+    const [never] = await Promise.all([
+      this.#deliverQueue(start),
+      this.#fillQueue(start),
+      this.#expectFirstEvent(silenceMs),
+    ]);
+    return never;
   }
 
   /** Resolves when the listener has received this revision. */
-  async waitForRevision(revision: bigint, signal = this.#signal): Promise<void> {
-    while (!this.#isContinuityVerified || this.position.revision < revision)
-      await once(this.#progress, 'progress', { signal });
+  waitForRevision(revision: bigint): Promise<void> {
+    return this.#waitUntil(() => this.#isContinuityVerified && this.position.revision >= revision);
   }
 
   /** Makes a linearizable read, and resolves when the listener has received all writes that were acknowledged before. */
   async waitUntilCaughtUp(): Promise<void> {
-    await this.waitForRevision(await this.line.call().linearizableRead());
+    await this.waitForRevision(await this.connection.call().linearizableRead());
   }
 
   /** Delivers entries that make no revision. Call `waitUntilCaughtUp` first: a restore skips an entry with a lower revision than its snapshot. */
   emitMetadata(contents: readonly HistoryEntryContent[]): void {
     const { revision } = this.position;
+    const time = this.#nextTime();
     this.#deliver(
-      contents.map((content) => ({ ...content, revision })),
-      this.position,
+      contents.map((content) => ({ ...content, revision, time })),
+      { ...this.position, time },
     );
   }
 
-  /** Looks up the granted TTLs of leases, which a watch does not carry. */
-  async ttlsOf(leases: readonly bigint[]): Promise<ReadonlyMap<bigint, bigint>> {
-    const ttls = new Map<bigint, bigint>();
-    const all = [...new Set(leases)];
-    const ask = async (ID: bigint): Promise<bigint> =>
-      (await this.line.call().sendUnary(Lease.method.leaseTimeToLive, { ID })).grantedTTL;
-    const find = async (lease: bigint) =>
-      ttls.set(lease, this.leases.get(lease)?.ttl ?? ((await ask(lease)) || fallbackTTLSeconds));
-    for (let at = 0; at < all.length; at += leaseCallConcurrency)
-      await Promise.all(all.slice(at, at + leaseCallConcurrency).map(find));
-    return ttls;
+  #waitUntil(holds: () => boolean): Promise<void> {
+    return this.#notifier.waitUntil(holds, this.#options.ended);
   }
 
-  async #read(start: bigint): Promise<void> {
-    const gathered: Transaction[] = [];
-    for await (const answer of this.line.watch(start, this.#listener.pause)) {
-      if (answer.canceled) throw watchCanceledError(answer);
-      groupByRevision(gathered, answer.events);
-      // The last transaction of a fragment can go on in the next one.
-      const whole = gathered.splice(0, gathered.length - (answer.fragment ? 1 : 0));
-      if (whole[0]?.revision === start || !this.#isContinuityVerified) await this.#verifyContinuity(whole[0]);
-      await this.#emitTransactions(whole.filter(({ revision }) => revision > start));
-      await this.#listener.waitForCapacity();
+  async #fillQueue(start: bigint): Promise<void> {
+    try {
+      for await (const batch of this.connection.watch(start, this.#options.listener.pause ?? delay)) {
+        this.#enqueue(batch);
+        await this.#waitUntil(() => this.#queuedBytes < maxQueuedBytes);
+      }
+    } catch (error) {
+      // No later watch gets these transactions again.
+      if (error instanceof DiscontinuityError) await this.#waitUntil(() => this.#queuedBytes === 0);
+      throw error;
     }
   }
 
+  /** Moves the transactions into the queue. The watch keeps `batch` until its next read, which would keep a large one in memory. */
+  #enqueue(batch: Transaction[]): void {
+    this.#receivedAt = performance.now();
+    for (const transaction of batch.splice(0)) {
+      this.#queue.push(transaction);
+      this.#queuedBytes += memoryBytesOf(transaction);
+    }
+    this.#notifier.notify();
+  }
+
+  async #deliverQueue(start: bigint): Promise<never> {
+    for (;;) {
+      await this.#waitUntil(() => this.#queue.length > 0);
+      const bytes = this.#queuedBytes;
+      await this.#deliverBatch(start);
+      await this.#options.listener.waitForCapacity();
+      this.#queuedBytes -= bytes;
+      this.#notifier.notify();
+    }
+  }
+
+  async #deliverBatch(start: bigint): Promise<void> {
+    const { leases, retrier } = this.#options;
+    const batch = this.#queue.splice(0);
+    if (batch[0]?.revision === start || !this.#isContinuityVerified) await this.#verifyContinuity(batch[0]);
+    const transactions = batch.filter(({ revision }) => revision > start);
+    const next = this.position.revision + 1n;
+    if (transactions.some(({ revision }, at) => revision !== next + BigInt(at)))
+      throw new DiscontinuityError('RevisionSkipped');
+    const used = new Set(transactions.flatMap((each) => each.leases));
+    const ttls = new Map<bigint, bigint>();
+    for (const lease of used) {
+      const ttl = leases.get(lease)?.ttl;
+      if (ttl !== undefined) ttls.set(lease, ttl);
+    }
+    if (ttls.size < used.size) await retrier.retry(() => lookUpTTLs(this.connection, [...used], ttls));
+    this.#emitTransactions(transactions, ttls);
+  }
+
   async #verifyContinuity(first: Transaction | undefined): Promise<void> {
-    if (first === undefined) return;
     const { revision } = this.position;
     const digest = this.position.digest();
-    const found = first.revision === revision ? transactionDigest(first, this.#salt) : noDigest;
+    const found = first?.revision === revision ? transactionDigest(first, this.#options.salt) : noDigest;
     const isSame =
       [found, noDigest].includes(digest) || (haveSameFinalValues(found, digest) && (await this.#isCompacted()));
     if (!isSame) throw new DiscontinuityError('Diverged');
     this.#isContinuityVerified = true;
-    this.#deliver([], { revision, digest: () => (digest === noDigest ? found : digest) });
+    this.#deliver([], { revision, digest: () => (digest === noDigest ? found : digest), time: this.#nextTime() });
   }
 
-  async #expectFirstEvent(): Promise<void> {
-    try {
-      await this.waitForRevision(0n, AbortSignal.any([this.#signal, AbortSignal.timeout(firstEventTimeoutMs)]));
-    } catch {
-      this.#signal.throwIfAborted();
-      if (hasFinalValues(this.position.digest()) && (await this.#isCompacted()))
-        throw new DiscontinuityError('Diverged');
-      throw new EtcdError('DeadlineExceeded', `the watch was silent for ${firstEventTimeoutMs / 1000} s`);
-    }
+  async #expectFirstEvent(silenceMs: number): Promise<void> {
+    do {
+      await delay(silenceMs / 10, undefined, { signal: this.#options.ended });
+      if (this.#isContinuityVerified || this.#queuedBytes > 0) return;
+    } while (performance.now() - this.#receivedAt < silenceMs);
+    // No retry: a member that does not answer is still reading its backlog, and its silence proves nothing.
+    if (hasFinalValues(this.position.digest()) && (await this.connection.isCompacted(this.position.revision - 1n)))
+      throw new DiscontinuityError('Diverged');
+    throw new EtcdError('DeadlineExceeded', `the watch was silent for ${silenceMs / 1000} s`);
   }
 
   #isCompacted(): Promise<boolean> {
-    return this.line.isCompacted(this.position.revision - 1n);
+    return this.#options.retrier.retry(() => this.connection.isCompacted(this.position.revision - 1n));
   }
 
-  async #emitTransactions(transactions: readonly Transaction[]): Promise<void> {
+  #emitTransactions(transactions: readonly Transaction[], ttls: ReadonlyMap<bigint, bigint>): void {
     const last = transactions.at(-1);
     if (last === undefined) return;
-    const next = this.position.revision + 1n;
-    if (transactions.some(({ revision }, at) => revision !== next + BigInt(at)))
-      throw new DiscontinuityError('RevisionSkipped');
-    const ttls = await this.ttlsOf(transactions.flatMap(leasesOf));
-    // Each transaction brings its leases: a client can grant the same ID again, and a snapshot from in between lacks it.
-    const contents = transactions.flatMap((transaction): readonly UntimedEntry[] => {
-      const { revision } = transaction;
-      const grants = leasesOf(transaction).map((lease) => ({ lease, ttl: ttls.get(lease) ?? fallbackTTLSeconds }));
-      for (const { lease, ttl } of grants) this.leases.set(lease, { ttl, named: revision });
-      return [
-        ...grants.map((grant) => ({ kind: 'Grant', ...grant, revision: revision - 1n }) as const),
-        { kind: 'Transaction', request: encodeTxnRequest(transaction), revision },
-      ];
-    });
-    this.#deliver(contents, { revision: last.revision, digest: () => transactionDigest(last, this.#salt) });
+    const time = this.#nextTime();
+    const entries: HistoryEntry[] = [];
+    for (const { revision, request, leases } of transactions) {
+      // Each transaction brings its leases: a client can grant the same ID again, and a snapshot from in between lacks it.
+      for (const lease of leases) {
+        const ttl = ttls.get(lease) ?? fallbackTTLSeconds;
+        this.#options.leases.set(lease, { ttl, lastPutRevision: revision });
+        entries.push({ kind: 'Grant', lease, ttl, revision: revision - 1n, time });
+      }
+      entries.push({ kind: 'Transaction', request, revision, time });
+    }
+    this.#deliver(entries, { revision: last.revision, digest: lazyDigest(last, this.#options.salt), time });
   }
 
-  #deliver(contents: readonly UntimedEntry[], behind: Omit<StreamPosition, 'time'>): void {
-    // The answer to a call can come after the end, when another connection goes on from this position.
-    this.#signal.throwIfAborted();
+  /** The time of the next entries. Throws after the end: the answer to a call can come when another connection goes on from this position. */
+  #nextTime(): number {
+    this.#options.ended.throwIfAborted();
     const now = Date.now();
-    const time = this.position.time - now > maxClockStepMs ? now : Math.max(now, this.position.time);
-    this.position = { ...behind, time };
-    const entries = contents.map((content) => ({ ...content, time }));
-    this.#listener.onEntries(entries, this.position, toHex(this.line.memberID));
-    this.#progress.emit('progress');
+    return this.position.time - now > maxClockStepMs ? now : Math.max(now, this.position.time);
+  }
+
+  #deliver(entries: readonly HistoryEntry[], position: StreamPosition): void {
+    this.position = position;
+    this.#options.listener.onEntries(entries, position, toHex(this.connection.memberID));
+    this.#notifier.notify();
   }
 }
-
-const watchCanceledError = ({ compactRevision, cancelReason }: WatchResponse): Error =>
-  compactRevision > 0n
-    ? new DiscontinuityError('Compacted')
-    : new EtcdError('Refused', `the member has ended the watch: ${cancelReason}`);

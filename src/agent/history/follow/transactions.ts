@@ -1,54 +1,22 @@
-// From the events of a watch to transactions. All events with one revision are one transaction, in the order of its operations.
+// The transactions of a watch, and their digests. All events with one revision are one transaction, in the order of its operations.
 import { createHmac } from 'node:crypto';
-import { create, toBinary } from '@bufbuild/protobuf';
-import { KeyValueSchema, type KeyValue } from '../../../etcd/gen/rpc_pb.ts';
-import { Event_EventType as Type, EventSchema, type Event } from '../../../etcd/gen/stream_pb.ts';
+import { ByteWriter, bytesTag, fieldSize, totalBytes, varintTag } from '../../../etcd/byte-writer.ts';
+import { Event_EventType as EventType } from '../../../etcd/gen/stream_pb.ts';
+import { mutationsOf, type KeyMutation, type KeyValueView } from '../../../etcd/txn-bytes.ts';
 
-/** The watch events of one etcd revision. */
+/** The changes of one etcd revision. */
 export interface Transaction {
   readonly revision: bigint;
-  /** One key can have two events: a put and a delete in nested transactions. */
-  readonly events: Event[];
+  /** An InternalRaftRequest with `txn.success`. One key can occur twice: a put and a delete in nested transactions. */
+  readonly request: Uint8Array;
+  /** The distinct lease IDs of the puts. */
+  readonly leases: readonly bigint[];
+  /** One for each put, in their order. */
+  readonly puts: readonly PutVersion[];
 }
 
-const emptyKeyValue = create(KeyValueSchema);
-/** The key and value of a watch event, or empty ones. */
-const keyValueOf = ({ kv }: Event): KeyValue => kv ?? emptyKeyValue;
-
-/** Appends events to `transactions`, one transaction for each revision. Adds to the last one if that has the same revision. */
-export function groupByRevision(transactions: Transaction[], events: readonly Event[]): void {
-  for (const event of events) {
-    const last = transactions.at(-1);
-    const revision = keyValueOf(event).modRevision;
-    if (last?.revision === revision) last.events.push(event);
-    else transactions.push({ revision, events: [event] });
-  }
-}
-
-/** An InternalRaftRequest with `txn.success`. The general encoder would take a fifth of the recorder's time. */
-export const encodeTxnRequest = ({ events }: Transaction): Uint8Array =>
-  Buffer.concat(encodeField(6, events.flatMap(encodeOperation)));
-
-/** Encodes a watch event as the protobuf of a put or a delete in a transaction. */
-function encodeOperation(event: Event): readonly Uint8Array[] {
-  const { key, value, lease } = keyValueOf(event);
-  if (event.type !== Type.PUT) return encodeField(2, encodeField(3, encodeField(1, [key])));
-  const leased = lease === 0n ? [] : [Buffer.from([3 << 3, ...varint(BigInt.asUintN(64, lease))])];
-  return encodeField(2, encodeField(2, [...encodeField(1, [key]), ...encodeField(2, [value]), ...leased]));
-}
-
-/** A field of protobuf with bytes, or with another message. */
-function encodeField(number: number, content: readonly Uint8Array[]): readonly Uint8Array[] {
-  const length = content.reduce((sum, piece) => sum + piece.length, 0);
-  return [Buffer.from([(number << 3) | 2, ...varint(BigInt(length))]), ...content];
-}
-
-const varint = (value: bigint): readonly number[] =>
-  value < 128n ? [Number(value)] : [Number(value & 127n) | 128, ...varint(value >> 7n)];
-
-/** The distinct lease IDs that the puts of a transaction use. */
-export const leasesOf = ({ events }: Transaction): readonly bigint[] =>
-  [...new Set(events.map((event) => keyValueOf(event).lease))].filter((lease) => lease !== 0n);
+/** What the event of a put has, and its request lacks. The digest covers it. */
+export type PutVersion = Pick<KeyValueView, 'createRevision' | 'version'>;
 
 /** The half of a transaction digest that stands for no events. */
 const emptyHalfDigest = '0'.repeat(8);
@@ -60,17 +28,70 @@ export const noDigest = `${emptyHalfDigest}${emptyHalfDigest}`;
  * Tells a transaction from another one with the same revision. The first half covers the values that the transaction has left, because a
  * compaction at its revision can drop the other events. The second half covers all events. Without `salt`, it confirms no guess of a value.
  */
-export function transactionDigest({ events }: Transaction, salt: string): string {
-  const lastOfKeys = new Map(events.map((event) => [Buffer.from(keyValueOf(event).key).toString('latin1'), event]));
-  const left = [...lastOfKeys].sort(([a], [b]) => (a < b ? -1 : 1)).filter(([, { type }]) => type === Type.PUT);
-  const half = (some: readonly Event[]): string =>
-    some.length === 0
-      ? emptyHalfDigest
-      : some
-          .reduce((hmac, event) => hmac.update(toBinary(EventSchema, event)), createHmac('sha256', salt))
-          .digest('hex')
-          .slice(0, 8);
-  return `${half(left.map(([, event]) => event))}${half(events)}`;
+export function transactionDigest(transaction: Transaction, salt: string): string {
+  const half = (events: Iterable<WatchEvent>): string => {
+    const hmac = createHmac('sha256', salt);
+    for (const piece of encodeEvents(events, transaction.revision)) hmac.update(piece);
+    return hmac.digest('hex').slice(0, 8);
+  };
+  const all = half(eventsOf(transaction));
+  if (transaction.puts.length === 0) return `${emptyHalfDigest}${all}`;
+  const [, second] = eventsOf(transaction);
+  if (second === undefined) return `${all}${all}`;
+  const left = finalPuts(transaction);
+  return `${left.length === 0 ? emptyHalfDigest : half(left)}${all}`;
+}
+
+/** Computes the digest at the first call, and then releases the transaction. */
+export function lazyDigest(transaction: Transaction, salt: string): () => string {
+  let state: Transaction | string = transaction;
+  return () => (state = typeof state === 'string' ? state : transactionDigest(state, salt));
+}
+
+/** One event of a transaction, without its revision. */
+type WatchEvent = KeyMutation & Partial<PutVersion>;
+
+function* eventsOf({ request, puts }: Transaction): Generator<WatchEvent> {
+  const versions = puts.values();
+  for (const change of mutationsOf(request))
+    yield change.put === undefined ? change : { ...change, ...versions.next().value };
+}
+
+/** The puts that no later operation has undone, sorted by key. */
+function finalPuts(transaction: Transaction): readonly WatchEvent[] {
+  const byKey = new Map<string, WatchEvent>();
+  for (const event of eventsOf(transaction)) {
+    const name = Buffer.from(event.key).toString('latin1');
+    if (event.put === undefined) byKey.delete(name);
+    else byKey.set(name, event);
+  }
+  return [...byKey].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, event]) => event);
+}
+
+/** Events of deletes are hashed in pieces of this size. */
+const digestPieceBytes = 2 ** 15;
+
+/** Yields the bytes of the events as etcd encodes them. */
+function* encodeEvents(events: Iterable<WatchEvent>, revision: bigint): Generator<Uint8Array> {
+  const writer = new ByteWriter();
+  const modRevision = writer.int64Field(3, revision).take();
+  for (const { key, put, createRevision = 0n, version = 0n } of events) {
+    if (put !== undefined || writer.length > digestPieceBytes) yield writer.take();
+    if (put === undefined) {
+      writer.uint(varintTag(1)).uint(EventType.DELETE);
+      writer
+        .beginField(2, fieldSize(key.length) + modRevision.length)
+        .bytesField(1, key)
+        .raw(modRevision);
+      continue;
+    }
+    writer.bytesField(1, key).int64Field(2, createRevision).raw(modRevision).int64Field(4, version);
+    if (put.value.length > 0) writer.uint(bytesTag(5)).uint(put.value.length);
+    const keyValue = [writer.take(), put.value, writer.int64Field(6, put.lease).take()];
+    yield writer.uint(bytesTag(2)).uint(totalBytes(keyValue)).take();
+    yield* keyValue;
+  }
+  yield writer.take();
 }
 
 /** Whether the transaction with this digest has left any value, rather than only deleting keys. */

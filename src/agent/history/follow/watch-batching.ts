@@ -4,24 +4,22 @@
 /** The length of a pause. A transaction gets its time at most so much later. */
 const batchPauseMs = 40;
 
-/** A response that arrives faster than this was buffered already. */
-const immediateResponseMs = 0.5;
+/** The time constant of the moving sum of received bytes. */
+const decayMs = 100;
 
-/** With more bytes in a row, the member possibly has a backlog. */
-const backlogThresholdBytes = 16_384;
+/** With a higher sum, about 1 MB a second, the member possibly has a backlog. A socket buffer of 64 KiB that fills in each pause exceeds it. */
+const backlogThresholdBytes = 2 ** 17;
 
-/** Decides how long an etcd watch pauses after a response, so that responses come in batches and cost less CPU. */
+/** Decides how long an etcd watch pauses after a read, so that responses come in batches and cost less CPU. */
 export class WatchBatching {
-  /** Received since the watch last had to wait. */
-  #bytes = 0;
+  #recentBytes = 0;
+  #lastReadAt = 0;
 
-  /** How many milliseconds to pause after a response of `size` bytes, for which the watch has waited `waitedMs`. */
-  pauseAfter(size: number, waitedMs: number): number {
-    this.#bytes += size;
-    if (waitedMs < immediateResponseMs) return 0;
-    const isLittle = this.#bytes < backlogThresholdBytes;
-    this.#bytes = 0;
-    return isLittle ? batchPauseMs : 0;
+  /** How many milliseconds to pause after a read of `size` bytes at the monotonic time `now`. */
+  pauseAfter(size: number, now: number): number {
+    this.#recentBytes = size + this.#recentBytes * Math.exp((this.#lastReadAt - now) / decayMs);
+    this.#lastReadAt = now;
+    return this.#recentBytes < backlogThresholdBytes ? batchPauseMs : 0;
   }
 }
 

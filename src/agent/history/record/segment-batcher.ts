@@ -1,6 +1,6 @@
 // Batches the entries of a change stream into segments, and gives each its time. Knows neither a store nor a timer.
 import type { SegmentBatch } from '../chain.ts';
-import type { HistoryEntry } from '../entry.ts';
+import { entryMemoryBytes, type HistoryEntry } from '../entry.ts';
 import { maxClockStepMs, type StreamPosition } from '../follow/listener.ts';
 import type { TimeSpan } from '../names.ts';
 
@@ -11,10 +11,7 @@ export const lateTransactionThresholdMs = 5_000;
 const idleSegmentIntervalMs = 60_000;
 
 /** About the most bytes of memory for the entries of one segment. One transaction can have more. */
-const maxBatchBytes = 2 * 2 ** 20;
-
-const entryMemoryBytes = (entry: HistoryEntry): number =>
-  200 + (entry.kind === 'Transaction' ? entry.request.length : 0);
+const maxBatchBytes = 4 * 2 ** 20;
 
 /** Batches the entries of a change stream into backup segments, and gives each its time. */
 export class SegmentBatcher {

@@ -33,12 +33,12 @@ export class UploadQueue {
   add(chain: SegmentChain, batch: SegmentBatch): void {
     this.#bytes += segmentOverheadBytes;
     const packing = this.#packing.then(async () => {
-      const { segment, bytes } = await this.#errors.retryUntilSuccess('packing', () => chain.pack(batch));
-      this.#bytes += bytes.length;
-      // Zlib returns a part of a larger buffer.
-      return { segment, bytes: new Uint8Array(bytes) };
+      const packed = await this.#errors.retryUntilSuccess('packing', () => chain.pack(batch));
+      this.#bytes += packed.bytes.length;
+      return packed;
     });
-    this.#packing = packing;
+    // Without its result, which would keep the last segment in memory.
+    this.#packing = packing.then(() => undefined);
     this.#putting = this.#put(chain, packing, this.#putting);
   }
 

@@ -1,6 +1,6 @@
-// How the parts of the feeder wait for each other.
+// How the parts of an agent wait for each other.
 import { setTimeout as delay } from 'node:timers/promises';
-import { exponentialDelayMs } from '../../values/backoff.ts';
+import { exponentialDelayMs } from '../values/backoff.ts';
 
 /** Condition variable: `notify()` makes all waiters recheck their predicate. */
 export class Notifier {

@@ -1,0 +1,91 @@
+// Retries the calls beside a watch, and fails over only to a member that answers while this one does not.
+// Danger avoided: a slow call ends the watch, and each new watch makes a busy member read the whole backlog again.
+import type { EtcdCode } from '../../../errors.ts';
+import { toEtcdError } from '../../../etcd/grpc-errors.ts';
+import { exponentialDelayMs } from '../../../values/backoff.ts';
+import { abortableSleep } from '../../waiting.ts';
+import type { ChangeListener } from './listener.ts';
+import type { MemberConnection } from './member-connection.ts';
+import type { SourceCluster } from './source.ts';
+
+/** The errors of a busy member, or of an election. A lost connection ends the watch by itself. */
+const transientCodes: readonly EtcdCode[] = ['DeadlineExceeded', 'NoLeader', 'Unavailable'];
+
+const retryBackOff = { firstMs: 100, maxMs: 2_000 };
+
+/** How much later than another member the watched one can answer. All members apply a mass delete at about the same time. */
+const failoverGraceMs = 1_000;
+
+/** The watched connection, and when to leave it. */
+export interface RetrierOptions {
+  readonly connection: MemberConnection;
+  readonly source: Pick<SourceCluster, 'connect'>;
+  readonly listener: Pick<ChangeListener, 'onError'>;
+  /** How long a call must have failed before another member is tried. */
+  readonly failoverMs: number;
+  /** Nothing is retried any more. */
+  readonly ended: AbortSignal;
+}
+
+/** Retries calls to a watched member, and looks for a replacement while they fail. */
+export class CallRetrier {
+  readonly #options: RetrierOptions;
+  readonly #replacement = Promise.withResolvers<MemberConnection>();
+  readonly #failing = new Set<unknown>();
+  #isProbing = false;
+
+  constructor(options: RetrierOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves to the connection to fail over to, which the caller then owns. */
+  get replacement(): Promise<MemberConnection> {
+    return this.#replacement.promise;
+  }
+
+  get isFailing(): boolean {
+    return this.#failing.size > 0;
+  }
+
+  /** Repeats the call after each transient error, and reports that error meanwhile. */
+  async retry<T>(call: () => Promise<T>): Promise<T> {
+    const { listener, failoverMs, ended } = this.#options;
+    const startedAt = performance.now();
+    for (let retries = 0; ; await abortableSleep(exponentialDelayMs(retryBackOff, retries++), ended)) {
+      try {
+        const result = await call();
+        this.#failing.delete(call);
+        return result;
+      } catch (cause) {
+        const error = toEtcdError('the member', cause);
+        if (ended.aborted || !transientCodes.includes(error.code)) throw error;
+        this.#failing.add(call);
+        listener.onError(error);
+        if (!this.#isProbing && performance.now() - startedAt >= failoverMs) {
+          this.#isProbing = true;
+          void this.#probeOtherMember().finally(() => (this.#isProbing = false));
+        }
+      }
+    }
+  }
+
+  async #probeOtherMember(): Promise<void> {
+    const { connection, source, ended } = this.#options;
+    // The error of the watched member is the one to report.
+    const other = await source.connect().catch(() => undefined);
+    if (other === undefined) return;
+    const isBetter = (await servesReads(other)) && !(await servesReads(connection, failoverGraceMs));
+    if (isBetter && other.memberID !== connection.memberID && !ended.aborted) this.#replacement.resolve(other);
+    else other[Symbol.dispose]();
+  }
+}
+
+/** Whether the member answers a linearizable read in time. */
+const servesReads = (connection: MemberConnection, timeoutMs?: number): Promise<boolean> =>
+  connection
+    .call(timeoutMs)
+    .linearizableRead()
+    .then(
+      () => true,
+      () => false,
+    );

@@ -1,0 +1,35 @@
+// The granted TTLs of leases, which a watch does not carry. Etcd tells them only one at a time.
+import type { MemberConnection } from './member-connection.ts';
+
+/** The leases of the source, as far as a change stream has got. It outlasts connections. */
+export type LeaseTable = Map<bigint, KnownLease>;
+
+/** What a change stream knows about a lease. */
+export interface KnownLease {
+  /** Absent: the lease was only listed, and the listener has no grant for it yet. */
+  readonly ttl?: bigint;
+  /** The last revision with a put that has this lease. Zero: none was seen. */
+  readonly lastPutRevision: bigint;
+}
+
+/** The TTL that is recorded for a lease that has ended before its own could be read. */
+export const fallbackTTLSeconds = 60n;
+
+/** The timeout of a call about leases. The calls of other polls notice earlier that a member hangs. */
+export const leaseCallTimeoutMs = 30_000;
+
+const lookupConcurrency = 128;
+
+/** Adds to `ttls` those of these leases that it lacks. After an error, it has the ones that were answered. */
+export async function lookUpTTLs(
+  connection: MemberConnection,
+  leases: readonly bigint[],
+  ttls: Map<bigint, bigint>,
+): Promise<void> {
+  const missing = [...new Set(leases)].filter((lease) => !ttls.has(lease));
+  const lookUp = async (lease: bigint) =>
+    ttls.set(lease, (await connection.grantedTTL(lease, Date.now() + leaseCallTimeoutMs)) || fallbackTTLSeconds);
+  // In rounds, so that many requests share one write to the socket.
+  for (let at = 0; at < missing.length; at += lookupConcurrency)
+    await Promise.all(missing.slice(at, at + lookupConcurrency).map(lookUp));
+}
