@@ -216,6 +216,7 @@ Benchmarks
   idle                memory, CPU and API requests of the operator when nothing happens
   fleet               300 simulated clusters: creation, repairs meanwhile, rest, a killed replica
   standby             a copy follows under 500 writes a second, and takes over. Only with --only
+  large               agents under mass deletes, large values and many leases. Only with --only
   lifecycle           time, write pauses and memory with a large database. Only with --only
 
 Benchmarks that are gone. The command measures nothing for them, and names the test of their subject

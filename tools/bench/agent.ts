@@ -26,11 +26,12 @@ export function startAgent({ app, root, host }: AgentEnvironment, task: AgentTas
   return { child, pid: pidOf(child), ended, peakMB: peakMemoryMB(pidOf(child)) };
 }
 
-/** Runs an agent to its end, and resolves to its duration and peak memory. Throws unless the task succeeds. */
+/** Runs an agent to its end, and resolves to its duration, CPU time and peak memory. Throws unless the task succeeds. */
 export async function runAgent(
   place: AgentEnvironment,
   task: AgentTask,
-): Promise<{ readonly ms: number; readonly mb: number }> {
+): Promise<{ readonly ms: number; readonly cpuSeconds: number; readonly mb: number }> {
+  const cpuBefore = await cpuSeconds(process.pid, 'ended children');
   const startedAt = performance.now();
   const { child, ended, peakMB } = startAgent(place, task);
   child.stdout.resume();
@@ -38,7 +39,7 @@ export async function runAgent(
   const ms = performance.now() - startedAt;
   const answer: AgentAnswer = JSON.parse(await readFile(join(place.root, 'answer'), 'utf8'));
   if (!answer.ok) throw new Error(answer.message);
-  return { ms, mb: await peakMB };
+  return { ms, cpuSeconds: (await cpuSeconds(process.pid, 'ended children')) - cpuBefore, mb: await peakMB };
 }
 
 /** Writes each key as a file, as the kubelet does with a Secret. */
@@ -62,7 +63,8 @@ export async function peakMemoryMB(pid: number): Promise<number> {
 }
 
 /** The CPU time of all threads of a process. Linux counts in hundredths of a second. */
-export async function cpuSeconds(pid: number): Promise<number> {
+export async function cpuSeconds(pid: number, of: 'itself' | 'ended children' = 'itself'): Promise<number> {
   const fields = (await readFile(`/proc/${pid}/stat`, 'utf8')).replace(/^.*\) /s, '').split(' ');
-  return (Number(fields[11]) + Number(fields[12])) / 100;
+  const [user, system] = fields.slice(of === 'itself' ? 11 : 13);
+  return (Number(user) + Number(system)) / 100;
 }

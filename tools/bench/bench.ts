@@ -12,6 +12,7 @@ import { compare } from './compare.ts';
 import { measureFleet } from './fleet.ts';
 import { measureHistory } from './history.ts';
 import { measureIdle } from './idle.ts';
+import { measureLarge } from './large.ts';
 import { measureLifecycle } from './lifecycle.ts';
 import { defaultBenchmarks, type Benchmark, type BenchOptions } from './options.ts';
 import { replaceFigures, formatTables, type Figures } from './page.ts';
@@ -75,6 +76,8 @@ async function runBenchmark(
       return { amounts: await measureHistory(times, report) };
     case 'standby':
       return { amounts: await measureStandby(times, report) };
+    case 'large':
+      return { amounts: await measureLarge(report) };
     case 'check':
       return { amounts: await measureCheck(await ground(), times, report) };
     case 'idle':

@@ -21,7 +21,7 @@ export const defaultBenchmarks = [
 ] as const;
 
 /** Includes those that take long, and so run only if they are named. */
-const allBenchmarks = [...defaultBenchmarks, 'standby', 'lifecycle'] as const;
+const allBenchmarks = [...defaultBenchmarks, 'standby', 'large', 'lifecycle'] as const;
 
 export type Benchmark = (typeof allBenchmarks)[number];
 

@@ -1,0 +1,178 @@
+// The cases of the benchmark `large`. Each one has a new member.
+import { randomBytes } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { BulkClient, forEachConcurrently, type BulkPuts } from '../../../test/support/environments/bulk-client.ts';
+import { gateway } from '../../../test/support/environments/gateway.ts';
+import { keysTask } from '../../../test/support/environments/keys.ts';
+import { Migration } from '../../../test/support/environments/migration.ts';
+import { operatorSettings } from '../../build/operator-image.ts';
+import { peakMemoryMB, runAgent } from '../agent.ts';
+import type { Measurement } from '../page.ts';
+import { cpuSecondsFor, intervalMs, memberOptions, RecordedMember, secondsFor } from './recorded-member.ts';
+
+/** The default memory limit of an agent, 256Mi. */
+const agentLimitMB = 268;
+
+const figure = (title: string, value: number, most?: number): Measurement => ({
+  title,
+  values: [value],
+  ...(most === undefined ? {} : { most }),
+});
+
+/** Makes values of which a quarter is random. */
+const valuesOf = (bytes: number) => () => Buffer.concat([randomBytes(Math.floor(bytes / 4))], bytes);
+
+const smallKeys = (count: number, prefix = '/bulk/'): BulkPuts => ({ prefix, count, value: valuesOf(200) });
+
+const singlePuts = (count: number, bytes: number, prefix = '/single/'): BulkPuts => ({
+  prefix,
+  count,
+  value: valuesOf(bytes),
+  perTransaction: 1,
+});
+
+/** The CPU of the recorder and of `etcdctl watch` for the same writes. */
+export async function measurePuts(app: string): Promise<Measurement[]> {
+  await using member = await RecordedMember.start(app);
+  await using recorder = await member.startRecorder();
+  await member.recording.takeBase();
+  using watch = await member.startWatch();
+  const compare = async (title: string, puts: BulkPuts, most?: number) => {
+    const write = () => member.client.putMany(puts).then(() => member.untilStored());
+    const [own = 0, theirs = 0] = await cpuSecondsFor([recorder, watch], write);
+    return [figure(`${title}: recorder, CPU s`, own), figure(`${title}: against etcdctl watch, ×`, own / theirs, most)];
+  };
+  return [
+    ...(await compare('20,000 single puts', singlePuts(20_000, 330), 1.2)),
+    ...(await compare('300,000 batched puts', smallKeys(300_000), 1)),
+    ...(await compare('300 values of 1 MB', singlePuts(300, 1e6), 2.5)),
+    ...(await compare('30 values of 10 MB', singlePuts(30, 1e7))),
+    figure('all these puts: recorder at its peak, MB', await recorder.stop(), agentLimitMB),
+  ];
+}
+
+/** One revision deletes 300,000 keys, under `etcdctl watch` and then under a recorder. A key restore brings them back. */
+export async function measureMassDelete(app: string): Promise<Measurement[]> {
+  const baseline = await deleteUnderEtcdctl(app);
+  await using member = await RecordedMember.start(app);
+  const { client, recording, destination } = member;
+  await client.putMany(smallKeys(300_000));
+  await using recorder = await member.startRecorder();
+  await recording.takeBase();
+  let seconds = 0;
+  const [memberCpu = 0] = await cpuSecondsFor([member, recorder], async () => {
+    seconds = await secondsFor(() => client.deletePrefix('/bulk/').then(() => member.untilStored()));
+  });
+  const peakMB = await recorder.stop();
+  const task = { ...keysTask(recording, '/bulk/', client.revision - 1n), destination };
+  const restore = await runAgent(member.agents, { ...task, previewRevision: Number(client.revision) });
+  const { count } = await gateway(recording.first, 'kv/range', {
+    key: btoa('/bulk/'),
+    range_end: btoa('/bulk0'),
+    count_only: true,
+  });
+  if (count !== '300000') throw new Error(`the key restore has written ${count} keys`);
+  return [
+    figure('delete of 300,000 keys: until stored, s', seconds, 10),
+    figure('delete of 300,000 keys: recorder at its peak, MB', peakMB, agentLimitMB),
+    figure('delete of 300,000 keys: CPU of the member against that with etcdctl watch, ×', memberCpu / baseline, 1.5),
+    figure('key restore of 300,000 keys, CPU s', restore.cpuSeconds, 15),
+    figure('key restore of 300,000 keys: agent at its peak, MB', restore.mb, agentLimitMB),
+  ];
+}
+
+/** The CPU seconds of a member for the same delete. */
+async function deleteUnderEtcdctl(app: string): Promise<number> {
+  await using member = await RecordedMember.start(app);
+  await member.client.putMany(smallKeys(300_000));
+  using watch = await member.startWatch();
+  const [seconds = 0] = await cpuSecondsFor([member, watch], () => member.client.deletePrefix('/bulk/'));
+  return seconds;
+}
+
+/** One revision deletes so many keys at the source of a standby. */
+export async function measureStandbyDelete(app: string, count: number, mostSeconds?: number): Promise<Measurement[]> {
+  await using move = await Migration.open({ from: '3.6', sourceOptions: memberOptions });
+  move.program = [...operatorSettings.entrypoint.slice(1, -1), `${app}/agent.js`];
+  move.environment = operatorSettings.environment;
+  using client = new BulkClient(move.source);
+  await move.begin();
+  const peakMB = peakMemoryMB(move.pid);
+  const untilApplied = () => move.waitForState(({ copy }) => BigInt(copy?.revision ?? 0) >= client.revision);
+  await client.putMany(smallKeys(count)).then(untilApplied);
+  const seconds = await secondsFor(() => client.deletePrefix('/bulk/').then(untilApplied));
+  await move.endFeeder();
+  const title = `delete of ${count.toLocaleString('en')} keys`;
+  return [
+    figure(`${title}: until applied on a standby, s`, seconds, mostSeconds),
+    figure(`${title}: feeder at its peak, MB`, await peakMB, agentLimitMB),
+  ];
+}
+
+/** A minute of 1,000 writes a second. Every 5 s, all but the last 1,000 revisions are compacted. */
+export async function measureCompactions(app: string): Promise<Measurement[]> {
+  await using member = await RecordedMember.start(app);
+  await using _ = await member.startRecorder();
+  using watch = await member.startWatch();
+  const { client, recording } = member;
+  const startedAt = performance.now();
+  for (let tenths = 1; tenths <= 600; tenths += 1) {
+    await client.putMany(singlePuts(100, 330), 32);
+    if (tenths % 50 === 0)
+      await gateway(recording.first, 'kv/compaction', { revision: String(client.revision - 1_000n) });
+    await sleep(Math.max(0, startedAt + 100 * tenths - performance.now()));
+  }
+  const rate = 60e6 / (performance.now() - startedAt);
+  await member.untilStored();
+  const gaps = (await recording.recoveryWindows()).length - 1;
+  return [
+    figure('12 compactions: writes a second', rate),
+    figure('12 compactions: gaps of etcdctl watch', Number(watch.hasEnded())),
+    figure('12 compactions: gaps of the recorder', gaps, 0),
+  ];
+}
+
+/** A burst of new leases, and then a restart of the member with 100,000 of them. */
+export async function measureLeases(app: string): Promise<Measurement[]> {
+  await using member = await RecordedMember.start(app);
+  await using recorder = await member.startRecorder();
+  const { client, recording } = member;
+  await recording.takeBase();
+  const putWithLease = async (n: number) => {
+    await client.grant(BigInt(n + 1));
+    await client.putMany({ ...singlePuts(1, 330, `/leased/${n}/`), lease: BigInt(n + 1) });
+  };
+  let lag = 0;
+  const [burstCpu = 0] = await cpuSecondsFor([recorder], async () => {
+    lag = await maxLagSeconds(member, forEachConcurrently(5_000, 16, putWithLease));
+  });
+  await forEachConcurrently(95_000, 128, (n) => putWithLease(5_000 + n));
+  await member.untilStored();
+  const [reconnectCpu = 0] = await cpuSecondsFor([recorder], async () => {
+    await recording.ground.quit(recording.first);
+    await recording.startMembers();
+    await recording.waitUntilStored();
+  });
+  return [
+    figure('5,000 puts with a new lease each: lag of the store at most, s', lag, intervalMs / 1000 + 1),
+    figure('5,000 puts with a new lease each: recorder, CPU s', burstCpu, 2),
+    figure('reconnect with 100,000 leases: recorder until caught up, CPU s', reconnectCpu, 3),
+    figure('100,000 leases: recorder at its peak, MB', await recorder.stop(), agentLimitMB),
+  ];
+}
+
+/** The longest time that a write waits for the store, sampled ten times a second until all of `writing` is stored. */
+async function maxLagSeconds(member: RecordedMember, writing: Promise<void>): Promise<number> {
+  const done = writing.then(() => member.untilStored()).then(() => true);
+  let waiting: { revision: bigint; time: number }[] = [];
+  let most = 0;
+  for (let isDone = false; !isDone;) {
+    isDone = await Promise.race([done, sleep(100, false)]);
+    const time = performance.now();
+    most = Math.max(most, time - (waiting[0]?.time ?? time));
+    waiting.push({ revision: member.client.revision, time });
+    const stored = await member.storedRevision();
+    waiting = waiting.filter(({ revision }) => revision > stored);
+  }
+  return most / 1000;
+}
