@@ -20,7 +20,8 @@ import { toEtcdError } from './grpc-errors.ts';
 import { fetchMemberMetrics, fetchJoinProgress, fetchUnresponsiveCause } from './member-metrics.ts';
 import { minorOf, minors } from './versions.ts';
 import { fetchUnauthenticatedStatus, statusWithoutLeader } from './unauthenticated.ts';
-import { probeClientPort } from './port-probe.ts';
+import { clientPort } from './arguments.ts';
+import { acceptsConnections } from './port-probe.ts';
 
 export interface EtcdClientOptions {
   /** For members that need TLS. */
@@ -175,7 +176,8 @@ class EtcdClient implements Etcd {
     return fetchUnresponsiveCause(at, this.#deadlines.glance).catch(() => undefined);
   }
 
-  readonly isPortOpen = (at: Endpoint) => probeClientPort(at, this.#deadlines.glance);
+  readonly isPortOpen = ({ host, port = clientPort }: Endpoint) =>
+    acceptsConnections(host, port, this.#deadlines.glance);
 
   async progress(at: Endpoint) {
     try {

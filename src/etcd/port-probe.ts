@@ -1,17 +1,15 @@
-// Tells a slow member from a blocked port: the kernel accepts a connection also while etcd answers nothing, not even on its metrics listener.
+// Tells a slow server from a wrong address or a blocked port: the kernel accepts connections also for a process that is busy.
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { clientPort } from './arguments.ts';
-import type { Endpoint } from './etcd.ts';
 
-/** Whether a TCP connection to the client port succeeds within this time. */
-export async function probeClientPort({ host, port = clientPort }: Endpoint, milliseconds: number): Promise<boolean> {
+/** Whether a TCP connection succeeds. Sends nothing. */
+export async function acceptsConnections(host: string, port: number, timeoutMs = 500): Promise<boolean> {
   const socket = connect({ host, port });
   try {
-    await once(socket, 'connect', { signal: AbortSignal.timeout(milliseconds) });
+    await once(socket, 'connect', { signal: AbortSignal.timeout(timeoutMs) });
     return true;
   } catch {
-    // A refusal or a timeout is the answer.
+    // This only explains another error, so each failure means no.
     return false;
   } finally {
     socket.destroy();

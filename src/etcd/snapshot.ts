@@ -20,8 +20,6 @@ export interface SnapshotStream {
 /** Opens the snapshot stream of a member. `behindMs`: how much longer than usual a lagging member can need to catch up. */
 export type OpenSnapshot = (at: Endpoint, behindMs?: number) => Promise<SnapshotStream>;
 
-export { databaseReadAllowanceMs } from './read-allowance.ts';
-
 /** How long a member gets to catch up with the leader before it streams a snapshot. */
 const catchUpTimeoutMs = 10_000;
 

@@ -1,5 +1,6 @@
 // Timeouts and retries for requests to a store.
 import { setTimeout as delay } from 'node:timers/promises';
+import { backOffMs } from '../values/backoff.ts';
 import { StoreError } from '../errors.ts';
 
 /** The timeouts and retry limits for a store, all in milliseconds. */
@@ -129,6 +130,6 @@ export class RetryState {
     if (outageMs === 0 || this.#attemptStart - since >= outageMs) throw error;
     this.#outage = { since, failures: failures + 1, silenceMs: this.#idleTimeoutMs + silentMs };
     // With jitter, so that the agents of many clusters do not retry at the same time.
-    await delay(this.#maxBackoffMs * Math.min(1, 2 ** (failures - 5)) * (0.5 + Math.random() / 2));
+    await delay(backOffMs({ firstMs: this.#maxBackoffMs / 32, maxMs: this.#maxBackoffMs }, failures + 1, Math.random));
   }
 }

@@ -3,7 +3,7 @@ import { EtcdError } from '../../errors.ts';
 import { readBoundedText } from '../../etcd/bounded-text.ts';
 import { feederPort, type AddressedOrder, type FeederState } from './feed-task.ts';
 import { pskRequest, type FeederEndpoint } from './psk-tls.ts';
-import { acceptsConnections } from './tcp-probe.ts';
+import { acceptsConnections } from '../../etcd/port-probe.ts';
 
 export type { FeederEndpoint };
 

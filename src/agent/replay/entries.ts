@@ -34,7 +34,7 @@ export const entryAsRoot = (request: Uint8Array): RaftEntryContent => ({
 const sliceBytes = 2 ** 18;
 
 /** Encodes the field `entries` of a raft message, as chunks that share the memory of large payloads. `after`: the index before the first entry. */
-export function encodeEntries(
+export function encodeRaftEntries(
   contents: readonly RaftEntryContent[],
   term: bigint,
   after: bigint,
@@ -60,9 +60,6 @@ export function encodeEntries(
   }
   return [...chunks, writer.finish()];
 }
-
-export const totalBytes = (chunks: readonly Uint8Array[]): number =>
-  chunks.reduce((sum, { length }) => sum + length, 0);
 
 export function memberRemovalEntry(nodeId: bigint): RaftEntryContent {
   const change = create(ConfChangeSchema, { id: nodeId, type: ConfChangeType.CONF_CHANGE_REMOVE_NODE, nodeId });

@@ -9,7 +9,7 @@ import type { LogPosition } from './common-log.ts';
 import {
   entryAsRoot,
   emptyEntry,
-  encodeEntries,
+  encodeRaftEntries,
   classifyProposal,
   memberRemovalEntry,
   type RaftEntryContent,
@@ -177,7 +177,7 @@ export class RaftFeeder implements Disposable {
     const message = () => followers.message(MessageType.MSG_APP, { ...before, commit: before.index });
     const { term = 0n } = message();
     const last = { index: before.index + BigInt(contents.length), logTerm: term };
-    const entries = encodeEntries(contents, term, before.index);
+    const entries = encodeRaftEntries(contents, term, before.index);
     const lacking = () => followers.all.filter(({ confirmedIndex: confirmed }) => confirmed < last.index);
     await followers.waitUntil(
       () => followers.all.length - lacking().length >= needed(),

@@ -3,7 +3,7 @@
 import { MessageType, type RaftMessage } from '../../etcd/gen/raft_pb.ts';
 import { errorClause } from '../failure.ts';
 import type { LogPosition } from './common-log.ts';
-import { totalBytes } from './entries.ts';
+import { totalBytes } from '../../etcd/byte-writer.ts';
 import type { PeerMemberList, OutgoingRaftMessage, RaftTransport } from './raft-transport.ts';
 
 /** How long to wait for an answer before resending. A message that was received can still get lost, as can its answer. */

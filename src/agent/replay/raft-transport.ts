@@ -8,7 +8,7 @@ import { callbackify } from 'node:util';
 import { create, fromBinary, toBinary, type MessageInitShape } from '@bufbuild/protobuf';
 import { secureContextOf, type ClientIdentity } from '../../etcd/credentials.ts';
 import { RaftMessageSchema, type RaftMessage } from '../../etcd/gen/raft_pb.ts';
-import { totalBytes } from './entries.ts';
+import { totalBytes } from '../../etcd/byte-writer.ts';
 
 /** Where the feeder listens for raft messages, and its peer TLS. */
 export interface TransportSettings {

@@ -1,6 +1,6 @@
 // Waits for an etcd that starts in the same Pod.
 import { setTimeout as delay } from 'node:timers/promises';
-import { databaseReadAllowanceMs } from '../../etcd/snapshot.ts';
+import { databaseReadAllowanceMs } from '../../etcd/read-allowance.ts';
 import { AgentError, errorClause } from '../failure.ts';
 
 /** The timeout and the abort signal for waiting until an etcd in the same Pod has started. */

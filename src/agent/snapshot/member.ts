@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { EtcdError, type EtcdCode } from '../../errors.ts';
 import { toEtcdEndpoint } from '../../etcd/endpoint.ts';
 import type { DataHash, Endpoint, Etcd, EtcdStatus } from '../../etcd/etcd.ts';
-import { databaseReadAllowanceMs } from '../../etcd/snapshot.ts';
+import { databaseReadAllowanceMs } from '../../etcd/read-allowance.ts';
 import type { SnapshotContents } from '../formats/database-reader.ts';
 import { AgentError, errorClause } from '../failure.ts';
 import type { SnapshotManifest, SnapshotTask } from '../protocol/task.ts';

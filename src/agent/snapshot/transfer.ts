@@ -3,7 +3,8 @@
 import { createHash } from 'node:crypto';
 import { Readable, pipeline } from 'node:stream';
 import { constants, createZstdCompress } from 'node:zlib';
-import { databaseReadAllowanceMs, type OpenSnapshot } from '../../etcd/snapshot.ts';
+import { databaseReadAllowanceMs } from '../../etcd/read-allowance.ts';
+import type { OpenSnapshot } from '../../etcd/snapshot.ts';
 import type { Store } from '../../stores/store.ts';
 import { VerifyingSnapshotStream, type VerifiedDatabase } from '../formats/check-stream.ts';
 import { AgentError, catchStoreRefusal, catchStoreError, errorClause } from '../failure.ts';

@@ -2,7 +2,7 @@
 import type { MemberCall } from '../../etcd/call.ts';
 import { Maintenance, type HashKVResponse } from '../../etcd/gen/rpc_pb.ts';
 import { toEtcdError } from '../../etcd/grpc-errors.ts';
-import { databaseReadAllowanceMs } from '../../etcd/snapshot.ts';
+import { databaseReadAllowanceMs } from '../../etcd/read-allowance.ts';
 
 /** The HashKV of a member, with the compact revision that it depends on. */
 export type KeyspaceHash = Pick<HashKVResponse, 'hash' | 'compactRevision'>;

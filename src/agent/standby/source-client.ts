@@ -7,7 +7,7 @@ import { AuthSession } from '../../etcd/login.ts';
 import { isVersionAtLeast } from '../../etcd/versions.ts';
 import { resolveAddresses, parseClientURL, addressKey, diagnoseConnection, type ClientAddress } from './address.ts';
 import type { SourceEndpoint, FeedTask, SourcePosition } from '../protocol/feed-task.ts';
-import { acceptsConnections } from '../protocol/tcp-probe.ts';
+import { acceptsConnections } from '../../etcd/port-probe.ts';
 import { SourceConnection } from './source-connection.ts';
 import { readSourceIdentity, readSourceCredentials } from './source-secrets.ts';
 import { endpointsField, HaltError, toSourceError, RetryableError, type FeederError } from './errors.ts';

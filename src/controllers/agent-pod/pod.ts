@@ -85,6 +85,25 @@ export function withRequests({ spec = { containers: [] }, ...pod }: Pod, request
   return { ...pod, spec: { ...spec, containers } };
 }
 
+/**
+ * Adds the variant that requests ephemeral storage for a snapshot and `spareGi` more, unless the user has set an amount. Not below 1Gi: any node has
+ * that, and some nodes for development offer no ephemeral storage to the scheduler.
+ */
+export function withRoomForSnapshot(
+  variants: PodVariants,
+  spec: EtcdClusterSpec,
+  bytes: number,
+  spareGi = 0,
+): PodVariants {
+  const { requests, limits } = spec.backup?.agent?.resources ?? {};
+  const sizeGi = bytes / 2 ** 30;
+  if (sizeGi < 1 || 'ephemeral-storage' in { ...requests, ...limits }) return variants;
+  return {
+    ...variants,
+    larger: withRequests(variants.pod, { 'ephemeral-storage': `${Math.ceil(sizeGi) + spareGi}Gi` }),
+  };
+}
+
 /** The Pod without its priorityClassName. Undefined if it has none. */
 function withoutPriority(pod: Pod): Pod | undefined {
   if (pod.spec?.priorityClassName === undefined) return undefined;

@@ -18,7 +18,7 @@ import {
   type AgentProgram,
 } from '../agent-pod/container.ts';
 import { clientServiceUrlOf, operatorCredentialMounts } from '../agent-pod/member.ts';
-import { buildAgentPod, podVariantsOf, withRequests, type PodVariants } from '../agent-pod/pod.ts';
+import { buildAgentPod, podVariantsOf, withRoomForSnapshot, type PodVariants } from '../agent-pod/pod.ts';
 import { earlierClusterIDs } from '../shared/bases.ts';
 import { operationPodMetadata } from './agent.ts';
 
@@ -118,22 +118,8 @@ export function keysPods(input: KeysPodInput): PodVariants {
   const variants = podVariantsOf(spec, (stands) =>
     buildAgentPod({ spec, metadata, work, pullSecrets: program.pullSecrets, stands }),
   );
-  const size = input.task.kind === 'RestoreKeys' ? scratchRequestOf(cluster) : undefined;
-  return size === undefined
-    ? variants
-    : { ...variants, larger: withRequests(variants.pod, { [scratchResource]: size }) };
-}
-
-const scratchResource = 'ephemeral-storage';
-
-/**
- * The room for the base snapshot, unless the user has set an amount. None below 1Gi: any node has that, and some nodes for development offer no ephemeral
- * storage to the scheduler.
- */
-function scratchRequestOf({ spec, status }: EtcdCluster): string | undefined {
-  const amounts = Object.values(spec.backup?.agent?.resources ?? {});
-  const size = (wholeQuantity(status?.dbSize ?? '') ?? 0) / 2 ** 30;
-  return size < 1 || amounts.some((each) => scratchResource in each) ? undefined : `${String(Math.ceil(size))}Gi`;
+  const bytes = wholeQuantity(cluster.status?.dbSize ?? '') ?? 0;
+  return input.task.kind === 'RestoreKeys' ? withRoomForSnapshot(variants, spec, bytes) : variants;
 }
 
 /** Whether the agent Pod belongs to the operation's current phase: reading the history, or writing keys. */

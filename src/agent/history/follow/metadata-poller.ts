@@ -4,7 +4,7 @@ import type { AuthEntry } from '../../../etcd/auth.ts';
 import type { DataHash } from '../../../etcd/etcd.ts';
 import { Auth, Maintenance } from '../../../etcd/gen/rpc_pb.ts';
 import { toEtcdError } from '../../../etcd/grpc-errors.ts';
-import { databaseReadAllowanceMs } from '../../../etcd/snapshot.ts';
+import { databaseReadAllowanceMs } from '../../../etcd/read-allowance.ts';
 import { deepEqual } from '../../../values/same.ts';
 import { maxHashBytesOnLeader } from '../../snapshot/member.ts';
 import type { MemberConnection } from './member-connection.ts';

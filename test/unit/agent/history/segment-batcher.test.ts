@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import type { SegmentBatch } from '../../../../src/agent/history/chain.ts';
 import { noDigest } from '../../../../src/agent/history/follow/transactions.ts';
 import { SegmentBatcher } from '../../../../src/agent/history/record/segment-batcher.ts';

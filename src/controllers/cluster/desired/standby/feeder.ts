@@ -19,7 +19,7 @@ import {
   buildAgentPod,
   withFastDeadNodeEviction,
   podVariantsOf,
-  withRequests,
+  withRoomForSnapshot,
   type PodVariants,
 } from '../../../agent-pod/pod.ts';
 import { feederName, type ClusterName } from '../names.ts';
@@ -69,15 +69,9 @@ export function feederPods(input: FeederInput): PodVariants {
   const variants = podVariantsOf(spec, (stands) =>
     withFastDeadNodeEviction(buildAgentPod({ spec, metadata, work, pullSecrets, stands })),
   );
-  const { requests, limits } = spec.backup?.agent?.resources ?? {};
-  if (input.sourceSize < GiB || ephemeralStorage in { ...requests, ...limits }) return variants;
-  // Room for one snapshot and 1 GiB of spooled writes. No hash of the Pod covers it, so a source that grows replaces no feeder.
-  const room = `${String(Math.ceil(input.sourceSize / GiB) + 1)}Gi`;
-  return { ...variants, larger: withRequests(variants.pod, { [ephemeralStorage]: room }) };
+  // 1Gi is for spooled writes. No hash of the Pod covers the request, so a source that grows replaces no feeder.
+  return withRoomForSnapshot(variants, spec, input.sourceSize, 1);
 }
-
-const GiB = 2 ** 30;
-const ephemeralStorage = 'ephemeral-storage';
 
 /** How the feeder (replication agent) connects to the source etcd: URLs, user name, and whether it has a TLS Secret. */
 const feedSourceOf = ({ urls, username, passwordSecret, tlsSecret }: Endpoints): FeedTask['source'] => ({
