@@ -295,8 +295,8 @@ async function writeStatusRecordingAccess(
 }
 
 /**
- * Writes the status, and retries without `rollout.hop` and `plan.progress` if it is invalid. An operator that is not allowed to read CRDs can run
- * on those of 0.1.0. They lack these fields, on which no decision depends.
+ * Writes the status, and retries without some newer fields if it is invalid. An operator that is not allowed to read CRDs can run on those of an
+ * earlier release. No safety rule depends on these fields.
  */
 async function writeStatusWithCRDFallback(
   ports: Ports,
@@ -306,12 +306,18 @@ async function writeStatusWithCRDFallback(
   try {
     return await writeStatus(ports.actors, etcdClusters, cluster, status);
   } catch (error) {
-    const older = structuredClone(status);
-    delete older.rollout?.hop;
-    for (const each of [older.plan, ...(older.plan?.also ?? [])]) delete each?.progress;
+    const older = withoutNewerFields(status);
     if (!(error instanceof KubeError) || error.code !== 'Invalid' || deepEqual(older, status)) throw error;
     return writeStatus(ports.actors, etcdClusters, cluster, older);
   }
+}
+
+function withoutNewerFields(status: EtcdClusterStatus): EtcdClusterStatus {
+  const older = structuredClone(status);
+  delete older.rollout?.hop;
+  delete older.standby?.leaderCheck;
+  for (const each of [older.plan, ...(older.plan?.also ?? [])]) delete each?.progress;
+  return older;
 }
 
 /** Marks the cluster as inaccessible after a Forbidden error. Other errors are transient: then the status is only late. */

@@ -44,7 +44,12 @@ const acceptedAt = ({ operation: { status }, now }: ObservedOperation): number =
   status?.startTime === undefined ? now : parseTimeMs(status.startTime);
 
 /** Reasons of the condition Available without a quorum. The status then does not always say whose data is left. */
-const noQuorumReasons: ReadonlySet<string> = new Set(['QuorumLost', 'WaitingForQuorum', 'WaitingForLeader']);
+const noQuorumReasons: ReadonlySet<string> = new Set([
+  'QuorumLost',
+  'WaitingForQuorum',
+  'WaitingForLeader',
+  'MembersSlow',
+]);
 
 /**
  * How long the operation waits for a quorum loss to be reported. Longer than a loss counts as that of the operation, so the rule never begins an operation that
@@ -55,7 +60,8 @@ const quorumLossWaitMs = lossDetectionDelayMs + 5_000;
 /** The progress of a RecoverQuorum while the cluster reports no quorum loss: it waits for one, or is refused. */
 function progressWithoutLoss(o: ObservedOperation, { status }: EtcdCluster): OperationProgress {
   const { reason = '', lastTransitionTime = '' } = availableConditionOf(status) ?? {};
-  if (noQuorumReasons.has(reason)) return waitToRecover('members start or elect a leader, so quorum can come back');
+  if (noQuorumReasons.has(reason))
+    return waitToRecover('members start, elect a leader or are slow, so quorum can come back');
   if (reason === 'QuorumServes' && parseTimeMs(lastTransitionTime) > acceptedAt(o))
     return refuseRecovery('quorum is back');
   return o.now - acceptedAt(o) < quorumLossWaitMs
