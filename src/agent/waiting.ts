@@ -12,12 +12,16 @@ export class Notifier {
 
   /** Resolves once `isSo` holds. Throws what `isSo` throws, and the reason of the signal. */
   async waitUntil(isSo: () => boolean, signal: AbortSignal): Promise<void> {
-    for (signal.throwIfAborted(); !isSo(); signal.throwIfAborted()) {
-      const { promise, resolve } = Promise.withResolvers<void>();
-      const wake = () => resolve();
-      this.#waiting.add(wake);
-      signal.addEventListener('abort', wake);
-      await promise;
+    let woken = Promise.withResolvers<void>();
+    const wake = () => woken.resolve();
+    this.#waiting.add(wake);
+    signal.addEventListener('abort', wake);
+    try {
+      for (signal.throwIfAborted(); !isSo(); signal.throwIfAborted()) {
+        await woken.promise;
+        woken = Promise.withResolvers<void>();
+      }
+    } finally {
       this.#waiting.delete(wake);
       signal.removeEventListener('abort', wake);
     }

@@ -192,6 +192,8 @@ export class RaftFeeder implements Disposable {
     const end = this.#end;
     followers.wake();
     if (end === undefined || followers.fatalError !== undefined) return;
+    // A heartbeat that announces a commit replaces the next regular one.
+    this.#heartbeats.refresh();
     followers.recoverLeadIfNeeded();
     const message = followers.message(MessageType.MSG_APP, { ...end, commit: end.index });
     for (const follower of followers.all) follower.sendHeartbeat(message);
