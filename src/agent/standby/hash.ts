@@ -1,6 +1,6 @@
 // The hash of all keys of a member at one revision, and what two of them say.
 import type { MemberCall } from '../../etcd/call.ts';
-import { Maintenance, type HashKVResponse } from '../../etcd/gen/rpc_pb.ts';
+import { KV, Maintenance, type HashKVResponse } from '../../etcd/gen/rpc_pb.ts';
 import { toEtcdError } from '../../etcd/grpc-errors.ts';
 import { databaseReadAllowanceMs } from '../../etcd/read-allowance.ts';
 
@@ -20,14 +20,24 @@ export async function hashAtRevision(
     member
       .call(hashTimeoutMs + databaseReadAllowanceMs(Number(dbSize)))
       .sendUnary(Maintenance.method.hashKV, { revision: at })
-      .catch((error: unknown) =>
-        toEtcdError('hashKV', error).code === 'Compacted' ? undefined : Promise.reject(error),
-      );
-  const hash = await ask(revision);
-  if (hash !== undefined || header?.revision !== revision) return hash;
-  // Asked for the last revision by its number, etcd refuses if that one is compacted. This comes second, because a write in between wastes the hash.
+      .catch(ignoreCompacted);
+  if (header?.revision !== revision || (await keepsRevision(member.call(), revision - 1n))) return ask(revision);
+  // Asked for a compacted last revision by its number, etcd refuses, or answers with its hash from before the compaction. Only then is 0 used: a write
+  // in between wastes that hash.
   const last = await ask(0n);
-  return last?.header?.revision === revision ? last : undefined;
+  return last?.header?.revision === revision ? last : ask(revision);
+}
+
+/** Whether the revision can still be read. */
+async function keepsRevision(call: MemberCall, revision: bigint): Promise<boolean> {
+  const read = { key: new Uint8Array([0]), countOnly: true, serializable: true, revision };
+  return revision > 0n && (await call.sendUnary(KV.method.range, read).catch(ignoreCompacted)) !== undefined;
+}
+
+/** For `catch`: etcd's error for a compacted revision becomes undefined. */
+function ignoreCompacted(error: unknown): undefined {
+  if (toEtcdError('hashKV', error).code === 'Compacted') return undefined;
+  throw error;
 }
 
 /** Whether the hashes are equal. `Unknown` unless all are there and have the same compact revision. */
