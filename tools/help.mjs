@@ -195,7 +195,7 @@ Options
   --only NAME         only these benchmarks, separated by commas
   --runs N            how often each time is taken (default: 3, and 7 for create). With less than 3,
                       the figures are only printed
-  --minutes N         how long the copy of standby follows (default: 60)
+  --minutes N         how long the benchmark standby replicates (default: 60)
   --clusters N        how many clusters fleet creates (default: 300)
   --replicas N        how many replicas share them, after one has carried all (default: 3)
   --gigabytes N       the size of the database of lifecycle (default: 0.2)
@@ -214,8 +214,8 @@ Benchmarks
   restore             runs snapshot
   history             what a recorder costs and loses, and how long a restore replays
   idle                memory, CPU and API requests of the operator when nothing happens
-  fleet               300 simulated clusters: creation, repairs meanwhile, rest, a killed replica
-  standby             a copy follows under 500 writes a second, and takes over. Only with --only
+  fleet               300 simulated clusters: creation, repairs meanwhile, idle, a killed replica
+  standby             a standby follows under 500 writes a second, and takes over. Only with --only
   large               agents under mass deletes, large values and many leases. Only with --only
   lifecycle           time, write pauses and memory with a large database. Only with --only
 

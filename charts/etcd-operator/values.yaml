@@ -22,7 +22,7 @@ image:
 # Secrets in the namespace of the operator, such as [{name: registry}].
 imagePullSecrets: []
 
-# Each replica works in its share of the namespaces, and takes over from those that end. At most 40.
+# Each replica works in its shards of the namespaces, and takes over from those that end. At most 40.
 replicas: 2
 
 # The strategy of the Deployment. With the type Recreate, no operator works while the CRDs are older than the new one.

@@ -91,8 +91,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The copy {{ $labels.namespace }}/{{ $labels.name }} is {{ $value | humanizeDuration }} behind its source
-          description: The source works as before, but a Switch cannot begin. When the source compacts, the copy begins again. `kubectl -n {{ $labels.namespace }} describe etcdclusters.etcdoperator.dev {{ $labels.name }}` shows the cause in `status.plan`.
+          summary: The standby {{ $labels.namespace }}/{{ $labels.name }} is {{ $value | humanizeDuration }} behind its source
+          description: The source works as before, but a Switch cannot begin. When the source compacts, the standby begins again. `kubectl -n {{ $labels.namespace }} describe etcdclusters.etcdoperator.dev {{ $labels.name }}` shows the cause in `status.plan`.
           runbook_url: docs/alerts.md#etcdstandbybehind
       - alert: EtcdClusterPaused
         expr: max by (namespace, name) (etcd_operator_cluster_status{phase="Paused"})
@@ -156,8 +156,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A trial could not restore the history of etcd cluster {{ $labels.namespace }}/{{ $labels.name }}
-          description: A restore to a moment of these hours probably fails too. The snapshots are as good as before. `kubectl -n {{ $labels.namespace }} describe etcdclusters.etcdoperator.dev {{ $labels.name }}` has the cause in `status.backup.trial`.
+          summary: A restore test could not restore the history of etcd cluster {{ $labels.namespace }}/{{ $labels.name }}
+          description: A restore to a point in time in these hours probably fails too. The snapshots are as good as before. `kubectl -n {{ $labels.namespace }} describe etcdclusters.etcdoperator.dev {{ $labels.name }}` has the cause in `status.backup.trial`.
           runbook_url: docs/alerts.md#etcdhistorytrialfailed
       - alert: EtcdCertificateEndsSoon
         expr: |-
@@ -167,8 +167,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A certificate of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} ends in {{ $value | humanizeDuration }}
-          description: When the certificate ends, members and clients lose their connections. `kubectl -n etcd-operator-system logs -l app.kubernetes.io/name=etcd-operator --prefix --tail=-1` says why the operator cannot renew the certificate.
+          summary: A certificate of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} expires in {{ $value | humanizeDuration }}
+          description: When the certificate expires, members and clients lose their connections. `kubectl -n etcd-operator-system logs -l app.kubernetes.io/name=etcd-operator --prefix --tail=-1` says why the operator cannot renew the certificate.
           runbook_url: docs/alerts.md#etcdcertificateendssoon
       - alert: EtcdUserNotReady
         expr: max by (namespace, name) (etcd_operator_user_ready) == 0
@@ -177,7 +177,7 @@ groups:
           severity: warning
         annotations:
           summary: EtcdUser {{ $labels.namespace }}/{{ $labels.name }} is not Ready
-          description: The application possibly cannot log in. The certificate of a refused user is not renewed, and ends. `kubectl -n {{ $labels.namespace }} get etcdusers.etcdoperator.dev {{ $labels.name }} -o wide` has the reason and the field.
+          description: The application possibly cannot log in. The certificate of a refused user is not renewed, and expires. `kubectl -n {{ $labels.namespace }} get etcdusers.etcdoperator.dev {{ $labels.name }} -o wide` has the reason and the field.
           runbook_url: docs/alerts.md#etcdusernotready
       - alert: EtcdOperatorDown
         expr: (sum(etcd_operator_leading) or vector(0)) < 1

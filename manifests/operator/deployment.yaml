@@ -1,4 +1,4 @@
-# Each replica works in its share of the namespaces. For more than 200 clusters, see docs/many-clusters.md.
+# Each replica works in its shards of the namespaces. For more than 200 clusters, see docs/many-clusters.md.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -11,7 +11,7 @@ spec:
       app.kubernetes.io/managed-by: etcd-operator
   policyTypes: [Ingress]
   ingress:
-    # Members connect to each other. The feeder of a copy leads them.
+    # Members connect to each other. The feeder of a standby leads them.
     - from:
         - podSelector:
             matchLabels: *members

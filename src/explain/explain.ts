@@ -73,7 +73,7 @@ export function explainPlan(o: Observed, plan: Plan): string[] {
 
 /** Says how long before or after the observation something happens. */
 const formatRelativeTime = (ms: number): string =>
-  ms < 0 ? `${formatMinutesSeconds(-ms)} before this look` : `${formatMinutesSeconds(ms)} after this look`;
+  ms < 0 ? `${formatMinutesSeconds(-ms)} before this reconcile` : `${formatMinutesSeconds(ms)} after this reconcile`;
 
 /** The table row of one step of a plan: number, kind, target and description. */
 const explainStep = (step: Step, index: number): string[] => [
@@ -105,7 +105,7 @@ const otherFacts = (o: Observed): string[] => [
     (m) => `Member that this operator did not create: ${formatListedMember(m)} at ${m.peerURLs.join(' ')}`,
   ),
   ...Object.entries(o.earlier?.since ?? {}).map(
-    ([what, since]) => `Seen at every look for ${formatMinutesSeconds(o.now - since)}: ${what}`,
+    ([what, since]) => `Seen at every reconcile for ${formatMinutesSeconds(o.now - since)}: ${what}`,
   ),
   ...Object.entries(o.nodes).map(([name, node]) => `Node ${name}: ${formatNode(node)}`),
   ...(o.restart === undefined

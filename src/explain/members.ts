@@ -50,14 +50,14 @@ const membershipCells = (o: Observed, m: ObservedMember, { role }: Partial<Membe
 /** The cells id, role, leader and healthy of a standby member. The operator asks no such member, and the feeder leads. */
 const standbyMembershipCells = ({ id = '-', role, healthy }: Partial<MemberStatus> = {}): string[] => [
   id,
-  role ?? 'of an earlier copy',
+  role ?? 'of an earlier standby',
   '-',
   healthy === true ? 'yes' : 'no',
 ];
 
 /** The status message of a standby member, as a line below its table row. */
 const standbyProblemLines = ({ message }: Partial<MemberStatus> = {}): string[] =>
-  message === undefined ? [] : [`trouble: ${message}`];
+  message === undefined ? [] : [`problem: ${message}`];
 
 /** The table cell for a member's Pod: its state, whether it is in quorum, and its node. */
 function formatPod(pod: PodFacts | undefined): string {
@@ -99,7 +99,7 @@ function formatLatch({ claimUID, clusterID, memberID, started, version, removed 
 function problemLines(o: Observed, m: ObservedMember): string[] {
   const leaving = departureOf(o, m);
   return [
-    ...(isHealthy(m) ? [] : [`trouble: ${memberProblem(m)}`]),
+    ...(isHealthy(m) ? [] : [`problem: ${memberProblem(m)}`]),
     ...(leaving === undefined ? [] : [`leaves the cluster: ${leaving.kind}, ${leaving.why}`]),
     ...answerFacts(o, m),
   ];

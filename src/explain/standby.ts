@@ -14,13 +14,13 @@ export function forecastStandbyEdit(o: Observed): readonly string[] {
   if (record === undefined || !shouldReplicate(o) || isPaused(o) || specProblems(o).length > 0) return [];
   if (standbySpecChangeCause(o, record) !== undefined)
     return [
-      'The copy begins again: new members with new PVCs get a new snapshot of the source.',
-      'The old PVCs stay until the new copy has their revision.',
+      'The standby begins again: new members with new PVCs get a new snapshot of the source.',
+      'The old PVCs stay until the new standby has their revision.',
     ];
   const outdated = standbyMembers(o).filter((m) => differsFromSpecAt(o, m, m.latch.version));
   return outdated.length === 0
     ? ['No member restarts.']
-    : [`These members of the copy restart at once, in no maintenance window: ${formatMemberNames(outdated)}.`];
+    : [`These members of the standby restart at once, in no maintenance window: ${formatMemberNames(outdated)}.`];
 }
 
 /** Lines about the feeder (replication agent) of a standby: whether it answers, and its state. */

@@ -72,7 +72,7 @@ export class ReconcileMemoryBudget {
     if (this.#tryAdmit(namespace, pass, expected)) return;
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const wake = (): void => void (this.#tryAdmit(namespace, pass, expected) && resolve());
-    const words = 'other passes over this namespace hold too much memory';
+    const words = 'other reconciles of this namespace hold too much memory';
     const cancel = this.#clock.after(maxWaitMs, () => reject(new KubeError('Timeout', words)));
     namespace.waiting.add(wake);
     try {

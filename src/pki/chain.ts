@@ -58,7 +58,7 @@ export function chainProblem(chain: CertificateChain, now: number): string | und
 /** Why the certificate is not valid now: too early, or expired. Undefined if it is valid. */
 function validityProblem({ validFrom, validTo }: X509Certificate, now: number): string | undefined {
   if (Date.parse(validFrom) > now) return `is not valid before ${rfc3339(Date.parse(validFrom))}`;
-  return Date.parse(validTo) > now ? undefined : 'has ended';
+  return Date.parse(validTo) > now ? undefined : 'has expired';
 }
 
 /** RSA with PSS, SHA-256, SHA-384 or SHA-512. ECDSA with these three hashes. Ed25519. */

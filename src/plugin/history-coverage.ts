@@ -33,7 +33,7 @@ function whyNewerVersion({ status }: EtcdCluster, time: number): string | undefi
 function whyOutsideRange(cluster: EtcdCluster, moment: ParsedRecoveryTarget, clock: LocalClock): string | undefined {
   const { from, until } = cluster.status?.backup ?? {};
   if (from === undefined || until === undefined)
-    return `The history of ${clusterDisplayKey(cluster)} has no moment yet. To see why: ${pluginCommandFor(cluster, 'history')}`;
+    return `The history of ${clusterDisplayKey(cluster)} has no recovery window yet. To see why: ${pluginCommandFor(cluster, 'history')}`;
   if (moment.target !== 'Time') return undefined;
   if (moment.time < parseTimeMs(from)) return `The history begins later. ${formatNearestTimes([from], clock)}`;
   return whyTooNew(cluster, moment.time, until, clock) ?? whyInGap(cluster, moment.time, clock);
@@ -69,7 +69,7 @@ function whyInGap({ status }: EtcdCluster, time: number, clock: LocalClock): str
   const late = lateSpans.find(has);
   return (
     late &&
-    `The recorder was late there or had a wrong clock, so only a revision names the moment. ${formatNearestTimes([late.from, late.until], clock)}`
+    `The recorder was late there or had a wrong clock, so only a revision names the recovery target. ${formatNearestTimes([late.from, late.until], clock)}`
   );
 }
 

@@ -26,7 +26,7 @@ export function historyScreen(cluster: EtcdCluster, clock: LocalClock): string {
 /** An example command that restores the data of ten minutes ago, or of the beginning of a younger history. */
 function exampleRestoreCommand(cluster: EtcdCluster, from: number, clock: LocalClock): string {
   const at = clock.now - from < 600_000 ? formatLocalTime(from, clock) : '10 minutes ago';
-  return `To restore a copy: ${pluginCommandFor(cluster, 'restore')} NEW --at '${at}'`;
+  return `To restore into a new cluster: ${pluginCommandFor(cluster, 'restore')} NEW --at '${at}'`;
 }
 
 /** The first sentence of the history screen: whether a point-in-time restore is possible. */
@@ -53,7 +53,7 @@ function trialRows({ from, trial }: BackupStatus, clock: LocalClock): string[][]
   if (trial === undefined)
     return from === undefined
       ? []
-      : [['TRIAL', 'None yet. The first one follows the next run of a schedule with `verify: Restore`.']];
+      : [['RESTORE TEST', 'None yet. The first one follows the next run of a schedule with `verify: Restore`.']];
   const { result, reason, message, time, lastSuccessTime } = trial;
   const before =
     lastSuccessTime === undefined
@@ -63,7 +63,7 @@ function trialRows({ from, trial }: BackupStatus, clock: LocalClock): string[][]
     result === 'Succeeded'
       ? `Worked ${formatAgo(time, clock)}.`
       : `FAILED ${formatAgo(time, clock)}: ${reason}. ${before}`;
-  return [['TRIAL', headline], ...wrapText(message, 90).map((line) => ['', line])];
+  return [['RESTORE TEST', headline], ...wrapText(message, 90).map((line) => ['', line])];
 }
 
 const formatAgo = (time: string, { now }: LocalClock): string => `${formatAge(now - parseTimeMs(time))} ago`;

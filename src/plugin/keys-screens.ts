@@ -32,8 +32,8 @@ export function outcomeScreen(outcome: KeyRestoreOutcome, asked: KeySelection, k
     ...groupLines('Written or deleted since the preview, left alone', writtenSince),
     ...groupLines('Left out, because the lease has ended', leaseEnded),
     ...groupLines('Left out, because etcd.maxRequestSize is too small', tooLarge),
-    ...groupLines('Same value as at the moment', { count: unchanged, names: [] }),
-    ...groupLines('Added since the moment, kept', { count: added, names: [] }),
+    ...groupLines('Same value as at the recovery target', { count: unchanged, names: [] }),
+    ...groupLines('Added since the recovery target, kept', { count: added, names: [] }),
   ];
   const warnings = kind === 'preview' ? [openPrefixWarning(asked.prefix), warning] : [];
   return printableLines([
@@ -46,7 +46,7 @@ export function outcomeScreen(outcome: KeyRestoreOutcome, asked: KeySelection, k
 function noKeysMessage({ prefix, key = '' }: KeySelection): string {
   const none =
     prefix === undefined ? `There is no key ${quoteIfUnusual(key)}` : `No key begins with ${quoteIfUnusual(prefix)}`;
-  return `${none}, neither at that moment nor now. Check the name, or choose an earlier moment.`;
+  return `${none}, neither at the recovery target nor now. Check the name, or choose an earlier target.`;
 }
 
 /** One group of keys in the outcome of a key restore: a heading with the count, and the first names. */

@@ -49,7 +49,7 @@ export function rejectUnquotedTime(at: string, words: readonly string[], clock: 
   const isTimeOfDay = (text: string): boolean =>
     dateTimeRegex.test(text) && dateTimeRegex.exec(text)?.groups?.['label'] === undefined;
   const whole = joined.find((text) => isTimeOfDay(text) || parseRelativeTime(text, clock) !== undefined);
-  if (whole !== undefined) throw new CliError(`Put the moment in quotes: --at '${whole}'`);
+  if (whole !== undefined) throw new CliError(`Put the time in quotes: --at '${whole}'`);
 }
 
 function parseRevision(digits: string): ParsedRecoveryTarget {
@@ -183,5 +183,5 @@ export const formatLocalAndUTC = (time: number, clock: LocalClock): string =>
 
 export function formatRecoveryTarget(moment: ParsedRecoveryTarget, clock: LocalClock): string {
   if (moment.target === 'Time') return formatLocalAndUTC(moment.time, clock);
-  return moment.target === 'Newest' ? 'the newest moment' : `revision ${String(moment.revision)}`;
+  return moment.target === 'Newest' ? 'the newest point in time' : `revision ${String(moment.revision)}`;
 }

@@ -139,7 +139,7 @@ const clusterMetrics: readonly ClusterMetric[] = [
   },
   {
     name: 'certificate_expiry_timestamp_seconds',
-    help: 'When the first certificate or CA of the cluster ends. Absent without TLS.',
+    help: 'When the first certificate or CA of the cluster expires. Absent without TLS.',
     labels: [],
     of: ({ certificateExpiryTime }) => timestampSeries(certificateExpiryTime),
   },
@@ -151,19 +151,19 @@ const clusterMetrics: readonly ClusterMetric[] = [
   },
   {
     name: 'standby_behind_revisions',
-    help: 'Number of revisions of the source that a copy lacks. Absent while this is unknown.',
+    help: 'Number of revisions of the source that a standby lacks. Absent while this is unknown.',
     labels: [],
     of: ({ standby }) => singleSeries(standby?.behind),
   },
   {
     name: 'standby_current_timestamp_seconds',
-    help: 'A copy has all that its source had at this time. Subtract it from time() for the delay.',
+    help: 'A standby has all that its source had at this time. Subtract it from time() for the delay.',
     labels: [],
     of: ({ standby }) => timestampSeries(standby?.currentTime),
   },
   {
     name: 'standby_compared_timestamp_seconds',
-    help: 'When the source and all members of a copy last had the same hash.',
+    help: 'When the source and all members of a standby last had the same hash.',
     labels: [],
     of: ({ standby }) => timestampSeries(standby?.comparedTime),
   },

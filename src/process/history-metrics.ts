@@ -23,17 +23,17 @@ const historyMetrics: readonly (readonly [string, keyof HistoryMetricValues, num
     'Age of the oldest write that the store can lack. Absent until the recorder has read the store, and while the cluster is hibernated.',
   ],
   ['interval_seconds', 'intervalMs', 1000, 'How often writes are to be stored. Absent without backup.history.'],
-  ['from_timestamp_seconds', 'from', 1000, 'The oldest moment to which the cluster can be restored.'],
-  ['until_timestamp_seconds', 'until', 1000, 'The newest moment to which the cluster can be restored.'],
+  ['from_timestamp_seconds', 'from', 1000, 'The oldest point in time to which the cluster can be restored.'],
+  ['until_timestamp_seconds', 'until', 1000, 'The newest point in time to which the cluster can be restored.'],
   ['interruptions', 'interruptions', 1, 'Number of times to which no restore is possible. At most 16.'],
   ['size_bytes', 'bytes', 1, 'Size of the writes in the store, without the snapshots.'],
   [
     'trial_failed',
     'trialFailed',
     1,
-    '1 if the last trial of the history has failed. Absent until a schedule with verify: Restore had one.',
+    '1 if the last restore test of the history has failed. Absent until a schedule with verify: Restore had one.',
   ],
-  ['trial_success_timestamp_seconds', 'trialWorkedAt', 1000, 'When a trial of the history last worked.'],
+  ['trial_success_timestamp_seconds', 'trialWorkedAt', 1000, 'When a restore test of the history last worked.'],
 ];
 
 /** Registers the gauges for the history (continuous backup) of each cluster, and returns their setter. */

@@ -32,12 +32,12 @@ function registerBuildInfo(registers: Registry[]): void {
 function shardGauges(registers: Registry[]) {
   const of = metricConfigFactory(registers);
   const leading = new Gauge(of('leading', '1 while this replica holds the Lease. The others work, too.', []));
-  const shares = new Gauge(of('shares', 'Number of shares of the namespaces that this replica works in, of 240.', []));
+  const shares = new Gauge(of('shares', 'Number of shards of the namespaces that this replica works in, of 240.', []));
   const clusters = clusterGauges(registers);
   const users = userGauges(registers);
   const histories = historyGauges(registers);
   const costs = costCounters(registers);
-  const waiting = new Gauge(of('waiting_creations', 'Number of new clusters that wait for their turn.', []));
+  const waiting = new Gauge(of('waiting_creations', 'Number of new clusters that are queued for creation.', []));
   return {
     inaccessible: clusters.setInaccessible,
     leading: (is: boolean): void => leading.set(is ? 1 : 0),
@@ -68,11 +68,11 @@ export function createMetrics() {
   const registers = [registry];
   const of = metricConfigFactory(registers);
   const passes = new Histogram({
-    ...of('reconcile_duration_seconds', 'Duration of a pass over one object.', ['controller', 'result']),
+    ...of('reconcile_duration_seconds', 'Duration of a reconcile of one object.', ['controller', 'result']),
     buckets: reconcileBucketsSeconds,
   });
   const waits = new Histogram({
-    ...of('queue_wait_duration_seconds', 'How long an object waits for its pass after it is due.', ['controller']),
+    ...of('queue_wait_duration_seconds', 'How long an object waits for its reconcile after it is due.', ['controller']),
     buckets: latencyBucketsSeconds,
   });
   const depth = new Gauge(of('queue_depth', 'Number of objects that are due and wait for a worker.', ['controller']));

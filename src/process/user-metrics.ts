@@ -26,7 +26,7 @@ const userMetrics: readonly UserMetric[] = [
   },
   {
     name: 'certificate_expiry_timestamp_seconds',
-    help: 'When the certificate in the Secret ends. Absent without a certificate.',
+    help: 'When the certificate in the Secret expires. Absent without a certificate.',
     of: ({ certificateExpiryTime: end }) => (end === undefined ? undefined : parseTimeMs(end) / 1000),
   },
 ];

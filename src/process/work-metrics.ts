@@ -16,10 +16,10 @@ const costCounterDefinitions: readonly (readonly [keyof ReconcileCost, string, s
   [
     'seconds',
     'pass_seconds_total',
-    'Time of the passes over the cluster, its certificates and its history, with their waits for answers.',
+    'Time of the reconciles of the cluster, its certificates and its history, with their waits for answers.',
   ],
-  ['kubeRequests', 'kube_requests_total', 'Requests of these passes to the Kubernetes API.'],
-  ['etcdCalls', 'etcd_requests_total', 'Calls of these passes to etcd members.'],
+  ['kubeRequests', 'kube_requests_total', 'Requests of these reconciles to the Kubernetes API.'],
+  ['etcdCalls', 'etcd_requests_total', 'Calls of these reconciles to etcd members.'],
 ];
 
 /** Registers the counters of the time and requests that the reconciles of each cluster use. */

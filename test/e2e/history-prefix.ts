@@ -50,7 +50,7 @@ export const historyPrefix: Scenario = {
     const restoring = etcdc('restore', `--prefix=${prefix}`, `--at=${at}`, decrypting, '--yes');
     const [screen] = await Promise.all([restoring, disturb(trial, `${prefix}-shop/b`)]);
     trial.logProgress(screen);
-    says(screen, 'will come back: 2 keys', 'kept without --overwrite: 1 key', 'Added since', 'has no end');
+    says(screen, 'will come back: 2 keys', 'kept without --overwrite: 1 key', 'Added since', 'no trailing separator');
     const now = await admin(trial, 'get', '--prefix', '--print-value-only', `${prefix}-shop/`);
     assertInvariant(now === `${value}\ntheirs\ntheirs`, `the keys have the values ${now}`);
     const objects = JSON.stringify(await trial.api.list(etcdOperations, { namespace: trial.namespace }));

@@ -67,8 +67,8 @@ async function usePlugin(trial: ScenarioRun, moment: string): Promise<void> {
   trial.atEnd(() => rm(folder, { recursive: true }));
   await fromSources(folder);
   const etcdc = pluginIn(trial, folder);
-  says(await etcdc('history'), 'FROM', 'UNTIL', 'SIZE', 'TRIAL  Worked');
-  says(await etcdc('restore', 'etcd', 'before', `--at=${moment}`, '--decryption-secret=age'), 'Moment: ');
+  says(await etcdc('history'), 'FROM', 'UNTIL', 'SIZE', 'RESTORE TEST  Worked');
+  says(await etcdc('restore', 'etcd', 'before', `--at=${moment}`, '--decryption-secret=age'), 'Recovery target: ');
   says(await etcdc('logs', 'etcd'), 'etcd-recorder  info  stores all writes', '* info');
   const said = await etcdc('report', 'etcd');
   assertInvariant(!said.includes('Missing'), `the report is not complete: ${said}`);

@@ -36,7 +36,7 @@ export const monitoring: Scenario = {
       await until(`an answer for "${panel}"`, async () => {
         const found = (await prometheus.query(expr)).filter(({ value: [, number] }) => number !== 'NaN');
         // Prometheus must accept the queries about a copy, and this cluster is none.
-        return found.length === 0 && !panel.startsWith('Copy:') ? { seen: `nothing for ${expr}` } : { is: found };
+        return found.length === 0 && !panel.startsWith('Standby:') ? { seen: `nothing for ${expr}` } : { is: found };
       });
     }
     await until('no alert', async () => {

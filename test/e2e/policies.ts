@@ -53,8 +53,8 @@ const quota: Scenario = {
     const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3, version: v36 });
     const hard = { pods: String((await api.list(podKind, { namespace })).length) };
     await api.create(quotas, { metadata: { name: 'quota', namespace }, spec: { hard } });
-    const told = untilCluster(trial, 'etcd', 'to say that a member is the trial', ({ status }) =>
-      status?.plan?.next?.includes('exceeded quota') === true && status.plan.next.includes('trial')
+    const told = untilCluster(trial, 'etcd', 'to say that a member is the canary', ({ status }) =>
+      status?.plan?.next?.includes('exceeded quota') === true && status.plan.next.includes('canary')
         ? { is: true }
         : { seen: `${status?.plan?.message} ${status?.plan?.next}` },
     );

@@ -85,7 +85,7 @@ A rule has no answer, acts, waits (the wait ends by itself), or is stalled (a pe
 
 - **The first rule that acts ends the questions.** At most one step of an act changes the membership.
 - **A rule is asked only where its needs are met.** An earlier rule that waits or is stalled names what is missing.
-- **Kubernetes or etcd can refuse an act.** The next pass reports their words, and the operator tries again, less and less often. Meanwhile the rules that repair go first.
+- **Kubernetes or etcd can refuse an act.** The next reconcile reports their words, and the operator tries again, less and less often. Meanwhile the rules that repair go first.
 - **A rule that throws is a fault of the operator.** The plan is stalled with the reason \`Bug\`.
 - **When no rule answers, the plan is \`Settled\`.**
 

@@ -138,11 +138,12 @@ const changeAlerts: readonly Alert[] = [
   and ${followingStandby}
   unless ${hibernated}`,
     for: '5m',
-    summary: `The copy ${clusterLabel} is {{ $value | humanizeDuration }} behind its source`,
+    summary: `The standby ${clusterLabel} is {{ $value | humanizeDuration }} behind its source`,
     meaning: 'A cluster with `spec.standby` lacks the writes of more than a minute.',
-    impact: 'The source works as before, but a Switch cannot begin. When the source compacts, the copy begins again.',
+    impact:
+      'The source works as before, but a Switch cannot begin. When the source compacts, the standby begins again.',
     diagnosis: `${describeCommand} shows the cause in \`status.plan\`.`,
-    mitigation: `${followPlan} The copy then catches up by itself.`,
+    mitigation: `${followPlan} The standby then catches up by itself.`,
   },
   {
     name: 'EtcdClusterPaused',
@@ -223,9 +224,9 @@ const dataAlerts: readonly Alert[] = [
   unless ${hibernated}`,
     // After an outage of the store, the operator tries again within this time.
     for: '30m',
-    summary: `A trial could not restore the history of etcd cluster ${clusterLabel}`,
+    summary: `A restore test could not restore the history of etcd cluster ${clusterLabel}`,
     meaning: 'The operator has tried to restore the last hours of the history, and has failed.',
-    impact: 'A restore to a moment of these hours probably fails too. The snapshots are as good as before.',
+    impact: 'A restore to a point in time in these hours probably fails too. The snapshots are as good as before.',
     diagnosis: `${describeCommand} has the cause in \`status.backup.trial\`.`,
     mitigation:
       'Fix the cause. If the history is damaged, take a snapshot. See [backups](backups.md#prove-the-backups).',
@@ -237,9 +238,9 @@ const dataAlerts: readonly Alert[] = [
     expr: `${clusterMetric('certificate_expiry_timestamp_seconds')} - time() < 7 * ${secondsPerDay}
   and ${clusterMetric('certificate_expiry_timestamp_seconds')} == ${clusterMetric('certificate_expiry_timestamp_seconds offset 7d')}`,
     for: '1h',
-    summary: `A certificate of etcd cluster ${clusterLabel} ends in {{ $value | humanizeDuration }}`,
+    summary: `A certificate of etcd cluster ${clusterLabel} expires in {{ $value | humanizeDuration }}`,
     meaning: 'The operator should have renewed this certificate long ago.',
-    impact: 'When the certificate ends, members and clients lose their connections.',
+    impact: 'When the certificate expires, members and clients lose their connections.',
     diagnosis: `${operatorLogCommand} says why the operator cannot renew the certificate.`,
     mitigation: 'Give the operator access to Secrets, or fix the issuer of cert-manager. See [TLS](tls.md).',
   },
@@ -255,7 +256,7 @@ const userAlerts: readonly Alert[] = [
     for: '1h',
     summary: 'EtcdUser {{ $labels.namespace }}/{{ $labels.name }} is not Ready',
     meaning: 'The user is refused, the operator cannot write its Secret, or its cluster does not serve.',
-    impact: 'The application possibly cannot log in. The certificate of a refused user is not renewed, and ends.',
+    impact: 'The application possibly cannot log in. The certificate of a refused user is not renewed, and expires.',
     diagnosis: '`kubectl -n NAMESPACE get etcdusers.etcdoperator.dev NAME -o wide` has the reason and the field.',
     mitigation: 'Do what the message says. See [applications](applications.md#when-an-etcduser-is-not-ready).',
   },
@@ -294,7 +295,7 @@ const operatorAlerts: readonly Alert[] = [
     for: '10m',
     summary: 'The etcd-operator does not keep up with its clusters',
     meaning:
-      'Running clusters wait more than 5 s until the operator looks at them. New clusters that wait do not count.',
+      'Running clusters wait more than 5 s until the operator reconciles them. New clusters that wait do not count.',
     impact: 'The status of clusters is late, and so are repairs and the other alerts of this page.',
     diagnosis:
       'The last row of the dashboard "etcd clusters" shows which clusters cost most. `etcd_operator_workers_ratio` is below 1 if the API server is slow. Otherwise a replica lacks CPU: [these queries](overload.md#does-the-operator-keep-up) say which.',

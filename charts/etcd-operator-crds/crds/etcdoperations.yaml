@@ -121,7 +121,7 @@ spec:
                     - RestoreKeys
                     - RotateCertificates
                     - Switch
-                  description: "CheckIntegrity: the operator compares the data of all members now. CheckPerformance: a Pod writes to the cluster for some time, and measures. Afterwards the operator deletes what the Pod has written. Defragment: members give unused space of their databases back to the disk, one at a time, the leader last. ListChanges: the status gets the newest changes of one key in the history. MoveLeader: another member becomes the leader. RecoverQuorum: after a loss of quorum, the cluster continues with the data that is left. The old PVCs stay. ReplaceMember: a new member replaces the one that you name. Restart: the operator restarts the voters one at a time, the leader last. New members replace a single voter, and members with storage in memory. Restore: the data of a snapshot replaces the data of the cluster. The old PVCs stay. RestoreKeys: keys of an earlier moment come back into the running cluster. Other keys stay. RotateCertificates: the cluster gets new CAs, and certificates of them. This needs two rolling restarts, in maintenance windows. Switch: the cutover of a live migration. A cluster with spec.standby stops the writes of its source, copies the last ones, compares the data, and takes over."
+                  description: "CheckIntegrity: the operator compares the data of all members now. CheckPerformance: a Pod writes to the cluster for some time, and measures. Afterwards the operator deletes what the Pod has written. Defragment: members give unused space of their databases back to the disk, one at a time, the leader last. ListChanges: the status gets the newest changes of one key in the history. MoveLeader: another member becomes the leader. RecoverQuorum: after a loss of quorum, the cluster continues with the data that is left. The old PVCs stay. ReplaceMember: a new member replaces the one that you name. Restart: the operator restarts the voters one at a time, the leader last. New members replace a single voter, and members with storage in memory. Restore: the data of a snapshot replaces the data of the cluster. The old PVCs stay. RestoreKeys: keys of an earlier point in time come back into the running cluster. Other keys stay. RotateCertificates: the cluster gets new CAs, and certificates of them. This needs two rolling restarts, in maintenance windows. Switch: the cutover of a live migration. A cluster with spec.standby stops the writes of its source, replicates the last ones, compares the data, and takes over."
                 ignoreWindow:
                   type: boolean
                   description: "For Restart and Defragment: start now, and do not wait for a maintenance window. Warning: this also applies every waiting change of the EtcdCluster, including another version. For CheckPerformance: faults happen also outside of the windows. Default: false."
@@ -151,7 +151,7 @@ spec:
                       message: a plain file has no history. Remove target, or set location.cluster instead of location.file
                       optionalOldSelf: true
                     - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!has(self.revisionJump) || !has(self.target) || self.target == 'Snapshot')
-                      message: a restore in place to a moment chooses its own jump, or clients that watch keys can miss changes. Remove revisionJump
+                      message: a point-in-time recovery in place chooses its own jump, or clients that watch keys can miss changes. Remove revisionJump
                       optionalOldSelf: true
                   type: object
                   properties:
@@ -332,7 +332,7 @@ spec:
                           description: "Name of the manifest in the store: the file beside the data that ends with .json. status.location.manifest of the EtcdSnapshot has this name."
                           minLength: 1
                         cluster:
-                          description: The cluster that was saved. The operator restores its newest good snapshot, or a moment of its history.
+                          description: The cluster that was saved. The operator restores its newest good snapshot, or a point in time of its history.
                           type: object
                           properties:
                             namespace:
@@ -362,11 +362,11 @@ spec:
                         - Newest
                         - Time
                         - Revision
-                      description: "The recovery target, also for point-in-time recovery. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the moment in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot."
+                      description: "The recovery target, also for point-in-time recovery. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the point in time in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot."
                     time:
                       type: string
                       format: date-time
-                      description: "For the target Time: the moment, with its time zone, such as 2026-01-31T10:14:59Z."
+                      description: "For the target Time: the point in time, with its time zone, such as 2026-01-31T10:14:59Z."
                     revision:
                       type: integer
                       format: int64
@@ -380,7 +380,7 @@ spec:
                     revisionJump:
                       type: integer
                       format: int32
-                      description: "Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: 1000000000, and twice as many after each earlier restore or recovery of the same cluster. Etcd before 3.4.27 skips none. A restore in place to a moment always has the default."
+                      description: "Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: 1000000000, and twice as many after each earlier restore or recovery of the same cluster. Etcd before 3.4.27 skips none. A point-in-time recovery in place always has the default."
                       minimum: 0
                     auth:
                       type: string
@@ -391,7 +391,7 @@ spec:
                   required:
                     - source
                 restoreKeys:
-                  description: "For the type RestoreKeys: the keys that come back, and their moment. The cluster needs backup.history."
+                  description: "For the type RestoreKeys: the keys that come back, and their recovery target. The cluster needs backup.history."
                   x-kubernetes-validations:
                     - rule: has(self.prefix) != has(self.key)
                       message: set either prefix or key
@@ -418,11 +418,11 @@ spec:
                       enum:
                         - Time
                         - Revision
-                      description: "Which field names the moment: time or revision."
+                      description: "Which field names the recovery target: time or revision."
                     time:
                       type: string
                       format: date-time
-                      description: "For the target Time: the moment, with its time zone, such as 2026-01-31T10:14:59Z."
+                      description: "For the target Time: the point in time, with its time zone, such as 2026-01-31T10:14:59Z."
                     revision:
                       type: integer
                       format: int64
@@ -431,7 +431,7 @@ spec:
                       maximum: 9007199254740991
                     overwrite:
                       type: boolean
-                      description: "Keys that have another value now also get the value of the moment. Default: false, so they stay."
+                      description: "Keys that have another value now also get their value at the recovery target. Default: false, so they stay."
                     dryRun:
                       type: boolean
                       description: "The operation writes nothing, and ends with status.preview. Default: false."
@@ -462,7 +462,7 @@ spec:
                     time:
                       type: string
                       format: date-time
-                      description: "Only changes up to this moment count. Default: up to the end of the history."
+                      description: "Only changes up to this point in time count. Default: up to the end of the history."
                     revision:
                       type: integer
                       format: int64
@@ -612,7 +612,7 @@ spec:
                       format: int64
                       description: The revision of the cluster when the comparison began.
                     missing:
-                      description: Keys of the moment that the cluster lacked. They come back.
+                      description: Keys of the recovery target that the cluster lacked. They come back.
                       type: object
                       properties:
                         count:
@@ -632,7 +632,7 @@ spec:
                         - count
                         - names
                     changed:
-                      description: Keys that had another value than at the moment. They stay, unless the spec has overwrite.
+                      description: Keys that had another value than at the recovery target. They stay, unless the spec has overwrite.
                       type: object
                       properties:
                         count:
@@ -714,11 +714,11 @@ spec:
                     unchanged:
                       type: integer
                       format: int64
-                      description: Number of keys that already had the value of the moment.
+                      description: Number of keys that already had their value at the recovery target.
                     added:
                       type: integer
                       format: int64
-                      description: Number of keys that did not exist at the moment. They stay.
+                      description: Number of keys that did not exist at the recovery target. They stay.
                     warning:
                       type: string
                       maxLength: 1024
@@ -741,7 +741,7 @@ spec:
                       format: int64
                       description: The revision of the cluster when the comparison began.
                     missing:
-                      description: Keys of the moment that the cluster lacked. They come back.
+                      description: Keys of the recovery target that the cluster lacked. They come back.
                       type: object
                       properties:
                         count:
@@ -761,7 +761,7 @@ spec:
                         - count
                         - names
                     changed:
-                      description: Keys that had another value than at the moment. They stay, unless the spec has overwrite.
+                      description: Keys that had another value than at the recovery target. They stay, unless the spec has overwrite.
                       type: object
                       properties:
                         count:
@@ -843,11 +843,11 @@ spec:
                     unchanged:
                       type: integer
                       format: int64
-                      description: Number of keys that already had the value of the moment.
+                      description: Number of keys that already had their value at the recovery target.
                     added:
                       type: integer
                       format: int64
-                      description: Number of keys that did not exist at the moment. They stay.
+                      description: Number of keys that did not exist at the recovery target. They stay.
                     warning:
                       type: string
                       maxLength: 1024

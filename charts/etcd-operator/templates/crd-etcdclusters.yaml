@@ -90,9 +90,9 @@ spec:
               message: "storage.medium can be changed only with storage.updatePolicy Replace: new members then replace all members. Set updatePolicy to Replace, or keep the medium"
               fieldPath: .spec.storage.medium
             - rule: "!has(self.spec.standby) || has(oldSelf.spec.standby)"
-              message: standby can only be set when the cluster is created, because a copy replaces all data. Remove standby, or create another EtcdCluster
+              message: standby can only be set when the cluster is created, because a standby replaces all data. Remove standby, or create another EtcdCluster
             - rule: "!has(oldSelf.spec.standby) || has(self.spec.standby) || (has(oldSelf.status) && has(oldSelf.status.standby) && oldSelf.status.standby.phase in ['TakenOver'])"
-              message: standby can only be removed after the takeover. Create an EtcdOperation of type Switch first. To give the copy up, delete the EtcdCluster
+              message: standby can only be removed after the takeover. Create an EtcdOperation of type Switch first. To give the standby up, delete the EtcdCluster
             - rule: "!has(oldSelf.status) || !has(oldSelf.status.bootstrap) || !has(oldSelf.status.bootstrap.startTime) || !has(self.spec.bootstrap) || !has(self.spec.bootstrap.restore) || (has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.restore) && self.spec.bootstrap.restore == oldSelf.spec.bootstrap.restore)"
               message: bootstrap.restore works only before the first member starts. You can remove it now. To restore a snapshot, create another EtcdCluster
           type: object
@@ -123,7 +123,7 @@ spec:
                   message: "Authentication needs client TLS: set spec.tls.client.mode to Allow or Require"
                   fieldPath: .auth.enabled
                 - rule: "!has(self.standby) || !has(self.bootstrap) || !has(self.bootstrap.restore)"
-                  message: standby copies another etcd, and bootstrap.restore starts with a snapshot. Remove one of them
+                  message: standby replicates another etcd, and bootstrap.restore starts with a snapshot. Remove one of them
                   fieldPath: .standby
                 - rule: "!has(self.standby) || self.storage.medium != 'Memory'"
                   message: standby needs storage.medium Disk. To keep the data in memory, remove standby after the takeover first
@@ -849,7 +849,7 @@ spec:
                     renewBefore:
                       type: string
                       maxLength: 16
-                      description: "How long before its end the operator renews a certificate: at least 1h, and at most half of duration. Default: 720h, which is 30d."
+                      description: "How long before its expiry the operator renews a certificate: at least 1h, and at most half of duration. Default: 720h, which is 30d."
                       default: 720h
                       x-kubernetes-validations:
                         - rule: "(oldSelf.hasValue() && oldSelf.value() == self) || ((self.matches('^[0-9]{1,6}([.][0-9]{1,3})?[wdhms]([0-9]{1,6}([.][0-9]{1,3})?[hms])*$') && [(double(duration(self.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.find('^[0-9.]+')) * (self.contains('w') ? 167.0 : self.contains('d') ? 23.0 : 0.0) * 3600.0)].all(s, s >= 3600.0 && s <= 3599996400.0)))"
@@ -1599,7 +1599,7 @@ spec:
                               description: "Name of the manifest in the store: the file beside the data that ends with .json. status.location.manifest of the EtcdSnapshot has this name."
                               minLength: 1
                             cluster:
-                              description: The cluster that was saved. The operator restores its newest good snapshot, or a moment of its history.
+                              description: The cluster that was saved. The operator restores its newest good snapshot, or a point in time of its history.
                               type: object
                               properties:
                                 namespace:
@@ -1629,11 +1629,11 @@ spec:
                             - Newest
                             - Time
                             - Revision
-                          description: "The recovery target, also for point-in-time recovery. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the moment in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot."
+                          description: "The recovery target, also for point-in-time recovery. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the point in time in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot."
                         time:
                           type: string
                           format: date-time
-                          description: "For the target Time: the moment, with its time zone, such as 2026-01-31T10:14:59Z."
+                          description: "For the target Time: the point in time, with its time zone, such as 2026-01-31T10:14:59Z."
                         revision:
                           type: integer
                           format: int64
@@ -1647,7 +1647,7 @@ spec:
                         revisionJump:
                           type: integer
                           format: int32
-                          description: "Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: 1000000000, and twice as many after each earlier restore or recovery of the same cluster. Etcd before 3.4.27 skips none. A restore in place to a moment always has the default."
+                          description: "Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: 1000000000, and twice as many after each earlier restore or recovery of the same cluster. Etcd before 3.4.27 skips none. A point-in-time recovery in place always has the default."
                           minimum: 0
                         auth:
                           type: string
@@ -1661,7 +1661,7 @@ spec:
                   description: "Live migration: makes the new cluster a standby of another etcd. The standby replicates each write there, and serves no client until an EtcdOperation of type Switch takes over. You can set this only when you create the cluster, and remove it only after the takeover. An edit can correct each field in it."
                   x-kubernetes-validations:
                     - rule: has(self.endpoints) == (self.source == 'Endpoints')
-                      message: standby needs endpoints.urls, the client URLs of the etcd to copy
+                      message: standby needs endpoints.urls, the client URLs of the etcd to replicate
                   type: object
                   properties:
                     source:
@@ -2548,7 +2548,7 @@ spec:
                       maxLength: 1024
                       description: "The snapshot that the cluster started with: the name of its manifest in the store, or of the plain file."
                     reached:
-                      description: What a restore of a moment or of a plain file has brought.
+                      description: What a point-in-time recovery or a restore of a plain file has brought.
                       type: object
                       properties:
                         revision:
@@ -2558,7 +2558,7 @@ spec:
                         time:
                           type: string
                           format: date-time
-                          description: The data is that of this moment. Absent for a plain file.
+                          description: The data is that of this point in time. Absent for a plain file.
                         clusterID:
                           type: string
                           maxLength: 32
@@ -2665,7 +2665,7 @@ spec:
                           maxLength: 1024
                           description: "The snapshot that the cluster started with: the name of its manifest in the store, or of the plain file."
                         reached:
-                          description: What a restore of a moment or of a plain file has brought.
+                          description: What a point-in-time recovery or a restore of a plain file has brought.
                           type: object
                           properties:
                             revision:
@@ -2675,7 +2675,7 @@ spec:
                             time:
                               type: string
                               format: date-time
-                              description: The data is that of this moment. Absent for a plain file.
+                              description: The data is that of this point in time. Absent for a plain file.
                             clusterID:
                               type: string
                               maxLength: 32
@@ -2714,7 +2714,7 @@ spec:
                     phase:
                       type: string
                       maxLength: 253
-                      description: "Copying: the members get a snapshot of the source. Following: they get each write. Fencing: a Switch stops the writes at the source. TakingBack: the source gets its writes back. TakingOver: the members take over, and there is no way back. TakenOver: this is an ordinary cluster."
+                      description: "Copying: the members get a snapshot of the source. Following: they get each write. Fencing: a Switch stops the writes at the source. TakingBack: the source gets its writes back. TakingOver: the members take over, and a rollback is no longer possible. TakenOver: this is an ordinary cluster."
                     revision:
                       type: integer
                       format: int64
@@ -3105,11 +3105,11 @@ spec:
                     from:
                       type: string
                       format: date-time
-                      description: The oldest moment. Absent until the history has a snapshot.
+                      description: The start of the recovery window. Absent until the history has a snapshot.
                     until:
                       type: string
                       format: date-time
-                      description: The newest moment. The store is up to a minute further.
+                      description: The end of the recovery window. The store is up to a minute further.
                     interruptions:
                       type: array
                       maxItems: 16
@@ -3122,11 +3122,11 @@ spec:
                           from:
                             type: string
                             format: date-time
-                            description: The last moment before it that can be restored.
+                            description: The last time before it that can be restored.
                           until:
                             type: string
                             format: date-time
-                            description: The first moment after it that can be restored. Absent until the next snapshot.
+                            description: The first time after it that can be restored. Absent until the next snapshot.
                           cause:
                             type: string
                             maxLength: 253
@@ -3182,19 +3182,19 @@ spec:
                     oldestBase:
                       type: string
                       maxLength: 1024
-                      description: The manifest of the snapshot that a restore to the oldest moment starts with. No retention deletes it.
+                      description: The manifest of the snapshot that a restore to the oldest point in time starts with. No retention deletes it.
                     size:
                       type: string
                       maxLength: 32
                       description: Size of the writes in the store, without the snapshots.
                     trial:
-                      description: "The last trial: after each run of a schedule with verify: Restore, the operator restores the last hours to a temporary volume. Absent without such a schedule."
+                      description: "The last restore test: after each run of a schedule with verify: Restore, the operator restores the last hours to a temporary volume. Absent without such a schedule."
                       type: object
                       properties:
                         time:
                           type: string
                           format: date-time
-                          description: When the trial ended.
+                          description: When the restore test ended.
                         result:
                           type: string
                           maxLength: 253
@@ -3206,7 +3206,7 @@ spec:
                         message:
                           type: string
                           maxLength: 1024
-                          description: What the trial has proven, or why it has failed.
+                          description: What the restore test has verified, or why it has failed.
                         comparedRevision:
                           type: string
                           maxLength: 32
@@ -3214,7 +3214,7 @@ spec:
                         lastSuccessTime:
                           type: string
                           format: date-time
-                          description: When a trial last worked.
+                          description: When a restore test last worked.
                       required:
                         - time
                         - result
@@ -3273,7 +3273,7 @@ spec:
                 certificateExpiryTime:
                   type: string
                   format: date-time
-                  description: When the first certificate or CA ends. The operator renews each one before its end.
+                  description: When the first certificate or CA expires. The operator renews each one before that.
                 step:
                   description: The write that the operator makes now. After a restart of the operator it is finished first.
                   type: object

@@ -232,7 +232,7 @@ spec:
                 certificateExpiryTime:
                   type: string
                   format: date-time
-                  description: When the certificate in the Secret ends. The operator renews it before.
+                  description: When the certificate in the Secret expires. The operator renews it before.
                 conditions:
                   type: array
                   maxItems: 16

@@ -100,7 +100,7 @@ async function readFenceDetails(source: FenceTarget, copy: string): Promise<Fenc
     call.sendUnary(Auth.method.roleList, {}),
   ]);
   if (header?.clusterId === parseAlarmID(copy))
-    throw new FenceRefusedError('standby.endpoints.urls lead to the copy itself.');
+    throw new FenceRefusedError('standby.endpoints.urls lead to the standby itself.');
   const copies = roles
     .filter((role) => role.startsWith(fenceRolePrefix))
     .map((role) => role.slice(fenceRolePrefix.length));
@@ -124,7 +124,7 @@ function assertNoForeignFence(found: FenceDetails): FenceDetails {
   const [kind] = found.alarms;
   if (other !== undefined)
     throw new FenceRefusedError(
-      `Another copy replaces the source: the source has the role ${fenceRolePrefix}${other}.`,
+      `Another standby replaces the source: the source has the role ${fenceRolePrefix}${other}.`,
     );
   if (kind !== undefined) throw new FenceRefusedError(`The source has the alarm ${kind.toUpperCase()}.`);
   return found;

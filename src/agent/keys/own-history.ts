@@ -77,7 +77,7 @@ export async function loadKeysAtTarget(
     askedTime,
     copy: folder,
   });
-  if (way === undefined) throw new Error('a moment has no way');
+  if (way === undefined) throw new Error('the recovery target has no restore plan');
   const path = join(folder, 'base');
   const { base } = await fetchFirstUsableBase(way, async (each) => {
     await rm(path, { force: true });

@@ -167,13 +167,16 @@ const isTargetAfterRequest = (replay: ReplayOptions): boolean =>
 
 /** The error for a recovery target that lies after the request for the restore. */
 export const futureTargetError = (stretches: readonly ContinuousRange[]): AgentError =>
-  notCoveredError(`The moment came after the EtcdOperation. ${describeRestorableRange(stretches)}`);
+  notCoveredError(`The recovery target is later than the EtcdOperation. ${describeRestorableRange(stretches)}`);
 
 /** The error that explains why a recovery target cannot be restored. */
 function unrestorableError(noWay: Unrestorable, stretches: readonly ContinuousRange[]): AgentError {
   if (noWay.kind === 'Unclear') {
     const ends = noWay.timelines.slice(-2).map(({ until }) => rfc3339(until));
-    return new AgentError('SnapshotUnclear', `Several histories have this moment. They end at ${ends.join(' and ')}.`);
+    return new AgentError(
+      'SnapshotUnclear',
+      `Several histories have this recovery target. They end at ${ends.join(' and ')}.`,
+    );
   }
   if (noWay.kind === 'Late') {
     const span = `from ${rfc3339(noWay.span.from)} to ${rfc3339(ceilToSecond(noWay.span.until))}`;

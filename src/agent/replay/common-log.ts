@@ -27,7 +27,7 @@ interface VoterURLs {
 export function agreedVoters(lists: readonly (PeerMemberList | undefined)[], urls: VoterURLs): VoterIDs | undefined {
   const all = lists.filter((list) => list !== undefined).map((list) => votersInList(list, urls));
   if (new Set(all.map(({ clusterID }) => clusterID)).size > 1)
-    throw new LeadershipError('WrongMembers', 'The members of the copy have different cluster IDs.');
+    throw new LeadershipError('WrongMembers', 'The members of the standby have different cluster IDs.');
   return all.length === lists.length ? all[0] : undefined;
 }
 
@@ -45,7 +45,7 @@ function votersInList(
   if (listed.length !== expected || members.length + idsAt(lostURLs).length + votes.length !== expected)
     throw new LeadershipError(
       'WrongMembers',
-      'A member of the copy was restored with other peer URLs than the feeder has.',
+      'A member of the standby was restored with other peer URLs than the feeder has.',
     );
   return { clusterID, members, votes };
 }

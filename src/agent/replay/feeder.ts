@@ -48,10 +48,10 @@ export class RaftFeeder implements Disposable {
   static async open(leading: LeaderSettings): Promise<RaftFeeder> {
     const { ownURLs, peerURLs, lostURLs = [] } = leading;
     if (ownURLs.length !== peerURLs.length + lostURLs.length)
-      throw new LeadershipError('WrongMembers', 'A feeder needs as many votes as the copy has members.');
+      throw new LeadershipError('WrongMembers', 'A feeder needs as many votes as the standby has members.');
     // The others can have taken over and accepted writes. Only a majority has a member that knows of it.
     if (peerURLs.length < quorumSize(ownURLs.length))
-      throw new LeadershipError('WrongMembers', 'Most members of the copy are lost.');
+      throw new LeadershipError('WrongMembers', 'Most members of the standby are lost.');
     const feeder = new RaftFeeder(leading);
     try {
       await feeder.#followers.port.listen();

@@ -110,8 +110,11 @@ function assertSomeBaseReadable(bases: readonly ListedSnapshot[], { version }: F
   const [oldest] = bases;
   if (oldest === undefined || bases.some(({ manifest }) => isReadableBy(manifest, version))) return;
   const needed = minorOf(snapshotDataVersion(oldest.manifest)) ?? snapshotDataVersion(oldest.manifest);
-  const fix = `Set spec.version to ${needed} or newer, or choose a moment after the downgrade`;
-  throw new AgentError('SnapshotTooNew', `Etcd ${version} cannot read the snapshots before this moment. ${fix}.`);
+  const fix = `Set spec.version to ${needed} or newer, or choose a recovery target after the downgrade`;
+  throw new AgentError(
+    'SnapshotTooNew',
+    `Etcd ${version} cannot read the snapshots before this recovery target. ${fix}.`,
+  );
 }
 
 /** Checks that the member can use a snapshot, and downloads it into an empty work folder. */

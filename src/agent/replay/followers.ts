@@ -84,7 +84,7 @@ export class FollowerGroup implements Disposable {
     const voters = agreedVoters(lists, this.#settings);
     if (voters === undefined || this.#leaderMessages !== leaderMessages) return false;
     if (voters.clusterID !== (this.voters ?? voters).clusterID)
-      throw new LeadershipError('WrongMembers', 'The members of the copy have another cluster ID than before.');
+      throw new LeadershipError('WrongMembers', 'The members of the standby have another cluster ID than before.');
     this.voters = voters;
     for (const [at, follower] of this.all.entries()) follower.id = voters.members[at] ?? 0n;
     return true;
@@ -152,7 +152,7 @@ export class FollowerGroup implements Disposable {
     if (term > this.#highestSeenTerm) this.#highestSeenTerm = term;
     follower.onMessage(message, this.#firstTerm);
     if (term >= this.#minTerm + termsPerFeeder)
-      this.end(new LeadershipError('Replaced', 'A feeder with a higher number leads the members of the copy.'));
+      this.end(new LeadershipError('Replaced', 'A feeder with a higher number leads the members of the standby.'));
   }
 
   /**
@@ -172,7 +172,7 @@ export class FollowerGroup implements Disposable {
 
   #timeoutError(): LeadershipError {
     const { peerURL, error } = this.all.find(({ isSilent }) => isSilent) ?? {};
-    const who = peerURL === undefined ? 'The copy' : `The member of the copy at ${peerURL}`;
+    const who = peerURL === undefined ? 'The standby' : `The member of the standby at ${peerURL}`;
     const words = `${who} did not answer for ${this.#settings.patienceMs / 1000} s`;
     return new LeadershipError('Silent', `${words}${error === undefined ? '' : `: ${error}`}.`);
   }

@@ -24,11 +24,11 @@ export class LeadershipError extends AgentError {
 
 /** The error that ends a feeder because the members now elect their own leader. */
 export const takenOverError = (): LeadershipError =>
-  new LeadershipError('TakenOver', 'The members of the copy elect their own leader.');
+  new LeadershipError('TakenOver', 'The members of the standby elect their own leader.');
 
 /** The error for a member that lacks raft entries that were already committed. */
 export const lostEntriesError = (peerURL: string): LeadershipError =>
   new LeadershipError(
     'LogsDiffer',
-    `The member at ${peerURL} lacks entries that the members of the copy have confirmed.`,
+    `The member at ${peerURL} lacks entries that the members of the standby have confirmed.`,
   );

@@ -126,5 +126,8 @@ async function runOfOnlyMember(line: SourceConnection): Promise<string | undefin
 /** The error that halts replication when the standby's members differ from each other or from the source. */
 const hashMismatchError = (own: readonly (KeyspaceHash | undefined)[], revision: bigint): HaltError =>
   compareKeyspaceHashes(own) === 'Different'
-    ? new HaltError('CopyDiffers', `At revision ${revision}, the members of the copy have different data.`)
-    : new HaltError('OtherHistory', `At revision ${revision}, the source has other data than all members of the copy.`);
+    ? new HaltError('CopyDiffers', `At revision ${revision}, the members of the standby have different data.`)
+    : new HaltError(
+        'OtherHistory',
+        `At revision ${revision}, the source has other data than all members of the standby.`,
+      );

@@ -43,7 +43,7 @@ export const endpointsField = (name: 'urls' | 'username' | 'passwordSecret' | 't
 export const diskFullError = (): RetryableError =>
   new RetryableError(
     'DiskFull',
-    'The disk of the feeder has no room for the snapshot, or for the writes that the copy lacks.',
+    'The disk of the feeder has no room for the snapshot, or for the writes that the standby lacks.',
   );
 
 /** Finds an already classified error of the feeder in an error's chain of causes. */
@@ -83,7 +83,7 @@ export function toSourceError(error: unknown): FeederError {
 }
 
 /** Classifies whatever a call to a member of the standby has thrown. */
-export const toMemberError = (error: unknown, who = 'A member of the copy'): FeederError =>
+export const toMemberError = (error: unknown, who = 'A member of the standby'): FeederError =>
   findFeederError(error) ?? new RetryableError('MembersUnreachable', `${errorClause(toEtcdError(who, error))}.`);
 
 /** Whether the source is another cluster, or went back in time. Such a halt ends by itself when the right source answers again. */
@@ -92,4 +92,7 @@ export const isWrongSourceHalt = (error: unknown): error is HaltError =>
 
 /** The halt in place of Compacted, for a source that has possibly gone back in time. */
 export const incomparableHistoryError = (): HaltError =>
-  new HaltError('OtherHistory', 'The source has gone back in time, and has compacted the revisions that the copy has.');
+  new HaltError(
+    'OtherHistory',
+    'The source has gone back in time, and has compacted the revisions that the standby has.',
+  );

@@ -55,7 +55,7 @@ export async function assertUserChangeAuthorized(
   const cause = `etcd before ${checksRightsWhileCorruptFrom} checks no rights behind a fence`;
   throw new RetryableError(
     'UsersUnchecked',
-    `A change of users was not copied: ${cause}. Undo it at the source if unwanted: ${change}.`,
+    `A change of users was not replicated: ${cause}. Undo it at the source if unwanted: ${change}.`,
   );
 }
 

@@ -160,7 +160,7 @@ export class StandbyMembers implements Disposable {
   /** Reads the leases, users and passwords from a snapshot of one member. If they are `known`, this only logs in. */
   async readLeasesAndAuth(known?: StoredLeasesAndAuth): Promise<StoredLeasesAndAuth> {
     const [member] = this.#all;
-    if (member === undefined) throw new HaltError('CopyDiffers', 'The copy has no member.');
+    if (member === undefined) throw new HaltError('CopyDiffers', 'The standby has no member.');
     return this.#callMember(member, async (link) => {
       // Logs in also where the status needs no user.
       await link.call().sendUnary(KV.method.range, { key: new Uint8Array([0]), countOnly: true, serializable: true });

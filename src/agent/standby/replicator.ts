@@ -274,7 +274,7 @@ export class Replicator {
     if (isAuthEnabledIn(wanted) && !copy.members.every(({ clientURL }) => clientURL.startsWith('https:')))
       throw new RetryableError(
         'CopyNeedsTLS',
-        'The source has turned authentication on. The copy needs `tls.client.mode` Allow or Require for that.',
+        'The source has turned authentication on. The standby needs `tls.client.mode` Allow or Require for that.',
       );
     if (
       changedPasswords(this.#users, wanted).length > 0 &&

@@ -165,4 +165,4 @@ export class StandbySession implements Disposable {
 const toStandbyError = (error: unknown): FeederError =>
   error instanceof LeadershipError && error.why === 'LogsDiffer'
     ? new HaltError('CopyDiffers', error.message)
-    : toMemberError(error, 'The copy');
+    : toMemberError(error, 'The standby');

@@ -289,7 +289,7 @@ export class SourceClient {
   #assertSameCluster({ clusterID, address }: SourceConnection): void {
     const known = this.#origin?.clusterID;
     if (known === undefined || fromHex(known) === clusterID) return;
-    const found = `Cluster ${toHex(clusterID)} answers at ${address.url}, but the copy is of ${known}.`;
+    const found = `Cluster ${toHex(clusterID)} answers at ${address.url}, but the standby replicates ${known}.`;
     throw new HaltError('OtherCluster', `${found} Check ${endpointsField('urls')}.`);
   }
 }

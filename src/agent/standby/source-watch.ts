@@ -73,7 +73,10 @@ export class SourceWatch implements Disposable {
 /** The error that halts replication when the source's change stream cannot continue. */
 function haltErrorOf(cause: InterruptionCause): HaltError {
   if (cause === 'Compacted')
-    return new HaltError(cause, 'The source has compacted revisions that the copy does not have.');
+    return new HaltError(cause, 'The source has compacted revisions that the standby does not have.');
   if (cause === 'RevisionSkipped') return new HaltError(cause, 'The source has left out a revision.');
-  return new HaltError('OtherHistory', 'At the last revision of the copy, the source has another write than the copy.');
+  return new HaltError(
+    'OtherHistory',
+    'At the last revision of the standby, the source has another write than the standby.',
+  );
 }

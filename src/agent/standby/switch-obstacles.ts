@@ -35,7 +35,7 @@ async function checkV2Keys(looking: ObstacleCheckInputs): Promise<readonly Switc
   // 401: the v2 API has users of its own.
   if (status !== 401 && !(status === 200 && /"nodes":\s*\[\s*\{/.test(text))) return [];
   const message =
-    'The source has keys of the v2 API, which no copy gets. Delete these keys, or start the source without --enable-v2.';
+    'The source has keys of the v2 API, which no standby gets. Delete these keys, or start the source without --enable-v2.';
   return [{ cause: 'HasV2Keys', message }];
 }
 

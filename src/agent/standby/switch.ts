@@ -142,7 +142,7 @@ export class SwitchAttempt {
     await whileReplicating(copying, feeding, notifier, signal, (fed) => feeding.syncToFinalRevision(revision, fed));
     const [isEqual] = await Promise.all([feeding.compareWhileFenced(), feeding.syncUsers('BehindFence')]);
     if (!isEqual)
-      throw new RetryableError('SourceRefused', 'The source and the copy have compacted different revisions.');
+      throw new RetryableError('SourceRefused', 'The source and the standby have compacted different revisions.');
     signal.throwIfAborted();
     this.#revision = revision;
   }
@@ -243,7 +243,7 @@ class NotFollowingError extends Error {}
 
 /** The error for a cutover whose standby does not replicate, with the current problem as its message. */
 const notFollowingError = ({ problem }: StandbySession): Error =>
-  new NotFollowingError(problem?.message ?? 'The copy does not follow.');
+  new NotFollowingError(problem?.message ?? 'The standby does not follow.');
 
 /** Runs the work with a signal that is also aborted when this replicator ends. Then it rejects. */
 async function whileReplicating(

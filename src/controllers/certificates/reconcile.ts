@@ -137,7 +137,7 @@ function trialEventOf(step: CertificateStep): EventContent | undefined {
   const issued = (message: string): EventContent => ({ type: 'Normal', reason: 'CertificateIssued', message });
   if (step.kind === 'BeginTrial') return issued(`${step.member} tries the new certificate for clients first.`);
   if (step.kind === 'PassTrial') {
-    const why = step.hasAnswered ? `${step.member} has answered a new connection with it` : 'the old one ends soon';
+    const why = step.hasAnswered ? `${step.member} has answered a new connection with it` : 'the old one expires soon';
     return issued(`All members get the new certificate: ${why}.`);
   }
   if (step.kind !== 'EndTrial' || step.isLate !== true) return undefined;
@@ -150,7 +150,7 @@ function trialEventOf(step: CertificateStep): EventContent | undefined {
 function stepMessageOf(o: ObservedCertificates, step: CertificateStep): string | undefined {
   if (step.kind === 'Issue') {
     const end = rfc3339(o.now + certificateDurationMs(o));
-    return `The operator issued the certificate in Secret ${step.leaf.secret}: ${renewalMessages[step.why]}. The certificate ends at ${end}.`;
+    return `The operator issued the certificate in Secret ${step.leaf.secret}: ${renewalMessages[step.why]}. The certificate expires at ${end}.`;
   }
   if (step.kind === 'BringBack')
     return `The operator wrote the deleted Secret ${step.leaf.secret} again. Its CA is lost, so the next certificate comes from another CA.`;
@@ -159,7 +159,7 @@ function stepMessageOf(o: ObservedCertificates, step: CertificateStep): string |
   if (step.kind === 'Copy') return `Members get the new certificate in Secret ${step.leaf.secret}.`;
   if (step.kind !== 'ChangeAuthority') return undefined;
   if (o.authorities[step.side].isChanged === true)
-    return `Somebody has changed Secret ${nameOfAuthority(o, step.side)}. Its CA issues certificates when all members trust it. If the key is not ECDSA P-256, or the CA ends within two years, the operator creates another.${step.side === 'client' ? ' Applications must read ca.crt again.' : ''}`;
+    return `Somebody has changed Secret ${nameOfAuthority(o, step.side)}. Its CA issues certificates when all members trust it. If the key is not ECDSA P-256, or the CA expires within two years, the operator creates another.${step.side === 'client' ? ' Applications must read ca.crt again.' : ''}`;
   return `${authorityMessages[step.step]} (connections ${step.side === 'peer' ? 'between members' : 'with clients'}).`;
 }
 
@@ -174,7 +174,7 @@ const renewalMessages = {
   Missing: 'there was none',
   NewIssuer: 'another CA issues certificates now',
   NewNames: 'its names have changed',
-  EndsSoon: 'the old one ends soon',
+  EndsSoon: 'the old one expires soon',
   NotValidYet: 'the old one is not valid yet',
 } as const;
 

@@ -146,7 +146,7 @@ export async function beginTrial(kube: Kube, seen: CertificateState, member: str
   const { cluster, now } = seen.observed;
   const { name } = nameAndNamespaceOf(cluster);
   const pod = seen.stored.members.find((each) => nameOf(each) === member);
-  if (pod === undefined) throw new Bug(`no Pod of ${member} for a trial`);
+  if (pod === undefined) throw new Bug(`no Pod of ${member} for a canary`);
   const isAlone = canTryAlone(name, pod);
   const { 'tls.crt': certificate = '', 'tls.key': key = '' } = tlsPairDataOf(seen.stored.leaves.server);
   const plain = certificateMetadataOf(cluster, tlsNames(name).trial(member));

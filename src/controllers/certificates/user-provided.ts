@@ -165,7 +165,7 @@ function requiredNames({ cluster: { metadata }, domain, shown, now }: TlsValidat
 function expiryProblems({ data }: Secret, name: string, now: number): readonly string[] {
   const found = certificateFacts(secretFieldText(data, 'tls.crt'));
   if (found === undefined || !isRenewalOverdue(found, now)) return [];
-  return [`The certificate in Secret ${name} ends at ${rfc3339(found.endsAt)}, and its issuer has not renewed it.`];
+  return [`The certificate in Secret ${name} expires at ${rfc3339(found.endsAt)}, and its issuer has not renewed it.`];
 }
 
 async function readTrustedCAs(

@@ -137,7 +137,7 @@ export const stages: readonly Stage[] = [
   },
   {
     name: 'copy',
-    does: 'Makes the members of a cluster with `standby` a copy of the source, and keeps them so until a switch.',
+    does: 'Makes the members of a cluster with `standby` a standby of the source, and keeps them so until a switch.',
     needs: ['names'],
     rules: [
       { rule: feederRule, needs: [] },

@@ -44,7 +44,7 @@ export function trialOutcomeOf(pod: Pod, schedule: EtcdSnapshotSchedule, now: nu
   if (failure !== undefined || now - createdAt < durationMs(timeout)) return failure;
   return failedTrialOutcome(
     'TrialTimedOut',
-    `The trial was not over after ${timeout}. Raise ${fieldOf(schedule, 'timeout')}.`,
+    `The restore test was not over after ${timeout}. Raise ${fieldOf(schedule, 'timeout')}.`,
   );
 }
 
@@ -62,7 +62,7 @@ function failureOf(
   if (wait === undefined || !isStartOverdue(wait, now)) return undefined;
   return failedTrialOutcome(
     'AgentNotStarted',
-    `The Pod of the trial does not start: ${describeWaitProblem(wait, now)}`,
+    `The Pod of the restore test does not start: ${describeWaitProblem(wait, now)}`,
   );
 }
 
@@ -93,6 +93,10 @@ export function trialEvents(before: TrialStatus | undefined, trial: TrialStatus 
   if (result === 'Succeeded') return [{ type: 'Normal', reason: 'HistoryTrialSucceeded', message }];
   if (reason === before?.reason) return [];
   return [
-    { type: 'Warning', reason: 'HistoryTrialFailed', message: `The trial of the history has failed: ${message}` },
+    {
+      type: 'Warning',
+      reason: 'HistoryTrialFailed',
+      message: `The restore test of the history has failed: ${message}`,
+    },
   ];
 }

@@ -49,7 +49,7 @@ const lagToleranceMs = 30_000;
 /** The state of the condition that says whether the continuous backup is on time, and if not, why. */
 export function historyVerdictOf(o: ObservedHistory, refused: StepRefusals): ConditionState {
   if (isStandbyBeforeTakeover(o.cluster))
-    return falseVerdict('Standby', 'The cluster is a copy. The history begins after the takeover.');
+    return falseVerdict('Standby', 'The cluster is a standby. The history begins after the takeover.');
   return o.volume?.isDeleted === true
     ? falseVerdict('StoreRefused', claimDeletedMessage)
     : (replacedVerdict(o) ?? recordingVerdict(o, refused));

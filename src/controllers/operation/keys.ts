@@ -98,7 +98,10 @@ function progressFromAnswer(
 /** The progress of a RestoreKeys or ListChanges while its agent only reads the history. */
 const readingProgress = inProgress('ReadingHistory', 'An agent reads the history, and writes nothing.');
 /** The progress of a RestoreKeys while its agent writes the keys. */
-const restoringProgress = inProgress('RestoringKeys', 'An agent reads the history, and writes the keys of the moment.');
+const restoringProgress = inProgress(
+  'RestoringKeys',
+  'An agent reads the history, and writes the keys of the recovery target.',
+);
 
 /**
  * Whether to give up: no further agent would have another answer. Or nobody has corrected the cause: people leave a failed operation behind, and create

@@ -90,7 +90,7 @@ function progressOfType(o: ObservedOperation): OperationProgress {
 }
 
 const standbyRefusalMessage =
-  'the cluster is a copy (spec.standby), and accepts only the type Switch. Create the operation again after the takeover';
+  'the cluster is a standby (spec.standby), and accepts only the type Switch. Create the operation again after the takeover';
 
 /** The refusal message for an EtcdOperation that a backup tool has restored without its status. */
 const cameBackMessage =

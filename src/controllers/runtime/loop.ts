@@ -75,7 +75,7 @@ function findStuckReconcile(subject: LoopOptions['subject'], passes: RunningReco
   for (const [key, { progressAt, longDeadlineMs = 0 }] of passes) {
     const idleMs = monotonicClock.now() - progressAt;
     if (idleMs >= stuckAfterMs + longDeadlineMs)
-      return `the pass over ${subject} ${key} has made no progress for ${String(Math.round(idleMs / 1000))} s`;
+      return `the reconcile of ${subject} ${key} has made no progress for ${String(Math.round(idleMs / 1000))} s`;
   }
   return undefined;
 }

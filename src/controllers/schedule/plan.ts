@@ -74,7 +74,7 @@ function whyNoData(
   cluster: NonNullable<ObservedSchedule['cluster']>,
 ): Pick<SchedulePlan, 'reason' | 'message'> | undefined {
   if (cluster.spec.size === 0) return withStandardMessage('Hibernated');
-  const message = 'The cluster is a copy (spec.standby). The schedule takes snapshots after the takeover.';
+  const message = 'The cluster is a standby (spec.standby). The schedule takes snapshots after the takeover.';
   return isStandbyBeforeTakeover(cluster) ? { reason: 'Following', message } : undefined;
 }
 

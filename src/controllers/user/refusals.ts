@@ -125,7 +125,7 @@ export const secretRefusedState = (words: string): UserCondition =>
 export function clusterOutageOf(cluster: EtcdCluster): UserCondition | undefined {
   const { spec, status } = cluster;
   if (isStandbyBeforeTakeover(cluster))
-    return waitingState('ClusterNotAvailable', 'The cluster is a copy. Logins work after its takeover.');
+    return waitingState('ClusterNotAvailable', 'The cluster is a standby. Logins work after its takeover.');
   if (spec.size === 0)
     return waitingState('ClusterHibernated', 'The cluster runs no member. Logins work when its spec.size is above 0.');
   const available = status?.conditions?.find(({ type }) => type === 'Available');

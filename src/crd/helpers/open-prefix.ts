@@ -2,6 +2,4 @@
 
 /** The warning for a prefix without a trailing separator. Undefined if it ends with a slash or another separator. */
 export const openPrefixWarning = (prefix = ''): string | undefined =>
-  /[\p{L}\p{N}]$/u.test(prefix)
-    ? 'The prefix has no end, so it also has longer names, as /shop has /shopping/.'
-    : undefined;
+  /[\p{L}\p{N}]$/u.test(prefix) ? 'The prefix has no trailing separator: /shop also matches /shopping/.' : undefined;

@@ -33,12 +33,12 @@ export const restoreReasons = {
     'In the first 5 minutes nothing, if the EtcdSnapshot is still to be created. Otherwise correct `bootstrap.restore`. Without the EtcdSnapshot, name the data in the store: set `source` to Location.',
   ),
   SnapshotUnclear: person(
-    'The newest data has fewer revisions than older data, as of a cluster that was created again empty. Or several histories have the moment.',
+    'The newest data has fewer revisions than older data, as of a cluster that was created again empty. Or several histories have the target.',
     'Name the snapshot that you want: `manifest` with `source: Location`, or `snapshotName` with `source: Snapshot`.',
   ),
   MomentNotCovered: person(
-    'The history lacks the moment to restore: it is too old, in the future or in an interruption, or only a revision can name it.',
-    'The message has the nearest moments. Set `time` or `revision` of the restore to one of them: delete an EtcdOperation, and apply it again. A moment of the last minute needs nothing.',
+    'The history lacks the recovery target: it is too old, in the future or in an interruption, or only a revision can name it.',
+    'The message has the nearest restorable points. Set `time` or `revision` of the restore to one of them: delete an EtcdOperation, and apply it again. A target in the last minute needs nothing.',
   ),
   SnapshotDamaged: person(
     'The snapshot in the store is damaged, or a part is missing. Nothing is restored from it.',
@@ -69,7 +69,7 @@ export const restoreReasons = {
     'Delete the EtcdCluster, and create it again with another name.',
   ),
   ReadingHistory: work('An agent reads the history of the cluster for an EtcdOperation, and writes nothing.'),
-  RestoringKeys: work('An agent writes keys of an earlier moment into the running cluster.'),
+  RestoringKeys: work('An agent writes keys of an earlier point in time into the running cluster.'),
   KeysInterrupted: waiting(
     'An agent, or its connection to etcd, ended before the EtcdOperation was complete.',
     'Usually nothing: the next agent goes on. If the message says Evicted, request more memory or ephemeral-storage in `backup.agent.resources`.',

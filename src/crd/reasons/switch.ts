@@ -14,7 +14,7 @@ export const switchReasons = {
     'The source accepts no writes. The members get its last writes, and the feeder compares the data.',
     'Nothing: the cluster takes over within 10 s, or the source accepts writes again.',
   ),
-  TakingOver: work('The members take over from the source. There is no way back.'),
+  TakingOver: work('The members take over from the source. A rollback is no longer possible.'),
   TakeoverFailed: person(
     'Most members have lost their data during the takeover, before clients were let in. The source has all writes.',
     'End the fence at the source, as `plan.action` says, and delete this EtcdCluster. If no feeder can see the source, also remove the finalizer `etcdoperator.dev/switch`.',

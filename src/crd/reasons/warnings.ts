@@ -26,7 +26,7 @@ export const warningReasons = {
     'Run the operator in a Pod with the label `app.kubernetes.io/name`, and without `hostNetwork`. Or admit it in a NetworkPolicy of your own.',
   ),
   PasswordUnencrypted: warning(
-    'The source of a copy has only http, so the feeder sends the password unencrypted.',
+    'The source of a standby has only http, so the feeder sends the password unencrypted.',
     'If the source has https too, set `standby.endpoints.urls` to that. Otherwise change the password after the takeover.',
   ),
   PeerPortOpen: warning(

@@ -80,7 +80,7 @@ const userStatusSchema = object(
     ),
     secret: Type.Optional(secretStatusSchema),
     certificateExpiryTime: Type.Optional(
-      time('When the certificate in the Secret ends. The operator renews it before.'),
+      time('When the certificate in the Secret expires. The operator renews it before.'),
     ),
     conditions: Type.Optional(list('Ready, Reconciling, Stalled.', conditionSchema, 16, ['type'])),
   },

@@ -22,8 +22,8 @@ export const historySchema = object(
 
 /** The schema of a gap in the continuous backup, to which no restore is possible. */
 const interruptionSchema = object('A time to which no restore is possible.', {
-  from: time('The last moment before it that can be restored.'),
-  until: Type.Optional(time('The first moment after it that can be restored. Absent until the next snapshot.')),
+  from: time('The last time before it that can be restored.'),
+  until: Type.Optional(time('The first time after it that can be restored. Absent until the next snapshot.')),
   cause: openEnum('The cause in one word. docs/backups.md explains each.'),
 });
 
@@ -44,24 +44,24 @@ const revisionField = (description: string) => text(description, { maxLength: 32
 
 /** The schema of the result of the last restore test of the history. */
 const historyTrialSchema = object(
-  'The last trial: after each run of a schedule with verify: Restore, the operator restores the last hours to a temporary volume. Absent without such a schedule.',
+  'The last restore test: after each run of a schedule with verify: Restore, the operator restores the last hours to a temporary volume. Absent without such a schedule.',
   {
-    time: time('When the trial ended.'),
+    time: time('When the restore test ended.'),
     result: openEnum<'Succeeded' | 'Failed'>('Succeeded or Failed.'),
     reason: text('The reason in one word. docs/backups.md explains each.', { maxLength: 128 }),
-    message: text('What the trial has proven, or why it has failed.', { maxLength: 1024 }),
+    message: text('What the restore test has verified, or why it has failed.', { maxLength: 1024 }),
     comparedRevision: Type.Optional(
       revisionField('The last revision at which the restored data had the hash that the recorder has stored.'),
     ),
-    lastSuccessTime: Type.Optional(time('When a trial last worked.')),
+    lastSuccessTime: Type.Optional(time('When a restore test last worked.')),
   },
 );
 
 export const backupStatusSchema = object(
   'The recovery window: the times to which the cluster can be restored. The operator writes this once a minute, and at once for an interruption. Absent without spec.backup.history.',
   {
-    from: Type.Optional(time('The oldest moment. Absent until the history has a snapshot.')),
-    until: Type.Optional(time('The newest moment. The store is up to a minute further.')),
+    from: Type.Optional(time('The start of the recovery window. Absent until the history has a snapshot.')),
+    until: Type.Optional(time('The end of the recovery window. The store is up to a minute further.')),
     interruptions: Type.Optional(
       list('The newest 16 interruptions, the oldest first.', interruptionSchema, maxListedSpans),
     ),
@@ -80,9 +80,12 @@ export const backupStatusSchema = object(
       ),
     ),
     oldestBase: Type.Optional(
-      text('The manifest of the snapshot that a restore to the oldest moment starts with. No retention deletes it.', {
-        maxLength: 1024,
-      }),
+      text(
+        'The manifest of the snapshot that a restore to the oldest point in time starts with. No retention deletes it.',
+        {
+          maxLength: 1024,
+        },
+      ),
     ),
     size: Type.Optional(size('Size of the writes in the store, without the snapshots.')),
     trial: Type.Optional(historyTrialSchema),

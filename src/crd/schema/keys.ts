@@ -19,15 +19,19 @@ const decryptionSecret = Type.Optional(
 );
 
 export const restoreKeysSchema = object(
-  'For the type RestoreKeys: the keys that come back, and their moment. The cluster needs backup.history.',
+  'For the type RestoreKeys: the keys that come back, and their recovery target. The cluster needs backup.history.',
   {
     prefix: Type.Optional(keyField('All keys that begin with this text, such as /shop/.', messages.keysEmptyPrefix)),
     key: Type.Optional(keyField('Instead of prefix: only this key.', messages.keysEmptyKey)),
-    target: choice('Which field names the moment: time or revision.', ['Time', 'Revision']),
-    time: Type.Optional(time('For the target Time: the moment, with its time zone, such as 2026-01-31T10:14:59Z.')),
+    target: choice('Which field names the recovery target: time or revision.', ['Time', 'Revision']),
+    time: Type.Optional(
+      time('For the target Time: the point in time, with its time zone, such as 2026-01-31T10:14:59Z.'),
+    ),
     revision: Type.Optional(revisionField('For the target Revision: the last revision whose writes count.')),
     overwrite: Type.Optional(
-      flag('Keys that have another value now also get the value of the moment. Default: false, so they stay.'),
+      flag(
+        'Keys that have another value now also get their value at the recovery target. Default: false, so they stay.',
+      ),
     ),
     dryRun: Type.Optional(flag('The operation writes nothing, and ends with status.preview. Default: false.')),
     previewRevision: Type.Optional(
@@ -50,7 +54,7 @@ export const restoreKeysSchema = object(
 
 export const listChangesSchema = object('For the type ListChanges: the key. The cluster needs backup.history.', {
   key: keyField('The whole name of the key.', messages.keysEmptyKey),
-  time: Type.Optional(time('Only changes up to this moment count. Default: up to the end of the history.')),
+  time: Type.Optional(time('Only changes up to this point in time count. Default: up to the end of the history.')),
   revision: Type.Optional(
     revisionField('Only changes up to this revision count. Default: up to the end of the history.'),
   ),
@@ -72,15 +76,15 @@ const keyGroupSchema = (description: string) =>
 const keysOutcomeSchema = (description: string) =>
   object(description, {
     comparedRevision: countField('The revision of the cluster when the comparison began.'),
-    missing: keyGroupSchema('Keys of the moment that the cluster lacked. They come back.'),
+    missing: keyGroupSchema('Keys of the recovery target that the cluster lacked. They come back.'),
     changed: keyGroupSchema(
-      'Keys that had another value than at the moment. They stay, unless the spec has overwrite.',
+      'Keys that had another value than at the recovery target. They stay, unless the spec has overwrite.',
     ),
     leaseEnded: keyGroupSchema('Keys that do not come back, because their lease has ended.'),
     writtenSince: keyGroupSchema('Keys that clients have written or deleted since the preview. They stay as they are.'),
     tooLarge: keyGroupSchema('Keys that do not come back, because etcd.maxRequestSize is too small for them.'),
-    unchanged: countField('Number of keys that already had the value of the moment.'),
-    added: countField('Number of keys that did not exist at the moment. They stay.'),
+    unchanged: countField('Number of keys that already had their value at the recovery target.'),
+    added: countField('Number of keys that did not exist at the recovery target. They stay.'),
     warning: Type.Optional(text('What would stop the restore.', { maxLength: 1024 })),
   });
 

@@ -182,14 +182,14 @@ export const messages = {
     'the target Time needs time, and the target Revision needs revision. Other targets have neither. Set target to match',
   restoreFile: 'a plain file has no history. Remove target, or set location.cluster instead of location.file',
   restoreJump:
-    'a restore in place to a moment chooses its own jump, or clients that watch keys can miss changes. Remove revisionJump',
+    'a point-in-time recovery in place chooses its own jump, or clients that watch keys can miss changes. Remove revisionJump',
   restoreMemory:
     'bootstrap.restore needs storage.medium Disk. Set the medium to Disk, or remove bootstrap.restore from a cluster that runs',
   restoreAdopt:
     'bootstrap.restore starts a new cluster, and bootstrap.retainedClaims Adopt continues an old one. Remove one of them',
   restoreKept:
     'bootstrap.restore works only before the first member starts. You can remove it now. To restore a snapshot, create another EtcdCluster',
-  standbyEndpoints: 'standby needs endpoints.urls, the client URLs of the etcd to copy',
+  standbyEndpoints: 'standby needs endpoints.urls, the client URLs of the etcd to replicate',
   standbyURL:
     'standby.endpoints.urls needs client URLs with scheme, host and port, such as http://etcd.shop.svc:2379. Write one URL in each entry, without a user or a path',
   standbySchemes:
@@ -198,13 +198,13 @@ export const messages = {
   standbySecret:
     'standby.endpoints names a Secret in the namespace of the cluster, such as etcd, and a key such as etcd-root-password. Copy a Secret of another namespace first',
   standbyService: 'standby.services must be names of Services in the namespace of the cluster, such as etcd',
-  standbyRestore: 'standby copies another etcd, and bootstrap.restore starts with a snapshot. Remove one of them',
+  standbyRestore: 'standby replicates another etcd, and bootstrap.restore starts with a snapshot. Remove one of them',
   standbyMemory:
     'standby needs storage.medium Disk. To keep the data in memory, remove standby after the takeover first',
   standbyAdded:
-    'standby can only be set when the cluster is created, because a copy replaces all data. Remove standby, or create another EtcdCluster',
+    'standby can only be set when the cluster is created, because a standby replaces all data. Remove standby, or create another EtcdCluster',
   standbyRemoved:
-    'standby can only be removed after the takeover. Create an EtcdOperation of type Switch first. To give the copy up, delete the EtcdCluster',
+    'standby can only be removed after the takeover. Create an EtcdOperation of type Switch first. To give the standby up, delete the EtcdCluster',
   standbyForward: 'status.standby.phase never goes back after TakingOver',
   recipient: 'recipients must be public keys of age, such as age1 and more letters and digits',
   agentLabels: labelsReserved('backup.agent.labels'),

@@ -7,7 +7,7 @@ import { choice, integer, object, text, time, unlessStored } from './schema.ts';
 
 /** The schema of the namespace and name of the cluster whose backup is restored. */
 const savedClusterSchema = object(
-  'The cluster that was saved. The operator restores its newest good snapshot, or a moment of its history.',
+  'The cluster that was saved. The operator restores its newest good snapshot, or a point in time of its history.',
   {
     namespace: text('The namespace that the cluster had.', { minLength: 1, maxLength: 63 }),
     name: text('The name that the cluster had.', { minLength: 1, maxLength: maxClusterNameLength }),
@@ -47,11 +47,13 @@ const locationSchema = object(
 const recoveryTargetFields = {
   target: Type.Optional(
     choice(
-      'The recovery target, also for point-in-time recovery. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the moment in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot.',
+      'The recovery target, also for point-in-time recovery. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the point in time in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot.',
       ['Snapshot', 'Newest', 'Time', 'Revision'],
     ),
   ),
-  time: Type.Optional(time('For the target Time: the moment, with its time zone, such as 2026-01-31T10:14:59Z.')),
+  time: Type.Optional(
+    time('For the target Time: the point in time, with its time zone, such as 2026-01-31T10:14:59Z.'),
+  ),
   revision: Type.Optional(
     integer('For the target Revision: the last revision that the data has.', {
       format: 'int64',
@@ -105,7 +107,7 @@ const buildRestoreSchema = (description: string, ...rules: readonly (typeof defa
       ),
       revisionJump: Type.Optional(
         integer(
-          'Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: 1000000000, and twice as many after each earlier restore or recovery of the same cluster. Etcd before 3.4.27 skips none. A restore in place to a moment always has the default.',
+          'Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: 1000000000, and twice as many after each earlier restore or recovery of the same cluster. Etcd before 3.4.27 skips none. A point-in-time recovery in place always has the default.',
           { minimum: 0 },
         ),
       ),
@@ -140,9 +142,9 @@ export const inPlaceRestoreSchema = buildRestoreSchema(
 const shortTextField = (description: string) => text(description, { maxLength: 32 });
 
 /** The schema of the revision and time that a restore has reached. */
-export const reachedSchema = object('What a restore of a moment or of a plain file has brought.', {
+export const reachedSchema = object('What a point-in-time recovery or a restore of a plain file has brought.', {
   revision: shortTextField('The last revision of the data, before the jump of revisions.'),
-  time: Type.Optional(time('The data is that of this moment. Absent for a plain file.')),
+  time: Type.Optional(time('The data is that of this point in time. Absent for a plain file.')),
   clusterID: Type.Optional(shortTextField('The etcd cluster that had the data. Absent for a plain file.')),
   comparedRevision: Type.Optional(
     shortTextField(

@@ -119,7 +119,7 @@ const optionalCount = (description: string) => Type.Optional(integer(description
 
 export const standbyStatusSchema = object('The progress of the live migration. Absent without spec.standby.', {
   phase: openEnum<StandbyPhase>(
-    'Copying: the members get a snapshot of the source. Following: they get each write. Fencing: a Switch stops the writes at the source. TakingBack: the source gets its writes back. TakingOver: the members take over, and there is no way back. TakenOver: this is an ordinary cluster.',
+    'Copying: the members get a snapshot of the source. Following: they get each write. Fencing: a Switch stops the writes at the source. TakingBack: the source gets its writes back. TakingOver: the members take over, and a rollback is no longer possible. TakenOver: this is an ordinary cluster.',
   ),
   revision: optionalCount('The last revision that all members have.'),
   sourceRevision: optionalCount('The last revision that the feeder has seen at the source.'),

@@ -267,7 +267,7 @@ export const clusterStatusSchema = object(
     tenants: Type.Optional(tenantsStatusSchema),
     networkPolicy: Type.Optional(text('Name of the NetworkPolicy that the operator has created, or creates now.')),
     certificateExpiryTime: Type.Optional(
-      time('When the first certificate or CA ends. The operator renews each one before its end.'),
+      time('When the first certificate or CA expires. The operator renews each one before that.'),
     ),
     step: Type.Optional(stepStatusSchema),
     history: Type.Optional(list('The last 20 plans, the newest first.', pastPlanSchema, 20)),

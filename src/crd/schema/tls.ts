@@ -134,7 +134,7 @@ export const tlsSchema = object(
       { default: '2160h', ...lifetimeBounds },
     ),
     renewBefore: durationSchema(
-      'How long before its end the operator renews a certificate: at least 1h, and at most half of duration. Default: 720h, which is 30d.',
+      'How long before its expiry the operator renews a certificate: at least 1h, and at most half of duration. Default: 720h, which is 30d.',
       messages.renewBefore,
       { default: '720h', ...renewBeforeBounds },
     ),

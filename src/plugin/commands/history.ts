@@ -9,11 +9,11 @@ import { showKeyHistory } from './keys.ts';
 /** `kubectl etcdc history`: shows the recovery window of a cluster, or the changes of one key. */
 export const historyCommand: Command = {
   usage: '[NAME]',
-  does: 'Shows to which moments a cluster can be restored',
+  does: 'Shows to which points in time a cluster can be restored',
   words: [0, 1],
   options: {
     key: { type: 'string', does: 'list when this key was written and deleted, the newest change first' },
-    at: { type: 'string', does: 'with --key: only changes up to this moment, as in restore --at' },
+    at: { type: 'string', does: 'with --key: only changes up to this point in time, as in restore --at' },
     'decryption-secret': { type: 'string', does: 'with --key: the Secret with the private key of the history' },
   },
   async run(call) {

@@ -43,7 +43,9 @@ export async function runKeyRestore(call: Invocation): Promise<number> {
   const keys = parseKeySelection(call);
   const moment = requirePastTarget(call, clock);
   const cluster = await namedOrOnlyCluster(call);
-  call.say(`Moment: ${formatRecoveryTarget(moment, clock)}, in the history of ${clusterDisplayKey(cluster)}.\n`);
+  call.say(
+    `Recovery target: ${formatRecoveryTarget(moment, clock)}, in the history of ${clusterDisplayKey(cluster)}.\n`,
+  );
   const why = whyNotCovered(cluster, moment, clock);
   if (why !== undefined) throw new CliError(why);
   const asked: RestoreKeys = {
@@ -98,7 +100,7 @@ function requirePastTarget(
   const moment = parseRecoveryTarget(String(at), clock);
   if (moment.target !== 'Newest') return moment;
   throw new CliError(
-    "Add --at with a moment before the mistake, such as '10 minutes ago'. To find it, run `kubectl etcdc history --key KEY`.",
+    "Add --at with a time before the mistake, such as '10 minutes ago'. To find it, run `kubectl etcdc history --key KEY`.",
   );
 }
 

@@ -35,7 +35,7 @@ import { createOperation } from './tasks.ts';
 /** `kubectl etcdc move-in`: prints the manifest of a standby for a live migration from a StatefulSet. */
 export const moveInCommand: Command = {
   usage: 'STATEFULSET',
-  does: 'Prints the manifest of a cluster that copies this etcd. Changes nothing',
+  does: 'Prints the manifest of a cluster that replicates this etcd. Changes nothing',
   words: [1, 1],
   options: {
     name: { type: 'string', does: 'the name of the new cluster. Default: that of the StatefulSet, with -new' },
@@ -142,7 +142,7 @@ async function fetchSourceMetrics(kubectl: Kubectl, set: StatefulSet, settings: 
 /** `kubectl etcdc switch`: starts the cutover from the source to a standby. */
 export const switchCommand: Command = {
   usage: 'NAME',
-  does: 'Lets a copy take over from its source. Writes stop for a moment',
+  does: 'Lets a standby take over from its source. Writes stop briefly',
   words: [1, 1],
   async run(call) {
     const cluster = await getNamedCluster(call);
@@ -161,7 +161,7 @@ export const switchCommand: Command = {
 function switchObstacle(cluster: EtcdCluster): string | undefined {
   const { standby, conditions = [] } = cluster.status ?? {};
   if (cluster.spec.standby === undefined)
-    return 'is no copy of another etcd. `kubectl etcdc move-in` writes the manifest of one.';
+    return 'is not a standby of another etcd. `kubectl etcdc move-in` writes the manifest of one.';
   if (standby?.phase === 'TakenOver') return 'has already taken over.';
   const { status, message = 'No operator has looked at it yet.' } =
     conditions.find(({ type }) => type === 'ReadyToSwitch') ?? {};

@@ -30,14 +30,16 @@ export async function resolvePointInTimeSource(call: Invocation, at: string): Pr
   rejectUnquotedTime(at, call.words, clock);
   const moment = parseRecoveryTarget(at, clock);
   const { cluster, snapshotName } = await findSavedCluster(call);
-  call.say(`Moment: ${formatRecoveryTarget(moment, clock)}, in the history of ${clusterDisplayKey(cluster)}.\n`);
+  call.say(
+    `Recovery target: ${formatRecoveryTarget(moment, clock)}, in the history of ${clusterDisplayKey(cluster)}.\n`,
+  );
   // The history beside a snapshot can be in another store than the one that the status describes.
   const why = snapshotName === undefined ? whyNotCovered(cluster, moment, clock) : undefined;
   if (why !== undefined) throw new CliError(why);
   const source =
     snapshotName === undefined ? restoreFromLocation(cluster) : ({ source: 'Snapshot', snapshotName } as const);
   const restore = { ...source, ...restoreTargetFields(moment), ...requireDecryption(call, cluster) };
-  return { cluster, restore, data: 'that moment' };
+  return { cluster, restore, data: 'that point in time' };
 }
 
 /** The decryption Secret from the options. Throws a CliError if the history is encrypted, and the user names none. */

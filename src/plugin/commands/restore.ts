@@ -62,7 +62,9 @@ function parseNewName({ words: [, name], options }: Invocation, saved?: string):
 async function snapshotSource(call: Invocation): Promise<CliRestoreSource> {
   const [snapshotName] = call.words;
   if (snapshotName === undefined)
-    throw new CliError('Name an EtcdSnapshot, or a moment with --at. Run `kubectl etcdc restore --help` to see how.');
+    throw new CliError(
+      'Name an EtcdSnapshot, or a recovery target with --at. Run `kubectl etcdc restore --help` to see how.',
+    );
   // This mistake shows without Kubernetes.
   parseNewName(call);
   const { spec } = await call.kubectl.json<EtcdSnapshot>([

@@ -99,7 +99,7 @@ export function formatManifestNotes({ notes }: MigrationManifest, { set }: Sourc
     return lines.length === 0 ? [] : ['', heading, ...lines];
   });
   const all = [
-    `${name} copies the etcd of the StatefulSet ${metadataNameOf(set)}, and follows it. Nothing changes there until the switch.`,
+    `${name} replicates the etcd of the StatefulSet ${metadataNameOf(set)}. Nothing changes there until the switch.`,
     'With more than 64 MiB of data, its writes pause once for a hash: 3 to 30 s for each GB.',
     ...parts,
     '',

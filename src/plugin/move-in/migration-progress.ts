@@ -32,7 +32,9 @@ function currentMigrationStep({ spec, status }: EtcdCluster): MigrationStep | un
 /** The headline of a standby, instead of "no writes": clients use the source. Undefined after the takeover. */
 export function standbyHeadline({ standby }: EtcdClusterStatus): string | undefined {
   if (standby === undefined || standby.phase === 'TakenOver') return undefined;
-  return ['Copying', 'Following'].includes(standby.phase) ? 'IS A COPY, serves no client yet' : 'SWITCHES, writes fail';
+  return ['Copying', 'Following'].includes(standby.phase)
+    ? 'IS A STANDBY, serves no client yet'
+    : 'SWITCHES, writes fail';
 }
 
 /** The steps as a table with a heading. No lines for a cluster that is not in a migration. */
@@ -74,9 +76,9 @@ function replicationDetail({ standby }: EtcdClusterStatus, ago: AgoFormatter): s
 function switchDetail({ standby, switch: last }: EtcdClusterStatus, ago: AgoFormatter): string {
   const { takeoverTime, completionTime, revision } = last ?? {};
   if (takeoverTime !== undefined) return `took over ${ago(takeoverTime)}, at revision ${String(revision)}`;
-  if (standby?.phase === 'TakingOver') return 'can no longer be taken back';
-  if (standby?.phase === 'TakingBack') return 'is being taken back';
-  return completionTime === undefined ? '' : `was taken back ${ago(completionTime)}`;
+  if (standby?.phase === 'TakingOver') return 'can no longer be rolled back';
+  if (standby?.phase === 'TakingBack') return 'is being rolled back';
+  return completionTime === undefined ? '' : `was rolled back ${ago(completionTime)}`;
 }
 
 /** What the user must do next. The plan does not say that: a standby that follows is settled, and waits for a person. */

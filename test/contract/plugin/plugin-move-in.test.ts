@@ -96,7 +96,7 @@ test('switch creates the operation only for a copy that is ready', async () => {
   await ground.put('EtcdCluster', 'default/plain', {});
   await ground.put('EtcdCluster', 'default/early', spec, status('False'));
   await ground.put('EtcdCluster', 'default/ready', spec, status('True'));
-  await expect(ground.etcdc('switch', 'plain')).rejects.toThrow('is no copy');
+  await expect(ground.etcdc('switch', 'plain')).rejects.toThrow('is not a standby');
   await expect(ground.etcdc('switch', 'early')).rejects.toThrow('not ready to switch. A name is missing.');
   expect(await ground.etcdc('switch', 'ready')).toContain('kubectl etcdc status ready -n default -w');
   const { items } = (await ground.api.get(all('default', 'etcdoperations'))).object;

@@ -137,10 +137,10 @@ export const refusedTLSFiles: Readonly<Record<string, readonly [ServerFiles<Buff
   ],
   'a wildcard for a part of a name': [withLeaf({ extensions: [subjectAltNames('shop-*.prod.svc')] }), 'the name'],
   'a name that is not ASCII': [withLeaf({ extensions: [subjectAltNames(serviceName, 'bücher.example')] }), 'malformed'],
-  'a certificate that has ended': [withLeaf(expired), 'tls.crt has ended'],
-  'a CA that has ended': [withIntermediate(expired), '"CN=odd" has ended'],
+  'a certificate that has ended': [withLeaf(expired), 'tls.crt has expired'],
+  'a CA that has ended': [withIntermediate(expired), '"CN=odd" has expired'],
   'a CA that begins tomorrow': [withIntermediate({ days: [1, 9] }), '"CN=odd" is not valid before'],
-  'a root that has ended': [withIntermediate({}, {}, oldRoot), '"CN=old root" has ended'],
+  'a root that has ended': [withIntermediate({}, {}, oldRoot), '"CN=old root" has expired'],
   secp256k1: [withLeaf({ keys: ecKeyPair('secp256k1') }), 'curve'],
   'a CA with a curve of Brainpool': [withIntermediate({ keys: ecKeyPair('brainpoolP256r1') }), 'curve'],
   'a curve that is given by its numbers': [

@@ -12,7 +12,7 @@ test('members that follow are healthy, and the feeder says what it sees', () => 
   const text = explain(dumpOf(readyStandby()));
   expect(text.match(/^ {2}shop-\w+ .* voter +- +yes /gm)).toHaveLength(3);
   expect(text).toContain('Source: cluster a0, etcd 3.5.21, revision 70');
-  expect(text).not.toMatch(/trouble:|not listed|FAULT/);
+  expect(text).not.toMatch(/problem:|not listed|FAULT/);
 });
 
 test('a member that the feeder does not reach has a trouble', () => {
@@ -21,7 +21,7 @@ test('a member that the feeder does not reach has a trouble', () => {
     trouble: { cause: 'MembersUnreachable', message: 'No answer.' },
   }));
   const text = explain(dumpOf(readyStandby(silent)));
-  expect([text.match(/trouble: /g)?.length, text]).toEqual([
+  expect([text.match(/problem: /g)?.length, text]).toEqual([
     1,
     expect.stringContaining('Tries again: MembersUnreachable'),
   ]);

@@ -85,8 +85,8 @@ describe('the plan', () => {
   });
 
   test.each([
-    [240_000, 'Until 2026-01-01T00:04:00Z (4 min after this look).'],
-    [-1_000, 'Until 2025-12-31T23:59:59Z (1 s before this look).'],
+    [240_000, 'Until 2026-01-01T00:04:00Z (4 min after this reconcile).'],
+    [-1_000, 'Until 2025-12-31T23:59:59Z (1 s before this reconcile).'],
   ])('says until when the operator waits: %d ms', (ms, sentence) => {
     const held = waitUntil(now + ms, wait('MemberDown', 'shop-bbbbb: it has no Pod.'));
     expect(explainPlan(observed(), { ...held, held: [] })).toEqual([
@@ -245,7 +245,7 @@ test('there is a section for other facts that decisions depend on', () => {
   expect(section(explained(o), 'Other facts')).toEqual([
     'Membership list: shop-aaaaa (a1), shop-bbbbb (b1), shop-ccccc (c1)',
     'Member that this operator did not create: never started (f1, learner) at http://else:2380',
-    'Seen at every look for 1 min 30 s: down b1',
+    'Seen at every reconcile for 1 min 30 s: down b1',
     'Node node-a: not ready, cordoned, zone z1',
     'EtcdOperation now asks for a restart of all Pods from before 2026-01-01T00:00:00Z, also outside maintenance windows',
     'Name taken by another object: Service/shop-client, without an owner',
@@ -264,7 +264,7 @@ test('a dump that an older operator saved can still be explained', () => {
   const text = explain(dump);
   for (const heading of ['Plan', 'Rules, in order', 'Members', 'Other facts'])
     expect(text).toContain(`\n\n${heading}\n`);
-  expect(section(text, 'Members').join()).toContain('trouble: ');
+  expect(section(text, 'Members').join()).toContain('problem: ');
   for (const { name } of rules) {
     expect(text).toMatch(new RegExp(`^ {2}${name} +[a-z]`, 'm'));
   }

@@ -74,7 +74,7 @@ test('a failed trial stands out, with its cause and with the last success', () =
   const failure = { result: 'Failed', reason: 'SnapshotDamaged', message: 'A segment is damaged.' } as const;
   const trial = { ...failure, time: '2026-01-31T09:20:00Z', lastSuccessTime: '2026-01-30T09:00:00Z' };
   expect(historyScreen(shopWith({ ...backup, trial }), clock)).toContain(
-    'TRIAL  FAILED 5m ago: SnapshotDamaged. The last one worked 1d ago.\n       A segment is damaged.\n',
+    'RESTORE TEST  FAILED 5m ago: SnapshotDamaged. The last one worked 1d ago.\n              A segment is damaged.\n',
   );
 });
 
@@ -145,7 +145,7 @@ test('the copy of a cluster that has moved in follows no source', async () => {
 test('in place, the only cluster needs no name, and the moment is said first', async () => {
   const namespace = new Namespace(shopWith());
   await namespace.run('restore', [], { at: 'newest', 'in-place': true });
-  expect(namespace.said[0]).toBe('Moment: the newest moment, in the history of prod/shop.\n');
+  expect(namespace.said[0]).toBe('Recovery target: the newest point in time, in the history of prod/shop.\n');
   const spec = { type: 'Restore', clusterName: 'shop', clusterID: 'abc', restore: { ...own, target: 'Newest' } };
   expect(namespace.created).toMatchObject([{ spec }]);
 });
@@ -159,7 +159,7 @@ test.each<[string, readonly EtcdCluster[], readonly string[], Invocation['option
   ['This namespace has shop and blog', [shopWith(), blog], [], inPlace],
   ['There is no EtcdCluster shpo', [shopWith()], ['shpo'], inPlace],
   ['set spec.backup.history', [blog], [], inPlace],
-  ['has no moment yet', [shopWith({})], [], inPlace],
+  ['has no recovery window yet', [shopWith({})], [], inPlace],
   ['interrupted there', [shopWith()], [], { ...inPlace, at: '2026-01-29T02:05:00Z' }],
   ['Add --decryption-secret', [shopWith(backup, { encryption: { recipients: ['age1x'] } })], [], inPlace],
   ["--at '10 minutes ago'", [shopWith()], ['minutes', 'ago'], { at: '10' }],

@@ -42,7 +42,7 @@ const isImageCheckSkipped = (o: Observed, m: ObservedMember): boolean =>
 /** The status message while members restart with images that no Pod could check. */
 export function formatImageTrial(o: Observed, members: readonly ObservedMember[]): string | undefined {
   const [why] = members.flatMap((m) => imageCheckBlocker(o, m) ?? []);
-  return why && `The restarted member is the trial: no Pod could check its image before. ${why}`;
+  return why && `The restarted member is the canary: no Pod could check its image first. ${why}`;
 }
 
 /** Why a node cannot run the image of one etcd version. */

@@ -9,7 +9,7 @@ import { describeClientImpact } from './slow-members.ts';
 // What the controller of certificates has found wrong in a Secret. Members then wait for certificates, or keep those that they have.
 
 /** The status text on how often the operator reads a wrong TLS Secret again. */
-const secretRecheckMessage = 'The operator looks at the Secret again every 10 s.';
+const secretRecheckMessage = 'The operator reads the Secret again every 10 s.';
 
 /** A wait or stall if certificates cannot be issued, or a TLS Secret is wrong. `lacks`: absent if all certificates exist. */
 export const reportCertificateProblem = (o: Observed, lacks?: UnmetNeeds): Held | undefined =>
@@ -41,9 +41,9 @@ function stallOnIssuanceRefusal(o: Observed, lacks: UnmetNeeds = []): Held | und
   const { certificates } = o;
   if (certificates?.refusal === undefined) return undefined;
   return stalled('MissingPermission', `The operator cannot issue or renew certificates: ${certificates.refusal}.`, {
-    next: 'The operator tries again at least every minute. Certificates stay valid until they end.',
+    next: 'The operator tries again at least every minute. Certificates stay valid until they expire.',
     action: certificates.refusal.includes('exceeded quota')
-      ? `Raise the quota that the message names: ${kubectl(o, 'describe resourcequotas')}. The trial of a new certificate needs one more Secret.`
+      ? `Raise the quota that the message names: ${kubectl(o, 'describe resourcequotas')}. The canary for a new certificate needs one more Secret.`
       : 'Allow what the message names. The roles for that are in the Helm chart and in `manifests/rbac`.',
     lacks,
   });
@@ -81,7 +81,7 @@ function stallOnRejectedHandshake(
   const found = members.find((m) => !m.answer.reachable && m.answer.ended === true && currentTLS(m).client !== 'Off');
   if (found === undefined || found.answer.reachable) return undefined;
   return stalled('TLSFailed', `Clients probably cannot connect. TLS fails with ${found.name}: ${found.answer.why}.`, {
-    next: 'The operator tries again at every look.',
+    next: 'The operator tries again at every reconcile.',
     action: `Look for "rejected connection" in the log: ${kubectl(o, `logs ${found.name}`)}. Then correct the Secrets that \`spec.tls\` names.`,
     lacks,
   });

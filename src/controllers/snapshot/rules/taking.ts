@@ -48,7 +48,7 @@ interface SnapshotRequest {
 
 /** The message for an EtcdSnapshot that waits because its cluster is a standby. */
 const standbyMessage =
-  'The cluster is a copy (spec.standby), and gives no snapshot before the takeover. Save its source instead.';
+  'The cluster is a standby (spec.standby), and gives no snapshot before the takeover. Save its source instead.';
 
 /** Plans the next stage of taking a snapshot: waiting for the cluster, the upload, or the verification. */
 function planUploadOrVerification(o: ObservedSnapshot): SnapshotPlan {

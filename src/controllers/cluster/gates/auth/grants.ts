@@ -179,7 +179,7 @@ function unterminatedPrefixWarning({ cluster }: Observed): GrantWarning | undefi
   if (prefix === undefined) return undefined;
   return {
     reason: 'PrefixWithoutEnd',
-    message: `The delegated prefix ${quoteIfUnusual(prefix)} has no end, so it also opens longer names, as /shop opens /shopping/.`,
+    message: `The delegated prefix ${quoteIfUnusual(prefix)} has no trailing separator: /shop also opens /shopping/.`,
     action: `End spec.auth.delegations[${String(index)}].prefix with a slash.`,
   };
 }

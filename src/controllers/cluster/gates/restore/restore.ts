@@ -338,7 +338,7 @@ const restoreFailureMessage = ({ message }: RestorePodFacts): string => message.
 /** Tells the user how to fix a failed restore, by the reason of the failure. */
 function restoreFailureAdvice(o: Observed, reason: Reason | undefined, { restore }: Bootstrap): string {
   if (reason === 'SnapshotUnclear') return 'Name the snapshot that you want: set `location.manifest`.';
-  if (reason === 'MomentNotCovered') return 'Set `time` or `revision` to a moment that the history has.';
+  if (reason === 'MomentNotCovered') return 'Set `time` or `revision` to a point in time that the history has.';
   if (reason === 'SnapshotLacksAuth')
     return 'Use a later snapshot, or restore into a new cluster without `auth.delegations`.';
   const isOfStore = reason === 'StoreRefused' || reason === 'StoreUnreachable';

@@ -77,7 +77,7 @@ function removeFeeder(o: Observed, standby: StandbyFacts): RuleVerdict | undefin
 }
 
 /** How status messages begin while no feeder works. */
-const noDataImpact = 'The copy gets no data';
+const noDataImpact = 'The standby gets no data';
 
 /** Creates the Secret with the feeder's key, or replaces an unusable one. Stalls if a foreign Secret has its name. */
 function reconcileFeederSecret(o: Observed, { secret }: StandbyFacts): RuleVerdict | undefined {
@@ -136,7 +136,7 @@ function reconcileFeederPod(o: Observed, standby: StandbyFacts): RuleVerdict | u
   const why = pod === undefined ? '' : feederReplacementCause(o, pod, pods);
   if (why === undefined)
     return actIfAny('StartingFeeder', 'The operator deletes an earlier feeder.', earlier.flatMap(deleteFeeder));
-  const message = `${why}The operator creates feeder ${String(number)}, which copies the source to the members.`;
+  const message = `${why}The operator creates feeder ${String(number)}, which replicates the source to the members.`;
   const steps: Step[] = [...standby.pods.flatMap(deleteFeeder), { kind: 'CreateFeeder', number, pods }];
   return (
     stallOnOutOfMemory(o, pod, pods) ?? waitBeforeFeederRestart(o, pod) ?? actIfAny('StartingFeeder', message, steps)
@@ -259,16 +259,20 @@ function waitForFeederAnswer(
   if (state !== undefined || pod === undefined) return undefined;
   if (pod.running === undefined) return waitForFeederStart(o, pod);
   if (isFeederOnlyBusy(o))
-    return wait('WaitingForFeeder', 'The state of the copy is unknown: the feeder is too busy to answer in time.', {
+    return wait('WaitingForFeeder', 'The state of the standby is unknown: the feeder is too busy to answer in time.', {
       action: busyFeederAdvice,
     });
   if (o.now - Math.max(pod.running.since, feederSilentSince(o)) < feederAnswerTimeoutMs)
     return wait('WaitingForFeeder', `${noDataImpact} until the feeder answers.`);
   const advice =
     isBusy === true ? busyFeederAdvice : `Look for a NetworkPolicy that blocks port ${String(feederPort)} of the Pod.`;
-  return stalled('FeederStuck', `The operator cannot ask the feeder how far the copy is: ${withFullStop(silence)}`, {
-    action: `${advice} For another feeder, run ${kubectl(o, `delete pod ${pod.name}`)}.`,
-  });
+  return stalled(
+    'FeederStuck',
+    `The operator cannot ask the feeder for the state of the standby: ${withFullStop(silence)}`,
+    {
+      action: `${advice} For another feeder, run ${kubectl(o, `delete pod ${pod.name}`)}.`,
+    },
+  );
 }
 
 /** Waits for the feeder Pod to run, and stalls once its start is overdue. */

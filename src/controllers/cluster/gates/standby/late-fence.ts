@@ -22,7 +22,7 @@ export function endLateFence(o: Observed): RuleVerdict | undefined {
   if (!fencedFor.includes(clusterID) && !corruptAlarms.some((id) => isFenceAlarm(clusterID, id))) return undefined;
   const alarms = corruptAlarms.filter((id) => isAttemptAlarm(clusterID, id));
   const message =
-    'The source possibly accepts no writes: it has the fence of a switch that was taken back. The operator ends this fence.';
+    'The source possibly accepts no writes: it has the fence of a switch that was rolled back. The operator ends this fence.';
   const action = `If this stays, run ${endFenceCommands(o)} at the source.`;
   return withLowPriority(
     actIfAny('TakingBack', message, orderFeeder(o, { kind: 'EndFence', clusterID, alarms }), { action }),

@@ -294,7 +294,7 @@ function uncheckedPermissionNotes({ standby }: Observed): readonly string[] {
   const { hasAuth, skipsRightsBehindFence } = standby?.state?.source ?? {};
   if (hasAuth !== true || skipsRightsBehindFence !== true) return [];
   return [
-    `While a switch blocks its writes, a source before etcd ${checksRightsWhileCorruptFrom} lets any client change users. No such change is copied. Upgrade the source first, or stop it right after the takeover.`,
+    `While a switch blocks its writes, a source before etcd ${checksRightsWhileCorruptFrom} lets any client change users. No such change is replicated. Upgrade the source first, or stop it right after the takeover.`,
   ];
 }
 
@@ -306,7 +306,7 @@ function openPeerPortNotes({ cluster: { spec }, standby }: Observed): readonly s
   const hasTLS = spec.standby?.endpoints?.urls.some((url) => url.startsWith('https:')) === true;
   if (wantedTLS(spec).peer === 'On' || !(hasTLS || standby?.state?.source?.hasAuth === true)) return [];
   return [
-    'Everybody who can reach the peer ports of this copy can read and change its data, which the source protects with users or TLS. Set spec.tls.peer.mode to Require. The copy then begins again.',
+    'Everybody who can reach the peer ports of this standby can read and change its data, which the source protects with users or TLS. Set spec.tls.peer.mode to Require. The standby then begins again.',
   ];
 }
 

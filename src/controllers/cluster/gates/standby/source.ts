@@ -43,7 +43,7 @@ const feederErrorAdvice: Readonly<Record<FeederErrorCause, string>> = {
   LoginRefused: `Correct ${endpointsField('username')} or ${endpointsField('passwordSecret')}. The user needs the role root.`,
   PermissionDenied: `Name a certificate of a user with the role root in ${endpointsField('tlsSecret')}, or set ${endpointsField('passwordSecret')}.`,
   UsersUnchecked:
-    'Check this change at the source. The copy gets it as soon as the source has no alarm CORRUPT: see `etcdctl alarm list`.',
+    'Check this change at the source. The standby gets it as soon as the source has no alarm CORRUPT: see `etcdctl alarm list`.',
   SourceRefused: 'If this stays, read the log of the source.',
   MembersUnreachable:
     'If this stays, look for a NetworkPolicy: the feeder needs ports 2379 and 2380 of the members, and the members need ports 2390 to 2399 of the feeder.',
@@ -73,7 +73,7 @@ export const sourceReadAllowanceMs = ({ standby }: Observed): number =>
 export const hashPauseNotice = ({ standby }: Observed): Pick<Held, 'next'> =>
   standby?.state?.source?.hashPausesWrites === true
     ? {
-        next: 'Once for this copy, writes at the source pause while its leader computes a hash: about 3 s for each GB in memory, and 30 s for each GB on disk.',
+        next: 'Once for this standby, writes at the source pause while its leader computes a hash: about 3 s for each GB in memory, and 30 s for each GB on disk.',
       }
     : {};
 
@@ -81,7 +81,7 @@ export const hashPauseNotice = ({ standby }: Observed): Pick<Held, 'next'> =>
 export function reportFeederError(o: Observed): Held | undefined {
   const { trouble } = o.standby?.state ?? {};
   if (trouble === undefined) return undefined;
-  const message = `The copy does not follow. ${withFullStop(trouble.message)}`;
+  const message = `The standby does not follow. ${withFullStop(trouble.message)}`;
   const details = { next: 'The feeder tries again and again.', action: feederErrorAdvice[trouble.cause] };
   return transientErrors.includes(trouble.cause)
     ? waitForReplication(o, message, details)
@@ -106,7 +106,7 @@ export function waitForUsableSource(o: Observed): Held | undefined {
   if (trouble !== undefined && !['MembersUnreachable', 'CopyNeedsTLS'].includes(trouble.cause))
     return reportFeederError(o);
   if (source === undefined)
-    return wait('WaitingForFeeder', 'The copy gets no data until the feeder has seen the source.');
+    return wait('WaitingForFeeder', 'The standby gets no data until the feeder has seen the source.');
   const kept = highestKeptPosition(o);
   const change = kept && describeSourceChange(kept, toReplicatedPosition(source));
   return (
@@ -147,9 +147,9 @@ export const stallIfSourceChanged = (o: Observed): Held | undefined =>
 
 /** Stalls a standby, which keeps its data, because its source is another etcd cluster now or went back in time. */
 const stallOnChangedSource = (o: Observed, why: string): Held =>
-  stalled('SourceChanged', `The copy keeps its data, which is possibly the last. ${withFullStop(why)}`, {
-    next: 'The copy follows again when the URLs lead to its source.',
-    action: `Check ${endpointsField('urls')}. Only to give up the data of the copy, run ${kubectl(o, `delete pvc -l ${labels.cluster}=${clusterName(o).name}`)}.`,
+  stalled('SourceChanged', `The standby keeps its data, which is possibly the last. ${withFullStop(why)}`, {
+    next: 'The standby follows again when the URLs lead to its source.',
+    action: `Check ${endpointsField('urls')}. Only to give up the data of the standby, run ${kubectl(o, `delete pvc -l ${labels.cluster}=${clusterName(o).name}`)}.`,
   });
 
 /** Stalls if the version, authentication or size of the source does not fit the spec. The restore would fail, after a snapshot of the source. */
@@ -184,4 +184,4 @@ function newerVersionAdvice(version: string): string {
 
 /** The stall of a standby that cannot begin, because its spec does not fit its source. */
 const stallOnUnfitSource = (why: string, action: string): Held =>
-  stalled('SourceUnfit', `The copy cannot begin: ${why}.`, { action });
+  stalled('SourceUnfit', `The standby cannot begin: ${why}.`, { action });

@@ -33,7 +33,7 @@ const lacks = ['no switch'] as const;
 /** The wait while the source is fenced, and the feeder replicates the last writes and compares the data. */
 export const waitForFence = wait(
   'Fencing',
-  'The source accepts no writes. The feeder copies the last ones, and compares the data.',
+  'The source accepts no writes. The feeder replicates the last ones, and compares the data.',
   {
     next: 'The members take over, or the source accepts writes again, within 10 s.',
     lacks,

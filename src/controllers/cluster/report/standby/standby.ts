@@ -220,17 +220,17 @@ export function standbyConditions(o: Observed, failure: ReportedFailure | undefi
   const stopped = stoppedMembers(o);
   const degraded =
     stopped.length === 0
-      ? conditionOf('False', 'Standby', 'No member of the copy has stopped following.')
+      ? conditionOf('False', 'Standby', 'No member of the standby has stopped following.')
       : conditionOf(
           'True',
           'MembersUnhealthy',
-          `These members of the copy do not follow: ${formatMemberNames(stopped)}.`,
+          `These members of the standby do not follow: ${formatMemberNames(stopped)}.`,
         );
   return {
     Available: conditionOf(
       'False',
       'Standby',
-      'The cluster is a copy. Clients cannot use it until a Switch takes over.',
+      'The cluster is a standby. Clients cannot use it until a Switch takes over.',
     ),
     UpToDate: standbyUpToDateCondition(o),
     Degraded:

@@ -164,7 +164,7 @@ function ensureNewestWrites(o: Observed, restore: RestoreStatus, { latch }: Obse
 
 /** The status message when a restore to the newest point in time uses the members' volumes, because they still accept writes. */
 const stillWritingMessage =
-  'The history can be restored, but the members still accept writes. So the operator takes the newest moment from their volumes.';
+  'The history can be restored, but the members still accept writes. So the operator takes the newest data from their volumes.';
 
 /** Stops the old members, and gives the new one the data of the member with the longest log, as after a loss of quorum. */
 function restoreFromMemberVolumes(o: Observed, clusterID: string, { bootstrap }: RestoreStatus): RuleVerdict {

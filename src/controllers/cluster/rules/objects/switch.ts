@@ -39,7 +39,7 @@ import { orderSwitch } from '../../steps/standby/switch.ts';
 /** The rule for the cutover from a source to its standby: it fences the source, and then promotes the standby or rolls back. */
 export const switchRule: Rule = {
   name: 'switch',
-  does: 'Stops the writes of the source of a copy. Then lets the members take over, or lets the source accept writes again.',
+  does: 'Stops the writes of the source of a standby. Then lets the members take over, or lets the source accept writes again.',
   avoids: 'Both clusters accept writes, a write of the source is lost, or the source stays without writes.',
   decide(o) {
     const note = openSwitch(o);

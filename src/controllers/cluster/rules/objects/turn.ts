@@ -9,7 +9,7 @@ export const turnRule: Rule = {
   avoids: 'The PVC and the Pod of a repair wait behind those of hundreds of new clusters.',
   decide(o) {
     if (o.waitsForTurn !== true || isHibernated(o)) return undefined;
-    return wait('WaitingForTurn', 'The cluster waits for its turn, because the operator creates many other clusters.', {
+    return wait('WaitingForTurn', 'The cluster is queued, because the operator creates many other clusters.', {
       next: 'The operator creates this cluster when others are ready, or make no progress.',
       lacks: 'everything',
     });

@@ -42,8 +42,8 @@ import { ticketOptions, writeTicket } from '../../steps/ticket.ts';
 /** The rule that bootstraps a standby: it restores one snapshot of the source to all PVCs, and starts the members together. */
 export const standbyBootstrapRule: Rule = {
   name: 'copy-birth',
-  does: 'Restores one snapshot of the source to the PVCs of all members of a copy, and starts them together.',
-  avoids: 'Members of a copy begin with different data, start empty, or elect a leader.',
+  does: 'Restores one snapshot of the source to the PVCs of all members of a standby, and starts them together.',
+  avoids: 'Members of a standby begin with different data, start empty, or elect a leader.',
   decide(o) {
     const record = o.cluster.status?.bootstrap;
     // Without certificates, the rule `certificates` says why.
@@ -98,7 +98,7 @@ function createStandbyClaims(
   const notes = { standby: 'Follows', copyOf: JSON.stringify(base) } as const;
   return actIfAny(
     'CreatingMembers',
-    `The operator creates the PVCs of the copy: ${formatShortList(missing)}.`,
+    `The operator creates the PVCs of the standby: ${formatShortList(missing)}.`,
     missing.flatMap((member) => createMemberToRestoreSteps(o, { member, version, notes })),
   );
 }
@@ -122,7 +122,7 @@ function restoreBaseToMember(
 ): RuleVerdict | undefined {
   const purpose: RestoreContext = {
     record,
-    impact: 'The copy does not start',
+    impact: 'The standby does not start',
     next: hashPauseNotice(o).next ?? 'The members then start together.',
     correct: 'An edit of the spec corrects the Pod.',
     lacks: [],
@@ -150,7 +150,7 @@ function startStandbyMembers(o: Observed, record: Bootstrap): RuleVerdict | unde
   const waiting = standbyMembers(o).filter((m) => m.ticket === undefined && m.latch.started === undefined);
   const notReady = waiting.filter((m) => !isReadyToStart(m));
   if (notReady.length > 0) {
-    const message = `The copy does not start yet, because ${formatMembersNotInState('ready', o, notReady)}.`;
+    const message = `The standby does not start yet, because ${formatMembersNotInState('ready', o, notReady)}.`;
     const action = 'Fix what `status.members` says, or correct the spec.';
     return notReady.some((m) => isNewMemberOverdue(o, m))
       ? stalled('NewMemberStuck', message, { action })
@@ -167,7 +167,7 @@ function startStandbyMembers(o: Observed, record: Bootstrap): RuleVerdict | unde
   ];
   return actIfAny(
     'StartingMembers',
-    `The operator starts the members of the copy: ${formatMemberNames(waiting)}.`,
+    `The operator starts the members of the standby: ${formatMemberNames(waiting)}.`,
     steps,
   );
 }

@@ -42,12 +42,12 @@ import { deleteTicket } from '../../steps/ticket.ts';
 /** The rule that chooses the members of a standby, and rebuilds it on new PVCs when they cannot go on. */
 export const standbyMembersRule: Rule = {
   name: 'copy-members',
-  does: 'Chooses the members of a copy, and other ones on new PVCs if the copy must begin again.',
+  does: 'Chooses the members of a standby, and other ones on new PVCs if the standby must begin again.',
   avoids: 'The last copy of the data is deleted, or a volume that has writes of its own.',
   decide(o) {
     if (!shouldReplicate(o)) return undefined;
     const record = o.cluster.status?.bootstrap;
-    if (record === undefined) return recordNewMembers(o, 'The operator creates a copy.');
+    if (record === undefined) return recordNewMembers(o, 'The operator creates a standby.');
     return stallOnNonStandbyClaim(o) ?? stopEarlierMembers(o) ?? rebuildIfNeeded(o, record) ?? deleteEarlierClaims(o);
   },
 };
@@ -62,7 +62,7 @@ function stallOnNonStandbyClaim(o: Observed): RuleVerdict | undefined {
   if (first === undefined) return undefined;
   return stalled(
     'NotOnlyCopy',
-    `The operator changes nothing: the PVC ${first.name} lacks the note that it has only a copy.`,
+    `The operator changes nothing: the PVC ${first.name} lacks the note that it has only the data of a standby.`,
     {
       action: `Only if no client has written there, run ${kubectl(o, `annotate pvc ${first.name} --overwrite ${annotations.standby}=Follows`)}.`,
       lacks,
@@ -87,9 +87,9 @@ function stopEarlierMembers(o: Observed): RuleVerdict | undefined {
   const earlier = earlierMembers(o).filter((m) => steps(m).length > 0);
   return actIfAny(
     'BeginningAgain',
-    `The operator stops the members of an earlier copy: ${formatMemberNames(earlier)}.`,
+    `The operator stops the members of an earlier standby: ${formatMemberNames(earlier)}.`,
     earlier.flatMap(steps),
-    { next: 'PVCs with data stay until the new copy has at least their revision.' },
+    { next: 'PVCs with data stay until the new standby has at least their revision.' },
   );
 }
 
@@ -109,7 +109,7 @@ function deleteEarlierClaims(o: Observed): RuleVerdict | undefined {
     return m.latch.standby === 'Follows' && had?.clusterID === base.clusterID && had.revision <= revision;
   };
   const covered = earlierMembers(o).filter((m) => m.claim?.deleting === false && isCovered(m));
-  const message = `The new copy has all data of an earlier one, so the operator deletes PVCs: ${formatMemberNames(covered)}.`;
+  const message = `The new standby has all data of an earlier one, so the operator deletes PVCs: ${formatMemberNames(covered)}.`;
   return actIfAny('DeletingPVCs', message, covered.flatMap(deleteClaim));
 }
 
@@ -119,7 +119,7 @@ function rebuildIfNeeded(o: Observed, record: Bootstrap): RuleVerdict | undefine
   if (why === undefined) return undefined;
   const held =
     highestKeptPosition(o) === undefined ? undefined : (waitForUsableSource(o) ?? waitBeforeRebuild(o, record));
-  return held === undefined ? recordNewMembers(o, `The copy begins again. ${why}`) : { ...held, lacks };
+  return held === undefined ? recordNewMembers(o, `The standby begins again. ${why}`) : { ...held, lacks };
 }
 
 /** The minimum time from a start to a rebuild after a halt of the feeder: each rebuild costs the source a snapshot. */
@@ -130,8 +130,8 @@ function waitBeforeRebuild(o: Observed, { startTime }: Bootstrap): Held | undefi
   const { halt } = o.standby?.state ?? {};
   const until = startTime === undefined ? 0 : parseTimeMs(startTime) + minRebuildIntervalMs + sourceReadAllowanceMs(o);
   if (halt === undefined || o.now >= until) return undefined;
-  const next = 'The copy begins again, on new PVCs.';
-  return wait('CopyInterrupted', `The copy does not follow. ${withFullStop(halt.message)}`, { next, until });
+  const next = 'The standby begins again, on new PVCs.';
+  return wait('CopyInterrupted', `The standby does not follow. ${withFullStop(halt.message)}`, { next, until });
 }
 
 /** The bootstrap settings of the spec. If that names no version, the present one stays. */
@@ -145,7 +145,7 @@ function recordNewMembers(o: Observed, why: string): RuleVerdict {
   const wanted = wantedStandbySettings(o);
   const members = [...unusedMemberNames(o, wanted.size)];
   if (members.length < wanted.size)
-    return wait('Copying', 'The operator chooses other names for the members of the copy.', { lacks });
+    return wait('Copying', 'The operator chooses other names for the members of the standby.', { lacks });
   const reason = o.cluster.status?.bootstrap === undefined ? 'Copying' : 'BeginningAgain';
   // The status is about to forget how far the members are.
   const notes = standbyMembers(o)
@@ -179,7 +179,7 @@ function lostMemberCause(o: Observed): string | undefined {
 
 /** Why this member cannot go on; undefined if it can. */
 function describeMemberLoss(o: Observed, m: ObservedMember): string | undefined {
-  if (isQuarantined(m.latch)) return 'the operator has given up this copy';
+  if (isQuarantined(m.latch)) return 'the operator has given up this standby';
   if (m.claim?.deleting === true) return 'its PVC is being deleted';
   if (hasFailedBootCheck(m)) return 'it has other data than another member';
   return (

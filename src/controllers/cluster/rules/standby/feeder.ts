@@ -5,7 +5,7 @@ import type { Rule } from '../../gates/rule.ts';
 /** The rule that keeps one feeder (replication agent) for a standby, with its Service and Secret. */
 export const feederRule: Rule = {
   name: 'feeder',
-  does: 'Keeps one feeder for a copy, with its Service and its Secret, and deletes them when the switch is complete.',
-  avoids: 'Two feeders lead with the same term, or a feeder on a dead node stops the copy.',
+  does: 'Keeps one feeder for a standby, with its Service and its Secret, and deletes them when the switch is complete.',
+  avoids: 'Two feeders lead with the same term, or a feeder on a dead node stops the standby.',
   decide: reconcileFeeder,
 };

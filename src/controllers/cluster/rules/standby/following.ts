@@ -36,8 +36,8 @@ import { restoreBootCheck } from '../../steps/ticket.ts';
 /** The rule for a running standby: it starts replication, keeps members current and away from clients, and reports lag. */
 export const followingRule: Rule = {
   name: 'following',
-  does: 'Lets the feeder feed the members of a copy, keeps them as the spec asks for, and says why they are behind.',
-  avoids: 'Clients use a member of a copy, or members must restart right after the takeover.',
+  does: 'Lets the feeder replicate to the members of a standby, keeps them as the spec asks for, and says why they are behind.',
+  avoids: 'Clients use a member of a standby, or members must restart right after the takeover.',
   decide(o) {
     if (!shouldReplicate(o)) return undefined;
     if (o.cluster.status?.bootstrap?.startTime === undefined) return undefined;
@@ -55,10 +55,10 @@ export const followingRule: Rule = {
 function closeReadinessGates(o: Observed): RuleVerdict | undefined {
   const steps = standbyMembers(o).flatMap(({ name: member, pod }): Step[] => {
     if (pod === undefined || pod.deleting || !pod.inQuorum) return [];
-    const words = { reason: 'Copy', message: 'The member belongs to a copy.' };
+    const words = { reason: 'Copy', message: 'The member belongs to a standby.' };
     return [{ kind: 'SetInQuorum', member, uid: pod.uid, inQuorum: false, ...words, at: rfc3339(o.now) }];
   });
-  return actIfAny('UpdatingPods', 'The operator takes members of the copy out of the Services for clients.', steps);
+  return actIfAny('UpdatingPods', 'The operator takes members of the standby out of the Services for clients.', steps);
 }
 
 /** Restarts all outdated members at once, regardless of maintenance windows: no client uses them, and each member that is away stops replication. */
@@ -67,7 +67,7 @@ function restartOutdatedMembers(o: Observed): RuleVerdict | undefined {
   const outdated = standbyMembers(o).filter(
     (m) => m.pod?.deleting === false && differsFromSpecAt(o, m, m.latch.version),
   );
-  const message = `The operator restarts members of the copy with the current spec: ${formatMemberNames(outdated)}.`;
+  const message = `The operator restarts members of the standby with the current spec: ${formatMemberNames(outdated)}.`;
   return actIfAny('RecreatingPods', message, outdated.flatMap(deletePod));
 }
 
@@ -78,7 +78,7 @@ function startReplication(o: Observed): RuleVerdict | undefined {
   if (standbyMembers(o).some(({ pod }) => pod?.ip === undefined || pod.deleting)) return undefined;
   return actIfAny(
     'Copying',
-    'The operator lets the feeder feed the members.',
+    'The operator starts replication to the members of the standby.',
     orderFeeder(o, { kind: 'Follow', copy }),
   );
 }
@@ -125,9 +125,10 @@ function waitForDefragmentation(o: Observed): RuleVerdict | undefined {
 function waitForDownMembers(o: Observed): RuleVerdict | undefined {
   const down = standbyMembers(o).filter(({ pod }) => pod?.container.state !== 'running' || pod.deleting);
   if (down.length === 0) return undefined;
-  return waitForReplication(o, `The copy does not follow, because ${formatMembersNotInState('ready', o, down)}.`, {
-    next: 'The copy goes on when all members run.',
-    action: 'If this stays, fix what `status.members` says. If you delete the PVC of a member, the copy begins again.',
+  return waitForReplication(o, `The standby does not follow, because ${formatMembersNotInState('ready', o, down)}.`, {
+    next: 'The standby goes on when all members run.',
+    action:
+      'If this stays, fix what `status.members` says. If you delete the PVC of a member, the standby begins again.',
   });
 }
 
@@ -136,12 +137,12 @@ function waitForCatchUp(o: Observed): RuleVerdict | undefined {
   if (!areAllReplicating(o)) {
     const others = standbyMembers(o).filter((m) => !isReplicating(o, m));
     const what = others.length === 0 ? 'compares the members' : `waits for ${formatMemberNames(others)}`;
-    return wait('CopyBehind', `The copy does not follow yet: the feeder ${what}.`, hashPauseNotice(o));
+    return wait('CopyBehind', `The standby does not follow yet: the feeder ${what}.`, hashPauseNotice(o));
   }
   if ((replicationLagMs(o) ?? Infinity) <= maxLagMs) return undefined;
   return wait(
     'CopyBehind',
-    'The copy is more than 10 s behind the source. `status.standby.behind` counts the revisions.',
+    'The standby is more than 10 s behind the source. `status.standby.behind` counts the revisions.',
     {
       action:
         'If the number grows, give the feeder more CPU in spec.backup.agent.resources, or the members faster volumes.',

@@ -8,6 +8,6 @@ import { reportCertificateProblem } from '../../gates/tls.ts';
 export const secretsRule: Rule = {
   name: 'secrets',
   does: 'Reports Secrets for TLS that members cannot use.',
-  avoids: 'Certificates end, or an edit has no effect, and the status does not say so.',
+  avoids: 'Certificates expire, or an edit has no effect, and the status does not say so.',
   decide: (o) => (isHibernated(o) || !haveAllCertificates(o) ? undefined : reportCertificateProblem(o)),
 };

@@ -57,7 +57,7 @@ export const standbySteps: StepDefinitions<StandbyStep> = {
   },
   CreateFeeder: {
     execute: ({ kube }, _, step) => createFirstAcceptedPod(kube, step.pods),
-    words: (step) => `creates the Pod ${step.pods.pod.metadata?.name ?? ''}, which feeds the copy`,
+    words: (step) => `creates the Pod ${step.pods.pod.metadata?.name ?? ''}, which replicates to the standby`,
     target: () => 'feeder',
   },
   DeleteFeeder: {

@@ -101,7 +101,7 @@ describe('without room for one more Pod', () => {
     const operator = new TestOperator(ground);
     const told = await toldUntilDone(ground, operator, patch);
     await expectVersionChanged(ground, patch, 'with a quota');
-    expect(told.some((words) => words.includes('trial') && words.includes('exceeded quota'))).toBe(true);
+    expect(told.some((words) => words.includes('canary') && words.includes('exceeded quota'))).toBe(true);
     expect(operator.errors).toHaveLength(1);
   });
 
