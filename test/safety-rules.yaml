@@ -12,7 +12,7 @@ test/unit/agent/restore/compare-restored.test.ts:
   - the restored data is compared by its hash
   - nothing chooses a snapshot with other data by itself
   - a rejected snapshot is not chosen where its manifest cannot be deleted
-test/unit/agent/restore/copy-member.test.ts:
+test/unit/agent/restore/clone-member.test.ts:
   - all entries of the old log count as committed
 test/unit/agent/snapshot/earlier-attempts.test.ts:
   - a snapshot whose manifest cannot be read is not deleted as rubbish
@@ -141,7 +141,7 @@ test/unit/controllers/cluster/fence-on-retry.test.ts:
   - what is about to be done is written under the resourceVersion that was read
 test/unit/controllers/cluster/image-pod.test.ts:
   - a check that still runs has no result yet
-test/unit/controllers/cluster/inherited-looks.test.ts:
+test/unit/controllers/cluster/running-timers.test.ts:
   - what the last operator has not seen for long does not count
 test/unit/controllers/cluster/join.test.ts:
   - a member whose image is possibly missing is not ready to start
@@ -618,7 +618,7 @@ test/unit/kube/watcher.test.ts:
   - a watch that ends among its first events forgets no object
 test/unit/kube/known-versions.test.ts:
   - a list from a cache has the last writes of the replica that had the share before
-test/unit/controllers/cluster/shares.test.ts:
+test/unit/controllers/cluster/shards.test.ts:
   - no pass begins outside of the open shares
 test/unit/controllers/cluster/visit.test.ts:
   - only the replica that works on a cluster makes its members compare their data
@@ -676,7 +676,7 @@ test/unit/controllers/snapshot/verifying.test.ts:
   - a snapshot of one cluster never counts for another one
   - a snapshot is complete only after its restore had the same data
   - a snapshot with other data is not tried again until it seems good
-test/unit/stores/patient.test.ts:
+test/unit/stores/retrying-store.test.ts:
   - a failed write never counts because another object has its name
   - a write that a disk could not sync never counts
 test/unit/stores/s3-answers.test.ts:
@@ -715,7 +715,7 @@ test/contract/history/history-size.test.ts:
 test/unit/agent/history/watch-decoder.test.ts:
   - no part of a revision is stored without the rest
   - the name of a segment confirms no guess of a value
-test/unit/agent/history/keeper.test.ts:
+test/unit/agent/history/retention-manager.test.ts:
   - retention leaves a restore that has begun in the range its base and its segments for an hour
   - retention never deletes the segments behind the base of the oldest moment
   - retention deletes no segment while nothing can be restored
@@ -730,7 +730,7 @@ test/contract/history/history-overlap.test.ts:
 test/unit/agent/history/segment.test.ts:
   - a segment that is changed, cut short or renamed is never replayed
   - a segment that skips a revision is never replayed
-test/unit/agent/history/stretches.test.ts:
+test/unit/agent/history/chain.test.ts:
   - a restore never crosses a missing segment
   - a snapshot is never the base of another history with the same revisions
   - a base is chosen by its revision, and only if the store has all its data
@@ -743,13 +743,13 @@ test/contract/etcd/etcd-mixed.test.ts:
 test/contract/standby/etcd-feeder.contract.ts:
   - an entry that makes no revision stops the replay
   - no write of a client gets into a replay
-test/contract/history/etcd-moments.contract.ts:
+test/contract/history/etcd-recovery-targets.contract.ts:
   - a restore to a moment brings back no password that the newest snapshot has replaced
   - a replay with another hash than the history never becomes the data of a member
   - an outage of the store never shortens a restore
   - a revision that came after the operation never replaces the data
   - an alarm in the snapshot drops no write of the history
-test/unit/agent/replay/choose-moment.test.ts:
+test/unit/agent/replay/choose.test.ts:
   - a time that came after the operation never replaces the data
   - a restore never chooses between two clusters that ran at the same time
   - a snapshot leads only into its own one of two histories with the same cluster ID
@@ -760,10 +760,10 @@ test/unit/agent/restore/plain-file.test.ts:
   - a plain file that is cut, or has a wrong digest, is refused
 test/contract/crd/crd-restore.test.ts:
   - a restore in place to a moment always skips revisions
-test/unit/controllers/cluster/last-moment.test.ts:
+test/unit/controllers/cluster/last-recovery-target.test.ts:
   - a cluster that goes back to the moment of its start always skips revisions
   - a cluster that goes back to its origin gets no later writes of another cluster
-test/unit/controllers/cluster/loop/restore-moment.test.ts:
+test/unit/controllers/cluster/loop/point-in-time-recovery.test.ts:
   - after a takeover, the operator restores the old cluster only if a person asks
   - a new cluster with a moment and a short jump warns of watches that miss changes
   - the newest moment in place has the writes up to the end of the old members
@@ -793,7 +793,7 @@ test/unit/controllers/cluster/printed-commands.test.ts:
   - a truncated message has no part of a command
 test/unit/plugin/untrusted-text.test.ts:
   - no command of the plugin prints a control character or a line that an object has chosen
-test/unit/plugin/moment.test.ts:
+test/unit/plugin/recovery-target.test.ts:
   - a time that the clocks show twice is not guessed
   - a time in the future is refused
 test/unit/plugin/restore-at.test.ts:
@@ -928,7 +928,7 @@ test/contract/standby/standby-rights.test.ts:
   - the oldest voter decides whether the source checks rights behind the fence
 test/contract/standby/standby-source.test.ts:
   - the password of a source goes over https if any of its URLs has https
-test/unit/agent/standby/feed-parts.test.ts:
+test/unit/agent/standby/feeder-parts.test.ts:
   - only a client with the key gets the base, and gives orders
 test/unit/controllers/cluster/loop/network-policy.test.ts:
   - a new cluster gets no Pod before its NetworkPolicy exists
@@ -946,7 +946,7 @@ test/unit/controllers/cluster/network-policy-access.test.ts:
   - a wildcard delegation admits only namespaces with an accepted EtcdUser
   - peer and feeder ports admit only the Pods of the cluster and of the operator
   - a tenant keeps its network access while EtcdUsers cannot be listed
-test/unit/controllers/cluster/loop/rest.test.ts:
+test/unit/controllers/cluster/loop/idle.test.ts:
   - a rest ends when an answer of a member differs
   - no cluster rests beyond a time at which its plan changes
   - no cluster rests while it has an object that no watch reports

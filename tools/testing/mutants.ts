@@ -24,7 +24,7 @@ export async function runMutants({ only = '' }: MutantOptions, tell: (line: stri
   for (const trial of trials) {
     const startedAt = performance.now();
     const { isRight, words, worlds } = trial();
-    tell(`${words} (${((performance.now() - startedAt) / 1000).toFixed(1)} s, ${String(worlds)} worlds)`);
+    tell(`${words} (${((performance.now() - startedAt) / 1000).toFixed(1)} s, ${String(worlds)} states)`);
     if (!isRight) wrong.push(words);
   }
   return { passed: trials.length - wrong.length, failed: wrong.length, words: wrong.join('\n') };
@@ -34,7 +34,7 @@ export async function runMutants({ only = '' }: MutantOptions, tell: (line: stri
 function runBaseline(place: ScenarioName): Result {
   const { found, worlds } = runScenario(place, rules);
   const isRight = found.length === 0;
-  const words = `${isRight ? 'clean   ' : 'FAULTY  '} the real plan in the worlds "${place}": ${formatViolations(found)}`;
+  const words = `${isRight ? 'clean   ' : 'FAULTY  '} the real plan in the scenario "${place}": ${formatViolations(found)}`;
   return { isRight, words, worlds };
 }
 
@@ -44,9 +44,9 @@ export function runMutant({ breaks, by, in: place, found: sentence }: Mutant): R
   if (hit !== undefined) return { isRight: true, words: `noticed  ${breaks}: ${hit}`, worlds };
   return {
     isRight: false,
-    words: `SURVIVED ${breaks}: no judge says "${sentence}", and ${formatViolations(found)}`,
+    words: `SURVIVED ${breaks}: no invariant reports "${sentence}", and ${formatViolations(found)}`,
     worlds,
   };
 }
 
-const formatViolations = (found: readonly string[]): string => `the judges find ${found.join('; ') || 'nothing'}`;
+const formatViolations = (found: readonly string[]): string => `the invariants report ${found.join('; ') || 'nothing'}`;

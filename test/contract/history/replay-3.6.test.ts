@@ -5,7 +5,7 @@
  * @builds etcd-3.6
  */
 import { feederContract } from '../standby/etcd-feeder.contract.ts';
-import { momentsContract } from './etcd-moments.contract.ts';
+import { momentsContract } from './etcd-recovery-targets.contract.ts';
 import { tokensContract } from '../etcd/etcd-tokens.contract.ts';
 
 feederContract('3.6');

@@ -25,6 +25,7 @@ function readHandler<I extends DescMessage, O extends DescMessage>(
   return [`/${parent.typeName}/${name}`, { isChange: false, answer }];
 }
 
+/** Like `readHandler`, for an RPC that changes the membership or the leader: the server then calls `onChange`. */
 const writeHandler: typeof readHandler = (method, answerTo) => {
   const [path, call] = readHandler(method, answerTo);
   return [path, { ...call, isChange: true }];

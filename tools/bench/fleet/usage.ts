@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 export const operatorProgram = 'operator';
 const ticksPerSecond = 100;
 
+/** Lists each process in /proc with its program, its CPU seconds so far, and its peak resident memory. */
 function processes(): { readonly program: string; readonly seconds: number; readonly peakMB: number }[] {
   return readdirSync('/proc')
     .filter((entry) => /^\d+$/.test(entry))

@@ -1,4 +1,4 @@
-// The screen of `kubectl etcdc status` at each step of a move, with the whole loop against fakes. test/fixtures/move-in/way.txt has the
+// The screen of `kubectl etcdc status` at each step of a move, with the whole loop against fakes. test/fixtures/move-in/migration-progress.txt has the
 // screens, and docs/move-in.md one of them.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -60,7 +60,7 @@ async function fromFollowingOn(): Promise<Record<string, string>> {
 test('each step has its screen, and the next command', async () => {
   const screens: Record<string, string> = { copying: await copying(), ...(await fromFollowingOn()) };
   expectGolden(
-    join(import.meta.dirname, '../../../fixtures/move-in/way.txt'),
+    join(import.meta.dirname, '../../../fixtures/move-in/migration-progress.txt'),
     Object.values(screens).join(`\n${'='.repeat(96)}\n`),
   );
   const commands = Object.entries(screens).flatMap(([step, text]) =>

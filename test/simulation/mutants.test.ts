@@ -1,4 +1,4 @@
-// What `npm run mutants` relies on. That command runs all saboteurs.
+// What `npm run mutants` relies on. That command runs all mutants.
 import { expect, test } from '@jest/globals';
 import { rules } from '../../src/controllers/cluster/plan.ts';
 import { runMutant } from '../../tools/testing/mutants.ts';
