@@ -53,7 +53,7 @@ test('a transaction that comes more than 5 s after the last read is late', () =>
 test('a segment has the entries of one member, and a bounded size', () => {
   const { batches, hear } = cutting();
   hear(1, 'a');
-  for (let n = 0; n < 2; n += 1) hear(1, 'b', 2 ** 20);
+  for (let n = 0; n < 2; n += 1) hear(1, 'b', 2 ** 21);
   expect(batches.map(({ member, after, last }) => [member, after, last])).toEqual([
     ['a', 1n, 2n],
     ['b', 2n, 4n],

@@ -31,5 +31,7 @@ test('a full database accepts writes again', async () => {
   for (const { status } of serving) ground.etcd.bloat(status?.podIP ?? '');
   await reconcileUntil(ground, operator, async () => (await statusNow())?.alarms !== undefined);
   await reconcileUntil(ground, operator, async () => (await statusNow())?.alarms === undefined);
+  // The last member that was defragmented returns to the client Service.
+  await reconcileUntil(ground, operator, async () => (await reasonNow()) !== 'UpdatingPods');
   expect(await reasonNow()).toBe('RolloutStalled');
 });

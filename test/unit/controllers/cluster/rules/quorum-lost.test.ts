@@ -125,7 +125,7 @@ testRuleTable(quorumRule, {
     printed: true,
   },
   'members run and have no leader: usually an election': {
-    given: observed(members(waits('a')), withoutQuorum, waitsSince(59)),
+    given: observed(members(waits('a'), waits('b'), waits('c')), withoutQuorum, waitsSince(59)),
     says: { kind: 'wait', reason: 'WaitingForLeader', holds: rulesNeedingQuorum },
     commands: ['kubectl -n prod get networkpolicies'],
   },
