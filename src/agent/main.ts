@@ -47,6 +47,8 @@ const [, , answerFile = '/dev/termination-log', root = '/', host = '127.0.0.1'] 
 
 // The young generation has 2 MB, for which helper threads cost more than they save. Not on the command line, which is part of the Pod.
 setFlagsFromString('--no-parallel-scavenge');
+// Buffers count towards the limit of the old generation. With V8's own limit, a transfer causes a full collection for every 5 MB.
+setFlagsFromString('--heap-growing-percent=300');
 
 /** Where the Pod mounts the credentials, the CA and the volume of the backup store. */
 const storeFolders = {
