@@ -13,8 +13,8 @@ import type { SourceClient } from './source-client.ts';
 import type { SourceConnection } from './source-connection.ts';
 import type { Mutex } from '../waiting.ts';
 
-/** Gets the hash of the source at a revision. Undefined if there is none. */
-type SourceHash = (revision: bigint) => Promise<KeyspaceHash | undefined>;
+/** Gets the hash of the source at a revision. Undefined if there is none. `isLastAttempt`: a difference would halt the standby. */
+type SourceHash = (revision: bigint, isLastAttempt?: boolean) => Promise<KeyspaceHash | undefined>;
 
 export interface ComparerInputs {
   readonly members: StandbyMembers;
@@ -62,7 +62,10 @@ export class HashComparer {
       return;
     }
     let hash: ReturnType<SourceHash> | undefined;
-    const hashOnce: SourceHash = (revision) => (hash ??= leaderHashes.run(() => hashOfSource(line, revision)));
+    const hashOnce: SourceHash = (revision, isLastAttempt = false) => {
+      if (hash === undefined || isLastAttempt) hash = leaderHashes.run(() => hashOfSource(line, revision));
+      return hash;
+    };
     if (await this.#compareWith(hashOnce)) leaderHashes.recordPass(run);
   }
 
@@ -71,7 +74,7 @@ export class HashComparer {
     const { revision = 0n } = members;
     // While etcd deletes old values in the background, some can still count.
     for (let left = 3; ; left -= 1) {
-      const { own, theirs } = await this.#hashes(revision, sourceHash);
+      const { own, theirs } = await this.#hashes(revision, (at) => sourceHash(at, left === 0));
       const verdict = compareKeyspaceHashes([...own, theirs]);
       if (verdict === 'Equal') {
         this.compared = { revision: String(revision), time: rfc3339(Date.now()) };
