@@ -75,13 +75,14 @@ export class RawGrpcSession implements Disposable {
     try {
       const same = (bytes: Buffer) => bytes;
       const idle = client.makeBidiStreamRequest('/etcdserverpb.Watch/Watch', same, same, metadata).on('error', reject);
-      const opened = new RawGrpcSession(...(await promise), () => idle.cancel());
-      // A proxy can end the idle stream alone. Only UNAVAILABLE says that the connection is lost.
-      idle.on('status', ({ code }) => code === status.UNAVAILABLE && opened[Symbol.dispose]());
-      return opened;
+      return new RawGrpcSession(...(await promise), () => idle.cancel());
     } finally {
       unsubscribe(streamCreatedChannel, onCreated);
     }
+  }
+
+  get isClosed(): boolean {
+    return this.#session.closed || this.#session.destroyed;
   }
 
   /** Resolves to the response message. */
@@ -148,7 +149,7 @@ export class RawGrpcSession implements Disposable {
   }
 
   #start({ method, token }: RawRequest, more: object, onEnd: (error: Error | undefined) => void): ClientHttp2Stream {
-    if (this.#session.closed || this.#session.destroyed) throw statusError({});
+    if (this.isClosed) throw statusError({});
     const stream = this.#session.request({
       ':method': 'POST',
       ':path': `/etcdserverpb.${method}`,

@@ -5,10 +5,10 @@ import { toEtcdError } from '../../../etcd/grpc-errors.ts';
 import { exponentialDelayMs } from '../../../values/backoff.ts';
 import { abortableSleep } from '../../waiting.ts';
 import type { ChangeListener } from './listener.ts';
-import type { MemberConnection } from './member-connection.ts';
+import { memberCallTimeoutMs, type MemberConnection } from './member-connection.ts';
 import type { SourceCluster } from './source.ts';
 
-/** The errors of a busy member, or of an election. A lost connection ends the watch by itself. */
+/** The errors of a busy member, or of an election. */
 const transientCodes: readonly EtcdCode[] = ['DeadlineExceeded', 'NoLeader', 'Unavailable'];
 
 const retryBackOff = { firstMs: 100, maxMs: 2_000 };
@@ -49,7 +49,7 @@ export class CallRetrier {
 
   /** Repeats the call after each transient error, and reports that error meanwhile. */
   async retry<T>(call: () => Promise<T>): Promise<T> {
-    const { listener, failoverMs, ended } = this.#options;
+    const { connection, listener, failoverMs, ended } = this.#options;
     const startedAt = performance.now();
     for (let retries = 0; ; await abortableSleep(exponentialDelayMs(retryBackOff, retries++), ended)) {
       try {
@@ -58,7 +58,7 @@ export class CallRetrier {
         return result;
       } catch (cause) {
         const error = toEtcdError('the member', cause);
-        if (ended.aborted || !transientCodes.includes(error.code)) throw error;
+        if (!transientCodes.includes(error.code) || (await connection.isLost()) || ended.aborted) throw error;
         this.#failing.add(call);
         listener.onError(error);
         if (!this.#isProbing && performance.now() - startedAt >= failoverMs) {
@@ -74,18 +74,18 @@ export class CallRetrier {
     // The error of the watched member is the one to report.
     const other = await source.connect().catch(() => undefined);
     if (other === undefined) return;
-    const isBetter = (await servesReads(other)) && !(await servesReads(connection, failoverGraceMs));
-    if (isBetter && other.memberID !== connection.memberID && !ended.aborted) this.#replacement.resolve(other);
+    const isBetter =
+      other.memberID !== connection.memberID &&
+      (await servesReads(other)) &&
+      !(await servesReads(connection, failoverGraceMs));
+    if (isBetter && !ended.aborted) this.#replacement.resolve(other);
     else other[Symbol.dispose]();
   }
 }
 
-/** Whether the member answers a linearizable read in time. */
-const servesReads = (connection: MemberConnection, timeoutMs?: number): Promise<boolean> =>
-  connection
-    .call(timeoutMs)
-    .linearizableRead()
-    .then(
-      () => true,
-      () => false,
-    );
+/** Whether the member answers a linearizable read in time, and a question about a lease, which takes another way to the leader. */
+const servesReads = (connection: MemberConnection, timeoutMs = memberCallTimeoutMs): Promise<boolean> =>
+  Promise.all([connection.call(timeoutMs).linearizableRead(), connection.grantedTTL(1n, Date.now() + timeoutMs)]).then(
+    () => true,
+    () => false,
+  );

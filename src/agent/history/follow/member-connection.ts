@@ -145,6 +145,16 @@ export class MemberConnection implements Disposable {
     }
   }
 
+  /** Whether the socket of the watch has ended, or did not open. Only `call` reconnects. */
+  isLost(): Promise<boolean> {
+    return (
+      this.#rawSession?.then(
+        ({ isClosed }) => isClosed,
+        () => true,
+      ) ?? Promise.resolve(false)
+    );
+  }
+
   #openRawSession(): Promise<RawGrpcSession> {
     return (this.#rawSession ??= RawGrpcSession.open(this.#connection.client));
   }

@@ -41,10 +41,11 @@ export class SourceCluster {
     this.#settings = settings;
   }
 
-  /** Connects to a voter that has a leader. Tries each address once. */
+  /** Connects to a voter that has a leader, in rotation. Tries each address once. */
   async connect(): Promise<MemberConnection> {
-    const urls = (isLeft: boolean) =>
-      this.#voters.filter(({ id }) => (id === this.#lastMemberID) === isLeft).map(urlOf);
+    const next = this.#voters.findLastIndex(({ id }) => id === this.#lastMemberID) + 1;
+    const voters = [...this.#voters.slice(next), ...this.#voters.slice(0, next)];
+    const urls = (isLeft: boolean) => voters.filter(({ id }) => (id === this.#lastMemberID) === isLeft).map(urlOf);
     const line = await this.#connectToFirst([...urls(false), ...this.#settings.endpoints, ...urls(true)]);
     this.#lastMemberID = line.memberID;
     return line;
