@@ -2,7 +2,6 @@
 // Tests pass another file for the answer, a folder that has the mounted folders, and a loopback address of their own.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setFlagsFromString } from 'node:v8';
 import { createEtcd } from '../etcd/client.ts';
 import type { Destination } from '../crd/schema/destination.ts';
 import { snapshotOpener } from '../etcd/snapshot.ts';
@@ -20,6 +19,7 @@ import type { HistoryStateLine, RecordTask } from './protocol/record-task.ts';
 import { sleepBlocking } from './history/follow/watch-batching.ts';
 import { Recorder, defaultRecorderIntervals, defaultUploadQueueBytes } from './history/record/recorder.ts';
 import { reopeningStore } from './history/record/reopening.ts';
+import { tuneAgentHeap } from './heap.ts';
 import { readClientIdentity } from './identity.ts';
 import type { KeysTask } from './protocol/keys-task.ts';
 import { listKeyChanges } from './keys/list-changes.ts';
@@ -45,10 +45,7 @@ import {
 
 const [, , answerFile = '/dev/termination-log', root = '/', host = '127.0.0.1'] = process.argv;
 
-// The young generation has 2 MB, for which helper threads cost more than they save. Not on the command line, which is part of the Pod.
-setFlagsFromString('--no-parallel-scavenge');
-// Buffers count towards the limit of the old generation. With V8's own limit, a transfer causes a full collection for every 5 MB.
-setFlagsFromString('--heap-growing-percent=300');
+tuneAgentHeap();
 
 /** Where the Pod mounts the credentials, the CA and the volume of the backup store. */
 const storeFolders = {

@@ -2,6 +2,7 @@
 import { appendFileSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { randomUUID } from 'node:crypto';
+import { collectGarbage, largeBufferBytes } from '../heap.ts';
 import { decodeEntries, encodeEntries } from '../history/entry-codec.ts';
 import { entryMemoryBytes, type HistoryEntry } from '../history/entry.ts';
 
@@ -68,6 +69,8 @@ export class Spool implements Disposable {
     const { batch, file, bytes } = piece;
     this.#bytes[file === undefined ? 'memory' : 'disk'] -= bytes;
     if (file === undefined) return batch;
+    // The buffer from which the file was written can still be there.
+    if (bytes >= largeBufferBytes) collectGarbage();
     const entries = decodeEntries(readFileSync(file));
     rmSync(file);
     this.#spill();

@@ -3,6 +3,7 @@ import { createHmac } from 'node:crypto';
 import { ByteWriter, bytesTag, fieldSize, totalBytes, varintTag } from '../../../etcd/byte-writer.ts';
 import { Event_EventType as EventType } from '../../../etcd/gen/stream_pb.ts';
 import { mutationsOf, type KeyMutation, type KeyValueView } from '../../../etcd/txn-bytes.ts';
+import { largeBufferBytes } from '../../heap.ts';
 
 /** The changes of one etcd revision. */
 export interface Transaction {
@@ -42,9 +43,9 @@ export function transactionDigest(transaction: Transaction, salt: string): strin
   return `${left.length === 0 ? emptyHalfDigest : half(left)}${all}`;
 }
 
-/** Computes the digest at the first call, and then releases the transaction. */
+/** Computes the digest at the first call, and then releases the transaction. A large one is released at once. */
 export function lazyDigest(transaction: Transaction, salt: string): () => string {
-  let state: Transaction | string = transaction;
+  let state = transaction.request.length < largeBufferBytes ? transaction : transactionDigest(transaction, salt);
   return () => (state = typeof state === 'string' ? state : transactionDigest(state, salt));
 }
 

@@ -1,0 +1,30 @@
+// How an agent divides memory and CPU in V8. The flags are not on the command line, because a change of that replaces running Pods.
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+
+/**
+ * How much garbage the old generation can gather, buffers included. With V8's own limit, a transfer causes a full collection for every 5 MB. A fixed
+ * percentage would leave the larger heap of 100,000 leases no room for a mass delete.
+ */
+const headroomBytes = 32 * 2 ** 20;
+
+/** Two buffers of this size must not be in memory together if one is enough. */
+export const largeBufferBytes = 16 * 2 ** 20;
+
+export function tuneAgentHeap(): void {
+  // The young generation has 2 MB, for which helper threads cost more than they save.
+  setFlagsFromString('--no-parallel-scavenge');
+  const setGrowth = () =>
+    setFlagsFromString(
+      `--heap-growing-percent=${Math.max(25, Math.ceil((100 * headroomBytes) / getHeapStatistics().used_heap_size))}`,
+    );
+  setGrowth();
+  setInterval(setGrowth, 2_000).unref();
+}
+
+/** Frees unused buffers now. V8 would notice the pressure only after the next one is filled. */
+export function collectGarbage(): void {
+  setFlagsFromString('--expose-gc');
+  // The second collection waits for the first one to release its buffers.
+  runInNewContext('gc(); gc()');
+}
