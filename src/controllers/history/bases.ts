@@ -19,7 +19,13 @@ import {
   snapshotTakenAt,
 } from '../shared/bases.ts';
 import type { ObservedHistory } from './observed.ts';
-import { podAgeMs, currentRecorderOf, stateForCurrentSpec, stateForCurrentCluster } from './recorder.ts';
+import {
+  isAboutToBeReplaced,
+  podAgeMs,
+  currentRecorderOf,
+  stateForCurrentSpec,
+  stateForCurrentCluster,
+} from './recorder.ts';
 
 /** Creates or deletes a base snapshot of a history (continuous backup). */
 export interface BaseStep {
@@ -92,7 +98,7 @@ function needsOf(o: ObservedHistory): readonly BaseNeed[] {
 function isRecorderStarting(o: ObservedHistory): boolean {
   if (stateForCurrentCluster(o)?.newestBase !== undefined) return false;
   const pod = currentRecorderOf(o);
-  return pod === undefined || podAgeMs(pod, o.now) < 300_000;
+  return pod === undefined || isAboutToBeReplaced(o, pod) || podAgeMs(pod, o.now) < 300_000;
 }
 
 /** Since when the recorder needs a new base snapshot: it asks for one, or too many writes follow the newest. Empty: no need. */

@@ -127,6 +127,12 @@ export const podAgeMs = ({ metadata }: Pod, now: number): number =>
 export const currentRecorderOf = ({ recorders }: Pick<ObservedHistory, 'recorders'>): Pod | undefined =>
   recorders.find((pod) => !isTerminating(pod));
 
+/** Whether a recorder with other settings follows this one, for example for the cluster ID after a restore. */
+export function isAboutToBeReplaced(o: ObservedHistory, pod: Pod): boolean {
+  const wanted = wantedRecorder(o);
+  return wanted !== undefined && isRecorderOutdated(pod, wanted.pod);
+}
+
 /** Whether any recorder has other settings than the spec. Also a Pod that is being deleted: on an unreachable node, it can still run. */
 export function hasOutdatedRecorder(o: ObservedHistory): boolean {
   const wanted = wantedRecorder(o);

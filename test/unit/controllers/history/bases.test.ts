@@ -97,6 +97,15 @@ test('a snapshot follows at once when a member had other data', async () => {
   expect(await count(ground)).toBe(1);
 });
 
+test('after a restore, the first base waits for the new recorder', async () => {
+  const { ground, histories } = await historyRecording();
+  const before = await count(ground);
+  ground.now += hour;
+  await ground.patchClusterStatus({ clusterID: 'beef' });
+  await histories.pass();
+  expect(await count(ground)).toBe(before);
+});
+
 test('a recorder that never starts leaves a snapshot for each day', async () => {
   const { ground, histories } = await historyJustEnabled();
   for (let hours = 0; hours < 60; hours += 1) {
