@@ -971,3 +971,5 @@ test/unit/controllers/snapshot/restricted.test.ts:
   - a restricted cluster chooses no snapshot of another cluster in a foreign store by itself
 test/unit/controllers/operation/loop-restricted.test.ts:
   - no restore in place reads from a store that the cluster forbids
+test/unit/controllers/cluster/addresses.test.ts:
+  - agents reach each member at its own address, whatever it advertises

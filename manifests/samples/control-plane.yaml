@@ -9,6 +9,9 @@ spec:
   size: 3
   # This cluster has every object of the control plane.
   deletionProtection: true
+  service:
+    # Clients that discover members, such as Vault and Patroni, learn an address that outlasts every member.
+    advertise: Service
   tls:
     # Members copy the Secrets of the control plane to each other.
     peer:

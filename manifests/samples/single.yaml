@@ -11,5 +11,8 @@ spec:
       mode: Require
     client:
       mode: Require
+  # Clients that discover members learn an address that outlasts every member.
+  service:
+    advertise: Service
   storage:
     size: 1Gi

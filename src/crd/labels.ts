@@ -58,6 +58,8 @@ export const annotations = {
   clientAuthorities: `${group}/client-authorities`,
   /** On the ConfigMap with the CAs: when the first certificate expires. */
   certificatesEnd: `${group}/certificates-end`,
+  /** On the ConfigMap with the CAs: the names in the server certificate, if clients can have other addresses than those of the Services. */
+  serverNames: `${group}/server-names`,
   /** On the ConfigMap with the CAs: the users of etcd whose certificates the operator issues. */
   certificateUsers: `${group}/certificate-users`,
   /** On the ConfigMap with the CAs: what people must correct, one sentence in each line. */

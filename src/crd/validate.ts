@@ -24,6 +24,7 @@ export function validateSpec(spec: EtcdClusterSpec, latched: LatchedMemberFacts 
     ...quantityProblems(spec),
     ...windowProblems(spec),
     ...problemIf(!(spec.tls?.client.extraNames ?? []).every(isServerName), messages.serverName),
+    ...problemIf(!(spec.service.advertiseURLs ?? []).every((url) => URL.canParse(url)), messages.advertiseURL),
     ...transitionProblems(spec, latched),
   ];
   return found.map((sentence) => `${sentence}.`);

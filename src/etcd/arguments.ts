@@ -55,6 +55,7 @@ export interface MemberArguments {
   readonly name: string;
   /** The URL that peers use. The member listens with the same scheme. */
   readonly peerURL: string;
+  /** What the member advertises to clients. Several URLs are joined by commas. */
   readonly clientURL: string;
   /** Default: no TLS. */
   readonly tls?: TLSOptions;

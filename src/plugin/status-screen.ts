@@ -6,6 +6,7 @@ import { printable } from '../values/printable.ts';
 import { indented, formatTable } from '../values/table.ts';
 import { parseTimeMs } from '../values/time.ts';
 import { pluginCommandFor, clusterDisplayKey } from './command.ts';
+import { externalAddressOf } from './connect/connection-info.ts';
 import { historyLine } from './history-line.ts';
 import { standbyHeadline, nextMigrationActions, migrationProgressTable } from './move-in/migration-progress.ts';
 import type { OperatorHeartbeat } from './operator.ts';
@@ -44,9 +45,11 @@ export function statusScreen(cluster: EtcdCluster, seen: ScreenContext): string 
   return joinLines([
     title,
     ...indented(
-      [summaryLine(status, now), ...optionalText(status.backup, historyLine)].flatMap((text) =>
-        wrapText(text, widthOf(seen) - 2),
-      ),
+      [
+        summaryLine(status, now),
+        ...optionalText(externalAddressOf(status), (urls) => `Outside Kubernetes: ${urls}`),
+        ...optionalText(status.backup, historyLine),
+      ].flatMap((text) => wrapText(text, widthOf(seen) - 2)),
     ),
     '',
     ...formatLabelled(

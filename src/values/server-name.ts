@@ -11,3 +11,10 @@ export const canonicalServerName = (name: string): string =>
   name.includes(':') ? new URL(ipv6URL(name)).hostname.slice(1, -1) : name;
 
 export const isIPAddress = (name: string): boolean => name.includes(':') || /^\d+(\.\d+){3}$/.test(name);
+
+/** The host of a URL as a certificate names it: an IPv6 address has no brackets. */
+export const hostOfURL = (url: string): string => new URL(url).hostname.replace(/^\[(.*)\]$/, '$1');
+
+/** Whether a certificate with these names is valid for the host. A wildcard stands for one label. */
+export const coversHost = (names: readonly string[], host: string): boolean =>
+  names.some((name) => [host, host.replace(/^[^.]+/, '*')].includes(name.toLowerCase()));

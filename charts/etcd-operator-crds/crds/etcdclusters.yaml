@@ -1752,7 +1752,7 @@ spec:
                   description: "Managed: a PodDisruptionBudget protects the quorum during drains. A single voter has no budget. None: there is no budget. Default: Managed."
                   default: Managed
                 service:
-                  description: The Service for clients. Its name is the name of the cluster and -client, and its port is 2379. A change restarts no member.
+                  description: The Service for clients. Its name is the name of the cluster and -client, and its port is 2379. Only a change of advertise or advertiseURLs restarts members.
                   default:
                     type: ClusterIP
                   x-kubernetes-validations:
@@ -1766,6 +1766,8 @@ spec:
                       message: service.loadBalancerSourceRanges must be address ranges such as 10.0.0.0/8 or 2001:db8::/32
                     - rule: "!has(self.externalTrafficPolicy) || self.type != 'ClusterIP'"
                       message: "service.externalTrafficPolicy needs service.type NodePort or LoadBalancer: set the type, or remove the policy"
+                    - rule: "!has(self.nodePort) || self.type != 'ClusterIP'"
+                      message: "service.nodePort needs service.type NodePort or LoadBalancer: set the type, or remove the port"
                     - rule: "!(self.type == 'LoadBalancer' && oldSelf.type == 'LoadBalancer') || (has(self.loadBalancerClass) == has(oldSelf.loadBalancerClass) && (!has(self.loadBalancerClass) || self.loadBalancerClass == oldSelf.loadBalancerClass))"
                       message: "service.loadBalancerClass cannot change while service.type is LoadBalancer. Set the type to ClusterIP first. Then set LoadBalancer and the new class: the load balancer gets a new address"
                   type: object
@@ -1778,6 +1780,30 @@ spec:
                         - LoadBalancer
                       description: "ClusterIP: for clients in the Kubernetes cluster. NodePort: also on a port of each node. LoadBalancer: also through a load balancer. Default: ClusterIP."
                       default: ClusterIP
+                    advertise:
+                      type: string
+                      enum:
+                        - Members
+                        - Service
+                      description: "What members advertise as their client URL. Members: each its own name, which ends with the member. Service: this Service, for clients that discover members, such as Vault and Patroni. The scheme is https if tls.client.mode is Require. Default: Members."
+                    advertiseURLs:
+                      type: array
+                      maxItems: 8
+                      description: "Client URLs that all members advertise instead: for clients outside Kubernetes, or to choose the scheme. The operator adds their hosts to the certificate of the members. Default: none."
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: string
+                        maxLength: 270
+                        description: A URL with a port, such as https://etcd.example.com:2379.
+                        x-kubernetes-validations:
+                          - rule: self.matches('^https?://(([a-z0-9]([-a-z0-9]*[a-z0-9])?[.])*([0-9][-0-9]*)?[a-z]([-a-z0-9]*[a-z0-9])?|(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}|[[][0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4}){2,8}]):[1-9][0-9]{0,4}$')
+                            message: service.advertiseURLs must be URLs in lower case, with a port and without a path, such as https://etcd.example.com:2379
+                    nodePort:
+                      type: integer
+                      format: int32
+                      description: "For type NodePort or LoadBalancer: the port on each node. Default: Kubernetes chooses one."
+                      minimum: 1
+                      maximum: 65535
                     labels:
                       type: object
                       additionalProperties:
@@ -2164,6 +2190,19 @@ spec:
                   type: string
                   maxLength: 512
                   description: The URL for clients.
+                externalEndpoints:
+                  type: array
+                  maxItems: 8
+                  description: "The URLs for clients outside Kubernetes: from service.advertiseURLs, or else of the load balancer."
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: string
+                    maxLength: 512
+                    description: A client URL.
+                nodePort:
+                  type: integer
+                  format: int32
+                  description: The port for clients on each node.
                 version:
                   type: string
                   maxLength: 32

@@ -209,6 +209,7 @@ function publishTrustBundle(
   const notes = {
     ...(endsAt === undefined ? {} : { [annotations.certificatesEnd]: endsAt }),
     ...(trustingSince === undefined ? {} : { [annotations.trustingSince]: trustingSince }),
+    [annotations.serverNames]: published.serverNames ?? '',
     [annotations.certificateUsers]: users.join(),
     [annotations.certificateProblems]: problems.join('\n'),
     [annotations.certificatesNeedPerson]: String(seen.observed.needsPerson),

@@ -134,6 +134,8 @@ export interface ObservedLeaf {
 /** What the trust ConfigMap says: the CA bundles that members are to trust, the first expiry, and the users with certificates. */
 export interface PublishedTrust {
   readonly bundles: Readonly<Record<TlsSide, string>>;
+  /** The names in the server certificate, with commas. Absent while clients have only the addresses of the Services. */
+  readonly serverNames?: string;
   readonly endsAt: string | undefined;
   /** When the oldest CA that members trust was created. */
   readonly trustingSince: string | undefined;

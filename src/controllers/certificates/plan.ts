@@ -8,6 +8,7 @@ import {
   type CertificateFacts,
 } from '../../pki/certificate.ts';
 import { specDefaults } from '../../crd/gen/defaults.ts';
+import { hasCustomAddresses } from '../../crd/helpers/advertised.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { isRenewalOverdue, renewalReasonOf, type RenewalReason } from '../../pki/renewal.ts';
 import { durationMs } from '../../values/duration.ts';
@@ -304,7 +305,19 @@ function publishable(o: ObservedCertificates, sides: readonly TlsSide[]): Publis
   if (peer === undefined || client === undefined) return undefined;
   if (peer === '' && client === '') return nothingPublished;
   const users = sides.includes('client') ? [...certificateUsers(o.cluster)].sort() : [];
-  return { bundles: { peer, client }, endsAt: firstExpiry(o, sides), trustingSince: trustingSince(o, sides), users };
+  return {
+    bundles: { peer, client },
+    endsAt: firstExpiry(o, sides),
+    trustingSince: trustingSince(o, sides),
+    users,
+    ...publishedServerNames(o, client),
+  };
+}
+
+/** The names in the server certificate, so that the status can warn of a missing address. Other clusters are spared the writes. */
+function publishedServerNames(o: ObservedCertificates, clientBundle: string): Pick<PublishedTrust, 'serverNames'> {
+  const serverNames = o.leaves.server?.certificate?.names.join();
+  return serverNames && clientBundle !== '' && hasCustomAddresses(o.cluster.spec) ? { serverNames } : {};
 }
 
 /** When the oldest trusted CA was created. While members have other CAs than they are to trust, the earlier answer stays. */

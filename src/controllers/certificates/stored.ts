@@ -124,8 +124,10 @@ export function parsePublishedTrust({ metadata, data = {} }: ConfigMap): Publish
   const notes = metadata?.annotations ?? {};
   const { 'peer-ca.crt': peer = '', 'client-ca.crt': client = '' } = data;
   if (peer === '' && client === '') return undefined;
+  const serverNames = notes[annotations.serverNames];
   return {
     bundles: { peer, client },
+    ...(serverNames ? { serverNames } : {}),
     endsAt: notes[annotations.certificatesEnd],
     trustingSince: notes[annotations.trustingSince],
     users: (notes[annotations.certificateUsers] ?? '').split(',').filter((name) => name !== ''),

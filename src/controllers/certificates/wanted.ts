@@ -1,4 +1,5 @@
 // Which certificates a cluster needs, and for which names. Pure.
+import { advertisedHosts } from '../../crd/helpers/advertised.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { isServerName } from '../../crd/validate.ts';
@@ -61,7 +62,7 @@ export const isUserCertificateSecret = ({ metadata }: EtcdCluster, object: strin
 export function serverLeaf({ metadata, spec }: EtcdCluster, domain: string): DesiredLeafSecret {
   const { name = '', namespace = '' } = metadata ?? {};
   // All certificates are renewed on time, also while the spec is wrong.
-  const extraNames = (spec.tls?.client.extraNames ?? []).filter(isServerName);
+  const extraNames = [...(spec.tls?.client.extraNames ?? []), ...advertisedHosts(spec)].filter(isServerName);
   const names = [...serverNames(name, namespace, domain), ...extraNames];
   return leafOf(name, 'server', 'server', names);
 }

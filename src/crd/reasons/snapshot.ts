@@ -55,7 +55,7 @@ export const snapshotReasons = {
   ),
   VerificationFailed: person(
     'The restored data differs from the data of the cluster. The operator never uses this snapshot by itself.',
-    'Take another snapshot. If that fails too, compare the members with `etcdctl endpoint hashkv --cluster`. The data of the snapshot stays in the store.',
+    'Take another snapshot. If that fails too, compare the members with an EtcdOperation of type CheckIntegrity. The data of the snapshot stays in the store.',
   ),
   CannotVerify: person(
     '`verify: Restore` cannot open an encrypted snapshot without `decryptionSecret`.',

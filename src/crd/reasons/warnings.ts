@@ -13,6 +13,14 @@ export const warningReasons = {
     'The database is larger than the memory of a member. Requests can stall, and etcd can run out of memory.',
     'Raise the memory in `spec.resources` to 1.5 times the database file. If much of the file is unused, defragment the members.',
   ),
+  AdvertisedSchemeNotServed: warning(
+    'Members advertise a URL with http and accept only https, or the reverse. Clients that discover members cannot connect.',
+    'Correct the scheme in `service.advertiseURLs`, or set `tls.client.mode` to Allow.',
+  ),
+  CertificateLacksAddress: warning(
+    'The certificate of the members is not valid for the load balancer, the nodes or an advertised URL. Clients refuse it there.',
+    'Add the address to `service.advertiseURLs` or `tls.client.extraNames`. If you provide the certificate, issue it with that address.',
+  ),
   TracingWithoutCA: warning(
     'The Secret in `etcd.tracing.caSecret` is missing, or has no CA. Members that start now try the collector without encryption.',
     'Put the CA into `ca.crt` of that Secret, as PEM. Then restart the members.',

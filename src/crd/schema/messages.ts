@@ -74,6 +74,9 @@ export const messages = {
     'service.loadBalancerClass cannot change while service.type is LoadBalancer. Set the type to ClusterIP first. Then set LoadBalancer and the new class: the load balancer gets a new address',
   sourceRanges: 'service.loadBalancerSourceRanges needs service.type LoadBalancer: set the type, or remove the ranges',
   sourceRangeForm: 'service.loadBalancerSourceRanges must be address ranges such as 10.0.0.0/8 or 2001:db8::/32',
+  nodePort: 'service.nodePort needs service.type NodePort or LoadBalancer: set the type, or remove the port',
+  advertiseURL:
+    'service.advertiseURLs must be URLs in lower case, with a port and without a path, such as https://etcd.example.com:2379',
   externalTrafficPolicy:
     'service.externalTrafficPolicy needs service.type NodePort or LoadBalancer: set the type, or remove the policy',
   checkInterval: `integrity.checkInterval must be a duration of at least 1m, such as 1h or 1d, or 0s for never. ${units}`,

@@ -35,6 +35,8 @@ export const patterns = {
   secretName: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$',
   /** Scheme, host and port. */
   clientURL: '^https?://([-_.a-zA-Z0-9]+|[[][0-9a-fA-F:.]+])(:[0-9]{1,5})?/?$',
+  /** As etcd wants it: with a port, and without a path. */
+  advertiseURL: `^https?://(${dnsName}|${ipv4}|[[]${ipv6}]):[1-9][0-9]{0,4}$`,
   /** A public key of age. */
   recipient: '^age1[0-9a-z]+$',
   cidr: `^(${ipv4}/([0-9]|[12][0-9]|3[0-2])|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*/([0-9]{1,2}|1[01][0-9]|12[0-8]))$`,

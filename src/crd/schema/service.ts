@@ -3,7 +3,7 @@ import { Type } from '@sinclair/typebox';
 import { messages } from './messages.ts';
 import { annotationsSchema, labelsSchema } from './metadata.ts';
 import { patterns } from './patterns.ts';
-import { choice, list, object, text, type CELRule } from './schema.ts';
+import { choice, integer, list, object, text, type CELRule } from './schema.ts';
 
 const isLoadBalancerCEL = "self.type == 'LoadBalancer'";
 
@@ -25,6 +25,7 @@ const serviceRules: readonly CELRule[] = [
     rule: "!has(self.externalTrafficPolicy) || self.type != 'ClusterIP'",
     message: messages.externalTrafficPolicy,
   },
+  { rule: "!has(self.nodePort) || self.type != 'ClusterIP'", message: messages.nodePort },
   {
     rule: `!(${isLoadBalancerCEL} && oldSelf.type == 'LoadBalancer') || (has(self.loadBalancerClass) == has(oldSelf.loadBalancerClass) && (!has(self.loadBalancerClass) || self.loadBalancerClass == oldSelf.loadBalancerClass))`,
     message: messages.loadBalancerClassKept,
@@ -32,12 +33,34 @@ const serviceRules: readonly CELRule[] = [
 ];
 
 export const serviceSchema = object(
-  'The Service for clients. Its name is the name of the cluster and -client, and its port is 2379. A change restarts no member.',
+  'The Service for clients. Its name is the name of the cluster and -client, and its port is 2379. Only a change of advertise or advertiseURLs restarts members.',
   {
     type: choice(
       'ClusterIP: for clients in the Kubernetes cluster. NodePort: also on a port of each node. LoadBalancer: also through a load balancer. Default: ClusterIP.',
       ['ClusterIP', 'NodePort', 'LoadBalancer'],
       { default: 'ClusterIP' },
+    ),
+    advertise: Type.Optional(
+      choice(
+        'What members advertise as their client URL. Members: each its own name, which ends with the member. Service: this Service, for clients that discover members, such as Vault and Patroni. The scheme is https if tls.client.mode is Require. Default: Members.',
+        ['Members', 'Service'],
+      ),
+    ),
+    advertiseURLs: Type.Optional(
+      list(
+        'Client URLs that all members advertise instead: for clients outside Kubernetes, or to choose the scheme. The operator adds their hosts to the certificate of the members. Default: none.',
+        text('A URL with a port, such as https://etcd.example.com:2379.', {
+          maxLength: 270,
+          rules: [{ rule: `self.matches('${patterns.advertiseURL}')`, message: messages.advertiseURL }],
+        }),
+        8,
+      ),
+    ),
+    nodePort: Type.Optional(
+      integer('For type NodePort or LoadBalancer: the port on each node. Default: Kubernetes chooses one.', {
+        minimum: 1,
+        maximum: 65_535,
+      }),
     ),
     labels: Type.Optional(
       labelsSchema('More labels of the Service.', {

@@ -211,6 +211,14 @@ export const clusterStatusSchema = object(
     phase: Type.Optional(openEnum<Phase>(`The state in one word, the first that applies: ${phases.join(', ')}.`)),
     clusterID: Type.Optional(text('Cluster ID in hexadecimal, as etcd prints it. Written once.', { maxLength: 32 })),
     endpoint: Type.Optional(text('The URL for clients.', { maxLength: 512 })),
+    externalEndpoints: Type.Optional(
+      list(
+        'The URLs for clients outside Kubernetes: from service.advertiseURLs, or else of the load balancer.',
+        text('A client URL.', { maxLength: 512 }),
+        8,
+      ),
+    ),
+    nodePort: Type.Optional(integer('The port for clients on each node.')),
     version: Type.Optional(text('The oldest version that a member runs.', { maxLength: 32 })),
     targetVersion: Type.Optional(text('The version that all members are going to run.', { maxLength: 32 })),
     size: Type.Optional(integer('Number of voters.')),

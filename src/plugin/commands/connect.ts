@@ -22,11 +22,11 @@ export const connectCommand: Command = {
     const only = stringOption(call, 'only');
     if (only !== undefined && !snippetFormats.some(({ name }) => name === only))
       throw new CliError(`--only must be one of ${formatList(snippetFormats.map(({ name }) => name))}.`);
-    const way = withAddress(await resolveConnectionInfo(call), stringOption(call, 'address'));
+    const info = withAddress(await resolveConnectionInfo(call), stringOption(call, 'address'));
     const place = ['context', 'kubeconfig', 'as'].flatMap((option) =>
       stringOption(call, option) === undefined ? [] : `--${option}=${stringOption(call, option) ?? ''}`,
     );
-    const lines = snippetFormats.find(({ name }) => name === only)?.lines(way, place) ?? allSnippets(way, place);
+    const lines = snippetFormats.find(({ name }) => name === only)?.lines(info, place) ?? allSnippets(info, place);
     call.say(printableLines(lines));
   },
 };
@@ -48,22 +48,26 @@ const snippetFormats = [
   { name: 'node', heading: 'Node: in this environment, with the package etcd3', lines: nodeSnippet },
 ] as const;
 
+const renewalNote =
+  'The certificate is renewed in its Secret. Restart a client that reads it only once, before the old one expires.';
+
 /** The full output of `connect`: address, notes, and a connection example in each format. */
-const allSnippets = (way: ConnectionInfo, place: readonly string[]): readonly string[] => [
-  way.title,
-  `Address: ${way.address}`,
-  ...way.notes,
-  ...snippetFormats.flatMap(({ heading, lines }) => ['', `# ${heading}`, ...lines(way, place)]),
+const allSnippets = (info: ConnectionInfo, place: readonly string[]): readonly string[] => [
+  info.title,
+  `Address: ${info.address}`,
+  ...info.notes,
+  ...(info.tls?.hasCertificate === true ? [renewalNote] : []),
+  ...snippetFormats.flatMap(({ heading, lines }) => ['', `# ${heading}`, ...lines(info, place)]),
 ];
 
 /** The connection info with the URL from --address. Throws a CliError for an invalid URL or another scheme. */
-function withAddress(way: ConnectionInfo, address: string | undefined): ConnectionInfo {
-  if (address === undefined) return way;
+function withAddress(info: ConnectionInfo, address: string | undefined): ConnectionInfo {
+  if (address === undefined) return info;
   // With http, a password would cross the network as plain text.
-  const scheme = way.tls === undefined ? 'http://' : 'https://';
+  const scheme = info.tls === undefined ? 'http://' : 'https://';
   if (!address.split(',').every((url) => url.startsWith(scheme) && URL.canParse(url)))
     throw new CliError(`--address must be a URL such as ${scheme}localhost:2379.`);
-  const { endpoints: _, ...rest } = way;
+  const { endpoints: _, ...rest } = info;
   return { ...rest, address };
 }
 

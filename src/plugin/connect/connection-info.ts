@@ -3,8 +3,10 @@ import { clusterOfUser } from '../../crd/helpers/access.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { isSecretKey, isSecretName } from '../../crd/schema/patterns.ts';
+import type { EtcdClusterStatus } from '../../crd/schema/status.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { formatShortList, quoteIfUnusual } from '../../values/sentence.ts';
+import { shellQuote } from '../../values/shell-word.ts';
 import { pluginCommandFor, clusterDisplayKey } from '../command.ts';
 import { formatPermission } from '../permission-text.ts';
 import { CliError, nameArgument } from '../kubectl.ts';
@@ -42,7 +44,7 @@ export function userConnectionInfo(user: EtcdUser): ConnectionInfo {
   const cluster = clusterOfUser(user);
   const secret = nameArgument(binding.name);
   const at = (key: string): SecretKeyLocation => ({ secret, key });
-  const way: ConnectionInfo = {
+  const info: ConnectionInfo = {
     title: `EtcdUser ${namespace}/${name} logs in at ${cluster.namespace}/${cluster.name} with a ${login === 'Password' ? 'password' : 'certificate'}.`,
     namespace,
     // Each certificate of the members has this name, whatever the domain of Kubernetes is.
@@ -51,9 +53,9 @@ export function userConnectionInfo(user: EtcdUser): ConnectionInfo {
     tls: { secret, hasCertificate: login !== 'Password' || certificateExpiryTime !== undefined },
     notes: trouble === undefined ? keyNotes(user) : [`The EtcdUser is not ready. ${trouble}`],
   };
-  if (login !== 'Password') return way;
-  const notes = [...way.notes, 'After a new password, restart the application within an hour.'];
-  return { ...way, login: { user: at('username'), password: at('password') }, notes };
+  if (login !== 'Password') return info;
+  const notes = [...info.notes, 'After a new password, restart the application within an hour.'];
+  return { ...info, login: { user: at('username'), password: at('password') }, notes };
 }
 
 /** A line that says which etcd keys the EtcdUser can access. */
@@ -81,9 +83,39 @@ export function userNotReadyMessage(user: EtcdUser): string | undefined {
 export function clusterConnectionInfo(cluster: EtcdCluster, asked?: string): ConnectionInfo {
   const open = anonymousConnectionInfo(cluster);
   const isOn = cluster.status?.auth?.enabled ?? cluster.spec.auth?.enabled === true;
-  if (isOn) return withUser(cluster, open, asked);
-  return asked === undefined ? open : { ...open, notes: ['Authentication is off, so the forms leave out the user.'] };
+  const notes = asked === undefined ? [] : ['Authentication is off, so the forms leave out the user.'];
+  const info = isOn ? withUser(cluster, open, asked) : { ...open, notes };
+  return { ...info, notes: [...addressNotes(cluster), ...info.notes] };
 }
+
+/** The address outside Kubernetes, and why clients can fail at an address. */
+function addressNotes({ spec: { service }, status }: EtcdCluster): readonly string[] {
+  if (status === undefined) return [];
+  const external = externalAddressOf(status);
+  const advertisesHttp = status.tls?.clientMode === 'Allow' && !service.advertiseURLs?.length;
+  return [
+    ...(external === undefined ? [] : [`Outside Kubernetes, add: --address=${shellQuote(external)}`]),
+    ...(advertisesHttp ? [advertisesHttpNote] : []),
+    ...addressWarningsIn(status),
+  ];
+}
+
+const advertisesHttpNote =
+  'Members advertise http, so clients that discover them leave https. service.advertiseURLs changes that.';
+
+const addressWarningsIn = ({ plan }: EtcdClusterStatus): readonly string[] =>
+  (plan?.also ?? [])
+    .filter(({ reason }) => reason === 'CertificateLacksAddress' || reason === 'AdvertisedSchemeNotServed')
+    .map(({ message, action = '' }) => `Warning: ${message} ${action}`);
+
+/** The URLs for clients outside Kubernetes. `NODE` stands for the address of any node. */
+export const externalAddressOf = ({
+  endpoint = '',
+  externalEndpoints,
+  nodePort,
+}: EtcdClusterStatus): string | undefined =>
+  externalEndpoints?.join() ??
+  (nodePort === undefined ? undefined : endpoint.replace(/\/\/.*/, `//NODE:${String(nodePort)}`));
 
 /** Adds the credentials of the requested or first user to the connection info. Throws a CliError if there are none. */
 function withUser(cluster: EtcdCluster, open: ConnectionInfo, asked?: string): ConnectionInfo {
@@ -104,12 +136,12 @@ function anonymousConnectionInfo(cluster: EtcdCluster): ConnectionInfo {
     throw new CliError(
       `${clusterDisplayKey(cluster)} has no address yet. To see why: ${pluginCommandFor(cluster, 'status')}`,
     );
-  const way = { namespace, address, notes: [] };
+  const info = { namespace, address, notes: [] };
   if (!address.startsWith('https:'))
-    return { ...way, title: `${clusterDisplayKey(cluster)} needs neither TLS nor a user.` };
+    return { ...info, title: `${clusterDisplayKey(cluster)} needs neither TLS nor a user.` };
   const hasCertificate = asksForCertificate(cluster);
   const title = `${clusterDisplayKey(cluster)} needs https${hasCertificate ? ' and a certificate, but' : ', and'} no user.`;
-  return { ...way, title, tls: { secret: tlsNames(name).client, hasCertificate } };
+  return { ...info, title, tls: { secret: tlsNames(name).client, hasCertificate } };
 }
 
 /** Whether the cluster requires a client certificate. */

@@ -126,7 +126,7 @@ describe('the Service for clients', () => {
     { type: 'LoadBalancer' },
     { type: 'LoadBalancer', externalTrafficPolicy: 'Local', ...ranges, ipFamilyPolicy: 'PreferDualStack' },
     { type: 'LoadBalancer', loadBalancerClass: 'example.com/a', ...ranges },
-    { type: 'LoadBalancer', loadBalancerClass: 'example.com/b', externalTrafficPolicy: 'Local' },
+    { type: 'LoadBalancer', loadBalancerClass: 'example.com/b', externalTrafficPolicy: 'Local', nodePort: 30_079 },
   ];
   const look = (service: Wanted) => async (): Promise<Observed> => {
     const { items } = await kube.list(serviceKind, { namespace: at.namespace });
@@ -159,6 +159,15 @@ describe('the Service for clients', () => {
     await remove();
     return shape;
   }
+
+  test('gets the node port of the spec, and keeps it without the field', async () => {
+    const ports: unknown[] = [];
+    for (const fixed of [{ nodePort: 30_001 }, { nodePort: 30_002 }, {}]) {
+      await settleTo({ type: 'NodePort', advertise: 'Service', ...fixed });
+      ports.push((await kube.get(serviceKind, client)).spec?.ports?.[0]?.nodePort);
+    }
+    expect(ports).toEqual([30_001, 30_002, 30_002]);
+  });
 
   test.each(specs)(
     'made as %j, it becomes whatever else is asked for, as if made so',

@@ -61,6 +61,16 @@ export const acceptedSpecs: readonly { readonly title: string; readonly spec: Ra
       },
     },
   },
+  {
+    title: 'advertised URLs at a fixed node port',
+    spec: {
+      service: {
+        type: 'NodePort',
+        nodePort: 30_379,
+        advertiseURLs: ['http://etcd.example.com:30379', 'http://10.0.0.1:30379', 'http://[fd00::1]:30379'],
+      },
+    },
+  },
   { title: 'a port of each node', spec: { service: { type: 'NodePort', externalTrafficPolicy: 'Local' } } },
   { title: 'a Service without ranges', spec: { service: { loadBalancerSourceRanges: [] } } },
   { title: 'members that are replaced for another volume', spec: { storage: { updatePolicy: 'Replace' } } },
@@ -213,6 +223,12 @@ const refusedServices: readonly RefusedSpec[] = [
     spec: { service: { externalTrafficPolicy: 'Local' } },
     says: [messages.externalTrafficPolicy],
   },
+  { title: 'a node port without nodes', spec: { service: { nodePort: 30_379 } }, says: [messages.nodePort] },
+  ...['etcd:2379', 'https://etcd', 'https://etcd:2379/', 'http://a:1,http://b:1', 'http://$(HOME):1'].map((url) => ({
+    title: `the advertised URL ${url}`,
+    spec: { service: { advertiseURLs: [url] } },
+    says: [messages.advertiseURL],
+  })),
   ...['', 'a b', 'example.com/'].map((loadBalancerClass) => ({
     title: `the class "${loadBalancerClass}"`,
     spec: { service: { type: 'LoadBalancer', loadBalancerClass } },

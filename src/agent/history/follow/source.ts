@@ -7,6 +7,8 @@ import type { Endpoint } from '../../../etcd/etcd.ts';
 import { Cluster } from '../../../etcd/gen/rpc_pb.ts';
 import { toEtcdError } from '../../../etcd/grpc-errors.ts';
 import { AuthSession } from '../../../etcd/login.ts';
+import { hostOfURL } from '../../../values/server-name.ts';
+import { directClientURLs } from '../../member-urls.ts';
 import { memberCallTimeoutMs, MemberConnection } from './member-connection.ts';
 
 /** How to reach the etcd cluster whose changes are streamed, and which members to avoid. */
@@ -71,9 +73,9 @@ export class SourceCluster {
     throw errors.find(isSourceRefusal) ?? errors[0] ?? new EtcdError('Unavailable', 'no address is known');
   }
 
-  async #open({ protocol, hostname, port }: URL): Promise<MemberConnection> {
+  async #open({ protocol, href, port }: URL): Promise<MemberConnection> {
     const { clusterID, shunned, identity } = this.#settings;
-    const host = hostname.replace(/^\[(.*)\]$/, '$1');
+    const host = hostOfURL(href);
     const at: Endpoint = { host, serverName: host, clusterID, ...(port === '' ? {} : { port: Number(port) }) };
     const certificate = protocol === 'https:' ? await identity() : undefined;
     const connection = new EtcdConnection(at, certificate, grpcWindowOptions, { session: this.#session });
@@ -102,7 +104,7 @@ export class SourceCluster {
     const protocol = endpoints[0]?.startsWith('https:') === true ? 'https:' : 'http:';
     this.#voters = members
       .filter(({ ID, isLearner }) => !isLearner && !shunned.includes(ID))
-      .flatMap(({ ID, clientURLs }) => clientURLs.map((url) => ({ id: ID, url: url.replace(/^https?:/, protocol) })));
+      .flatMap((member) => directClientURLs(member, protocol).map((url) => ({ id: member.ID, url })));
   }
 }
 

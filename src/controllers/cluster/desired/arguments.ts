@@ -1,4 +1,5 @@
 // The arguments of a member's etcd, from the spec. src/etcd/arguments.ts knows the names of arguments in each minor version.
+import { advertiseURLsOf } from '../../../crd/helpers/advertised.ts';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { etcdArguments, quotaForVolume, type EtcdArguments, type EtcdOptions } from '../../../etcd/arguments.ts';
 import { peerScheme } from '../../../etcd/tls-arguments.ts';
@@ -6,7 +7,7 @@ import { durationMs } from '../../../values/duration.ts';
 import { memoizeByObjectAndKey } from '../../../values/memo.ts';
 import { wholeQuantity } from '../../../values/quantity.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { clientURL, peerURL, type ClusterName } from './names.ts';
+import { clientURL, clientURLOfService, peerURL, type ClusterName } from './names.ts';
 import { noTLS, tlsOptions, usesTLS, type PodTLS } from './tls.ts';
 
 /** The mount path of the volume. */
@@ -38,12 +39,22 @@ export function memberArguments({
     version,
     name: member,
     peerURL: peerURL(cluster, member, peerScheme(tls)),
-    // As long as http works, members give their clients http addresses.
-    clientURL: clientURL(cluster, member, tls.client === 'Require' ? 'https:' : 'http:'),
+    clientURL: advertisedClientURLs({ cluster, spec, member }, tls).join(),
     ...(usesTLS(tls) ? { tls: tlsOptions(cluster, spec, tls) } : {}),
     dataDir: dataPath,
     options: etcdOptions(spec),
   });
+}
+
+/** What clients find for this member in the member list. */
+function advertisedClientURLs({ cluster, spec, member }: Omit<MemberInput, 'version'>, tls: PodTLS): readonly string[] {
+  const urls = advertiseURLsOf(spec);
+  if (urls.length > 0) return urls;
+  // As long as http works, members give their clients http addresses.
+  const scheme = tls.client === 'Require' ? 'https:' : 'http:';
+  return [
+    spec.service.advertise === 'Service' ? clientURLOfService(cluster, scheme) : clientURL(cluster, member, scheme),
+  ];
 }
 
 /** Returns a memoized function from spec and etcd version to the variables of a ticket. `leadsTo37`: the members are on their way to 3.7. */

@@ -13,11 +13,18 @@ import {
   type ClusterName,
   type Role,
 } from './names.ts';
-import { ownedObjectMetadata, userFields, withInherited, type UserFields } from './user-fields.ts';
+import {
+  optionalServiceFields,
+  ownedObjectMetadata,
+  userFields,
+  withInherited,
+  type UserFields,
+} from './user-fields.ts';
 
 /** The fields of the client Service that the spec sets. Kubernetes and other tools can set the rest. */
 export function userFieldsOfService(cluster: ClusterName, service: EtcdClusterSpec['service']): UserFields {
-  const { type: _, labels: own, annotations: notes, loadBalancerSourceRanges: ranges = [], ...optional } = service;
+  const { labels: own, annotations: notes, loadBalancerSourceRanges: ranges = [] } = service;
+  const optional = Object.fromEntries(optionalServiceFields.map((name) => [name, service[name]]));
   const fields = { ...optional, loadBalancerSourceRanges: ranges.length === 0 ? undefined : ranges };
   return withInherited(cluster, userFields(own, notes, withoutUndefined(fields)));
 }
@@ -25,6 +32,7 @@ export function userFieldsOfService(cluster: ClusterName, service: EtcdClusterSp
 /** The Service for clients. Selects only voters: a learner refuses almost all requests. */
 export function desiredClientService(cluster: ClusterName, service: EtcdClusterSpec['service']): Service {
   const voter: Role = 'voter';
+  const { nodePort } = service;
   const given = userFieldsOfService(cluster, service);
   return {
     apiVersion: 'v1',
@@ -34,7 +42,7 @@ export function desiredClientService(cluster: ClusterName, service: EtcdClusterS
       type: service.type,
       ...given.fields,
       selector: { ...memberSelector(cluster), [labels.role]: voter },
-      ports: [servicePort('client', clientPort)],
+      ports: [{ ...servicePort('client', clientPort), ...(nodePort === undefined ? {} : { nodePort }) }],
     },
   };
 }

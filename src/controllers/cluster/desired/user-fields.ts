@@ -73,7 +73,7 @@ export function removedFields(note: string | undefined, given: UserFields): Remo
   return {
     labels: removed('labels').filter((name) => !isReservedLabel(name)),
     annotations: removed('annotations').filter((name) => !isReservedAnnotation(name)),
-    fields: removed('fields').filter((name) => removableServiceFields.includes(name)),
+    fields: removed('fields').filter((name) => optionalServiceFields.some((field) => field === name)),
   };
 }
 
@@ -104,14 +104,14 @@ const noRemovedFields: RemovedFields = { labels: [], annotations: [], fields: []
 const toNullEntries = (names: readonly string[]): Record<string, null> =>
   Object.fromEntries(names.map((name) => [name, null]));
 
-/** The only fields of a Service that a patch removes. People can edit the annotation, and it must not remove any other field. */
-const removableServiceFields = [
+/** The fields that go from `spec.service` into the Service unchanged. A patch removes no others, because people can edit the annotation. */
+export const optionalServiceFields = [
   'loadBalancerClass',
   'loadBalancerSourceRanges',
   'externalTrafficPolicy',
   'trafficDistribution',
   'ipFamilyPolicy',
-];
+] as const;
 
 /** What the spec can set on an owned object: labels, annotations and spec fields. */
 const userFieldKinds = ['labels', 'annotations', 'fields'] as const satisfies readonly (keyof UserFields)[];

@@ -7,6 +7,8 @@ import type { Authorities } from '../desired/tls.ts';
 
 /** The CAs that members trust, and the state that the certificate controller reports. */
 export interface Certificates extends Authorities {
+  /** The names in the server certificate. Absent while clients have only the addresses of the Services. */
+  readonly serverNames?: readonly string[];
   /** When the first certificate expires; milliseconds since the epoch. */
   readonly endsAt?: number;
   /** Members trust no CA that is older; milliseconds since the epoch. */
@@ -37,11 +39,13 @@ function parseCertificateAnnotations(
   notes: Readonly<Record<string, string>> = {},
 ): Omit<Certificates, keyof Authorities> {
   const {
+    [annotations.serverNames]: names,
     [annotations.certificatesEnd]: end,
     [annotations.certificateProblems]: problems = '',
     [annotations.certificateRefusal]: refusal = '',
   } = notes;
   return {
+    ...(names ? { serverNames: names.split(',') } : {}),
     ...(end === undefined ? {} : { endsAt: parseTimeMs(end) }),
     ...(notes[annotations.certificatesNeedPerson] === 'true' ? { needsPerson: true } : {}),
     ...(refusal === '' ? {} : { refusal }),

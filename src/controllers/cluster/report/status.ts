@@ -25,6 +25,7 @@ import { downgradeStatusOf } from '../rules/members/downgrade.ts';
 import { isOperatorCutOff } from '../rules/quorum/quorum.ts';
 import { stepTargetOf, type Step } from '../steps/step.ts';
 import { backupStatusOf, historyIntegrityOf } from './backup.ts';
+import { externalAddressStatus } from './addresses.ts';
 import { clusterConditions, lastSnapshotStatus } from './conditions.ts';
 import { memberStatuses } from './members.ts';
 import { networkPolicyStatus } from './network-policy.ts';
@@ -246,11 +247,14 @@ function lastComparison({ comparison, members }: Observed): Pick<IntegrityStatus
 type TLSStatus = NonNullable<EtcdClusterStatus['tls']>;
 
 /** The status fields for the client endpoint, the TLS modes in effect, and the expiry of certificates. */
-function tlsStatus(o: Observed): Pick<EtcdClusterStatus, 'endpoint' | 'tls' | 'certificateExpiryTime'> {
+function tlsStatus(
+  o: Observed,
+): Pick<EtcdClusterStatus, 'endpoint' | 'externalEndpoints' | 'nodePort' | 'tls' | 'certificateExpiryTime'> {
   const members = o.members.filter((m) => !isFormerMember(o, m)).map(currentTLS);
   const wanted = targetTLS(o);
-  const endpoint = clientURLOfService(clusterName(o), clientSchemeOf(members, wanted.client));
-  if (!usesTLS(wanted) && !members.some(usesTLS)) return { endpoint };
+  const scheme = clientSchemeOf(members, wanted.client);
+  const addresses = { endpoint: clientURLOfService(clusterName(o), scheme), ...externalAddressStatus(o, scheme) };
+  if (!usesTLS(wanted) && !members.some(usesTLS)) return addresses;
   const clientMode = commonTLSMode(members.map(({ client }) => client));
   const end = o.certificates?.endsAt;
   const tls = withoutUndefined<TLSStatus>({
@@ -260,7 +264,7 @@ function tlsStatus(o: Observed): Pick<EtcdClusterStatus, 'endpoint' | 'tls' | 'c
       o.certificates === undefined || clientMode === 'Disabled' ? undefined : tlsNames(clusterName(o).name).client,
     message: tlsStatusMessage(o, clientMode),
   });
-  return { endpoint, tls, ...(end === undefined ? {} : { certificateExpiryTime: rfc3339(end) }) };
+  return { ...addresses, tls, ...(end === undefined ? {} : { certificateExpiryTime: rfc3339(end) }) };
 }
 
 /** `status.tls.message`: why clients keep https against the spec, or that both http and https work. */

@@ -9,6 +9,7 @@ import { lineBreakWarnings, unusablePasswordWarnings } from '../gates/auth/passw
 import { formerTenantsWarning } from '../gates/auth/tenants.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
+import { addressWarnings } from './addresses.ts';
 import { isolationWarnings } from './isolation.ts';
 import { unmovedServiceWarnings, lateSourceWritesWarning } from './standby/switch.ts';
 import type { Warning } from './warning.ts';
@@ -25,6 +26,7 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
   unusablePasswordWarnings,
   isolationWarnings,
   lineBreakWarnings,
+  addressWarnings,
   lowMemoryWarning,
   earlyPatchWarning,
   plaintextPasswordWarning,

@@ -1,5 +1,6 @@
 // The controller of certificates by itself: what it writes, what it says, and what it leaves alone.
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { findTrustedCAs } from '../../../../src/controllers/cluster/observed/certificates.ts';
 import { observeCertificates } from '../../../../src/controllers/certificates/observe.ts';
 import { findTrustedCAs as certificatesInCluster } from '../../../../src/controllers/cluster/observed/certificates.ts';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
@@ -95,6 +96,16 @@ describe('a certificate is issued again', () => {
     await editSpec(ground, { tls: { ...tls, client: { ...tls.client, extraNames: ['other.example.com'] } } });
     await untilIdle();
     expect((await leafOf('server-tls'))?.names).toContain('other.example.com');
+  });
+
+  test('for the hosts of advertised URLs, which the cluster then finds in it', async () => {
+    await untilIdle();
+    await editSpec(ground, {
+      service: { type: 'ClusterIP', advertiseURLs: ['https://vm.example.com:1', 'https://[fd00:0::1]:1'] },
+    });
+    await untilIdle();
+    const { items } = await ground.others.list(configMapKind, { namespace: at.namespace });
+    expect(findTrustedCAs(at.name, items)?.serverNames).toEqual(expect.arrayContaining(['vm.example.com', 'fd00::1']));
   });
 
   test('after somebody has deleted its Secret', async () => {

@@ -102,7 +102,13 @@ const hasOtherLoadBalancerClass = (live: Service, desired: Service): boolean =>
 
 /** The Service as a ClusterIP: the intermediate step between two load balancer classes. Admission asks the same of a user. */
 function withoutLoadBalancer(wanted: ClientServiceSpec): ClientServiceSpec {
-  const { loadBalancerClass: _, loadBalancerSourceRanges: __, externalTrafficPolicy: ___, ...rest } = wanted;
+  const {
+    loadBalancerClass: _,
+    loadBalancerSourceRanges: __,
+    externalTrafficPolicy: ___,
+    nodePort: ____,
+    ...rest
+  } = wanted;
   return { ...rest, type: 'ClusterIP' };
 }
 
