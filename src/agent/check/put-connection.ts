@@ -8,6 +8,7 @@ import { MemberCall } from '../../etcd/call.ts';
 import { EtcdConnection, type SharedClusterState } from '../../etcd/connection.ts';
 import { secureContextOf, type ClientIdentity } from '../../etcd/credentials.ts';
 import type { Endpoint } from '../../etcd/etcd.ts';
+import { withPrefix } from '../../etcd/raw-grpc.ts';
 
 /** The address and credentials for connecting to one member. */
 export interface MemberAccess {
@@ -76,9 +77,7 @@ export class PutConnection implements Disposable {
     stream.on('data', (piece: Buffer) => pieces.push(piece)).on('close', () => resolve(undefined));
     // A member that hangs closes no connection.
     stream.setTimeout(putTimeoutMs, () => open.session.destroy());
-    const frame = Buffer.alloc(5);
-    frame.writeUInt32BE(request.length, 1);
-    stream.end(Buffer.concat([frame, request]));
+    stream.end(withPrefix(request));
     return promise;
   }
 
