@@ -19,7 +19,7 @@ export async function measureLarge(report: (line: string) => void): Promise<read
   await bundleOperator(app);
   const cases = [
     measureMassDelete,
-    () => measureStandbyDelete(app, 300_000, 10),
+    measureStandbyDelete,
     measurePuts,
     measureCompactions,
     measureLeases,

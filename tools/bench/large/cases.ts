@@ -6,7 +6,7 @@ import { gateway } from '../../../test/support/environments/gateway.ts';
 import { keysTask } from '../../../test/support/environments/keys.ts';
 import { Migration } from '../../../test/support/environments/migration.ts';
 import { operatorSettings } from '../../build/operator-image.ts';
-import { peakMemoryMB, runAgent } from '../agent.ts';
+import { cpuSeconds, peakMemoryMB, runAgent } from '../agent.ts';
 import type { Measurement } from '../page.ts';
 import { cpuSecondsFor, intervalMs, memberOptions, RecordedMember, secondsFor } from './recorded-member.ts';
 
@@ -90,8 +90,8 @@ async function deleteUnderEtcdctl(app: string): Promise<number> {
   return seconds;
 }
 
-/** One revision deletes so many keys at the source of a standby. */
-export async function measureStandbyDelete(app: string, count: number, mostSeconds?: number): Promise<Measurement[]> {
+/** One revision deletes 300,000 keys at the source of a standby. */
+export async function measureStandbyDelete(app: string): Promise<Measurement[]> {
   await using move = await Migration.open({ from: '3.6', sourceOptions: memberOptions });
   move.program = [...operatorSettings.entrypoint.slice(1, -1), `${app}/agent.js`];
   move.environment = operatorSettings.environment;
@@ -99,12 +99,15 @@ export async function measureStandbyDelete(app: string, count: number, mostSecon
   await move.begin();
   const peakMB = peakMemoryMB(move.pid);
   const untilApplied = () => move.waitForState(({ copy }) => BigInt(copy?.revision ?? 0) >= client.revision);
-  await client.putMany(smallKeys(count)).then(untilApplied);
+  await client.putMany(smallKeys(300_000)).then(untilApplied);
+  const cpuBefore = await cpuSeconds(move.pid);
   const seconds = await secondsFor(() => client.deletePrefix('/bulk/').then(untilApplied));
+  const feederCpu = (await cpuSeconds(move.pid)) - cpuBefore;
   await move.endFeeder();
-  const title = `delete of ${count.toLocaleString('en')} keys`;
+  const title = 'delete of 300,000 keys';
   return [
-    figure(`${title}: until applied on a standby, s`, seconds, mostSeconds),
+    figure(`${title}: until applied on a standby, s`, seconds, 10),
+    figure(`${title}: feeder, CPU s`, feederCpu),
     figure(`${title}: feeder at its peak, MB`, await peakMB, agentLimitMB),
   ];
 }
