@@ -13,6 +13,11 @@ export interface BatchLimits {
   readonly bytes: number;
 }
 
+type KeyLayout = readonly [keyLength: number, valueLength: number, lease: string];
+
+/** About what etcd stores for a key besides its name and value. */
+const keyOverheadBytes = 64;
+
 /** A temporary SQLite database of the keys at the recovery target, and of which were modified since the preview. */
 export class HistoricalKeyStore implements Disposable {
   readonly #database: DatabaseSync;
@@ -23,14 +28,15 @@ export class HistoricalKeyStore implements Disposable {
     this.#database = new DatabaseSync(path, { readBigInts: true });
     this.#database.exec(`
       PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF;
-      CREATE TABLE keys (key BLOB PRIMARY KEY, value BLOB, lease INTEGER);
+      CREATE TABLE keys (key BLOB PRIMARY KEY, lease INTEGER, value BLOB);
       CREATE TABLE touched (key BLOB PRIMARY KEY) WITHOUT ROWID;
       BEGIN`);
     const prepared = (name: keyof typeof sqlStatements) => this.#database.prepare(sqlStatements[name]);
     this.#statements = {
       put: prepared('put'),
       remove: prepared('remove'),
-      after: prepared('after'),
+      layout: prepared('layout'),
+      content: prepared('content'),
       touch: prepared('touch'),
       isTouched: prepared('isTouched'),
     };
@@ -39,7 +45,7 @@ export class HistoricalKeyStore implements Disposable {
   apply(changes: Iterable<KeyMutation>): void {
     for (const { key, put } of changes) {
       if (put === undefined) this.#statements.remove.run(key);
-      else this.#statements.put.run(key, put.value, put.lease);
+      else this.#statements.put.run(key, put.lease, put.value);
     }
   }
 
@@ -49,21 +55,23 @@ export class HistoricalKeyStore implements Disposable {
 
   /** The next keys in the order of etcd, at least one if there is one. `last` undefined: the first ones. */
   nextBatch(last: Uint8Array | undefined, limits: BatchLimits): readonly HistoricalKey[] {
-    const found: HistoricalKey[] = [];
+    const layout: KeyLayout[] = JSON.parse(String(this.#statements.layout.get(last ?? '', limits.keys)?.['layout']));
     let bytes = 0;
-    for (const row of this.#statements.after.iterate(last ?? '', limits.keys)) {
-      const pair = bytesOfColumn(row['pair']);
-      const keyLength = Number(row['keyLength']);
-      const old = {
-        key: pair.subarray(0, keyLength),
-        value: pair.subarray(keyLength),
-        lease: BigInt(String(row['lease'])),
-      };
-      bytes += estimatedKeyBytes(old);
-      if (bytes > limits.bytes && found.length > 0) break;
-      found.push(old);
-    }
-    return found;
+    const fitting = layout.filter(([keyLength, valueLength], index) => {
+      bytes += keyLength + valueLength + keyOverheadBytes;
+      return bytes <= limits.bytes || index === 0;
+    });
+    const content = bytesOfColumn(this.#statements.content.get(last ?? '', fitting.length)?.['content']);
+    let end = 0;
+    const take = (length: number) => {
+      end += length;
+      return content.subarray(end - length, end);
+    };
+    return fitting.map(([keyLength, valueLength, lease]) => ({
+      key: take(keyLength),
+      value: take(valueLength),
+      lease: BigInt(lease),
+    }));
   }
 
   markModified(key: Uint8Array): void {
@@ -83,9 +91,11 @@ export class HistoricalKeyStore implements Disposable {
 const sqlStatements = {
   put: 'INSERT OR REPLACE INTO keys VALUES (?, ?, ?)',
   remove: 'DELETE FROM keys WHERE key = ?',
-  // One BLOB for key and value: Node allocates memory outside the heap for each. An empty value can be stored as NULL.
-  after: `SELECT CAST(key || ifnull(value, '') AS BLOB) AS pair, length(key) AS keyLength, lease
-    FROM keys WHERE key > ? ORDER BY key LIMIT ?`,
+  // One row for a whole batch: Node's work for each row and BLOB costs more than the query. An empty value can be stored as NULL.
+  layout: `SELECT json_group_array(json_array(length(key), size, CAST(lease AS TEXT)) ORDER BY key) AS layout
+    FROM (SELECT key, ifnull(length(value), 0) AS size, lease FROM keys WHERE key > ? ORDER BY key LIMIT ?)`,
+  content: `SELECT CAST(group_concat(key || ifnull(value, ''), '' ORDER BY key) AS BLOB) AS content
+    FROM (SELECT key, value FROM keys WHERE key > ? ORDER BY key LIMIT ?)`,
   touch: 'INSERT OR IGNORE INTO touched VALUES (?)',
   isTouched: 'SELECT 1 FROM touched WHERE key = ?',
 };
@@ -95,4 +105,5 @@ const bytesOfColumn = (stored: SQLOutputValue | undefined): Uint8Array =>
   stored instanceof Uint8Array ? stored : new Uint8Array();
 
 /** About the bytes in the database of etcd. */
-export const estimatedKeyBytes = ({ key, value }: HistoricalKey): number => key.length + value.length + 64;
+export const estimatedKeyBytes = ({ key, value }: HistoricalKey): number =>
+  key.length + value.length + keyOverheadBytes;

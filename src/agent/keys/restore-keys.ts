@@ -7,6 +7,7 @@ import { EtcdError } from '../../errors.ts';
 import type { MemberCall } from '../../etcd/call.ts';
 import type { ClientIdentity } from '../../etcd/credentials.ts';
 import { fromHex } from '../../etcd/endpoint.ts';
+import type { StatusResponse } from '../../etcd/gen/rpc_pb.ts';
 import { ResponseTooLarge } from '../../etcd/raw-grpc.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { recreateFolder } from '../restore/download.ts';
@@ -63,6 +64,9 @@ const batchDeadlineMs = 20_000;
 /** How long to wait for a current database size. Etcd counts a write in it after 100 ms. */
 const dbSizeUpdateMs = 500;
 
+/** Batches share a status for so long. It must be less than `dbSizeUpdateMs`. */
+const statusMaxAgeMs = 250;
+
 /** A historical key with its current mod revision, and the decision whether to write it back. */
 type DecidedKey = ConditionalWrite & KeyDecision;
 
@@ -79,6 +83,7 @@ export class KeyRestorer {
   #present = 0;
   /** Bytes that the size of the database possibly lacks. */
   #uncountedBytes = 0;
+  #status: { readonly readAt: number; readonly response: StatusResponse } | undefined;
 
   constructor(site: KeyRestoreContext) {
     const { previewRevision } = site.task;
@@ -164,12 +169,19 @@ export class KeyRestorer {
   /** Throws KeysHeldBack unless the writes fit into the quota. Pages are not full, so a key can take twice its size. */
   async #assertFitsQuota(call: MemberCall, size: number): Promise<void> {
     const why = async () =>
-      quotaProblem(await call.status(), 2 * (this.#uncountedBytes + size), this.#context.task.quota);
+      quotaProblem(await this.#recentStatus(call), 2 * (this.#uncountedBytes + size), this.#context.task.quota);
     if ((await why()) === undefined) return;
     await delay(dbSizeUpdateMs);
     this.#uncountedBytes = 0;
     const words = await why();
     if (words !== undefined) throw new AgentError('KeysHeldBack', words);
+  }
+
+  async #recentStatus(call: MemberCall): Promise<StatusResponse> {
+    const now = performance.now();
+    if (this.#status === undefined || now - this.#status.readAt > statusMaxAgeMs)
+      this.#status = { readAt: now, response: await call.status() };
+    return this.#status.response;
   }
 
   /** Shrinks the batch after a request or response that was too large, or counts a single key as too large. True: the keys are done with. */

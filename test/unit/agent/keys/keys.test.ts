@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { KeySelection } from '../../../../src/agent/keys/key-range.ts';
-import { HistoricalKeyStore } from '../../../../src/agent/keys/historical-keys.ts';
+import { HistoricalKeyStore, type HistoricalKey } from '../../../../src/agent/keys/historical-keys.ts';
 import {
   printableKeyName,
   OutcomeTally,
@@ -52,17 +52,19 @@ describe('for any bytes', () => {
     fc.assert(property, { seed: 33, numRuns: 2_000 });
   });
 
-  test('the keys of the moment come once each, in the order of etcd', () => {
-    const anyPuts = fc.array(fc.record({ key: shortKey, value: bytesOf(300) }), { maxLength: 500, size: 'max' });
+  test('the keys of the recovery target come once each, in the order of etcd, with their values and leases', () => {
+    const value = fc.oneof(bytesOf(300), shortKey, fc.constant(Buffer.alloc(0)));
+    const lease = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });
+    const anyPuts = fc.array(fc.record({ key: shortKey, value, lease }), { maxLength: 500, size: 'max' });
+    const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
+    const textOf = (put: HistoricalKey) => `${hex(put.key)} ${hex(put.value)} ${put.lease}`;
     const property = fc.property(anyPuts, (puts) => {
       using old = new HistoricalKeyStore(':memory:');
-      old.apply(puts.map(({ key, value }) => ({ key, put: { value, lease: -1n } })));
-      const found = new Array<Uint8Array>();
-      const limits = { keys: 4, bytes: 300 };
-      for (let some = old.nextBatch(undefined, limits); some.length > 0; some = old.nextBatch(found.at(-1), limits))
-        found.push(...some.map(({ key }) => key));
-      const hex = (key: Uint8Array) => Buffer.from(key).toString('hex');
-      expect(found.map(hex)).toEqual([...new Set(puts.map(({ key }) => hex(key)))].sort());
+      old.apply(puts.map((put) => ({ key: put.key, put })));
+      const found = new Array<HistoricalKey>();
+      const next = () => old.nextBatch(found.at(-1)?.key, { keys: 4, bytes: 300 });
+      for (let some = next(); some.length > 0; some = next()) found.push(...some);
+      expect(found.map(textOf)).toEqual([...new Map(puts.map((put) => [hex(put.key), textOf(put)])).values()].sort());
     });
     fc.assert(property, { seed: 33, numRuns: 5, unbiased: true });
   });
