@@ -117,12 +117,14 @@ const awaitedConditions = new Set(['ReadyToSwitch', 'BackedUp']);
 
 interface Reported {
   readonly message?: string;
+  readonly progressPercent?: number;
   readonly progress?: { readonly done: number; readonly total?: number; readonly unit: string };
 }
 
-function messageOf(name: string, { message, progress }: Reported = {}): string[] {
+function messageOf(name: string, { message, progress, progressPercent }: Reported = {}): string[] {
   const amount = progress === undefined ? '' : ` [${progress.done} of ${progress.total ?? '?'} ${progress.unit}]`;
-  return message === undefined ? [] : [`${name}: ${message}${amount}`];
+  const percent = progressPercent === undefined ? '' : ` [${progressPercent} %]`;
+  return message === undefined ? [] : [`${name}: ${message}${amount}${percent}`];
 }
 
 /** The containers that have restarted or failed. An upgrade restarts those of the members. */
