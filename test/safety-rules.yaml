@@ -787,6 +787,9 @@ test/contract/history/history-trial.test.ts:
 test/unit/controllers/history/trials.test.ts:
   - a trial that compared no hash does not claim one
   - a Pod that was stopped is no verdict on the history
+test/unit/plugin/move-in/manifest.test.ts:
+  - move-in carries over or lists each name of the old certificate, and each setting that limits who can connect
+  - move-in keeps the scheme that the source advertises
 test/contract/plugin/plugin-untrusted-text.test.ts:
   - text of a StatefulSet adds no object to the manifest of move-in
   - the holder of a Lease is no option of kubectl

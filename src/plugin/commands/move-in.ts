@@ -6,6 +6,7 @@ import type { Secret, Service } from '../../kube/objects.ts';
 import { hangingIndent } from '../../values/printable.ts';
 import { getNamedCluster, pluginCommandFor, clusterDisplayKey, type Command } from '../command.ts';
 import { CliError, nameArgument, type Kubectl } from '../kubectl.ts';
+import { clientKinds } from '../move-in/clients.ts';
 import {
   mountedObjectsOf,
   metadataNameOf,
@@ -20,13 +21,14 @@ import type {
   DataObjectRef,
   SourceInstallation,
   Policy,
+  PossibleClient,
   StatefulSet,
 } from '../move-in/installation.ts';
 import { formatManifestNotes, buildMigrationManifest, formatManifestYAML } from '../move-in/manifest.ts';
 import {
   clientListener,
   findEtcdContainer,
-  listenerOf,
+  listenersOf,
   sourceSettingsOf,
   type SourceEtcdSettings,
 } from '../move-in/settings.ts';
@@ -96,7 +98,7 @@ function checkName(name: string, { set, services }: SourceInstallation): void {
 /** Name suffixes of the Secrets in which charts keep a client certificate that no Pod mounts. */
 const clientSecretSuffixes = ['root-client-certs', 'client-tls', 'client-certs', 'client'];
 
-/** Reads the Services, NetworkPolicies, Secrets, ConfigMaps and metrics of the etcd to migrate from. */
+/** Reads the Services, NetworkPolicies, Secrets and ConfigMaps of the etcd to migrate from, and its possible clients. */
 async function readInstallation(kubectl: Kubectl, set: StatefulSet, container: Container): Promise<SourceInstallation> {
   const named: readonly DataObjectRef[] = [
     ...mountedObjectsOf(set),
@@ -105,13 +107,35 @@ async function readInstallation(kubectl: Kubectl, set: StatefulSet, container: C
     ...clientSecretSuffixes.map((end) => ({ kind: 'Secret', name: `${metadataNameOf(set)}-${end}` }) as const),
   ];
   const holders = new Map(named.map((holder) => [`${holder.kind}/${holder.name}`, holder]));
-  const [services, policies = '{}', ...held] = await Promise.all([
+  const [services, policies, clients, ...held] = await Promise.all([
     kubectl.json<{ items: readonly Service[] }>(['get', 'services']),
-    kubectl.tryRead(['get', 'networkpolicies.networking.k8s.io', '--output=json']),
+    tryList<Policy>(kubectl, 'NetworkPolicy', 'networkpolicies.networking.k8s.io'),
+    Promise.all(
+      Object.entries(clientKinds).map(([kind, resource]) => tryList<PossibleClient>(kubectl, kind, resource)),
+    ),
     ...[...holders.values()].map((holder) => readSecretOrConfigMap(kubectl, holder)),
   ]);
-  const { items = [] }: { items?: readonly Policy[] } = JSON.parse(policies);
-  return { set, services: services.items, policies: items, held: held.flat(), metrics: '' };
+  return {
+    set,
+    services: services.items,
+    policies: policies.items,
+    possibleClients: clients.flatMap(({ items }) => items),
+    unlisted: [policies, ...clients].flatMap(({ unlisted }) => unlisted),
+    held: held.flat(),
+    metrics: '',
+  };
+}
+
+interface Listing<T> {
+  readonly items: readonly T[];
+  /** Has the kind if the list has failed. */
+  readonly unlisted: readonly string[];
+}
+
+/** Lists one kind, so that a missing permission hides no other. */
+async function tryList<T>(kubectl: Kubectl, kind: string, resource: string): Promise<Listing<T>> {
+  const list = await kubectl.tryRead(['get', resource, '--output=json']);
+  return list === undefined ? { items: [], unlisted: [kind] } : { items: JSON.parse(list).items, unlisted: [] };
 }
 
 async function readSecretOrConfigMap(kubectl: Kubectl, { kind, name }: DataObjectRef): Promise<readonly DataObject[]> {
@@ -129,8 +153,8 @@ async function readSecretOrConfigMap(kubectl: Kubectl, { kind, name }: DataObjec
 
 /** The metrics page of a source member, for its real version and quota. Kubernetes shows no certificate to a Pod, so this works only over http. */
 async function fetchSourceMetrics(kubectl: Kubectl, set: StatefulSet, settings: SourceEtcdSettings): Promise<string> {
-  const listeners = [listenerOf(settings, 'listen-metrics-urls'), clientListener(settings)];
-  const port = listeners.find((each) => each?.scheme === 'http')?.port;
+  const listeners = [...listenersOf(settings, 'listen-metrics-urls'), clientListener(settings)];
+  const port = listeners.find((each) => each.scheme === 'http')?.port;
   if (port === undefined) return '';
   const pages = statefulSetPodNames(set).map((pod) => {
     const path = `/api/v1/namespaces/${namespaceOf(set)}/pods/${pod}:${String(port)}/proxy/metrics`;

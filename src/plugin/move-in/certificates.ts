@@ -1,10 +1,12 @@
 // TLS in both directions: how the feeder connects to the source members, and how the new members get the trust of the source's clients.
 import { X509Certificate } from 'node:crypto';
 import { isObjectName, isSecretKey } from '../../crd/schema/patterns.ts';
-import { formatList } from '../../values/sentence.ts';
-import { findDataObject, namespaceOf, noteIf, keyRefOfFile, textAt } from './installation.ts';
+import { isServerName } from '../../crd/validate.ts';
+import { formatList, quoteIfUnusual } from '../../values/sentence.ts';
+import { findDataObject, listNote, namespaceOf, noteIf, keyRefOfFile, textAt } from './installation.ts';
 import type { SpecWithNotes, DataObject, SourceInstallation, MigrationNote, DataKeyRef } from './installation.ts';
-import { isFlagOn, type SourceEtcdSettings } from './settings.ts';
+import { hostsOf, memberHostPattern } from './services.ts';
+import { clientSchemesOf, isFlagOn, type SourceEtcdSettings } from './settings.ts';
 
 /** The client-side TLS setup of the etcd to migrate from. */
 export interface SourceTLS {
@@ -147,24 +149,100 @@ export function feederSecret(
 /** The spec.tls.client with which clients keep the CA that they trust, the names that they ask for, and their own certificates. */
 export function clientTLSSpecOf(
   found: SourceInstallation,
+  settings: SourceEtcdSettings,
   old: SourceTLS,
   cluster: string,
   oldNames: readonly string[],
 ): SpecWithNotes<object> {
-  const extraNames = oldNames.filter(
-    (name) => old.certificate === undefined || old.certificate.checkHost(name) !== undefined,
-  );
-  const issuer = issuerSpecOf(found, old, cluster, extraNames);
+  const { spec: extraNames, notes } = extraNamesOf(found, old, oldNames);
+  const issuer = issuerSpecOf(found, settings, old, cluster, extraNames);
+  const revoked = revocationListOf(found, settings);
   const trusted = old.asksForCertificate ? trustedCASpecOf(found, old.trusted, cluster) : undefined;
   return {
     spec: {
-      mode: 'Require',
+      mode: clientSchemesOf(settings).includes('http') ? 'Allow' : 'Require',
       requireCertificate: old.asksForCertificate,
       issuer: issuer.spec,
       trustedCAs: trusted && [trusted.spec],
+      revocationListSecret: revoked.spec,
       extraNames: extraNames.length === 0 ? undefined : extraNames,
     },
-    notes: [...issuer.notes, ...(trusted?.notes ?? [])],
+    notes: [
+      ...notes,
+      ...revoked.notes,
+      ...issuer.notes,
+      ...(trusted?.notes ?? []),
+      ...noteIf(
+        old.asksForCertificate && !isFlagOn(settings, 'client-cert-auth'),
+        'Access',
+        'The new members have --client-cert-auth: if etcd has users, a certificate logs in as the user in its common name, without a password.',
+      ),
+    ],
+  };
+}
+
+/** The limit of the CRD for spec.tls.client.extraNames. */
+const maxExtraNames = 32;
+
+/** All names and addresses of the old certificate but those of Pods. `serviceNames` come first, also where only a wildcard covers them. */
+function extraNamesOf(
+  found: SourceInstallation,
+  { certificate }: SourceTLS,
+  serviceNames: readonly string[],
+): SpecWithNotes<readonly string[]> {
+  if (certificate === undefined) {
+    const text =
+      'The plugin cannot read the old certificate. Add its other names and addresses to spec.tls.client.extraNames and the new certificate, or their clients are cut off.';
+    return { spec: serviceNames, notes: [{ kind: 'Access', text }] };
+  }
+  const memberHost = memberHostPattern(found);
+  const names = (certificate.subjectAltName?.split(', ') ?? [])
+    .map((entry) => entry.replace(/^(?:DNS|IP Address):(.*)/, (_, name: string) => name.toLowerCase()))
+    .filter((name) => name !== 'localhost' && !memberHost.test(name));
+  const all = [...new Set([...serviceNames.filter((name) => certificate.checkHost(name) !== undefined), ...names])];
+  const spec = all.filter(isServerName).slice(0, maxExtraNames);
+  const left = all.filter((name) => !spec.includes(name)).map(quoteIfUnusual);
+  return {
+    spec,
+    notes: listNote(
+      left,
+      'Access',
+      (list) =>
+        `Names of the old certificate that spec.tls.client.extraNames cannot hold: ${list}. Their clients need a server certificate from you.`,
+    ),
+  };
+}
+
+/** The source's list of revoked client certificates, if it has the form that the spec takes. */
+function revocationListOf(
+  found: SourceInstallation,
+  { container, flags }: SourceEtcdSettings,
+): SpecWithNotes<object | undefined> {
+  const path = flags.get('client-crl-file') ?? '';
+  const place = keyRefOfFile(found, container, path);
+  if (place?.kind === 'Secret' && textAt(found, place)?.includes('BEGIN X509 CRL') === true)
+    return { spec: { name: place.name, key: place.key }, notes: [] };
+  const text =
+    'Left out: --client-crl-file. Revoked certificates are let in, unless spec.tls.client.revocationListSecret has the list as PEM.';
+  return { spec: undefined, notes: noteIf(path !== '', 'Access', text) };
+}
+
+/** The spec.tls around the part for clients. Peers use TLS if clients can, or if those of the source do. */
+export function tlsSpecOf(
+  { flags }: SourceEtcdSettings,
+  client: object | undefined,
+): SpecWithNotes<object | undefined> {
+  const hasPeerTLS = flags.has('peer-cert-file') || flags.get('listen-peer-urls')?.includes('https:') === true;
+  if (client === undefined && !hasPeerTLS) return { spec: undefined, notes: [] };
+  const given = flags.get('tls-min-version') ?? '';
+  const minVersion = /^TLS1\.[23]$/.exec(given)?.[0];
+  return {
+    spec: { client, peer: { mode: 'Require' }, minVersion },
+    notes: noteIf(
+      given !== '' && minVersion === undefined,
+      'Access',
+      'Left out: --tls-min-version. See spec.tls.minVersion.',
+    ),
   };
 }
 
@@ -182,20 +260,21 @@ function trustedCASpecOf(
 /** Chooses who issues the new cluster's server certificate, from how the source has got its own. */
 function issuerSpecOf(
   found: SourceInstallation,
+  settings: SourceEtcdSettings,
   old: SourceTLS,
   cluster: string,
   extraNames: readonly string[],
 ): SpecWithNotes<object> {
   const issuerRef = old.server && issuerRefOf(findDataObject(found, old.server.certificate));
   if (issuerRef !== undefined) return { spec: { type: 'CertManager', issuerRef }, notes: [] };
-  const service = `${cluster}-client.${namespaceOf(found.set)}.svc`;
+  const [service = '', fullName = ''] = hostsOf(found, settings, `${cluster}-client`);
   const name = `${cluster}-server`;
   if (old.certificate?.checkHost(service) !== undefined) {
     const files = { 'ca.crt': old.authority, 'tls.crt': old.server?.certificate, 'tls.key': old.server?.key };
     const { spec: secretName, notes } = findOrProposeSecret(found, files, name);
     return { spec: { type: 'Secret', secretName }, notes };
   }
-  const names = formatList([service, `${service}.cluster.local`, 'localhost', ...extraNames]);
+  const names = formatList([service, fullName, 'localhost', ...extraNames]);
   const note: MigrationNote = {
     kind: 'Do',
     text: `Let the CA of the old members issue a server certificate for ${names}. Put it into the Secret ${name} as tls.crt, tls.key and ca.crt.`,

@@ -1,6 +1,7 @@
 // What Kubernetes has of an etcd that runs as a StatefulSet, and where the files and variables of its containers come from. Pure.
 import type { V1Container, V1NetworkPolicy, V1StatefulSet, V1Volume } from '@kubernetes/client-node';
 import type { Raw, Service } from '../../kube/objects.ts';
+import { formatList } from '../../values/sentence.ts';
 
 export type StatefulSet = Raw<V1StatefulSet>;
 export type Container = Raw<V1Container>;
@@ -24,12 +25,24 @@ export interface DataObject extends DataObjectRef {
   readonly annotations: Readonly<Record<string, string>>;
 }
 
+/** A ConfigMap or a workload in the namespace of the source. */
+export interface PossibleClient {
+  readonly kind: string;
+  readonly metadata: NonNullable<StatefulSet['metadata']> & { readonly name: string };
+  readonly data?: Readonly<Record<string, string>>;
+  readonly spec?: object;
+  readonly status?: { readonly phase?: string; readonly completionTime?: string };
+}
+
 /** The Kubernetes objects and the metrics of the etcd to migrate from. */
 export interface SourceInstallation {
   readonly set: StatefulSet;
   /** All Services of the namespace. */
   readonly services: readonly Service[];
   readonly policies: readonly Policy[];
+  readonly possibleClients: readonly PossibleClient[];
+  /** The kinds whose list has failed, mostly for lack of a permission. */
+  readonly unlisted: readonly string[];
   /** The Secrets and ConfigMaps that exist, and that the user is allowed to read. */
   readonly held: readonly DataObject[];
   /** The page /metrics of a member. Empty if no member has answered. */
@@ -44,14 +57,24 @@ export interface SpecWithNotes<T> {
 
 /** A remark for the user in the manifest that `move-in` prints. */
 export interface MigrationNote {
-  /** Do: necessary for the migration. Unknown: the plugin could not find it out. Differs: the new cluster is not like the source. */
-  readonly kind: 'Do' | 'Unknown' | 'Differs';
+  /**
+   * Access: more clients get in, or fewer. Do: necessary for the migration. Unknown: the plugin could not find it out. Differs: the new cluster is not
+   * like the source in another way.
+   */
+  readonly kind: 'Access' | 'Do' | 'Unknown' | 'Differs';
   readonly text: string;
 }
 
 /** A migration note if the condition holds, otherwise none. */
 export const noteIf = (holds: boolean, kind: MigrationNote['kind'], text: string): readonly MigrationNote[] =>
   holds ? [{ kind, text }] : [];
+
+/** One migration note for all items, or none without items. */
+export const listNote = (
+  items: readonly string[],
+  kind: MigrationNote['kind'],
+  text: (list: string) => string,
+): readonly MigrationNote[] => noteIf(items.length > 0, kind, text(formatList([...new Set(items)])));
 
 export const metadataNameOf = ({ metadata }: StatefulSet | Service | Policy): string => metadata?.name ?? '';
 export const namespaceOf = ({ metadata }: StatefulSet): string => metadata?.namespace ?? '';

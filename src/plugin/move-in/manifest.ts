@@ -5,7 +5,9 @@ import { quoteIfUnusual } from '../../values/sentence.ts';
 import { CliError } from '../kubectl.ts';
 import { wrapText } from '../text.ts';
 import { yamlComment, yamlDocument } from '../yaml.ts';
-import { clientTLSSpecOf, feederSecret, sourceTLSOf } from './certificates.ts';
+import { clientTLSSpecOf, feederSecret, sourceTLSOf, tlsSpecOf } from './certificates.ts';
+import { clientNotes } from './clients.ts';
+import { flagNotes } from './flags.ts';
 import {
   metadataNameOf,
   namespaceOf,
@@ -15,8 +17,10 @@ import {
   type SourceInstallation,
   type MigrationNote,
 } from './installation.ts';
+import { advertisedSpecOf, areMembersDiscoverable, listenerNotes } from './listeners.ts';
+import { podNotes } from './pod-settings.ts';
 import { findRootPassword } from './root-password.ts';
-import { hostsOf, movableServicesOf, sourceURLsOf } from './services.ts';
+import { hostsOf, movableServicesOf, routesToAnyMember, routesToEachMember, sourceURLsOf } from './services.ts';
 import { clientListener, type SourceEtcdSettings } from './settings.ts';
 import { compactionOf, etcdLimitsOf, placementOf, storageAndQuotaFor, targetVersionFor } from './tuning.ts';
 
@@ -52,7 +56,11 @@ export function buildMigrationManifest(
   return {
     object: { apiVersion, kind: etcdClusters.kind, metadata: { name, namespace: namespaceOf(set) }, spec },
     notes: [
+      ...clientNotes(found),
+      ...flagNotes(found, settings),
       ...[settings, access, version, space, compaction, limits].flatMap(({ notes }) => notes),
+      ...listenerNotes(settings),
+      ...podNotes(found, settings),
       ...noteIf(size !== members, 'Differs', `The size is ${String(size)} instead of ${String(members)}.`),
       ...(set.metadata?.ownerReferences ?? []).map(({ kind, name }): MigrationNote => ({
         kind: 'Do',
@@ -62,7 +70,7 @@ export function buildMigrationManifest(
   };
 }
 
-/** The `tls`, `auth` and `standby` of the spec. With a password, the operator needs https for itself. Mode Allow leaves http to the applications. */
+/** The `service`, `tls`, `auth` and `standby` of the spec. With a password, the operator needs https for itself. Mode Allow leaves http to the applications. */
 function connectivitySpecOf(
   found: SourceInstallation,
   settings: SourceEtcdSettings,
@@ -72,24 +80,35 @@ function connectivitySpecOf(
   const password = findRootPassword(found, settings, name);
   const old = clientListener(settings).scheme === 'https' ? sourceTLSOf(found, settings) : undefined;
   const isCertified = (host: string) => old?.certificate === undefined || old.certificate.checkHost(host) !== undefined;
-  const urls = sourceURLsOf(found, settings, services.spec, isCertified);
+  const routes = areMembersDiscoverable(found, settings)
+    ? routesToAnyMember(found, settings, services.spec)
+    : routesToEachMember(found, settings, name);
+  const urls = sourceURLsOf(found, settings, routes, isCertified);
+  const advertised = advertisedSpecOf(found, settings, name, isCertified);
   const oldNames = services.spec.flatMap((service) => hostsOf(found, settings, metadataNameOf(service)));
   const feeder = old && feederSecret(found, settings, old, name);
   const plain = { spec: password.spec && { mode: 'Allow' }, notes: [] };
-  const client = old === undefined ? plain : clientTLSSpecOf(found, old, name, oldNames);
+  const client = old === undefined ? plain : clientTLSSpecOf(found, settings, old, name, oldNames);
+  const tls = tlsSpecOf(settings, client.spec);
   const endpoints = { urls: urls.spec, passwordSecret: password.spec, tlsSecret: feeder?.spec };
   return {
     spec: {
-      tls: client.spec && { client: client.spec, peer: { mode: 'Require' } },
+      service: advertised.spec,
+      tls: tls.spec,
       auth: password.spec && { enabled: true, rootPasswordSecret: password.spec },
       standby: { source: 'Endpoints', endpoints, services: services.spec.map(metadataNameOf) },
     },
-    notes: [password, feeder, client, urls, services].flatMap((part) => part?.notes ?? []),
+    notes: [password, feeder, client, tls, urls, services, advertised].flatMap((part) => part?.notes ?? []),
   };
 }
 
-/** The heading of each kind of migration note. */
-const headings = { Do: 'TO DO', Unknown: 'NOT FOUND OUT', Differs: 'DIFFERENT FROM TODAY' } as const;
+/** The heading of each kind of migration note, in the order of the output. */
+const headings = {
+  Access: 'WHO CAN CONNECT',
+  Do: 'TO DO',
+  Unknown: 'NOT FOUND OUT',
+  Differs: 'DIFFERENT FROM TODAY',
+} as const;
 
 /** The notes for the user, as YAML comments. */
 export function formatManifestNotes({ notes }: MigrationManifest, { set }: SourceInstallation, name: string): string {

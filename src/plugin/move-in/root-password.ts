@@ -2,7 +2,6 @@
 import { quoteIfUnusual } from '../../values/sentence.ts';
 import {
   namespaceOf,
-  noteIf,
   keyRefOfFile,
   type SpecWithNotes,
   type SourceInstallation,
@@ -25,20 +24,15 @@ export function findRootPassword(
 ): SpecWithNotes<PasswordSecretRef | undefined> {
   const given = rootPasswordVariables.flatMap((name) => passwordLocationsOf(found, settings, name));
   const place = given.find((each) => each?.kind === 'Secret');
-  const tokens = noteIf(
-    settings.flags.get('auth-token')?.startsWith('jwt') === true,
-    'Differs',
-    'The new members give simple tokens instead of JWT. Clients log in again after the switch: the Go client does so by itself.',
-  );
   if (place !== undefined) {
     const text = `Keep the Secret ${quoteIfUnusual(place.name)} when you uninstall the old members, or give spec.auth.rootPasswordSecret another one first.`;
-    return { spec: { name: place.name, key: place.key }, notes: [{ kind: 'Do', text }, ...tokens] };
+    return { spec: { name: place.name, key: place.key }, notes: [{ kind: 'Do', text }] };
   }
   if (given.length > 0) {
     const name = `${cluster}-root`;
     const command = `kubectl -n ${namespaceOf(found.set)} create secret generic ${name} --from-file=password=FILE`;
     const text = `The password of root is in no Secret. Write it into a file without a line break, and run \`${command}\`.`;
-    return { spec: { name, key: 'password' }, notes: [{ kind: 'Do', text }, ...tokens] };
+    return { spec: { name, key: 'password' }, notes: [{ kind: 'Do', text }] };
   }
   const text =
     'Whether etcd has users: the Pods name no password of root. If it has, set spec.auth.enabled. Unless a certificate is root, also set spec.auth.rootPasswordSecret and spec.standby.endpoints.passwordSecret. With http, set spec.tls.client.mode to Allow.';

@@ -1,6 +1,8 @@
 // The Services through which clients reach the source members, and the names under which the feeder reaches them. Pure.
+import { clientPort, metricsPort, peerPort } from '../../etcd/arguments.ts';
 import type { Service } from '../../kube/objects.ts';
 import {
+  listNote,
   metadataNameOf,
   namespaceOf,
   noteIf,
@@ -14,6 +16,36 @@ import { clientListener, type SourceEtcdSettings } from './settings.ts';
 const selectsSourcePods = (selector: Readonly<Record<string, string>>, { set }: SourceInstallation): boolean =>
   Object.entries(selector).every(([key, value]) => set.spec?.template.metadata?.labels?.[key] === value);
 
+/** The Services that select all source Pods. */
+const sourceServicesOf = (found: SourceInstallation): readonly Service[] =>
+  found.services.filter(
+    ({ spec: { selector = {} } = {} }) => Object.keys(selector).length > 0 && selectsSourcePods(selector, found),
+  );
+
+/** The Services that select one source Pod, by a label that the StatefulSet adds. */
+const podServicesOf = (found: SourceInstallation): readonly Service[] =>
+  found.services.filter(({ spec }) => {
+    const {
+      'statefulset.kubernetes.io/pod-name': pod,
+      'apps.kubernetes.io/pod-index': index,
+      ...others
+    } = spec?.selector ?? {};
+    const isOfPod = pod === undefined ? index !== undefined : statefulSetPodNames(found.set).includes(pod);
+    return isOfPod && selectsSourcePods(others, found);
+  });
+
+const isHeadless = ({ spec }: Service): boolean => spec?.clusterIP === 'None';
+
+/** Matches the host names that go away with the source: those of its Pods, and of their headless and single-Pod Services. */
+export function memberHostPattern(found: SourceInstallation): RegExp {
+  const services = [...sourceServicesOf(found).filter(isHeadless), ...podServicesOf(found)];
+  const names = [
+    `${metadataNameOf(found.set)}-\\d+`,
+    ...services.map((service) => `([^.]+[.])?${metadataNameOf(service)}`),
+  ];
+  return new RegExp(`^(${names.join('|')})([.]${namespaceOf(found.set)}([.]svc([.].*)?)?)?$`);
+}
+
 /** The port of a Service that leads to the client port of the source members. */
 function clientPortOf({ spec }: Service, settings: SourceEtcdSettings) {
   const { port } = clientListener(settings);
@@ -25,71 +57,69 @@ function clientPortOf({ spec }: Service, settings: SourceEtcdSettings) {
 
 /** Whether this is the headless Service that the source's StatefulSet names in `serviceName`. */
 const isGoverning = (service: Service, { set }: SourceInstallation): boolean =>
-  metadataNameOf(service) === set.spec?.serviceName && service.spec?.clusterIP === 'None';
+  metadataNameOf(service) === set.spec?.serviceName && isHeadless(service);
 
 /** The Services that move to the new members at the switch. Headless Services give the source members their names, so they stay. */
 export function movableServicesOf(
   found: SourceInstallation,
   settings: SourceEtcdSettings,
 ): SpecWithNotes<readonly Service[]> {
-  const all = found.services.filter((service) => {
-    const { selector = {} } = service.spec ?? {};
-    return Object.keys(selector).length > 0 && selectsSourcePods(selector, found);
-  });
-  const headless = all.filter(({ spec }) => spec?.clusterIP === 'None');
-  const moved = all.filter((service) => !headless.includes(service) && clientPortOf(service, settings) !== undefined);
+  const all = sourceServicesOf(found).filter((service) => !isHeadless(service));
+  const moved = all.filter((service) => clientPortOf(service, settings) !== undefined);
+  const left = [...all.filter((service) => !moved.includes(service)), ...podServicesOf(found)];
   const none = `No Service can move: none with a cluster IP leads to the old members. Create one, give its name to your applications, and add it to spec.standby.services. Or give them the new address at the switch.`;
   return {
     spec: moved,
     notes: [
       ...noteIf(moved.length === 0, 'Do', none),
       ...moved.flatMap((service) => portNotes(service, settings)),
-      ...headless.flatMap((service) => headlessNotes(found, settings, service)),
+      ...listNote(
+        left.map(metadataNameOf),
+        'Access',
+        (list) => `These Services do not move, and lose their endpoints at the switch: ${list}.`,
+      ),
       ...policyNotes(found),
     ],
   };
 }
 
-/** A note if the Service leads to a port that the new members lack: a Service keeps its ports when it moves. */
+const memberPorts = ['client', 'peer', 'metrics', clientPort, peerPort, metricsPort];
+
+/** Notes if the Service leads to ports that the new members lack: a Service keeps all but its selector when it moves. */
 function portNotes(service: Service, settings: SourceEtcdSettings): readonly MigrationNote[] {
-  const { port, targetPort = port } = clientPortOf(service, settings) ?? {};
-  return noteIf(
-    !['client', '2379'].includes(String(targetPort)),
-    'Do',
-    `The Service ${metadataNameOf(service)} leads to the port ${String(targetPort)}, which the new members lack. Its targetPort must be 2379 or client, also at the old members.`,
-  );
+  const client = clientPortOf(service, settings);
+  return (service.spec?.ports ?? []).flatMap((each) => {
+    const target = each.targetPort ?? each.port;
+    const lacks = `The Service ${metadataNameOf(service)} leads to the port ${String(target)}, which the new members lack.`;
+    return each === client
+      ? noteIf(
+          !['client', clientPort].includes(target),
+          'Do',
+          `${lacks} Its targetPort must be 2379 or client, also at the old members.`,
+        )
+      : noteIf(!memberPorts.includes(target), 'Do', `${lacks} Remove this port.`);
+  });
 }
 
-/** The migration notes about a headless Service of the source, whose names do not move. */
-function headlessNotes(
-  found: SourceInstallation,
-  { container }: SourceEtcdSettings,
-  service: Service,
-): readonly MigrationNote[] {
-  const name = metadataNameOf(service);
-  const isSteady = container.readinessProbe === undefined || service.spec?.publishNotReadyAddresses === true;
-  return [
-    {
-      kind: 'Unknown',
-      text: `Whether an application uses the headless Service ${name}, or the name of a Pod there. These names do not move.`,
-    },
-    ...noteIf(
-      isGoverning(service, found) && !isSteady,
-      'Do',
-      `Set publishNotReadyAddresses: true in the Service ${name}. Without it, the old members can lose their names during the switch.`,
-    ),
-  ];
-}
-
-/** A migration note for each NetworkPolicy that possibly selects the source Pods: `matchExpressions` are ignored. */
+/** Notes on the NetworkPolicies that possibly select the source Pods, or let clients out to them. `matchExpressions` and namespaces are ignored. */
 function policyNotes(found: SourceInstallation): readonly MigrationNote[] {
-  const names = found.policies
-    .filter(({ spec }) => selectsSourcePods(spec?.podSelector?.matchLabels ?? {}, found))
-    .map(metadataNameOf);
-  return names.map((name) => ({
-    kind: 'Unknown',
-    text: `Whether the NetworkPolicy ${name} lets the feeder reach the old members, and whether the new members need such a policy.`,
-  }));
+  return found.policies.flatMap((policy) => {
+    const { podSelector, egress = [] } = policy.spec ?? {};
+    const targets = egress.flatMap(({ to = [] }) => to).flatMap((peer) => peer.podSelector ?? []);
+    const name = `The NetworkPolicy ${metadataNameOf(policy)}`;
+    return [
+      ...noteIf(
+        selectsSourcePods(podSelector?.matchLabels ?? {}, found),
+        'Access',
+        `${name} must let the feeder reach the old Pods. The new Pods have other labels, so its rules can miss them: see spec.networkPolicy.`,
+      ),
+      ...noteIf(
+        targets.some((target) => Object.keys(target).length > 0 && selectsSourcePods(target.matchLabels ?? {}, found)),
+        'Access',
+        `${name} allows egress to the old Pods by their labels. Add the new Pods.`,
+      ),
+    ];
+  });
 }
 
 /** All names of a Service or a Pod, the most usual one first. */
@@ -99,36 +129,89 @@ export function hostsOf({ set }: SourceInstallation, { flags }: SourceEtcdSettin
   return [`${inNamespace}.svc`, `${inNamespace}.svc.${domain}`, inNamespace, short];
 }
 
-/** The URLs for the feeder: one for each member if they have names, because these stay with the source. `isCertified`: their certificate has this name. */
+/** A way for the feeder to the source: the short names of its hosts, and what the user must do for it. */
+interface Route {
+  readonly port: number;
+  readonly names: readonly string[];
+  readonly notes: readonly MigrationNote[];
+}
+
+/** The route through a headless Service: by the names of the Pods if it gives them names, or else by its own, which resolves to all Pods. */
+function headlessRoute(found: SourceInstallation, settings: SourceEtcdSettings, service: Service): Route {
+  const name = metadataNameOf(service);
+  return {
+    port: clientListener(settings).port,
+    names: isGoverning(service, found) ? statefulSetPodNames(found.set).map((pod) => `${pod}.${name}`) : [name],
+    notes: noteIf(
+      settings.container.readinessProbe !== undefined && service.spec?.publishNotReadyAddresses !== true,
+      'Do',
+      `Set publishNotReadyAddresses: true in the Service ${name}. Without it, the old members can lose their names during the switch.`,
+    ),
+  };
+}
+
+/** The routes to members that advertise their own addresses. Names of Pods come first, because they stay with the source. */
+export function routesToAnyMember(
+  found: SourceInstallation,
+  settings: SourceEtcdSettings,
+  moved: readonly Service[],
+): readonly Route[] {
+  const byPod = found.services
+    .filter((service) => isGoverning(service, found))
+    .map((service) => headlessRoute(found, settings, service));
+  const byService = moved.map((service) => ({
+    port: clientPortOf(service, settings)?.port ?? clientPort,
+    names: [metadataNameOf(service)],
+    // The feeder finds the other members by the names that they advertise.
+    notes: byPod.flatMap(({ notes }) => notes),
+  }));
+  return [...byPod, ...byService];
+}
+
+/** The routes to members that advertise only a shared address. A cutover needs the address of each, so this takes a headless Service, if necessary a new one. */
+export function routesToEachMember(
+  found: SourceInstallation,
+  settings: SourceEtcdSettings,
+  cluster: string,
+): readonly Route[] {
+  const services = sourceServicesOf(found);
+  const routes = services.filter(isHeadless).map((service) => headlessRoute(found, settings, service));
+  if (routes.length > 0 || services[0] === undefined) return routes;
+  const { port } = clientListener(settings);
+  const name = `${cluster}-source`;
+  // Without --labels, it would get those by which Argo CD prunes objects of the old installation.
+  const command = `kubectl -n ${namespaceOf(found.set)} expose service ${metadataNameOf(services[0])} --name=${name} --labels=app=${name} --port=${String(port)} --cluster-ip=None --overrides='{"spec":{"publishNotReadyAddresses":true}}'`;
+  const text = `The old members advertise no addresses of their own. Create a headless Service, through which the feeder finds each: \`${command}\``;
+  return [{ port, names: [name], notes: [{ kind: 'Do', text }] }];
+}
+
+/** The URLs for the feeder, from the first route that it can verify. `isCertified`: the certificate of the source has this name. */
 export function sourceURLsOf(
   found: SourceInstallation,
   settings: SourceEtcdSettings,
-  services: readonly Service[],
+  routes: readonly Route[],
   isCertified: (host: string) => boolean,
 ): SpecWithNotes<readonly string[]> {
   const { scheme, port } = clientListener(settings);
-  const governing = found.services.filter((service) => isGoverning(service, found)).map(metadataNameOf);
-  const ways = [
-    ...governing.map((name) => ({ port, names: statefulSetPodNames(found.set).map((pod) => `${pod}.${name}`) })),
-    ...services.map((service) => ({
-      port: clientPortOf(service, settings)?.port ?? port,
-      names: [metadataNameOf(service)],
-    })),
-  ].flatMap(({ port, names }) =>
+  const ways = routes.flatMap(({ names, ...route }) =>
     hostsOf(found, settings, '').map((_, form) => ({
-      port,
+      ...route,
       hosts: names.map((name) => hostsOf(found, settings, name)[form] ?? ''),
     })),
   );
   const certified = ways.find(({ hosts }) => hosts.every(isCertified));
-  const { hosts, port: chosen } = certified ??
-    ways[0] ?? { hosts: [`${metadataNameOf(found.set)}.${namespaceOf(found.set)}.svc`], port };
+  const {
+    hosts,
+    port: chosen,
+    notes,
+  } = certified ??
+    ways[0] ?? { hosts: [`${metadataNameOf(found.set)}.${namespaceOf(found.set)}.svc`], port, notes: [] };
   const text =
     ways.length === 0
       ? 'An address of the old members. Create a Service for them, and correct spec.standby.endpoints.urls.'
-      : 'An address that the certificate of the old members names. Correct spec.standby.endpoints.urls.';
+      : 'An address that the certificate of the old members names. Add the hosts of spec.standby.endpoints.urls to it, or correct these URLs.';
   return {
     spec: hosts.map((host) => `${scheme}://${host}:${String(chosen)}`),
-    notes: noteIf(certified === undefined, 'Unknown', text),
+    notes: [...notes, ...noteIf(certified === undefined, 'Unknown', text)],
   };
 }

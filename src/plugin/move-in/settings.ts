@@ -57,7 +57,19 @@ export function sourceSettingsOf(found: SourceInstallation, container: Container
       text: `The variables in the ${kind} ${quoteIfUnusual(name)}: it is missing, or you cannot read it.`,
     };
   });
-  return { container, flags, variables, places, notes: [...unknown, ...notes] };
+  return { container, flags, variables, places, notes: [...unknown, ...notes, ...commandNotes(commands)] };
+}
+
+/** A note if etcd can get flags that no text shows: from a program of the image, or from a word that only the running shell can expand. */
+function commandNotes(commands: Script['commands']): readonly MigrationNote[] {
+  const starts = commands.filter((words) => words.length === 0 || startsEtcd(words));
+  const isUnexpanded = (word: string, index: number, words: readonly string[]) =>
+    /^[$`]/.test(word) && !/^-[^=]*$/.test(words[index - 1] ?? '');
+  return noteIf(
+    starts.length === 0 || starts.some((words) => words.some(isUnexpanded)),
+    'Unknown',
+    'The flags that the command of the container adds when it runs. Compare the spec with the log of an old member.',
+  );
 }
 
 /** Expands variables as Kubernetes does: $(NAME) stays if there is no such variable, and $$ is $. */
@@ -121,16 +133,27 @@ function scriptOf(found: SourceInstallation, container: Container, words: readon
   return option >= 0 || first === undefined ? first : textAt(found, keyRefOfFile(found, container, first));
 }
 
+/** The flag for which etcd reads this variable. Undefined without the prefix `ETCD_`. */
+export const flagOfVariable = (name: string): string | undefined =>
+  /^ETCD_(.*)/.exec(name)?.[1]?.toLowerCase().replaceAll('_', '-');
+
 /** Converts `ETCD_*` environment variables to flag names and values. */
 const flagsOfVariables = (variables: ShellVariables): (readonly [string, string])[] =>
-  [...variables]
-    .filter(([name, value]) => name.startsWith('ETCD_') && value !== '')
-    .map(([name, value]) => [name.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-'), value]);
+  [...variables].flatMap(([name, value]) => {
+    const flag = flagOfVariable(name);
+    return flag === undefined || value === '' ? [] : [[flag, value] as const];
+  });
 
-/** The etcd flags in a command line. Without a program, the words are for the entrypoint of the image. */
+const isEtcdProgram = (word: string): boolean => /^(\S*\/)?etcd$/.test(word);
+
+/** Without a program, the words are for the entrypoint of the image. */
+const startsEtcd = (words: readonly string[]): boolean =>
+  words.some(isEtcdProgram) || words[0]?.startsWith('-') === true;
+
+/** The etcd flags in a command line. */
 function flagsOfCommand(words: readonly string[]): (readonly [string, string])[] {
-  const program = words.findIndex((word) => /^(\S*\/)?etcd$/.test(word));
-  if (program < 0 && words[0]?.startsWith('-') !== true) return [];
+  if (!startsEtcd(words)) return [];
+  const program = words.findIndex(isEtcdProgram);
   return words.flatMap((word, index) => {
     const [, name, value] = (index > program ? /^--?([a-z][a-z0-9-]*)(?:=([^]*))?$/.exec(word) : null) ?? [];
     const next = words[index + 1] ?? '--';
@@ -163,30 +186,70 @@ function flagsOfFile(text: string | undefined): SourceEtcdSettings['flags'] | un
   const document = parseDocument(text ?? '');
   const content: unknown = document.errors.length === 0 ? document.toJS() : undefined;
   if (typeof content !== 'object' || content === null) return undefined;
-  const all = [...Object.entries(content), ...Object.entries(Object(Object(content)['client-transport-security']))];
-  return new Map(
-    all.flatMap(([name, value]) => (typeof value === 'object' || value === '' ? [] : [[name, String(value)]])),
-  );
+  const { 'client-transport-security': client, 'peer-transport-security': peer, ...others } = Object(content);
+  const all = [
+    ...flagsOfSection(others, (key) => key),
+    ...flagsOfSection(client, (key) => key.replace(/^allowed-/, 'client-cert-$&')),
+    ...flagsOfSection(peer, (key) => `peer-${key.replace(/^allowed-/, 'cert-$&')}`),
+  ];
+  return new Map(all.filter(([, value]) => value !== ''));
 }
+
+/** The keys of one section of a config file as flags. Commas join the values of a list, or of a map such as etcd-druid's URLs by member. */
+const flagsOfSection = (section: unknown, flagOf: (key: string) => string): (readonly [string, string])[] =>
+  Object.entries(Object(section)).map(([key, value]) => {
+    const parts: unknown[] = typeof value === 'object' ? Object.values(value ?? {}).flat() : [value];
+    return [
+      flagOf(key),
+      parts
+        .map((part) => (typeof part === 'object' ? '{}' : part))
+        .map(String)
+        .join(),
+    ];
+  });
 
 export const isFlagOn = ({ flags }: SourceEtcdSettings, name: string): boolean =>
   /^(1|t|true)$/i.test(flags.get(name) ?? '');
 
-/** Where etcd listens for other Pods. A member can have a second listener for its own Pod. */
-export function listenerOf(
-  { flags }: SourceEtcdSettings,
-  flag: string,
-): { readonly scheme: string; readonly port: number } | undefined {
-  const urls = (flags.get(flag) ?? '').split(',').map((url) => url.trim());
-  const url = urls.find((each) => !/\/\/(127\.|localhost|\[::1\])/.test(each)) ?? '';
-  const [, scheme, port] = /^(https?):\/\/.*:(\d+)\/?$/.exec(url) ?? [];
-  return scheme === undefined ? undefined : { scheme, port: Number(port) };
+/** The URLs of a flag, without those that only the member's own Pod can reach. */
+export const remoteURLsOf = ({ flags }: SourceEtcdSettings, flag: string): readonly string[] =>
+  (flags.get(flag) ?? '')
+    .split(',')
+    .map((url) => url.trim())
+    .filter((url) => !/^$|^unix|\/\/(127\.|localhost|\[::1\])/.test(url));
+
+interface Listener {
+  readonly scheme: string;
+  readonly port: number;
 }
 
-/** The scheme and port on which the source etcd serves clients. */
-export function clientListener(settings: SourceEtcdSettings): { readonly scheme: string; readonly port: number } {
+/** Where etcd listens for other Pods. */
+export const listenersOf = (settings: SourceEtcdSettings, flag: string): readonly Listener[] =>
+  remoteURLsOf(settings, flag).flatMap((url) => {
+    const [, scheme, port] = /^(https?):\/\/.*:(\d+)\/?$/.exec(url) ?? [];
+    return scheme === undefined ? [] : [{ scheme, port: Number(port) }];
+  });
+
+/** The port on which the source serves clients, and its scheme: https if it has both. Of several ports, the first with the advertised scheme. */
+export function clientListener(settings: SourceEtcdSettings): Listener {
+  const all = listenersOf(settings, 'listen-client-urls');
+  const [advertised] = listenersOf(settings, 'advertise-client-urls');
+  const chosen = all.find(({ scheme }) => scheme === advertised?.scheme) ?? all[0] ?? assumedListener(settings);
+  return all.find(({ scheme, port }) => scheme === 'https' && port === chosen.port) ?? chosen;
+}
+
+/** The schemes of the source's client port. */
+export function clientSchemesOf(settings: SourceEtcdSettings): readonly string[] {
+  const client = clientListener(settings);
+  return [client, ...listenersOf(settings, 'listen-client-urls')]
+    .filter(({ port }) => port === client.port)
+    .map(({ scheme }) => scheme);
+}
+
+/** The client listener of a source whose flags name none. */
+function assumedListener(settings: SourceEtcdSettings): Listener {
   const { flags, container } = settings;
   const scheme = flags.has('cert-file') || isFlagOn(settings, 'auto-tls') ? 'https' : 'http';
   const port = container.ports?.find(({ name }) => name?.includes('client'))?.containerPort ?? 2379;
-  return listenerOf(settings, 'listen-client-urls') ?? { scheme, port };
+  return { scheme, port };
 }

@@ -122,7 +122,7 @@ const count = /^\d+$/;
 /** The form of a flag value that is a Go duration. */
 const duration = /^(\d+(ms|s|m|h))+$/;
 /** Flags without a spec field of their own that clients notice, and the form of their values. */
-const clientVisibleFlags = {
+export const clientVisibleFlags = {
   'max-txn-ops': count,
   'max-concurrent-streams': count,
   'auth-token-ttl': count,
@@ -153,11 +153,6 @@ export function etcdLimitsOf(settings: SourceEtcdSettings) {
       ...timers.notes,
       ...given.flatMap(({ name, fits }) =>
         noteIf(!fits, 'Unknown', `The value of --${name}. Set it in spec.etcd.extraArgs.`),
-      ),
-      ...noteIf(
-        /^(1|t|true)$/i.test(settings.flags.get('enable-v2') ?? ''),
-        'Differs',
-        'The old members serve the v2 API. Its keys do not move.',
       ),
     ],
   };

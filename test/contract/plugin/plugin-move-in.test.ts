@@ -62,11 +62,40 @@ test.each(Object.keys(installationShapes))('Kubernetes and the operator accept t
   expect(validateSpec(Object(spec))).toEqual([]);
 });
 
-test('the printed command makes the Secret of the feeder from Secrets with other keys', async () => {
-  const [, command = ''] =
-    /`(kubectl .* create secret .*)`/.exec(await ground.etcdc('move-in', 'etcd', '-n', 'druid')) ?? [];
+/** Runs the first command in the comments of the manifest. */
+async function runPrintedCommand(namespace: string): Promise<void> {
+  const [, command = ''] = /`(kubectl .*)`/.exec(await ground.etcdc('move-in', 'etcd', '-n', namespace)) ?? [];
   const env = { PATH: ground.path, KUBECONFIG: join(ground.folder, 'kubeconfig'), HOME: ground.folder };
   await promisify(execFile)('bash', ['-c', command], { env });
+}
+
+test('the printed command makes a headless Service for members that advertise only their Service', async () => {
+  await runPrintedCommand('only-service');
+  const { object } = await ground.api.get('/api/v1/namespaces/only-service/services/etcd-new-source');
+  expect(object['spec']).toMatchObject({
+    clusterIP: 'None',
+    publishNotReadyAddresses: true,
+    selector: { app: 'etcd' },
+  });
+});
+
+test('the defaults that Kubernetes adds to a StatefulSet are no differences', async () => {
+  const text = await ground.etcdc('move-in', 'etcd', '-n', 'bitnami');
+  expect(new Set(text.match(/(?<=Left out of the )[^.]*/g))).toEqual(new Set(['Pods: image and labels']));
+  expect(text).not.toContain('cannot list');
+});
+
+test('users of the names of Pods are named, and so are the kinds that cannot be listed', async () => {
+  const data = { endpoints: 'etcd-0.etcd-headless:2379' };
+  await create('/api/v1/namespaces/bitnami/configmaps', { metadata: { name: 'milvus' }, data });
+  const kubeconfig = await ground.readerOf('bitnami', ['statefulsets', 'services', 'configmaps']);
+  const text = await ground.etcdc('move-in', 'etcd', '-n', 'bitnami', `--kubeconfig=${kubeconfig}`);
+  expect(text).toMatch(/TO DO\n.*ConfigMap\/milvus:/);
+  expect(text).toMatch(/cannot list:[^.]*NetworkPolicy[^.]*Deployment/);
+});
+
+test('the printed command makes the Secret of the feeder from Secrets with other keys', async () => {
+  await runPrintedCommand('druid');
   const dataOf = async (name: string) =>
     Object((await ground.api.get(`/api/v1/namespaces/druid/secrets/${name}`)).object['data']);
   expect(await dataOf('etcd-new-source')).toEqual({ 'ca.crt': btoa(authority.pem), ...(await dataOf('etcd-client')) });

@@ -84,7 +84,10 @@ const statefulSet = installation({
   container: {
     args: ['--listen-client-urls=https://0.0.0.0:2379', ...files],
     envFrom: [{ configMapRef: { name: hostileText } }],
-    env: [{ name: 'ETCD_ROOT_PASSWORD', valueFrom: { secretKeyRef: { name: hostileText, key: hostileText } } }],
+    env: [
+      { name: 'ETCD_ROOT_PASSWORD', valueFrom: { secretKeyRef: { name: hostileText, key: hostileText } } },
+      { name: hostileText, value: 'a' },
+    ],
     volumeMounts: [{ name: 'tls', mountPath: '/tls' }],
   },
   pod: { volumes: [{ name: 'tls', secret: { secretName: hostileText } }], nodeSelector: { a: hostileText } },

@@ -69,12 +69,20 @@ export function installation(shape: InstallationShape): SourceInstallation {
     volumeClaimTemplates: volume === false ? [] : [claim],
   };
   const set = { metadata: { name: 'etcd', namespace: 'shop', ownerReferences }, spec };
-  return { set, services: shape.services ?? [headless(serviceName), service('etcd')], policies: [], held, metrics };
+  return {
+    set,
+    services: shape.services ?? [headless(serviceName), service('etcd')],
+    policies: [],
+    possibleClients: [],
+    unlisted: [],
+    held,
+    metrics,
+  };
 }
 
 export const password = 'a-password-of-root';
 export const authority = buildCertificate('old-ca', { extensions: [isCA()] });
-export const serverFor = (...names: readonly string[]) =>
+export const serverFor = (...names: readonly (string | Buffer)[]) =>
   buildCertificate('server', { issuer: authority, extensions: [subjectAltNames(...names)] });
 export const client = (name: string) => buildCertificate(name, { issuer: authority, extensions: [onlyForClients] });
 export const tlsPair = ({ pem, key }: { pem: string; key: string }) => ({ 'tls.crt': pem, 'tls.key': key });
@@ -102,6 +110,14 @@ const rootVariable = {
 const bitnami = (scheme: string) => [
   podName,
   ...env({
+    BITNAMI_DEBUG: 'false',
+    MY_STS_NAME: 'etcd',
+    ALLOW_NONE_AUTHENTICATION: 'no',
+    ETCD_ON_K8S: 'yes',
+    ETCD_START_FROM_SNAPSHOT: 'no',
+    ETCD_DISASTER_RECOVERY: 'no',
+    ETCD_CLUSTER_DOMAIN: 'etcd-headless.shop.svc.cluster.local',
+    ETCD_LOG_LEVEL: 'info',
     ETCD_NAME: '$(POD)',
     ETCD_AUTH_TOKEN: 'jwt,priv-key=/opt/bitnami/etcd/certs/token/jwt-token.pem,sign-method=RS256,ttl=10m',
     ETCD_LISTEN_CLIENT_URLS: `${scheme}://0.0.0.0:2379`,
@@ -275,6 +291,16 @@ export const installationShapes = {
       owner: 'Etcd',
     },
   ),
+  'only-service': {
+    container: {
+      args: [
+        '--advertise-client-urls=http://etcd.shop.svc:2379',
+        '--listen-peer-urls=https://0.0.0.0:2380',
+        '--peer-auto-tls',
+      ],
+    },
+    services: [service('etcd')],
+  },
   script: {
     container: {
       name: 'store',

@@ -63,7 +63,7 @@ async function readerOf(ground: CrdTestEnv, namespace: string, resources: readon
   const name = [namespace, ...resources].join('-');
   const apiGroup = 'rbac.authorization.k8s.io';
   const rbac = `/apis/${apiGroup}/v1/namespaces/${namespace}`;
-  const rules = [{ apiGroups: ['', 'etcdoperator.dev'], resources, verbs: ['get', 'list'] }];
+  const rules = [{ apiGroups: ['', 'apps', 'etcdoperator.dev'], resources, verbs: ['get', 'list'] }];
   await create(ground, `${rbac}/roles`, { metadata: { name }, rules });
   const binding = { roleRef: { apiGroup, kind: 'Role', name }, subjects: [{ apiGroup, kind: 'User', name }] };
   await create(ground, `${rbac}/rolebindings`, { metadata: { name }, ...binding });

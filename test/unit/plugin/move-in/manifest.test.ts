@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import type { SourceInstallation } from '../../../../src/plugin/move-in/installation.ts';
+import type { PossibleClient, SourceInstallation } from '../../../../src/plugin/move-in/installation.ts';
 import {
   formatManifestNotes,
   buildMigrationManifest,
@@ -36,6 +36,12 @@ function printed(found: SourceInstallation): string {
 
 const specOf = (shape: InstallationShape) => parse(printed(installation(shape))).spec;
 const saidOf = (shape: InstallationShape) => printed(installation(shape)).replaceAll(/\n# +/g, ' ');
+/** The notes under one heading, on one line. */
+const section = (heading: string, shape: InstallationShape, more: Partial<SourceInstallation> = {}) =>
+  printed({ ...installation(shape), ...more })
+    .split('\n#\n')
+    .find((part) => part.startsWith(`# ${heading}`))
+    ?.replaceAll(/\n# +/g, ' ') ?? '';
 const flagged = (...args: string[]): InstallationShape => ({ container: { args } });
 
 describe.each(Object.entries<InstallationShape>(installationShapes))('%s', (name, shape) => {
@@ -118,6 +124,9 @@ describe('a setting', () => {
     ['--auto-compaction-retention', flagged(`--auto-compaction-retention=${password}`)],
     ['--config-file', flagged('--config-file=/in/the/image.yaml')],
     ['--config-file', mounting({ '/c': configMap('c', { f: 'a: [' }) }, flagged('--config-file=/c/f'))],
+    ['The flags that the command', { container: { command: ['/in/the/image.sh'] } }],
+    ['The flags that the command', { container: { command: ['sh', '-c', 'etcd --name=a $(cat /flags)'] } }],
+    ['--listen-client-urls', flagged('--listen-client-urls=$(URLS)')],
     ['the Secret hidden', { container: { envFrom: [{ secretRef: { name: 'hidden' } }] } }],
     ['The version', { container: { image: 'registry.example.com:3.5/etcd:latest' } }],
   ])('is named as not found out, without its value: %s', (name, shape) => {
@@ -163,6 +172,42 @@ describe('Services', () => {
     expect(specOf({ container: {}, services }).standby.endpoints.urls).toEqual(['http://a.shop.svc:80']);
   });
 
+  test.each([
+    ['store-source', [service('etcd')]],
+    ['all', [service('etcd'), headless('all')]],
+  ])('that are all that members advertise give way to the headless Service %s', (name, services) => {
+    const shape = { ...flagged('--advertise-client-urls=http://etcd:2379'), services };
+    expect(specOf(shape).standby).toMatchObject({
+      endpoints: { urls: [`http://${name}.shop.svc:2379`] },
+      services: ['etcd'],
+    });
+  });
+
+  test('need no headless one if the peer URLs lead to the members', () => {
+    const shape = flagged(
+      '--advertise-client-urls=http://etcd:2379',
+      '--initial-advertise-peer-urls=http://$(IP):2380',
+    );
+    expect(specOf({ ...shape, services: [service('etcd')] }).standby.endpoints.urls).toEqual([
+      'http://etcd.shop.svc:2379',
+    ]);
+  });
+
+  test('must lose other ports that the new members lack', () => {
+    const services = [service('a', { ports: [{ port: 2379 }, { port: 2380 }, { port: 8080 }] })];
+    expect(section('TO DO', { container: {}, services }).match(/port \d+/g)).toEqual(['port 8080']);
+  });
+
+  test('a NetworkPolicy for the egress of clients is named', () => {
+    const spec = {
+      podSelector: { matchLabels: { app: 'web' } },
+      egress: [{ to: [{ podSelector: { matchLabels: { app: 'etcd' } } }] }],
+    };
+    expect(section('WHO', flagged(), { policies: [{ metadata: { name: 'out' }, spec }] })).toContain(
+      'NetworkPolicy out',
+    );
+  });
+
   test('must keep the names of members that are not ready', () => {
     const services = [service('etcd-headless', { clusterIP: 'None' })];
     expect(saidOf({ container: { readinessProbe: {} }, services })).toContain('Set publishNotReadyAddresses');
@@ -183,7 +228,7 @@ describe('Services', () => {
 
 describe('TLS', () => {
   const args = ['--cert-file=/t/tls.crt', '--key-file=/t/tls.key', '--trusted-ca-file=/t/ca.crt'];
-  const serving = (names: readonly string[], ...held: NonNullable<InstallationShape['held']>) =>
+  const serving = (names: readonly (string | Buffer)[], ...held: NonNullable<InstallationShape['held']>) =>
     mounting(
       { '/t': secret('old', { ...tlsPair(serverFor(...names)), 'ca.crt': authority.pem }) },
       { container: { args }, held },
@@ -191,6 +236,41 @@ describe('TLS', () => {
 
   test('the new members show the old certificate if it has their name', () => {
     expect(specOf(serving(['*.shop.svc'])).tls.client.issuer).toEqual({ type: 'Secret', secretName: 'old' });
+  });
+
+  test('all names and addresses of the old certificate are carried over, except those of Pods', () => {
+    const addresses = ['8704c0000207', `871020010db8${'0'.repeat(23)}1`].map((hex) => Buffer.from(hex, 'hex'));
+    const shape = serving(['etcd', 'Etcd.example.com', ...addresses, 'etcd-0', '*.etcd-headless.shop.svc']);
+    expect(specOf(shape).tls.client.extraNames).toEqual([
+      'etcd',
+      'etcd.example.com',
+      '192.0.2.7',
+      '2001:db8:0:0:0:0:0:1',
+    ]);
+    expect(section('TO DO', shape)).toContain('etcd.example.com, 192.0.2.7');
+  });
+
+  test('names that the spec cannot hold are listed, and so is a certificate that cannot be read', () => {
+    const names = ['a_b.example.com', ...Array.from({ length: 40 }, (_, i) => `n${String(i)}.example.com`)];
+    const { extraNames } = specOf(serving(names)).tls.client;
+    const listed = section('WHO', serving(names)).match(/\w+\.example\.com/g) ?? [];
+    expect(new Set([...extraNames, ...listed])).toEqual(new Set(names));
+    expect(section('WHO', flagged(...args))).toContain('extraNames');
+  });
+
+  test('revoked certificates and old versions of TLS stay out', () => {
+    const shape = mounting(
+      { '/r': secret('revoked', { list: '-----BEGIN X509 CRL-----' }) },
+      flagged(...args, '--client-crl-file=/r/list', '--tls-min-version=TLS1.3'),
+    );
+    expect(specOf(shape).tls).toMatchObject({
+      minVersion: 'TLS1.3',
+      client: { revocationListSecret: { name: 'revoked', key: 'list' } },
+    });
+  });
+
+  test('the new members advertise a name that a reused certificate has', () => {
+    expect(specOf(serving(['*.shop.svc'])).service).toEqual({ advertiseURLs: ['https://store-client.shop.svc:2379'] });
   });
 
   test('the URL is one that the certificate names', () => {
@@ -205,4 +285,132 @@ describe('TLS', () => {
 
   test('--auto-tls is named as an obstacle', () =>
     expect(saidOf(flagged('--auto-tls'))).toContain('cannot check such a certificate'));
+});
+
+describe('what the manifest lacks', () => {
+  const file = (text: string) => mounting({ '/c': configMap('c', { f: text }) }, flagged('--config-file=/c/f'));
+  const pod = (fields: object): InstallationShape => ({ container: {}, pod: fields });
+
+  test.each<[string, InstallationShape]>([
+    ['--host-whitelist', flagged(`--host-whitelist=${password}`)],
+    ['--enable-grpc-gateway', { container: { env: env({ ETCD_ENABLE_GRPC_GATEWAY: 'false' }) } }],
+    ['--cipher-suites', file('cipher-suites: [a, b]')],
+    ['--client-cert-allowed-cn', file('client-transport-security: { allowed-cn: [a] }')],
+    ['--client-crl-file', flagged('--cert-file=/a', '--client-crl-file=/b')],
+    ['--client-cert-auth', flagged('--cert-file=/a', '--trusted-ca-file=/b')],
+    ['port 4001', flagged('--listen-client-urls=http://0.0.0.0:2379,http://0.0.0.0:4001')],
+    ['hostNetwork', pod({ hostNetwork: true })],
+    ['hostPort', { container: { ports: [{ containerPort: 2379, hostPort: 2379 }] } }],
+    ['sidecar proxy', pod({ initContainers: [{ name: 'proxy', restartPolicy: 'Always' }] })],
+    [
+      'of-one-pod',
+      {
+        container: {},
+        services: [service('of-one-pod', { selector: { 'statefulset.kubernetes.io/pod-name': 'etcd-1' } })],
+      },
+    ],
+  ])('comes first if it changes who can connect: %s', (name, shape) => {
+    expect(printed(installation(shape)).split('\n#\n')[1]).toMatch(/^# WHO/);
+    expect(section('WHO', shape)).toContain(name);
+    expect(saidOf(shape)).not.toContain(password);
+  });
+
+  test.each<[string, InstallationShape]>([
+    ['--experimental-compaction-batch-limit', flagged('--experimental-compaction-batch-limit=5')],
+    ['--auth-token', flagged(`--auth-token=jwt,priv-key=${password}`)],
+    ['--future', flagged(`--future=${password}`)],
+    ['--future', file(`future: &a { b: ${password}, c: *a }`)],
+    ['--peer-future', file('peer-transport-security: { future: 1 }')],
+    ['ETCD_FUTURE', { container: { env: env({ ETCD_FUTURE: password }) } }],
+    ['ETCD_DISASTER_RECOVERY', { container: { env: env({ ETCD_DISASTER_RECOVERY: 'yes' }) } }],
+    ['GOGC', { container: { command: ['sh', '-c', 'GOGC=50 etcd'] } }],
+    ['TOKEN', { container: { envFrom: [{ secretRef: { name: 's' } }] }, held: [secret('s', { TOKEN: password })] }],
+    ['futureField', pod({ futureField: password })],
+    ['schedulerName', pod({ schedulerName: 'own' })],
+    [
+      'podAntiAffinity',
+      pod({ affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{}] } } }),
+    ],
+    ['volume backups', pod({ volumes: [{ name: 'backups', hostPath: { path: '/b' } }] })],
+    ['lifecycle', { container: { lifecycle: { preStop: {} } } }],
+  ])('is listed, without its value: %s', (name, shape) => {
+    expect(section('DIFFERENT', shape)).toContain(name);
+    expect(saidOf(shape)).not.toContain(password);
+  });
+
+  test('is not listed if it changes nothing', () => {
+    const shape = file('{ name: a, cors: "*", wal-dir: , enable-v2: false, log-outputs: [stderr], cipher-suites: [] }');
+    expect(saidOf(shape)).toBe(saidOf(flagged()));
+  });
+});
+
+describe('the new members advertise', () => {
+  const both = 'http://0.0.0.0:2379,https://0.0.0.0:2379';
+  const ofService = { advertise: 'Service' };
+
+  test.each<[string, string, object, string | undefined]>([
+    ['http://etcd-0.etcd-headless:2379,http://etcd.shop:2379', 'http://0.0.0.0:2379', ofService, undefined],
+    ['http://0.0.0.0:2379', 'http://0.0.0.0:2379', ofService, undefined],
+    ['https://$(IP):2379', 'https://0.0.0.0:2379', ofService, 'Require'],
+    ['https://$(IP):2379', 'http://0.0.0.0:4001,https://0.0.0.0:2379', ofService, 'Require'],
+    ['http://$(IP):2379', both, ofService, 'Allow'],
+    ['https://$(IP):2379', both, { advertiseURLs: ['https://store-client.shop.svc:2379'] }, 'Allow'],
+    [
+      'https://etcd-0.example.com:443,https://kv.example.com:443',
+      both,
+      { advertiseURLs: ['https://kv.example.com:443'] },
+      'Allow',
+    ],
+  ])('a lasting address with the scheme of %s, listening on %s', (advertised, listened, expected, mode) => {
+    const spec = specOf(flagged(`--advertise-client-urls=${advertised}`, `--listen-client-urls=${listened}`));
+    expect([spec.service, spec.tls?.client.mode]).toEqual([expected, mode]);
+  });
+});
+
+describe('a user of the names of old Pods', () => {
+  const usersIn = (shape: InstallationShape, possibleClients: PossibleClient[], unlisted: string[] = []) =>
+    section('TO DO', shape, { possibleClients, unlisted }).match(/\w+\/[\w-]+/g) ?? [];
+  const config = (text: string): PossibleClient => ({ kind: 'ConfigMap', metadata: { name: 'app' }, data: { text } });
+  const workload = (kind: string, name: string, owner?: string): PossibleClient => ({
+    kind,
+    metadata: {
+      name,
+      ownerReferences: owner === undefined ? [] : [{ kind: owner, name, apiVersion: 'apps/v1', uid: '1' }],
+    },
+    spec: { containers: [{ env: env({ URL: `http://root:${password}@etcd-1.etcd-headless:2379` }) }] },
+  });
+
+  test.each([
+    ['endpoints:\n- etcd-0.etcd-headless.shop.svc.cluster.local:2379', 'etcd-headless', true],
+    ['host: etcd-headless', 'etcd-headless', true],
+    ['http://etcd-$i.etcd-headless.$NS', 'etcd-headless', true],
+    ['http://etcd:2379', 'etcd', true],
+    ['http://etcd:2379', 'etcd-headless', false],
+    ['etcd-0.etcd-headless.other.svc my-etcd-headless', 'etcd-headless', false],
+    ['etcd:\n  storage.etcd: etcd.example.com:2379', 'etcd', false],
+  ])('in %j, with the headless Service %s: %s', (text, serviceName, isUser) => {
+    expect(usersIn({ container: {}, serviceName }, [config(text)])).toEqual(isUser ? ['ConfigMap/app'] : []);
+  });
+
+  test('is named once, without its text, and is not the source itself', () => {
+    const possibleClients = [
+      workload('DaemonSet', 'a'),
+      workload('Pod', 'a', 'DaemonSet'),
+      workload('Pod', 'b'),
+      workload('StatefulSet', 'etcd'),
+    ];
+    expect(usersIn(flagged(), possibleClients)).toEqual(['DaemonSet/a', 'Pod/b']);
+    expect(printed({ ...installation(flagged()), possibleClients })).not.toContain(password);
+  });
+
+  test('is the Pod if its owner cannot be listed', () => {
+    expect(usersIn(flagged(), [workload('Pod', 'a', 'DaemonSet')], ['DaemonSet'])).toEqual(['Pod/a']);
+  });
+
+  test('is a ConfigMap of the source only if an application has it too', () => {
+    const shape = mounting({ '/c': configMap('app', {}) }, flagged());
+    const sharing = { ...workload('Pod', 'a'), spec: { volumes: [{ configMap: { name: 'app' } }] } };
+    expect(usersIn(shape, [config('etcd-headless')])).toEqual([]);
+    expect(usersIn(shape, [config('etcd-headless'), sharing])).toEqual(['ConfigMap/app']);
+  });
 });

@@ -1,0 +1,91 @@
+// Finds the objects of the namespace that use names which go away with the old members. Prints only the names of these objects. Pure.
+import { labels } from '../../crd/labels.ts';
+import { quoteIfUnusual } from '../../values/sentence.ts';
+import { findDataObject, listNote, metadataNameOf } from './installation.ts';
+import type { MigrationNote, PossibleClient, SourceInstallation } from './installation.ts';
+import { memberHostPattern } from './services.ts';
+
+/** The kinds that are searched, each with its name for kubectl. */
+export const clientKinds = {
+  ConfigMap: 'configmap',
+  Deployment: 'deployment.apps',
+  ReplicaSet: 'replicaset.apps',
+  StatefulSet: 'statefulset.apps',
+  DaemonSet: 'daemonset.apps',
+  CronJob: 'cronjob.batch',
+  Job: 'job.batch',
+  Pod: 'pod',
+};
+
+/** All strings below fields with these names, at any depth. */
+function stringsBelow(value: unknown, fields: readonly string[], isBelow = false): readonly string[] {
+  if (typeof value === 'string') return isBelow ? [value] : [];
+  return Object.entries(Object(value)).flatMap(([name, inner]) =>
+    stringsBelow(inner, fields, isBelow || fields.includes(name)),
+  );
+}
+
+/** The words of a text that can be host names. `etcd` and `storage.etcd` are too common: they count only with a port, or as the whole text. */
+const hostsIn = (text: string): readonly string[] =>
+  [...text.matchAll(/([\w-]+(?:\.[\w-]+)*)(:\d{4})?/g)].flatMap(([, host = '', port]) =>
+    /(^|\D\.)etcd$/.test(host) && port === undefined && host !== text ? [] : [host],
+  );
+
+/** Whether the object is a workload that has ended, or whose owner is searched in its place. */
+function isRedundant({ kind, metadata, status }: PossibleClient, { unlisted }: SourceInstallation): boolean {
+  const owners = kind === 'ConfigMap' ? [] : (metadata.ownerReferences ?? []);
+  return (
+    status?.completionTime !== undefined ||
+    status?.phase === 'Succeeded' ||
+    owners.some((owner) => Object.hasOwn(clientKinds, owner.kind) && !unlisted.includes(owner.kind))
+  );
+}
+
+/** The objects of applications. Not those of a standby or of the source, except for ConfigMaps that the source shares with an application. */
+function applicationObjects(found: SourceInstallation): readonly PossibleClient[] {
+  const isSource = ({ kind, name }: { kind: string; name: string }) =>
+    kind === 'StatefulSet' && name === metadataNameOf(found.set);
+  const others = found.possibleClients
+    .filter((object) => !isRedundant(object, found) && object.metadata.labels?.[labels.cluster] === undefined)
+    .filter(
+      ({ kind, metadata: { name, ownerReferences = [] } }) => ![{ kind, name }, ...ownerReferences].some(isSource),
+    );
+  const used = new Set(
+    others.flatMap(({ spec }) => stringsBelow(spec, ['configMap', 'configMapRef', 'configMapKeyRef'])),
+  );
+  return others.filter(
+    ({ kind, metadata: { name } }) =>
+      kind !== 'ConfigMap' || used.has(name) || findDataObject(found, { kind, name }) === undefined,
+  );
+}
+
+export function clientNotes(found: SourceInstallation): readonly MigrationNote[] {
+  const memberHost = memberHostPattern(found);
+  const usesMembers = (object: object) =>
+    stringsBelow(object, ['data', 'command', 'args', 'value', 'externalName'])
+      .flatMap(hostsIn)
+      .some((host) => memberHost.test(host));
+  const users = [
+    ...applicationObjects(found)
+      .filter(usesMembers)
+      .map(({ kind, metadata }) => `${kind}/${metadata.name}`),
+    ...found.services.filter(usesMembers).map((service) => `Service/${metadataNameOf(service)}`),
+  ];
+  return [
+    ...listNote(
+      users.map(quoteIfUnusual),
+      'Do',
+      (list) =>
+        `Change ${list}: the names of the old Pods and of their headless Service stop working at the switch. Use a Service of spec.standby.services, and restart these clients first.`,
+    ),
+    ...listNote(
+      found.unlisted,
+      'Unknown',
+      (list) => `What depends on the old Pods among the kinds that you cannot list: ${list}.`,
+    ),
+    {
+      kind: 'Unknown',
+      text: 'Whether a Secret, or a client outside of this namespace, names the old Pods or their headless Service. These names do not move. Milvus has them in etcd.endpoints by default.',
+    },
+  ];
+}

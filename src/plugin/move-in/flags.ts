@@ -1,0 +1,129 @@
+// Classifies each flag and variable of the source, and lists those that the manifest lacks. Prints only names: a value can be a password. Pure.
+import { quoteIfUnusual } from '../../values/sentence.ts';
+import { listNote, noteIf, type MigrationNote, type SourceInstallation } from './installation.ts';
+import { flagOfVariable, type SourceEtcdSettings } from './settings.ts';
+import { clientVisibleFlags } from './tuning.ts';
+
+/** Matches a whole name against patterns, which blanks separate. */
+const anyOf = (patterns: string): RegExp => new RegExp(`^(${patterns.trim().split(/\s+/).join('|')})$`);
+
+/** Flags that the other files of this folder carry over, or write their own note about. */
+const carriedFlags = anyOf(`
+  config-file quota-backend-bytes auto-compaction-(mode|retention) max-request-bytes heartbeat-interval election-timeout
+  listen-(client|peer|metrics)-urls advertise-client-urls cert-file key-file trusted-ca-file client-cert-auth auto-tls
+  client-crl-file tls-min-version ${Object.keys(clientVisibleFlags).join(' ')}`);
+
+/** Flags for the identity, bootstrap, membership and peer certificates of the old members, and options of features whose main flag is listed. */
+const irrelevantFlags = anyOf(`
+  name data-dir initial-(advertise-peer-urls|cluster|cluster-state|cluster-token|election-tick-advance) discovery(-.+)?
+  force-new-cluster strict-reconfig-check pre-vote max-learners downgrade-check-time next-cluster-version-compatible
+  peer-(cert|key|trusted-ca|crl)-file (peer-)?client-(cert|key)-file peer-cert-allowed-(cn|hostname) self-signed-cert-validity
+  peer-(auto-tls|client-cert-auth|skip-client-san-verification) socket-reuse-(address|port) logger v2-deprecation
+  proxy-.+ distributed-tracing-.+ log-rotation-config-json`);
+
+/** Flags that the manifest lacks. */
+interface DroppedFlags {
+  readonly names: RegExp;
+  /** The values with which the source behaves like the new members. */
+  readonly same?: RegExp;
+  readonly kind: 'Access' | 'Differs';
+  /** The consequence, or the remedy. */
+  readonly text: string;
+}
+
+const off = /^(0|0s|f|false|off)$/i;
+const on = /^(1|t|true)$/i;
+
+const dropped =
+  (kind: DroppedFlags['kind']) =>
+  (names: string, text: string, same?: RegExp): DroppedFlags => ({
+    names: anyOf(names),
+    kind,
+    text,
+    ...(same && { same }),
+  });
+const access = dropped('Access');
+const differs = dropped('Differs');
+
+const droppedFlags: readonly DroppedFlags[] = [
+  access('client-cert-allowed-(cn|hostname)', 'Each certificate of a trusted CA is let in.'),
+  access('cipher-suites', 'The default ciphers apply, unless you set spec.tls.cipherSuites.'),
+  access('tls-max-version', 'Clients can use TLS 1.3.', /^TLS1\.3$/),
+  access('cors host-whitelist', 'HTTP requests can have any origin and host name.', /^\*$/),
+  access('enable-grpc-gateway', 'The new members serve the JSON gateway.', on),
+  access('listen-client-http-urls', 'HTTP clients must use the port of gRPC clients.'),
+  access('enable-v2 enable-v2v3 proxy', 'The new members serve no v2 API, and its keys do not move.', off),
+  differs(
+    'auth-token',
+    'The new members give simple tokens instead of JWT. Clients log in again after the switch: the Go client does so by itself.',
+    /^simple$/,
+  ),
+  differs('snapshot-count', 'See spec.etcd.snapshotCount.', /^10000$/),
+  differs('log-level debug log-package-levels', 'See spec.etcd.logLevel.', /^(info|false)$/),
+  differs(
+    'log-outputs? log-format enable-log-rotation',
+    'Members log JSON to standard error.',
+    /^(default|stderr|json|false)$/,
+  ),
+  differs('metrics', 'See spec.etcd.metrics.', /^basic$/),
+  differs('enable-distributed-tracing', 'See spec.etcd.tracing.', off),
+  differs('initial-corrupt-check corrupt-check-time compact-hash-check-(enabled|time)', 'See spec.integrity.'),
+  differs('bootstrap-defrag-threshold-megabytes', 'See spec.maintenance.defragment.', off),
+  differs('wal-dir unsafe-no-fsync', 'Members sync each write to their only volume.', off),
+  differs('feature-gates', 'spec.etcd.extraArgs takes some gates under the names of their former flags.'),
+  differs(
+    `backend-(batch-interval|batch-limit|bbolt-freelist-type) bcrypt-cost compaction-(batch-limit|sleep-interval) enable-pprof
+    enable-lease-checkpoint(-persist)? max-(snapshots|wals) memory-mlock raft-(read|write)-timeout snapshot-catch-?up-entries
+    stop-grpc-service-on-defrag txn-mode-write-with-shared-buffer warning-(apply|unary-request)-duration`,
+    'See spec.etcd.extraArgs.',
+  ),
+];
+
+const stemOf = (flag: string): string => flag.replace(/^experimental-/, '');
+
+export const isKnownFlag = (flag: string): boolean =>
+  [carriedFlags, irrelevantFlags, ...droppedFlags.map(({ names }) => names)].some((names) => names.test(stemOf(flag)));
+
+/** The password of root, which is carried over, and variables that only etcdctl, a shell or the start script of Bitnami's image reads. */
+const irrelevantVariables = anyOf(`
+  (ETCD_)?ROOT_PASSWORD(_FILE)? ETCDCTL_.+ PATH HOME BITNAMI_DEBUG MY_STS_NAME ALLOW_NONE_AUTHENTICATION
+  ETCD_(ON_K8S|CLUSTER_DOMAIN|START_FROM_SNAPSHOT|INIT_SNAPSHOT_FILENAME|INIT_SNAPSHOTS_DIR)`);
+
+/** Bitnami's switch for automatic restores. */
+const recoveryVariable = 'ETCD_DISASTER_RECOVERY';
+
+/** The variables that are no flag of etcd, no field of the Pod, and no input of another setting. */
+function unknownVariables(
+  { held }: SourceInstallation,
+  { container, variables }: SourceEtcdSettings,
+): readonly string[] {
+  const references = JSON.stringify([container, held.map(({ data }) => data)]).match(/(?<=\$[({]?)\w+/g) ?? [];
+  const podFields = (container.env ?? []).filter(({ valueFrom }) => valueFrom?.fieldRef).map(({ name }) => name);
+  const explained = new Set([...references, ...podFields, recoveryVariable]);
+  return [...variables]
+    .filter(([name, value]) => value !== '' && !explained.has(name) && !irrelevantVariables.test(name))
+    .map(([name]) => name)
+    .filter((name) => !isKnownFlag(flagOfVariable(name) ?? ''));
+}
+
+export function flagNotes(found: SourceInstallation, settings: SourceEtcdSettings): readonly MigrationNote[] {
+  const given = [...settings.flags].filter(([, value]) => value !== '');
+  const format = ([name]: readonly [string, string]) => quoteIfUnusual(`--${name}`);
+  const ofVariables = new Set([...settings.variables.keys()].map(flagOfVariable));
+  const unknown = [
+    ...given.filter(([name]) => !isKnownFlag(name) && !ofVariables.has(name)).map(format),
+    ...unknownVariables(found, settings).map(quoteIfUnusual),
+  ];
+  return [
+    ...droppedFlags.flatMap(({ names, same, kind, text }) => {
+      const flags = given.filter(([name, value]) => names.test(stemOf(name)) && same?.test(value) !== true);
+      return listNote(flags.map(format), kind, (list) => `Left out: ${list}. ${text}`);
+    }),
+    ...noteIf(
+      (settings.variables.get(recoveryVariable) ?? 'no') !== 'no',
+      'Differs',
+      `Left out: ${recoveryVariable}. See spec.backup and spec.recovery.quorumLoss.`,
+    ),
+    ...listNote(unknown, 'Differs', (list) => `Left out, and unknown to the plugin: ${list}.`),
+  ];
+}

@@ -1,0 +1,89 @@
+// The URLs that the new members advertise, and the listeners of the source that they lack. Pure.
+import { patterns } from '../../crd/schema/patterns.ts';
+import { clientPort, metricsPort, peerPort } from '../../etcd/arguments.ts';
+import { listNote, metadataNameOf, noteIf, statefulSetPodNames } from './installation.ts';
+import type { MigrationNote, SourceInstallation, SpecWithNotes } from './installation.ts';
+import { hostsOf, memberHostPattern } from './services.ts';
+import { clientListener, clientSchemesOf, listenersOf, remoteURLsOf, type SourceEtcdSettings } from './settings.ts';
+
+const hostOfURL = (url: string): string => url.replace(/^\w+:\/\//, '').replace(/(:\d+)?\/?$/, '');
+
+/** The advertised URLs that all old members share, and that outlive them. */
+function stableURLsOf(found: SourceInstallation, settings: SourceEtcdSettings): readonly string[] {
+  const pods = statefulSetPodNames(found.set);
+  return remoteURLsOf(settings, 'advertise-client-urls').filter((url) => {
+    const host = hostOfURL(url);
+    const isOfMember =
+      pods.some((pod) => host.includes(pod)) ||
+      memberHostPattern(found).test(host) ||
+      ['0.0.0.0', '[::]'].includes(host);
+    return new RegExp(patterns.advertiseURL).test(url) && !isOfMember;
+  });
+}
+
+/** Whether a client that discovers the old members learns no address of a single one. */
+function advertisesNoMember(found: SourceInstallation, settings: SourceEtcdSettings): boolean {
+  const stable = stableURLsOf(found, settings);
+  return stable.length > 0 && stable.length === remoteURLsOf(settings, 'advertise-client-urls').length;
+}
+
+/** Whether the feeder finds each member in the member list: by its client URL, or by its peer URL if both ports are the usual ones. */
+export const areMembersDiscoverable = (found: SourceInstallation, settings: SourceEtcdSettings): boolean =>
+  !advertisesNoMember(found, settings) ||
+  (clientListener(settings).port === clientPort &&
+    listenersOf(settings, 'initial-advertise-peer-urls').some(({ port }) => port === peerPort));
+
+/**
+ * The spec.service with which clients that discover members learn only lasting addresses, with the scheme of the source. `isCertified`: the old
+ * certificate has this name.
+ */
+export function advertisedSpecOf(
+  found: SourceInstallation,
+  settings: SourceEtcdSettings,
+  cluster: string,
+  isCertified: (host: string) => boolean,
+): SpecWithNotes<object> {
+  const notes = noteIf(
+    !advertisesNoMember(found, settings),
+    'Access',
+    'Clients that discover members lose the old ones at the switch. First restart Vault with `sync = "false"`, Patroni with `use_proxies: true`, and Go clients without AutoSyncInterval. The new members advertise only what spec.service says.',
+  );
+  const stable = stableURLsOf(found, settings);
+  const internal = found.services.flatMap((service) => hostsOf(found, settings, metadataNameOf(service)));
+  if (stable.some((url) => !internal.includes(hostOfURL(url)))) return { spec: { advertiseURLs: stable }, notes };
+  const [host = '', fullHost = ''] = hostsOf(found, settings, `${cluster}-client`);
+  const schemes = clientSchemesOf(settings);
+  const advertisesHTTPS = remoteURLsOf(settings, 'advertise-client-urls').some((url) => url.startsWith('https:'));
+  // `Service` gives http if the members serve it, and always the full name, which a reused certificate can lack.
+  const needsURL = schemes.includes('http')
+    ? schemes.includes('https') && advertisesHTTPS
+    : isCertified(host) && !isCertified(fullHost);
+  return {
+    spec: needsURL ? { advertiseURLs: [`https://${host}:${String(clientPort)}`] } : { advertise: 'Service' },
+    notes,
+  };
+}
+
+export function listenerNotes(settings: SourceEtcdSettings): readonly MigrationNote[] {
+  const client = clientListener(settings);
+  const others = listenersOf(settings, 'listen-client-urls').filter(({ port }) => port !== client.port);
+  const metrics = listenersOf(settings, 'listen-metrics-urls');
+  const isOpen = [...clientSchemesOf(settings), ...metrics.map(({ scheme }) => scheme)].includes('http');
+  return [
+    ...listNote(
+      others.map(({ port }) => String(port)),
+      'Access',
+      (list) => `Left out of --listen-client-urls: port ${list}. The new members have one client port.`,
+    ),
+    ...noteIf(
+      !isOpen || metrics.some(({ scheme, port }) => scheme !== 'http' || port !== metricsPort),
+      'Access',
+      `The new members serve metrics on port ${String(metricsPort)}, over http and without a login.`,
+    ),
+    ...noteIf(
+      listenersOf(settings, 'listen-client-urls').length < remoteURLsOf(settings, 'listen-client-urls').length,
+      'Unknown',
+      `A URL in --listen-client-urls. The manifest assumes ${client.scheme} on port ${String(client.port)}.`,
+    ),
+  ];
+}

@@ -1,0 +1,127 @@
+// Lists the settings of the source's Pods and PVCs that the manifest lacks. A field that no table has is listed. Prints no values. Pure.
+import { quoteIfUnusual } from '../../values/sentence.ts';
+import { listNote, podTemplateSpecOf, type MigrationNote, type SourceInstallation } from './installation.ts';
+import type { SourceEtcdSettings } from './settings.ts';
+
+/** The fields of one kind of object that are not listed by their name. */
+interface FieldTable {
+  /** Carried over, or examined part by part. */
+  readonly handled: readonly string[];
+  /** Serve only the old container, or what the operator does in its own way. */
+  readonly irrelevant?: readonly string[];
+  /** The values that the new members have too. */
+  readonly same?: Readonly<Record<string, string>>;
+}
+
+const podFields: FieldTable = {
+  handled: ['nodeSelector', 'tolerations', 'priorityClassName', 'affinity', 'containers', 'volumes', 'hostNetwork'],
+  irrelevant: ['restartPolicy', 'enableServiceLinks', 'automountServiceAccountToken', 'serviceAccount'],
+  same: {
+    dnsPolicy: 'ClusterFirst',
+    schedulerName: 'default-scheduler',
+    serviceAccountName: 'default',
+    terminationGracePeriodSeconds: '30',
+  },
+};
+
+const containerFields: FieldTable = {
+  handled: ['command', 'args', 'env', 'envFrom', 'ports', 'resources', 'volumeMounts'],
+  irrelevant: [
+    'name',
+    'workingDir',
+    'livenessProbe',
+    'readinessProbe',
+    'startupProbe',
+    'terminationMessagePath',
+    'terminationMessagePolicy',
+  ],
+  same: { imagePullPolicy: 'IfNotPresent' },
+};
+
+/** These volumes matter only through the flags that name their files. */
+const volumeFields: FieldTable = { handled: ['name', 'secret', 'configMap', 'projected', 'downwardAPI', 'emptyDir'] };
+
+const claimFields: FieldTable = {
+  handled: ['resources', 'storageClassName'],
+  irrelevant: ['name', 'dataSource', 'dataSourceRef'],
+  same: { accessModes: 'ReadWriteOnce', volumeMode: 'Filesystem' },
+};
+
+/** Annotations that only restart the Pods of a StatefulSet. */
+const restartAnnotation = /^checksum\/|^kubectl\.kubernetes\.io\/restartedAt$/;
+/** Labels and annotations of service meshes and network plugins. */
+const networkMetadata =
+  /(istio\.io|linkerd\.io|kuma\.io|consul\.hashicorp\.com|cilium\.io|projectcalico\.org|cni\.cncf\.io)\//;
+
+const isEmpty = (value: unknown): boolean =>
+  value === undefined || (typeof value === 'object' && Object.keys(value ?? {}).length === 0);
+
+const remainingFields = (
+  object: object | undefined,
+  { handled, irrelevant = [], same = {} }: FieldTable,
+): readonly string[] =>
+  Object.entries(object ?? {})
+    .filter(
+      ([name, value]) => ![...handled, ...irrelevant].includes(name) && !isEmpty(value) && same[name] !== String(value),
+    )
+    .map(([name]) => name);
+
+const named = (what: string) => (name: string) => `the ${what} ${quoteIfUnusual(name)}`;
+
+/** The settings through which clients can reach the old members, or which can keep them out. A sidecar can be a proxy. */
+function networkSettings({ set }: SourceInstallation, { container }: SourceEtcdSettings): readonly string[] {
+  const { hostNetwork, containers, initContainers = [] } = podTemplateSpecOf(set);
+  const { labels, annotations } = set.spec?.template.metadata ?? {};
+  const running = [...containers, ...initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always')];
+  return [
+    ...(hostNetwork === true ? ['hostNetwork'] : []),
+    ...(container.ports?.some(({ hostPort }) => hostPort !== undefined) === true ? ['hostPort'] : []),
+    ...running
+      .map(({ name }) => name)
+      .filter((name) => name !== container.name)
+      .map(named('sidecar')),
+    ...Object.keys({ ...labels, ...annotations })
+      .filter((name) => networkMetadata.test(name))
+      .map(quoteIfUnusual),
+  ];
+}
+
+function otherPodSettings({ set }: SourceInstallation, { container }: SourceEtcdSettings): readonly string[] {
+  const pod = podTemplateSpecOf(set);
+  const metadata = set.spec?.template.metadata;
+  return [
+    ...remainingFields(container, containerFields),
+    ...remainingFields(container.resources, { handled: ['requests', 'limits'] }),
+    ...remainingFields(pod, podFields),
+    ...remainingFields(pod.affinity, { handled: ['nodeAffinity'] }),
+    ...remainingFields(metadata, { handled: ['annotations'], irrelevant: ['name'] }),
+    ...Object.keys(metadata?.annotations ?? {})
+      .filter((name) => !restartAnnotation.test(name) && !networkMetadata.test(name))
+      .map(named('annotation')),
+    ...(pod.volumes ?? [])
+      .filter((volume) => remainingFields(volume, volumeFields).length > 0)
+      .map(({ name }) => named('volume')(name)),
+  ];
+}
+
+function claimSettings({ set }: SourceInstallation): readonly string[] {
+  const templates = set.spec?.volumeClaimTemplates ?? [];
+  return [
+    ...templates.flatMap(({ metadata, spec }) => remainingFields({ ...metadata, ...spec }, claimFields)),
+    ...(templates.length > 1 ? ['all volumeClaimTemplates but that of the data'] : []),
+  ];
+}
+
+export const podNotes = (found: SourceInstallation, settings: SourceEtcdSettings): readonly MigrationNote[] => [
+  ...listNote(
+    networkSettings(found, settings),
+    'Access',
+    (list) => `Left out of the Pods: ${list}. Check whether this lets clients in, or keeps them out.`,
+  ),
+  ...listNote(
+    otherPodSettings(found, settings),
+    'Differs',
+    (list) => `Left out of the Pods: ${list}. See spec.pod and spec.image.`,
+  ),
+  ...listNote(claimSettings(found), 'Differs', (list) => `Left out of the PVCs: ${list}. See spec.storage.`),
+];
