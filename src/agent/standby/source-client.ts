@@ -23,6 +23,8 @@ export interface SourceConnectOptions {
   /** Accepts also a source with a lower revision or term. */
   readonly ofAnyPast?: true;
   readonly notLeader?: true;
+  /** Rotates the addresses by this many places, so that another one is tried first. */
+  readonly rotation?: number;
 }
 
 /** The result of probing all addresses of the source: where it answers, and how many clusters its URLs lead to. */
@@ -112,7 +114,8 @@ export class SourceClient {
       }
     };
     const attempts: Promise<void>[] = [];
-    for (const address of usable) {
+    const start = (wish.rotation ?? 0) % usable.length;
+    for (const address of [...usable.slice(start), ...usable.slice(0, start)]) {
       if (first !== undefined) break;
       attempts.push(attempt(address));
       await Promise.race([attempts.at(-1), found, delay(connectStaggerMs)]);

@@ -40,8 +40,13 @@ export class SourceWatch implements Disposable {
       waitForCapacity: () => notifier.waitUntil(() => !this.spool.isFull, stopping),
       onError: (error) => ifRunning(() => (this.#problem = error && toSourceError(error))),
     };
+    // The stream fails over only if a new connection leads to another member.
+    let rotation = 0;
     const following = {
-      source,
+      source: {
+        connect: () => source.connect({ rotation: rotation++ }),
+        connectToFollower: () => source.connectToFollower(),
+      },
       listener,
       salt: randomUUID(),
       pace: streamIntervals,

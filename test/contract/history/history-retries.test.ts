@@ -4,50 +4,26 @@
  * @level core
  * @builds etcd-3.6
  */
-import { once } from 'node:events';
-import { connect, createServer, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
+import type { ServerHttp2Stream } from 'node:http2';
 import { expect, jest, test } from '@jest/globals';
 import { defaultRecorderIntervals } from '../../../src/agent/history/record/recorder.ts';
 import { gateway } from '../../support/environments/gateway.ts';
+import { failLeaseLookups, isLookup, startGrpcProxy, type Interceptor } from '../../support/environments/grpc-proxy.ts';
 import { Recording } from '../../support/environments/recording.ts';
 
 jest.setTimeout(120_000);
 
-const ignore = () => undefined;
-
-/** Restarts the recorder behind a proxy to the first member. `intercepts` returns true for a call that is not forwarded. */
-async function recordThroughProxy(
-  recording: Recording,
-  intercepts: (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => boolean,
-): Promise<Disposable> {
-  const server = createServer().on('session', (session) => {
-    const upstream = connect(`http://${recording.first.host}:2379`).on('error', ignore);
-    session.on('close', () => upstream.destroy());
-    session.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
-      if (intercepts(stream.on('error', ignore), headers)) return;
-      const forwarded = stream.pipe(upstream.request(headers).on('error', ignore));
-      let trailers = {};
-      stream.on('wantTrailers', () => stream.sendTrailers(trailers));
-      forwarded.on('trailers', (each) => (trailers = each));
-      forwarded.on('response', (response) => {
-        if (stream.destroyed) return;
-        const endStream = 'grpc-status' in response;
-        stream.respond(response, { endStream, waitForTrailers: !endStream });
-        forwarded.pipe(stream);
-      });
-    });
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+/** Restarts the recorder behind a proxy to the first member. */
+async function recordThroughProxy(recording: Recording, intercepts: Interceptor): Promise<Disposable> {
+  const proxy = await startGrpcProxy(recording.first.host, intercepts);
   await recording.stop();
   // Each poll runs only once, so that none of them notices the fault instead.
   const pace = { ...defaultRecorderIntervals, lookMs: 3_600_000, lineMs: 50 };
   const startedAt = Date.now();
-  recording.record({ endpoints: [`http://127.0.0.1:${Object(server.address()).port}`] }, { pace });
+  recording.record({ endpoints: [proxy.url] }, { pace });
   await recording.until(() => Date.parse(recording.state?.completeTime ?? '') >= startedAt);
-  return { [Symbol.dispose]: () => void server.close() };
+  return proxy;
 }
-
-const isLookup = (headers: IncomingHttpHeaders) => headers[':path']?.endsWith('/LeaseTimeToLive') === true;
 
 async function putWithNewLease(recording: Recording): Promise<bigint> {
   await gateway(recording.first, 'lease/grant', { ID: '7', TTL: '600' });
@@ -72,11 +48,7 @@ test('reconnects if its connection ends while a full queue waits for a lease', a
 
 test('leaves a member that serves reads, and cannot ask the leader for a lease', async () => {
   await using recording = await Recording.startWithBase('3.6', 3);
-  using _ = await recordThroughProxy(recording, (stream, headers) => {
-    if (isLookup(headers))
-      stream.respond({ 'grpc-status': '14', 'grpc-message': 'etcdserver: request timed out' }, { endStream: true });
-    return stream.headersSent;
-  });
+  using _ = await recordThroughProxy(recording, failLeaseLookups);
   await expectStored(recording, await putWithNewLease(recording));
 });
 

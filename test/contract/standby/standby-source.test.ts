@@ -16,6 +16,7 @@ import { bundleOperator } from '../../../tools/build/bundle.ts';
 import { createIssuer } from '../../support/environments/standby-members.ts';
 import { freeze } from '../../support/environments/freeze.ts';
 import { gateway } from '../../support/environments/gateway.ts';
+import { failLeaseLookups, startGrpcProxy } from '../../support/environments/grpc-proxy.ts';
 import { startServiceProxy } from '../../support/environments/migration-clients.ts';
 import { filesOf, Migration } from '../../support/environments/migration.ts';
 
@@ -208,4 +209,14 @@ test('members with etcd 3.4 begin again for a new password', async () => {
   await move.begin();
   await move.callAsRoot('auth/user/changepw', { name: 'app', password: 'changed' });
   await move.waitForState(({ halt }) => halt?.cause === 'PasswordChanged');
+});
+
+test('the watch leaves a member that serves reads, and cannot ask the leader for a lease', async () => {
+  await using move = await Migration.open({ from: '3.5', sizes: [2, 1] });
+  using proxy = await startGrpcProxy(move.source.host, failLeaseLookups);
+  move.sourceSettings = { urls: move.sourceSettings.urls.with(0, proxy.url) };
+  await move.begin();
+  await move.callAsRoot('lease/grant', { ID: 7, TTL: 600 });
+  const { header } = await move.put('leased', { lease: 7 });
+  await move.until(async () => expect((await move.state()).copy?.revision).toBe(header.revision));
 });
