@@ -17,7 +17,7 @@ import type { Mutex } from '../waiting.ts';
 type SourceHash = (revision: bigint, isLastAttempt?: boolean) => Promise<KeyspaceHash | undefined>;
 
 export interface ComparerInputs {
-  readonly members: StandbyMembers;
+  readonly members: Pick<StandbyMembers, 'revision' | 'hashes' | 'apply'>;
   readonly leaderHashes: LeaderHashes;
   /** The last comparison before the current watch began, possibly by another feeder. */
   readonly comparedBefore: HashComparison | undefined;

@@ -9,6 +9,7 @@ import { HashComparer, type ComparerInputs } from './comparer.ts';
 import { Defragmenter } from './defragmenter.ts';
 import type { HashComparison, StandbyTarget } from '../protocol/feed-task.ts';
 import { assertUserChangeAuthorized } from './fence-rights.ts';
+import type { StandbyMembers } from './members.ts';
 import type { SourceWatch } from './source-watch.ts';
 import type { SourceConnection } from './source-connection.ts';
 import type { FeederContext } from './tools.ts';
@@ -38,6 +39,7 @@ const maxHashBytesWhileFenced = 16n << 20n;
 /** What replication starts with: the standby, its members, the watch on the source, and the members' leases and users. */
 export interface ReplicatorInputs extends ComparerInputs {
   readonly copy: StandbyTarget;
+  readonly members: StandbyMembers;
   readonly reading: SourceWatch;
   /** The leases and users of the members, at the beginning. */
   readonly leasesAndAuth: StoredLeasesAndAuth;

@@ -4,14 +4,21 @@
  * @level full
  * @builds etcd-3.4, etcd-3.6
  */
+import { create, toBinary } from '@bufbuild/protobuf';
 import { expect, jest, test } from '@jest/globals';
+import { HashComparer } from '../../../src/agent/standby/comparer.ts';
+import { hashAtRevision } from '../../../src/agent/standby/hash.ts';
+import { LeaderHashes } from '../../../src/agent/standby/leader-hashes.ts';
+import { SourceClient } from '../../../src/agent/standby/source-client.ts';
+import { Mutex } from '../../../src/agent/waiting.ts';
 import { MemberCall } from '../../../src/etcd/call.ts';
 import { EtcdConnection } from '../../../src/etcd/connection.ts';
-import { KV } from '../../../src/etcd/gen/rpc_pb.ts';
+import { HashKVResponseSchema, KV } from '../../../src/etcd/gen/rpc_pb.ts';
 import { metricSamples } from '../../../src/values/prometheus.ts';
 import type { MemberSite } from '../../support/environments/etcd.ts';
 import { freeze } from '../../support/environments/freeze.ts';
 import { base64 } from '../../support/environments/gateway.ts';
+import { startGrpcProxy } from '../../support/environments/grpc-proxy.ts';
 import { Migration } from '../../support/environments/migration.ts';
 
 jest.setTimeout(300_000);
@@ -93,6 +100,29 @@ test('the leader of a large source is hashed once', async () => {
   expect((await hashes()).map((count, at) => count === before[at])).toEqual(
     statuses.map(({ leader, header }) => leader === header.memberID),
   );
+});
+
+test('a large leader is hashed again before a difference halts the standby', async () => {
+  await using move = await Migration.open({ from: '3.6' });
+  await fill(move, 'first');
+  using direct = await new SourceClient(move.sourceSettings, move.ground.folder).connect();
+  const revision = await direct.call().linearizableRead();
+  const right = await hashAtRevision(direct, revision);
+  const wrong = toBinary(HashKVResponseSchema, create(HashKVResponseSchema, { ...right, hash: 1 }));
+  let hashes = 0;
+  using proxy = await startGrpcProxy(move.source.host, (stream, headers) => {
+    if (headers[':path']?.endsWith('/HashKV') !== true || ++hashes > 1) return false;
+    stream.respond({ 'content-type': 'application/grpc' }, { waitForTrailers: true });
+    stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));
+    stream.end(Buffer.from([0, 0, 0, 0, wrong.length, ...wrong]));
+    return true;
+  });
+  const members = { revision, hashes: () => Promise.resolve([right]), apply: () => Promise.resolve() };
+  const leaderHashes = new LeaderHashes(move.copy, new AbortController().signal);
+  const source = new SourceClient({ urls: [proxy.url] }, move.ground.folder);
+  const comparer = new HashComparer({ members, leaderHashes, comparedBefore: undefined }, source, new Mutex());
+  await expect(comparer.compare()).resolves.toBeUndefined();
+  expect([comparer.compared?.revision, hashes]).toEqual([String(revision), 2]);
 });
 
 test('the first feeder takes one snapshot, and knows the leases in it', async () => {
