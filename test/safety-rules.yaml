@@ -926,6 +926,7 @@ test/contract/standby/standby-attempts.test.ts:
   - the order EndFence never ends a later fence
 test/contract/standby/standby-cutover.test.ts:
   - the fence ends also where a health check admits no new connection
+  - a member that advertises only its Service does not count as silent when that Service has moved
   - a source that answers only over an open connection is not silent
   - a full copy is defragmented before the fence
 test/contract/standby/standby-rights.test.ts:

@@ -176,6 +176,7 @@ export interface SourceState extends SourcePosition {
   readonly corruptAlarms?: readonly string[];
   /** The cluster IDs in the roles of fences. */
   readonly fencedFor: readonly string[];
+  /** `clientURLs`: also those that the feeder derives from peer URLs. */
   readonly members: readonly { readonly id: string; readonly name: string; readonly clientURLs: readonly string[] }[];
   /** Absent until the feeder has checked, which it does when the members follow. */
   readonly findings?: readonly SwitchObstacle[];

@@ -157,8 +157,8 @@ export class SourceClient {
     const [given, listed] = await Promise.all([this.#resolve(this.#settings.urls), this.#resolve(ofMembers)]);
     // Their certificates can have only the name of the Service.
     const serverName = given.addresses.find(({ isSecure }) => isSecure)?.serverName;
-    const others = listed.addresses.map((each) => ({ ...each, otherName: serverName }));
-    const all = new Map([...others, ...this.#remembered(), ...given.addresses].map((each) => [addressKey(each), each]));
+    const others = [...listed.addresses, ...this.#remembered()].map((each) => ({ ...each, otherName: serverName }));
+    const all = new Map([...others, ...given.addresses].map((each) => [addressKey(each), each]));
     const [held, ...glanced] = await Promise.all([
       this.#heldIfAnswering(),
       ...[...all.values()].map((each) => this.#probe(each)),

@@ -11,6 +11,7 @@ import { listCorruptAlarms, readFence } from '../history/fence.ts';
 import { checksRightsBehindFence } from './fence-rights.ts';
 import { compareSourceMembers, findSwitchObstacles } from './switch-obstacles.ts';
 import { isLargeLeader, type LeaderHashes } from './leader-hashes.ts';
+import { clientURLsOf } from './member-urls.ts';
 import type { StandbySession } from './session.ts';
 import { QuotaReader } from './quota.ts';
 import type { SourceConnection } from './source-connection.ts';
@@ -168,7 +169,11 @@ export class SourceMonitor {
       alarms,
       corruptAlarms: corrupt,
       fencedFor: fences.map((role) => role.slice(fenceRolePrefix.length)),
-      members: members.map(({ ID, name, clientURLs }) => ({ id: toHex(ID), name, clientURLs })),
+      members: members.map((m) => ({
+        id: toHex(m.ID),
+        name: m.name,
+        clientURLs: clientURLsOf(m, members, source.isPlain),
+      })),
     };
   }
 

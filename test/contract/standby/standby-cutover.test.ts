@@ -81,6 +81,37 @@ describe('a source behind a health check', () => {
   });
 });
 
+test('a member that advertises only its Service, and has only that in its certificate, is seen after the Service has moved', async () => {
+  await using move = await Migration.open({ from: '3.6' });
+  const { host, peerURL } = move.source;
+  const service = move.ground.place('service').host;
+  let targets = move.sources;
+  using front = await startServiceProxy(service, () => targets);
+  const url = `https://${service}:2379`;
+  const files = join(move.ground.folder, feederFolders.sourceTLS);
+  await move.mount(feederFolders.sourceTLS, filesOf(await move.issue('source', [service])));
+  await using _ = await sourceWith(move, '3.6', {
+    'listen-client-urls': `https://${host}:2379`,
+    'advertise-client-urls': url,
+    'initial-advertise-peer-urls': peerURL,
+    'initial-cluster': `default=${peerURL}`,
+    'cert-file': join(files, 'tls.crt'),
+    'key-file': join(files, 'tls.key'),
+  });
+  move.sourceSettings = { urls: [url] };
+  await move.begin();
+  const { answering: answered = [] } = await move.waitForState(({ answering }) => answering !== undefined);
+  const revision = await move.fence('first');
+  await move.takeOver('first', revision);
+  targets = move.members;
+  front.cut();
+  await move.startFeeder();
+  await move.order({ kind: 'TakeOver', ...move.switchOrderFields('first'), revision, answered });
+  expect((await move.waitForState(({ answering }) => answering !== undefined)).answering).toMatchObject([
+    { address: host },
+  ]);
+});
+
 test('after the takeover, the state says why the feeder cannot keep the fence', async () => {
   await using move = await Migration.open({ from: '3.6', copyTLS: { client: 'Allow' } });
   await move.enableAuth();

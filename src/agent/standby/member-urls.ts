@@ -1,0 +1,28 @@
+// The client URLs at which the feeder looks for a member of the source. Pure.
+// Danger avoided: members that advertise only a Service are neither compared nor stopped, and count as silent once that Service has moved.
+import { clientPort, peerPort } from '../../etcd/arguments.ts';
+
+interface ListedMember {
+  readonly clientURLs: readonly string[];
+  readonly peerURLs: readonly string[];
+}
+
+/** The advertised URLs. If all members have these, URLs at the hosts of the member's peer URLs come first. The survey checks which cluster answers there. */
+export function clientURLsOf(
+  { clientURLs, peerURLs }: ListedMember,
+  all: readonly ListedMember[],
+  isPlain: boolean,
+): readonly string[] {
+  const started = all.filter((each) => each.clientURLs.length > 0);
+  if (!clientURLs.every((url) => started.every((each) => each.clientURLs.includes(url)))) return clientURLs;
+  const own = peerURLs.flatMap(clientHostsOf).map((host) => `${isPlain ? 'http' : 'https'}://${host}:${clientPort}`);
+  return [...new Set([...own, ...clientURLs])];
+}
+
+/** None for etcd's default, `localhost`, and for an unusual peer port: the usual client port can then belong to another etcd. */
+function clientHostsOf(peerURL: string): readonly string[] {
+  const url = URL.parse(peerURL);
+  if (url?.port !== String(peerPort) || url.hostname === 'localhost') return [];
+  // In a cluster of this operator, the Service of a member has only the peer port. Its Pod has a name under the Service `CLUSTER-peers`.
+  return [url.hostname.replace(/^(([^.]+)-[a-z0-9]{5})(?=\.[^.]+\.svc\.)/, '$1.$2-peers')];
+}
