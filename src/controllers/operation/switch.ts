@@ -62,7 +62,7 @@ function progressBeforeBegin({ operation, now }: ObservedOperation, { status }: 
   return { ...late, message: `${late.message}${missing || ' The Events of the cluster say why.'}` };
 }
 
-/** The message of the condition Degraded, if it is True: for example the refusal of a Service's dry run. */
+/** The message of the condition Degraded, if it is True: for example the refusal of the finalizer. */
 function degradedMessageOf(status: EtcdCluster['status']): string {
   const degraded = status?.conditions?.find(({ type }) => type === 'Degraded');
   return degraded?.status === 'True' ? ` ${degraded.message}` : '';

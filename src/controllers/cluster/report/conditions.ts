@@ -48,7 +48,7 @@ export function clusterConditions(o: Observed, plan: Plan, failure?: ReportedFai
     UpToDate: upToDateCondition(o, plan),
     Degraded: degradedCondition(o, failure),
     ...standbyConditions(o, failure),
-    ...readyToSwitchCondition(o, plan),
+    ...readyToSwitchCondition(o, plan, failure),
     ...(backup === undefined ? {} : { BackedUp: backup }),
   };
   return Object.entries(now).map(([type, verdict]) => buildCondition(o.cluster, o.now, type, verdict));

@@ -3,6 +3,7 @@ import type { ConditionState } from '../../../../crd/conditions.ts';
 import type { SwitchStatus } from '../../../../crd/schema/switch.ts';
 import { lateWritesMessage } from '../../../../crd/helpers/switching.ts';
 import { printable } from '../../../../values/printable.ts';
+import { withFullStop } from '../../../../values/sentence.ts';
 import { isStandbyCluster } from '../../assess/standby/standby.ts';
 import { isSwitchOpen, revisionAfterLateWrites } from '../../assess/standby/switch.ts';
 import { serviceObstacles } from '../../gates/standby/source-objects.ts';
@@ -10,6 +11,7 @@ import { switchObstaclesOf, manualSwitchTasks } from '../../gates/standby/ready-
 import type { Observed } from '../../observed/observed.ts';
 import type { Plan } from '../../plan.ts';
 import type { Step } from '../../steps/step.ts';
+import type { ReportedFailure } from '../plan.ts';
 
 /** The steps that a plan executes; none unless it is an act. */
 const plannedSteps = (plan: Plan): readonly Step[] => (plan.kind === 'act' ? plan.steps : []);
@@ -25,11 +27,15 @@ export function switchStatusOf(o: Observed, plan: Plan): SwitchStatus | undefine
 }
 
 /** The condition ReadyToSwitch, with all obstacles and manual tasks. Absent for a cluster that is no standby, or has taken over. */
-export function readyToSwitchCondition(o: Observed, plan: Plan): { ReadyToSwitch?: ConditionState } {
+export function readyToSwitchCondition(
+  o: Observed,
+  plan: Plan,
+  failure?: ReportedFailure,
+): { ReadyToSwitch?: ConditionState } {
   if (!isStandbyCluster(o)) return {};
   if (isSwitchOpen(o) || plannedSwitchRecord(plan) !== undefined)
     return { ReadyToSwitch: { status: 'False', reason: 'Switching', message: 'A switch has begun.' } };
-  const obstacles = switchObstaclesOf(o);
+  const obstacles = [...switchObstaclesOf(o), ...dryRunObstacles(plan, failure)];
   const missing = obstacles.map(({ message, action }) => `${message} ${action}`.trimEnd());
   const [first] = obstacles;
   const ready = 'The members have the data of the source. An EtcdOperation of type Switch can take over.';
@@ -37,6 +43,16 @@ export function readyToSwitchCondition(o: Observed, plan: Plan): { ReadyToSwitch
   return {
     ReadyToSwitch: { status: first === undefined ? 'True' : 'False', reason: first?.reason ?? 'Ready', message },
   };
+}
+
+/** The failure of the dry runs before a switch. The rule `switch` does not see this obstacle: it must repeat them to find its end. */
+function dryRunObstacles(plan: Plan, failure: ReportedFailure | undefined) {
+  const isDryRun = plannedSteps(plan).some(({ kind }) => kind === 'MoveService' || kind === 'DeleteOldPod');
+  if (!isDryRun || failure === undefined) return [];
+  const message = `The switch cannot begin, because its dry run fails: ${withFullStop(failure.message)}`;
+  return [
+    { reason: 'DryRunFailed', message, action: 'Let the operator change the old Services and delete the old Pods.' },
+  ];
 }
 
 /** Warns of Services that cannot be moved after the takeover, when no condition ReadyToSwitch says so any more. */

@@ -1,11 +1,14 @@
 // The Services and Pods of the source before a switch: the whole loop against fakes.
 import { expect, test } from '@jest/globals';
 import { serviceKind } from '../../../../../src/kube/objects.ts';
-import { statusIn } from '../../../../support/loop/standbys.ts';
+import { statusIn, untilReason } from '../../../../support/loop/standbys.ts';
 import { sourceLabels } from '../../../../support/fakes/switch.ts';
-import { at, TestOperator } from '../../../../support/loop/loop.ts';
+import { at, TestOperator, type TestEnv } from '../../../../support/loop/loop.ts';
 import { operationOf, OperationControllerHarness } from '../../../../support/loop/operations.ts';
 import { requestSwitch, readyStandbyTestEnv } from '../../../../support/loop/ready-standby.ts';
+
+const readinessOf = async (ground: TestEnv) =>
+  (await statusIn(ground)).conditions?.find(({ type }) => type === 'ReadyToSwitch');
 
 test.each([
   ['patch', 'Service'],
@@ -21,6 +24,9 @@ test.each([
   expect(plan?.message).toContain(`${verb} ${kind} prod/old`);
   await new OperationControllerHarness(ground).pass();
   expect((await operationOf(ground, 'go'))?.status?.conditions?.[0]?.message).toContain(`${verb} ${kind} prod/old`);
+  expect(await readinessOf(ground)).toMatchObject({ status: 'False', reason: 'DryRunFailed' });
+  ground.kube.permit();
+  await untilReason(ground, operator, 'Fencing');
 });
 
 test('ReadyToSwitch names a Service for clients that would stay with the old Pods', async () => {
@@ -31,6 +37,6 @@ test('ReadyToSwitch names a Service for clients that would stay with the old Pod
       spec: { selector: sourceLabels, ports: [{ port }] },
     });
   await new TestOperator(ground).pass();
-  const { message } = (await statusIn(ground)).conditions?.find(({ type }) => type === 'ReadyToSwitch') ?? {};
+  const { message } = (await readinessOf(ground)) ?? {};
   expect(message?.match(/Service \w+/g)).toEqual(['Service forgotten']);
 });
