@@ -887,6 +887,7 @@ test/unit/controllers/cluster/loop/switch-losses.test.ts:
 test/unit/controllers/cluster/loop/switch-services.test.ts:
   - a Service that the operator is not allowed to change stops the switch before the fence
   - an old Pod that the operator is not allowed to delete stops the switch before the fence
+  - a Service that is added after the takeover does not move while it selects Pods of others
 test/unit/controllers/cluster/rules/switch.test.ts:
   - the switch of a deleted operation is taken back, also if another one has its name and its age
   - the members do not take over if the source has accepted a write behind the fence

@@ -2840,6 +2840,15 @@ spec:
                         required:
                           - name
                           - uid
+                    services:
+                      type: array
+                      maxItems: 32
+                      description: spec.standby.services when the switch began. A Service that is added later moves only if it selects no Pods of others.
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: string
+                        maxLength: 63
+                        description: Name of a Service.
                     answered:
                       type: array
                       maxItems: 64

@@ -316,6 +316,7 @@ function withoutNewerFields(status: EtcdClusterStatus): EtcdClusterStatus {
   const older = structuredClone(status);
   delete older.rollout?.hop;
   delete older.standby?.leaderCheck;
+  delete older.switch?.services;
   for (const each of [older.plan, ...(older.plan?.also ?? [])]) delete each?.progress;
   return older;
 }

@@ -527,6 +527,7 @@ export const fields = {
     'status.switch.pods',
     'status.switch.pods.name',
     'status.switch.pods.uid',
+    'status.switch.services',
     'status.switch.answered',
     'status.switch.answered.address',
     'status.switch.answered.url',

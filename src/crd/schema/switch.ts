@@ -17,6 +17,13 @@ export const switchStatusSchema = object('The last switch from the source of spe
       32,
     ),
   ),
+  services: Type.Optional(
+    list(
+      'spec.standby.services when the switch began. A Service that is added later moves only if it selects no Pods of others.',
+      text('Name of a Service.', { maxLength: 63 }),
+      32,
+    ),
+  ),
   answered: Type.Optional(
     list(
       'Where the source answered when the switch began. A new feeder looks there, because the URLs can lead to this cluster by then.',

@@ -15,6 +15,13 @@ export function openSwitch({ cluster: { status } }: SwitchInputs): SwitchStatus 
 /** Whether a Switch (cutover) has begun, and is neither complete nor rolled back. */
 export const isSwitchOpen = (o: SwitchInputs): boolean => openSwitch(o) !== undefined;
 
+/** The Services that were added to the spec after the checks of the switch. None after a rollback, or if an earlier release began the switch. */
+export function lateServiceNames({ cluster: { spec, status } }: SwitchInputs): readonly string[] {
+  const { services: checked, cause } = status?.switch ?? {};
+  if (checked === undefined || cause !== undefined) return [];
+  return (spec.standby?.services ?? []).filter((name) => !checked.includes(name));
+}
+
 /** Identifies a switch for the feeder. It includes the time, because a later EtcdOperation can have the same name. */
 export const switchID = ({ operation, askedTime }: SwitchStatus): string => `${operation}@${askedTime}`;
 

@@ -5,7 +5,7 @@ import { isObjectName } from '../../../../crd/schema/patterns.ts';
 import { clientPort, metricsPort, peerPort } from '../../../../etcd/arguments.ts';
 import { formatShortList, quoteIfUnusual } from '../../../../values/sentence.ts';
 import { clusterName } from '../../assess/identity.ts';
-import { activeOwner, sourceAddresses, answeringSourcePods } from '../../assess/standby/switch.ts';
+import { activeOwner, sourceAddresses, answeringSourcePods, lateServiceNames } from '../../assess/standby/switch.ts';
 import type { Observed } from '../../observed/observed.ts';
 import {
   isEtcdClusterOwner,
@@ -56,6 +56,12 @@ export function unmovableServiceObstacle(
   if (type === 'Headless')
     return unfit('is headless, so its clients use the names or addresses of old Pods', unlistServiceAdvice);
   if (type === 'ExternalName') return unfit('has the type ExternalName, and so no selector', unlistServiceAdvice);
+  const others = lateServiceNames(o).includes(name) ? unrecordedPodsBehind(o, name) : [];
+  if (others.length > 0)
+    return unfit(
+      `selects Pods that were not part of the source: ${formatPodNames(others)}`,
+      'Correct spec.standby.services, or stop these Pods.',
+    );
   const lacking = targets.filter((target) => !memberPorts.includes(target));
   if (lacking.length === 0) return undefined;
   return unfit(
@@ -63,6 +69,13 @@ export function unmovableServiceObstacle(
     `The targetPort for clients must be client or ${String(clientPort)} at the old and the new Pods. Remove other ports: ${kubectl(o, `edit service ${name}`)}.`,
   );
 }
+
+/** The Pods behind a Service that `status.switch` does not record as those of the source. */
+const unrecordedPodsBehind = ({ old, cluster }: Observed, service: string): readonly SourcePod[] =>
+  (old?.pods ?? []).filter(
+    ({ uid, behind }) =>
+      behind.includes(service) && cluster.status?.switch?.pods?.some((noted) => noted.uid === uid) !== true,
+  );
 
 /**
  * Checks that the Services select only Pods that answer as the source. Others belong to another application, or are source members that the feeder does

@@ -8,7 +8,7 @@ import { orAbsent, orAbsentOrForbidden } from '../../../../kube/absent.ts';
 import type { Kube } from '../../../../kube/kube.ts';
 import { podKind, serviceKind, type KubeObject, type Pod } from '../../../../kube/objects.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
-import { isSwitchOpen } from '../../assess/standby/switch.ts';
+import { isSwitchOpen, lateServiceNames } from '../../assess/standby/switch.ts';
 import type { Observed } from '../../observed/observed.ts';
 import {
   toSourceCluster,
@@ -20,14 +20,14 @@ import {
   type SourceService,
 } from '../../observed/standby/source-objects.ts';
 
-/** Reads the Services, Pods and EtcdCluster of the source. Nothing without `spec.standby`. After a complete switch, only the Services. */
+/** Reads the Services, Pods and EtcdCluster of the source. Nothing without `spec.standby`. After a complete switch, only the Services, unless one was added. */
 export async function observeSourceObjects(
   kube: Kube,
   { cluster, standby }: Pick<Observed, 'cluster' | 'standby'>,
 ): Promise<Pick<Observed, 'old'>> {
   if (cluster.spec.standby === undefined || standby === undefined) return {};
   const { phase, state: feeder } = standby;
-  const isOver = phase === 'TakenOver' && !isSwitchOpen({ cluster });
+  const isOver = phase === 'TakenOver' && !isSwitchOpen({ cluster }) && lateServiceNames({ cluster }).length === 0;
   const [found, every, all, source] = await Promise.all([
     readNamedServices(kube, cluster),
     phase === 'Following' ? listAllServices(kube, cluster) : [],

@@ -72,6 +72,7 @@ function beginSwitch(o: Observed): RuleVerdict | undefined {
     askedTime: rfc3339(task.createdAt),
     startTime: rfc3339(o.now),
     pods: answeringSourcePods(o).map(({ name, uid }) => ({ name, uid })),
+    services: o.cluster.spec.standby?.services ?? [],
     answered: (o.standby?.state?.answering ?? []).slice(0, 64).map(({ address, url }) => ({ address, url })),
   };
   return act('Fencing', fencingMessage, [...recordPhaseSteps('Fencing', note), ...orderSwitch(o, note, 'Fence')]);
