@@ -61,7 +61,8 @@ export const deleteFeeder = ({ name, uid, deleting }: FeederPod): Step[] =>
 /** The steps that delete what is left of the feeder: Pods, Service and Secret. */
 export function deleteFeederObjects(o: Observed, { pods, secret }: StandbyFacts): readonly Step[] {
   const { uid, ownerReferences = [] } = feederServiceOf(o)?.metadata ?? {};
-  const isOurs = uid !== undefined && ownerReferences.some((owner) => owner.uid === clusterName(o).uid);
+  // The Service has the label of the cluster. It has no owner after a deletion with cascade=orphan.
+  const isOurs = uid !== undefined && ownerReferences.every((owner) => owner.uid === clusterName(o).uid);
   return [
     ...pods.flatMap(deleteFeeder),
     ...(isOurs ? [{ kind: 'DeleteService', member: feederNameOf(o), uid } as const] : []),

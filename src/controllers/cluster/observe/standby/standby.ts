@@ -21,10 +21,14 @@ import type { ObservationContext, Sources } from '../sources.ts';
  */
 export function observedStandbyPhase(
   name: ClusterName,
-  { cluster, claims }: LabelledObjects,
+  { cluster, claims, feederPods = [] }: LabelledObjects,
 ): StandbyPhase | undefined {
-  if (cluster.spec.standby === undefined && cluster.status?.standby === undefined) return undefined;
-  return standbyPhase(cluster, claims.filter(hasClusterUID(name)).map(latchOf));
+  const latches = () => claims.filter(hasClusterUID(name)).map(latchOf);
+  if (cluster.spec.standby !== undefined || cluster.status?.standby !== undefined)
+    return standbyPhase(cluster, latches());
+  // A cluster that was deleted with cascade=orphan and created again has neither field, and can still have a feeder.
+  const hasFeeder = feederPods.some((pod) => !isForeign(name, pod));
+  return hasFeeder && latches().some(({ standby }) => standby === 'TakenOver') ? 'TakenOver' : undefined;
 }
 
 /** Reads the phase of a standby cluster, and the Pods, Secret and state of its feeder. Empty for other clusters. */

@@ -4,10 +4,10 @@ import { etcdClusters, etcdOperations } from '../../../../../src/crd/kinds.ts';
 import { annotations, inQuorumGate, labels } from '../../../../../src/crd/labels.ts';
 import { podKind, secretKind, serviceKind } from '../../../../../src/kube/objects.ts';
 import { isFeederPod } from '../../../../support/fakes/feeder-pod.ts';
-import { allIn, deleteNamed, memberPods, namesIn, statusIn } from '../../../../support/loop/standbys.ts';
+import { allIn, deleteNamed, memberPods, namesIn, statusIn, untilReason } from '../../../../support/loop/standbys.ts';
 import { sourceLabels } from '../../../../support/fakes/switch.ts';
 import { staleOperator, captureInterruptions } from '../../../../support/loop/interruptions.ts';
-import { clusterOf, editSpec, deleteCluster } from '../../../../support/loop/lifecycle.ts';
+import { clusterOf, createCluster, editSpec, deleteCluster } from '../../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 import { withOperations, operationOf, OperationControllerHarness } from '../../../../support/loop/operations.ts';
@@ -242,6 +242,19 @@ test('the switch stays open while the source answers, and names what was written
   await untilOver(ground, operator);
   await expectTakenOver(ground);
   expect((await resultOf(ground))?.message).toContain('101 to 103');
+});
+
+test('a cluster that is orphaned after the takeover, and created again without standby, deletes its feeder', async () => {
+  const ground = await fenced();
+  ground.feeders.switch.outside = ['192.0.2.7'];
+  await untilReason(ground, new TestOperator(ground), 'SourceStillAnswers');
+  await ground.others.patch(etcdClusters, at, { metadata: { finalizers: [] } });
+  await deleteCluster(ground, 'Orphan');
+  await createCluster(ground, {});
+  await untilSettled(ground, new TestOperator(ground));
+  const names = await Promise.all([podKind, serviceKind, secretKind].map((kind) => namesIn(ground, kind)));
+  expect(names.flat().filter((name) => name.includes('feeder'))).toEqual([]);
+  expect((await statusIn(ground)).standby).toBeUndefined();
 });
 
 test('a selector that Helm puts back is corrected, also by an operator that relies on its watches', async () => {
