@@ -45,6 +45,8 @@ interface ClusterEntry {
   outdated?: AbortController;
   earlier?: EarlierObservation | undefined;
   refusal?: RecordedFailure | undefined;
+  /** The failure of the reconcile before. Two acts take turns if both are refused. */
+  previousRefusal?: RecordedFailure | undefined;
   /** Every reconcile since then has failed. */
   failingSince?: number | undefined;
   /** The steps of the last reconcile, and how many reconciles in a row executed the same steps. */
@@ -227,9 +229,10 @@ export class ClusterMemory {
 
   /** Why the operator could not execute this plan, or one that waits behind this plan. */
   lastFailure(key: string, { kind, reason, held }: Plan): ReportedFailure | undefined {
-    const refusal = this.#entries.get(key)?.refusal;
+    const { refusal, previousRefusal } = this.#entries.get(key) ?? {};
     if (kind !== 'act' || refusal === undefined) return undefined;
     if (refusal.plan === reason) return refusal;
+    if (previousRefusal?.plan === reason) return previousRefusal;
     return refusal.degrades && held.some((h) => h.reason === refusal.plan) ? refusal : undefined;
   }
 
@@ -239,6 +242,7 @@ export class ClusterMemory {
     entry.reads = undefined;
     entry.failingSince ??= now;
     const failingMs = now - entry.failingSince;
+    entry.previousRefusal = entry.refusal;
     if (failingMs >= patienceMs) entry.refusal = refusal;
     if (refusal.plan === 'PullingImages' && refusal.isRefused === true)
       entry.imagePodsRefused = {
@@ -311,6 +315,7 @@ export class ClusterMemory {
         ? undefined
         : (entry.reads ?? this.#budget.reserveReads(key, observation.reads));
     entry.failingSince = undefined;
+    entry.previousRefusal = undefined;
     if (plan.kind !== 'act' || plan.reason === entry.refusal?.plan) entry.refusal = undefined;
   }
 

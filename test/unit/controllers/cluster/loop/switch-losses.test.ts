@@ -91,3 +91,14 @@ test('a member that does not start is awaited, and the status names the PVC to d
   await lose(ground, [name], 'runs');
   await untilComplete(ground, operator);
 });
+
+test('each plan names the refusal while neither a feeder nor a member gets a Pod', async () => {
+  const { ground, operator, names } = await switching('Slow');
+  for (const name of ['shop-feeder-1', ...names.slice(0, 1)]) ground.others.remove(podKind, { ...at, name });
+  ground.kube.forbid('create', 'Pod');
+  await runReconciles(ground, operator, 3);
+  for (let count = 0; count < 4; count += 1) {
+    await operator.pass();
+    expect((await statusIn(ground)).plan?.message).toContain('create Pod');
+  }
+});
