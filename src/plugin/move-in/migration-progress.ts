@@ -19,12 +19,20 @@ const readyToSwitchCondition = ({ conditions }: EtcdClusterStatus) =>
 
 const isReadyToSwitch = (status: EtcdClusterStatus): boolean => readyToSwitchCondition(status)?.status === 'True';
 
+/** Reasons of ReadyToSwitch whose remedy is a part of the cutover. */
+const cutoverReasons = ['OldPodsHaveOwner', 'SourceNotPaused', 'DryRunFailed'];
+
+/** The condition has only the reason of its first obstacle, so the comparison shows whether replication works. */
+const isSwitchNext = (status: EtcdClusterStatus): boolean =>
+  isReadyToSwitch(status) ||
+  (cutoverReasons.includes(readyToSwitchCondition(status)?.reason ?? '') && status.standby?.comparedTime !== undefined);
+
 /** The step that the migration is at. Undefined for a cluster without `spec.standby`. */
 function currentMigrationStep({ spec, status }: EtcdCluster): MigrationStep | undefined {
   if (spec.standby === undefined || status?.standby === undefined) return undefined;
   const { phase } = status.standby;
   if (phase === 'Copying') return 'Copy a snapshot';
-  if (phase === 'Following' && !isReadyToSwitch(status)) return 'Follow each write';
+  if (phase === 'Following' && !isSwitchNext(status)) return 'Follow each write';
   if (phase !== 'TakenOver') return 'Switch';
   return status.switch?.completionTime === undefined ? 'Stop the old members' : 'Remove spec.standby';
 }
