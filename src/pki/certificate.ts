@@ -94,7 +94,7 @@ function tryParseCertificate(block: string): X509Certificate | undefined {
 }
 
 /** Parses subject alternative names, which Node writes as `DNS:a, IP Address:10.0.0.1`. */
-const parseAltNames = (text: string): readonly string[] =>
+export const parseAltNames = (text: string): readonly string[] =>
   text
     .split(', ')
     .flatMap((entry) => /^(?:DNS|IP Address):(.+)$/.exec(entry)?.[1] ?? [])

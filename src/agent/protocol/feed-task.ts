@@ -180,6 +180,8 @@ export interface SourceState extends SourcePosition {
   readonly members: readonly { readonly id: string; readonly name: string; readonly clientURLs: readonly string[] }[];
   /** Absent until the feeder has checked, which it does when the members follow. */
   readonly findings?: readonly SwitchObstacle[];
+  /** DNS names and IP addresses that only the certificate of the source has, except `clientNames`. Comes with `findings`. Absent in earlier releases. */
+  readonly missingNames?: readonly string[];
 }
 
 /** An obstacle to a switch that only the feeder can see. */

@@ -9,7 +9,7 @@ import { severalClustersError } from './base.ts';
 import type { SourceEndpoint, FeederState, SwitchObstacle, SourceState } from '../protocol/feed-task.ts';
 import { listCorruptAlarms, readFence } from '../history/fence.ts';
 import { checksRightsBehindFence } from './fence-rights.ts';
-import { compareSourceMembers, findSwitchObstacles } from './switch-obstacles.ts';
+import { compareSourceMembers, findMissingNames, findSwitchObstacles } from './switch-obstacles.ts';
 import { isLargeLeader, type LeaderHashes } from './leader-hashes.ts';
 import { clientURLsOf } from './member-urls.ts';
 import type { StandbySession } from './session.ts';
@@ -33,6 +33,7 @@ export interface MonitorContext {
 interface ObstacleCheckResult {
   readonly base: string;
   readonly all: readonly SwitchObstacle[];
+  readonly missingNames?: readonly string[];
   readonly isV2Unchecked?: boolean;
   readonly checksRights?: boolean;
   readonly hasFailed?: true;
@@ -45,6 +46,7 @@ function withFindings(source: SourceState, found: ObstacleCheckResult | undefine
   return {
     ...source,
     findings: found.all,
+    missingNames: found.missingNames ?? [],
     ...(found.checksRights === false && { skipsRightsBehindFence: true }),
     unchecked: found.isV2Unchecked === true ? ['V2Keys', ...unchecked] : unchecked,
   };
@@ -209,11 +211,18 @@ export class SourceMonitor {
     const canHaveV2 = !isVersionAtLeast((await line.call().identity()).version, '3.6.0');
     const get = canHaveV2 && (await line.servesHTTP()) ? (path: string) => line.get(path) : undefined;
     const clientURLs = members.map(({ clientURL }) => clientURL);
-    const found = await findSwitchObstacles({ ...given, members: clientURLs, identity: line.identity, get });
+    const inputs = { ...given, members: clientURLs, identity: line.identity, get };
+    const [found, missingNames] = await Promise.all([findSwitchObstacles(inputs), findMissingNames(inputs)]);
     const differences = await this.#differencesFor(base, leaderHashes);
     if (differences === undefined) throw new Error('the members of the source have compacted different revisions');
     const checksRights = await checksRightsBehindFence(source, line);
-    return { base, all: [...found, ...differences], checksRights, isV2Unchecked: canHaveV2 && get === undefined };
+    return {
+      base,
+      all: [...found, ...differences],
+      missingNames,
+      checksRights,
+      isV2Unchecked: canHaveV2 && get === undefined,
+    };
   }
 
   async #differencesFor(base: string, leaderHashes: LeaderHashes): Promise<readonly SwitchObstacle[] | undefined> {

@@ -6,6 +6,7 @@ import { get } from 'node:https';
 import { TLSSocket } from 'node:tls';
 import { secureContextOf, type ClientIdentity } from '../../etcd/credentials.ts';
 import { toEtcdError } from '../../etcd/grpc-errors.ts';
+import { parseAltNames } from '../../pki/certificate.ts';
 import { memberCallTimeoutMs, type MemberConnection } from '../history/follow/member-connection.ts';
 import type { SwitchObstacle } from '../protocol/feed-task.ts';
 import { hashAtRevision, compareKeyspaceHashes } from './hash.ts';
@@ -61,6 +62,32 @@ async function checkCertificates({
     ...(missing === undefined ? [] : [nameMissingObstacle(missing)]),
   ];
 }
+
+/** Bounds the size of the feeder's state. */
+const maxMissingNames = 64;
+
+/** The names and addresses in the certificates of the source that a member of the standby lacks. Not `clientNames`, which are obstacles, and no loopback. */
+export async function findMissingNames({
+  urls,
+  identity,
+  members,
+  clientNames,
+}: ObstacleCheckInputs): Promise<readonly string[]> {
+  if (identity === undefined) return [];
+  const certificatesAt = async (all: readonly string[]) => {
+    // Where Services move, `checkCertificates` reports this error. Elsewhere it must not block a switch.
+    const probes = await probeAll(all.filter(isSecure), identity, 'Handshake').catch(() => []);
+    return probes.flatMap(({ certificate }) => certificate ?? []);
+  };
+  const [before, after] = await Promise.all([certificatesAt(urls), certificatesAt(members)]);
+  const has = (name: string) => (each: X509Certificate) =>
+    namesOf(each).includes(name) || each.checkHost(name, { subject: 'never' }) !== undefined;
+  return [...new Set(before.flatMap(namesOf))]
+    .filter((name) => !['localhost', '127.0.0.1', '::1', ...clientNames].includes(name) && !after.every(has(name)))
+    .slice(0, maxMissingNames);
+}
+
+const namesOf = ({ subjectAltName = '' }: X509Certificate): readonly string[] => parseAltNames(subjectAltName);
 
 /** Whether a URL has https. */
 const isSecure = (url: string): boolean => url.startsWith('https:');

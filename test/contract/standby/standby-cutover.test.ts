@@ -14,6 +14,7 @@ import { base64 } from '../../support/environments/gateway.ts';
 import { startServiceProxy } from '../../support/environments/migration-clients.ts';
 import { filesOf, Migration } from '../../support/environments/migration.ts';
 import { startStandaloneEtcd } from '../../support/environments/restores.ts';
+import { peerName } from '../../support/environments/standby-members.ts';
 
 jest.setTimeout(180_000);
 
@@ -142,7 +143,9 @@ describe('the checks before a switch', () => {
     });
     const [url = ''] = move.sourceSettings.urls;
     const files = join(move.ground.folder, 'files');
-    await move.mount('files', filesOf(await move.issue('source', [move.source.host, 'etcd.shop.svc'])));
+    const missingNames = ['*.example.org', move.source.host, 'etcd.example.com'];
+    const others = ['etcd.shop.svc', 'localhost', '::1', peerName];
+    await move.mount('files', filesOf(await move.issue('source', [...missingNames, ...others])));
     await using _ = await sourceWith(move, '3.5', {
       'listen-client-urls': url,
       'advertise-client-urls': url,
@@ -155,6 +158,7 @@ describe('the checks before a switch', () => {
     await move.begin();
     expect((await stateAfter(move, 4_000)).source).toMatchObject({
       findings: [{ cause: 'NameMissing' }],
+      missingNames,
       unchecked: ['V2Keys', 'Quota'],
     });
   });

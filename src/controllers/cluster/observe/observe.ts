@@ -135,7 +135,7 @@ async function observeAll(sources: Sources, labelled: LabelledObjects, remembere
     withNeededMetrics(sources, asked, first, reads.cluster, soFar),
     observeAuth(sources, asked, soFar, remembered),
     observeFence(etcd, asked, soFar),
-    observeSourceObjects(kube, soFar),
+    observeSourceObjects(kube, soFar, remembered.last),
   ]);
   const whole: KubeReads = {
     ...reads,

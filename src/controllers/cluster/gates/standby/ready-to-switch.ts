@@ -24,7 +24,6 @@ import type { Observed } from '../../observed/observed.ts';
 import { standbySpaceObstacles } from '../standby-space.ts';
 import {
   stopPodsAdvice,
-  strandedClientNotes,
   ownedPodObstacles,
   formatPodNames,
   serviceObstacles,
@@ -33,6 +32,7 @@ import {
   type ReadyToSwitchObstacle,
 } from './source-objects.ts';
 import { raiseQuotaAdvice } from './source.ts';
+import { strandedClientNotes } from './stranded-clients.ts';
 
 /** All that prevents a switch now. What the user must change comes first, and what ends by itself last. */
 export function switchObstaclesOf(o: Observed): readonly ReadyToSwitchObstacle[] {
@@ -315,6 +315,7 @@ export function manualSwitchTasks(o: Observed): readonly string[] {
   const kept = answeringSourcePods(o).filter(({ hasPVC }) => !hasPVC);
   const elsewhere = externalSourceAddresses(o);
   return [
+    ...strandedClientNotes(o),
     ...(kept.length === 0
       ? []
       : [
@@ -330,7 +331,6 @@ export function manualSwitchTasks(o: Observed): readonly string[] {
     ...openPeerPortNotes(o),
     ...(o.standby?.state?.source?.unchecked ?? []).map((what) => uncheckedNotes[what]),
     ...singleAddressNotes(o),
-    ...strandedClientNotes(o),
     ...(movesClients(o)
       ? []
       : ['No client moves by itself (spec.standby.services): give them the address in status.endpoint.']),

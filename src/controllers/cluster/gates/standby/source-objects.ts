@@ -99,17 +99,6 @@ export function unknownPodObstacles(o: Observed): readonly ReadyToSwitchObstacle
   });
 }
 
-/** Notes on Services and EndpointSlices whose clients would stay with the source. */
-export const strandedClientNotes = ({ old }: Observed): readonly string[] => [
-  ...(old?.unnamed ?? []).map(
-    (name) =>
-      `Service ${name} selects the old Pods, and does not move. If clients use it, add it to spec.standby.services.`,
-  ),
-  ...(old?.services ?? [])
-    .filter(({ type, selector }) => type === 'Address' && Object.keys(selector).length === 0)
-    .map(({ name }) => `If you have made EndpointSlices for Service ${name}, delete them right after the takeover.`),
-];
-
 export const formatPodNames = (pods: readonly SourcePod[]): string => formatShortList(pods.map(({ name }) => name));
 
 /** Checks that a source EtcdCluster is paused. Earlier operators take the fence for a false alarm, and end it. Each operator creates deleted Pods again. */

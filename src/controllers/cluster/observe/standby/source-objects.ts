@@ -19,11 +19,13 @@ import {
   type SourcePod,
   type SourceService,
 } from '../../observed/standby/source-objects.ts';
+import { observePodNames } from './pod-name-users.ts';
 
 /** Reads the Services, Pods and EtcdCluster of the source. Nothing without `spec.standby`. After a complete switch, only the Services, unless one was added. */
 export async function observeSourceObjects(
   kube: Kube,
-  { cluster, standby }: Pick<Observed, 'cluster' | 'standby'>,
+  { cluster, standby, now }: Pick<Observed, 'cluster' | 'standby' | 'now'>,
+  last: Observed | undefined,
 ): Promise<Pick<Observed, 'old'>> {
   if (cluster.spec.standby === undefined || standby === undefined) return {};
   const { phase, state: feeder } = standby;
@@ -39,7 +41,8 @@ export async function observeSourceObjects(
   const others = every.map(toSourceService).filter(isUnlistedClientService(cluster));
   const ofSource = all.filter(({ metadata }) => seen.some(({ uid }) => uid === metadata?.uid));
   const unnamed = [...new Set(ofSource.flatMap((pod) => toSourcePod(pod, others).behind))];
-  return { old: withoutUndefined<SourceObjects>({ services: old, pods: seen, unnamed, cluster: source }) };
+  const podNames = await observePodNames(kube, { pods: ofSource, services: every.map(toSourceService) }, now, last);
+  return { old: withoutUndefined<SourceObjects>({ services: old, pods: seen, unnamed, cluster: source, podNames }) };
 }
 
 /** Reads only the source Pods that `status.switch` records. Clients wait during the cutover, and a namespace can have thousands of Pods. */

@@ -5,6 +5,7 @@ import { isPausedByAnnotation } from '../../../../crd/labels.ts';
 import { annotatedSuccessorOf } from '../../../../crd/helpers/replacement.ts';
 import { findPodCondition, type ObjectMeta, type Pod, type Service } from '../../../../kube/objects.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
+import type { PodNames } from './pod-names.ts';
 
 /** The Kubernetes objects of the etcd that a standby replicates. */
 export interface SourceObjects {
@@ -16,6 +17,18 @@ export interface SourceObjects {
   readonly unnamed?: readonly string[];
   /** The EtcdCluster with the cluster ID of the source. */
   readonly cluster?: SourceClusterFacts;
+  /** Only in the phase Following, and if a headless Service selects one of the Pods. */
+  readonly podNames?: PodNameSearch;
+}
+
+/** Who uses the DNS names of the source's Pods. */
+export interface PodNameSearch extends PodNames {
+  /** Milliseconds since the epoch. */
+  readonly searchedAt: number;
+  /** Each with its kind and name. */
+  readonly users: readonly string[];
+  /** Why the search is incomplete. */
+  readonly failure?: string;
 }
 
 /** An owner reference of a Kubernetes object. */
@@ -97,7 +110,7 @@ const hasPVC = ({ spec }: Pod): boolean =>
   spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined) === true;
 
 /** Whether the selector of a Service matches the labels of a Pod. An empty selector matches nothing. */
-function selects(selector: SourceService['selector'], { labels = {} }: ObjectMeta): boolean {
+export function selects(selector: SourceService['selector'], { labels = {} }: ObjectMeta): boolean {
   const wanted = Object.entries(selector);
   return wanted.length > 0 && wanted.every(([name, value]) => labels[name] === value);
 }

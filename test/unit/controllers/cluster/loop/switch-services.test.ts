@@ -1,6 +1,6 @@
 // The Services and Pods of the source before a switch: the whole loop against fakes.
 import { expect, test } from '@jest/globals';
-import { podKind, serviceKind } from '../../../../../src/kube/objects.ts';
+import { configMapKind, podKind, serviceKind } from '../../../../../src/kube/objects.ts';
 import { runReconciles, standbySpec, statusIn, untilReason } from '../../../../support/loop/standbys.ts';
 import { sourceLabels } from '../../../../support/fakes/switch.ts';
 import { editSpec } from '../../../../support/loop/lifecycle.ts';
@@ -60,4 +60,43 @@ test('a Service that is added after the takeover moves only if it selects no Pod
   const selectorOf = async (name: string) => (await ground.others.get(serviceKind, { ...at, name })).spec?.selector;
   expect([await selectorOf('forgotten'), await selectorOf('other')]).toEqual([await selectorOf('old'), labels]);
   expect((await statusIn(ground)).plan?.also).toContainEqual(expect.objectContaining({ reason: 'ServiceNotMoved' }));
+});
+
+async function withHeadlessService(): Promise<TestEnv> {
+  const ground = await readyStandbyTestEnv();
+  const spec = { clusterIP: 'None', selector: sourceLabels, ports: [{ port: 2379 }] };
+  await ground.others.create(serviceKind, { metadata: { ...at, name: 'etcd' }, spec });
+  return ground;
+}
+
+test('ReadyToSwitch names the users of Pod names, stays True, and searches again after a minute', async () => {
+  const ground = await withHeadlessService();
+  const operator = new TestOperator(ground);
+  const named = async () => {
+    await operator.pass();
+    return (await readinessOf(ground))?.message.match(/(ConfigMap|Pod) \w+/g);
+  };
+  const containers = [{ name: 'app', image: 'app', env: [{ name: 'URL', value: 'http://etcd:2379' }] }];
+  await ground.others.create(podKind, { metadata: { ...at, name: 'app' }, spec: { containers } });
+  expect(await named()).toEqual(['Pod app']);
+  for (const [name, text, labels] of [
+    ['milvus', 'endpoints:\n- old-0.etcd.prod.svc.cluster.local', {}],
+    ['scripts', 'old-0.etcd:2379', sourceLabels],
+    ['others', 'etcd etcd:3.5 old:2379 my-etcd:2379 etcd.example.com old-0.etcd.test.svc', {}],
+  ] as const)
+    await ground.others.create(configMapKind, { metadata: { ...at, name, labels }, data: { text } });
+  expect(await named()).toEqual(['Pod app']);
+  ground.now += 60_000;
+  expect(await named()).toEqual(['ConfigMap milvus', 'Pod app']);
+  expect((await readinessOf(ground))?.status).toBe('True');
+});
+
+test('ReadyToSwitch names what only the old certificate has, except the names of Pods, and stays True', async () => {
+  const ground = await withHeadlessService();
+  const outside = ['etcd.example.com', '192.0.2.1'];
+  const missingNames = [...outside, '*.etcd.prod.svc', 'old-1.etcd', '10.9.0.0'];
+  ground.feeders.source = { ...ground.feeders.source, missingNames };
+  await new TestOperator(ground).pass();
+  const { status, message = '' } = (await readinessOf(ground)) ?? {};
+  expect([status, missingNames.filter((name) => message.includes(name))]).toEqual(['True', outside]);
 });

@@ -1,0 +1,53 @@
+// Notes on the clients that a switch would cut off. None blocks it: only the user knows whether a name is still in use. Pure.
+import { formatShortList, quoteIfUnusual, withFullStop } from '../../../../values/sentence.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { isPodName } from '../../observed/standby/pod-names.ts';
+
+export const strandedClientNotes = (o: Observed): readonly string[] => [
+  ...podNameNotes(o),
+  ...certificateNameNotes(o),
+  ...serviceNotes(o),
+];
+
+/** How many names a note lists. */
+const maxListed = 8;
+
+function podNameNotes({ old }: Observed): readonly string[] {
+  const { users = [], services = [], failure } = old?.podNames ?? {};
+  return [
+    ...(users.length === 0
+      ? []
+      : [
+          `Clients of ${formatShortList(services)} will be cut off, because a headless Service cannot move: ${formatShortList(users, maxListed)}. First give them a Service in spec.standby.services.`,
+        ]),
+    ...(failure === undefined
+      ? []
+      : [
+          `Make sure that no client uses the names of the old Pods. The search for them has failed: ${withFullStop(failure)}`,
+        ]),
+  ];
+}
+
+/** Leaves out the names and addresses of the old Pods: no certificate would help their clients. */
+function certificateNameNotes({ old, standby }: Observed): readonly string[] {
+  const { pods = [], podNames } = old ?? {};
+  const ofPods = pods.flatMap(({ name, addresses, hasNodeAddress }) => [name, ...(hasNodeAddress ? [] : addresses)]);
+  const missing = (standby?.state?.source?.missingNames ?? []).filter(
+    (name) => !ofPods.includes(name) && (podNames === undefined || !isPodName(podNames, name)),
+  );
+  if (missing.length === 0) return [];
+  return [
+    `Clients of ${formatShortList(missing.map(quoteIfUnusual), maxListed)} will be cut off: only the source's certificate has these names. Add those in use to spec.tls.client.extraNames, or to your own certificate.`,
+  ];
+}
+
+/** Notes on Services and EndpointSlices whose clients would stay with the source. */
+const serviceNotes = ({ old }: Observed): readonly string[] => [
+  ...(old?.unnamed ?? []).map(
+    (name) =>
+      `Service ${name} selects the old Pods, and does not move. If clients use it, add it to spec.standby.services.`,
+  ),
+  ...(old?.services ?? [])
+    .filter(({ type, selector }) => type === 'Address' && Object.keys(selector).length === 0)
+    .map(({ name }) => `If you have made EndpointSlices for Service ${name}, delete them right after the takeover.`),
+];

@@ -1,0 +1,73 @@
+// Searches the Pods and ConfigMaps of the namespace for the DNS names of the source's Pods. Only the names of the hits are kept.
+import { labels } from '../../../../crd/labels.ts';
+import { KubeError } from '../../../../errors.ts';
+import type { Kube } from '../../../../kube/kube.ts';
+import { configMapKind, podKind, type Kind, type KubeObject, type Pod } from '../../../../kube/objects.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { mentionsPodName, type PodNames } from '../../observed/standby/pod-names.ts';
+import { selects, type PodNameSearch, type SourceService } from '../../observed/standby/source-objects.ts';
+
+/** How long a result is reused. A standby is reconciled every few seconds for days, and ConfigMaps can be large. */
+const searchIntervalMs = 60_000;
+
+/** Bounds the memory of a result. */
+const maxUsers = 100;
+
+/** `pods`: of the source. `services`: of the namespace. Undefined if no headless one selects these Pods. */
+export async function observePodNames(
+  kube: Kube,
+  { pods, services }: { readonly pods: readonly Pod[]; readonly services: readonly SourceService[] },
+  now: number,
+  last: Observed | undefined,
+): Promise<PodNameSearch | undefined> {
+  const metadata = pods.map((pod) => pod.metadata ?? {});
+  const headless = services.filter(
+    ({ type, selector }) => type === 'Headless' && metadata.some((each) => selects(selector, each)),
+  );
+  if (headless.length === 0) return undefined;
+  const before = last?.old?.podNames;
+  if (before !== undefined && Math.abs(now - before.searchedAt) < searchIntervalMs) return before;
+  const names = {
+    namespace: metadata[0]?.namespace ?? '',
+    pods: metadata.map(({ name = '' }) => name),
+    services: headless.map(({ name }) => name),
+  };
+  return { ...names, searchedAt: now, ...(await findPodNameUsers(kube, names, headless)) };
+}
+
+/** Skips the objects of this operator, and those with the labels that `headless` select: they belong to the source. */
+async function findPodNameUsers(
+  kube: Kube,
+  names: PodNames,
+  headless: readonly SourceService[],
+): Promise<Pick<PodNameSearch, 'users' | 'failure'>> {
+  const users = new Set<string>();
+  const search = <T extends KubeObject>(kind: Kind<T>, textsOf: (item: T) => readonly string[]) => {
+    const where = (item: T): boolean => {
+      const { metadata = {} } = item;
+      const isEtcd =
+        metadata.labels?.[labels.managedBy] === 'etcd-operator' ||
+        headless.some(({ selector }) => selects(selector, metadata));
+      if (!isEtcd && users.size < maxUsers && textsOf(item).some((text) => mentionsPodName(names, text)))
+        users.add(`${kind.kind} ${metadata.name ?? ''}`);
+      return false;
+    };
+    return kube.list(kind, { namespace: names.namespace, cached: true, where });
+  };
+  try {
+    await search(podKind, settingsOf);
+    await search(configMapKind, ({ data = {} }) => Object.values(data));
+    return { users: [...users].sort() };
+  } catch (error) {
+    // The search only leads to a note, so its failure must not stop the migration.
+    if (!(error instanceof KubeError)) throw error;
+    return { users: [...users].sort(), failure: error.message };
+  }
+}
+
+const settingsOf = ({ spec }: Pod): readonly string[] =>
+  [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].flatMap(({ command = [], args = [], env = [] }) => [
+    ...command,
+    ...args,
+    ...env.map(({ value = '' }) => value),
+  ]);
