@@ -20,6 +20,7 @@ import { medium } from './medium.ts';
 import { memberStopped } from './member-stopped.ts';
 import { monitoring } from './monitoring.ts';
 import { troubledMoveIn } from './move-in-killed.ts';
+import { moveInRollback } from './move-in-rollback.ts';
 import { moveIn } from './move-in.ts';
 import { networkPolicy } from './network-policy.ts';
 import { nodeCut } from './node-cut.ts';
@@ -114,6 +115,7 @@ export const scenarios: readonly Scenario[] = [
   ...troubledVersions,
   restore,
   ...moveIn,
+  moveInRollback,
   networkPolicy,
   ...troubledMoveIn,
   plugin,

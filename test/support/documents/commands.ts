@@ -65,7 +65,7 @@ const thirdPartyCommand =
 
 /** These need an etcd of others. */
 const migrationCommand =
-  /^kubectl (?:apply -f (?:shop|old)\.yaml|-n prod \w+ (?:statefulset\/|service\/etcd |etcd-0 |etcdcluster\/shop (?:--for=condition=ReadyToSwitch|.*standby)))/;
+  /^kubectl (?:apply -f (?:shop|old)\.yaml|-n prod \w+ (?:statefulset\/|service\/etcd |etcd-0 |pod .*etcd-feeder|etcdcluster\/shop (?:--for=condition=ReadyToSwitch|.*standby)))/;
 
 export function testedByOf({ text }: Command): TestedBy {
   if (/^(npm (run|test)|kubectl etcdc)\b/.test(text)) return 'help';
@@ -98,11 +98,11 @@ export const untestedCommands: Readonly<Record<string, string>> = {
   'kubectl -n prod wait etcdcluster/shop ': 'only reads',
   'kubectl -n prod delete statefulset/': 'the scenario `move-in-bitnami` runs it from the status',
   'kubectl -n prod get service/etcd ': 'only reads',
-  'kubectl -n prod patch etcdcluster/shop ': 'the way back needs an etcd of others, and was tried by hand',
+  'kubectl -n prod patch etcdcluster/shop ': 'the scenario `move-in-rollback` runs it',
+  'kubectl -n prod wait pod ': 'the same',
   'kubectl apply -f old.yaml': 'the same',
   'kubectl -n prod patch service/etcd ': 'the same',
-  'kubectl -n prod exec etcd-0 -- etcdctl ':
-    'ends a fence. test/contract/standby/standby-faults.test.ts makes the same calls',
+  'kubectl -n prod exec etcd-0 -- etcdctl ': 'the same',
   'curl ': 'the scenario `plugin` asks the same page of the operator',
   'kubectl -n etcd-operator-system port-forward ': 'runs until the user ends it. The scenario `plugin` does the same',
   'kubectl -n argocd ': 'needs Argo CD. test/contract/packaging/argo-cd.test.ts runs the same check',

@@ -28,9 +28,10 @@ const labels = {
   'app.kubernetes.io/instance': 'etcd',
   'app.kubernetes.io/component': 'etcd',
 };
-const members = ['etcd-0', 'etcd-1', 'etcd-2'];
-const hostOf = ({ namespace }: ScenarioRun, pod: string) => `${pod}.etcd-headless.${namespace}.svc.cluster.local`;
-const peersOf = (trial: ScenarioRun) => members.map((pod) => `${pod}=http://${hostOf(trial, pod)}:2380`).join();
+export const members = ['etcd-0', 'etcd-1', 'etcd-2'];
+export const hostOf = ({ namespace }: ScenarioRun, pod: string) =>
+  `${pod}.etcd-headless.${namespace}.svc.cluster.local`;
+export const peersOf = (trial: ScenarioRun) => members.map((pod) => `${pod}=http://${hostOf(trial, pod)}:2380`).join();
 const securityContext = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
 const podName = { name: 'POD', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } };
 
@@ -231,3 +232,36 @@ export async function installWithTLS(
     issue: (secret, names) => store(secret, serverFor(names)),
   };
 }
+
+/** Each Pod removes its member when it is deleted. The shell passes no SIGTERM on, so the hook has time also on a slow node. */
+export async function installWithPreStopHook(trial: ScenarioRun): Promise<Source> {
+  const flags = [
+    '--name=$(POD)',
+    '--data-dir=/bitnami/etcd/data',
+    '--log-outputs=stderr,/bitnami/etcd/log',
+    '--listen-client-urls=http://0.0.0.0:2379',
+    '--listen-peer-urls=http://0.0.0.0:2380',
+    `--advertise-client-urls=http://${hostOf(trial, '$(POD)')}:2379`,
+    `--initial-advertise-peer-urls=http://${hostOf(trial, '$(POD)')}:2380`,
+    `--initial-cluster=${peersOf(trial)}`,
+  ];
+  const shell = ['/tools/busybox', 'sh', '-c'];
+  const container = {
+    image: await imageReference('etcd-3.6'),
+    command: [...shell, `etcd ${flags.join(' ')}; exit 1`],
+    env: [podName],
+    lifecycle: { preStop: { exec: { command: [...shell, 'read id </tools/id && etcdctl member remove $id'] } } },
+    readinessProbe: { httpGet: { path: '/health', port: 'client' }, periodSeconds: 2, timeoutSeconds: 5 },
+  };
+  await install(trial, container, {});
+  for (const pod of members)
+    await runInPod(trial, pod, `etcdctl member list | $B grep ', ${pod},' | $B cut -d, -f1 >/tools/id`);
+  return { ...addressesOf(trial, 'http'), client: {} };
+}
+
+/** Runs a script in the container of etcd. `$B` is busybox. */
+export const runInPod = (trial: ScenarioRun, pod: string, script: string): Promise<string> =>
+  trial.kubectl([
+    ...`exec -n ${trial.namespace} ${pod} -c etcd -- /tools/busybox sh -ec`.split(' '),
+    `B=/tools/busybox; ${script}`,
+  ]);

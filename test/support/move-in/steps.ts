@@ -19,7 +19,11 @@ import type { Source } from './source.ts';
 export const standbyName = 'store';
 
 /** With the kubectl of the scenario, which keeps its cache in HOME. */
-async function run({ kubeconfig, local }: ScenarioRun, program: string, args: readonly string[]): Promise<string> {
+export async function run(
+  { kubeconfig, local }: ScenarioRun,
+  program: string,
+  args: readonly string[],
+): Promise<string> {
   const PATH = [dirname(local?.kubectlPath ?? ''), process.env['PATH'] ?? ''].join(delimiter);
   const env = { PATH, KUBECONFIG: kubeconfig, HOME: local?.folder ?? tmpdir() };
   return (await promisify(execFile)(program, args, { env })).stdout;

@@ -80,6 +80,7 @@ describe('npm test', () => {
       'move-in-tls',
       'move-in-outside',
       'move-in-apiserver',
+      'move-in-rollback',
       'move-in-taken-back',
       'move-in-killed-following',
       'move-in-killed-switching',

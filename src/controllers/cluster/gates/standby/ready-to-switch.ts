@@ -24,6 +24,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { standbySpaceObstacles } from '../standby-space.ts';
 import {
   stopPodsAdvice,
+  preStopHookNotes,
   ownedPodObstacles,
   formatPodNames,
   serviceObstacles,
@@ -326,6 +327,7 @@ export function manualSwitchTasks(o: Observed): readonly string[] {
       : [
           `The operator cannot stop the source at ${formatShortList(elsewhere.toSorted())}. Stop it right after the takeover.`,
         ]),
+    ...preStopHookNotes(o),
     ...unverifiedPasswordNotes(o),
     ...uncheckedPermissionNotes(o),
     ...openPeerPortNotes(o),

@@ -99,6 +99,15 @@ export function unknownPodObstacles(o: Observed): readonly ReadyToSwitchObstacle
   });
 }
 
+/** A note on preStop hooks. The operator cannot delete a Pod without its hook, and the fence does not stop the removal of a member. */
+export function preStopHookNotes(o: Observed): readonly string[] {
+  const pods = answeringSourcePods(o).filter(({ hasPreStopHook }) => hasPreStopHook === true);
+  if (pods.length === 0) return [];
+  return [
+    `The preStop hook of ${formatPodNames(pods)} runs after the takeover. If it removes members or data, a later rollback needs a restore. To avoid that, remove the hook first.`,
+  ];
+}
+
 export const formatPodNames = (pods: readonly SourcePod[]): string => formatShortList(pods.map(({ name }) => name));
 
 /** Checks that a source EtcdCluster is paused. Earlier operators take the fence for a false alarm, and end it. Each operator creates deleted Pods again. */

@@ -72,9 +72,12 @@ const withoutAnnotations = <T extends KubeObject>(object: T): T => ({
 function briefPod({ metadata = {}, spec, status = {} }: Pod): Pod {
   const { containerStatuses: _, initContainerStatuses: __, ...rest } = status;
   const volumes = (spec?.volumes ?? []).filter(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined);
+  const containers = (spec?.containers ?? [])
+    .filter(({ lifecycle }) => lifecycle?.preStop?.exec !== undefined)
+    .map(({ name }) => ({ name, lifecycle: { preStop: { exec: {} } } }));
   return withoutAnnotations({
     metadata,
-    spec: { containers: [], volumes, hostNetwork: spec?.hostNetwork === true },
+    spec: { containers, volumes, hostNetwork: spec?.hostNetwork === true },
     status: rest,
   });
 }

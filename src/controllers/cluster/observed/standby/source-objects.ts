@@ -58,6 +58,7 @@ export interface SourcePod {
   readonly ready: boolean;
   readonly deleting: boolean;
   readonly hasPVC: boolean;
+  readonly hasPreStopHook?: true;
   /** Names of the Services of `standby.services` that select the Pod. */
   readonly behind: readonly string[];
   readonly owner?: ObjectOwner;
@@ -100,6 +101,8 @@ export function toSourcePod(pod: Pod, services: readonly SourceService[]): Sourc
     ready: findPodCondition(pod, 'Ready')?.status === 'True',
     deleting: metadata.deletionTimestamp !== undefined,
     hasPVC: hasPVC(pod),
+    hasPreStopHook:
+      spec?.containers.some(({ lifecycle }) => lifecycle?.preStop?.exec !== undefined) === true || undefined,
     behind: services.filter(({ selector }) => selects(selector, metadata)).map(({ name }) => name),
     owner: metadata.ownerReferences?.[0],
   });

@@ -100,3 +100,17 @@ test('ReadyToSwitch names what only the old certificate has, except the names of
   const { status, message = '' } = (await readinessOf(ground)) ?? {};
   expect([status, missingNames.filter((name) => message.includes(name))]).toEqual(['True', outside]);
 });
+
+test('ReadyToSwitch names an old Pod with a preStop hook', async () => {
+  const ground = await readyStandbyTestEnv();
+  const ref = { ...at, name: 'hooked' };
+  const containers = [{ name: 'etcd', image: 'etcd', lifecycle: { preStop: { exec: { command: ['leave'] } } } }];
+  await ground.others.create(podKind, { metadata: { ...ref, labels: sourceLabels }, spec: { containers } });
+  const running = { metadata: {}, status: { phase: 'Running', podIP: '10.9.0.2' } };
+  await ground.others.patch(podKind, ref, running, 'status');
+  await new TestOperator(ground).pass();
+  expect(await readinessOf(ground)).toMatchObject({
+    status: 'True',
+    message: expect.stringContaining('hook of hooked'),
+  });
+});
