@@ -76,6 +76,8 @@ export const annotations = {
   writtenAt: `${group}/written-at`,
   /** On the ConfigMap with the CAs: when the oldest CA that members trust was created. */
   trustingSince: `${group}/trusting-since`,
+  /** On the ConfigMap with the CAs: who must reload which file during a CA rotation, and by when. */
+  rotationNotice: `${group}/rotation-notice`,
   /** On the Secret of a CA: until when members trust the former CAs. */
   formerUntil: `${group}/former-until`,
   /** On a PVC: the hash of the size and the class that the spec asked for. */
@@ -126,6 +128,8 @@ export const annotations = {
   replacements: `${group}/replacements`,
   /** On an EtcdCluster that was the source of a switch: its cluster ID, then the ID and the name of the cluster that has taken over. */
   replacedBy: `${group}/replaced-by`,
+  /** On an EtcdCluster: a CA rotation waits before each step for which applications must have reloaded. Users set it. */
+  holdCARotation: `${group}/hold-ca-rotation`,
   /** On an EtcdCluster: the same as spec.paused. */
   paused: `${group}/paused`,
 } as const;
@@ -133,6 +137,10 @@ export const annotations = {
 /** Whether the annotation `paused` has any value but `false`. People also write `yes` or `1`, and then believe that the cluster is paused. */
 export const isPausedByAnnotation = ({ metadata }: KubeObject): boolean =>
   !['false', undefined].includes(metadata?.annotations?.[annotations.paused]);
+
+/** Whether the annotation `hold-ca-rotation` has any value but `false`, as with `paused`. */
+export const isCARotationHeld = ({ metadata }: KubeObject): boolean =>
+  !['false', undefined].includes(metadata?.annotations?.[annotations.holdCARotation]);
 
 /** Whether an EtcdSnapshot is annotated as having no data in the store any more. */
 export const isDataMissing = ({ metadata }: KubeObject): boolean =>

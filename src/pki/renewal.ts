@@ -34,5 +34,8 @@ export function renewalReasonOf(
  * Whether the issuer should have renewed the certificate: less than a week, and less than a tenth of its lifetime, is left. Some are valid for less than a
  * week.
  */
-export const isRenewalOverdue = ({ startsAt, endsAt }: CertificateFacts, now: number): boolean =>
-  endsAt - now < Math.min(weekMs, (endsAt - startsAt) / 10);
+export const isRenewalOverdue = (facts: CertificateFacts, now: number): boolean => now > renewalOverdueAt(facts);
+
+/** When the renewal of a certificate becomes overdue. */
+export const renewalOverdueAt = ({ startsAt, endsAt }: CertificateFacts): number =>
+  endsAt - Math.min(weekMs, (endsAt - startsAt) / 10);

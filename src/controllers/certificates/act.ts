@@ -1,5 +1,6 @@
 // Executes the steps of a certificate plan. Each writes one Secret or ConfigMap, except in a trial.
 import { randomBytes } from 'node:crypto';
+import { serializeRotationNotice } from '../../crd/helpers/rotation-notice.ts';
 import { annotations } from '../../crd/labels.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../crd/kinds.ts';
@@ -14,7 +15,8 @@ import { issueAuthority, issueLeaf } from '../../pki/issue.ts';
 import { rfc3339 } from '../../values/time.ts';
 import type { ObservedWithKeys } from './observe.ts';
 import { certManagerCertificateKind, desiredCertificateSpec } from './cert-manager.ts';
-import { certificateDurationMs, type CertificateStep, type NextPairStep } from './plan.ts';
+import { certificateDurationMs } from './assess.ts';
+import type { CertificateStep, NextPairStep } from './plan.ts';
 import {
   trustConfigMapData,
   isOwnedBy,
@@ -205,11 +207,12 @@ function publishTrustBundle(
 ): Promise<unknown> {
   const { trust } = seen.stored;
   const owned = clusterOwnedMetadata(seen, tlsNames(seen.observed.cluster.metadata?.name ?? '').trust);
-  const { endsAt, trustingSince, users } = published;
+  const { endsAt, trustingSince, users, notice } = published;
   const notes = {
     ...(endsAt === undefined ? {} : { [annotations.certificatesEnd]: endsAt }),
     ...(trustingSince === undefined ? {} : { [annotations.trustingSince]: trustingSince }),
     [annotations.serverNames]: published.serverNames ?? '',
+    [annotations.rotationNotice]: serializeRotationNotice(notice),
     [annotations.certificateUsers]: users.join(),
     [annotations.certificateProblems]: problems.join('\n'),
     [annotations.certificatesNeedPerson]: String(seen.observed.needsPerson),

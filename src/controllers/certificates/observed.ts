@@ -1,4 +1,5 @@
 // One observation of the certificates of a cluster: everything that a decision can use. Keys are not in it.
+import type { RotationNotice } from '../../crd/helpers/rotation-notice.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { TLSProbeResult } from '../../etcd/tls-probe.ts';
 import type { CAState } from '../../pki/authority.ts';
@@ -62,6 +63,8 @@ export interface ObservedCertificates {
 
 /** The CAs and the issuer in the Secret of one EtcdUser, by its status. */
 export interface UserSecretState {
+  /** `namespace/name` of the EtcdUser. */
+  readonly key: string;
   /** A hash of the CAs in it. */
   readonly authorities: string;
   /** Undefined without a certificate. */
@@ -141,4 +144,5 @@ export interface PublishedTrust {
   readonly trustingSince: string | undefined;
   /** Users of etcd that have a certificate, or are about to get one. Sorted. */
   readonly users: readonly string[];
+  readonly notice: RotationNotice | undefined;
 }

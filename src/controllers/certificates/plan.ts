@@ -1,19 +1,20 @@
 // What the operator does next about the certificates of a cluster. CAs come first, then certificates, and then the ConfigMap that the members
 // need. So a member never gets a certificate before all members trust its CA. Pure.
-import { certificateBackdateMs, nextCARotationStep, type CAState, type CARotationStep } from '../../pki/authority.ts';
+import { nextCARotationStep, type CAState, type CARotationStep } from '../../pki/authority.ts';
 import {
   splitPEMCertificates,
   certificateFacts,
   parseCertificateBundle,
   type CertificateFacts,
 } from '../../pki/certificate.ts';
-import { specDefaults } from '../../crd/gen/defaults.ts';
 import { hasCustomAddresses } from '../../crd/helpers/advertised.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
-import { isRenewalOverdue, renewalReasonOf, type RenewalReason } from '../../pki/renewal.ts';
-import { durationMs } from '../../values/duration.ts';
+import { renewalReasonOf, type RenewalReason } from '../../pki/renewal.ts';
 import { deepEqual } from '../../values/same.ts';
 import { rfc3339 } from '../../values/time.ts';
+import { createdAt, isExternallyIssued, isNoBetter, renewBeforeMs } from './assess.ts';
+import { copyDeadline, distributionMs, forgetDeadline, isHeld, reissueDeadline, switchDeadline } from './deadlines.ts';
+import { rotationNoticeOf } from './notice.ts';
 import type { ObservedLeaf, ObservedCertificates, PublishedTrust } from './observed.ts';
 import { haveClientsReloaded, nextPropagationEnd, secretPropagationMs } from './propagation.ts';
 import { joinPemBundles } from './stored.ts';
@@ -93,12 +94,16 @@ function authoritySteps(o: ObservedCertificates, side: TlsSide): readonly Certif
     now: o.now,
     trusted: o.trusted[side],
     isAsked: isRotationRequested(o, authority),
-    isNextKnown: isNextAuthorityDistributed(o, side),
-    isFormerInUse: isFormerInUse(o, side),
+    isNextKnown: isNextAuthorityDistributed(o, side) && !isSwitchHeld(o, authority),
+    isFormerInUse: isAnyFormerInUse(o) || isHeld(o, forgetDeadline(o)),
   });
   if (step !== undefined && (step !== 'Switch' || isPublished)) return [{ kind: 'ChangeAuthority', side, step }];
   return hasOwners(o, authority.owners) ? [] : [{ kind: 'KeepAuthority', side }];
 }
+
+/** Whether the user holds the switch to the next CA. Never after the loss of a key: nothing could renew the certificates. */
+const isSwitchHeld = (o: ObservedCertificates, { issuer }: CAState): boolean =>
+  issuer !== undefined && isHeld(o, switchDeadline(o));
 
 /** Whether a RotateCertificates operation is newer than the CA that issues now. */
 const isRotationRequested = ({ rotationAskedAt = 0 }: ObservedCertificates, { issuer }: CAState): boolean =>
@@ -113,24 +118,22 @@ function isNextAuthorityDistributed(o: ObservedCertificates, side: TlsSide): boo
   // Applications read the next CA beside their certificate. Without the Secret, only the next CA can issue another one.
   const isFirst = issuer === undefined && (former.length === 0 || o.leaves.client === undefined);
   if (next === undefined || isFirst || !sidesInUse(o.cluster).includes('client')) return true;
-  const isUrgent = issuer === undefined || o.rotationAskedAt !== undefined;
-  return (
-    isInClientBundle(o, side, next) &&
-    o.now - createdAt(next) >= (isUrgent ? secretPropagationMs : Math.min(certificateDurationMs(o), maxDistributionMs))
-  );
+  const waitMs = issuer === undefined ? secretPropagationMs : distributionMs(o);
+  return isInClientBundle(o, side, next) && o.now - createdAt(next) >= waitMs;
 }
-
-/**
- * The longest wait for applications to load the next CA: half a year. Otherwise certificates of two years would expire with the former CA before the next CA
- * issues any.
- */
-const maxDistributionMs = 4_380 * 3_600_000;
 
 /** Whether applications have had time to reload their Secrets and, for the client side, these have the next CA. */
 const isInClientBundle = (o: ObservedCertificates, side: TlsSide, next: CertificateFacts): boolean =>
   haveClientsReloaded(o) &&
   (side === 'peer' ||
     parseCertificateBundle(o.leaves.client?.bundle ?? '').some(({ digest }) => digest === next.digest));
+
+/** Whether either side still needs a former CA whose time is over. Both sides forget together, or members would restart once for each. */
+const isAnyFormerInUse = (o: ObservedCertificates): boolean =>
+  sidesInUse(o.cluster).some((side) => {
+    const { former, formerUntil = 0 } = o.authorities[side];
+    return former.length > 0 && o.now >= formerUntil && isFormerInUse(o, side);
+  });
 
 /**
  * Whether anybody possibly still uses a certificate of a former CA. Kubelets and applications read a new one a while after it was written. What members show is
@@ -148,9 +151,6 @@ function isFormerInUse(o: ObservedCertificates, side: TlsSide): boolean {
     (side === 'client' && o.leaves.client !== undefined && !haveClientsReloaded(o))
   );
 }
-
-/** When a certificate was issued: its notBefore, without the backdating. */
-const createdAt = ({ startsAt }: CertificateFacts): number => startsAt + certificateBackdateMs;
 
 /** Whether a CA's Secret has all the owners that it should: the EtcdCluster and its PVCs. */
 const hasOwners = ({ owners: wanted }: Pick<ObservedCertificates, 'owners'>, owners: readonly string[]): boolean =>
@@ -185,12 +185,6 @@ export function nextServerCertificateStep(o: ObservedCertificates): NextPairStep
 const isLostWithCA = (o: ObservedCertificates, leaf: DesiredLeafSecret): boolean =>
   !isExternallyIssued(o, leaf) && o.authorities[leaf.side].issuer === undefined && o.lost.includes(leaf.name);
 
-/** Whether this is the server certificate, and cert-manager or the user provides it. */
-const isExternallyIssued = (
-  { cluster: { spec } }: ObservedCertificates,
-  { name }: Pick<DesiredLeafSecret, 'name'>,
-): boolean => name === 'server' && spec.tls !== undefined && spec.tls.client.issuer.type !== 'Operator';
-
 /** The step that issues a leaf certificate from the operator's CA, if it is missing or needs renewal. */
 function issueIfDue(o: ObservedCertificates, leaf: DesiredLeafSecret): NextPairStep | undefined {
   const { issuer } = o.authorities[leaf.side];
@@ -206,10 +200,11 @@ function issueIfDue(o: ObservedCertificates, leaf: DesiredLeafSecret): NextPairS
 }
 
 /** The former CA, while members should still show its certificate: for as long as possible, since many applications read CAs only when they start. */
-function formerIssuer({ now, authorities: { client }, leaves: { server } }: ObservedCertificates): string | undefined {
-  const issuer = server?.certificate?.issuer;
+function formerIssuer(o: ObservedCertificates): string | undefined {
+  const { client } = o.authorities;
+  const issuer = o.leaves.server?.certificate?.issuer;
   const isFormer = client.former.some(({ subject }) => subject === issuer);
-  return isFormer && now < (client.formerUntil ?? 0) ? issuer : undefined;
+  return isFormer && (o.now < (client.formerUntil ?? 0) || isHeld(o, reissueDeadline(o))) ? issuer : undefined;
 }
 
 /** Whether the server Secret has the current revocation list. A list that was deleted still counts. */
@@ -231,15 +226,8 @@ function copyIfDue(o: ObservedCertificates, leaf: DesiredLeafSecret): NextPairSt
   const shown = leaves.server?.certificate;
   if (issued === undefined || isNoBetter(issued, leaves.server, now)) return undefined;
   const isUseless = shown === undefined || shown.endsAt <= now;
-  const isKnown = issued.locksNobodyOut || isKnownToClients(o, issued.bundle);
+  const isKnown = issued.locksNobodyOut || (isKnownToClients(o, issued.bundle) && !isHeld(o, copyDeadline(o)));
   return isUseless || isKnown ? { kind: 'Copy', leaf } : undefined;
-}
-
-/** Whether the issued certificate is the same, or about to expire before the one that members show: somebody has restored an older Secret. */
-function isNoBetter({ certificate: next, files }: ObservedLeaf, shown: ObservedLeaf | undefined, now: number): boolean {
-  const before = shown?.certificate;
-  const endsEarlier = next !== undefined && before !== undefined && next.endsAt < before.endsAt;
-  return files === shown?.files || (endsEarlier && isRenewalOverdue(next, now));
 }
 
 /** Whether the client Secret has all these CAs, and applications have had time to reload it. */
@@ -276,6 +264,7 @@ const nothingPublished: PublishedTrust = {
   endsAt: undefined,
   trustingSince: undefined,
   users: [],
+  notice: undefined,
 };
 
 /** Whether members keep the former certificate of another issuer. Its root CA has another name than the CA that issued it. */
@@ -310,6 +299,7 @@ function publishable(o: ObservedCertificates, sides: readonly TlsSide[]): Publis
     endsAt: firstExpiry(o, sides),
     trustingSince: trustingSince(o, sides),
     users,
+    notice: rotationNoticeOf(o),
     ...publishedServerNames(o, client),
   };
 }
@@ -343,12 +333,3 @@ function firstExpiry(o: ObservedCertificates, sides: readonly TlsSide[]): string
 /** A leaf certificate's expiry time as a list of one. Empty without a certificate. */
 const expiryOf = (leaf: ObservedLeaf | undefined): readonly number[] =>
   leaf?.certificate === undefined ? [] : [leaf.certificate.endsAt];
-
-/** The default lifetimes. After `tls` is removed from the spec, members need certificates until they have restarted. */
-const { duration, renewBefore } = specDefaults.properties.tls.properties;
-
-export const certificateDurationMs = ({ cluster: { spec } }: ObservedCertificates): number =>
-  durationMs(spec.tls?.duration ?? duration.default);
-/** How long before its expiry a certificate is renewed: `spec.tls.renewBefore`, or its default. */
-const renewBeforeMs = ({ cluster: { spec } }: ObservedCertificates): number =>
-  durationMs(spec.tls?.renewBefore ?? renewBefore.default);

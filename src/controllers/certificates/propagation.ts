@@ -21,12 +21,11 @@ export const userSecretStatesOf = (cluster: EtcdCluster, all: readonly EtcdUser[
       deepEqual(clusterOfUser(user), { namespace: cluster.metadata?.namespace, name: cluster.metadata?.name }),
     )
     .filter((user) => resolveUserAccess(user, cluster).refusal?.reason !== 'NotDelegated')
-    .flatMap(({ status }) => status?.secret ?? [])
-    .map(({ authorities, issuer, caChangeTime = '' }) => ({
-      authorities,
-      issuer,
-      changedAt: parseTimeMs(caChangeTime) || 0,
-    }));
+    .flatMap(({ metadata: { namespace = '', name = '' } = {}, status }) => {
+      if (status?.secret === undefined) return [];
+      const { authorities, issuer, caChangeTime = '' } = status.secret;
+      return { key: `${namespace}/${name}`, authorities, issuer, changedAt: parseTimeMs(caChangeTime) || 0 };
+    });
 
 /** Whether all applications have had time to load the current client CAs and certificates. */
 export function haveClientsReloaded({

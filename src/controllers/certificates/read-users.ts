@@ -6,6 +6,7 @@ import { orAbsent, orAbsentOrForbidden } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { configMapKind } from '../../kube/objects.ts';
 import { userListOptions, type UserScopes } from '../shared/cluster-users.ts';
+import { reissueDeadline } from './deadlines.ts';
 import type { ObservedCertificates } from './observed.ts';
 import { userSecretStatesOf } from './propagation.ts';
 import { certificateUsers, userLeaf } from './wanted.ts';
@@ -16,7 +17,7 @@ export async function withUserSecrets(
   seen: ObservedCertificates,
 ): Promise<ObservedCertificates> {
   const o = await withWithheldLeaves(kube, seen);
-  if (!isAuthorityChanging(o)) return o;
+  if (!isAuthorityChanging(o) && reissueDeadline(o) === undefined) return o;
   const lists = await Promise.all(
     userListOptions(scopes, o.cluster).lists.map((list) => orAbsentOrForbidden(kube.list(etcdUsers, list))),
   );

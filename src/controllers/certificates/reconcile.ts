@@ -14,7 +14,8 @@ import { executeCertificateStep, recordCertificateRefusal } from './act.ts';
 import type { SecretPoll } from './secret-poller.ts';
 import { observeCertificates, type ObservedWithKeys, type CertificateSources } from './observe.ts';
 import type { ObservedCertificates } from './observed.ts';
-import { certificateDurationMs, planCertificates, nextPropagationEndOf, type CertificateStep } from './plan.ts';
+import { certificateDurationMs } from './assess.ts';
+import { planCertificates, nextPropagationEndOf, type CertificateStep } from './plan.ts';
 import type { TlsSide } from './wanted.ts';
 
 /** The I/O that a reconcile of certificates uses: reads, writes, requeueing and Events. */

@@ -1,4 +1,5 @@
 // The Secrets and the ConfigMap with certificates, as Kubernetes stores them. Keys stay in `StoredCertificates`, which is never logged.
+import { parseRotationNotice } from '../../crd/helpers/rotation-notice.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../crd/labels.ts';
 import type { ConfigMap, KubeObject, ObjectMeta, Pod, Secret } from '../../kube/objects.ts';
@@ -131,6 +132,7 @@ export function parsePublishedTrust({ metadata, data = {} }: ConfigMap): Publish
     endsAt: notes[annotations.certificatesEnd],
     trustingSince: notes[annotations.trustingSince],
     users: (notes[annotations.certificateUsers] ?? '').split(',').filter((name) => name !== ''),
+    notice: parseRotationNotice(notes),
   };
 }
 

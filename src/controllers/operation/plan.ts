@@ -35,6 +35,7 @@ import {
   whyPaused,
   whyRestricted,
 } from './refusals.ts';
+import { rotateCertificatesProgress } from './rotation.ts';
 import { switchProgress } from './switch.ts';
 
 /** What a reconcile decides for an EtcdOperation: its progress, or that it is over, or its deletion after the time to live. */
@@ -321,27 +322,3 @@ const needsPerson = ({ operation: { metadata }, now }: ObservedOperation, reason
 /** Whether this reason in a cluster's `status.plan` concerns a restore: one about the restore, its snapshot, or a pause. */
 const isOfRestore = (reason: string): boolean =>
   reason === 'Paused' || reason in restoreReasons || reason in snapshotReasons;
-
-// RotateCertificates. The controller of certificates creates other CAs. Complete when members trust no CA that is older than the
-// operation: a certificate that somebody has copied then no longer works.
-
-function rotateCertificatesProgress(
-  { operation, trustingSince }: ObservedOperation,
-  cluster: EtcdCluster,
-): OperationProgress {
-  if (cluster.spec.tls === undefined && cluster.status?.tls === undefined) {
-    const name = cluster.metadata?.name ?? '';
-    return inProgress(
-      'WaitingForTLS',
-      `EtcdCluster ${name} has no certificates. Set spec.tls, or delete this operation.`,
-    );
-  }
-  const asked = parseTimeMs(operation.metadata?.creationTimestamp ?? '');
-  return trustingSince !== undefined && trustingSince >= asked
-    ? { kind: 'succeeded', reason: 'Succeeded', message: 'Members trust only the new CAs.' }
-    : progressWithClusterPlan(cluster, 'RotatingCertificates', twoRestartsMessage);
-}
-
-/** The progress message of a RotateCertificates, which explains its two rolling restarts. */
-const twoRestartsMessage =
-  'Members restart twice: to trust the new CAs, and later to forget the old ones. Until then, old certificates work.';

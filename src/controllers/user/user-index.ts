@@ -1,6 +1,7 @@
 // Which EtcdUsers need a reconcile after a change. The status and the notes of a cluster change often, and mostly concern one user, or none.
 // Each replica keeps this for all namespaces, and anybody can create EtcdUsers. So it has hashes, and whole objects only within a budget.
 import { clusterOfUser, delegatedPrefixes } from '../../crd/helpers/access.ts';
+import { isRotationReason } from '../../crd/helpers/rotation-notice.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { grantsConfigMapName } from '../../crd/helpers/grants.ts';
@@ -136,5 +137,9 @@ function clusterFingerprint(cluster: EtcdCluster): string {
   const { metadata, spec, status } = cluster;
   const { clusterID, auth, certificateExpiryTime } = { ...status };
   const waits = [clusterBlockerOf(cluster)?.reason, clusterOutageOf(cluster)?.reason];
-  return hash([metadata?.uid, spec.tls, spec.auth, clusterID, auth, certificateExpiryTime, waits]);
+  return hash([metadata?.uid, spec.tls, spec.auth, clusterID, auth, certificateExpiryTime, waits, rotationOf(status)]);
 }
+
+/** The announced step of a CA rotation. People restart applications as soon as they read it, so the Secrets must not wait for their next poll. */
+const rotationOf = (status: EtcdCluster['status']) =>
+  status?.plan?.also?.find(({ reason }) => isRotationReason(reason));

@@ -9,6 +9,18 @@ export const warningReasons = {
     'etcd before 3.4.27 cannot skip revisions, so clients that watch keys miss changes after a restore.',
     'Set `spec.version` to 3.4.27 or newer. Until then, restart these clients after each restore.',
   ),
+  CAReloadDue: warning(
+    'A CA rotation is in progress. After the time in the message, applications with the old `ca.crt` can fail to connect.',
+    'Restart applications that read `ca.crt` only at their start. For more time, set the annotation `etcdoperator.dev/hold-ca-rotation`.',
+  ),
+  CertificateReloadDue: warning(
+    'A CA rotation is in progress. After the time in the message, members can refuse client certificates of the old CA.',
+    'Restart applications that read `tls.crt` only at their start. For more time, set the annotation `etcdoperator.dev/hold-ca-rotation`.',
+  ),
+  CARotationHeld: warning(
+    'The annotation `etcdoperator.dev/hold-ca-rotation` holds a CA rotation, so members still trust the old CA.',
+    'Remove the annotation when all applications have reloaded their files.',
+  ),
   MemoryTooSmall: warning(
     'The database is larger than the memory of a member. Requests can stall, and etcd can run out of memory.',
     'Raise the memory in `spec.resources` to 1.5 times the database file. If much of the file is unused, defragment the members.',

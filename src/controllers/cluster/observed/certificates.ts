@@ -1,4 +1,5 @@
 // The CAs that members trust, as the controller of certificates publishes them in a ConfigMap. Without it, there are no certificates yet. Pure.
+import { parseRotationNotice, type RotationNotice } from '../../../crd/helpers/rotation-notice.ts';
 import { annotations } from '../../../crd/labels.ts';
 import { tlsNames } from '../../../crd/tls-names.ts';
 import type { ConfigMap } from '../../../kube/objects.ts';
@@ -13,6 +14,8 @@ export interface Certificates extends Authorities {
   readonly endsAt?: number;
   /** Members trust no CA that is older; milliseconds since the epoch. */
   readonly trustingSince?: number;
+  /** What applications must do for a CA rotation. */
+  readonly notice?: RotationNotice;
   /** What people must correct in Secrets that the spec names, as sentences. Absent if there is nothing. */
   readonly problems?: readonly string[];
   /** One of these problems does not end by itself. */
@@ -44,8 +47,10 @@ function parseCertificateAnnotations(
     [annotations.certificateProblems]: problems = '',
     [annotations.certificateRefusal]: refusal = '',
   } = notes;
+  const notice = parseRotationNotice(notes);
   return {
     ...(names ? { serverNames: names.split(',') } : {}),
+    ...(notice && { notice }),
     ...(end === undefined ? {} : { endsAt: parseTimeMs(end) }),
     ...(notes[annotations.certificatesNeedPerson] === 'true' ? { needsPerson: true } : {}),
     ...(refusal === '' ? {} : { refusal }),

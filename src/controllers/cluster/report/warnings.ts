@@ -3,6 +3,7 @@ import { supportsRevisionJump } from '../../../etcd/restore.ts';
 import { supportsTracing } from '../../../etcd/tracing.ts';
 import { minors } from '../../../etcd/versions.ts';
 import { voterVersions, formatMemberNames } from '../assess/members.ts';
+import { currentTLS } from '../assess/tls.ts';
 import { grantWarnings } from '../gates/auth/grants.ts';
 import { policyWarnings } from '../gates/network-policy.ts';
 import { lineBreakWarnings, unusablePasswordWarnings } from '../gates/auth/passwords.ts';
@@ -19,6 +20,7 @@ import { wholeQuantity } from '../../../values/quantity.ts';
 /** The checks that produce warnings, in the order in which the status lists them. */
 const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | undefined)[] = [
   lateSourceWritesWarning,
+  caRotationWarning,
   unmovedServiceWarnings,
   formerTenantsWarning,
   policyWarnings,
@@ -35,6 +37,11 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
 
 /** All warnings about lasting risks of a cluster, for `status.plan.also`. */
 export const warningsOf = (o: Observed): readonly Warning[] => warningChecks.flatMap((check) => check(o) ?? []);
+
+/** Passes on the deadline of a CA rotation. Without client TLS it is stale: the controller of certificates can have stopped. */
+function caRotationWarning({ certificates, members }: Observed): Warning | undefined {
+  return members.some((m) => currentTLS(m).client !== 'Off') ? certificates?.notice : undefined;
+}
 
 /** A smaller database gets no warning about memory: nodes mostly have that much page cache to spare. */
 const smallDatabaseBytes = 512 * 2 ** 20;

@@ -11,7 +11,7 @@ import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../.
 import { editSpec } from '../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
-import { createOperation, isDone, OperationControllerHarness } from '../../../support/loop/operations.ts';
+import { createOperation, isDone, operationOf, OperationControllerHarness } from '../../../support/loop/operations.ts';
 import { exampleSpec } from './desired/example.ts';
 
 const secure = tlsSpec('Require', 'Require');
@@ -163,6 +163,15 @@ test('a CA that was lost is replaced, and each member always trusts the certific
   await expectCompleteCluster(ground, 3);
 });
 
+/** The cluster and the operation both say what applications must do. */
+async function expectAnnounced(ground: TestEnv): Promise<void> {
+  const notice = (await ground.cluster()).status?.plan?.also?.find(({ reason }) => reason === 'CAReloadDue');
+  expect(notice?.action).toContain('ca.crt');
+  expect((await operationOf(ground, 'now'))?.status?.conditions).toContainEqual(
+    expect.objectContaining({ reason: 'CAReloadDue', message: expect.stringContaining(notice?.action ?? '') }),
+  );
+}
+
 test('an EtcdOperation gives the cluster new CAs', async () => {
   const ground = new TestEnv();
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
@@ -184,6 +193,7 @@ test('an EtcdOperation gives the cluster new CAs', async () => {
   };
   const restarts = () => members.writes.filter((write) => write.startsWith('evict')).length;
   await reconcileUntil(ground, all, async () => restarts() === 3);
+  await expectAnnounced(ground);
   await untilSettled(ground, all);
   expect(await issuer()).toBe(before);
   ground.now += 11 * 60_000;

@@ -54,6 +54,9 @@ test('a change of the cluster concerns its users if it changes their answer, and
   const both = ['team-a/app', 'team-b/app'];
   expect(after({ spec })).toEqual(both);
   expect(after({ spec, status: { observedGeneration: 1, dbSize: '1Gi' } })).toEqual([]);
+  const plan = { kind: 'Settled', reason: 'Settled', message: '', sinceTime: '' } as const;
+  const also = [{ reason: 'CAReloadDue', message: '' }];
+  expect(after({ spec, status: { observedGeneration: 1, plan: { ...plan, also } } })).toEqual(both);
   expect(after({ spec: { ...spec, paused: true } })).toEqual(both);
   expect(after(undefined)).toEqual(both);
 });

@@ -1,0 +1,37 @@
+// Questions about an observation that both the plan and the deadlines for applications ask. Pure.
+import { specDefaults } from '../../crd/gen/defaults.ts';
+import { certificateBackdateMs } from '../../pki/authority.ts';
+import type { CertificateFacts } from '../../pki/certificate.ts';
+import { isRenewalOverdue } from '../../pki/renewal.ts';
+import { durationMs } from '../../values/duration.ts';
+import type { ObservedCertificates, ObservedLeaf } from './observed.ts';
+import type { DesiredLeafSecret } from './wanted.ts';
+
+/** When a certificate was issued: its notBefore, without the backdating. */
+export const createdAt = ({ startsAt }: CertificateFacts): number => startsAt + certificateBackdateMs;
+
+/** Whether this is the server certificate, and cert-manager or the user provides it. */
+export const isExternallyIssued = (
+  { cluster: { spec } }: ObservedCertificates,
+  { name }: Pick<DesiredLeafSecret, 'name'>,
+): boolean => name === 'server' && spec.tls !== undefined && spec.tls.client.issuer.type !== 'Operator';
+
+/** Whether the issued certificate is the same, or about to expire before the one that members show: somebody has restored an older Secret. */
+export function isNoBetter(
+  { certificate: next, files }: ObservedLeaf,
+  shown: ObservedLeaf | undefined,
+  now: number,
+): boolean {
+  const before = shown?.certificate;
+  const endsEarlier = next !== undefined && before !== undefined && next.endsAt < before.endsAt;
+  return files === shown?.files || (endsEarlier && isRenewalOverdue(next, now));
+}
+
+/** The default lifetimes. After `tls` is removed from the spec, members need certificates until they have restarted. */
+const { duration, renewBefore } = specDefaults.properties.tls.properties;
+
+export const certificateDurationMs = ({ cluster: { spec } }: ObservedCertificates): number =>
+  durationMs(spec.tls?.duration ?? duration.default);
+/** How long before its expiry a certificate is renewed: `spec.tls.renewBefore`, or its default. */
+export const renewBeforeMs = ({ cluster: { spec } }: ObservedCertificates): number =>
+  durationMs(spec.tls?.renewBefore ?? renewBefore.default);

@@ -1,0 +1,93 @@
+// The steps of a CA rotation that lock out an application that has not reloaded its files: when each is due, and how long the user can hold it. Pure.
+// Danger avoided: somebody forgets a hold, and a certificate or its CA expires.
+import { isCARotationHeld } from '../../crd/labels.ts';
+import { parseCertificateBundle } from '../../pki/certificate.ts';
+import { renewalOverdueAt } from '../../pki/renewal.ts';
+import { certificateDurationMs, createdAt, isExternallyIssued, isNoBetter, renewBeforeMs } from './assess.ts';
+import type { ObservedCertificates } from './observed.ts';
+import { secretPropagationMs } from './propagation.ts';
+import { sidesInUse } from './wanted.ts';
+
+/** The deadline of one step. Times are milliseconds since the epoch. */
+export interface ReloadDeadline {
+  /** What applications must have reloaded. */
+  readonly file: 'ca.crt' | 'tls.crt';
+  /** The earliest time of the step. It can also wait for members, and for the Secrets of EtcdUsers. */
+  readonly dueAt: number;
+  /** When a hold of the step ends. */
+  readonly holdLimit: number;
+}
+
+/** Whether the user holds this step now. */
+export const isHeld = ({ cluster, now }: ObservedCertificates, deadline: ReloadDeadline | undefined): boolean =>
+  deadline !== undefined &&
+  isCARotationHeld(cluster) &&
+  sidesInUse(cluster).includes('client') &&
+  now < deadline.holdLimit;
+
+/** Before the next CA issues the certificate of the members. During a hold, the current CA goes on renewing all certificates. */
+export function switchDeadline(o: ObservedCertificates): ReloadDeadline | undefined {
+  const { issuer, next } = o.authorities.client;
+  if (issuer === undefined || next === undefined || isExternallyIssued(o, { name: 'server' })) return undefined;
+  return { file: 'ca.crt', dueAt: createdAt(next) + distributionMs(o), holdLimit: lastSafeIssuance(o) };
+}
+
+/** Before members give up a certificate of a former CA, which nothing can renew. */
+export function reissueDeadline(o: ObservedCertificates): ReloadDeadline | undefined {
+  const shown = o.leaves.server?.certificate;
+  const isFormer = o.authorities.client.former.some(({ subject }) => subject === shown?.issuer);
+  if (shown === undefined || !isFormer || isExternallyIssued(o, { name: 'server' })) return undefined;
+  const renewAt = shown.endsAt - renewBeforeMs(o) / 2;
+  return {
+    file: 'ca.crt',
+    dueAt: Math.min(renewAt, formerTrustEnd(o)),
+    holdLimit: Math.min(renewAt, lastSafeIssuance(o)),
+  };
+}
+
+/** Before members get a certificate from another CA of cert-manager or of the user. */
+export function copyDeadline({
+  now,
+  issued,
+  leaves: { server, client },
+}: ObservedCertificates): ReloadDeadline | undefined {
+  if (issued === undefined || issued.locksNobodyOut || isNoBetter(issued, server, now)) return undefined;
+  if (server?.certificate === undefined || client === undefined) return undefined;
+  const { certificate } = server;
+  return {
+    file: 'ca.crt',
+    dueAt: Math.min(client.writtenAt + secretPropagationMs, certificate.endsAt),
+    holdLimit: Math.min(...[certificate, ...parseCertificateBundle(client.bundle)].map(renewalOverdueAt)),
+  };
+}
+
+/** Before members refuse the client certificates of a former CA. Until `formerUntil`, ordinary renewals replace those. */
+export function forgetDeadline(o: ObservedCertificates): ReloadDeadline | undefined {
+  const { next, former } = o.authorities.client;
+  if (next !== undefined || former.length === 0 || o.now < formerTrustEnd(o)) return undefined;
+  if (o.cluster.spec.tls?.client.requireCertificate === false) return undefined;
+  const writtenAt = Math.max(...[o.leaves.client, o.leaves.server].map((leaf) => leaf?.writtenAt ?? 0));
+  return { file: 'tls.crt', dueAt: writtenAt + secretPropagationMs, holdLimit: lastSafeIssuance(o) };
+}
+
+/** Until when members trust the former client CAs in any case. After the loss of a key, the coming switch sets this time, so it is a lower bound. */
+function formerTrustEnd(o: ObservedCertificates): number {
+  const { issuer, next, formerUntil = 0 } = o.authorities.client;
+  return issuer === undefined && next !== undefined ? createdAt(next) + distributionMs(o) : formerUntil;
+}
+
+/** The last time at which a new certificate outlives no CA that is in use. */
+function lastSafeIssuance(o: ObservedCertificates): number {
+  const inUse = sidesInUse(o.cluster).flatMap((side) => [o.authorities[side].issuer, ...o.authorities[side].former]);
+  return Math.min(...inUse.flatMap((each) => each?.endsAt ?? [])) - certificateDurationMs(o);
+}
+
+/** How long applications get to load the next CA. */
+export const distributionMs = (o: ObservedCertificates): number =>
+  o.rotationAskedAt === undefined ? Math.min(certificateDurationMs(o), maxDistributionMs) : secretPropagationMs;
+
+/**
+ * The longest wait for applications to load the next CA: half a year. Otherwise certificates of two years would expire with the former CA before the next CA
+ * issues any.
+ */
+const maxDistributionMs = 4_380 * 3_600_000;

@@ -1,0 +1,60 @@
+// What the status says during a CA rotation: who must reload which file, and by when. Pure.
+import type { RotationNotice } from '../../crd/helpers/rotation-notice.ts';
+import { etcdClusters, group } from '../../crd/kinds.ts';
+import { annotations } from '../../crd/labels.ts';
+import { tlsNames } from '../../crd/tls-names.ts';
+import { formatShortList } from '../../values/sentence.ts';
+import { rfc3339 } from '../../values/time.ts';
+import {
+  copyDeadline,
+  forgetDeadline,
+  isHeld,
+  reissueDeadline,
+  switchDeadline,
+  type ReloadDeadline,
+} from './deadlines.ts';
+import type { ObservedCertificates } from './observed.ts';
+import { certificateUsers, sidesInUse } from './wanted.ts';
+
+/** The notice of the nearest deadline. Undefined if no application has to reload. */
+export function rotationNoticeOf(o: ObservedCertificates): RotationNotice | undefined {
+  const timeOf = (each: ReloadDeadline): number => (isPostponed(o, each) ? each.holdLimit : each.dueAt);
+  const [nearest] = [switchDeadline, reissueDeadline, copyDeadline, forgetDeadline]
+    .flatMap((deadlineOf) => deadlineOf(o) ?? [])
+    .toSorted((a, b) => timeOf(a) - timeOf(b));
+  if (nearest === undefined || !sidesInUse(o.cluster).includes('client')) return undefined;
+  return isPostponed(o, nearest) ? heldNotice(o, nearest) : dueNotice(o, nearest);
+}
+
+/** Whether a hold gives applications more time than they have anyway. */
+const isPostponed = (o: ObservedCertificates, deadline: ReloadDeadline): boolean =>
+  isHeld(o, deadline) && deadline.holdLimit > deadline.dueAt;
+
+const heldNotice = (o: ObservedCertificates, { file, holdLimit }: ReloadDeadline): RotationNotice => ({
+  reason: 'CARotationHeld',
+  message: `Members still trust the old CA: an annotation holds the CA rotation, at most until ${rfc3339(holdLimit)}.`,
+  action: `${reloadAdvice(o, file, 'Now')} Then continue: ${annotateCommand(o, '-')}.`,
+});
+
+function dueNotice(o: ObservedCertificates, { file, dueAt, holdLimit }: ReloadDeadline): RotationNotice {
+  const time = rfc3339(dueAt);
+  const hold = holdLimit > Math.max(dueAt, o.now) ? ` For more time: ${annotateCommand(o, '=true --overwrite')}.` : '';
+  return {
+    reason: file === 'ca.crt' ? 'CAReloadDue' : 'CertificateReloadDue',
+    message: `Applications that have not reloaded ${file} can lose access from ${time} on: the CA changes.`,
+    action: `${reloadAdvice(o, file, o.now < dueAt ? `Before ${time}` : 'Now')}${hold}`,
+  };
+}
+
+/** Names the applications by the source of their files. The operator cannot see which of them have reloaded. */
+function reloadAdvice({ cluster, users = [] }: ObservedCertificates, file: string, when: string): string {
+  const names = tlsNames(cluster.metadata?.name ?? '');
+  const sources = [
+    ...users.map(({ key }) => `EtcdUser ${key}`).toSorted(),
+    ...[...certificateUsers(cluster).map(names.user), names.client].map((secret) => `Secret ${secret}`),
+  ];
+  return `${when}, restart applications that read ${file} only at their start: those of ${formatShortList(sources)}.`;
+}
+
+const annotateCommand = ({ cluster: { metadata } }: ObservedCertificates, change: string): string =>
+  `\`kubectl -n ${metadata?.namespace ?? ''} annotate ${etcdClusters.plural}.${group}/${metadata?.name ?? ''} ${annotations.holdCARotation}${change}\``;

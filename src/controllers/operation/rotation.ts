@@ -1,0 +1,45 @@
+// The progress of a RotateCertificates. The controller of certificates creates other CAs. Complete when members trust no CA that is older than the
+// operation: a certificate that somebody has copied then no longer works. Pure.
+import { isRotationReason } from '../../crd/helpers/rotation-notice.ts';
+import { natureOf } from '../../crd/reasons.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import { parseTimeMs } from '../../values/time.ts';
+import type { ObservedOperation } from './observed.ts';
+import { inProgress, progressWithClusterPlan, type OperationProgress } from './progress.ts';
+
+export function rotateCertificatesProgress(
+  { operation, trustingSince }: ObservedOperation,
+  cluster: EtcdCluster,
+): OperationProgress {
+  if (cluster.spec.tls === undefined && cluster.status?.tls === undefined) {
+    const name = cluster.metadata?.name ?? '';
+    return inProgress(
+      'WaitingForTLS',
+      `EtcdCluster ${name} has no certificates. Set spec.tls, or delete this operation.`,
+    );
+  }
+  const asked = parseTimeMs(operation.metadata?.creationTimestamp ?? '');
+  return trustingSince !== undefined && trustingSince >= asked
+    ? { kind: 'succeeded', reason: 'Succeeded', message: 'Members trust only the new CAs.' }
+    : openRotationProgress(cluster);
+}
+
+/** Adds the plan of the cluster only where the rotation depends on it. Between the rolling restarts, that plan is about other work. */
+function openRotationProgress(cluster: EtcdCluster): OperationProgress {
+  const own = noticeProgress(cluster);
+  const withPlan = progressWithClusterPlan(cluster, own.reason, own.message);
+  if (withPlan.kind === 'stalled' || natureOf(withPlan.reason) === 'purpose') return withPlan;
+  return cluster.status?.rollout === undefined ? own : { ...withPlan, reason: own.reason };
+}
+
+/** What applications must do now, as the status of the cluster says. */
+function noticeProgress({ status }: EtcdCluster): OperationProgress {
+  const notice = status?.plan?.also?.find(({ reason }) => isRotationReason(reason));
+  return notice === undefined
+    ? inProgress('RotatingCertificates', twoRestartsMessage)
+    : inProgress(notice.reason, [notice.message, notice.action].join(' '));
+}
+
+/** The progress message of a RotateCertificates, which explains its two rolling restarts. */
+const twoRestartsMessage =
+  'Members restart twice: to trust the new CAs, and later to forget the old ones. Until then, old certificates work.';

@@ -1,0 +1,23 @@
+// The warning about a CA rotation, on its way from the controller of certificates to the status: an annotation of the trust ConfigMap. Pure.
+import { annotations } from '../labels.ts';
+
+const rotationReasons = ['CAReloadDue', 'CertificateReloadDue', 'CARotationHeld'] as const;
+
+/** Who must reload which file, and by when. */
+export interface RotationNotice {
+  readonly reason: (typeof rotationReasons)[number];
+  readonly message: string;
+  readonly action: string;
+}
+
+export const isRotationReason = (reason: string): reason is RotationNotice['reason'] =>
+  rotationReasons.some((each) => each === reason);
+
+/** One line for each field. Empty without a notice. */
+export const serializeRotationNotice = (notice: RotationNotice | undefined): string =>
+  notice === undefined ? '' : [notice.reason, notice.message, notice.action].join('\n');
+
+export function parseRotationNotice(notes: Readonly<Record<string, string>>): RotationNotice | undefined {
+  const [reason = '', message = '', action = ''] = (notes[annotations.rotationNotice] ?? '').split('\n');
+  return isRotationReason(reason) ? { reason, message, action } : undefined;
+}
