@@ -200,11 +200,11 @@ const adviceByError: Readonly<Partial<Record<RecorderErrorReason, string>>> = {
 };
 
 /** Converts the recorder's error to the reason and message of the history's condition. */
-function causeFromError(
-  { cluster }: ObservedHistory,
-  { reason, message }: NonNullable<HistoryState['trouble']>,
-): Cause {
-  const available = cluster.status?.conditions?.find(({ type }) => type === 'Available');
+function causeFromError(o: ObservedHistory, { reason, message }: NonNullable<HistoryState['trouble']>): Cause {
+  // After a restore, the old recorder rightly refuses the new cluster.
+  if (reason.startsWith('Source') && stateForCurrentCluster(o) === undefined)
+    return notStarted('The operator starts a recorder for the restored data');
+  const available = o.cluster.status?.conditions?.find(({ type }) => type === 'Available');
   return reason === 'SourceUnreachable' && available?.status === 'False'
     ? { reason: 'NoHealthyMember', message: available.message }
     : { reason, message: `${adviceByError[reason] ?? ''}${message}` };

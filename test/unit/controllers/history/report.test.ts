@@ -52,6 +52,11 @@ describe('a minute later, the history is', () => {
     ['False StoreUnreachable', 'backup.destination', (g) => stuck(g, 'StoreUnreachable')],
     ['False InvalidRecipient', 'backup.encryption', (g) => stuck(g, 'InvalidRecipient')],
     ['False SourceRefused', 'Its own words', (g) => stuck(g, 'SourceRefused')],
+    [
+      'False AgentNotStarted',
+      'restored data',
+      (g) => stuck(g, 'SourceRefused').then(() => g.patchClusterStatus({ clusterID: 'f00d' })),
+    ],
     ['False SourceUnreachable', 'Its own words', (g) => stuck(g, 'SourceUnreachable')],
     [
       'False NoHealthyMember',
