@@ -115,7 +115,9 @@ const intendedOutageHeadlines: Readonly<Partial<Record<string, string>>> = {
   Deleting: 'IS BEING DELETED',
 };
 
-function availableHeadline({ failuresTolerated, size }: EtcdClusterStatus, paint: Paint): string {
+function availableHeadline({ failuresTolerated, size, plan }: EtcdClusterStatus, paint: Paint): string {
+  const noService = plan?.also?.find(({ reason }) => reason === 'NoClientService');
+  if (noService !== undefined) return `${paint('red', 'UNREACHABLE')}: ${printable(noService.message)}`;
   if (failuresTolerated === undefined) return paint('green', 'WORKS');
   if (failuresTolerated > 0) {
     const members = failuresTolerated === 1 ? 'member' : 'members';

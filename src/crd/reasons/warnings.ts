@@ -9,6 +9,10 @@ export const warningReasons = {
     'etcd before 3.4.27 cannot skip revisions, so clients that watch keys miss changes after a restore.',
     'Set `spec.version` to 3.4.27 or newer. Until then, restart these clients after each restore.',
   ),
+  NoClientService: warning(
+    'The members run, but clients cannot connect, because the client Service is missing.',
+    'If Kubernetes refuses the Service, correct `spec.service` or the quota. The condition `Degraded` has the answer.',
+  ),
   CAReloadDue: warning(
     'A CA rotation is in progress. After the time in the message, applications with the old `ca.crt` can fail to connect.',
     'Restart applications that read `ca.crt` only at their start. For more time, set the annotation `etcdoperator.dev/hold-ca-rotation`.',

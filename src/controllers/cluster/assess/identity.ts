@@ -15,9 +15,9 @@ export const latchedClusterID = (o: Pick<Observed, 'cluster' | 'members'>): stri
 /** No member has started yet: of a new cluster, or of one whose data is being replaced. */
 export const isBeforeBootstrap = (o: Observed): boolean => latchedClusterID(o) === undefined && !o.membership.known;
 
-/** After a loss of quorum, or for a restore in place, the first member with the old data has not started yet. */
+/** After a loss of quorum, or for a restore in place: the old members are being stopped, also if they still answer, and the new cluster has no ID yet. */
 export const isRecovering = (o: Observed): boolean =>
-  isBeforeBootstrap(o) && (o.cluster.status?.recoveries ?? []).length > 0;
+  latchedClusterID(o) === undefined && (o.cluster.status?.recoveries ?? []).length > 0;
 
 /** The PVC is possibly of an earlier etcd cluster, whose data was replaced. Without the status, only the note says so. */
 const isOfReplacedCluster = ({ cluster }: Pick<Observed, 'cluster'>, latch: Latch): boolean =>

@@ -2,8 +2,11 @@
 import { supportsRevisionJump } from '../../../etcd/restore.ts';
 import { supportsTracing } from '../../../etcd/tracing.ts';
 import { minors } from '../../../etcd/versions.ts';
+import { clusterName } from '../assess/identity.ts';
 import { voterVersions, formatMemberNames } from '../assess/members.ts';
 import { currentTLS } from '../assess/tls.ts';
+import { isClusterBeingDeleted } from '../assess/wanted.ts';
+import { clientServiceName } from '../desired/names.ts';
 import { grantWarnings } from '../gates/auth/grants.ts';
 import { policyWarnings } from '../gates/network-policy.ts';
 import { lineBreakWarnings, unusablePasswordWarnings } from '../gates/auth/passwords.ts';
@@ -20,6 +23,7 @@ import { wholeQuantity } from '../../../values/quantity.ts';
 /** The checks that produce warnings, in the order in which the status lists them. */
 const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | undefined)[] = [
   lateSourceWritesWarning,
+  noClientServiceWarning,
   caRotationWarning,
   unmovedServiceWarnings,
   formerTenantsWarning,
@@ -37,6 +41,18 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
 
 /** All warnings about lasting risks of a cluster, for `status.plan.also`. */
 export const warningsOf = (o: Observed): readonly Warning[] => warningChecks.flatMap((check) => check(o) ?? []);
+
+/** Warns of members that run without the client Service. They stay Available: writes still reach them at their own addresses, and restores rely on that condition. */
+function noClientServiceWarning(o: Observed): Warning | undefined {
+  const name = clientServiceName(clusterName(o).name);
+  const isEnding = isClusterBeingDeleted(o) || o.isNamespaceEnding === true;
+  if (!o.membership.known || isEnding || o.services.some(({ metadata }) => metadata?.name === name)) return undefined;
+  return {
+    reason: 'NoClientService',
+    message: `Clients cannot connect: the cluster lacks its Service ${name}.`,
+    action: 'If this lasts, fix what status.plan or the condition Degraded names.',
+  };
+}
 
 /** Passes on the deadline of a CA rotation. Without client TLS it is stale: the controller of certificates can have stopped. */
 function caRotationWarning({ certificates, members }: Observed): Warning | undefined {

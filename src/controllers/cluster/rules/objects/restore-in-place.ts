@@ -10,7 +10,7 @@ import { compareVersionStrings } from '../../../../etcd/upgrade-path.ts';
 import type { Pod } from '../../../../kube/objects.ts';
 import { deepEqual } from '../../../../values/same.ts';
 import { rfc3339 } from '../../../../values/time.ts';
-import { clusterName, latchedClusterID, wasKnown } from '../../assess/identity.ts';
+import { clusterName, isRecovering, wasKnown } from '../../assess/identity.ts';
 import { formatMemberNames, presumedVoters } from '../../assess/members.ts';
 import { possiblyRuns } from '../../assess/survivor.ts';
 import { isHibernated, specProblems } from '../../assess/wanted.ts';
@@ -61,17 +61,13 @@ export const restoreInPlaceRule: Rule = {
   does: 'Replaces the data of the cluster with that of a snapshot, if an EtcdOperation asks for that. Ends the old members, also after a loss of quorum.',
   avoids: 'Old members serve beside the restored one, or the old data ends before the new data is complete.',
   decide(o) {
-    if (isReplacingData(o)) return stopOldMembers(o) ?? adoptRestoredClaim(o);
+    if (isRecovering(o)) return stopOldMembers(o) ?? adoptRestoredClaim(o);
     const { clusterID, restore } = o.cluster.status ?? {};
     // With an invalid spec, the old members would end, and the new one would not start.
     if (clusterID === undefined || specProblems(o).length > 0) return undefined;
     return restore === undefined ? beginRestore(o) : continueRestore(o, clusterID, restore);
   },
 };
-
-/** Whether the old etcd cluster is being stopped, and the new one has no ID yet. */
-const isReplacingData = (o: Observed): boolean =>
-  (o.cluster.status?.recoveries ?? []).length > 0 && latchedClusterID(o) === undefined;
 
 /** Records a requested restore in the status. */
 function beginRestore(o: Observed): RuleVerdict | undefined {

@@ -81,6 +81,16 @@ test.each([1, 3])('the data of %s members is replaced', async (size) => {
   expect(operator.errors).toEqual([]);
 });
 
+test('the cluster is not Available while the old members are being stopped, although they still answer', async () => {
+  const { ground } = await begin(3);
+  const all = withOperations(new TestOperator(ground), new OperationControllerHarness(ground));
+  await reconcileUntil(ground, all, async () => (await ground.cluster()).status?.clusterID === undefined);
+  await all.pass();
+  expect((await ground.cluster()).status?.conditions).toContainEqual(
+    expect.objectContaining({ type: 'Available', status: 'False', reason: 'Recovering' }),
+  );
+});
+
 test('without a version in the spec, the cluster keeps its version under an operator with another default', async () => {
   const { ground } = await begin(1);
   await editSpec(ground, { version: null });
